@@ -251,7 +251,8 @@ export class SimWorld {
     }
     if (this.#touched.length === 0) return;
     this.onStep?.(this.#touched);
-    this.#touched.length = 0;
+    // Setting the length would give the memory of the list away, after each event.
+    while (this.#touched.pop() !== undefined);
   }
 
   #directory(): Directory {

@@ -82,7 +82,7 @@ export class Agent implements AgentMachine {
     this.#enrollment = enrollmentAtStart(boot);
     const start = planStart(boot, this.#interval, msUntil(now, 0), this.#random);
     ({ dueMs: this.#dueMs, reconnect: this.#reconnect } = start);
-    this.#work = new Work(boot.work, boot.unfinished, start.heldUntilMs);
+    this.#work = new Work(boot, start.heldUntilMs);
   }
 
   /** Its enrollment as on disk; null before the first one. */
@@ -310,7 +310,7 @@ export class Agent implements AgentMachine {
       return this.#tryFallback(saved, now);
     }
     if (reply.refusal.code === notAMember) return this.#onFailure(now);
-    if (reply.type === "refused") this.#work.onAnswer(now, this.#boot.isOnce);
+    if (reply.type === "refused") this.#work.onAnswer(now);
     this.#failures = 0;
     if (reply.refusal.code !== envoyTakenOut || saved.isRemoved) return this.#waitAfter(reply, now);
     // It holds from now on, also when the disk does not take it.
@@ -329,7 +329,7 @@ export class Agent implements AgentMachine {
     this.#isServed = true;
     this.#interval = ofMs(reply.nextMs);
     this.#spreadMs = reply.spreadMs;
-    this.#work.onAnswer(now, this.#boot.isOnce);
+    this.#work.onAnswer(now);
     this.#lastPush = reply.push;
     if (reply.push > 0) this.#work.requestRun("push");
     const policy = reply.type === "policy" ? { version: reply.version, catalog: reply.catalog } : null;
@@ -337,7 +337,8 @@ export class Agent implements AgentMachine {
     if (reply.wantsRun) this.#work.resendLast();
     const saved = this.saved();
     const changed = saved === null ? null : enrollmentAfterCheckIn(saved, reply.fallback);
-    return [...saves, ...(changed === null ? this.#report(now) : this.#save(changed))];
+    const next = changed === null ? this.#report(now) : this.#save(changed);
+    return saves.length === 0 ? next : [...saves, ...next];
   }
 
   /** The owner has no record, or an older one: the agent sends its receipt, once. */
@@ -348,8 +349,7 @@ export class Agent implements AgentMachine {
   }
 
   #onEnrolled(reply: Enrolled, { bolt }: BoltEndpoint, now: Micros): readonly AgentEffect[] {
-    const { envoy } = this.#boot;
-    const current = this.#enrollment;
+    const [{ envoy }, current] = [this.#boot, this.#enrollment];
     const enrollment = current.phase === "enrolled" ? null : enrollmentFrom(current.settings, envoy, reply, bolt);
     if (enrollment === null) return this.#retryLater(now);
     this.#failures = 0;
@@ -393,7 +393,7 @@ export class Agent implements AgentMachine {
     if (!isKept) this.#dueMs = msUntil(now, leastUs + this.#random.below(spanUs + 1));
     this.#hasTried = true;
     if (this.#enrollment.phase !== "enrolled") return [];
-    if (this.#boot.isOnce) this.#work.onAllAsked();
+    this.#work.onContactEnded();
     // A run is due with every contact that comes at the usual time.
     return this.#work.applyIfDue(now, Math.floor((this.#interval * 3) / 4) as Micros);
   }

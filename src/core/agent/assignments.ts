@@ -72,6 +72,7 @@ export function enrollmentAfterMove(
  * when nothing has changed.
  */
 export function enrollmentAfterCheckIn(saved: SavedEnrollment, list: SignedFallback | null): NewEnrollment | null {
+  if (list === null && !saved.isRemoved) return null;
   const { genesis, placement } = saved.receipt.message;
   const isTrusted = list?.message.genesis === genesis && list.message.issuer === placement.owner;
   const isNewer = isTrusted && list.message.rank > (saved.fallback?.message.rank ?? 0);

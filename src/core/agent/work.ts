@@ -13,7 +13,7 @@ import { Malformed } from "../kernel/bytes.ts";
 import { withFailure } from "../fleet-model/run.ts";
 import type { AppliedRun, Run, RunTrigger } from "../fleet-model/run.ts";
 import { decodeCatalog } from "../policy/codec.ts";
-import type { AgentEffect, HeldPolicy, RefusedPolicy, SavedWork } from "./machine.ts";
+import type { AgentBoot, AgentEffect, HeldPolicy, RefusedPolicy, SavedWork } from "./machine.ts";
 import { untilAnswered } from "./start.ts";
 
 /** Length of the queue of runs to report; the oldest are dropped (EV-8). */
@@ -42,8 +42,13 @@ export class Work {
   #unfinished: number;
   /** Nothing is applied before this moment, or `untilAnswered`, unless the bolt has answered; 0: it has. */
   #heldUntilMs: number;
+  readonly #isOnce: boolean;
 
-  constructor(saved: SavedWork | null, unfinished: number, heldUntilMs: number) {
+  constructor(
+    { work: saved, unfinished, isOnce }: Pick<AgentBoot, "work" | "unfinished" | "isOnce">,
+    heldUntilMs: number,
+  ) {
+    this.#isOnce = isOnce;
     this.#unfinished = unfinished;
     this.#heldUntilMs = heldUntilMs;
     this.#policy = saved?.policy ?? null;
@@ -107,15 +112,15 @@ export class Work {
   }
 
   /** Its bolt had the chance to withdraw the policy. After two unfinished runs the next one has its usual time. */
-  onAnswer(now: Micros, isOnce: boolean): void {
+  onAnswer(now: Micros): void {
     const wasHeld = this.#heldUntilMs === untilAnswered;
-    if (wasHeld && this.#unfinished > 1 && !isOnce) this.#begunAt = this.#endedAt = now;
+    if (wasHeld && this.#unfinished > 1 && !this.#isOnce) this.#begunAt = this.#endedAt = now;
     this.#heldUntilMs = 0;
   }
 
-  /** Nobody is left to ask: what it holds is applied, unless that may be what ended the agent. */
-  onAllAsked(): void {
-    if (this.#heldUntilMs !== untilAnswered) this.#heldUntilMs = 0;
+  /** With `--once` nobody is left to ask: what it holds is applied, unless that may be what ended the agent. */
+  onContactEnded(): void {
+    if (this.#isOnce && this.#heldUntilMs !== untilAnswered) this.#heldUntilMs = 0;
   }
 
   /** The moment of the next run, 0 if at once; undefined while one is under way or there is nothing to apply. */

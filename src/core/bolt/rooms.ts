@@ -144,7 +144,7 @@ export class Rooms {
 
   deadline(): Deadline | undefined {
     let soonest: Deadline | undefined;
-    for (const [, room] of this.#inOrder) soonest = sooner(soonest, room.deadline());
+    for (const named of this.#inOrder) soonest = sooner(soonest, named[1].deadline());
     return soonest;
   }
 

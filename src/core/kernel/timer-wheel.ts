@@ -38,12 +38,13 @@ export class TimerWheel<Item> {
     while (found.length < most && this.#slots.size > 0 && this.#next * 1_000 <= now) {
       const second = this.#next;
       const slot = required(this.#slots.get(second), "the first slot of a timer wheel is missing");
+      const isTakenWhole = found.length + slot.size <= most;
       for (const item of slot) {
         if (found.length === most) break;
         found.push(item);
-        slot.delete(item);
+        if (!isTakenWhole) slot.delete(item);
       }
-      if (slot.size === 0) this.#close(second);
+      if (isTakenWhole) this.#close(second);
     }
     return found;
   }

@@ -243,7 +243,7 @@ test("EV-8 an agent that is put off has settled, with the runs that nobody took 
 });
 
 test("EV-8 a run that ends while the oldest of 20 is being told costs no other one its turn", () => {
-  const work = new Work(null, 0, 0);
+  const work = new Work({ work: null, unfinished: 0, isOnce: false }, 0);
   const end = (at: number): unknown =>
     work.onApplied(runOf(at, { counts: { ok: 1, changed: 1, failed: 0, skipped: 0 } }), micros(at));
   for (let at = 1; at <= 20; at++) end(at);
@@ -263,7 +263,7 @@ test("EV-7 a push tells why it fails now, though the same resource failed before
     counts: { ok: 1, changed: 0, failed: 1, skipped: 0 },
     outcomes: [{ id: "package nginx", result: "failed", detail: why }],
   });
-  const work = new Work(null, 0, 0);
+  const work = new Work({ work: null, unfinished: 0, isOnce: false }, 0);
   work.onApplied(applied("PACKAGE_UNKNOWN", "policy"), micros(1));
   work.onNoted(1);
   work.onApplied(applied("STORAGE_FULL", "interval"), micros(2));

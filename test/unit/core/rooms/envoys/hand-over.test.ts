@@ -81,7 +81,7 @@ test("LI-18 PL-10 who was promised a place by two bolts and took one is expected
   const { run } = verdict;
   const envoy = required(run.envoys.get(hostname), "it enrolled");
   const saved = required(envoy.saved, "it has a place");
-  const work = new Work(null, 0, 0);
+  const work = new Work({ work: null, unfinished: 0, isOnce: false }, 0);
   // It asked both, and neither reply arrived.
   for (const bolt of [run.bolt("b1"), run.bolt("b2")]) {
     const adoptionRequest = signAdoptionRequest({ ...saved.receipt.message, adopter: bolt.id }, envoy.signer);
