@@ -11,11 +11,15 @@ import type { Problem } from "../yaml/problem.ts";
 import { createProblem } from "../yaml/problem.ts";
 import { readStacks } from "./stacks.ts";
 import type { StacksReadResult } from "./stacks.ts";
+import { StacksFiles } from "./stacks-files.ts";
+import { filesFolder } from "../../core/policy/file-source.ts";
 
 /** The policy in the folder, or every problem. `shownAs`: the folder's name in problems. */
 export function readStacksFolder(folder: string, shownAs: string = folder): StacksReadResult {
   const found = findFiles(folder, shownAs);
-  return found.problems.length > 0 ? { ok: false, problems: found.problems } : readStacks(found.files, shownAs);
+  return found.problems.length > 0
+    ? { ok: false, problems: found.problems }
+    : readStacks(found.files, shownAs, new StacksFiles(folder));
 }
 
 interface FoundFiles {
@@ -43,6 +47,8 @@ function findFiles(folder: string, shownAs: string): FoundFiles {
       const path = inner === "" ? entry.name : `${inner}/${entry.name}`;
       // Files of editors and version control are skipped.
       if (entry.name.startsWith(".") || entry.name.endsWith("~")) continue;
+      // What lies there is read where a resource names it.
+      if (entry.isDirectory() && path === filesFolder) continue;
       if (entry.isFile()) take(path);
       else if (entry.isDirectory() && path === cratesFolder) walk(path);
       else addProblem(path, "Neither links nor further folders are read here.");

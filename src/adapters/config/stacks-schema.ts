@@ -8,6 +8,7 @@ import { policyLimits } from "../../core/policy/policy.ts";
 import { packageName, resourceLimits, serviceName } from "../../core/policy/resource.ts";
 import { isSchedule } from "../../core/policy/schedule.ts";
 import { textMatching, pattern } from "./value-types.ts";
+import { isSourcePath } from "../../core/policy/file-source.ts";
 
 const bytesOf = (text: string): number => new TextEncoder().encode(text).length;
 const bounded = (most: number): z.ZodString =>
@@ -57,18 +58,29 @@ const check = word
   .optional()
   .describe("A command that has to accept the new file before it replaces the old one; %s is its path.");
 
+const source = text
+  .refine(isSourcePath, "A source lies below files/ of stacks/, such as files/motd, and holds no `..`, `.` or `//`.")
+  .refine((value) => !value.includes("{{"), "A source is read when it is published, so its path takes no variables.")
+  .optional()
+  .describe("A file of stacks/ that has all that is in it, such as files/nginx.conf: any bytes, up to 16 MiB.");
+
 const file = z
   .strictObject({
     file: path.describe("Where the file is."),
     content: bounded(resourceLimits.contentBytes).optional().describe("All that is in it."),
+    source,
     check,
     ensure,
     ...ownership,
     ...relations,
   })
-  .refine((value) => value.ensure === "absent" || value.content !== undefined, {
+  .refine((value) => value.ensure === "absent" || value.content !== undefined || value.source !== undefined, {
     error: "A file that should be there needs its content.",
     path: ["file"],
+  })
+  .refine((value) => value.content === undefined || value.source === undefined, {
+    error: "A file has its content or a source, not both.",
+    path: ["source"],
   })
   .refine((value) => value.ensure === "present" || value.check === undefined, {
     error: "There is nothing to check when the file should be absent.",

@@ -28,6 +28,7 @@ import type { LoadedCrate } from "./stacks-check.ts";
 import { crateOf, variablesOf } from "./stacks-crate.ts";
 import { crateFile, envoysFile } from "./stacks-schema.ts";
 import type { EnvoysFile } from "./stacks-schema.ts";
+import { StacksFiles } from "./stacks-files.ts";
 
 /** A policy as it is published. */
 export interface StacksRead {
@@ -45,7 +46,11 @@ const isText: IsText = (path) => path.at(-2) === "variables";
 const problemsMax = 200;
 
 /** `shownAs`: the folder's name in problems. Files that are neither envoys.vgo nor a crate are problems. */
-export function readStacks(files: readonly SourceFile[], shownAs: string): StacksReadResult {
+export function readStacks(
+  files: readonly SourceFile[],
+  shownAs: string,
+  stacksFiles: StacksFiles = new StacksFiles(null),
+): StacksReadResult {
   const problems: Problem[] = [];
   const addProblem = (path: string, message: string): void =>
     void problems.push(createProblem(code, `${shownAs}/${path}`, { line: 1, column: 1 }, [], { message }));
@@ -66,7 +71,8 @@ export function readStacks(files: readonly SourceFile[], shownAs: string): Stack
       continue;
     }
     const read = readYaml(text, { file: `${shownAs}/${path}`, schema: crateFile, limits, isText });
-    if (read.ok) crates.set(name, loadCrate(crateOf(name, read.value), read.problemAt));
+    if (read.ok)
+      crates.set(name, loadCrate(stacksFiles.resolve(crateOf(name, read.value), read, problems), read.problemAt));
     else unread.add(name);
     if (!read.ok) problems.push(...read.problems);
   }

@@ -6,8 +6,9 @@
  * Modes are those the file is created with, never widened or narrowed later (T50). A failed fsync is reported, not
  * retried (T53). One process writes a data directory, see lockfile.ts.
  */
+import { createHash } from "node:crypto";
 import { closeSync, constants, fstatSync, fsyncSync, ftruncateSync, mkdirSync, openSync, readSync } from "node:fs";
-import { renameSync, rmSync, writeSync } from "node:fs";
+import { renameSync, rmSync, statfsSync, writeSync } from "node:fs";
 import type { Stats } from "node:fs";
 import { dirname, join, basename } from "node:path";
 import { quoted } from "../../core/kernel/text.ts";
@@ -88,6 +89,27 @@ export function loadFile(path: string, limitBytes: number, check?: StatusCheck):
 export function loadText(path: string, limitBytes: number, check?: StatusCheck): string | undefined {
   const bytes = loadFile(path, limitBytes, check);
   return bytes === undefined ? undefined : Buffer.from(bytes).toString("utf8");
+}
+
+const hashedAtOnce = 65_536;
+
+/** SHA-256 of the first `size` bytes of an open file, in hex; it is never in memory as a whole. */
+export function digestOfOpen(descriptor: number, size: number): string {
+  const hash = createHash("sha256");
+  const buffer = Buffer.allocUnsafe(Math.min(size, hashedAtOnce));
+  for (let at = 0; at < size;) {
+    const count = readSync(descriptor, buffer, 0, Math.min(buffer.length, size - at), at);
+    if (count === 0) break;
+    hash.update(buffer.subarray(0, count));
+    at += count;
+  }
+  return hash.digest("hex");
+}
+
+/** Whether the disk of this folder has so many bytes free, or does not tell. */
+export function hasRoomFor(folder: string, bytes: number): boolean {
+  const { bavail, blocks, bsize } = statfsSync(folder);
+  return blocks === 0 || bavail * bsize >= bytes;
 }
 
 /** Makes the folder, and missing ones above it, with the mode; one that is there stays as it is. */

@@ -1,14 +1,15 @@
-/** The differences between two policies by name: lines, crates and their resources. */
+/** The differences between two policies by name: lines, crates, their resources, and files. */
 import { encodeCatalog } from "./codec.ts";
 import { catalogFingerprint } from "./live.ts";
 import type { Crate, Policy, PolicyLine } from "./policy.ts";
-import type { Resource } from "./resource.ts";
+import type { FileSource, Resource } from "./resource.ts";
 import { resourceId } from "./resource.ts";
+import { filesOf } from "./file-source.ts";
 
 export interface PolicyChange {
   readonly what: "added" | "removed" | "changed";
-  readonly of: "line" | "crate" | "resource";
-  /** A pattern, the name of a crate, or `crate: resource`. */
+  readonly of: "line" | "crate" | "resource" | "file";
+  /** A pattern, the name of a crate, `crate: resource`, or a path below stacks/. */
   readonly name: string;
 }
 
@@ -20,11 +21,12 @@ export interface PolicyDifference {
   readonly more: number;
 }
 
-/** Lines first, then crates, each with its resources. */
+/** Lines first, then crates, each with its resources, then the files that are their sources. */
 export function policyDifference(before: Policy | null, after: Policy): PolicyDifference {
   const changes = [
     ...lineChanges(before?.lines ?? [], after.lines),
     ...crateChanges(before?.crates ?? [], after.crates),
+    ...changesOf("file", filesByPath(before), filesByPath(after), ({ digest }) => digest),
   ];
   return { changes: changes.slice(0, changesMax), more: Math.max(0, changes.length - changesMax) };
 }
@@ -80,6 +82,10 @@ const lineName = ({ match }: PolicyLine): string => match;
 
 function resourcesOf(crate: Crate | undefined): ReadonlyMap<string, Resource> {
   return byName(crate?.resources ?? [], resourceId);
+}
+
+function filesByPath(policy: Policy | null): ReadonlyMap<string, FileSource> {
+  return byName(policy === null ? [] : filesOf(policy), ({ path }) => path);
 }
 
 function crateText({ variables, resources }: Crate): string {

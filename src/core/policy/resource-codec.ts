@@ -6,6 +6,7 @@ import { growingCodec } from "./later-fields.ts";
 import type { GrowingCodec, KindForm, LaterField } from "./later-fields.ts";
 import type { Ensure, Resource } from "./resource.ts";
 import { resourceLimits } from "./resource.ts";
+import { fileSource } from "./file-source.ts";
 
 const { textBytes, contentBytes, relations, removals, timeoutS } = resourceLimits;
 const text = textOf(textBytes);
@@ -47,7 +48,10 @@ interface Form<K extends Resource["kind"]> {
 const forms: { readonly [K in Resource["kind"]]: Form<K> } = {
   file: {
     fields: { path: text, ensure, content, ...owned, ...related },
-    later: { check: { number: 1, level: 2, codec: text } },
+    later: {
+      check: { number: 1, level: 2, codec: text },
+      source: { number: 2, level: 3, codec: fileSource },
+    },
   },
   directory: { fields: { path: text, ensure, ...owned, ...related }, later: {} },
   symlink: { fields: { path: text, ensure, target: text, ...related }, later: {} },

@@ -24,11 +24,22 @@ export interface Ownership {
   readonly group: string | null;
 }
 
+/** A file of stacks/files. */
+export interface FileSource {
+  /** As it is written: `files/nginx.conf`. */
+  readonly path: string;
+  /** SHA-256 of its bytes, 64 hex digits. */
+  readonly digest: string;
+  readonly size: number;
+}
+
 export interface FileResource extends Relations, Ownership {
   readonly kind: "file";
   readonly path: string;
   readonly ensure: Ensure;
   readonly content: string;
+  /** The file whose bytes are the content. */
+  readonly source?: FileSource;
   /** A shell command that has to accept the new file before it replaces the old one; `%s` is its path. */
   readonly check?: string;
 }

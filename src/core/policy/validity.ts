@@ -6,6 +6,7 @@ import { parsePattern } from "../pattern/glob.ts";
 import type { Policy } from "./policy.ts";
 import { excessOf } from "./weight.ts";
 import type { Excess } from "./weight.ts";
+import { filesFault } from "./file-source.ts";
 
 /** Valid names of crates and their files. */
 export const crateName: RegExp = /^[a-z0-9][a-z0-9_-]{0,62}$/u;
@@ -35,7 +36,7 @@ export function policyFault(policy: Policy): string | null {
     paths.add(path);
   }
   const [excess] = excessOf(policy);
-  return excess === undefined ? null : excessText(excess, policy);
+  return excess === undefined ? filesFault(policy) : excessText(excess, policy);
 }
 
 function excessText(excess: Excess, { lines }: Policy): string {

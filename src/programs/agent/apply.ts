@@ -31,6 +31,8 @@ import { createProgramRunner } from "./resources/program.ts";
 import type { RunProgram } from "./resources/program.ts";
 import type { CheckResult, ResourceContext } from "./resources/context.ts";
 import { refusalOf, refusalLine } from "./resources/resource-refusal.ts";
+import { SourceCache } from "./resources/source-cache.ts";
+import type { Download } from "./resources/source-cache.ts";
 
 export interface ApplyOptions {
   /** The folder that stands for `/`; null: the whole machine. */
@@ -48,6 +50,8 @@ export interface ApplyOptions {
   readonly cancel: AbortSignal | null;
   /** Gets the steps that end this very agent, to be taken once the run is reported (RS-26). */
   readonly defer: (step: DeferredStep) => void;
+  /** Fetches the files that resources name by `source`; a dry run fetches none. */
+  readonly download?: Download;
   /** Runs programs; those of this machine unless given. */
   readonly run?: RunProgram;
   /** Called after each resource, with details that are not cut to the size of a run. */
@@ -103,7 +107,9 @@ class ApplyRun {
     this.#refreshes = refreshes;
     const run = options.run ?? createProgramRunner(options.cancel, options.shutdown);
     const paths = { created: this.#created, removed: this.#removed };
-    this.#ctx = { tree, run, accounts: new Accounts(run), apt: new Apt(run), ...paths, catalog };
+    const cache = options.stateFolder === null ? null : new SourceCache(options.stateFolder);
+    const sources = { cache, download: options.dryRun ? null : (options.download ?? null) };
+    this.#ctx = { tree, run, accounts: new Accounts(run), apt: new Apt(run), ...paths, catalog, sources };
   }
 
   async apply(id: string, resource: Resource): Promise<Verdict> {

@@ -151,7 +151,7 @@ function Chosen({ version }: { version: string }): JSX.Element {
       {current !== null ? (
         <ChangeTable of={current} />
       ) : (
-        <Waiting columns={["Change", "Crate or line"]} about={changes} />
+        <Waiting columns={["Change", "Crate, line or file"]} about={changes} />
       )}
       <Cli>{commandFor("vigocli config diff", version)}</Cli>
       {current !== null && !current.version.isLive && current.version.isHeld && (

@@ -10,6 +10,7 @@ import { checkPackage } from "./package.ts";
 import { checkService } from "./service.ts";
 import type { CheckResult, ResourceContext } from "./context.ts";
 import { checkSymlink } from "./symlink.ts";
+import { checkSourcedFile } from "./sourced-file.ts";
 
 export async function checkResource(
   resource: Resource,
@@ -18,7 +19,8 @@ export async function checkResource(
 ): Promise<CheckResult> {
   switch (resource.kind) {
     case "file":
-      return checkFile(resource, ctx);
+      if (resource.source === undefined || resource.ensure === "absent") return checkFile(resource, ctx);
+      return checkSourcedFile(resource, resource.source, ctx);
     case "directory":
       return checkDirectory(resource, ctx);
     case "symlink":

@@ -13,6 +13,7 @@ import type { Apt } from "./apt.ts";
 import { MissingFolder } from "./file-tree.ts";
 import type { FileTree, EntryLocation } from "./file-tree.ts";
 import type { RunProgram } from "./program.ts";
+import type { Download, SourceCache } from "./source-cache.ts";
 
 export interface ResourceContext {
   readonly tree: FileTree;
@@ -25,6 +26,8 @@ export interface ResourceContext {
   /** All resources of this machine. */
   readonly catalog: readonly Resource[];
   readonly apt: Apt;
+  /** Where files with a `source` come from. Without `download`, as in a dry run, the cache is only read. */
+  readonly sources: { readonly cache: SourceCache | null; readonly download: Download | null };
 }
 
 export type CheckResult =

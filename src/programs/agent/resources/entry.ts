@@ -14,7 +14,7 @@ import { join } from "node:path";
 import { sha256Hex } from "../../../core/kernel/digest.ts";
 import { encodeUtf8 } from "../../../core/kernel/utf8.ts";
 import { quoted } from "../../../core/kernel/text.ts";
-import { makeFile, writeAll } from "../../../adapters/os/files.ts";
+import { digestOfOpen, makeFile, writeAll } from "../../../adapters/os/files.ts";
 import { Refused, systemCode } from "../../../adapters/os/refused.ts";
 import { copyAttributes, openModel } from "./attributes.ts";
 import { openedPath } from "./file-tree.ts";
@@ -67,6 +67,11 @@ export function readEntry(
     }
     return { bytes: bytes.subarray(0, length), status };
   });
+}
+
+/** SHA-256 of a regular file of this size, in hex. */
+export function digestOfEntry(location: EntryLocation, size: number): string {
+  return withEntry(location, constants.O_RDONLY, (descriptor) => digestOfOpen(descriptor, size));
 }
 
 /** Writes a whole file or nothing; on disk when this returns. */

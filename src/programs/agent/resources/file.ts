@@ -11,7 +11,7 @@ import { modeText, requireSettableRights, rightsDifferences, rightsFor, wantedRi
 import { ok, checkPath } from "./context.ts";
 import type { CheckResult, ResourceContext } from "./context.ts";
 
-const newFileMode = 0o644;
+export const newFileMode = 0o644;
 
 export async function checkFile(resource: FileResource, ctx: ResourceContext): Promise<CheckResult> {
   if (resource.ensure === "absent") return checkAbsentFile(resource.path, ctx);
@@ -43,9 +43,13 @@ export function writingOf(
       writeEntry(at, content, rights);
     });
   if (check === undefined) return { preview: diff, apply: write };
-  const preview = [escapeUnsafe(`first has to be accepted by: ${check}`), diff].filter((part) => part !== "");
   const apply = (): Promise<void> => requireAccepted(check, path, { content, rights }, ctx).then(write);
-  return { preview: preview.join("\n"), apply };
+  return { preview: previewOf({ check }, diff), apply };
+}
+
+export function previewOf({ check }: { readonly check?: string }, diff: string): string {
+  if (check === undefined) return diff;
+  return [escapeUnsafe(`first has to be accepted by: ${check}`), diff].filter((part) => part !== "").join("\n");
 }
 
 export function checkAbsentFile(path: string, ctx: ResourceContext): CheckResult {

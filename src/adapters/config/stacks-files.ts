@@ -1,0 +1,94 @@
+/** Gives each `source:` of a crate the digest and size of its file in stacks/files. Other files there are not read. */
+import { closeSync, fstatSync, readdirSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { closestWord } from "../../core/kernel/text.ts";
+import { fileLimits } from "../../core/policy/file-source.ts";
+import type { Crate } from "../../core/policy/policy.ts";
+import type { FileSource, Resource } from "../../core/policy/resource.ts";
+import { digestOfOpen } from "../os/files.ts";
+import { NotPlain, openPlainFile } from "../os/plain-file.ts";
+import { systemCode } from "../os/refused.ts";
+import type { Complaint, Problem } from "../yaml/problem.ts";
+import type { YamlFile } from "../yaml/read-yaml.ts";
+import type { CrateFile } from "./stacks-schema.ts";
+
+const missing = "There is no such file in stacks/.";
+
+export class StacksFiles {
+  readonly #folder: string | null;
+  readonly #found = new Map<string, FileSource | Complaint>();
+  #totalBytes = 0;
+
+  /** `folder`: stacks/; null for crates that lie on no disk. */
+  constructor(folder: string | null) {
+    this.#folder = folder;
+  }
+
+  /** The crate with the sources that its file names; what is wrong with them is added to `problems`. */
+  resolve(crate: Crate, { value, problemAt }: YamlFile<CrateFile>, problems: Problem[]): Crate {
+    const resources = crate.resources.map((resource, at): Resource => {
+      const form = value.resources[at];
+      const path = form !== undefined && "file" in form ? form.source : undefined;
+      // The source of a file that is taken away may be gone already.
+      if (path === undefined || resource.kind !== "file" || resource.ensure === "absent") return resource;
+      const source = this.#found.get(path) ?? this.#withFile(path, (descriptor) => this.#measure(path, descriptor));
+      this.#found.set(path, source);
+      if ("digest" in source) return { ...resource, source };
+      problems.push(problemAt(["resources", at, "source"], { ...source, value: path }));
+      return resource;
+    });
+    return { ...crate, resources };
+  }
+
+  #measure(path: string, descriptor: number): FileSource | Complaint {
+    const { size } = fstatSync(descriptor);
+    const advice = "bring it as a package, or fetch it by a command";
+    if (size > fileLimits.bytes) {
+      return {
+        message: `This file has ${size} bytes, and a source at most ${limitText(fileLimits.bytes)}; ${advice}.`,
+      };
+    }
+    if (this.#totalBytes + size > fileLimits.totalBytes) {
+      return { message: `With this file all sources have more than ${limitText(fileLimits.totalBytes)}; ${advice}.` };
+    }
+    this.#totalBytes += size;
+    return { path, digest: digestOfOpen(descriptor, size), size };
+  }
+
+  #withFile<T>(path: string, use: (descriptor: number) => T): T | Complaint {
+    if (this.#folder === null) return { message: missing };
+    try {
+      const descriptor = openPlainFile(this.#folder, path);
+      try {
+        return use(descriptor);
+      } finally {
+        closeSync(descriptor);
+      }
+    } catch (caught) {
+      return complaintOf(caught, this.#folder, path);
+    }
+  }
+}
+
+function limitText(bytes: number): string {
+  return `${bytes} bytes (${bytes / 1_048_576} MiB)`;
+}
+
+function complaintOf(caught: unknown, folder: string, path: string): Complaint {
+  if (caught instanceof NotPlain) return { message: `A source is a plain file, and ${caught.message}.` };
+  const code = systemCode(caught);
+  if (code === undefined) throw caught;
+  if (code === "EACCES" || code === "EPERM")
+    return { message: "The user of vigosrv may not read this file; give it to that user." };
+  if (code !== "ENOENT" && code !== "ENOTDIR") return { message: `This file cannot be read: ${code}.` };
+  const suggestion = closestWord(path, neighborsOf(folder, path));
+  return { message: missing, ...(suggestion === undefined ? {} : { suggestion }) };
+}
+
+function neighborsOf(folder: string, path: string): readonly string[] {
+  try {
+    return readdirSync(join(folder, dirname(path))).map((name) => `${dirname(path)}/${name}`);
+  } catch {
+    return [];
+  }
+}
