@@ -33,6 +33,9 @@ const catalog = fc.uniqueArray(resource, {
   maxLength: 10,
 });
 
+/** Several resources may have one path, and each finds what the others left. */
+const meeting = fc.uniqueArray(resource, { selector: resourceId, minLength: 5, maxLength: 20, size: "max" });
+
 test("RS-1 a second run finds ok what the first made, and a third what the second made", async () => {
   await fc.assert(
     fc.asyncProperty(catalog, async (resources) => {
@@ -53,18 +56,15 @@ test("RS-1 a second run finds ok what the first made, and a third what the secon
   );
 });
 
-test("RS-4 a dry run leaves the tree as it is, and foresees what the run then does", async () => {
+test("RS-4 DY-1 a dry run leaves the tree as it is, and foresees what the run then does", async () => {
   await fc.assert(
-    fc.asyncProperty(catalog, catalog, async (before, resources) => {
+    fc.asyncProperty(catalog, meeting, async (before, resources) => {
       await inRoot(async (root) => {
         await applyIn(root, before);
         const tree = treeOf(root);
         const foreseen = await resultsById(root, resources, true);
         expect(treeOf(root)).toBe(tree);
-        const first = [...foreseen][0];
-        const done = await resultsById(root, resources);
-        // What comes later may depend on what a dry run has not made; the first resource depends on nothing.
-        if (first !== undefined) expect(done.get(first[0])).toBe(first[1]);
+        expect([...foreseen]).toEqual([...(await resultsById(root, resources))]);
       });
     }),
     { numRuns: 40 },

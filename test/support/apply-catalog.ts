@@ -1,5 +1,5 @@
 /** Applies resources in a root of the test's own, and makes resources with nothing in them but what is said. */
-import type { ResourceOutcome, ResourceResult } from "../../src/core/fleet-model/run.ts";
+import type { ResourceOutcome } from "../../src/core/fleet-model/run.ts";
 import { apply } from "../../src/programs/agent/apply.ts";
 import type { ApplyOptions, ApplyResult } from "../../src/programs/agent/apply.ts";
 import type { RefreshStore } from "../../src/programs/agent/resources/pending-refreshes.ts";
@@ -65,7 +65,7 @@ export async function resultsIn(
   over: Partial<ApplyOptions> = {},
 ): Promise<string[]> {
   const results: string[] = [];
-  const tell = (_id: string, result: ResourceResult, detail: string): void =>
+  const tell = (_id: string, result: string, detail: string): void =>
     void results.push(result === "failed" ? `failed ${detail.split(":")[0]}` : result);
   const { error } = await applyIn(root, resources, { ...over, onResult: tell });
   return error === null ? results : [...results, `error ${error.split(":")[0]}`];

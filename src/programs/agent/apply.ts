@@ -4,21 +4,23 @@
  *
  *   fill in the machine's own variables -> for each resource, in order:
  *     a dependency failed or was skipped  -> skipped
+ *     a dry run                           -> dry-run/forecast.ts; nothing is touched
  *     check -> as wanted                  -> ok
- *           -> differs, dry run           -> changed, with a preview; nothing is touched
  *           -> differs                    -> save its notifications as pending -> change it -> changed
  *           -> an error                   -> failed, and the run goes on
  *
  * No error of the machine is thrown (RS-5).
  */
 import { setImmediate } from "node:timers/promises";
-import type { AppliedRun, ResourceResult } from "../../core/fleet-model/run.ts";
+import type { DryRunResult } from "../../core/fleet-model/dry-run.ts";
+import type { AppliedRun } from "../../core/fleet-model/run.ts";
 import { runLimits } from "../../core/fleet-model/run.ts";
 import type { EnvoyVariable } from "../../core/policy/fill.ts";
 import type { Resource } from "../../core/policy/resource.ts";
 import { resourceId } from "../../core/policy/resource.ts";
 import { ApplyReport, cutBytes } from "./apply-report.ts";
 import { fillCatalog } from "./apply-values.ts";
+import { Forecast } from "./dry-run/forecast.ts";
 import { Accounts } from "./resources/accounts.ts";
 import { Apt } from "./resources/apt.ts";
 import { StillRunning } from "./resources/program-result.ts";
@@ -26,7 +28,6 @@ import { checkResource, subjectOf } from "./resources/check-resource.ts";
 import { PendingRefreshes } from "./resources/pending-refreshes.ts";
 import type { RefreshStore } from "./resources/pending-refreshes.ts";
 import { FileTree } from "./resources/file-tree.ts";
-import { foldersAbove } from "./resources/parent-folders.ts";
 import { createProgramRunner } from "./resources/program.ts";
 import type { RunProgram } from "./resources/program.ts";
 import type { CheckResult, ResourceContext } from "./resources/context.ts";
@@ -40,6 +41,8 @@ export interface ApplyOptions {
   /** The folder of the agent's own state (RS-20). */
   readonly stateFolder: string | null;
   readonly dryRun: boolean;
+  /** What a dry run finds leaves the machine, so it holds no lines of files that are not for everybody (DY-11). */
+  readonly isRemote?: boolean;
   /** The machine's own variables (RS-18). */
   readonly values: Readonly<Record<EnvoyVariable, string>>;
   /** Keeps pending refreshes across a crash. */
@@ -55,7 +58,7 @@ export interface ApplyOptions {
   /** Runs programs; those of this machine unless given. */
   readonly run?: RunProgram;
   /** Called after each resource, with details that are not cut to the size of a run. */
-  readonly onResult?: (id: string, result: ResourceResult, detail: string) => void;
+  readonly onResult?: (id: string, result: DryRunResult, detail: string) => void;
 }
 
 /** Has systemd restart or stop this very agent, without waiting for it. Throws `Refused` when systemd refuses. */
@@ -65,7 +68,7 @@ export type DeferredStep = () => Promise<void>;
 export type ApplyResult = Pick<AppliedRun, "counts" | "outcomes" | "error">;
 
 interface Verdict {
-  readonly result: ResourceResult;
+  readonly result: DryRunResult;
   readonly detail: string;
 }
 
@@ -80,7 +83,7 @@ export async function apply(resources: readonly Resource[], options: ApplyOption
     for (const resource of ordered) {
       const id = resourceId(resource);
       const { result, detail } = await run.apply(id, resource);
-      report.add(id, result, detail);
+      report.add(id, result === "unknown" ? "changed" : result, detail);
       options.onResult?.(id, result, detail);
       // A long catalog must not block the rest of this process.
       await setImmediate();
@@ -97,23 +100,22 @@ class ApplyRun {
   readonly #options: ApplyOptions;
   readonly #refreshes: PendingRefreshes;
   readonly #ctx: ResourceContext;
-  /** Paths that a dry run would have created and removed by now. */
-  readonly #created = new Set<string>();
-  readonly #removed = new Set<string>();
-  readonly #results = new Map<string, ResourceResult>();
+  readonly #forecast: Forecast | null;
+  readonly #results = new Map<string, DryRunResult>();
 
   constructor(options: ApplyOptions, tree: FileTree, refreshes: PendingRefreshes, catalog: readonly Resource[]) {
     this.#options = options;
     this.#refreshes = refreshes;
     const run = options.run ?? createProgramRunner(options.cancel, options.shutdown);
-    const paths = { created: this.#created, removed: this.#removed };
     const cache = options.stateFolder === null ? null : new SourceCache(options.stateFolder);
     const sources = { cache, download: options.dryRun ? null : (options.download ?? null) };
-    this.#ctx = { tree, run, accounts: new Accounts(run), apt: new Apt(run), ...paths, catalog, sources };
+    this.#ctx = { tree, run, accounts: new Accounts(run), apt: new Apt(run), catalog, sources };
+    this.#forecast = options.dryRun ? new Forecast(this.#ctx, refreshes, options.isRemote === true) : null;
   }
 
   async apply(id: string, resource: Resource): Promise<Verdict> {
-    const verdict = this.#skipped(resource) ?? (await this.#try(id, resource));
+    const verdict =
+      this.#skipped(resource) ?? (await (this.#forecast?.foresee(id, resource) ?? this.#try(id, resource)));
     this.#results.set(id, verdict.result);
     return verdict;
   }
@@ -135,22 +137,10 @@ class ApplyRun {
         this.#refreshes.remove(id);
         return { result: "ok", detail: "" };
       }
-      return this.#options.dryRun ? this.#preview(resource, check) : await this.#change(id, resource, check);
+      return await this.#change(id, resource, check);
     } catch (caught) {
       return this.#failed(resource, caught);
     }
-  }
-
-  #preview(resource: Resource, { summary, preview }: CheckResult & { type: "differs" }): Verdict {
-    if ("path" in resource) {
-      const path = this.#ctx.tree.shown(resource.path);
-      if (resource.ensure === "absent" && resource.kind !== "line") this.#removed.add(path);
-      else if (resource.kind === "directory" || resource.kind === "symlink")
-        for (const folder of [...foldersAbove(path), path]) this.#created.add(folder);
-    }
-    this.#refreshes.add(resource.notify);
-    const detail = preview === undefined || preview === "" ? summary : `${summary}\n${preview}`;
-    return { result: "changed", detail };
   }
 
   async #change(
@@ -197,10 +187,6 @@ class ApplyRun {
   }
 
   #failed(resource: Resource, caught: unknown): Verdict {
-    const detail = refusalLine(refusalOf(subjectOf(resource), caught), this.#options.dryRun);
-    // A dry run has not made its dependencies; that may be the only reason for the failure.
-    const waitsFor = this.#options.dryRun && resource.dependsOn.find((id) => this.#results.get(id) === "changed");
-    if (typeof waitsFor !== "string") return { result: "failed", detail };
-    return { result: "changed", detail: `depends on ${waitsFor}, which is not applied in a dry run; now: ${detail}` };
+    return { result: "failed", detail: refusalLine(refusalOf(subjectOf(resource), caught)) };
   }
 }

@@ -6,23 +6,22 @@
  *     |  --differs-> apply(), unless the run is dry
  *     '-- throws `Refused` or an error of a system call: the resource failed
  */
-import { dirname } from "node:path";
 import type { Ensure, Resource } from "../../../core/policy/resource.ts";
 import type { Accounts } from "./accounts.ts";
 import type { Apt } from "./apt.ts";
+import type { Rights } from "./entry.ts";
 import { MissingFolder } from "./file-tree.ts";
 import type { FileTree, EntryLocation } from "./file-tree.ts";
 import type { RunProgram } from "./program.ts";
 import type { Download, SourceCache } from "./source-cache.ts";
 
+/** The files of the machine; in a dry run as earlier resources would have left them. */
+export type Tree = Pick<FileTree, "root" | "shown" | "within" | "inFolder">;
+
 export interface ResourceContext {
-  readonly tree: FileTree;
+  readonly tree: Tree;
   readonly accounts: Accounts;
   readonly run: RunProgram;
-  /** Folders and links that a dry run would have created by now, as `tree.shown` writes them. */
-  readonly created: ReadonlySet<string>;
-  /** Entries that a dry run would have removed by now. */
-  readonly removed: ReadonlySet<string>;
   /** All resources of this machine. */
   readonly catalog: readonly Resource[];
   readonly apt: Apt;
@@ -30,14 +29,30 @@ export interface ResourceContext {
   readonly sources: { readonly cache: SourceCache | null; readonly download: Download | null };
 }
 
+/** An entry as a change leaves it. `bytes`: the content, null where it is not at hand, or the target of a link. */
+export type EntryChange = { readonly path: string } & (
+  | { readonly kind: "absent" }
+  | { readonly kind: "directory"; readonly rights: Rights }
+  | { readonly kind: "file"; readonly rights: Rights; readonly bytes: Uint8Array | null }
+  | { readonly kind: "symlink"; readonly bytes: Buffer }
+);
+
+/** The packages that apt installs for a change, and those that it removes beside the one of the resource. */
+export type PackageEffects = Readonly<
+  Record<"installs" | "others", readonly { readonly name: string; readonly version: string }[]>
+>;
+
 export type CheckResult =
   | { readonly type: "ok" }
   | {
       readonly type: "differs";
       /** The difference on one line; never the content of a file. */
       readonly summary: string;
-      /** Details for a dry run, in lines. Throws `Refused` for a failure that a run might put right by itself. */
+      /** Details for a dry run, in lines. Throws `Refused` for a failure, `Unforeseeable` where only a run tells. */
       readonly preview?: string;
+      /** What the change does to files and packages, for the rest of a dry run. */
+      readonly leaves?: readonly EntryChange[];
+      readonly packages?: PackageEffects | undefined;
       readonly apply: () => void | Promise<void>;
       /** Replaces `summary` after the change, where more is known then. */
       readonly finalSummary?: () => string;
@@ -47,10 +62,7 @@ export type CheckResult =
 
 export const ok: CheckResult = { type: "ok" };
 
-/**
- * Checks a path. `check` gets null when the folder of the path is missing, and that is fine: the entry should be
- * absent, or a dry run would have created the folder by now.
- */
+/** Checks a path. `check` gets null when the entry should be absent and its folder is missing. */
 export function checkPath(
   ctx: ResourceContext,
   path: string,
@@ -61,7 +73,7 @@ export function checkPath(
     return ctx.tree.within(path, check);
   } catch (caught) {
     if (!(caught instanceof MissingFolder)) throw caught;
-    if (ensure === "absent" || ctx.created.has(dirname(ctx.tree.shown(path)))) return check(null);
+    if (ensure === "absent") return check(null);
     throw caught;
   }
 }

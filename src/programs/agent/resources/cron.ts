@@ -40,6 +40,12 @@ export async function checkCron(resource: CronResource, ctx: ResourceContext): P
       type: "differs",
       summary: "new job",
       preview: file.content.trimEnd(),
+      leaves: [
+        ...[...new Set([caught.folder ?? folder, folder])].map(
+          (made) => ({ kind: "directory", path: made, rights: folderRights }) as const,
+        ),
+        { kind: "file", path, rights: { ...folderRights, mode: 0o644 }, bytes: Buffer.from(file.content) },
+      ],
       apply: () => makeWithFolder(file, ctx),
     };
   }

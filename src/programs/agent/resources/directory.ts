@@ -5,7 +5,7 @@ import { setFolderRights, makeEntryFolder, removeEntry, requireEmpty } from "./e
 import { requireSafeFolderRights, statusOfKind } from "./entry.ts";
 import { modeText, requireSettableRights, rightsDifferences, rightsFor, wantedRights } from "./ownership.ts";
 import type { EntryLocation } from "./file-tree.ts";
-import { makeParents, missingParents } from "./parent-folders.ts";
+import { makeParents, missingParents, parentRights } from "./parent-folders.ts";
 import { ok, checkPath } from "./context.ts";
 import type { CheckResult, ResourceContext } from "./context.ts";
 
@@ -31,7 +31,9 @@ export async function checkDirectory(resource: DirectoryResource, ctx: ResourceC
         else setFolderRights(at, rights);
       });
     };
-    return { type: "differs", summary: differences.join("; "), apply };
+    const folders = [...parents.map((path) => ({ path, rights: parentRights })), { path: resource.path, rights }];
+    const leaves = folders.map((folder) => ({ kind: "directory", ...folder }) as const);
+    return { type: "differs", summary: differences.join("; "), leaves, apply };
   };
   return parents.length > 0 ? check(null) : checkPath(ctx, resource.path, "present", check);
 }
@@ -39,8 +41,8 @@ export async function checkDirectory(resource: DirectoryResource, ctx: ResourceC
 function checkAbsentDirectory({ path }: DirectoryResource, ctx: ResourceContext): CheckResult {
   return checkPath(ctx, path, "absent", (location) => {
     if (location === null || statusOfKind(location, "directory") === null) return ok;
-    requireEmpty(location, (inside) => ctx.removed.has(inside));
+    requireEmpty(location);
     const apply = (): void => ctx.tree.within(path, (at) => removeEntry(at, "directory"));
-    return { type: "differs", summary: "removed", apply };
+    return { type: "differs", summary: "removed", leaves: [{ kind: "absent", path }], apply };
   });
 }

@@ -20,6 +20,7 @@ import { copyAttributes, openModel } from "./attributes.ts";
 import { openedPath } from "./file-tree.ts";
 import type { EntryLocation } from "./file-tree.ts";
 import { isTrusted } from "./link-scope.ts";
+import { Unforeseeable } from "./resource-refusal.ts";
 
 export type EntryKind = "file" | "directory" | "symlink" | "other";
 
@@ -35,6 +36,7 @@ const safeFlags = constants.O_NOFOLLOW | constants.O_NONBLOCK;
 
 /** The status of the entry, null when there is none. */
 export function statusOf(location: EntryLocation): Stats | null {
+  if (location.planned !== undefined) return location.planned.status;
   try {
     return lstatSync(location.systemPath(location.name));
   } catch (caught) {
@@ -55,6 +57,11 @@ export function readEntry(
   location: EntryLocation,
   limitBytes: number,
 ): { readonly bytes: Buffer; readonly status: Stats } {
+  if (location.planned !== undefined) {
+    const { bytes, status } = location.planned;
+    if (bytes === null || status === null) throw new Unforeseeable(`the run writes ${location.path} first`);
+    return { bytes: bytes.subarray(0, limitBytes + 1), status };
+  }
   return withEntry(location, constants.O_RDONLY, (descriptor) => {
     const status = fstatSync(descriptor);
     if (!status.isFile()) throw pathTaken(location, kindOf(status), "file");
@@ -128,7 +135,7 @@ export function writeLink(location: EntryLocation, target: string): void {
 
 /** The text of the link. */
 export function linkTarget(location: EntryLocation): string {
-  return readlinkSync(location.systemPath(location.name));
+  return location.planned?.bytes?.toString() ?? readlinkSync(location.systemPath(location.name));
 }
 
 /** Makes a folder. A crash may leave it with narrower rights, which the next run corrects. */
@@ -155,6 +162,7 @@ export function setFolderRights(location: EntryLocation, rights: Rights): void {
  * rights would hand them its content.
  */
 export function requireSafeFolderRights(location: EntryLocation, rights: Rights): void {
+  if (location.planned?.hidesDisk === true) return;
   withEntry(location, constants.O_RDONLY | constants.O_DIRECTORY, (descriptor) =>
     requireSafeRights(location, descriptor, rights),
   );
@@ -185,20 +193,24 @@ export function removeEntry(location: EntryLocation, kind: "file" | "directory" 
   location.sync();
 }
 
-/** Throws `Refused` (FOLDER_NOT_EMPTY) at the first entry of the folder that `isRemoved` does not name. */
-export function requireEmpty(location: EntryLocation, isRemoved: (path: string) => boolean): void {
+/** Throws `Refused` (FOLDER_NOT_EMPTY) when anything lies in the folder. */
+export function requireEmpty(location: EntryLocation): void {
+  if (!hasEntries(location)) return;
+  const { path } = location;
+  const message = "The folder is not empty, and vigo does not remove its content; empty it first.";
+  throw new Refused({ code: "FOLDER_NOT_EMPTY", message, value: path, next: `ls -A ${quoted(path)}` });
+}
+
+function hasEntries(location: EntryLocation): boolean {
+  const planned = location.plannedInside?.();
+  if ([...(planned?.values() ?? [])].some(({ status }) => status !== null)) return true;
+  if (location.planned?.hidesDisk === true) return false;
   const folder = opendirSync(location.systemPath(location.name));
   try {
     for (let entry = folder.readSync(); entry !== null; entry = folder.readSync()) {
-      if (isRemoved(`${location.path}/${entry.name}`)) continue;
-      const message = "The folder is not empty, and vigo does not remove its content; empty it first.";
-      throw new Refused({
-        code: "FOLDER_NOT_EMPTY",
-        message,
-        value: location.path,
-        next: `ls -A ${quoted(location.path)}`,
-      });
+      if (planned?.has(entry.name) !== true) return true;
     }
+    return false;
   } finally {
     folder.closeSync();
   }
@@ -242,6 +254,7 @@ function discard(path: string): void {
 }
 
 function withEntry<T>(location: EntryLocation, flags: number, use: (descriptor: number) => T): T {
+  if (location.planned?.hidesDisk === true) throw new Unforeseeable(`the run writes ${location.path} first`);
   const descriptor = openSync(location.systemPath(location.name), flags | safeFlags);
   try {
     return use(descriptor);

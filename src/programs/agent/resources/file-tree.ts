@@ -20,7 +20,7 @@ import type { LinkScope } from "./link-scope.ts";
 const descriptors = "/proc/self/fd";
 /** O_PATH of Linux, which node:fs lacks: opens a folder that may be traversed but not listed. */
 const pathOnly = process.platform === "linux" ? 0o10000000 : 0;
-const linksMax = 40;
+export const linksMax = 40;
 
 /** The location of an entry in an existing folder; the entry itself may be missing. */
 export interface EntryLocation {
@@ -35,6 +35,19 @@ export interface EntryLocation {
   readonly sync: () => void;
   /** Whether users other than root and the agent can move another entry of root here. */
   readonly isExposed: () => boolean;
+  /** In a dry run: what earlier resources would have left here, and by name in this folder. */
+  readonly planned?: PlannedEntry | undefined;
+  readonly plannedInside?: () => ReadonlyMap<string, PlannedEntry>;
+}
+
+/** An entry that counts instead of the one on the disk. */
+export interface PlannedEntry {
+  /** Null: there is none. */
+  readonly status: Stats | null;
+  /** The content of a file where it is known, or the target of a link. */
+  readonly bytes: Buffer | null;
+  /** Nothing that lies below this path on the disk counts. */
+  readonly hidesDisk: boolean;
 }
 
 /** A path leads through a folder that does not exist. */
@@ -155,7 +168,7 @@ export class FileTree {
     const steps: WalkStep[] = [...names].reverse();
     let links = 0;
     for (let step = steps.pop(); step !== undefined; step = steps.pop()) {
-      if (typeof step === "object") requireSafe(path, step.scope, currentFolder(folders));
+      if (typeof step === "object") requireInScope(path, step.scope, statusOf(currentFolder(folders)));
       else if (step === "..") goUp(folders, 1);
       else {
         const opened = tryOpen(path, currentFolder(folders), step);
@@ -242,8 +255,9 @@ function readLink(folder: OpenFolder, name: string): { readonly target: string; 
   return { target, reach: linkScopeOf(statusOf(folder), [owner, lstatSync(at).uid]) };
 }
 
-function requireSafe(path: string, reach: LinkScope, folder: OpenFolder): void {
-  if (isInScope(reach, statusOf(folder))) return;
+/** Throws `Refused` (PATH_UNSAFE) unless a link may lead to this folder. */
+export function requireInScope(path: string, reach: LinkScope, folder: Stats): void {
+  if (isInScope(reach, folder)) return;
   const message = "Other users can replace a link in this path, and it leads outside their files; name the real path.";
   throw new Refused({ code: "PATH_UNSAFE", message, value: path, next: `namei -l ${quoted(path)}` });
 }

@@ -35,16 +35,17 @@ export function writingOf(
   { path, check }: { readonly path: string; readonly check?: string },
   { content, rights, diff }: { readonly content: Uint8Array; readonly rights: Rights; readonly diff: string },
   ctx: ResourceContext,
-): { readonly preview: string; readonly apply: () => void | Promise<void> } {
+): Pick<CheckResult & { type: "differs" }, "preview" | "leaves" | "apply"> {
   const write = (): void =>
     ctx.tree.within(path, (at) => {
       // It may have become another kind of entry since the first look.
       statusOfKind(at, "file");
       writeEntry(at, content, rights);
     });
-  if (check === undefined) return { preview: diff, apply: write };
+  const leaves = [{ kind: "file", path, rights, bytes: content }] as const;
+  if (check === undefined) return { preview: diff, leaves, apply: write };
   const apply = (): Promise<void> => requireAccepted(check, path, { content, rights }, ctx).then(write);
-  return { preview: previewOf({ check }, diff), apply };
+  return { preview: previewOf({ check }, diff), leaves, apply };
 }
 
 export function previewOf({ check }: { readonly check?: string }, diff: string): string {
@@ -57,7 +58,7 @@ export function checkAbsentFile(path: string, ctx: ResourceContext): CheckResult
     const current = location === null ? null : statusOfKind(location, "file");
     if (current === null) return ok;
     const apply = (): void => ctx.tree.within(path, (at) => removeEntry(at, "file"));
-    return { type: "differs", summary: `removed, ${current.size} bytes`, apply };
+    return { type: "differs", summary: `removed, ${current.size} bytes`, leaves: [{ kind: "absent", path }], apply };
   });
 }
 

@@ -16,6 +16,7 @@ const queryTimeoutS = 120;
 const outputBytesMax = 4_194_304;
 
 export interface PackagePlan {
+  readonly installs: readonly PackageVersion[];
   /** Removals beside the package of the resource. */
   readonly others: readonly PackageVersion[];
   /** All removals, each as `name:architecture`. */
@@ -38,12 +39,12 @@ export async function planOf(change: PackageChange, ctx: ResourceContext): Promi
   const next = isHeld ? "apt-mark showhold" : nextOf(change);
   const output = requireSuccess(result, "PACKAGE_FAILED", "apt-get cannot do it", name, next);
   const removals = [...output.matchAll(/^(?:Remv|Purg) (\S+) \[([^\]\s]+)\]/gmu)].map(packageVersionIn);
-  if (removals.length === 0) return { others: [], removed: [] };
+  const installs = [...output.matchAll(/^Inst (\S+) (?:\[[^\]]*\] )?\((\S+) /gmu)].map(packageVersionIn);
+  if (removals.length === 0) return { installs, others: [], removed: [] };
   const architecture = await nativeArchitecture(name, ctx);
   const others = removals.filter((one) => ensure === "present" || !matchesName(name, one.name, architecture));
-  const installs = [...output.matchAll(/^Inst (\S+) (?:\[[^\]]*\] )?\((\S+) /gmu)].map(packageVersionIn);
   await requireRemovable(change, others, installs, architecture, ctx);
-  return { others, removed: removals.flatMap((one) => withArchitecture(one.name, architecture)) };
+  return { installs, others, removed: removals.flatMap((one) => withArchitecture(one.name, architecture)) };
 }
 
 async function simulate({ options, args }: PackageChange, ctx: ResourceContext): Promise<ProgramResult> {

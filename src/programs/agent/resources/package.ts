@@ -7,6 +7,7 @@ import { requireSuccess } from "./program-result.ts";
 import { guardOptions, otherRemovals, planOf, requireAsPlanned } from "./package-plan.ts";
 import type { PackageChange, PackagePlan } from "./package-plan.ts";
 import type { ProgramResult } from "./program.ts";
+import { Unforeseeable } from "./resource-refusal.ts";
 import { ok } from "./context.ts";
 import type { CheckResult, ResourceContext } from "./context.ts";
 
@@ -16,6 +17,9 @@ const queryTimeoutS = 60;
 const apt = ["-q", "-y", "-o", "DPkg::Lock::Timeout=0"] as const;
 /** Unneeded packages stay, also where the machine's apt is configured to remove them. */
 const keepOthers = ["-o", "APT::Get::AutomaticRemove=false"] as const;
+
+const needsRepair = "dpkg has left it half done, and a run finishes that first";
+const needsNewLists = "no list of packages has it yet; a run fetches them, and installs it if a source offers it";
 
 /** A package in dpkg's database; `broken`: an earlier change stopped half way. */
 interface InstalledPackage {
@@ -43,7 +47,12 @@ export async function checkPackage(resource: PackageResource, ctx: ResourceConte
   return {
     type: "differs",
     summary,
+    packages: plan ?? undefined,
     get preview() {
+      if (foreseen === null) throw new Unforeseeable(current.state === "broken" ? needsRepair : needsNewLists);
+      if (foreseen instanceof Refused && ensure === "present" && isForWantOfPackages(foreseen)) {
+        throw new Unforeseeable(`a run fetches the lists of packages anew; with these, ${foreseen.refusal.message}`);
+      }
       if (foreseen instanceof Refused) throw foreseen;
       return otherRemovals(foreseen).join("\n");
     },

@@ -10,7 +10,7 @@ import type { ResourceContext } from "./context.ts";
 import { makeEntryFolder, statusOf } from "./entry.ts";
 import { MissingFolder } from "./file-tree.ts";
 
-const parentRights = { mode: 0o755, uid: null, gid: null } as const;
+export const parentRights = { mode: 0o755, uid: null, gid: null } as const;
 
 /** The folders to make first, from the top down. Throws `MissingFolder` where they are not to be made. */
 export function missingParents(path: string, ctx: ResourceContext): readonly string[] {
@@ -22,8 +22,7 @@ export function missingParents(path: string, ctx: ResourceContext): readonly str
     const above = foldersAbove(ctx.tree.shown(path));
     // Behind a link nobody has named the folder that is missing.
     if (first === null || !above.includes(first)) throw caught;
-    const missing = above.slice(above.indexOf(first)).filter((folder) => !ctx.created.has(folder));
-    if (missing.length === 0) return [];
+    const missing = above.slice(above.indexOf(first));
     const isMadeByOthers = missing.some((folder) => ctx.catalog.some((other) => makes(other, folder)));
     if (isMadeByOthers || ctx.tree.within(first, (location) => location.isExposed())) throw caught;
     return missing;

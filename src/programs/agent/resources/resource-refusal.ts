@@ -4,6 +4,9 @@ import { escapeUnsafe, quoted } from "../../../core/kernel/text.ts";
 import type { Refusal } from "../../../core/kernel/refusal.ts";
 import { Refused, storageRefusal, systemCode } from "../../../adapters/os/refused.ts";
 
+/** A dry run cannot tell what a run would do with the resource; the message says why. */
+export class Unforeseeable extends Error {}
+
 /** Error codes of the disk itself; any other code is about the path. */
 const diskCodes = new Set(["ENOSPC", "EDQUOT", "EROFS", "EACCES", "EPERM", "EIO"]);
 

@@ -50,7 +50,9 @@ export async function checkSourcedFile(
       await writingOf(resource, { content, rights, diff: "" }, ctx).apply();
     };
     const diff = isSame ? "" : diffText(ctx.tree.shown(path), found, source, content);
-    return { type: "differs", summary: summary(), finalSummary: summary, preview: previewOf(resource, diff), apply };
+    const leaves = [{ kind: "file", path, rights, bytes: content }] as const;
+    const preview = previewOf(resource, diff);
+    return { type: "differs", summary: summary(), finalSummary: summary, preview, leaves, apply };
   });
 }
 

@@ -16,7 +16,12 @@ export function checkSymlink({ path, ensure, target }: SymlinkResource, ctx: Res
     if (ensure === "absent") {
       if (current === null) return ok;
       const apply = (): void => ctx.tree.within(path, (at) => removeEntry(at, "symlink"));
-      return { type: "differs", summary: escapeUnsafe(`removed, it led to ${current}`), apply };
+      return {
+        type: "differs",
+        summary: escapeUnsafe(`removed, it led to ${current}`),
+        leaves: [{ kind: "absent", path }],
+        apply,
+      };
     }
     if (location !== null && current === writtenTarget(ctx, location, target)) return ok;
     const what = escapeUnsafe(current === null ? `new link to ${target}` : `target ${current} -> ${target}`);
@@ -25,7 +30,8 @@ export function checkSymlink({ path, ensure, target }: SymlinkResource, ctx: Res
         statusOfKind(at, "symlink");
         writeLink(at, writtenTarget(ctx, at, target));
       });
-    return { type: "differs", summary: what, apply };
+    const bytes = Buffer.from(location === null ? target : writtenTarget(ctx, location, target));
+    return { type: "differs", summary: what, leaves: [{ kind: "symlink", path, bytes }], apply };
   });
 }
 

@@ -155,18 +155,6 @@ test("RS-4 a dry run touches nothing and shows what would change, also below a f
   expect(pending.ids()).toEqual([]);
 });
 
-test("RS-4 in a dry run, what cannot be told before something it depends on is there says so", async () => {
-  const catalog = [
-    a("command", { name: "make user", run: "true" }),
-    a("file", { path: "/a", owner: "no-such-user", dependsOn: ["command make user"] }),
-  ];
-  const { outcomes } = await applyIn(tempFolder(), catalog, { dryRun: true });
-  expect(outcomes[1]).toMatchObject({ id: "file /a", result: "changed" });
-  expect(outcomes[1]?.detail).toContain(
-    "depends on command make user, which is not applied in a dry run; now: USER_UNKNOWN",
-  );
-});
-
 test("RS-5 a root that is not there is the error of the run", async () => {
   const missing = join(tempFolder(), "missing");
   const { error, counts } = await applyIn(missing, [a("file")]);

@@ -39,7 +39,7 @@ test.skipIf(!isDebian)("RS-15 what is there in any version, and what is absent, 
   expect(await resultsIn(null, catalog)).toEqual(["ok", "ok"]);
   expect(await resultsIn(null, [a("package", { name: "dpkg", version })])).toEqual(["ok"]);
   const other = await outcomeIn(null, a("package", { name: "dpkg", version: "9.9" }), { dryRun: true });
-  if (process.geteuid?.() === 0) expect(other?.detail).toBe(`${version} -> 9.9`);
+  if (process.geteuid?.() === 0) expect(other?.detail).toContain("no list of packages has it yet");
   else expect(other?.detail).toMatch(/^NEEDS_ROOT/);
 });
 

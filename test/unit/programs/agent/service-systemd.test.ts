@@ -22,9 +22,7 @@ test.skipIf(!canRunSystemd)(
     const kept = service({ running: true, enabled: true, dependsOn: [`file ${unitPath("probe")}`] });
 
     const [, foreseen] = machine.apply([sleeper(1_000), kept], true);
-    expect(foreseen).toMatch(
-      /^changed: depends on file \/etc\/.*, which is not applied in a dry run; now: SERVICE_UNKNOWN: /,
-    );
+    expect(foreseen).toMatch(/^unknown: the run changes \/etc\/systemd first/);
     expect(machine.apply([sleeper(1_000), kept])[1]).toBe("changed: enable; start");
     const started = state();
     expect(started).toMatch(/^active [0-9a-f]{32}$/);

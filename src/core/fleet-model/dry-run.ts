@@ -1,0 +1,57 @@
+/** Dry runs between an agent and its bolt: what the agent asks, the catalog that it gets, and what it found. */
+import type { Outcome } from "../kernel/refusal.ts";
+import type { Hostname } from "../pattern/hostname.ts";
+import type { ResourceResult } from "./run.ts";
+
+/** `unknown`: it depends on something that only a run shows. */
+export type DryRunResult = ResourceResult | "unknown";
+
+export interface DryRunOutcome {
+  readonly id: string;
+  readonly result: Exclude<DryRunResult, "ok">;
+  /** In lines; untrusted text, shown escaped. */
+  readonly detail: string;
+}
+
+export interface DryRunReport {
+  readonly counts: Readonly<Record<DryRunResult, number>>;
+  /** In the order of the run, as many as fit; those that are ok are only counted. */
+  readonly outcomes: readonly DryRunOutcome[];
+  /** Why not all of the catalog was looked at; null otherwise. */
+  readonly error: string | null;
+}
+
+export type DryRunQuestion =
+  /** For `vigo run --dry-run`. `version`: a number or the beginning of a row; null: the live one. */
+  | { readonly type: "published"; readonly hostname: Hostname; readonly version: string | null }
+  /** For the catalog of the job that a push has named. */
+  | { readonly type: "job"; readonly job: number }
+  | { readonly type: "result"; readonly job: number; readonly result: Outcome<DryRunReport> };
+
+/** A catalog to look at, and never to keep. */
+export interface DryRunCatalog {
+  /** The name that the bolt has made it for. */
+  readonly hostname: Hostname;
+  /** 0: it is of no published policy. */
+  readonly version: number;
+  readonly isLive: boolean;
+  /** Null: no line of the policy is for this machine. */
+  readonly catalog: Uint8Array | null;
+}
+
+/** The level from which agents take jobs. */
+export const dryRunLevel = 3;
+
+export const dryRunLimits = {
+  /** The time of an agent for a job, and how much of it may pass before the machine is free. */
+  machineMs: 60_000,
+  turnMs: 30_000,
+  /** Dry runs under way at a bolt, for its operators and again for its agents; each holds a catalog. */
+  jobs: 16,
+  /** Of a catalog between bolts; with its frame it stays under 64 KiB. */
+  pageBytes: 61_440,
+  /** Of all texts in a report. */
+  reportBytes: 49_152,
+  outcomes: 1_000,
+  versionBytes: 64,
+} as const;

@@ -1,0 +1,131 @@
+/**
+ * Why a run may find a resource otherwise than a dry run does (DY-2, DY-3). What happens to files is planned exactly;
+ * commands, packages and services do things that only a run shows. Each doubt is the end of a sentence for operators.
+ */
+import { basename } from "node:path";
+import type { CommandResource, Resource } from "../../../core/policy/resource.ts";
+import { resourceId } from "../../../core/policy/resource.ts";
+import { foldersAbove } from "../resources/parent-folders.ts";
+import type { PlannedTree } from "./planned-tree.ts";
+import { isConstant, pathsIn, readsOnlyNamed, wordsIn } from "./shell-text.ts";
+
+/** Failures that lie in the policy or in how the agent is run, so that nothing earlier in a run mends them. */
+const lasting = /_IN_ROOT$|NEEDS_ROOT$|_NAME$|^TEMPLATE_|^(?:MODE|LINE|CRON|TARGET)_BAD$/u;
+const alsoLasting: ReadonlySet<string> = new Set(["PATH_OWN", "LINK_LEAVES_ROOT", "NO_APT", "NO_SYSTEMD", "INTERNAL"]);
+/** Failures for want of something that a package may bring. */
+const wanting = /^NO_|_UNKNOWN$|^SERVICE_|^(?:LINE_NO_PLACE|PACKAGE_FAILED|NAME_SERVICE)$/u;
+
+const unitFolders = ["/etc/systemd", "/run/systemd", "/lib/systemd", "/usr/lib/systemd", "/usr/local/lib/systemd"];
+/** The files that decide about a failure, by the beginning of its code. */
+const settings: ReadonlyMap<string, readonly string[]> = new Map([
+  ["SERVICE", [...unitFolders, "/etc/init.d"]],
+  ["PACKAGE", ["/etc/apt"]],
+  ["USER", ["/etc/passwd", "/etc/nsswitch.conf"]],
+  ["GROUP", ["/etc/group", "/etc/nsswitch.conf"]],
+]);
+
+export class Doubts {
+  readonly #tree: PlannedTree;
+  /** The last resource of each sort that would or might change. `unseen`: of those whose effects are not planned. */
+  readonly #last: { [Sort in "any" | "unseen" | "command" | "install" | "removal" | "service"]?: string } = {};
+  /** Commands and packages that would or might change the machine. */
+  readonly #unseen = new Set<string>();
+  /** Paths and words in those commands, each with the last command that has it. */
+  readonly #named = new Map<string, string>();
+
+  constructor(tree: PlannedTree) {
+    this.#tree = tree;
+  }
+
+  /** Takes note of a resource that would or might change. */
+  add(resource: Resource, removesPackages: boolean): void {
+    const id = resourceId(resource);
+    this.#last.any = id;
+    if ("path" in resource || resource.kind === "cron") return;
+    this.#last.unseen = id;
+    if (resource.kind === "service") this.#last.service = id;
+    if (resource.kind === "package") {
+      this.#unseen.add(id);
+      if (resource.ensure === "present") this.#last.install = id;
+      if (resource.ensure === "absent" || removesPackages) this.#last.removal = id;
+    }
+    if (resource.kind !== "command") return;
+    this.#unseen.add(id);
+    this.#last.command = id;
+    const { run, cwd, creates } = resource;
+    for (const name of [...wordsIn(run), ...pathsIn(run, cwd, this.#tree.root), cwd, creates]) {
+      if (name !== null) this.#named.set(name, id);
+    }
+  }
+
+  /** Who may make a folder that is missing now. */
+  ofMissingFolder(resource: Resource, folder: string): string | null {
+    const { install, command, service } = this.#last;
+    return mayDo(this.#related(resource, folder) ?? install ?? command ?? service, `make ${folder}`);
+  }
+
+  /** Why a failure may be gone when its turn comes. */
+  ofFailure(resource: Resource, code: string): string | null {
+    if (lasting.test(code) || alsoLasting.has(code)) return null;
+    const { any, command, install, removal } = this.#last;
+    if (code === "GUARD_FAILED") return mayDo(any, "change what its guard says");
+    const byPackage = wanting.test(code) ? (install ?? removal) : removal;
+    const other = this.#related(resource, null) ?? byPackage ?? command;
+    return this.#ofSettings(code.split("_")[0] ?? "") ?? mayDo(other, "change what it finds");
+  }
+
+  /** Why a resource that is as it should be now, or that differs, may not when its turn comes. */
+  ofCheck(resource: Resource, differs: boolean): string | null {
+    if (resource.kind === "command") return this.#ofCommand(resource);
+    if ("path" in resource) {
+      // Whatever comes first, the machine ends up with this entry, which it has not now.
+      if (differs && resource.kind !== "line") return null;
+      return this.#ofPath(resource, resource.path);
+    }
+    if (resource.kind === "cron") return null;
+    const other = this.#named.get(resource.name) ?? (differs ? undefined : this.#related(resource, null));
+    if (resource.kind !== "package") return mayDo(other, "change it");
+    // What earlier packages do to this one, apt has said.
+    const byCommand = mayDo(this.#named.get(resource.name), "change it");
+    return byCommand ?? (differs && resource.ensure === "present" ? this.#ofSettings("PACKAGE") : null);
+  }
+
+  #ofPath(resource: Resource, path: string): string | null {
+    const related = this.#related(resource, path);
+    if (this.#tree.statusOf(path) !== null) return mayDo(related, `change ${path}`);
+    const { install, command } = this.#last;
+    return mayDo(related ?? install ?? command, `make ${path}`);
+  }
+
+  #ofCommand(resource: CommandResource): string | null {
+    const { creates, unless, onlyIf, cwd } = resource;
+    if (creates !== null) {
+      const doubt = this.#ofPath(resource, creates);
+      if (doubt !== null || this.#tree.statusOf(creates) !== null) return doubt;
+    }
+    const guards = [unless, onlyIf].flatMap((guard) => (guard === null || isConstant(guard) ? [] : [guard]));
+    const { any, unseen } = this.#last;
+    if (guards.length === 0 || any === undefined) return null;
+    const read = guards.flatMap((guard) => pathsIn(guard, cwd, this.#tree.root));
+    const changed = read.find((path) => this.#tree.isChanged(path));
+    if (changed !== undefined) return `the run changes ${changed} before its guard is asked`;
+    return mayDo(unseen ?? (guards.every(readsOnlyNamed) ? undefined : any), "change what its guard says");
+  }
+
+  #ofSettings(subject: string): string | null {
+    const changed = settings.get(subject)?.find((path) => this.#tree.isChanged(path));
+    return changed === undefined ? null : `the run changes ${changed} first`;
+  }
+
+  /** An earlier command that names the path or a folder above it, or a command or package that it depends on. */
+  #related({ dependsOn }: Resource, path: string | null): string | undefined {
+    const names = path === null ? [] : [path, basename(path), ...foldersAbove(path).toReversed()];
+    const name = names.find((one) => this.#named.has(one));
+    return name === undefined ? dependsOn.find((id) => this.#unseen.has(id)) : this.#named.get(name);
+  }
+}
+
+/** The doubt that an earlier resource raises; none without one. */
+export function mayDo(earlier: string | undefined, what: string): string | null {
+  return earlier === undefined ? null : `${earlier} comes first and may ${what}`;
+}

@@ -1,0 +1,111 @@
+/**
+ * The verdicts of a dry run (DY-1 to DY-4). Each resource gets the check of a real run, against the machine as earlier
+ * resources would have left it; what its change would leave is then planned instead of made.
+ *
+ *   check --ok, differs, fails--> anything earlier that only a run shows, and that bears on it? --no--> as checked
+ *                                                                                               --yes-> unknown
+ */
+import type { DryRunResult } from "../../../core/fleet-model/dry-run.ts";
+import { escapeUnsafe } from "../../../core/kernel/text.ts";
+import type { Resource } from "../../../core/policy/resource.ts";
+import { checkResource, subjectOf } from "../resources/check-resource.ts";
+import { ok } from "../resources/context.ts";
+import type { CheckResult, ResourceContext } from "../resources/context.ts";
+import { MissingFolder } from "../resources/file-tree.ts";
+import { parentRights } from "../resources/parent-folders.ts";
+import type { PendingRefreshes } from "../resources/pending-refreshes.ts";
+import { Unforeseeable, refusalLine, refusalOf } from "../resources/resource-refusal.ts";
+import { Doubts, mayDo } from "./doubts.ts";
+import { PlannedPackages } from "./planned-packages.ts";
+import { PlannedTree } from "./planned-tree.ts";
+
+export interface Foreseen {
+  readonly result: DryRunResult;
+  readonly detail: string;
+}
+
+const asWanted: Foreseen = { result: "ok", detail: "" };
+const withheld = "its lines are shown on the machine only, as not everybody there may read them";
+
+export class Forecast {
+  readonly #ctx: ResourceContext;
+  readonly #tree: PlannedTree;
+  readonly #doubts: Doubts;
+  readonly #packages = new PlannedPackages();
+  readonly #refreshes: PendingRefreshes;
+  /** Resources that are notified only if an unknown one changes, each with that one. */
+  readonly #perhapsNotified = new Map<string, string>();
+  readonly #isRemote: boolean;
+
+  /** `isRemote`: the verdicts leave the machine. */
+  constructor(ctx: ResourceContext, refreshes: PendingRefreshes, isRemote: boolean) {
+    this.#tree = new PlannedTree(ctx.tree);
+    this.#ctx = { ...ctx, tree: this.#tree };
+    this.#doubts = new Doubts(this.#tree);
+    this.#refreshes = refreshes;
+    this.#isRemote = isRemote;
+  }
+
+  /** To be called in the order of the run. */
+  async foresee(id: string, resource: Resource): Promise<Foreseen> {
+    this.#tree.takeDoubt();
+    try {
+      return await this.#judge(id, resource);
+    } catch (caught) {
+      if (caught instanceof Unforeseeable) return this.#unknown(id, resource, caught.message, null);
+      const refusal = refusalOf(subjectOf(resource), caught);
+      const detail = refusalLine(refusal, true);
+      const doubt = this.#doubts.ofFailure(resource, refusal.code);
+      return doubt === null ? { result: "failed", detail } : this.#unknown(id, resource, doubt, detail);
+    }
+  }
+
+  async #judge(id: string, resource: Resource): Promise<Foreseen> {
+    const notifier = this.#refreshes.has(id) ? undefined : this.#perhapsNotified.get(id);
+    const isRefreshed = this.#refreshes.has(id) || notifier !== undefined;
+    const waitsForRefresh = resource.kind === "command" && resource.refreshOnly;
+    if (waitsForRefresh && !isRefreshed) return asWanted;
+    const check = await this.#check(resource, isRefreshed);
+    let doubt = this.#tree.takeDoubt() ?? this.#doubts.ofCheck(resource, check.type === "differs");
+    if (check.type === "ok") return doubt === null ? asWanted : this.#unknown(id, resource, doubt, "nothing to do");
+    const { summary, preview = "", leaves = [], packages } = check;
+    if (waitsForRefresh || (resource.kind === "service" && summary.includes("restart"))) {
+      doubt ??= mayDo(notifier, "notify it");
+    }
+    if (resource.kind === "package" && packages !== undefined) {
+      doubt ??= await this.#packages.plan(resource, packages, this.#ctx.run);
+    }
+    const isWithheld = this.#isRemote && leaves.some(({ path }) => this.#tree.isPrivate(path));
+    const detail = preview === "" ? summary : `${summary}\n${isWithheld ? withheld : preview}`;
+    for (const change of leaves) this.#tree.plan(change, doubt);
+    if (doubt !== null) return this.#unknown(id, resource, doubt, detail);
+    this.#doubts.add(resource, packages !== undefined && packages.others.length > 0);
+    this.#refreshes.add(resource.notify);
+    return { result: "changed", detail };
+  }
+
+  /** A missing folder that something earlier may make is taken as made, so that the rest can be shown. */
+  async #check(resource: Resource, isRefreshed: boolean): Promise<CheckResult> {
+    if (resource.kind === "package" && this.#packages.isSettled(resource)) return ok;
+    for (const assumed = new Set<string>(); ;) {
+      try {
+        const check = await checkResource(resource, this.#ctx, isRefreshed);
+        if (resource.kind === "command" && check.type === "differs") this.#tree.requireFolder(resource.cwd ?? "/");
+        return check;
+      } catch (caught) {
+        const path = caught instanceof MissingFolder ? caught.folder : null;
+        const doubt = path === null || assumed.has(path) ? null : this.#doubts.ofMissingFolder(resource, path);
+        if (path === null || doubt === null) throw caught;
+        assumed.add(path);
+        this.#tree.plan({ kind: "directory", path, rights: parentRights }, doubt);
+      }
+    }
+  }
+
+  #unknown(id: string, resource: Resource, doubt: string, seen: string | null): Foreseen {
+    this.#doubts.add(resource, false);
+    for (const other of resource.notify) this.#perhapsNotified.set(other, id);
+    const why = escapeUnsafe(doubt);
+    return { result: "unknown", detail: seen === null ? why : `${why}\nas far as can be seen: ${seen}` };
+  }
+}

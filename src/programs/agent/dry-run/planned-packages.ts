@@ -1,0 +1,44 @@
+/** The packages that a run would have installed and removed by now, along with those that it names (DY-4). */
+import type { PackageResource } from "../../../core/policy/resource.ts";
+import { Unforeseeable } from "../resources/resource-refusal.ts";
+import type { PackageEffects } from "../resources/context.ts";
+import type { RunProgram } from "../resources/program.ts";
+
+const timeoutS = 120;
+
+export class PlannedPackages {
+  /** Version null: removed. `by`: the package of the policy that brings this about. */
+  readonly #changed = new Map<string, { readonly version: string | null; readonly by: string }>();
+  /** The changes so far, as arguments of `apt-get install`. */
+  readonly #asked: string[] = [];
+
+  /** Whether an earlier change leaves it as it should be. Throws `Unforeseeable` when one leaves it otherwise. */
+  isSettled({ name, ensure, version }: PackageResource): boolean {
+    const changed = this.#changed.get(name);
+    if (changed === undefined) return false;
+    const isThere = changed.version !== null;
+    if (ensure === "absent" ? !isThere : isThere && (version ?? changed.version) === changed.version) return true;
+    const what = changed.version === null ? "removes it" : `brings version ${changed.version} of it`;
+    throw new Unforeseeable(`package ${changed.by} comes first and ${what}`);
+  }
+
+  /** Takes a change as made. Returns a doubt when apt, which has planned it alone, cannot join it to earlier ones. */
+  async plan(
+    { name, ensure, version }: PackageResource,
+    plan: PackageEffects,
+    run: RunProgram,
+  ): Promise<string | null> {
+    const asked = ensure === "absent" ? `${name}-` : version === null ? name : `${name}=${version}`;
+    if (this.#asked.length > 0) {
+      const options = ["-s", "-q", "--no-install-recommends", "--allow-downgrades"];
+      const result = await run(["apt-get", ...options, "install", ...this.#asked, asked], { timeoutS });
+      if (result.type !== "exit" || result.code !== 0) {
+        return `apt finds no way to it together with the packages before it (${this.#asked.join(" ")}), so it may fail`;
+      }
+    }
+    this.#asked.push(asked);
+    for (const other of plan.others) this.#changed.set(other.name, { version: null, by: name });
+    for (const other of plan.installs) this.#changed.set(other.name, { version: other.version, by: name });
+    return null;
+  }
+}

@@ -1,0 +1,200 @@
+/**
+ * The files of the machine as a run would have left them by now (DY-1): planned entries in memory, over the real ones.
+ * Paths are followed through both, by the same rules as in file-tree.ts. Nothing here writes.
+ */
+import { accessSync, constants, lstatSync, readlinkSync } from "node:fs";
+import type { Stats } from "node:fs";
+import { basename, dirname, join } from "node:path";
+import { Refused, systemCode } from "../../../adapters/os/refused.ts";
+import { Unforeseeable } from "../resources/resource-refusal.ts";
+import type { EntryChange, Tree } from "../resources/context.ts";
+import { MissingFolder, linksMax, requireInScope } from "../resources/file-tree.ts";
+import type { EntryLocation, PlannedEntry } from "../resources/file-tree.ts";
+import { isExposed, linkScopeOf } from "../resources/link-scope.ts";
+import type { LinkScope } from "../resources/link-scope.ts";
+import { foldersAbove } from "../resources/parent-folders.ts";
+
+interface Planned extends PlannedEntry {
+  /** Why it may turn out otherwise; null: it is certain. */
+  readonly doubt: string | null;
+}
+
+const typeBits = { file: constants.S_IFREG, directory: constants.S_IFDIR, symlink: constants.S_IFLNK } as const;
+const setGroupId = 0o2000;
+const nothing: Planned = { status: null, bytes: null, hidesDisk: true, doubt: null };
+
+export class PlannedTree implements Tree {
+  readonly root: string | null;
+  readonly #disk: Tree;
+  /** By their paths without links. */
+  readonly #entries = new Map<string, Planned>();
+  /** All folders with a planned entry somewhere below. */
+  readonly #above = new Set<string>();
+  /** How often a planned entry was met; it tells whether a walk has left the disk. */
+  #met = 0;
+  #doubt: string | null = null;
+
+  constructor(disk: Tree) {
+    this.root = disk.root;
+    this.#disk = disk;
+  }
+
+  shown(path: string): string {
+    return this.#disk.shown(path);
+  }
+
+  within<T>(path: string, use: (location: EntryLocation) => T): T {
+    const shown = this.shown(path);
+    if (this.#entries.size === 0 || shown === "/") return this.#disk.within(path, use);
+    const met = this.#met;
+    const folder = this.#folderAt(dirname(shown), path);
+    const name = basename(shown);
+    const place = join(folder, name);
+    const onDisk = met === this.#met ? path : place;
+    const way = ["/", ...foldersAbove(place)];
+    const over = {
+      path: shown,
+      planned: this.#plannedAt(place),
+      plannedInside: (): ReadonlyMap<string, PlannedEntry> => this.#inside(place),
+      isExposed: (): boolean => way.some((one) => isExposed(this.#folderStatus(one))),
+    };
+    if (!this.#isNew(folder)) return this.#disk.within(onDisk, (location) => use({ ...location, ...over }));
+    const unreachable = (): never => {
+      throw new Unforeseeable(`${folder} is not there before the run`);
+    };
+    return use({ ...over, name, depth: way.length - 1, systemPath: unreachable, sync: unreachable });
+  }
+
+  inFolder<T>(path: string, start: (folder: string) => T): T {
+    const met = this.#met;
+    const folder = this.requireFolder(path);
+    if (this.#isNew(folder)) throw new Unforeseeable(`its guard begins in ${path}, which is not there before the run`);
+    return this.#disk.inFolder(met === this.#met ? path : folder, start);
+  }
+
+  /** The path of a folder without links. Throws as `within` does. */
+  requireFolder(path: string): string {
+    return this.#folderAt(this.shown(path), path);
+  }
+
+  /** Takes a change as made. Throws the error of the system where the folder takes no writes. */
+  plan(change: EntryChange, doubt: string | null): void {
+    const folder = this.requireFolder(dirname(change.path));
+    const place = join(folder, basename(change.path));
+    const staysFolder = change.kind === "directory" && this.#statusAt(place)?.isDirectory() === true;
+    if (doubt === null && !staysFolder && !this.#entries.has(folder)) accessSync(this.#real(folder), constants.W_OK);
+    const bytes = "bytes" in change && change.bytes !== null ? Buffer.from(change.bytes) : null;
+    const status = this.#statusAfter(change, this.#folderStatus(folder));
+    this.#entries.set(place, { status, bytes, doubt, hidesDisk: !staysFolder || this.#isNew(place) });
+    for (const above of ["/", ...foldersAbove(place)]) this.#above.add(above);
+  }
+
+  /** The doubt about the entries that were met since the last call. */
+  takeDoubt(): string | null {
+    const doubt = this.#doubt;
+    this.#doubt = null;
+    return doubt;
+  }
+
+  /** The entry at a path; null when there is none, or no way to it. */
+  statusOf(path: string): Stats | null {
+    return unlessRefused(() => this.#statusAt(join(this.requireFolder(dirname(path)), basename(path))));
+  }
+
+  /** Whether anything is planned at this path, on the way to it, behind it if it is a link, or below it. */
+  isChanged(path: string): boolean {
+    const [met, doubt] = [this.#met, this.#doubt];
+    const folder = unlessRefused(() => this.requireFolder(path));
+    this.#doubt = doubt;
+    return met !== this.#met || (folder !== null && this.#above.has(folder));
+  }
+
+  /** Whether the disk has a file there that not everybody may read. */
+  isPrivate(path: string): boolean {
+    const lacks = (place: string, bit: number): boolean => (lstatSync(this.#real(place)).mode & bit) === 0;
+    const isClosed = (): boolean => {
+      const place = join(this.requireFolder(dirname(path)), basename(path));
+      return lacks(place, constants.S_IROTH) || foldersAbove(place).some((one) => lacks(one, constants.S_IXOTH));
+    };
+    return unlessRefused(isClosed) ?? false;
+  }
+
+  #folderAt(way: string, path: string): string {
+    const steps: (string | { readonly scope: LinkScope })[] = way.split("/").reverse();
+    let folder = "/";
+    let links = 0;
+    for (let step = steps.pop(); step !== undefined; step = steps.pop()) {
+      if (typeof step === "object") {
+        requireInScope(path, step.scope, this.#folderStatus(folder));
+        continue;
+      }
+      const next = join(folder, step);
+      const status = this.#folderStatus(next);
+      if (status.isDirectory()) {
+        folder = next;
+        continue;
+      }
+      if (!status.isSymbolicLink()) throw new MissingFolder("blocked", path);
+      if (++links > linksMax) throw new MissingFolder("ring", path);
+      const target = this.#entries.get(next)?.bytes?.toString() ?? readlinkSync(this.#real(next));
+      const scope = linkScopeOf(this.#folderStatus(folder), [status.uid, status.uid]);
+      steps.push({ scope }, ...target.split("/").reverse());
+      if (target.startsWith("/")) folder = "/";
+    }
+    return folder;
+  }
+
+  #folderStatus(place: string): Stats {
+    const status = this.#statusAt(place);
+    if (status === null) throw new MissingFolder("missing", place);
+    return status;
+  }
+
+  #statusAt(place: string): Stats | null {
+    const planned = this.#plannedAt(place);
+    return planned === undefined ? (lstatSync(this.#real(place), { throwIfNoEntry: false }) ?? null) : planned.status;
+  }
+
+  /** Undefined: the disk decides. */
+  #plannedAt(place: string): Planned | undefined {
+    const planned = this.#entries.get(place);
+    if (planned === undefined) return this.#isNew(dirname(place)) ? nothing : undefined;
+    this.#met++;
+    this.#doubt ??= planned.doubt;
+    return planned;
+  }
+
+  #isNew(folder: string): boolean {
+    return this.#entries.get(folder)?.hidesDisk === true;
+  }
+
+  #inside(folder: string): ReadonlyMap<string, PlannedEntry> {
+    const inside = [...this.#entries].filter(([place]) => dirname(place) === folder);
+    return new Map(inside.map(([place, entry]) => [basename(place), entry]));
+  }
+
+  #real(place: string): string {
+    return join(this.root ?? "/", place);
+  }
+
+  #statusAfter(change: EntryChange, folder: Stats): Stats | null {
+    if (change.kind === "absent") return null;
+    const { mode, uid, gid } = change.kind === "symlink" ? { mode: 0o777, uid: null, gid: null } : change.rights;
+    // Only the system makes a `Stats`; its methods go by these fields.
+    return Object.assign(lstatSync(this.#real("/")), {
+      mode: typeBits[change.kind] | mode,
+      uid: uid ?? process.geteuid?.() ?? 0,
+      gid: gid ?? ((folder.mode & setGroupId) === 0 ? (process.getegid?.() ?? 0) : folder.gid),
+      size: "bytes" in change ? (change.bytes?.length ?? 0) : 0,
+    });
+  }
+}
+
+function unlessRefused<T>(look: () => T): T | null {
+  try {
+    return look();
+  } catch (caught) {
+    if (caught instanceof Refused || systemCode(caught) !== undefined) return null;
+    throw caught;
+  }
+}
