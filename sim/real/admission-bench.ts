@@ -77,6 +77,7 @@ class RealBolt {
     const ports: Ports = {
       clock: { now: monotonicUs, wallMs },
       store: new MemoryStore(),
+      files: new MemoryStore(),
       net: this.#net(directory),
       randomBytes: (lengthBytes) => new Uint8Array(randomBytes(lengthBytes)),
       wake: (at) => {

@@ -6,10 +6,11 @@
  *   stop: what came before has its outcome, later commits fail with "stopped"          unplug: no outcome any more
  */
 import { assertNever } from "../../src/core/kernel/assert.ts";
-import type { StorePort } from "../../src/core/driver/ports.ts";
+import type { FilePort, StorePort } from "../../src/core/driver/ports.ts";
 import type { LoadPage, LoadQuery, StoreFailure, Write } from "../../src/core/protocol/durable.ts";
 import type { SimDisk } from "./disk.ts";
 import type { WriteMoment } from "./crash-trigger.ts";
+import type { FileOperation, FileOutcome } from "../../src/core/protocol/files.ts";
 
 type StoreRequest =
   | {
@@ -18,6 +19,7 @@ type StoreRequest =
       readonly done: (failure: StoreFailure | null) => void;
     }
   | { readonly type: "load"; readonly query: LoadQuery; readonly done: (page: LoadPage) => void }
+  | { readonly type: "file"; readonly operation: FileOperation; readonly done: (outcome: FileOutcome) => void }
   | { readonly type: "stop" };
 
 /** Runs an action once, after a delay in simulated time; actions of the same moment run in the order of the calls. */
@@ -26,7 +28,7 @@ export type Schedule = (delayUs: number, run: () => void) => void;
 /** Called at each moment of a commit at which the process may crash; throws to crash it. */
 export type WriteObserver = (moment: WriteMoment, writes: readonly Write[]) => void;
 
-export class DiskStore implements StorePort {
+export class DiskStore implements StorePort, FilePort {
   readonly #disk: SimDisk;
   readonly #schedule: Schedule;
   readonly #drawSyncUs: () => number;
@@ -52,6 +54,10 @@ export class DiskStore implements StorePort {
 
   load(query: LoadQuery, done: (page: LoadPage) => void): void {
     this.#enqueue({ type: "load", query, done });
+  }
+
+  perform(operation: FileOperation, done: (outcome: FileOutcome) => void): void {
+    this.#enqueue({ type: "file", operation, done });
   }
 
   stop(): void {
@@ -89,6 +95,8 @@ export class DiskStore implements StorePort {
         return this.#beginCommit(request.writes, request.done);
       case "load":
         return () => request.done(this.#disk.load(request.query));
+      case "file":
+        return () => request.done(this.#disk.perform(request.operation));
       case "stop":
         this.#writeFailure ??= "stopped";
         return () => undefined;

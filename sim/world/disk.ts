@@ -6,6 +6,8 @@
  */
 import type { LoadPage, LoadQuery, SavedState, StoreFailure, Write } from "../../src/core/protocol/durable.ts";
 import { StoredState } from "../../src/adapters/store/stored-state.ts";
+import type { FileOperation, FileOutcome } from "../../src/core/protocol/files.ts";
+import type { StoredFiles } from "../../src/adapters/store/stored-files.ts";
 
 type Batch = readonly Write[];
 
@@ -73,6 +75,16 @@ export class SimDisk {
 
   load(query: LoadQuery): LoadPage {
     return this.#durable.load(query);
+  }
+
+  get files(): StoredFiles {
+    return this.#durable.files;
+  }
+
+  /** An operation on its file store, durable at once. */
+  perform(operation: FileOperation): FileOutcome {
+    const isWrite = operation.type === "import" || operation.type === "write";
+    return isWrite && this.fault !== "none" ? { type: "failed", why: this.fault } : this.files.perform(operation);
   }
 
   #settle(count: number): void {

@@ -42,6 +42,7 @@ export const marks = {
   note: 43,
   answered: 44,
   push: 45,
+  file: 46,
 } as const;
 
 /** Names by number, for written traces: fixed, whatever the constants above are called. */
@@ -69,4 +70,5 @@ export const kindNames: ReadonlyMap<number, string> = new Map([
   [marks.note, "note"],
   [marks.answered, "answered"],
   [marks.push, "push"],
+  [marks.file, "file"],
 ]);

@@ -13,7 +13,7 @@ import type { Micros } from "../../src/core/kernel/time.ts";
 import { Codec } from "../../src/core/driver/codec.ts";
 import { Driver } from "../../src/core/driver/driver.ts";
 import type { Observer } from "../../src/core/driver/driver.ts";
-import type { CarrierOutcome, Ports, StorePort } from "../../src/core/driver/ports.ts";
+import type { CarrierOutcome, FilePort, Ports, StorePort } from "../../src/core/driver/ports.ts";
 import type { Signer } from "../../src/core/wire/signatures.ts";
 import { noteTexts } from "../../src/core/rooms/context.ts";
 import type { BoltConfig, Note } from "../../src/core/rooms/context.ts";
@@ -124,6 +124,7 @@ export class SimProcess implements Endpoint {
       key: this.id,
       config: this.config,
       saved: this.disk.saved(),
+      files: [...this.disk.files.held.keys()],
       wallMs: this.clock.wallMs(loop.nowUs),
     };
     const bolt = Bolt.create(boot, this.#now());
@@ -269,9 +270,11 @@ export class SimProcess implements Endpoint {
 
   #ports(epoch: number): Ports {
     const context = this.#context;
+    const store = this.#store(epoch);
     return {
       clock: { now: () => this.#now(), wallMs: () => this.clock.wallMs(context.loop.nowUs) },
-      store: this.#store(epoch),
+      store,
+      files: store,
       net: {
         multicast: (datagram) => {
           this.#effect(marks.multicast, nobody, 0);
@@ -322,7 +325,7 @@ export class SimProcess implements Endpoint {
     this.#context.onNote(this, note);
   }
 
-  #store(epoch: number): StorePort {
+  #store(epoch: number): StorePort & FilePort {
     const { random } = this.#context;
     const store = new DiskStore(
       this.disk,
@@ -336,6 +339,10 @@ export class SimProcess implements Endpoint {
       commit: (writes, done) => {
         this.#effect(marks.commit, nobody, writes.length);
         if (this.#state.phase !== "down") store.commit(writes, done);
+      },
+      perform: (operation, done) => {
+        this.#effect(marks.file, nobody, 0);
+        if (this.#state.phase !== "down") store.perform(operation, done);
       },
       load: (query, done) => {
         this.#effect(marks.load, nobody, 0);

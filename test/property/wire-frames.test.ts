@@ -141,6 +141,7 @@ const request: fc.Arbitrary<PeerRequest> = fc.oneof(
   fc.record({ type: as("expected") }),
   fc.record({ type: as("old-agents"), from: small }),
   fc.record({ type: as("revoke-enrollment-token"), id: hexOf(32), dryRun: flag }),
+  fc.record({ type: as("file-part"), digest: hexOf(32), from: fc.nat({ max: 16_777_216 }) }),
   fc.record({ type: as("policy-page"), tree: hexOf(32), from: fc.nat({ max: 4_194_304 }) }),
 );
 const refusal = fc.record(
@@ -181,6 +182,7 @@ const reply: fc.Arbitrary<PeerReply> = fc.oneof(
   fc.record({ type: as("accepted") }),
   fc.record({ type: as("enrollment-tokens"), tokens: few(issuedEnrollmentToken), more: flag }),
   fc.record({ type: as("enrollment-token-uses"), counts: few(small) }),
+  fc.record({ type: as("file-part"), bytes: fc.uint8Array({ maxLength: 20 }) }),
   fc.record({ type: as("policy-page"), bytes: fc.option(fc.uint8Array({ maxLength: 20 })), length: small }),
   fc.record({ type: as("admitted"), admit: rowId, rows: few(row), page: small, pages: small }),
   fc.record({ type: as("beacon"), beacon: fc.option(beacon), fresh: fc.constant(null), heldMs }),

@@ -145,6 +145,7 @@ export class BenchBolt {
       key: this.id,
       config: this.config,
       saved: this.disk.saved(),
+      files: [...this.disk.files.held.keys()],
       wallMs: this.#wallMs(),
     };
     const machine = Bolt.create(boot, this.#bench.now);
@@ -334,6 +335,7 @@ export class BenchBolt {
     return {
       clock: { now: () => this.#bench.now, wallMs: () => this.#wallMs() },
       store,
+      files: store,
       net: this.#net(),
       randomBytes: () =>
         idBytes(keyOf(this.#drawn === "recovery-key" ? "recovery" : `token ${this.name} ${++this.#draws}`)),

@@ -18,6 +18,7 @@ import type { Micros } from "../../src/core/kernel/time.ts";
 import type { AdminAnswer, AdminRequest } from "../../src/core/protocol/admin.ts";
 import type { Frame } from "../../src/core/wire/frame.ts";
 import { frameBytesMax } from "../../src/core/wire/frame.ts";
+import { MemoryStore } from "../../src/adapters/store/memory.ts";
 
 /** Recorded messages between bolts, and requests of operators. */
 export class RecordedMessages {
@@ -124,6 +125,7 @@ export class TargetBolt {
       machine: Bolt.create(boot, this.#now),
       ports: {
         clock: { now: () => this.#now, wallMs },
+        files: new MemoryStore(),
         store: new DiskStore(
           disk,
           (delayUs, run) => this.#in(delayUs / 1_000, run),

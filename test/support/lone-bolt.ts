@@ -30,6 +30,7 @@ export class LoneBolt {
     const ports: Ports = {
       clock: { now: () => this.#now, wallMs: () => 1_000 + Math.floor(this.#now / 1_000) },
       store,
+      files: store,
       net: {
         multicast: (datagram) => void datagram.bytes(),
         send: () => undefined,

@@ -1,6 +1,6 @@
 /**
  * An agent's connections to bolts: one is kept, to the bolt that was asked last as its own, because pushes come over
- * it; any other bolt is called once and let go.
+ * it; any other bolt is called once and let go, or for as long as it sends parts of files.
  */
 import type { BoltEndpoint } from "../../src/core/fleet-model/statement.ts";
 import { AgentConnection } from "./agent-connection.ts";
@@ -23,24 +23,32 @@ export interface AgentCall {
   readonly isToOwner: boolean;
 }
 
+/** A line for files is closed when it was not used for so long. */
+const idleMs = 2_000;
+
 export class AgentConnections {
   readonly #options: AgentConnectionsOptions;
   #home: AgentConnection | null = null;
+  /** To another bolt that has just sent a part of a file. */
+  #spare: { readonly line: AgentConnection; readonly timer: NodeJS.Timeout } | null = null;
   #isClosed = false;
 
   constructor(options: AgentConnectionsOptions) {
     this.#options = options;
   }
 
-  /** Each request ends once; one at a time. */
+  /** Each request ends once; one at a time, and one for a part of a file beside it. */
   async send({ endpoint, method, bytes, timeoutMs, isToOwner }: AgentCall): Promise<AgentCallOutcome> {
     if (isToOwner && this.#home !== null && !this.#home.isDown && isSame(this.#home.door, endpoint)) {
       return this.#home.ask(bytes, timeoutMs);
     }
+    const isPart = method === "GetFilePart";
+    if (isPart && this.#home?.door.bolt === endpoint.bolt) return this.#home.unary(method, bytes, timeoutMs);
     if (isToOwner) this.#drop();
     const { tls, connectMs, onPush } = this.#options;
     const onDown = (line: AgentConnection, end: ConnectionEnd): void => this.#onDown(line, end);
-    const line = await AgentConnection.connect({ door: endpoint, tls, connectMs, onPush, onDown });
+    const spare = isPart ? this.#takeSpare(endpoint) : null;
+    const line = spare ?? (await AgentConnection.connect({ door: endpoint, tls, connectMs, onPush, onDown }));
     if (!(line instanceof AgentConnection)) return line;
     if (this.#isClosed) {
       line.close();
@@ -50,15 +58,26 @@ export class AgentConnections {
       this.#home = line;
       return line.ask(bytes, timeoutMs);
     }
-    try {
-      return await line.unary(method, bytes, timeoutMs);
-    } finally {
-      line.close();
-    }
+    const outcome = await line.unary(method, bytes, timeoutMs);
+    if (isPart && outcome.ok) this.#spare = { line, timer: setTimeout(() => this.#takeSpare(null), idleMs).unref() };
+    else line.close();
+    return outcome;
+  }
+
+  /** The spare line if it leads there; else it is closed. */
+  #takeSpare(endpoint: BoltEndpoint | null): AgentConnection | null {
+    if (this.#spare === null) return null;
+    const { line, timer } = this.#spare;
+    this.#spare = null;
+    clearTimeout(timer);
+    if (endpoint !== null && !line.isDown && isSame(line.door, endpoint)) return line;
+    line.close();
+    return null;
   }
 
   close(): void {
     this.#isClosed = true;
+    this.#takeSpare(null);
     this.#drop();
   }
 

@@ -6,7 +6,7 @@ import type { ChannelOptions, ServiceDefinition } from "@grpc/grpc-js";
 import { agentBytesMax, agentReplyBytesMax } from "../../src/core/wire/agent-frames.ts";
 import { dialOptions } from "./service.ts";
 
-export type AgentMethod = "Enrol" | "CheckIn" | "ReportRun";
+export type AgentMethod = "Enrol" | "CheckIn" | "ReportRun" | "GetFilePart";
 
 export function agentPath(method: AgentMethod | "Stream"): string {
   return `/vigo.agent.v1.VigoAgent/${method}`;
@@ -17,6 +17,7 @@ export const agentServiceDefinition: ServiceDefinition = {
   CheckIn: { path: agentPath("CheckIn"), ...rawMethod(false) },
   ReportRun: { path: agentPath("ReportRun"), ...rawMethod(false) },
   Stream: { path: agentPath("Stream"), ...rawMethod(true) },
+  GetFilePart: { path: agentPath("GetFilePart"), ...rawMethod(false) },
 };
 
 /** How an agent calls. A ping now and then finds a server that is gone without a word. */

@@ -6,7 +6,7 @@
  */
 import type { ServerDuplexStream, ServerUnaryCall, sendUnaryData } from "@grpc/grpc-js";
 import { Metadata, status } from "@grpc/grpc-js";
-import type { AgentReply } from "../../src/core/fleet-model/agent.ts";
+import type { AgentReply, AgentRequest } from "../../src/core/fleet-model/agent.ts";
 import type { EnvoyId } from "../../src/core/kernel/id.ts";
 import type { RateLimit, RateLimits } from "../../src/core/kernel/rate-limit.ts";
 import { rateLimitWait, takeFromLimit } from "../../src/core/kernel/rate-limit.ts";
@@ -41,10 +41,11 @@ export interface AgentsStats {
 }
 
 const timesDefault: AgentTimes = { firstMessage: 10_000 };
-const methods: Record<AgentMethod, "enroll" | "check-in" | "report"> = {
+const methods: Record<AgentMethod, AgentRequest["type"]> = {
   Enrol: "enroll",
   CheckIn: "check-in",
   ReportRun: "report",
+  GetFilePart: "file-part",
 };
 /** Wait after a refusal for lack of room, ms, and up to as much again, so that agents come back spread. */
 const busyMs = 5_000;
@@ -58,6 +59,8 @@ export class Agents {
   readonly #port: GrpcPort;
   readonly #times: AgentTimes;
   readonly #queue: WorkQueue;
+  /** Parts of files wait apart and get little of each turn, so no check-in stands behind them (FI-7). */
+  readonly #fileQueue = new WorkQueue({ waitingMax: 64, sliceMs: 1 });
   readonly #attempts: RateLimits = new Map();
   readonly #streams = new Map<EnvoyId, AgentStream>();
   readonly #refused = new Map<AgentRefusal, number>();
@@ -76,6 +79,7 @@ export class Agents {
       Enrol: unary("Enrol"),
       CheckIn: unary("CheckIn"),
       ReportRun: unary("ReportRun"),
+      GetFilePart: unary("GetFilePart"),
       Stream: (call: ServerDuplexStream<Buffer, Buffer>) => this.#onStream(call),
     });
   }
@@ -116,7 +120,7 @@ export class Agents {
       return done({ code: status.UNAUTHENTICATED, details: "no signature under this key may be believed" });
     }
     const bytes = new Uint8Array(call.request);
-    const hasRoom = this.#queue.take(() => {
+    const hasRoom = (method === "GetFilePart" ? this.#fileQueue : this.#queue).take(() => {
       if (call.cancelled || this.#isClosed) return;
       this.#options.onRequest(envoy, bytes, (reply, says) => {
         if (source !== null && says === "refused")
@@ -277,7 +281,7 @@ export class AgentStream {
     if (this.#firstTimer !== null) clearTimeout(this.#firstTimer);
     this.#firstTimer = null;
     const frame = agentFrameOf(bytes);
-    if (frame === undefined || frame.type === "other" || frame.type === "enroll") {
+    if (frame === undefined || frame.type === "other" || frame.type === "enroll" || frame.type === "file-part") {
       return this.end(status.INVALID_ARGUMENT, "a stream carries check-ins, reports and answers to pushes");
     }
     if (frame.type === "push") return this.#settle(frame.number, true);

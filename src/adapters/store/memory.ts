@@ -3,11 +3,12 @@
  *
  *   open --close--> closed: every later commit fails with "stopped"
  */
-import type { StorePort } from "../../core/driver/ports.ts";
+import type { FilePort, StorePort } from "../../core/driver/ports.ts";
 import type { LoadPage, LoadQuery, SavedState, StoreFailure, Write } from "../../core/protocol/durable.ts";
 import { StoredState } from "./stored-state.ts";
+import type { FileOperation, FileOutcome } from "../../core/protocol/files.ts";
 
-export class MemoryStore implements StorePort {
+export class MemoryStore implements StorePort, FilePort {
   readonly #state: StoredState;
   #isClosed = false;
 
@@ -26,6 +27,11 @@ export class MemoryStore implements StorePort {
   load(query: LoadQuery, done: (page: LoadPage) => void): void {
     const page = this.#state.load(query);
     queueMicrotask(() => done(page));
+  }
+
+  perform(operation: FileOperation, done: (outcome: FileOutcome) => void): void {
+    const outcome = this.#state.files.perform(operation);
+    queueMicrotask(() => done(outcome));
   }
 
   /** The state that a start with this store loads. */

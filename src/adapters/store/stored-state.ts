@@ -10,6 +10,7 @@ import { compareProfiles } from "../../core/roster/profile.ts";
 import type { SignedProfile } from "../../core/roster/profile.ts";
 import type { SignedRow } from "../../core/roster/row.ts";
 import { StoredRuns } from "./stored-runs.ts";
+import { StoredFiles } from "./stored-files.ts";
 
 /** How many pieces of evidence are kept; the oldest go. */
 export const evidenceLimit = 1_000;
@@ -18,6 +19,8 @@ type Evidence = Extract<LoadPage, { type: "evidence" }>["evidence"][number];
 type HighWater = SavedState["highWater"][number];
 
 export class StoredState {
+  /** The file store beside it. */
+  readonly files: StoredFiles = new StoredFiles();
   readonly #rows = new Map<RowId, SignedRow>();
   readonly #profiles = new Map<BoltId, SignedProfile>();
   readonly #highWater = new Map<BoltId, HighWater>();
@@ -40,6 +43,7 @@ export class StoredState {
     for (const [envoy, health] of this.#health) copy.#health.set(envoy, health);
     for (const [envoy, presence] of this.#presence) copy.#presence.set(envoy, presence);
     for (const [digest, bytes] of this.#policies) copy.#policies.set(digest, bytes);
+    for (const [digest, bytes] of this.files.held) copy.files.held.set(digest, bytes);
     copy.#evidence.push(...this.#evidence);
     copy.#runs = this.#runs.copy();
     return copy;

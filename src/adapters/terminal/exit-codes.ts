@@ -32,6 +32,7 @@ const byCode: Readonly<Record<string, ExitCode>> = {
   NO_LOGIN: badUsage,
   VERSION_GONE: failed,
   VERSION_IS_LIVE: conflict,
+  SOURCE_CHANGED: conflict,
   POLICY_BEHIND: conflict,
   BOLTS_BEHIND: conflict,
   NOT_FOUND: badUsage,

@@ -275,6 +275,7 @@ export class Agent implements AgentMachine {
       case "policy":
         return contact.isFallback ? this.#retryLater(now) : this.#onServed(reply, now);
       case "noted":
+      case "file-part":
         return this.#retryLater(now);
       case "placed":
         return this.#onPlaced(reply, contact.isFallback, now);
@@ -284,9 +285,8 @@ export class Agent implements AgentMachine {
       case "refused":
         if (reply.refusal.code === enrollmentUncertain) this.#mayBeEnrolled = true;
         if (this.#enrollment.phase === "enrolled") {
-          const { saved } = this.#enrollment;
-          if (contact.isFallback) return this.#onFallbackRefusal(reply, saved, now);
-          return this.#onOwnerRefusal(reply, saved, now);
+          if (contact.isFallback) return this.#onFallbackRefusal(reply, this.#enrollment.saved, now);
+          return this.#onOwnerRefusal(reply, this.#enrollment.saved, now);
         }
         if (reply.type === "refused") return this.#onFailure(now);
         this.#enrollment = { ...this.#enrollment, tries: this.#enrollment.tries + 1 };

@@ -78,7 +78,7 @@ export class Bolt implements Machine<BoltImage> {
     return new Bolt({
       world,
       pending: nothingPending,
-      rooms: initialStates(boot.saved),
+      rooms: initialStates(boot.saved, boot.files ?? []),
       random: forkedRandoms(root),
       stoppingBy: null,
       stopped: false,
@@ -213,6 +213,8 @@ export class Bolt implements Machine<BoltImage> {
         const { room, continuation } = operationOf(this.#pending.endTicket(input.ticket));
         return this.#rooms.room(room).onLoaded(input.page, continuation, this.#rooms.contexts[room]);
       }
+      case "file-done":
+        return this.#rooms.onFileDone(input.outcome, operationOf(this.#pending.endTicket(input.ticket)));
       case "verified": {
         const { continuation } = operationOf(this.#pending.endTicket(input.ticket));
         return this.#rooms.license.onVerified(input.isValid, continuation as LicenseContinuation);
@@ -280,7 +282,7 @@ export class Bolt implements Machine<BoltImage> {
     }
     if ("agent" in input.request) {
       const envoy = required(input.from.type === "envoy" ? input.from.envoy : null, "an agent has no certificate");
-      return this.#rooms.envoys.onAgent(input.call, envoy, input.request.agent, this.#rooms.contexts.envoys);
+      return this.#rooms.onAgent(input.call, envoy, input.request.agent);
     }
     for (const [, room, ctx] of this.#rooms.inOrder()) {
       if (isHandled(room, ctx, input)) return;
@@ -308,6 +310,7 @@ export class Bolt implements Machine<BoltImage> {
       case "draw":
       case "verify":
       case "load":
+      case "file":
         throw new Bug("a write was reported for a ticket that stores nothing");
       default:
         return assertNever(waiting);

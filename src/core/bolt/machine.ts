@@ -13,6 +13,7 @@ import type { Beacon } from "../protocol/fleet.ts";
 import type { PeerReply, PeerRequest, PeerNotification } from "../protocol/peer.ts";
 import type { StatusReport } from "../protocol/status.ts";
 import type { BoltConfig, CallId, CallOutcome, CallTarget, KeyKind, JoinOrder, Note } from "../rooms/context.ts";
+import type { FileOperation, FileOutcome } from "../protocol/files.ts";
 
 /** The number of one store, draw, load or verification until its outcome comes. They complete in order. */
 export type Ticket = number;
@@ -25,6 +26,8 @@ export interface Boot {
   readonly key: BoltId | null;
   readonly config: BoltConfig;
   readonly saved: SavedState;
+  /** The digests in its file store; none unless given. */
+  readonly files?: readonly string[];
   readonly wallMs: number;
 }
 
@@ -69,6 +72,7 @@ export type Input =
   | { readonly type: "stored"; readonly ticket: Ticket; readonly signed: readonly Signed[] }
   | { readonly type: "store-failed"; readonly ticket: Ticket; readonly why: StoreFailure }
   | { readonly type: "loaded"; readonly ticket: Ticket; readonly page: LoadPage }
+  | { readonly type: "file-done"; readonly ticket: Ticket; readonly outcome: FileOutcome }
   | { readonly type: "verified"; readonly ticket: Ticket; readonly isValid: boolean }
   | { readonly type: "drawn"; readonly ticket: Ticket; readonly publicKey: BoltId; readonly secret: Secret };
 
@@ -101,6 +105,8 @@ export type Effect =
       readonly bytes: Uint8Array;
       readonly signature: Uint8Array;
     }
+  /** Completes apart from the order of the other tickets. */
+  | { readonly type: "file"; readonly ticket: Ticket; readonly operation: FileOperation }
   | { readonly type: "draw"; readonly ticket: Ticket; readonly what: KeyKind }
   | { readonly type: "note"; readonly note: Note }
   | { readonly type: "stopped" };

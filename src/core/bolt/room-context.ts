@@ -18,6 +18,7 @@ import type { SignedProfile } from "../roster/profile.ts";
 import { Roster } from "../roster/roster.ts";
 import type { SignedRow } from "../roster/row.ts";
 import type { AnyRequest, Effect, Ticket } from "./machine.ts";
+import type { FileOperation } from "../protocol/files.ts";
 
 export class BoltRoomContext implements RoomContext<unknown> {
   readonly world: World;
@@ -57,6 +58,11 @@ export class BoltRoomContext implements RoomContext<unknown> {
   load(query: LoadQuery, continuation: unknown): void {
     const ticket = this.#pending.ticket({ type: "load", operation: { room: this.#room, continuation } });
     this.#outbox.effect({ type: "load", ticket, query });
+  }
+
+  file(operation: FileOperation, continuation: unknown): void {
+    const ticket = this.#pending.ticket({ type: "file", operation: { room: this.#room, continuation } });
+    this.#outbox.effect({ type: "file", ticket, operation });
   }
 
   call(to: CallTarget, request: PeerRequest | JoinOrder, timeout: Micros, continuation: unknown): void {
@@ -148,7 +154,7 @@ export type PendingTicket =
       readonly profiles: readonly SignedProfile[];
     }
   | { readonly type: "draw" | "verify"; readonly operation: Operation }
-  | { readonly type: "load"; readonly operation: Operation };
+  | { readonly type: "load" | "file"; readonly operation: Operation };
 
 /** Plain state of `PendingOperations`. */
 export interface PendingOperationsImage {

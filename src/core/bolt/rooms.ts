@@ -14,7 +14,7 @@ import type { EnvoysState } from "../rooms/envoys/state.ts";
 import { Gossip } from "../rooms/gossip/gossip.ts";
 import type { GossipState } from "../rooms/gossip/state.ts";
 import { PolicyPublishing } from "../rooms/policy/policy.ts";
-import type { PolicyState } from "../rooms/policy/state.ts";
+import type { FileContinuation, PolicyState } from "../rooms/policy/state.ts";
 import { Licensing } from "../rooms/license/licensing.ts";
 import type { LicenseState } from "../rooms/license/licensing.ts";
 import { Query } from "../rooms/query/query.ts";
@@ -24,13 +24,17 @@ import type { OldAgentsPage } from "../protocol/policy.ts";
 import type { EnvoyLocation } from "../protocol/peer.ts";
 import type { SavedState } from "../protocol/durable.ts";
 import type { Room } from "../rooms/room.ts";
-import type { Fact } from "../rooms/context.ts";
+import type { CallId, Fact } from "../rooms/context.ts";
 import type { StatusReport } from "../protocol/status.ts";
-import type { Outbox, PendingOperations, RoomName } from "./room-context.ts";
+import type { Operation, Outbox, PendingOperations, RoomName } from "./room-context.ts";
 import { Status } from "../rooms/status/status.ts";
 import type { StatusState } from "../rooms/status/status.ts";
 import { BoltRoomContext } from "./room-context.ts";
 import type { SharedWorld } from "./world.ts";
+import type { FileOutcome } from "../protocol/files.ts";
+import type { AgentRequest } from "../fleet-model/agent.ts";
+import type { EnvoyId } from "../kernel/id.ts";
+import { hostnameInFleet } from "../rooms/envoys/lookup.ts";
 
 /** The rooms as plain state. */
 export interface RoomStates {
@@ -49,12 +53,12 @@ export type AnyRoom = Room<unknown, unknown>;
 type RoomEntry = readonly [name: RoomName, room: AnyRoom, ctx: BoltRoomContext];
 
 /** The states at a start, from the disk. */
-export function initialStates(saved: SavedState): RoomStates {
+export function initialStates(saved: SavedState, files: readonly string[]): RoomStates {
   return {
     membership: Membership.initial(),
     gossip: Gossip.initial(saved.highWater, saved.settings),
     envoys: Envoys.initial(saved),
-    policy: PolicyPublishing.initial(saved),
+    policy: PolicyPublishing.initial(saved, files),
     query: Query.initial(),
     license: Licensing.initial(saved.settings),
     status: Status.initial(),
@@ -130,6 +134,17 @@ export class Rooms {
 
   inOrder(): readonly RoomEntry[] {
     return this.#inOrder;
+  }
+
+  onAgent(call: CallId, envoy: EnvoyId, request: AgentRequest): void {
+    if (request.type !== "file-part") return this.envoys.onAgent(call, envoy, request, this.contexts.envoys);
+    const ctx = this.contexts.policy;
+    const hostname = hostnameInFleet(this.envoys.ledger, { envoy, hostname: request.hostname }, ctx.world);
+    this.policy.onAgentFile(call, hostname, request, ctx);
+  }
+
+  onFileDone(outcome: FileOutcome, { continuation }: Operation): void {
+    this.policy.onFileDone(outcome, continuation as FileContinuation, this.contexts.policy);
   }
 
   offer(fact: Fact): void {

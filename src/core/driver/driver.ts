@@ -226,6 +226,10 @@ export class Driver {
         return this.#store(effect);
       case "load":
         return ports.store.load(effect.query, (page) => this.#feed({ type: "loaded", ticket: effect.ticket, page }));
+      case "file":
+        return ports.files.perform(effect.operation, (outcome) =>
+          this.#feed({ type: "file-done", ticket: effect.ticket, outcome }),
+        );
       case "draw": {
         const drawn = drawKey(this.#parts.signatures, ports.randomBytes(32), effect.what);
         return this.#feed({ type: "drawn", ticket: effect.ticket, ...drawn });

@@ -9,6 +9,7 @@ import type { Keyring } from "../bolt/machine.ts";
 import type { CallFailure, JoinAddress, Note } from "../rooms/context.ts";
 import type { Frame } from "../wire/frame.ts";
 import type { DatagramMessage, Packet, Received } from "./codec.ts";
+import type { FileOperation, FileOutcome } from "../protocol/files.ts";
 
 /** Monotonic time in whole microseconds and wall time in ms. */
 export interface ClockPort {
@@ -20,6 +21,11 @@ export interface ClockPort {
 export interface StorePort {
   commit(writes: readonly Write[], done: (failure: StoreFailure | null) => void): void;
   load(query: LoadQuery, done: (page: LoadPage) => void): void;
+}
+
+/** The files that policies name. A failure is that of one operation alone. */
+export interface FilePort {
+  perform(operation: FileOperation, done: (outcome: FileOutcome) => void): void;
 }
 
 export type CarrierOutcome =
@@ -46,6 +52,7 @@ export type RandomPort = (lengthBytes: number) => Uint8Array;
 export interface Ports {
   readonly clock: ClockPort;
   readonly store: StorePort;
+  readonly files: FilePort;
   readonly net: NetPort;
   readonly randomBytes: RandomPort;
   /** Calls `Driver.onDue` at that moment, replacing what was asked before; undefined: not until asked again. */

@@ -59,8 +59,13 @@ export type AgentRequest =
       /** Missing only in recordings of older builds. */
       readonly software?: Software;
     }
+  /** A part of a file that its catalog names, from any bolt. */
+  | { readonly type: "file-part"; readonly hostname: Hostname; readonly digest: string; readonly from: number }
   /** A run, reported to the bolt that owns the envoy. */
   | { readonly type: "report"; readonly hostname: Hostname; readonly held: Placement; readonly run: Run };
+
+/** What the core of an agent asks; files are fetched by its runs. */
+export type ContactRequest = Exclude<AgentRequest, { type: "file-part" }>;
 
 export type CheckIn = Extract<AgentRequest, { type: "check-in" }>;
 
@@ -75,6 +80,7 @@ export type AgentReply =
       /** Null: no line of the policy matches this hostname, and the machine is left as it is. */
       readonly catalog: Catalog | null;
     } & ServedReply)
+  | { readonly type: "file-part"; readonly bytes: Uint8Array }
   /** The run is on disk. `last`: the highest number on record for this agent. */
   | { readonly type: "noted"; readonly last: number }
   /** The agent is to take this placement. `isPushed`: and to run now, for an operator. */
@@ -91,6 +97,7 @@ export const replyTexts: Readonly<Record<AgentReply["type"], string>> = {
   same: "same",
   policy: "policy",
   noted: "noted",
+  "file-part": "file-part",
   placed: "placed",
   show: "show",
   wait: "wait",

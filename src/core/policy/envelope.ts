@@ -14,6 +14,11 @@ export function isEnvelope({ crates }: Policy): boolean {
   return crates[0]?.name === announcement;
 }
 
+/** Without decoding: an envelope has no lines, and their number comes first. */
+export function mayBeEnvelope(bytes: Uint8Array): boolean {
+  return bytes[0] === 0;
+}
+
 export function intoEnvelope(body: Uint8Array, level: number): Policy {
   return {
     lines: [],

@@ -31,6 +31,11 @@ export const fileSource: Codec<FileSource> = {
   },
 };
 
+/** The length of the part that begins at this byte. */
+export function partLength({ size }: FileSource, from: number): number {
+  return Math.min(fileLimits.partBytes, size - from);
+}
+
 /** Whether the path leads below files/ and nowhere else. */
 export function isSourcePath(path: string): boolean {
   const [first, ...names] = path.split("/");

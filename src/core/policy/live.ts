@@ -17,6 +17,7 @@ import type { SortResult } from "./order.ts";
 import type { Policy, PolicyLine, Variables } from "./policy.ts";
 import { policyLimits } from "./policy.ts";
 import type { Resource } from "./resource.ts";
+import { sourcesIn } from "./file-source.ts";
 
 /** The resources for one machine. */
 export interface Catalog {
@@ -51,6 +52,8 @@ export class LivePolicy {
   /** A cache; the oldest entry is dropped first. */
   readonly #catalogs = new Map<PolicyLine, Catalog>();
   #catalogBytes = 0;
+  /** The digests of the sources of each crate, once a file is asked for. */
+  #digests: ReadonlyMap<string, ReadonlySet<string>> | undefined;
 
   constructor(policy: Policy, version: number, digest: string, row: RowId | null = null) {
     this.version = version;
@@ -102,6 +105,14 @@ export class LivePolicy {
     const level = this.#levels.get(line) ?? lineLevel(this.policy, line);
     this.#levels.set(line, level);
     return level;
+  }
+
+  /** Whether the catalog for a hostname names the file with this digest. */
+  givesFile(hostname: Hostname, digest: string): boolean {
+    const digests = (this.#digests ??= new Map(
+      this.policy.crates.map(({ name, resources }) => [name, new Set(sourcesIn(resources).map((one) => one.digest))]),
+    ));
+    return this.#table.find(hostname)?.owner.crates.some((name) => digests.get(name)?.has(digest)) === true;
   }
 
   #makeCatalog(line: PolicyLine): Catalog {

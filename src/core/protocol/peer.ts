@@ -22,6 +22,7 @@ import type { PushSelection, PushReport } from "./push.ts";
 import type { RunQuery, PeerRun } from "./runs.ts";
 import type { PeerView } from "./status.ts";
 import type { IssuedEnrollmentToken } from "./enrollment-tokens.ts";
+import type { FilePart, FilePartRequest } from "./files.ts";
 
 /** The location of an envoy in the records of one bolt. */
 export interface EnvoyLocation {
@@ -100,6 +101,7 @@ export type PeerRequest =
   | { readonly type: "push"; readonly choice: PushSelection; readonly dryRun: boolean }
   /** Requests a page of the policy with this digest, from this byte on. */
   | { readonly type: "policy-page"; readonly tree: string; readonly from: number }
+  | FilePartRequest
   /** Starts, stops or shows a drain or rebalance, for an operator at the caller. */
   | { readonly type: "move"; readonly request: MoveRequest }
   /** Asks a fenced bolt to write a RETURN row. */
@@ -144,6 +146,7 @@ export type PeerReply =
   | { readonly type: "accepted" }
   /** Null: it is not held there. `length`: of the whole policy. */
   | { readonly type: "policy-page"; readonly bytes: Uint8Array | null; readonly length: number }
+  | FilePart
   /** One page of an ADMIT with its ancestry, in row order; `pages`: their number. */
   | {
       readonly type: "admitted";

@@ -16,10 +16,12 @@ export interface VersionReport {
   readonly wallMs: number;
   /** Whether it is the last accepted version that may be served. */
   readonly isLive: boolean;
-  /** Whether its bytes are held here, so that a rollback is possible. */
+  /** Whether its bytes and files are held here, so that a rollback is possible. */
   readonly isHeld: boolean;
   /** The reason why no bolt may serve it; null for a valid one, or when its bytes were not read here. */
   readonly refusedFor: string | null;
+  /** Of the live version, when files of it are not here. `why`: of the first; null while it is being fetched. */
+  readonly lacks?: { readonly files: number; readonly first: string; readonly why: string | null };
 }
 
 /** Who cannot read a policy that uses something new, and keeps the one before. */
@@ -74,6 +76,8 @@ export type PolicyAnswer =
       readonly unseen: number | null;
       /** Only of a policy that uses something new. */
       readonly behind?: LeftBehind;
+      /** Versions whose files give way to those of this one, so that one cannot go back to them. */
+      readonly displaced?: readonly number[];
       readonly dryRun: boolean;
     } & PolicyDifference)
   /** The newest versions, oldest of them first; `older`: the number of earlier ones. */

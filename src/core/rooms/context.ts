@@ -24,6 +24,7 @@ import type { LicenseView } from "../protocol/license.ts";
 import type { EnvoyLocation, JoinClaim, PeerReply, PeerRequest, PeerNotification } from "../protocol/peer.ts";
 import type { OldAgentsPage } from "../protocol/policy.ts";
 import type { Phase } from "../protocol/status.ts";
+import type { FileOperation } from "../protocol/files.ts";
 
 /** The number of one call, ours or another's, until it is answered. */
 export type CallId = number;
@@ -192,6 +193,9 @@ export const noteTexts = {
   "policy-live": "policy-live",
   "policy-refused": "policy-refused",
   "policy-replaced": "policy-replaced",
+  "file-fetched": "file-fetched",
+  "file-unavailable": "file-unavailable",
+  "file-damaged": "file-damaged",
   duplicate: "duplicate",
   "fleet-rollback": "fleet-rollback",
   "foreign-spanner": "foreign-spanner",
@@ -221,6 +225,8 @@ export interface RoomContext<Continuation> {
   verify(key: Uint8Array, bytes: Uint8Array, signature: Uint8Array, continuation: Continuation): void;
   /** `onLoaded` follows. */
   load(query: LoadQuery, continuation: Continuation): void;
+  /** For the policy room; `onFileDone` follows. */
+  file(operation: FileOperation, continuation: Continuation): void;
   /** `onReply` always follows, at the latest after `timeout`. */
   call(to: CallTarget, request: PeerRequest | JoinOrder, timeout: Micros, continuation: Continuation): void;
   /**

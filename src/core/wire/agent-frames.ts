@@ -24,6 +24,7 @@ import {
   CheckInSchema,
   EnrolledSchema,
   EnrolSchema,
+  GetFilePartSchema,
   NotedSchema,
   PolicySchema,
   PushSchema,
@@ -43,6 +44,7 @@ import {
   checkReceipt,
   checkEnrollmentToken,
 } from "./statements.ts";
+import { packFilePartRequest, unpackFilePart, unpackFilePartRequest } from "./file-parts.ts";
 
 /** Bytes of one request, and of one reply, which may bring a catalog. */
 export const agentBytesMax = 66_560;
@@ -116,6 +118,10 @@ function packedRequest(request: AgentRequest): Exclude<wire.AgentRequest["reques
       };
       return { case: "checkIn", value: create(CheckInSchema, { ...plain, ...statements }) };
     }
+    case "file-part": {
+      const value = create(GetFilePartSchema, { hostname: request.hostname, part: packFilePartRequest(request) });
+      return { case: "filePart", value };
+    }
     case "report": {
       const { hostname, held, run } = request;
       const value = create(ReportSchema, { hostname, held: packPlacement(held), ...encodeRunParts(run) });
@@ -160,6 +166,10 @@ function unpackedRequest({ request }: wire.AgentRequest, verifier: Verifier): Ag
       const report = { hostname: envoys.unpackHostname(hostname), held: envoys.unpackPlacement(held) };
       return { type: "report", ...report, run: readOrThrow(decodeRunParts(request.value)) };
     }
+    case "filePart": {
+      const { hostname, part } = request.value;
+      return { ...unpackFilePartRequest(requiredPart(part, "a part")), hostname: envoys.unpackHostname(hostname) };
+    }
     case "pushed":
     case undefined:
       throw new Malformed("a request of an unknown kind");
@@ -182,6 +192,8 @@ function packedReply(reply: AgentReply): Exclude<wire.AgentReply["says"], { case
       const policy = { version: BigInt(version), ...(catalog === null ? {} : { catalog: catalog.bytes }) };
       return { case: "policy", value: create(PolicySchema, { ...servedOf(reply), ...policy }) };
     }
+    case "file-part":
+      return { case: "filePart", value: reply.bytes };
     case "noted":
       return { case: "noted", value: create(NotedSchema, { last: BigInt(reply.last) }) };
     case "placed":
@@ -217,6 +229,8 @@ function unpackedReply({ says, isPushed }: wire.AgentReply, verifier: Verifier):
       const held = catalog === undefined ? null : { bytes: catalog, fingerprint: catalogFingerprint(catalog) };
       return { type: "policy", ...unpackServed(says.value, verifier), version: unpackCount(version), catalog: held };
     }
+    case "filePart":
+      return unpackFilePart(says.value);
     case "noted":
       return { type: "noted", last: unpackCount(says.value.last) };
     case "placed":
@@ -240,7 +254,7 @@ function unpackedReply({ says, isPushed }: wire.AgentReply, verifier: Verifier):
 }
 
 /** The kind of a message on a stream. */
-export type AgentFrame = { readonly type: "enroll" | "check-in" | "report" | "other" } | PushFrame;
+export type AgentFrame = { readonly type: AgentRequest["type"] | "other" } | PushFrame;
 /** A push on its way down, or the answer to one on its way up. */
 export interface PushFrame {
   readonly type: "push";
@@ -248,10 +262,11 @@ export interface PushFrame {
 }
 
 const pushField = 25;
-const frames = new Map<number, "enroll" | "check-in" | "report">([
+const frames = new Map<number, AgentRequest["type"]>([
   [1, "enroll"],
   [2, "check-in"],
   [3, "report"],
+  [40, "file-part"],
 ]);
 
 /**

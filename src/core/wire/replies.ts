@@ -25,6 +25,7 @@ import {
   unpackPeerView,
 } from "./queries.ts";
 import { packExchangeReply, unpackExchangeReply } from "./roster-exchange.ts";
+import { unpackFilePart } from "./file-parts.ts";
 
 type Packed = Exclude<wire.Reply["reply"], { case: undefined }>;
 
@@ -57,6 +58,8 @@ function packed(reply: PeerReply): Packed {
       return { case: "took", value: create(EmptySchema) };
     case "refused":
       return { case: "refused", value: packRefusal(reply.refusal, reply.row) };
+    case "file-part":
+      return { case: "filePart", value: reply.bytes };
     case "policy-page":
       return { case: "policyPage", value: packPageReply(reply) };
     case "peer-view":
@@ -108,6 +111,8 @@ export function unpackReply({ reply }: wire.Reply, verifier: Verifier): PeerRepl
       return { type: "accepted" };
     case "refused":
       return { type: "refused", ...unpackRefusal(reply.value, verifier) };
+    case "filePart":
+      return unpackFilePart(reply.value);
     case "policyPage":
       return unpackPageReply(reply.value);
     case "sight":

@@ -14,6 +14,7 @@ import { unpackMove, unpackEnvoyRequest, packMove, packEnvoyRequest, packPush, u
 import { packPlacementRequest, unpackPlacementRequest } from "./placements.ts";
 import { packPageRequest, packQueryRequest, unpackPageRequest, unpackQueryRequest } from "./queries.ts";
 import { packExchangeRequest, unpackExchangeRequest } from "./roster-exchange.ts";
+import { packFilePartRequest, unpackFilePartRequest } from "./file-parts.ts";
 
 type Packed = Exclude<wire.Request["request"], { case: undefined }>;
 
@@ -42,6 +43,8 @@ function packed(request: PeerRequest): Packed {
       return packPlacementRequest(request);
     case "peer-view":
       return { case: "sight", value: create(EmptySchema) };
+    case "file-part":
+      return { case: "filePart", value: packFilePartRequest(request) };
     case "policy-page":
       return { case: "policyPage", value: packPageRequest(request) };
     case "push":
@@ -89,6 +92,8 @@ export function unpackRequest({ request }: wire.Request, verifier: Verifier): Pe
       return unpackPlacementRequest(request, verifier);
     case "sight":
       return { type: "peer-view" };
+    case "filePart":
+      return unpackFilePartRequest(request.value);
     case "policyPage":
       return unpackPageRequest(request.value);
     case "push":

@@ -113,10 +113,12 @@ export type VersionJson = {
   readonly wallMs: number;
   /** Of those that this bolt accepts and may serve it is the last. */
   readonly isLive: boolean;
-  /** Whether its bytes are here: then one can go back to it. */
+  /** Whether its bytes and files are here: then one can go back to it. */
   readonly isHeld: boolean;
   /** Why no bolt may serve it, as its bytes are; null when it may be served, or its bytes were not read here. */
   readonly refusedFor: string | null;
+  /** Of the live version, when files of it are not here. `why`: of the first; null while it is being fetched. */
+  readonly lacks?: { readonly files: number; readonly first: string; readonly why: string | null };
 };
 
 /** What one version of the policy has and another has not, or has otherwise. */
@@ -300,6 +302,8 @@ export type RunFailuresJson = {
 export interface PublishedChangesJson {
   readonly changes: readonly ChangeJson[];
   readonly more: number;
+  /** Versions whose files give way to those of this one, so that one cannot go back to them. */
+  readonly displaced?: readonly number[];
   /**
    * Who is too old to read the policy, and keeps the one before; `unknown`: bolts that did not answer. Only of a policy
    * that uses something new.

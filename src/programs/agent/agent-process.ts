@@ -22,7 +22,7 @@ import type { Signer, Verifier } from "../../core/wire/signatures.ts";
 /** A request to one bolt, encoded. */
 export interface BoltRequest {
   readonly endpoint: BoltEndpoint;
-  readonly method: "Enrol" | "CheckIn" | "ReportRun";
+  readonly method: "Enrol" | "CheckIn" | "ReportRun" | "GetFilePart";
   readonly bytes: Uint8Array;
   readonly timeoutMs: number;
   /** Sent to the agent's owner, over the connection that stays open. */
@@ -71,7 +71,7 @@ export interface AgentProcessOptions {
 const timeoutMs = 10_000;
 /** The longest wait a Node timer takes. */
 const timerMaxMs = 2_147_483_647;
-const methods = { enroll: "Enrol", "check-in": "CheckIn", report: "ReportRun" } as const;
+const methods = { enroll: "Enrol", "check-in": "CheckIn", report: "ReportRun", "file-part": "GetFilePart" } as const;
 
 export class AgentProcess {
   readonly #options: AgentProcessOptions;

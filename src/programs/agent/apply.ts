@@ -34,6 +34,7 @@ import type { CheckResult, ResourceContext } from "./resources/context.ts";
 import { refusalOf, refusalLine } from "./resources/resource-refusal.ts";
 import { SourceCache } from "./resources/source-cache.ts";
 import type { Download } from "./resources/source-cache.ts";
+import { sourcesIn } from "../../core/policy/file-source.ts";
 
 export interface ApplyOptions {
   /** The folder that stands for `/`; null: the whole machine. */
@@ -108,6 +109,7 @@ class ApplyRun {
     this.#refreshes = refreshes;
     const run = options.run ?? createProgramRunner(options.cancel, options.shutdown);
     const cache = options.stateFolder === null ? null : new SourceCache(options.stateFolder);
+    if (!options.dryRun) cache?.keepOnly(sourcesIn(catalog));
     const sources = { cache, download: options.dryRun ? null : (options.download ?? null) };
     this.#ctx = { tree, run, accounts: new Accounts(run), apt: new Apt(run), catalog, sources };
     this.#forecast = options.dryRun ? new Forecast(this.#ctx, refreshes, options.isRemote === true) : null;

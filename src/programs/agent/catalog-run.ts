@@ -20,7 +20,10 @@ export interface Machine {
   readonly refreshesFile: string;
 }
 
-export interface CatalogRunOptions extends Pick<ApplyOptions, "dryRun" | "shutdown" | "cancel" | "defer" | "onResult"> {
+export interface CatalogRunOptions extends Pick<
+  ApplyOptions,
+  "dryRun" | "shutdown" | "cancel" | "defer" | "onResult" | "download"
+> {
   readonly catalog: Catalog;
   readonly version: number;
   readonly trigger: RunTrigger;

@@ -64,7 +64,8 @@ async function runUntilStopped(options: RunOptions, machine: Machine, log: Log):
       deferred = [];
       const defer = (step: DeferredStep): void => void deferred.push(step);
       const signals = { shutdown: shutdown.signal, cancel: cancel.signal };
-      const applied = await runCatalog(machine, { ...catalogAndTrigger, dryRun: false, ...signals, defer });
+      const download = agent.downloader(shutdown.signal);
+      const applied = await runCatalog(machine, { ...catalogAndTrigger, dryRun: false, ...signals, defer, download });
       return { applied, endsAgent: deferred.length > 0 };
     },
     onApplied: (applied) => {

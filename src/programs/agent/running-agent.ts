@@ -5,7 +5,7 @@
 import { withFailure } from "../../core/fleet-model/run.ts";
 import type { AppliedRun } from "../../core/fleet-model/run.ts";
 import type { AgentReply } from "../../core/fleet-model/agent.ts";
-import type { AgentBoot, EnrollmentSettings, RefusedPolicy } from "../../core/agent/machine.ts";
+import type { AgentBoot, EnrollmentSettings, RefusedPolicy, SavedWork } from "../../core/agent/machine.ts";
 import { signerOf } from "../../core/driver/keys.ts";
 import type { KeyPair } from "../../core/driver/keys.ts";
 import type { EnvoyId } from "../../core/kernel/id.ts";
@@ -21,6 +21,11 @@ import { AgentProcess } from "./agent-process.ts";
 import type { AgentHost, BoltResponse, BoltRequest } from "./agent-process.ts";
 import { jitterSeedOf } from "./state-dir.ts";
 import type { Cadence, StateDir } from "./state-dir.ts";
+import { Downloads, endpointsFor } from "./download.ts";
+import { SourceCache } from "./resources/source-cache.ts";
+import type { Download } from "./resources/source-cache.ts";
+import { required } from "../../core/kernel/assert.ts";
+import type { DownloadOptions } from "./download.ts";
 
 /** Connections to bolts. */
 export interface Connections {
@@ -56,6 +61,8 @@ export interface AgentOptions {
 export interface RunningAgent {
   readonly envoy: EnvoyId;
   readonly process: AgentProcess;
+  /** Fetches the sources of one run, until `shutdown` aborts. */
+  downloader(shutdown: AbortSignal): Download;
   /** Resolves when the run under way has ended. */
   stop(): Promise<void>;
 }
@@ -93,7 +100,7 @@ export function startAgent(options: AgentOptions): RunningAgent {
       now: monotonicUs,
       send: (request) => connections.send(request),
       savePlace: (place) => state.savePlace(place),
-      saveWork: (work) => unsaved.save("the policy with its runs", () => state.saveWork(work)),
+      saveWork: (work) => saveWork(state, work),
       saveUnfinished: (count) => unsaved.save("that a run is under way", () => state.saveUnfinished(count)),
       saveRefusedPolicy,
       apply: async (request) => {
@@ -120,10 +127,32 @@ export function startAgent(options: AgentOptions): RunningAgent {
   return {
     envoy,
     process,
+    downloader: (shutdown) =>
+      downloaderOf(process, { send: (request) => connections.send(request), verifier: signatures, shutdown }),
     stop: async () => {
       await process.stop();
       connections.close();
     },
+  };
+}
+
+/** Without a catalog no run comes that would drop the copies of sources. */
+function saveWork(state: StateDir, work: SavedWork): void {
+  if (work.policy?.catalog === null) new SourceCache(state.folder).keepOnly([]);
+  state.unsaved.save("the policy with its runs", () => state.saveWork(work));
+}
+
+/** The place is looked at with the first file: the agent may have been handed over since its run began. */
+function downloaderOf(agent: AgentProcess, options: Omit<DownloadOptions, "hostname" | "endpoints">): Download {
+  let downloads: Downloads | undefined;
+  return (source) => {
+    const place = required(agent.saved(), "an agent without a place applies a policy");
+    downloads ??= new Downloads({
+      ...options,
+      hostname: place.receipt.message.hostname,
+      endpoints: endpointsFor(place),
+    });
+    return downloads.fetch(source);
   };
 }
 

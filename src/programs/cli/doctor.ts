@@ -14,7 +14,7 @@ import { inspectSecrets } from "../../adapters/os/secrets.ts";
 import { attachList, withExample } from "./actions.ts";
 import { readLicenses } from "./license-commands.ts";
 import { localConfig, localPin } from "./local-server.ts";
-import { refusedAbove } from "./policy-commands.ts";
+import { lackText, refusedAbove } from "./policy-commands.ts";
 import { answerOf, refusalIn } from "./session.ts";
 import type { Session } from "./session.ts";
 import { askStatus } from "./status.ts";
@@ -164,6 +164,11 @@ async function policyFinding(session: Session): Promise<Finding> {
   const { versions } = answerOf(answer, "policy-history");
   const live = versions.findLast(({ isLive }) => isLive)?.version ?? null;
   const refused = refusedAbove(versions, live ?? 0).at(-1);
+  const lacks = versions.findLast(({ isLive }) => isLive)?.lacks;
+  if (refused === undefined && lacks !== undefined && lacks.why !== null) {
+    const next = "make room if its disk is full; start a bolt that has the file, or publish it again from stacks/";
+    return { check, result: "failed", says: lackText(lacks), next };
+  }
   if (refused === undefined) return ok(check, live === null ? "nothing was published" : `version ${live} is live`);
   const instead = live === null ? "nothing" : `version ${live}`;
   const says = `no bolt may serve version ${refused.version}, so agents get ${instead}: ${refused.refusedFor ?? ""}`;

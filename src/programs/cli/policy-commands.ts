@@ -92,7 +92,10 @@ async function publishWithPreview(
     if (isDryRun) return showPublished(session, planned, true);
     for (const [what, name] of changesOf(planned)) session.note(`  ${what} ${name}`);
     const changes = countText(planned.changes.length + planned.more, "change");
-    const question = [`${changes}.`, ...behindOf(planned).map(([what, names]) => `${capital(what)}: ${names}.`)];
+    const question = [
+      `${changes}.`,
+      ...[...behindOf(planned), ...displacedOf(planned)].map(([what, names]) => `${capital(what)}: ${names}.`),
+    ];
     if (planned.isNew)
       await session.confirm(`${question.join(" ")} Publish version ${planned.version}?`, false, reaches);
   }
@@ -111,12 +114,23 @@ function behindOf({ behind }: Pick<Published, "behind">): readonly HeadingLine[]
   return lines.filter(([, names]) => names !== "");
 }
 
+function displacedOf({ displaced }: Published): readonly HeadingLine[] {
+  if (displaced === undefined) return [];
+  return [["no rollback any more", `to version ${displaced.join(", ")}, whose files give way to the new ones`]];
+}
+
+/** Which files of the live version the bolt that is asked does not have. */
+export function lackText({ files, first, why }: NonNullable<Version["lacks"]>): string {
+  const others = files === 1 ? "" : ` and ${countText(files - 1, "other file")}`;
+  return `this bolt lacks ${first}${others}: ${why ?? "it is still fetching"}`;
+}
+
 const capital = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 
 const reaches = "This reaches every machine of the fleet";
 
 function showPublished(session: Session, published: Published, isDryRun: boolean): void {
-  const { version, row, tree, isNew, unseen, behind, changes, more } = published;
+  const { version, row, tree, isNew, unseen, behind, displaced, changes, more } = published;
   showOutcome(session, {
     isDryRun,
     would: isNew ? `publish version ${version}` : `publish nothing: version ${version} says the same and is live`,
@@ -129,8 +143,19 @@ function showPublished(session: Session, published: Published, isDryRun: boolean
       ...(row === null ? [] : [["row", shortId(row)] as const]),
       ...changesOf(published),
       ...behindOf(published),
+      ...displacedOf(published),
     ],
-    json: { version, row, tree, isNew, unseen, ...(behind === undefined ? {} : { behind }), changes, more },
+    json: {
+      version,
+      row,
+      tree,
+      isNew,
+      unseen,
+      ...(behind === undefined ? {} : { behind }),
+      ...(displaced === undefined ? {} : { displaced }),
+      changes,
+      more,
+    },
     name: String(version),
   });
 }
@@ -169,6 +194,7 @@ async function showStatus(session: Session): Promise<void> {
   const json = (rows: readonly Serving[]): unknown => ({ live, refused, bolts: rows, complete });
   const heading: readonly HeadingLine[] = [
     ["live", live === null ? "nothing was published" : `version ${live.version}, tree ${shortId(live.tree)}`],
+    ...versions.flatMap(({ lacks }): HeadingLine[] => (lacks === undefined ? [] : [["files", lackText(lacks)]])),
     ...refused.map(({ version, authorName, refusedFor }): HeadingLine => {
       return [
         "refused",

@@ -4,9 +4,13 @@
  *
  *   .live-TREE.new/ written and synced -> .live-TREE/ -> .live replaced -> older folders removed
  */
-import { mkdir, open, readdir, readlink, rename, rm, symlink } from "node:fs/promises";
+import { constants } from "node:fs";
+import { access, chmod, copyFile, mkdir, open, readdir, readlink, rename, rm, symlink } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import type { LivePolicy } from "../../core/policy/live.ts";
+import { filesOf } from "../../core/policy/file-source.ts";
+import { hasRoomFor } from "../../adapters/os/files.ts";
+import { digestAt, fileStoreFolder, spareBytes, syncPath } from "./file-store.ts";
 
 const linkName = ".live";
 const folderForm = /^\.live-[0-9a-f]{16}(\.new)?$/u;
@@ -50,7 +54,10 @@ export class LiveFolder {
   async #write({ digest, policy }: LivePolicy): Promise<void> {
     const name = `.live-${digest.slice(0, 16)}`;
     const [folder, fresh] = [join(this.#dataDir, name), join(this.#dataDir, `${name}.new`)];
-    if ((await linkedTo(join(this.#dataDir, linkName))) === name) return this.#clear(name);
+    if ((await linkedTo(join(this.#dataDir, linkName))) === name) {
+      await this.#clear(name);
+      return this.#addFiles(folder, policy);
+    }
     for (const old of [folder, fresh]) await rm(old, { recursive: true, force: true });
     const folders = new Set([fresh]);
     await mkdir(fresh, { mode: folderMode });
@@ -61,10 +68,27 @@ export class LiveFolder {
       folders.add(dirname(whole));
       await writeSynced(whole, text);
     }
-    for (const one of folders) await syncFolder(one);
+    await this.#addFiles(fresh, policy);
+    for (const one of folders) await syncPath(one);
     await rename(fresh, folder);
     await this.#turnOver(name);
     await this.#clear(name);
+  }
+
+  /** Copies of the sources that the store has; others are added when they come. The store needs the room more. */
+  async #addFiles(folder: string, policy: LivePolicy["policy"]): Promise<void> {
+    const copy = join(folder, ".copy");
+    for (const { path, digest, size } of filesOf(policy)) {
+      const [stored, whole] = [join(fileStoreFolder(this.#dataDir), digest), join(folder, path)];
+      if ((await exists(whole)) || !(await exists(stored))) continue;
+      if (!hasRoomFor(folder, size + spareBytes)) return this.#onFailed(`the disk has no room for ${path}`);
+      if ((await digestAt(stored)) !== digest) continue;
+      await copyFile(stored, copy, constants.COPYFILE_FICLONE);
+      await chmod(copy, fileMode);
+      await syncPath(copy);
+      await mkdir(dirname(whole), { recursive: true, mode: folderMode });
+      await rename(copy, whole);
+    }
   }
 
   async #turnOver(name: string): Promise<void> {
@@ -72,7 +96,7 @@ export class LiveFolder {
     await rm(fresh, { force: true });
     await symlink(name, fresh);
     await rename(fresh, join(this.#dataDir, linkName));
-    await syncFolder(this.#dataDir);
+    await syncPath(this.#dataDir);
   }
 
   async #clear(currentName: string): Promise<void> {
@@ -82,6 +106,13 @@ export class LiveFolder {
         await rm(join(this.#dataDir, old), { recursive: true, force: true });
     }
   }
+}
+
+function exists(path: string): Promise<boolean> {
+  return access(path).then(
+    () => true,
+    () => false,
+  );
 }
 
 async function linkedTo(path: string): Promise<string | null> {
@@ -99,14 +130,5 @@ async function writeSynced(path: string, text: string): Promise<void> {
     await file.sync();
   } finally {
     await file.close();
-  }
-}
-
-async function syncFolder(path: string): Promise<void> {
-  const folder = await open(path, "r");
-  try {
-    await folder.sync();
-  } finally {
-    await folder.close();
   }
 }

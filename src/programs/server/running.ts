@@ -122,6 +122,7 @@ export class RunningServer {
       key: signerOf(signatures, identity.key).id,
       config: boltConfigOf(ctx, { grpc: net.grpcPort, api: config.apiListen.port }),
       saved: ctx.database.saved,
+      files: ctx.files.saved,
       wallMs: wallMs(),
     };
     const behindMs = wallFloorOf(boot.saved.settings) - boot.wallMs;
@@ -295,6 +296,7 @@ export class RunningServer {
     return {
       clock: { now: monotonicUs, wallMs },
       store: ctx.database.store,
+      files: ctx.files,
       net,
       randomBytes: (lengthBytes) => new Uint8Array(randomBytes(lengthBytes)),
       wake: (at) => this.#wake(at),
@@ -325,7 +327,7 @@ export class RunningServer {
   #note({ what, about, detail }: Note): void {
     const { log, metrics, ctx } = this.#options;
     metrics.noted(noteTexts[what]);
-    if (what === "policy-live") this.#live.follow(this.#bolt.policy);
+    if (what === "policy-live" || what === "file-fetched") this.#live.follow(this.#bolt.policy);
     const { isWritten, suppressed } = this.#logRate.take(what, toMs(monotonicUs()));
     if (!isWritten) return;
     const fields = {
@@ -336,6 +338,8 @@ export class RunningServer {
     if (what === "store-failed")
       log.error("the disk takes no more writes", { ...fields, why: ctx.database.stats().why });
     else if (what === "policy-refused") log.warn("what was published cannot be served", fields);
+    else if (what === "file-unavailable") log.warn("a file of the policy cannot be had", fields);
+    else if (what === "file-damaged") log.warn("a stored file is lost or damaged; it is fetched anew", fields);
     else log.info(noteTexts[what], fields);
   }
 }

@@ -34,6 +34,7 @@ import { requireSecretModes, openMasterKey } from "../../adapters/os/secrets.ts"
 import { openTls } from "../../adapters/crypto/tls.ts";
 import type { TlsMaterial } from "../../adapters/crypto/tls.ts";
 import { dataDirRefusal } from "./data-dir-owner.ts";
+import { FileStore } from "./file-store.ts";
 
 /** The files, keys and settings of a running server. */
 export interface ServerContext {
@@ -47,6 +48,7 @@ export interface ServerContext {
   readonly machine: Pick<KnownMachine, "fingerprints">;
   readonly identity: Identity;
   readonly database: SqliteStore;
+  readonly files: FileStore;
   /** The root-only token of local admins. */
   readonly adminToken: string;
   /** Whether the database had failed and could be opened again now. */
@@ -103,8 +105,10 @@ async function openLocked(options: OpenServerOptions, lock: DataDirLock): Promis
     if (failure === "full") giveUp(reserve, log);
     tell(tookMs, failure);
   };
+  const files = new FileStore(dataDir);
   const database = await openSqliteStore(databaseFile, { verifier: signatures, onCommitted });
   const close = async (): Promise<void> => {
+    await files.settled();
     await database.close();
     lock.release();
   };
@@ -119,7 +123,7 @@ async function openLocked(options: OpenServerOptions, lock: DataDirLock): Promis
     throw new Refused(refusal);
   }
   const licensed = { license, licenseFile, isLicenseAwaited, machine };
-  return { config, tls, ...licensed, identity, database, adminToken, hasRecovered, close };
+  return { config, tls, ...licensed, identity, database, files, adminToken, hasRecovered, close };
 }
 
 /** Space that is set aside for a full disk (T52); a server without it runs all the same. */

@@ -2,7 +2,7 @@
  * The room of the envoys this bolt serves: enrollment, check-in, hand-over. Agents are served by what is on disk alone,
  * whatever the roster says meanwhile (PL-15), until this bolt is out of the spanner (PL-26).
  */
-import type { AgentRequest } from "../../fleet-model/agent.ts";
+import type { ContactRequest } from "../../fleet-model/agent.ts";
 import { Bug, assertNever } from "../../kernel/assert.ts";
 import { clonePlain } from "../../kernel/collections.ts";
 import type { Deadline, Micros } from "../../kernel/time.ts";
@@ -126,7 +126,7 @@ export class Envoys implements Room<EnvoysContinuation, EnvoysState> {
     return this.#room.served;
   }
 
-  onAgent(call: CallId, envoy: EnvoyId, request: AgentRequest, ctx: EnvoysContext): void {
+  onAgent(call: CallId, envoy: EnvoyId, request: ContactRequest, ctx: EnvoysContext): void {
     const { phase } = ctx.world;
     if (!servesAgents(ctx.world)) return ctx.respond(call, checkIns.waitReply(refusals.notServing(phase), 30_000));
     if (checkIns.isRemembering(this.#room, ctx.world))

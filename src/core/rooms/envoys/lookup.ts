@@ -288,3 +288,22 @@ function removedRow({ envoy, hostname }: EnvoyRecord, { fence, generation }: Pla
     ...{ reachability: "offline", policyVersion, fingerprint, lastRun, lastRunMs },
   });
 }
+
+/**
+ * The hostname of an agent that this bolt serves, or another one as far as the copies here tell, without asking anyone.
+ * Null for a stranger, for one that was taken out, and on a bolt that is out of its spanner.
+ */
+export function hostnameInFleet(ledger: Ledger, key: FleetKey, world: World): Hostname | null {
+  if (world.phase === "removed" || world.phase === "left") return null;
+  const record = ledger.get(key.envoy)?.record;
+  if (record?.state.type === "held") return record.hostname;
+  const copies = world.roster.view().members.flatMap(({ id }) => world.locationsFrom(id, key));
+  const removals = copies.filter(({ state }) => state === "removed").map(({ placement }) => placement);
+  if (record?.state.type === "removed") removals.push(record.state.last);
+  const placements = copies.filter(({ state }) => state === "held").map(({ placement }) => placement);
+  // Between two bolts, in the midst of a run.
+  if (record?.state.type === "moved" && record.state.agent !== "arrived" && record.hostname === key.hostname)
+    placements.push(record.state.to);
+  const isServed = placements.some((one) => removals.every((last) => comparePlacements(one, last) > 0));
+  return isServed ? key.hostname : null;
+}

@@ -17,6 +17,8 @@ import type { PolicyVersion } from "./history.ts";
 import { treesToHold } from "./history.ts";
 import { historyWrite } from "./publish.ts";
 import type { PolicyRoom, PolicyContext, PolicyFetch } from "./state.ts";
+import { learnFiles } from "./kept-files.ts";
+import type { Micros } from "../../kernel/time.ts";
 
 const pageTimeout = ofMs(5_000);
 const pauseMs = 2_000;
@@ -37,7 +39,7 @@ export function fetchMissing(room: PolicyRoom, accepted: readonly PolicyVersion[
 }
 
 /** The author of a policy, then the other linked bolts in random order. */
-function sources(tree: string, accepted: readonly PolicyVersion[], ctx: PolicyContext): readonly BoltId[] {
+export function sources(tree: string, accepted: readonly PolicyVersion[], ctx: PolicyContext): readonly BoltId[] {
   const authors = new Set(accepted.filter((one) => one.tree === tree).map(({ author }) => author));
   const linked = [...ctx.world.links].filter((bolt) => isMember(ctx.world, bolt)).sort();
   const others = linked.filter((bolt) => !authors.has(bolt));
@@ -76,6 +78,7 @@ export function onPage(room: PolicyRoom, outcome: CallOutcome, number: number, c
   room.fetch = null;
   room.failures = 0;
   room.storing.add(fetch.tree);
+  learnFiles(room.files, fetch.tree, bytes);
   ctx.store([{ type: "policy", digest: fetch.tree, bytes }], [], {
     type: "fetched",
     tree: fetch.tree,
@@ -102,12 +105,16 @@ function fetchFromNext(room: PolicyRoom, { tree, others }: PolicyFetch, ctx: Pol
   requestPage(room, { tree, number: ++room.fetches, from, others: left, parts: [], receivedBytes: 0 }, ctx);
 }
 
-/** No bolt has it now: retries with exponential backoff and jitter. */
+/** No bolt has it now. */
 function scheduleRetry(room: PolicyRoom, ctx: PolicyContext): void {
-  const doubled = ofMs(pauseMs * 2 ** Math.min(room.failures, 10));
+  room.retryAt = retryTime(room.failures++, ctx);
+}
+
+/** Exponential backoff with jitter. */
+export function retryTime(failures: number, ctx: PolicyContext): Micros {
+  const doubled = ofMs(pauseMs * 2 ** Math.min(failures, 10));
   const span = Math.min(doubled, Math.max(ofMs(pauseMs), ctx.world.config.tier1Us));
-  room.failures++;
-  room.retryAt = after(ctx.world.now, micros(span + ctx.random.below(span)));
+  return after(ctx.world.now, micros(span + ctx.random.below(span)));
 }
 
 /** The founder of a spanner publishes its served policy as the first POLICY row, before any operator can (PO-16). */

@@ -4,6 +4,8 @@
  *
  *   a POLICY row counts --bytes held--> loading --valid--> served (the fact `policy`)
  *                        \-- not held --> fetch.ts --on disk--^
+ *
+ * A version that names files is served once they are here too, or were asked for in vain (docs/rules/FILES.md).
  */
 import { Bug, assertNever } from "../../kernel/assert.ts";
 import { Malformed } from "../../kernel/bytes.ts";
@@ -26,6 +28,7 @@ import type { PolicyVersion } from "./history.ts";
 import { acceptedOf, historyOf, newestServable, treesToHold } from "./history.ts";
 import {
   historyAnswer,
+  onImported,
   onRollbackLoaded,
   onPublishFailed,
   onPublished,
@@ -34,8 +37,13 @@ import {
   savedHistory,
 } from "./publish.ts";
 import * as refusals from "./refusals.ts";
-import type { PolicyRoom, PolicyContinuation, PolicyState, PolicyContext } from "./state.ts";
+import type { FileContinuation, PolicyRoom, PolicyContinuation, PolicyState, PolicyContext } from "./state.ts";
 import { publishingLimits } from "./state.ts";
+import { fetchFiles, onFilePart, onPartWritten } from "./fetch-files.ts";
+import { beginRound, initialFiles, isAwaitingFiles, keepFiles } from "./kept-files.ts";
+import { givePart, giveToAgent, onPartRead } from "./serve-files.ts";
+import type { FileOutcome, FilePartRequest } from "../../protocol/files.ts";
+import type { Hostname } from "../../pattern/hostname.ts";
 
 const requests: ReadonlySet<AdminRequest["type"]> = new Set([
   ...(["config-publish", "config-rollback", "config-history", "config-diff"] as const),
@@ -52,11 +60,15 @@ export class PolicyPublishing implements Room<PolicyContinuation, PolicyState> {
       publishing: new Map(clonePlain(state.publishing)),
       readers: new Map(clonePlain(state.readers)),
       storing: new Set(state.storing),
+      files: clonePlain(state.files),
     };
   }
 
   /** The state at a start. */
-  static initial({ policies, settings }: Pick<SavedState, "policies" | "settings">): PolicyState {
+  static initial(
+    { policies, settings }: Pick<SavedState, "policies" | "settings">,
+    files: readonly string[],
+  ): PolicyState {
     return {
       held: new Map(policies.map(({ digest, bytes }) => [digest, bytes.length])),
       unservable: new Map(),
@@ -70,6 +82,7 @@ export class PolicyPublishing implements Room<PolicyContinuation, PolicyState> {
       loading: null,
       retryAt: null,
       failures: 0,
+      files: initialFiles(policies, files),
     };
   }
 
@@ -99,13 +112,17 @@ export class PolicyPublishing implements Room<PolicyContinuation, PolicyState> {
   }
 
   handlesPeer(request: PeerRequest): boolean {
-    return request.type === "policy-page";
+    return request.type === "policy-page" || request.type === "file-part";
   }
 
   onPeer(call: CallId, from: PeerCaller, request: PeerRequest, _timeout: Micros, ctx: PolicyContext): void {
-    if (request.type !== "policy-page") throw new Bug(`unexpected request for the policy room: ${request.type}`);
+    if (request.type !== "policy-page" && request.type !== "file-part")
+      throw new Bug(`unexpected request for the policy room: ${request.type}`);
     if (from.type !== "bolt" || ctx.world.roster.view().byId.get(from.bolt)?.standing.status !== "member") {
       return ctx.respond(call, { type: "refused", refusal: refusals.notKept, row: null });
+    }
+    if (request.type === "file-part") {
+      return givePart(this.#room.files, { call, digest: request.digest, isAgent: false }, request.from, ctx);
     }
     const { policy } = ctx.world;
     if (policy?.digest === request.tree) {
@@ -120,6 +137,20 @@ export class PolicyPublishing implements Room<PolicyContinuation, PolicyState> {
     ctx.load({ type: "policy", digest, from: first, limit: publishingLimits.pageBytes }, { type: "page", call });
   }
 
+  /** `hostname`: under which the fleet knows the agent that asks; null when it does not. */
+  onAgentFile(call: CallId, hostname: Hostname | null, request: FilePartRequest, ctx: PolicyContext): void {
+    giveToAgent(this.#room.files, call, hostname, request, ctx);
+  }
+
+  onFileDone(outcome: FileOutcome, continuation: FileContinuation, ctx: PolicyContext): void {
+    const { files } = this.#room;
+    if (continuation.step === "imported") onImported(this.#room, continuation.call, outcome, ctx);
+    if (continuation.step === "written") onPartWritten(files, outcome, ctx);
+    if (continuation.step === "read") onPartRead(files, outcome, continuation, ctx);
+    const isRoutine = continuation.step === "read" ? outcome.type === "done" : files.fetch !== null;
+    if (!isRoutine || continuation.step === "imported") this.#update(ctx);
+  }
+
   onLoaded(page: LoadPage, continuation: PolicyContinuation, ctx: PolicyContext): void {
     if (page.type !== "policy") throw new Bug("another page was loaded than a policy");
     switch (continuation.type) {
@@ -131,6 +162,7 @@ export class PolicyPublishing implements Room<PolicyContinuation, PolicyState> {
         return onRollbackLoaded(this.#room, page, continuation, ctx);
       case "compare":
         return onComparedLoaded(this.#room, page, continuation, ctx);
+      case "file":
       case "fetch":
       case "reader":
       case "fetched":
@@ -156,6 +188,7 @@ export class PolicyPublishing implements Room<PolicyContinuation, PolicyState> {
       case "deleted":
       case "saved":
         return;
+      case "file":
       case "serve":
       case "page":
       case "rollback":
@@ -174,6 +207,10 @@ export class PolicyPublishing implements Room<PolicyContinuation, PolicyState> {
   }
 
   onReply(outcome: CallOutcome, continuation: PolicyContinuation, ctx: PolicyContext): void {
+    if (continuation.type === "file") {
+      onFilePart(this.#room.files, outcome, ctx);
+      return this.#room.files.fetch === null ? this.#update(ctx) : undefined;
+    }
     if (continuation.type === "reader") {
       const readers = onReader(this.#room, outcome, continuation, ctx);
       return readers === null ? undefined : publish(this.#room, continuation.call, readers.request, ctx, readers);
@@ -225,12 +262,15 @@ export class PolicyPublishing implements Room<PolicyContinuation, PolicyState> {
   }
 
   onDue(ctx: PolicyContext): void {
+    if (this.#room.files.retryAt !== null) beginRound(this.#room.files);
     this.#room.retryAt = null;
     this.#update(ctx);
   }
 
   deadline(): Deadline | undefined {
-    const { retryAt } = this.#room;
+    const { retryAt, files } = this.#room;
+    if (files.retryAt !== null && files.retryAt < (retryAt ?? Infinity))
+      return { at: files.retryAt, why: "fetch files" };
     return retryAt === null ? undefined : { at: retryAt, why: "fetch a policy" };
   }
 
@@ -244,8 +284,10 @@ export class PolicyPublishing implements Room<PolicyContinuation, PolicyState> {
     const accepted = acceptedOf(ctx.world, historyOf(ctx.world, room.standaloneHistory));
     const isServable = (tree: string): boolean => room.held.has(tree) && !room.unservable.has(tree);
     const best = newestServable(accepted, isServable);
-    this.#serveNewest(best, ctx);
     this.#deleteUnused(accepted, best, ctx);
+    keepFiles(room, accepted, ctx);
+    fetchFiles(room.files, accepted, ctx);
+    if (best === undefined || !isAwaitingFiles(room.files, best.tree)) this.#serveNewest(best, ctx);
     fetchMissing(room, accepted, ctx);
     publishFirst(room, ctx);
     saveServedPolicy(room, ctx);

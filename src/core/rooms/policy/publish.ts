@@ -3,6 +3,7 @@
  * with the new version (PO-10). A standalone server writes no row.
  *
  *   validated --uses something new--> all bolts are asked who reads it (left-behind.ts) --> as below
+ *             --names files--> they are copied from stacks/ to the file store (FI-3) --> as below
  *             --dry run--> answered with the changes
  *             --else--> (membership writes the row) --on disk--> answered with the version     --failed--> refused
  */
@@ -30,6 +31,10 @@ import * as refusals from "./refusals.ts";
 import { askReaders, leftBehind } from "./left-behind.ts";
 import type { PendingReaders, PolicyContext, PolicyContinuation, PolicyRoom, PublishRequest } from "./state.ts";
 import { publishingLimits } from "./state.ts";
+import { displacedBy, isAwaitingFiles, missingFiles } from "./kept-files.ts";
+import { filesOf } from "../../policy/file-source.ts";
+import type { FileOutcome } from "../../protocol/files.ts";
+import { required } from "../../kernel/assert.ts";
 
 /** Maximum number of versions in an answer. */
 const historyMax = 200;
@@ -55,7 +60,9 @@ export function publish(
   const difference = policyDifference(live?.policy ?? null, validated.value);
   const newest = acceptedOf(world, history).at(-1);
   const isLive = live?.digest === tree && newest?.tree === tree;
-  const unseen = newest === undefined || room.held.has(newest.tree) ? null : newest.version;
+  const isSeen = (one: string): boolean =>
+    one === live?.digest || (room.held.has(one) && !isAwaitingFiles(room.files, one));
+  const unseen = newest === undefined || isSeen(newest.tree) ? null : newest.version;
   const level = policyLevel(validated.value);
   const known = readers ?? (isLive || level === 1 ? undefined : askReaders(room, call, request, level, ctx));
   if (known === null) return;
@@ -63,6 +70,14 @@ export function publish(
   if (behind !== null && behind.bolts.length > 0 && !request.leaveBehind) {
     return refuse(call, refusals.boltsBehind(behind.bolts), ctx);
   }
+  const files = filesOf(validated.value);
+  // Also for the live policy: that brings back a file that the store has lost.
+  if (files.length > 0 && !dryRun && request.hasFiles !== true) {
+    room.files.named.set(tree, files);
+    room.files.importing.set(call, { tree, request, readers: known ?? null });
+    return ctx.file({ type: "import", files }, { type: "file", step: "imported", call });
+  }
+  const displaced = displacedBy(room, acceptedOf(world, history), files);
   if (isLive || dryRun) {
     const version = isLive ? live.version : nextVersion(history);
     const row = isLive ? live.row : null;
@@ -74,14 +89,34 @@ export function publish(
       ...difference,
       unseen,
       ...(behind === null ? {} : { behind }),
+      ...displacedField(displaced),
       isNew: !isLive,
       dryRun,
     });
   }
-  room.publishing.set(call, { tree, length: bytes.length, difference, unseen, behind });
+  room.publishing.set(call, { tree, length: bytes.length, difference, unseen, behind, displaced });
   if (isStandaloneServer(world)) return publishStandalone(room, call, tree, request, ctx);
   const above = nextVersion(history) - 1;
   ctx.offer({ type: "publish", call, tree, bytes, comment, above });
+}
+
+/** Goes on with a publish whose files are on disk, or refuses it. */
+export function onImported(room: PolicyRoom, call: CallId, outcome: FileOutcome, ctx: PolicyContext): void {
+  const { files } = room;
+  const { tree, request, readers } = required(files.importing.get(call), "files were stored for no publish");
+  files.importing.delete(call);
+  files.wantedFor = null;
+  if (outcome.type === "failed") return refuse(call, refusals.sourcesNotStored(outcome.why), ctx);
+  if (outcome.type === "missing") return refuse(call, refusals.sourceChanged(outcome.path ?? ""), ctx);
+  for (const { digest, path } of files.named.get(tree) ?? []) {
+    files.held.add(digest);
+    if (files.unavailable.delete(digest)) ctx.note({ what: "file-fetched", detail: path });
+  }
+  publish(room, call, { ...request, hasFiles: true }, ctx, readers);
+}
+
+function displacedField(displaced: readonly number[]): { readonly displaced?: readonly number[] } {
+  return displaced.length === 0 ? {} : { displaced };
 }
 
 function validate(room: PolicyRoom, bytes: Uint8Array, world: World): Outcome<Policy> {
@@ -90,7 +125,8 @@ function validate(room: PolicyRoom, bytes: Uint8Array, world: World): Outcome<Po
   if (noWrites !== null) return refused(noWrites);
   // A standalone server has its history in one setting, so it publishes one policy at a time.
   const limit = isStandaloneServer(world) ? 1 : publishingLimits.publishing;
-  if (room.publishing.size + room.readers.size >= limit) return refused(refusals.publishingBusy);
+  if (room.publishing.size + room.readers.size + room.files.importing.size >= limit)
+    return refused(refusals.publishingBusy);
   const policy = decodePolicy(bytes);
   if (policy instanceof Malformed) return refused(refusals.policyInvalid(policy.message));
   const why = policyFault(policy);
@@ -147,7 +183,7 @@ export function onPublished(
   room.publishing.delete(call);
   room.held.set(tree, length);
   const told = { ...version, tree, ...difference, unseen, ...(behind === null ? {} : { behind }) };
-  ctx.respond(call, { type: "published", ...told, isNew: true, dryRun: false });
+  ctx.respond(call, { type: "published", ...told, ...displacedField(pending.displaced), isNew: true, dryRun: false });
 }
 
 /** Refuses after the policy of this call was not stored. */
@@ -192,6 +228,8 @@ export function rollBack(
     return refuse(call, refusals.versionIsLive(version.version), ctx);
   }
   if (!room.held.has(version.tree)) return refuse(call, refusals.versionGone(version.version), ctx);
+  const [lacking] = missingFiles(room.files, version.tree);
+  if (lacking !== undefined) return refuse(call, refusals.versionLacksFile(version.version, lacking.path), ctx);
   const comment = request.comment === "" ? `back to version ${version.version}` : request.comment;
   const query = { type: "policy", digest: version.tree, from: 0, limit: policyLimits.bytes } as const;
   const { dryRun, leaveBehind = false } = request;
@@ -225,9 +263,17 @@ export function versionReports(room: PolicyRoom, world: World, versions: readonl
     ...version,
     authorName: version.author === null ? null : nameOf(world, version.author),
     isLive: version === live,
-    isHeld: room.held.has(version.tree),
+    isHeld: room.held.has(version.tree) && missingFiles(room.files, version.tree).length === 0,
+    ...(version === live ? lackOf(room, version) : {}),
     refusedFor: room.unservable.get(version.tree) ?? null,
   }));
+}
+
+function lackOf({ files }: PolicyRoom, { tree }: PolicyVersion): Pick<VersionReport, "lacks"> {
+  const missing = missingFiles(files, tree);
+  const first = missing.find(({ digest }) => files.unavailable.has(digest)) ?? missing[0];
+  if (first === undefined) return {};
+  return { lacks: { files: missing.length, first: first.path, why: files.unavailable.get(first.digest) ?? null } };
 }
 
 export function refuse(call: CallId, refusal: Refusal, ctx: PolicyContext): void {

@@ -81,3 +81,51 @@ export const notKept: Refusal = {
   code: "POLICY_NOT_KEPT",
   message: "Only members of this spanner are given policies.",
 };
+
+export function sourceChanged(path: string): Refusal {
+  return {
+    code: "SOURCE_CHANGED",
+    message: "This file in stacks/ is not as the policy names it, and this bolt has no copy; nothing was published.",
+    value: path,
+    next: "when nothing writes to it any more: vigocli config publish",
+  };
+}
+
+export function sourcesNotStored(why: string): Refusal {
+  return {
+    code: why === "full" || why === "read-only" ? "STORAGE_READONLY" : "STORAGE_FAILED",
+    message: `Nothing was published: the disk does not take the files of this policy (${why}).`,
+    next: "df -h and ls -ld on db/files in the server's data_dir",
+  };
+}
+
+export function versionLacksFile(version: number, path: string): Refusal {
+  return {
+    code: "VERSION_GONE",
+    message: `This bolt lacks a file of version ${version}: it gave way to newer ones, or has not come yet.`,
+    value: path,
+    next: "ask another bolt, or put the old files into stacks/ and vigocli config publish",
+  };
+}
+
+export function sourceUnavailable(why: string): Refusal {
+  return {
+    code: "SOURCE_UNAVAILABLE",
+    message: `The bolt does not have the file: ${why}.`,
+    next: "vigocli doctor on that bolt",
+  };
+}
+
+export const sourceNotNamed: Refusal = {
+  code: "SOURCE_REFUSED",
+  message: "The policy that the bolt serves now does not give this file to this machine.",
+  next: "vigocli config status; the machine gets that policy with its next check-in",
+};
+
+export const sourceForEnvoys: Refusal = {
+  code: "SOURCE_REFUSED",
+  message: "The bolt does not know this machine as an envoy of its fleet.",
+  next: "vigo status",
+};
+
+export const sourcesBusy: Refusal = { code: "BUSY", message: "Too many machines ask the bolt for files at once." };

@@ -5,6 +5,7 @@ import type { PolicyDifference } from "../../policy/difference.ts";
 import type { LeftBehind, OldAgentsPage } from "../../protocol/policy.ts";
 import type { CallId, RoomContext } from "../context.ts";
 import type { PolicyVersion } from "./history.ts";
+import type { FileSource } from "../../policy/resource.ts";
 
 /** The fetch of a policy, page by page from one bolt at a time. */
 export interface PolicyFetch {
@@ -25,6 +26,7 @@ export interface PendingPublish {
   readonly difference: PolicyDifference;
   readonly unseen: number | null;
   readonly behind: LeftBehind | null;
+  readonly displaced: readonly number[];
 }
 
 /** A request to publish a policy. */
@@ -34,6 +36,8 @@ export interface PublishRequest {
   readonly dryRun: boolean;
   /** Publish it although bolts cannot read it. */
   readonly leaveBehind: boolean;
+  /** The files that it names are in the file store by now. */
+  readonly hasFiles?: true;
 }
 
 /** A publish that waits for what other bolts and their agents read. */
@@ -50,6 +54,56 @@ export interface PendingReaders {
   /** There are more old agents than were looked at. */
   more: boolean;
 }
+
+/** A publish that waits for its files to be stored. */
+export interface PendingImport {
+  readonly tree: string;
+  readonly request: PublishRequest;
+  readonly readers: PendingReaders | null;
+}
+
+/** The fetch of a file from the first of `bolts`; `from`: where the part under way begins. */
+export interface FileFetch {
+  readonly file: FileSource;
+  readonly bolts: readonly BoltId[];
+  readonly from: number;
+}
+
+/** A request for a part of a file. */
+export interface FileRead {
+  readonly call: CallId;
+  readonly digest: string;
+  readonly isAgent: boolean;
+}
+
+/** The files that policies name by `source`. */
+export interface FilesState {
+  /** By the digest of each policy that names any; null for one that this build cannot read. */
+  readonly named: Map<string, readonly FileSource[] | null>;
+  /** The digests in the file store. */
+  readonly held: Set<string>;
+  readonly importing: Map<CallId, PendingImport>;
+  /** What should be held, by digest, with the newest policy that names it; and for which policies that holds. */
+  wanted: Map<string, { readonly file: FileSource; readonly tree: string }>;
+  wantedFor: string | null;
+  fetch: FileFetch | null;
+  /** The digests left in this round, the next one last, and the bolts that did not answer in it. */
+  queue: string[];
+  readonly silent: Set<BoltId>;
+  /** Wanted files that could not be had, with the reason. */
+  readonly unavailable: Map<string, string>;
+  /** The time of the next round, and the number of those that left something unavailable. */
+  retryAt: Micros | null;
+  rounds: number;
+  /** Parts that are being read. */
+  reads: number;
+}
+
+export type FileContinuation = { readonly type: "file" } & (
+  | { readonly step: "asked" | "written" | "removed" }
+  | { readonly step: "imported"; readonly call: CallId }
+  | ({ readonly step: "read" } & FileRead)
+);
 
 /** The room as plain state. */
 export interface PolicyState {
@@ -72,6 +126,7 @@ export interface PolicyState {
   /** The time of the next fetch after no bolt had a policy, and the number of failures. */
   readonly retryAt: Micros | null;
   readonly failures: number;
+  readonly files: FilesState;
 }
 
 export type PolicyContinuation =
@@ -91,6 +146,7 @@ export type PolicyContinuation =
   | { readonly type: "fetch"; readonly number: number }
   | { readonly type: "fetched"; readonly tree: string; readonly length: number }
   | { readonly type: "standalone"; readonly call: CallId; readonly version: PolicyVersion }
+  | FileContinuation
   | { readonly type: "deleted" }
   | { readonly type: "saved" };
 
@@ -120,6 +176,7 @@ export interface PolicyRoom {
   loading: string | null;
   retryAt: Micros | null;
   failures: number;
+  readonly files: FilesState;
 }
 
 export const publishingLimits = {

@@ -7,7 +7,7 @@
 
 import type { GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
-import type { Empty, Placement, Refusal, Sealed } from "./spanner_pb.ts";
+import type { Empty, FilePartAsk, Placement, Refusal, Sealed } from "./spanner_pb.ts";
 import { file_spanner } from "./spanner_pb.ts";
 import type { Message } from "@bufbuild/protobuf";
 
@@ -15,7 +15,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file agent.proto.
  */
 export const file_agent: GenFile = /*@__PURE__*/
-  fileDesc("CgthZ2VudC5wcm90bxINdmlnby5hZ2VudC52MSK8AQoMQWdlbnRSZXF1ZXN0EiUKBWVucm9sGAEgASgLMhQudmlnby5hZ2VudC52MS5FbnJvbEgAEioKCGNoZWNrX2luGAIgASgLMhYudmlnby5hZ2VudC52MS5DaGVja0luSAASJwoGcmVwb3J0GAMgASgLMhUudmlnby5hZ2VudC52MS5SZXBvcnRIABIlCgZwdXNoZWQYGSABKAsyEy52aWdvLmFnZW50LnYxLlB1c2hIAEIJCgdyZXF1ZXN0IhYKBFB1c2gSDgoGbnVtYmVyGAEgASgNIlIKBUVucm9sEhAKCGhvc3RuYW1lGAEgASgJEigKB3ZvdWNoZXIYAiABKAsyFy52aWdvLnNwYW5uZXIudjEuU2VhbGVkEg0KBWFnYWluGAMgASgIIt0CCgdDaGVja0luEhAKCGhvc3RuYW1lGAEgASgJEigKBGhlbGQYAiABKAsyGi52aWdvLnNwYW5uZXIudjEuUGxhY2VtZW50Ei0KB3JlY2VpcHQYAyABKAsyFy52aWdvLnNwYW5uZXIudjEuU2VhbGVkSACIAQESKgoEcGxlYRgEIAEoCzIXLnZpZ28uc3Bhbm5lci52MS5TZWFsZWRIAYgBARITCgtmaW5nZXJwcmludBgFIAEoDBIQCghyZXBvcnRlZBgGIAEoBBIQCghmYWxsYmFjaxgHIAEoBBIwCgphc3NpZ25tZW50GAggASgLMhcudmlnby5zcGFubmVyLnYxLlNlYWxlZEgCiAEBEgwKBHB1c2gYCSABKAQSDQoFbGV2ZWwYCiABKA0SDwoHdmVyc2lvbhgLIAEoDEIKCghfcmVjZWlwdEIHCgVfcGxlYUINCgtfYXNzaWdubWVudCJfCgZSZXBvcnQSEAoIaG9zdG5hbWUYASABKAkSKAoEaGVsZBgCIAEoCzIaLnZpZ28uc3Bhbm5lci52MS5QbGFjZW1lbnQSCwoDcnVuGAMgASgMEgwKBG1vcmUYBCABKAwikwMKCkFnZW50UmVwbHkSKwoIZW5yb2xsZWQYASABKAsyFy52aWdvLmFnZW50LnYxLkVucm9sbGVkSAASIwoEc2FtZRgCIAEoCzITLnZpZ28uYWdlbnQudjEuU2FtZUgAEikKBnBsYWNlZBgDIAEoCzIXLnZpZ28uc3Bhbm5lci52MS5TZWFsZWRIABImCgRzaG93GAQgASgLMhYudmlnby5zcGFubmVyLnYxLkVtcHR5SAASIwoEd2FpdBgFIAEoCzITLnZpZ28uYWdlbnQudjEuV2FpdEgAEisKB3JlZnVzZWQYBiABKAsyGC52aWdvLnNwYW5uZXIudjEuUmVmdXNhbEgAEicKBnBvbGljeRgHIAEoCzIVLnZpZ28uYWdlbnQudjEuUG9saWN5SAASJQoFbm90ZWQYCCABKAsyFC52aWdvLmFnZW50LnYxLk5vdGVkSAASIwoEcHVzaBgZIAEoCzITLnZpZ28uYWdlbnQudjEuUHVzaEgAEhEKCWlzX3B1c2hlZBgaIAEoCEIGCgRzYXlzInQKCEVucm9sbGVkEisKCmFzc2lnbm1lbnQYASABKAsyFy52aWdvLnNwYW5uZXIudjEuU2VhbGVkEi4KCGZhbGxiYWNrGAIgASgLMhcudmlnby5zcGFubmVyLnYxLlNlYWxlZEgAiAEBQgsKCV9mYWxsYmFjayKXAQoEU2FtZRIPCgduZXh0X21zGAEgASgNEi4KCGZhbGxiYWNrGAIgASgLMhcudmlnby5zcGFubmVyLnYxLlNlYWxlZEgAiAEBEhEKCXdhbnRzX3J1bhgDIAEoCBIMCgRwdXNoGBQgASgEEhEKCXNwcmVhZF9tcxgVIAEoDRINCgVsZXZlbBgWIAEoDUILCglfZmFsbGJhY2sizAEKBlBvbGljeRIPCgduZXh0X21zGAEgASgNEi4KCGZhbGxiYWNrGAIgASgLMhcudmlnby5zcGFubmVyLnYxLlNlYWxlZEgAiAEBEhEKCXdhbnRzX3J1bhgDIAEoCBIPCgd2ZXJzaW9uGAQgASgEEhQKB2NhdGFsb2cYBSABKAxIAYgBARIMCgRwdXNoGBQgASgEEhEKCXNwcmVhZF9tcxgVIAEoDRINCgVsZXZlbBgWIAEoDUILCglfZmFsbGJhY2tCCgoIX2NhdGFsb2ciFQoFTm90ZWQSDAoEbGFzdBgBIAEoBCJ+CgRXYWl0EhAKCHJldHJ5X21zGAEgASgNEikKB3JlZnVzYWwYAiABKAsyGC52aWdvLnNwYW5uZXIudjEuUmVmdXNhbBIsCghvd25lcl9hdBgDIAEoCzIVLnZpZ28uYWdlbnQudjEuRG9vckF0SACIAQFCCwoJX293bmVyX2F0IiwKBkRvb3JBdBIRCglhZGRyZXNzZXMYASADKAkSDwoHdGxzX3BpbhgCIAEoCTKaAgoJVmlnb0FnZW50Ej8KBUVucm9sEhsudmlnby5hZ2VudC52MS5BZ2VudFJlcXVlc3QaGS52aWdvLmFnZW50LnYxLkFnZW50UmVwbHkSQQoHQ2hlY2tJbhIbLnZpZ28uYWdlbnQudjEuQWdlbnRSZXF1ZXN0Ghkudmlnby5hZ2VudC52MS5BZ2VudFJlcGx5EkMKCVJlcG9ydFJ1bhIbLnZpZ28uYWdlbnQudjEuQWdlbnRSZXF1ZXN0Ghkudmlnby5hZ2VudC52MS5BZ2VudFJlcGx5EkQKBlN0cmVhbRIbLnZpZ28uYWdlbnQudjEuQWdlbnRSZXF1ZXN0Ghkudmlnby5hZ2VudC52MS5BZ2VudFJlcGx5KAEwAWIGcHJvdG8z", [file_spanner]);
+  fileDesc("CgthZ2VudC5wcm90bxINdmlnby5hZ2VudC52MSLtAQoMQWdlbnRSZXF1ZXN0EiUKBWVucm9sGAEgASgLMhQudmlnby5hZ2VudC52MS5FbnJvbEgAEioKCGNoZWNrX2luGAIgASgLMhYudmlnby5hZ2VudC52MS5DaGVja0luSAASJwoGcmVwb3J0GAMgASgLMhUudmlnby5hZ2VudC52MS5SZXBvcnRIABIlCgZwdXNoZWQYGSABKAsyEy52aWdvLmFnZW50LnYxLlB1c2hIABIvCglmaWxlX3BhcnQYKCABKAsyGi52aWdvLmFnZW50LnYxLkdldEZpbGVQYXJ0SABCCQoHcmVxdWVzdCIWCgRQdXNoEg4KBm51bWJlchgBIAEoDSJSCgVFbnJvbBIQCghob3N0bmFtZRgBIAEoCRIoCgd2b3VjaGVyGAIgASgLMhcudmlnby5zcGFubmVyLnYxLlNlYWxlZBINCgVhZ2FpbhgDIAEoCCLdAgoHQ2hlY2tJbhIQCghob3N0bmFtZRgBIAEoCRIoCgRoZWxkGAIgASgLMhoudmlnby5zcGFubmVyLnYxLlBsYWNlbWVudBItCgdyZWNlaXB0GAMgASgLMhcudmlnby5zcGFubmVyLnYxLlNlYWxlZEgAiAEBEioKBHBsZWEYBCABKAsyFy52aWdvLnNwYW5uZXIudjEuU2VhbGVkSAGIAQESEwoLZmluZ2VycHJpbnQYBSABKAwSEAoIcmVwb3J0ZWQYBiABKAQSEAoIZmFsbGJhY2sYByABKAQSMAoKYXNzaWdubWVudBgIIAEoCzIXLnZpZ28uc3Bhbm5lci52MS5TZWFsZWRIAogBARIMCgRwdXNoGAkgASgEEg0KBWxldmVsGAogASgNEg8KB3ZlcnNpb24YCyABKAxCCgoIX3JlY2VpcHRCBwoFX3BsZWFCDQoLX2Fzc2lnbm1lbnQiXwoGUmVwb3J0EhAKCGhvc3RuYW1lGAEgASgJEigKBGhlbGQYAiABKAsyGi52aWdvLnNwYW5uZXIudjEuUGxhY2VtZW50EgsKA3J1bhgDIAEoDBIMCgRtb3JlGAQgASgMIksKC0dldEZpbGVQYXJ0EhAKCGhvc3RuYW1lGAEgASgJEioKBHBhcnQYAiABKAsyHC52aWdvLnNwYW5uZXIudjEuRmlsZVBhcnRBc2siqAMKCkFnZW50UmVwbHkSKwoIZW5yb2xsZWQYASABKAsyFy52aWdvLmFnZW50LnYxLkVucm9sbGVkSAASIwoEc2FtZRgCIAEoCzITLnZpZ28uYWdlbnQudjEuU2FtZUgAEikKBnBsYWNlZBgDIAEoCzIXLnZpZ28uc3Bhbm5lci52MS5TZWFsZWRIABImCgRzaG93GAQgASgLMhYudmlnby5zcGFubmVyLnYxLkVtcHR5SAASIwoEd2FpdBgFIAEoCzITLnZpZ28uYWdlbnQudjEuV2FpdEgAEisKB3JlZnVzZWQYBiABKAsyGC52aWdvLnNwYW5uZXIudjEuUmVmdXNhbEgAEicKBnBvbGljeRgHIAEoCzIVLnZpZ28uYWdlbnQudjEuUG9saWN5SAASJQoFbm90ZWQYCCABKAsyFC52aWdvLmFnZW50LnYxLk5vdGVkSAASIwoEcHVzaBgZIAEoCzITLnZpZ28uYWdlbnQudjEuUHVzaEgAEhMKCWZpbGVfcGFydBgoIAEoDEgAEhEKCWlzX3B1c2hlZBgaIAEoCEIGCgRzYXlzInQKCEVucm9sbGVkEisKCmFzc2lnbm1lbnQYASABKAsyFy52aWdvLnNwYW5uZXIudjEuU2VhbGVkEi4KCGZhbGxiYWNrGAIgASgLMhcudmlnby5zcGFubmVyLnYxLlNlYWxlZEgAiAEBQgsKCV9mYWxsYmFjayKXAQoEU2FtZRIPCgduZXh0X21zGAEgASgNEi4KCGZhbGxiYWNrGAIgASgLMhcudmlnby5zcGFubmVyLnYxLlNlYWxlZEgAiAEBEhEKCXdhbnRzX3J1bhgDIAEoCBIMCgRwdXNoGBQgASgEEhEKCXNwcmVhZF9tcxgVIAEoDRINCgVsZXZlbBgWIAEoDUILCglfZmFsbGJhY2sizAEKBlBvbGljeRIPCgduZXh0X21zGAEgASgNEi4KCGZhbGxiYWNrGAIgASgLMhcudmlnby5zcGFubmVyLnYxLlNlYWxlZEgAiAEBEhEKCXdhbnRzX3J1bhgDIAEoCBIPCgd2ZXJzaW9uGAQgASgEEhQKB2NhdGFsb2cYBSABKAxIAYgBARIMCgRwdXNoGBQgASgEEhEKCXNwcmVhZF9tcxgVIAEoDRINCgVsZXZlbBgWIAEoDUILCglfZmFsbGJhY2tCCgoIX2NhdGFsb2ciFQoFTm90ZWQSDAoEbGFzdBgBIAEoBCJ+CgRXYWl0EhAKCHJldHJ5X21zGAEgASgNEikKB3JlZnVzYWwYAiABKAsyGC52aWdvLnNwYW5uZXIudjEuUmVmdXNhbBIsCghvd25lcl9hdBgDIAEoCzIVLnZpZ28uYWdlbnQudjEuRG9vckF0SACIAQFCCwoJX293bmVyX2F0IiwKBkRvb3JBdBIRCglhZGRyZXNzZXMYASADKAkSDwoHdGxzX3BpbhgCIAEoCTLhAgoJVmlnb0FnZW50Ej8KBUVucm9sEhsudmlnby5hZ2VudC52MS5BZ2VudFJlcXVlc3QaGS52aWdvLmFnZW50LnYxLkFnZW50UmVwbHkSQQoHQ2hlY2tJbhIbLnZpZ28uYWdlbnQudjEuQWdlbnRSZXF1ZXN0Ghkudmlnby5hZ2VudC52MS5BZ2VudFJlcGx5EkMKCVJlcG9ydFJ1bhIbLnZpZ28uYWdlbnQudjEuQWdlbnRSZXF1ZXN0Ghkudmlnby5hZ2VudC52MS5BZ2VudFJlcGx5EkQKBlN0cmVhbRIbLnZpZ28uYWdlbnQudjEuQWdlbnRSZXF1ZXN0Ghkudmlnby5hZ2VudC52MS5BZ2VudFJlcGx5KAEwARJFCgtHZXRGaWxlUGFydBIbLnZpZ28uYWdlbnQudjEuQWdlbnRSZXF1ZXN0Ghkudmlnby5hZ2VudC52MS5BZ2VudFJlcGx5YgZwcm90bzM", [file_spanner]);
 
 /**
  * @generated from message vigo.agent.v1.AgentRequest
@@ -50,6 +50,12 @@ export type AgentRequest = Message<"vigo.agent.v1.AgentRequest"> & {
      */
     value: Push;
     case: "pushed";
+  } | {
+    /**
+     * @generated from field: vigo.agent.v1.GetFilePart file_part = 40;
+     */
+    value: GetFilePart;
+    case: "filePart";
   } | { case: undefined; value?: undefined };
 };
 
@@ -226,6 +232,30 @@ export const ReportSchema: GenMessage<Report> = /*@__PURE__*/
   messageDesc(file_agent, 4);
 
 /**
+ * Of a file that the agent's catalog names. Any bolt may be asked.
+ *
+ * @generated from message vigo.agent.v1.GetFilePart
+ */
+export type GetFilePart = Message<"vigo.agent.v1.GetFilePart"> & {
+  /**
+   * @generated from field: string hostname = 1;
+   */
+  hostname: string;
+
+  /**
+   * @generated from field: vigo.spanner.v1.FilePartAsk part = 2;
+   */
+  part?: FilePartAsk | undefined;
+};
+
+/**
+ * Describes the message vigo.agent.v1.GetFilePart.
+ * Use `create(GetFilePartSchema)` to create a new message.
+ */
+export const GetFilePartSchema: GenMessage<GetFilePart> = /*@__PURE__*/
+  messageDesc(file_agent, 5);
+
+/**
  * @generated from message vigo.agent.v1.AgentReply
  */
 export type AgentReply = Message<"vigo.agent.v1.AgentReply"> & {
@@ -290,6 +320,12 @@ export type AgentReply = Message<"vigo.agent.v1.AgentReply"> & {
      */
     value: Push;
     case: "push";
+  } | {
+    /**
+     * @generated from field: bytes file_part = 40;
+     */
+    value: Uint8Array;
+    case: "filePart";
   } | { case: undefined; value?: undefined };
 
   /**
@@ -305,7 +341,7 @@ export type AgentReply = Message<"vigo.agent.v1.AgentReply"> & {
  * Use `create(AgentReplySchema)` to create a new message.
  */
 export const AgentReplySchema: GenMessage<AgentReply> = /*@__PURE__*/
-  messageDesc(file_agent, 5);
+  messageDesc(file_agent, 6);
 
 /**
  * @generated from message vigo.agent.v1.Enrolled
@@ -327,7 +363,7 @@ export type Enrolled = Message<"vigo.agent.v1.Enrolled"> & {
  * Use `create(EnrolledSchema)` to create a new message.
  */
 export const EnrolledSchema: GenMessage<Enrolled> = /*@__PURE__*/
-  messageDesc(file_agent, 6);
+  messageDesc(file_agent, 7);
 
 /**
  * @generated from message vigo.agent.v1.Same
@@ -375,7 +411,7 @@ export type Same = Message<"vigo.agent.v1.Same"> & {
  * Use `create(SameSchema)` to create a new message.
  */
 export const SameSchema: GenMessage<Same> = /*@__PURE__*/
-  messageDesc(file_agent, 7);
+  messageDesc(file_agent, 8);
 
 /**
  * @generated from message vigo.agent.v1.Policy
@@ -435,7 +471,7 @@ export type Policy = Message<"vigo.agent.v1.Policy"> & {
  * Use `create(PolicySchema)` to create a new message.
  */
 export const PolicySchema: GenMessage<Policy> = /*@__PURE__*/
-  messageDesc(file_agent, 8);
+  messageDesc(file_agent, 9);
 
 /**
  * @generated from message vigo.agent.v1.Noted
@@ -452,7 +488,7 @@ export type Noted = Message<"vigo.agent.v1.Noted"> & {
  * Use `create(NotedSchema)` to create a new message.
  */
 export const NotedSchema: GenMessage<Noted> = /*@__PURE__*/
-  messageDesc(file_agent, 9);
+  messageDesc(file_agent, 10);
 
 /**
  * @generated from message vigo.agent.v1.Wait
@@ -481,7 +517,7 @@ export type Wait = Message<"vigo.agent.v1.Wait"> & {
  * Use `create(WaitSchema)` to create a new message.
  */
 export const WaitSchema: GenMessage<Wait> = /*@__PURE__*/
-  messageDesc(file_agent, 10);
+  messageDesc(file_agent, 11);
 
 /**
  * @generated from message vigo.agent.v1.DoorAt
@@ -507,7 +543,7 @@ export type DoorAt = Message<"vigo.agent.v1.DoorAt"> & {
  * Use `create(DoorAtSchema)` to create a new message.
  */
 export const DoorAtSchema: GenMessage<DoorAt> = /*@__PURE__*/
-  messageDesc(file_agent, 11);
+  messageDesc(file_agent, 12);
 
 /**
  * Agents on grpc_listen, over mTLS. Each unary method takes its own kind of request. Stream carries the same requests
@@ -545,6 +581,16 @@ export const VigoAgent: GenService<{
    */
   stream: {
     methodKind: "bidi_streaming";
+    input: typeof AgentRequestSchema;
+    output: typeof AgentReplySchema;
+  },
+  /**
+   * Never on the stream, where a check-in would wait for it.
+   *
+   * @generated from rpc vigo.agent.v1.VigoAgent.GetFilePart
+   */
+  getFilePart: {
+    methodKind: "unary";
     input: typeof AgentRequestSchema;
     output: typeof AgentReplySchema;
   },

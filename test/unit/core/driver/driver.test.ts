@@ -18,6 +18,7 @@ import { datagramKeys } from "../../../../src/core/wire/datagram.ts";
 import { encodeFrame } from "../../../../src/core/wire/frames.ts";
 import type { Verifier } from "../../../../src/core/wire/signatures.ts";
 import { signatures as rowSignatures, someRows } from "../../../support/durable-writes.ts";
+import { MemoryStore } from "../../../../src/adapters/store/memory.ts";
 
 const signatures = createStandInSignatures(7);
 const signer = signerOf(signatures, signatures.generate(new Uint8Array(32).fill(1)));
@@ -76,6 +77,7 @@ function harness(
   let now = 0;
   const ports: Ports = {
     clock: { now: () => micros(++now), wallMs: () => 5 },
+    files: new MemoryStore(),
     store: {
       commit: (writes, done) => {
         did.push(`commit ${writes.length}`);

@@ -1,0 +1,58 @@
+/** A file store in memory, for the memory store and the simulated disk; tests compare the one on disk with it. */
+import { assertNever } from "../../core/kernel/assert.ts";
+import { concat } from "../../core/kernel/bytes.ts";
+import { sha256Hex } from "../../core/kernel/digest.ts";
+import { fileLimits } from "../../core/policy/file-source.ts";
+import type { FileSource } from "../../core/policy/resource.ts";
+import type { FileOperation, FileOutcome } from "../../core/protocol/files.ts";
+
+const done: FileOutcome = { type: "done" };
+const missing: FileOutcome = { type: "missing" };
+
+export class StoredFiles {
+  /** By digest. */
+  readonly held: Map<string, Uint8Array> = new Map();
+  /** What the server's stacks/ has, by path. */
+  readonly stacks: Map<string, Uint8Array> = new Map();
+  #arriving: Uint8Array[] = [];
+
+  perform(operation: FileOperation): FileOutcome {
+    switch (operation.type) {
+      case "import":
+        return this.#import(operation.files);
+      case "write": {
+        const { file, from, bytes } = operation;
+        if (from === 0) this.#arriving = [];
+        this.#arriving.push(bytes);
+        if (from + bytes.length < file.size) return done;
+        return this.#put(file, concat(...this.#arriving.splice(0))) ? done : missing;
+      }
+      case "discard":
+        this.#arriving = [];
+        return done;
+      case "read": {
+        const bytes = this.held.get(operation.digest)?.slice(operation.from, operation.from + fileLimits.partBytes);
+        return bytes === undefined ? missing : { type: "done", bytes };
+      }
+      case "remove":
+        for (const digest of operation.digests) this.held.delete(digest);
+        return done;
+      default:
+        return assertNever(operation);
+    }
+  }
+
+  #import(files: readonly FileSource[]): FileOutcome {
+    const lacking = files.filter(({ digest }) => !this.held.has(digest));
+    const wrong = lacking.find((file) => !this.#put(file, this.stacks.get(file.path)));
+    if (wrong === undefined) return done;
+    for (const { digest } of lacking) this.held.delete(digest);
+    return { type: "missing", path: wrong.path };
+  }
+
+  #put({ digest }: FileSource, bytes: Uint8Array | undefined): boolean {
+    if (bytes === undefined || sha256Hex(bytes) !== digest) return false;
+    this.held.set(digest, bytes);
+    return true;
+  }
+}

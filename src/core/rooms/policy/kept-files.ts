@@ -1,0 +1,116 @@
+/**
+ * Which files a bolt keeps: those of its newest versions, as far back as they fit the limit together, and those of the
+ * version that it serves or is publishing. All others go (FI-5).
+ */
+import { Malformed } from "../../kernel/bytes.ts";
+import { decodePolicy } from "../../policy/codec.ts";
+import { mayBeEnvelope } from "../../policy/envelope.ts";
+import { fileLimits, filesFault, filesOf } from "../../policy/file-source.ts";
+import type { FileSource } from "../../policy/resource.ts";
+import type { SavedState } from "../../protocol/durable.ts";
+import type { PolicyVersion } from "./history.ts";
+import { keptPolicies, treesToHold } from "./history.ts";
+import type { FilesState, PolicyContext, PolicyRoom } from "./state.ts";
+
+/** The state at a start; `held`: the digests in the file store. */
+export function initialFiles(policies: SavedState["policies"], held: readonly string[]): FilesState {
+  const files: FilesState = {
+    ...{ named: new Map(), held: new Set(held), importing: new Map(), wanted: new Map(), wantedFor: null },
+    ...{ fetch: null, queue: [], silent: new Set(), unavailable: new Map(), retryAt: null, rounds: 0, reads: 0 },
+  };
+  for (const { digest, bytes } of policies) learnFiles(files, digest, bytes);
+  return files;
+}
+
+/** Notes which files a policy names. */
+export function learnFiles({ named }: FilesState, tree: string, bytes: Uint8Array): void {
+  if (!mayBeEnvelope(bytes)) return;
+  const policy = decodePolicy(bytes);
+  if (policy instanceof Malformed) return void named.set(tree, null);
+  const files = filesFault(policy) === null ? filesOf(policy) : [];
+  if (files.length > 0) named.set(tree, files);
+}
+
+/** The files of a policy that are not here. */
+export function missingFiles({ named, held }: FilesState, tree: string): readonly FileSource[] {
+  return (named.get(tree) ?? []).filter(({ digest }) => !held.has(digest));
+}
+
+/** Whether files of this policy are still to come: nobody was asked for them in vain yet. */
+export function isAwaitingFiles(files: FilesState, tree: string): boolean {
+  return missingFiles(files, tree).some(({ digest }) => files.wanted.has(digest) && !files.unavailable.has(digest));
+}
+
+/** Works out anew what is wanted when the versions have changed, and removes the rest. */
+export function keepFiles(room: PolicyRoom, accepted: readonly PolicyVersion[], ctx: PolicyContext): void {
+  const { files } = room;
+  // After a failed write it is not known which versions are on disk.
+  if ((files.named.size === 0 && files.held.size === 0) || ctx.world.storeFailed !== null) return;
+  const publishing = [...files.importing.values(), ...room.publishing.values()].map(({ tree }) => tree);
+  const served = ctx.world.policy?.digest ?? "";
+  const trees = [...new Set([...treesToHold(accepted), ...room.held.keys()])].filter((tree) => room.held.has(tree));
+  const key = [...trees, "/", served, ...publishing].join();
+  if (key === files.wantedFor) return;
+  files.wantedFor = key;
+  for (const tree of files.named.keys()) {
+    if (!room.held.has(tree) && !room.storing.has(tree) && !publishing.includes(tree)) files.named.delete(tree);
+  }
+  const lists = trees.map((tree) => files.named.get(tree) ?? []);
+  files.wanted = new Map();
+  for (const tree of [...trees.slice(0, fittingCount(lists)), served]) {
+    for (const file of files.named.get(tree) ?? []) {
+      if (!files.wanted.has(file.digest)) files.wanted.set(file.digest, { file, tree });
+    }
+  }
+  for (const digest of files.unavailable.keys()) if (!files.wanted.has(digest)) files.unavailable.delete(digest);
+  beginRound(files);
+  // A policy of a newer build may name any of them, and is served again after an upgrade.
+  if (files.named.get(trees[0] ?? "") !== null) removeUnwanted(files, publishing, ctx);
+}
+
+/** Every wanted file that is not here is asked for once more, those of the newest version first. */
+export function beginRound(files: FilesState): void {
+  files.queue = [...files.wanted.keys()].filter((digest) => !files.held.has(digest)).reverse();
+  files.silent.clear();
+  files.retryAt = null;
+}
+
+function removeUnwanted(files: FilesState, publishing: readonly string[], ctx: PolicyContext): void {
+  const pinned = digestsOf(publishing.map((tree) => files.named.get(tree) ?? []));
+  const digests = [...files.held].filter((digest) => !files.wanted.has(digest) && !pinned.has(digest));
+  for (const digest of digests) files.held.delete(digest);
+  if (digests.length > 0) ctx.file({ type: "remove", digests }, { type: "file", step: "removed" });
+}
+
+/** The versions that one can go back to now, and no more once a policy with these files has taken their room. */
+export function displacedBy(
+  { files }: PolicyRoom,
+  accepted: readonly PolicyVersion[],
+  added: readonly FileSource[],
+): readonly number[] {
+  const versions = accepted.slice(1 - keptPolicies);
+  const lists = [added, ...treesToHold(versions).map((tree) => files.named.get(tree) ?? [])];
+  const kept = digestsOf(lists.slice(0, fittingCount(lists)));
+  const loses = (tree: string): boolean => (files.named.get(tree) ?? []).some(({ digest }) => !kept.has(digest));
+  return versions
+    .filter(({ tree }) => missingFiles(files, tree).length === 0 && loses(tree))
+    .map(({ version }) => version);
+}
+
+function digestsOf(lists: readonly (readonly FileSource[])[]): ReadonlySet<string> {
+  return new Set(lists.flat().map(({ digest }) => digest));
+}
+
+/** How many of the first lists fit the limit together; equal files count once. */
+function fittingCount(lists: readonly (readonly FileSource[])[]): number {
+  const counted = new Set<string>();
+  let total = 0;
+  for (const [at, list] of lists.entries()) {
+    for (const { digest, size } of list) {
+      if (!counted.has(digest)) total += size;
+      counted.add(digest);
+    }
+    if (total > fileLimits.totalBytes) return at;
+  }
+  return lists.length;
+}

@@ -1,0 +1,54 @@
+/** Gives out parts of files: to members any that is held, to an agent only those that its own catalog names (FI-6). */
+import type { Hostname } from "../../pattern/hostname.ts";
+import type { FileOutcome, FilePartRequest } from "../../protocol/files.ts";
+import type { CallId } from "../context.ts";
+import * as refusals from "./refusals.ts";
+import type { FileRead, FilesState, PolicyContext } from "./state.ts";
+
+/** Parts on their way from the disk to agents: far fewer than the requests that a bolt keeps open (FI-7). */
+export const readsMax = 256;
+
+/** `hostname`: under which the fleet knows this agent; null when it does not. */
+export function giveToAgent(
+  files: FilesState,
+  call: CallId,
+  hostname: Hostname | null,
+  request: FilePartRequest,
+  ctx: PolicyContext,
+): void {
+  if (hostname === null) return ctx.respond(call, { type: "refused", refusal: refusals.sourceForEnvoys });
+  if (ctx.world.policy?.givesFile(hostname, request.digest) !== true) {
+    return ctx.respond(call, { type: "refused", refusal: refusals.sourceNotNamed });
+  }
+  if (files.reads >= readsMax) {
+    return ctx.respond(call, { type: "wait", retryMs: 2_000 + ctx.random.below(3_000), refusal: refusals.sourcesBusy });
+  }
+  givePart(files, { call, digest: request.digest, isAgent: true }, request.from, ctx);
+}
+
+export function givePart(files: FilesState, read: FileRead, from: number, ctx: PolicyContext): void {
+  if (!files.held.has(read.digest)) return refuseRead(read, files.unavailable.get(read.digest) ?? null, ctx);
+  files.reads++;
+  ctx.file({ type: "read", digest: read.digest, from }, { type: "file", step: "read", ...read });
+}
+
+/** A file that the disk has lost or damaged is fetched anew. */
+export function onPartRead(files: FilesState, outcome: FileOutcome, read: FileRead, ctx: PolicyContext): void {
+  files.reads--;
+  if (outcome.type === "failed") return refuseRead(read, `its disk does not give it (${outcome.why})`, ctx);
+  if (outcome.type === "done") {
+    return ctx.respond(read.call, { type: "file-part", bytes: outcome.bytes ?? new Uint8Array(0) });
+  }
+  if (files.held.delete(read.digest)) {
+    files.queue.push(read.digest);
+    ctx.note({ what: "file-damaged", detail: files.wanted.get(read.digest)?.file.path ?? read.digest });
+  }
+  refuseRead(read, null, ctx);
+}
+
+/** `why`: null while the file may still come. */
+function refuseRead({ call, isAgent }: FileRead, why: string | null, ctx: PolicyContext): void {
+  const refusal = refusals.sourceUnavailable(why ?? "it is still fetching it");
+  if (!isAgent) return ctx.respond(call, { type: "refused", refusal, row: null });
+  ctx.respond(call, why === null ? { type: "wait", retryMs: 2_000, refusal } : { type: "refused", refusal });
+}

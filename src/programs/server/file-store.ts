@@ -1,0 +1,233 @@
+/**
+ * A server's file store: `db/files/DIGEST`, one plain file for each source of a kept policy. The server's loop never
+ * waits for their bytes, and no file is in memory as a whole.
+ *
+ *   written under a hidden name --digest holds--> fsync --> renamed --> fsync of the folder
+ */
+import { createHash } from "node:crypto";
+import { createReadStream, existsSync, readdirSync, rmSync } from "node:fs";
+import { open, rename, rm, stat, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { hasRoomFor, makeFolder, secretFileMode, secretFolderMode } from "../../adapters/os/files.ts";
+import { NotPlain, openPlainFile } from "../../adapters/os/plain-file.ts";
+import { Refused, storageRefusal, systemCode } from "../../adapters/os/refused.ts";
+import type { FilePort } from "../../core/driver/ports.ts";
+import { assertNever } from "../../core/kernel/assert.ts";
+import { fileLimits } from "../../core/policy/file-source.ts";
+import type { FileSource } from "../../core/policy/resource.ts";
+import type { FileOperation, FileOutcome } from "../../core/protocol/files.ts";
+import { stacksFolder } from "./stacks.ts";
+
+/** Room that files leave to the database. */
+export const spareBytes = 8_388_608;
+/** A file that is asked for from its start is hashed again after this time, also when it looks untouched. */
+const soundForMs = 60_000;
+const digestForm = /^[0-9a-f]{64}$/u;
+const [arriving, importing] = [".arriving", ".importing"];
+
+const done: FileOutcome = { type: "done" };
+const missing: FileOutcome = { type: "missing" };
+const full: FileOutcome = { type: "failed", why: "full" };
+
+export function fileStoreFolder(dataDir: string): string {
+  return join(dataDir, "db", "files");
+}
+
+export class FileStore implements FilePort {
+  /** The digests of the files at the opening. */
+  readonly saved: readonly string[];
+  readonly #folder: string;
+  readonly #stacks: string;
+  /** Files that had their digest: how they looked then, and when that was. */
+  readonly #sound = new Map<string, { readonly stamp: string; readonly atMs: number }>();
+  #last: Promise<unknown> = Promise.resolve();
+
+  /** Removes what a crash left half written. The folder is made with its first file. Throws `Refused` of storage. */
+  constructor(dataDir: string) {
+    this.#folder = fileStoreFolder(dataDir);
+    this.#stacks = join(dataDir, stacksFolder);
+    try {
+      const names = existsSync(this.#folder) ? readdirSync(this.#folder).sort() : [];
+      for (const name of [arriving, importing]) if (names.includes(name)) rmSync(this.#path(name));
+      this.saved = names.filter((name) => digestForm.test(name));
+    } catch (caught) {
+      throw storageRefusal(this.#folder, caught);
+    }
+  }
+
+  perform(operation: FileOperation, onDone: (outcome: FileOutcome) => void): void {
+    void this.#perform(operation).catch(failureOf).then(onDone);
+  }
+
+  /** Resolves when all changes that were asked for have ended. */
+  async settled(): Promise<void> {
+    await this.#last;
+  }
+
+  #perform(operation: FileOperation): Promise<FileOutcome> {
+    switch (operation.type) {
+      case "import":
+        return this.#inTurn(() => this.#import(operation.files));
+      case "write":
+        return this.#inTurn(() => this.#write(operation));
+      case "discard":
+        return this.#inTurn(() => this.#remove([arriving]));
+      case "read":
+        return this.#read(operation);
+      case "remove":
+        return this.#inTurn(() => this.#remove(operation.digests));
+      default:
+        return assertNever(operation);
+    }
+  }
+
+  #inTurn<T>(work: () => Promise<T>): Promise<T> {
+    const result = this.#last.then(work);
+    this.#last = result.catch(() => undefined);
+    return result;
+  }
+
+  /** All of them or none. */
+  async #import(files: readonly FileSource[]): Promise<FileOutcome> {
+    const added: string[] = [];
+    try {
+      for (const file of files) {
+        if (await this.#verify(file.digest, soundForMs)) continue;
+        if (!this.#makeRoom(file)) return full;
+        const isStored = (await this.#copy(file)) && (await this.#seal(importing, file));
+        if (!isStored) return { type: "missing", path: file.path };
+        added.push(file.digest);
+      }
+      await syncPath(this.#folder);
+      added.length = 0;
+      return done;
+    } finally {
+      await this.#remove([importing, ...added]);
+    }
+  }
+
+  /** One byte more than its size is taken, so that a file that has grown has another digest. */
+  async #copy({ path, size }: FileSource): Promise<boolean> {
+    let fd: number;
+    try {
+      fd = openPlainFile(this.#stacks, path);
+    } catch (caught) {
+      if (caught instanceof NotPlain || isAbsent(caught)) return false;
+      throw caught;
+    }
+    const bytes = createReadStream("", { fd, start: 0, end: size, highWaterMark: chunkBytes });
+    await writeFile(this.#path(importing), bytes, { mode: secretFileMode }).finally(() => bytes.destroy());
+    return true;
+  }
+
+  async #write({ file, from, bytes }: Extract<FileOperation, { type: "write" }>): Promise<FileOutcome> {
+    let isArriving = false;
+    try {
+      if (from === 0 && !this.#makeRoom(file)) return full;
+      await writeFile(this.#path(arriving), bytes, { mode: secretFileMode, flag: from === 0 ? "w" : "a" });
+      isArriving = from + bytes.length < file.size;
+      if (isArriving) return done;
+      if (!(await this.#seal(arriving, file))) return missing;
+      await syncPath(this.#folder);
+      return done;
+    } finally {
+      if (!isArriving) await this.#remove([arriving]);
+    }
+  }
+
+  #makeRoom({ size }: FileSource): boolean {
+    makeFolder(this.#folder, secretFolderMode);
+    return hasRoomFor(this.#folder, size + spareBytes);
+  }
+
+  async #seal(name: string, { digest }: FileSource): Promise<boolean> {
+    if ((await digestAt(this.#path(name))) !== digest) return false;
+    await syncPath(this.#path(name));
+    await rename(this.#path(name), this.#path(digest));
+    return true;
+  }
+
+  async #read({ digest, from }: Extract<FileOperation, { type: "read" }>): Promise<FileOutcome> {
+    const ageMs = from === 0 ? soundForMs : Infinity;
+    const isKnown = this.#isKnownSound(digest, await stampAt(this.#path(digest)), ageMs);
+    // In turn, so that a file is never said to be missing after it was said to be stored.
+    if (!isKnown && !(await this.#inTurn(() => this.#verify(digest, ageMs)))) return missing;
+    const file = await open(this.#path(digest), "r");
+    try {
+      const { buffer, bytesRead } = await file.read(new Uint8Array(fileLimits.partBytes), { position: from });
+      return { type: "done", bytes: buffer.subarray(0, bytesRead) };
+    } finally {
+      await file.close();
+    }
+  }
+
+  #isKnownSound(digest: string, stamp: string | null, ageMs: number): boolean {
+    const known = this.#sound.get(digest);
+    return known?.stamp === stamp && performance.now() - known.atMs < ageMs;
+  }
+
+  /** Whether the file is there and has its digest; a damaged one is removed. */
+  async #verify(digest: string, ageMs: number): Promise<boolean> {
+    const stamp = await stampAt(this.#path(digest));
+    if (stamp === null) return false;
+    if (this.#isKnownSound(digest, stamp, ageMs)) return true;
+    const isSound = (await digestAt(this.#path(digest))) === digest;
+    if (isSound) this.#sound.set(digest, { stamp, atMs: performance.now() });
+    else await this.#remove([digest]);
+    return isSound;
+  }
+
+  /** Not synced: what a crash brings back is removed again at the start. */
+  async #remove(names: readonly string[]): Promise<FileOutcome> {
+    for (const name of names) {
+      this.#sound.delete(name);
+      await rm(this.#path(name), { force: true });
+    }
+    return done;
+  }
+
+  #path(name: string): string {
+    return join(this.#folder, name);
+  }
+}
+
+/** Hashed in about a millisecond. */
+const chunkBytes = 262_144;
+
+export async function digestAt(path: string): Promise<string> {
+  const hash = createHash("sha256");
+  for await (const chunk of createReadStream(path, { highWaterMark: chunkBytes })) hash.update(chunk as Buffer);
+  return hash.digest("hex");
+}
+
+/** Changes when the file is written to or replaced; null without a file. */
+async function stampAt(path: string): Promise<string | null> {
+  try {
+    const { ino, size, ctimeMs } = await stat(path);
+    return `${ino} ${size} ${ctimeMs}`;
+  } catch (caught) {
+    if (isAbsent(caught)) return null;
+    throw caught;
+  }
+}
+
+/** Of a file or a folder. */
+export async function syncPath(path: string): Promise<void> {
+  const opened = await open(path, "r");
+  try {
+    await opened.sync();
+  } finally {
+    await opened.close();
+  }
+}
+
+function isAbsent(caught: unknown): boolean {
+  return systemCode(caught) === "ENOENT" || systemCode(caught) === "ENOTDIR";
+}
+
+function failureOf(caught: unknown): FileOutcome {
+  const code = systemCode(caught instanceof Refused ? caught.cause : caught);
+  if (code === undefined) throw caught;
+  if (code === "ENOSPC" || code === "EDQUOT") return full;
+  return { type: "failed", why: code === "EROFS" ? "read-only" : code };
+}

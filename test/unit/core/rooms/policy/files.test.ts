@@ -1,0 +1,176 @@
+/** The files of policies among bolts: stored, fetched, kept, and given to agents. */
+import { expect, test } from "vitest";
+import { Bolt } from "../../../../../src/core/bolt/bolt.ts";
+import type { AgentReply, AgentRequest } from "../../../../../src/core/fleet-model/agent.ts";
+import { encodePolicy } from "../../../../../src/core/policy/codec.ts";
+import { fileLimits } from "../../../../../src/core/policy/file-source.ts";
+import type { AdminAnswer, AdminRequest } from "../../../../../src/core/protocol/admin.ts";
+import { keptPolicies } from "../../../../../src/core/rooms/policy/history.ts";
+import { readsMax } from "../../../../../src/core/rooms/policy/serve-files.ts";
+import { a } from "../../../../support/apply-catalog.ts";
+import { checkIn, checkInOf, hostOf } from "../../../../support/bench-agents.ts";
+import type { BenchBolt } from "../../../../support/bench-bolt.ts";
+import { settled } from "../../../../support/bench-gossip.ts";
+import { testFile } from "../../../../support/file-sources.ts";
+import type { TestFile } from "../../../../support/file-sources.ts";
+import { envoyOf, keyOf } from "../../../../support/toy-signatures.ts";
+
+const [long, short, empty] = [testFile("long", 2 * fileLimits.partBytes), testFile("short", 9), testFile("empty", "")];
+
+/** Of a policy that gives these files to web*, and none to others. */
+function requestOf(bolt: BenchBolt, files: readonly TestFile[], dryRun = false): AdminRequest {
+  bolt.disk.files.stacks.clear();
+  for (const { source, bytes } of files) bolt.disk.files.stacks.set(source.path, bytes);
+  const resources = files.map(({ source }) => a("file", { path: `/${source.path}`, source }));
+  const lines = [{ match: "web*", crates: ["web"], variables: [] }];
+  const policy = encodePolicy({ lines, crates: [{ name: "web", variables: [], resources }], sources: [] });
+  return { type: "config-publish", policy, comment: "", dryRun };
+}
+
+const publish = (bolt: BenchBolt, ...files: TestFile[]): AdminAnswer => bolt.execute(requestOf(bolt, files));
+const rollBack = (bolt: BenchBolt, version: string): AdminAnswer =>
+  bolt.execute({ type: "config-rollback", version, comment: "", dryRun: false });
+const heldBy = ({ disk }: BenchBolt): string[] => [...disk.files.held.keys()].sort();
+const digests = (...files: TestFile[]): string[] => files.map(({ source }) => source.digest).sort();
+const refused = (code: string): object => ({ type: "refused", refusal: { code } });
+const partOf = (name: string, { source: { digest } }: TestFile): AgentRequest => {
+  return { type: "file-part", hostname: hostOf(name), digest, from: 0 };
+};
+const ask = (bolt: BenchBolt, name: string, file: TestFile, as = name): AgentReply =>
+  bolt.askAsAgent(envoyOf(name), partOf(as, file));
+
+test("FI-3 a dry run, a file that has changed and a full disk store and publish nothing", () => {
+  const { first } = settled(2);
+  expect(first.execute(requestOf(first, [long], true))).toMatchObject({ type: "published" });
+  expect(publish(first, long, { ...short, bytes: long.bytes })).toMatchObject(refused("SOURCE_CHANGED"));
+  first.breakDisk("full");
+  expect(publish(first, long)).toMatchObject(refused("STORAGE_READONLY"));
+  expect([heldBy(first), first.machine.policy]).toEqual([[], null]);
+  first.disk.fault = "none";
+  expect(publish(first, long)).toMatchObject({ version: 1 });
+});
+
+test("FI-3 a crash at any step of a publish leaves the version with its files, or neither", () => {
+  for (let steps = 0, isAnswered = false; !isAnswered; steps++) {
+    const { bench, first } = settled(2);
+    const told = first.ask(requestOf(first, [short]));
+    for (let step = 0; step < steps; step++) bench.pending.shift()?.perform();
+    isAnswered = told.answer !== null;
+    first.crash(0);
+    first.boot();
+    bench.run(100);
+    expect([first.machine.policy !== null, heldBy(first)]).toEqual([isAnswered, isAnswered ? digests(short) : []]);
+  }
+});
+
+test("FI-4 a bolt that was off gets the files of all versions with their publisher gone, and can go back", () => {
+  const { bench, first, second, last } = settled(3);
+  last.crash();
+  publish(first, long, empty);
+  publish(first, short);
+  bench.run(2_000);
+  first.crash();
+  last.boot();
+  bench.link();
+  bench.run(10_000);
+  expect(heldBy(last)).toEqual(digests(long, short, empty));
+  expect(rollBack(last, "1")).toMatchObject({ version: 3 });
+  bench.run(2_000);
+  expect(second.machine.policy?.version).toBe(3);
+});
+
+test("FI-4 a version waits for files that are on their way", () => {
+  const { bench, first, second } = settled(2);
+  first.ask(requestOf(first, [long]));
+  const part = bench.until((next) => next.type === "reply" && next.reply.type === "file-part");
+  bench.run(1_000);
+  expect(second.machine.policy).toBeNull();
+  expect(Bolt.restore(second.machine.image()).image()).toEqual(second.machine.image());
+  part.perform();
+  bench.settle();
+  expect([second.machine.policy?.version, heldBy(second)]).toEqual([1, digests(long)]);
+});
+
+test("FI-4 wrong bytes are not taken: the version is served without that file, which comes later", () => {
+  const { bench, first, second, last } = settled(3);
+  first.disk.files.held.set(long.source.digest, new Uint8Array(long.source.size));
+  publish(first, long, short);
+  bench.run(1_000);
+  expect([second.machine.policy?.version, heldBy(second)]).toEqual([1, digests(short)]);
+  const lacks = { files: 1, first: "files/long", why: "no bolt that it reaches has a sound copy" };
+  expect(second.execute({ type: "config-history" })).toMatchObject({ versions: [{ isHeld: false, lacks }] });
+  checkIn(second, "web1");
+  expect(ask(second, "web1", long)).toMatchObject(refused("SOURCE_UNAVAILABLE"));
+  expect(publish(last, long, short)).toMatchObject({ isNew: false });
+  bench.run(10_000);
+  expect(heldBy(second)).toEqual(digests(long, short));
+});
+
+test("FI-5 a file goes from every bolt with the last kept version that names it", () => {
+  const { bench, first, second } = settled(2);
+  const files = Array.from({ length: keptPolicies + 1 }, (_, at) => testFile(`v${at}`, 8));
+  for (const file of files) {
+    publish(first, file, short);
+    bench.run(1_000);
+  }
+  second.restart();
+  bench.settle();
+  for (const bolt of [first, second]) expect(heldBy(bolt)).toEqual(digests(...files.slice(1), short));
+});
+
+test("FI-5 the oldest versions give way at 256 MiB, and the publish says which", () => {
+  const { first, second } = settled(2);
+  second.crash();
+  // The core goes by the sizes that a policy tells.
+  const half = (name: string): TestFile[] =>
+    Array.from({ length: 8 }, (_, at) => {
+      const { source, bytes } = testFile(`${name}${at}`, 8);
+      return { source: { ...source, size: fileLimits.bytes }, bytes };
+    });
+  publish(first, ...half("a"));
+  expect(publish(first, ...half("b"))).not.toHaveProperty("displaced");
+  expect(first.execute(requestOf(first, [short], true))).toMatchObject({ displaced: [1] });
+  expect(publish(first, short)).toMatchObject({ displaced: [1] });
+  expect(heldBy(first)).toEqual(digests(...half("b"), short));
+  expect(rollBack(first, "1")).toMatchObject(refused("VERSION_GONE"));
+  expect(rollBack(first, "2")).toMatchObject({ version: 4 });
+});
+
+test("FI-6 any bolt gives an envoy the files of its own catalog, and nobody else any", () => {
+  const { bench, first, second } = settled(2);
+  publish(first, long);
+  publish(first, short);
+  for (const name of ["web1", "db1"]) checkIn(first, name);
+  bench.run(45_000);
+  for (const bolt of [first, second]) {
+    expect(ask(bolt, "web1", short)).toEqual({ type: "file-part", bytes: short.bytes });
+    const others = [ask(bolt, "web1", long), ask(bolt, "db1", short), ask(bolt, "db1", short, "web1")];
+    for (const reply of [...others, ask(bolt, "web2", short)]) expect(reply).toMatchObject(refused("SOURCE_REFUSED"));
+  }
+  const request = { type: "file-part", digest: short.source.digest, from: 0 } as const;
+  expect(first.askAsPeer({ type: "bolt", bolt: keyOf("stranger") }, request).type).toBe("refused");
+  first.execute({ type: "take-out", envoy: hostOf("web1"), kind: "remove", dryRun: false });
+  bench.run(45_000);
+  for (const bolt of [first, second]) expect(ask(bolt, "web1", short)).toMatchObject(refused("SOURCE_REFUSED"));
+});
+
+test("FI-7 while the disk is busy with parts, more are put off and a check-in is answered at once", () => {
+  const { first } = settled(2);
+  publish(first, short);
+  checkIn(first, "web1");
+  const replies: string[] = [];
+  const send = (request: AgentRequest): void =>
+    first.sendAsAgent(envoyOf("web1"), request, ({ type }) => replies.push(type));
+  for (let count = 0; count <= readsMax; count++) send(partOf("web1", short));
+  send(checkInOf(first, "web1"));
+  expect(replies).toEqual(["wait", "same"]);
+});
+
+test("FI-11 a file that the disk has lost is fetched anew while the agent waits", () => {
+  const { bench, first } = settled(2);
+  publish(first, short);
+  checkIn(first, "web1");
+  bench.run(1_000);
+  first.disk.files.held.clear();
+  expect([ask(first, "web1", short).type, ask(first, "web1", short).type]).toEqual(["wait", "file-part"]);
+});

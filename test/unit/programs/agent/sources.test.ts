@@ -1,0 +1,115 @@
+/** Files with a `source` on a real disk, from bolts whose answers the test gives. */
+import { chmodSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import type { AgentReply } from "../../../../src/core/fleet-model/agent.ts";
+import { readOrThrow } from "../../../../src/core/kernel/bytes.ts";
+import type { Hostname } from "../../../../src/core/pattern/hostname.ts";
+import { fileLimits } from "../../../../src/core/policy/file-source.ts";
+import type { FileResource } from "../../../../src/core/policy/resource.ts";
+import { sourceUnavailable } from "../../../../src/core/rooms/policy/refusals.ts";
+import { decodeAgentRequest, encodeAgentReply } from "../../../../src/core/wire/agent-frames.ts";
+import { Downloads } from "../../../../src/programs/agent/download.ts";
+import type { Download } from "../../../../src/programs/agent/resources/source-cache.ts";
+import { a, outcomeIn, resultsIn } from "../../../support/apply-catalog.ts";
+import { digestOf, testFile } from "../../../support/file-sources.ts";
+import type { TestFile } from "../../../support/file-sources.ts";
+import { tempFolder } from "../../../support/temp-folder.ts";
+import { keyOf, toySignatures } from "../../../support/toy-signatures.ts";
+
+const [large, text, binary] = [testFile("large", 300_000), testFile("text", "a {{ b }} {{{{\n"), testFile("bin", "\0")];
+const fileOf = ({ source }: TestFile): FileResource => a("file", { path: source.path.slice("files".length), source });
+
+/** Null: no answer. */
+type Answering = (digest: string, from: number) => AgentReply | null;
+const sound: Answering = (digest, from) => {
+  const bytes = [large, text, binary].find(({ source }) => source.digest === digest)?.bytes ?? new Uint8Array(0);
+  return { type: "file-part", bytes: bytes.slice(from, from + fileLimits.partBytes) };
+};
+const lying: Answering = () => ({ type: "file-part", bytes: new Uint8Array(text.source.size) });
+const lacking: Answering = () => ({ type: "refused", refusal: sourceUnavailable("it is gone") });
+const silent: Answering = () => null;
+
+function from(bolts: readonly Answering[], shutdown = new AbortController().signal): { download: Download } {
+  const endpoints = bolts.map((_, at) => ({ bolt: keyOf(`b${at}`), addresses: [], tlsPin: String(at) }));
+  const downloads = new Downloads({
+    ...{ hostname: "web1" as Hostname, endpoints, verifier: toySignatures, shutdown },
+    send: ({ endpoint, bytes }) => {
+      const request = readOrThrow(decodeAgentRequest(bytes, toySignatures));
+      const answer = bolts[Number(endpoint.tlsPin)] ?? silent;
+      const reply = request.type === "file-part" ? answer(request.digest, request.from) : null;
+      if (reply === null) return Promise.resolve({ ok: false, why: "late", detail: "no answer in time" });
+      return Promise.resolve({ ok: true, reply: encodeAgentReply(reply) });
+    },
+  });
+  return { download: (source) => downloads.fetch(source) };
+}
+
+test("FI-8 a dry run tells by the digest what would change, and shows lines only of text that is here", async () => {
+  const [root, stateFolder] = [tempFolder(), tempFolder()];
+  const dry = async (file: TestFile): Promise<string | undefined> =>
+    (await outcomeIn(root, fileOf(file), { stateFolder, dryRun: true, ...from([sound]) }))?.detail;
+  expect(await dry(text)).toMatch(/^new file, 15 bytes.*\nbecomes files\/text .*not on this machine/u);
+  writeFileSync(join(root, "large"), large.bytes);
+  expect(await dry(large)).toBeUndefined();
+  writeFileSync(join(root, "large"), large.bytes.with(-1, 0).with(-2, 0));
+  expect(await dry(large)).toMatch(/^content, 300000 -> 300000 bytes\n.*too large to show$/u);
+  expect(readdirSync(stateFolder)).toEqual([]);
+  await resultsIn(root, [text, binary].map(fileOf), { stateFolder, ...from([sound]) });
+  for (const name of ["text", "bin"]) writeFileSync(join(root, name), "old\n");
+  expect(await dry(text)).toContain("-old\n+a {{ b }} {{{{");
+  expect(await dry(binary)).toBe("content, not text\n4 bytes -> 1 bytes, not text");
+});
+
+test("FI-9 drift is repaired from sound copies without a bolt, and other copies go", async () => {
+  const [root, stateFolder] = [tempFolder(), tempFolder()];
+  const offline = (...files: TestFile[]): Promise<string[]> =>
+    resultsIn(root, files.map(fileOf), { stateFolder, ...from([silent]) });
+  const copy = join(stateFolder, "files", text.source.digest);
+  await resultsIn(root, [fileOf(large)], { stateFolder, ...from([sound]) });
+  rmSync(join(root, "large"));
+  writeFileSync(join(root, "text"), text.bytes);
+  writeFileSync(copy, new Uint8Array(text.source.size));
+  expect(await offline(large, text, testFile("empty", ""))).toEqual(["changed", "ok", "changed"]);
+  expect(digestOf(readFileSync(join(root, "large")))).toBe(large.source.digest);
+  rmSync(join(root, "text"));
+  expect(await offline(text)).toEqual(["changed"]);
+  expect(readdirSync(join(stateFolder, "files"))).toEqual([text.source.digest]);
+  for (const path of [copy, join(root, "text")]) writeFileSync(path, new Uint8Array(text.source.size));
+  expect(await offline(text)).toEqual(["failed SOURCE_UNREACHABLE"]);
+});
+
+test("FI-9 without any copy a file is still written, checked, and given its mode", async () => {
+  const [root, stateFolder] = [tempFolder(), tempFolder()];
+  writeFileSync(join(stateFolder, "files"), "in the way");
+  const checked = [text, binary].map((file) => ({ ...fileOf(file), check: "grep -q a %s" }));
+  expect(await resultsIn(root, checked, { stateFolder, ...from([sound]) })).toEqual(["changed", "failed CHECK_FAILED"]);
+  chmodSync(join(root, "text"), 0o666);
+  expect(await resultsIn(root, [{ ...fileOf(text), mode: "0600" }], from([silent]))).toEqual(["changed"]);
+});
+
+test.each([
+  ["SOURCE_UNREACHABLE", silent],
+  ["SOURCE_DAMAGED", lying],
+  ["SOURCE_UNAVAILABLE", lacking],
+])("FI-10 %s fails one resource and leaves the old file, unless another bolt helps", async (code, bolt) => {
+  const root = tempFolder();
+  writeFileSync(join(root, "text"), "old");
+  expect(await resultsIn(root, [fileOf(text), a("file")], from([bolt]))).toEqual([`failed ${code}`, "changed"]);
+  expect(readFileSync(join(root, "text"), "utf8")).toBe("old");
+  expect(await resultsIn(root, [fileOf(text)], from([bolt, sound]))).toEqual(["changed"]);
+});
+
+test("FI-10 a wait and a lost part cost nothing, silent bolts are asked once, and a stop ends a wait", async () => {
+  const wait = { type: "wait", retryMs: 1, refusal: sourceUnavailable("it is still fetching it") } as const;
+  let asked = 0;
+  const halting: Answering = (digest, at) => (++asked === 1 ? wait : asked === 4 ? null : sound(digest, at));
+  expect([await resultsIn(tempFolder(), [fileOf(large)], from([halting])), asked]).toEqual([["changed"], 7]);
+  const counted: Answering = () => (++asked > 0 ? null : wait);
+  await resultsIn(tempFolder(), [large, text].map(fileOf), from(Array.from({ length: 9 }, () => counted)));
+  expect(asked).toBe(10);
+  const shutdown = new AbortController();
+  const fetching = from([() => ({ ...wait, retryMs: 100_000 })], shutdown.signal).download(text.source);
+  shutdown.abort();
+  await expect(fetching).rejects.toThrow("was stopped");
+});
