@@ -11,8 +11,8 @@ const shared = {
   ...{ pool: "threads", isolate: false, maxWorkers: 2 },
   ...{ testTimeout: 1_800_000, hookTimeout: 1_800_000, expect: { poll: { timeout: patienceMs } } },
 } as const;
-/** Those with real apt or systemd, which wait for long. */
-const machines = ["test/unit/programs/agent/{package-sources,package-removal,service-systemd}.test.ts"];
+/** Those with real apt, systemd or useradd, which wait for long. */
+const machines = ["test/unit/programs/agent/{package-sources,package-removal,service-systemd,users}.test.ts"];
 const setupFiles = [fileURLToPath(new URL("./test/support/property-seeds.ts", import.meta.url))];
 
 export default defineConfig({

@@ -25,6 +25,8 @@ const plain: { readonly [K in Kind]: Of<K> } = {
     ...{ kind: "cron", name: "job", ensure: "present", schedule: "0 3 * * *", user: "root", command: "true" },
     ...relations,
   },
+  user: { kind: "user", name: "vt-alice", ensure: "present", ...relations },
+  group: { kind: "group", name: "vt-staff", ensure: "present", ...relations },
 };
 
 /** A resource of the kind. */

@@ -57,7 +57,28 @@ function resourceOf(form: ResourceForm): Resource {
     const { schedule, user, ensure } = form;
     return { kind: "cron", name: form.cron, schedule, user, command: form.run, ensure, ...relations };
   }
+  if ("user" in form) return userOf(form, relations);
+  if ("group" in form) {
+    const { group: name, ensure, gid } = form;
+    return { kind: "group", name, ensure, ...relations, ...given({ gid, system: form.system || undefined }) };
+  }
   return assertNever(form);
+}
+
+function userOf(form: Extract<ResourceForm, { exclusive_keys: boolean }>, relations: Relations): Resource {
+  const { user: name, ensure, uid, group, groups, home, shell, comment, authorized_keys: authorizedKeys } = form;
+  return {
+    ...{ kind: "user", name, ensure, ...relations },
+    ...given({ uid, group, groups, home, shell, comment, authorizedKeys }),
+    ...given({ system: form.system || undefined, exclusiveKeys: form.exclusive_keys || undefined }),
+  };
+}
+
+type Given<T> = { [K in keyof T]?: Exclude<T[K], undefined> };
+
+/** The fields that have a value. */
+function given<const T extends object>(fields: T): Given<T> {
+  return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined)) as Given<T>;
 }
 
 function ownerOf({ mode, owner, group }: Extract<ResourceForm, { mode?: string | undefined }>): {

@@ -5,8 +5,9 @@
 import { z } from "zod";
 import { crateName } from "../../core/policy/validity.ts";
 import { policyLimits } from "../../core/policy/policy.ts";
-import { packageName, resourceLimits, serviceName } from "../../core/policy/resource.ts";
+import { accountName, packageName, resourceLimits, serviceName } from "../../core/policy/resource.ts";
 import { isSchedule } from "../../core/policy/schedule.ts";
+import { keyFingerprint, keyForm } from "../os/authorized-key.ts";
 import { textMatching, pattern } from "./value-types.ts";
 import { isSourcePath } from "../../core/policy/file-source.ts";
 
@@ -180,8 +181,52 @@ const cron = z
     ...relations,
   })
   .describe("A job that runs by the clock.");
+const nameOfAccount = nameMatching(
+  accountName,
+  "A name has up to 32 letters, digits, _, - and dots, and begins with a letter or _.",
+);
+const accountNumber = z.number().int().min(0).max(resourceLimits.accountNumber).optional();
+const system = z.boolean().default(false).describe("Created for a program, with a number below those of people.");
+const inPasswd = (field: z.ZodString): z.ZodOptional<z.ZodString> =>
+  field.refine((value) => !/[:\p{Cc}]/u.test(value), "This holds no colon and no control character.").optional();
+const keepsRoot = { error: "Root is never removed.", path: ["ensure"] };
+const user = z
+  .strictObject({
+    user: nameOfAccount.describe("Its name."),
+    ensure,
+    uid: accountNumber.describe("Its number; a free one unless given. A user that exists is never renumbered."),
+    group: account.optional().describe("Its primary group; for a new user one of its own name unless given."),
+    groups: z.array(account).max(resourceLimits.groups).optional().describe("Further groups; it stays in others."),
+    home: inPasswd(path).describe("Its home; made where it is missing, never moved or removed."),
+    shell: inPasswd(path).describe("Its login shell; left as it is unless given."),
+    comment: inPasswd(text).describe("Its full name; left as it is unless given."),
+    system,
+    authorized_keys: z
+      .array(word.refine((key) => key.includes("{{") || keyFingerprint(key.trim()) !== null, keyForm))
+      .max(resourceLimits.keys)
+      .optional()
+      .describe("Public keys for ssh. One that leaves this list is removed; those that others added stay."),
+    exclusive_keys: z.boolean().default(false).describe("Also removes the keys that others added."),
+    ...relations,
+  })
+  .refine((value) => value.ensure === "present" || value.user !== "root", keepsRoot)
+  .refine((value) => !value.exclusive_keys || value.authorized_keys !== undefined, {
+    error: "This removes all keys but those of `authorized_keys`; give them, or write `authorized_keys: []`.",
+    path: ["exclusive_keys"],
+  })
+  .describe("A user, with its home and its keys for ssh.");
+const group = z
+  .strictObject({
+    group: nameOfAccount.describe("Its name."),
+    ensure,
+    gid: accountNumber.describe("Its number; a free one unless given. A group that exists is never renumbered."),
+    system,
+    ...relations,
+  })
+  .refine((value) => value.ensure === "present" || value.group !== "root", keepsRoot)
+  .describe("A group; each user says which ones it is in.");
 
-export const resourceForms = [file, directory, symlink, line, command, packageForm, service, cron] as const;
+export const resourceForms = [file, directory, symlink, line, command, packageForm, service, cron, user, group] as const;
 const resource = z.union(resourceForms);
 export type ResourceForm = z.output<typeof resource>;
 

@@ -4,6 +4,7 @@ import type { Codec, Fields } from "./fields.ts";
 import { listOf, nullable, textOf } from "./fields.ts";
 import { growingCodec } from "./later-fields.ts";
 import type { GrowingCodec, KindForm, LaterField } from "./later-fields.ts";
+import { policyLimits } from "./policy.ts";
 import type { Ensure, Resource } from "./resource.ts";
 import { resourceLimits } from "./resource.ts";
 import { fileSource } from "./file-source.ts";
@@ -24,17 +25,26 @@ const ensure: Codec<Ensure> = {
   write: (to, value) => to.byte(value === "absent" ? 0 : 1),
   read: (from) => from.oneOf<Ensure>(["absent", "present"]),
 };
-const seconds: Codec<number> = {
+const upTo = (most: number, what: string): Codec<number> => ({
   write: (to, value) => to.varint(value),
   read: (from) => {
     const value = from.varint();
-    if (value > timeoutS) throw new Malformed("a time out of bounds");
+    if (value > most) throw new Malformed(`${what} out of bounds`);
     return value;
   },
-};
+});
+const seconds = upTo(timeoutS, "a time");
+const accountNumber = upTo(resourceLimits.accountNumber, "a uid or gid");
 
 const related = { dependsOn: listOf(text, relations), notify: listOf(text, relations) };
 const owned = { mode: nullable(text), owner: nullable(text), group: nullable(text) };
+const account = {
+  name: { number: 1, level: 3, codec: text, isRequired: true },
+  ensure: { number: 2, level: 3, codec: ensure, isRequired: true },
+  dependsOn: { number: 3, level: 3, codec: related.dependsOn, isRequired: true },
+  notify: { number: 4, level: 3, codec: related.notify, isRequired: true },
+  system: { number: 5, level: 3, codec: said },
+};
 
 type Of<K extends Resource["kind"]> = Omit<Extract<Resource, { kind: K }>, "kind">;
 /** Fields that may be missing are those that came later. */
@@ -43,9 +53,14 @@ interface Form<K extends Resource["kind"]> {
   readonly fields: Fields<Omit<Of<K>, LaterNames<Of<K>>>>;
   readonly later: { readonly [Name in LaterNames<Of<K>>]: LaterField };
 }
+/** Of a kind that came later. */
+interface LaterForm<K extends Resource["kind"]> {
+  readonly fields: Fields<object>;
+  readonly later: { readonly [Name in keyof Of<K>]-?: LaterField };
+}
 
 /** Kinds are numbered by their place here, so new ones go to the end. `fields` are frozen; new ones are `later`. */
-const forms: { readonly [K in Resource["kind"]]: Form<K> } = {
+const forms: { readonly [K in Resource["kind"]]: K extends "user" | "group" ? LaterForm<K> : Form<K> } = {
   file: {
     fields: { path: text, ensure, content, ...owned, ...related },
     later: {
@@ -77,9 +92,25 @@ const forms: { readonly [K in Resource["kind"]]: Form<K> } = {
   },
   service: { fields: { name: text, running: nullable(flag), enabled: nullable(flag), ...related }, later: {} },
   cron: { fields: { name: text, ensure, schedule: text, user: text, command: text, ...related }, later: {} },
+  user: {
+    fields: {},
+    later: {
+      ...account,
+      uid: { number: 6, level: 3, codec: accountNumber },
+      group: { number: 7, level: 3, codec: text },
+      groups: { number: 8, level: 3, codec: listOf(text, resourceLimits.groups) },
+      home: { number: 9, level: 3, codec: text },
+      shell: { number: 10, level: 3, codec: text },
+      comment: { number: 11, level: 3, codec: text },
+      authorizedKeys: { number: 12, level: 3, codec: listOf(text, resourceLimits.keys) },
+      exclusiveKeys: { number: 13, level: 3, codec: said },
+    },
+  },
+  group: { fields: {}, later: { ...account, gid: { number: 6, level: 3, codec: accountNumber } } },
 };
 
 export const resource: GrowingCodec<Resource> = growingCodec<Resource>(
   forms as { readonly [K in Resource["kind"]]: KindForm },
-  contentBytes,
+  // A list of texts may be longer than any content.
+  policyLimits.catalogBytes,
 );

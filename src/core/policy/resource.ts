@@ -112,6 +112,33 @@ export interface CronResource extends Relations {
   readonly user: string;
   readonly command: string;
 }
+/** What is left out stays as it is. */
+export interface UserResource extends Relations {
+  readonly kind: "user";
+  readonly name: string;
+  readonly ensure: Ensure;
+  readonly uid?: number;
+  /** The primary group. */
+  readonly group?: string;
+  /** Further groups; the user stays in those that are not named. */
+  readonly groups?: readonly string[];
+  readonly home?: string;
+  readonly shell?: string;
+  readonly comment?: string;
+  /** It is created for a program and not for a person. */
+  readonly system?: true;
+  /** Lines of ~/.ssh/authorized_keys. */
+  readonly authorizedKeys?: readonly string[];
+  /** Keys that the policy never had are removed too. */
+  readonly exclusiveKeys?: true;
+}
+export interface GroupResource extends Relations {
+  readonly kind: "group";
+  readonly name: string;
+  readonly ensure: Ensure;
+  readonly gid?: number;
+  readonly system?: true;
+}
 
 export type Resource =
   | FileResource
@@ -121,7 +148,9 @@ export type Resource =
   | CommandResource
   | PackageResource
   | ServiceResource
-  | CronResource;
+  | CronResource
+  | UserResource
+  | GroupResource;
 
 /**
  * The id of a resource in catalogs and policies; these words are in published policies and never change. The id of a
@@ -145,6 +174,10 @@ export function resourceId(resource: Resource): string {
       return `service ${resource.name}`;
     case "cron":
       return `cron ${resource.name}`;
+    case "user":
+      return `user ${resource.name}`;
+    case "group":
+      return `group ${resource.name}`;
   }
 }
 
@@ -158,6 +191,9 @@ export const packageName: RegExp = /^[a-z0-9][a-z0-9+.-]*[a-z0-9+](?::[a-z0-9]+)
 /** Names of systemd units. */
 export const serviceName: RegExp = /^[A-Za-z0-9_@][A-Za-z0-9:_.@\\-]*$/;
 
+/** Names of users and groups that no tool takes for a number or an option. */
+export const accountName: RegExp = /^[A-Za-z_][A-Za-z0-9_.-]{0,31}$/;
+
 export const resourceLimits = {
   /** Size of a path, a name, a line or a command. */
   textBytes: 4_096,
@@ -167,6 +203,11 @@ export const resourceLimits = {
   relations: 64,
   /** Packages that may go with the change of one. */
   removals: 32,
+  /** Further groups of one user, and its authorized keys. */
+  groups: 64,
+  keys: 256,
+  /** The highest uid or gid. */
+  accountNumber: 4_294_967_294,
   /** Number of resources in one catalog. */
   resources: 1_000,
   timeoutS: 3_600,

@@ -1,6 +1,6 @@
 /**
  * Users and groups of the machine by name or number: from local files first, then through `getent` from a directory
- * service. Answers are kept for one run.
+ * service. Numbers are kept for one run.
  */
 import { closeSync, constants, fstatSync, openSync, readFileSync } from "node:fs";
 import { Refused, systemCode } from "../../../adapters/os/refused.ts";
@@ -12,15 +12,38 @@ const notFound = 2;
 /** The next number is -1 to system calls, which then leave the owner unchanged. */
 const numberMax = 4_294_967_294;
 
-type Kind = "user" | "group";
-const files: { readonly [K in Kind]: { readonly path: string; readonly table: string } } = {
+/** Stands for the number of an account that is yet to be created. */
+export const comingNumber = -1;
+
+export type AccountKind = "user" | "group";
+const files: { readonly [K in AccountKind]: { readonly path: string; readonly table: string } } = {
   user: { path: "/etc/passwd", table: "passwd" },
   group: { path: "/etc/group", table: "group" },
 };
 
+export interface User {
+  readonly name: string;
+  readonly uid: number;
+  readonly gid: number;
+  readonly comment: string;
+  readonly home: string;
+  readonly shell: string;
+}
+
+export interface Group {
+  readonly name: string;
+  readonly gid: number;
+  readonly members: readonly string[];
+}
+
+/** The fields of a line of /etc/passwd or /etc/group. */
+type Row = readonly string[];
+
 export class Accounts {
   readonly #run: RunProgram;
   readonly #known = new Map<string, number>();
+  /** By name, what a dry run would have made of accounts by now; null: removed. */
+  readonly #pretended = { user: new Map<string, Row | null>(), group: new Map<string, Row | null>() };
 
   constructor(run: RunProgram) {
     this.#run = run;
@@ -38,38 +61,74 @@ export class Accounts {
 
   /** The name of a user that is given by name or number. Throws `Refused` (USER_UNKNOWN). */
   async userName(user: string): Promise<string> {
-    const uid = await this.uid(user);
-    if (!isNumber(user)) return user;
-    const isWanted = (line: string): boolean => line.split(":")[2] === String(uid);
-    const line = textOf(files.user.path).split("\n").find(isWanted) ?? (await this.#entry("user", String(uid)));
-    const name = line?.split(":")[0] ?? "";
-    if (name === "") throw unknownRefusal("user", user);
-    return name;
+    const found = await this.user(user);
+    if (found === null) throw unknownRefusal("user", user);
+    return found.name;
   }
 
-  async #number(kind: Kind, name: string): Promise<number> {
+  /** By name or number, as it is now. */
+  async user(key: string): Promise<User | null> {
+    const row = await this.#row("user", key);
+    return row === null ? null : userOf(row);
+  }
+
+  /** By name or number, as it is now. */
+  async group(key: string): Promise<Group | null> {
+    const row = await this.#row("group", key);
+    if (row === null) return null;
+    const [name = "", , gid, members = ""] = row;
+    return { name, gid: Number(gid), members: members === "" ? [] : members.split(",") };
+  }
+
+  /** Without those of a directory service. */
+  localUsers(): readonly User[] {
+    return this.#localRows("user").map(userOf);
+  }
+
+  /** After a change of accounts. */
+  forget(): void {
+    this.#known.clear();
+  }
+
+  pretendUser(name: string, user: User | null): void {
+    const row = user && [name, "", String(user.uid), String(user.gid), user.comment, user.home, user.shell];
+    this.#pretended.user.set(name, row);
+    this.forget();
+  }
+
+  pretendGroup(name: string, group: Group | null): void {
+    this.#pretended.group.set(name, group && [name, "", String(group.gid), group.members.join(",")]);
+    this.forget();
+  }
+
+  async #number(kind: AccountKind, name: string): Promise<number> {
     if (isNumber(name)) return Number(name);
     const key = `${kind} ${name}`;
-    const number = this.#known.get(key) ?? inFile(kind, name) ?? (await this.#lookUp(kind, name));
-    if (number === null) throw unknownRefusal(kind, name);
+    const number = this.#known.get(key) ?? Number((await this.#row(kind, name))?.[2]);
+    if (Number.isNaN(number)) throw unknownRefusal(kind, name);
     this.#known.set(key, number);
     return number;
   }
 
-  /** Names that begin with a dash would be options of `getent`; nobody has one. */
-  async #lookUp(kind: Kind, name: string): Promise<number | null> {
-    if (!/^[^-:\s][^:\s]*$/.test(name)) return null;
-    const line = await this.#entry(kind, name);
-    if (line === null) return null;
-    return numberOf(line, name) ?? notTold(kind, name);
+  #localRows(kind: AccountKind): readonly Row[] {
+    const pretended = this.#pretended[kind];
+    const real = rowsOf(textOf(files[kind].path)).filter(([name = ""]) => !pretended.has(name));
+    return [...real, ...pretended.values()].filter((row) => row !== null);
   }
 
-  /** A line as of /etc/passwd, by name or number; null when there is none. */
-  async #entry(kind: Kind, key: string): Promise<string | null> {
-    const result = await this.#run(["getent", files[kind].table, key], { timeoutS: lookupTimeoutS });
+  async #row(kind: AccountKind, key: string): Promise<Row | null> {
+    const [field, value] = isNumber(key) ? [2, String(Number(key))] : [0, key];
+    const isWanted = (row: Row): boolean => row[field] === value;
+    const local = this.#localRows(kind).find(isWanted);
+    if (local !== undefined) return local;
+    // Names that begin with a dash would be options of `getent`; nobody has one.
+    if (!/^[^-:\s][^:\s]*$/.test(key)) return null;
+    const options = { timeoutS: lookupTimeoutS, outputBytesMax: fileBytesMax };
+    const result = await this.#run(["getent", files[kind].table, value], options);
     if (result.type === "not-started" || (result.type === "exit" && result.code === notFound)) return null;
-    const line = result.type === "exit" && result.code === 0 ? result.output.split("\n")[0] : undefined;
-    return line ?? notTold(kind, key);
+    const row = result.type === "exit" && result.code === 0 ? rowsOf(result.output).find(isWanted) : undefined;
+    if (row === undefined) return notTold(kind, key);
+    return this.#pretended[kind].has(row[0] ?? "") ? null : row;
   }
 }
 
@@ -77,27 +136,23 @@ function isNumber(name: string): boolean {
   return /^\d{1,10}$/.test(name) && Number(name) <= numberMax;
 }
 
-function unknownRefusal(kind: Kind, name: string): Refused {
-  const message = `This machine has no such ${kind}; create it first, for instance by a package or command.`;
+export function unknownRefusal(kind: AccountKind, name: string): Refused {
+  const message = `This machine has no such ${kind}; add a ${kind} resource for it, or the package that creates it.`;
   return new Refused({ code: kind === "user" ? "USER_UNKNOWN" : "GROUP_UNKNOWN", message, value: name });
 }
 
-function notTold(kind: Kind, name: string): never {
+function notTold(kind: AccountKind, name: string): never {
   const message = `The machine could not say who that ${kind} is; its name service may be down.`;
   throw new Refused({ code: "NAME_SERVICE", message, value: name, next: `getent ${files[kind].table} ${name}` });
 }
 
-function inFile(kind: Kind, name: string): number | null {
-  for (const line of textOf(files[kind].path).split("\n")) {
-    const number = numberOf(line, name);
-    if (number !== null) return number;
-  }
-  return null;
+function rowsOf(text: string): readonly Row[] {
+  const rows = text.split("\n").map((line) => line.split(":"));
+  return rows.filter((row) => /^\d{1,10}$/.test(row[2] ?? ""));
 }
 
-function numberOf(line: string, name: string): number | null {
-  const [first, , number] = line.split(":");
-  return first === name && number !== undefined && /^\d{1,10}$/.test(number) ? Number(number) : null;
+function userOf([name = "", , uid, gid, comment = "", home = "", shell = ""]: Row): User {
+  return { name, uid: Number(uid), gid: Number(gid), comment, home, shell };
 }
 
 /** Empty when the file is missing, unreadable or far too large; then `getent` answers. */

@@ -5,12 +5,14 @@ import { checkCommand } from "./command.ts";
 import { checkCron } from "./cron.ts";
 import { checkDirectory } from "./directory.ts";
 import { checkFile } from "./file.ts";
+import { checkGroup } from "./group.ts";
 import { checkLine } from "./line.ts";
 import { checkPackage } from "./package.ts";
 import { checkService } from "./service.ts";
 import type { CheckResult, ResourceContext } from "./context.ts";
 import { checkSymlink } from "./symlink.ts";
 import { checkSourcedFile } from "./sourced-file.ts";
+import { checkUser } from "./user.ts";
 
 export async function checkResource(
   resource: Resource,
@@ -35,6 +37,10 @@ export async function checkResource(
       return checkService(resource, ctx, isRefreshed);
     case "cron":
       return checkCron(resource, ctx);
+    case "user":
+      return checkUser(resource, ctx);
+    case "group":
+      return checkGroup(resource, ctx);
     default:
       return assertNever(resource);
   }

@@ -5,6 +5,7 @@
 import { resolve } from "node:path/posix";
 import type { Resource } from "../../../core/policy/resource.ts";
 import { resourceId } from "../../../core/policy/resource.ts";
+import { accountsNeeded } from "./account-order.ts";
 import { foldersAbove } from "./parent-folders.ts";
 
 type Entry = Extract<Resource, { readonly path: string }>;
@@ -49,6 +50,7 @@ function earlierOf(resources: readonly Resource[]): Earlier {
     if (id !== before) earlier.get(id)?.add(before);
   };
   for (const one of resources) for (const notified of one.notify) add(notified, resourceId(one));
+  for (const [one, account] of accountsNeeded(resources)) add(resourceId(one), resourceId(account));
   const entries = resources.filter((one): one is Entry => "path" in one);
   const made = byPath(entries.filter(({ kind, ensure }) => ensure === "present" && isFolder(kind)));
   const removed = byPath(entries.filter(({ kind, ensure }) => ensure === "absent" && kind === "directory"));
@@ -74,6 +76,7 @@ function byPath(entries: readonly Entry[]): ReadonlyMap<string, string> {
 /** The paths that have to be there first, each with all folders above it. */
 function neededFolders(resource: Resource): readonly (readonly string[])[] {
   if (resource.kind === "command") return resource.cwd === null ? [] : [wholeWay(resource.cwd)];
+  if (resource.kind === "user") return resource.home === undefined ? [] : [foldersAbove(resource.home)];
   if (!("path" in resource)) return [];
   const above = foldersAbove(resource.path);
   if (resource.kind !== "symlink") return [above];

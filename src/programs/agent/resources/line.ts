@@ -90,7 +90,7 @@ function requireOneLine({ line, replaces, after, before }: LineResource): void {
 }
 
 /** Throws `Refused`: FILE_TOO_LARGE, FILE_NOT_TEXT. */
-function requireText(path: string, bytes: Buffer): void {
+export function requireText(path: string, bytes: Buffer): void {
   if (bytes.length > editedFileBytesMax) throw tooLarge(path);
   // A line in UTF-8 would spoil a file in UTF-16, which has a zero byte in every second place.
   if (!bytes.includes(0)) return;

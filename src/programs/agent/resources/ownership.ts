@@ -6,6 +6,7 @@ import type { Stats } from "node:fs";
 import type { Ownership } from "../../../core/policy/resource.ts";
 import { quoted } from "../../../core/kernel/text.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
+import { comingNumber } from "./accounts.ts";
 import { modeBits } from "./attributes.ts";
 import type { Rights } from "./entry.ts";
 import type { ResourceContext } from "./context.ts";
@@ -44,8 +45,8 @@ export function rightsDifferences(rights: Rights, current: Stats): string[] {
   const mode = current.mode & modeBits;
   return [
     ...(mode === rights.mode ? [] : [`mode ${modeText(mode)} -> ${modeText(rights.mode)}`]),
-    ...(rights.uid === null || rights.uid === current.uid ? [] : [`owner ${current.uid} -> ${rights.uid}`]),
-    ...(rights.gid === null || rights.gid === current.gid ? [] : [`group ${current.gid} -> ${rights.gid}`]),
+    ...(rights.uid === null || rights.uid === current.uid ? [] : [`owner ${current.uid} -> ${numberText(rights.uid)}`]),
+    ...(rights.gid === null || rights.gid === current.gid ? [] : [`group ${current.gid} -> ${numberText(rights.gid)}`]),
   ];
 }
 
@@ -70,6 +71,10 @@ export function requireSettableRights(path: string, rights: Rights, current: Sta
 
 export function modeText(mode: number): string {
   return mode.toString(8).padStart(4, "0");
+}
+
+function numberText(number: number): string {
+  return number === comingNumber ? "the new one" : String(number);
 }
 
 function readMode(mode: string): number {

@@ -86,7 +86,7 @@ test("CO-20 a crate says every kind of resource, and what is left out has its de
     ...{ kind: "cron", name: "rotate", ensure: "present", schedule: "*/5 2 * * mon-fri", user: "root" },
     ...{ command: "/usr/bin/rotate", dependsOn: [], notify: [] },
   });
-  expect(resourceForms).toHaveLength(8);
+  expect(resourceForms).toHaveLength(10);
   for (const [file, schema] of [
     ["configcrate", crateJsonSchema()],
     ["envoys", envoysJsonSchema()],

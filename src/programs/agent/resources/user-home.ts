@@ -1,0 +1,54 @@
+/** The home of a user. It is made where it is missing, and never moved, removed or given to another (RS-45). */
+import { lstatSync, readdirSync, statSync } from "node:fs";
+import type { Stats } from "node:fs";
+import type { UserResource } from "../../../core/policy/resource.ts";
+import type { User } from "./accounts.ts";
+import { ok } from "./context.ts";
+import type { CheckResult, ResourceContext } from "./context.ts";
+import { makeEntryFolder, statusOf } from "./entry.ts";
+import { MissingFolder } from "./file-tree.ts";
+import { makeParents, missingParents } from "./parent-folders.ts";
+
+/** By Debian's policy (9.2.3) it never exists. */
+export const noHome = "/nonexistent";
+const homes = "/home";
+const homeMode = 0o750;
+/** The numbers that useradd gives to people. */
+const ordinary = { from: 1_000, below: 59_000 } as const;
+
+/** The home that the user gets when it is created. */
+export function newHome({ name, home, system, authorizedKeys = [] }: UserResource): string {
+  return home ?? (system === true && authorizedKeys.length === 0 ? noHome : `${homes}/${name}`);
+}
+
+/** Null when it is missing. Throws `Refused` where the path is unsafe, or something else is in the way. */
+export function homeStatus(home: string, { tree }: ResourceContext): Stats | null {
+  try {
+    if (home !== "/" && tree.within(home, statusOf) === null) return null;
+    return tree.inFolder(home, (folder) => statSync(folder));
+  } catch (caught) {
+    if (caught instanceof MissingFolder && caught.folder !== null) return null;
+    throw caught;
+  }
+}
+
+/** A user that exists gets a missing home only if the resource names one, or has keys to keep in it. */
+export function checkHome(resource: UserResource, { home, uid, gid }: User, ctx: ResourceContext): CheckResult {
+  const isNeeded = resource.home !== undefined || (resource.authorizedKeys ?? []).length > 0;
+  if (!isNeeded || home === noHome || homeStatus(home, ctx) !== null) return ok;
+  const parents = missingParents(home, ctx);
+  const apply = (): void => {
+    makeParents(parents, ctx);
+    ctx.tree.within(home, (at) => makeEntryFolder(at, { mode: homeMode, uid, gid }));
+  };
+  return { type: "differs", summary: `new folder ${home}`, apply };
+}
+
+/** Options that keep useradd from giving out the number of a removed user, and with it the home that it left. */
+export async function numberOptions({ system }: UserResource, ctx: ResourceContext): Promise<readonly string[]> {
+  if (system === true || homeStatus(homes, ctx) === null) return [];
+  const owners = readdirSync(homes).map((name) => lstatSync(`${homes}/${name}`, { throwIfNoEntry: false })?.uid ?? 0);
+  const highest = owners.reduce((most, uid) => (uid < ordinary.below ? Math.max(most, uid) : most), 0);
+  if (highest < ordinary.from || (await ctx.accounts.user(String(highest))) !== null) return [];
+  return [`--key=UID_MIN=${highest + 1}`];
+}

@@ -1,0 +1,151 @@
+/**
+ * A user of the machine (RS-43, RS-45): its account, then its home, then its keys. All three are looked at before any
+ * is changed, and what a resource leaves out stays as it is.
+ */
+import { existsSync } from "node:fs";
+import { escapeUnsafe } from "../../../core/kernel/text.ts";
+import type { UserResource } from "../../../core/policy/resource.ts";
+import { Refused } from "../../../adapters/os/refused.ts";
+import { changeBy, conflict, requireManageable, requireNumber } from "./account-tools.ts";
+import { comingNumber, unknownRefusal } from "./accounts.ts";
+import type { Group, User } from "./accounts.ts";
+import { checkKeys } from "./authorized-keys.ts";
+import { ok } from "./context.ts";
+import type { CheckResult, ResourceContext } from "./context.ts";
+import { checkHome, homeStatus, newHome, noHome, numberOptions } from "./user-home.ts";
+
+const noLogin = "/usr/sbin/nologin";
+
+export async function checkUser(resource: UserResource, ctx: ResourceContext): Promise<CheckResult> {
+  const { name } = resource;
+  requireManageable(name, ctx);
+  const current = await ctx.accounts.user(name);
+  if (resource.ensure === "absent") return current === null ? ok : removal(current, ctx);
+  await requireNumber(resource, { wanted: resource.uid, current: current?.uid }, ctx);
+  requireFields(resource, current);
+  const user = await wantedUser(resource, current, ctx);
+  const account = await (current === null ? creation(resource, user, ctx) : correction(resource, current, user, ctx));
+  const home = current === null ? ok : checkHome(resource, user, ctx);
+  const differences = [account, home, checkKeys(resource, user, ctx)].filter((one) => one.type === "differs");
+  if (differences.length === 0) return ok;
+  const folders = [
+    ...((current === null && user.home !== noHome) || home.type === "differs" ? [user.home] : []),
+    ...((resource.authorizedKeys ?? []).length > 0 ? [`${user.home}/.ssh`] : []),
+  ];
+  return {
+    type: "differs",
+    summary: escapeUnsafe(differences.map(({ summary }) => summary).join("; ")),
+    preview: differences.flatMap(({ preview }) => preview ?? []).join("\n"),
+    folders,
+    pretend: () => {
+      ctx.accounts.pretendUser(name, user);
+      if (account.type === "differs") account.pretend?.();
+    },
+    apply: async () => {
+      await settle(account);
+      // Only now are its numbers known.
+      const made = await ctx.accounts.user(name);
+      if (made === null) throw unknownRefusal("user", name);
+      await settle(checkHome(resource, made, ctx));
+      await settle(checkKeys(resource, made, ctx));
+    },
+  };
+}
+
+async function settle(check: CheckResult): Promise<void> {
+  if (check.type === "differs") await check.apply();
+}
+
+async function wantedUser(resource: UserResource, current: User | null, ctx: ResourceContext): Promise<User> {
+  const { name, group } = resource;
+  const home = resource.home ?? current?.home ?? newHome(resource);
+  return {
+    ...{ name, home },
+    uid: current?.uid ?? resource.uid ?? (await formerNumber(home, ctx)) ?? comingNumber,
+    gid: group === undefined ? (current?.gid ?? comingNumber) : (await groupOf(group, ctx)).gid,
+    shell: resource.shell ?? current?.shell ?? "",
+    comment: resource.comment ?? current?.comment ?? "",
+  };
+}
+
+/** The owner of a home that a removed user has left: who comes back gets its files back. */
+async function formerNumber(home: string, ctx: ResourceContext): Promise<number | null> {
+  const uid = homeStatus(home, ctx)?.uid;
+  return uid !== undefined && (await ctx.accounts.user(String(uid))) === null ? uid : null;
+}
+
+async function creation(resource: UserResource, user: User, ctx: ResourceContext): Promise<CheckResult> {
+  const { name, comment, groups = [], system = false, authorizedKeys = [] } = resource;
+  for (const other of groups) await groupOf(other, ctx);
+  const group = resource.group ?? (await ctx.accounts.group(name))?.name;
+  const shell = resource.shell ?? (system && authorizedKeys.length === 0 ? noLogin : undefined);
+  const options = [
+    // No password fits a star, and unlike the usual `!` it does not make sshd refuse keys too.
+    ...["--password=*", `--home-dir=${user.home}`, ...(system ? ["--system"] : [])],
+    user.home !== noHome && homeStatus(user.home, ctx) === null ? "--create-home" : "--no-create-home",
+    ...(user.uid === comingNumber ? await numberOptions(resource, ctx) : [`--uid=${user.uid}`]),
+    group === undefined ? "--user-group" : `--gid=${group}`,
+    ...(groups.length === 0 ? [] : [`--groups=${groups.join(",")}`]),
+    ...(shell === undefined ? [] : [`--shell=${shell}`]),
+    ...(comment === undefined ? [] : [`--comment=${comment}`]),
+  ];
+  const summary = `new user, home ${user.home}, in ${[group ?? name, ...groups].join(", ")}`;
+  const change = changeBy({ tool: "useradd", options, name }, summary, ctx);
+  if (group !== undefined) return change;
+  return { ...change, pretend: () => ctx.accounts.pretendGroup(name, { name, gid: comingNumber, members: [] }) };
+}
+
+async function correction(
+  { name, group, groups = [] }: UserResource,
+  current: User,
+  wanted: User,
+  ctx: ResourceContext,
+): Promise<CheckResult> {
+  if (current.uid === 0 && (wanted.home !== current.home || wanted.gid !== current.gid)) {
+    throw conflict("Root keeps its home and its primary group; leave `home` and `group` out.", name);
+  }
+  const changes = (["home", "shell", "comment"] as const)
+    .filter((field) => wanted[field] !== current[field])
+    .map((field) => ({
+      told: field === "comment" ? field : `${field} ${current[field]} -> ${wanted[field]}`,
+      options: [`--${field}=${wanted[field]}`],
+    }));
+  if (wanted.gid !== current.gid) changes.push({ told: `group ${current.gid} -> ${group}`, options: [`--gid=${group}`] });
+  const missing: string[] = [];
+  for (const other of groups) if (!(await groupOf(other, ctx)).members.includes(name)) missing.push(other);
+  if (missing.length > 0) {
+    changes.push({ told: `joins ${missing.join(", ")}`, options: ["--append", `--groups=${missing.join(",")}`] });
+  }
+  if (changes.length === 0) return ok;
+  const options = changes.flatMap((change) => change.options);
+  return changeBy({ tool: "usermod", options, name }, changes.map(({ told }) => told).join("; "), ctx);
+}
+
+function removal({ name, uid, home }: User, ctx: ResourceContext): CheckResult {
+  if (uid === 0) throw conflict("A user with uid 0 is root, and is never removed; take this resource out.", name);
+  const summary = home === noHome ? "removed" : escapeUnsafe(`removed; its files stay, also in ${home}`);
+  return {
+    ...changeBy({ tool: "userdel", options: [], name }, summary, ctx),
+    pretend: () => ctx.accounts.pretendUser(name, null),
+  };
+}
+
+async function groupOf(name: string, ctx: ResourceContext): Promise<Group> {
+  const group = await ctx.accounts.group(name);
+  if (group === null) throw unknownRefusal("group", name);
+  return group;
+}
+
+/** Variables may have brought what a publish would have refused. */
+function requireFields({ home, shell, comment }: UserResource, current: User | null): void {
+  const bad =
+    [home, shell, comment].find((text) => text !== undefined && /[:\p{Cc}]/u.test(text)) ??
+    [home, shell].find((path) => path?.startsWith("/") === false);
+  if (bad !== undefined) {
+    const message = "Home and shell begin with /, and neither they nor the comment hold a colon or control character.";
+    throw new Refused({ code: "ACCOUNT_BAD", message, value: bad });
+  }
+  if (shell === undefined || shell === current?.shell || existsSync(shell)) return;
+  const message = "This machine has no such shell, so the user could not log in; install it first, or name another.";
+  throw new Refused({ code: "SHELL_UNKNOWN", message, value: shell, next: "cat /etc/shells" });
+}
