@@ -49,14 +49,21 @@ export class SystemdMachine {
     return execFileSync("nsenter", [...inside(this.#first), ...words], { encoding: "utf8" }).trim();
   }
 
-  /** Applies the resources there, by a process of its own; gives `result: detail` of each, or the run's error. */
-  apply(resources: readonly Resource[], dryRun = false): string[] {
+  /**
+   * Applies the resources there, by a process of its own; gives `result: detail` of each, or the run's error.
+   * `changeS`: how long a program that changes the machine is waited for at most.
+   */
+  apply(resources: readonly Resource[], dryRun = false, changeS = 3_600): string[] {
     const support = new URL("./apply-catalog.ts", import.meta.url).href;
+    const programs = new URL("../../src/programs/agent/resources/program.ts", import.meta.url).href;
     const program = `const { applyIn } = await import(${JSON.stringify(support)});
       const [resources, dryRun] = JSON.parse(process.argv[1]);
+      const real = (await import(${JSON.stringify(programs)})).createProgramRunner(null);
+      const run = (words, how) =>
+        real(words, how.isChange ? { ...how, timeoutS: Math.min(how.timeoutS, ${changeS}) } : how);
       const told = [];
       const onResult = (_id, result, detail) => void told.push(detail === "" ? result : result + ": " + detail);
-      const { error } = await applyIn(null, resources, { dryRun, onResult });
+      const { error } = await applyIn(null, resources, { dryRun, onResult, run });
       console.log(JSON.stringify(error === null ? told : [...told, error]));`;
     const node = [process.execPath, ...typescriptArguments, "--input-type=module", "-e", program];
     return JSON.parse(this.ask(...node, JSON.stringify([resources, dryRun]))) as string[];

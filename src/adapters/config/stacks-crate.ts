@@ -25,6 +25,7 @@ function resourceOf(form: ResourceForm): Resource {
       ...ownerOf(form),
       ...relations,
       ...(form.check === undefined ? {} : { check: form.check }),
+      ...(form.in_place ? { inPlace: true } : {}),
     };
   }
   if ("directory" in form) {
@@ -34,20 +35,18 @@ function resourceOf(form: ResourceForm): Resource {
     return { kind: "symlink", path: form.symlink, target: form.target, ensure: form.ensure, ...relations };
   }
   if ("line" in form) {
-    const { after, before, check } = form;
+    const { after, before, section, check } = form;
     return {
       ...{ kind: "line", path: form.in, line: form.line, replaces: form.replaces ?? null, ensure: form.ensure },
       ...relations,
       ...(form.multiple ? { multiple: true } : {}),
-      ...(after === undefined ? {} : { after }),
-      ...(before === undefined ? {} : { before }),
-      ...(check === undefined ? {} : { check }),
+      ...given({ after, before, section, check, inPlace: form.in_place || undefined }),
     };
   }
   if ("command" in form) return commandOf(form, relations);
   if ("package" in form) {
-    const { package: name, ensure, version = null, may_remove: mayRemove } = form;
-    return { kind: "package", name, ensure, version, ...relations, ...(mayRemove === undefined ? {} : { mayRemove }) };
+    const { package: name, ensure, version = null, may_remove: mayRemove, hold } = form;
+    return { kind: "package", name, ensure, version, ...relations, ...given({ mayRemove, hold }) };
   }
   if ("service" in form) {
     const { running = null, enabled = null } = form;

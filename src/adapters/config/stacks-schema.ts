@@ -58,6 +58,10 @@ const check = word
   .refine((command) => command.includes("%s"), "The command needs %s, which stands for the path of the new file.")
   .optional()
   .describe("A command that has to accept the new file before it replaces the old one; %s is its path.");
+const inPlace = z
+  .boolean()
+  .default(false)
+  .describe("Writes over a file that is mounted, as /etc/hosts in a container; a crash may leave it half written.");
 
 const source = text
   .refine(isSourcePath, "A source lies below files/ of stacks/, such as files/motd, and holds no `..`, `.` or `//`.")
@@ -71,6 +75,7 @@ const file = z
     content: bounded(resourceLimits.contentBytes).optional().describe("All that is in it."),
     source,
     check,
+    in_place: inPlace,
     ensure,
     ...ownership,
     ...relations,
@@ -119,13 +124,21 @@ const line = z
     before: oneLine
       .optional()
       .describe("The line belongs above the next one that begins with these words, and is added right there."),
+    section: oneLine
+      .optional()
+      .describe("The section it belongs to, as `mysqld` for [mysqld], or `Match Group sftp`; a missing one is added."),
     check,
+    in_place: inPlace,
     ensure,
     ...relations,
   })
   .refine((value) => !value.multiple || (value.replaces !== undefined && value.ensure === "present"), {
     error: "This says that all lines are replaced which begin as `replaces` says; without one there are none.",
     path: ["multiple"],
+  })
+  .refine((value) => value.section === undefined || (value.after ?? value.before) === undefined, {
+    error: "A line has its place by `section`, or by `after` and `before`.",
+    path: ["section"],
   })
   .describe("One line of a text file.");
 const command = z
@@ -147,6 +160,7 @@ const packageForm = z
     package: nameOfPackage.describe("Its name in the machine's package manager."),
     ensure,
     version: word.optional().describe("Exactly this version; any unless given."),
+    hold: z.boolean().optional().describe("Whether upgrades by others pass over it; left as it is unless given."),
     may_remove: z
       .array(nameOfPackage)
       .min(1)
@@ -154,6 +168,10 @@ const packageForm = z
       .optional()
       .describe("Other packages that may be removed when this one is installed, changed or removed."),
     ...relations,
+  })
+  .refine((value) => value.ensure === "present" || value.hold !== true, {
+    error: "Only a package that should be there is put on hold.",
+    path: ["hold"],
   })
   .describe("A package.");
 const service = z

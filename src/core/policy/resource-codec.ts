@@ -66,6 +66,7 @@ const forms: { readonly [K in Resource["kind"]]: K extends "user" | "group" ? La
     later: {
       check: { number: 1, level: 2, codec: text },
       source: { number: 2, level: 3, codec: fileSource },
+      inPlace: { number: 6, level: 3, codec: said },
     },
   },
   directory: { fields: { path: text, ensure, ...owned, ...related }, later: {} },
@@ -77,6 +78,8 @@ const forms: { readonly [K in Resource["kind"]]: K extends "user" | "group" ? La
       after: { number: 2, level: 2, codec: text },
       before: { number: 3, level: 2, codec: text },
       check: { number: 4, level: 2, codec: text },
+      section: { number: 5, level: 3, codec: text },
+      inPlace: { number: 6, level: 3, codec: said },
     },
   },
   command: {
@@ -88,7 +91,7 @@ const forms: { readonly [K in Resource["kind"]]: K extends "user" | "group" ? La
   },
   package: {
     fields: { name: text, ensure, version: nullable(text), ...related },
-    later: { mayRemove: { number: 1, level: 2, codec: listOf(text, removals) } },
+    later: { mayRemove: { number: 1, level: 2, codec: listOf(text, removals) }, hold: { number: 2, level: 3, codec: flag } },
   },
   service: { fields: { name: text, running: nullable(flag), enabled: nullable(flag), ...related }, later: {} },
   cron: { fields: { name: text, ensure, schedule: text, user: text, command: text, ...related }, later: {} },

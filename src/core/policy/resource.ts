@@ -42,6 +42,8 @@ export interface FileResource extends Relations, Ownership {
   readonly source?: FileSource;
   /** A shell command that has to accept the new file before it replaces the old one; `%s` is its path. */
   readonly check?: string;
+  /** A file that is mounted, and so cannot be replaced, is written over. */
+  readonly inPlace?: true;
 }
 export interface DirectoryResource extends Relations, Ownership {
   readonly kind: "directory";
@@ -68,8 +70,12 @@ export interface LineResource extends Relations {
   readonly after?: string;
   /** The line belongs above the next one that begins with these words; what stands below is not looked at. */
   readonly before?: string;
+  /** The line belongs to this section, `mysqld` or `Match Group sftp`; other sections are not looked at. */
+  readonly section?: string;
   /** As the `check` of a file. */
   readonly check?: string;
+  /** As that of a file. */
+  readonly inPlace?: true;
 }
 /** Run by `/bin/sh -c`, once for each time it is needed. */
 export interface CommandResource extends Relations {
@@ -95,6 +101,8 @@ export interface PackageResource extends Relations {
   readonly version: string | null;
   /** Other packages that may be removed when this one is changed. */
   readonly mayRemove?: readonly string[];
+  /** Whether apt keeps it at its version when others upgrade. */
+  readonly hold?: boolean;
 }
 export interface ServiceResource extends Relations {
   readonly kind: "service";
@@ -181,7 +189,8 @@ export function resourceId(resource: Resource): string {
   }
 }
 
-function placeOf({ after }: LineResource): string {
+function placeOf({ after, section }: LineResource): string {
+  if (section !== undefined) return ` in ${section}`;
   return after === undefined ? "" : ` after ${after}`;
 }
 

@@ -23,7 +23,7 @@ import { fillCatalog } from "./apply-values.ts";
 import { Forecast } from "./dry-run/forecast.ts";
 import { Accounts } from "./resources/accounts.ts";
 import { Apt } from "./resources/apt.ts";
-import { StillRunning } from "./resources/program-result.ts";
+import { LongJob, StillRunning } from "./resources/program-result.ts";
 import { checkResource, subjectOf } from "./resources/check-resource.ts";
 import { PendingRefreshes } from "./resources/pending-refreshes.ts";
 import type { RefreshStore } from "./resources/pending-refreshes.ts";
@@ -141,6 +141,7 @@ class ApplyRun {
       }
       return await this.#change(id, resource, check);
     } catch (caught) {
+      if (caught instanceof StillRunning) return { result: "skipped", detail: caught.message };
       return this.#failed(resource, caught);
     }
   }
@@ -154,6 +155,7 @@ class ApplyRun {
     try {
       await change();
     } catch (caught) {
+      if (caught instanceof LongJob) this.#refreshes.remove(id);
       // Its notifications stay pending: the next run finds it changed.
       if (caught instanceof StillRunning) return { result: "skipped", detail: caught.message };
       const verdict = this.#failed(resource, caught);

@@ -5,7 +5,7 @@
 import { readdirSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";
 import { Refused, systemCode } from "../../../adapters/os/refused.ts";
-import { requireEnded, resultText } from "./program-result.ts";
+import { requireEnded, requireSuccess, resultText } from "./program-result.ts";
 import type { ProgramOptions, ProgramResult, RunProgram } from "./program.ts";
 
 const queryTimeoutS = 60;
@@ -33,6 +33,7 @@ export class Apt {
   /** The settings of apt that this run has fetched the lists with. */
   #fetchedWith: string | null = null;
   #fetchFailure: string | null = null;
+  #architecture: string | null = null;
 
   constructor(run: RunProgram, waitS: number = lockWaitS) {
     this.#run = run;
@@ -98,9 +99,20 @@ export class Apt {
     return /^Package: /mu.test(await this.#ask(["apt-cache", "show", "--no-all-versions", name]));
   }
 
+  /** The machine's own. Throws `Refused` (PACKAGE_FAILED). */
+  async architecture(): Promise<string> {
+    if (this.#architecture !== null) return this.#architecture;
+    const result = await this.#run(["dpkg", "--print-architecture"], { timeoutS: queryTimeoutS });
+    this.#architecture = requireSuccess(result, "PACKAGE_FAILED", "dpkg did not name its architecture", "dpkg").trim();
+    return this.#architecture;
+  }
+
   /** The packages that provide a virtual one. */
   async providersOf(name: string): Promise<readonly string[]> {
-    const [, providers = ""] = (await this.#ask(["apt-cache", "showpkg", name])).split(/^Reverse Provides: *$/mu);
+    const shown = await this.#ask(["apt-cache", "showpkg", name]);
+    // Apt takes a name that it does not know for a pattern.
+    if (!shown.startsWith(`Package: ${name}\n`)) return [];
+    const [, providers = ""] = shown.split(/^Reverse Provides: *$/mu);
     return [...new Set([...providers.matchAll(/^(\S+) /gmu)].map(([, provider = ""]) => provider))];
   }
 

@@ -3,6 +3,7 @@ import { assertNever } from "../../../core/kernel/assert.ts";
 import type { Resource } from "../../../core/policy/resource.ts";
 import { checkCommand } from "./command.ts";
 import { checkCron } from "./cron.ts";
+import { withDaemon } from "./cron-daemon.ts";
 import { checkDirectory } from "./directory.ts";
 import { checkFile } from "./file.ts";
 import { checkGroup } from "./group.ts";
@@ -36,7 +37,7 @@ export async function checkResource(
     case "service":
       return checkService(resource, ctx, isRefreshed);
     case "cron":
-      return checkCron(resource, ctx);
+      return withDaemon(await checkCron(resource, ctx), resource, ctx);
     case "user":
       return checkUser(resource, ctx);
     case "group":

@@ -8,7 +8,7 @@
  */
 import { closeSync, constants, fchmodSync, fchownSync, fstatSync, fsyncSync, lstatSync, mkdirSync } from "node:fs";
 import { opendirSync, openSync, readlinkSync, readSync, realpathSync, renameSync, rmdirSync } from "node:fs";
-import { symlinkSync, unlinkSync } from "node:fs";
+import { ftruncateSync, symlinkSync, unlinkSync } from "node:fs";
 import type { Stats } from "node:fs";
 import { join } from "node:path";
 import { sha256Hex } from "../../../core/kernel/digest.ts";
@@ -84,6 +84,31 @@ export function digestOfEntry(location: EntryLocation, size: number): string {
 /** Writes a whole file or nothing; on disk when this returns. */
 export function writeEntry(location: EntryLocation, bytes: Uint8Array, rights: Rights): void {
   replaceEntry(location, (temporary) => makeNew(location, temporary, bytes, rights));
+}
+
+/** As `writeEntry`, but a mount point, which cannot be replaced, is written over (RS-56). */
+export function writeMountedEntry(location: EntryLocation, bytes: Uint8Array, rights: Rights): void {
+  try {
+    return writeEntry(location, bytes, rights);
+  } catch (caught) {
+    if (!["EBUSY", "EROFS"].includes(systemCode(caught) ?? "") || statusOf(location) === null) throw caught;
+  }
+  // It grows first, so that a full disk leaves the old content.
+  withEntry(location, constants.O_WRONLY | constants.O_APPEND, (descriptor) => {
+    const { size } = fstatSync(descriptor);
+    setRights(descriptor, rights);
+    try {
+      writeAll(descriptor, bytes.subarray(size));
+    } catch (caught) {
+      ftruncateSync(descriptor, size);
+      throw caught;
+    }
+  });
+  withEntry(location, constants.O_WRONLY, (descriptor) => {
+    writeAll(descriptor, bytes);
+    ftruncateSync(descriptor, bytes.length);
+    fsyncSync(descriptor);
+  });
 }
 
 /** Writes the new file beside the entry, for a program to judge, and returns its path. */

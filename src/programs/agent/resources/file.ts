@@ -3,9 +3,10 @@ import type { Stats } from "node:fs";
 import type { FileResource } from "../../../core/policy/resource.ts";
 import { resourceLimits } from "../../../core/policy/resource.ts";
 import { escapeUnsafe } from "../../../core/kernel/text.ts";
+import { defaultCheckOf, requireNoSlip } from "./default-check.ts";
 import { requireAccepted } from "./file-check.ts";
 import { contentDiff, contentSummary } from "./difference.ts";
-import { readEntry, removeEntry, statusOfKind, writeEntry } from "./entry.ts";
+import { readEntry, removeEntry, statusOfKind, writeEntry, writeMountedEntry } from "./entry.ts";
 import type { Rights } from "./entry.ts";
 import { modeText, requireSettableRights, rightsDifferences, rightsFor, wantedRights } from "./ownership.ts";
 import { ok, checkPath } from "./context.ts";
@@ -32,7 +33,7 @@ export async function checkFile(resource: FileResource, ctx: ResourceContext): P
 
 /** The step that writes the whole file once its check accepts it, with what a dry run shows. */
 export function writingOf(
-  { path, check }: { readonly path: string; readonly check?: string },
+  { path, check, inPlace }: Pick<FileResource, "path" | "check" | "inPlace">,
   { content, rights, diff }: { readonly content: Uint8Array; readonly rights: Rights; readonly diff: string },
   ctx: ResourceContext,
 ): Pick<CheckResult & { type: "differs" }, "preview" | "leaves" | "apply"> {
@@ -40,9 +41,13 @@ export function writingOf(
     ctx.tree.within(path, (at) => {
       // It may have become another kind of entry since the first look.
       statusOfKind(at, "file");
-      writeEntry(at, content, rights);
+      (inPlace === true ? writeMountedEntry : writeEntry)(at, content, rights);
     });
   const leaves = [{ kind: "file", path, rights, bytes: content }] as const;
+  const usual = check === undefined ? defaultCheckOf(path, ctx) : undefined;
+  if (usual !== undefined) {
+    return { preview: diff, leaves, apply: () => requireNoSlip(usual, path, { content, rights }, ctx).then(write) };
+  }
   if (check === undefined) return { preview: diff, leaves, apply: write };
   const apply = (): Promise<void> => requireAccepted(check, path, { content, rights }, ctx).then(write);
   return { preview: previewOf({ check }, diff), leaves, apply };

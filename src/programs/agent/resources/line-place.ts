@@ -5,16 +5,10 @@
 import { isIPv6 } from "node:net";
 import type { LineResource, Resource } from "../../../core/policy/resource.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
+import { likelyPlace, sectionPart } from "./line-section.ts";
+import type { LinePart } from "./line-section.ts";
 import { inBytes } from "./text-lines.ts";
 import type { TextLine } from "./text-lines.ts";
-
-export interface LinePart {
-  readonly from: number;
-  /** The line behind the last one of the part. */
-  readonly to: number;
-  /** Where a new line goes. */
-  readonly at: number;
-}
 
 /** Characters that end a word; before any other one it goes on, as in a path, a hostname or a pattern. */
 const wordEnds = "\t\v\f\r =,;\"'()[]{}<>|&#";
@@ -54,10 +48,11 @@ export function partFor(
   fits: (line: TextLine) => boolean,
   catalog: readonly Resource[],
 ): LinePart {
-  const { after, before, ensure } = resource;
+  const { after, before, section, ensure } = resource;
+  if (section !== undefined) return sectionPart(lines, section);
   const kept = catalog.filter((one): one is LineResource => isLineOf(one, resource.path));
   if (after === undefined && before === undefined) {
-    if (ensure === "absent") return { from: 0, to: lines.length, at: lines.length };
+    if (ensure === "absent") return between(0, lines.length);
     return usualPart(lines, resource, fits, kept.slice(0, Math.max(0, kept.indexOf(resource))));
   }
   const below = after === undefined ? new Set<string>() : textsOf(kept.filter((one) => one.after === after));
@@ -69,17 +64,35 @@ export function partFor(
   };
   const previous = after === undefined ? -1 : next(after, 0, below);
   if (after !== undefined && previous < 0) {
-    if (ensure === "absent") return { from: lines.length, to: lines.length, at: lines.length };
+    if (ensure === "absent") return between(lines.length, lines.length);
     const message = "No line of the file begins as `after` says, so nothing was changed; correct it, or add that line.";
     throw new Refused({ code: "LINE_NO_PLACE", message, value: after });
   }
   const from = previous + 1;
   const following = before === undefined ? -1 : next(before, from, above);
   const to = following < 0 ? lines.length : following;
-  if (after === undefined) return { from, to, at: to };
+  if (after === undefined) return between(from, to);
   // Several lines with one place stand in the order of the policy.
   const free = lines.findIndex(({ text }, at) => at >= from && (at >= to || !below.has(text)));
-  return { from, to, at: free < 0 ? to : free };
+  return between(from, to, free < 0 ? to : free);
+}
+
+/** `to`: the line behind the last one of the part. */
+function between(from: number, to: number, at: number = to): LinePart {
+  return { has: (index) => index >= from && index < to, at };
+}
+
+/** A test whether a line is one that the resource replaces. */
+export function replacedBy({ path, replaces, section }: LineResource): (text: string) => boolean {
+  if (replaces === null) return () => false;
+  // Ssh takes its keywords in any case, and the first line that has one counts.
+  const isSsh = endings.some((ending) => ending.section !== null && ending.path.test(path));
+  const plain = (text: string): string => {
+    const line = section === undefined ? text : text.replace(/^[ \t]+(?=[^ \t])/u, "");
+    return isSsh ? line.replace(/^\s*\w+/u, (keyword) => keyword.toLowerCase()) : line;
+  };
+  const begins = beginsWith(plain(inBytes(replaces)));
+  return (text) => begins(plain(text));
 }
 
 function isLineOf(resource: Resource, path: string): boolean {
@@ -94,7 +107,7 @@ function textsOf(resources: readonly LineResource[]): ReadonlySet<string> {
  * A test whether a line begins with these words: `10.0.0.1` does not match 10.0.0.10, nor `web` web-backup. A beginning
  * that ends in no letter or digit, such as `port=` or `server-`, matches any continuation.
  */
-export function beginsWith(beginning: string): (text: string) => boolean {
+function beginsWith(beginning: string): (text: string) => boolean {
   if (!/[A-Za-z0-9\x80-\xff]$/.test(beginning)) return (text) => text.startsWith(beginning);
   // A colon ends a name, as in /etc/passwd, but an IPv6 address goes on with it.
   const ends = isIPv6(/[\w:.]*$/.exec(beginning)?.[0] ?? "") ? wordEnds : `${wordEnds}:`;
@@ -104,23 +117,24 @@ export function beginsWith(beginning: string): (text: string) => boolean {
 /** The whole file, or what stands above the lines that are not for everybody. */
 function usualPart(
   lines: readonly TextLine[],
-  { path, line }: LineResource,
+  resource: LineResource,
   fits: (line: TextLine) => boolean,
   earlier: readonly LineResource[],
 ): LinePart {
-  const whole = { from: 0, to: lines.length, at: lines.length };
+  const { path, line } = resource;
+  const whole = between(0, lines.length);
   const ending = endings.find((one) => one.path.test(path));
-  if (ending === undefined) return whole;
+  if (ending === undefined) return lines.some(fits) ? whole : { ...whole, at: likelyPlace(lines, resource, earlier) };
   const beginnings = lines.filter(({ text }) => ending.begins.test(text));
   const last = beginnings.at(-1);
   if (last === undefined || ending.reopens?.test(last.text) === true || beginnings.some(fits)) return whole;
   if (ending.begins.test(line) || isIndented({ line }) || isInOwnSection(earlier, ending.begins)) return whole;
   const to = lines.findIndex(({ text }) => ending.begins.test(text));
   const found = lines.findIndex(fits);
-  if (ending.section === null || found < to) return { from: 0, to, at: to };
+  if (ending.section === null || found < to) return between(0, to);
   const message =
     `Line ${found + 1} stands in a section that \`${ending.section}\` begins, and does not hold for all. Say where ` +
-    `the line belongs: \`before: ${ending.section}\`, or \`after\` with the words that the section begins with.`;
+    `the line belongs: \`before: ${ending.section}\`, or \`section\` with the line that the section begins with.`;
   throw new Refused({ code: "LINE_UNCLEAR", message, value: path });
 }
 

@@ -5,7 +5,7 @@ import { Refused } from "../../../adapters/os/refused.ts";
 import { contentDiff, contentSummary } from "./difference.ts";
 import { readEntry, statusOfKind } from "./entry.ts";
 import { writingOf } from "./file.ts";
-import { beginsWith, partFor } from "./line-place.ts";
+import { partFor, replacedBy } from "./line-place.ts";
 import { unchangedRights, requireSettableRights, rightsFor } from "./ownership.ts";
 import { ok, checkPath } from "./context.ts";
 import type { CheckResult, ResourceContext } from "./context.ts";
@@ -47,16 +47,19 @@ function withLine(
   catalog: readonly Resource[],
 ): readonly TextLine[] {
   const wanted = inBytes(resource.line);
-  const isReplaced = resource.replaces === null ? (): boolean => false : beginsWith(inBytes(resource.replaces));
-  const fits = ({ text }: TextLine): boolean => text === wanted || isReplaced(text);
+  const isReplaced = replacedBy(resource);
+  const isWanted = (text: string): boolean =>
+    resource.section === undefined ? text === wanted : text.trimStart() === wanted.trimStart();
+  const fits = ({ text }: TextLine): boolean => isWanted(text) || isReplaced(text);
   const part = partFor(lines, resource, fits, catalog);
-  const fitting = lines.flatMap((line, at) => (at >= part.from && at < part.to && fits(line) ? [{ ...line, at }] : []));
+  const fitting = lines.flatMap((line, at) => (part.has(at) && fits(line) ? [{ ...line, at }] : []));
   if (resource.ensure === "absent") return without(lines, fitting);
   const replaced = fitting.filter(({ text }) => isReplaced(text));
-  if (replaced.every(({ text }) => text === wanted)) {
+  if (replaced.every(({ text }) => isWanted(text))) {
     if (fitting.length > 0) return lines;
     const end = [lines[part.at - 1], lines[part.at]].find((line) => line?.end.endsWith("\n"))?.end ?? "";
-    return lines.toSpliced(part.at, 0, { text: wanted, end });
+    const added = part.heading === undefined ? [wanted] : [part.heading, wanted];
+    return lines.toSpliced(part.at, 0, ...added.map((text) => ({ text, end })));
   }
   if (replaced.length > 1 && resource.multiple !== true) throw unclear(resource.path, replaced);
   // A line that is there already keeps its position, which may be in another section of the file.
@@ -76,14 +79,14 @@ function unclear(path: string, found: readonly { readonly at: number }[]): Refus
   const more = found.length > numbers.length ? ` and ${found.length - numbers.length} more` : "";
   const message =
     `Only one line can be replaced, and lines ${numbers.join(", ")}${more} all begin so; nothing was changed. Give a ` +
-    "longer `replaces`, say with `after` and `before` which part of the file is meant, or `multiple: true` for all.";
+    "longer `replaces`, say with `section`, `after` or `before` which part is meant, or `multiple: true` for all.";
   const next = `sed -n '${numbers.map((number) => `${number}p`).join(";")}' ${quoted(path)}`;
   return new Refused({ code: "LINE_UNCLEAR", message, value: path, next });
 }
 
-function requireOneLine({ line, replaces, after, before }: LineResource): void {
+function requireOneLine({ line, replaces, after, before, section }: LineResource): void {
   // Empty words would match every line of the file.
-  const texts = [line, replaces, after, before].filter((text) => text !== null && text !== undefined);
+  const texts = [line, replaces, after, before, section].filter((text) => text !== null && text !== undefined);
   if (texts.every((text) => text !== "" && !/[\n\0]/.test(text))) return;
   const message = "A line is one line of text, and other lines are named by how they begin; none of it is empty.";
   throw new Refused({ code: "LINE_BAD", message, value: line });

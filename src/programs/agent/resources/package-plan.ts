@@ -41,7 +41,7 @@ export async function planOf(change: PackageChange, ctx: ResourceContext): Promi
   const removals = [...output.matchAll(/^(?:Remv|Purg) (\S+) \[([^\]\s]+)\]/gmu)].map(packageVersionIn);
   const installs = [...output.matchAll(/^Inst (\S+) (?:\[[^\]]*\] )?\((\S+) /gmu)].map(packageVersionIn);
   if (removals.length === 0) return { installs, others: [], removed: [] };
-  const architecture = await nativeArchitecture(name, ctx);
+  const architecture = await ctx.apt.architecture();
   const others = removals.filter((one) => ensure === "present" || !matchesName(name, one.name, architecture));
   await requireRemovable(change, others, installs, architecture, ctx);
   return { installs, others, removed: removals.flatMap((one) => withArchitecture(one.name, architecture)) };
@@ -98,7 +98,7 @@ async function requireRemovable(
 ): Promise<void> {
   const isInPolicy = (ensure: string, { name }: PackageVersion): boolean =>
     ctx.catalog.some(
-      (one) => one.kind === "package" && one.ensure === ensure && matchesName(one.name, name, architecture),
+      (one) => one !== change.resource && one.kind === "package" && one.ensure === ensure && matchesName(one.name, name, architecture),
     );
   const refuse = (packages: readonly PackageVersion[], why: string): never => {
     const message = `Apt would also remove packages ${why}`;
@@ -119,11 +119,6 @@ async function requireRemovable(
   const left = unlisted.filter((one) => !replaced.has(one));
   if (left.length === 0) return;
   refuse(left, "that the policy does not take away; nothing was changed. Name those that may go in `may_remove`.");
-}
-
-async function nativeArchitecture(name: string, ctx: ResourceContext): Promise<string> {
-  const result = await ctx.run(["dpkg", "--print-architecture"], { timeoutS: queryTimeoutS });
-  return requireSuccess(result, "PACKAGE_FAILED", "dpkg did not name its architecture", name).trim();
 }
 
 /** Whether a name in a policy matches the package: a name without an architecture matches all. */

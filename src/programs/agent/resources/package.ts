@@ -4,6 +4,7 @@ import type { PackageResource } from "../../../core/policy/resource.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { keepFiles } from "./apt.ts";
 import { requireSuccess } from "./program-result.ts";
+import { withHold } from "./package-hold.ts";
 import { guardOptions, otherRemovals, planOf, requireAsPlanned } from "./package-plan.ts";
 import type { PackageChange, PackagePlan } from "./package-plan.ts";
 import type { ProgramResult } from "./program.ts";
@@ -25,23 +26,37 @@ const needsNewLists = "no list of packages has it yet; a run fetches them, and i
 interface InstalledPackage {
   readonly state: "installed" | "absent" | "broken";
   readonly version: string;
+  readonly isHeld: boolean;
   /** With the architecture where several are installed: to apt a plain name is the machine's own. */
   readonly names: readonly string[];
 }
 
+/** A package as it is installed for one architecture. */
+interface Instance extends InstalledPackage {
+  /** The architecture whose programs it is of use to, or `all`. */
+  readonly serves: string;
+}
+
 export async function checkPackage(resource: PackageResource, ctx: ResourceContext): Promise<CheckResult> {
-  const { name, ensure, version } = resource;
+  const { name } = resource;
   requireName(resource);
   if (ctx.tree.root !== null) {
     const message = "Packages belong to the whole machine; they are not touched inside a root.";
     throw new Refused({ code: "PACKAGE_IN_ROOT", message, value: name });
   }
-  const current = await installed(name, ctx);
+  const current = await installed(resource, ctx);
+  return withHold(await checkVersion(resource, current, ctx), resource, current.isHeld, ctx);
+}
+
+async function checkVersion(resource: PackageResource, current: InstalledPackage, ctx: ResourceContext): Promise<CheckResult> {
+  const { name, ensure, version, hold } = resource;
   const isWanted = current.state === "installed" && (version === null || version === current.version);
   if (ensure === "absent" ? current.state === "absent" : isWanted) return ok;
   requireRoot(name);
   const change = changeOf(resource, current);
-  const foreseen = await foresee(change, current, ctx);
+  // Only the plan passes over holds: the change lifts that of its own package, and no other.
+  const lifted = hold !== undefined && current.isHeld ? ["--allow-change-held-packages"] : [];
+  const foreseen = await foresee({ ...change, options: [...change.options, ...lifted] }, current, ctx);
   const summary = ensure === "absent" ? `removed, it was ${current.version}` : arrowTo(version ?? "installed", current);
   let plan = foreseen instanceof Refused ? null : foreseen;
   return {
@@ -84,29 +99,39 @@ function arrowTo(wanted: string, { state, version }: InstalledPackage): string {
   return `${version}${state === "broken" ? " (broken)" : ""} -> ${wanted}`;
 }
 
-async function installed(name: string, ctx: ResourceContext): Promise<InstalledPackage> {
+async function installed({ name, ensure }: PackageResource, ctx: ResourceContext): Promise<InstalledPackage> {
   // eslint-disable-next-line no-template-curly-in-string -- dpkg-query fills these in
-  const format = "${db:Status-Status} ${Version} ${binary:Package} ${Architecture}\\n";
+  const format = "${db:Status-Status} ${Version} ${binary:Package} ${Architecture} ${db:Status-Want} ${Multi-Arch}\\n";
   const [plainName = "", wanted] = name.split(":");
   const result = await ctx.run(["dpkg-query", "-W", "-f", format, "--", plainName], { timeoutS: queryTimeoutS });
   if (result.type === "not-started") {
     const message = "This machine has no dpkg and apt; packages can be managed on Debian and its kin only.";
     throw new Refused({ code: "NO_APT", message, value: name });
   }
-  const absent: InstalledPackage = { state: "absent", version: "", names: [] };
+  const absent: InstalledPackage = { state: "absent", version: "", isHeld: false, names: [] };
   if (result.type === "exit" && result.code === 1) return absent;
   const output = requireSuccess(result, "PACKAGE_FAILED", "dpkg-query did not answer", name, "dpkg --audit");
-  const states = output.split("\n").flatMap((line): InstalledPackage[] => {
-    const [status = "", version = "", fullName = "", architecture] = line.split(" ");
+  const all = output.split("\n").flatMap((line): Instance[] => {
+    const [status = "", version = "", fullName = "", architecture = "", selection, multiArch] = line.split(" ");
     if (status === "" || status === "not-installed" || status === "config-files") return [];
     // To dpkg a package for all architectures has none of the names `package:architecture`, but to apt it does.
     if (wanted !== undefined && architecture !== wanted && architecture !== "all") return [];
     const isWhole = status === "installed" || status.startsWith("triggers-");
-    return [{ state: isWhole ? "installed" : "broken", version, names: [fullName] }];
+    const serves = multiArch === "foreign" ? "all" : architecture;
+    return [{ state: isWhole ? "installed" : "broken", version, isHeld: selection === "hold", names: [fullName], serves }];
   });
+  const states = ensure === "present" && wanted === undefined ? await meantBy(plainName, all, ctx) : all;
   // A library may be installed for two architectures; one broken package counts for all.
-  const finalSummary = states.find(({ state }) => state === "broken") ?? states[0] ?? absent;
-  return { ...finalSummary, names: states.flatMap(({ names }) => names) };
+  const first = states.find(({ state }) => state === "broken") ?? states[0] ?? absent;
+  return { ...first, names: states.flatMap(({ names }) => names) };
+}
+
+/** To apt a plain name is the package of the machine's own architecture, unless it is offered for others only. */
+async function meantBy(name: string, all: readonly Instance[], { apt }: ResourceContext): Promise<readonly Instance[]> {
+  if (all.every(({ serves }) => serves === "all")) return all;
+  const native = await apt.architecture();
+  const own = all.filter(({ serves }) => serves === "all" || serves === native);
+  return own.length > 0 || (await apt.offers(`${name}:${native}`)) || (await apt.lacksLists()) ? own : all;
 }
 
 /**
@@ -119,7 +144,7 @@ async function foresee(
   ctx: ResourceContext,
 ): Promise<PackagePlan | Refused | null> {
   const { resource } = change;
-  if (resource.ensure === "present" && !(await ctx.apt.offers(packageArg(resource)))) return null;
+  if (resource.ensure === "present" && !(await ctx.apt.offers(packageArg(resource)))) return virtualRefusal(resource.name, ctx);
   try {
     return await planOf(change, ctx);
   } catch (caught) {
@@ -178,20 +203,25 @@ async function needsLists(resource: PackageResource, { apt }: ResourceContext): 
  * Throws `Refused` when no list has the package: apt would take its name for a pattern, and might install other
  * packages.
  */
-async function requireOffered(resource: PackageResource, { apt }: ResourceContext): Promise<void> {
+async function requireOffered(resource: PackageResource, ctx: ResourceContext): Promise<void> {
+  const { apt } = ctx;
   const [name, value] = [resource.name, packageArg(resource)];
   if (await apt.offers(value)) return;
-  const providers = (await apt.offers(name)) ? [] : await apt.providersOf(name);
-  if (providers.length > 0) {
-    const message = `This is no package but what several provide; name one of them: ${providers.join(", ")}.`;
-    throw new Refused({ code: "PACKAGE_VIRTUAL", message, value: name, next: `apt-cache showpkg ${name}` });
-  }
+  const virtual = await virtualRefusal(name, ctx);
+  if (virtual !== null) throw virtual;
   if (apt.fetchFailure !== null) {
     const message = `It is in no list of packages, and not all lists could be fetched: apt-get ${apt.fetchFailure}.`;
     throw new Refused({ code: "PACKAGE_SOURCES", message, value, next: "apt-get update" });
   }
   const message = "No package source of this machine offers it; check the name, the version and the sources.";
   throw new Refused({ code: "PACKAGE_UNKNOWN", message, value, next: `apt-cache policy ${name}` });
+}
+
+async function virtualRefusal(name: string, { apt }: ResourceContext): Promise<Refused | null> {
+  const providers = (await apt.offers(name)) ? [] : await apt.providersOf(name);
+  if (providers.length === 0) return null;
+  const message = `This is a virtual package, which others provide; name one of them: ${providers.join(", ")}.`;
+  return new Refused({ code: "PACKAGE_VIRTUAL", message, value: name, next: `apt-cache showpkg ${name}` });
 }
 
 /** Whether apt found no way with the packages that the lists name; in newer ones there may be others. */

@@ -3,8 +3,11 @@
  * change is made, so that a crash between a file and the restart of its service loses neither (RS-3). A dry run keeps
  * them in memory.
  */
+import { existsSync, readdirSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
 import { resourceLimits } from "../../../core/policy/resource.ts";
 import { loadText, removeFile, saveFile, secretFileMode } from "../../../adapters/os/files.ts";
+import { Refused } from "../../../adapters/os/refused.ts";
 
 const fileBytesMax = 8_388_608;
 
@@ -14,15 +17,48 @@ export interface RefreshStore {
   readonly save: (ids: readonly string[]) => void;
 }
 
-/** A store in one file; an unreadable file counts as empty, and is replaced. */
+/** By the path of their file, refreshes that a disk took in no form; they last as long as this process. */
+const unsaved = new Map<string, readonly string[]>();
+
+/**
+ * A store in one file; an unreadable file counts as empty, and is replaced. A full disk must not keep back the change
+ * that would free it (RS-55): then each id is the name of an empty file beside it, which takes no block.
+ */
 export function refreshesInFile(path: string): RefreshStore {
   return {
-    load: () => readIds(loadText(path, fileBytesMax) ?? "[]"),
+    load: () => unsaved.get(path) ?? [...readIds(loadText(path, fileBytesMax) ?? "[]"), ...markersOf(path).values()],
     save: (ids) => {
-      if (ids.length === 0) removeFile(path);
-      else saveFile(path, Buffer.from(`${JSON.stringify(ids)}\n`, "utf8"), secretFileMode);
+      try {
+        if (ids.length === 0) removeFile(path);
+        else saveFile(path, Buffer.from(`${JSON.stringify(ids)}\n`, "utf8"), secretFileMode);
+        for (const marker of markersOf(path).keys()) removeFile(marker);
+      } catch (caught) {
+        if (!(caught instanceof Refused) || caught.refusal.code !== "STORAGE_READONLY") throw caught;
+        if (!saveMarkers(path, ids)) return void unsaved.set(path, ids);
+      }
+      unsaved.delete(path);
     },
   };
+}
+
+/** The ids by the paths of their empty files. */
+function markersOf(path: string): ReadonlyMap<string, string> {
+  const [folder, prefix] = [dirname(path), `${basename(path)}+`];
+  const names = existsSync(folder) ? readdirSync(folder).filter((name) => name.startsWith(prefix)) : [];
+  return new Map(names.map((name) => [join(folder, name), Buffer.from(name.slice(prefix.length), "base64url").toString()]));
+}
+
+/** False when the disk does not take even those. */
+function saveMarkers(path: string, ids: readonly string[]): boolean {
+  try {
+    for (const [marker, id] of markersOf(path)) if (!ids.includes(id)) removeFile(marker);
+    for (const id of ids) saveFile(`${path}+${Buffer.from(id).toString("base64url")}`, new Uint8Array(), secretFileMode);
+    removeFile(path);
+    return true;
+  } catch (caught) {
+    if (caught instanceof Refused) return false;
+    throw caught;
+  }
 }
 
 export class PendingRefreshes {

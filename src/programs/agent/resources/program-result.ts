@@ -32,6 +32,9 @@ export class StillRunning extends Error {
   override readonly name: string = "GoesOn";
 }
 
+/** A job that was started, with the refresh that was owed to it, and takes longer than a run waits. */
+export class LongJob extends StillRunning {}
+
 /** Throws `StillRunning` when the program goes on by itself. */
 export function requireEnded(result: ProgramResult): void {
   if (result.type === "detached" || result.type === "awaits-agent") throw new StillRunning(resultText(result));

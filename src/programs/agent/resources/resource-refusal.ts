@@ -16,7 +16,7 @@ const sentences: { readonly [code: string]: string } = {
   ELOOP: "The path ends in a link, which is not followed; name the real path.",
   ENOTDIR: "A part of the path is not a folder; move it away, or name another path.",
   ENOTEMPTY: "The folder is not empty; empty it first.",
-  EBUSY: "It is in use, for instance as a mount point; manage the mounted files instead.",
+  EBUSY: "It is in use, for instance as a mount point; a mounted file is written over with `in_place: true`.",
   ETXTBSY: "It is being executed; stop the program first.",
   EISDIR: "A folder is in the way of its temporary file; remove the folder named .vigo-*.new beside it.",
   EMFILE: "Too many files are open; raise the limit of the agent.",

@@ -4,7 +4,8 @@ import { setTimeout } from "node:timers/promises";
 import { serviceName } from "../../../core/policy/resource.ts";
 import type { ServiceResource } from "../../../core/policy/resource.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
-import { requireSuccess } from "./program-result.ts";
+import { LongJob, requireSuccess, StillRunning } from "./program-result.ts";
+import type { ProgramResult } from "./program.ts";
 import { loadUnit, rememberDone } from "./systemd-unit.ts";
 import type { Unit } from "./systemd-unit.ts";
 import { ok } from "./context.ts";
@@ -13,12 +14,14 @@ import type { CheckResult, ResourceContext } from "./context.ts";
 /** Exists while systemd is the init process, see sd_booted(3). */
 const booted = "/run/systemd/system";
 const queryTimeoutS = 30;
-/** For a systemd that does not answer; units have timeouts of their own. */
+/** For a systemd that does not answer, and one-shot units; the others have timeouts of their own. */
 const changeTimeoutS = 600;
 
 /** How long a service has to run before its start counts, by whether it told systemd that it is ready. */
 const steadyMs = { told: 1_000, unseen: 5_000 } as const;
 const pollMs = 250;
+
+const atWork = "its job is still at work; a later run sees how it ends";
 
 export async function checkService(
   resource: ServiceResource,
@@ -27,6 +30,8 @@ export async function checkService(
 ): Promise<CheckResult> {
   requireManager(resource, ctx);
   let unit = await loadUnit(resource, ctx);
+  // A restart would cut its work off, and what depends on it needs the result.
+  if (unit.isAtWork && (resource.running ?? isRefreshed)) throw new StillRunning(atWork);
   // It may be one that ends again and again, seen while it runs.
   if (resource.running === true && unit.restarts > 0 && unit.ageMs < steadyMs.unseen)
     unit = await watch(resource, unit, ctx);
@@ -63,7 +68,16 @@ async function runVerbs(
   const { name, running } = resource;
   // This run may have just written unit files.
   await systemctl(["daemon-reload"], name, ctx);
-  for (const verb of verbs) await systemctl([verb, "--", id], name, ctx);
+  for (const verb of verbs) {
+    const result = await runSystemctl([verb, "--", id], ctx);
+    // Only the waiting was ended; systemd goes on, and keeps a failure for the next run to see.
+    const late = result.type === "timed-out" ? await loadUnit(resource, ctx) : null;
+    if (late?.isAtWork === true) {
+      rememberDone(late);
+      throw new LongJob(atWork);
+    }
+    requireDone(result, verb, name);
+  }
   if (!verbs.includes("start") && !verbs.includes("restart")) return;
   const unit = await watch(resource, null, ctx);
   const refuse = (message: string): never => {
@@ -93,11 +107,17 @@ async function watch(resource: ServiceResource, before: Unit | null, ctx: Resour
 }
 
 async function systemctl(args: readonly string[], name: string, ctx: ResourceContext): Promise<void> {
-  const options = { timeoutS: changeTimeoutS, isChange: true };
-  const result = await ctx.run(["systemctl", "--no-ask-password", ...args], options);
+  requireDone(await runSystemctl(args, ctx), args[0] ?? "", name);
+}
+
+function runSystemctl(args: readonly string[], ctx: ResourceContext): Promise<ProgramResult> {
+  return ctx.run(["systemctl", "--no-ask-password", ...args], { timeoutS: changeTimeoutS, isChange: true });
+}
+
+function requireDone(result: ProgramResult, verb: string, name: string): void {
   // The change stops this very agent too; systemd finishes it alone (RS-26).
   if (result.type === "awaits-agent") return;
-  requireSuccess(result, "SERVICE_FAILED", `systemctl ${args[0]} did not do it`, name, journalOf(name));
+  requireSuccess(result, "SERVICE_FAILED", `systemctl ${verb} did not do it`, name, journalOf(name));
 }
 
 function journalOf(name: string): string {

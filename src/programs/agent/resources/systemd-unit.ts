@@ -32,6 +32,8 @@ export interface Unit {
   /** Its work comes to an end, and did so without an error since the machine started. */
   readonly isDone: boolean;
   readonly isOneShot: boolean;
+  /** A one-shot unit in the middle of its work. */
+  readonly isAtWork: boolean;
   /** Whether systemd takes it for started before its program has done anything. */
   readonly isStartedUnseen: boolean;
   /** How often systemd restarted it by itself since it was last started by someone. */
@@ -95,6 +97,7 @@ function unitOf(value: Value, name: string): Unit {
     isActive: isOwn || ["active", "reloading", "activating", "refreshing"].includes(state),
     hasFailed: !isOwn && (state === "failed" || (value("SubState") === "auto-restart" && !isWell)),
     isDone: isOneShot && state === "inactive" && isWell && hasEnded,
+    isAtWork: !isOwn && type === "oneshot" && state === "activating" && value("SubState") !== "auto-restart",
     isStartedUnseen: ["simple", "exec", "idle"].includes(type),
     restarts: Number(value("NRestarts")),
     restartsFailed: !["always", "on-success"].includes(value("Restart")),

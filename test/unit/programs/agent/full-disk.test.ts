@@ -1,5 +1,5 @@
 /** An agent that starts although its state directory takes no writes. */
-import { rmSync, writeFileSync } from "node:fs";
+import { readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { startAgent } from "../../../../src/programs/agent/running-agent.ts";
@@ -10,6 +10,8 @@ import { encodeCatalog } from "../../../../src/core/policy/codec.ts";
 import { encodeAgentReply } from "../../../../src/core/wire/agent-frames.ts";
 import { createLoggers } from "../../../../src/adapters/os/log.ts";
 import { Refused } from "../../../../src/adapters/os/refused.ts";
+import { refreshesInFile } from "../../../../src/programs/agent/resources/pending-refreshes.ts";
+import { a, resultsIn } from "../../../support/apply-catalog.ts";
 import { runOf } from "../../../support/durable-writes.ts";
 import { enrolledState } from "../../../support/enrolled-state.ts";
 import { refusalOf } from "../../../support/refusal-of.ts";
@@ -115,3 +117,19 @@ test.skipIf(!canMount)(
     await life.stop();
   },
 );
+
+test.skipIf(!canMount).each([10, 300])("RS-55 what frees a full disk is done, and a refresh with a name of %i stays owed", async (length) => {
+  const disk = smallDisk("1m");
+  fill(disk.path);
+  const name = "r".repeat(length);
+  const results = (run: string): Promise<string[]> =>
+    resultsIn(
+      disk.path,
+      [a("file", { path: "/log", ensure: "absent", notify: [`command ${name}`] }), a("command", { name, run, refreshOnly: true })],
+      { refreshes: refreshesInFile(join(disk.path, "owed")) },
+    );
+  expect(await results("false")).toEqual(["changed", "failed COMMAND_FAILED"]);
+  expect(readdirSync(disk.path)).toHaveLength(length === 10 ? 1 : 0);
+  expect([await results("true"), await results("true")]).toEqual([["ok", "changed"], ["ok", "ok"]]);
+  expect(readdirSync(disk.path)).toEqual([]);
+});

@@ -211,3 +211,29 @@ test("RS-28 a line with a check is written only when the command accepts the who
   expect(readFileSync(join(root, "file"), "utf8")).toBe("a\n");
   expect(await resultsIn(root, [a("line", { line: "b", check: "grep -q a %s && grep -q b %s" })])).toEqual(["changed"]);
 });
+
+async function expectSettled(says: Partial<LineResource>, before: string, after: string): Promise<void> {
+  const [root, resource] = [tempFolder(), a("line", says)];
+  const path = join(root, resource.path);
+  mkdirSync(dirname(path), { recursive: true });
+  writeFileSync(path, before);
+  await resultsIn(root, [resource]);
+  expect([readFileSync(path, "utf8"), await resultsIn(root, [resource])]).toEqual([after, ["ok"]]);
+}
+
+const inSection = { line: "p=2", replaces: "p", section: "a" };
+test.each<readonly [Partial<LineResource>, string, string]>([
+  [inSection, "[a]\nx\n\n# of b\n[b]\np=1\n", "[a]\nx\np=2\n\n# of b\n[b]\np=1\n"],
+  [{ ...inSection, section: "[a]" }, "[a]\n[b]\np=1\n[ a ] ; again\n  p = 1\n", "[a]\n[b]\np=1\n[ a ] ; again\np=2\n"],
+  [inSection, "[ab]\r\np=1", "[ab]\r\np=1\r\n[a]\r\np=2"],
+  [{ ...inSection, ensure: "absent" }, "p=0\n[a]\np=1\n[b]\np=1\n", "p=0\n[a]\n[b]\np=1\n"],
+  [{ line: " X no", section: "Match User b" }, "match user b\nMatch User B\n", "match user b\n X no\nMatch User B\n"],
+])("RS-48 a line %j keeps to its section of %j", expectSettled);
+
+test.each<readonly [Partial<LineResource>, string, string]>([
+  [{ line: "p = 2" }, "[a]\n;p = 1\nx\n[b]\n", "[a]\n;p = 1\nx\np = 2\n[b]\n"],
+  [{ line: "p=2" }, "[a]\n#p=1\n[b]\n#p=1\n[c]\n", "[a]\n#p=1\n[b]\n#p=1\n[c]\np=2\n"],
+  [{ path: "/etc/my.cnf", line: "port=1" }, "[mysqld]\n[mysqldump]\n", "[mysqld]\nport=1\n[mysqldump]\n"],
+  [{ path: "/etc/my.cnf", line: "quick" }, "[mysqld]\n[mysqldump]\n", "[mysqld]\n[mysqldump]\nquick\n"],
+  [{ path: "/etc/ssh/sshd_config", line: "UseDNS no", replaces: "UseDNS" }, "usedns yes\n", "UseDNS no\n"],
+])("RS-49 a line %j without a place goes where it holds in %j", expectSettled);

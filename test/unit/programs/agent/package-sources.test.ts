@@ -6,7 +6,7 @@ import type { PackageResource } from "../../../../src/core/policy/resource.ts";
 import { Refused } from "../../../../src/adapters/os/refused.ts";
 import { Apt } from "../../../../src/programs/agent/resources/apt.ts";
 import { a } from "../../../support/apply-catalog.ts";
-import { AptMachine, hasApt } from "../../../support/apt-machine.ts";
+import { AptMachine, foreignArchitecture, hasApt, nativeArchitecture } from "../../../support/apt-machine.ts";
 
 const wanted = (name: string): PackageResource => a("package", { name });
 const installed = "changed: installed";
@@ -118,4 +118,27 @@ test.skipIf(!hasApt)("RS-36 a run waits so long and no longer, and says who is i
     const { code, next } = caught instanceof Refused ? caught.refusal : { code: String(caught) };
     expect(`${code}, next: ${next}`).toMatch(/^PACKAGE_LOCKED, next: ps -fp \d+$/);
   }
+});
+
+test.skipIf(!hasApt)("RS-51 a name means what it means to apt", async () => {
+  const [own, other] = [nativeArchitecture(), foreignArchitecture];
+  const same = "Multi-Arch: same";
+  const machine = new AptMachine({ [`lib 1.0 ${own}`]: same, [`lib 1.0 ${other}`]: same, [`old 1.0 ${other}`]: "", "exim 4.9": "Provides: mta" });
+  machine.apt("install", `lib:${other}`, "old");
+  expect(await machine.apply([wanted("lib"), wanted("old")])).toEqual([installed, "ok"]);
+  expect(await machine.apply([wanted("lib")])).toEqual(["ok"]);
+  expect(machine.installed()).toContain(`lib:${own} 1.0`);
+  expect((await machine.apply([wanted("mta")], true))[0]).toMatch(/^failed: PACKAGE_VIRTUAL: .*exim/u);
+});
+
+test.skipIf(!hasApt)("RS-52 a hold keeps others away, and not the policy", async () => {
+  const machine = new AptMachine({ "db 1.0": "", "db 2.0": "" });
+  const held = (version: string): PackageResource[] => [a("package", { name: "db", version, hold: true })];
+  expect(await machine.apply(held("1.0"))).toEqual(["changed: 1.0; put on hold"]);
+  expect((await machine.apply(held("3.0")))[0]).toMatch(/^failed: PACKAGE_UNKNOWN/u);
+  machine.apt("upgrade");
+  for (const isDry of [true, false]) expect(await machine.apply(held("2.0"), isDry)).toEqual(["changed: 1.0 -> 2.0"]);
+  expect(await machine.apply(held("2.0"))).toEqual(["ok"]);
+  await machine.apply([a("package", { name: "db", ensure: "absent", hold: false })]);
+  expect(machine.installed()).toBe("");
 });
