@@ -12,7 +12,9 @@ const shared = {
   ...{ testTimeout: 1_800_000, hookTimeout: 1_800_000, expect: { poll: { timeout: patienceMs } } },
 } as const;
 /** Those with real apt, systemd or useradd, which wait for long. */
-const machines = ["test/unit/programs/agent/{package-sources,package-removal,service-systemd,system-files,users}.test.ts"];
+const machines = [
+  "test/unit/programs/agent/{package-sources,package-removal,service-systemd,system-files,users}.test.ts",
+];
 const setupFiles = [fileURLToPath(new URL("./test/support/property-seeds.ts", import.meta.url))];
 
 export default defineConfig({

@@ -1,6 +1,7 @@
 /** Turns a configcrate file into the resources that agents get. */
 import { assertNever } from "../../core/kernel/assert.ts";
 import { compareText } from "../../core/kernel/collections.ts";
+import { escapeBraces } from "../../core/policy/fill.ts";
 import type { Crate, Variables } from "../../core/policy/policy.ts";
 import type { Relations, Resource } from "../../core/policy/resource.ts";
 import type { CrateFile, ResourceForm } from "./stacks-schema.ts";
@@ -20,11 +21,12 @@ function resourceOf(form: ResourceForm): Resource {
     return {
       kind: "file",
       path: form.file,
-      content: form.content ?? "",
+      content: form.template ? escapeBraces(form.content ?? "") : (form.content ?? ""),
       ensure: form.ensure,
       ...ownerOf(form),
       ...relations,
       ...(form.check === undefined ? {} : { check: form.check }),
+      ...(form.template && form.ensure === "present" ? { template: [] } : {}),
       ...(form.in_place ? { inPlace: true } : {}),
     };
   }

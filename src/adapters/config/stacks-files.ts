@@ -1,10 +1,13 @@
 /** Gives each `source:` of a crate the digest and size of its file in stacks/files. Other files there are not read. */
-import { closeSync, fstatSync, readdirSync } from "node:fs";
+import { isUtf8 } from "node:buffer";
+import { closeSync, fstatSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { closestWord } from "../../core/kernel/text.ts";
 import { fileLimits } from "../../core/policy/file-source.ts";
+import { escapeBraces } from "../../core/policy/fill.ts";
 import type { Crate } from "../../core/policy/policy.ts";
-import type { FileSource, Resource } from "../../core/policy/resource.ts";
+import { resourceLimits } from "../../core/policy/resource.ts";
+import type { FileResource, FileSource, Resource } from "../../core/policy/resource.ts";
 import { digestOfOpen } from "../os/files.ts";
 import { NotPlain, openPlainFile } from "../os/plain-file.ts";
 import { systemCode } from "../os/refused.ts";
@@ -33,11 +36,24 @@ export class StacksFiles {
       if (path === undefined || resource.kind !== "file" || resource.ensure === "absent") return resource;
       const source = this.#found.get(path) ?? this.#withFile(path, (descriptor) => this.#measure(path, descriptor));
       this.#found.set(path, source);
-      if ("digest" in source) return { ...resource, source };
-      problems.push(problemAt(["resources", at, "source"], { ...source, value: path }));
+      const found = "digest" in source ? this.#withSource(resource, source) : source;
+      if ("kind" in found) return found;
+      problems.push(problemAt(["resources", at, "source"], { ...found, value: path }));
       return resource;
     });
     return { ...crate, resources };
+  }
+
+  /** The text of a template goes into the policy, as if it stood in the crate. */
+  #withSource(file: FileResource, source: FileSource): FileResource | Complaint {
+    if (file.template === undefined) return { ...file, source };
+    const most = resourceLimits.contentBytes;
+    const refusal = { message: `A template is text in UTF-8 of at most ${most} bytes; leave \`template\` out.` };
+    if (source.size > most) return refusal;
+    return this.#withFile(source.path, (descriptor) => {
+      const bytes = readFileSync(descriptor);
+      return isUtf8(bytes) ? { ...file, source, content: escapeBraces(bytes.toString("utf8")) } : refusal;
+    });
   }
 
   #measure(path: string, descriptor: number): FileSource | Complaint {

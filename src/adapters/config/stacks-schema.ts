@@ -7,6 +7,8 @@ import { crateName } from "../../core/policy/validity.ts";
 import { policyLimits } from "../../core/policy/policy.ts";
 import { accountName, packageName, resourceLimits, serviceName } from "../../core/policy/resource.ts";
 import { isSchedule } from "../../core/policy/schedule.ts";
+import { packValue } from "../../core/policy/variable-value.ts";
+import type { VariableValue } from "../../core/policy/variable-value.ts";
 import { keyFingerprint, keyForm } from "../os/authorized-key.ts";
 import { textMatching, pattern } from "./value-types.ts";
 import { isSourcePath } from "../../core/policy/file-source.ts";
@@ -26,17 +28,25 @@ const nameMatching = (form: RegExp, message: string): z.ZodString =>
   word.refine((value) => value.includes("{{") || form.test(value), message);
 const mode = textMatching(/^[0-7]{3,4}$/u, 'A mode has three or four octal digits, in quotes, such as "0644".');
 const ensure = z.enum(["present", "absent"]).default("present").describe("Whether it should be there.");
-const name = z
-  .union([z.string(), z.number(), z.boolean()])
-  .transform(String)
+const anyValue: z.ZodType<VariableValue> = z.lazy(() =>
+  z.union([
+    z.string(),
+    z.number().transform(String),
+    z.boolean().transform(String),
+    z.array(anyValue),
+    z.record(z.string(), anyValue),
+  ]),
+);
+const variableValue = anyValue
+  .transform(packValue)
   .pipe(text)
-  .describe("A text, a number or true or false; it is put in as text.");
+  .describe("A text, a number or true or false, which is put in as text; for templates also a list or a map.");
 const variableName = textMatching(
   /^(?!envoy\.)[a-z][a-z0-9_.]{0,62}$/u,
   "A variable is called by a-z, 0-9, _ and dots, begins with a letter, and not with envoy.",
 );
 const variables = z
-  .record(variableName, name)
+  .record(variableName, variableValue)
   .refine(
     (value) => Object.keys(value).length <= policyLimits.variables,
     `At most ${policyLimits.variables} variables.`,
@@ -74,6 +84,7 @@ const file = z
     file: path.describe("Where the file is."),
     content: bounded(resourceLimits.contentBytes).optional().describe("All that is in it."),
     source,
+    template: z.boolean().default(false).describe("What is in it is a template of Liquid, with conditions and loops."),
     check,
     in_place: inPlace,
     ensure,
@@ -244,7 +255,18 @@ const group = z
   .refine((value) => value.ensure === "present" || value.group !== "root", keepsRoot)
   .describe("A group; each user says which ones it is in.");
 
-export const resourceForms = [file, directory, symlink, line, command, packageForm, service, cron, user, group] as const;
+export const resourceForms = [
+  file,
+  directory,
+  symlink,
+  line,
+  command,
+  packageForm,
+  service,
+  cron,
+  user,
+  group,
+] as const;
 const resource = z.union(resourceForms);
 export type ResourceForm = z.output<typeof resource>;
 

@@ -29,6 +29,7 @@ import { crateOf, variablesOf } from "./stacks-crate.ts";
 import { crateFile, envoysFile } from "./stacks-schema.ts";
 import type { EnvoysFile } from "./stacks-schema.ts";
 import { StacksFiles } from "./stacks-files.ts";
+import { resolveTemplates } from "./stacks-templates.ts";
 
 /** A policy as it is published. */
 export interface StacksRead {
@@ -41,7 +42,7 @@ export type StacksReadResult = StacksRead | { readonly ok: false; readonly probl
 const code = "CONFIG_INVALID";
 const limits = { characters: 524_288, depth: 8, nodes: 50_000 };
 /** Values of variables are always texts. */
-const isText: IsText = (path) => path.at(-2) === "variables";
+const isText: IsText = (path) => path.slice(0, -1).includes("variables");
 /** Problems reported at once. */
 const problemsMax = 200;
 
@@ -79,6 +80,7 @@ export function readStacks(
   if (!sources.some(({ path }) => path === linesPath))
     addProblem(linesPath, "This file is missing: it says which envoys get which crates.");
   const lines = envoys === undefined ? [] : linesOf(envoys.value);
+  if (envoys !== undefined) problems.push(...resolveTemplates({ crates, unread }, lines, sources));
   if (envoys !== undefined) problems.push(...togetherProblems(envoys, lines, crates, unread));
   if (problems.length > 0) return { ok: false, problems: told(problems) };
   const policy: Policy = { lines, crates: [...crates.values()].map(({ crate }) => crate), sources };

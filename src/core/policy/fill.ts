@@ -42,6 +42,11 @@ export function fillAll<T>(value: T, fill: (text: string) => string): T {
   return Object.fromEntries(Object.entries(value).map(([name, item]) => [name, fillAll(item as unknown, fill)])) as T;
 }
 
+/** A text in which nothing is filled in, and which the agent gets as it was. */
+export function escapeBraces(text: string): string {
+  return text.replaceAll("{{", "{{{{");
+}
+
 /** Replaces escaped braces; the last step, by the agent. */
 export function unescapeBraces(text: string): string {
   return text.replaceAll("{{{{", "{{");

@@ -2,6 +2,7 @@
 import { Malformed } from "../kernel/bytes.ts";
 import type { Codec, Fields } from "./fields.ts";
 import { listOf, nullable, textOf } from "./fields.ts";
+import { envoyVariables } from "./fill.ts";
 import { growingCodec } from "./later-fields.ts";
 import type { GrowingCodec, KindForm, LaterField } from "./later-fields.ts";
 import { policyLimits } from "./policy.ts";
@@ -35,6 +36,8 @@ const upTo = (most: number, what: string): Codec<number> => ({
 });
 const seconds = upTo(timeoutS, "a time");
 const accountNumber = upTo(resourceLimits.accountNumber, "a uid or gid");
+/** Those of a crate, of a line and of the machine. */
+const ofVariables = listOf(text, 2 * policyLimits.variables + envoyVariables.length);
 
 const related = { dependsOn: listOf(text, relations), notify: listOf(text, relations) };
 const owned = { mode: nullable(text), owner: nullable(text), group: nullable(text) };
@@ -66,6 +69,8 @@ const forms: { readonly [K in Resource["kind"]]: K extends "user" | "group" ? La
     later: {
       check: { number: 1, level: 2, codec: text },
       source: { number: 2, level: 3, codec: fileSource },
+      template: { number: 4, level: 3, codec: ofVariables },
+      values: { number: 5, level: 3, codec: ofVariables },
       inPlace: { number: 6, level: 3, codec: said },
     },
   },
@@ -91,7 +96,10 @@ const forms: { readonly [K in Resource["kind"]]: K extends "user" | "group" ? La
   },
   package: {
     fields: { name: text, ensure, version: nullable(text), ...related },
-    later: { mayRemove: { number: 1, level: 2, codec: listOf(text, removals) }, hold: { number: 2, level: 3, codec: flag } },
+    later: {
+      mayRemove: { number: 1, level: 2, codec: listOf(text, removals) },
+      hold: { number: 2, level: 3, codec: flag },
+    },
   },
   service: { fields: { name: text, running: nullable(flag), enabled: nullable(flag), ...related }, later: {} },
   cron: { fields: { name: text, ensure, schedule: text, user: text, command: text, ...related }, later: {} },

@@ -42,6 +42,10 @@ export interface FileResource extends Relations, Ownership {
   readonly source?: FileSource;
   /** A shell command that has to accept the new file before it replaces the old one; `%s` is its path. */
   readonly check?: string;
+  /** The content is a template, with its braces escaped, that uses the variables of these names. */
+  readonly template?: readonly string[];
+  /** Their values: `{{ name }}` until they are filled in. */
+  readonly values?: readonly string[];
   /** A file that is mounted, and so cannot be replaced, is written over. */
   readonly inPlace?: true;
 }

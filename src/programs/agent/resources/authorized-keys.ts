@@ -34,7 +34,8 @@ export function checkKeys(resource: UserResource, user: User, ctx: ResourceConte
   if (folder === null && wanted.size === 0) return ok;
   requireOwnHome(user, home, ctx);
   return checkPath(ctx, path, "absent", (location) => {
-    const file = location === null || statusOfKind(location, "file") === null ? null : readEntry(location, editedFileBytesMax);
+    const file =
+      location === null || statusOfKind(location, "file") === null ? null : readEntry(location, editedFileBytesMax);
     if (file === null && wanted.size === 0) return ok;
     // A crash may leave a new folder as root's; `setFolderRights` gives away only one that is empty.
     const isLeftOver = file === null && home?.uid === user.uid && folder?.uid === 0 && (folder.mode & 0o777) === 0o700;

@@ -6,6 +6,7 @@ import { checkCron } from "./cron.ts";
 import { withDaemon } from "./cron-daemon.ts";
 import { checkDirectory } from "./directory.ts";
 import { checkFile } from "./file.ts";
+import { rendered } from "./file-template.ts";
 import { checkGroup } from "./group.ts";
 import { checkLine } from "./line.ts";
 import { checkPackage } from "./package.ts";
@@ -22,6 +23,7 @@ export async function checkResource(
 ): Promise<CheckResult> {
   switch (resource.kind) {
     case "file":
+      if (resource.template !== undefined) return checkFile(await rendered(resource), ctx);
       if (resource.source === undefined || resource.ensure === "absent") return checkFile(resource, ctx);
       return checkSourcedFile(resource, resource.source, ctx);
     case "directory":

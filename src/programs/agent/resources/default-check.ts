@@ -48,7 +48,9 @@ export async function requireNoSlip(
   try {
     // One line may come before the one that it is to replace goes.
     const mayDouble = ctx.catalog.some((one) => one.kind === "line" && one.path === path && one.ensure === "absent");
-    const [slip] = (await slipsIn(candidate, check, ctx)).filter((one) => !(mayDouble && one.includes("already defined")));
+    const [slip] = (await slipsIn(candidate, check, ctx)).filter(
+      (one) => !(mayDouble && one.includes("already defined")),
+    );
     // A broken file may be mended line by line.
     if (slip === undefined || (await slipsIn(path, check, ctx)).length > 0) return;
     const message = `${check.command[0]} does not accept the new file, so the old one stays: ${slip.replace(candidate, path)}`;

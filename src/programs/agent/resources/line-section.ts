@@ -46,7 +46,11 @@ export function sectionPart(lines: readonly TextLine[], section: string): LinePa
  * comment, else to that of the server in a file of MySQL, else to the end. `earlier`: the lines that the policy has
  * for this file before it.
  */
-export function likelyPlace(lines: readonly TextLine[], resource: LineResource, earlier: readonly LineResource[]): number {
+export function likelyPlace(
+  lines: readonly TextLine[],
+  resource: LineResource,
+  earlier: readonly LineResource[],
+): number {
   const setting = /^\s*([\w.-]+(?: [\w.-]+)*)\s*(?:=|$)/u.exec(resource.line)?.[1];
   // A policy that begins a section by a line of its own goes on with it.
   if (setting === undefined || earlier.some(({ line }) => iniHeading.test(line))) return lines.length;
@@ -66,7 +70,10 @@ function sectionsOf(lines: readonly TextLine[], form: RegExp): readonly (string 
 }
 
 function nameOf(text: string, form: RegExp): string | undefined {
-  const name = form.exec(text)?.[1]?.trim().replaceAll(/[ \t]+/gu, " ");
+  const name = form
+    .exec(text)?.[1]
+    ?.trim()
+    .replaceAll(/[ \t]+/gu, " ");
   // To ssh its own words are the same in any case, but names of users are not.
   return form === sshHeading ? name?.replace(/^(?:match \S+|host)/iu, (words) => words.toLowerCase()) : name;
 }

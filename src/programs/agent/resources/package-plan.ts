@@ -98,7 +98,11 @@ async function requireRemovable(
 ): Promise<void> {
   const isInPolicy = (ensure: string, { name }: PackageVersion): boolean =>
     ctx.catalog.some(
-      (one) => one !== change.resource && one.kind === "package" && one.ensure === ensure && matchesName(one.name, name, architecture),
+      (one) =>
+        one !== change.resource &&
+        one.kind === "package" &&
+        one.ensure === ensure &&
+        matchesName(one.name, name, architecture),
     );
   const refuse = (packages: readonly PackageVersion[], why: string): never => {
     const message = `Apt would also remove packages ${why}`;

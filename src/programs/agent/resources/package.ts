@@ -48,7 +48,11 @@ export async function checkPackage(resource: PackageResource, ctx: ResourceConte
   return withHold(await checkVersion(resource, current, ctx), resource, current.isHeld, ctx);
 }
 
-async function checkVersion(resource: PackageResource, current: InstalledPackage, ctx: ResourceContext): Promise<CheckResult> {
+async function checkVersion(
+  resource: PackageResource,
+  current: InstalledPackage,
+  ctx: ResourceContext,
+): Promise<CheckResult> {
   const { name, ensure, version, hold } = resource;
   const isWanted = current.state === "installed" && (version === null || version === current.version);
   if (ensure === "absent" ? current.state === "absent" : isWanted) return ok;
@@ -118,7 +122,9 @@ async function installed({ name, ensure }: PackageResource, ctx: ResourceContext
     if (wanted !== undefined && architecture !== wanted && architecture !== "all") return [];
     const isWhole = status === "installed" || status.startsWith("triggers-");
     const serves = multiArch === "foreign" ? "all" : architecture;
-    return [{ state: isWhole ? "installed" : "broken", version, isHeld: selection === "hold", names: [fullName], serves }];
+    return [
+      { state: isWhole ? "installed" : "broken", version, isHeld: selection === "hold", names: [fullName], serves },
+    ];
   });
   const states = ensure === "present" && wanted === undefined ? await meantBy(plainName, all, ctx) : all;
   // A library may be installed for two architectures; one broken package counts for all.
@@ -144,7 +150,8 @@ async function foresee(
   ctx: ResourceContext,
 ): Promise<PackagePlan | Refused | null> {
   const { resource } = change;
-  if (resource.ensure === "present" && !(await ctx.apt.offers(packageArg(resource)))) return virtualRefusal(resource.name, ctx);
+  if (resource.ensure === "present" && !(await ctx.apt.offers(packageArg(resource))))
+    return virtualRefusal(resource.name, ctx);
   try {
     return await planOf(change, ctx);
   } catch (caught) {

@@ -45,14 +45,17 @@ export function refreshesInFile(path: string): RefreshStore {
 function markersOf(path: string): ReadonlyMap<string, string> {
   const [folder, prefix] = [dirname(path), `${basename(path)}+`];
   const names = existsSync(folder) ? readdirSync(folder).filter((name) => name.startsWith(prefix)) : [];
-  return new Map(names.map((name) => [join(folder, name), Buffer.from(name.slice(prefix.length), "base64url").toString()]));
+  return new Map(
+    names.map((name) => [join(folder, name), Buffer.from(name.slice(prefix.length), "base64url").toString()]),
+  );
 }
 
 /** False when the disk does not take even those. */
 function saveMarkers(path: string, ids: readonly string[]): boolean {
   try {
     for (const [marker, id] of markersOf(path)) if (!ids.includes(id)) removeFile(marker);
-    for (const id of ids) saveFile(`${path}+${Buffer.from(id).toString("base64url")}`, new Uint8Array(), secretFileMode);
+    for (const id of ids)
+      saveFile(`${path}+${Buffer.from(id).toString("base64url")}`, new Uint8Array(), secretFileMode);
     removeFile(path);
     return true;
   } catch (caught) {

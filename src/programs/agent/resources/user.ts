@@ -110,7 +110,8 @@ async function correction(
       told: field === "comment" ? field : `${field} ${current[field]} -> ${wanted[field]}`,
       options: [`--${field}=${wanted[field]}`],
     }));
-  if (wanted.gid !== current.gid) changes.push({ told: `group ${current.gid} -> ${group}`, options: [`--gid=${group}`] });
+  if (wanted.gid !== current.gid)
+    changes.push({ told: `group ${current.gid} -> ${group}`, options: [`--gid=${group}`] });
   const missing: string[] = [];
   for (const other of groups) if (!(await groupOf(other, ctx)).members.includes(name)) missing.push(other);
   if (missing.length > 0) {

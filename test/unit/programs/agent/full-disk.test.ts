@@ -118,18 +118,27 @@ test.skipIf(!canMount)(
   },
 );
 
-test.skipIf(!canMount).each([10, 300])("RS-55 what frees a full disk is done, and a refresh with a name of %i stays owed", async (length) => {
-  const disk = smallDisk("1m");
-  fill(disk.path);
-  const name = "r".repeat(length);
-  const results = (run: string): Promise<string[]> =>
-    resultsIn(
-      disk.path,
-      [a("file", { path: "/log", ensure: "absent", notify: [`command ${name}`] }), a("command", { name, run, refreshOnly: true })],
-      { refreshes: refreshesInFile(join(disk.path, "owed")) },
-    );
-  expect(await results("false")).toEqual(["changed", "failed COMMAND_FAILED"]);
-  expect(readdirSync(disk.path)).toHaveLength(length === 10 ? 1 : 0);
-  expect([await results("true"), await results("true")]).toEqual([["ok", "changed"], ["ok", "ok"]]);
-  expect(readdirSync(disk.path)).toEqual([]);
-});
+test.skipIf(!canMount).each([10, 300])(
+  "RS-55 what frees a full disk is done, and a refresh with a name of %i stays owed",
+  async (length) => {
+    const disk = smallDisk("1m");
+    fill(disk.path);
+    const name = "r".repeat(length);
+    const results = (run: string): Promise<string[]> =>
+      resultsIn(
+        disk.path,
+        [
+          a("file", { path: "/log", ensure: "absent", notify: [`command ${name}`] }),
+          a("command", { name, run, refreshOnly: true }),
+        ],
+        { refreshes: refreshesInFile(join(disk.path, "owed")) },
+      );
+    expect(await results("false")).toEqual(["changed", "failed COMMAND_FAILED"]);
+    expect(readdirSync(disk.path)).toHaveLength(length === 10 ? 1 : 0);
+    expect([await results("true"), await results("true")]).toEqual([
+      ["ok", "changed"],
+      ["ok", "ok"],
+    ]);
+    expect(readdirSync(disk.path)).toEqual([]);
+  },
+);

@@ -123,7 +123,12 @@ test.skipIf(!hasApt)("RS-36 a run waits so long and no longer, and says who is i
 test.skipIf(!hasApt)("RS-51 a name means what it means to apt", async () => {
   const [own, other] = [nativeArchitecture(), foreignArchitecture];
   const same = "Multi-Arch: same";
-  const machine = new AptMachine({ [`lib 1.0 ${own}`]: same, [`lib 1.0 ${other}`]: same, [`old 1.0 ${other}`]: "", "exim 4.9": "Provides: mta" });
+  const machine = new AptMachine({
+    [`lib 1.0 ${own}`]: same,
+    [`lib 1.0 ${other}`]: same,
+    [`old 1.0 ${other}`]: "",
+    "exim 4.9": "Provides: mta",
+  });
   machine.apt("install", `lib:${other}`, "old");
   expect(await machine.apply([wanted("lib"), wanted("old")])).toEqual([installed, "ok"]);
   expect(await machine.apply([wanted("lib")])).toEqual(["ok"]);

@@ -215,7 +215,10 @@ test.skipIf(!canRunSystemd)("RS-54 a long job goes on, once, and what depends on
   const machine = await SystemdMachine.start();
   const work = "/bin/sh -c 'echo ran >> /run/ran; until test -e /run/go; do sleep 0.2; done'";
   machine.apply([a("file", { path: unitPath("job"), content: unit(work, "Type=oneshot\n") })]);
-  const kept = [a("service", { name: "job", running: true }), a("file", { path: "/run/after", dependsOn: ["service job"] })];
+  const kept = [
+    a("service", { name: "job", running: true }),
+    a("file", { path: "/run/after", dependsOn: ["service job"] }),
+  ];
   const waiting = [expect.stringMatching(/^skipped: its job is still at work/u), expect.stringMatching(/^skipped/u)];
   expect(machine.apply(kept, false, 5)).toEqual(waiting);
   expect(machine.apply(kept)).toEqual(waiting);

@@ -27,11 +27,12 @@ function play(steps: readonly Step[]): void {
   expect(JSON.parse(execFileSync("unshare", words, { encoding: "utf8" }))).toEqual(steps);
 }
 
-const hasCheckers = existsSync("/usr/sbin/sshd") && existsSync("/usr/sbin/visudo");
-if (!hasCheckers) process.stderr.write("\n*** SKIPPED: no sshd or visudo here; their checks were NOT tested ***\n\n");
+const [hasSshd, hasSudo] = [existsSync("/usr/sbin/sshd"), existsSync("/usr/sbin/visudo")];
+if (!hasSshd || !hasSudo)
+  process.stderr.write("\n*** SKIPPED: no sshd or no visudo here; its check was NOT tested ***\n\n");
 
-test.skipIf(!canMount || !hasCheckers)("RS-50 a slip is kept from sshd and sudo, and nothing else is", () => {
-  const [ssh, sudo] = ["/etc/ssh/sshd_config.d/vt.conf", "/etc/sudoers.d/vt"];
+test.skipIf(!canMount || !hasSshd)("RS-50 a slip is kept from sshd, and nothing else is", () => {
+  const ssh = "/etc/ssh/sshd_config.d/vt.conf";
   play([
     ["rm -f /etc/ssh/ssh_host_*", ""],
     [a("file", { path: ssh, content: "PermitRootLogin never\n" }), "failed CHECK_FAILED"],
@@ -39,10 +40,16 @@ test.skipIf(!canMount || !hasCheckers)("RS-50 a slip is kept from sshd and sudo,
     [a("line", { path: ssh, line: "IgnoreRhost yes" }), "failed CHECK_FAILED"],
     [a("file", { path: ssh, content: "One x\nTwo x\n", check: "true %s" }), "changed"],
     [a("line", { path: ssh, line: "One x", ensure: "absent" }), "changed"],
+  ]);
+});
+
+test.skipIf(!canMount || !hasSudo)("RS-50 a slip is kept from sudo, and nothing else is", () => {
+  const sudo = "/etc/sudoers.d/vt";
+  play([
     [a("file", { path: sudo, content: "bob ALL=(ALL NOPASSWD ALL\n" }), "failed CHECK_FAILED"],
     [a("file", { path: sudo, content: "Defaults of_later_days\nADMINS ALL=(ALL) ELSEWHERE\n" }), "changed"],
     [a("file", { path: `${sudo}.txt`, content: "not read by sudo\n" }), "changed"],
-    ["rm /usr/sbin/visudo; find /etc/ssh /etc/sudoers.d -name '.vigo*'", ""],
+    ["rm /usr/sbin/visudo; find /etc/sudoers.d -name '.vigo*'", ""],
     [a("file", { path: sudo, content: "(\n" }), "changed"],
   ]);
 });

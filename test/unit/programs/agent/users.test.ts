@@ -30,12 +30,14 @@ async function machine(): Promise<Machine> {
   return {
     ...{ folder, home: `${folder}/alice` },
     apply: (resources, dryRun = false) => resultsIn(null, resources, { run, dryRun }),
-    sh: (text) => execFileSync("nsenter", [...enter, "sh", "-ec", `cd "$0"; ${text}`, folder], { encoding: "utf8" }).trim(),
+    sh: (text) =>
+      execFileSync("nsenter", [...enter, "sh", "-ec", `cd "$0"; ${text}`, folder], { encoding: "utf8" }).trim(),
   };
 }
 
 const key = (letter: string): string => `ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIA${letter.repeat(42)} ${letter}@laptop`;
-const keysIn = (home: string): string[] => readFileSync(`${home}/.ssh/authorized_keys`, "utf8").match(/^[^#\n].*/gmu) ?? [];
+const keysIn = (home: string): string[] =>
+  readFileSync(`${home}/.ssh/authorized_keys`, "utf8").match(/^[^#\n].*/gmu) ?? [];
 
 test.skipIf(!canMount)("RS-47 RS-43 accounts come before what they own, in a dry run as in a run", async () => {
   const { home, apply, sh } = await machine();

@@ -1,0 +1,130 @@
+/**
+ * Liquid as templates of a policy have it (RS-40): only tags and filters that compute a text from the variables, so no
+ * file, clock or chance has a say, and all of them within bounds.
+ */
+import { CaseTag, evalToken, Expression, Filter, IfTag, Liquid, Output, Token, toValueSync } from "liquidjs";
+import { TypeGuards, UnlessTag, Value } from "liquidjs";
+import type { Context, Emitter, RangeToken, Template } from "liquidjs";
+import { resourceLimits } from "../../core/policy/resource.ts";
+import { compare, isTrue, operators, printable } from "./template-values.ts";
+
+export const templateLimits = {
+  /** Of a template, and of what it makes. */
+  bytes: resourceLimits.contentBytes,
+  /** Characters and items that filters and ranges make in all. */
+  memory: 2_000_000,
+  timeS: 5,
+} as const;
+
+const tags = "if unless case for break continue assign capture comment # raw".split(" ");
+const filters = [
+  "append prepend capitalize downcase upcase strip lstrip rstrip strip_newlines remove remove_first remove_last",
+  "replace replace_first replace_last slice split truncate escape url_encode base64_encode json size",
+  "compact concat first last join map reverse sort sum uniq",
+  "abs at_least at_most ceil divided_by floor minus modulo plus round times",
+].flatMap((names) => names.split(" "));
+
+export const tooMuchOutput = `it makes more than ${templateLimits.bytes} bytes`;
+
+export const liquid: Liquid = createLiquid();
+
+function createLiquid(): Liquid {
+  const engine = new Liquid({
+    ...{ strictVariables: true, strictFilters: true, lenientIf: true, ownPropertyOnly: true, operators },
+    ...{ templates: {}, locale: "en-US", memoryLimit: templateLimits.memory },
+  });
+  for (const name of Object.keys(engine.tags)) if (!tags.includes(name)) delete engine.tags[name];
+  for (const [name, filter] of Object.entries(engine.filters)) {
+    delete engine.filters[name];
+    if (!filters.includes(name) || typeof filter !== "function") continue;
+    engine.registerFilter(name, function (value: unknown, ...args: unknown[]) {
+      const input = name === "size" && typeof value === "number" ? String(value) : value;
+      const result: unknown = toValueSync(filter.call(this, input, ...args));
+      if (typeof result === "number" && !Number.isFinite(result)) throw new Error(`${name} gives no number here`);
+      // The library counts the items of a list, but not that each may be a long text.
+      if (typeof result === "object") charge(result, this.context);
+      return result;
+    });
+  }
+  // That of the library would replace `false` too.
+  engine.registerFilter("default", (value: unknown, other: unknown) =>
+    (value ?? "") === "" || (typeof value === "object" && !isTrue(value)) ? other : value,
+  );
+  // Those of the library know no missing key, and not what values mean here.
+  for (const name of ["where", "reject"]) {
+    engine.registerFilter(name, function (items: unknown, key: unknown, ...wanted: unknown[]) {
+      charge(items, this.context);
+      return [items].flat().filter((item) => {
+        const value: unknown = Object.getOwnPropertyDescriptor(item ?? {}, String(key))?.value;
+        return (wanted.length === 0 ? isTrue(value) : compare("==", value, wanted[0], this.context)) === (name === "where");
+      });
+    });
+  }
+  return engine;
+}
+
+function charge(value: unknown, ctx: Context): void {
+  ctx.memoryLimit.use(typeof value === "string" ? value.length : 1);
+  if (typeof value === "object" && value !== null) for (const item of Object.values(value)) charge(item, ctx);
+}
+
+/** The parts of a template, made to keep to the meaning of values and to the bounds. Throws `LiquidError`. */
+export function parseParts(text: string): Template[] {
+  const parts = liquid.parse(text);
+  parts.forEach(adapt);
+  return parts;
+}
+
+function adapt(part: Template): void {
+  if (part instanceof Output) endWith(part.value, printable);
+  if (part instanceof IfTag || part instanceof UnlessTag) for (const { value } of part.branches) endWith(value, isTrue);
+  if (part instanceof CaseTag) endWith(part.value, comparable);
+  const tokens = tokensIn([...(part.arguments?.() ?? [])]);
+  for (const token of tokens.filter(TypeGuards.isNumberToken)) {
+    // As that of a variable, so that `version == 3.10` holds for 3.10 and not for 3.1.
+    if (String(token.content) !== token.getText()) Object.assign(token, { content: token.getText() });
+  }
+  const ranges = tokens.filter(TypeGuards.isRangeToken);
+  const render = part.render.bind(part);
+  part.render = function* (ctx: Context, emitter: Emitter): Generator<unknown, void> {
+    for (const range of ranges) requireCountable(range, ctx);
+    const before = emitter.buffer.length;
+    emitter.write(yield render(ctx, emitter));
+    if (emitter.buffer.length > templateLimits.bytes) throw new Error(tooMuchOutput);
+    // Captures have buffers of their own.
+    if (part.children === undefined) ctx.memoryLimit.use(emitter.buffer.length - before);
+  };
+  if (part.children !== undefined) toValueSync(part.children(false, true)).forEach(adapt);
+}
+
+/** Has the value pass through one more filter. */
+function endWith(value: Value, last: (value: unknown, ctx: Context) => unknown): void {
+  const token = { name: last.name, args: [] } as unknown as ConstructorParameters<typeof Filter>[0];
+  const filter = new Filter(
+    token,
+    function (result: unknown) {
+      return last(result, this.context);
+    },
+    liquid,
+  );
+  value.filters.push(filter);
+}
+
+/** The library lets a value with these five methods compare itself; `case` uses the first. */
+function comparable(value: unknown, ctx: Context): object {
+  const methods = Object.entries({ equals: "==", gt: ">", geq: ">=", lt: "<", leq: "<=" } as const);
+  return Object.fromEntries(methods.map(([name, is]) => [name, (other: unknown) => compare(is, value, other, ctx)]));
+}
+
+/** Inner ones first. */
+function tokensIn(node: unknown): Token[] {
+  if (Array.isArray(node)) return node.flatMap(tokensIn);
+  if (node instanceof Token) return [...tokensIn(Object.values(node)), node];
+  return [Value, Expression, Filter].some((kind) => node instanceof kind) ? tokensIn(Object.values(node ?? {})) : [];
+}
+
+/** Beyond these numbers adding one changes nothing, and the library would count until memory runs out. */
+function requireCountable({ lhs, rhs }: RangeToken, ctx: Context): void {
+  const ends = [lhs, rhs].map((end) => Number(toValueSync(evalToken(end, ctx))));
+  if (!ends.every((end) => Number.isSafeInteger(end))) throw new Error("a range goes from one whole number to another");
+}

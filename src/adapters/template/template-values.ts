@@ -1,0 +1,80 @@
+/**
+ * What the variables of a policy, which are texts, mean to a template (RS-39): each prints as it was written, and
+ * counts in conditions as what it says.
+ */
+import { Context, defaultOperators, toValue, toValueSync } from "liquidjs";
+import type { Operators } from "liquidjs";
+
+type Comparison = "==" | "!=" | "<" | "<=" | ">" | ">=";
+
+/** A number or a truth where that prints the same; `3.10` and `007` stay texts. */
+export function typedValue(text: string): unknown {
+  if (text === "true" || text === "false") return text === "true";
+  return isNumeric(text) && String(Number(text)) === text ? Number(text) : text;
+}
+
+/** To Liquid itself all of these would be true. */
+export function isTrue(given: unknown): boolean {
+  const value: unknown = toValue(given);
+  if (isScalar(value)) return !/^(?:false|no|off|0|)$/iu.test(String(value));
+  return Object.keys(value ?? {}).length > 0;
+}
+
+/** Liquid would run the items of a list together. */
+export function printable(given: unknown): unknown {
+  const value: unknown = toValue(given);
+  if (isScalar(value) || value === null || value === undefined) return value;
+  throw new Error("a list or map cannot be printed as it is; use a for loop, or the filter join or json");
+}
+
+/** Quotes make no difference: `80` equals `"80"`, and what looks like numbers is ordered as numbers are. */
+export function compare(operator: Comparison, left: unknown, right: unknown, ctx: Context): boolean {
+  const pair = [left, right];
+  const isOrder = operator !== "==" && operator !== "!=";
+  const areNumbers = pair.every(isNumeric) && (isOrder || pair.every((one) => typeof one === "number"));
+  const [a, b] = areNumbers ? pair.map(Number) : pair.every(isScalar) ? pair.map(String) : pair;
+  const theirs = defaultOperators[operator] as (a: unknown, b: unknown, ctx: Context) => Generator<unknown, boolean>;
+  return toValueSync(theirs(a, b, ctx));
+}
+
+export const operators: Operators = {
+  ...Object.fromEntries(
+    (["==", "!=", "<", "<=", ">", ">="] as const).map((operator) => [
+      operator,
+      (left: unknown, right: unknown, ctx: Context) => compare(operator, left, right, ctx),
+    ]),
+  ),
+  contains: (whole: unknown, part: unknown, ctx: Context) => {
+    if (Array.isArray(whole)) return whole.some((item) => compare("==", item, part, ctx));
+    if (!isScalar(part)) return false;
+    return isScalar(whole) ? String(whole).includes(String(part)) : Object.hasOwn(whole ?? {}, String(part));
+  },
+  not: (value: unknown) => !isTrue(value),
+  and: (left: unknown, right: unknown) => isTrue(left) && isTrue(right),
+  or: (left: unknown, right: unknown) => isTrue(left) || isTrue(right),
+};
+
+/** The longest beginning of a path that is a variable: names may have dots, which Liquid takes for keys. */
+export function variableOf(path: readonly unknown[], isVariable: (name: string) => boolean): string | undefined {
+  return path.map((_step, at) => path.slice(0, at + 1).join(".")).findLast(isVariable);
+}
+
+/** Looks variables up by `variableOf`, unless a loop or an assignment hides them. */
+export class VariableContext extends Context {
+  override _get(path: Parameters<Context["_get"]>[0]): IterableIterator<unknown> {
+    const isVariable = (name: string): boolean => Object.hasOwn(this.environments, name);
+    const name = variableOf(path, isVariable);
+    const [first = "", ...others] = name?.split(".") ?? [];
+    if (name === undefined || others.length === 0) return super._get(path);
+    const isHidden = !isVariable(first) && Object.hasOwn(this.getAll(), first);
+    return super._get(isHidden ? path : [name, ...path.slice(others.length + 1)]);
+  }
+}
+
+function isScalar(value: unknown): value is string | number | boolean {
+  return typeof value === "string" || typeof value === "number" || typeof value === "boolean";
+}
+
+function isNumeric(value: unknown): boolean {
+  return isScalar(value) && /^-?\d+(?:\.\d+)?$/u.test(String(value));
+}

@@ -1,0 +1,98 @@
+/** A template of a file: read when a policy is published, and rendered on the machine (RS-38). */
+import { createContext, Script } from "node:vm";
+import { analyzeSync, LiquidError } from "liquidjs";
+import type { Template as Part } from "liquidjs";
+import { unpackValue } from "../../core/policy/variable-value.ts";
+import { liquid, parseParts, templateLimits, tooMuchOutput } from "./template-engine.ts";
+import { typedValue, VariableContext } from "./template-values.ts";
+
+/** In a template; both count from 1. */
+export interface Place {
+  readonly line: number;
+  readonly column: number;
+}
+
+/** A use of a name, with the keys that follow it. */
+export interface Use extends Place {
+  readonly path: readonly string[];
+  /** The template sets this name itself, though perhaps only in some branch. */
+  readonly isOwn: boolean;
+}
+
+const beginning: Place = { line: 1, column: 1 };
+
+/** The message is the end of a sentence. */
+export class TemplateFault extends Error {
+  override readonly name: string = "TemplateFault";
+  readonly place: Place;
+
+  constructor(message: string, place: Place = beginning) {
+    super(message);
+    this.place = place;
+  }
+}
+
+/** Hides `{{{{` from Liquid: as long, so that columns stay true, and of characters that Unicode keeps for such use. */
+const hiddenBraces = "\ufdd0\ufdd1\ufdd2\ufdd3";
+
+/** All of it throws `TemplateFault`. */
+export class Template {
+  readonly #parts: Part[];
+
+  constructor(text: string) {
+    if (Buffer.byteLength(text) > templateLimits.bytes) {
+      throw new TemplateFault(`it has more than ${templateLimits.bytes} bytes`);
+    }
+    this.#parts = bounded(() => parseParts(text.replaceAll("{{{{", hiddenBraces)));
+  }
+
+  /** Also those in branches that are not taken. */
+  uses(): readonly Use[] {
+    const { globals, variables } = bounded(() => analyzeSync(this.#parts, { partials: false }));
+    const outer = new Set(Object.values(globals).flat());
+    return Object.values(variables)
+      .flat()
+      .map((one) => ({ path: one.segments.map(String), isOwn: !outer.has(one), line: one.location.row, column: one.location.col }));
+  }
+
+  /** `variables`: names, with their values as a policy has them. */
+  render(variables: readonly (readonly [string, string])[]): string {
+    const output = bounded(() => {
+      const scope = Object.fromEntries(variables.map(([name, value]) => [name, unpackValue(value, typedValue)]));
+      const context = new VariableContext(scope, liquid.options, { sync: true }, { liquid });
+      return String(liquid.renderSync(this.#parts, context)).replaceAll(hiddenBraces, "{{");
+    });
+    if (Buffer.byteLength(output) > templateLimits.bytes) throw new TemplateFault(tooMuchOutput);
+    return output;
+  }
+}
+
+const call = new Script("work()");
+const caller = createContext();
+
+/** Only Node can end work in the middle of one filter; the library looks at its clock between two parts. */
+function bounded<T>(work: () => T): T {
+  caller["work"] = work;
+  try {
+    return call.runInContext(caller, { timeout: templateLimits.timeS * 1_000 }) as T;
+  } catch (caught) {
+    const { message } = caught as Error;
+    const [line = 1, column = 1] = LiquidError.is(caught) ? caught.token.getPosition() : [];
+    const own = ownWords.reduce((text, [theirs, ours]) => text.replace(theirs, ours), message);
+    throw new TemplateFault(own, { line, column });
+  } finally {
+    caller["work"] = undefined;
+  }
+}
+
+/** Where the words of the library do not help, or quote more of a file than a run may tell (RS-6). */
+const ownWords: readonly (readonly [RegExp, string])[] = [
+  [/(?:, line:\d+, col:\d+)+$/u, ""],
+  [/^Script execution timed out.*/u, `it takes more than ${templateLimits.timeS} seconds`],
+  [/^memory alloc limit.*/u, `its ranges and filters make more than ${templateLimits.memory} items and characters`],
+  [/^Maximum call stack.*/u, "it is nested too deeply"],
+  [/^tag "(include|render|layout)" not found/u, "there is no tag $1, because a template reads no other files"],
+  [/^tag "elif" not found/u, "elif is written elsif"],
+  [/^undefined variable: (.*)/u, "$1 has no value"],
+  [/^output .* not closed$/su, "two braces are not closed; for the braces themselves write {{{{"],
+];
