@@ -56,7 +56,9 @@ function createLiquid(): Liquid {
       charge(items, this.context);
       return [items].flat().filter((item) => {
         const value: unknown = Object.getOwnPropertyDescriptor(item ?? {}, String(key))?.value;
-        return (wanted.length === 0 ? isTrue(value) : compare("==", value, wanted[0], this.context)) === (name === "where");
+        return (
+          (wanted.length === 0 ? isTrue(value) : compare("==", value, wanted[0], this.context)) === (name === "where")
+        );
       });
     });
   }

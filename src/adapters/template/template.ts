@@ -52,7 +52,12 @@ export class Template {
     const outer = new Set(Object.values(globals).flat());
     return Object.values(variables)
       .flat()
-      .map((one) => ({ path: one.segments.map(String), isOwn: !outer.has(one), line: one.location.row, column: one.location.col }));
+      .map((one) => ({
+        path: one.segments.map(String),
+        isOwn: !outer.has(one),
+        line: one.location.row,
+        column: one.location.col,
+      }));
   }
 
   /** `variables`: names, with their values as a policy has them. */

@@ -14,6 +14,7 @@ import type { CheckResult, ResourceContext } from "../resources/context.ts";
 import { MissingFolder } from "../resources/file-tree.ts";
 import { parentRights } from "../resources/parent-folders.ts";
 import type { PendingRefreshes } from "../resources/pending-refreshes.ts";
+import { StillRunning } from "../resources/program-result.ts";
 import { Unforeseeable, refusalLine, refusalOf } from "../resources/resource-refusal.ts";
 import { Doubts, mayDo } from "./doubts.ts";
 import { PlannedPackages } from "./planned-packages.ts";
@@ -53,6 +54,7 @@ export class Forecast {
       return await this.#judge(id, resource);
     } catch (caught) {
       if (caught instanceof Unforeseeable) return this.#unknown(id, resource, caught.message, null);
+      if (caught instanceof StillRunning) return { result: "skipped", detail: caught.message };
       const refusal = refusalOf(subjectOf(resource), caught);
       const detail = refusalLine(refusal, true);
       const doubt = this.#doubts.ofFailure(resource, refusal.code);
@@ -77,6 +79,7 @@ export class Forecast {
     }
     const isWithheld = this.#isRemote && leaves.some(({ path }) => this.#tree.isPrivate(path));
     const detail = preview === "" ? summary : `${summary}\n${isWithheld ? withheld : preview}`;
+    check.pretend?.();
     for (const change of leaves) this.#tree.plan(change, doubt);
     if (doubt !== null) return this.#unknown(id, resource, doubt, detail);
     this.#doubts.add(resource, packages !== undefined && packages.others.length > 0);
@@ -86,7 +89,7 @@ export class Forecast {
 
   /** A missing folder that something earlier may make is taken as made, so that the rest can be shown. */
   async #check(resource: Resource, isRefreshed: boolean): Promise<CheckResult> {
-    if (resource.kind === "package" && this.#packages.isSettled(resource)) return ok;
+    if (resource.kind === "package" && resource.hold !== true && this.#packages.isSettled(resource)) return ok;
     for (const assumed = new Set<string>(); ;) {
       try {
         const check = await checkResource(resource, this.#ctx, isRefreshed);

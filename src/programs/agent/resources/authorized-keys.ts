@@ -52,7 +52,11 @@ export function checkKeys(resource: UserResource, user: User, ctx: ResourceConte
       ctx.tree.within(folderPath, (at) => (folder === null ? makeEntryFolder : setFolderRights)(at, folderRights));
       ctx.tree.within(path, (at) => writeEntry(at, after, rights));
     };
-    return { type: "differs", ...describe(old.lines, lines, isOpen), apply };
+    const leaves = [
+      { kind: "directory", path: folderPath, rights: folderRights },
+      { kind: "file", path, rights, bytes: after },
+    ] as const;
+    return { type: "differs", ...describe(old.lines, lines, isOpen), leaves, apply };
   });
 }
 

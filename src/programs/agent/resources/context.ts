@@ -56,8 +56,6 @@ export type CheckResult =
       readonly apply: () => void | Promise<void>;
       /** Taken by a dry run instead of `apply`: lets later resources see the accounts as they would be. */
       readonly pretend?: () => void;
-      /** Folders that the change makes although they are not the resource's path, as the home of a user. */
-      readonly folders?: readonly string[];
       /** Replaces `summary` after the change, where more is known then. */
       readonly finalSummary?: () => string;
       /** The step that ends this very agent, taken once the run is reported (RS-26). */

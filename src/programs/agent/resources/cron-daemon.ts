@@ -24,12 +24,15 @@ export function withDaemon(check: CheckResult, job: CronResource, ctx: ResourceC
   if (check.type === "ok") throw refusal;
   const last = packages.at(-1);
   const mayCome = last !== undefined && ctx.catalog.indexOf(last) > ctx.catalog.indexOf(job);
+  if (mayCome) return { ...check, summary: `${check.summary}; no cron is installed yet to run it` };
   return {
     ...check,
-    summary: `${check.summary}; no cron is installed to run it`,
+    get preview(): string {
+      throw refusal;
+    },
     apply: async () => {
       await check.apply();
-      if (!mayCome) throw refusal;
+      throw refusal;
     },
   };
 }

@@ -21,6 +21,7 @@ export function withHold(
   return {
     type: "differs",
     summary: `${check.summary}${more}`,
+    packages: check.packages,
     get preview() {
       return check.preview ?? "";
     },

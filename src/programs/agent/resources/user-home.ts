@@ -7,7 +7,7 @@ import { ok } from "./context.ts";
 import type { CheckResult, ResourceContext } from "./context.ts";
 import { makeEntryFolder, statusOf } from "./entry.ts";
 import { MissingFolder } from "./file-tree.ts";
-import { makeParents, missingParents } from "./parent-folders.ts";
+import { makeParents, missingParents, parentRights } from "./parent-folders.ts";
 
 /** By Debian's policy (9.2.3) it never exists. */
 export const noHome = "/nonexistent";
@@ -24,7 +24,8 @@ export function newHome({ name, home, system, authorizedKeys = [] }: UserResourc
 /** Null when it is missing. Throws `Refused` where the path is unsafe, or something else is in the way. */
 export function homeStatus(home: string, { tree }: ResourceContext): Stats | null {
   try {
-    if (home !== "/" && tree.within(home, statusOf) === null) return null;
+    const status = home === "/" ? undefined : tree.within(home, statusOf);
+    if (status === null || status?.isDirectory() === true) return status;
     return tree.inFolder(home, (folder) => statSync(folder));
   } catch (caught) {
     if (caught instanceof MissingFolder && caught.folder !== null) return null;
@@ -37,11 +38,18 @@ export function checkHome(resource: UserResource, { home, uid, gid }: User, ctx:
   const isNeeded = resource.home !== undefined || (resource.authorizedKeys ?? []).length > 0;
   if (!isNeeded || home === noHome || homeStatus(home, ctx) !== null) return ok;
   const parents = missingParents(home, ctx);
+  const rights = { mode: homeMode, uid, gid };
+  const above = parents.map((path) => ({ kind: "directory", path, rights: parentRights }) as const);
   const apply = (): void => {
     makeParents(parents, ctx);
-    ctx.tree.within(home, (at) => makeEntryFolder(at, { mode: homeMode, uid, gid }));
+    ctx.tree.within(home, (at) => makeEntryFolder(at, rights));
   };
-  return { type: "differs", summary: `new folder ${home}`, apply };
+  return {
+    type: "differs",
+    summary: `new home ${home}`,
+    leaves: [...above, { kind: "directory", path: home, rights }],
+    apply,
+  };
 }
 
 /** Options that keep useradd from giving out the number of a removed user, and with it the home that it left. */

@@ -25,18 +25,14 @@ export async function checkUser(resource: UserResource, ctx: ResourceContext): P
   requireFields(resource, current);
   const user = await wantedUser(resource, current, ctx);
   const account = await (current === null ? creation(resource, user, ctx) : correction(resource, current, user, ctx));
-  const home = current === null ? ok : checkHome(resource, user, ctx);
+  const home = checkHome(current === null ? { ...resource, home: user.home } : resource, user, ctx);
   const differences = [account, home, checkKeys(resource, user, ctx)].filter((one) => one.type === "differs");
   if (differences.length === 0) return ok;
-  const folders = [
-    ...((current === null && user.home !== noHome) || home.type === "differs" ? [user.home] : []),
-    ...((resource.authorizedKeys ?? []).length > 0 ? [`${user.home}/.ssh`] : []),
-  ];
   return {
     type: "differs",
     summary: escapeUnsafe(differences.map(({ summary }) => summary).join("; ")),
     preview: differences.flatMap(({ preview }) => preview ?? []).join("\n"),
-    folders,
+    leaves: differences.flatMap(({ leaves }) => leaves ?? []),
     pretend: () => {
       ctx.accounts.pretendUser(name, user);
       if (account.type === "differs") account.pretend?.();
@@ -89,7 +85,7 @@ async function creation(resource: UserResource, user: User, ctx: ResourceContext
     ...(shell === undefined ? [] : [`--shell=${shell}`]),
     ...(comment === undefined ? [] : [`--comment=${comment}`]),
   ];
-  const summary = `new user, home ${user.home}, in ${[group ?? name, ...groups].join(", ")}`;
+  const summary = `new user in ${[group ?? name, ...groups].join(", ")}`;
   const change = changeBy({ tool: "useradd", options, name }, summary, ctx);
   if (group !== undefined) return change;
   return { ...change, pretend: () => ctx.accounts.pretendGroup(name, { name, gid: comingNumber, members: [] }) };

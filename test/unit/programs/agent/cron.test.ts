@@ -3,7 +3,7 @@ import { existsSync, readFileSync, readdirSync, statSync, writeFileSync } from "
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import type { CronResource } from "../../../../src/core/policy/resource.ts";
-import { a, outcomeIn, resultsIn } from "../../../support/apply-catalog.ts";
+import { a, applyIn, outcomeIn, resultsIn } from "../../../support/apply-catalog.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
 
 const job = a("cron", { name: "clean-up", schedule: "*/5 0-6 * JAN mon", user: "nobody", command: "find /tmp -x %" });
@@ -83,7 +83,7 @@ test.skipIf(!hasCron)("RS-17 a user given by number gets the name that cron look
   const dry = { dryRun: true } as const;
   const named = { ...job, name: "vigo-test" };
   for (const user of ["0", "root"]) {
-    const told = await outcomeIn(null, { ...named, user }, dry);
+    const [told] = (await applyIn(null, [{ ...named, user }, a("package", { name: "dpkg" })], dry)).outcomes;
     expect(told?.detail).toContain("\n+*/5 0-6 * JAN mon root find /tmp -x %");
   }
   for (const user of ["4294967294", "nobody-here"]) {
