@@ -5,15 +5,15 @@
  *   connecting --pinned--> up --error, too late, close--> down
  */
 import { isIP } from "node:net";
-import { Client, Metadata, connectivityState, status } from "@grpc/grpc-js";
-import type { ClientDuplexStream, ServiceError } from "@grpc/grpc-js";
 import type { BoltEndpoint } from "../../src/core/fleet-model/statement.ts";
-import { agentFrameOf, encodePush } from "../../src/core/wire/agent-frames.ts";
+import { agentFrameOf, agentReplyBytesMax, encodePush } from "../../src/core/wire/agent-frames.ts";
 import type { AgentMethod } from "./agent-service.ts";
-import { agentDialOptions, agentPath, raw } from "./agent-service.ts";
+import { agentPath } from "./agent-service.ts";
+import { addressesMax, addressesOf, split } from "./addresses.ts";
 import { pinOf } from "./certificate.ts";
-import { addressesMax, addressesOf, split } from "./dial.ts";
-import { VerifyingCredentials } from "./verifying-credentials.ts";
+import { GrpcClient } from "./client.ts";
+import { connectionLost, statusCodes } from "./client-call.ts";
+import type { CallStatus, ClientCall } from "./client-call.ts";
 
 /** `busy`: the bolt names the time of the next attempt. */
 export type AgentCallOutcome =
@@ -39,23 +39,20 @@ export interface ConnectionEnd {
 
 type Failed = Extract<AgentCallOutcome, { ok: false }>;
 
-interface Open {
-  readonly client: Client;
-  readonly credentials: VerifyingCredentials;
-}
+const ping = { everyMs: 60_000, answerMs: 20_000 };
 
 export class AgentConnection {
   readonly door: BoltEndpoint;
   readonly #options: AgentConnectionOptions;
-  readonly #open: Open;
-  #stream: ClientDuplexStream<Buffer, Buffer> | null = null;
+  readonly #client: GrpcClient;
+  #stream: ClientCall | null = null;
   #pending: ((outcome: AgentCallOutcome) => void) | null = null;
   #isDown = false;
 
-  private constructor(options: AgentConnectionOptions, open: Open) {
+  private constructor(options: AgentConnectionOptions, client: GrpcClient) {
     this.door = options.door;
     this.#options = options;
-    this.#open = open;
+    this.#client = client;
   }
 
   /** Connects to the first address of the door that shows the pinned key. */
@@ -63,7 +60,7 @@ export class AgentConnection {
     let failed: Failed = { ok: false, why: "unreachable", detail: "it has no address" };
     for (const address of options.door.addresses) {
       const made = await connectTo(address, options);
-      if ("client" in made) return new AgentConnection(options, made);
+      if (made instanceof GrpcClient) return new AgentConnection(options, made);
       // A wrong identity at one address is worth reporting rather than no answer at another.
       if (failed.why !== "wrong-identity") failed = made;
     }
@@ -76,21 +73,16 @@ export class AgentConnection {
 
   unary(method: AgentMethod, bytes: Uint8Array, timeoutMs: number): Promise<AgentCallOutcome> {
     return new Promise((resolve) => {
-      const deadline = new Date(Date.now() + timeoutMs);
-      const request = Buffer.from(bytes);
-      const { client } = this.#open;
-      client.makeUnaryRequest<Buffer, Buffer>(
-        agentPath(method),
-        raw,
-        raw,
-        request,
-        new Metadata(),
-        { deadline },
-        (error, reply) => {
-          if (error === null && reply !== undefined) resolve({ ok: true, reply: new Uint8Array(reply) });
-          else resolve(failureOf(error));
-        },
-      );
+      let reply: Uint8Array | undefined;
+      const call = this.#client.call(agentPath(method), {
+        timeoutMs,
+        bytesMax: agentReplyBytesMax,
+        onMessage: (message) => (reply ??= message),
+        onEnd: (end) =>
+          resolve(end.code === statusCodes.ok && reply !== undefined ? { ok: true, reply } : failureOf(end)),
+      });
+      if (call === null) resolve(failureOf(connectionLost));
+      else call.end(bytes);
     });
   }
 
@@ -106,7 +98,9 @@ export class AgentConnection {
         this.#pending = null;
         resolve(outcome);
       };
-      (this.#stream ??= this.#openStream()).write(Buffer.from(bytes));
+      this.#stream ??= this.#openStream();
+      if (this.#stream === null) this.#over(failureOf(connectionLost));
+      else this.#stream.write(bytes);
     });
   }
 
@@ -114,40 +108,39 @@ export class AgentConnection {
     this.#over({ ok: false, why: "unreachable", detail: "closed here" });
   }
 
-  #openStream(): ClientDuplexStream<Buffer, Buffer> {
-    const stream = this.#open.client.makeBidiStreamRequest<Buffer, Buffer>(agentPath("Stream"), raw, raw);
-    stream.on("data", (bytes: Buffer) => this.#onMessage(stream, bytes));
-    stream.on("error", (error: ServiceError) => this.#over(failureOf(error), error.code === status.ABORTED));
-    stream.on("end", () => this.#over({ ok: false, why: "unreachable", detail: "the bolt ended the stream" }));
-    return stream;
+  #openStream(): ClientCall | null {
+    return this.#client.call(agentPath("Stream"), {
+      timeoutMs: null,
+      bytesMax: agentReplyBytesMax,
+      onMessage: (bytes) => this.#onMessage(bytes),
+      onEnd: (end) => this.#over(failureOf(end), end.code === statusCodes.aborted),
+    });
   }
 
-  #onMessage(stream: ClientDuplexStream<Buffer, Buffer>, bytes: Buffer): void {
+  #onMessage(bytes: Uint8Array): void {
     const frame = agentFrameOf(bytes);
-    if (frame?.type !== "push") return this.#pending?.({ ok: true, reply: new Uint8Array(bytes) });
-    stream.write(Buffer.from(encodePush(frame.number)));
+    if (frame?.type !== "push") return this.#pending?.({ ok: true, reply: bytes });
+    this.#stream?.write(encodePush(frame.number));
     this.#options.onPush();
   }
 
   #over(why: Failed, isReplaced = false): void {
     if (this.#isDown) return;
     this.#isDown = true;
-    this.#stream?.on("error", () => undefined);
-    this.#stream?.cancel();
-    close(this.#open);
+    this.#client.close();
     this.#pending?.(why);
     this.#options.onDown(this, { why: why.detail, isReplaced });
   }
 }
 
-async function connectTo(address: string, options: AgentConnectionOptions): Promise<Open | Failed> {
+async function connectTo(address: string, options: AgentConnectionOptions): Promise<GrpcClient | Failed> {
   let failed: Failed = { ok: false, why: "unreachable", detail: `${address} does not answer` };
   try {
     const { host, port } = split(address);
     const found = await addressesOf(host, options.connectMs);
     for (const one of found.slice(0, addressesMax)) {
       const made = await connectAt({ host, one, port }, options);
-      if ("client" in made) return made;
+      if (made instanceof GrpcClient) return made;
       failed = made;
     }
   } catch (caught) {
@@ -164,50 +157,24 @@ function whyNotFound(caught: unknown): string {
     : caught.message;
 }
 
-function connectAt(
+async function connectAt(
   at: { readonly host: string; readonly one: string; readonly port: number },
   { door, tls, connectMs }: AgentConnectionOptions,
-): Promise<Open | Failed> {
+): Promise<GrpcClient | Failed> {
   const remote = at.one.includes(":") ? `[${at.one}]:${at.port}` : `${at.one}:${at.port}`;
-  let isWrong = false;
-  const credentials = new VerifyingCredentials(
-    isIP(at.host) === 0 ? at.host : undefined,
-    (certificate) => {
-      isWrong = pinOf(certificate) !== door.tlsPin;
-      return isWrong ? new Error("its TLS key is not the pinned one") : undefined;
-    },
-    tls,
-  );
-  const client = new Client(`${at.one.includes(":") ? "ipv6" : "ipv4"}:${remote}`, credentials, agentDialOptions);
-  const open = { client, credentials };
-  const endMs = Date.now() + connectMs;
-  return new Promise((resolve) => {
-    const look = (): void => {
-      const channel = client.getChannel();
-      const state = channel.getConnectivityState(true);
-      if (state === connectivityState.READY) return resolve(open);
-      const isOver = state === connectivityState.TRANSIENT_FAILURE || Date.now() >= endMs;
-      if (!isOver) return channel.watchConnectivityState(state, endMs, look);
-      close(open);
-      const detail = isWrong ? `${remote} shows another TLS key than the pinned one` : `${remote} does not answer`;
-      resolve({ ok: false, why: isWrong ? "wrong-identity" : "unreachable", detail });
-    };
-    look();
+  const made = await GrpcClient.connect({
+    ...{ host: at.one, port: at.port, tls, connectMs, ping },
+    servername: isIP(at.host) === 0 ? at.host : undefined,
+    accepts: (certificate) => pinOf(certificate) === door.tlsPin,
   });
+  if (made instanceof GrpcClient) return made;
+  const fault = made === "wrong-identity" ? "shows another TLS key than the pinned one" : "does not answer";
+  return { ok: false, why: made, detail: `${remote} ${fault}` };
 }
 
-function close({ client, credentials }: Open): void {
-  client.close();
-  credentials.destroy();
-}
-
-function failureOf(error: ServiceError | null): Failed {
-  const detail = error?.details ?? "no answer";
-  if (error?.code === status.DEADLINE_EXCEEDED) return { ok: false, why: "late", detail };
-  const [pushback] = error?.metadata.get("grpc-retry-pushback-ms") ?? [];
-  const retryMs = Number(pushback ?? NaN);
-  if (error?.code === status.RESOURCE_EXHAUSTED && Number.isInteger(retryMs) && retryMs >= 0) {
+function failureOf({ code, detail, retryMs }: CallStatus): Failed {
+  if (code === statusCodes.deadlineExceeded) return { ok: false, why: "late", detail };
+  if (code === statusCodes.resourceExhausted && retryMs !== undefined)
     return { ok: false, why: "busy", retryMs, detail };
-  }
-  return { ok: false, why: "unreachable", detail };
+  return { ok: false, why: "unreachable", detail: code === statusCodes.ok ? "the bolt ended the stream" : detail };
 }

@@ -1,10 +1,8 @@
 /**
- * VigoAgent as grpc-js wants it, for both ends. Messages stay bytes here: whoever may not ask is turned away before
+ * The methods of VigoAgent, for both ends. Messages stay bytes here: whoever may not ask is turned away before
  * anything is decoded.
  */
-import type { ChannelOptions, ServiceDefinition } from "@grpc/grpc-js";
-import { agentBytesMax, agentReplyBytesMax } from "../../src/core/wire/agent-frames.ts";
-import { dialOptions } from "./service.ts";
+import type { ServiceDefinition } from "@grpc/grpc-js";
 
 export type AgentMethod = "Enrol" | "CheckIn" | "ReportRun" | "GetFilePart";
 
@@ -18,15 +16,6 @@ export const agentServiceDefinition: ServiceDefinition = {
   ReportRun: { path: agentPath("ReportRun"), ...rawMethod(false) },
   Stream: { path: agentPath("Stream"), ...rawMethod(true) },
   GetFilePart: { path: agentPath("GetFilePart"), ...rawMethod(false) },
-};
-
-/** How an agent calls. A ping now and then finds a server that is gone without a word. */
-export const agentDialOptions: ChannelOptions = {
-  ...dialOptions,
-  "grpc.max_receive_message_length": agentReplyBytesMax,
-  "grpc.max_send_message_length": agentBytesMax,
-  "grpc.keepalive_time_ms": 60_000,
-  "grpc.keepalive_timeout_ms": 20_000,
 };
 
 /** Bytes as they are. */

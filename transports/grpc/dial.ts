@@ -2,12 +2,11 @@
  * One connection to a peer's gRPC port, address by address of its name, and the stream in it. Before anything is sent
  * the certificate is held against the peer's PROFILE (TR-2); what was seen goes into the hello.
  */
-import { lookup } from "node:dns/promises";
 import { isIP } from "node:net";
 import { Client } from "@grpc/grpc-js";
 import type { PeerAddress } from "../../src/core/bolt/machine.ts";
-import { isLinkLocal } from "../../src/adapters/yaml/ip-address.ts";
 import type { PeerMessage } from "../../src/core/wire/gen/spanner_pb.ts";
+import { addressesMax, addressesOf, split } from "./addresses.ts";
 import { faultOf, pinOf } from "./certificate.ts";
 import { VerifyingCredentials } from "./verifying-credentials.ts";
 import { Pipe } from "./pipe.ts";
@@ -23,9 +22,6 @@ export interface DialledStream {
 export class WrongIdentity extends Error {
   override readonly name: string = "WrongIdentity";
 }
-
-/** Addresses of one name that are tried. */
-export const addressesMax = 4;
 
 /**
  * Resolves when the connection stands and its certificate was judged; rejects with what went wrong, for people, with
@@ -44,23 +40,6 @@ export async function dial(address: string, peer: PeerAddress, timeoutMs: number
     }
   }
   throw last;
-}
-
-/** `host:port`, the host perhaps in brackets. */
-export function split(address: string): { readonly host: string; readonly port: number } {
-  const at = address.lastIndexOf(":");
-  const port = Number(address.slice(at + 1));
-  const host = address.slice(0, at).replace(/^\[|\]$/gu, "");
-  if (at < 1 || host === "" || !Number.isInteger(port) || port < 1 || port > 65_535) throw new Error("no address");
-  return { host, port };
-}
-
-/** What the name stands for now; link-local addresses are left out (T9). */
-export async function addressesOf(host: string, timeoutMs: number): Promise<string[]> {
-  const all = isIP(host) === 0 ? await withinMs(timeoutMs, lookup(host, { all: true })) : [{ address: host }];
-  const allowed = all.map(({ address }) => address).filter((address) => !isLinkLocal(address));
-  if (all.length > 0 && allowed.length === 0) throw new Error("its address is link-local");
-  return allowed;
 }
 
 function connect(
@@ -105,12 +84,5 @@ function connect(
       clearTimeout(timer);
       told();
     }
-  });
-}
-
-function withinMs<T>(limitMs: number, work: Promise<T>): Promise<T> {
-  return new Promise((resolve, reject) => {
-    const timer = setTimeout(() => reject(new Error("its name cannot be looked up in time")), limitMs);
-    work.then(resolve, reject).finally(() => clearTimeout(timer));
   });
 }

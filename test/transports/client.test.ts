@@ -1,0 +1,99 @@
+/** The agents' own side of gRPC against a bare HTTP/2 server that answers in odd ways. */
+import { once } from "node:events";
+import { createSecureServer } from "node:http2";
+import type { ServerHttp2Stream } from "node:http2";
+import { connect, createServer } from "node:net";
+import type { AddressInfo, Server, Socket } from "node:net";
+import { expect, onTestFinished, test } from "vitest";
+import { GrpcClient } from "../../transports/grpc/client.ts";
+import type { ClientOptions } from "../../transports/grpc/client.ts";
+import { connectionLost, statusCodes } from "../../transports/grpc/client-call.ts";
+import type { CallStatus } from "../../transports/grpc/client-call.ts";
+import { TestAgent } from "../support/agent-port.ts";
+import { patienceMs } from "../support/patience.ts";
+
+const { tls } = new TestAgent(1);
+
+async function portOf(server: Server): Promise<number> {
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  onTestFinished(() => void server.close());
+  return (server.address() as AddressInfo).port;
+}
+
+function serve(answer: (stream: ServerHttp2Stream) => unknown): Promise<number> {
+  const server = createSecureServer(tls);
+  return portOf(server.on("stream", (stream) => void answer(stream.on("error", () => undefined).resume())));
+}
+
+function dial(port: number, more: Partial<ClientOptions> = {}): ReturnType<typeof GrpcClient.connect> {
+  const times = { connectMs: patienceMs, ping: { everyMs: patienceMs, answerMs: patienceMs } };
+  return GrpcClient.connect({
+    host: "127.0.0.1",
+    port,
+    servername: undefined,
+    tls,
+    accepts: () => true,
+    ...times,
+    ...more,
+  });
+}
+
+async function clientOf(port: number, more: Partial<ClientOptions> = {}): Promise<GrpcClient> {
+  const client = await dial(port, more);
+  if (!(client instanceof GrpcClient)) throw new Error(client);
+  onTestFinished(() => client.close());
+  return client;
+}
+
+function call(client: GrpcClient, timeoutMs: number | null = null): Promise<CallStatus & { messages: number[][] }> {
+  const messages: number[][] = [];
+  return new Promise((resolve) => {
+    const onMessage = (bytes: Uint8Array): void => void messages.push([...bytes]);
+    const onEnd = (status: CallStatus): void => resolve({ ...status, messages });
+    client.call("/a/b", { timeoutMs, bytesMax: 3, onMessage, onEnd })?.write(Uint8Array.of(1));
+  });
+}
+
+test.each([1, 4, 100])("AG-21 messages that come in pieces of %i bytes are read whole", async (size) => {
+  const bytes = Buffer.of(0, 0, 0, 0, 3, 7, 8, 9, 0, 0, 0, 0, 1, 5, 0, 0, 0, 0, 0);
+  const port = await serve(async (stream) => {
+    stream.respond({}, { waitForTrailers: true });
+    stream.once("wantTrailers", () => stream.sendTrailers({ "grpc-status": "0" }));
+    for (let at = 0; at < bytes.length; at += size) {
+      await new Promise((resolve) => stream.write(bytes.subarray(at, at + size), resolve));
+    }
+    stream.end();
+  });
+  expect(await call(await clientOf(port))).toMatchObject({ code: 0, messages: [[7, 8, 9], [5], []] });
+});
+
+test.each([
+  ["it sends a message of 4294967295 bytes", {}, [0, 255, 255, 255, 255]],
+  ["it sends a compressed message", {}, [1, 0, 0, 0, 1, 5]],
+  ["it answers with HTTP status 502", { ":status": 502 }, [0, 0, 0, 0, 1, 5]],
+  ["the connection is lost", {}, [0, 0, 0, 0, 2, 5]],
+  ["not now", { "grpc-status": "14", "grpc-message": "not%20now" }, []],
+  ["100%", { "grpc-status": "14", "grpc-message": "100%" }, []],
+])("AG-21 a call fails and says: %s", async (detail, headers, bytes) => {
+  const port = await serve((stream) => {
+    stream.respond(headers);
+    stream.end(Buffer.from(bytes));
+  });
+  expect(await call(await clientOf(port))).toEqual({ code: statusCodes.unavailable, detail, messages: [] });
+});
+
+test("AG-21 silence ends an attempt to connect, a call with a time limit, and by a ping one without", async () => {
+  expect(await dial(await portOf(createServer((socket) => socket.resume())), { connectMs: 20 })).toBe("unreachable");
+  const port = await serve(() => undefined);
+  expect(await call(await clientOf(port), 20)).toMatchObject({ code: statusCodes.deadlineExceeded });
+  const relayed: Socket[] = [];
+  const relay = createServer((near) => {
+    const far = connect(port, "127.0.0.1");
+    relayed.push(...[near, far].map((socket) => socket.on("error", () => undefined)));
+    near.pipe(far).pipe(near);
+  });
+  const client = await clientOf(await portOf(relay), { ping: { everyMs: 20, answerMs: 20 } });
+  for (const socket of relayed) socket.unpipe();
+  expect(await call(client)).toMatchObject(connectionLost);
+  for (const socket of relayed) socket.destroy();
+});

@@ -1,0 +1,129 @@
+/**
+ * One call of gRPC on a stream of HTTP/2 (AG-21). A message is a zero (not compressed), its length in four bytes, and
+ * its bytes; the status comes in the trailers, or in the headers of a call without any message.
+ */
+import { constants } from "node:http2";
+import type { ClientHttp2Stream, IncomingHttpHeaders } from "node:http2";
+
+/** The codes of gRPC that callers tell apart. */
+export const statusCodes = { ok: 0, deadlineExceeded: 4, resourceExhausted: 8, aborted: 10, unavailable: 14 } as const;
+
+export interface CallStatus {
+  readonly code: number;
+  readonly detail: string;
+  /** When the server wants the next attempt. */
+  readonly retryMs?: number;
+}
+
+export interface CallOptions {
+  /** For the whole call; null for one that stays open. */
+  readonly timeoutMs: number | null;
+  /** Of one message that comes; a longer one ends the call before it is allocated. */
+  readonly bytesMax: number;
+  readonly onMessage: (bytes: Uint8Array) => void;
+  /** Called once, after the last message. */
+  readonly onEnd: (status: CallStatus) => void;
+}
+
+export const connectionLost: CallStatus = { code: statusCodes.unavailable, detail: "the connection is lost" };
+
+const headBytes = 5;
+
+export class ClientCall {
+  readonly #stream: ClientHttp2Stream;
+  readonly #options: CallOptions;
+  readonly #timer: NodeJS.Timeout | undefined;
+  readonly #head = Buffer.alloc(headBytes);
+  /** What is being read, the head or its message, and how much of it has come. */
+  #part: Uint8Array = this.#head;
+  #filled = 0;
+  #status: CallStatus = connectionLost;
+  #isOver = false;
+
+  constructor(stream: ClientHttp2Stream, options: CallOptions) {
+    this.#stream = stream;
+    this.#options = options;
+    const late = (): void => this.#finish({ code: statusCodes.deadlineExceeded, detail: "no answer in time" });
+    this.#timer = options.timeoutMs === null ? undefined : setTimeout(late, options.timeoutMs);
+    stream.on("response", (headers) => {
+      if (headers[":status"] === constants.HTTP_STATUS_OK) this.#status = statusIn(headers);
+      else this.#fail(`it answers with HTTP status ${headers[":status"]}`);
+    });
+    stream.on("trailers", (headers: IncomingHttpHeaders) => (this.#status = statusIn(headers)));
+    stream.on("data", (chunk: Buffer) => this.#onData(chunk));
+    for (const event of ["end", "error", "close"]) stream.on(event, () => this.#finish(this.#status));
+  }
+
+  write(message: Uint8Array): void {
+    if (this.#stream.writable) this.#stream.write(framed(message));
+  }
+
+  /** Writes the last message. */
+  end(message: Uint8Array): void {
+    if (this.#stream.writable) this.#stream.end(framed(message));
+  }
+
+  #onData(chunk: Buffer): void {
+    for (let at = 0; !this.#isOver;) {
+      const count = chunk.copy(this.#part, this.#filled, at);
+      at += count;
+      this.#filled += count;
+      if (this.#filled < this.#part.length) return;
+      this.#filled = 0;
+      if (this.#part === this.#head) this.#onHead();
+      else this.#onMessage(this.#part);
+    }
+  }
+
+  #onHead(): void {
+    const length = this.#head.readUInt32BE(1);
+    if (this.#head[0] !== 0) this.#fail("it sends a compressed message");
+    else if (length > this.#options.bytesMax) this.#fail(`it sends a message of ${length} bytes`);
+    else this.#part = new Uint8Array(length);
+  }
+
+  #onMessage(message: Uint8Array): void {
+    this.#part = this.#head;
+    this.#options.onMessage(message);
+  }
+
+  #fail(detail: string): void {
+    this.#finish({ code: statusCodes.unavailable, detail });
+  }
+
+  #finish(status: CallStatus): void {
+    if (this.#isOver) return;
+    this.#isOver = true;
+    clearTimeout(this.#timer);
+    // Servers cut off who cancels many calls, so one that both sides have ended is left to close by itself.
+    if (!this.#stream.readableEnded || !this.#stream.writableEnded) this.#stream.close(constants.NGHTTP2_CANCEL);
+    this.#options.onEnd(status);
+  }
+}
+
+function framed(message: Uint8Array): Buffer {
+  const head = Buffer.alloc(headBytes);
+  head.writeUInt32BE(message.length, 1);
+  return Buffer.concat([head, message]);
+}
+
+/** Without a status in them, a call that ends was cut off. */
+function statusIn(headers: IncomingHttpHeaders): CallStatus {
+  const code = countOf(headers["grpc-status"]);
+  if (code === undefined) return connectionLost;
+  const retryMs = countOf(headers["grpc-retry-pushback-ms"]);
+  const detail = unescaped(String(headers["grpc-message"] ?? `it ends the call with status ${code}`));
+  return { code, detail, ...(retryMs === undefined ? {} : { retryMs }) };
+}
+
+function countOf(header: IncomingHttpHeaders[string]): number | undefined {
+  return typeof header === "string" && /^\d{1,9}$/u.test(header) ? Number(header) : undefined;
+}
+
+function unescaped(text: string): string {
+  try {
+    return decodeURIComponent(text);
+  } catch {
+    return text;
+  }
+}

@@ -1,0 +1,99 @@
+/**
+ * The calling side of gRPC on one connection, by node:http2 alone (decision 15): agents do without grpc-js, which would
+ * take much of their start and their memory. It never connects a second time, and repeats no call.
+ */
+import type { X509Certificate } from "node:crypto";
+import { connect as connectHttp2 } from "node:http2";
+import type { ClientHttp2Session } from "node:http2";
+import { connect as connectTls } from "node:tls";
+import type { TLSSocket } from "node:tls";
+import { ClientCall } from "./client-call.ts";
+import type { CallOptions } from "./client-call.ts";
+
+export interface ClientOptions {
+  /** An IP address. */
+  readonly host: string;
+  readonly port: number;
+  /** What to ask for by SNI; undefined when the server is named by address. */
+  readonly servername: string | undefined;
+  /** The certificate and key that this side shows, PEM. */
+  readonly tls: { readonly cert: string; readonly key: string };
+  /** Judges the server's certificate before HTTP/2 begins. */
+  readonly accepts: (certificate: X509Certificate) => boolean;
+  readonly connectMs: number;
+  /** A ping finds a server that is gone without a word. */
+  readonly ping: { readonly everyMs: number; readonly answerMs: number };
+}
+
+/** No authority counts here, and without the empty list Node would read all that it knows. */
+const pinnedTls = { ca: [], rejectUnauthorized: false, ALPNProtocols: ["h2"], minVersion: "TLSv1.3" as const };
+/** What a server may send ahead. With the 64 KiB of HTTP/2 a large answer would take many round trips. */
+const windowBytes = 1_048_576;
+
+export class GrpcClient {
+  readonly #socket: TLSSocket;
+  readonly #session: ClientHttp2Session;
+  #timer: NodeJS.Timeout | undefined;
+
+  private constructor(socket: TLSSocket, session: ClientHttp2Session, ping: ClientOptions["ping"]) {
+    this.#socket = socket;
+    this.#session = session;
+    session.setLocalWindowSize(windowBytes);
+    session.once("close", () => this.close());
+    this.#pingLater(ping);
+  }
+
+  /** Resolves once the server has spoken HTTP/2; a failed attempt leaves no socket behind. */
+  static connect(options: ClientOptions): Promise<GrpcClient | "unreachable" | "wrong-identity"> {
+    const { host, port, servername, tls, accepts } = options;
+    return new Promise((resolve) => {
+      const name = servername === undefined ? {} : { servername };
+      const socket = connectTls({ host, port, ...name, ...pinnedTls, ...tls });
+      const fail = (why: "unreachable" | "wrong-identity"): void => {
+        clearTimeout(timer);
+        socket.destroy();
+        resolve(why);
+      };
+      const lost = (): void => fail("unreachable");
+      const timer = setTimeout(lost, options.connectMs);
+      socket.on("error", lost).once("close", lost);
+      socket.once("secureConnect", () => {
+        const certificate = socket.getPeerX509Certificate();
+        if (certificate === undefined || !accepts(certificate)) return fail("wrong-identity");
+        if (socket.alpnProtocol !== "h2") return lost();
+        const settings = { enablePush: false, initialWindowSize: windowBytes };
+        const authority = { protocol: "https:", hostname: host.includes(":") ? `[${host}]` : host, port: String(port) };
+        const session = connectHttp2(authority as URL, { createConnection: () => socket, settings });
+        session.on("error", lost).once("remoteSettings", () => {
+          if (session.destroyed) return lost();
+          clearTimeout(timer);
+          resolve(new GrpcClient(socket, session, options.ping));
+        });
+      });
+    });
+  }
+
+  /** Null when the connection takes no more calls. */
+  call(path: string, options: CallOptions): ClientCall | null {
+    if (this.#session.closed || this.#session.destroyed) return null;
+    const timeout = options.timeoutMs === null ? {} : { "grpc-timeout": `${Math.ceil(options.timeoutMs)}m` };
+    const headers = { ":method": "POST", ":path": path, "content-type": "application/grpc", te: "trailers" };
+    return new ClientCall(this.#session.request({ ...headers, ...timeout }), options);
+  }
+
+  /** Ends the connection at once, and its calls with it. */
+  close(): void {
+    clearTimeout(this.#timer);
+    this.#session.destroy();
+    this.#socket.destroy();
+  }
+
+  #pingLater(times: ClientOptions["ping"]): void {
+    clearTimeout(this.#timer);
+    this.#timer = setTimeout(() => {
+      if (this.#session.destroyed) return this.close();
+      this.#timer = setTimeout(() => this.close(), times.answerMs).unref();
+      this.#session.ping((error) => (error === null ? this.#pingLater(times) : this.close()));
+    }, times.everyMs).unref();
+  }
+}
