@@ -1,17 +1,28 @@
 /**
- * Checks the files of stacks/ together: unknown names, duplicate resources, cycles, variables without a value, catalogs
+ * Checks the files of stacks/ together: unknown names, contradictions, cycles, variables without a value, catalogs
  * that are too large. Each line of envoys.vgo is assembled as a bolt would do it, once for each set of crates and
  * variables, and every problem gets its position in the file.
  */
 import { required } from "../../core/kernel/assert.ts";
+import { Malformed } from "../../core/kernel/bytes.ts";
 import { closestWord } from "../../core/kernel/text.ts";
-import { envoyVariables, fillAll, fillText, namesIn } from "../../core/policy/fill.ts";
+import { decodeCatalog, encodeCatalog } from "../../core/policy/codec.ts";
+import { envoyVariables, fillText, namesIn } from "../../core/policy/fill.ts";
+import { fillResource } from "../../core/policy/live.ts";
+import { mergeResources } from "../../core/policy/merge.ts";
 import { sortResources } from "../../core/policy/order.ts";
 import type { Crate, PolicyLine, Variables } from "../../core/policy/policy.ts";
-import { resourceId } from "../../core/policy/resource.ts";
+import { packageName, resourceId, resourceLimits, serviceName } from "../../core/policy/resource.ts";
 import type { Resource } from "../../core/policy/resource.ts";
+import { accountsOf } from "../../core/policy/subject.ts";
 import { excessOf } from "../../core/policy/weight.ts";
 import type { Complaint, Path, Problem } from "../yaml/problem.ts";
+import { Declarations, sectionedFiles } from "./stacks-conflicts.ts";
+import type { Declaration } from "./stacks-conflicts.ts";
+import { twoFieldsText } from "./stacks-schema.ts";
+
+/** Problems reported at once. */
+export const problemsMax = 200;
 
 /** A crate with facts that are computed once for all lines. */
 export interface LoadedCrate {
@@ -23,38 +34,39 @@ export interface LoadedCrate {
   readonly names: readonly (readonly string[])[];
   /** All of them, and those that the crate sets. */
   readonly variableNames: ReadonlySet<string>;
-  /** Variables in names of resources: their values decide about duplicates and unknown names. */
-  readonly naming: ReadonlySet<string>;
 }
 
 export function loadCrate(crate: Crate, problemAt: LoadedCrate["problemAt"]): LoadedCrate {
   const { variables, resources } = crate;
   const names = resources.map((resource) => [...new Set(textsOf(resource).flatMap(namesIn))]);
-  const called = resources.flatMap((one) => [resourceId(one), ...one.dependsOn, ...one.notify]);
   return {
     ...{ crate, problemAt, names },
     strayBraces: braceProblems(crate, problemAt),
     variableNames: new Set([...variables.map(([name]) => name), ...names.flat()]),
-    naming: new Set(called.flatMap(namesIn)),
   };
 }
 
 /**
- * Lines with equal keys have the same problems in their crates. The key has only the names of most variables, so
- * thousands of lines that differ in an address are checked once.
+ * Lines with equal keys are checked together. The key has only the names of most variables, so of thousands of lines
+ * that differ in an address one is assembled whole.
  */
-export function lineKey({ crates, variables }: PolicyLine, reads: readonly LoadedCrate[]): string {
-  const counts = (name: string, value: string): boolean =>
-    /[{}]/u.test(value) || reads.some(({ naming }) => naming.has(name));
-  return JSON.stringify([crates, variables.map(([name, value]) => (counts(name, value) ? [name, value] : name))]);
+export function lineKey({ crates, variables }: PolicyLine): string {
+  return JSON.stringify([crates, variables.map(([name, value]) => [name, ...namesIn(value)])]);
 }
 
-/** One resource of a line, with its variables filled in, and its position. */
-interface Item {
+interface Item extends Declaration {
   readonly from: LoadedCrate;
-  readonly at: number;
-  readonly id: string;
-  readonly resource: Resource;
+  /** Before its variables were filled in. */
+  readonly written: Resource;
+}
+
+/** What the check of lines has found so far. */
+export interface Findings {
+  readonly add: (problems: readonly Problem[]) => void;
+  /** Whether no more would be told. */
+  readonly isFull: () => boolean;
+  /** Some machine gets a resource that is declared more than once. */
+  hasMerged: boolean;
 }
 
 const known: ReadonlySet<string> = new Set(envoyVariables);
@@ -62,90 +74,189 @@ const known: ReadonlySet<string> = new Set(envoyVariables);
 /** Problems of a crate that no line uses. */
 export function unusedCrateProblems(read: LoadedCrate, ids: ReadonlySet<string>): Problem[] {
   const items = itemsOf([read], []);
-  const problems = [
-    ...read.strayBraces,
-    ...duplicateProblems(items),
-    ...partProblems(items),
-    ...nameProblems([read], []),
-  ];
+  const problems = [...read.strayBraces, ...conflictProblems(items), ...nameProblems([read], [])];
   return [...problems, ...relationProblems(items, (name) => ids.has(name))];
 }
 
-/** Problems of a line's crates together. */
-export function lineProblems(line: PolicyLine, reads: readonly LoadedCrate[]): Problem[] {
-  const items = itemsOf(reads, line.variables);
-  const problems = reads.flatMap(({ strayBraces }) => strayBraces);
-  problems.push(...duplicateProblems(items), ...partProblems(items), ...nameProblems(reads, line.variables));
-  const ids = new Set(items.map(({ id }) => id));
-  problems.push(...relationProblems(items, (name) => ids.has(name)));
-  if (problems.length > 0) return problems;
-  const ordered = sortResources(items.map(({ resource }) => resource));
-  return !ordered.ok && ordered.type === "cycle" ? [ringProblem(ordered.cycle, items)] : [];
+/** Checks lines of one key: the first whole, of the others the resources for which their values matter. */
+export function checkLines(lines: readonly PolicyLine[], reads: readonly LoadedCrate[], found: Findings): void {
+  const [first, ...others] = lines;
+  if (first === undefined) return;
+  const items = checkWhole(first, reads, found);
+  if (others.length === 0) return;
+  const varying = varyingItems(items, new Set(first.variables.map(([name]) => name)));
+  const sectioned = sectionedFiles(items);
+  const fixed = new Declarations(sectioned);
+  for (const item of items) if (!varying.has(item)) fixed.add(item);
+  // Which names are equal decides about merges, cycles and names that lead nowhere.
+  const shapes = new Set([shapeOf([...varying], fixed)]);
+  const named = new Set(items.filter((item) => !varying.has(item)).flatMap(({ resource }) => relationsOf(resource)));
+  const isNamed = [...varying].some(({ id, written }) => id !== resourceId(written) && named.has(id));
+  for (const line of others) {
+    if (found.isFull()) return;
+    const filled = [...varying].map(({ from, at, written }) =>
+      itemOf(from, at, written, valuesOf(from, line.variables)),
+    );
+    const shape = shapeOf(filled, fixed);
+    if (isNamed || !shapes.has(shape)) {
+      shapes.add(shape);
+      checkWhole(line, reads, found);
+      continue;
+    }
+    found.add(filled.flatMap((item) => fixed.conflictWith(item) ?? []));
+    found.add([...conflictProblems(filled, sectioned), ...filled.flatMap(valueProblems)]);
+  }
 }
+
+function checkWhole(line: PolicyLine, reads: readonly LoadedCrate[], found: Findings): readonly Item[] {
+  const items = itemsOf(reads, line.variables);
+  const ids = new Set(items.map(({ id }) => id));
+  const problems = [
+    ...reads.flatMap(({ strayBraces }) => strayBraces),
+    ...conflictProblems(items),
+    ...items.flatMap(valueProblems),
+    ...nameProblems(reads, line.variables),
+    ...relationProblems(items, (name) => ids.has(name)),
+  ];
+  found.add(problems);
+  if (problems.length > 0) return items;
+  const ordered = sortResources(items.map(({ resource }) => resource));
+  if (!ordered.ok && ordered.type === "cycle") found.add([ringProblem(ordered.cycle, items)]);
+  if (ids.size === items.length) return items;
+  found.hasMerged = true;
+  found.add(mergedListProblems(items));
+  return items;
+}
+
+/** The items whose problems may depend on the values of these variables. */
+function varyingItems(items: readonly Item[], names: ReadonlySet<string>): ReadonlySet<Item> {
+  const varies = (value: unknown): boolean =>
+    textsOf(value).some((text) => namesIn(text).some((one) => names.has(one)));
+  const counts = new Map<string, number>();
+  for (const { id } of items) counts.set(id, (counts.get(id) ?? 0) + 1);
+  // One whose name varies may meet any other of its kind.
+  const openKinds = new Set(items.filter(({ written }) => varies(resourceId(written))).map((one) => one.written.kind));
+  return new Set(
+    items.filter(({ id, written, from, at }) => {
+      if (from.names[at]?.some((name) => names.has(name)) !== true) return false;
+      const isCompared = written.kind === "line" || openKinds.has(written.kind) || counts.get(id) !== 1;
+      return isCompared || varies([relationsOf(written), accountsOf(written)]);
+    }),
+  );
+}
+
+/** The ids that these items have and name, each as a number unless a fixed item has it. */
+function shapeOf(items: readonly Item[], fixed: Declarations): string {
+  const numbers = new Map<string, number>();
+  const names = items.flatMap(({ id, resource }) => [id, ...relationsOf(resource)]);
+  for (const name of names) if (!fixed.has(name) && !numbers.has(name)) numbers.set(name, numbers.size);
+  return JSON.stringify(names.map((name) => numbers.get(name) ?? name));
+}
+
+function relationsOf({ dependsOn, notify }: Resource): readonly string[] {
+  return [...dependsOn, ...notify];
+}
+
+const lighter = {
+  bytes: "Put large contents into files/ and name them with `source`.",
+  resources: "Give it fewer crates, or bring many files as one package or archive.",
+} as const;
 
 /** Catalogs and texts that would be too large with all variables filled in. */
 export function excessProblems(
   lines: readonly PolicyLine[],
   reads: ReadonlyMap<string, LoadedCrate>,
-  problemAt: (path: Path, complaint: Complaint) => Problem,
+  problemAt: (at: number, path: Path, complaint: Complaint) => Problem,
 ): Problem[] {
   const crates = [...reads.values()].map(({ crate }) => crate);
   const longest = "with the longest values that the policy has for its variables";
-  return excessOf({ lines, crates }).map((excess) => {
-    if (excess.type === "line") {
-      const { at, what, count, most } = excess;
-      const message = `A machine gets up to ${count} ${what} by this line, ${longest}; at most ${most} are sent.`;
-      return problemAt([at, "crates"], { message });
-    }
-    const { crate, at, bytes, most } = excess;
-    const message = `A text of this resource has up to ${bytes} bytes, ${longest}; at most ${most} are sent.`;
-    return required(reads.get(crate), "a heavy crate was never read").problemAt(["resources", at], { message });
-  });
+  return excessOf({ lines, crates })
+    .slice(0, problemsMax)
+    .map((excess) => {
+      if (excess.type === "line") {
+        const { at, what, count, most } = excess;
+        const message = `A machine gets up to ${count} ${what} by this line, ${longest}; at most ${most} are sent.`;
+        return problemAt(at, ["crates"], { message: `${message} ${lighter[what]}` });
+      }
+      const { crate, at, bytes, most } = excess;
+      const message = `A text of this resource has up to ${bytes} bytes, ${longest}; at most ${most} are sent.`;
+      return required(reads.get(crate), "a heavy crate was never read").problemAt(["resources", at], { message });
+    });
 }
 
 function itemsOf(reads: readonly LoadedCrate[], variables: Variables): readonly Item[] {
   return reads.flatMap((from) => {
-    const values = new Map([...from.crate.variables, ...variables]);
-    return from.crate.resources.map((resource, at) => {
-      const isFixed = from.names[at]?.length === 0;
-      const filled = isFixed ? resource : fillAll(resource, (text) => fillText(text, (name) => values.get(name)));
-      return { from, at, id: resourceId(filled), resource: filled };
-    });
+    const values = valuesOf(from, variables);
+    return from.crate.resources.map((written, at) => itemOf(from, at, written, values));
   });
 }
 
-function duplicateProblems(items: readonly Item[]): Problem[] {
-  const first = new Map<string, Item>();
+function valuesOf({ crate }: LoadedCrate, variables: Variables): ReadonlyMap<string, string> {
+  return new Map([...crate.variables, ...variables]);
+}
+
+function itemOf(from: LoadedCrate, at: number, written: Resource, values: ReadonlyMap<string, string>): Item {
+  const resource = from.names[at]?.length === 0 ? written : fillResource(written, values);
+  return { from, at, id: resourceId(resource), resource, written };
+}
+
+function conflictProblems(items: readonly Item[], sectioned: ReadonlySet<string> = sectionedFiles(items)): Problem[] {
+  const earlier = new Declarations(sectioned);
   return items.flatMap((item) => {
-    const earlier = first.get(item.id);
-    if (earlier === undefined) {
-      first.set(item.id, item);
-      return [];
-    }
-    const where = earlier.from === item.from ? "in this crate" : `in the crate ${earlier.from.crate.name}`;
-    const message = `This resource is there twice, the first time ${where}; one machine can have it once.`;
-    return [item.from.problemAt(["resources", item.at], { message, value: item.id })];
+    const problem = earlier.conflictWith(item);
+    if (problem === null) earlier.add(item);
+    return problem ?? [];
   });
 }
 
-/** `line` resources in files whose whole content is another resource: the two would undo each other in every run. */
-function partProblems(items: readonly Item[]): Problem[] {
-  const whole = new Set(items.flatMap(({ resource }) => (resource.kind === "file" ? [resource.path] : [])));
-  return items.flatMap(({ from, at, resource }) => {
-    if (resource.kind !== "line" || !whole.has(resource.path)) return [];
-    const message = "Another resource has the whole content of this file; write the line there.";
-    return [from.problemAt(["resources", at, "in"], { message, value: resource.path })];
+/** What the schema would have refused, had it been written in place of a variable (CO-28). */
+function valueProblems({ from, at, resource, written }: Item): Problem[] {
+  if (resource === written) return [];
+  const problem = (message: string, value: string): Problem[] => [
+    from.problemAt(["resources", at], { message, value }),
+  ];
+  const account = accountsOf(resource).find((name) => name.includes(":"));
+  if (account !== undefined) return problem(twoFieldsText, account);
+  const filled = "With the values of its variables";
+  if ("path" in resource && resource.path.split("/").includes(".."))
+    return problem(`${filled} this path holds \`..\`.`, resource.path);
+  if (resource.kind === "line" && !/^[^\n]+$/u.test(resource.line))
+    return problem(`${filled} this is empty, or more than one line.`, resource.line);
+  if (resource.kind !== "package" && resource.kind !== "service") return [];
+  const form = resource.kind === "package" ? packageName : serviceName;
+  if (resource.name.includes("{{") || form.test(resource.name)) return [];
+  return problem(`${filled} this is not the name of a ${resource.kind}.`, resource.name);
+}
+
+/** Merged resources that no agent could read, because the lists of their declarations add up to too many. */
+function mergedListProblems(items: readonly Item[]): Problem[] {
+  const declared = new Set(items.map(({ resource }) => resource));
+  return mergeResources([...declared]).flatMap((merged) => {
+    if (declared.has(merged) || !(decodeCatalog(encodeCatalog([merged])) instanceof Malformed)) return [];
+    const { from, at, id } = required(
+      items.findLast((one) => one.id === resourceId(merged)),
+      "merged of nothing",
+    );
+    const { relations, removals, groups, keys } = resourceLimits;
+    const message =
+      `A list of this resource is too long with all its declarations together; shorten it, to ${relations} for ` +
+      `depends_on and notify, ${removals} for may_remove, ${groups} for groups, ${keys} for authorized_keys.`;
+    return [from.problemAt(["resources", at], { message, value: id })];
   });
 }
+
+/** Of names, for suggestions: thousands of resources may have the same slip. */
+const comparisonsMax = 50_000;
 
 function relationProblems(items: readonly Item[], isThere: (name: string) => boolean): Problem[] {
   const ids = items.map(({ id }) => id);
+  let comparisons = 0;
   return items.flatMap(({ from, at, resource }) => {
     const lists = [["depends_on", resource.dependsOn] as const, ["notify", resource.notify] as const];
     return lists.flatMap(([key, names]) =>
       names.flatMap((name, place) => {
         if (isThere(name)) return [];
-        const suggestion = closestWord(name, ids);
+        const suggestion = (comparisons += ids.length) > comparisonsMax ? undefined : closestWord(name, ids);
         const message = "The machine gets no resource of this name; write its kind and its path or name.";
         const complaint = { message, value: name, ...(suggestion === undefined ? {} : { suggestion }) };
         return [from.problemAt(["resources", at, key, place], complaint)];

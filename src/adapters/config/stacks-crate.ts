@@ -55,8 +55,8 @@ function resourceOf(form: ResourceForm): Resource {
     return { kind: "service", name: form.service, running, enabled, ...relations };
   }
   if ("cron" in form) {
-    const { schedule, user, ensure } = form;
-    return { kind: "cron", name: form.cron, schedule, user, command: form.run, ensure, ...relations };
+    const { schedule = "", run: command = "", user, ensure } = form;
+    return { kind: "cron", name: form.cron, schedule, user, command, ensure, ...relations };
   }
   if ("user" in form) return userOf(form, relations);
   if ("group" in form) {

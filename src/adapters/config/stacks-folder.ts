@@ -1,15 +1,15 @@
 /**
- * Reads the files of stacks/ from disk: plain files in two fixed places, no links, with limits on number and size (T42,
+ * Reads the files of stacks/ from disk: plain files in fixed places, no links, with limits on number and size (T42,
  * T47).
  */
 import { lstatSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { SourceFile } from "../../core/policy/policy.ts";
 import { policyLimits } from "../../core/policy/policy.ts";
-import { cratesFolder, linesPath } from "../../core/policy/validity.ts";
+import { cratesFolder, linesFolder, linesPath } from "../../core/policy/validity.ts";
 import type { Problem } from "../yaml/problem.ts";
 import { createProblem } from "../yaml/problem.ts";
-import { readStacks } from "./stacks.ts";
+import { readStacks, smallerPolicy } from "./stacks.ts";
 import type { StacksReadResult } from "./stacks.ts";
 import { StacksFiles } from "./stacks-files.ts";
 import { filesFolder } from "../../core/policy/file-source.ts";
@@ -36,7 +36,7 @@ function findFiles(folder: string, shownAs: string): FoundFiles {
   let left: number = policyLimits.bytes;
   const take = (path: string): void => {
     if (found.files.length >= policyLimits.sources)
-      return addProblem(path, `More than ${policyLimits.sources} files are not read.`);
+      return addProblem(path, `More than ${policyLimits.sources} files are not read; join small ones.`);
     const read = readUtf8(join(folder, path), left);
     if ("trouble" in read) return addProblem(path, read.trouble);
     left -= read.size;
@@ -50,7 +50,7 @@ function findFiles(folder: string, shownAs: string): FoundFiles {
       // What lies there is read where a resource names it.
       if (entry.isDirectory() && path === filesFolder) continue;
       if (entry.isFile()) take(path);
-      else if (entry.isDirectory() && path === cratesFolder) walk(path);
+      else if (entry.isDirectory() && (path === cratesFolder || path === linesFolder)) walk(path);
       else addProblem(path, "Neither links nor further folders are read here.");
       if (found.problems.length > 20) return;
     }
@@ -79,10 +79,13 @@ type Reading = { readonly text: string; readonly size: number } | { readonly tro
 function readUtf8(path: string, limitBytes: number): Reading {
   try {
     const { size } = lstatSync(path);
-    if (size > limitBytes) return { trouble: `The files together have more than ${policyLimits.bytes} bytes.` };
+    if (size > limitBytes)
+      return { trouble: `The files together have more than ${policyLimits.bytes} bytes. ${smallerPolicy}` };
     return { text: new TextDecoder("utf-8", { fatal: true }).decode(readFileSync(path)), size };
   } catch (caught) {
-    return { trouble: caught instanceof TypeError ? "This is not text in UTF-8." : troubleOf(caught) };
+    return {
+      trouble: caught instanceof TypeError ? "This is not text in UTF-8; save it as UTF-8." : troubleOf(caught),
+    };
   }
 }
 

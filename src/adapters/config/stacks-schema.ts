@@ -57,7 +57,8 @@ const relations = {
   depends_on: ids.describe("Resources that come first, such as `package nginx`; without them this one is skipped."),
   notify: ids.describe("Resources to refresh when this one changed: a service restarts, a command runs."),
 };
-const account = word.regex(/^[^:]*$/u, "Owner and group are two fields: `owner: root` and `group: root`.");
+export const twoFieldsText = "Owner and group are two fields: `owner: root` and `group: root`.";
+const account = word.regex(/^[^:]*$/u, twoFieldsText);
 const ownership = {
   mode: mode.optional().describe('Octal, in quotes: "0644"; left as it is unless given.'),
   owner: account.optional().describe("A user; left as it is unless given."),
@@ -201,13 +202,22 @@ const cron = z
     ),
     schedule: textMatching(/^(@[a-z]+|[0-9A-Za-z*,/-]+( +[0-9A-Za-z*,/-]+){4})$/u, scheduleText)
       .refine(isSchedule, scheduleText)
+      .optional()
       .describe("Minute, hour, day, month, weekday; or a word like @daily."),
     run: oneLine
       .refine((run) => bytesOf(run) <= resourceLimits.jobBytes, "Cron passes over so long a command; put it in a file.")
+      .optional()
       .describe("The command."),
-    user: word.default("root").describe("Who runs it."),
+    user: word
+      .regex(/^[^:]*$/u, "A job has a user, and no group.")
+      .default("root")
+      .describe("Who runs it."),
     ensure,
     ...relations,
+  })
+  .refine((value) => value.ensure === "absent" || (value.schedule !== undefined && value.run !== undefined), {
+    error: "A job that should be there needs its `schedule` and what to `run`.",
+    path: ["cron"],
   })
   .describe("A job that runs by the clock.");
 const nameOfAccount = nameMatching(
@@ -275,7 +285,14 @@ export const crateFile = z.strictObject({
   variables: variables
     .default({})
     .describe("Values for {{ name }} in its texts; a line of envoys.vgo may give others."),
-  resources: z.array(resource).max(resourceLimits.resources).default([]).describe("In the order they are applied."),
+  resources: z
+    .array(resource)
+    .max(
+      resourceLimits.resources,
+      `A machine gets at most ${resourceLimits.resources} resources; bring many files as one package or archive.`,
+    )
+    .default([])
+    .describe("In the order they are applied."),
 });
 export type CrateFile = z.output<typeof crateFile>;
 

@@ -1,30 +1,33 @@
 /**
  * Reads stacks/: files in, a policy out, or every problem with file, line and column (CO-20 to CO-24).
  *
- *   configcrates/NAME.vgo, each by itself -> envoys.vgo -> each line with its crates -> one policy, bounded
+ *   configcrates/NAME.vgo, each by itself -> envoys.d/, envoys.vgo -> each line with its crates -> one policy, bounded
  */
 import { required } from "../../core/kernel/assert.ts";
 import { closestWord } from "../../core/kernel/text.ts";
 import { compareText } from "../../core/kernel/collections.ts";
-import { encodePolicy } from "../../core/policy/codec.ts";
+import { asComposed, encodePolicy } from "../../core/policy/codec.ts";
 import type { Policy, PolicyLine, SourceFile } from "../../core/policy/policy.ts";
-import { policyLimits } from "../../core/policy/policy.ts";
+import { firstLimits, policyLimits } from "../../core/policy/policy.ts";
 import { resourceId } from "../../core/policy/resource.ts";
-import { crateName, cratesFolder, linesPath } from "../../core/policy/validity.ts";
-import type { Problem } from "../yaml/problem.ts";
+import { crateName, cratesFolder, linesFolder, linesPath } from "../../core/policy/validity.ts";
+import { excessOf } from "../../core/policy/weight.ts";
+import type { Complaint, Path, Problem } from "../yaml/problem.ts";
 import { createProblem } from "../yaml/problem.ts";
 import { readYaml } from "../yaml/read-yaml.ts";
 import type { YamlFile } from "../yaml/read-yaml.ts";
-import type { IsText } from "../yaml/yaml-source.ts";
+import type { IsText, YamlLimits } from "../yaml/yaml-source.ts";
 import {
   loadCrate,
   excessProblems,
   lineKey,
-  lineProblems,
+  checkLines,
+  problemsMax,
   strayVariables,
   unusedCrateProblems,
 } from "./stacks-check.ts";
-import type { LoadedCrate } from "./stacks-check.ts";
+import type { Findings, LoadedCrate } from "./stacks-check.ts";
+import { append } from "./stacks-conflicts.ts";
 import { crateOf, variablesOf } from "./stacks-crate.ts";
 import { crateFile, envoysFile } from "./stacks-schema.ts";
 import type { EnvoysFile } from "./stacks-schema.ts";
@@ -40,126 +43,191 @@ export interface StacksRead {
 export type StacksReadResult = StacksRead | { readonly ok: false; readonly problems: readonly Problem[] };
 
 const code = "CONFIG_INVALID";
-const limits = { characters: 524_288, depth: 8, nodes: 50_000 };
+const limits = { characters: 2_097_152, depth: 8, nodes: 250_000 };
+const crateLimits: YamlLimits = { ...limits, advice: "Split it into several crates." };
+const linesLimits: YamlLimits = {
+  ...limits,
+  advice: `Split it into files ${linesFolder}/NAME.vgo, which count in the order of their names, before ${linesPath}.`,
+};
 /** Values of variables are always texts. */
 const isText: IsText = (path) => path.slice(0, -1).includes("variables");
-/** Problems reported at once. */
-const problemsMax = 200;
+/** Keys that may stand without a value, as they do when all below them is commented out. */
+const sections: ReadonlySet<unknown> = new Set(["variables", "resources", "crates", "depends_on", "notify"]);
+const mayBeEmpty = (path: Path): boolean => sections.has(path.at(-1)) && !isText(path);
 
-/** `shownAs`: the folder's name in problems. Files that are neither envoys.vgo nor a crate are problems. */
+/** The way on for a policy that is too large as a whole. */
+export const smallerPolicy =
+  "Let one pattern stand for machines that are alike, and put large contents into files/, named with `source`.";
+
+/** A line, and where it was written. */
+interface PlacedLine {
+  readonly line: PolicyLine;
+  readonly problemAt: YamlFile<EnvoysFile>["problemAt"];
+  /** Its place in the list of its file. */
+  readonly at: number;
+}
+
+/** The files, each read by itself. */
+interface ReadFiles {
+  readonly lines: PlacedLine[];
+  readonly crates: Map<string, LoadedCrate>;
+  /** Names of the crates with problems. */
+  readonly unread: Set<string>;
+  hasAllLines: boolean;
+}
+
+/** `shownAs`: the folder's name in problems. Files that hold neither lines nor a crate are problems. */
 export function readStacks(
   files: readonly SourceFile[],
   shownAs: string,
   stacksFiles: StacksFiles = new StacksFiles(null),
 ): StacksReadResult {
-  const problems: Problem[] = [];
-  const addProblem = (path: string, message: string): void =>
-    void problems.push(createProblem(code, `${shownAs}/${path}`, { line: 1, column: 1 }, [], { message }));
+  const problems = new Map<string, Problem>();
+  const found: Findings = {
+    add: (more) => more.forEach((problem) => problems.set(JSON.stringify(problem), problem)),
+    isFull: () => problems.size >= problemsMax,
+    hasMerged: false,
+  };
+  const addProblem = (path: string, message: string): void => found.add([fileProblem(`${shownAs}/${path}`, message)]);
+  const refusal = (): StacksReadResult => ({ ok: false, problems: told([...problems.values()]) });
+  // This order has envoys.d/ before envoys.vgo.
   const sources = [...files].sort((a, b) => compareText(a.path, b.path));
-  const crates = new Map<string, LoadedCrate>();
-  const unread = new Set<string>();
-  let envoys: YamlFile<EnvoysFile> | undefined;
-  for (const { path, text } of sources) {
-    const name = crateNameOf(path);
-    if (path !== linesPath && name === undefined) {
-      addProblem(path, `Only ${linesPath} and ${cratesFolder}/NAME.vgo belong here; NAME has a-z, 0-9, - and _.`);
-      continue;
-    }
-    if (name === undefined) {
-      const read = readYaml(text, { file: `${shownAs}/${path}`, schema: envoysFile, limits, isText });
-      if (read.ok) envoys = read;
-      else problems.push(...read.problems);
-      continue;
-    }
-    const read = readYaml(text, { file: `${shownAs}/${path}`, schema: crateFile, limits, isText });
-    if (read.ok)
-      crates.set(name, loadCrate(stacksFiles.resolve(crateOf(name, read.value), read, problems), read.problemAt));
-    else unread.add(name);
-    if (!read.ok) problems.push(...read.problems);
-  }
-  if (!sources.some(({ path }) => path === linesPath))
+  const read = readFiles(sources, shownAs, stacksFiles, found);
+  const isSplit = sources.some(({ path }) => nameIn(linesFolder, path) !== undefined);
+  if (!isSplit && !sources.some(({ path }) => path === linesPath))
     addProblem(linesPath, "This file is missing: it says which envoys get which crates.");
-  const lines = envoys === undefined ? [] : linesOf(envoys.value);
-  if (envoys !== undefined) problems.push(...resolveTemplates({ crates, unread }, lines, sources));
-  if (envoys !== undefined) problems.push(...togetherProblems(envoys, lines, crates, unread));
-  if (problems.length > 0) return { ok: false, problems: told(problems) };
-  const policy: Policy = { lines, crates: [...crates.values()].map(({ crate }) => crate), sources };
-  const bytes = encodePolicy(policy);
-  if (bytes.length <= policyLimits.bytes) return { ok: true, policy, bytes };
-  addProblem(
-    linesPath,
-    `All files together make a policy of ${bytes.length} bytes; at most ${policyLimits.bytes} are published.`,
-  );
-  return { ok: false, problems };
+  else if (read.lines.length > policyLimits.lines)
+    addProblem(linesPath, `A policy has at most ${policyLimits.lines} entries with \`match\`. ${smallerPolicy}`);
+  else if (read.crates.size > policyLimits.crates)
+    addProblem(cratesFolder, `A policy has at most ${policyLimits.crates} crates; join small ones.`);
+  else if (read.hasAllLines) checkTogether(read, sources, found);
+  if (problems.size > 0) return refusal();
+  const lines = read.lines.map(({ line }) => line);
+  const crates = [...read.crates.values()].map(({ crate }) => crate);
+  const whole = atLowestLevel({ lines, crates, sources }, isSplit || found.hasMerged);
+  if (whole.bytes.length <= policyLimits.bytes) return whole;
+  const size = `${whole.bytes.length} bytes; at most ${policyLimits.bytes} are published`;
+  addProblem(linesPath, `All files together make a policy of ${size}. ${smallerPolicy}`);
+  return refusal();
 }
 
-function crateNameOf(path: string): string | undefined {
-  const name = /^configcrates\/([^/]*)\.vgo$/u.exec(path)?.[1];
-  return name !== undefined && crateName.test(name) ? name : undefined;
-}
-
-function linesOf(envoys: EnvoysFile): readonly PolicyLine[] {
-  return envoys.map(({ match, crates, variables }) => ({ match, crates, variables: variablesOf(variables) }));
-}
-
-/** Problems between lines and crates; unreadable crates are left out. */
-function togetherProblems(
-  envoys: YamlFile<EnvoysFile>,
-  lines: readonly PolicyLine[],
-  crates: ReadonlyMap<string, LoadedCrate>,
-  unread: ReadonlySet<string>,
-): Problem[] {
-  const problems: Problem[] = [];
-  const used = new Set<string>();
-  const excess = excessProblems(lines, crates, envoys.problemAt);
-  const judged = new Set<string>();
-  for (const [at, line] of lines.entries()) {
-    for (const name of line.crates) used.add(name);
-    problems.push(...lineWordProblems(envoys, lines, at, crates, unread));
-    // A policy that is too large is reported, and not assembled.
-    if (excess.length > 0) continue;
-    const reads = [...new Set(line.crates)].flatMap((name) => crates.get(name) ?? []);
-    if (reads.length < line.crates.length) continue;
-    problems.push(...strayVariables(line, reads, (path, complaint) => envoys.problemAt([at, ...path], complaint)));
-    const key = lineKey(line, reads);
-    if (!judged.has(key)) problems.push(...lineProblems(line, reads));
-    judged.add(key);
+/** The policy as older bolts read it, if they would serve it rightly (PO-21). */
+function atLowestLevel(policy: Policy, isComposed: boolean): StacksRead {
+  if (!isComposed && policy.lines.length <= firstLimits.lines && excessOf(policy, firstLimits).length === 0) {
+    const bytes = encodePolicy(policy);
+    if (bytes.length <= firstLimits.bytes) return { ok: true, policy, bytes };
   }
-  if (excess.length > 0) return [...problems, ...excess];
-  const ids = new Set([...crates.values()].flatMap(({ crate }) => crate.resources.map(resourceId)));
-  for (const [name, read] of crates) if (!used.has(name)) problems.push(...unusedCrateProblems(read, ids));
-  return problems;
+  const composed = asComposed(policy);
+  return { ok: true, policy: composed, bytes: encodePolicy(composed) };
 }
 
-/** Missing and duplicate crates, and lines that no hostname ever reaches. */
-function lineWordProblems(
-  { problemAt }: YamlFile<EnvoysFile>,
-  lines: readonly PolicyLine[],
-  at: number,
-  crates: ReadonlyMap<string, LoadedCrate>,
-  unread: ReadonlySet<string>,
-): Problem[] {
-  const line = required(lines[at], "a policy line is missing");
-  const problems = line.crates.flatMap((name, place) => {
-    const path = [at, "crates", place];
-    if (line.crates.indexOf(name) < place)
-      return [problemAt(path, { message: "This crate stands here twice.", value: name })];
+function readFiles(
+  sources: readonly SourceFile[],
+  shownAs: string,
+  stacksFiles: StacksFiles,
+  found: Findings,
+): ReadFiles {
+  const files: ReadFiles = { lines: [], crates: new Map(), unread: new Set(), hasAllLines: true };
+  for (const { path, text } of sources) {
+    const options = { file: `${shownAs}/${path}`, isText, mayBeEmpty };
+    const name = nameIn(cratesFolder, path);
+    if (name !== undefined) {
+      const read = readYaml(text, { ...options, schema: crateFile, limits: crateLimits });
+      const problems = read.ok ? [] : [...read.problems];
+      if (read.ok)
+        files.crates.set(
+          name,
+          loadCrate(stacksFiles.resolve(crateOf(name, read.value), read, problems), read.problemAt),
+        );
+      else files.unread.add(name);
+      found.add(problems);
+    } else if (path === linesPath || nameIn(linesFolder, path) !== undefined) {
+      const read = readYaml(text, { ...options, schema: envoysFile, limits: linesLimits });
+      if (read.ok) for (const line of linesOf(read)) files.lines.push(line);
+      else found.add(read.problems);
+      files.hasAllLines &&= read.ok;
+    } else {
+      const places = `${linesPath}, ${linesFolder}/NAME.vgo and ${cratesFolder}/NAME.vgo`;
+      found.add([fileProblem(options.file, `Only ${places} belong here; NAME has a-z, 0-9, - and _.`)]);
+    }
+  }
+  return files;
+}
+
+function fileProblem(file: string, message: string): Problem {
+  return createProblem(code, file, { line: 1, column: 1 }, [], { message });
+}
+
+/** The NAME of FOLDER/NAME.vgo. */
+function nameIn(folder: string, path: string): string | undefined {
+  const [, inside, name = ""] = /^([^/]*)\/([^/]*)\.vgo$/u.exec(path) ?? [];
+  return inside === folder && crateName.test(name) ? name : undefined;
+}
+
+function linesOf({ value, problemAt }: YamlFile<EnvoysFile>): readonly PlacedLine[] {
+  return value.map(({ match, crates, variables }, at) => {
+    return { line: { match, crates, variables: variablesOf(variables) }, problemAt, at };
+  });
+}
+
+function lineProblem({ problemAt, at }: PlacedLine, path: Path, complaint: Complaint): Problem {
+  return problemAt([at, ...path], complaint);
+}
+
+/** Finds the problems between lines and crates; unreadable crates are left out. */
+function checkTogether(files: ReadFiles, sources: readonly SourceFile[], found: Findings): void {
+  const { crates } = files;
+  const lines = files.lines.map(({ line }) => line);
+  found.add(resolveTemplates(files, lines, sources));
+  const readsOf = (names: readonly string[]): readonly LoadedCrate[] =>
+    [...new Set(names)].flatMap((name) => crates.get(name) ?? []);
+  const alike = new Map<string, PolicyLine[]>();
+  const byMatch = new Map<string, PlacedLine>();
+  for (const placed of files.lines) {
+    if (found.isFull()) return;
+    const { line } = placed;
+    const earlier = byMatch.get(line.match) ?? byMatch.get("*");
+    if (earlier === undefined) byMatch.set(line.match, placed);
+    else found.add([unreachedProblem(placed, earlier)]);
+    found.add(crateNameProblems(placed, files));
+    const reads = readsOf(line.crates);
+    if (reads.length < line.crates.length) continue;
+    found.add(strayVariables(line, reads, (path, complaint) => lineProblem(placed, path, complaint)));
+    append(alike, lineKey(line), line);
+  }
+  const excess = excessProblems(lines, crates, (at, path, complaint) =>
+    lineProblem(required(files.lines[at], "a policy line is missing"), path, complaint),
+  );
+  // A policy that is too large is reported, and not assembled.
+  if (excess.length > 0) return found.add(excess);
+  for (const group of alike.values()) if (!found.isFull()) checkLines(group, readsOf(group[0]?.crates ?? []), found);
+  const used = new Set(lines.flatMap((line) => line.crates));
+  const ids = new Set([...crates.values()].flatMap(({ crate }) => crate.resources.map(resourceId)));
+  for (const [name, read] of crates) if (!used.has(name)) found.add(unusedCrateProblems(read, ids));
+}
+
+/** Missing and duplicate crates. */
+function crateNameProblems(placed: PlacedLine, { crates, unread }: ReadFiles): Problem[] {
+  return placed.line.crates.flatMap((name, place, names) => {
+    const path = ["crates", place];
+    if (names.indexOf(name) < place)
+      return [lineProblem(placed, path, { message: "This crate stands here twice.", value: name })];
     if (crates.has(name) || unread.has(name)) return [];
     const suggestion = closestWord(name, [...crates.keys(), ...unread]);
     const message = `There is no crate of this name: ${cratesFolder}/${name}.vgo is missing.`;
-    return [problemAt(path, { message, value: name, ...(suggestion === undefined ? {} : { suggestion }) })];
+    return [lineProblem(placed, path, { message, value: name, ...(suggestion === undefined ? {} : { suggestion }) })];
   });
-  const earlier = lines.slice(0, at).findIndex(({ match }) => match === line.match || match === "*");
-  if (earlier < 0) return problems;
-  const message = `No envoy ever gets this: line ${earlier + 1} of the list matches first.`;
-  return [...problems, problemAt([at, "match"], { message, value: line.match })];
 }
 
-/** Each once, in the order of files and lines. */
-function told(problems: readonly Problem[]): readonly Problem[] {
-  const once = new Map(problems.map((problem) => [JSON.stringify(problem), problem]));
-  const sorted = [...once.values()].sort(
-    (a, b) => compareText(a.file, b.file) || a.line - b.line || a.column - b.column,
-  );
-  return sorted.slice(0, problemsMax);
+function unreachedProblem(placed: PlacedLine, earlier: PlacedLine): Problem {
+  const { file, line } = lineProblem(earlier, [], { message: "" });
+  const message = `No envoy ever gets this: line ${earlier.at + 1} of the list matches first, at ${file}:${line}.`;
+  return lineProblem(placed, ["match"], { message, value: placed.line.match });
+}
+
+/** In the order of files and lines. */
+function told(problems: Problem[]): readonly Problem[] {
+  return problems
+    .sort((a, b) => compareText(a.file, b.file) || a.line - b.line || a.column - b.column)
+    .slice(0, problemsMax);
 }

@@ -3,11 +3,12 @@
  * report further problems (keys that contradict, undefined names) in the same form through `problemAt`.
  */
 import type { z } from "zod";
+import { Bug } from "../../core/kernel/assert.ts";
 import type { PathComplaint } from "./complaints.ts";
 import { validateValue } from "./complaints.ts";
 import type { Complaint, Path, Position, Problem } from "./problem.ts";
 import { createProblem } from "./problem.ts";
-import type { IsText, YamlLimits } from "./yaml-source.ts";
+import type { IsText, YamlLimits, YamlOutcome } from "./yaml-source.ts";
 import { complaintLimit, ordinaryLimits, parseYaml } from "./yaml-source.ts";
 
 /** How to read one kind of file. */
@@ -20,6 +21,8 @@ export interface YamlOptions<T> {
   readonly code?: string;
   readonly limits?: Partial<YamlLimits>;
   readonly isText?: IsText;
+  /** Whether a key at that path that has no value counts as not given. */
+  readonly mayBeEmpty?: (path: Path) => boolean;
   /**
    * Checks the plain value before the schema does, for retired words. Its complaints replace those of the schema about
    * the same path or anything inside it.
@@ -41,14 +44,12 @@ export type YamlResult<T> = YamlFile<T> | { readonly ok: false; readonly problem
 
 /** The file's value, or all that is wrong with it, in the order of its lines. Never throws, whatever the text. */
 export function readYaml<T>(text: string, reading: YamlOptions<T>): YamlResult<T> {
-  const { file, schema, code = "CONFIG_INVALID", limits, isText, before } = reading;
-  const parsed = parseYaml(text, { ...ordinaryLimits, ...limits }, isText);
+  const { file, schema, code = "CONFIG_INVALID", before } = reading;
+  const parsed = parse(text, reading);
   if (!parsed.ok) {
     return { ok: false, problems: parsed.complaints.map((one) => createProblem(code, file, one.place, one.path, one)) };
   }
   const { source } = parsed;
-  const problemAt = (path: Path, complaint: Complaint): Problem =>
-    createProblem(code, file, source.positionOf(path), path, complaint);
   const early = before?.(source.value) ?? [];
   const judged = validateValue(schema, source.value);
   const late = judged.ok ? [] : judged.complaints.filter(({ path }) => !early.some((one) => isWithin(path, one.path)));
@@ -56,9 +57,30 @@ export function readYaml<T>(text: string, reading: YamlOptions<T>): YamlResult<T
     const { path, isKey } = complaint;
     return createProblem(code, file, isKey ? source.positionOfKey(path) : source.positionOf(path), path, complaint);
   });
-  if (judged.ok && problems.length === 0)
-    return { ok: true, value: judged.value, problemAt, positionOf: source.positionOf };
+  if (judged.ok && problems.length === 0) return { ok: true, value: judged.value, ...placesIn(text, code, reading) };
   return { ok: false, problems: problems.sort((a, b) => a.line - b.line || a.column - b.column) };
+}
+
+function parse<T>(text: string, { limits, isText, mayBeEmpty }: YamlOptions<T>): YamlOutcome {
+  return parseYaml(text, { ...ordinaryLimits, ...limits }, isText, mayBeEmpty);
+}
+
+/** Parses the text again when a place is first asked for: its tree takes many times the memory of its value. */
+function placesIn<T>(
+  text: string,
+  code: string,
+  reading: YamlOptions<T>,
+): Pick<YamlFile<T>, "problemAt" | "positionOf"> {
+  let parsed: YamlOutcome | undefined;
+  const positionOf = (path: Path): Position => {
+    parsed ??= parse(text, reading);
+    if (!parsed.ok) throw new Bug("a file that was read cannot be read again");
+    return parsed.source.positionOf(path);
+  };
+  return {
+    positionOf,
+    problemAt: (path, complaint) => createProblem(code, reading.file, positionOf(path), path, complaint),
+  };
 }
 
 function isWithin(path: Path, outer: Path): boolean {

@@ -6,7 +6,7 @@
  *
  * Bounds come before the tree is built: the composer is recursive, and deep nesting would end the stack.
  */
-import { Composer, isMap, isPair, isScalar, isSeq, Lexer, LineCounter, Parser } from "yaml";
+import { Composer, CST, isMap, isPair, isScalar, isSeq, Lexer, LineCounter, Parser } from "yaml";
 import type { Node, Pair, YAMLMap } from "yaml";
 import type { Complaint, Path, Position } from "./problem.ts";
 
@@ -17,6 +17,8 @@ export interface YamlLimits {
   readonly depth: number;
   /** Keys, values and list items in all. */
   readonly nodes: number;
+  /** A sentence that says what to do about a file that is too large. */
+  readonly advice?: string;
 }
 
 /** The default limits of a file. */
@@ -45,20 +47,33 @@ export type YamlOutcome =
 /** Complaints told of one file; a file with more is not a slip of the pen. */
 export const complaintLimit = 100;
 
-/** Whether a number at that path is meant as a text: it keeps the digits that were written, such as 3.10. */
+/** Whether the value at that path is meant as a text: it stays as it was written, such as 3.10 and True. */
 export type IsText = (path: Path) => boolean;
 const never: IsText = () => false;
 
 /** Parses the text, or says everything that keeps it from being read. Never throws on any text. */
-export function parseYaml(text: string, limits: YamlLimits = ordinaryLimits, isText: IsText = never): YamlOutcome {
+export function parseYaml(
+  text: string,
+  limits: YamlLimits = ordinaryLimits,
+  isText: IsText = never,
+  mayBeEmpty: (path: Path) => boolean = never,
+): YamlOutcome {
   if (text.length > limits.characters) {
-    const message = `The file has ${text.length} characters; at most ${limits.characters} are read.`;
+    const message = withAdvice(
+      `The file has ${text.length} characters; at most ${limits.characters} are read.`,
+      limits,
+    );
     return { ok: false, complaints: [{ message, place: { line: 1, column: 1 }, path: [] }] };
   }
-  const reader = new YamlReader(text, limits, isText);
+  // The parser would take a file whose lines end in CR alone for one line.
+  const reader = new YamlReader(text.includes("\n") ? text : text.replaceAll("\r", "\n"), limits, isText, mayBeEmpty);
   const value = reader.read();
   if (reader.complaints.length > 0) return { ok: false, complaints: reader.complaints };
   return { ok: true, source: { value, positionOf: reader.positionOf, positionOfKey: reader.positionOfKey } };
+}
+
+function withAdvice(message: string, { advice }: YamlLimits): string {
+  return advice === undefined ? message : `${message} ${advice}`;
 }
 
 /** Slips that people make, where the parser's own words do not help them. */
@@ -81,11 +96,13 @@ class YamlReader {
   readonly #text: string;
   readonly #limits: YamlLimits;
   readonly #isText: IsText;
+  readonly #mayBeEmpty: (path: Path) => boolean;
   readonly #lines = new LineCounter();
   #root: unknown = null;
   #nodes = 0;
 
-  constructor(text: string, limits: YamlLimits, isText: IsText) {
+  constructor(text: string, limits: YamlLimits, isText: IsText, mayBeEmpty: (path: Path) => boolean) {
+    this.#mayBeEmpty = mayBeEmpty;
     this.#text = text;
     this.#isText = isText;
     this.#limits = limits;
@@ -129,6 +146,7 @@ class YamlReader {
       lineCounter: this.#lines,
     });
     const documents = [...composer.compose(this.#tokens(), true, this.#text.length)];
+    if (documents.some(({ errors }) => errors.length > 0)) this.#complainOfNoBreakSpace();
     for (const document of documents) {
       // Warnings are about tags, which are refused below where they stand.
       for (const { code, message, pos } of document.errors) {
@@ -143,6 +161,17 @@ class YamlReader {
     return first.contents === null ? {} : this.#plain(first.contents, []);
   }
 
+  /** Text that was copied from a web page has them, and they look like blanks. */
+  #complainOfNoBreakSpace(): void {
+    const found = /(?:^ *-?|:)\u00a0/mu.exec(this.#text);
+    if (found === null) return;
+    this.#complain(
+      "A no-break space (U+00A0) stands here; YAML needs a plain one.",
+      found.index + found[0].length - 1,
+      [],
+    );
+  }
+
   /** Lines are counted before anything can be refused, so that every refusal has its place. */
   #countLines(): void {
     for (let at = this.#text.indexOf("\n"); at >= 0; at = this.#text.indexOf("\n", at + 1)) {
@@ -154,10 +183,17 @@ class YamlReader {
     const parser = new Parser();
     let lexemes = 0;
     let errors = 0;
+    let previous = "";
+    let hasAnchor = false;
     // Every node is several lexemes (its indent, its indicator, its text).
     const lexemesMax = this.#limits.nodes * 8;
     for (const lexeme of new Lexer().lex(this.#text)) {
       const at = parser.offset;
+      // The lexer announces the text of a scalar, which may begin with anything.
+      const type = previous === CST.SCALAR ? null : CST.tokenType(lexeme);
+      previous = lexeme;
+      hasAnchor ||= type === "anchor";
+      if (type === "alias" && !hasAnchor) this.#complainOfStar(at);
       for (const token of parser.next(lexeme)) {
         if (token.type === "error" && ++errors > complaintLimit) this.#stop("This is not YAML.", token.offset);
         if (token.type === "directive") this.#stop("Directives (%...) are not supported.", token.offset, token.source);
@@ -167,14 +203,22 @@ class YamlReader {
       if (parser.stack.length > this.#limits.depth + 2) {
         this.#stop(`Lists and maps are at most ${this.#limits.depth} deep.`, at);
       }
-      if (++lexemes > lexemesMax) this.#stop(`The file has more than ${this.#limits.nodes} values.`, at);
+      if (++lexemes > lexemesMax) this.#stopAtCount(at);
     }
+    // The parser's own words about these stars would only mislead.
+    if (this.complaints.length > 0) throw new Enough();
     yield* parser.end();
+  }
+
+  /** Without an anchor no alias was meant, but a pattern or a schedule. Once for a line. */
+  #complainOfStar(offset: number): void {
+    if (this.complaints.at(-1)?.place.line === this.#place(offset).line) return;
+    this.#complain('A value that begins with * stands in quotes, as in "*.example.com" and "*/5 * * * *".', offset, []);
   }
 
   #plain(node: unknown, path: Path): unknown {
     if (++this.#nodes > this.#limits.nodes) {
-      this.#stop(`The file has more than ${this.#limits.nodes} values.`, offsetOf(node) ?? 0);
+      this.#stopAtCount(offsetOf(node) ?? 0);
     }
     if (path.length >= this.#limits.depth && (isSeq(node) || isMap(node))) {
       this.#stop(`Lists and maps are at most ${this.#limits.depth} deep.`, offsetOf(node) ?? 0);
@@ -206,7 +250,8 @@ class YamlReader {
         this.#complain("This key is not allowed.", offset, here);
       } else {
         seen.set(name, offset);
-        value[name] = this.#plain(inner, here);
+        const plain = this.#plain(inner, here);
+        if (plain !== null || !this.#mayBeEmpty(here)) value[name] = plain;
       }
     }
     return value;
@@ -221,6 +266,7 @@ class YamlReader {
       }
       return value;
     }
+    if (typeof value === "boolean" && written !== undefined && this.#isText(path)) return written;
     if (typeof value === "string" || typeof value === "boolean" || value === null) return value;
     this.#complain("This value is of a kind that is not supported.", offset, path, written);
     return null;
@@ -255,6 +301,10 @@ class YamlReader {
   #complain(message: string, offset: number, path: Path, value?: unknown): void {
     if (this.complaints.length >= complaintLimit) throw new Enough();
     this.complaints.push({ message, path, place: this.#place(offset), ...(value === undefined ? {} : { value }) });
+  }
+
+  #stopAtCount(offset: number): never {
+    this.#stop(withAdvice(`The file has more than ${this.#limits.nodes} values.`, this.#limits), offset);
   }
 
   #stop(message: string, offset: number, value?: unknown): never {

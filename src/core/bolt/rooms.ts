@@ -19,6 +19,7 @@ import { Licensing } from "../rooms/license/licensing.ts";
 import type { LicenseState } from "../rooms/license/licensing.ts";
 import { Query } from "../rooms/query/query.ts";
 import type { QueryState } from "../rooms/query/state.ts";
+import type { FleetTree } from "../fleet-model/fleet-tree.ts";
 import type { FleetHead } from "../protocol/fleet.ts";
 import type { OldAgentsPage } from "../protocol/policy.ts";
 import type { EnvoyLocation } from "../protocol/peer.ts";
@@ -108,6 +109,8 @@ export class Rooms {
     this.policy = new PolicyPublishing(states.policy);
     this.query = new Query(states.query, this.gossip, this.envoys.rows);
     world.fleetHead = (): FleetHead => headOf(this.envoys.rows.upToDate(world));
+    world.fleetOf = (bolt): FleetTree | null =>
+      (bolt === world.self ? this.envoys.rows.upToDate(world) : this.query.replicaOf(bolt))?.tree ?? null;
     world.locationsFrom = (by, envoy): readonly EnvoyLocation[] => this.query.lastKnownLocations(by, envoy);
     world.oldAgents = (from): OldAgentsPage => this.envoys.served.old.page(from);
     const license = new Licensing(states.license, this.gossip, this.query, this.envoys);

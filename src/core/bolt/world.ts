@@ -1,4 +1,5 @@
 /** The state that all rooms of a bolt share, how it begins, and the rate limit on rows of others. */
+import type { FleetTree } from "../fleet-model/fleet-tree.ts";
 import type { OldAgentsPage } from "../protocol/policy.ts";
 import type { FleetKey } from "../fleet-model/fleet-row.ts";
 import type { RateLimit, RateLimits } from "../kernel/rate-limit.ts";
@@ -60,6 +61,7 @@ export class SharedWorld implements World {
   fleetHead: () => FleetHead = () => ({ version: 0, root: "" });
   locationsFrom: (by: BoltId, envoy: FleetKey | string) => readonly EnvoyLocation[] = () => [];
   oldAgents: (from: number) => OldAgentsPage = () => ({ agents: [], more: false });
+  fleetOf: (bolt: BoltId) => FleetTree | null = () => null;
   license: LicenseView = {
     report: () => {
       throw new Bug("the license was read before the rooms were there");

@@ -5,10 +5,10 @@
  * The fields of the first release are frozen. What came later stands behind them on disk, and beside them in messages,
  * where an older bolt passes over it (SK-8): (number, length, value)..., numbers rising.
  */
-import { concat, decodeWhole, decoding, Malformed, readOrThrow, Reader, Writer } from "../kernel/bytes.ts";
+import { concat, decodeWhole, decoding, equalBytes, Malformed, readOrThrow, Reader, Writer } from "../kernel/bytes.ts";
 import { fromHex, toHex } from "../kernel/hex.ts";
 import { runLimits } from "./run.ts";
-import type { Drift, EnvoyStatus, Health, ResourceOutcome, Run, RunTrigger } from "./run.ts";
+import type { Drift, EnvoyStatus, Health, ResourceOutcome, Run, RunCounts, RunTrigger } from "./run.ts";
 
 const triggers: readonly RunTrigger[] = ["interval", "policy", "push", "operator"];
 const results: readonly ResourceOutcome["result"][] = ["changed", "failed", "skipped"];
@@ -24,7 +24,7 @@ export function encodeRun(run: Run): Uint8Array {
 
 export function decodeRun(bytes: Uint8Array): Run | Malformed {
   if (bytes.length > runLimits.bytes) return new Malformed(`a run of ${bytes.length} bytes`);
-  return decodeWhole(bytes, (reader) => ({ ...readRun(reader), ...readLaterFields(reader, "refuse") }));
+  return decodeWhole(bytes, (reader) => withLaterFields(readRun(reader), reader, "refuse"));
 }
 
 /** The two parts of a run in a message; the second is empty when there is nothing to say in it. */
@@ -43,40 +43,64 @@ export function decodeRunParts({
   if (run.length > runLimits.bytes) return new Malformed(`a run of ${run.length} bytes`);
   return decoding(() => {
     const first = readOrThrow(decodeWhole(run, readRun));
-    return { ...first, ...readLaterFields(new Reader(more), "skip") };
+    return withLaterFields(first, new Reader(more), "skip");
   });
 }
 
 /** Numbers are never used again. */
 const refusedPolicyNumber = 1;
+const countsNumber = 50;
 
-function encodeLaterFields({ refusedPolicy }: Run): Uint8Array {
+/** The highest count in the fields of the first release; with a higher one all stand in a later field, too. */
+const firstCountMax = 1_000;
+
+function encodeLaterFields({ refusedPolicy, counts }: Run): Uint8Array {
   const writer = new Writer();
   if (refusedPolicy !== undefined) {
     writer.varint(refusedPolicyNumber).blob(new Writer().varint(refusedPolicy).finish());
   }
+  if (isLarge(counts)) writer.varint(countsNumber).blob(encodeCounts(counts, runLimits.resources));
   return writer.finish();
 }
 
-function readLaterFields(reader: Reader, unknown: "refuse" | "skip"): Pick<Run, "refusedPolicy"> {
-  let later: Pick<Run, "refusedPolicy"> = {};
+function withLaterFields(first: Run, reader: Reader, unknown: "refuse" | "skip"): Run {
+  let run = first;
   for (let before = 0; reader.left() > 0;) {
     const number = reader.varint();
     const value = reader.blob(runLimits.bytes);
     if (number <= before) throw new Malformed("fields of a run out of order");
     before = number;
     if (number === refusedPolicyNumber) {
-      later = { refusedPolicy: readOrThrow(decodeWhole(value, (field) => field.varint())) };
+      run = { ...run, refusedPolicy: readOrThrow(decodeWhole(value, (field) => field.varint())) };
+    } else if (number === countsNumber) {
+      const counts = readOrThrow(decodeWhole(value, (field) => readCounts(field, runLimits.resources)));
+      const isSame = equalBytes(encodeCounts(counts, firstCountMax), encodeCounts(first.counts, firstCountMax));
+      if (!isSame || !isLarge(counts)) throw new Malformed("counts of a run that disagree");
+      run = { ...run, counts };
     } else if (unknown === "refuse") throw new Malformed("a field of a run that this version does not know");
   }
-  return later;
+  return run;
+}
+
+function isLarge({ ok, changed, failed, skipped }: RunCounts): boolean {
+  return Math.max(ok, changed, failed, skipped) > firstCountMax;
+}
+
+function encodeCounts({ ok, changed, failed, skipped }: RunCounts, most: number): Uint8Array {
+  const writer = new Writer();
+  for (const count of [ok, changed, failed, skipped]) writer.varint(Math.min(count, most));
+  return writer.finish();
+}
+
+function readCounts(reader: Reader, most: number): RunCounts {
+  const count = (): number => upTo(reader, most);
+  return { ok: count(), changed: count(), failed: count(), skipped: count() };
 }
 
 function encodeFirstFields(run: Run): Uint8Array {
-  const { ok, changed, failed, skipped } = run.counts;
   const writer = new Writer().varint(run.number).byte(triggers.indexOf(run.trigger)).fixed(fromHex(run.fingerprint));
   writer.varint(run.policyVersion).varint(run.startedMs).varint(run.tookMs);
-  writer.varint(ok).varint(changed).varint(failed).varint(skipped);
+  writer.fixed(encodeCounts(run.counts, firstCountMax));
   writer.list(run.outcomes, (to, { id, result, detail }) => to.text(id).byte(results.indexOf(result)).text(detail));
   return writer
     .byte(run.error === null ? 0 : 1)
@@ -88,8 +112,7 @@ function readRun(reader: Reader): Run {
   const head = { number: reader.varint(), trigger: reader.oneOf(triggers) };
   const of = { fingerprint: toHex(reader.fixed(fingerprintBytes)), policyVersion: reader.varint() };
   const when = { startedMs: reader.varint(), tookMs: upTo(reader, runLimits.tookMs) };
-  const count = (): number => upTo(reader, runLimits.resources);
-  const counts = { ok: count(), changed: count(), failed: count(), skipped: count() };
+  const counts = readCounts(reader, firstCountMax);
   const outcomes = reader.list(runLimits.outcomes, (from) => ({
     id: from.text(runLimits.idBytes),
     result: from.oneOf(results),

@@ -55,7 +55,8 @@ export const runLimits = {
   /** Size of a whole run. */
   bytes: 49_152,
   errorBytes: 1_000,
-  resources: 1_000,
+  /** Each count: the resources of a catalog, and as many jobs that have left it. */
+  resources: 40_000,
   /** Longest duration, ms. */
   tookMs: 604_800_000,
 } as const;

@@ -12,22 +12,29 @@ export function encodeUtf8(text: string): Uint8Array {
 }
 
 function encodeAny(text: string): Uint8Array {
-  const bytes: number[] = [];
-  for (const character of text) {
-    const point = character.codePointAt(0) ?? 0xfffd;
+  const bytes = new Uint8Array(3 * text.length);
+  let length = 0;
+  for (let at = 0; at < text.length; at++) {
+    const point = text.codePointAt(at) ?? 0xfffd;
     const code = point >= 0xd800 && point <= 0xdfff ? 0xfffd : point;
-    if (code < 0x80) bytes.push(code);
-    else if (code < 0x800) bytes.push(0xc0 | (code >> 6), tail(code));
-    else if (code < 0x10000) bytes.push(0xe0 | (code >> 12), tail(code >> 6), tail(code));
-    else bytes.push(0xf0 | (code >> 18), tail(code >> 12), tail(code >> 6), tail(code));
+    const tails = code < 0x80 ? 0 : code < 0x800 ? 1 : code < 0x10000 ? 2 : 3;
+    bytes[length++] = (leads[tails] ?? 0) | (code >> (6 * tails));
+    for (let left = tails - 1; left >= 0; left--) bytes[length++] = tail(code >> (6 * left));
+    if (tails === 3) at++;
   }
-  return Uint8Array.from(bytes);
+  return bytes.slice(0, length);
 }
+
+/** The high bits of a first byte, by the number of bytes that follow it. */
+const leads = [0, 0xc0, 0xe0, 0xf0] as const;
 
 /** The text of well-formed UTF-8, or undefined. */
 export function decodeUtf8(bytes: Uint8Array): string | undefined {
   let at = plainPrefix(bytes);
   let text = plainText(bytes, at);
+  if (at === bytes.length) return text;
+  // A text that grows by single characters takes thirty times their memory.
+  const codes: number[] = [];
   while (at < bytes.length) {
     const first = bytes[at] ?? 0;
     const length = first < 0x80 ? 1 : first < 0xc2 ? 0 : first < 0xe0 ? 2 : first < 0xf0 ? 3 : first < 0xf5 ? 4 : 0;
@@ -39,10 +46,10 @@ export function decodeUtf8(bytes: Uint8Array): string | undefined {
       code = (code << 6) | (next & 0x3f);
     }
     if (isIllFormed(code, length)) return undefined;
-    text += String.fromCodePoint(code);
+    if (codes.push(code) === argumentsMax) text += String.fromCodePoint(...codes.splice(0));
     at += length;
   }
-  return text;
+  return text + String.fromCodePoint(...codes);
 }
 
 /** The length of the ASCII prefix. Nearly all text is ASCII and is converted at once. */

@@ -7,7 +7,7 @@ import { fromEnvelope, intoEnvelope, isEnvelope } from "./envelope.ts";
 import type { Codec } from "./fields.ts";
 import { listOf, record, textOf } from "./fields.ts";
 import type { Crate, Policy, PolicyLine, SourceFile, Variables } from "./policy.ts";
-import { policyLimits } from "./policy.ts";
+import { composedLevel, policyLimits } from "./policy.ts";
 import { resource } from "./resource-codec.ts";
 import type { Resource } from "./resource.ts";
 import { resourceLimits } from "./resource.ts";
@@ -23,7 +23,7 @@ const resources = listOf(resource, resourceLimits.resources);
 const crate = record<Crate>({ name: text, variables, resources });
 const line = record<PolicyLine>({ match: text, crates: listOf(text, policyLimits.crates), variables });
 const source = record<SourceFile>({ path: text, text: textOf(policyLimits.bytes) });
-const policy = record<Policy>({
+const policy = record<Omit<Policy, "minLevel">>({
   lines: listOf(line, policyLimits.lines),
   crates: listOf(crate, policyLimits.crates),
   sources: listOf(source, policyLimits.sources),
@@ -35,8 +35,13 @@ export function levelOf(catalog: readonly Resource[]): number {
 }
 
 /** The level that a bolt needs for a policy. */
-export function policyLevel({ crates }: Pick<Policy, "crates">): number {
-  return crates.reduce((highest, one) => Math.max(highest, levelOf(one.resources)), 1);
+export function policyLevel({ crates, minLevel = 1 }: Pick<Policy, "crates" | "minLevel">): number {
+  return crates.reduce((highest, one) => Math.max(highest, levelOf(one.resources)), minLevel);
+}
+
+/** The policy, marked so that no bolt below `composedLevel` serves it. */
+export function asComposed(value: Policy): Policy {
+  return policyLevel(value) < composedLevel ? { ...value, minLevel: composedLevel } : value;
 }
 
 export function encodePolicy(value: Policy): Uint8Array {
@@ -51,7 +56,8 @@ export function decodePolicy(bytes: Uint8Array): Policy | Malformed {
   if (!isEnvelope(read)) return policyLevel(read) === 1 ? read : new Malformed("a newer policy without its envelope");
   return decoding(() => {
     const { body, level } = fromEnvelope(read);
-    const inside = readOrThrow(decode(policy, body, policyLimits.bytes));
+    const plain = readOrThrow(decode(policy, body, policyLimits.bytes));
+    const inside = level === composedLevel ? asComposed(plain) : plain;
     const isWhole = level > 1 && level === policyLevel(inside) && !isEnvelope(inside);
     if (isWhole && equalBytes(encode(policy, intoEnvelope(body, level)), bytes)) return inside;
     throw new Malformed("an envelope that does not fit its policy");

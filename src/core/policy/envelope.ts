@@ -46,7 +46,8 @@ const chunk = 8_192;
 
 function latin1Of(bytes: Uint8Array): string {
   let text = "";
-  for (let at = 0; at < bytes.length; at += chunk) text += String.fromCharCode(...bytes.subarray(at, at + chunk));
+  for (let at = 0; at < bytes.length; at += chunk)
+    text += Reflect.apply(String.fromCharCode, String, bytes.subarray(at, at + chunk));
   return text;
 }
 

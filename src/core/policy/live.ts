@@ -15,9 +15,10 @@ import { fillAll, fillText } from "./fill.ts";
 import { sortResources } from "./order.ts";
 import type { SortResult } from "./order.ts";
 import type { Policy, PolicyLine, Variables } from "./policy.ts";
-import { policyLimits } from "./policy.ts";
+import { composedLevel, firstLimits, policyLimits } from "./policy.ts";
 import type { Resource } from "./resource.ts";
 import { sourcesIn } from "./file-source.ts";
+import { excessOf } from "./weight.ts";
 
 /** The resources for one machine. */
 export interface Catalog {
@@ -43,12 +44,14 @@ export class LivePolicy {
   /** The POLICY row that published it; null on a standalone server. */
   readonly row: RowId | null;
   readonly policy: Policy;
-  /** The highest level of any catalog in it. */
+  /** The level that a bolt needs; that of no catalog in it is higher. */
   readonly level: number;
   #bytes: Uint8Array | undefined;
   readonly #table: PatternTable<PolicyLine>;
   readonly #fingerprints = new Map<PolicyLine, string>();
   readonly #levels = new Map<PolicyLine, number>();
+  /** The lines whose catalogs may be too large for older agents. */
+  #largeLines: ReadonlySet<PolicyLine | undefined> | undefined;
   /** A cache; the oldest entry is dropped first. */
   readonly #catalogs = new Map<PolicyLine, Catalog>();
   #catalogBytes = 0;
@@ -102,7 +105,7 @@ export class LivePolicy {
     if (this.level === 1) return 1;
     const line = this.#table.find(hostname)?.owner;
     if (line === undefined) return 1;
-    const level = this.#levels.get(line) ?? lineLevel(this.policy, line);
+    const level = this.#levels.get(line) ?? Math.max(lineLevel(this.policy, line), this.#levelBySize(line));
     this.#levels.set(line, level);
     return level;
   }
@@ -113,6 +116,19 @@ export class LivePolicy {
       this.policy.crates.map(({ name, resources }) => [name, new Set(sourcesIn(resources).map((one) => one.digest))]),
     ));
     return this.#table.find(hostname)?.owner.crates.some((name) => digests.get(name)?.has(digest)) === true;
+  }
+
+  /** The first line that matches a hostname. */
+  lineFor(hostname: Hostname): PolicyLine | undefined {
+    return this.#table.find(hostname)?.owner;
+  }
+
+  #levelBySize(line: PolicyLine): number {
+    const { policy } = this;
+    this.#largeLines ??= new Set(
+      excessOf(policy, firstLimits).flatMap(({ type, at }) => (type === "line" ? [policy.lines[at]] : [])),
+    );
+    return this.#largeLines.has(line) ? composedLevel : 1;
   }
 
   #makeCatalog(line: PolicyLine): Catalog {
@@ -161,6 +177,7 @@ export function lineResources({ crates }: Policy, line: PolicyLine): SortResult 
   return sortResources(resources);
 }
 
-function fillResource(resource: Resource, values: ReadonlyMap<string, Variables[number][1]>): Resource {
+/** A resource with the values of its crate and line. */
+export function fillResource(resource: Resource, values: ReadonlyMap<string, Variables[number][1]>): Resource {
   return fillAll(resource, (text) => fillText(text, (name) => values.get(name)));
 }

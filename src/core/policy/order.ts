@@ -1,18 +1,25 @@
 /**
  * The order in which resources are applied: dependencies before a resource, notified resources after it, otherwise as
- * written (PO-4).
+ * written (PO-4). Declarations of one resource are merged first.
  */
+import { mergeResources } from "./merge.ts";
 import type { Resource } from "./resource.ts";
 import { resourceId } from "./resource.ts";
 
 export type SortResult =
   | { readonly ok: true; readonly resources: readonly Resource[] }
   | { readonly ok: false; readonly type: "unknown"; readonly from: string; readonly id: string }
+  /** Two declarations contradict each other. */
   | { readonly ok: false; readonly type: "twice"; readonly id: string }
   /** The ids of a cycle, with the first one repeated at the end. */
   | { readonly ok: false; readonly type: "cycle"; readonly cycle: readonly string[] };
 
 export function sortResources(resources: readonly Resource[]): SortResult {
+  const sorted = sortDistinct(resources);
+  return !sorted.ok && sorted.type === "twice" ? sortDistinct(mergeResources(resources)) : sorted;
+}
+
+function sortDistinct(resources: readonly Resource[]): SortResult {
   const byId = new Map<string, Resource>();
   for (const resource of resources) {
     const id = resourceId(resource);
@@ -35,6 +42,7 @@ function sortTopologically(
   before: ReadonlyMap<string, readonly string[]>,
 ): SortResult {
   const done = new Set<string>();
+  const entered = new Set<string>();
   const resources: Resource[] = [];
   for (const start of byId.keys()) {
     const path: { readonly id: string; at: number }[] = done.has(start) ? [] : [{ id: start, at: 0 }];
@@ -48,8 +56,9 @@ function sortTopologically(
         continue;
       }
       if (done.has(next)) continue;
-      const first = path.findIndex(({ id }) => id === next);
+      const first = next === start || entered.has(next) ? path.findIndex(({ id }) => id === next) : -1;
       if (first >= 0) return { ok: false, type: "cycle", cycle: [...path.slice(first).map(({ id }) => id), next] };
+      entered.add(next);
       path.push({ id: next, at: 0 });
     }
   }

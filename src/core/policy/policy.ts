@@ -34,17 +34,28 @@ export interface Policy {
   readonly lines: readonly PolicyLine[];
   readonly crates: readonly Crate[];
   readonly sources: readonly SourceFile[];
+  /** The level that a bolt needs, where that is more than its resources say: see `composedLevel`. */
+  readonly minLevel?: number;
 }
 
 export const policyLimits = {
-  lines: 10_000,
+  lines: 100_000,
   crates: 1_000,
-  sources: 1_100,
+  sources: 2_100,
   variables: 256,
   /** Size of a whole policy. */
-  bytes: 4_194_304,
+  bytes: 16_777_216,
   /** Size of one catalog. */
-  catalogBytes: 1_048_576,
+  catalogBytes: 4_194_304,
   /** Size of all cached catalogs of a bolt. */
   heldCatalogBytes: 16_777_216,
 } as const;
+
+/**
+ * The level from which bolts merge declarations and know envoys.d, agents remove jobs that have left, and both go
+ * beyond `firstLimits` (PO-21).
+ */
+export const composedLevel = 3;
+
+/** What bolts and agents below that level read. */
+export const firstLimits = { lines: 10_000, bytes: 4_194_304, catalogBytes: 1_048_576, resources: 1_000 } as const;

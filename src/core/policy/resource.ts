@@ -222,6 +222,6 @@ export const resourceLimits = {
   /** The highest uid or gid. */
   accountNumber: 4_294_967_294,
   /** Number of resources in one catalog. */
-  resources: 1_000,
+  resources: 20_000,
   timeoutS: 3_600,
 } as const;

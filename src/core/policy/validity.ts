@@ -3,7 +3,9 @@
  * must exist, paths must stay in their folder (PO-6, T42), and filled texts must not be too large for machines (PO-17).
  */
 import { parsePattern } from "../pattern/glob.ts";
+import { policyLevel } from "./codec.ts";
 import type { Policy } from "./policy.ts";
+import { composedLevel, firstLimits } from "./policy.ts";
 import { excessOf } from "./weight.ts";
 import type { Excess } from "./weight.ts";
 import { filesFault } from "./file-source.ts";
@@ -11,10 +13,11 @@ import { filesFault } from "./file-source.ts";
 /** Valid names of crates and their files. */
 export const crateName: RegExp = /^[a-z0-9][a-z0-9_-]{0,62}$/u;
 
-const cratePath = /^configcrates\/([a-z0-9][a-z0-9_-]{0,62})\.vgo$/u;
+const pathInFolder = /^(configcrates|envoys\.d)\/([a-z0-9][a-z0-9_-]{0,62})\.vgo$/u;
 
-/** The file of the lines, and the folder of the crates. */
+/** The file of the lines, the folder of further ones, and the folder of the crates. */
 export const linesPath = "envoys.vgo";
+export const linesFolder = "envoys.d";
 export const cratesFolder = "configcrates";
 
 /** The reason why a policy must not be served; null for a valid one. */
@@ -32,10 +35,10 @@ export function policyFault(policy: Policy): string | null {
   }
   const paths = new Set<string>();
   for (const { path } of sources) {
-    if ((path !== linesPath && !cratePath.test(path)) || paths.has(path)) return `${path} is no path of a policy`;
+    if ((path !== linesPath && !pathInFolder.test(path)) || paths.has(path)) return `${path} is no path of a policy`;
     paths.add(path);
   }
-  const [excess] = excessOf(policy);
+  const [excess] = policyLevel(policy) < composedLevel ? excessOf(policy, firstLimits) : excessOf(policy);
   return excess === undefined ? filesFault(policy) : excessText(excess, policy);
 }
 

@@ -33,11 +33,20 @@ interface Weight {
   readonly resources: number;
 }
 
+interface CatalogLimits {
+  readonly catalogBytes: number;
+  readonly resources: number;
+}
+const catalogLimits: CatalogLimits = { catalogBytes: policyLimits.catalogBytes, resources: resourceLimits.resources };
+
 /** Maximum growth of the encoded length of a text. */
 const lengthBytes = 2;
 
 /** All excesses, texts first; unknown crates are ignored. */
-export function excessOf({ lines, crates }: Pick<Policy, "lines" | "crates">): readonly Excess[] {
+export function excessOf(
+  { lines, crates }: Pick<Policy, "lines" | "crates">,
+  { catalogBytes, resources: most }: CatalogLimits = catalogLimits,
+): readonly Excess[] {
   const longest = longestValues([...crates, ...lines]);
   const excess: Excess[] = [];
   const weights = new Map<string, Weight>();
@@ -49,8 +58,6 @@ export function excessOf({ lines, crates }: Pick<Policy, "lines" | "crates">): r
       bytes += weight?.bytes ?? 0;
       resources += weight?.resources ?? 0;
     }
-    const { catalogBytes } = policyLimits;
-    const most = resourceLimits.resources;
     if (resources > most) excess.push({ type: "line", at, what: "resources", count: resources, most });
     else if (bytes > catalogBytes) excess.push({ type: "line", at, what: "bytes", count: bytes, most: catalogBytes });
   }

@@ -2,6 +2,7 @@
 import type { BoltId, RowId } from "../kernel/id.ts";
 import type { Hostname } from "../pattern/hostname.ts";
 import type { PolicyDifference } from "../policy/difference.ts";
+import type { Leaving } from "../policy/leaving.ts";
 import type { ServedPolicy } from "./status.ts";
 
 /** A published version of the policy. */
@@ -34,6 +35,12 @@ export interface LeftBehind {
   readonly more: boolean;
   /** Names of bolts that did not answer. */
   readonly unknown: readonly string[];
+}
+
+/** What leaves the policy of machines. */
+export interface LeavingReport extends Leaving {
+  /** Names of bolts whose machines are not counted: they did not answer, and no copy of their fleet is held. */
+  readonly uncounted: readonly string[];
 }
 
 /** Agents that are older than their bolt, as they were last heard. */
@@ -78,6 +85,8 @@ export type PolicyAnswer =
       readonly behind?: LeftBehind;
       /** Versions whose files give way to those of this one, so that one cannot go back to them. */
       readonly displaced?: readonly number[];
+      /** Left out when nothing does. */
+      readonly leaving?: LeavingReport;
       readonly dryRun: boolean;
     } & PolicyDifference)
   /** The newest versions, oldest of them first; `older`: the number of earlier ones. */

@@ -6,6 +6,7 @@
 import type { BoltId, EnvoyId, RowId } from "../kernel/id.ts";
 import type { AgentReply } from "../fleet-model/agent.ts";
 import type { FleetKey, FleetRow } from "../fleet-model/fleet-row.ts";
+import type { FleetTree } from "../fleet-model/fleet-tree.ts";
 import type { Placement } from "../fleet-model/placement.ts";
 import type { Beacon, Counters, FleetHead, SignedBeacon } from "../protocol/fleet.ts";
 import type { Random } from "../kernel/random.ts";
@@ -83,6 +84,8 @@ export interface World {
   readonly license: LicenseView;
   /** The head of this bolt's fleet, for its beacons; brought up to date when read. */
   fleetHead(): FleetHead;
+  /** This bolt's own fleet, or the copy held here of another one's; null without one. */
+  fleetOf(bolt: BoltId): FleetTree | null;
   /** The envoys that match a key, a hostname or the beginning of one, in the copy held here of another bolt's fleet. */
   locationsFrom(by: BoltId, envoy: FleetKey | string): readonly EnvoyLocation[];
   /** The envoys here whose agents are older than this build, after so many. */

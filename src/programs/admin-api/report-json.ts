@@ -298,12 +298,29 @@ export type RunFailuresJson = {
   readonly more: boolean;
 };
 
+/** `count` different resources on `machines` machines; the 200 that most machines have are listed. */
+interface LeavingGroupJson {
+  readonly count: number;
+  readonly machines: number;
+  /** `removeWith`: the line of a crate that takes it away. */
+  readonly resources: readonly { readonly resource: string; readonly machines: number; readonly removeWith: string }[];
+}
+
 /** What a publish changes, or would. */
 export interface PublishedChangesJson {
   readonly changes: readonly ChangeJson[];
   readonly more: number;
   /** Versions whose files give way to those of this one, so that one cannot go back to them. */
   readonly displaced?: readonly number[];
+  /**
+   * What leaves the policy of machines, unless nothing does: what stays on them, and the cron jobs that go after an
+   * hour. `uncounted`: bolts whose machines are not known here.
+   */
+  readonly leaving?: {
+    readonly stays: LeavingGroupJson;
+    readonly jobs: LeavingGroupJson;
+    readonly uncounted: readonly string[];
+  };
   /**
    * Who is too old to read the policy, and keeps the one before; `unknown`: bolts that did not answer. Only of a policy
    * that uses something new.

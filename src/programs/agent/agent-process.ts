@@ -80,9 +80,11 @@ export class AgentProcess {
   #applying: Promise<void> | null = null;
   #isStopped = false;
   #hasSent = false;
+  #policy: SavedWork["policy"];
 
   constructor(options: AgentProcessOptions) {
     this.#options = options;
+    this.#policy = options.boot.work?.policy ?? null;
     this.#driver = new AgentDriver(options.boot, options.signer, this.#ports());
   }
 
@@ -103,6 +105,11 @@ export class AgentProcess {
 
   isSettled(): boolean {
     return this.#driver.isSettled();
+  }
+
+  /** Whether its bolt has said that no line of the policy matches this machine. */
+  hasLostPolicy(): boolean {
+    return this.#policy?.catalog === null;
   }
 
   saved(): SavedEnrollment | null {
@@ -132,7 +139,10 @@ export class AgentProcess {
       now: () => host.now(),
       send: (endpoint, request) => this.#send(endpoint, request),
       saveEnrollment: (place) => this.#savePlace(place),
-      saveWork: (work) => host.saveWork(work),
+      saveWork: (work) => {
+        this.#policy = work.policy;
+        host.saveWork(work);
+      },
       saveUnfinished: (count) => this.#saveUnfinished(count),
       apply: (options) => this.#apply(options),
       onPolicyRefused: (refused) => this.#onPolicyRefused(refused),

@@ -13,10 +13,31 @@ const cutMark = "...";
 export class ApplyReport {
   readonly #counts: Record<ResourceResult, number> = { ok: 0, changed: 0, failed: 0, skipped: 0 };
   readonly #outcomes: ResourceOutcome[] = [];
+  readonly #places = new Map<string, number>();
 
   add(id: string, result: ResourceResult, detail: string): void {
     this.#counts[result]++;
-    if (result !== "ok") this.#outcomes.push({ id: cutBytes(id, runLimits.idBytes), result, detail });
+    if (result === "ok") return;
+    this.#places.set(id, this.#outcomes.length);
+    this.#outcomes.push({ id: cutBytes(id, runLimits.idBytes), result, detail });
+  }
+
+  /** Turns a resource that was ok or changed into a failure. */
+  fail(id: string, detail: string): void {
+    const at = this.#places.get(id) ?? this.#outcomes.length;
+    const was = this.#outcomes[at]?.result ?? "ok";
+    if (was === "failed" || was === "skipped") return;
+    this.#counts[was]--;
+    this.#counts.failed++;
+    this.#places.set(id, at);
+    this.#outcomes[at] = { id: cutBytes(id, runLimits.idBytes), result: "failed", detail };
+  }
+
+  /** Adds to what is told of a change. */
+  remark(id: string, text: string): void {
+    const at = this.#places.get(id) ?? this.#outcomes.length;
+    const outcome = this.#outcomes[at];
+    if (outcome?.result === "changed") this.#outcomes[at] = { ...outcome, detail: `${outcome.detail}; ${text}` };
   }
 
   counts(): RunCounts {

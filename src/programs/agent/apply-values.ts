@@ -8,7 +8,7 @@ import { foldersFirst } from "./resources/folder-order.ts";
 
 /**
  * The resources as they are applied. Throws `Refused` when a name has no value (VARIABLE_UNKNOWN) or the order does not
- * hold (CATALOG_BAD), which also happens when values make two resources one.
+ * hold (CATALOG_BAD), which also happens when values make one of two resources that disagree.
  */
 export function fillCatalog(
   resources: readonly Resource[],
@@ -29,7 +29,7 @@ export function fillCatalog(
   if (ordered.ok) return foldersFirst(ordered.resources);
   const why = {
     unknown: "names a resource that it lacks",
-    twice: "has a resource twice",
+    twice: "says two different things of one resource",
     cycle: "goes round in a ring",
   };
   const value = ordered.type === "cycle" ? ordered.cycle.join(" -> ") : ordered.id;

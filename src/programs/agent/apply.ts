@@ -2,8 +2,9 @@
  * Brings a machine to the state that its catalog describes: the engine of `vigo`. Start here, then
  * resources/context.ts.
  *
- *   fill in the machine's own variables -> for each resource, in order:
+ *   fill in the machine's own variables -> remove cron jobs that left long ago -> for each resource, in order:
  *     a dependency failed or was skipped  -> skipped
+ *     another resource would undo it      -> failed; nothing is touched (undoing.ts)
  *     a dry run                           -> dry-run/forecast.ts; nothing is touched
  *     check -> as wanted                  -> ok
  *           -> differs                    -> save its notifications as pending -> change it -> changed
@@ -21,6 +22,10 @@ import { resourceId } from "../../core/policy/resource.ts";
 import { ApplyReport, cutBytes } from "./apply-report.ts";
 import { fillCatalog } from "./apply-values.ts";
 import { Forecast } from "./dry-run/forecast.ts";
+import { sweepJobs } from "./left-jobs.ts";
+import type { JobOptions } from "./left-jobs.ts";
+import { Undoing } from "./undoing.ts";
+import type { UndoingOptions } from "./undoing.ts";
 import { Accounts } from "./resources/accounts.ts";
 import { Apt } from "./resources/apt.ts";
 import { LongJob, StillRunning } from "./resources/program-result.ts";
@@ -36,7 +41,7 @@ import { SourceCache } from "./resources/source-cache.ts";
 import type { Download } from "./resources/source-cache.ts";
 import { sourcesIn } from "../../core/policy/file-source.ts";
 
-export interface ApplyOptions {
+export interface ApplyOptions extends Pick<JobOptions, "uptime"> {
   /** The folder that stands for `/`; null: the whole machine. */
   readonly root: string | null;
   /** The folder of the agent's own state (RS-20). */
@@ -56,6 +61,8 @@ export interface ApplyOptions {
   readonly defer: (step: DeferredStep) => void;
   /** Fetches the files that resources name by `source`; a dry run fetches none. */
   readonly download?: Download;
+  /** Without it nothing looks for resources that undo each other. */
+  readonly undoing?: UndoingOptions;
   /** Runs programs; those of this machine unless given. */
   readonly run?: RunProgram;
   /** Called after each resource, with details that are not cut to the size of a run. */
@@ -71,6 +78,8 @@ export type ApplyResult = Pick<AppliedRun, "counts" | "outcomes" | "error">;
 interface Verdict {
   readonly result: DryRunResult;
   readonly detail: string;
+  /** Left as a whole run would leave it, so what depends on it goes on. */
+  readonly isHeld?: true;
 }
 
 /** Applies the resources of a catalog, or previews the changes in a dry run. One at a time in a process. */
@@ -81,6 +90,10 @@ export async function apply(resources: readonly Resource[], options: ApplyOption
     const tree = FileTree.open(options.root, options.stateFolder);
     const ordered = fillCatalog(resources, options.values);
     const run = new ApplyRun(options, tree, refreshes, ordered);
+    for (const { id, result, detail } of sweepJobs(ordered, options)) {
+      report.add(id, result, detail);
+      options.onResult?.(id, result, detail);
+    }
     for (const resource of ordered) {
       const id = resourceId(resource);
       const { result, detail } = await run.apply(id, resource);
@@ -89,6 +102,7 @@ export async function apply(resources: readonly Resource[], options: ApplyOption
       // A long catalog must not block the rest of this process.
       await setImmediate();
     }
+    run.finish(report);
     refreshes.keepOnly(ordered.map(resourceId));
     return { counts: report.counts(), outcomes: report.outcomes(), error: null };
   } catch (caught) {
@@ -103,6 +117,7 @@ class ApplyRun {
   readonly #ctx: ResourceContext;
   readonly #forecast: Forecast | null;
   readonly #results = new Map<string, DryRunResult>();
+  readonly #undoing: Undoing | null;
 
   constructor(options: ApplyOptions, tree: FileTree, refreshes: PendingRefreshes, catalog: readonly Resource[]) {
     this.#options = options;
@@ -113,12 +128,21 @@ class ApplyRun {
     const sources = { cache, download: options.dryRun ? null : (options.download ?? null) };
     this.#ctx = { tree, run, accounts: new Accounts(run), apt: new Apt(run), catalog, sources };
     this.#forecast = options.dryRun ? new Forecast(this.#ctx, refreshes, options.isRemote === true) : null;
+    this.#undoing = options.undoing === undefined ? null : new Undoing(options.undoing, this.#ctx);
+  }
+
+  finish(report: ApplyReport): void {
+    // Programs that were cut off say nothing about what holds.
+    if (this.#options.dryRun || this.#options.cancel?.aborted === true) return;
+    this.#refreshes.add(this.#undoing?.finish(report) ?? []);
   }
 
   async apply(id: string, resource: Resource): Promise<Verdict> {
-    const verdict =
-      this.#skipped(resource) ?? (await (this.#forecast?.foresee(id, resource) ?? this.#try(id, resource)));
-    this.#results.set(id, verdict.result);
+    const verdict: Verdict =
+      this.#skipped(resource) ??
+      (await this.#held(id)) ??
+      (await (this.#forecast?.foresee(id, this.#muted(id, resource)) ?? this.#try(id, resource)));
+    this.#results.set(id, verdict.isHeld === true ? "ok" : verdict.result);
     return verdict;
   }
 
@@ -130,6 +154,11 @@ class ApplyRun {
       if (result === "skipped") return { result: "skipped", detail: `depends on ${id}, which was skipped` };
     }
     return null;
+  }
+
+  async #held(id: string): Promise<Verdict | null> {
+    const detail = (await this.#undoing?.hold(id)) ?? null;
+    return detail === null ? null : { result: "failed", detail, isHeld: true };
   }
 
   async #try(id: string, resource: Resource): Promise<Verdict> {
@@ -151,9 +180,9 @@ class ApplyRun {
     resource: Resource,
     { summary, apply: change, deferred, finalSummary }: CheckResult & { type: "differs" },
   ): Promise<Verdict> {
-    const added = this.#refreshes.add(resource.notify);
+    const added = this.#refreshes.add(this.#muted(id, resource).notify);
     try {
-      await change();
+      await (this.#undoing === null ? change() : this.#undoing.watch(id, change));
     } catch (caught) {
       if (caught instanceof LongJob) this.#refreshes.remove(id);
       // Its notifications stay pending: the next run finds it changed.
@@ -167,6 +196,11 @@ class ApplyRun {
     if (deferred === undefined) this.#refreshes.remove(id);
     else this.#options.defer(() => this.#runDeferred(id, deferred));
     return { result: "changed", detail: finalSummary?.() ?? summary };
+  }
+
+  /** The resource without its notifications, while another one keeps undoing it. */
+  #muted(id: string, resource: Resource): Resource {
+    return this.#undoing?.withholds(id, resource.notify) === true ? { ...resource, notify: [] } : resource;
   }
 
   /** The pending refresh is removed first, or the next process would repeat it. */

@@ -48,6 +48,7 @@ export async function runCatalog(machine: Machine, options: CatalogRunOptions): 
           stateFolder: machine.stateFolder,
           values: { "envoy.hostname": machine.hostname, "envoy.os": platform(), "envoy.arch": arch() },
           refreshes: refreshesInFile(machine.refreshesFile),
+          undoing: { stateFolder: machine.stateFolder, fingerprint: catalog.fingerprint, isRetry: trigger === "push" },
         });
   const tookMs = Math.min(runLimits.tookMs, Math.round(performance.now() - startedAt));
   return { trigger, fingerprint: catalog.fingerprint, policyVersion: version, startedMs, tookMs, ...result };

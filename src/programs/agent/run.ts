@@ -16,6 +16,7 @@ import type { RunningAgent, AgentOptions } from "./running-agent.ts";
 import { runCatalog } from "./catalog-run.ts";
 import type { Machine } from "./catalog-run.ts";
 import { ContactRecorder, observeConnections } from "./contact.ts";
+import { sweepJobs } from "./left-jobs.ts";
 import { refusalOf, refusalLine } from "./resources/resource-refusal.ts";
 import type { StateDir } from "./state-dir.ts";
 
@@ -77,6 +78,7 @@ async function runUntilStopped(options: RunOptions, machine: Machine, log: Log):
       if (reply !== null) contact.onReply((progress.reply = reply));
       progress.isServed ||= reply?.type === "same" || reply?.type === "policy";
       if (!agent.process.isSettled()) return;
+      if (agent.process.hasLostPolicy()) sweepWithoutPolicy(machine, log);
       const steps = deferred.splice(0);
       if (steps.length > 0) void runDeferred(steps, log).then(() => options.once && end(null));
       else if (options.once) end(null);
@@ -93,6 +95,14 @@ async function runUntilStopped(options: RunOptions, machine: Machine, log: Log):
   log.info("stopped");
   if (!options.once) return exitCodes.done;
   return options.state.loadRefusedPolicy() === null ? exitOf(progress) : exitCodes.failed;
+}
+
+/** A machine without a policy has no runs, and its jobs go all the same (RS-64). */
+function sweepWithoutPolicy(machine: Machine, log: Log): void {
+  for (const { id, result, detail } of sweepJobs([], { ...machine, dryRun: false })) {
+    if (result === "failed") log.warn("failed", { resource: id, why: detail });
+    else log.info(detail, { resource: id });
+  }
 }
 
 /** The agent goes on until systemd sends the signal. */

@@ -11,6 +11,7 @@ import type { Problem } from "../../adapters/yaml/problem.ts";
 import { problemText, summaryOfProblems } from "../../adapters/yaml/problem.ts";
 import { compareText } from "../../core/kernel/collections.ts";
 import { wallText } from "../../core/kernel/time.ts";
+import { cratesFolder, linesFolder } from "../../core/policy/validity.ts";
 import type { AnswerJson } from "../admin-api/answer-json.ts";
 import type { VerbInput } from "../admin-api/verbs.ts";
 import type { MutationOptions } from "./actions.ts";
@@ -91,6 +92,7 @@ async function publishWithPreview(
     const planned = answerOf(await ask(true), "published");
     if (isDryRun) return showPublished(session, planned, true);
     for (const [what, name] of changesOf(planned)) session.note(`  ${what} ${name}`);
+    for (const [what, text] of leavingOf(planned)) session.note(`  ${what}: ${text}`);
     const changes = countText(planned.changes.length + planned.more, "change");
     const question = [
       `${changes}.`,
@@ -125,12 +127,32 @@ export function lackText({ files, first, why }: NonNullable<Version["lacks"]>): 
   return `this bolt lacks ${first}${others}: ${why ?? "it is still fetching"}`;
 }
 
+/** What leaves the policy, and what becomes of it. */
+function leavingOf({ leaving }: Pick<Published, "leaving">): readonly HeadingLine[] {
+  if (leaving === undefined) return [];
+  const { stays, jobs, uncounted } = leaving;
+  const on = ({ machines }: { readonly machines: number }): string => `on ${countText(machines, "machine")}`;
+  const sum = (group: typeof stays, noun: string): string => {
+    const hidden = group.count - group.resources.length;
+    return `${countText(group.count, noun)} ${on(group)}${hidden === 0 ? "" : ` (${hidden} not shown)`}`;
+  };
+  const lines: HeadingLine[] = [];
+  if (stays.count > 0) lines.push(["no longer managed", sum(stays, "resource")]);
+  for (const one of stays.resources)
+    lines.push(["stays", `${one.resource} ${on(one)}; to take it away: ${one.removeWith}`]);
+  if (jobs.count > 0) lines.push(["removed in an hour", `${sum(jobs, "cron job")}, unless back in the policy by then`]);
+  for (const one of jobs.resources) lines.push(["goes", `${one.resource} ${on(one)}; at once: ${one.removeWith}`]);
+  if (uncounted.length > 0)
+    lines.push(["not counted", `the machines of ${uncounted.join(", ")}, which did not answer`]);
+  return lines;
+}
+
 const capital = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 
 const reaches = "This reaches every machine of the fleet";
 
 function showPublished(session: Session, published: Published, isDryRun: boolean): void {
-  const { version, row, tree, isNew, unseen, behind, displaced, changes, more } = published;
+  const { version, row, tree, isNew, unseen, behind, displaced, leaving, changes, more } = published;
   showOutcome(session, {
     isDryRun,
     would: isNew ? `publish version ${version}` : `publish nothing: version ${version} says the same and is live`,
@@ -142,6 +164,7 @@ function showPublished(session: Session, published: Published, isDryRun: boolean
       ["tree", shortId(tree)],
       ...(row === null ? [] : [["row", shortId(row)] as const]),
       ...changesOf(published),
+      ...leavingOf(published),
       ...behindOf(published),
       ...displacedOf(published),
     ],
@@ -155,6 +178,7 @@ function showPublished(session: Session, published: Published, isDryRun: boolean
       ...(displaced === undefined ? {} : { displaced }),
       changes,
       more,
+      ...(leaving === undefined ? {} : { leaving }),
     },
     name: String(version),
   });
@@ -289,7 +313,7 @@ function stacksAt(path: string, { workingFolder }: CliHost): string | null {
   if (isFolder(resolve(workingFolder, path))) return path;
   if (!path.endsWith(".vgo") || !existsSync(resolve(workingFolder, path))) return null;
   const folder = dirname(path);
-  return basename(resolve(workingFolder, folder)) === "configcrates" ? join(folder, "..") : folder;
+  return [cratesFolder, linesFolder].includes(basename(resolve(workingFolder, folder))) ? join(folder, "..") : folder;
 }
 
 /** A file or folder with all its problems. */

@@ -21,6 +21,7 @@ import type { PeerRequest } from "../../protocol/peer.ts";
 import type { CallId, CallOutcome, Fact, World } from "../context.ts";
 import type { PeerCaller, Room } from "../room.ts";
 import { failedWrite } from "../storage.ts";
+import { onCensusPage } from "./census.ts";
 import { compare, onComparedLoaded } from "./compare.ts";
 import { publishFirst, noteReplaced, onPage, fetchMissing, saveServedPolicy } from "./fetch.ts";
 import { onReader } from "./left-behind.ts";
@@ -58,6 +59,7 @@ export class PolicyPublishing implements Room<PolicyContinuation, PolicyState> {
       held: new Map(state.held),
       unservable: new Map(state.unservable),
       publishing: new Map(clonePlain(state.publishing)),
+      censuses: new Map(clonePlain(state.censuses)),
       readers: new Map(clonePlain(state.readers)),
       storing: new Set(state.storing),
       files: clonePlain(state.files),
@@ -75,6 +77,7 @@ export class PolicyPublishing implements Room<PolicyContinuation, PolicyState> {
       standaloneHistory: savedHistory(settings),
       isPublishingFirst: false,
       publishing: new Map(),
+      censuses: new Map(),
       readers: new Map(),
       fetch: null,
       fetches: 0,
@@ -165,6 +168,7 @@ export class PolicyPublishing implements Room<PolicyContinuation, PolicyState> {
       case "file":
       case "fetch":
       case "reader":
+      case "census":
       case "fetched":
       case "standalone":
       case "deleted":
@@ -195,6 +199,7 @@ export class PolicyPublishing implements Room<PolicyContinuation, PolicyState> {
       case "compare":
       case "fetch":
       case "reader":
+      case "census":
         throw new Bug(`unexpected write for ${continuation.type}`);
       default:
         return assertNever(continuation);
@@ -210,6 +215,10 @@ export class PolicyPublishing implements Room<PolicyContinuation, PolicyState> {
     if (continuation.type === "file") {
       onFilePart(this.#room.files, outcome, ctx);
       return this.#room.files.fetch === null ? this.#update(ctx) : undefined;
+    }
+    if (continuation.type === "census") {
+      const request = onCensusPage(this.#room, outcome, continuation, ctx);
+      return request === null ? undefined : publish(this.#room, continuation.call, request, ctx);
     }
     if (continuation.type === "reader") {
       const readers = onReader(this.#room, outcome, continuation, ctx);

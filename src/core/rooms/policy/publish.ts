@@ -3,6 +3,7 @@
  * with the new version (PO-10). A standalone server writes no row.
  *
  *   validated --uses something new--> all bolts are asked who reads it (left-behind.ts) --> as below
+ *             --may take something out--> they are asked for their machines (census.ts) --> as below
  *             --names files--> they are copied from stacks/ to the file store (FI-3) --> as below
  *             --dry run--> answered with the changes
  *             --else--> (membership writes the row) --on disk--> answered with the version     --failed--> refused
@@ -13,6 +14,7 @@ import type { Outcome, Refusal } from "../../kernel/refusal.ts";
 import { done, refused } from "../../kernel/refusal.ts";
 import { decodePolicy, policyLevel } from "../../policy/codec.ts";
 import { policyDifference } from "../../policy/difference.ts";
+import { mayLeave } from "../../policy/leaving.ts";
 import type { PolicyImage } from "../../policy/live.ts";
 import { LivePolicy, policyDigest } from "../../policy/live.ts";
 import type { Policy } from "../../policy/policy.ts";
@@ -25,6 +27,7 @@ import { nameOf } from "../../roster/names.ts";
 import { isStandalone } from "../../roster/view.ts";
 import type { CallId, World } from "../context.ts";
 import { whyNoWrites } from "../storage.ts";
+import { leavingReport, startCensus } from "./census.ts";
 import type { PolicyVersion } from "./history.ts";
 import { acceptedOf, historyOf, keptPolicies, nextVersion } from "./history.ts";
 import * as refusals from "./refusals.ts";
@@ -57,7 +60,9 @@ export function publish(
   const tree = policyDigest(bytes);
   const history = historyOf(world, room.standaloneHistory);
   const live = world.policy;
-  const difference = policyDifference(live?.policy ?? null, validated.value);
+  const isCounted = live !== null && mayLeave(live.policy, validated.value);
+  const census = isCounted ? (request.census ?? startCensus(room, call, request, ctx)) : undefined;
+  if (census === null) return;
   const newest = acceptedOf(world, history).at(-1);
   const isLive = live?.digest === tree && newest?.tree === tree;
   const isSeen = (one: string): boolean =>
@@ -78,6 +83,10 @@ export function publish(
     return ctx.file({ type: "import", files }, { type: "file", step: "imported", call });
   }
   const displaced = displacedBy(room, acceptedOf(world, history), files);
+  const difference = {
+    ...policyDifference(live?.policy ?? null, validated.value),
+    ...(live === null || census === undefined ? {} : leavingReport(census, live, validated.value, world)),
+  };
   if (isLive || dryRun) {
     const version = isLive ? live.version : nextVersion(history);
     const row = isLive ? live.row : null;
@@ -127,6 +136,7 @@ function validate(room: PolicyRoom, bytes: Uint8Array, world: World): Outcome<Po
   const limit = isStandaloneServer(world) ? 1 : publishingLimits.publishing;
   if (room.publishing.size + room.readers.size + room.files.importing.size >= limit)
     return refused(refusals.publishingBusy);
+  if (room.publishing.size + room.readers.size + room.censuses.size >= limit) return refused(refusals.publishingBusy);
   const policy = decodePolicy(bytes);
   if (policy instanceof Malformed) return refused(refusals.policyInvalid(policy.message));
   const why = policyFault(policy);

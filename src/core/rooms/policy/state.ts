@@ -1,8 +1,9 @@
 /** The state of the policy room, its continuations and its limits. */
 import type { BoltId } from "../../kernel/id.ts";
 import type { Micros } from "../../kernel/time.ts";
+import type { Hostname } from "../../pattern/hostname.ts";
 import type { PolicyDifference } from "../../policy/difference.ts";
-import type { LeftBehind, OldAgentsPage } from "../../protocol/policy.ts";
+import type { LeavingReport, LeftBehind, OldAgentsPage } from "../../protocol/policy.ts";
 import type { CallId, RoomContext } from "../context.ts";
 import type { PolicyVersion } from "./history.ts";
 import type { FileSource } from "../../policy/resource.ts";
@@ -23,7 +24,7 @@ export interface PolicyFetch {
 export interface PendingPublish {
   readonly tree: string;
   readonly length: number;
-  readonly difference: PolicyDifference;
+  readonly difference: PolicyDifference & { readonly leaving?: LeavingReport };
   readonly unseen: number | null;
   readonly behind: LeftBehind | null;
   readonly displaced: readonly number[];
@@ -38,6 +39,18 @@ export interface PublishRequest {
   readonly leaveBehind: boolean;
   /** The files that it names are in the file store by now. */
   readonly hasFiles?: true;
+  /** Once other bolts were asked for their machines. */
+  readonly census?: Census;
+}
+
+/** The machines that other bolts have named. */
+export interface Census {
+  /** Bolts that are not done. */
+  open: number;
+  /** Those that named all of theirs. */
+  readonly answered: Set<BoltId>;
+  /** Each with whether its agent removes jobs that have left. */
+  readonly machines: Map<Hostname, boolean>;
 }
 
 /** A publish that waits for what other bolts and their agents read. */
@@ -116,6 +129,7 @@ export interface PolicyState {
   /** The first POLICY row of a spanner founded here is being written. */
   readonly isPublishingFirst: boolean;
   readonly publishing: ReadonlyMap<CallId, PendingPublish>;
+  readonly censuses: ReadonlyMap<CallId, PublishRequest>;
   readonly readers: ReadonlyMap<CallId, PendingReaders>;
   readonly fetch: PolicyFetch | null;
   readonly fetches: number;
@@ -142,6 +156,7 @@ export type PolicyContinuation =
     }
   /** `from`: after how many of its old agents the page begins that it was asked for. */
   | { readonly type: "reader"; readonly call: CallId; readonly bolt: BoltId; readonly from: number }
+  | { readonly type: "census"; readonly call: CallId; readonly bolt: BoltId; readonly page: number }
   | ({ readonly type: "compare" } & Comparison)
   | { readonly type: "fetch"; readonly number: number }
   | { readonly type: "fetched"; readonly tree: string; readonly length: number }
@@ -169,6 +184,7 @@ export interface PolicyRoom {
   standaloneHistory: readonly PolicyVersion[];
   isPublishingFirst: boolean;
   readonly publishing: Map<CallId, PendingPublish>;
+  readonly censuses: Map<CallId, PublishRequest>;
   readonly readers: Map<CallId, PendingReaders>;
   fetch: PolicyFetch | null;
   fetches: number;

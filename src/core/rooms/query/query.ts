@@ -101,7 +101,7 @@ export class Query implements Room<QueryContinuation, QueryState> {
     });
   }
 
-  /** The replica of another bolt's fleet, for checkers; null without one. */
+  /** The replica of another bolt's fleet; null without one. */
   replicaOf(author: BoltId): FleetHistory | null {
     return this.#room.replicas.get(author)?.history ?? null;
   }

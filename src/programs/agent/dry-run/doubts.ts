@@ -5,7 +5,7 @@
 import { basename } from "node:path";
 import type { CommandResource, Resource } from "../../../core/policy/resource.ts";
 import { resourceId } from "../../../core/policy/resource.ts";
-import { foldersAbove } from "../resources/parent-folders.ts";
+import { foldersAbove } from "../../../core/policy/subject.ts";
 import type { PlannedTree } from "./planned-tree.ts";
 import { isConstant, pathsIn, readsOnlyNamed, wordsIn } from "./shell-text.ts";
 

@@ -12,7 +12,7 @@ import { MissingFolder, linksMax, requireInScope } from "../resources/file-tree.
 import type { EntryLocation, PlannedEntry } from "../resources/file-tree.ts";
 import { isExposed, linkScopeOf } from "../resources/link-scope.ts";
 import type { LinkScope } from "../resources/link-scope.ts";
-import { foldersAbove } from "../resources/parent-folders.ts";
+import { foldersAbove } from "../../../core/policy/subject.ts";
 
 interface Planned extends PlannedEntry {
   /** Why it may turn out otherwise; null: it is certain. */

@@ -1,6 +1,6 @@
 /** Users and groups come before what needs them, whatever the order of a policy (RS-47). */
 import type { GroupResource, Resource, UserResource } from "../../../core/policy/resource.ts";
-import { foldersAbove } from "./parent-folders.ts";
+import { foldersAbove } from "../../../core/policy/subject.ts";
 import { newHome } from "./user-home.ts";
 
 type Account = UserResource | GroupResource;

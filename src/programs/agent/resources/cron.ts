@@ -5,13 +5,14 @@
 import { resourceLimits } from "../../../core/policy/resource.ts";
 import type { CronResource, FileResource } from "../../../core/policy/resource.ts";
 import { isSchedule } from "../../../core/policy/schedule.ts";
+import { cronFolder, cronPath } from "../../../core/policy/subject.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { makeEntryFolder, statusOf } from "./entry.ts";
 import { checkAbsentFile, checkFile } from "./file.ts";
 import { MissingFolder } from "./file-tree.ts";
 import type { CheckResult, ResourceContext } from "./context.ts";
 
-const folder = "/etc/cron.d";
+export const jobName: RegExp = /^[A-Za-z0-9_-]{1,100}$/;
 const folderRights = { mode: 0o755, uid: null, gid: null } as const;
 
 export async function checkCron(resource: CronResource, ctx: ResourceContext): Promise<CheckResult> {
@@ -41,7 +42,7 @@ export async function checkCron(resource: CronResource, ctx: ResourceContext): P
       summary: "new job",
       preview: file.content.trimEnd(),
       leaves: [
-        ...[...new Set([caught.folder ?? folder, folder])].map(
+        ...[...new Set([caught.folder ?? cronFolder, cronFolder])].map(
           (made) => ({ kind: "directory", path: made, rights: folderRights }) as const,
         ),
         { kind: "file", path, rights: { ...folderRights, mode: 0o644 }, bytes: Buffer.from(file.content) },
@@ -51,17 +52,17 @@ export async function checkCron(resource: CronResource, ctx: ResourceContext): P
   }
 }
 
-/** The file of a job. Cron ignores file names with dots, so none has one. */
-export function cronPath({ name }: Pick<CronResource, "name">): string {
-  return `${folder}/vigo-${name}`;
+/** The first line of a job's file. */
+export function cronHeading({ name }: Pick<CronResource, "name">): string {
+  return `# Kept by vigo (cron ${name}); changes made here are undone.\n`;
 }
 
 function cronText({ name, schedule, user, command }: CronResource): string {
-  return `# Kept by vigo (cron ${name}); changes made here are undone.\n${schedule} ${user} ${command}\n`;
+  return `${cronHeading({ name })}${schedule} ${user} ${command}\n`;
 }
 
 async function makeWithFolder(file: FileResource, ctx: ResourceContext): Promise<void> {
-  for (const path of ["/etc", folder]) {
+  for (const path of ["/etc", cronFolder]) {
     ctx.tree.within(path, (location) => {
       if (statusOf(location) === null) makeEntryFolder(location, folderRights);
     });
@@ -72,7 +73,7 @@ async function makeWithFolder(file: FileResource, ctx: ResourceContext): Promise
 
 function requireJob({ name, schedule, user, command, ensure }: CronResource): void {
   const refusal = (message: string, value: string): Refused => new Refused({ code: "CRON_BAD", message, value });
-  if (!/^[A-Za-z0-9_-]{1,100}$/.test(name)) {
+  if (!jobName.test(name)) {
     throw refusal("The name of a job holds letters, digits, `_` and `-` only, or cron would pass over it.", name);
   }
   if (ensure === "absent") return;

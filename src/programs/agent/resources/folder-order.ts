@@ -5,8 +5,8 @@
 import { resolve } from "node:path/posix";
 import type { Resource } from "../../../core/policy/resource.ts";
 import { resourceId } from "../../../core/policy/resource.ts";
+import { foldersAbove } from "../../../core/policy/subject.ts";
 import { accountsNeeded } from "./account-order.ts";
-import { foldersAbove } from "./parent-folders.ts";
 
 type Entry = Extract<Resource, { readonly path: string }>;
 /** The ids of the resources that come before the one with this id. */

@@ -2,16 +2,13 @@
  * The part of a file that a line belongs to (RS-32, RS-33). What stands elsewhere is not looked at, since the same
  * words may mean something else in another section.
  */
-import { isIPv6 } from "node:net";
 import type { LineResource, Resource } from "../../../core/policy/resource.ts";
+import { beginsWith } from "../../../adapters/os/line-beginning.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { likelyPlace, sectionPart } from "./line-section.ts";
 import type { LinePart } from "./line-section.ts";
 import { inBytes } from "./text-lines.ts";
 import type { TextLine } from "./text-lines.ts";
-
-/** Characters that end a word; before any other one it goes on, as in a path, a hostname or a pattern. */
-const wordEnds = "\t\v\f\r =,;\"'()[]{}<>|&#";
 
 /** Where a line at the end would not do what it says. */
 interface Ending {
@@ -101,17 +98,6 @@ function isLineOf(resource: Resource, path: string): boolean {
 
 function textsOf(resources: readonly LineResource[]): ReadonlySet<string> {
   return new Set(resources.map(({ line }) => inBytes(line)));
-}
-
-/**
- * A test whether a line begins with these words: `10.0.0.1` does not match 10.0.0.10, nor `web` web-backup. A beginning
- * that ends in no letter or digit, such as `port=` or `server-`, matches any continuation.
- */
-function beginsWith(beginning: string): (text: string) => boolean {
-  if (!/[A-Za-z0-9\x80-\xff]$/.test(beginning)) return (text) => text.startsWith(beginning);
-  // A colon ends a name, as in /etc/passwd, but an IPv6 address goes on with it.
-  const ends = isIPv6(/[\w:.]*$/.exec(beginning)?.[0] ?? "") ? wordEnds : `${wordEnds}:`;
-  return (text) => text.startsWith(beginning) && ends.includes(text.charAt(beginning.length));
 }
 
 /** The whole file, or what stands above the lines that are not for everybody. */

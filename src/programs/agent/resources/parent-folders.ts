@@ -6,6 +6,7 @@
  *   - when another resource is to make them: with other rights, by a command, or not at all.
  */
 import type { Resource } from "../../../core/policy/resource.ts";
+import { foldersAbove } from "../../../core/policy/subject.ts";
 import type { ResourceContext } from "./context.ts";
 import { makeEntryFolder, statusOf } from "./entry.ts";
 import { MissingFolder } from "./file-tree.ts";
@@ -35,12 +36,6 @@ export function makeParents(folders: readonly string[], ctx: ResourceContext): v
       if (statusOf(location) === null) makeEntryFolder(location, parentRights);
     });
   }
-}
-
-/** All folders on the way to a path, from the top down. */
-export function foldersAbove(path: string): readonly string[] {
-  const names = path.split("/").slice(1, -1);
-  return names.map((_name, at) => `/${names.slice(0, at + 1).join("/")}`);
 }
 
 function makes(resource: Resource, folder: string): boolean {

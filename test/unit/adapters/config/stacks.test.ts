@@ -2,7 +2,7 @@
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { loadCrate, lineKey } from "../../../../src/adapters/config/stacks-check.ts";
+import { lineKey } from "../../../../src/adapters/config/stacks-check.ts";
 import { readStacksFolder } from "../../../../src/adapters/config/stacks-folder.ts";
 import { crateJsonSchema, envoysJsonSchema, resourceForms } from "../../../../src/adapters/config/stacks-schema.ts";
 import { readStacks } from "../../../../src/adapters/config/stacks.ts";
@@ -12,7 +12,6 @@ import type { PolicyLine } from "../../../../src/core/policy/policy.ts";
 import { LivePolicy } from "../../../../src/core/policy/live.ts";
 import { policyFault } from "../../../../src/core/policy/validity.ts";
 import { problemText } from "../../../../src/adapters/yaml/problem.ts";
-import { a as an } from "../../../support/apply-catalog.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
 
 type Files = Readonly<Record<string, string>>;
@@ -165,7 +164,7 @@ test("CO-22 what leads nowhere, is there twice, waits for itself or has no value
     expect.stringMatching(/a\.vgo:2:5 .*Two braces begin a variable/u),
     expect.stringMatching(/a\.vgo:2:5 .*no value.*Did you mean name\?.*\{\{ nme \}\}/u),
     expect.stringMatching(/a\.vgo:2:\d+ .*resources\[0\]\.depends_on\[0\]: .*Did you mean file \/etc\/b\?/u),
-    expect.stringMatching(/b\.vgo:2:5 .*twice, the first time in the crate a/u),
+    expect.stringMatching(/b\.vgo:2:5 .*contradicts .*a\.vgo:2:5/u),
   ]);
   const ring = [
     "resources:",
@@ -188,25 +187,20 @@ test("PO-17 T47 what variables would make too much of is told where it stands, a
   const envoys = `- match: "*"\n  crates: [a]\n  variables: {v: "${value}"}\n`;
   expect(problemsOf({ envoys, a })).toEqual([
     expect.stringMatching(/configcrates\/a\.vgo:3:5 CONFIG_INVALID .*up to 120000000 bytes.*at most 262144 are sent/u),
-    expect.stringMatching(/envoys\.vgo:2:11 CONFIG_INVALID .*up to 1200\d+ bytes by this line.*at most 1048576/u),
+    expect.stringMatching(/envoys\.vgo:2:11 CONFIG_INVALID .*up to 1200\d+ bytes by this line.*at most 4194304/u),
   ]);
   expect(problemsOf({ envoys: envoys.replace(value, "short"), a })).toEqual([]);
 });
 
 test("CO-22 T47 lines that differ in values alone are judged as one, and what differs is told of each", () => {
   const line = (value: string): PolicyLine => ({ match: "a", crates: ["a"], variables: [["v", value]] });
-  const keysOf = (path: string): Set<string> => {
-    const crate = { name: "a", variables: [], resources: [an("directory", { path, owner: "{{ v }}" })] };
-    const read = loadCrate(crate, () => expect.unreachable());
-    return new Set(["one", "two", "three"].map((value) => lineKey(line(value), [read])));
-  };
-  expect([keysOf("/srv").size, keysOf("/srv/{{ v }}").size]).toEqual([1, 3]);
+  expect(new Set(["one", "two", "three"].map((value) => lineKey(line(value)))).size).toBe(1);
 
-  const a = "resources: [{directory: /srv/a}, {directory: '/srv/{{ name }}', owner: '{{ name }}'}]";
+  const a = "resources: [{directory: /srv/a, owner: z}, {directory: '/srv/{{ name }}', owner: '{{ name }}'}]";
   const told = ["name: b, nmae: b", "name: c, nmae: c", "name: a", "name: '{{ x }}'"];
   const envoys = told.map((values, at) => `- {match: h${at}, crates: [a], variables: {${values}}}\n`).join("");
   expect(problemsOf({ envoys, a })).toEqual([
-    expect.stringMatching(/a\.vgo:1:\d+ .*This resource is there twice/u),
+    expect.stringMatching(/a\.vgo:1:\d+ .*differ in `owner`/u),
     expect.stringMatching(/a\.vgo:1:\d+ .*This variable has no value.* x /u),
     expect.stringMatching(/envoys\.vgo:1:\d+ .*No crate of this line has this variable.*nmae/u),
     expect.stringMatching(/envoys\.vgo:2:\d+ .*No crate of this line has this variable.*nmae/u),
@@ -299,7 +293,7 @@ test("CO-22 RS-1 what one resource would undo of another in every run is refused
   const line = problemsOf({ envoys, one: `resources:\n${file}  - {line: b, in: /etc/hosts}\n` });
   expect(line).toHaveLength(1);
   expect(line[0]).toContain(
-    "configcrates/one.vgo:3:19 CONFIG_INVALID resources[1].in: Another resource has the whole content",
+    "configcrates/one.vgo:3:5 CONFIG_INVALID resources[1]: This contradicts file /etc/hosts at",
   );
   for (const path of ["/etc//hosts", "/etc/./hosts", "/etc/hosts/"]) {
     expect(problemsOf({ envoys, one: `resources:\n${file}  - {file: ${path}, content: b}\n` })[0]).toContain(

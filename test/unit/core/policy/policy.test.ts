@@ -116,7 +116,7 @@ test("PO-4 dependencies come first, what is notified later, and the rest as writ
   const ordered = sortResources([d, a, b, c]);
   expect(ordered.ok && ordered.resources.map(resourceId)).toEqual(["file /c", "file /d", "file /a", "file /b"]);
   expect(sortResources([a, b])).toEqual({ ok: false, type: "unknown", from: "file /a", id: "file /c" });
-  expect(sortResources([b, b])).toEqual({ ok: false, type: "twice", id: "file /b" });
+  expect(sortResources([b, file("/b", { content: "other" })])).toEqual({ ok: false, type: "twice", id: "file /b" });
   const ring = sortResources([file("/x", { dependsOn: ["file /y"] }), file("/y", { dependsOn: ["file /x"] })]);
   expect(ring).toEqual({ ok: false, type: "cycle", cycle: ["file /x", "file /y", "file /x"] });
 });
@@ -126,11 +126,12 @@ test("PO-1 texts of all scripts and lengths have the bytes that UTF-8 gives them
   const texts = fc.oneof(
     fc.string({ unit: "binary" }),
     long.map(([length, end]) => "x".repeat(length) + end),
+    long.map(([length, end]) => end + "x".repeat(length) + end),
   );
   fc.assert(
     fc.property(texts, (text) => {
       const bytes = new TextEncoder().encode(text);
-      expect(encodeUtf8(text)).toEqual(bytes);
+      expect(Buffer.compare(encodeUtf8(text), bytes)).toBe(0);
       expect(decodeUtf8(bytes)).toBe(new TextDecoder("utf-8", { ignoreBOM: true }).decode(bytes));
     }),
   );

@@ -201,7 +201,7 @@ test("RS-18 a name without a value, two resources that became one, and a broken 
   const root = tempFolder();
   const first = a("file", { path: "/first" });
   expect(await resultsIn(root, [first, a("file", { content: "{{ port }}" })])).toEqual(["error VARIABLE_UNKNOWN"]);
-  const same = [first, a("file", { path: "/linux" }), a("file", { path: "/{{ envoy.os }}" })];
+  const same = [first, a("file", { path: "/linux", content: "other" }), a("file", { path: "/{{ envoy.os }}" })];
   expect(await resultsIn(root, same)).toEqual(["error CATALOG_BAD"]);
   expect(await resultsIn(root, [a("file", { dependsOn: ["file /nowhere"] })])).toEqual(["error CATALOG_BAD"]);
   expect(() => statSync(join(root, "first"))).toThrow();

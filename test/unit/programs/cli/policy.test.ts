@@ -7,6 +7,7 @@ import type { Answers } from "../../../support/cli-world.ts";
 import type { AdminAnswer } from "../../../../src/core/protocol/admin.ts";
 import type { Hostname } from "../../../../src/core/pattern/hostname.ts";
 import type { RowId } from "../../../../src/core/kernel/id.ts";
+import type { LeavingGroup } from "../../../../src/core/policy/leaving.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
 
 const row = "9a".repeat(32) as RowId;
@@ -125,4 +126,24 @@ test("CL-16 stacks are judged without a server, by themselves or beside server.y
   writeFileSync(join(stacks, "configcrates", "motd.vgo"), "resources: [{file: etc/motd, content: hi}]\n");
   const both = await run("config validate -o json", undefined, { workingFolder });
   expect(JSON.parse(both.out)).toMatchObject({ valid: false, problems: [{ line: 1, column: 20 }] });
+});
+
+test("PO-22 what stays and what goes is shown in a dry run, before the question and after a publish", async () => {
+  const group = (resource: string, removeWith: string): LeavingGroup => ({
+    count: 1,
+    machines: 3,
+    resources: [{ resource, machines: 3, removeWith }],
+  });
+  const stays = group("file /a", "- {file: /a, ensure: absent}");
+  const answers = published({
+    leaving: { stays, jobs: group("cron b", "- {cron: b, ensure: absent}"), uncounted: [] },
+  });
+  for (const option of [" --dry-run", " --yes", ""]) {
+    const { out, err } = await runAt(`config publish${option}`, answers, {
+      canConfirm: true,
+      confirm: async () => false,
+    });
+    expect(out + err).toContain("file /a on 3 machines; to take it away: - {file: /a, ensure: absent}");
+    expect(out + err).toContain("1 cron job on 3 machines");
+  }
 });

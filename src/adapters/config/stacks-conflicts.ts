@@ -1,0 +1,145 @@
+/**
+ * Declarations that cannot both hold on one machine (CO-26, CO-27): they contradict each other, or would undo each
+ * other in every run. What only the machine knows, such as where links lead, is found by the run.
+ */
+import { isAbsent, mergePair } from "../../core/policy/merge.ts";
+import type { LineResource, Resource } from "../../core/policy/resource.ts";
+import { neededBy, subjectKey } from "../../core/policy/subject.ts";
+import { beginsWith } from "../os/line-beginning.ts";
+import type { Complaint, Path, Problem } from "../yaml/problem.ts";
+
+/** One resource as a machine would get it, and where it was written. */
+export interface Declaration {
+  readonly from: { readonly problemAt: (path: Path, complaint: Complaint) => Problem };
+  readonly at: number;
+  readonly id: string;
+  readonly resource: Resource;
+}
+
+/** Declarations, indexed by what they are about. */
+export class Declarations {
+  readonly #byId = new Map<string, Declaration[]>();
+  /** All but lines, by subject. */
+  readonly #whole = new Map<string, Declaration[]>();
+  /** Lines by their file, and those of them that take other lines away. */
+  readonly #lines = new Map<string, Declaration[]>();
+  readonly #removers = new Map<string, Declaration[]>();
+  /** For each folder and account, one that needs it. */
+  readonly #needing = new Map<string, Declaration>();
+  /** Files of ssh to which the policy adds a section: the same words may be meant inside and outside of it. */
+  readonly #sectioned: ReadonlySet<string>;
+
+  constructor(sectioned: ReadonlySet<string>) {
+    this.#sectioned = sectioned;
+  }
+
+  has(id: string): boolean {
+    return this.#byId.has(id);
+  }
+
+  add(one: Declaration): void {
+    const { id, resource } = one;
+    const key = subjectKey(resource);
+    append(this.#byId, id, one);
+    append(resource.kind === "line" ? this.#lines : this.#whole, key, one);
+    if (resource.kind === "line" && isRemover(resource)) append(this.#removers, key, one);
+    for (const needed of neededBy(resource)) this.#needing.set(needed, one);
+  }
+
+  /** The first conflict of a declaration with those here, told with both places. */
+  conflictWith(one: Declaration): Problem | null {
+    for (const [other, why] of this.#reasons(one)) {
+      if (why === null) continue;
+      const { file, line, column } = other.from.problemAt(["resources", other.at], { message: "" });
+      const message = `This contradicts ${other.id.slice(0, 120)} at ${file}:${line}:${column}: ${why}.`;
+      return one.from.problemAt(["resources", one.at], { message, value: one.id });
+    }
+    return null;
+  }
+
+  *#reasons({ id, resource }: Declaration): Generator<readonly [Declaration, string | null]> {
+    const key = subjectKey(resource);
+    for (const other of this.#whole.get(key) ?? []) yield [other, sameSubject(other.resource, resource)];
+    if (resource.kind === "line") {
+      for (const other of this.#byId.get(id) ?? []) yield [other, sameSubject(other.resource, resource)];
+      const others = (isRemover(resource) ? this.#lines : this.#removers).get(key) ?? [];
+      const isSectioned = this.#sectioned.has(key);
+      const rival = others.find(
+        ({ resource: other }) =>
+          other.kind === "line" && (removes(other, resource, isSectioned) || removes(resource, other, isSectioned)),
+      );
+      if (rival !== undefined) yield [rival, undoing];
+    } else {
+      for (const other of this.#lines.get(key) ?? []) yield [other, sameSubject(other.resource, resource)];
+    }
+    const needing = this.#needing.get(key);
+    if (needing !== undefined) yield [needing, asNeeded(resource)];
+    for (const needed of neededBy(resource)) {
+      for (const index of [this.#whole, this.#lines])
+        for (const other of index.get(needed) ?? []) yield [other, asNeeded(other.resource)];
+    }
+  }
+}
+
+/** The files of ssh in which one of these begins a section. */
+export function sectionedFiles(all: readonly Declaration[]): ReadonlySet<string> {
+  const beginsSection = ({ resource }: Declaration): boolean =>
+    resource.kind === "line" && resource.path.startsWith("/etc/ssh/") && /^\s*(match|host)\s/iu.test(resource.line);
+  return new Set(all.filter(beginsSection).map(({ resource }) => subjectKey(resource)));
+}
+
+const undoing =
+  "one takes away the line that the other writes, so they would undo each other in every run; keep one, or give a " +
+  "longer `replaces`";
+
+function sameSubject(first: Resource, second: Resource): string | null {
+  if (first.kind === second.kind) {
+    const merged = mergePair(first, second);
+    return merged.ok ? null : `they differ in \`${keyOf(merged.field)}\`; make them agree, or keep one`;
+  }
+  if (isAbsent(first) && isAbsent(second)) return null;
+  const [line, whole] = first.kind === "line" ? [first, second] : [second, first];
+  if (line.kind === "line" && whole.kind === "cron" && isAbsent(line)) return null;
+  if (line.kind === "line" && whole.kind === "file" && !isAbsent(whole))
+    return "one has the whole content of the file and the other a line of it; write the line in that content";
+  return `both say what is at ${subjectKey(first)}, and one would undo or block the other in every run; keep one`;
+}
+
+/** Why this resource does not do for one that needs its subject; null where it does. */
+function asNeeded(resource: Resource): string | null {
+  if (resource.kind === "user" || resource.kind === "group")
+    return isAbsent(resource)
+      ? `one needs ${subjectKey(resource)} and the other wants it to be absent; keep one`
+      : null;
+  if (!isAbsent(resource) && (resource.kind === "directory" || resource.kind === "symlink")) return null;
+  const wanted = isAbsent(resource) && resource.kind !== "line" ? "absent" : "a file";
+  return `one needs ${subjectKey(resource)} as a folder and the other wants it to be ${wanted}; keep one`;
+}
+
+function isRemover({ ensure, replaces }: LineResource): boolean {
+  return ensure === "absent" || replaces !== null;
+}
+
+/** Whether the first would take the line of the second out of their file. */
+function removes(one: LineResource, other: LineResource, isSectioned: boolean): boolean {
+  if (other.ensure === "absent") return false;
+  const { replaces, after, before, section } = one;
+  const isReplaced = replaces !== null && other.line.startsWith(replaces) && beginsWith(replaces)(other.line);
+  const isSamePart = after === other.after && before === other.before && section === other.section;
+  if (one.ensure === "present") return isReplaced && isSamePart && !isSectioned && one.line !== other.line;
+  return (isReplaced || one.line === other.line) && (isSamePart || (after ?? before ?? section) === undefined);
+}
+
+const keys: Readonly<Record<string, string>> = { timeoutS: "timeout", command: "run", values: "variables" };
+
+/** A field as it is called in a crate. */
+function keyOf(field: string): string {
+  return keys[field] ?? field.replace(/[A-Z]/gu, (capital) => `_${capital.toLowerCase()}`);
+}
+
+/** Adds a value to the list of its key. */
+export function append<T>(lists: Map<string, T[]>, key: string, value: T): void {
+  const list = lists.get(key);
+  if (list === undefined) lists.set(key, [value]);
+  else list.push(value);
+}

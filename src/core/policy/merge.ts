@@ -1,0 +1,67 @@
+/**
+ * Several declarations of one resource as one (PO-20). Each may say what the others leave open; two values for one
+ * field are a contradiction.
+ */
+import type { FileSource, Resource } from "./resource.ts";
+import { resourceId } from "./resource.ts";
+
+export type MergeResult =
+  | { readonly ok: true; readonly resource: Resource }
+  /** The first field that they disagree about. */
+  | { readonly ok: false; readonly field: string };
+
+/** Lists that each declaration adds to. */
+const additive: ReadonlySet<string> = new Set(["dependsOn", "notify", "mayRemove", "groups", "authorizedKeys"]);
+/** Fields that say something by being left out: a command without a guard always runs. */
+const neverOpen: ReadonlySet<string> = new Set(["unless", "onlyIf", "creates", "cwd", "source", "template"]);
+/** Fields that name a user or a group. */
+const accountFields: readonly string[] = ["owner", "group", "user"];
+
+/** Two declarations of the same thing, under the path or name of the first. */
+export function mergePair(first: Resource, second: Resource): MergeResult {
+  if (isAbsent(first) !== isAbsent(second)) return { ok: false, field: "ensure" };
+  if (excludesKeys(first, second) || excludesKeys(second, first)) return { ok: false, field: "authorizedKeys" };
+  // How a thing would look does not matter when it is to go; a line is found by its fields.
+  const isMoot = isAbsent(first) && first.kind !== "line";
+  const merged = new Map<string, unknown>(Object.entries(first));
+  const others = new Map<string, unknown>(Object.entries(second));
+  for (const field of new Set([...merged.keys(), ...others.keys()])) {
+    const [one, other] = [merged.get(field) ?? null, others.get(field) ?? null];
+    if (field === "path" || field === "name" || isSame(field, one, other)) continue;
+    if (additive.has(field)) merged.set(field, [...new Set([one ?? [], other ?? []].flat())]);
+    else if (!neverOpen.has(field) && (one === null || other === null)) merged.set(field, one ?? other);
+    else if (!isMoot) return { ok: false, field };
+  }
+  return { ok: true, resource: { ...first, ...Object.fromEntries(merged) } };
+}
+
+/** Each resource once, at the place of its first declaration. One that contradicts it stays beside it. */
+export function mergeResources(resources: readonly Resource[]): readonly Resource[] {
+  const merged = new Map<string, Resource>();
+  const contradicting: Resource[] = [];
+  for (const resource of resources) {
+    const id = resourceId(resource);
+    const earlier = merged.get(id);
+    const both: MergeResult = earlier === undefined ? { ok: true, resource } : mergePair(earlier, resource);
+    if (both.ok) merged.set(id, both.resource);
+    else contradicting.push(resource);
+  }
+  return [...merged.values(), ...contradicting];
+}
+
+export function isAbsent(resource: Resource): boolean {
+  return "ensure" in resource && resource.ensure === "absent";
+}
+
+/** Whether one allows no keys but its own, and the other has another. */
+function excludesKeys(one: Resource, other: Resource): boolean {
+  if (one.kind !== "user" || other.kind !== "user" || one.exclusiveKeys !== true) return false;
+  return other.authorizedKeys?.some((key) => one.authorizedKeys?.includes(key) !== true) === true;
+}
+
+function isSame(field: string, one: unknown, other: unknown): boolean {
+  if (one === other) return true;
+  if (accountFields.includes(field)) return [one, other].every((name) => name === "root" || name === "0");
+  if (field === "source") return (one as FileSource | null)?.digest === (other as FileSource | null)?.digest;
+  return typeof one === "object" && JSON.stringify(one) === JSON.stringify(other);
+}

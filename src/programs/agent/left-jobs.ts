@@ -1,0 +1,98 @@
+/**
+ * Cron jobs that have left the policy are removed an hour later, so that a mistake can be undone (RS-63, RS-64). Only
+ * jobs that this agent has noted count. The hour is one that the machine has run: its wall clock may jump.
+ *
+ *   in the catalog --not any more--> waiting --an hour--> removed, and forgotten
+ *         ^------------- back -----------'
+ */
+import { readFileSync } from "node:fs";
+import { systemCode } from "../../adapters/os/refused.ts";
+import type { ResourceOutcome } from "../../core/fleet-model/run.ts";
+import type { Resource } from "../../core/policy/resource.ts";
+import { cronPath, pathOf } from "../../core/policy/subject.ts";
+import { cronHeading, jobName } from "./resources/cron.ts";
+import { readEntry, removeEntry, statusOf } from "./resources/entry.ts";
+import { FileTree, MissingFolder } from "./resources/file-tree.ts";
+import { refusalLine, refusalOf } from "./resources/resource-refusal.ts";
+import { RunNotes } from "./run-notes.ts";
+
+const graceMs = 3_600_000;
+
+/** A moment by the clock that begins with each start of the machine, and that nobody sets. */
+export interface Uptime {
+  readonly boot: string;
+  readonly ms: number;
+}
+
+/** The other fields are there once it has left: how long it had waited at which moment. */
+interface Job extends Partial<Uptime> {
+  readonly name: string;
+  readonly waitedMs?: number;
+}
+
+export interface JobOptions {
+  readonly root: string | null;
+  readonly stateFolder: string | null;
+  readonly dryRun: boolean;
+  /** That of this machine unless given. */
+  readonly uptime?: () => Uptime;
+}
+
+/** Notes the jobs of a catalog, before any is written, and removes those whose hour is over. */
+export function sweepJobs(catalog: readonly Resource[], options: JobOptions): readonly ResourceOutcome[] {
+  if (options.stateFolder === null) return [];
+  const notes = new RunNotes<Job>(options.stateFolder, "jobs", isJob);
+  const jobs: Job[] = [];
+  for (const one of catalog) if (one.kind === "cron" && one.ensure === "present") jobs.push({ name: one.name });
+  const names = new Set(jobs.map(({ name }) => name));
+  const left = notes.entries.filter(({ name }) => !names.has(name));
+  const outcomes: ResourceOutcome[] = [];
+  if (left.length > 0) {
+    const now = (options.uptime ?? uptime)();
+    const managed = new Set(catalog.map(pathOf));
+    for (const job of left.filter((one) => !managed.has(cronPath(one)))) {
+      const waitedMs = waitedUntil(now, job);
+      const outcome = waitedMs < graceMs ? null : remove(job, options);
+      if (outcome !== null) outcomes.push(outcome);
+      if (waitedMs < graceMs || outcome?.result === "failed") jobs.push({ name: job.name, waitedMs, ...now });
+    }
+  }
+  if (!options.dryRun) notes.save(jobs);
+  return outcomes;
+}
+
+function waitedUntil(now: Uptime, { waitedMs, boot, ms = 0 }: Job): number {
+  if (waitedMs === undefined) return 0;
+  return waitedMs + (boot === now.boot ? Math.max(0, now.ms - ms) : now.ms);
+}
+
+/** Null when it is gone already, or somebody has put a file of their own in its place. */
+function remove(job: Job, { root, stateFolder, dryRun }: JobOptions): ResourceOutcome | null {
+  const [id, path, heading] = [`cron ${job.name}`, cronPath(job), cronHeading(job)];
+  try {
+    return FileTree.open(root, stateFolder).within(path, (location) => {
+      if (statusOf(location)?.isFile() !== true) return null;
+      if (!readEntry(location, heading.length).bytes.toString("utf8").startsWith(heading)) return null;
+      if (!dryRun) removeEntry(location, "file");
+      return { id, result: "changed", detail: "removed, it left the policy over an hour ago" };
+    });
+  } catch (caught) {
+    if (caught instanceof MissingFolder) return null;
+    return { id, result: "failed", detail: refusalLine(refusalOf(path, caught)) };
+  }
+}
+
+function isJob({ name, waitedMs = 0, ms = 0 }: Partial<Record<keyof Job, unknown>>): boolean {
+  return typeof name === "string" && jobName.test(name) && typeof waitedMs === "number" && typeof ms === "number";
+}
+
+function uptime(): Uptime {
+  const ms = Number(process.hrtime.bigint() / 1_000_000n);
+  try {
+    return { boot: readFileSync("/proc/sys/kernel/random/boot_id", "utf8").trim(), ms };
+  } catch (caught) {
+    if (systemCode(caught) === undefined) throw caught;
+    // All starts look like one then, which can only make the hour longer.
+    return { boot: "", ms };
+  }
+}

@@ -1,0 +1,213 @@
+/**
+ * Finds resources that undo each other where only the machine can tell, and brings it to rest (RS-60 to RS-62). Before
+ * and after a change, those that it might undo are looked at. Once is no fault: a package may overwrite a file when it
+ * is installed. The machine stays as a whole run would leave it, so the later resource has its way.
+ *
+ *   changed --undone--> noted --undone by the same in the next run--> a fault, from then on
+ *     the other one comes later and has nothing to do -> held: fails, and nothing is touched
+ *     else                                            -> applied, fails, and notifies nothing
+ */
+import { statSync } from "node:fs";
+import { basename } from "node:path/posix";
+import type { Resource } from "../../core/policy/resource.ts";
+import { resourceId } from "../../core/policy/resource.ts";
+import { pathOf } from "../../core/policy/subject.ts";
+import { escapeUnsafe } from "../../core/kernel/text.ts";
+import type { ApplyReport } from "./apply-report.ts";
+import { checkResource } from "./resources/check-resource.ts";
+import type { ResourceContext } from "./resources/context.ts";
+import { refusalLine } from "./resources/resource-refusal.ts";
+import { entryId } from "./resources/state-entries.ts";
+import { RunNotes } from "./run-notes.ts";
+
+/** Time for looking in one run: around changes that are new, and those that the run before made too. */
+const lookingMs = { first: 1_500, repeated: 20_000 } as const;
+
+interface Undone {
+  /** The id of the resource that undid it. */
+  readonly by: string;
+  readonly isFault: boolean;
+}
+
+/** A resource that the run before changed, or found undone or undoing. */
+interface Note extends Partial<Undone> {
+  readonly id: string;
+  /** The fingerprint of the catalog: with another one all is tried anew. */
+  readonly catalog: string;
+}
+
+export interface UndoingOptions {
+  readonly stateFolder: string;
+  readonly fingerprint: string;
+  /** An operator has asked for this run, perhaps after mending the machine: nothing is held. */
+  readonly isRetry: boolean;
+}
+
+interface Entry {
+  readonly id: string;
+  readonly at: number;
+  readonly resource: Resource;
+  readonly path: string | null;
+}
+
+export class Undoing {
+  readonly #options: UndoingOptions;
+  readonly #ctx: ResourceContext;
+  readonly #notes: RunNotes<Note>;
+  readonly #before: ReadonlyMap<string, Note>;
+  readonly #changed = new Set<string>();
+  readonly #undone = new Map<string, Undone>();
+  readonly #withheld = new Map<string, readonly string[]>();
+  /** Made at the first change, so that a run without one costs nothing. */
+  #index: CatalogIndex | undefined;
+  #spentMs = 0;
+
+  constructor(options: UndoingOptions, ctx: ResourceContext) {
+    this.#options = options;
+    this.#ctx = ctx;
+    const isNote = ({ id, catalog }: Partial<Record<keyof Note, unknown>>): boolean =>
+      typeof id === "string" && catalog === options.fingerprint;
+    this.#notes = new RunNotes<Note>(options.stateFolder, "changes", isNote);
+    this.#before = new Map(this.#notes.entries.map((note) => [note.id, note]));
+  }
+
+  /** Why a resource that differs is left as it is; null when it is to be applied. */
+  async hold(id: string): Promise<string | null> {
+    const { by, isFault } = this.#before.get(id) ?? {};
+    if (by === undefined || isFault !== true || this.#options.isRetry) return null;
+    const [own, other] = [this.#entry(id), this.#entry(by)];
+    if (own === undefined || other === undefined || other.at < own.at) return null;
+    if (!this.#mayMeet(own, other) || (await this.#holds(own)) || !(await this.#holds(other))) return null;
+    this.#undone.set(id, { by, isFault });
+    return faultText(id, by);
+  }
+
+  /** Whether the notifications of a change wait until it is known to last. */
+  withholds(id: string, notify: readonly string[]): boolean {
+    // What it notifies may be what undoes it, so a retry without that would prove nothing.
+    if (this.#options.isRetry || (this.#undone.get(id) ?? this.#before.get(id))?.isFault !== true) return false;
+    this.#withheld.set(id, notify);
+    return true;
+  }
+
+  /** Makes a change, and notes what it undid. Throws what the change throws. */
+  async watch(id: string, change: () => void | Promise<void>): Promise<void> {
+    const own = this.#entry(id);
+    if (own === undefined) return change();
+    const limitMs = this.#before.has(id) ? lookingMs.repeated : lookingMs.first;
+    const holding: Entry[] = [];
+    for (const other of this.#suspects(own)) {
+      if (this.#spentMs > limitMs) break;
+      const startedAt = performance.now();
+      if (other !== own && this.#mayMeet(own, other) && (await this.#holds(other))) holding.push(other);
+      // The second look takes as long.
+      this.#spentMs += 2 * (performance.now() - startedAt);
+    }
+    await change();
+    this.#changed.add(id);
+    for (const other of holding) {
+      if (await this.#holds(other)) continue;
+      // A line may move the place of another once; all else that shares a path does the same in every run.
+      const isCertain =
+        [own, other].every(({ path }) => path !== null) &&
+        [own, other].some(({ resource }) => resource.kind !== "line");
+      this.#undone.set(other.id, { by: id, isFault: isCertain || this.#before.get(other.id)?.by === id });
+    }
+  }
+
+  /** Adds what was undone to the report and saves it; returns the notifications that were withheld without need. */
+  finish(report: ApplyReport): readonly string[] {
+    const catalog = this.#options.fingerprint;
+    const notes = new Map<string, Note>([...this.#changed].map((id) => [id, { id, catalog }]));
+    for (const [id, { by, isFault }] of this.#undone) {
+      const isLater = (this.#entry(id)?.at ?? 0) > (this.#entry(by)?.at ?? 0);
+      // Of two that undo each other, the earlier one tells it.
+      if (isLater && this.#undone.get(by)?.by === id) continue;
+      notes.set(id, { id, catalog, by, isFault });
+      if (!notes.has(by)) notes.set(by, { id: by, catalog });
+      if (isFault) report.fail(id, faultText(id, by));
+      else report.remark(id, escapeUnsafe(`${isLater ? "it had been" : "then"} undone by ${by}`));
+    }
+    this.#notes.save([...notes.values()]);
+    return [...this.#withheld].flatMap(([id, notify]) =>
+      this.#changed.has(id) && !this.#undone.has(id) ? notify : [],
+    );
+  }
+
+  /** The resources that a change might undo in every run. */
+  *#suspects(own: Entry): Generator<Entry> {
+    const { byName, pathless } = this.#indexed();
+    if (own.path !== null) {
+      // The last name of a path is never followed, so two paths to one entry end alike.
+      for (const other of byName.get(basename(own.path)) ?? [])
+        if (other.at < own.at || this.#before.has(other.id)) yield other;
+      if (this.#before.has(own.id)) yield* pathless.filter(({ id }) => this.#before.has(id));
+      return;
+    }
+    for (const id of this.#before.keys()) {
+      const other = this.#entry(id);
+      if (other !== undefined) yield other;
+    }
+    const { kind } = own.resource;
+    for (const id of this.#changed) {
+      const other = this.#before.has(id) ? undefined : this.#entry(id);
+      // Looking at one without a path starts programs.
+      if (other !== undefined && (other.path !== null || kind === "command" || kind === other.resource.kind))
+        yield other;
+    }
+  }
+
+  /** False for two paths that lead into different folders. */
+  #mayMeet(one: Entry, other: Entry): boolean {
+    if (one.path === null || other.path === null) return true;
+    const folderOf = (path: string): string =>
+      this.#ctx.tree.within(path, (at) => entryId(statSync(at.systemPath("."))));
+    try {
+      return folderOf(one.path) === folderOf(other.path);
+    } catch {
+      // The resource itself tells why its path leads nowhere.
+      return false;
+    }
+  }
+
+  async #holds({ resource }: Entry): Promise<boolean> {
+    try {
+      return (await checkResource(resource, this.#ctx, false)).type === "ok";
+    } catch {
+      // What would fail is not as it should be.
+      return false;
+    }
+  }
+
+  #entry(id: string): Entry | undefined {
+    return this.#indexed().byId.get(id);
+  }
+
+  #indexed(): CatalogIndex {
+    return (this.#index ??= indexOf(this.#ctx.catalog));
+  }
+}
+
+interface CatalogIndex {
+  readonly byId: Map<string, Entry>;
+  /** By the last name of their path. */
+  readonly byName: Map<string, Entry[]>;
+  readonly pathless: Entry[];
+}
+
+function indexOf(catalog: readonly Resource[]): CatalogIndex {
+  const index: CatalogIndex = { byId: new Map(), byName: new Map(), pathless: [] };
+  for (const [at, resource] of catalog.entries()) {
+    const entry = { id: resourceId(resource), at, resource, path: pathOf(resource) };
+    index.byId.set(entry.id, entry);
+    const list = entry.path === null ? index.pathless : (index.byName.get(basename(entry.path)) ?? []);
+    list.push(entry);
+    if (entry.path !== null) index.byName.set(basename(entry.path), list);
+  }
+  return index;
+}
+
+function faultText(id: string, by: string): string {
+  const message = `The policy contradicts itself on this machine: ${id} is undone by ${by} whenever both are applied.`;
+  return refusalLine({ code: "POLICY_CONFLICT", message, next: "change one of the two, then vigocli config publish" });
+}

@@ -1,0 +1,145 @@
+/** Crates on one machine: what is merged, what is refused, and policies beyond the limits of older versions. */
+import { expect, test } from "vitest";
+import { readStacks } from "../../../../src/adapters/config/stacks.ts";
+import type { StacksReadResult } from "../../../../src/adapters/config/stacks.ts";
+import { problemText } from "../../../../src/adapters/yaml/problem.ts";
+import type { Hostname } from "../../../../src/core/pattern/hostname.ts";
+import { decodeCatalog, decodePolicy } from "../../../../src/core/policy/codec.ts";
+import { leavingOf, mayLeave } from "../../../../src/core/policy/leaving.ts";
+import { LivePolicy } from "../../../../src/core/policy/live.ts";
+import { policyFault } from "../../../../src/core/policy/validity.ts";
+
+const both = '- {match: "*", crates: [a, b]}';
+const host = "h1" as Hostname;
+
+function read(a: string, b: string, envoys = both, more: Record<string, string> = {}): StacksReadResult {
+  const crates = { "configcrates/a.vgo": `resources: [${a}]`, "configcrates/b.vgo": `resources: [${b}]` };
+  return readStacks(
+    Object.entries({ "envoys.vgo": envoys, ...crates, ...more }).map(([path, text]) => ({ path, text })),
+    "s",
+  );
+}
+
+const told = (result: StacksReadResult): string => (result.ok ? "" : result.problems.map(problemText).join("\n"));
+
+function served(result: StacksReadResult): LivePolicy {
+  if (!result.ok) throw new Error(told(result));
+  expect(decodePolicy(result.bytes)).toEqual(result.policy);
+  expect(policyFault(result.policy)).toBeNull();
+  return new LivePolicy(result.policy, 1, "");
+}
+
+const catalogOf = (live: LivePolicy): unknown => decodeCatalog(live.catalogFor(host)?.bytes ?? new Uint8Array());
+const withValues = (...values: string[]): string =>
+  values.map((value, at) => `- {match: h${at}, crates: [a, b], variables: {v: ${value}}}\n`).join("");
+
+test("PO-20 PO-21 declarations that agree are one, which older agents read and older bolts do not serve", () => {
+  const a = '{package: curl}, {directory: /srv, mode: "755", group: root, notify: [service a]}, {service: a}';
+  const b = '{directory: /srv, owner: www, group: "0", notify: [service b]}, {package: curl}, {service: b}';
+  const live = served(read(a, b));
+  const folder = { mode: "0755", owner: "www", group: "root", notify: ["service a", "service b"] };
+  expect(catalogOf(live)).toMatchObject([{ name: "curl" }, folder, { name: "a" }, { name: "b" }]);
+  expect([live.level, live.levelFor(host), served(read(a, "")).level]).toEqual([3, 1, 1]);
+  expect(served(read("{directory: /x}", "{directory: '/{{ v }}'}", withValues("y", "x"))).level).toBe(3);
+});
+
+test("PO-20 relations that add up to a cycle, or to more than an agent reads, are refused", () => {
+  const needing = (names: readonly string[], own = "x"): string =>
+    `{service: ${own}, depends_on: [${names.map((name) => `service ${name}`).join()}]}, ` +
+    names.map((name) => `{service: ${name}}`).join();
+  expect(told(read(needing(["y"]), needing(["x"], "y")))).toContain("depend on each other");
+  const many = (name: string): string => needing(Array.from({ length: 40 }, (_, at) => `${name}${at}`));
+  expect(told(read(many("a"), many("b")))).toContain("too long with all its declarations together");
+});
+
+test.each([
+  ["{package: curl}", "{package: curl, ensure: absent}", "`ensure`"],
+  ["{command: c, run: x}", "{command: c, run: x, only_if: y}", "`only_if`"],
+  ["{service: s, running: true}", "{service: s.service, running: false}", "`running`"],
+  ["{line: a 1, in: /x, replaces: a}", "{line: a 2, in: /x, replaces: a}", "`line`"],
+  ["{user: u, uid: 1500}", "{user: u, uid: 1501}", "`uid`"],
+  ["{user: u, ensure: absent}", "{directory: /x, owner: u}", "needs user u"],
+  ["{file: /x, content: x}", "{file: /x, content: x, template: true}", "`template`"],
+  ["{file: /x, content: x}", "{symlink: /x, target: y}", "what is at /x"],
+  ['{cron: j, schedule: "@daily", run: x}', "{file: /etc/cron.d/vigo-j, ensure: absent}", "what is at"],
+  ["{directory: /x, ensure: absent}", "{line: a, in: /x/y/z}", "to be absent"],
+  ["{file: /x, content: x}", "{directory: /x/y}", "to be a file"],
+  ["{line: a 1, in: /x}", "{line: a 2, in: /x, replaces: a}", "undo each other"],
+  ["{line: a 1, in: /x, replaces: a}", "{line: a 1, in: /x, ensure: absent}", "undo each other"],
+])("CO-26 CO-27 %s contradicts %s, in either order and with both places", (a, b, why) => {
+  for (const text of [told(read(a, b)), told(read(b, a))]) {
+    expect(text).toMatch(/^s\/configcrates\/b\.vgo:1:13 .* at s\/configcrates\/a\.vgo:1:13: .*$/u);
+    expect(text).toContain(why);
+  }
+  expect(told(read(a, b, "[{match: x, crates: [a]}, {match: y, crates: [b]}]"))).toBe("");
+});
+
+test.each([
+  ["{line: ab 1, in: /x}", "{line: a 2, in: /x, replaces: a}"],
+  ["{line: a 1, in: /x, after: s}", "{line: a 2, in: /x, replaces: a, after: t}"],
+  ["{line: a 1, in: /x, replaces: a}", "{line: a 1, in: /x, replaces: '#a'}"],
+  ["{line: a 1, in: /x, replaces: a}", "{line: a 2, in: /x, ensure: absent}"],
+  ["{directory: /x, ensure: absent}", "{file: /x/y, ensure: absent}"],
+  ["{user: u, groups: [a]}", "{user: u, groups: [b], uid: 1500}"],
+  ["{line: a 1, in: /x, section: s}", "{line: a 2, in: /x, replaces: a, section: t}"],
+  ["{symlink: /x, target: y}", "{file: /x/y, content: y}"],
+  ["{cron: j, ensure: absent}", '{cron: j, ensure: absent, schedule: "@daily", run: x}'],
+])("CO-27 %s fits %s", (a, b) => expect(told(read(a, b))).toBe(""));
+
+test.each([
+  ["{file: /x, content: fine}", "{file: /x, content: '{{ v }}'}", "other", "`content`"],
+  ["{file: /x, content: x}", "{directory: '/{{ v }}/y'}", "/x", "to be a file"],
+  ["{service: s, depends_on: [directory /fine]}", "{directory: '/{{ v }}'}", "x", "no resource of this name"],
+  ["", "{directory: /x, owner: '{{ v }}'}", "'root:root'", "two fields"],
+  ["", "{package: '{{ v }}'}", "curl wget", "not the name of a package"],
+])("CO-26 CO-28 with %s and %s the value %s of a later line is refused", (a, b, value, why) => {
+  expect(told(read(a, b, withValues("fine", "fine")))).toBe("");
+  expect(told(read(a, b, withValues("fine", value)))).toContain(why);
+});
+
+test("CO-28 True stays True, and a section may be commented out", () => {
+  const empty = { "configcrates/b.vgo": "variables:\nresources:\n#  - package: curl\n" };
+  const live = served(read("{file: /x, content: '{{ v }}'}", "", withValues("x", "True"), empty));
+  expect(catalogOf(live)).toMatchObject([{ content: "True" }]);
+});
+
+test("CO-29 PO-21 lines of envoys.d come first, by name, and a file that is too large names it", () => {
+  const split = { "envoys.d/2.vgo": "- {match: h*, crates: [a]}", "envoys.d/1.vgo": "- {match: h1, crates: [b]}" };
+  const live = served(read("{package: aa}", "{package: bb}", both, split));
+  expect([live.level, catalogOf(live)]).toMatchObject([3, [{ name: "bb" }]]);
+  expect(told(read("", "", "- {match: h1}", split))).toContain("matches first, at s/envoys.d/1.vgo:1.");
+  expect(told(read("", "", " ".repeat(3_000_000)))).toContain("2097152 are read. Split it into files envoys.d/");
+});
+
+test("PO-21 a catalog of over 1,000 resources reaches only agents that read it", () => {
+  const many = Array.from({ length: 1_001 }, (_, at) => `{directory: /${at}}`).join();
+  const live = served(read(many, "", "[{match: h1, crates: [a]}, {match: h2, crates: [b]}]"));
+  expect(catalogOf(live)).toHaveLength(1_001);
+  expect([live.levelFor(host), live.levelFor("h2" as Hostname)]).toEqual([3, 1]);
+});
+
+test("PO-22 what leaves is told with lines that can be published, after which nothing stays", () => {
+  const machines = new Map(["h0", "h1", "unmatched"].map((name) => [name as Hostname, true]));
+  const a =
+    '{package: curl}, {directory: /srv}, {command: c, run: x}, {cron: j, schedule: "@daily", run: x}, ' +
+    "{line: 'a: \"b\" #', in: /x, after: '[s]'}, {service: 'true', running: true}, {file: /gone, ensure: absent}";
+  const b = "{package: curl}, {directory: '/srv/{{ v }}'}";
+  const before = served(read(a, b, withValues("x", "y")));
+  const next = served(read("", b, withValues("x", "z"))).policy;
+  expect([mayLeave(before.policy, next), mayLeave(next, next)]).toEqual([true, false]);
+  const { stays, jobs } = leavingOf(before, next, machines);
+  const all = [...stays.resources, ...jobs.resources];
+  expect(all.map((one) => `${one.machines} ${one.resource}`)).toEqual([
+    '2 line /x: a: "b" # after [s]',
+    "2 service true",
+    "1 directory /srv/y",
+    "2 cron j",
+  ]);
+  const mended = served(read(all.map(({ removeWith }) => removeWith.slice(2)).join(), b, withValues("x", "z")));
+  expect(leavingOf(before, mended.policy, machines)).toMatchObject({ stays: { count: 0 }, jobs: { count: 0 } });
+  const unmatched = served(read(a, b, withValues("x"))).policy;
+  expect(leavingOf(before, unmatched, machines)).toMatchObject({
+    stays: { count: 5, machines: 1 },
+    jobs: { count: 1 },
+  });
+});

@@ -1,0 +1,32 @@
+/** On how many machines of the spanner something leaves the policy. */
+import { expect, test } from "vitest";
+import { encodePolicy } from "../../../../../src/core/policy/codec.ts";
+import type { Resource } from "../../../../../src/core/policy/resource.ts";
+import { a } from "../../../../support/apply-catalog.ts";
+import { checkIn } from "../../../../support/bench-agents.ts";
+import { Bench } from "../../../../support/bench.ts";
+import { keyOf } from "../../../../support/toy-signatures.ts";
+
+test("PO-23 machines of other bolts count at once, a silent bolt is named, and old agents keep their jobs", () => {
+  const bench = new Bench("b", "c", "d");
+  bench.responders.set(keyOf("d"), ({ end }) => end({ ok: false, why: "unreachable", perhapsDone: false }));
+  const [b, c] = [bench.bolt("b"), bench.bolt("c")];
+  bench.link();
+  const publish = (resources: readonly Resource[], dryRun = false): unknown => {
+    const lines = [{ match: "*", crates: ["one"], variables: [] }];
+    const policy = encodePolicy({ lines, crates: [{ name: "one", variables: [], resources }], sources: [] });
+    return b.execute({ type: "config-publish", policy, comment: "", dryRun });
+  };
+  expect(publish([a("file"), a("cron")])).not.toHaveProperty("leaving");
+  const of = (level: number): object => ({ software: { version: null, level } });
+  checkIn(b, "own", of(3));
+  checkIn(b, "own-old", of(2));
+  checkIn(c, "other-old", of(2));
+  for (let at = 0; at < 510; at++) checkIn(c, `other${at}`, of(3));
+  const resources = [
+    { resource: "file /file", machines: 513 },
+    { resource: "cron job", machines: 2 },
+  ];
+  const leaving = { stays: { resources }, jobs: { count: 1, machines: 511 }, uncounted: ["d"] };
+  for (const dryRun of [true, false]) expect(publish([], dryRun)).toMatchObject({ dryRun, leaving });
+});
