@@ -89,11 +89,11 @@ function countRows(
   fleets: ReadonlyMap<BoltId, FleetTree>,
   request: Parameters<typeof groupingOf>[0],
 ): readonly Counted[] {
-  const { filter, groupOf } = groupingOf(request);
+  const { filter, ...grouping } = groupingOf(request);
   return [...fleets].map(([bolt, tree]) => {
     const matcher = rowMatcher(filter, bolt, routing);
     const tally = { chunk: 0, counts: new Map<number, number>() };
-    continueTally(tally, tree, matcher, groupOf, Infinity);
+    continueTally(tally, tree, matcher, grouping, Infinity);
     return { tree, counts: tally.counts, matches: matcher.matches };
   });
 }

@@ -2,9 +2,11 @@
  * The pages of a large spanner: three servers whose databases hold 500,000 envoys, 100,000 of them at the one that is
  * looked at, and a thousand agents that check in there meanwhile. Prints how long answers and a real browser take.
  *
- *   npx tsx test/bench/pages.bench.ts [envoys at the first] [at each other]
+ *   npx tsx test/bench/pages.bench.ts [envoys at the first] [at each other] [folder]
+ *
+ * Filling the databases takes minutes; in a folder that is named they are kept for the next time.
  */
-import { mkdtempSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { chromium } from "playwright-core";
@@ -12,29 +14,49 @@ import type { Browser, Page } from "playwright-core";
 import { LoadAgent } from "../../sim/real/load-agent.ts";
 import { eachOf, usageOf } from "../../sim/real/loaded-server.ts";
 import { createEd25519 } from "../../src/adapters/crypto/ed25519.ts";
-import type { TrialServer } from "../../src/programs/trial/trial.ts";
+import { TrialServer } from "../../src/programs/trial/trial.ts";
 import { eventually, expectAnswer, foundTrial, freePort, prepareTrial } from "../../src/programs/trial/trial.ts";
 import { decodeToken } from "../../src/core/wire/token-text.ts";
 import { fillStore } from "../support/filled-store.ts";
 import { cli, programs } from "../support/run-program.ts";
 
-const [ownCount = 100_000, otherCount = 200_000] = process.argv.slice(2).map(Number);
+const [ownCount = 100_000, otherCount = 200_000] = process.argv.slice(2, 4).map(Number);
+const keptFolder = process.argv[4];
 const agentCount = 1_000;
 const consoles = 10;
 const watchedMs = 60_000;
-/** Runs in the page: the time until something holds, looked at before each frame. */
+/** Between two clicks, and between two keys. */
+const [readingMs, typingMs] = [1_000, 150];
+/** Runs in the page: the time until the first frame in which something holds has been drawn. */
 const untilText = `(holds) => new Promise((resolve) => {
   const begin = performance.now();
-  const look = () => holds() ? resolve(performance.now() - begin) : requestAnimationFrame(look);
+  const look = () => holds() ? setTimeout(() => resolve(performance.now() - begin)) : requestAnimationFrame(look);
   look();
 })`;
-const folder = mkdtempSync(join(tmpdir(), "vigo-pages-"));
-const servers = await prepareTrial({
-  ...{ folder, names: ["east", "west", "north"], interval: "2s", multicast: "on", checkin: "1h" },
-  ...{ multicastPort: await freePort(), nodes: 1_000_000 },
-});
+const folder = keptFolder ?? mkdtempSync(join(tmpdir(), "vigo-pages-"));
+const filledFile = join(folder, "filled.json");
+const servers = existsSync(filledFile)
+  ? keptServers()
+  : await prepareTrial({
+      ...{ folder, names: ["east", "west", "north"], interval: "2s", multicast: "on", checkin: "1h" },
+      ...{ multicastPort: await freePort(), nodes: 1_000_000 },
+    });
 
 try {
+  if (!existsSync(filledFile)) await fill();
+  await start();
+  await measure(servers[0] as TrialServer);
+} finally {
+  await Promise.all(servers.map((server) => server.end("SIGKILL")));
+  if (keptFolder === undefined) rmSync(folder, { recursive: true, force: true });
+}
+
+function keptServers(): TrialServer[] {
+  const kept = JSON.parse(readFileSync(filledFile, "utf8")) as TrialServer[];
+  return kept.map((one) => new TrialServer(one.name, one.folder, { api: one.apiPort, grpc: one.grpcPort }));
+}
+
+async function fill(): Promise<void> {
   await start();
   await foundTrial(servers);
   const [east] = servers;
@@ -46,11 +68,7 @@ try {
     const filled = { dataDir: server.dataDir, genesis: status.genesis, bolt: bolt.id, name: server.name };
     await fillStore(filled as Parameters<typeof fillStore>[0], at === 0 ? ownCount : otherCount, Date.now());
   }
-  await start();
-  await measure(east as TrialServer);
-} finally {
-  await Promise.all(servers.map((server) => server.end("SIGKILL")));
-  rmSync(folder, { recursive: true, force: true });
+  writeFileSync(filledFile, JSON.stringify(servers));
 }
 
 async function start(): Promise<void> {
@@ -67,7 +85,7 @@ async function copied(east: TrialServer): Promise<void> {
   const all = ownCount + otherCount * (servers.length - 1);
   const isWhole = async (): Promise<boolean> => {
     const { total, complete } = expectAnswer(await east.ask("envoy-counts", {}), "envoy-counts");
-    return complete && total === all;
+    return complete && total >= all;
   };
   await eventually(isWhole, 900_000, () => "the copies of the other fleets did not come", 1_000);
 }
@@ -78,7 +96,8 @@ async function agentsAt(east: TrialServer): Promise<() => void> {
   const token = decodeToken(made.token ?? "", createEd25519());
   if (!token.ok) throw new Error(token.refusal.message);
   const agents: LoadAgent[] = [];
-  const numbers = Array.from({ length: agentCount }, (_, number) => number);
+  const { total } = expectAnswer(await east.ask("envoy-counts", {}), "envoy-counts");
+  const numbers = Array.from({ length: agentCount }, (_, number) => total + number);
   await eachOf(numbers, 16, async (number) => {
     agents.push(await LoadAgent.enroll(number, east, token.value.token));
   });
@@ -144,12 +163,13 @@ async function signedIn(browser: Browser, east: TrialServer): Promise<Page> {
 
 async function measurePage(page: Page): Promise<void> {
   const firstRows: number[] = [];
+  // By the clock of the page, which begins with the click, until the frame with the rows is drawn.
+  const hasRows = `() => document.querySelector(".roster tbody th a") !== null`;
+  await page.addInitScript(`window.firstRows = (${untilText})(${hasRows}).then(() => performance.now())`);
   for (let round = 0; round < 10; round++) {
     await page.goto(new URL("/envoys", page.url()).href, { waitUntil: "commit" });
-    await page.locator(".roster tbody th a").first().waitFor();
-    firstRows.push(
-      await page.evaluate<number>("performance.getEntriesByName('first-rows')[0]?.startTime ?? performance.now()"),
-    );
+    firstRows.push(await page.evaluate<number>("window.firstRows"));
+    await page.waitForTimeout(readingMs);
   }
   printTimes("first rows after a click", firstRows);
   const filtered: number[] = [];
@@ -167,6 +187,7 @@ async function measurePage(page: Page): Promise<void> {
         return done;
       })()`),
     );
+    await page.waitForTimeout(typingMs);
   }
   printTimes("rows after a filter", filtered);
   await page.goto(new URL("/envoys", page.url()).href);

@@ -61,7 +61,7 @@ test("FT-2 a tree holds what a plain map holds, in order, and its root follows f
         apply(held, changes);
         const plain = [...held.values()].sort(compareKeys);
         expect([...tree.rows()].map(({ digest }) => digest)).toEqual(plain.map(({ digest }) => digest));
-        expect([...tree.before(null)].reverse()).toEqual([...tree.rows()]);
+        expect([...tree.chunksFrom(null, true)].flatMap(({ rows }) => rows).reverse()).toEqual([...tree.rows()]);
         const fresh = FleetTree.of(plain);
         expect(tree.digests()).toEqual(fresh.digests());
         expect(tree.root()).toBe(fresh.root());
@@ -81,7 +81,9 @@ test("FT-2 rows behind a key and before it are those of a plain list", () => {
       const key = rowOf(at, 0);
       const plain = rows.sort(compareKeys);
       expect([...tree.after(key)]).toEqual(plain.filter((row) => compareKeys(row, key) > 0));
-      expect([...tree.before(key)]).toEqual(plain.filter((row) => compareKeys(row, key) < 0).reverse());
+      const walked = (isBackwards: boolean) => [...tree.chunksFrom(key, isBackwards)].flatMap((part) => part.rows);
+      expect(walked(false)).toEqual([...tree.after(key)]);
+      expect(walked(true)).toEqual(plain.filter((row) => compareKeys(row, key) < 0).reverse());
     }),
   );
 });

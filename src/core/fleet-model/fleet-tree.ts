@@ -12,7 +12,7 @@ import { sha256Hex } from "../kernel/digest.ts";
 import { fromHex } from "../kernel/hex.ts";
 import { sorted } from "../kernel/collections.ts";
 import { encodeUtf8 } from "../kernel/utf8.ts";
-import { compareKeys, isMoved } from "./fleet-row.ts";
+import { compareKeys, isMoved, isServedRow } from "./fleet-row.ts";
 import type { FleetKey, FleetRow } from "./fleet-row.ts";
 
 export const chunkRowsMax = 64;
@@ -21,6 +21,18 @@ export const chunkRowsMax = 64;
 export interface RowChange {
   readonly before: FleetRow | null;
   readonly after: FleetRow | null;
+}
+
+/** Some or all rows of a chunk. */
+export interface ChunkPart {
+  readonly chunk: Chunk;
+  readonly rows: readonly FleetRow[];
+}
+
+/** The rows of a chunk with the same status, drift and reachability: the first of them, and their number. */
+export interface StateCount {
+  readonly row: FleetRow;
+  readonly count: number;
 }
 
 const chunkDomain = encodeUtf8("vigo.fleet-chunk.1\0");
@@ -34,6 +46,8 @@ export class Chunk {
   readonly rows: readonly FleetRow[];
   #digest: string | null = null;
   #moved: readonly FleetRow[] | null = null;
+  #hostnames: string | null = null;
+  #states: readonly StateCount[] | null = null;
 
   constructor(rows: readonly FleetRow[]) {
     this.rows = rows;
@@ -54,9 +68,34 @@ export class Chunk {
     return this.#moved;
   }
 
+  /** Whether this is a part of any hostname. One text of all, made on first use, is faster to search. */
+  hasInHostname(part: string): boolean {
+    this.#hostnames ??= this.rows.map(({ hostname }) => hostname).join(" ");
+    return this.#hostnames.includes(part);
+  }
+
+  /** Of the envoys that are served; computed on first use. */
+  states(): readonly StateCount[] {
+    this.#states ??= countStates(this.rows.filter(isServedRow));
+    return this.#states;
+  }
+
   first(): FleetRow {
     return required(this.rows[0], "a chunk without rows");
   }
+}
+
+function countStates(rows: readonly FleetRow[]): readonly StateCount[] {
+  const states: { readonly row: FleetRow; count: number }[] = [];
+  for (const next of rows) {
+    const { status, drift, reachability } = next;
+    const same = states.find(
+      ({ row }) => row.status === status && row.drift === drift && row.reachability === reachability,
+    );
+    if (same === undefined) states.push({ row: next, count: 1 });
+    else same.count++;
+  }
+  return states;
 }
 
 /** Digest of a chunk with these rows. */
@@ -155,15 +194,14 @@ export class FleetTree {
     }
   }
 
-  /** Rows before that key, or from the end, backwards. */
-  *before(key: FleetKey | null): Generator<FleetRow, void, undefined> {
-    const start = key === null ? this.chunks.length - 1 : this.chunkOf(key);
-    for (let at = start; at >= 0; at--) {
-      const rows = this.chunks[at]?.rows ?? [];
-      for (let place = rows.length - 1; place >= 0; place--) {
-        const row = required(rows[place], "no row at this place of a chunk");
-        if (key === null || at < start || compareKeys(row, key) < 0) yield row;
-      }
+  /** Chunk by chunk the rows after that key, or backwards those before it; without a key all of them. */
+  *chunksFrom(key: FleetKey | null, isBackwards: boolean): Generator<ChunkPart, void, undefined> {
+    const { chunks } = this;
+    const step = isBackwards ? -1 : 1;
+    const first = key !== null ? Math.max(0, this.chunkOf(key)) : isBackwards ? chunks.length - 1 : 0;
+    for (let at = first, chunk = chunks[at]; chunk !== undefined; chunk = chunks[(at += step)]) {
+      const all = isBackwards ? chunk.rows.toReversed() : chunk.rows;
+      yield { chunk, rows: key === null || at !== first ? all : all.filter((row) => step * compareKeys(row, key) > 0) };
     }
   }
 

@@ -84,6 +84,7 @@ export class RunningServer {
   #admin: AdminServer | null = null;
   #webPort = 0;
   #timer: NodeJS.Timeout | null = null;
+  #immediate: NodeJS.Immediate | null = null;
   #wallTimer: NodeJS.Timeout | null = null;
   #isStopping = false;
   #tlsPin: string;
@@ -207,7 +208,7 @@ export class RunningServer {
     this.#isStopping = true;
     this.#driver.stop(ofMs(graceMs));
     await this.#stopped;
-    if (this.#timer !== null) clearTimeout(this.#timer);
+    this.#wake(undefined);
     if (this.#wallTimer !== null) clearInterval(this.#wallTimer);
     await Promise.all([this.#admin?.close(), this.#net.close(), this.#live.settled()]);
   }
@@ -307,10 +308,13 @@ export class RunningServer {
 
   #wake(at: Micros | undefined): void {
     if (this.#timer !== null) clearTimeout(this.#timer);
-    this.#timer = null;
+    if (this.#immediate !== null) clearImmediate(this.#immediate);
+    this.#timer = this.#immediate = null;
     if (at === undefined) return;
     const waitMs = Math.min(timerMaxMs, Math.max(0, Math.ceil(toMs(at) - toMs(monotonicUs()))));
-    this.#timer = setTimeout(() => this.#driver.onDue(), waitMs);
+    // Work in many steps lets sockets be read between them, but does not wait the millisecond of the shortest timer.
+    if (at === 0) this.#immediate = setImmediate(() => this.#driver.onDue());
+    else this.#timer = setTimeout(() => this.#driver.onDue(), waitMs);
   }
 
   #onWrongToken(source: string): void {

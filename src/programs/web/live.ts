@@ -31,6 +31,7 @@ export interface Trouble {
 
 const everyMs = 5_000;
 const longestWaitMs = 30_000;
+const drawingMs = 200;
 
 /** Ticks once a second, for ages: milliseconds since the page was opened. */
 export const now = signal(performance.now());
@@ -43,6 +44,10 @@ export function live<Value>(question: () => Promise<Value>, pauseMs: number | nu
   return new Asked(question, pauseMs);
 }
 
+function pause(ms: number): Promise<void> {
+  return new Promise((resolve) => setTimeout(resolve, ms));
+}
+
 class Asked<Value> implements Live<Value> {
   readonly #value = signal<Value | null>(null);
   readonly atMs = signal(0);
@@ -51,6 +56,7 @@ class Asked<Value> implements Live<Value> {
   readonly #pauseMs: number | null;
   readonly #followed = new Map<string, Followed>();
   #state: "new" | "asked" | "left" = "new";
+  #isAskedEarly = false;
   #timer = 0;
   #failures = 0;
   /** Counts the answers that were waited for; later ones take the place of earlier ones. */
@@ -95,9 +101,17 @@ class Asked<Value> implements Live<Value> {
   #ask(): void {
     clearTimeout(this.#timer);
     this.#followed.clear();
-    // The first answer does not wait for the socket.
-    if (this.#isPolled() || feed.state === "opening") void this.#poll();
-    else this.#follow();
+    if (this.#isPolled()) void this.#poll();
+    else if (feed.state === "opening") void this.#askEarly();
+    else if (!this.#isAskedEarly) this.#follow();
+  }
+
+  /** The first answer does not wait for the socket, and is drawn before the server is asked the same there. */
+  async #askEarly(): Promise<void> {
+    this.#isAskedEarly = true;
+    await Promise.race([this.#poll().then(() => pause(drawingMs)), pause(everyMs)]);
+    this.#isAskedEarly = false;
+    if (this.#state !== "left" && feed.state === "open") this.#follow();
   }
 
   #isPolled(): boolean {

@@ -47,11 +47,13 @@ export function Roster({ bolt, label }: { bolt: string | null; label: string }):
   const counts = useLive(() => ask("envoy-counts", "/envoys/counts", filter), JSON.stringify(filter));
   const body = useRef<HTMLTableSectionElement>(null);
   const last = useRef<Answer<"envoy-counts"> | null>(null);
+  const [place, setPlace] = useState(() => placeAt(-rowsAround, usualRowHeight));
+  const sort = chosen.get("sort") ?? "hostname";
+  // Questions are answered in the order in which they are first looked at, and rows are wanted before their number.
+  const { seen, about } = useSeen(filter, sort, place);
   const current = (last.current = counts.value.value ?? last.current);
   const total = current?.total ?? null;
-  const place = useScrolled(body, total ?? 0);
-  const sort = chosen.get("sort") ?? "hostname";
-  const { seen, about } = useSeen(filter, sort, place.first);
+  useScrolled(body, total ?? 0, setPlace);
   // Another list begins at its first row.
   useEffect(() => {
     const top = body.current?.closest("section")?.getBoundingClientRect().top ?? 0;
@@ -134,13 +136,16 @@ function Empty({ chosen }: { chosen: URLSearchParams }): JSX.Element {
   );
 }
 
-/** Rows of an answer, and those in the document: what is in sight, and some above and below. */
+/** Rows of an answer, and the most in the document: what is in sight, and some above and below. */
 const askedRows = 200;
 const shownRows = 90;
-const rowsAbove = 20;
+const rowsAround = 10;
+/** Most lists are never scrolled, and a short answer is drawn sooner. */
+const firstRows = 50;
+const usualRowHeight = 30;
 /** Rows that are kept once they were looked at. */
 const keptRows = 5_000;
-const rowsStep = 10;
+const rowsStep = 5;
 /** Browsers draw nothing that is higher than some 17 million pixels. */
 const heightMax = 16_000_000;
 
@@ -159,7 +164,7 @@ function Rows({ seen, about, body, place, total, label, withBolt, chosen }: Rows
   const moved = about.movedRows.value;
   const count = Math.min(total, Math.floor(heightMax / place.rowHeight));
   const first = Math.min(place.first, Math.max(0, count - 1));
-  const last = Math.min(count, first + shownRows);
+  const last = Math.min(count, place.last);
   const places = Array.from({ length: last - first }, (_, at) => first + at);
   return (
     <>
@@ -189,15 +194,17 @@ type OrderedEnvoys = Ordered<Envoys, Live<Envoys>["trouble"]["value"]>;
 type Seen = ReadonlyMap<number, EnvoyJson>;
 interface Place {
   readonly first: number;
+  /** The first row below those in the document. */
+  readonly last: number;
   readonly rowHeight: number;
 }
 
 /** The rows around the first one that is shown, kept up to date, and those that were looked at before, by place. */
-function useSeen(filter: Query, sort: string, first: number): { seen: Seen; about: OrderedEnvoys } {
+function useSeen(filter: Query, sort: string, { first, last }: Place): { seen: Seen; about: OrderedEnvoys } {
   const held = useRef({ list: "", answer: null as Envoys | null, rows: new Map<number, EnvoyJson>() }).current;
   const offset = Math.max(0, Math.floor((first - (askedRows - shownRows) / 2) / 50) * 50);
   const by = { sort: sort.replace(/^-/u, ""), falling: String(sort.startsWith("-")) };
-  const query = { ...filter, ...by, limit: askedRows, offset };
+  const query = { ...filter, ...by, limit: last < firstRows ? firstRows : askedRows, offset };
   const page = useLive(() => ask("envoys", "/envoys", query), JSON.stringify(query));
   const about = useMemo(() => order(page, "envoys", ({ envoy }: EnvoyJson) => envoy), [page]);
   const answer = about.value.value;
@@ -211,17 +218,28 @@ function useSeen(filter: Query, sort: string, first: number): { seen: Seen; abou
   return { seen: held.rows, about };
 }
 
-/** The first row to show for where the page is scrolled to, in steps, so that not every pixel draws anew. */
-function useScrolled(body: RefObject<HTMLTableSectionElement | null>, total: number): Place {
-  const [place, setPlace] = useState({ first: 0, rowHeight: 30 });
+/** The rows to show when so many are above the window, in steps, so that not every pixel draws anew. */
+function placeAt(above: number, rowHeight: number): Place {
+  const top = Math.max(-rowsAround, Math.round(above / rowsStep) * rowsStep);
+  const first = Math.max(0, top - rowsAround);
+  return { first, last: Math.min(first + shownRows, top + Math.ceil(innerHeight / rowHeight) + rowsAround), rowHeight };
+}
+
+/** Follows where the page is scrolled to. */
+function useScrolled(
+  body: RefObject<HTMLTableSectionElement | null>,
+  total: number,
+  setPlace: (next: (old: Place) => Place) => void,
+): void {
   useEffect(() => {
     const look = (): void => {
       if (body.current === null) return;
       const row = body.current.querySelector("tr:not(.space)");
-      const rowHeight = row?.getBoundingClientRect().height ?? 30;
-      const above = Math.floor(-body.current.getBoundingClientRect().top / rowHeight) - rowsAbove;
-      const first = Math.max(0, Math.min(total - 1, Math.floor(above / rowsStep) * rowsStep));
-      setPlace((old) => (old.first === first && old.rowHeight === rowHeight ? old : { first, rowHeight }));
+      const rowHeight = row?.getBoundingClientRect().height ?? usualRowHeight;
+      const next = placeAt(Math.min(total, -body.current.getBoundingClientRect().top / rowHeight), rowHeight);
+      setPlace((old) =>
+        old.first === next.first && old.last === next.last && old.rowHeight === rowHeight ? old : next,
+      );
     };
     look();
     addEventListener("scroll", look, { passive: true });
@@ -231,7 +249,6 @@ function useScrolled(body: RefObject<HTMLTableSectionElement | null>, total: num
       removeEventListener("resize", look);
     };
   }, [total]);
-  return place;
 }
 
 /** Stands for rows above or below. */

@@ -9,7 +9,7 @@ import type { Routing } from "../../roster/routing.ts";
 import { compareKeys, isServedRow, reachabilities, rowSize } from "../../fleet-model/fleet-row.ts";
 import { misplaced } from "../../fleet-model/record.ts";
 import type { FleetKey, FleetRow } from "../../fleet-model/fleet-row.ts";
-import type { FleetTree } from "../../fleet-model/fleet-tree.ts";
+import type { Chunk, FleetTree } from "../../fleet-model/fleet-tree.ts";
 import { drifts, statuses } from "../../fleet-model/run-codec.ts";
 import type { PageAgents, EnvoyFilter, EnvoyPosition, EnvoyQuery, EnvoySort } from "../../protocol/envoys.ts";
 import { fleetLimits } from "../../protocol/fleet.ts";
@@ -35,6 +35,10 @@ export interface Page {
 export interface RowMatcher {
   readonly matches: (row: FleetRow) => boolean;
   readonly cost: number;
+  /** Whether it looks at status, drift and reachability alone. */
+  readonly isByState: boolean;
+  /** True when no row of the chunk matches, as far as that can be told at a cost of 1 a row. */
+  readonly excludes: (chunk: Chunk) => boolean;
 }
 
 /** The number that rows are sorted by before their hostnames. */
@@ -83,7 +87,10 @@ export function rowMatcher(filter: EnvoyFilter, bolt: BoltId, routing: Routing):
     (glob === null || matchesPattern(glob, row.hostname)) &&
     (requiresMisplaced === null || isMisplaced(row, bolt, routing) === requiresMisplaced);
   const globCost = glob === null ? 0 : glob.pieces === null ? 8 : 2;
-  return { matches, cost: 1 + globCost + (requiresMisplaced === null ? 0 : 30) };
+  const parts = glob === null ? [] : (glob.pieces ?? [glob.prefix, glob.suffix]).filter((part) => part !== "");
+  const excludes = (chunk: Chunk): boolean => parts.some((part) => !chunk.hasInHostname(part));
+  const isByState = glob === null && policyVersion === null && requiresMisplaced === null;
+  return { matches, excludes, isByState, cost: 1 + globCost + (requiresMisplaced === null ? 0 : 30) };
 }
 
 /** Continues a scan until it has used up the budget, or is done. Rows of one sort value are walked in their order. */
@@ -96,26 +103,31 @@ export function continueScan(
 ): { readonly progress: ScanProgress; readonly cost: number } {
   const { sort, descending, after, limit } = query;
   const start = progress.at ?? (sort === "hostname" ? after : null);
-  const rows = descending ? tree.before(start) : tree.after(start);
   const kept = [...progress.kept];
   const isAfter = followsPosition(query);
   let last = sort === "hostname" ? null : keepFirstPage(kept, query);
   let left = budget;
   let at = progress.at;
-  for (const row of rows) {
-    if (left <= 0) return { progress: { at, kept, isDone: false }, cost: budget - left };
-    left -= matcher.cost;
-    at = row;
-    if (!matcher.matches(row)) continue;
-    if (sort !== "hostname") {
+  for (const { chunk, rows } of tree.chunksFrom(start, descending)) {
+    if (rows.length <= left && matcher.excludes(chunk)) {
+      left -= rows.length;
+      at = rows.at(-1) ?? at;
+      continue;
+    }
+    for (const row of rows) {
+      if (left <= 0) return { progress: { at, kept, isDone: false }, cost: budget - left };
+      left -= matcher.cost;
+      at = row;
+      if (!matcher.matches(row)) continue;
+      if (sort === "hostname") {
+        if (kept.push(row) > limit) return { progress: { at, kept, isDone: true }, cost: budget - left };
+        continue;
+      }
       const value = sortValueOf(row, sort);
       // With the value of the last row of a full page it comes after that one.
       if (last !== null && (descending ? value <= last : value >= last)) continue;
-      if (!isAfter(row, value)) continue;
+      if (isAfter(row, value) && kept.push(row) > 4 * limit) last = keepFirstPage(kept, query);
     }
-    kept.push(row);
-    if (sort === "hostname" && kept.length > limit) break;
-    if (sort !== "hostname" && kept.length > 4 * limit) last = keepFirstPage(kept, query);
   }
   if (sort !== "hostname") keepFirstPage(kept, query);
   return { progress: { at, kept, isDone: true }, cost: budget - left };

@@ -15,7 +15,7 @@ import { required } from "../../kernel/assert.ts";
 import { sorted } from "../../kernel/collections.ts";
 import type { EnvoyFilter, EnvoyQuery, EnvoySort } from "../../protocol/envoys.ts";
 import { comparePositions, positionOf, sortValueOf } from "./envoy-scan.ts";
-import type { GroupOf } from "./row-tally.ts";
+import type { Grouping, GroupOf } from "./row-tally.ts";
 import { stateOf, withoutStates } from "./row-tally.ts";
 import type { EnvoyRequest, OffsetStep } from "./state.ts";
 
@@ -55,21 +55,20 @@ export function pageAt(query: EnvoyQuery, offset: number): EnvoyRequest {
 }
 
 /** What a request counts, and how it groups the rows. */
-export function groupingOf(request: Extract<EnvoyRequest, { type: "counts" | "offset" }>): {
-  readonly filter: EnvoyFilter;
-  readonly groupOf: GroupOf;
-} {
-  if (request.type === "counts") return { filter: withoutStates(request.filter), groupOf: stateOf };
+export function groupingOf(
+  request: Extract<EnvoyRequest, { type: "counts" | "offset" }>,
+): Grouping & { readonly filter: EnvoyFilter } {
+  if (request.type === "counts") return { filter: withoutStates(request.filter), groupOf: stateOf, isByState: true };
   const { query, from, below, width } = request;
   const { filter, sort } = query;
-  if (sort === "hostname") return { filter, groupOf: (_row, chunk) => chunk };
+  if (sort === "hostname") return { filter, groupOf: (_row, chunk) => chunk, isByState: true };
   const groupOf: GroupOf = (row, chunk, place) => {
     const value = sortValueOf(row, sort);
     if (value < from || value >= below) return null;
     if (width === "chunk") return chunk;
     return width === "row" ? chunk * chunkRowsMax + place : Math.floor(value / width);
   };
-  return { filter, groupOf };
+  return { filter, groupOf, isByState: width !== "row" && ["status", "drift", "reachability"].includes(sort) };
 }
 
 /** What to ask for after a step: the next one, or the page. An offset after the last row leads to an empty page. */

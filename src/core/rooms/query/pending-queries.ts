@@ -212,8 +212,8 @@ function scanFleet(room: QueryRoom, pending: PendingQuery, scan: LocalScan, budg
   scan.takenOver ??= takenOverEnvoys(room, pending, source.bolt, world);
   const fleet = { bolt: source.bolt, takenOver: scan.takenOver };
   if (pending.request.type !== "page") {
-    const { filter, groupOf } = groupingOf(pending.request);
-    const cost = continueTally(scan.tally, tree, matcherOf(filter, fleet, world), groupOf, budget);
+    const { filter, ...grouping } = groupingOf(pending.request);
+    const cost = continueTally(scan.tally, tree, matcherOf(filter, fleet, world), grouping, budget);
     if (scan.tally.chunk === tree.chunks.length) {
       pending.scans.shift();
       pending.parts.push({
@@ -248,7 +248,7 @@ function matcherOf(
 ): RowMatcher {
   const matcher = rowMatcher(filter, bolt, world.roster.routing());
   if (takenOver.size === 0) return matcher;
-  return { ...matcher, matches: (row) => matcher.matches(row) && !takenOver.has(row.envoy) };
+  return { ...matcher, isByState: false, matches: (row) => matcher.matches(row) && !takenOver.has(row.envoy) };
 }
 
 /** The software of the agents of these envoys of this bolt; undefined when none is known. */

@@ -22,6 +22,12 @@ const slots = 512;
 /** The group that a row is counted in, at its place in this chunk; null for none. */
 export type GroupOf = (row: FleetRow, chunk: number, place: number) => number | null;
 
+export interface Grouping {
+  readonly groupOf: GroupOf;
+  /** Whether rows of one chunk with the same status, drift and reachability are in the same group. */
+  readonly isByState: boolean;
+}
+
 /**
  * Counts the matching rows of as many chunks as the budget is enough for, and returns the cost. What is left of a
  * budget that the next chunk does not fit is used up.
@@ -29,8 +35,8 @@ export type GroupOf = (row: FleetRow, chunk: number, place: number) => number | 
 export function continueTally(
   tally: Tally,
   { chunks }: FleetTree,
-  { matches, cost }: RowMatcher,
-  groupOf: GroupOf,
+  { matches, excludes, cost, isByState }: RowMatcher,
+  { groupOf, isByState: isGroupedByState }: Grouping,
   budget: number,
 ): number {
   const { counts } = tally;
@@ -50,25 +56,30 @@ export function continueTally(
     groups[slot] = group;
     sizes[slot] = (sizes[slot] ?? 0) + size;
   };
+  const take = (row: FleetRow, place: number, times: number): void => {
+    const next = matches(row) ? groupOf(row, tally.chunk, place) : null;
+    if (next === null) return;
+    if (next !== group) {
+      add();
+      [group, size] = [next, 0];
+    }
+    size += times;
+  };
   for (; tally.chunk < chunks.length; tally.chunk++) {
-    const { rows } = required(chunks[tally.chunk], "no chunk at this place");
+    const chunk = required(chunks[tally.chunk], "no chunk at this place");
+    const { rows } = chunk;
     if (rows.length * cost > left) {
       left = 0;
       break;
     }
+    if (excludes(chunk)) {
+      left -= rows.length;
+      continue;
+    }
     left -= rows.length * cost;
     let place = 0;
-    for (const row of rows) {
-      place++;
-      if (!matches(row)) continue;
-      const next = groupOf(row, tally.chunk, place - 1);
-      if (next === null) continue;
-      if (next !== group) {
-        add();
-        [group, size] = [next, 0];
-      }
-      size++;
-    }
+    if (isByState && isGroupedByState) for (const state of chunk.states()) take(state.row, 0, state.count);
+    else for (const row of rows) take(row, place++, 1);
   }
   add();
   for (let slot = 0; slot < slots; slot++) empty(slot);

@@ -28,7 +28,26 @@ test("QU-4 what is looked at counts, also where nothing fits, so no step looks t
     return [progress.isDone, cost / matcher.cost];
   };
   expect(looked({ status: "failed" })).toEqual([true, 300]);
-  expect(looked({ hostname: "db*" })).toEqual([true, 300]);
+  expect(looked({ hostname: "example*" })).toEqual([true, 300]);
+  // Chunks in which no hostname has this part cost as much as with the cheapest filter.
+  expect(looked({ hostname: "db*" })).toEqual([true, 100]);
+  expect(looked({ hostname: "db*" }, 100)[0]).toBe(false);
   expect(looked({ status: "failed" }, 100)).toEqual([false, 100]);
   expect(looked({})).toEqual([true, 11]);
+});
+
+test("QU-4 a scan that passes over chunks finds the rows of a plain list, in steps of any size", () => {
+  for (const hostname of ["*b29*", "web1*9*", "web7.example.com", "web2?7*", "*[0-4]9.example.com", "*com*web*"]) {
+    const filter = { ...allEnvoys, hostname };
+    const matcher = rowMatcher(filter, idOf("east"), Roster.create().routing());
+    const plain = [...tree.rows()].filter(matcher.matches);
+    for (const descending of [false, true]) {
+      for (const budget of [1, 70, 40_000]) {
+        const asked = { ...query, filter, descending, limit: 300 };
+        let progress = scanStart;
+        while (!progress.isDone) ({ progress } = continueScan(progress, tree, asked, matcher, budget));
+        expect(progress.kept).toEqual(descending ? plain.toReversed() : plain);
+      }
+    }
+  }
 });

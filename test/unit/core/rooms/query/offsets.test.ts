@@ -114,12 +114,12 @@ test("QU-11 the row before an offset is found by counting, a part of the rows at
   const search = (query: EnvoyQuery, offset: number): EnvoyQuery["after"] => {
     let request = pageAt(query, offset);
     while (request.type === "offset") {
-      const { filter, groupOf } = groupingOf(request);
+      const { filter, ...grouping } = groupingOf(request);
       const counted = fleets.map(({ bolt, tree }) => {
         const matcher = rowMatcher(filter, bolt, routing);
         const tally = { chunk: 0, counts: new Map<number, number>() };
         while (tally.chunk < tree.chunks.length) {
-          expect(continueTally(tally, tree, matcher, groupOf, 2_000)).toBeLessThanOrEqual(2_000);
+          expect(continueTally(tally, tree, matcher, grouping, 2_000)).toBeLessThanOrEqual(2_000);
         }
         return { tree, counts: tally.counts, matches: matcher.matches };
       });
