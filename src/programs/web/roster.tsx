@@ -178,8 +178,8 @@ function Rows({ seen, about, body, place, total, label, withBolt, chosen }: Rows
         <tbody ref={body}>
           <Space height={first * place.rowHeight} />
           {places.map((at) => {
-            const envoy = seen.get(at);
-            return <Row key={envoy?.envoy ?? at} place={at} envoy={envoy} withBolt={withBolt} />;
+            const row = seen.get(at);
+            return <Row key={row?.key ?? -1 - at} place={at} envoy={row?.envoy} withBolt={withBolt} />;
           })}
           <Space height={(count - last) * place.rowHeight} />
         </tbody>
@@ -191,7 +191,8 @@ function Rows({ seen, about, body, place, total, label, withBolt, chosen }: Rows
 
 type Envoys = Answer<"envoys">;
 type OrderedEnvoys = Ordered<Envoys, Live<Envoys>["trouble"]["value"]>;
-type Seen = ReadonlyMap<number, EnvoyJson>;
+/** `key`: each list numbers its envoys from 0, so an envoy keeps its element, and the next list reuses them all. */
+type Seen = ReadonlyMap<number, { readonly envoy: EnvoyJson; readonly key: number }>;
 interface Place {
   readonly first: number;
   /** The first row below those in the document. */
@@ -201,7 +202,8 @@ interface Place {
 
 /** The rows around the first one that is shown, kept up to date, and those that were looked at before, by place. */
 function useSeen(filter: Query, sort: string, { first, last }: Place): { seen: Seen; about: OrderedEnvoys } {
-  const held = useRef({ list: "", answer: null as Envoys | null, rows: new Map<number, EnvoyJson>() }).current;
+  const held = useRef({ list: "", answer: null as Envoys | null, rows: new Map() as Seen }).current;
+  const keys = useRef(new Map<string, number>()).current;
   const offset = Math.max(0, Math.floor((first - (askedRows - shownRows) / 2) / 50) * 50);
   const by = { sort: sort.replace(/^-/u, ""), falling: String(sort.startsWith("-")) };
   const query = { ...filter, ...by, limit: last < firstRows ? firstRows : askedRows, offset };
@@ -210,10 +212,16 @@ function useSeen(filter: Query, sort: string, { first, last }: Place): { seen: S
   const answer = about.value.value;
   if (answer !== null && answer !== held.answer) {
     const list = JSON.stringify([filter, sort]);
+    const isKept = list === held.list && keys.size <= keptRows;
+    if (!isKept) keys.clear();
     // A new map each time, for a part of the page whose properties are the same is not drawn anew.
-    const rows = new Map(list === held.list && held.rows.size <= keptRows ? held.rows : []);
+    const rows = new Map(isKept ? held.rows : []);
     Object.assign(held, { list, answer, rows });
-    for (const [at, envoy] of answer.envoys.entries()) held.rows.set(offset + at, envoy);
+    for (const [at, envoy] of answer.envoys.entries()) {
+      const key = keys.get(envoy.envoy) ?? keys.size;
+      keys.set(envoy.envoy, key);
+      rows.set(offset + at, { envoy, key });
+    }
   }
   return { seen: held.rows, about };
 }
