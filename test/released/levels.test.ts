@@ -63,7 +63,7 @@ test("SK-8 a bolt of a release reads a run with later fields, and has the neares
   expect(decodeAgentRequest(bytes, toySignatures)).toEqual(request);
 });
 
-test("SK-4 SK-6 SK-7 SK-9 old bolts and agents keep their policy, are named, and follow once upgraded", async () => {
+test("SK-4 SK-6 SK-7 SK-9 DY-7 DY-9 old bolts and agents keep their policy, are named, and follow later", async () => {
   using workshop = new Workshop();
   const then = workshop.releasedPrograms();
   fleet = await TrialFleet.prepare({ names: ["east", "west"], checkin: "1s" });
@@ -83,8 +83,15 @@ test("SK-4 SK-6 SK-7 SK-9 old bolts and agents keep their policy, are named, and
     await enrolled(east, "old.east.example.com", then.vigo),
     await enrolled(west, "new.west.example.com", programs.vigo),
   ];
-  const [, old] = machines;
+  const [, old, atOldBolt] = machines;
   await greet(machines, "This This This");
+
+  const dryRunOn = (on: string): Promise<unknown> => east.ask("config-publish", { dryRun: true, on });
+  expect(await dryRunOn("old.east.example.com")).toMatchObject({ refusal: { code: "AGENT_TOO_OLD" } });
+  expect(await dryRunOn("new.west.example.com")).toMatchObject({ refusal: { code: "BOLT_TOO_OLD" } });
+  const held = expect.stringMatching(/older release.*version 1, which this machine holds/su) as string;
+  expect(await atOldBolt?.vigo("run", "--dry-run")).toMatchObject({ code: 0, out: held });
+  expect(await atOldBolt?.vigo("run", "--dry-run", "--policy", "1")).toMatchObject({ code: 6, out: "" });
 
   const checked = `${first.replace("This is", "Now")}    check: grep -q Now %s\n`;
   writeFileSync(crate, checked);

@@ -75,6 +75,8 @@ export interface Sent {
 /** An agent that is asked to check in now. */
 export interface Push {
   readonly to: EnvoyId;
+  /** The job that it is to ask for instead. */
+  readonly dryRun: number | undefined;
   readonly end: (isDelivered: boolean) => void;
 }
 
@@ -359,7 +361,7 @@ export class BenchBolt {
       },
       call: (bolt, frame, timeout, done) => this.#call({ bolt }, frame.message, timeout, done),
       join: (to, frame, timeout, done) => this.#call(to, frame.message, timeout, done),
-      push: (to, _timeout, done) => void this.pushes.push({ to, end: this.#whileAlive(done) }),
+      push: (to, _timeout, done, dryRun) => void this.pushes.push({ to, dryRun, end: this.#whileAlive(done) }),
       followKeyring: () => undefined,
     };
   }

@@ -19,6 +19,7 @@ import type { CallStatus, ClientCall } from "./client-call.ts";
 export type AgentCallOutcome =
   | { readonly ok: true; readonly reply: Uint8Array }
   | { readonly ok: false; readonly why: "unreachable" | "wrong-identity" | "late"; readonly detail: string }
+  | { readonly ok: false; readonly why: "unreachable"; readonly isUnknownMethod: true; readonly detail: string }
   | { readonly ok: false; readonly why: "busy"; readonly retryMs: number; readonly detail: string };
 
 export interface AgentConnectionOptions {
@@ -28,6 +29,8 @@ export interface AgentConnectionOptions {
   readonly connectMs: number;
   /** The bolt wants a check-in now; it is answered already. */
   readonly onPush: () => void;
+  /** The bolt wants a dry run; it is answered already. */
+  readonly onDryRun?: ((door: BoltEndpoint, job: number) => void) | undefined;
   readonly onDown: (line: AgentConnection, end: ConnectionEnd) => void;
 }
 
@@ -121,7 +124,8 @@ export class AgentConnection {
     const frame = agentFrameOf(bytes);
     if (frame?.type !== "push") return this.#pending?.({ ok: true, reply: bytes });
     this.#stream?.write(encodePush(frame.number));
-    this.#options.onPush();
+    if (frame.dryRun === undefined) this.#options.onPush();
+    else this.#options.onDryRun?.(this.door, frame.dryRun);
   }
 
   #over(why: Failed, isReplaced = false): void {
@@ -174,6 +178,7 @@ async function connectAt(
 
 function failureOf({ code, detail, retryMs }: CallStatus): Failed {
   if (code === statusCodes.deadlineExceeded) return { ok: false, why: "late", detail };
+  if (code === statusCodes.unimplemented) return { ok: false, why: "unreachable", isUnknownMethod: true, detail };
   if (code === statusCodes.resourceExhausted && retryMs !== undefined)
     return { ok: false, why: "busy", retryMs, detail };
   return { ok: false, why: "unreachable", detail: code === statusCodes.ok ? "the bolt ended the stream" : detail };

@@ -7,7 +7,7 @@ import { AgentConnection } from "./agent-connection.ts";
 import type { ConnectionEnd, AgentConnectionOptions, AgentCallOutcome } from "./agent-connection.ts";
 import type { AgentMethod } from "./agent-service.ts";
 
-export interface AgentConnectionsOptions extends Pick<AgentConnectionOptions, "tls" | "onPush"> {
+export interface AgentConnectionsOptions extends Pick<AgentConnectionOptions, "tls" | "onPush" | "onDryRun"> {
   /** To connect to one address, ms. */
   readonly connectMs: number;
   /** The kept line is gone; the next question opens another. */
@@ -45,10 +45,10 @@ export class AgentConnections {
     const isPart = method === "GetFilePart";
     if (isPart && this.#home?.door.bolt === endpoint.bolt) return this.#home.unary(method, bytes, timeoutMs);
     if (isToOwner) this.#drop();
-    const { tls, connectMs, onPush } = this.#options;
+    const { tls, connectMs, onPush, onDryRun } = this.#options;
     const onDown = (line: AgentConnection, end: ConnectionEnd): void => this.#onDown(line, end);
     const spare = isPart ? this.#takeSpare(endpoint) : null;
-    const line = spare ?? (await AgentConnection.connect({ door: endpoint, tls, connectMs, onPush, onDown }));
+    const line = spare ?? (await AgentConnection.connect({ door: endpoint, tls, connectMs, onPush, onDryRun, onDown }));
     if (!(line instanceof AgentConnection)) return line;
     if (this.#isClosed) {
       line.close();

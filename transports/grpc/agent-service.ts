@@ -4,7 +4,7 @@
  */
 import type { ServiceDefinition } from "@grpc/grpc-js";
 
-export type AgentMethod = "Enrol" | "CheckIn" | "ReportRun" | "GetFilePart";
+export type AgentMethod = "Enrol" | "CheckIn" | "ReportRun" | "DryRun" | "GetFilePart";
 
 export function agentPath(method: AgentMethod | "Stream"): string {
   return `/vigo.agent.v1.VigoAgent/${method}`;
@@ -14,6 +14,7 @@ export const agentServiceDefinition: ServiceDefinition = {
   Enrol: { path: agentPath("Enrol"), ...rawMethod(false) },
   CheckIn: { path: agentPath("CheckIn"), ...rawMethod(false) },
   ReportRun: { path: agentPath("ReportRun"), ...rawMethod(false) },
+  DryRun: { path: agentPath("DryRun"), ...rawMethod(false) },
   Stream: { path: agentPath("Stream"), ...rawMethod(true) },
   GetFilePart: { path: agentPath("GetFilePart"), ...rawMethod(false) },
 };

@@ -45,6 +45,7 @@ const methods: Record<AgentMethod, AgentRequest["type"]> = {
   Enrol: "enroll",
   CheckIn: "check-in",
   ReportRun: "report",
+  DryRun: "dry-run",
   GetFilePart: "file-part",
 };
 /** Wait after a refusal for lack of room, ms, and up to as much again, so that agents come back spread. */
@@ -80,15 +81,16 @@ export class Agents {
       CheckIn: unary("CheckIn"),
       ReportRun: unary("ReportRun"),
       GetFilePart: unary("GetFilePart"),
+      DryRun: unary("DryRun"),
       Stream: (call: ServerDuplexStream<Buffer, Buffer>) => this.#onStream(call),
     });
   }
 
   /** Down the open stream of the agent; `done` is called once, never before this returns. */
-  push(envoy: EnvoyId, timeoutMs: number, done: Pushed): void {
+  push(envoy: EnvoyId, timeoutMs: number, done: Pushed, dryRun?: number): void {
     const stream = this.#streams.get(envoy);
     if (stream === undefined) setImmediate(() => done(false));
-    else stream.push(timeoutMs, done);
+    else stream.push(timeoutMs, done, dryRun);
   }
 
   stats(): AgentsStats {
@@ -262,12 +264,12 @@ export class AgentStream {
   }
 
   /** Ends as soon as the agent has answered, or with the time for it. */
-  push(timeoutMs: number, done: Pushed): void {
+  push(timeoutMs: number, done: Pushed, dryRun?: number): void {
     if (this.#isEnded || this.#pushes.size >= pushesMax) return void setImmediate(() => done(false));
     const number = this.#nextPush++;
     const timer = setTimeout(() => this.#settle(number, false), timeoutMs).unref();
     this.#pushes.set(number, { done, timer });
-    this.#options.call.write(Buffer.from(encodePush(number)));
+    this.#options.call.write(Buffer.from(encodePush(number, dryRun)));
   }
 
   end(code: status, details: string): void {
@@ -281,7 +283,13 @@ export class AgentStream {
     if (this.#firstTimer !== null) clearTimeout(this.#firstTimer);
     this.#firstTimer = null;
     const frame = agentFrameOf(bytes);
-    if (frame === undefined || frame.type === "other" || frame.type === "enroll" || frame.type === "file-part") {
+    if (
+      frame === undefined ||
+      frame.type === "other" ||
+      frame.type === "enroll" ||
+      frame.type === "dry-run" ||
+      frame.type === "file-part"
+    ) {
       return this.end(status.INVALID_ARGUMENT, "a stream carries check-ins, reports and answers to pushes");
     }
     if (frame.type === "push") return this.#settle(frame.number, true);

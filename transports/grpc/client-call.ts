@@ -6,7 +6,14 @@ import { constants } from "node:http2";
 import type { ClientHttp2Stream, IncomingHttpHeaders } from "node:http2";
 
 /** The codes of gRPC that callers tell apart. */
-export const statusCodes = { ok: 0, deadlineExceeded: 4, resourceExhausted: 8, aborted: 10, unavailable: 14 } as const;
+export const statusCodes = {
+  ok: 0,
+  deadlineExceeded: 4,
+  resourceExhausted: 8,
+  aborted: 10,
+  unimplemented: 12,
+  unavailable: 14,
+} as const;
 
 export interface CallStatus {
   readonly code: number;

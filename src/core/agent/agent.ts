@@ -274,9 +274,6 @@ export class Agent implements AgentMachine {
       case "same":
       case "policy":
         return contact.isFallback ? this.#retryLater(now) : this.#onServed(reply, now);
-      case "noted":
-      case "file-part":
-        return this.#retryLater(now);
       case "placed":
         return this.#onPlaced(reply, contact.isFallback, now);
       case "show":
@@ -291,6 +288,8 @@ export class Agent implements AgentMachine {
         if (reply.type === "refused") return this.#onFailure(now);
         this.#enrollment = { ...this.#enrollment, tries: this.#enrollment.tries + 1 };
         return this.#waitAfter(reply, now);
+      default:
+        return this.#retryLater(now);
     }
   }
 

@@ -6,7 +6,7 @@ import type { BoltEndpoint, Endpoint } from "../fleet-model/statement.ts";
 import type { SavedEnrollment } from "./machine.ts";
 
 /** The newest first: as another bolt has just said, as in the owner's own fallback list, as in the assignment. */
-function endpointsOfOwner(
+export function endpointsOfOwner(
   { assignment, fallback }: SavedEnrollment,
   reported: Endpoint | null,
 ): readonly [BoltEndpoint, ...BoltEndpoint[]] {

@@ -89,7 +89,13 @@ export type Effect =
       readonly timeout: Micros;
     }
   /** A call to an agent: it ends with `took`, or without a reply. */
-  | { readonly type: "push"; readonly call: CallId; readonly to: EnvoyId; readonly timeout: Micros }
+  | {
+      readonly type: "push";
+      readonly call: CallId;
+      readonly to: EnvoyId;
+      readonly timeout: Micros;
+      readonly dryRun?: number;
+    }
   | { readonly type: "respond"; readonly call: CallId; readonly answer: PeerReply | AgentReply | AdminAnswer }
   | {
       readonly type: "store";

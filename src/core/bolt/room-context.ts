@@ -70,9 +70,9 @@ export class BoltRoomContext implements RoomContext<unknown> {
     this.#outbox.effect({ type: "call", call, to, request, timeout });
   }
 
-  push(to: EnvoyId, timeout: Micros, continuation: unknown): void {
+  push(to: EnvoyId, timeout: Micros, continuation: unknown, dryRun?: number): void {
     const call = this.#pending.call({ room: this.#room, continuation });
-    this.#outbox.effect({ type: "push", call, to, timeout });
+    this.#outbox.effect({ type: "push", call, to, timeout, ...(dryRun === undefined ? {} : { dryRun }) });
   }
 
   respond(call: CallId, answer: PeerReply | AgentReply | AdminAnswer): void {

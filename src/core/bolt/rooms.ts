@@ -10,6 +10,7 @@ import { Membership } from "../rooms/membership/membership.ts";
 import type { MembershipState } from "../rooms/membership/state.ts";
 import { Envoys } from "../rooms/envoys/envoys.ts";
 import { headOf } from "../rooms/envoys/own-fleet.ts";
+import { standingOf } from "../rooms/envoys/standing.ts";
 import type { EnvoysState } from "../rooms/envoys/state.ts";
 import { Gossip } from "../rooms/gossip/gossip.ts";
 import type { GossipState } from "../rooms/gossip/state.ts";
@@ -25,7 +26,7 @@ import type { OldAgentsPage } from "../protocol/policy.ts";
 import type { EnvoyLocation } from "../protocol/peer.ts";
 import type { SavedState } from "../protocol/durable.ts";
 import type { Room } from "../rooms/room.ts";
-import type { CallId, Fact } from "../rooms/context.ts";
+import type { AgentStanding, CallId, Fact } from "../rooms/context.ts";
 import type { StatusReport } from "../protocol/status.ts";
 import type { Operation, Outbox, PendingOperations, RoomName } from "./room-context.ts";
 import { Status } from "../rooms/status/status.ts";
@@ -112,6 +113,7 @@ export class Rooms {
     world.fleetOf = (bolt): FleetTree | null =>
       (bolt === world.self ? this.envoys.rows.upToDate(world) : this.query.replicaOf(bolt))?.tree ?? null;
     world.locationsFrom = (by, envoy): readonly EnvoyLocation[] => this.query.lastKnownLocations(by, envoy);
+    world.standingOf = (key): AgentStanding => standingOf(this.envoys, key, world);
     world.oldAgents = (from): OldAgentsPage => this.envoys.served.old.page(from);
     const license = new Licensing(states.license, this.gossip, this.query, this.envoys);
     this.license = license;
@@ -140,6 +142,7 @@ export class Rooms {
   }
 
   onAgent(call: CallId, envoy: EnvoyId, request: AgentRequest): void {
+    if (request.type === "dry-run") return this.policy.onDryRun(call, envoy, request.question, this.contexts.policy);
     if (request.type !== "file-part") return this.envoys.onAgent(call, envoy, request, this.contexts.envoys);
     const ctx = this.contexts.policy;
     const hostname = hostnameInFleet(this.envoys.ledger, { envoy, hostname: request.hostname }, ctx.world);

@@ -60,6 +60,9 @@ export class SharedWorld implements World {
   /** Set by the bolt as soon as there are rooms, as the next three are. */
   fleetHead: () => FleetHead = () => ({ version: 0, root: "" });
   locationsFrom: (by: BoltId, envoy: FleetKey | string) => readonly EnvoyLocation[] = () => [];
+  standingOf: World["standingOf"] = () => {
+    throw new Bug("an envoy was looked up before the rooms were there");
+  };
   oldAgents: (from: number) => OldAgentsPage = () => ({ agents: [], more: false });
   fleetOf: (bolt: BoltId) => FleetTree | null = () => null;
   license: LicenseView = {

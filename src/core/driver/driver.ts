@@ -215,11 +215,11 @@ export class Driver {
         return this.#beacon(effect);
       case "call":
         return this.#call(effect);
-      case "push":
-        return ports.net.push(effect.to, effect.timeout, (isDelivered) => {
-          const outcome: CallOutcome = isDelivered ? acknowledged : notAcknowledged;
-          this.#feed({ type: "reply", call: effect.call, outcome });
-        });
+      case "push": {
+        const done = (isDelivered: boolean): void =>
+          this.#feed({ type: "reply", call: effect.call, outcome: isDelivered ? acknowledged : notAcknowledged });
+        return ports.net.push(effect.to, effect.timeout, done, effect.dryRun);
+      }
       case "respond":
         return this.#respond(effect.call, effect.answer);
       case "store":

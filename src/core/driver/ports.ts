@@ -40,8 +40,8 @@ export interface NetPort {
   call(to: BoltId, frame: Packet<Frame>, timeout: Micros, done: (outcome: CarrierOutcome) => void): void;
   /** A call to a join port; a wrong pin is found before anything is sent. */
   join(to: JoinAddress, frame: Packet<Frame>, timeout: Micros, done: (outcome: CarrierOutcome) => void): void;
-  /** Asks an agent on its open stream to check in now; true when it has acknowledged within `timeout`. */
-  push(to: EnvoyId, timeout: Micros, done: (isDelivered: boolean) => void): void;
+  /** Asks an agent on its open stream to check in now, or for a dry run; true when it has acknowledged in time. */
+  push(to: EnvoyId, timeout: Micros, done: (isDelivered: boolean) => void, dryRun?: number): void;
   /** Holds streams with the peers of this keyring from now on. */
   followKeyring(keyring: Keyring): void;
 }

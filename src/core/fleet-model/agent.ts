@@ -7,6 +7,7 @@ import type { Refusal } from "../kernel/refusal.ts";
 import { softwareLevel, softwareVersion } from "../kernel/software-version.ts";
 import type { Hostname } from "../pattern/hostname.ts";
 import type { Catalog } from "../policy/live.ts";
+import type { DryRunCatalog, DryRunQuestion } from "./dry-run.ts";
 import type { Placement } from "./placement.ts";
 import type { Run } from "./run.ts";
 import type {
@@ -61,11 +62,12 @@ export type AgentRequest =
     }
   /** A part of a file that its catalog names, from any bolt. */
   | { readonly type: "file-part"; readonly hostname: Hostname; readonly digest: string; readonly from: number }
+  | { readonly type: "dry-run"; readonly question: DryRunQuestion }
   /** A run, reported to the bolt that owns the envoy. */
   | { readonly type: "report"; readonly hostname: Hostname; readonly held: Placement; readonly run: Run };
 
-/** What the core of an agent asks; files are fetched by its runs. */
-export type ContactRequest = Exclude<AgentRequest, { type: "file-part" }>;
+/** What the core of an agent asks; files are fetched by its runs, and dry runs pass it by. */
+export type ContactRequest = Exclude<AgentRequest, { type: "file-part" | "dry-run" }>;
 
 export type CheckIn = Extract<AgentRequest, { type: "check-in" }>;
 
@@ -85,6 +87,7 @@ export type AgentReply =
   | { readonly type: "noted"; readonly last: number }
   /** The agent is to take this placement. `isPushed`: and to run now, for an operator. */
   | { readonly type: "placed"; readonly assignment: SignedAssignment; readonly isPushed: boolean }
+  | ({ readonly type: "dry-run" } & DryRunCatalog)
   /** The agent is to check in again with its receipt. */
   | { readonly type: "show" }
   /** Not now; the placement stays. `ownerAt`: the endpoint of the owner, when that is another bolt. */
@@ -100,6 +103,7 @@ export const replyTexts: Readonly<Record<AgentReply["type"], string>> = {
   "file-part": "file-part",
   placed: "placed",
   show: "show",
+  "dry-run": "dry-run",
   wait: "wait",
   refused: "refused",
 };

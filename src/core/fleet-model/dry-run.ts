@@ -1,5 +1,4 @@
 /** Dry runs between an agent and its bolt: what the agent asks, the catalog that it gets, and what it found. */
-import type { Outcome } from "../kernel/refusal.ts";
 import type { Hostname } from "../pattern/hostname.ts";
 import type { ResourceResult } from "./run.ts";
 
@@ -26,7 +25,8 @@ export type DryRunQuestion =
   | { readonly type: "published"; readonly hostname: Hostname; readonly version: string | null }
   /** For the catalog of the job that a push has named. */
   | { readonly type: "job"; readonly job: number }
-  | { readonly type: "result"; readonly job: number; readonly result: Outcome<DryRunReport> };
+  /** Report null: the agent is not free for it. */
+  | { readonly type: "result"; readonly job: number; readonly report: DryRunReport | null };
 
 /** A catalog to look at, and never to keep. */
 export interface DryRunCatalog {

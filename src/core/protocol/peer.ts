@@ -2,6 +2,7 @@
  * Messages between bolts: one-way notifications, and calls with a request and a reply. `src/core/wire` encodes them,
  * and limits every list so that a message stays within 64 KiB.
  */
+import type { DryRunReport } from "../fleet-model/dry-run.ts";
 import type { FleetVersion } from "../fleet-model/fleet-history.ts";
 import type { FleetRow } from "../fleet-model/fleet-row.ts";
 import type { Placement } from "../fleet-model/placement.ts";
@@ -17,7 +18,7 @@ import type { Addresses, SignedRow } from "../roster/row.ts";
 import type { Beacon, ChunksPart, ChunksRequest, FleetPart, FleetRequest, SignedBeacon } from "./fleet.ts";
 import type { PageAgents, EnvoyDetail, EnvoyQuery } from "./envoys.ts";
 import type { MoveRequest, MoveReport, TakeOut } from "./moves.ts";
-import type { OldAgentsPage } from "./policy.ts";
+import type { DryRunPage, OldAgentsPage } from "./policy.ts";
 import type { PushSelection, PushReport } from "./push.ts";
 import type { RunQuery, PeerRun } from "./runs.ts";
 import type { PeerView } from "./status.ts";
@@ -104,6 +105,8 @@ export type PeerRequest =
   | FilePartRequest
   /** Starts, stops or shows a drain or rebalance, for an operator at the caller. */
   | { readonly type: "move"; readonly request: MoveRequest }
+  /** The reply is `accepted`, and to the last page what the agent found. */
+  | ({ readonly type: "dry-run" } & DryRunPage)
   /** Asks a fenced bolt to write a RETURN row. */
   | { readonly type: "return"; readonly dryRun: boolean }
   /** Asks which of these envoys of the caller the called bolt has adopted or taken over. */
@@ -169,6 +172,7 @@ export type PeerReply =
   | { readonly type: "superseded"; readonly by: Placement; readonly receipt: SignedReceipt | null }
   | { readonly type: "arrived"; readonly envoys: readonly EnvoyId[] }
   | { readonly type: "pushed"; readonly report: PushReport }
+  | { readonly type: "dry-run"; readonly report: DryRunReport }
   | { readonly type: "moves"; readonly report: MoveReport }
   /** `row`: the RETURN row; null for a dry run. */
   | { readonly type: "returned"; readonly row: RowId | null; readonly takeovers: readonly RowId[] }

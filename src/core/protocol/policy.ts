@@ -1,5 +1,6 @@
 /** Requests of operators about the published policy, and the answers. */
-import type { BoltId, RowId } from "../kernel/id.ts";
+import type { DryRunReport } from "../fleet-model/dry-run.ts";
+import type { BoltId, EnvoyId, RowId } from "../kernel/id.ts";
 import type { Hostname } from "../pattern/hostname.ts";
 import type { PolicyDifference } from "../policy/difference.ts";
 import type { Leaving } from "../policy/leaving.ts";
@@ -52,12 +53,32 @@ export interface OldAgentsPage {
 /** `page`: in a message. `asked`: looked at before a publish, of all bolts together. `named`: in an answer. */
 export const oldAgentsLimits = { page: 200, asked: 5_000, named: 200 } as const;
 
+/** The machine of a dry run, and the bolt that serves it. */
+export interface DryRunTarget {
+  readonly envoy: EnvoyId;
+  readonly hostname: Hostname;
+  readonly bolt: BoltId;
+}
+
+/** A part of the catalog of a dry run, on its way to the bolt of the machine. */
+export interface DryRunPage extends Omit<DryRunTarget, "bolt"> {
+  readonly job: number;
+  /** What an agent needs to read the catalog. */
+  readonly level: number;
+  /** Of the whole catalog; 0: no line of the policy is for this machine. */
+  readonly length: number;
+  readonly from: number;
+  readonly bytes: Uint8Array;
+}
+
 /** How a policy is published. */
 interface PublishOptions {
   readonly comment: string;
   readonly dryRun: boolean;
   /** Publish although bolts cannot read it. */
   readonly leaveBehind?: boolean;
+  /** In a dry run: the machine that is asked what it would do. */
+  readonly on?: DryRunTarget;
 }
 
 export type PolicyRequest =
@@ -79,6 +100,8 @@ export type PolicyAnswer =
       readonly row: RowId | null;
       readonly tree: string;
       readonly isNew: boolean;
+      /** `isMatched`: a line of the policy is for it. `more`: outcomes that are only counted. */
+      readonly on?: DryRunTarget & DryRunReport & { readonly isMatched: boolean; readonly more: number };
       /** The live version when it is not held here yet, and so not compared; null otherwise. */
       readonly unseen: number | null;
       /** Only of a policy that uses something new. */
@@ -109,3 +132,5 @@ export type PolicyAnswer =
       }[];
       readonly complete: boolean;
     };
+
+export type Published = Extract<PolicyAnswer, { type: "published" }>;

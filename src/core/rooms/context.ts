@@ -4,7 +4,7 @@
  * machine stays plain.
  */
 import type { BoltId, EnvoyId, RowId } from "../kernel/id.ts";
-import type { AgentReply } from "../fleet-model/agent.ts";
+import type { AgentReply, Software } from "../fleet-model/agent.ts";
 import type { FleetKey, FleetRow } from "../fleet-model/fleet-row.ts";
 import type { FleetTree } from "../fleet-model/fleet-tree.ts";
 import type { Placement } from "../fleet-model/placement.ts";
@@ -14,6 +14,7 @@ import type { Outcome } from "../kernel/refusal.ts";
 import type { Micros } from "../kernel/time.ts";
 import type { Secret } from "../kernel/verified.ts";
 import type { Draft, LoadQuery, StoreFailure, Write } from "../protocol/durable.ts";
+import type { Hostname } from "../pattern/hostname.ts";
 import type { LivePolicy } from "../policy/live.ts";
 import type { ServiceState, SignedProfile } from "../roster/profile.ts";
 import type { Roster } from "../roster/roster.ts";
@@ -58,6 +59,11 @@ export interface BoltConfig {
   readonly licenseMode: "local" | "aggregate";
 }
 
+/** An envoy of this bolt, with its software once it has checked in; of any other what its agent is to be told. */
+export type AgentStanding =
+  | { readonly type: "here"; readonly hostname: Hostname; readonly software: Software | undefined }
+  | Extract<AgentReply, { type: "wait" | "refused" }>;
+
 /** The shared state that every room may read. */
 export interface World {
   readonly now: Micros;
@@ -88,6 +94,7 @@ export interface World {
   fleetOf(bolt: BoltId): FleetTree | null;
   /** The envoys that match a key, a hostname or the beginning of one, in the copy held here of another bolt's fleet. */
   locationsFrom(by: BoltId, envoy: FleetKey | string): readonly EnvoyLocation[];
+  standingOf(envoy: FleetKey): AgentStanding;
   /** The envoys here whose agents are older than this build, after so many. */
   oldAgents(from: number): OldAgentsPage;
   /** The peers with an open stream. */
@@ -200,6 +207,7 @@ export const noteTexts = {
   "file-unavailable": "file-unavailable",
   "file-damaged": "file-damaged",
   duplicate: "duplicate",
+  "dry-run": "dry-run",
   "fleet-rollback": "fleet-rollback",
   "foreign-spanner": "foreign-spanner",
   "row-refused": "row-refused",
@@ -234,9 +242,9 @@ export interface RoomContext<Continuation> {
   call(to: CallTarget, request: PeerRequest | JoinOrder, timeout: Micros, continuation: Continuation): void;
   /**
    * Tells an agent on its open stream to check in now; `onReply` follows as after `call`, with `took` if the agent has
-   * it.
+   * it. `dryRun`: it is to ask for this job instead.
    */
-  push(to: EnvoyId, timeout: Micros, continuation: Continuation): void;
+  push(to: EnvoyId, timeout: Micros, continuation: Continuation, dryRun?: number): void;
   /** Answers a call of a peer, an anonymous client, an agent or an operator; at most once each. */
   respond(call: CallId, answer: PeerReply | AgentReply | AdminAnswer): void;
   tell(to: BoltId, say: PeerNotification): void;

@@ -16,6 +16,7 @@ import { statementLimits } from "../fleet-model/statement.ts";
 import type { Endpoint, SignedFallback } from "../fleet-model/statement.ts";
 import { catalogFingerprint } from "../policy/live.ts";
 import { policyLimits } from "../policy/policy.ts";
+import { packDryRunCatalog, packDryRunQuestion, unpackDryRunCatalog, unpackDryRunQuestion } from "./dry-runs.ts";
 import * as envoys from "./envoys.ts";
 import { packPlacement } from "./envoys.ts";
 import {
@@ -88,6 +89,8 @@ function packedRequest(request: AgentRequest): Exclude<wire.AgentRequest["reques
       const { hostname, token, again } = request;
       return { case: "enrol", value: create(EnrolSchema, { hostname, voucher: packSigned(token), again }) };
     }
+    case "dry-run":
+      return { case: "dryRun", value: packDryRunQuestion(request.question) };
     case "check-in": {
       const {
         hostname,
@@ -144,6 +147,8 @@ function unpackedRequest({ request }: wire.AgentRequest, verifier: Verifier): Ag
         again,
       };
     }
+    case "dryRun":
+      return { type: "dry-run", question: unpackDryRunQuestion(request.value) };
     case "checkIn": {
       const { hostname, held, receipt, assignment, plea, fingerprint, reported, fallback, push } = request.value;
       const { level, version } = request.value;
@@ -198,6 +203,8 @@ function packedReply(reply: AgentReply): Exclude<wire.AgentReply["says"], { case
       return { case: "noted", value: create(NotedSchema, { last: BigInt(reply.last) }) };
     case "placed":
       return { case: "placed", value: packSigned(reply.assignment) };
+    case "dry-run":
+      return { case: "dryRun", value: packDryRunCatalog(reply) };
     case "show":
       return { case: "show", value: create(EmptySchema) };
     case "wait": {
@@ -235,6 +242,8 @@ function unpackedReply({ says, isPushed }: wire.AgentReply, verifier: Verifier):
       return { type: "noted", last: unpackCount(says.value.last) };
     case "placed":
       return { type: "placed", assignment: envoys.requiredStatement(says.value, checkAssignment, verifier), isPushed };
+    case "dryRun":
+      return { type: "dry-run", ...unpackDryRunCatalog(says.value) };
     case "show":
       return { type: "show" };
     case "wait": {
@@ -259,6 +268,8 @@ export type AgentFrame = { readonly type: AgentRequest["type"] | "other" } | Pus
 export interface PushFrame {
   readonly type: "push";
   readonly number: number;
+  /** The job that the agent is to ask for, instead of checking in. */
+  readonly dryRun?: number;
 }
 
 const pushField = 25;
@@ -266,6 +277,7 @@ const frames = new Map<number, AgentRequest["type"]>([
   [1, "enroll"],
   [2, "check-in"],
   [3, "report"],
+  [55, "dry-run"],
   [40, "file-part"],
 ]);
 
@@ -281,15 +293,16 @@ export function agentFrameOf(bytes: Uint8Array): AgentFrame | undefined {
     const length = reader.uint32();
     if (reader.pos + length !== bytes.length) return undefined;
     if (field !== pushField) return { type: frames.get(field) ?? "other" };
-    return { type: "push", number: fromBinary(PushSchema, bytes.subarray(reader.pos)).number };
+    const { number, dryRun } = fromBinary(PushSchema, bytes.subarray(reader.pos));
+    return { type: "push", number, ...(dryRun === 0 ? {} : { dryRun }) };
   } catch {
     return undefined;
   }
 }
 
 /** A push, or the answer to it; the two have one form. */
-export function encodePush(number: number): Uint8Array {
-  const push = create(PushSchema, { number });
+export function encodePush(number: number, dryRun = 0): Uint8Array {
+  const push = create(PushSchema, { number, dryRun });
   return new BinaryWriter().tag(pushField, WireType.LengthDelimited).bytes(toBinary(PushSchema, push)).finish();
 }
 

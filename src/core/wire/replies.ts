@@ -7,6 +7,7 @@ import { Malformed } from "../kernel/bytes.ts";
 import type { Refusal } from "../kernel/refusal.ts";
 import type { PeerReply } from "../protocol/peer.ts";
 import type { SignedRow } from "../roster/row.ts";
+import { packDryRunReport, unpackDryRunReport } from "./dry-runs.ts";
 import { packEnrollmentTokens } from "./enrollment-tokens.ts";
 import type * as wire from "./gen/spanner_pb.ts";
 import { EmptySchema, RefusalSchema, ReplySchema, VoucherUsesReplySchema } from "./gen/spanner_pb.ts";
@@ -54,6 +55,8 @@ function packed(reply: PeerReply): Packed {
     case "reconcile-envoys":
     case "reassigned":
       return packPlacementReply(reply);
+    case "dry-run":
+      return { case: "dryRun", value: packDryRunReport(reply.report) };
     case "accepted":
       return { case: "took", value: create(EmptySchema) };
     case "refused":
@@ -107,6 +110,8 @@ export function unpackReply({ reply }: wire.Reply, verifier: Verifier): PeerRepl
     case "taken":
     case "reassigned":
       return unpackPlacementReply(reply, verifier);
+    case "dryRun":
+      return { type: "dry-run", report: unpackDryRunReport(reply.value) };
     case "took":
       return { type: "accepted" };
     case "refused":

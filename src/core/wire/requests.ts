@@ -6,6 +6,7 @@ import { create } from "@bufbuild/protobuf";
 import { assertNever } from "../kernel/assert.ts";
 import { Malformed } from "../kernel/bytes.ts";
 import type { PeerRequest } from "../protocol/peer.ts";
+import { packDryRunPage, unpackDryRunPage } from "./dry-runs.ts";
 import type * as wire from "./gen/spanner_pb.ts";
 import { EmptySchema, RequestSchema } from "./gen/spanner_pb.ts";
 import type { Verifier } from "./signatures.ts";
@@ -49,6 +50,8 @@ function packed(request: PeerRequest): Packed {
       return { case: "policyPage", value: packPageRequest(request) };
     case "push":
       return { case: "push", value: packPush(request) };
+    case "dry-run":
+      return { case: "dryRun", value: packDryRunPage(request) };
     case "move":
       return { case: "move", value: packMove(request.request) };
     case "locate":
@@ -98,6 +101,8 @@ export function unpackRequest({ request }: wire.Request, verifier: Verifier): Pe
       return unpackPageRequest(request.value);
     case "push":
       return { type: "push", choice: unpackPush(request.value), dryRun: request.value.dryRun };
+    case "dryRun":
+      return { type: "dry-run", ...unpackDryRunPage(request.value) };
     case "move":
       return { type: "move", request: unpackMove(request.value) };
     case "locate":

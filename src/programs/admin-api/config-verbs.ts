@@ -1,9 +1,11 @@
 /** The verbs about the fleet's policy: their inputs, routes and requests, which join the tables of all verbs. */
 import { z } from "zod";
-import { done } from "../../core/kernel/refusal.ts";
+import { Bug } from "../../core/kernel/assert.ts";
+import { done, refused } from "../../core/kernel/refusal.ts";
 import type { Outcome } from "../../core/kernel/refusal.ts";
 import { rowLimits } from "../../core/roster/row.ts";
-import type { AdminRequest } from "../../core/protocol/admin.ts";
+import type { AdminAnswer, AdminRequest } from "../../core/protocol/admin.ts";
+import type { DryRunTarget } from "../../core/protocol/policy.ts";
 import { dryRun } from "./words.ts";
 import type { Verb } from "./words.ts";
 
@@ -21,13 +23,21 @@ const leaveBehind = z
 
 const version = z.string().min(1).max(64).describe("Its number, or the beginning of its row.");
 
+const on = z
+  .string()
+  .min(1)
+  .max(253)
+  .optional()
+  .describe("With dryRun: hostname or key of a machine whose agent is asked what it would change there.");
+
 export const configInputs = {
-  "config-publish": z.strictObject({ message, dryRun, leaveBehind }),
+  "config-publish": z.strictObject({ message, dryRun, leaveBehind, on }),
   "config-rollback": z.strictObject({
     version,
     message,
     dryRun,
     leaveBehind,
+    on,
   }),
   "config-history": z.strictObject({}),
   "config-diff": z.strictObject({ version }),
@@ -46,6 +56,7 @@ export const configVerbs: { readonly [Name in ConfigVerb]: Verb } = {
 
 /** The tools for publishing. */
 export interface ConfigTools {
+  readonly ask: (user: string, request: AdminRequest) => Promise<AdminAnswer>;
   /** The bytes of the policy in this server's stacks/, or its problems. */
   readonly readStacks: () => Promise<Outcome<Uint8Array>>;
 }
@@ -59,14 +70,50 @@ type RequestBuilders = {
 };
 
 export const configRequests: RequestBuilders = {
-  "config-publish": async ({ message: comment, dryRun: isDry, leaveBehind: leaves }, tools) => {
+  "config-publish": async ({ message: comment, dryRun: isDry, leaveBehind: leaves, on: host }, tools) => {
+    const target = await targetOf(host, isDry, tools);
+    if (!target.ok) return target;
     const read = await tools.readStacks();
     if (!read.ok) return read;
-    return done({ type: "config-publish", policy: read.value, comment, dryRun: isDry, leaveBehind: leaves });
+    return done({
+      type: "config-publish",
+      policy: read.value,
+      comment,
+      dryRun: isDry,
+      leaveBehind: leaves,
+      ...target.value,
+    });
   },
-  "config-rollback": ({ version: text, message: comment, dryRun: isDry, leaveBehind: leaves }) =>
-    done({ type: "config-rollback", version: text, comment, dryRun: isDry, leaveBehind: leaves }),
+  "config-rollback": async ({ message: comment, on: host, ...rest }, tools) => {
+    const target = await targetOf(host, rest.dryRun, tools);
+    return target.ok ? done({ type: "config-rollback", comment, ...rest, ...target.value }) : target;
+  },
   "config-history": () => done({ type: "config-history" }),
   "config-diff": ({ version: text }) => done({ type: "config-diff", version: text }),
   "config-status": () => done({ type: "config-status" }),
 };
+
+/** Finds the machine of a dry run, at whichever bolt it is. */
+async function targetOf(
+  value: string | undefined,
+  isDry: boolean,
+  { ask }: ConfigTools,
+): Promise<Outcome<{ readonly on?: DryRunTarget }>> {
+  if (value === undefined) return done({});
+  const refuse = (code: string, why: string, next: string): Outcome<never> =>
+    refused({ code, message: why, value, next });
+  if (!isDry) {
+    const why = "A machine is named in a dry run only: a policy is published to all machines or to none.";
+    return refuse("REQUEST_INVALID", why, "the same request with dryRun");
+  }
+  const answer = await ask("local admin", { type: "where", envoy: value });
+  if (answer.type === "refused") return refused(answer.refusal);
+  if (answer.type !== "where") throw new Bug(`where was answered with ${answer.type}`);
+  const { found, missing } = answer.where;
+  if (found?.state === "removed") {
+    return refuse("ENVOY_REMOVED", "An operator took this envoy out of the fleet.", "vigocli envoys list");
+  }
+  if (found !== null) return done({ on: { envoy: found.envoy, hostname: found.hostname, bolt: found.bolt } });
+  const others = missing.length === 0 ? "" : `, unless one that did not answer: ${missing.join(", ")}`;
+  return refuse("ENVOY_UNKNOWN", `No bolt has an envoy of this name or key${others}.`, "vigocli envoys list");
+}

@@ -308,6 +308,8 @@ interface LeavingGroupJson {
 
 /** What a publish changes, or would. */
 export interface PublishedChangesJson {
+  /** Only of a dry run that names a machine. */
+  readonly on?: MachineDryRunJson;
   readonly changes: readonly ChangeJson[];
   readonly more: number;
   /** Versions whose files give way to those of this one, so that one cannot go back to them. */
@@ -331,4 +333,30 @@ export interface PublishedChangesJson {
     readonly more: boolean;
     readonly unknown: readonly string[];
   };
+}
+
+/** What the agent of a machine finds that a policy would do there. */
+export interface MachineDryRunJson {
+  readonly envoy: string;
+  readonly hostname: string;
+  readonly bolt: string;
+  /** Whether a line of the policy is for this machine. */
+  readonly isMatched: boolean;
+  /** `unknown`: resources that depend on something that only a run shows. */
+  readonly counts: {
+    readonly ok: number;
+    readonly changed: number;
+    readonly unknown: number;
+    readonly failed: number;
+    readonly skipped: number;
+  };
+  /** All that are not ok, in the order of the run, but for `more` of them. */
+  readonly outcomes: readonly {
+    readonly id: string;
+    readonly result: "changed" | "unknown" | "failed" | "skipped";
+    readonly detail: string;
+  }[];
+  readonly more: number;
+  /** Why not all resources were looked at. */
+  readonly error: string | null;
 }

@@ -22,7 +22,7 @@ import type { Signer, Verifier } from "../../core/wire/signatures.ts";
 /** A request to one bolt, encoded. */
 export interface BoltRequest {
   readonly endpoint: BoltEndpoint;
-  readonly method: "Enrol" | "CheckIn" | "ReportRun" | "GetFilePart";
+  readonly method: "Enrol" | "CheckIn" | "ReportRun" | "DryRun" | "GetFilePart";
   readonly bytes: Uint8Array;
   readonly timeoutMs: number;
   /** Sent to the agent's owner, over the connection that stays open. */
@@ -32,6 +32,8 @@ export interface BoltRequest {
 export type BoltResponse =
   | { readonly ok: true; readonly reply: Uint8Array }
   | { readonly ok: false; readonly why: "unreachable" | "wrong-identity" | "late"; readonly detail: string }
+  /** The bolt is of a release without this method. */
+  | { readonly ok: false; readonly why: "unreachable"; readonly isUnknownMethod: true; readonly detail: string }
   | { readonly ok: false; readonly why: "busy"; readonly retryMs: number; readonly detail: string };
 
 export interface ApplyOutcome {
@@ -71,7 +73,13 @@ export interface AgentProcessOptions {
 const timeoutMs = 10_000;
 /** The longest wait a Node timer takes. */
 const timerMaxMs = 2_147_483_647;
-const methods = { enroll: "Enrol", "check-in": "CheckIn", report: "ReportRun", "file-part": "GetFilePart" } as const;
+const methods = {
+  enroll: "Enrol",
+  "check-in": "CheckIn",
+  report: "ReportRun",
+  "dry-run": "DryRun",
+  "file-part": "GetFilePart",
+} as const;
 
 export class AgentProcess {
   readonly #options: AgentProcessOptions;

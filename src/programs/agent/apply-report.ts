@@ -73,15 +73,15 @@ export class ApplyReport {
 }
 
 /** The limit to cut all lengths to so that their sum fits: short ones leave their rest to long ones. */
-function fairShare(lengths: readonly number[], total: number): number {
+export function fairShare(lengths: readonly number[], total: number, most: number = runLimits.detailBytes): number {
   let left = total;
   const sorted = [...lengths].sort((a, b) => a - b);
   for (const [at, length] of sorted.entries()) {
     const share = Math.floor(left / (sorted.length - at));
-    if (length > share) return Math.min(share, runLimits.detailBytes);
+    if (length > share) return Math.min(share, most);
     left -= length;
   }
-  return runLimits.detailBytes;
+  return most;
 }
 
 /** The text, or its beginning and dots, in at most so many bytes of UTF-8; never half a character. */

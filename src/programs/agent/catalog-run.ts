@@ -22,7 +22,7 @@ export interface Machine {
 
 export interface CatalogRunOptions extends Pick<
   ApplyOptions,
-  "dryRun" | "shutdown" | "cancel" | "defer" | "onResult" | "download"
+  "dryRun" | "isRemote" | "shutdown" | "cancel" | "defer" | "onResult" | "download"
 > {
   readonly catalog: Catalog;
   readonly version: number;

@@ -22,7 +22,7 @@ import type { Connections, ConnectionOptions } from "./running-agent.ts";
 import { enroll } from "./enroll.ts";
 import { addCommonFlags, badUsage, hostnameOf, logFormatOf, foldersOf, folderFlagsText } from "./options.ts";
 import type { CommonFlags } from "./options.ts";
-import { dryRun, run } from "./run.ts";
+import { run } from "./run.ts";
 import { StateDir } from "./state-dir.ts";
 import { statusFormatOf, statusText } from "./status.ts";
 
@@ -38,6 +38,7 @@ interface EnrollFlags extends CommonFlags {
 interface RunFlags extends CommonFlags {
   readonly once?: true;
   readonly dryRun?: true;
+  readonly policy?: string;
 }
 interface StatusFlags extends CommonFlags {
   readonly output: string;
@@ -73,7 +74,8 @@ addCommonFlags(program.command("enrol").alias("enroll"))
 addCommonFlags(program.command("run"))
   .description("Check in, apply the policy, report; again and again.")
   .option("--once", "one check-in, one run, its report: 0 when all is as it should be")
-  .option("--dry-run", "show what the policy held would change; touch nothing, tell nobody")
+  .option("--dry-run", "show what the live policy would change here; change nothing")
+  .option("--policy <version>", "with --dry-run: this version instead, by its number in vigocli config history")
   .action((options: RunFlags) => runCommand(() => runHere(options)));
 
 addCommonFlags(program.command("status"))
@@ -124,7 +126,12 @@ async function enrollHere(options: EnrollFlags): Promise<ExitCode> {
 async function runHere(options: RunFlags): Promise<ExitCode> {
   const { log, state, root } = openState(options);
   const write = (text: string): void => void process.stdout.write(text);
-  if (options.dryRun === true) return dryRun({ state, root, write });
+  const { policy: version = null } = options;
+  if (options.dryRun === true) {
+    const { dryRun } = await import("./dry-run/command.ts");
+    return dryRun({ state, root, write, version, openConnections: await loadConnections() });
+  }
+  if (version !== null) throw badUsage("--policy is for --dry-run: a run applies the live policy.", version);
   const stopRequested = new Promise<void>((resolve) => {
     process.once("SIGTERM", resolve);
     process.once("SIGINT", resolve);
@@ -151,11 +158,12 @@ function openState(
 /** Imported on demand: it takes longer to load than all the rest, and help and status do not need it. */
 async function loadConnections(): Promise<(options: ConnectionOptions) => Connections> {
   const { AgentConnections } = await import("../../../transports/grpc/agent-connections.ts");
-  return ({ tls, onPush, onLost }) =>
+  return ({ tls, onPush, onDryRun, onLost }) =>
     new AgentConnections({
       tls,
       connectMs,
       onPush,
+      onDryRun,
       onLost: ({ addresses }, end) => onLost({ at: addresses.join(), ...end }),
     });
 }

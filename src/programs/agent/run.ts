@@ -1,12 +1,11 @@
 /**
  * `vigo run`: applies the policy of the agent's bolt until a signal ends it. `--once`: one check-in, one run and its
- * report. `--dry-run`: previews the saved policy, without any change or report.
+ * report.
  */
 import type { AppliedRun } from "../../core/fleet-model/run.ts";
 import type { AgentReply } from "../../core/fleet-model/agent.ts";
 import { exitCodeOf, exitCodes } from "../../adapters/terminal/exit-codes.ts";
 import type { ExitCode } from "../../adapters/terminal/exit-codes.ts";
-import { sanitizeForTerminal } from "../../core/kernel/text.ts";
 import type { SavedEnrollment } from "../../core/agent/machine.ts";
 import type { DeferredStep } from "./apply.ts";
 import type { Log } from "../../adapters/os/log.ts";
@@ -17,6 +16,7 @@ import { runCatalog } from "./catalog-run.ts";
 import type { Machine } from "./catalog-run.ts";
 import { ContactRecorder, observeConnections } from "./contact.ts";
 import { sweepJobs } from "./left-jobs.ts";
+import { DryRunJobs } from "./dry-run/jobs.ts";
 import { refusalOf, refusalLine } from "./resources/resource-refusal.ts";
 import type { StateDir } from "./state-dir.ts";
 
@@ -50,6 +50,7 @@ async function runUntilStopped(options: RunOptions, machine: Machine, log: Log):
   const cancel = new AbortController();
   /** Steps of the last run that end this agent (RS-26); another run replaces them. */
   let deferred: DeferredStep[] = [];
+  const dryRuns = new DryRunJobs({ machine, log, shutdown: shutdown.signal });
   const contact = new ContactRecorder(options.state);
   const progress: Progress = { reply: null, applied: null, isServed: false };
   let end: (failed: Error | null) => void = () => undefined;
@@ -58,7 +59,9 @@ async function runUntilStopped(options: RunOptions, machine: Machine, log: Log):
     state: options.state,
     log,
     openConnections: (callbacks) =>
-      observeConnections(options.openConnections(callbacks), (request, why) => contact.onNoAnswer(request, why)),
+      observeConnections(dryRuns.connect(options.openConnections, callbacks), (request, why) =>
+        contact.onNoAnswer(request, why),
+      ),
     enrollment: null,
     isOnce: options.once,
     apply: async (catalogAndTrigger) => {
@@ -66,7 +69,8 @@ async function runUntilStopped(options: RunOptions, machine: Machine, log: Log):
       const defer = (step: DeferredStep): void => void deferred.push(step);
       const signals = { shutdown: shutdown.signal, cancel: cancel.signal };
       const download = agent.downloader(shutdown.signal);
-      const applied = await runCatalog(machine, { ...catalogAndTrigger, dryRun: false, ...signals, defer, download });
+      const order = { ...catalogAndTrigger, dryRun: false, ...signals, defer, download };
+      const applied = await dryRuns.inTurn(() => runCatalog(machine, order));
       return { applied, endsAgent: deferred.length > 0 };
     },
     onApplied: (applied) => {
@@ -89,7 +93,7 @@ async function runUntilStopped(options: RunOptions, machine: Machine, log: Log):
   shutdown.abort();
   const graceTimer = setTimeout(() => cancel.abort(), graceMs);
   const graceEnd = new Promise<void>((resolve) => setTimeout(resolve, graceMs + lastProgramMs).unref());
-  await Promise.race([agent.stop(), graceEnd]);
+  await Promise.race([agent.stop(dryRuns.ended()), graceEnd]);
   clearTimeout(graceTimer);
   if (failed !== null) throw failed;
   log.info("stopped");
@@ -117,33 +121,6 @@ async function runDeferred(steps: readonly DeferredStep[], log: Log): Promise<vo
   }
 }
 
-/** Prints the changes that the saved policy would make, without any change or report. */
-export async function dryRun(options: Pick<RunOptions, "state" | "root" | "write">): Promise<ExitCode> {
-  const { state, write } = options;
-  const machine = machineOf(options, placeIn(state));
-  const policy = state.loadWork()?.policy ?? null;
-  if (policy === null || policy.catalog === null) {
-    write("No policy is held for this machine: nothing would change.\n");
-    return exitCodes.done;
-  }
-  const applied = await runCatalog(machine, {
-    catalog: policy.catalog,
-    version: policy.version,
-    trigger: "operator",
-    dryRun: true,
-    ...{ shutdown: null, cancel: null, defer: () => undefined },
-    onResult: (id, result, detail) => {
-      if (result === "ok") return;
-      const lines = detail.split("\n").map((line) => `  ${sanitizeForTerminal(line, 2_000)}\n`);
-      write(`${result === "changed" ? "would change" : result}  ${sanitizeForTerminal(id)}\n${lines.join("")}`);
-    },
-  });
-  const { ok, changed, failed, skipped } = applied.counts;
-  write(`Policy ${policy.version}: ${changed} would change, ${ok} are right, ${failed} failed, ${skipped} skipped.\n`);
-  if (applied.error !== null) write(`${sanitizeForTerminal(applied.error)}\n`);
-  return applied.error === null && failed === 0 ? exitCodes.done : exitCodes.failed;
-}
-
 interface Progress {
   reply: AgentReply | null;
   applied: AppliedRun | null;
@@ -156,7 +133,7 @@ function exitOf({ reply, applied, isServed }: Progress): ExitCode {
   return reply?.type === "refused" ? exitCodeOf(reply.refusal.code) : exitCodes.timedOut;
 }
 
-function machineOf({ state, root }: Pick<RunOptions, "state" | "root">, place: SavedEnrollment): Machine {
+export function machineOf({ state, root }: Pick<RunOptions, "state" | "root">, place: SavedEnrollment): Machine {
   return {
     root,
     hostname: place.receipt.message.hostname,
@@ -165,7 +142,7 @@ function machineOf({ state, root }: Pick<RunOptions, "state" | "root">, place: S
   };
 }
 
-function placeIn(state: StateDir): SavedEnrollment {
+export function placeIn(state: StateDir): SavedEnrollment {
   const place = state.loadPlace();
   if (place !== null) return place;
   const message = "This machine is not enrolled.";

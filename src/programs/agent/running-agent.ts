@@ -43,6 +43,7 @@ export interface LostConnection {
 export interface ConnectionOptions {
   readonly tls: EnvoyTls;
   readonly onPush: () => void;
+  readonly onDryRun?: (endpoint: BoltRequest["endpoint"], job: number) => void;
   readonly onLost: (lost: LostConnection) => void;
 }
 
@@ -63,8 +64,8 @@ export interface RunningAgent {
   readonly process: AgentProcess;
   /** Fetches the sources of one run, until `shutdown` aborts. */
   downloader(shutdown: AbortSignal): Download;
-  /** Resolves when the run under way has ended. */
-  stop(): Promise<void>;
+  /** Resolves when the run under way has ended, and `others`, for which the connections stay open. */
+  stop(others?: Promise<void>): Promise<void>;
 }
 
 /** Starts an agent on a state directory that this process has locked. Throws `Refused` as `StateDir` does. */
@@ -129,8 +130,9 @@ export function startAgent(options: AgentOptions): RunningAgent {
     process,
     downloader: (shutdown) =>
       downloaderOf(process, { send: (request) => connections.send(request), verifier: signatures, shutdown }),
-    stop: async () => {
+    stop: async (others) => {
       await process.stop();
+      await others;
       connections.close();
     },
   };

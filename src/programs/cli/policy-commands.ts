@@ -17,6 +17,7 @@ import type { VerbInput } from "../admin-api/verbs.ts";
 import type { MutationOptions } from "./actions.ts";
 import { asMutation, attach, attachList, attachShow, showOutcome, withExample } from "./actions.ts";
 import { configSources, localConfig } from "./local-server.ts";
+import { prepareOn, showMachine } from "./machine-dry-run.ts";
 import type { CliHost } from "./host.ts";
 import type { Session } from "./session.ts";
 import { answerOf } from "./session.ts";
@@ -29,6 +30,7 @@ type Serving = Extract<AnswerJson, { answer: "policy-status" }>["bolts"][number]
 interface PublishOptions extends MutationOptions {
   readonly message: string;
   readonly leaveBehind: boolean;
+  readonly on?: string;
 }
 
 export function addPolicyCommands(group: Command, host: CliHost): void {
@@ -37,8 +39,14 @@ export function addPolicyCommands(group: Command, host: CliHost): void {
       .command("publish")
       .description("Publish the policy in the server's stacks/ to the whole fleet. Shows the changes first."),
   );
-  withExample(publish, "vigocli config publish --dry-run", 'vigocli config publish --message "motd for web"');
+  withExample(
+    publish,
+    "vigocli config publish --dry-run",
+    "vigocli config publish --dry-run --on web1.example.com",
+    'vigocli config publish --message "motd for web"',
+  );
   attach<PublishOptions>(publish, host, (session, options) => {
+    prepareOn(session, options);
     return publishWithPreview(session, options.dryRun, (isDry) =>
       session.ask("config-publish", inputOf(options, isDry)),
     );
@@ -51,6 +59,7 @@ export function addPolicyCommands(group: Command, host: CliHost): void {
   );
   withExample(rollback, "vigocli config rollback 3 --dry-run");
   attach<PublishOptions>(rollback, host, (session, options, [version = ""]) => {
+    prepareOn(session, options);
     return publishWithPreview(session, options.dryRun, (isDry) =>
       session.ask("config-rollback", { version, ...inputOf(options, isDry) }),
     );
@@ -72,12 +81,13 @@ export function addPolicyCommands(group: Command, host: CliHost): void {
 function asPublish(command: Command): Command {
   return asMutation(command)
     .option("--message <text>", "a comment for the history", "")
+    .option("--on <host>", "with --dry-run: ask the agent of this machine what it would change there")
     .option("--leave-behind", "publish although bolts are too old to read it; they keep the policy before", false);
 }
 
-/** Servers of the first release do not know the last field. */
-function inputOf({ message, leaveBehind }: PublishOptions, dryRun: boolean): VerbInput<"config-publish"> {
-  return { message, dryRun, ...(leaveBehind ? { leaveBehind } : {}) };
+/** Servers of earlier releases do not know the last fields. */
+function inputOf({ message, leaveBehind, on }: PublishOptions, dryRun: boolean): VerbInput<"config-publish"> {
+  return { message, dryRun, ...(leaveBehind ? { leaveBehind } : {}), ...(on === undefined ? {} : { on }) };
 }
 
 /** Shows the changes of a dry run and asks for confirmation; then publishes. */
@@ -179,9 +189,11 @@ function showPublished(session: Session, published: Published, isDryRun: boolean
       changes,
       more,
       ...(leaving === undefined ? {} : { leaving }),
+      ...(published.on === undefined ? {} : { on: published.on }),
     },
     name: String(version),
   });
+  if (published.on !== undefined) showMachine(session, published.on);
 }
 
 function changesOf({ unseen, changes, more }: Pick<Published, "unseen" | "changes" | "more">): readonly HeadingLine[] {

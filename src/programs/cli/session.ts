@@ -49,7 +49,8 @@ export class Session {
   readonly options: GlobalOptions;
   readonly format: OutputFormat;
   readonly paint: Paint;
-  readonly timeoutMs: number;
+  /** A command may raise it before its first request. */
+  timeoutMs: number;
   /** Whether --timeout was given. */
   readonly hasTimeout: boolean;
   #ask: Ask | undefined;

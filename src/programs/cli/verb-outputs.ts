@@ -167,7 +167,7 @@ type Removed = DryRunFields & {
 };
 type Published = MutationOutput<
   "published",
-  "version" | "row" | "tree" | "isNew" | "unseen" | "behind" | "displaced" | "leaving" | "changes" | "more"
+  "version" | "row" | "tree" | "isNew" | "unseen" | "behind" | "on" | "displaced" | "leaving" | "changes" | "more"
 >;
 
 /** On stderr, whatever the command, when it was refused. */

@@ -177,7 +177,7 @@ function netPort(peers: Peers, group: MulticastGroup | null, agents: Agents): Ne
     join: (to, frame, timeout, done) => {
       void callJoinPort({ ...to, frame: frame.bytes(), timeout }).then(done);
     },
-    push: (to, timeout, done) => agents.push(to, toMs(timeout), done),
+    push: (to, timeout, done, dryRun) => agents.push(to, toMs(timeout), done, dryRun),
     followKeyring: (keyring) => peers.keep(keyring),
   };
 }
@@ -190,7 +190,7 @@ function standaloneNet(agents: Agents): NetPort {
     send: () => undefined,
     call: (_to, _frame, _timeout, done) => setImmediate(() => done(unreachable)),
     join: (_to, _frame, _timeout, done) => setImmediate(() => done(unreachable)),
-    push: (to, timeout, done) => agents.push(to, toMs(timeout), done),
+    push: (to, timeout, done, dryRun) => agents.push(to, toMs(timeout), done, dryRun),
     followKeyring: () => undefined,
   };
 }

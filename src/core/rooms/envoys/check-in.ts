@@ -136,7 +136,7 @@ export function placedReply({ state }: EnvoyRecord, assignment: SignedAssignment
  * Names the owner, another bolt. Its address may have changed since the agent learned it (EV-11). Or the owner is out
  * of the spanner: then this may be the same server under a new key, and the agent has to learn that from it (PL-26).
  */
-export function elsewhereReply(held: Placement, world: World): AgentReply {
+export function elsewhereReply(held: Placement, world: World): Extract<AgentReply, { type: "wait" }> {
   const owner = nameOf(world, held.owner);
   const refusal = hasDeparted(world.roster.view(), held.owner)
     ? refusals.ownerGone(owner)

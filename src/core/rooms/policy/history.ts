@@ -26,7 +26,7 @@ export function historyOf(world: World, standaloneHistory: readonly PolicyVersio
 }
 
 /** The policies of this bolt and of the bolts in `policy.accept`. */
-export function acceptedOf(world: World, history: readonly PolicyVersion[]): readonly PolicyVersion[] {
+export function acceptedOf<T extends Pick<PolicyVersion, "author">>(world: World, history: readonly T[]): readonly T[] {
   const { policyAccept } = world.config;
   if (policyAccept === null) return history;
   const view = world.roster.view();

@@ -7,10 +7,13 @@
  *
  * A version that names files is served once they are here too, or were asked for in vain (docs/rules/FILES.md).
  */
+import type { DryRunQuestion } from "../../fleet-model/dry-run.ts";
 import { Bug, assertNever } from "../../kernel/assert.ts";
 import { Malformed } from "../../kernel/bytes.ts";
 import { clonePlain } from "../../kernel/collections.ts";
+import type { EnvoyId } from "../../kernel/id.ts";
 import type { Deadline, Micros } from "../../kernel/time.ts";
+import { sooner } from "../../kernel/time.ts";
 import { decodePolicy } from "../../policy/codec.ts";
 import { LivePolicy } from "../../policy/live.ts";
 import { policyLimits } from "../../policy/policy.ts";
@@ -23,6 +26,8 @@ import type { PeerCaller, Room } from "../room.ts";
 import { failedWrite } from "../storage.ts";
 import { onCensusPage } from "./census.ts";
 import { compare, onComparedLoaded } from "./compare.ts";
+import { givePublished, onVersionLoaded } from "./dry-run-catalog.ts";
+import * as jobs from "./dry-run-jobs.ts";
 import { publishFirst, noteReplaced, onPage, fetchMissing, saveServedPolicy } from "./fetch.ts";
 import { onReader } from "./left-behind.ts";
 import type { PolicyVersion } from "./history.ts";
@@ -61,6 +66,7 @@ export class PolicyPublishing implements Room<PolicyContinuation, PolicyState> {
       publishing: new Map(clonePlain(state.publishing)),
       censuses: new Map(clonePlain(state.censuses)),
       readers: new Map(clonePlain(state.readers)),
+      dryRuns: clonePlain(state.dryRuns),
       storing: new Set(state.storing),
       files: clonePlain(state.files),
     };
@@ -79,6 +85,7 @@ export class PolicyPublishing implements Room<PolicyContinuation, PolicyState> {
       publishing: new Map(),
       censuses: new Map(),
       readers: new Map(),
+      dryRuns: { orders: new Map(), jobs: new Map(), loads: 0 },
       fetch: null,
       fetches: 0,
       storing: new Set(),
@@ -101,7 +108,7 @@ export class PolicyPublishing implements Room<PolicyContinuation, PolicyState> {
     switch (request.type) {
       case "config-publish": {
         const { policy, comment, dryRun, leaveBehind = false } = request;
-        return publish(this.#room, call, { bytes: policy, comment, dryRun, leaveBehind }, ctx);
+        return publish(this.#room, call, { bytes: policy, comment, dryRun, leaveBehind, on: request.on }, ctx);
       }
       case "config-rollback":
         return rollBack(this.#room, call, request, ctx);
@@ -114,19 +121,24 @@ export class PolicyPublishing implements Room<PolicyContinuation, PolicyState> {
     }
   }
 
+  onDryRun(call: CallId, envoy: EnvoyId, question: DryRunQuestion, ctx: PolicyContext): void {
+    if (question.type === "published") givePublished(this.#room, call, envoy, question, ctx);
+    else jobs.onJobQuestion(this.#room.dryRuns, call, envoy, question, ctx);
+  }
+
   handlesPeer(request: PeerRequest): boolean {
-    return request.type === "policy-page" || request.type === "file-part";
+    return request.type === "policy-page" || request.type === "dry-run" || request.type === "file-part";
   }
 
   onPeer(call: CallId, from: PeerCaller, request: PeerRequest, _timeout: Micros, ctx: PolicyContext): void {
-    if (request.type !== "policy-page" && request.type !== "file-part")
-      throw new Bug(`unexpected request for the policy room: ${request.type}`);
     if (from.type !== "bolt" || ctx.world.roster.view().byId.get(from.bolt)?.standing.status !== "member") {
       return ctx.respond(call, { type: "refused", refusal: refusals.notKept, row: null });
     }
     if (request.type === "file-part") {
       return givePart(this.#room.files, { call, digest: request.digest, isAgent: false }, request.from, ctx);
     }
+    if (request.type === "dry-run") return jobs.takePage(this.#room.dryRuns, call, from.bolt, request, ctx);
+    if (request.type !== "policy-page") throw new Bug(`unexpected request for the policy room: ${request.type}`);
     const { policy } = ctx.world;
     if (policy?.digest === request.tree) {
       const bytes = policy.bytes();
@@ -165,6 +177,10 @@ export class PolicyPublishing implements Room<PolicyContinuation, PolicyState> {
         return onRollbackLoaded(this.#room, page, continuation, ctx);
       case "compare":
         return onComparedLoaded(this.#room, page, continuation, ctx);
+      case "dry-run-version":
+        return onVersionLoaded(this.#room, page.bytes, continuation, ctx);
+      case "dry-run-page":
+      case "dry-run-push":
       case "file":
       case "fetch":
       case "reader":
@@ -196,6 +212,9 @@ export class PolicyPublishing implements Room<PolicyContinuation, PolicyState> {
       case "serve":
       case "page":
       case "rollback":
+      case "dry-run-version":
+      case "dry-run-page":
+      case "dry-run-push":
       case "compare":
       case "fetch":
       case "reader":
@@ -220,6 +239,9 @@ export class PolicyPublishing implements Room<PolicyContinuation, PolicyState> {
       const request = onCensusPage(this.#room, outcome, continuation, ctx);
       return request === null ? undefined : publish(this.#room, continuation.call, request, ctx);
     }
+    const { dryRuns } = this.#room;
+    if (continuation.type === "dry-run-page") return jobs.onPageReply(dryRuns, continuation.call, outcome, ctx);
+    if (continuation.type === "dry-run-push") return jobs.onJobPushed(dryRuns, continuation.job, outcome.ok, ctx);
     if (continuation.type === "reader") {
       const readers = onReader(this.#room, outcome, continuation, ctx);
       return readers === null ? undefined : publish(this.#room, continuation.call, readers.request, ctx, readers);
@@ -271,6 +293,7 @@ export class PolicyPublishing implements Room<PolicyContinuation, PolicyState> {
   }
 
   onDue(ctx: PolicyContext): void {
+    jobs.endLateJobs(this.#room.dryRuns, ctx);
     if (this.#room.files.retryAt !== null) beginRound(this.#room.files);
     this.#room.retryAt = null;
     this.#update(ctx);
@@ -280,7 +303,8 @@ export class PolicyPublishing implements Room<PolicyContinuation, PolicyState> {
     const { retryAt, files } = this.#room;
     if (files.retryAt !== null && files.retryAt < (retryAt ?? Infinity))
       return { at: files.retryAt, why: "fetch files" };
-    return retryAt === null ? undefined : { at: retryAt, why: "fetch a policy" };
+    const retry = retryAt === null ? undefined : { at: retryAt, why: "fetch a policy" };
+    return sooner(retry, jobs.jobsDeadline(this.#room.dryRuns));
   }
 
   image(): PolicyState {

@@ -5,7 +5,7 @@
  *   validated --uses something new--> all bolts are asked who reads it (left-behind.ts) --> as below
  *             --may take something out--> they are asked for their machines (census.ts) --> as below
  *             --names files--> they are copied from stacks/ to the file store (FI-3) --> as below
- *             --dry run--> answered with the changes
+ *             --dry run--> answered with the changes, and what a machine finds (dry-run-jobs.ts)
  *             --else--> (membership writes the row) --on disk--> answered with the version     --failed--> refused
  */
 import { Malformed } from "../../kernel/bytes.ts";
@@ -22,12 +22,13 @@ import { policyLimits } from "../../policy/policy.ts";
 import { policyFault } from "../../policy/validity.ts";
 import type { AdminAnswer } from "../../protocol/admin.ts";
 import type { LoadPage, SavedState, Write } from "../../protocol/durable.ts";
-import type { PolicyRequest, VersionReport } from "../../protocol/policy.ts";
+import type { PolicyRequest, Published, VersionReport } from "../../protocol/policy.ts";
 import { nameOf } from "../../roster/names.ts";
 import { isStandalone } from "../../roster/view.ts";
 import type { CallId, World } from "../context.ts";
 import { whyNoWrites } from "../storage.ts";
 import { leavingReport, startCensus } from "./census.ts";
+import { orderDryRun } from "./dry-run-jobs.ts";
 import type { PolicyVersion } from "./history.ts";
 import { acceptedOf, historyOf, keptPolicies, nextVersion } from "./history.ts";
 import * as refusals from "./refusals.ts";
@@ -90,7 +91,7 @@ export function publish(
   if (isLive || dryRun) {
     const version = isLive ? live.version : nextVersion(history);
     const row = isLive ? live.row : null;
-    return ctx.respond(call, {
+    const answer: Published = {
       type: "published",
       version,
       row,
@@ -101,7 +102,9 @@ export function publish(
       ...displacedField(displaced),
       isNew: !isLive,
       dryRun,
-    });
+    };
+    if (request.on === undefined) return ctx.respond(call, answer);
+    return orderDryRun(room.dryRuns, call, { on: request.on, policy: validated.value, answer }, ctx);
   }
   room.publishing.set(call, { tree, length: bytes.length, difference, unseen, behind, displaced });
   if (isStandaloneServer(world)) return publishStandalone(room, call, tree, request, ctx);
@@ -243,7 +246,7 @@ export function rollBack(
   const comment = request.comment === "" ? `back to version ${version.version}` : request.comment;
   const query = { type: "policy", digest: version.tree, from: 0, limit: policyLimits.bytes } as const;
   const { dryRun, leaveBehind = false } = request;
-  ctx.load(query, { type: "rollback", call, version, comment, dryRun, leaveBehind });
+  ctx.load(query, { type: "rollback", call, version, comment, dryRun, leaveBehind, on: request.on });
 }
 
 export function onRollbackLoaded(
@@ -255,7 +258,7 @@ export function onRollbackLoaded(
   const bytes = page.type === "policy" ? page.bytes : null;
   if (bytes === null) return refuse(request.call, refusals.versionGone(request.version.version), ctx);
   const { call, comment, dryRun, leaveBehind } = request;
-  publish(room, call, { bytes, comment, dryRun, leaveBehind }, ctx);
+  publish(room, call, { bytes, comment, dryRun, leaveBehind, on: request.on }, ctx);
 }
 
 /** Answers with the newest known versions, the oldest of them first. */

@@ -129,3 +129,76 @@ export const sourceForEnvoys: Refusal = {
 };
 
 export const sourcesBusy: Refusal = { code: "BUSY", message: "Too many machines ask the bolt for files at once." };
+
+export const dryRunsBusy: Refusal = { code: "BUSY", message: "Too many dry runs are under way here.", retryAfterS: 5 };
+
+export const dryRunOver: Refusal = {
+  code: "NO_ANSWER",
+  message: "The bolt of the machine does not wait for this dry run any more.",
+  next: "the same command again",
+};
+
+export function notAccepted(bolt: string): Refusal {
+  return {
+    code: "POLICY_NOT_ACCEPTED",
+    message:
+      "The bolt of the machine takes no policy from the bolt that this one comes from, not for a dry run either.",
+    value: bolt,
+    next: "use a policy of that bolt, or of one that policy.accept in its server.yaml names",
+  };
+}
+
+export function ownerSilent(bolt: string, hostname: string): Refusal {
+  return {
+    code: "OWNER_UNAVAILABLE",
+    message: `${bolt} does not answer, and only it reaches this machine.`,
+    value: hostname,
+    next: "vigocli spanner status",
+  };
+}
+
+export function ownerTooOld(bolt: string): Refusal {
+  return {
+    code: "BOLT_TOO_OLD",
+    message: "The bolt of the machine is of an older release, which cannot ask its agents for a dry run.",
+    value: bolt,
+    next: "upgrade that bolt, or name a machine of another one",
+  };
+}
+
+export function agentTooOld(hostname: string): Refusal {
+  return {
+    code: "AGENT_TOO_OLD",
+    message: "The agent of this machine is too old to make a dry run of this policy for a bolt.",
+    value: hostname,
+    next: "upgrade vigo there, or name another machine",
+  };
+}
+
+export function agentOff(hostname: string): Refusal {
+  return {
+    code: "ENVOY_OFFLINE",
+    message: "The agent of this machine is not connected to its bolt, and only it can tell what would change there.",
+    value: hostname,
+    next: "vigo status on that machine, or name another one",
+  };
+}
+
+export function agentBusy(hostname: string): Refusal {
+  return {
+    code: "BUSY",
+    message: "The agent of this machine is in the midst of another run, or is stopping.",
+    value: hostname,
+    next: "the same command again, later",
+    retryAfterS: 30,
+  };
+}
+
+export function agentSilent(hostname: string): Refusal {
+  return {
+    code: "NO_ANSWER",
+    message: "The agent of this machine took the dry run on, and has not reported in time.",
+    value: hostname,
+    next: "vigo status on that machine",
+  };
+}

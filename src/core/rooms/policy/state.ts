@@ -3,7 +3,7 @@ import type { BoltId } from "../../kernel/id.ts";
 import type { Micros } from "../../kernel/time.ts";
 import type { Hostname } from "../../pattern/hostname.ts";
 import type { PolicyDifference } from "../../policy/difference.ts";
-import type { LeavingReport, LeftBehind, OldAgentsPage } from "../../protocol/policy.ts";
+import type { DryRunTarget, LeavingReport, LeftBehind, OldAgentsPage, Published } from "../../protocol/policy.ts";
 import type { CallId, RoomContext } from "../context.ts";
 import type { PolicyVersion } from "./history.ts";
 import type { FileSource } from "../../policy/resource.ts";
@@ -39,6 +39,7 @@ export interface PublishRequest {
   readonly leaveBehind: boolean;
   /** The files that it names are in the file store by now. */
   readonly hasFiles?: true;
+  readonly on?: DryRunTarget | undefined;
   /** Once other bolts were asked for their machines. */
   readonly census?: Census;
 }
@@ -118,6 +119,35 @@ export type FileContinuation = { readonly type: "file" } & (
   | ({ readonly step: "read" } & FileRead)
 );
 
+/** A dry run on a machine that an operator of this bolt waits for. */
+export interface DryRunOrder {
+  readonly job: number;
+  readonly on: DryRunTarget;
+  /** All of the answer but what the machine finds. */
+  readonly answer: Published;
+  /** Empty: no line is for this machine. */
+  readonly catalog: Uint8Array;
+  readonly level: number;
+  sent: number;
+}
+
+/** A dry run on a machine of this bolt. */
+export interface DryRunJob extends Omit<DryRunTarget, "bolt"> {
+  readonly asker: BoltId;
+  readonly parts: readonly Uint8Array[];
+  readonly received: number;
+  /** Who waits for the report; null while pages are missing. */
+  readonly call: CallId | null;
+  readonly until: Micros;
+}
+
+export interface DryRuns {
+  readonly orders: Map<CallId, DryRunOrder>;
+  readonly jobs: Map<number, DryRunJob>;
+  /** Kept versions that are being loaded for agents. */
+  loads: number;
+}
+
 /** The room as plain state. */
 export interface PolicyState {
   /** Digests of the policies on disk, with their lengths. */
@@ -131,6 +161,7 @@ export interface PolicyState {
   readonly publishing: ReadonlyMap<CallId, PendingPublish>;
   readonly censuses: ReadonlyMap<CallId, PublishRequest>;
   readonly readers: ReadonlyMap<CallId, PendingReaders>;
+  readonly dryRuns: DryRuns;
   readonly fetch: PolicyFetch | null;
   readonly fetches: number;
   /** Digests of the fetched policies that are being stored. */
@@ -153,11 +184,15 @@ export type PolicyContinuation =
       readonly comment: string;
       readonly dryRun: boolean;
       readonly leaveBehind: boolean;
+      readonly on?: DryRunTarget | undefined;
     }
   /** `from`: after how many of its old agents the page begins that it was asked for. */
   | { readonly type: "reader"; readonly call: CallId; readonly bolt: BoltId; readonly from: number }
   | { readonly type: "census"; readonly call: CallId; readonly bolt: BoltId; readonly page: number }
   | ({ readonly type: "compare" } & Comparison)
+  | { readonly type: "dry-run-version"; readonly call: CallId; readonly hostname: Hostname; readonly version: number }
+  | { readonly type: "dry-run-page"; readonly call: CallId }
+  | { readonly type: "dry-run-push"; readonly job: number }
   | { readonly type: "fetch"; readonly number: number }
   | { readonly type: "fetched"; readonly tree: string; readonly length: number }
   | { readonly type: "standalone"; readonly call: CallId; readonly version: PolicyVersion }
@@ -186,6 +221,7 @@ export interface PolicyRoom {
   readonly publishing: Map<CallId, PendingPublish>;
   readonly censuses: Map<CallId, PublishRequest>;
   readonly readers: Map<CallId, PendingReaders>;
+  readonly dryRuns: DryRuns;
   fetch: PolicyFetch | null;
   fetches: number;
   readonly storing: Set<string>;

@@ -7,7 +7,7 @@
 
 import type { GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
-import type { Empty, FilePartAsk, Placement, Refusal, Sealed } from "./spanner_pb.ts";
+import type { DryRunReport, Empty, FilePartAsk, Placement, Refusal, Sealed } from "./spanner_pb.ts";
 import { file_spanner } from "./spanner_pb.ts";
 import type { Message } from "@bufbuild/protobuf";
 
@@ -15,7 +15,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file agent.proto.
  */
 export const file_agent: GenFile = /*@__PURE__*/
-  fileDesc("CgthZ2VudC5wcm90bxINdmlnby5hZ2VudC52MSLtAQoMQWdlbnRSZXF1ZXN0EiUKBWVucm9sGAEgASgLMhQudmlnby5hZ2VudC52MS5FbnJvbEgAEioKCGNoZWNrX2luGAIgASgLMhYudmlnby5hZ2VudC52MS5DaGVja0luSAASJwoGcmVwb3J0GAMgASgLMhUudmlnby5hZ2VudC52MS5SZXBvcnRIABIlCgZwdXNoZWQYGSABKAsyEy52aWdvLmFnZW50LnYxLlB1c2hIABIvCglmaWxlX3BhcnQYKCABKAsyGi52aWdvLmFnZW50LnYxLkdldEZpbGVQYXJ0SABCCQoHcmVxdWVzdCIWCgRQdXNoEg4KBm51bWJlchgBIAEoDSJSCgVFbnJvbBIQCghob3N0bmFtZRgBIAEoCRIoCgd2b3VjaGVyGAIgASgLMhcudmlnby5zcGFubmVyLnYxLlNlYWxlZBINCgVhZ2FpbhgDIAEoCCLdAgoHQ2hlY2tJbhIQCghob3N0bmFtZRgBIAEoCRIoCgRoZWxkGAIgASgLMhoudmlnby5zcGFubmVyLnYxLlBsYWNlbWVudBItCgdyZWNlaXB0GAMgASgLMhcudmlnby5zcGFubmVyLnYxLlNlYWxlZEgAiAEBEioKBHBsZWEYBCABKAsyFy52aWdvLnNwYW5uZXIudjEuU2VhbGVkSAGIAQESEwoLZmluZ2VycHJpbnQYBSABKAwSEAoIcmVwb3J0ZWQYBiABKAQSEAoIZmFsbGJhY2sYByABKAQSMAoKYXNzaWdubWVudBgIIAEoCzIXLnZpZ28uc3Bhbm5lci52MS5TZWFsZWRIAogBARIMCgRwdXNoGAkgASgEEg0KBWxldmVsGAogASgNEg8KB3ZlcnNpb24YCyABKAxCCgoIX3JlY2VpcHRCBwoFX3BsZWFCDQoLX2Fzc2lnbm1lbnQiXwoGUmVwb3J0EhAKCGhvc3RuYW1lGAEgASgJEigKBGhlbGQYAiABKAsyGi52aWdvLnNwYW5uZXIudjEuUGxhY2VtZW50EgsKA3J1bhgDIAEoDBIMCgRtb3JlGAQgASgMIksKC0dldEZpbGVQYXJ0EhAKCGhvc3RuYW1lGAEgASgJEioKBHBhcnQYAiABKAsyHC52aWdvLnNwYW5uZXIudjEuRmlsZVBhcnRBc2siqAMKCkFnZW50UmVwbHkSKwoIZW5yb2xsZWQYASABKAsyFy52aWdvLmFnZW50LnYxLkVucm9sbGVkSAASIwoEc2FtZRgCIAEoCzITLnZpZ28uYWdlbnQudjEuU2FtZUgAEikKBnBsYWNlZBgDIAEoCzIXLnZpZ28uc3Bhbm5lci52MS5TZWFsZWRIABImCgRzaG93GAQgASgLMhYudmlnby5zcGFubmVyLnYxLkVtcHR5SAASIwoEd2FpdBgFIAEoCzITLnZpZ28uYWdlbnQudjEuV2FpdEgAEisKB3JlZnVzZWQYBiABKAsyGC52aWdvLnNwYW5uZXIudjEuUmVmdXNhbEgAEicKBnBvbGljeRgHIAEoCzIVLnZpZ28uYWdlbnQudjEuUG9saWN5SAASJQoFbm90ZWQYCCABKAsyFC52aWdvLmFnZW50LnYxLk5vdGVkSAASIwoEcHVzaBgZIAEoCzITLnZpZ28uYWdlbnQudjEuUHVzaEgAEhMKCWZpbGVfcGFydBgoIAEoDEgAEhEKCWlzX3B1c2hlZBgaIAEoCEIGCgRzYXlzInQKCEVucm9sbGVkEisKCmFzc2lnbm1lbnQYASABKAsyFy52aWdvLnNwYW5uZXIudjEuU2VhbGVkEi4KCGZhbGxiYWNrGAIgASgLMhcudmlnby5zcGFubmVyLnYxLlNlYWxlZEgAiAEBQgsKCV9mYWxsYmFjayKXAQoEU2FtZRIPCgduZXh0X21zGAEgASgNEi4KCGZhbGxiYWNrGAIgASgLMhcudmlnby5zcGFubmVyLnYxLlNlYWxlZEgAiAEBEhEKCXdhbnRzX3J1bhgDIAEoCBIMCgRwdXNoGBQgASgEEhEKCXNwcmVhZF9tcxgVIAEoDRINCgVsZXZlbBgWIAEoDUILCglfZmFsbGJhY2sizAEKBlBvbGljeRIPCgduZXh0X21zGAEgASgNEi4KCGZhbGxiYWNrGAIgASgLMhcudmlnby5zcGFubmVyLnYxLlNlYWxlZEgAiAEBEhEKCXdhbnRzX3J1bhgDIAEoCBIPCgd2ZXJzaW9uGAQgASgEEhQKB2NhdGFsb2cYBSABKAxIAYgBARIMCgRwdXNoGBQgASgEEhEKCXNwcmVhZF9tcxgVIAEoDRINCgVsZXZlbBgWIAEoDUILCglfZmFsbGJhY2tCCgoIX2NhdGFsb2ciFQoFTm90ZWQSDAoEbGFzdBgBIAEoBCJ+CgRXYWl0EhAKCHJldHJ5X21zGAEgASgNEikKB3JlZnVzYWwYAiABKAsyGC52aWdvLnNwYW5uZXIudjEuUmVmdXNhbBIsCghvd25lcl9hdBgDIAEoCzIVLnZpZ28uYWdlbnQudjEuRG9vckF0SACIAQFCCwoJX293bmVyX2F0IiwKBkRvb3JBdBIRCglhZGRyZXNzZXMYASADKAkSDwoHdGxzX3BpbhgCIAEoCTLhAgoJVmlnb0FnZW50Ej8KBUVucm9sEhsudmlnby5hZ2VudC52MS5BZ2VudFJlcXVlc3QaGS52aWdvLmFnZW50LnYxLkFnZW50UmVwbHkSQQoHQ2hlY2tJbhIbLnZpZ28uYWdlbnQudjEuQWdlbnRSZXF1ZXN0Ghkudmlnby5hZ2VudC52MS5BZ2VudFJlcGx5EkMKCVJlcG9ydFJ1bhIbLnZpZ28uYWdlbnQudjEuQWdlbnRSZXF1ZXN0Ghkudmlnby5hZ2VudC52MS5BZ2VudFJlcGx5EkQKBlN0cmVhbRIbLnZpZ28uYWdlbnQudjEuQWdlbnRSZXF1ZXN0Ghkudmlnby5hZ2VudC52MS5BZ2VudFJlcGx5KAEwARJFCgtHZXRGaWxlUGFydBIbLnZpZ28uYWdlbnQudjEuQWdlbnRSZXF1ZXN0Ghkudmlnby5hZ2VudC52MS5BZ2VudFJlcGx5YgZwcm90bzM", [file_spanner]);
+  fileDesc("CgthZ2VudC5wcm90bxINdmlnby5hZ2VudC52MSKfAgoMQWdlbnRSZXF1ZXN0EiUKBWVucm9sGAEgASgLMhQudmlnby5hZ2VudC52MS5FbnJvbEgAEioKCGNoZWNrX2luGAIgASgLMhYudmlnby5hZ2VudC52MS5DaGVja0luSAASJwoGcmVwb3J0GAMgASgLMhUudmlnby5hZ2VudC52MS5SZXBvcnRIABIlCgZwdXNoZWQYGSABKAsyEy52aWdvLmFnZW50LnYxLlB1c2hIABIwCgdkcnlfcnVuGDcgASgLMh0udmlnby5hZ2VudC52MS5EcnlSdW5RdWVzdGlvbkgAEi8KCWZpbGVfcGFydBgoIAEoCzIaLnZpZ28uYWdlbnQudjEuR2V0RmlsZVBhcnRIAEIJCgdyZXF1ZXN0IicKBFB1c2gSDgoGbnVtYmVyGAEgASgNEg8KB2RyeV9ydW4YNyABKA0iuAIKDkRyeVJ1blF1ZXN0aW9uEjwKCXB1Ymxpc2hlZBgBIAEoCzInLnZpZ28uYWdlbnQudjEuRHJ5UnVuUXVlc3Rpb24uUHVibGlzaGVkSAASDQoDam9iGAIgASgNSAASNgoGcmVzdWx0GAMgASgLMiQudmlnby5hZ2VudC52MS5EcnlSdW5RdWVzdGlvbi5SZXN1bHRIABo/CglQdWJsaXNoZWQSEAoIaG9zdG5hbWUYASABKAkSFAoHdmVyc2lvbhgCIAEoCUgAiAEBQgoKCF92ZXJzaW9uGlQKBlJlc3VsdBILCgNqb2IYASABKA0SMgoGcmVwb3J0GAIgASgLMh0udmlnby5zcGFubmVyLnYxLkRyeVJ1blJlcG9ydEgAiAEBQgkKB19yZXBvcnRCCgoIcXVlc3Rpb24iZQoNRHJ5UnVuQ2F0YWxvZxIQCghob3N0bmFtZRgBIAEoCRIPCgd2ZXJzaW9uGAIgASgEEg8KB2lzX2xpdmUYAyABKAgSFAoHY2F0YWxvZxgEIAEoDEgAiAEBQgoKCF9jYXRhbG9nIlIKBUVucm9sEhAKCGhvc3RuYW1lGAEgASgJEigKB3ZvdWNoZXIYAiABKAsyFy52aWdvLnNwYW5uZXIudjEuU2VhbGVkEg0KBWFnYWluGAMgASgIIt0CCgdDaGVja0luEhAKCGhvc3RuYW1lGAEgASgJEigKBGhlbGQYAiABKAsyGi52aWdvLnNwYW5uZXIudjEuUGxhY2VtZW50Ei0KB3JlY2VpcHQYAyABKAsyFy52aWdvLnNwYW5uZXIudjEuU2VhbGVkSACIAQESKgoEcGxlYRgEIAEoCzIXLnZpZ28uc3Bhbm5lci52MS5TZWFsZWRIAYgBARITCgtmaW5nZXJwcmludBgFIAEoDBIQCghyZXBvcnRlZBgGIAEoBBIQCghmYWxsYmFjaxgHIAEoBBIwCgphc3NpZ25tZW50GAggASgLMhcudmlnby5zcGFubmVyLnYxLlNlYWxlZEgCiAEBEgwKBHB1c2gYCSABKAQSDQoFbGV2ZWwYCiABKA0SDwoHdmVyc2lvbhgLIAEoDEIKCghfcmVjZWlwdEIHCgVfcGxlYUINCgtfYXNzaWdubWVudCJfCgZSZXBvcnQSEAoIaG9zdG5hbWUYASABKAkSKAoEaGVsZBgCIAEoCzIaLnZpZ28uc3Bhbm5lci52MS5QbGFjZW1lbnQSCwoDcnVuGAMgASgMEgwKBG1vcmUYBCABKAwiSwoLR2V0RmlsZVBhcnQSEAoIaG9zdG5hbWUYASABKAkSKgoEcGFydBgCIAEoCzIcLnZpZ28uc3Bhbm5lci52MS5GaWxlUGFydEFzayLZAwoKQWdlbnRSZXBseRIrCghlbnJvbGxlZBgBIAEoCzIXLnZpZ28uYWdlbnQudjEuRW5yb2xsZWRIABIjCgRzYW1lGAIgASgLMhMudmlnby5hZ2VudC52MS5TYW1lSAASKQoGcGxhY2VkGAMgASgLMhcudmlnby5zcGFubmVyLnYxLlNlYWxlZEgAEiYKBHNob3cYBCABKAsyFi52aWdvLnNwYW5uZXIudjEuRW1wdHlIABIjCgR3YWl0GAUgASgLMhMudmlnby5hZ2VudC52MS5XYWl0SAASKwoHcmVmdXNlZBgGIAEoCzIYLnZpZ28uc3Bhbm5lci52MS5SZWZ1c2FsSAASJwoGcG9saWN5GAcgASgLMhUudmlnby5hZ2VudC52MS5Qb2xpY3lIABIlCgVub3RlZBgIIAEoCzIULnZpZ28uYWdlbnQudjEuTm90ZWRIABIjCgRwdXNoGBkgASgLMhMudmlnby5hZ2VudC52MS5QdXNoSAASLwoHZHJ5X3J1bhg3IAEoCzIcLnZpZ28uYWdlbnQudjEuRHJ5UnVuQ2F0YWxvZ0gAEhMKCWZpbGVfcGFydBgoIAEoDEgAEhEKCWlzX3B1c2hlZBgaIAEoCEIGCgRzYXlzInQKCEVucm9sbGVkEisKCmFzc2lnbm1lbnQYASABKAsyFy52aWdvLnNwYW5uZXIudjEuU2VhbGVkEi4KCGZhbGxiYWNrGAIgASgLMhcudmlnby5zcGFubmVyLnYxLlNlYWxlZEgAiAEBQgsKCV9mYWxsYmFjayKXAQoEU2FtZRIPCgduZXh0X21zGAEgASgNEi4KCGZhbGxiYWNrGAIgASgLMhcudmlnby5zcGFubmVyLnYxLlNlYWxlZEgAiAEBEhEKCXdhbnRzX3J1bhgDIAEoCBIMCgRwdXNoGBQgASgEEhEKCXNwcmVhZF9tcxgVIAEoDRINCgVsZXZlbBgWIAEoDUILCglfZmFsbGJhY2sizAEKBlBvbGljeRIPCgduZXh0X21zGAEgASgNEi4KCGZhbGxiYWNrGAIgASgLMhcudmlnby5zcGFubmVyLnYxLlNlYWxlZEgAiAEBEhEKCXdhbnRzX3J1bhgDIAEoCBIPCgd2ZXJzaW9uGAQgASgEEhQKB2NhdGFsb2cYBSABKAxIAYgBARIMCgRwdXNoGBQgASgEEhEKCXNwcmVhZF9tcxgVIAEoDRINCgVsZXZlbBgWIAEoDUILCglfZmFsbGJhY2tCCgoIX2NhdGFsb2ciFQoFTm90ZWQSDAoEbGFzdBgBIAEoBCJ+CgRXYWl0EhAKCHJldHJ5X21zGAEgASgNEikKB3JlZnVzYWwYAiABKAsyGC52aWdvLnNwYW5uZXIudjEuUmVmdXNhbBIsCghvd25lcl9hdBgDIAEoCzIVLnZpZ28uYWdlbnQudjEuRG9vckF0SACIAQFCCwoJX293bmVyX2F0IiwKBkRvb3JBdBIRCglhZGRyZXNzZXMYASADKAkSDwoHdGxzX3BpbhgCIAEoCTKjAwoJVmlnb0FnZW50Ej8KBUVucm9sEhsudmlnby5hZ2VudC52MS5BZ2VudFJlcXVlc3QaGS52aWdvLmFnZW50LnYxLkFnZW50UmVwbHkSQQoHQ2hlY2tJbhIbLnZpZ28uYWdlbnQudjEuQWdlbnRSZXF1ZXN0Ghkudmlnby5hZ2VudC52MS5BZ2VudFJlcGx5EkMKCVJlcG9ydFJ1bhIbLnZpZ28uYWdlbnQudjEuQWdlbnRSZXF1ZXN0Ghkudmlnby5hZ2VudC52MS5BZ2VudFJlcGx5EkAKBkRyeVJ1bhIbLnZpZ28uYWdlbnQudjEuQWdlbnRSZXF1ZXN0Ghkudmlnby5hZ2VudC52MS5BZ2VudFJlcGx5EkQKBlN0cmVhbRIbLnZpZ28uYWdlbnQudjEuQWdlbnRSZXF1ZXN0Ghkudmlnby5hZ2VudC52MS5BZ2VudFJlcGx5KAEwARJFCgtHZXRGaWxlUGFydBIbLnZpZ28uYWdlbnQudjEuQWdlbnRSZXF1ZXN0Ghkudmlnby5hZ2VudC52MS5BZ2VudFJlcGx5YgZwcm90bzM", [file_spanner]);
 
 /**
  * @generated from message vigo.agent.v1.AgentRequest
@@ -52,6 +52,12 @@ export type AgentRequest = Message<"vigo.agent.v1.AgentRequest"> & {
     case: "pushed";
   } | {
     /**
+     * @generated from field: vigo.agent.v1.DryRunQuestion dry_run = 55;
+     */
+    value: DryRunQuestion;
+    case: "dryRun";
+  } | {
+    /**
      * @generated from field: vigo.agent.v1.GetFilePart file_part = 40;
      */
     value: GetFilePart;
@@ -76,6 +82,13 @@ export type Push = Message<"vigo.agent.v1.Push"> & {
    * @generated from field: uint32 number = 1;
    */
   number: number;
+
+  /**
+   * Above 0: instead it is to ask for the dry run of this number. Only to agents of level 3 and above.
+   *
+   * @generated from field: uint32 dry_run = 55;
+   */
+  dryRun: number;
 };
 
 /**
@@ -84,6 +97,129 @@ export type Push = Message<"vigo.agent.v1.Push"> & {
  */
 export const PushSchema: GenMessage<Push> = /*@__PURE__*/
   messageDesc(file_agent, 1);
+
+/**
+ * Never on a stream, and no check-in.
+ *
+ * @generated from message vigo.agent.v1.DryRunQuestion
+ */
+export type DryRunQuestion = Message<"vigo.agent.v1.DryRunQuestion"> & {
+  /**
+   * @generated from oneof vigo.agent.v1.DryRunQuestion.question
+   */
+  question: {
+    /**
+     * @generated from field: vigo.agent.v1.DryRunQuestion.Published published = 1;
+     */
+    value: DryRunQuestion_Published;
+    case: "published";
+  } | {
+    /**
+     * For the catalog of the dry run that a push has named.
+     *
+     * @generated from field: uint32 job = 2;
+     */
+    value: number;
+    case: "job";
+  } | {
+    /**
+     * @generated from field: vigo.agent.v1.DryRunQuestion.Result result = 3;
+     */
+    value: DryRunQuestion_Result;
+    case: "result";
+  } | { case: undefined; value?: undefined };
+};
+
+/**
+ * Describes the message vigo.agent.v1.DryRunQuestion.
+ * Use `create(DryRunQuestionSchema)` to create a new message.
+ */
+export const DryRunQuestionSchema: GenMessage<DryRunQuestion> = /*@__PURE__*/
+  messageDesc(file_agent, 2);
+
+/**
+ * @generated from message vigo.agent.v1.DryRunQuestion.Published
+ */
+export type DryRunQuestion_Published = Message<"vigo.agent.v1.DryRunQuestion.Published"> & {
+  /**
+   * @generated from field: string hostname = 1;
+   */
+  hostname: string;
+
+  /**
+   * A number or the beginning of a row; absent: the live one.
+   *
+   * @generated from field: optional string version = 2;
+   */
+  version?: string | undefined;
+};
+
+/**
+ * Describes the message vigo.agent.v1.DryRunQuestion.Published.
+ * Use `create(DryRunQuestion_PublishedSchema)` to create a new message.
+ */
+export const DryRunQuestion_PublishedSchema: GenMessage<DryRunQuestion_Published> = /*@__PURE__*/
+  messageDesc(file_agent, 2, 0);
+
+/**
+ * @generated from message vigo.agent.v1.DryRunQuestion.Result
+ */
+export type DryRunQuestion_Result = Message<"vigo.agent.v1.DryRunQuestion.Result"> & {
+  /**
+   * @generated from field: uint32 job = 1;
+   */
+  job: number;
+
+  /**
+   * Absent: the agent is not free for it.
+   *
+   * @generated from field: optional vigo.spanner.v1.DryRunReport report = 2;
+   */
+  report?: DryRunReport | undefined;
+};
+
+/**
+ * Describes the message vigo.agent.v1.DryRunQuestion.Result.
+ * Use `create(DryRunQuestion_ResultSchema)` to create a new message.
+ */
+export const DryRunQuestion_ResultSchema: GenMessage<DryRunQuestion_Result> = /*@__PURE__*/
+  messageDesc(file_agent, 2, 1);
+
+/**
+ * @generated from message vigo.agent.v1.DryRunCatalog
+ */
+export type DryRunCatalog = Message<"vigo.agent.v1.DryRunCatalog"> & {
+  /**
+   * @generated from field: string hostname = 1;
+   */
+  hostname: string;
+
+  /**
+   * 0: of no published policy.
+   *
+   * @generated from field: uint64 version = 2;
+   */
+  version: bigint;
+
+  /**
+   * @generated from field: bool is_live = 3;
+   */
+  isLive: boolean;
+
+  /**
+   * Absent: no line of the policy is for this hostname.
+   *
+   * @generated from field: optional bytes catalog = 4;
+   */
+  catalog?: Uint8Array | undefined;
+};
+
+/**
+ * Describes the message vigo.agent.v1.DryRunCatalog.
+ * Use `create(DryRunCatalogSchema)` to create a new message.
+ */
+export const DryRunCatalogSchema: GenMessage<DryRunCatalog> = /*@__PURE__*/
+  messageDesc(file_agent, 3);
 
 /**
  * @generated from message vigo.agent.v1.Enrol
@@ -112,7 +248,7 @@ export type Enrol = Message<"vigo.agent.v1.Enrol"> & {
  * Use `create(EnrolSchema)` to create a new message.
  */
 export const EnrolSchema: GenMessage<Enrol> = /*@__PURE__*/
-  messageDesc(file_agent, 2);
+  messageDesc(file_agent, 4);
 
 /**
  * @generated from message vigo.agent.v1.CheckIn
@@ -193,7 +329,7 @@ export type CheckIn = Message<"vigo.agent.v1.CheckIn"> & {
  * Use `create(CheckInSchema)` to create a new message.
  */
 export const CheckInSchema: GenMessage<CheckIn> = /*@__PURE__*/
-  messageDesc(file_agent, 3);
+  messageDesc(file_agent, 5);
 
 /**
  * @generated from message vigo.agent.v1.Report
@@ -229,7 +365,7 @@ export type Report = Message<"vigo.agent.v1.Report"> & {
  * Use `create(ReportSchema)` to create a new message.
  */
 export const ReportSchema: GenMessage<Report> = /*@__PURE__*/
-  messageDesc(file_agent, 4);
+  messageDesc(file_agent, 6);
 
 /**
  * Of a file that the agent's catalog names. Any bolt may be asked.
@@ -253,7 +389,7 @@ export type GetFilePart = Message<"vigo.agent.v1.GetFilePart"> & {
  * Use `create(GetFilePartSchema)` to create a new message.
  */
 export const GetFilePartSchema: GenMessage<GetFilePart> = /*@__PURE__*/
-  messageDesc(file_agent, 5);
+  messageDesc(file_agent, 7);
 
 /**
  * @generated from message vigo.agent.v1.AgentReply
@@ -322,6 +458,12 @@ export type AgentReply = Message<"vigo.agent.v1.AgentReply"> & {
     case: "push";
   } | {
     /**
+     * @generated from field: vigo.agent.v1.DryRunCatalog dry_run = 55;
+     */
+    value: DryRunCatalog;
+    case: "dryRun";
+  } | {
+    /**
      * @generated from field: bytes file_part = 40;
      */
     value: Uint8Array;
@@ -341,7 +483,7 @@ export type AgentReply = Message<"vigo.agent.v1.AgentReply"> & {
  * Use `create(AgentReplySchema)` to create a new message.
  */
 export const AgentReplySchema: GenMessage<AgentReply> = /*@__PURE__*/
-  messageDesc(file_agent, 6);
+  messageDesc(file_agent, 8);
 
 /**
  * @generated from message vigo.agent.v1.Enrolled
@@ -363,7 +505,7 @@ export type Enrolled = Message<"vigo.agent.v1.Enrolled"> & {
  * Use `create(EnrolledSchema)` to create a new message.
  */
 export const EnrolledSchema: GenMessage<Enrolled> = /*@__PURE__*/
-  messageDesc(file_agent, 7);
+  messageDesc(file_agent, 9);
 
 /**
  * @generated from message vigo.agent.v1.Same
@@ -411,7 +553,7 @@ export type Same = Message<"vigo.agent.v1.Same"> & {
  * Use `create(SameSchema)` to create a new message.
  */
 export const SameSchema: GenMessage<Same> = /*@__PURE__*/
-  messageDesc(file_agent, 8);
+  messageDesc(file_agent, 10);
 
 /**
  * @generated from message vigo.agent.v1.Policy
@@ -471,7 +613,7 @@ export type Policy = Message<"vigo.agent.v1.Policy"> & {
  * Use `create(PolicySchema)` to create a new message.
  */
 export const PolicySchema: GenMessage<Policy> = /*@__PURE__*/
-  messageDesc(file_agent, 9);
+  messageDesc(file_agent, 11);
 
 /**
  * @generated from message vigo.agent.v1.Noted
@@ -488,7 +630,7 @@ export type Noted = Message<"vigo.agent.v1.Noted"> & {
  * Use `create(NotedSchema)` to create a new message.
  */
 export const NotedSchema: GenMessage<Noted> = /*@__PURE__*/
-  messageDesc(file_agent, 10);
+  messageDesc(file_agent, 12);
 
 /**
  * @generated from message vigo.agent.v1.Wait
@@ -517,7 +659,7 @@ export type Wait = Message<"vigo.agent.v1.Wait"> & {
  * Use `create(WaitSchema)` to create a new message.
  */
 export const WaitSchema: GenMessage<Wait> = /*@__PURE__*/
-  messageDesc(file_agent, 11);
+  messageDesc(file_agent, 13);
 
 /**
  * @generated from message vigo.agent.v1.DoorAt
@@ -543,7 +685,7 @@ export type DoorAt = Message<"vigo.agent.v1.DoorAt"> & {
  * Use `create(DoorAtSchema)` to create a new message.
  */
 export const DoorAtSchema: GenMessage<DoorAt> = /*@__PURE__*/
-  messageDesc(file_agent, 12);
+  messageDesc(file_agent, 14);
 
 /**
  * Agents on grpc_listen, over mTLS. Each unary method takes its own kind of request. Stream carries the same requests
@@ -572,6 +714,14 @@ export const VigoAgent: GenService<{
    * @generated from rpc vigo.agent.v1.VigoAgent.ReportRun
    */
   reportRun: {
+    methodKind: "unary";
+    input: typeof AgentRequestSchema;
+    output: typeof AgentReplySchema;
+  },
+  /**
+   * @generated from rpc vigo.agent.v1.VigoAgent.DryRun
+   */
+  dryRun: {
     methodKind: "unary";
     input: typeof AgentRequestSchema;
     output: typeof AgentReplySchema;

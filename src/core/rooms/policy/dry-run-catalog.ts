@@ -1,0 +1,69 @@
+/** Gives an agent its own catalog of the live policy or of a kept version, for `vigo run --dry-run` (DY-5). */
+import type { DryRunQuestion } from "../../fleet-model/dry-run.ts";
+import { Malformed } from "../../kernel/bytes.ts";
+import type { EnvoyId } from "../../kernel/id.ts";
+import type { Refusal } from "../../kernel/refusal.ts";
+import type { Hostname } from "../../pattern/hostname.ts";
+import { decodePolicy } from "../../policy/codec.ts";
+import { LivePolicy } from "../../policy/live.ts";
+import { policyLimits } from "../../policy/policy.ts";
+import { policyFault } from "../../policy/validity.ts";
+import type { CallId } from "../context.ts";
+import { acceptedOf, historyOf } from "./history.ts";
+import { findVersion } from "./publish.ts";
+import * as refusals from "./refusals.ts";
+import type { PolicyContext, PolicyContinuation, PolicyRoom } from "./state.ts";
+
+/** Each holds a whole policy, and reading it keeps check-ins waiting. */
+const loadsMax = 2;
+
+export function givePublished(
+  room: PolicyRoom,
+  call: CallId,
+  envoy: EnvoyId,
+  question: Extract<DryRunQuestion, { type: "published" }>,
+  ctx: PolicyContext,
+): void {
+  const { world } = ctx;
+  const refuse = (refusal: Refusal): void => ctx.respond(call, { type: "refused", refusal });
+  const standing = world.standingOf({ envoy, hostname: question.hostname });
+  if (standing.type !== "here") return ctx.respond(call, standing);
+  const { hostname } = standing;
+  if (question.version === null) return give(call, hostname, world.policy, ctx);
+  const history = historyOf(world, room.standaloneHistory);
+  const found = findVersion(acceptedOf(world, history), question.version);
+  if (!found.ok) {
+    return refuse(findVersion(history, question.version).ok ? refusals.notAccepted(world.config.name) : found.refusal);
+  }
+  const { tree: digest, version } = found.value;
+  const live = world.policy;
+  if (live?.digest === digest && live.version === version) return give(call, hostname, live, ctx);
+  if (room.dryRuns.loads >= loadsMax) {
+    return ctx.respond(call, { type: "wait", retryMs: 1_000, refusal: refusals.dryRunsBusy });
+  }
+  room.dryRuns.loads++;
+  const query = { type: "policy", digest, from: 0, limit: policyLimits.bytes } as const;
+  ctx.load(query, { type: "dry-run-version", call, hostname, version });
+}
+
+export function onVersionLoaded(
+  room: PolicyRoom,
+  bytes: Uint8Array | null,
+  { call, hostname, version }: Extract<PolicyContinuation, { type: "dry-run-version" }>,
+  ctx: PolicyContext,
+): void {
+  room.dryRuns.loads--;
+  const refuse = (refusal: Refusal): void => ctx.respond(call, { type: "refused", refusal });
+  if (bytes === null) return refuse(refusals.versionGone(version));
+  const policy = decodePolicy(bytes);
+  if (policy instanceof Malformed) return refuse(refusals.versionUnreadable(version, policy.message));
+  const fault = policyFault(policy);
+  if (fault !== null) return refuse(refusals.versionUnreadable(version, fault));
+  give(call, hostname, new LivePolicy(policy, version, ""), ctx);
+}
+
+function give(call: CallId, hostname: Hostname, policy: LivePolicy | null, ctx: PolicyContext): void {
+  const catalog = policy?.catalogFor(hostname)?.bytes ?? null;
+  const isLive = policy === ctx.world.policy;
+  ctx.respond(call, { type: "dry-run", hostname, version: policy?.version ?? 0, isLive, catalog });
+}

@@ -1,0 +1,165 @@
+/**
+ * A dry run of an unpublished policy on one machine (DY-8 to DY-10). The catalog is held in memory, and only while
+ * somebody waits for the answer.
+ *
+ *   the bolt that is asked:  the machine is its own --> a job here;  else the catalog to the owner, page by page
+ *   a job at the owner:      last page --> push --> the agent takes the catalog --> its report --> answered
+ *                                           '-- not acknowledged, or the time is up --> refused
+ */
+import type { DryRunQuestion, DryRunReport } from "../../fleet-model/dry-run.ts";
+import { dryRunLevel, dryRunLimits } from "../../fleet-model/dry-run.ts";
+import { concat } from "../../kernel/bytes.ts";
+import type { BoltId, EnvoyId } from "../../kernel/id.ts";
+import type { Outcome, Refusal } from "../../kernel/refusal.ts";
+import { done, refused } from "../../kernel/refusal.ts";
+import type { Deadline } from "../../kernel/time.ts";
+import { after, ofMs, sooner } from "../../kernel/time.ts";
+import { LivePolicy } from "../../policy/live.ts";
+import type { Policy } from "../../policy/policy.ts";
+import type { DryRunPage, DryRunTarget, Published } from "../../protocol/policy.ts";
+import { nameOf } from "../../roster/names.ts";
+import type { CallId, CallOutcome, World } from "../context.ts";
+import { acceptedOf } from "./history.ts";
+import * as refusals from "./refusals.ts";
+import type { DryRunJob, DryRunOrder, DryRuns, PolicyContext } from "./state.ts";
+
+/** For a page or a push to be acknowledged. Each who waits for the report allows this much more than the next. */
+const stepMs = 5_000;
+const numbersMax = 2 ** 30;
+
+/** Has the machine look at its catalog of the policy; the operator gets `answer` with what it found. */
+export function orderDryRun(
+  runs: DryRuns,
+  call: CallId,
+  { on, policy, answer }: { readonly on: DryRunTarget; readonly policy: Policy; readonly answer: Published },
+  ctx: PolicyContext,
+): void {
+  if (runs.orders.size >= dryRunLimits.jobs) return refuse(call, refusals.dryRunsBusy, ctx);
+  const unpublished = new LivePolicy(policy, 0, "");
+  const catalog = unpublished.catalogFor(on.hostname)?.bytes ?? new Uint8Array(0);
+  // Drawn, so that a late report for a job of another bolt, or of an earlier process, is not taken for this one's.
+  const job = 1 + ctx.random.below(numbersMax);
+  const order = { job, on, answer, catalog, level: unpublished.levelFor(on.hostname), sent: 0 };
+  runs.orders.set(call, order);
+  if (on.bolt === ctx.world.self) takePage(runs, call, on.bolt, nextPage(order, catalog.length), ctx);
+  else sendPage(call, order, ctx);
+}
+
+function nextPage(order: DryRunOrder, most: number): DryRunPage {
+  const { job, on, level, catalog, sent: from } = order;
+  const bytes = catalog.slice(from, from + most);
+  order.sent += bytes.length;
+  return { job, envoy: on.envoy, hostname: on.hostname, level, length: catalog.length, from, bytes };
+}
+
+function sendPage(call: CallId, order: DryRunOrder, ctx: PolicyContext): void {
+  const page = nextPage(order, dryRunLimits.pageBytes);
+  const timeout = ofMs(order.sent < page.length ? stepMs : dryRunLimits.machineMs + 3 * stepMs);
+  ctx.call({ bolt: order.on.bolt }, { type: "dry-run", ...page }, timeout, { type: "dry-run-page", call });
+}
+
+export function onPageReply(runs: DryRuns, call: CallId, outcome: CallOutcome, ctx: PolicyContext): void {
+  const order = runs.orders.get(call);
+  if (order === undefined) return;
+  const reply = outcome.ok ? outcome.reply : null;
+  if (reply?.type === "accepted" && order.sent < order.catalog.length) return sendPage(call, order, ctx);
+  if (reply?.type === "dry-run") return answer(runs, call, done(reply.report), ctx);
+  const owner = nameOf(ctx.world, order.on.bolt);
+  const refusal = reply?.type === "refused" ? reply.refusal : refusals.ownerSilent(owner, order.on.hostname);
+  answer(runs, call, refused(refusal.code === "REQUEST_INVALID" ? refusals.ownerTooOld(owner) : refusal), ctx);
+}
+
+/** Takes a page of a catalog from a member, or all of it from this bolt itself. The last page starts the job. */
+export function takePage(runs: DryRuns, call: CallId, asker: BoltId, page: DryRunPage, ctx: PolicyContext): void {
+  const { world } = ctx;
+  const { job: number, envoy, hostname } = page;
+  const before = runs.jobs.get(number);
+  const why = whyNot(asker, page, world) ?? whyNoPlace(runs, asker, page);
+  if (why !== null) return answer(runs, call, refused(why), ctx);
+  const parts = [...(before?.parts ?? []), page.bytes];
+  const received = page.from + page.bytes.length;
+  const isWhole = received === page.length;
+  const until = after(world.now, ofMs(2 * stepMs + (isWhole ? dryRunLimits.machineMs : 0)));
+  runs.jobs.set(number, { asker, envoy, hostname, parts, received, until, call: isWhole ? call : null });
+  if (!isWhole) return ctx.respond(call, { type: "accepted" });
+  ctx.note({ what: "dry-run", about: asker, detail: `of a policy that is not published, on ${hostname}` });
+  ctx.push(envoy, ofMs(stepMs), { type: "dry-run-push", job: number }, number);
+}
+
+function whyNot(asker: BoltId, { envoy, hostname, level }: DryRunPage, world: World): Refusal | null {
+  // Guards are commands, so who may have them asked can do all that a policy can.
+  if (acceptedOf(world, [{ author: asker }]).length === 0) return refusals.notAccepted(world.config.name);
+  const standing = world.standingOf({ envoy, hostname });
+  if (standing.type !== "here") return standing.refusal;
+  if (standing.software === undefined) return refusals.agentOff(hostname);
+  return standing.software.level < Math.max(level, dryRunLevel) ? refusals.agentTooOld(hostname) : null;
+}
+
+function whyNoPlace({ jobs }: DryRuns, asker: BoltId, { job, from, bytes, length }: DryRunPage): Refusal | null {
+  const before = jobs.get(job);
+  const isOpen = before === undefined ? jobs.size < dryRunLimits.jobs : before.asker === asker && before.call === null;
+  if (!isOpen) return refusals.dryRunsBusy;
+  const isFull = bytes.length >= Math.min(dryRunLimits.pageBytes, length - from);
+  return isFull && from === (before?.received ?? 0) ? null : refusals.dryRunOver;
+}
+
+export function onJobPushed(runs: DryRuns, number: number, isDelivered: boolean, ctx: PolicyContext): void {
+  const job = runs.jobs.get(number);
+  if (job !== undefined && !isDelivered) end(runs, number, job, refused(refusals.agentOff(job.hostname)), ctx);
+}
+
+/** An agent asks for the catalog of its job, or tells what it found. */
+export function onJobQuestion(
+  runs: DryRuns,
+  call: CallId,
+  envoy: EnvoyId,
+  question: Exclude<DryRunQuestion, { type: "published" }>,
+  ctx: PolicyContext,
+): void {
+  const job = runs.jobs.get(question.job);
+  if (job?.envoy !== envoy || job.call === null) {
+    return ctx.respond(call, { type: "refused", refusal: refusals.dryRunOver });
+  }
+  const { hostname, parts, received } = job;
+  if (question.type === "job") {
+    const catalog = received === 0 ? null : concat(...parts);
+    return ctx.respond(call, { type: "dry-run", hostname, version: 0, isLive: false, catalog });
+  }
+  const { report } = question;
+  end(runs, question.job, job, report === null ? refused(refusals.agentBusy(hostname)) : done(report), ctx);
+  ctx.respond(call, { type: "noted", last: 0 });
+}
+
+export function jobsDeadline({ jobs }: DryRuns): Deadline | undefined {
+  if (jobs.size === 0) return undefined;
+  let soonest: Deadline | undefined;
+  for (const { until } of jobs.values()) soonest = sooner(soonest, { at: until, why: "end a dry run" });
+  return soonest;
+}
+
+export function endLateJobs(runs: DryRuns, ctx: PolicyContext): void {
+  for (const [number, job] of runs.jobs) {
+    if (job.until <= ctx.world.now) end(runs, number, job, refused(refusals.agentSilent(job.hostname)), ctx);
+  }
+}
+
+function end(runs: DryRuns, number: number, job: DryRunJob, result: Outcome<DryRunReport>, ctx: PolicyContext): void {
+  runs.jobs.delete(number);
+  if (job.call !== null) answer(runs, job.call, result, ctx);
+}
+
+/** Answers an operator of this bolt, or the bolt that asks for one. */
+function answer({ orders }: DryRuns, call: CallId, result: Outcome<DryRunReport>, ctx: PolicyContext): void {
+  const order = orders.get(call);
+  orders.delete(call);
+  if (!result.ok) return refuse(call, result.refusal, ctx);
+  if (order === undefined) return ctx.respond(call, { type: "dry-run", report: result.value });
+  const { counts, outcomes } = result.value;
+  const more = Math.max(0, counts.changed + counts.unknown + counts.failed + counts.skipped - outcomes.length);
+  const on = { ...order.on, isMatched: order.catalog.length > 0, ...result.value, more };
+  ctx.respond(call, { ...order.answer, on });
+}
+
+function refuse(call: CallId, refusal: Refusal, ctx: PolicyContext): void {
+  ctx.respond(call, { type: "refused", refusal, row: null });
+}

@@ -1,0 +1,71 @@
+/**
+ * `vigo run --dry-run`: what the live policy, or a kept version, would do to this machine (DY-6, DY-7).
+ * It takes no lock and writes nothing, in the state directory either.
+ */
+import { createEd25519 } from "../../../adapters/crypto/ed25519.ts";
+import { envoyTlsOf } from "../../../adapters/crypto/envoy-certificate.ts";
+import { Refused } from "../../../adapters/os/refused.ts";
+import { countsText, outcomeText } from "../../../adapters/terminal/dry-run-text.ts";
+import { exitCodes } from "../../../adapters/terminal/exit-codes.ts";
+import type { ExitCode } from "../../../adapters/terminal/exit-codes.ts";
+import type { DryRunCatalog } from "../../../core/fleet-model/dry-run.ts";
+import type { Machine } from "../catalog-run.ts";
+import { badUsage } from "../options.ts";
+import { machineOf, placeIn } from "../run.ts";
+import type { RunOptions } from "../run.ts";
+import { boltTooOld, fetchPublished, noAnswer } from "./ask-bolt.ts";
+import { lookAt } from "./report.ts";
+
+export interface DryRunOptions extends Pick<RunOptions, "state" | "root" | "write" | "openConnections"> {
+  /** A number or the beginning of a row; null: the live one. */
+  readonly version: string | null;
+}
+
+export async function dryRun(options: DryRunOptions): Promise<ExitCode> {
+  const { state, write, version } = options;
+  if (version !== null && !/^(?:v?\d{1,15}|[0-9a-f]{6,64})$/iu.test(version)) {
+    throw badUsage("A version of the policy is a number, as vigocli config history shows it.", version);
+  }
+  const place = placeIn(state);
+  const machine = machineOf(options, place);
+  const tls = envoyTlsOf(state.openKey(createEd25519()));
+  const connections = options.openConnections({ tls, onPush: () => undefined, onLost: () => undefined });
+  const given = await fetchPublished((request) => connections.send(request), place, version);
+  connections.close();
+  if (given.ok) {
+    write(headingOf(given.value));
+    if (given.value.version === 0) return exitCodes.done;
+    return show({ ...machine, hostname: given.value.hostname }, given.value, write);
+  }
+  const { code, message } = given.refusal;
+  const mayUseHeld = version === null && (code === noAnswer || code === boltTooOld);
+  const held = mayUseHeld ? (state.loadWork()?.policy ?? null) : null;
+  if (held === null) throw new Refused(given.refusal);
+  write(`${message}\nDry run of version ${held.version}, which this machine holds; another one may be live.\n`);
+  const exit = await show(machine, { version: held.version, catalog: held.catalog?.bytes ?? null }, write);
+  if (code === noAnswer && exit === exitCodes.done) throw new Refused(given.refusal);
+  return exit;
+}
+
+function headingOf({ version, isLive }: DryRunCatalog): string {
+  if (version === 0) return "The bolt of this machine serves no policy yet: nothing would change.\n";
+  return `Dry run of version ${version}, ${isLive ? "the live policy" : "which is not the live policy"}.\n`;
+}
+
+async function show(
+  machine: Machine,
+  { version, catalog }: Pick<DryRunCatalog, "version" | "catalog">,
+  write: DryRunOptions["write"],
+): Promise<ExitCode> {
+  if (catalog === null) write(`No line of it matches ${machine.hostname}: nothing would change.\n`);
+  // A guard leads a process group of its own, which the signal does not reach.
+  const cancel = new AbortController();
+  for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, () => cancel.abort());
+  const report = await lookAt(machine, catalog, {
+    isRemote: false,
+    cancel: cancel.signal,
+    onOutcome: (outcome) => write(outcomeText(outcome)),
+  });
+  write(countsText(`Policy ${version}`, report));
+  return report.error === null && report.counts.failed === 0 ? exitCodes.done : exitCodes.failed;
+}

@@ -1,0 +1,90 @@
+/**
+ * The dry runs that the bolt of a running agent asks for (DY-8, DY-11). They pass the agent's core by, so their catalog
+ * cannot be kept or applied. Runs and dry runs take turns: none sees the machine half changed.
+ *
+ *   pushed --its turn--> takes the catalog --> looks, until its time is up --> reports
+ *      '--no turn in time, or the agent stops--> says that it is busy
+ */
+import type { Log } from "../../../adapters/os/log.ts";
+import type { DryRunReport } from "../../../core/fleet-model/dry-run.ts";
+import { dryRunLimits } from "../../../core/fleet-model/dry-run.ts";
+import type { BoltEndpoint } from "../../../core/fleet-model/statement.ts";
+import type { Machine } from "../catalog-run.ts";
+import type { ConnectionOptions, Connections } from "../running-agent.ts";
+import { askBolt } from "./ask-bolt.ts";
+import type { Send } from "./ask-bolt.ts";
+import { fitReport, lookAt } from "./report.ts";
+
+export interface DryRunJobsOptions {
+  readonly machine: Machine;
+  readonly log: Log;
+  readonly shutdown: AbortSignal;
+  readonly times?: Readonly<Record<"machineMs" | "turnMs", number>>;
+}
+
+export class DryRunJobs {
+  readonly #options: DryRunJobsOptions;
+  readonly #open = new Set<Promise<void>>();
+  #lastTurn: Promise<unknown> = Promise.resolve();
+
+  constructor(options: DryRunJobsOptions) {
+    this.#options = options;
+  }
+
+  /** Does the work once all that came before it has ended. */
+  inTurn<T>(work: () => Promise<T>): Promise<T> {
+    const result = this.#lastTurn.then(work);
+    const forget = (): void => undefined;
+    this.#lastTurn = result.then(forget, forget);
+    return result;
+  }
+
+  /** Opens the connections of an agent, and takes the jobs that come over them. */
+  connect(open: (options: ConnectionOptions) => Connections, options: ConnectionOptions): Connections {
+    const send: Send = (request) => connections.send(request);
+    const connections = open({ ...options, onDryRun: (endpoint, job) => this.take(send, endpoint, job) });
+    return connections;
+  }
+
+  /** The bolt at this endpoint has pushed a job. */
+  take(send: Send, endpoint: BoltEndpoint, job: number): void {
+    if (this.#open.size >= dryRunLimits.jobs) return;
+    const { log } = this.#options;
+    const open: Promise<void> = this.#carryOut(send, endpoint, job)
+      .catch((caught: unknown) => log.error("a dry run broke off", { why: String(caught) }))
+      .finally(() => this.#open.delete(open));
+    this.#open.add(open);
+  }
+
+  /** Resolves when all jobs so far are answered. */
+  async ended(): Promise<void> {
+    await Promise.all(this.#open);
+  }
+
+  async #carryOut(send: Send, endpoint: BoltEndpoint, job: number): Promise<void> {
+    const { machine, log, shutdown, times = dryRunLimits } = this.#options;
+    const cancel = new AbortController();
+    const abort = (): void => cancel.abort();
+    let hasTurn = false;
+    const timers = [setTimeout(abort, times.machineMs), setTimeout(() => hasTurn || abort(), times.turnMs)];
+    shutdown.addEventListener("abort", abort);
+    const noTurn = new Promise<null>((resolve) =>
+      cancel.signal.addEventListener("abort", () => hasTurn || resolve(null)),
+    );
+    const look = async (): Promise<DryRunReport | null> => {
+      if (cancel.signal.aborted || shutdown.aborted) return null;
+      hasTurn = true;
+      const given = await askBolt(send, endpoint, { type: "job", job });
+      if (given.type !== "dry-run") return null;
+      log.info("dry run of a policy that is not published, for an operator");
+      const named = { ...machine, hostname: given.hostname };
+      return fitReport(await lookAt(named, given.catalog, { isRemote: true, cancel: cancel.signal }));
+    };
+    const report = await Promise.race([this.inTurn(look), noTurn]).finally(() => {
+      for (const timer of timers) clearTimeout(timer);
+      shutdown.removeEventListener("abort", abort);
+    });
+    const reply = await askBolt(send, endpoint, { type: "result", job, report: shutdown.aborted ? null : report });
+    if ("refusal" in reply) log.warn("a dry run could not be reported", { why: reply.refusal.message });
+  }
+}

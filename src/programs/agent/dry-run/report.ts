@@ -1,0 +1,61 @@
+/** One dry run of a catalog on this machine, and its report cut to the size of a message (DY-11). */
+import type { DryRunOutcome, DryRunReport } from "../../../core/fleet-model/dry-run.ts";
+import { dryRunLimits } from "../../../core/fleet-model/dry-run.ts";
+import { runLimits } from "../../../core/fleet-model/run.ts";
+import { catalogFingerprint } from "../../../core/policy/live.ts";
+import { cutBytes, fairShare } from "../apply-report.ts";
+import { runCatalog } from "../catalog-run.ts";
+import type { Machine } from "../catalog-run.ts";
+
+/** Enough for the sentence of a failure. */
+const leastDetailBytes = 160;
+
+export interface LookOptions {
+  readonly isRemote: boolean;
+  /** Ends it early; what is left is unknown. */
+  readonly cancel: AbortSignal;
+  readonly onOutcome?: (outcome: DryRunOutcome) => void;
+}
+
+/** Catalog null: no line of the policy is for this machine. */
+export async function lookAt(
+  machine: Machine,
+  bytes: Uint8Array | null,
+  { isRemote, cancel, onOutcome }: LookOptions,
+): Promise<DryRunReport> {
+  const counts = { ok: 0, changed: 0, unknown: 0, failed: 0, skipped: 0 };
+  const outcomes: DryRunOutcome[] = [];
+  if (bytes === null) return { counts, outcomes, error: null };
+  let cutAt: string | undefined;
+  const { error } = await runCatalog(machine, {
+    ...{ catalog: { bytes, fingerprint: catalogFingerprint(bytes) }, version: 0, trigger: "operator" },
+    ...{ dryRun: true, isRemote, shutdown: null, cancel, defer: () => undefined },
+    onResult: (id, result, detail) => {
+      if (cancel.aborted) cutAt ??= cutBytes(id, runLimits.idBytes);
+      counts[cancel.aborted ? "unknown" : result]++;
+      if (cancel.aborted || result === "ok") return;
+      outcomes.push({ id, result, detail });
+      onOutcome?.({ id, result, detail });
+    },
+  });
+  if (cutAt === undefined) return { counts, outcomes, error };
+  const why = isRemote ? `had used its ${dryRunLimits.machineMs / 1_000} seconds` : "was interrupted";
+  return { counts, outcomes, error: `DRY_RUN_CUT: The dry run ${why} at ${cutAt}; from there on nothing is known.` };
+}
+
+/** Failures stay first, and long details are cut before short ones. */
+export function fitReport(report: DryRunReport): DryRunReport {
+  const all = report.outcomes.map((outcome) => ({ ...outcome, id: cutBytes(outcome.id, runLimits.idBytes) }));
+  const kept = new Set<DryRunOutcome>();
+  let left: number = dryRunLimits.reportBytes;
+  for (const outcome of all.toSorted((a, b) => Number(b.result === "failed") - Number(a.result === "failed"))) {
+    const after = left - Buffer.byteLength(outcome.id);
+    if (after < (kept.size + 1) * leastDetailBytes) break;
+    left = after;
+    kept.add(outcome);
+  }
+  const outcomes = all.filter((outcome) => kept.has(outcome));
+  const lengths = outcomes.map(({ detail }) => Buffer.byteLength(detail));
+  const limit = fairShare(lengths, left, left);
+  return { ...report, outcomes: outcomes.map((outcome) => ({ ...outcome, detail: cutBytes(outcome.detail, limit) })) };
+}
