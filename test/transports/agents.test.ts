@@ -7,7 +7,7 @@ import { runInNewContext } from "node:vm";
 import { expect, onTestFinished, test } from "vitest";
 import { Client, Metadata, status } from "@grpc/grpc-js";
 import type { ServiceError } from "@grpc/grpc-js";
-import { decodeAgentReply } from "../../src/core/wire/agent-frames.ts";
+import { decodeAgentReply, encodeAgentRequest } from "../../src/core/wire/agent-frames.ts";
 import { agentPath, raw } from "../../transports/grpc/agent-service.ts";
 import type { AgentConnection } from "../../transports/grpc/agent-connection.ts";
 import type { ConnectionTimes } from "../../transports/grpc/connections.ts";
@@ -18,6 +18,7 @@ import { AgentPort, TestAgent, checkIn, enrollment, same } from "../support/agen
 import type { ReceivedRequest } from "../support/agent-port.ts";
 import { patienceMs } from "../support/patience.ts";
 import { newTls, signatures } from "../support/peer-ends.ts";
+import type { Hostname } from "../../src/core/pattern/hostname.ts";
 
 test("TR-19 T30 who asks is the key that its certificate proves, on a stream and in a unary call", async () => {
   const port = await AgentPort.open();
@@ -93,6 +94,14 @@ test("TR-21 on a stream, who finds no room is told to wait", async () => {
   const outcome = await line.ask(checkIn(), patienceMs);
   const reply = outcome.ok ? decodeAgentReply(outcome.reply, signatures) : null;
   expect(reply).toMatchObject({ type: "wait", refusal: { code: "BUSY" } });
+});
+
+test("FI-7 parts of files take no room of check-ins, and never travel on their stream", async () => {
+  const turns = new WorkQueue({ waitingMax: 0, sliceMs: 5 });
+  const line = await (await AgentPort.open({ turns })).lineOf(new TestAgent(6));
+  const part = encodeAgentRequest({ type: "file-part", hostname: "web1" as Hostname, digest: "0".repeat(64), from: 0 });
+  expect(await line.unary("GetFilePart", part, patienceMs)).toMatchObject({ ok: true });
+  expect(await line.ask(part, patienceMs)).toMatchObject({ ok: false });
 });
 
 test("TR-21 work is done in slices: other work of the process has its turn before all is done", async () => {

@@ -60,8 +60,8 @@ export class Agents {
   readonly #port: GrpcPort;
   readonly #times: AgentTimes;
   readonly #queue: WorkQueue;
-  /** Parts of files wait apart and get little of each turn, so no check-in stands behind them (FI-7). */
-  readonly #fileQueue = new WorkQueue({ waitingMax: 64, sliceMs: 1 });
+  /** Parts of files wait apart, and one is begun in each turn of the loop, so no check-in stands behind them (FI-7). */
+  readonly #fileQueue = new WorkQueue({ waitingMax: 256, sliceMs: 0 });
   readonly #attempts: RateLimits = new Map();
   readonly #streams = new Map<EnvoyId, AgentStream>();
   readonly #refused = new Map<AgentRefusal, number>();

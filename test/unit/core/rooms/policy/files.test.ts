@@ -1,4 +1,5 @@
 /** The files of policies among bolts: stored, fetched, kept, and given to agents. */
+import fc from "fast-check";
 import { expect, test } from "vitest";
 import { Bolt } from "../../../../../src/core/bolt/bolt.ts";
 import type { AgentReply, AgentRequest } from "../../../../../src/core/fleet-model/agent.ts";
@@ -104,6 +105,35 @@ test("FI-4 wrong bytes are not taken: the version is served without that file, w
   expect(publish(last, long, short)).toMatchObject({ isNew: false });
   bench.run(10_000);
   expect(heldBy(second)).toEqual(digests(long, short));
+});
+
+test("FI-4 after publishes, crashes and cut links at any moment, all bolts serve one version with its files", () => {
+  const step = fc.record({
+    what: fc.constantFrom("publish", "publish", "crash", "cut", "link"),
+    on: fc.constantFrom("b0", "b1", "b2"),
+    files: fc.subarray([long, short, empty]),
+    ms: fc.nat({ max: 30 }),
+  });
+  const converges = fc.property(fc.array(step, { minLength: 6, maxLength: 14 }), (steps) => {
+    const { bench, first } = settled(3);
+    const bolts = [...bench.bolts.values()];
+    bench.wayUs = 1_000;
+    for (const { what, on, files, ms } of steps) {
+      const bolt = bench.byName(on);
+      if (what === "publish") bolt.ask(requestOf(bolt, files));
+      if (what === "crash") bolt.restart();
+      if (what === "cut" && bolt !== first) bench.setLink(first, bolt, false);
+      if (what === "link") bench.link();
+      bench.run(ms);
+    }
+    bench.link();
+    bench.run(30_000);
+    for (const bolt of bolts) {
+      expect([bolt.machine.policy?.row, heldBy(bolt)]).toEqual([first.machine.policy?.row, heldBy(first)]);
+      expect(JSON.stringify(bolt.execute({ type: "config-history" }))).not.toContain('"isHeld":false');
+    }
+  });
+  fc.assert(converges, { numRuns: 20 });
 });
 
 test("FI-5 a file goes from every bolt with the last kept version that names it", () => {
