@@ -10,7 +10,7 @@ import { build, stop } from "esbuild";
 
 /** Where processes and threads begin. */
 const programs = [
-  ...["src/programs/agent/main.js", "src/programs/cli/main.js", "sim/main.js"],
+  ...["src/programs/cli/main.js", "sim/main.js"],
   ...["src/programs/server/main.js", "src/programs/trial/main.js", "src/programs/vigolicense/main.js"],
   ...[
     "src/programs/server/stacks-worker.js",
@@ -21,6 +21,8 @@ const programs = [
   ...["sim/real/admission-bench.js", "sim/real/agents-bench.js", "sim/real/soak-bench.js"],
   "sim/real/bare-server.js",
 ];
+
+const agentFolder = "src/programs/agent";
 
 /** Has native code, which cannot be joined. */
 const apart = ["@photostructure/sqlite"];
@@ -35,12 +37,48 @@ export async function bundle(root) {
   const outdir = join(buildDir, "run");
   rmSync(outdir, { recursive: true, force: true });
   const entryPoints = programs.map((path) => join(buildDir, path)).filter((path) => existsSync(path));
-  const { metafile } = await build({
-    ...{ absWorkingDir: root, entryPoints, outbase: buildDir, outdir, chunkNames: "shared/[hash]" },
-    ...{ bundle: true, splitting: true, platform: "node", format: "esm", target: "node20", external: apart },
-    ...{ banner: { js: banner }, plugins: [keepPlaces(buildDir)], metafile: true, logLevel: "error" },
-  }).finally(() => void stop()); // its helper takes hundreds of MiB, and this process may become a server
-  writeFileSync(join(outdir, "LICENSES"), licensesOf(root, Object.keys(metafile.inputs)));
+  const common = {
+    absWorkingDir: root,
+    bundle: true,
+    platform: "node",
+    target: "node20",
+    metafile: true,
+    logLevel: "error",
+  };
+  const together = {
+    ...{ entryPoints, outbase: buildDir, outdir, chunkNames: "shared/[hash]", splitting: true, format: "esm" },
+    ...{ external: apart, banner: { js: banner }, plugins: [keepPlaces(buildDir)] },
+  };
+  const builds = [together, ...agentBuilds(buildDir, outdir)].map((options) => build({ ...common, ...options }));
+  // Its helper takes hundreds of MiB, and this process may become a server.
+  const built = await Promise.all(builds).finally(() => void stop());
+  keepToAscii(join(outdir, agentFolder, "program.cjs"));
+  const inputs = built.flatMap(({ metafile }) => Object.keys(metafile.inputs));
+  writeFileSync(join(outdir, "LICENSES"), licensesOf(root, inputs));
+}
+
+/**
+ * The agent shares nothing, so that it loads only what it uses. It is one script, a function of `require`, because
+ * Node 20 keeps compiled code of scripts and not of modules; its launcher takes the place of main.js.
+ */
+function agentBuilds(buildDir, outdir) {
+  const [from, to] = [buildDir, outdir].map((top) => join(top, agentFolder));
+  if (!existsSync(from)) return [];
+  const script = {
+    ...{ format: "cjs", banner: { js: '(function (require) {"use strict";' }, footer: { js: "})" } },
+    ...{ supported: { "dynamic-import": false }, logOverride: { "empty-import-meta": "error" } },
+  };
+  return [
+    { entryPoints: [join(from, "launcher.js")], outfile: join(to, "main.js"), format: "esm" },
+    { entryPoints: [join(from, "main.js")], outfile: join(to, "program.cjs"), ...script },
+  ];
+}
+
+/** One other character, which esbuild leaves in comments and regular expressions, doubles the text in memory. */
+function keepToAscii(path) {
+  if (!existsSync(path)) return;
+  const escaped = (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`;
+  writeFileSync(path, readFileSync(path, "utf8").replace(/[\u0080-\uffff]/g, escaped));
 }
 
 /** A source that looks for a file beside itself finds it in .build/run where it would have been in .build. */

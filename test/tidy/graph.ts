@@ -10,6 +10,7 @@ export const mains: readonly string[] = [
   "src/programs/vigolicense/main.ts",
   "src/programs/cli/main.ts",
   "src/programs/agent/main.ts",
+  "src/programs/agent/launcher.ts",
   "src/programs/web/main.tsx",
   "sim/main.ts",
   "sim/real/admission-bench.ts",

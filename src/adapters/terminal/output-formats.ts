@@ -5,6 +5,7 @@
 import Table from "cli-table3";
 import { Document, isScalar, visit } from "yaml";
 import { assertNever } from "../../core/kernel/assert.ts";
+import type { Refusal } from "../../core/kernel/refusal.ts";
 import { escapeUnsafe, sanitizeForTerminal, isPrintable } from "../../core/kernel/text.ts";
 import type { Paint } from "./colors.ts";
 import type { Column, Listing } from "./listing.ts";
@@ -100,4 +101,19 @@ function gridText(rows: readonly (readonly string[])[]): string {
   table.push(...rows.map((row) => [...row]));
   const lines = table.toString().split("\n");
   return `${lines.map((line) => line.trimEnd()).join("\n")}\n`;
+}
+
+/** A refusal as JSON: `{error: {code, message, value, next}}`, null for missing parts. */
+export function refusalJson({ code, message, value, next, retryAfterS, details }: Refusal): string {
+  const wait = retryAfterS === undefined ? {} : { retryAfterS };
+  return jsonText({
+    error: {
+      code,
+      message,
+      value: value ?? null,
+      next: next ?? null,
+      ...wait,
+      ...(details === undefined ? {} : { details }),
+    },
+  });
 }

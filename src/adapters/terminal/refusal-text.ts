@@ -4,7 +4,6 @@
 import { sanitizeForTerminal } from "../../core/kernel/text.ts";
 import type { Refusal } from "../../core/kernel/refusal.ts";
 import { withoutColor } from "./colors.ts";
-import { jsonText } from "./output-formats.ts";
 
 /** `CODE: One sentence. Value: "east-9". Next: vigocli spanner status` on one line. */
 export function refusalText({ code, message, value, next, retryAfterS }: Refusal, paint = withoutColor): string {
@@ -13,21 +12,6 @@ export function refusalText({ code, message, value, next, retryAfterS }: Refusal
   if (retryAfterS !== undefined) parts.push(`Try again in ${retryAfterS} s.`);
   if (next !== undefined) parts.push(`Next: ${sanitizeForTerminal(next)}`);
   return `${parts.join(" ")}\n`;
-}
-
-/** The same as JSON: `{error: {code, message, value, next}}`, null for missing parts. */
-export function refusalJson({ code, message, value, next, retryAfterS, details }: Refusal): string {
-  const wait = retryAfterS === undefined ? {} : { retryAfterS };
-  return jsonText({
-    error: {
-      code,
-      message,
-      value: value ?? null,
-      next: next ?? null,
-      ...wait,
-      ...(details === undefined ? {} : { details }),
-    },
-  });
 }
 
 function sentence(text: string): string {

@@ -63,6 +63,8 @@ function plainPrefix(bytes: Uint8Array): number {
 const argumentsMax = 4_096;
 
 function plainText(bytes: Uint8Array, length: number): string {
+  if (length === bytes.length && length <= argumentsMax)
+    return Reflect.apply(String.fromCharCode, String, bytes) as string;
   let text = "";
   for (let at = 0; at < length; at += argumentsMax) {
     const part = bytes.subarray(at, Math.min(length, at + argumentsMax));

@@ -14,7 +14,11 @@ export function record<T extends object>(fields: Fields<T>): Codec<T> {
     write: (to, value) => {
       for (const name of names) fields[name].write(to, value[name]);
     },
-    read: (from) => Object.fromEntries(names.map((name) => [name, fields[name].read(from)])) as T,
+    read: (from) => {
+      const value = {} as T;
+      for (const name of names) value[name] = fields[name].read(from);
+      return value;
+    },
   };
 }
 

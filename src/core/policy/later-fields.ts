@@ -49,6 +49,11 @@ export function growingCodec<T extends { readonly kind: string }>(
   fieldBytesMax: number,
 ): GrowingCodec<T> {
   const kinds = Object.keys(forms) as readonly T["kind"][];
+  const readers = kinds.map((kind) => {
+    const { fields, later } = forms[kind];
+    const required = Object.keys(later).filter((name) => later[name]?.isRequired === true);
+    return { kind, later, required, byPosition: record(fields) };
+  });
   return {
     write: (to, value) => {
       const { fields, later } = forms[value.kind as T["kind"]];
@@ -59,10 +64,10 @@ export function growingCodec<T extends { readonly kind: string }>(
     },
     read: (from) => {
       const code = from.byte();
-      const kind = kinds[code % laterMark];
-      if (kind === undefined) throw new Malformed("a resource of an unknown kind");
-      const { fields, later } = forms[kind];
-      const value: Record<string, unknown> = { kind, ...record(fields).read(from) };
+      const form = readers[code % laterMark];
+      if (form === undefined) throw new Malformed("a resource of an unknown kind");
+      const { kind, later, required, byPosition } = form;
+      const value: Record<string, unknown> = { kind, ...byPosition.read(from) };
       if (code >= laterMark) {
         let before = 0;
         const read = from.list(laterFieldsMax, (reader) => {
@@ -76,7 +81,7 @@ export function growingCodec<T extends { readonly kind: string }>(
         });
         if (read.length === 0) throw new Malformed("a resource that announces later fields and has none");
       }
-      const isMissing = Object.entries(later).some(([name, field]) => field.isRequired === true && !(name in value));
+      const isMissing = required.some((name) => !(name in value));
       if (isMissing) throw new Malformed("a resource without a field that its kind needs");
       return value as unknown as T;
     },

@@ -20,7 +20,10 @@ export function fillCatalog(
     for (const name of namesIn(text)) if (!known.has(name)) unknown.add(name);
     return unescapeBraces(fillText(text, (name) => known.get(name)));
   };
-  const ordered = sortResources(resources.map((resource) => fillAll(resource, fill)));
+  // Most have nothing to fill in, and this look costs much less than their copy.
+  const ordered = sortResources(
+    resources.map((one) => (JSON.stringify(one).includes("{{") ? fillAll(one, fill) : one)),
+  );
   const [name] = unknown;
   if (name !== undefined) {
     const message = "The policy holds a variable that nothing gives a value; publish it anew with one.";

@@ -82,25 +82,32 @@ interface Verdict {
   readonly isHeld?: true;
 }
 
+/** A long catalog must not block the rest of this process for longer. */
+const sliceMs = 5;
+
 /** Applies the resources of a catalog, or previews the changes in a dry run. One at a time in a process. */
 export async function apply(resources: readonly Resource[], options: ApplyOptions): Promise<ApplyResult> {
   const report = new ApplyReport();
+  let tree: FileTree | undefined;
   try {
     const refreshes = PendingRefreshes.load(options.refreshes, options.dryRun);
-    const tree = FileTree.open(options.root, options.stateFolder);
+    tree = FileTree.open(options.root, options.stateFolder);
     const ordered = fillCatalog(resources, options.values);
     const run = new ApplyRun(options, tree, refreshes, ordered);
     for (const { id, result, detail } of sweepJobs(ordered, options)) {
       report.add(id, result, detail);
       options.onResult?.(id, result, detail);
     }
+    let sliceEnd = 0;
     for (const resource of ordered) {
       const id = resourceId(resource);
       const { result, detail } = await run.apply(id, resource);
       report.add(id, result === "unknown" ? "changed" : result, detail);
       options.onResult?.(id, result, detail);
-      // A long catalog must not block the rest of this process.
+      if (performance.now() < sliceEnd) continue;
+      tree.release();
       await setImmediate();
+      sliceEnd = performance.now() + sliceMs;
     }
     run.finish(report);
     refreshes.keepOnly(ordered.map(resourceId));
@@ -108,11 +115,14 @@ export async function apply(resources: readonly Resource[], options: ApplyOption
   } catch (caught) {
     const error = cutBytes(refusalLine(refusalOf(options.root ?? "/", caught)), runLimits.errorBytes);
     return { counts: report.counts(), outcomes: report.outcomes(), error };
+  } finally {
+    tree?.release();
   }
 }
 
 class ApplyRun {
   readonly #options: ApplyOptions;
+  readonly #tree: FileTree;
   readonly #refreshes: PendingRefreshes;
   readonly #ctx: ResourceContext;
   readonly #forecast: Forecast | null;
@@ -121,6 +131,7 @@ class ApplyRun {
 
   constructor(options: ApplyOptions, tree: FileTree, refreshes: PendingRefreshes, catalog: readonly Resource[]) {
     this.#options = options;
+    this.#tree = tree;
     this.#refreshes = refreshes;
     const run = options.run ?? createProgramRunner(options.cancel, options.shutdown);
     const cache = options.stateFolder === null ? null : new SourceCache(options.stateFolder);
@@ -162,12 +173,16 @@ class ApplyRun {
   }
 
   async #try(id: string, resource: Resource): Promise<Verdict> {
+    // Other kinds run programs even to look.
+    if ("path" in resource) this.#tree.hold();
+    else this.#tree.release();
     try {
       const check = await checkResource(resource, this.#ctx, this.#refreshes.has(id));
       if (check.type === "ok") {
         this.#refreshes.remove(id);
         return { result: "ok", detail: "" };
       }
+      this.#tree.release();
       return await this.#change(id, resource, check);
     } catch (caught) {
       if (caught instanceof StillRunning) return { result: "skipped", detail: caught.message };
@@ -181,6 +196,8 @@ class ApplyRun {
     { summary, apply: change, deferred, finalSummary }: CheckResult & { type: "differs" },
   ): Promise<Verdict> {
     const added = this.#refreshes.add(this.#muted(id, resource).notify);
+    // Dpkg has more to do when the package already looks as wanted (RS-71).
+    if (resource.kind === "package") this.#refreshes.add([id]);
     try {
       await (this.#undoing === null ? change() : this.#undoing.watch(id, change));
     } catch (caught) {

@@ -24,7 +24,6 @@ import { addCommonFlags, badUsage, hostnameOf, logFormatOf, foldersOf, folderFla
 import type { CommonFlags } from "./options.ts";
 import { run } from "./run.ts";
 import { StateDir } from "./state-dir.ts";
-import { statusFormatOf, statusText } from "./status.ts";
 
 interface EnrollFlags extends CommonFlags {
   readonly server?: string;
@@ -84,13 +83,18 @@ addCommonFlags(program.command("status"))
   .action((options: StatusFlags) => runCommand(() => statusHere(options)));
 
 ignoreClosedOutput();
-try {
-  await program.parseAsync(process.argv);
-} catch (error) {
-  if (!(error instanceof CommanderError)) throw error;
-  process.exitCode = error.exitCode === 0 ? exitCodes.done : exitCodes.badUsage;
+void main();
+
+/** Not at the top level: the built agent is a script, which cannot wait there. */
+async function main(): Promise<void> {
+  try {
+    await program.parseAsync(process.argv);
+  } catch (error) {
+    if (!(error instanceof CommanderError)) throw error;
+    process.exitCode = error.exitCode === 0 ? exitCodes.done : exitCodes.badUsage;
+  }
+  endProcess();
 }
-endProcess();
 
 async function enrollHere(options: EnrollFlags): Promise<ExitCode> {
   // The command prints the refusal itself, so the log does not repeat it.
@@ -140,7 +144,9 @@ async function runHere(options: RunFlags): Promise<ExitCode> {
   return run({ state, root, log, write, openConnections, once: options.once === true, stopRequested });
 }
 
-function statusHere(options: StatusFlags): ExitCode {
+async function statusHere(options: StatusFlags): Promise<ExitCode> {
+  // On demand: runs need neither tables nor YAML.
+  const { statusFormatOf, statusText } = await import("./status.ts");
   const format = statusFormatOf(options.output);
   process.stdout.write(statusText(openState(options).state, format));
   return exitCodes.done;
@@ -155,7 +161,7 @@ function openState(
   return { log, root, state: new StateDir(folder, (warning) => log.warn(warning)) };
 }
 
-/** Imported on demand: it takes longer to load than all the rest, and help and status do not need it. */
+/** Imported on demand: help and status do not need it. */
 async function loadConnections(): Promise<(options: ConnectionOptions) => Connections> {
   const { AgentConnections } = await import("../../../transports/grpc/agent-connections.ts");
   return ({ tls, onPush, onDryRun, onLost }) =>

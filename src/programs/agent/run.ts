@@ -76,6 +76,8 @@ async function runUntilStopped(options: RunOptions, machine: Machine, log: Log):
     onApplied: (applied) => {
       progress.applied = applied;
       logRun(log, applied);
+      // V8 would let the garbage of many runs pile up first; launcher.ts has asked for its collector.
+      if (!options.once) setImmediate(() => globalThis.gc?.());
     },
     onFailed: (caught) => end(caught),
     onStep: (reply) => {

@@ -2,10 +2,11 @@
  * What all programs begin with: a checkout is made ready first, an installed package is. Then this process becomes the
  * program.
  */
-import { existsSync } from "node:fs";
 import module from "node:module";
 import { fileURLToPath } from "node:url";
 
+// An import would load all that node:fs otherwise loads on demand.
+const { existsSync } = module.createRequire(import.meta.url)("node:fs");
 const top = new URL("../../../", import.meta.url);
 const parentPollMs = 200;
 

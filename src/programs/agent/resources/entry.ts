@@ -38,7 +38,7 @@ const safeFlags = constants.O_NOFOLLOW | constants.O_NONBLOCK;
 export function statusOf(location: EntryLocation): Stats | null {
   if (location.planned !== undefined) return location.planned.status;
   try {
-    return lstatSync(location.systemPath(location.name));
+    return location.seen ?? lstatSync(location.systemPath(location.name));
   } catch (caught) {
     if (systemCode(caught) === "ENOENT") return null;
     throw caught;
@@ -71,6 +71,8 @@ export function readEntry(
       const count = readSync(descriptor, bytes, length, bytes.length - length, null);
       if (count === 0) break;
       length += count;
+      // More was asked for, so this is the end.
+      if (length === status.size) break;
     }
     return { bytes: bytes.subarray(0, length), status };
   });

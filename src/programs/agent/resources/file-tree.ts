@@ -18,6 +18,7 @@ import type { LinkScope } from "./link-scope.ts";
 
 /** Reaching an entry through its open folder works only where the system shows open files as paths. */
 const descriptors = "/proc/self/fd";
+const hasDescriptors = existsSync(descriptors);
 /** O_PATH of Linux, which node:fs lacks: opens a folder that may be traversed but not listed. */
 const pathOnly = process.platform === "linux" ? 0o10000000 : 0;
 export const linksMax = 40;
@@ -35,6 +36,8 @@ export interface EntryLocation {
   readonly sync: () => void;
   /** Whether users other than root and the agent can move another entry of root here. */
   readonly isExposed: () => boolean;
+  /** While a run only looks: the status that the entry had a moment ago. */
+  readonly seen?: Stats | undefined;
   /** In a dry run: what earlier resources would have left here, and by name in this folder. */
   readonly planned?: PlannedEntry | undefined;
   readonly plannedInside?: () => ReadonlyMap<string, PlannedEntry>;
@@ -72,6 +75,14 @@ interface OpenFolder {
   readonly descriptor: number | null;
 }
 
+/** The open folders from the root to the one with this path. */
+interface Way {
+  readonly path: string;
+  readonly folders: readonly OpenFolder[];
+  /** Whether it leads through the agent's own state. */
+  readonly isOwn: boolean;
+}
+
 /** The next name to open, or the end of a link's target with its scope to check. */
 type WalkStep = string | { readonly scope: LinkScope };
 
@@ -80,6 +91,8 @@ export class FileTree {
   readonly root: string | null;
   readonly #top: string;
   readonly #stateEntries: ReadonlySet<string>;
+  #isHolding = false;
+  #held: Way | null = null;
 
   private constructor(root: string | null, top: string, stateFolder: string | null) {
     this.root = root;
@@ -108,23 +121,37 @@ export class FileTree {
     return `/${namesOf(path).join("/")}`;
   }
 
+  /** Until `release` the last folder stays open, and its other entries need no walk. For looking only (RS-70). */
+  hold(): void {
+    this.#isHolding = true;
+  }
+
+  release(): void {
+    this.#isHolding = false;
+    this.#keep(null);
+  }
+
   /** Calls `use` with the location of the path. Throws `MissingFolder`, `Refused`, and errors of system calls. */
   within<T>(path: string, use: (location: EntryLocation) => T): T {
     const names = namesOf(path);
+    const shown = `/${names.join("/")}`;
     const name = names.pop();
     if (name === undefined) throw badPath(path, "The root itself cannot be a resource.");
-    return this.#walk(path, names, (folders) => {
+    return this.#walk(path, names, ({ folders, isOwn }) => {
       const at = (other: string): string => `${currentFolder(folders).systemPath}/${other}`;
       const sync = (): void => syncFolder(currentFolder(folders).systemPath);
-      this.#refuseAgentState(path, folders, at(name));
+      if (isOwn) throw ownPath(path);
+      const seen = this.#stateEntries.size === 0 ? undefined : lstatSync(at(name), { throwIfNoEntry: false });
+      if (seen !== undefined && this.#stateEntries.has(entryId(seen))) throw ownPath(path);
       const isOthers = (): boolean => folders.some((folder) => isExposed(statusOf(folder)));
       return use({
-        path: this.shown(path),
+        path: shown,
         name,
         depth: folders.length - 1,
         systemPath: at,
         sync,
         isExposed: isOthers,
+        seen: this.#isHolding ? seen : undefined,
       });
     });
   }
@@ -134,34 +161,43 @@ export class FileTree {
    * `start` returns, so nobody can replace it before the process has started. Throws as `within` does.
    */
   inFolder<T>(path: string, start: (folder: string) => T): T {
-    return this.#walk(path, namesOf(path), (folders) => start(`${currentFolder(folders).systemPath}/.`));
+    return this.#walk(path, namesOf(path), ({ folders }) => start(`${currentFolder(folders).systemPath}/.`));
   }
 
-  #walk<T>(path: string, names: readonly string[], use: (folders: readonly OpenFolder[]) => T): T {
-    const folders: OpenFolder[] = [];
+  #walk<T>(path: string, names: readonly string[], use: (way: Way) => T): T {
+    if (this.#held?.path !== names.join("/")) this.#keep(null);
+    const way = this.#held ?? this.#open(path, names);
+    // `use` may walk elsewhere, which must not close this way.
+    this.#held = null;
     try {
-      folders.push(openRoot(this.#top));
-      this.#goDown(path, names, folders);
-      return use(folders);
+      return use(way);
     } finally {
-      for (const { descriptor } of folders) if (descriptor !== null) closeSync(descriptor);
+      if (this.#isHolding) this.#keep(way);
+      else closeAll(way.folders);
     }
+  }
+
+  #open(path: string, names: readonly string[]): Way {
+    const folders = [openRoot(this.#top)];
+    try {
+      this.#goDown(path, names, folders);
+      const isOwn = folders.some((folder) => this.#stateEntries.has(entryId(statusOf(folder))));
+      return { path: names.join("/"), folders, isOwn };
+    } catch (caught) {
+      closeAll(folders);
+      throw caught;
+    }
+  }
+
+  #keep(way: Way | null): void {
+    if (this.#held !== null) closeAll(this.#held.folders);
+    this.#held = way;
   }
 
   /** The path of a name in an open folder, from the root and without links, as shown to operators. */
   #realPath({ systemPath }: OpenFolder, name: string): string {
     const folder = realpathSync.native(`${systemPath}/.`);
     return join("/", relative(this.#top, folder), name);
-  }
-
-  #refuseAgentState(path: string, folders: readonly OpenFolder[], entry: string): void {
-    if (this.#stateEntries.size === 0) return;
-    const isOwn = (status: Stats | undefined): boolean =>
-      status !== undefined && this.#stateEntries.has(entryId(status));
-    const isWithin = folders.some((folder) => isOwn(statusOf(folder)));
-    if (!isWithin && !isOwn(lstatSync(entry, { throwIfNoEntry: false }))) return;
-    const message = "The agent keeps its own state there, which no policy may change.";
-    throw new Refused({ code: "PATH_OWN", message, value: path });
   }
 
   #goDown(path: string, names: readonly string[], folders: OpenFolder[]): void {
@@ -189,7 +225,7 @@ export class FileTree {
 
 /** A path to the open file, whatever its name is by now; null where the system has none. */
 export function openedPath(descriptor: number): string | null {
-  return existsSync(descriptors) ? `${descriptors}/${descriptor}/.` : null;
+  return hasDescriptors ? `${descriptors}/${descriptor}/.` : null;
 }
 
 function namesOf(path: string): string[] {
@@ -212,11 +248,15 @@ function currentFolder(folders: readonly OpenFolder[]): OpenFolder {
 /** Back to the folder before, or with 0 to the root; never above the root. */
 function goUp(folders: OpenFolder[], levels: 0 | 1): void {
   const rest = levels === 0 ? 1 : Math.max(1, folders.length - 1);
-  for (const { descriptor } of folders.splice(rest)) if (descriptor !== null) closeSync(descriptor);
+  closeAll(folders.splice(rest));
+}
+
+function closeAll(folders: readonly OpenFolder[]): void {
+  for (const { descriptor } of folders) if (descriptor !== null) closeSync(descriptor);
 }
 
 function openRoot(top: string): OpenFolder {
-  if (!existsSync(descriptors)) return { systemPath: top === "/" ? "" : top, descriptor: null };
+  if (!hasDescriptors) return { systemPath: top === "/" ? "" : top, descriptor: null };
   const descriptor = openSync(top, pathOnly | constants.O_DIRECTORY);
   return { systemPath: `${descriptors}/${descriptor}`, descriptor };
 }
@@ -260,6 +300,11 @@ export function requireInScope(path: string, reach: LinkScope, folder: Stats): v
   if (isInScope(reach, folder)) return;
   const message = "Other users can replace a link in this path, and it leads outside their files; name the real path.";
   throw new Refused({ code: "PATH_UNSAFE", message, value: path, next: `namei -l ${quoted(path)}` });
+}
+
+function ownPath(path: string): Refused {
+  const message = "The agent keeps its own state there, which no policy may change.";
+  return new Refused({ code: "PATH_OWN", message, value: path });
 }
 
 function badPath(path: string, message: string): Refused {

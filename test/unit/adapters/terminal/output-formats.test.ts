@@ -4,12 +4,18 @@ import { parse } from "yaml";
 import { ageText, countText, shortId } from "../../../../src/adapters/terminal/amount-text.ts";
 import { paintFor } from "../../../../src/adapters/terminal/colors.ts";
 import { exitCodeOf } from "../../../../src/adapters/terminal/exit-codes.ts";
-import { outputFormats, jsonText, listingText, yamlText } from "../../../../src/adapters/terminal/output-formats.ts";
+import {
+  outputFormats,
+  jsonText,
+  listingText,
+  yamlText,
+  refusalJson,
+} from "../../../../src/adapters/terminal/output-formats.ts";
 import type { OutputFormat } from "../../../../src/adapters/terminal/output-formats.ts";
 import { select } from "../../../../src/adapters/terminal/listing.ts";
 import type { Listing } from "../../../../src/adapters/terminal/listing.ts";
 import { redrawOn, writeOnChange } from "../../../../src/adapters/terminal/redraw.ts";
-import { refusalJson, refusalText } from "../../../../src/adapters/terminal/refusal-text.ts";
+import { refusalText } from "../../../../src/adapters/terminal/refusal-text.ts";
 
 interface Row {
   readonly name: string;
