@@ -13,6 +13,7 @@ const shared = {
 } as const;
 /** Those with real apt, systemd or useradd, which wait for long. */
 const machines = [
+  "test/machines/**/*.test.ts",
   "test/unit/programs/agent/{package-sources,package-removal,service-systemd,system-files,users}.test.ts",
 ];
 const setupFiles = [fileURLToPath(new URL("./test/support/property-seeds.ts", import.meta.url))];

@@ -6,7 +6,7 @@
 import { execFileSync, spawn, spawnSync } from "node:child_process";
 import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, mkdirSync, readFileSync, readdirSync, rmdirSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, readdirSync, rmdirSync } from "node:fs";
 import { join } from "node:path";
 import { onTestFinished } from "vitest";
 import type { Resource } from "../../src/core/policy/resource.ts";
@@ -19,26 +19,30 @@ const startMs = 30_000;
 export const canRunSystemd: boolean = tryUnshare();
 
 export class SystemdMachine {
+  /** Ends all its processes at once, without a word to any. */
+  readonly switchOff: () => Promise<void>;
   readonly #first: number;
 
-  private constructor(first: number) {
+  private constructor(first: number, switchOff: () => Promise<void>) {
     this.#first = first;
+    this.switchOff = switchOff;
   }
 
-  /** Resolves when systemd has started everything that it wants to. */
-  static async start(): Promise<SystemdMachine> {
-    const group = join(groups() ?? "", `vigo-test-${process.pid}`);
-    mkdirSync(group);
+  /** Resolves when systemd has started everything that it wants to. `mounts`: a script for other file systems. */
+  static async start(mounts: string = sharedMounts): Promise<SystemdMachine> {
+    const group = mkdtempSync(join(groups() ?? "", "vigo-test-"));
     const words = "--cgroup --pid --fork --mount --uts --ipc";
     const enter = `echo $$ > ${group}/cgroup.procs; exec unshare ${words} sh -c "$0"`;
-    const outer = spawn("sh", ["-c", enter, begin], { stdio: ["ignore", "ignore", "pipe"] });
+    const outer = spawn("sh", ["-c", enter, `${mounts}${begin}`], { stdio: ["ignore", "ignore", "pipe"] });
     let said = "";
     outer.stderr.setEncoding("utf8").on("data", (text: string) => (said += text));
     const until = Date.now() + startMs;
-    onTestFinished(() => end(outer, group));
+    let ended: Promise<void> | undefined;
+    const switchOff = (): Promise<void> => (ended ??= end(outer, group));
+    onTestFinished(switchOff);
     for (;;) {
       const first = Number(childOf(outer));
-      if (first > 0 && stateOf(first) === "running") return new SystemdMachine(first);
+      if (first > 0 && ["running", "degraded"].includes(stateOf(first))) return new SystemdMachine(first, switchOff);
       if (Date.now() > until || outer.exitCode !== null) throw new Error(`systemd does not start: ${said}`);
       await new Promise((resolve) => setTimeout(resolve, 20));
     }
@@ -70,8 +74,8 @@ export class SystemdMachine {
   }
 }
 
-/** Mounts what the machine has for itself, then becomes its first process. */
-const begin = `
+/** Mounts what the machine has for itself. */
+const sharedMounts = `
   set -e
   mount --make-rprivate /
   umount -l /sys/fs/cgroup
@@ -81,6 +85,10 @@ const begin = `
   mount -t tmpfs none /etc/systemd
   mkdir -p /run/lock /run/empty /etc/systemd/system
   mount --bind /run/empty /lib/systemd/system
+`;
+
+/** Becomes the first process of the machine. */
+const begin = `
   for name in sysinit basic default multi-user shutdown; do
     printf '[Unit]\\nDefaultDependencies=no\\n' > /etc/systemd/system/$name.target
   done

@@ -3,6 +3,7 @@
  * finishes what dpkg left half done, and fetches the lists of packages again where that may help.
  */
 import { readdirSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { Refused, systemCode } from "../../../adapters/os/refused.ts";
 import { requireEnded, requireSuccess, resultText } from "./program-result.ts";
@@ -18,6 +19,16 @@ const changeTimeoutS = 3_600;
 
 /** Changed configuration files stay. */
 export const keepFiles = ["-o", "Dpkg::Options::=--force-confdef", "-o", "Dpkg::Options::=--force-confold"] as const;
+const repair = [
+  "apt-get",
+  "-q",
+  "-y",
+  ...keepFiles,
+  "--no-remove",
+  "--no-install-recommends",
+  "-f",
+  "install",
+] as const;
 /** No questions. */
 const unattended: ProgramOptions = {
   timeoutS: changeTimeoutS,
@@ -26,6 +37,16 @@ const unattended: ProgramOptions = {
 };
 
 type Words = readonly [string, ...string[]];
+
+/** A package in the database of dpkg. */
+interface PackageState {
+  readonly name: string;
+  readonly version: string;
+  readonly state: string;
+  /** Somebody has asked for its removal. */
+  readonly isGoing: boolean;
+  readonly needsUnpacking: boolean;
+}
 
 export class Apt {
   readonly #run: RunProgram;
@@ -59,6 +80,14 @@ export class Apt {
     }
   }
 
+  /** Whether a package is half done, a trigger has not run, or the journal of dpkg is not taken in. */
+  async hasOldWork(): Promise<boolean> {
+    if ((await this.#states()).some(({ state }) => /^(?:half-|unpacked|triggers-)/u.test(state))) return true;
+    const setting = await this.#ask(["apt-config", "shell", "file", "Dir::State::status/f"]);
+    const status = /^file='(.*)'$/mu.exec(setting)?.[1];
+    return status !== undefined && namesIn(join(dirname(status), "updates")).some((name) => /^\d+$/u.test(name));
+  }
+
   /**
    * Finishes what dpkg was interrupted in, of whatever package, because apt refuses all work before. Returns whether
    * there was anything to do. What cannot be finished is left to apt, which names it if it is in the way.
@@ -66,11 +95,41 @@ export class Apt {
   async finishOldWork(): Promise<boolean> {
     const result = await this.change(["dpkg", "--force-confdef", "--force-confold", "--configure", "-a"]);
     requireEnded(result);
-    if (result.type === "exit" && result.code === 0) return result.output.trim() !== "";
+    const wasTorn = await this.#finishTorn();
+    if (result.type === "exit" && result.code === 0) return wasTorn || result.output.trim() !== "";
     // Packages may lack what they depend on, which only apt can bring.
-    const repair = ["apt-get", "-q", "-y", ...keepFiles, "--no-remove", "--no-install-recommends"] as const;
-    requireEnded(await this.change([...repair, "--fix-broken", "install"]));
+    requireEnded(await this.change(repair));
     return true;
+  }
+
+  /**
+   * Packages of which only some files are there: dpkg cannot configure them, and apt takes them for installed. Their
+   * removal is finished, or they are unpacked again (RS-71). Returns whether there were any.
+   */
+  async #finishTorn(): Promise<boolean> {
+    const torn = (await this.#states()).filter(
+      ({ needsUnpacking, state }) => needsUnpacking || state === "half-installed",
+    );
+    const going = torn.filter(({ isGoing, needsUnpacking }) => isGoing && !needsUnpacking);
+    if (going.length > 0) requireEnded(await this.change(["dpkg", "--remove", ...going.map(({ name }) => name)]));
+    const coming = torn.filter((one) => !going.includes(one));
+    if (coming.length > 0 && !(await this.#reinstall(coming)) && (await this.fetchLists()))
+      await this.#reinstall(coming);
+    return torn.length > 0;
+  }
+
+  /** Each in the version that it has, while a source offers that. Returns whether all are whole again. */
+  async #reinstall(packages: readonly PackageState[]): Promise<boolean> {
+    const offered: string[] = [];
+    for (const { name, version } of packages) {
+      const versions = (await this.#ask(["apt-cache", "madison", name]))
+        .split("\n")
+        .map((line) => line.split("|")[1]?.trim());
+      offered.push(versions.includes(version) ? `${name}=${version}` : name);
+    }
+    const result = await this.change([...repair, "--reinstall", ...offered]);
+    requireEnded(result);
+    return result.type === "exit" && result.code === 0;
   }
 
   /** Fetches the lists, unless this run has done so with the same sources, keys and other settings of apt. */
@@ -114,6 +173,21 @@ export class Apt {
     if (!shown.startsWith(`Package: ${name}\n`)) return [];
     const [, providers = ""] = shown.split(/^Reverse Provides: *$/mu);
     return [...new Set([...providers.matchAll(/^(\S+) /gmu)].map(([, provider = ""]) => provider))];
+  }
+
+  async #states(): Promise<readonly PackageState[]> {
+    // eslint-disable-next-line no-template-curly-in-string -- dpkg-query fills these in
+    const lines = await this.#ask(["dpkg-query", "-W", "-f", "${Status} ${binary:Package} ${Version}\\n"]);
+    return lines.split("\n").map((line) => {
+      const [want, flag, state = "", name = "", version = ""] = line.split(" ");
+      return {
+        name,
+        version,
+        state,
+        isGoing: want === "deinstall" || want === "purge",
+        needsUnpacking: flag === "reinstreq",
+      };
+    });
   }
 
   /** All that decides which lists there are: a new source, a key or a proxy changes it. */

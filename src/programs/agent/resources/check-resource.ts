@@ -35,7 +35,7 @@ export async function checkResource(
     case "command":
       return checkCommand(resource, ctx, isRefreshed);
     case "package":
-      return checkPackage(resource, ctx);
+      return checkPackage(resource, ctx, isRefreshed);
     case "service":
       return checkService(resource, ctx, isRefreshed);
     case "cron":

@@ -37,7 +37,12 @@ interface Instance extends InstalledPackage {
   readonly serves: string;
 }
 
-export async function checkPackage(resource: PackageResource, ctx: ResourceContext): Promise<CheckResult> {
+/** `isOwed`: a change of it was begun, and no run has seen its end. */
+export async function checkPackage(
+  resource: PackageResource,
+  ctx: ResourceContext,
+  isOwed = false,
+): Promise<CheckResult> {
   const { name } = resource;
   requireName(resource);
   if (ctx.tree.root !== null) {
@@ -45,7 +50,19 @@ export async function checkPackage(resource: PackageResource, ctx: ResourceConte
     throw new Refused({ code: "PACKAGE_IN_ROOT", message, value: name });
   }
   const current = await installed(resource, ctx);
-  return withHold(await checkVersion(resource, current, ctx), resource, current.isHeld, ctx);
+  const check = await checkVersion(resource, current, ctx);
+  return withHold(check.type === "ok" && isOwed ? await checkRest(name, ctx) : check, resource, current.isHeld, ctx);
+}
+
+/** Triggers and other packages of a change come after its own package (RS-71). */
+async function checkRest(name: string, { apt }: ResourceContext): Promise<CheckResult> {
+  if (!(await apt.hasOldWork())) return ok;
+  requireRoot(name);
+  return {
+    type: "differs",
+    summary: "resumed an interrupted dpkg",
+    apply: async () => void (await apt.finishOldWork()),
+  };
 }
 
 async function checkVersion(
@@ -77,9 +94,18 @@ async function checkVersion(
     },
     apply: async () => {
       plan = await applyChange(change, plan, ctx);
+      if (current.state === "broken") await requireWhole(resource, ctx);
     },
     finalSummary: () => [summary, ...otherRemovals(plan)].join("; "),
   };
+}
+
+/** Apt says of a package with half of its files that it is the newest version already. */
+async function requireWhole(resource: PackageResource, ctx: ResourceContext): Promise<void> {
+  if ((await installed(resource, ctx)).state !== "broken") return;
+  const { name } = resource;
+  const message = "Dpkg has left the package half installed, and apt could not install it again.";
+  throw new Refused({ code: "PACKAGE_FAILED", message, value: name, next: `apt-get install --reinstall ${name}` });
 }
 
 function changeOf(resource: PackageResource, current: InstalledPackage): PackageChange {
