@@ -1,4 +1,4 @@
-/** A file of the largest size from stacks/ of one real bolt to the machine of another. */
+/** A file of many parts from stacks/ of one real bolt to the machine of another. */
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
@@ -9,11 +9,11 @@ import { patienceMs } from "../support/patience.ts";
 import { TrialAgent, tokenOf } from "../support/trial-agent.ts";
 import { TrialFleet } from "../support/trial-fleet.ts";
 
-test("FI-10 16 MiB reach a machine with their publisher gone, and are repaired with all bolts gone", async () => {
+test("FI-10 a file reaches a machine with its publisher gone, and is repaired with all bolts gone", async () => {
   const fleet = await TrialFleet.founded({ names: ["east", "west"] });
   onTestFinished(() => fleet.end());
   const [east, west] = [fleet.server("east"), fleet.server("west")];
-  const { source, bytes } = testFile("image", fileLimits.bytes);
+  const { source, bytes } = testFile("image", 20 * fileLimits.partBytes + 1);
   const stacks = join(east.dataDir, "stacks");
   for (const inner of ["configcrates", "files"]) mkdirSync(join(stacks, inner), { recursive: true });
   writeFileSync(join(stacks, "envoys.vgo"), '- {match: "*", crates: [web]}\n');

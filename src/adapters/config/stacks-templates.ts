@@ -98,7 +98,7 @@ class StacksTemplates {
   }
 
   #withVariables(
-    { source: _read, ...file }: FileResource,
+    file: FileResource,
     { text, problemAt }: Written,
     crate: Crate,
     lines: readonly PolicyLine[],

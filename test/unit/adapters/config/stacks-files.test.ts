@@ -101,3 +101,10 @@ test("FI-2 a policy names any bytes, or none, by digest and size, and tells whic
     { what: "changed", of: "file", name: "files/.hushlogin" },
   ]);
 });
+
+test("FI-2 the source of a template is a file of its policy too", () => {
+  const { source, bytes } = testFile("motd", "{{ envoy.hostname }}");
+  const folder = stacksWith("files/motd, template: true");
+  writeFileSync(join(folder, source.path), bytes);
+  expect(filesOf(policyIn(folder))).toEqual([source]);
+});
