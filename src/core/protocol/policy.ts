@@ -32,6 +32,8 @@ export interface LeftBehind {
   readonly bolts: readonly string[];
   /** Machines of other bolts whose agents are too old for what their own line says. */
   readonly machines: readonly Hostname[];
+  /** Machines whose line uses something new, and whose agents were not heard since their bolt's start; or left out. */
+  readonly unheard?: readonly Hostname[];
   /** Whether there may be others. */
   readonly more: boolean;
   /** Names of bolts that did not answer. */
@@ -44,13 +46,13 @@ export interface LeavingReport extends Leaving {
   readonly uncounted: readonly string[];
 }
 
-/** Agents that are older than their bolt, as they were last heard. */
+/** Agents that are older than their bolt, as they were last heard. Level null: not heard since its start. */
 export interface OldAgentsPage {
-  readonly agents: readonly { readonly hostname: Hostname; readonly level: number }[];
+  readonly agents: readonly { readonly hostname: Hostname; readonly level: number | null }[];
   readonly more: boolean;
 }
 
-/** `page`: in a message. `asked`: looked at before a publish, of all bolts together. `named`: in an answer. */
+/** `page`: in a message. `asked`: looked at before a publish, of each kind of all bolts. `named`: in an answer. */
 export const oldAgentsLimits = { page: 200, asked: 5_000, named: 200 } as const;
 
 /** The machine of a dry run, and the bolt that serves it. */

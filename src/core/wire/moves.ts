@@ -194,14 +194,16 @@ function namesOf(names: readonly string[]): readonly string[] {
 }
 
 export function packOldAgents({ agents, more }: OldAgentsPage): wire.OldAgents {
-  const [hostnames, levels] = [agents.map(({ hostname }) => hostname), agents.map(({ level }) => level)];
-  return create(OldAgentsSchema, { hostnames, levels, more });
+  const hostnames = agents.flatMap(({ hostname, level }) => (level === null ? [] : [hostname]));
+  const unheard = agents.flatMap(({ hostname, level }) => (level === null ? [hostname] : []));
+  return create(OldAgentsSchema, { hostnames, levels: agents.flatMap(({ level }) => level ?? []), unheard, more });
 }
 
-function unpackOldAgents({ hostnames, levels, more }: wire.OldAgents): PeerReply {
+function unpackOldAgents({ hostnames, levels, unheard, more }: wire.OldAgents): PeerReply {
   const named = listOf(hostnames, unpackHostname, oldAgentsLimits.page);
   const agents = named.map((hostname, at) => ({ hostname, level: Math.max(1, levels[at] ?? 1) }));
-  return { type: "old-agents", agents, more };
+  const others = listOf(unheard, (name) => ({ hostname: unpackHostname(name), level: null }), oldAgentsLimits.page);
+  return { type: "old-agents", agents: [...agents, ...others], more };
 }
 
 /** Bytes of the name that an operator gives for an envoy, and of the beginning of a token's id. */

@@ -330,6 +330,8 @@ export interface PublishedChangesJson {
   readonly behind?: {
     readonly bolts: readonly string[];
     readonly machines: readonly string[];
+    /** Not heard since the start of their bolt, so perhaps too old; left out without any. */
+    readonly unheard?: readonly string[];
     readonly more: boolean;
     readonly unknown: readonly string[];
   };

@@ -117,10 +117,12 @@ async function publishWithPreview(
 /** Who keeps the policy before, because it is too old for this one. */
 function behindOf({ behind }: Pick<Published, "behind">): readonly HeadingLine[] {
   if (behind === undefined) return [];
-  const { bolts, machines, more, unknown } = behind;
+  const { bolts, machines, unheard = [], more, unknown } = behind;
+  const others = more ? ["perhaps others"] : [];
   const lines: readonly HeadingLine[] = [
     ["too old, with their machines", bolts.join(", ")],
-    ["too old to read it", [...machines, ...(more ? ["perhaps others"] : [])].join(", ")],
+    ["too old to read it", [...machines, ...(machines.length > 0 || unheard.length === 0 ? others : [])].join(", ")],
+    ["perhaps too old", unheard.length === 0 ? "" : `${[...unheard, ...others].join(", ")} (not heard since their bolt started)`],
     ["not asked", unknown.join(", ")],
   ];
   return lines.filter(([, names]) => names !== "");

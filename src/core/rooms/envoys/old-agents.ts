@@ -1,5 +1,6 @@
 /**
  * The served envoys whose agents are older than this build, for who wants to publish what they could not read (SK-7).
+ * Versions are not stored, so those that have not checked in since the start may be older, too.
  * Kept up to date when an agent tells another version, so that other check-ins cost nothing.
  */
 import type { Software } from "../../fleet-model/agent.ts";
@@ -16,26 +17,31 @@ interface Known {
 }
 
 export class OldAgents {
-  readonly #known = new Map<EnvoyId, Known>();
+  readonly #old = new Map<EnvoyId, Known>();
+  readonly #unheard = new Map<EnvoyId, Known>();
 
-  /** Called when an envoy has told another version. */
+  /** Called for each envoy at the start, and when one has told another version. */
   note(envoy: Known): void {
-    if (envoy.software !== undefined && envoy.software.level < softwareLevel) this.#known.set(envoy.envoy, envoy);
-    else this.#known.delete(envoy.envoy);
+    this.remove(envoy.envoy);
+    if (envoy.software === undefined) this.#unheard.set(envoy.envoy, envoy);
+    else if (envoy.software.level < softwareLevel) this.#old.set(envoy.envoy, envoy);
   }
 
   remove(envoy: EnvoyId): void {
-    this.#known.delete(envoy);
+    this.#old.delete(envoy);
+    this.#unheard.delete(envoy);
   }
 
-  /** Those after the first `from`. Who comes and goes between two pages may be missed. */
+  /** Those after the first `from`, the unheard ones last. Who comes and goes between two pages may be missed. */
   page(from: number): OldAgentsPage {
     const agents: OldAgentsPage["agents"][number][] = [];
     let at = 0;
-    for (const { hostname, software } of this.#known.values()) {
-      if (at++ < from) continue;
-      if (agents.length === oldAgentsLimits.page) return { agents, more: true };
-      agents.push({ hostname, level: software?.level ?? 1 });
+    for (const known of [this.#old, this.#unheard]) {
+      for (const { hostname, software } of known.values()) {
+        if (at++ < from) continue;
+        if (agents.length === oldAgentsLimits.page) return { agents, more: true };
+        agents.push({ hostname, level: software?.level ?? null });
+      }
     }
     return { agents, more: false };
   }

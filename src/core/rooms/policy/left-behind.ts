@@ -85,7 +85,10 @@ function takeAnswer(pending: PendingReaders, outcome: CallOutcome, name: string,
   const { agents, more } = outcome.reply;
   pending.agents.push(...agents);
   if (!more) return null;
-  if (agents.length > 0 && pending.agents.length < oldAgentsLimits.asked) return from + agents.length;
+  // The unheard agents of a bolt that has just started leave room for the old ones of others.
+  const isUnheard = agents.at(-1)?.level === null;
+  const alike = pending.agents.filter(({ level }) => (level === null) === isUnheard);
+  if (agents.length > 0 && alike.length < oldAgentsLimits.asked) return from + agents.length;
   pending.more = true;
   return null;
 }
@@ -98,12 +101,16 @@ function askOldAgents(call: CallId, bolt: BoltId, from: number, ctx: PolicyConte
 export function leftBehind({ bolts, unknown, agents, more }: PendingReaders, policy: Policy): LeftBehind {
   const live = new LivePolicy(policy, 0, "");
   const machines = agents
-    .filter(({ hostname, level }) => live.levelFor(hostname) > level)
+    .filter(({ hostname, level }) => level !== null && live.levelFor(hostname) > level)
+    .map(({ hostname }) => hostname);
+  const unheard = agents
+    .filter(({ hostname, level }) => level === null && live.levelFor(hostname) > 1)
     .map(({ hostname }) => hostname);
   return {
     bolts: bolts.toSorted(),
     machines: machines.toSorted().slice(0, oldAgentsLimits.named),
-    more: more || machines.length > oldAgentsLimits.named,
+    ...(unheard.length === 0 ? {} : { unheard: unheard.toSorted().slice(0, oldAgentsLimits.named) }),
+    more: more || Math.max(machines.length, unheard.length) > oldAgentsLimits.named,
     unknown: unknown.toSorted(),
   };
 }

@@ -108,3 +108,15 @@ test("SK-7 a policy that uses nothing new asks nobody", () => {
   expect("behind" in answer).toBe(false);
   expect(asked).toEqual([]);
 });
+
+test("SK-7 machines that were not heard since the start of their bolt are named apart, until they are", () => {
+  const { bolt } = beside({});
+  for (const name of ["web1", "web2", "db1"]) checkIn(bolt, name, old);
+  bolt.crash();
+  bolt.boot();
+  const named = (): unknown => publish(bolt, policy, { dryRun: true });
+  expect(named()).toMatchObject({ behind: { machines: [], unheard: ["web1.example.com", "web2.example.com"] } });
+  checkIn(bolt, "web1", old);
+  checkIn(bolt, "web2", { software: { version: null, level: softwareLevel } });
+  expect(named()).toHaveProperty("behind", { bolts: [], machines: ["web1.example.com"], more: false, unknown: [] });
+});
