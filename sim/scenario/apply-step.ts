@@ -6,7 +6,7 @@ import type { AdminRequest } from "../../src/core/protocol/admin.ts";
 import type { SimProcess } from "../world/process.ts";
 import type { HeldInvite, ScenarioRun, OperatorAnswer } from "./scenario-run.ts";
 import { queryFleet } from "./answers.ts";
-import { agentsOf, enroll } from "./enroll.ts";
+import { agentsOf, enroll, rename } from "./enroll.ts";
 import { moveRequest } from "./move.ts";
 import { publishRequest } from "./publish.ts";
 import { codeOf } from "./scenario-run.ts";
@@ -68,6 +68,8 @@ export function applyStep(run: ScenarioRun, step: Step): void {
       return ask(run, step.on, { type: "repoint", bolt: run.bolt(step.bolt).id, address: step.to, ...real }, onAnswer);
     case "enrol":
       return enroll(run, step, onAnswer);
+    case "rename":
+      return rename(run, step, onAnswer);
     case "reassign":
     case "take-out":
     case "pin":

@@ -167,7 +167,10 @@ function checkFields(holder: object, path: Path, known: DefinedNames, used: Defi
 /** Fields that mean something else in some forms: `to` an address, `by` a duration or a path. */
 function isOtherUse(holder: object, field: string): boolean {
   if (field === "to") {
-    return ("do" in holder && holder.do === "repoint") || ("fault" in holder && holder.fault === "agent-rename");
+    return (
+      ("do" in holder && (holder.do === "repoint" || holder.do === "rename")) ||
+      ("fault" in holder && holder.fault === "agent-rename")
+    );
   }
   if (field !== "by") return false;
   return !("do" in holder) && !("fault" in holder && holder.fault === "bridge");

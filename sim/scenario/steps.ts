@@ -70,6 +70,12 @@ export const stepForms = [
       .describe("Hostnames the token lets in, a pattern; `hostname` unless given."),
     beside: name("The bolt whose side of the network the agents are on; `on` unless given.").optional(),
   }),
+  form("rename", "Agents are stopped, ask for other hostnames as `vigo rename` does, and are started again.", {
+    on: name("The bolt that makes the token."),
+    envoys: hosts,
+    to: z.string().max(300).describe("The new hostname of each; {n} counts from 1."),
+    voucher: z.string().max(300).optional().describe("Hostnames the token is for, a pattern; `to` unless given."),
+  }),
   form("reassign", "An operator hands an envoy over.", {
     on: name("The bolt that gets the request."),
     envoy: z.string().max(300).describe("Its hostname."),

@@ -31,6 +31,7 @@ const timeout = ofMs(10_000);
 const syncUs = 1_000;
 /** The time without a message after which a connection counts as lost, µs. */
 const silenceUs = 80_000_000;
+const noNames: readonly string[] = [];
 
 type Context = EnvoyContext<SimEnvoy, SimProcess>;
 
@@ -88,6 +89,9 @@ export class SimEnvoy implements AgentPorts {
   #crashPoint: { left: number; readonly isAfter: boolean } | null = null;
   /** The current hostname; its bolt knows the one it enrolled with. */
   hostname: string;
+  /** On its disk: the hostnames that it asked for, and has not got. */
+  askedNames: readonly string[] = noNames;
+  onRenamed: ((hostname: string) => void) | null = null;
   readonly enrollment: NonNullable<AgentBoot["enrollment"]>;
   readonly signer: Signer;
   readonly #seed: number;
@@ -132,8 +136,8 @@ export class SimEnvoy implements AgentPorts {
     Object.assign(this, disk);
   }
 
-  /** Starts from its disk. */
-  start(): void {
+  /** Starts from its disk; with `rename` it first asks for that. */
+  start(rename?: SimEnvoy["enrollment"]): void {
     if (this.#driver !== null) return;
     const boot = {
       seed: this.#seed,
@@ -141,7 +145,8 @@ export class SimEnvoy implements AgentPorts {
       isNew: this.#life === 0,
       ...this.image(),
       isOnce: false,
-      enrollment: this.enrollment,
+      askedNames: this.askedNames,
+      ...(rename === undefined ? { enrollment: this.enrollment } : { enrollment: rename, saved: null }),
     };
     this.#life++;
     this.#driver = new AgentDriver(boot, this.signer, this);
@@ -239,6 +244,10 @@ export class SimEnvoy implements AgentPorts {
     this.#later(syncUs, () => {
       this.#write(() => {
         this.saved = saved;
+        if (this.askedNames.includes(saved.receipt.message.hostname)) {
+          this.askedNames = noNames;
+          this.onRenamed?.(saved.receipt.message.hostname);
+        }
         this.#context.onPlaceSaved(this);
       });
       this.#driver?.onSaved(saved);

@@ -171,7 +171,7 @@ test("AG-2 T51 a spoilt file falls back to its other copy and this is said; key 
   expectRefused(await agent.vigo("run", "--once"), "STATE_CORRUPT", 1);
 });
 
-test("AG-7 T12 of two copies of one agent, the newest stream stays, and the bolt counts it", async () => {
+test("AG-7 HN-6 HN-7 T12 two copies of one agent have one stream, and are shown until one gets a new key", async () => {
   const east = server("east");
   const agent = await enrolled(east, "web6.east.example.com");
   const clone = new TrialAgent(agent.hostname, join(tempFolder(), "clone"));
@@ -182,10 +182,24 @@ test("AG-7 T12 of two copies of one agent, the newest stream stays, and the bolt
   const replaced = 'vigo_agent_refused_total{reason="replaced"}';
   await expect.poll(() => metricOf(east, replaced)).toBeGreaterThan(0);
   await agent.waitForLog("another agent uses this key");
-  expect(east.log()).toMatch(
-    new RegExp(`${agent.status().envoy ?? "-"}.*"older":"127.*"newer":"127.*state directory`, "u"),
-  );
+  expect(east.log()).toMatch(new RegExp(`${agent.status().envoy ?? "-"}.*"older":"127.*"newer":"127.*--new-key`, "u"));
   await streams(east, 1);
+  const west = server("west");
+  const mark = async (): Promise<unknown> =>
+    expectAnswer(await west.ask("envoy-show", { envoy: agent.hostname }), "envoy").envoy.duplicate;
+  await expect.poll(mark).toBeDefined();
+  const shown = await Promise.all(
+    [["envoys", "list"], ["envoys", "show", agent.hostname], ["doctor"]].map((words) => cli(west, words)),
+  );
+  for (const { out, err } of shown) expect(out + err).toMatch(/duplicate.*127\S+ and 127.*vigo enrol --new-key/su);
+  await clone.end();
+  const token = await tokenOf(east, "*.east.example.com");
+  expect(await clone.enroll(token, "--new-key")).toMatchObject({ code: 6 });
+  expect(clone.status().envoy).toBe(agent.status().envoy);
+  expect(await clone.enroll(token, "--new-key", "--hostname", "copy.east.example.com")).toMatchObject({ code: 0 });
+  clone.start();
+  await streams(east, 2);
+  await expect.poll(mark).toBeUndefined();
 });
 
 test("AG-12 TR-24 a push asked at another bolt reaches the agent over the stream it holds", async () => {

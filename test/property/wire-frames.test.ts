@@ -139,6 +139,7 @@ const request: fc.Arbitrary<PeerRequest> = fc.oneof(
   fc.record({ type: as("enrollment-tokens"), id: hexOf(3) }),
   fc.record({ type: as("enrollment-token-uses"), ids: few(hexOf(32)) }),
   fc.record({ type: as("expected") }),
+  fleetKey.map((key) => ({ type: "duplicate" as const, ...key, addresses: ["192.0.2.1:1", "[::1]:2"], lastsMs: 900 })),
   fc.record({ type: as("old-agents"), from: small }),
   fc.record({ type: as("revoke-enrollment-token"), id: hexOf(32), dryRun: flag }),
   fc.record({ type: as("file-part"), digest: hexOf(32), from: fc.nat({ max: 16_777_216 }) }),

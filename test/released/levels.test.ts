@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, expect, onTestFinished, test } from "vitest";
-import { expectAnswer } from "../../src/programs/trial/trial.ts";
+import { expectAnswer, foundTrial } from "../../src/programs/trial/trial.ts";
 import type { TrialServer } from "../../src/programs/trial/trial.ts";
 import { TrialMachine } from "../../src/programs/trial/trial-agent.ts";
 import { managedFile, writeTrialStacks } from "../../src/programs/trial/trial-policy.ts";
@@ -61,6 +61,40 @@ test("SK-8 a bolt of a release reads a run with later fields, and has the neares
   expect(decode(bytes, toySignatures)).toMatchObject({ hostname, held, run: known });
   expect(JSON.stringify(decode(bytes, toySignatures))).not.toContain("refusedPolicy");
   expect(decodeAgentRequest(bytes, toySignatures)).toEqual(request);
+});
+
+test("HN-1 HN-5 an upgraded agent is renamed to a bolt of a release, and by that once it is upgraded", async () => {
+  using workshop = new Workshop();
+  const then = workshop.releasedPrograms();
+  fleet = await TrialFleet.prepare({ names: ["east", "west"], checkin: "1s" });
+  const [east, west] = [fleet.server("east"), fleet.server("west")];
+  east.start([], programs.vigosrv);
+  west.start([], then.vigosrv);
+  await fleet.ready();
+  await foundTrial(fleet.servers);
+  writeTrialStacks(east.dataDir);
+  expectAnswer(await east.ask("config-publish", {}), "published");
+  const machine = await enrolled(east, "web.east.example.com", then.vigo);
+  await greet([machine], "This");
+  await machine.end();
+  const { envoy } = machine.status();
+  const servedAs = async (hostname: string): Promise<void> => {
+    expect(await machine.vigo("run", "--once")).toMatchObject({ code: 0 });
+    const { envoys } = expectAnswer(await east.ask("envoys", { source: "fanout" }), "envoys");
+    expect(envoys).toMatchObject([{ envoy, hostname }]);
+  };
+  await servedAs("web.east.example.com");
+  const token = await tokenOf(east, "*", 5);
+  expect(await machine.vigo("rename", "db.west.example.com", "--token", token)).toMatchObject({ code: 0 });
+  expect((await machine.vigo("rename", "db.east.example.com", "--token", token)).err).toContain("BOLTS_BEHIND");
+  await servedAs("db.west.example.com");
+  await west.end();
+  await fleet.start("west");
+  expect(await machine.vigo("rename", "app.west.example.com", "--token", token)).toMatchObject({ code: 0 });
+  await servedAs("app.west.example.com");
+  const oldest = async (): Promise<unknown> =>
+    expectAnswer(await west.ask("runs", { envoy: "app.west.example.com" }), "runs").runs.at(-1);
+  await expect.poll(oldest, { timeout: waitMs }).toMatchObject({ envoy, number: 1 });
 });
 
 test("SK-4 SK-6 SK-7 SK-9 DY-7 DY-9 old bolts and agents keep their policy, are named, and follow later", async () => {

@@ -8,10 +8,11 @@ import { isIP } from "node:net";
 import type { BoltEndpoint } from "../../src/core/fleet-model/statement.ts";
 import { agentFrameOf, agentReplyBytesMax, encodePush } from "../../src/core/wire/agent-frames.ts";
 import type { AgentMethod } from "./agent-service.ts";
-import { agentPath } from "./agent-service.ts";
+import { agentPath, replacedHeader } from "./agent-service.ts";
 import { addressesMax, addressesOf, split } from "./addresses.ts";
 import { pinOf } from "./certificate.ts";
 import { GrpcClient } from "./client.ts";
+import type { ClientOptions } from "./client.ts";
 import { connectionLost, statusCodes } from "./client-call.ts";
 import type { CallStatus, ClientCall } from "./client-call.ts";
 
@@ -27,6 +28,9 @@ export interface AgentConnectionOptions {
   /** The agent's certificate and key, PEM. */
   readonly tls: { readonly cert: string; readonly key: string };
   readonly connectMs: number;
+  readonly from?: ClientOptions["from"];
+  /** Its last stream was ended for another one with its key, which the bolt is told. */
+  readonly wasReplaced?: boolean;
   /** The bolt wants a check-in now; it is answered already. */
   readonly onPush: () => void;
   /** The bolt wants a dry run; it is answered already. */
@@ -114,6 +118,7 @@ export class AgentConnection {
   #openStream(): ClientCall | null {
     return this.#client.call(agentPath("Stream"), {
       timeoutMs: null,
+      metadata: this.#options.wasReplaced === true ? { [replacedHeader]: "1" } : {},
       bytesMax: agentReplyBytesMax,
       onMessage: (bytes) => this.#onMessage(bytes),
       onEnd: (end) => this.#over(failureOf(end), end.code === statusCodes.aborted),
@@ -163,10 +168,11 @@ function whyNotFound(caught: unknown): string {
 
 async function connectAt(
   at: { readonly host: string; readonly one: string; readonly port: number },
-  { door, tls, connectMs }: AgentConnectionOptions,
+  { door, tls, connectMs, from }: AgentConnectionOptions,
 ): Promise<GrpcClient | Failed> {
   const remote = at.one.includes(":") ? `[${at.one}]:${at.port}` : `${at.one}:${at.port}`;
   const made = await GrpcClient.connect({
+    from,
     ...{ host: at.one, port: at.port, tls, connectMs, ping },
     servername: isIP(at.host) === 0 ? at.host : undefined,
     accepts: (certificate) => pinOf(certificate) === door.tlsPin,

@@ -7,7 +7,7 @@ import { AgentConnection } from "./agent-connection.ts";
 import type { ConnectionEnd, AgentConnectionOptions, AgentCallOutcome } from "./agent-connection.ts";
 import type { AgentMethod } from "./agent-service.ts";
 
-export interface AgentConnectionsOptions extends Pick<AgentConnectionOptions, "tls" | "onPush" | "onDryRun"> {
+export interface AgentConnectionsOptions extends Pick<AgentConnectionOptions, "tls" | "from" | "onPush" | "onDryRun"> {
   /** To connect to one address, ms. */
   readonly connectMs: number;
   /** The kept line is gone; the next question opens another. */
@@ -31,6 +31,7 @@ export class AgentConnections {
   #home: AgentConnection | null = null;
   /** To another bolt that has just sent a part of a file. */
   #spare: { readonly line: AgentConnection; readonly timer: NodeJS.Timeout } | null = null;
+  #wasReplaced = false;
   #isClosed = false;
 
   constructor(options: AgentConnectionsOptions) {
@@ -45,10 +46,10 @@ export class AgentConnections {
     const isPart = method === "GetFilePart";
     if (isPart && this.#home?.door.bolt === endpoint.bolt) return this.#home.unary(method, bytes, timeoutMs);
     if (isToOwner) this.#drop();
-    const { tls, connectMs, onPush, onDryRun } = this.#options;
+    const options = { ...this.#options, door: endpoint, wasReplaced: this.#wasReplaced };
     const onDown = (line: AgentConnection, end: ConnectionEnd): void => this.#onDown(line, end);
     const spare = isPart ? this.#takeSpare(endpoint) : null;
-    const line = spare ?? (await AgentConnection.connect({ door: endpoint, tls, connectMs, onPush, onDryRun, onDown }));
+    const line = spare ?? (await AgentConnection.connect({ ...options, onDown }));
     if (!(line instanceof AgentConnection)) return line;
     if (this.#isClosed) {
       line.close();
@@ -56,6 +57,7 @@ export class AgentConnections {
     }
     if (isToOwner) {
       this.#home = line;
+      this.#wasReplaced = false;
       return line.ask(bytes, timeoutMs);
     }
     const outcome = await line.unary(method, bytes, timeoutMs);
@@ -90,6 +92,7 @@ export class AgentConnections {
   #onDown(line: AgentConnection, end: ConnectionEnd): void {
     if (this.#home !== line) return;
     this.#home = null;
+    this.#wasReplaced = end.isReplaced;
     this.#options.onLost(line.door, end);
   }
 }

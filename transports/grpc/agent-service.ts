@@ -19,6 +19,9 @@ export const agentServiceDefinition: ServiceDefinition = {
   GetFilePart: { path: agentPath("GetFilePart"), ...rawMethod(false) },
 };
 
+/** Metadata of a stream: the last one of this agent was ended for another one with its key. */
+export const replacedHeader = "vigo-replaced";
+
 /** Bytes as they are. */
 export function raw(bytes: Buffer): Buffer {
   return bytes;

@@ -12,8 +12,9 @@ import type { RateLimit, RateLimits } from "../../src/core/kernel/rate-limit.ts"
 import { rateLimitWait, takeFromLimit } from "../../src/core/kernel/rate-limit.ts";
 import { agentFrameOf, encodeAgentReply, encodePush } from "../../src/core/wire/agent-frames.ts";
 import type { AgentMethod } from "./agent-service.ts";
-import { agentServiceDefinition } from "./agent-service.ts";
+import { agentServiceDefinition, replacedHeader } from "./agent-service.ts";
 import type { GrpcPort } from "./port.ts";
+import { ReplacedStreams, plainAddress, sourceOf } from "./replaced-streams.ts";
 
 export interface AgentsOptions {
   /** Whether signatures under the key may be believed at all; asked where a key is new, because it costs a lot. */
@@ -22,6 +23,8 @@ export interface AgentsOptions {
   onRequest(envoy: EnvoyId, bytes: Uint8Array, answer: (reply: Uint8Array, says: AgentReply["type"]) => void): void;
   /** A newer stream of this agent ended an older one: it was cut off, or two machines have its key. */
   onReplaced?(envoy: EnvoyId, older: string, newer: string): void;
+  /** Two machines have its key, at these addresses. */
+  onDuplicate?(envoy: EnvoyId, addresses: readonly string[]): void;
   readonly times?: Partial<AgentTimes>;
   readonly turns?: WorkQueue;
 }
@@ -65,6 +68,7 @@ export class Agents {
   readonly #attempts: RateLimits = new Map();
   readonly #streams = new Map<EnvoyId, AgentStream>();
   readonly #refused = new Map<AgentRefusal, number>();
+  readonly #replaced = new ReplacedStreams();
   #isClosed = false;
 
   constructor(port: GrpcPort, options: AgentsOptions) {
@@ -156,6 +160,8 @@ export class Agents {
     });
     const older = this.#streams.get(envoy);
     this.#streams.set(envoy, stream);
+    const both = this.#replaced.onStream(envoy, older?.remote, remote, call.metadata.get(replacedHeader).length > 0);
+    if (both !== undefined) this.#options.onDuplicate?.(envoy, both.map(plainAddress));
     if (older === undefined) return;
     this.#count("replaced");
     this.#options.onReplaced?.(envoy, older.remote, remote);
@@ -200,11 +206,6 @@ function waitReply(retryMs: number): Uint8Array {
 
 function busyWait(): number {
   return busyMs + Math.floor(Math.random() * busyMs);
-}
-
-/** The address without the port. */
-function sourceOf(remote: string): string {
-  return remote.slice(0, remote.lastIndexOf(":"));
 }
 
 /*

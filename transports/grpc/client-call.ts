@@ -23,6 +23,7 @@ export interface CallStatus {
 }
 
 export interface CallOptions {
+  readonly metadata?: Readonly<Record<string, string>>;
   /** For the whole call; null for one that stays open. */
   readonly timeoutMs: number | null;
   /** Of one message that comes; a longer one ends the call before it is allocated. */

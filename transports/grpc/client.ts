@@ -14,6 +14,8 @@ export interface ClientOptions {
   /** An IP address. */
   readonly host: string;
   readonly port: number;
+  /** Where to call from; left out, the system chooses. */
+  readonly from?: { readonly localAddress: string; readonly localPort?: number } | undefined;
   /** What to ask for by SNI; undefined when the server is named by address. */
   readonly servername: string | undefined;
   /** The certificate and key that this side shows, PEM. */
@@ -48,7 +50,7 @@ export class GrpcClient {
     const { host, port, servername, tls, accepts } = options;
     return new Promise((resolve) => {
       const name = servername === undefined ? {} : { servername };
-      const socket = connectTls({ host, port, ...name, ...pinnedTls, ...tls });
+      const socket = connectTls({ host, port, ...options.from, ...name, ...pinnedTls, ...tls });
       const fail = (why: "unreachable" | "wrong-identity"): void => {
         clearTimeout(timer);
         socket.destroy();
@@ -78,7 +80,7 @@ export class GrpcClient {
     if (this.#session.closed || this.#session.destroyed) return null;
     const timeout = options.timeoutMs === null ? {} : { "grpc-timeout": `${Math.ceil(options.timeoutMs)}m` };
     const headers = { ":method": "POST", ":path": path, "content-type": "application/grpc", te: "trailers" };
-    return new ClientCall(this.#session.request({ ...headers, ...timeout }), options);
+    return new ClientCall(this.#session.request({ ...headers, ...timeout, ...options.metadata }), options);
   }
 
   /** Ends the connection at once, and its calls with it. */

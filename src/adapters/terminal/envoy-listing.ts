@@ -3,6 +3,7 @@ import { ageText, countText, shortId } from "./amount-text.ts";
 import type { Tone } from "./colors.ts";
 import type { Column, HeadingLine } from "./listing.ts";
 import { wallText } from "../../core/kernel/time.ts";
+import type { DuplicateJson } from "./duplicate-text.ts";
 
 /** An envoy as it leaves the process, written out as a status is. */
 export type EnvoyJson = {
@@ -21,6 +22,8 @@ export type EnvoyJson = {
   readonly fingerprint: string;
   readonly lastRun: number;
   readonly lastRunMs: number;
+  /** Left out unless two machines use its key. */
+  readonly duplicate?: DuplicateJson;
   readonly agent: {
     /** Null: it told none, or none that can be a version. */
     readonly version: string | null;
@@ -63,8 +66,9 @@ export const envoyColumns: readonly Column<EnvoyJson>[] = [
   { name: "LEVEL", wide: true, of: ({ agent }) => (agent ? String(agent.level) : notKnown) },
 ];
 
-function remarkOf({ misplaced, agent }: EnvoyJson): string {
+function remarkOf({ misplaced, agent, duplicate }: EnvoyJson): string {
   const remarks = [...(misplaced ? ["misplaced"] : []), ...(agent?.isTooOld === true ? ["agent too old"] : [])];
+  if (duplicate !== undefined) remarks.push(`duplicate (${duplicate.addresses.join(" and ")})`);
   return remarks.length === 0 ? "-" : remarks.join(", ");
 }
 

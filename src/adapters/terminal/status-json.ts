@@ -2,6 +2,7 @@
  * A status as it leaves the process: in REST answers, with `-o json`, and from vigosim. Written out apart from the
  * types of bolts, whose names and words may change; src/programs/admin-api/answer-json.ts says more.
  */
+import type { DuplicateJson } from "./duplicate-text.ts";
 
 export type StatusJson = {
   readonly mode: "standalone" | "spanner";
@@ -56,6 +57,8 @@ export type StatusJson = {
   readonly storeFailed: "full" | "read-only" | "fsync" | "stopped" | null;
   /** Bolts of the same spanner_id but another genesis that were heard: the genesis tag, and where from. */
   readonly foreign: readonly { readonly tag: string; readonly from: string }[];
+  /** The first envoys of all bolts whose key two machines use; left out without any. */
+  readonly duplicates?: readonly ({ readonly envoy: string; readonly hostname: string } & DuplicateJson)[];
 };
 
 export type BoltJson = {

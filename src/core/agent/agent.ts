@@ -212,11 +212,11 @@ export class Agent implements AgentMachine {
     return this.#isServed ? this.#checkInAsUsual(saved) : this.#checkIn(saved, this.#endpoints.owner(saved), false);
   }
 
-  #enroll({ hostname, token, endpoints }: EnrollmentSettings, tries: number): AgentEffect[] {
+  #enroll({ endpoints, ...asked }: EnrollmentSettings, tries: number): AgentEffect[] {
     const endpoint = endpoints[tries % endpoints.length];
     if (endpoint === undefined) return [];
     this.#contact = { phase: "requesting", endpoint, isFallback: true };
-    const request = { type: "enroll", hostname, token, again: this.#mayBeEnrolled } as const;
+    const request = { type: "enroll", ...asked, again: this.#mayBeEnrolled } as const;
     return [{ type: "send", endpoint, request, adoptionRequest: null }];
   }
 
@@ -357,7 +357,7 @@ export class Agent implements AgentMachine {
 
   #onPlaced({ assignment, isPushed }: Placed, isFallback: boolean, now: Micros): readonly AgentEffect[] {
     if (this.#enrollment.phase !== "enrolled") return this.#retryLater(now);
-    const enrollment = enrollmentAfterMove(this.#enrollment.saved, assignment, isFallback);
+    const enrollment = enrollmentAfterMove(this.#enrollment.saved, assignment, isFallback, this.#boot.askedNames);
     if (typeof enrollment === "string") {
       return [{ type: "note", what: "assignment-refused", detail: enrollment }, ...this.#retryLater(now)];
     }

@@ -1,7 +1,7 @@
 /**
  * The rules by which an agent accepts assignments. Its placement only rises (PL-8): on an assignment by its owner, or,
  * when its owner cannot be reached, by a bolt on its fallback list (PL-9). To another spanner it follows its owner
- * alone (GR-5). No bolt gives it another hostname: that decides what its policy makes of the machine (EV-16).
+ * alone (GR-5). No bolt gives it a hostname that it has not asked for: that decides its policy (EV-16).
  */
 import type { BoltId, EnvoyId, RowId } from "../kernel/id.ts";
 import type { Hostname } from "../pattern/hostname.ts";
@@ -35,7 +35,7 @@ export type NewEnrollment = Omit<SavedEnrollment, "receipt">;
 
 /** The enrollment in the reply of this bolt; null when the reply does not fit the request. */
 export function enrollmentFrom(
-  { token, hostname }: EnrollmentSettings,
+  { token, hostname, renames }: EnrollmentSettings,
   envoy: EnvoyId,
   { assignment, fallback }: { readonly assignment: SignedAssignment; readonly fallback: SignedFallback | null },
   bolt: BoltId,
@@ -43,6 +43,7 @@ export function enrollmentFrom(
   const { message } = assignment;
   if (message.envoy !== envoy || message.genesis !== token.message.genesis) return null;
   if (message.hostname !== hostname.toLowerCase()) return null;
+  if (renames !== undefined && comparePlacements(message.placement, renames) <= 0) return null;
   const isTrusted = fallback?.message.genesis === message.genesis && fallback.message.issuer === bolt;
   return { assignment, fallback: isTrusted ? fallback : null, isRemoved: false };
 }
@@ -55,9 +56,11 @@ export function enrollmentAfterMove(
   { receipt, fallback }: SavedEnrollment,
   signed: SignedAssignment,
   isFallback: boolean,
+  askedNames: readonly string[] = [],
 ): NewEnrollment | "not higher" | "not believed" | "another hostname" {
-  const { genesis, envoy, hostname, placement: held } = receipt.message;
+  const { genesis, envoy, placement: held } = receipt.message;
   const assignment = signed.message;
+  const { hostname } = askedNames.includes(assignment.hostname) ? assignment : receipt.message;
   const fallbackBolts = new Set(isFallback ? fallback?.message.endpoints.map(({ bolt }) => bolt) : []);
   if (!acceptsAssignment({ genesis, envoy, hostname, held, fallbackBolts }, assignment)) {
     if (assignment.hostname !== hostname) return "another hostname";

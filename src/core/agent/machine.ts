@@ -16,6 +16,7 @@ import type {
   SignedReceipt,
   SignedEnrollmentToken,
 } from "../fleet-model/statement.ts";
+import type { Placement } from "../fleet-model/placement.ts";
 
 /** The enrollment of an agent, as on its disk. */
 export interface SavedEnrollment {
@@ -55,6 +56,8 @@ export interface EnrollmentSettings {
   readonly token: SignedEnrollmentToken;
   /** Endpoints of any bolts, tried in turn. */
   readonly endpoints: readonly BoltEndpoint[];
+  /** For a rename: the placement that it holds under its old hostname. */
+  readonly renames?: Placement;
 }
 
 export interface AgentBoot {
@@ -73,6 +76,8 @@ export interface AgentBoot {
   readonly interval: Micros | null;
   /** The span in that reply, over which agents spread when all of them ask anew; null when it is not known. */
   readonly spreadMs: number | null;
+  /** Hostnames that it asked for on this machine without getting an answer; a bolt may have given it one (HN-3). */
+  readonly askedNames?: readonly string[];
   /** Null for an agent that is enrolled already. */
   readonly enrollment: EnrollmentSettings | null;
 }

@@ -199,6 +199,8 @@ export class Bolt implements Machine<BoltImage> {
         return this.#link(input.peer, input.up, input.why);
       case "message":
         return this.#rooms.gossip.onMessage(input, this.#rooms.contexts.gossip);
+      case "duplicate":
+        return this.#rooms.envoys.duplicates.onSeen(input.envoy, input.addresses, this.#rooms.contexts.envoys);
       case "foreign":
         return this.#rooms.gossip.onForeign(input.tag, input.from, this.#rooms.contexts.gossip);
       case "request":
@@ -271,11 +273,8 @@ export class Bolt implements Machine<BoltImage> {
 
   #request(input: Extract<Input, { type: "request" }>): void {
     if (!this.#pending.open(input.call) || this.#stoppingBy !== null) {
-      const refusal = {
-        code: "BUSY",
-        message: this.#stoppingBy === null ? "Too much is under way here." : "This server is stopping.",
-        retryAfterS: 5,
-      };
+      const message = this.#stoppingBy === null ? "Too much is under way here." : "This server is stopping.";
+      const refusal = { code: "BUSY", message, retryAfterS: 5 };
       this.#pending.answered(input.call);
       this.#outbox.effect({ type: "respond", call: input.call, answer: refusedAnswer(input.request, refusal) });
       return;

@@ -14,6 +14,7 @@ import type { PeerReply, PeerRequest, PeerNotification } from "../protocol/peer.
 import type { StatusReport } from "../protocol/status.ts";
 import type { BoltConfig, CallId, CallOutcome, CallTarget, KeyKind, JoinOrder, Note } from "../rooms/context.ts";
 import type { FileOperation, FileOutcome } from "../protocol/files.ts";
+import type { SignedReceipt } from "../fleet-model/statement.ts";
 
 /** The number of one store, draw, load or verification until its outcome comes. They complete in order. */
 export type Ticket = number;
@@ -61,6 +62,8 @@ export type Input =
     }
   /** A datagram of our spanner_id under another genesis; `tag` shows which. */
   | { readonly type: "foreign"; readonly tag: string; readonly from: string }
+  /** Agents at these two addresses use one key. */
+  | { readonly type: "duplicate"; readonly envoy: EnvoyId; readonly addresses: readonly string[] }
   | {
       readonly type: "request";
       readonly call: CallId;
@@ -147,6 +150,8 @@ export interface Machine<Image> {
   /** The status report at a moment not before the last step; ages count until then. */
   view(now: Micros): StatusReport;
   keyring(): Keyring;
+  /** Receipts that were checked when they were stored. */
+  readonly ledger?: { receiptOf(envoy: EnvoyId): SignedReceipt | undefined };
   /** Plain state; a machine restored from it has the same future. */
   image(): Image;
 }

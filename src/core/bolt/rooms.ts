@@ -37,6 +37,7 @@ import type { FileOutcome } from "../protocol/files.ts";
 import type { AgentRequest } from "../fleet-model/agent.ts";
 import type { EnvoyId } from "../kernel/id.ts";
 import { hostnameInFleet } from "../rooms/envoys/lookup.ts";
+import type { DuplicateEnvoy } from "../protocol/duplicates.ts";
 
 /** The rooms as plain state. */
 export interface RoomStates {
@@ -112,6 +113,7 @@ export class Rooms {
     world.fleetHead = (): FleetHead => headOf(this.envoys.rows.upToDate(world));
     world.fleetOf = (bolt): FleetTree | null =>
       (bolt === world.self ? this.envoys.rows.upToDate(world) : this.query.replicaOf(bolt))?.tree ?? null;
+    world.duplicates = (): readonly DuplicateEnvoy[] => this.envoys.duplicates.current(world);
     world.locationsFrom = (by, envoy): readonly EnvoyLocation[] => this.query.lastKnownLocations(by, envoy);
     world.standingOf = (key): AgentStanding => standingOf(this.envoys, key, world);
     world.oldAgents = (from): OldAgentsPage => this.envoys.served.old.page(from);

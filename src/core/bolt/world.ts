@@ -29,6 +29,7 @@ import type { SignedRow } from "../roster/row.ts";
 import type { Boot } from "./machine.ts";
 import type { WallImage } from "./wall-clock.ts";
 import { WallClock, wallAtStart } from "./wall-clock.ts";
+import type { DuplicateEnvoy } from "../protocol/duplicates.ts";
 
 /** The plain state behind a `SharedWorld`. */
 export interface WorldImage extends WallImage {
@@ -59,6 +60,7 @@ export class SharedWorld implements World {
   roster: Roster;
   /** Set by the bolt as soon as there are rooms, as the next three are. */
   fleetHead: () => FleetHead = () => ({ version: 0, root: "" });
+  duplicates: () => readonly DuplicateEnvoy[] = () => [];
   locationsFrom: (by: BoltId, envoy: FleetKey | string) => readonly EnvoyLocation[] = () => [];
   standingOf: World["standingOf"] = () => {
     throw new Bug("an envoy was looked up before the rooms were there");

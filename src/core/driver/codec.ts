@@ -2,11 +2,11 @@
  * Decodes and checks incoming messages before the machine sees them, and encodes outgoing ones. One codec belongs to
  * one driver.
  */
-import type { Keyring } from "../bolt/machine.ts";
+import type { Keyring, Machine } from "../bolt/machine.ts";
 import type { AgentReply, AgentRequest } from "../fleet-model/agent.ts";
 import { required } from "../kernel/assert.ts";
 import type { Malformed } from "../kernel/bytes.ts";
-import type { BoltId, RowId } from "../kernel/id.ts";
+import type { BoltId, EnvoyId, RowId } from "../kernel/id.ts";
 import type { Micros } from "../kernel/time.ts";
 import type { PeerNotification } from "../protocol/peer.ts";
 import { decodeAgentRequest, encodeAgentReply } from "../wire/agent-frames.ts";
@@ -68,8 +68,13 @@ export class Codec {
   readonly encodeAgentReply = (reply: AgentReply): Uint8Array => encodeAgentReply(reply);
 
   /** A request of an agent; anything can be in the bytes. */
-  readAgentRequest(arrival: Received<AgentRequest>): AgentRequest | Malformed {
-    return "message" in arrival ? arrival.message : decodeAgentRequest(arrival.bytes, this.#verifier);
+  readAgentRequest(
+    arrival: Received<AgentRequest>,
+    envoy: EnvoyId,
+    machine: Pick<Machine<unknown>, "ledger">,
+  ): AgentRequest | Malformed {
+    if ("message" in arrival) return arrival.message;
+    return decodeAgentRequest(arrival.bytes, this.#verifier, () => machine.ledger?.receiptOf(envoy));
   }
 
   /** A datagram that passes all checks; every drop is counted and silent. */

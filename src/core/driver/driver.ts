@@ -104,6 +104,11 @@ export class Driver {
     this.#feed({ type: "foreign", tag: genesisTagOf(genesis), from });
   }
 
+  /** Agents at these two addresses use one key. */
+  onDuplicate(envoy: EnvoyId, addresses: readonly string[]): void {
+    this.#feed({ type: "duplicate", envoy, addresses });
+  }
+
   /** A one-way message on the stream of a peer. */
   onMessage(peer: BoltId, arrival: Received<Frame>): void {
     const { codec, machine } = this.#parts;
@@ -137,7 +142,7 @@ export class Driver {
   onAgent(envoy: EnvoyId, arrival: Received<AgentRequest>, answer: (reply: Packet<AgentReply>) => void): void {
     const { codec } = this.#parts;
     const respond = (reply: AgentReply): void => answer(packet(reply, codec.encodeAgentReply));
-    const request = codec.readAgentRequest(arrival);
+    const request = codec.readAgentRequest(arrival, envoy, this.#parts.machine);
     if (request instanceof Malformed) {
       const message = `The request cannot be read: ${request.message}.`;
       return respond({ type: "refused", refusal: { code: "REQUEST_INVALID", message } });

@@ -38,6 +38,8 @@ export type AgentRequest =
       readonly token: SignedEnrollmentToken;
       /** An earlier request had no reply, so some bolt may have the agent on record. */
       readonly again: boolean;
+      /** Asks its owner for another hostname: the placement that it holds under the old one. */
+      readonly renames?: Placement;
     }
   | {
       readonly type: "check-in";

@@ -71,7 +71,17 @@ export interface EnvoyRecord {
   readonly placedBy: PlacedBy;
   /** Id of the token it enrolled with at this bolt; null when it came another way. */
   readonly token: string | null;
+  /** Ids of the tokens that gave it its earlier hostnames here, whose uses stay spent; left out without any. */
+  readonly earlierTokens?: readonly string[];
   readonly state: EnvoyState;
+}
+
+/** Earlier tokens that a record keeps: the newest ones. */
+export const earlierTokensMax = 64;
+
+/** The earlier tokens of a record, for the one that follows it. */
+export function earlierTokensOf(record: EnvoyRecord | undefined): Pick<EnvoyRecord, "earlierTokens"> {
+  return record?.earlierTokens === undefined ? {} : { earlierTokens: record.earlierTokens };
 }
 
 /** The placement of a record: served, granted, or known to be at another bolt. */

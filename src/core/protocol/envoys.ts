@@ -9,6 +9,7 @@ import type { PlacedBy } from "../fleet-model/record.ts";
 import type { Software } from "../fleet-model/agent.ts";
 import type { BoltId, EnvoyId } from "../kernel/id.ts";
 import type { Hostname } from "../pattern/hostname.ts";
+import type { Duplicate } from "./duplicates.ts";
 
 /** A filter of envoys; null matches any value. */
 export interface EnvoyFilter {
@@ -85,6 +86,8 @@ export interface EnvoyReport {
   readonly fingerprint: string;
   readonly lastRun: number;
   readonly lastRunMs: number;
+  /** Two machines use its key; left out otherwise, and in answers at a vector. */
+  readonly duplicate?: Duplicate;
 }
 
 /**

@@ -24,6 +24,7 @@ import type { RunQuery, PeerRun } from "./runs.ts";
 import type { PeerView } from "./status.ts";
 import type { IssuedEnrollmentToken } from "./enrollment-tokens.ts";
 import type { FilePart, FilePartRequest } from "./files.ts";
+import type { DuplicateNotice } from "./duplicates.ts";
 
 /** The location of an envoy in the records of one bolt. */
 export interface EnvoyLocation {
@@ -70,6 +71,8 @@ export interface EnrollmentRequest {
   readonly token: SignedEnrollmentToken;
   /** The last placement of an envoy that was taken out of the fleet before; null otherwise. */
   readonly last: Placement | null;
+  /** The caller has the envoy under another hostname, by the placement `last`, and hands it over. */
+  readonly isRename?: true;
 }
 
 export type PeerRequest =
@@ -123,6 +126,8 @@ export type PeerRequest =
   | { readonly type: "enrollment-token-uses"; readonly ids: readonly string[] }
   /** Requests the expected envoys of the called bolt; the reply is `located`. */
   | { readonly type: "expected" }
+  /** Tells that two machines have the key of an envoy of the caller; the reply is `accepted`. */
+  | ({ readonly type: "duplicate" } & DuplicateNotice)
   /** Revokes a token of the called bolt; the reply is `accepted`. */
   | { readonly type: "revoke-enrollment-token"; readonly id: string; readonly dryRun: boolean }
   /** Requests a page of the envoys of the called bolt. */

@@ -8,6 +8,7 @@ import type { Micros } from "../kernel/time.ts";
 import type { StoreFailure } from "./durable.ts";
 import type { Alarm, Contest } from "../roster/view.ts";
 import type { Counters } from "./fleet.ts";
+import type { DuplicateEnvoy } from "./duplicates.ts";
 
 /** The phases of a server in its spanner. New ones go to the end: messages have their numbers. */
 export const allPhases = [
@@ -114,6 +115,8 @@ export interface StatusReport {
   readonly storeFailed: StoreFailure | null;
   /** Bolts with the same spanner_id but another genesis: the tag of the genesis, and the source address. */
   readonly foreign: readonly { readonly tag: string; readonly from: string }[];
+  /** The first envoys of all bolts whose key two machines use; left out without any. */
+  readonly duplicates?: readonly DuplicateEnvoy[];
 }
 
 /** The state of one bolt in the view of another. */

@@ -27,6 +27,7 @@ import type { EnvoyLocation, JoinClaim, PeerReply, PeerRequest, PeerNotification
 import type { OldAgentsPage } from "../protocol/policy.ts";
 import type { Phase } from "../protocol/status.ts";
 import type { FileOperation } from "../protocol/files.ts";
+import type { DuplicateEnvoy } from "../protocol/duplicates.ts";
 
 /** The number of one call, ours or another's, until it is answered. */
 export type CallId = number;
@@ -97,6 +98,8 @@ export interface World {
   standingOf(envoy: FleetKey): AgentStanding;
   /** The envoys here whose agents are older than this build, after so many. */
   oldAgents(from: number): OldAgentsPage;
+  /** The envoys of all bolts whose key two machines use. */
+  duplicates(): readonly DuplicateEnvoy[];
   /** The peers with an open stream. */
   readonly links: ReadonlySet<BoltId>;
   /** Why the disk takes no writes; null while it does. */
@@ -174,6 +177,8 @@ export type Fact =
   | { readonly type: "dead-bolts" }
   /** Another bolt shows, by a higher placement, an envoy that this one serves. */
   | { readonly type: "served-elsewhere" }
+  /** Another bolt shows envoys that are on record here under other hostnames. */
+  | { readonly type: "renamed"; readonly envoys: readonly (FleetKey & { readonly placement: Placement })[] }
   /** Rows in memory wait for these rows, which are not here. */
   | { readonly type: "missing-rows"; readonly rows: readonly RowId[] };
 

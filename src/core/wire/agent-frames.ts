@@ -5,7 +5,7 @@
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
 import { BinaryReader, BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
 import { assertNever } from "../kernel/assert.ts";
-import { Malformed, readOrThrow } from "../kernel/bytes.ts";
+import { Malformed, equalBytes, readOrThrow } from "../kernel/bytes.ts";
 import { softwareLevel } from "../kernel/software-version.ts";
 import { decodeUtf8, encodeUtf8 } from "../kernel/utf8.ts";
 import { hostnameLimit } from "../pattern/hostname.ts";
@@ -13,7 +13,7 @@ import type { AgentReply, AgentRequest, ServedReply } from "../fleet-model/agent
 import { decodeRunParts, encodeRunParts } from "../fleet-model/run-codec.ts";
 import { parseSoftware, versionBytesMax } from "../fleet-model/agent.ts";
 import { statementLimits } from "../fleet-model/statement.ts";
-import type { Endpoint, SignedFallback } from "../fleet-model/statement.ts";
+import type { Endpoint, SignedFallback, SignedReceipt } from "../fleet-model/statement.ts";
 import { catalogFingerprint } from "../policy/live.ts";
 import { policyLimits } from "../policy/policy.ts";
 import { packDryRunCatalog, packDryRunQuestion, unpackDryRunCatalog, unpackDryRunQuestion } from "./dry-runs.ts";
@@ -58,9 +58,18 @@ export function encodeAgentRequest(request: AgentRequest): Uint8Array {
   return toBinary(AgentRequestSchema, create(AgentRequestSchema, { request: packedRequest(request) }));
 }
 
+/** The receipt that a bolt has on record of the caller. */
+export type ReceiptOnRecord = () => SignedReceipt | undefined;
+
 /** Never throws. */
-export function decodeAgentRequest(bytes: Uint8Array, verifier: Verifier): AgentRequest | Malformed {
-  return decoded(bytes, agentBytesMax, () => unpackedRequest(fromBinary(AgentRequestSchema, bytes), verifier));
+export function decodeAgentRequest(
+  bytes: Uint8Array,
+  verifier: Verifier,
+  onRecord?: ReceiptOnRecord,
+): AgentRequest | Malformed {
+  return decoded(bytes, agentBytesMax, () =>
+    unpackedRequest(fromBinary(AgentRequestSchema, bytes), verifier, onRecord),
+  );
 }
 
 export function encodeAgentReply(reply: AgentReply): Uint8Array {
@@ -86,8 +95,9 @@ function decoded<T>(bytes: Uint8Array, most: number, unpack: () => T): T | Malfo
 function packedRequest(request: AgentRequest): Exclude<wire.AgentRequest["request"], { case: undefined }> {
   switch (request.type) {
     case "enroll": {
-      const { hostname, token, again } = request;
-      return { case: "enrol", value: create(EnrolSchema, { hostname, voucher: packSigned(token), again }) };
+      const { hostname, token, again, renames } = request;
+      const held = renames === undefined ? {} : { renames: packPlacement(renames) };
+      return { case: "enrol", value: create(EnrolSchema, { hostname, voucher: packSigned(token), again, ...held }) };
     }
     case "dry-run":
       return { case: "dryRun", value: packDryRunQuestion(request.question) };
@@ -135,16 +145,30 @@ function packedRequest(request: AgentRequest): Exclude<wire.AgentRequest["reques
   }
 }
 
-function unpackedRequest({ request }: wire.AgentRequest, verifier: Verifier): AgentRequest {
+/** After a start each agent shows its receipt, and a key that is new to the verifier costs milliseconds (EV-18). */
+function unpackReceipt(
+  packed: wire.CheckIn["receipt"],
+  verifier: Verifier,
+  onRecord?: ReceiptOnRecord,
+): SignedReceipt | null {
+  if (packed === undefined) return null;
+  const known = onRecord?.();
+  const isKnown =
+    known !== undefined && equalBytes(known.bytes, packed.payload) && equalBytes(known.signature, packed.signature);
+  return isKnown ? known : envoys.requiredStatement(packed, checkReceipt, verifier);
+}
+
+function unpackedRequest({ request }: wire.AgentRequest, verifier: Verifier, onRecord?: ReceiptOnRecord): AgentRequest {
   switch (request.case) {
     case "enrol": {
-      const { hostname, voucher, again } = request.value;
+      const { hostname, voucher, again, renames } = request.value;
       const name = boundedText(hostname, hostnameLimit * 4);
       return {
         type: "enroll",
         hostname: name,
         token: envoys.requiredStatement(voucher, checkEnrollmentToken, verifier),
         again,
+        ...(renames === undefined ? {} : { renames: envoys.unpackPlacement(renames) }),
       };
     }
     case "dryRun":
@@ -156,7 +180,7 @@ function unpackedRequest({ request }: wire.AgentRequest, verifier: Verifier): Ag
         type: "check-in",
         hostname: envoys.unpackHostname(hostname),
         held: envoys.unpackPlacement(held),
-        receipt: envoys.optionalStatement(receipt, checkReceipt, verifier),
+        receipt: unpackReceipt(receipt, verifier, onRecord),
         assignment: envoys.optionalStatement(assignment, checkAssignment, verifier),
         adoptionRequest: envoys.optionalStatement(plea, checkAdoptionRequest, verifier),
         fingerprint: fingerprint.length === 0 ? "" : hexOf(fingerprint, fingerprintBytes),

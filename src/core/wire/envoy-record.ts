@@ -7,7 +7,7 @@ import type { Reader } from "../kernel/bytes.ts";
 import { fromHex, toHex } from "../kernel/hex.ts";
 import { envoyIdOf, idBytes } from "../kernel/id.ts";
 import type { Placement } from "../fleet-model/placement.ts";
-import { movedAgents, placedByAll } from "../fleet-model/record.ts";
+import { earlierTokensMax, movedAgents, placedByAll } from "../fleet-model/record.ts";
 import type { EnvoyRecord, EnvoyState, Granted } from "../fleet-model/record.ts";
 import type { SignedAssignment } from "../fleet-model/statement.ts";
 import { readHostname, readPlacement, writePlacement } from "../fleet-model/statement.ts";
@@ -30,6 +30,8 @@ export function encodeEnvoy({ record, assignment }: SavedEnvoy): Uint8Array {
   writeOptional(writer, record.token, (to, token) => to.fixed(fromHex(token)));
   writeState(writer, record.state);
   writeOptional(writer, assignment, writeSigned);
+  // Only a renamed envoy has any, so all other records keep the bytes of the first release.
+  if (record.earlierTokens !== undefined) writer.list(record.earlierTokens, (to, token) => to.fixed(fromHex(token)));
   return writer.finish();
 }
 
@@ -41,7 +43,11 @@ export function decodeEnvoy(bytes: Uint8Array): SavedEnvoy | Malformed {
     const [placedBy, is] = [reader.oneOf(placedByAll), reader.oneOf(states)];
     const token = readOptional(reader, (from) => toHex(from.fixed(32)));
     const record: EnvoyRecord = { envoy, hostname, placedBy, token, state: readState(is, reader) };
-    return { record, assignment: readOptional(reader, readAssignment) };
+    const assignment = readOptional(reader, readAssignment);
+    if (reader.left() === 0) return { record, assignment };
+    const earlierTokens = reader.list(earlierTokensMax, (from) => toHex(from.fixed(32)));
+    if (earlierTokens.length === 0) throw new Malformed("an empty list of tokens");
+    return { record: { ...record, earlierTokens }, assignment };
   });
 }
 

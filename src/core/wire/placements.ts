@@ -13,6 +13,7 @@ import * as envoys from "./envoys.ts";
 import {
   ArrivedReplySchema,
   ArrivedSchema,
+  DuplicateSchema,
   EnrolForSchema,
   ReassignedSchema,
   SupersededSchema,
@@ -23,9 +24,11 @@ import {
 import { packSigned } from "./parts.ts";
 import { unpackPolicyReference, packPolicyReference } from "./queries.ts";
 import { checkAssignment, checkEnrollmentToken, checkReceipt } from "./statements.ts";
+import type { DuplicateNotice } from "../protocol/duplicates.ts";
+import { duplicateLimits } from "../protocol/duplicates.ts";
 
-type Request = Extract<PeerRequest, { type: "offer-envoy" | "arrived" | "enroll" | "reconcile-envoys" }>;
-type PackedRequest = Extract<wire.Request["request"], { case: "take" | "arrived" | "enrol" | "taken" }>;
+type Request = Extract<PeerRequest, { type: "offer-envoy" | "arrived" | "enroll" | "reconcile-envoys" | "duplicate" }>;
+type PackedRequest = Extract<wire.Request["request"], { case: "take" | "arrived" | "enrol" | "taken" | "duplicate" }>;
 type Reply = Extract<PeerReply, { type: "superseded" | "arrived" | "enrolled" | "reconcile-envoys" | "reassigned" }>;
 type PackedReply = Extract<
   wire.Reply["reply"],
@@ -47,10 +50,15 @@ export function packPlacementRequest(request: Request): PackedRequest {
     }
     case "arrived":
       return { case: "arrived", value: packArrived(request) };
+    case "duplicate": {
+      const { envoy, hostname, addresses, lastsMs } = request;
+      const value = { envoy: idBytes(envoy), hostname, addresses: [...addresses], lastsMs: BigInt(lastsMs) };
+      return { case: "duplicate", value: create(DuplicateSchema, value) };
+    }
     case "enroll": {
-      const { envoy, hostname, token, last } = request;
+      const { envoy, hostname, token, last, isRename = false } = request;
       const had = last === null ? {} : { last: packPlacement(last) };
-      const value = { envoy: idBytes(envoy), hostname, voucher: packSigned(token), ...had };
+      const value = { envoy: idBytes(envoy), hostname, voucher: packSigned(token), isRename, ...had };
       return { case: "enrol", value: create(EnrolForSchema, value) };
     }
     case "reconcile-envoys":
@@ -70,6 +78,8 @@ export function unpackPlacementRequest(request: PackedRequest, verifier: Verifie
     }
     case "arrived":
       return { type: "arrived", envoys: part.listOf(request.value.envoys, unpackArrival, arrivalsMax) };
+    case "duplicate":
+      return { type: "duplicate", ...unpackDuplicate(request.value) };
     case "enrol":
       return { type: "enroll", ...unpackEnrollment(request.value, verifier) };
     case "taken":
@@ -133,12 +143,25 @@ function unpackArrival({ envoy, to }: wire.Underway): Arrival {
   return { envoy: envoys.unpackEnvoyId(envoy), to: envoys.unpackPlacement(to) };
 }
 
-function unpackEnrollment({ envoy, hostname, voucher, last }: wire.EnrolFor, verifier: Verifier): EnrollmentRequest {
+function unpackEnrollment(
+  { envoy, hostname, voucher, last, isRename }: wire.EnrolFor,
+  verifier: Verifier,
+): EnrollmentRequest {
   return {
     envoy: envoys.unpackEnvoyId(envoy),
     hostname: envoys.unpackHostname(hostname),
     token: envoys.requiredStatement(voucher, checkEnrollmentToken, verifier),
     last: last === undefined ? null : envoys.unpackPlacement(last),
+    ...(isRename ? { isRename } : {}),
+  };
+}
+
+function unpackDuplicate({ envoy, hostname, addresses, lastsMs }: wire.Duplicate): DuplicateNotice {
+  return {
+    envoy: envoys.unpackEnvoyId(envoy),
+    hostname: envoys.unpackHostname(hostname),
+    addresses: part.listOf(addresses, (address) => part.boundedText(address, duplicateLimits.addressBytes), 2),
+    lastsMs: Math.min(Number(lastsMs), duplicateLimits.lastsMs),
   };
 }
 

@@ -40,6 +40,7 @@ function packed(request: PeerRequest): Packed {
     case "offer-envoy":
     case "arrived":
     case "enroll":
+    case "duplicate":
     case "reconcile-envoys":
       return packPlacementRequest(request);
     case "peer-view":
@@ -91,6 +92,7 @@ export function unpackRequest({ request }: wire.Request, verifier: Verifier): Pe
     case "take":
     case "arrived":
     case "enrol":
+    case "duplicate":
     case "taken":
       return unpackPlacementRequest(request, verifier);
     case "sight":

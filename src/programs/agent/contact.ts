@@ -7,6 +7,7 @@ import { wallMs } from "../../adapters/os/clock.ts";
 import type { Connections } from "./running-agent.ts";
 import type { BoltRequest } from "./agent-process.ts";
 import type { Contact, StateDir } from "./state-dir.ts";
+import { newKeyCommand } from "../../adapters/terminal/duplicate-text.ts";
 
 /** The same connections, with a callback for requests without an answer. */
 export function observeConnections(
@@ -44,9 +45,17 @@ export class ContactRecorder {
   onReply(reply: AgentReply): void {
     this.#waits = reply.type === "wait" ? this.#waits + 1 : 0;
     if (reply.type === "same" || reply.type === "policy") this.#save(null);
+    else if (reply.type === "placed") this.#onPlaced(reply.assignment.message.hostname);
     else if (reply.type === "refused" || (reply.type === "wait" && this.#waits >= waitsMax)) {
       this.#save(`${reply.refusal.code}: ${reply.refusal.message}`);
     }
+  }
+
+  /** A copy of this machine was renamed, or this one before its disk was put back. */
+  #onPlaced(given: string): void {
+    if (given === this.#state.loadPlace()?.receipt.message.hostname) return;
+    const next = `vigo rename ${given} --token TEXT, or, if that is another machine, ${newKeyCommand}`;
+    this.#save(`HOSTNAME_ON_RECORD: Its key is on record as ${given}. Next: ${next}`);
   }
 
   #save(trouble: string | null): void {

@@ -3,7 +3,7 @@
  * request, so a lost answer costs nothing: the same key gets the same place again (EN-3).
  */
 import type { Refusal } from "../../core/kernel/refusal.ts";
-import type { SavedEnrollment } from "../../core/agent/machine.ts";
+import type { EnrollmentSettings, SavedEnrollment } from "../../core/agent/machine.ts";
 import { createEd25519 } from "../../adapters/crypto/ed25519.ts";
 import type { Log } from "../../adapters/os/log.ts";
 import { Refused } from "../../adapters/os/refused.ts";
@@ -28,63 +28,78 @@ export interface EnrollOptions extends Pick<AgentOptions, "openConnections"> {
   readonly onDelay: (why: string) => void;
 }
 
+export type AskOptions = Omit<EnrollOptions, "isReenrollment">;
+
 /** The place. Throws `Refused`: the bolt's refusal, NO_ANSWER, ALREADY_ENROLLED, TOKEN_CORRUPT, state codes. */
 export async function enroll(options: EnrollOptions): Promise<SavedEnrollment> {
-  const { state, log, openConnections, hostname } = options;
-  const token = decodeToken(options.token, createEd25519());
-  if (!token.ok) throw new Refused(token.refusal);
-  const endpoints = endpointsAt(options.server, token.value.endpoints);
+  const { state, hostname } = options;
+  const settings = settingsOf(options);
   const release = state.lock();
   try {
     const place = state.loadPlace();
     if (place !== null && !options.isReenrollment) throw alreadyEnrolled(place);
     const asked = place?.receipt.message.hostname ?? hostname;
-    return await new Promise<SavedEnrollment>((resolve, reject) => {
-      let last: Refusal | null = null;
-      const delays = new Set<string>();
-      const onDelay = (why: string): void => {
-        if (!delays.has(why)) options.onDelay(why);
-        delays.add(why);
-      };
-      const settle = (finish: () => void): void => {
-        clearTimeout(timer);
-        void agent.stop().then(finish);
-      };
-      const timer = setTimeout(() => settle(() => reject(noAnswer(last, delays))), options.timeoutMs);
-      const agent = startAgent({
-        state,
-        log,
-        openConnections: (callbacks) => observeConnections(openConnections(callbacks), (_request, why) => onDelay(why)),
-        enrollment: { hostname: asked, token: token.value.token, endpoints },
-        isOnce: true,
-        apply: () => Promise.reject(new Error("an agent that is enrolling was asked to apply a policy")),
-        onApplied: () => undefined,
-        onFailed: (caught) => settle(() => reject(caught)),
-        onStep: (reply) => {
-          const saved = agent.process.saved();
-          if (saved !== null) return settle(() => resolve(saved));
-          const given = reply?.type === "enrolled" ? reply.assignment.message.hostname : asked.toLowerCase();
-          if (given !== asked.toLowerCase()) return settle(() => reject(otherHostname(given)));
-          if (reply?.type === "wait") onDelay((last = reply.refusal).message);
-          if (reply?.type === "refused") settle(() => reject(new Refused(reply.refusal)));
-        },
-      });
-    });
+    return await askForPlace(options, { ...settings, hostname: asked });
   } finally {
     release();
   }
 }
 
+/** What the options ask for. Throws `Refused`: TOKEN_CORRUPT, BAD_USAGE. */
+export function settingsOf({ hostname, token: text, server }: AskOptions): EnrollmentSettings {
+  const token = decodeToken(text, createEd25519());
+  if (!token.ok) throw new Refused(token.refusal);
+  return { hostname, token: token.value.token, endpoints: endpointsAt(server, token.value.endpoints) };
+}
+
+/** Asks until the place is in the state directory, which the caller has locked. */
+export function askForPlace(options: AskOptions, enrollment: EnrollmentSettings): Promise<SavedEnrollment> {
+  const { state, log, openConnections } = options;
+  const asked = enrollment.hostname.toLowerCase();
+  return new Promise<SavedEnrollment>((resolve, reject) => {
+    let last: Refusal | null = null;
+    const delays = new Set<string>();
+    const onDelay = (why: string): void => {
+      if (!delays.has(why)) options.onDelay(why);
+      delays.add(why);
+    };
+    const settle = (finish: () => void): void => {
+      clearTimeout(timer);
+      void agent.stop().then(finish);
+    };
+    const timer = setTimeout(() => settle(() => reject(noAnswer(last, delays))), options.timeoutMs);
+    const agent = startAgent({
+      state,
+      log,
+      openConnections: (callbacks) => observeConnections(openConnections(callbacks), (_request, why) => onDelay(why)),
+      enrollment,
+      isOnce: true,
+      apply: () => Promise.reject(new Error("an agent that is enrolling was asked to apply a policy")),
+      onApplied: () => undefined,
+      onFailed: (caught) => settle(() => reject(caught)),
+      onStep: (reply) => {
+        const saved = agent.process.saved();
+        if (saved !== null) return settle(() => resolve(saved));
+        const given = reply?.type === "enrolled" ? reply.assignment.message.hostname : asked;
+        if (given !== asked) return settle(() => reject(otherHostname(given, state)));
+        if (reply?.type === "wait") onDelay((last = reply.refusal).message);
+        if (reply?.type === "refused") settle(() => reject(new Refused(reply.refusal)));
+      },
+    });
+  });
+}
+
 function alreadyEnrolled({ receipt }: SavedEnrollment): Refused {
   const message = "This agent is enrolled already.";
-  const next = "vigo status; if no bolt is reached any more, vigo enrol --again with a new token";
+  const next = "vigo status; vigo rename for another name, --new-key on a copy, --again if no bolt is reached any more";
   return new Refused({ code: "ALREADY_ENROLLED", message, value: receipt.message.hostname, next });
 }
 
 /** An earlier try reached a bolt, under another hostname. */
-function otherHostname(given: string): Refused {
+function otherHostname(given: string, state: StateDir): Refused {
   const message = "The key of this machine is on record under another hostname.";
-  const next = `vigo enrol --hostname ${given}, or let it in anew: vigocli envoys remove ${given}`;
+  const command = state.loadPlace() === null ? "enrol --hostname" : "rename";
+  const next = `vigo ${command} ${given}, or let it in anew: vigocli envoys remove ${given}`;
   return new Refused({ code: "HOSTNAME_ON_RECORD", message, value: given, next });
 }
 

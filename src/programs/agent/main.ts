@@ -20,6 +20,7 @@ import { loadText } from "../../adapters/os/files.ts";
 import { Refused } from "../../adapters/os/refused.ts";
 import type { Connections, ConnectionOptions } from "./running-agent.ts";
 import { enroll } from "./enroll.ts";
+import type { AskOptions } from "./enroll.ts";
 import { addCommonFlags, badUsage, hostnameOf, logFormatOf, foldersOf, folderFlagsText } from "./options.ts";
 import type { CommonFlags } from "./options.ts";
 import { run } from "./run.ts";
@@ -33,6 +34,7 @@ interface EnrollFlags extends CommonFlags {
   readonly timeout: string;
   readonly next: boolean;
   readonly again?: true;
+  readonly newKey?: true;
 }
 interface RunFlags extends CommonFlags {
   readonly once?: true;
@@ -67,8 +69,19 @@ addCommonFlags(program.command("enrol").alias("enroll"))
   .option("--hostname <name>", "the name to enroll, instead of what hostname -f prints")
   .option("--timeout <duration>", "how long to try", "60s")
   .option("--again", "although it is enrolled: its bolts got other addresses or TLS keys while it was away")
+  .option("--new-key", "on a copy of an enrolled machine: become an envoy of its own, under another hostname")
   .option("--no-next", "do not say what to do next, for scripts that do it")
   .action((options: EnrollFlags) => runCommand(() => enrollHere(options)));
+
+addCommonFlags(program.command("rename"))
+  .description("Give this machine another hostname, and that name's policy. It keeps its key and its runs.")
+  .argument("[hostname]", "the new name, instead of what hostname -f prints")
+  .option("--token <text>", "for the new name, as vigocli envoys token create printed it")
+  .option("--token-file <file>", "a file with the token, - for stdin")
+  .option("--server <address>", "HOST:1530 of the bolt that serves it, instead of the known addresses")
+  .option("--timeout <duration>", "how long to try", "60s")
+  .option("--no-next", "do not say what to do next, for scripts that do it")
+  .action((hostname: string | undefined, options: EnrollFlags) => runCommand(() => renameHere(hostname, options)));
 
 addCommonFlags(program.command("run"))
   .description("Check in, apply the policy, report; again and again.")
@@ -96,14 +109,14 @@ async function main(): Promise<void> {
   endProcess();
 }
 
-async function enrollHere(options: EnrollFlags): Promise<ExitCode> {
+async function askOptionsOf(options: EnrollFlags, name: string | undefined): Promise<AskOptions> {
   // The command prints the refusal itself, so the log does not repeat it.
   const { log, state } = openState(options, "error");
   const { server } = options;
   const token = await readToken(options);
   const timeout = parseDuration(options.timeout);
   if (timeout === undefined) throw badUsage("The timeout is a duration such as 60s.", options.timeout);
-  const hostname = hostnameOf(options.hostname);
+  const hostname = hostnameOf(name);
   const timeoutMs = toMs(timeout);
   const openConnections = await loadConnections();
   // People at a terminal see what it waits for; scripts read the exit code.
@@ -111,14 +124,30 @@ async function enrollHere(options: EnrollFlags): Promise<ExitCode> {
     if (process.stderr.isTTY !== true) return;
     process.stderr.write(`${sanitizeForTerminal(why.replace(/\.$/u, ""), 300)}; trying for up to ${options.timeout}\n`);
   };
+  return { state, log, openConnections, hostname, token, server, timeoutMs, onDelay };
+}
+
+async function renameHere(hostname: string | undefined, options: EnrollFlags): Promise<ExitCode> {
+  const { rename } = await import("./identity.ts");
+  const { from, place } = await rename(await askOptionsOf(options, hostname));
+  const { hostname: to, placement, addresses } = place.assignment.message;
+  const where = `at ${placement.owner} (${addresses.join(", ")})`;
+  process.stdout.write(from === to ? `${to} has this name already.\n` : `${from} is now ${to}, ${where}.\n`);
+  if (options.next) process.stderr.write(`Next: start its service again, or vigo run${folderFlagsText(options)}\n`);
+  return exitCodes.done;
+}
+
+async function enrollHere(options: EnrollFlags): Promise<ExitCode> {
   const isReenrollment = options.again === true;
-  if (isReenrollment && options.hostname !== undefined) {
-    const message = "With --again the machine keeps its key and hostname; leave --hostname out.";
-    const next = `for another name: stop vigo, empty ${quoted(state.folder)}, and vigo enrol without --again`;
-    throw new Refused({ code: "BAD_USAGE", message, value: options.hostname, next });
+  if (isReenrollment && (options.hostname !== undefined || options.newKey === true)) {
+    const message = "With --again the machine keeps its key and hostname.";
+    const [name, rest] = [quoted(options.hostname ?? "NAME"), `--token TEXT${folderFlagsText(options)}`];
+    const next = `vigo rename ${name} ${rest}; on a copy of a machine: vigo enrol --new-key --hostname ${name} ${rest}`;
+    throw new Refused({ code: "BAD_USAGE", message, value: options.hostname ?? "--new-key", next });
   }
-  const common = { state, log, openConnections, hostname, token, server };
-  const place = await enroll({ ...common, timeoutMs, onDelay, isReenrollment });
+  const asked = await askOptionsOf(options, options.hostname);
+  const { enrollWithNewKey } = await import("./identity.ts");
+  const place = await (options.newKey === true ? enrollWithNewKey(asked) : enroll({ ...asked, isReenrollment }));
   const { placement, addresses } = place.assignment.message;
   process.stdout.write(
     `${place.receipt.message.hostname} is enrolled at ${placement.owner} (${addresses.join(", ")}).\n`,
@@ -176,7 +205,8 @@ async function loadConnections(): Promise<(options: ConnectionOptions) => Connec
 
 async function readToken({ token, tokenFile }: EnrollFlags): Promise<string> {
   if (token !== undefined && tokenFile === undefined) return token;
-  if (tokenFile === undefined || token !== undefined) throw badUsage("Enrolling needs --token or --token-file.", "");
+  if (tokenFile === undefined || token !== undefined)
+    throw badUsage("This needs --token or --token-file; vigocli envoys token create makes one.", "");
   if (tokenFile !== "-") return loadText(tokenFile, tokenBytesMax) ?? fileMissing(tokenFile);
   let read = "";
   process.stdin.setEncoding("utf8");

@@ -45,7 +45,8 @@ export async function run(options: RunOptions): Promise<ExitCode> {
   }
 }
 
-async function runUntilStopped(options: RunOptions, machine: Machine, log: Log): Promise<ExitCode> {
+async function runUntilStopped(options: RunOptions, atStart: Machine, log: Log): Promise<ExitCode> {
+  const machine = { ...atStart };
   const shutdown = new AbortController();
   const cancel = new AbortController();
   /** Steps of the last run that end this agent (RS-26); another run replaces them. */
@@ -83,6 +84,8 @@ async function runUntilStopped(options: RunOptions, machine: Machine, log: Log):
     onStep: (reply) => {
       if (reply !== null) contact.onReply((progress.reply = reply));
       progress.isServed ||= reply?.type === "same" || reply?.type === "policy";
+      // A check-in may finish a rename that was cut off.
+      machine.hostname = agent.process.saved()?.receipt.message.hostname ?? machine.hostname;
       if (!agent.process.isSettled()) return;
       if (agent.process.hasLostPolicy()) sweepWithoutPolicy(machine, log);
       const steps = deferred.splice(0);

@@ -26,6 +26,7 @@ import { SourceCache } from "./resources/source-cache.ts";
 import type { Download } from "./resources/source-cache.ts";
 import { required } from "../../core/kernel/assert.ts";
 import type { DownloadOptions } from "./download.ts";
+import { duplicateAdvice } from "../../adapters/terminal/duplicate-text.ts";
 
 /** Connections to bolts. */
 export interface Connections {
@@ -77,6 +78,7 @@ export function startAgent(options: AgentOptions): RunningAgent {
   const key: KeyPair = state.openKey(signatures);
   const envoy = envoyIdOf(key.publicKey);
   const saved = options.enrollment === null ? state.loadPlace() : null;
+  const askedNames = saved === null ? [] : state.loadAskedNames(saved.receipt.message.hostname);
   let cadence = state.loadCadence();
   // The next answer says it again, unless this version can read it.
   const saveRefusedPolicy = (refused: RefusedPolicy | null): void =>
@@ -88,7 +90,7 @@ export function startAgent(options: AgentOptions): RunningAgent {
     onLost: ({ at, why, isReplaced }) => {
       // Two agents with one key would take the connection from each other without end.
       if (isReplaced) {
-        const next = "if this machine is a copy: stop vigo, empty its state directory, vigo enrol --token TEXT";
+        const next = duplicateAdvice;
         return log.warn("another agent uses this key and took over the connection to the bolt", { at, next });
       }
       log.info("the connection to the bolt is lost; reconnecting soon", { at, why });
@@ -96,7 +98,15 @@ export function startAgent(options: AgentOptions): RunningAgent {
     },
   });
   const process: AgentProcess = new AgentProcess({
-    boot: { seed: jitterSeedOf(key), envoy, isNew, saved, work: state.loadWork(), ...bootOf(options, cadence) },
+    boot: {
+      seed: jitterSeedOf(key),
+      envoy,
+      isNew,
+      saved,
+      askedNames,
+      work: state.loadWork(),
+      ...bootOf(options, cadence),
+    },
     host: {
       now: monotonicUs,
       send: (request) => connections.send(request),

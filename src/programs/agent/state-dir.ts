@@ -35,6 +35,7 @@ import { UnsavedState } from "./unsaved-state.ts";
 
 const seedBytes = 32;
 const contactBytesMax = 8_192;
+const askedNamesMax = 16;
 /** The longest interval that a bolt may set. */
 const intervalMaxMs = 7 * 24 * 3_600_000;
 
@@ -42,7 +43,7 @@ const intervalMaxMs = 7 * 24 * 3_600_000;
 const unwritable: ReadonlySet<string> = new Set(["STORAGE_READONLY", "STORAGE_FAILED"]);
 
 /** Files that the agent can do without. */
-type OptionalFile = "cadence" | "spread" | "contact" | "unfinished" | "refused";
+type OptionalFile = "cadence" | "spread" | "contact" | "unfinished" | "refused" | "renaming";
 
 /** What the owner's last answer said of times, ms; null before the first one. */
 export interface Cadence {
@@ -232,6 +233,37 @@ export class StateDir {
   saveContact({ sinceMs, trouble }: Contact): void {
     const line = sanitizeForTerminal(trouble ?? "", 1_000);
     saveFile(this.#path("contact"), Buffer.from(`${sinceMs}\n${line}\n`), secretFileMode);
+  }
+
+  /** The hostnames that `vigo rename` asked for, without an answer, since the machine has this one. */
+  loadAskedNames(hostname: string): readonly string[] {
+    const [from, ...names] = (this.#loadOptional("renaming", contactBytesMax) ?? "").trimEnd().split("\n");
+    return from === hostname ? names : [];
+  }
+
+  saveAskedNames(hostname: string, names: readonly string[]): void {
+    if (names.length === 0) return removeFile(this.#path("renaming"));
+    const lines = [hostname, ...names.slice(-askedNamesMax)];
+    saveFile(this.#path("renaming"), Buffer.from(`${lines.join("\n")}\n`), secretFileMode);
+  }
+
+  /** Makes it another envoy. In between it has no place, and never the place of one with the key of the other. */
+  replaceIdentity({ seed }: KeyPair, place: SavedEnrollment): void {
+    for (const name of [
+      "place",
+      "work",
+      "cadence",
+      "spread",
+      "contact",
+      "unfinished",
+      "refused",
+      "renaming",
+    ] as const) {
+      removeFile(backupPathOf(this.#path(name)));
+      removeFile(this.#path(name));
+    }
+    saveBothCopies(this.#path("key"), seed, secretFileMode);
+    this.savePlace(place);
   }
 
   /** The process that uses this directory; null when none does. */

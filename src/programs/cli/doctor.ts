@@ -20,6 +20,7 @@ import type { Session } from "./session.ts";
 import { askStatus } from "./status.ts";
 import type { VerbOutputs } from "./verb-outputs.ts";
 import type { CliHost } from "./host.ts";
+import { duplicateAdvice, duplicateText } from "../../adapters/terminal/duplicate-text.ts";
 
 /** The result of one check. */
 export interface Finding {
@@ -58,7 +59,7 @@ export function addDoctor(root: Command, host: CliHost): void {
     if (answer.status !== null) {
       findings.push(diskFinding(answer.status, local.config), await policyFinding(session));
       if (time !== null) findings.push(time.finding);
-      findings.push(...(await spannerFindings(answer.status, host)));
+      findings.push(...duplicateFindings(answer.status), ...(await spannerFindings(answer.status, host)));
     } else if (local.config !== null) findings.push(await portFinding(local.config, host));
     const failed = findings.filter(({ result }) => result === "failed");
     const healthy = failed.length === 0;
@@ -220,6 +221,13 @@ function nameFindings({ bolts }: StatusJson): Finding[] {
   const says = `others are told ${name}, which may lead nowhere in their network`;
   const next = "give server.hostname the full name, and restart vigosrv";
   return [{ check: "hostname", result: "warning", says, next }];
+}
+
+function duplicateFindings({ duplicates = [] }: StatusJson): Finding[] {
+  return duplicates.map((one) => {
+    const says = `duplicate: ${duplicateText(one)}`;
+    return { check: `envoy ${one.hostname}`, result: "warning", says, next: duplicateAdvice };
+  });
 }
 
 function multicastFinding({ multicastWorks }: StatusJson): Finding {

@@ -19,6 +19,7 @@ import type { CliHost } from "./host.ts";
 import { addEnvoysPush } from "./run-commands.ts";
 import type { Session } from "./session.ts";
 import { answerOf, badUsage, refusalIn } from "./session.ts";
+import { duplicateAdvice, duplicateText } from "../../adapters/terminal/duplicate-text.ts";
 
 type EnvoysJson = Extract<AnswerJson, { answer: "envoys" }>;
 
@@ -40,6 +41,7 @@ const pagesMax = 2_000;
 export function addEnvoyCommands(root: Command, host: CliHost): void {
   const group = root.command("envoys").description("The machines of the fleet, whichever bolt serves them.");
   withExample(group, "vigocli envoys list --status failed", "vigocli envoys show web-1.east.example.com");
+  group.addHelpText("after", "\nTo rename a machine: make a token for the new name, and there run vigo rename NAME.");
   addList(group, host);
   addCount(group, host);
   addShow(group, host);
@@ -127,6 +129,8 @@ async function showList(session: Session, options: ListOptions): Promise<void> {
   if (session.format === "wide" && isFromCopies && options.at === undefined) {
     session.note("AGENT and LEVEL are known to each envoy's own bolt alone; --source fanout asks them all.");
   }
+  if (envoys.some(({ duplicate }) => duplicate !== undefined))
+    session.note(`A duplicate is one key on two machines. Next, ${duplicateAdvice}`);
   if (next !== null) session.note("There are more: --all, or --cursor with the `next` of -o json.");
   if (!complete) throw unanswered([...missing]);
 }
@@ -180,6 +184,12 @@ function factsOf({
     ["hostname", envoy.hostname],
     ["key", envoy.envoy],
     ["bolt", `${envoy.boltName}${envoy.misplaced ? " (misplaced)" : ""}`],
+    ...(envoy.duplicate === undefined
+      ? []
+      : ([
+          ["duplicate", duplicateText(envoy.duplicate)],
+          ["next", duplicateAdvice],
+        ] as const)),
     ["status", envoy.status],
     ["drift", envoy.drift],
     ["reachability", envoy.reachability],

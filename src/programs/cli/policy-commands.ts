@@ -22,6 +22,7 @@ import type { CliHost } from "./host.ts";
 import type { Session } from "./session.ts";
 import { answerOf } from "./session.ts";
 import type { VerbOutputs } from "./verb-outputs.ts";
+import { behindOf } from "./left-behind.ts";
 
 type Published = Extract<AnswerJson, { answer: "published" }>;
 type Version = Extract<AnswerJson, { answer: "policy-history" }>["versions"][number];
@@ -112,20 +113,6 @@ async function publishWithPreview(
       await session.confirm(`${question.join(" ")} Publish version ${planned.version}?`, false, reaches);
   }
   showPublished(session, answerOf(await ask(false), "published"), false);
-}
-
-/** Who keeps the policy before, because it is too old for this one. */
-function behindOf({ behind }: Pick<Published, "behind">): readonly HeadingLine[] {
-  if (behind === undefined) return [];
-  const { bolts, machines, unheard = [], more, unknown } = behind;
-  const others = more ? ["perhaps others"] : [];
-  const lines: readonly HeadingLine[] = [
-    ["too old, with their machines", bolts.join(", ")],
-    ["too old to read it", [...machines, ...(machines.length > 0 || unheard.length === 0 ? others : [])].join(", ")],
-    ["perhaps too old", unheard.length === 0 ? "" : `${[...unheard, ...others].join(", ")} (not heard since their bolt started)`],
-    ["not asked", unknown.join(", ")],
-  ];
-  return lines.filter(([, names]) => names !== "");
 }
 
 function displacedOf({ displaced }: Published): readonly HeadingLine[] {

@@ -23,6 +23,7 @@ import { interfaceAddress } from "../../../transports/udp-multicast/interface-ad
 import { hostOf } from "./listening.ts";
 import type { DropLabel } from "./metrics.ts";
 import type { ServerContext } from "./server-context.ts";
+import { duplicateAdvice } from "../../adapters/terminal/duplicate-text.ts";
 
 /** The network as the server sees it. */
 export interface Net {
@@ -121,10 +122,11 @@ function agentsOn(
   { verifier, log }: Pick<NetOptions, "verifier" | "log">,
   driver: () => Driver | null,
 ): Agents {
-  const next = "if one machine is a copy of the other: there stop vigo, empty its state directory, and enroll it anew";
+  const next = `if one machine is a copy of the other, ${duplicateAdvice}`;
   return new Agents(grpc, {
     onReplaced: (envoy, older, newer) =>
       log.warn("an agent connected while another connection with its key was open", { envoy, older, newer, next }),
+    onDuplicate: (envoy, addresses) => driver()?.onDuplicate(envoy, addresses),
     acceptsKey: (envoy) => verifier.acceptsKey(idBytes(envoy)),
     onRequest: (envoy, bytes, answer) =>
       driver()?.onAgent(envoy, { bytes }, (reply) => answer(reply.bytes(), reply.message.type)),

@@ -10,6 +10,7 @@ import { live } from "./live.ts";
 import type { Live } from "./live.ts";
 import { Age, Cli, Facts, Head, Mix, State, Trouble, Waiting, momentText } from "./parts.tsx";
 import { EnvoyState } from "./roster.tsx";
+import { duplicateText, newKeyCommand } from "../../adapters/terminal/duplicate-text.ts";
 
 const historyRows = 20;
 
@@ -32,10 +33,19 @@ export function EnvoyPage({ id }: { id: string }): JSX.Element {
       </>
     );
   }
-  const { hostname } = current.envoy;
+  const { hostname, duplicate } = current.envoy;
   return (
     <>
       <Title of={current} about={envoy} />
+      {duplicate !== undefined && (
+        <section class="part">
+          <p>
+            <State shape="fail">Duplicate:</State> {duplicateText(duplicate)}. On the copy, stop vigo and give it a key
+            and a name of its own:
+          </p>
+          <Cli>{newKeyCommand}</Cli>
+        </section>
+      )}
       <div class="columns">
         <section class="part">
           {current.envoy.lastRun === 0 ? (

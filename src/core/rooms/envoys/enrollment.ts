@@ -19,6 +19,7 @@ import type { SignedAssignment, SignedEnrollmentToken } from "../../fleet-model/
 import { required } from "../../kernel/assert.ts";
 import type { BoltId, EnvoyId } from "../../kernel/id.ts";
 import type { Refusal } from "../../kernel/refusal.ts";
+import type { Micros } from "../../kernel/time.ts";
 import { ofMs } from "../../kernel/time.ts";
 import { matches, parsePattern } from "../../pattern/glob.ts";
 import type { Hostname } from "../../pattern/hostname.ts";
@@ -38,10 +39,10 @@ import * as refusals from "./refusals.ts";
 import type { EnvoysRoom, EnvoysContext, MemberReply } from "./state.ts";
 import { refuse } from "./state.ts";
 
-const relayTimeout = ofMs(8_000);
+export const relayTimeout: Micros = ofMs(8_000);
 
 /** The form of the reply: to an agent, or to a peer on behalf of one. */
-type EnrollmentReply = "enrolled" | "peer-enrolled";
+export type EnrollmentReply = "enrolled" | "peer-enrolled";
 
 /** Enrolls an agent without a record at the owner of its hostname. */
 export function enrollByRoute(room: EnvoysRoom, call: CallId, newcomer: EnrollmentRequest, ctx: EnvoysContext): void {
@@ -129,7 +130,7 @@ function enrollHere(
   type: EnrollmentReply,
   ctx: EnvoysContext,
 ): void {
-  const refusal = judge(room, newcomer, ctx.world);
+  const refusal = whyNotNamed(room, newcomer, ctx.world) ?? ctx.world.license.refusal();
   if (refusal !== null) return ctx.respond(call, refusedReply(type, refusal));
   const self = required(ctx.world.self, "the owner of a hostname has no key");
   const record = enrolledRecord(
@@ -141,7 +142,12 @@ function enrollHere(
   writeRecord(room, record, true, { type, call }, ctx);
 }
 
-function judge(room: EnvoysRoom, { envoy, hostname, token }: EnrollmentRequest, world: World): Refusal | null {
+/** Why this bolt, the owner of the hostname, does not give it to the key. */
+export function whyNotNamed(
+  room: EnvoysRoom,
+  { envoy, hostname, token }: EnrollmentRequest,
+  world: World,
+): Refusal | null {
   const { ledger, writing } = room;
   const noWrites = whyNoWrites(world);
   if (noWrites !== null) return noWrites;
@@ -150,7 +156,7 @@ function judge(room: EnvoysRoom, { envoy, hostname, token }: EnrollmentRequest, 
   if (isFull(room)) return refusals.tooManyEnvoys;
   const holder = ledger.holderOf(hostname) ?? writing.holderOf(hostname);
   if (holder !== undefined && holder !== envoy) return refusals.identityConflict(hostname);
-  return judgeEnrollmentToken(room, hostname, token, world) ?? world.license.refusal();
+  return judgeEnrollmentToken(room, hostname, token, world);
 }
 
 /** Why no bolt of this spanner can have signed the token; a very new bolt may not be known here yet. */

@@ -14,7 +14,6 @@ import type { SavedState, Signed, StoreFailure } from "../../protocol/durable.ts
 import type { PeerRequest } from "../../protocol/peer.ts";
 import type { CallId, CallOutcome, Fact, World } from "../context.ts";
 import type { PeerCaller, Room } from "../room.ts";
-import { failedWrite } from "../storage.ts";
 import * as checkIns from "./check-in.ts";
 import { applyDrain, continueDrain } from "./drain.ts";
 import { endpointsOf } from "./endpoints.ts";
@@ -24,7 +23,7 @@ import * as handOver from "./hand-over.ts";
 import type { LedgerEntry } from "./ledger.ts";
 import { Ledger, PendingRecords } from "./ledger.ts";
 import { OwnRows, memberReply, where } from "./lookup.ts";
-import { answerPeer, peerRequests, onMemberReply, answerStored, answerNotStored } from "./outcomes.ts";
+import { answerPeer, peerRequests, onMemberReply, answerStored, onWriteFailed } from "./outcomes.ts";
 import { OwnFleet } from "./own-fleet.ts";
 import { ServedEnvoys } from "./presence.ts";
 import * as pushes from "./push.ts";
@@ -41,6 +40,8 @@ import {
   reconcileOnce,
   takeOut,
 } from "./take-out.ts";
+import { Duplicates } from "./duplicates.ts";
+import { followRenames, onRelayedRename, renameAgent } from "./rename.ts";
 
 const adminRequests: ReadonlySet<AdminRequest["type"]> = new Set([
   ...(["reassign", "token-create", "drain", "rebalance", "where", "push", "take-out"] as const),
@@ -50,6 +51,7 @@ const adminRequests: ReadonlySet<AdminRequest["type"]> = new Set([
 export class Envoys implements Room<EnvoysContinuation, EnvoysState> {
   /** The envoys served here, for other rooms. */
   readonly rows: OwnRows;
+  readonly duplicates: Duplicates;
   readonly #room: EnvoysRoom;
   readonly #nextDeadline = new NextDeadline();
 
@@ -72,8 +74,10 @@ export class Envoys implements Room<EnvoysContinuation, EnvoysState> {
       fallback: { ...state.fallback },
       tokens: state.tokens,
       ownFleet,
+      duplicates: new Map(state.duplicates),
     };
     this.rows = new OwnRows(this.#room);
+    this.duplicates = new Duplicates(this.#room);
   }
 
   /** The state at a start, from what is on disk. */
@@ -136,7 +140,8 @@ export class Envoys implements Room<EnvoysContinuation, EnvoysState> {
         return checkIns.checkIn(this.#room, call, envoy, request, ctx);
       case "enroll":
         if (phase !== "member") return ctx.respond(call, checkIns.waitReply(refusals.notEnrolling(phase), 30_000));
-        return enrollAgent(this.#room, call, envoy, request, ctx);
+        if (request.renames === undefined) return enrollAgent(this.#room, call, envoy, request, ctx);
+        return renameAgent(this.#room, call, envoy, { ...request, renames: request.renames }, ctx);
       case "report":
         return checkIns.takeReport(this.#room, call, envoy, request, ctx);
       default:
@@ -190,6 +195,8 @@ export class Envoys implements Room<EnvoysContinuation, EnvoysState> {
     switch (continuation.type) {
       case "relayed-enrollment":
         return onRelayedEnrollment(this.#room, outcome, continuation.call, continuation.owner, ctx);
+      case "relayed-rename":
+        return onRelayedRename(this.#room, outcome, continuation, ctx);
       case "relayed-reassign":
         return handOver.onRelayedReassign(outcome, continuation.call, continuation.from, continuation.dryRun, ctx);
       case "relayed-drain":
@@ -269,6 +276,7 @@ export class Envoys implements Room<EnvoysContinuation, EnvoysState> {
       case "rebalanced":
         return moving.onRebalanceEnded(this.#room);
       case "relayed-enrollment":
+      case "relayed-rename":
       case "relayed-reassign":
       case "relayed-drain":
       case "fan-out":
@@ -287,24 +295,7 @@ export class Envoys implements Room<EnvoysContinuation, EnvoysState> {
   }
 
   onStoreFailed(why: StoreFailure, continuation: EnvoysContinuation, ctx: EnvoysContext): void {
-    if (continuation.type === "arrived") {
-      for (const { envoy } of continuation.records) this.#room.writing.remove(envoy);
-      return;
-    }
-    if (continuation.type === "presence" || continuation.type === "rebalanced") return;
-    if (continuation.type === "fallback") return checkIns.onFallbackSigned(this.#room, null);
-    if (continuation.type === "push-stored") return pushes.onPushNotStored(this.#room, continuation, why, ctx);
-    if (continuation.type === "run")
-      return checkIns.onRunFailed(this.#room, continuation.call, continuation.envoy, why, ctx);
-    if (continuation.type === "drain" || continuation.type === "rebalance") {
-      return moving.onMoveNotStored(this.#room, continuation, why, ctx);
-    }
-    if (continuation.type === "enrollment-token")
-      return refuse({ type: "admin", call: continuation.call }, failedWrite(why), ctx);
-    if (continuation.type === "revoked") return refuse(continuation.caller, failedWrite(why), ctx);
-    if (continuation.type !== "write") throw new Bug(`nothing is stored for ${continuation.type}`);
-    this.#room.writing.remove(continuation.record.envoy);
-    answerNotStored(this.#room, continuation.answer, continuation.record, why, ctx);
+    onWriteFailed(this.#room, why, continuation, ctx);
   }
 
   onDrawn(): void {
@@ -318,6 +309,7 @@ export class Envoys implements Room<EnvoysContinuation, EnvoysState> {
   onFact(fact: Fact, ctx: EnvoysContext): void {
     if (fact.type === "past-beacon") return checkIns.beginRemembering(this.#room, ctx);
     if (fact.type === "past-fleet") return checkIns.rememberFleet(this.#room, fact.rows, ctx);
+    if (fact.type === "renamed") return followRenames(this.#room, fact, ctx);
     if (fact.type === "dead-bolts") return checkIns.tellRemoved(this.#room);
     if (fact.type === "served-elsewhere") return reconcileOnce(this.#room, ctx);
     if (!checkIns.mayChangeEndpoints.has(fact.type)) return;
@@ -372,6 +364,7 @@ export class Envoys implements Room<EnvoysContinuation, EnvoysState> {
       fallback: { ...room.fallback },
       tokens: room.tokens,
       ownFleet: room.ownFleet.image(),
+      duplicates: new Map(room.duplicates),
     };
   }
 

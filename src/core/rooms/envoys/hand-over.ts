@@ -225,8 +225,9 @@ export function onOffered(
     );
   }
   if (reply.type === "superseded" && isBetter(reply, receipt)) {
-    const state = arrivedState(reply.receipt.message.placement);
-    return writeRecord(room, { ...record, state }, true, { type: "superseded", caller }, ctx);
+    const { message } = reply.receipt;
+    const moved = { ...record, hostname: message.hostname, state: arrivedState(message.placement) };
+    return writeRecord(room, moved, true, { type: "superseded", caller }, ctx);
   }
   refuseHandOver(room, caller, envoy, refusals.placementChanged(hostname, nameOf(ctx.world, target)), ctx);
 }

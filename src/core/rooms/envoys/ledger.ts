@@ -5,7 +5,7 @@
 import { isEnrolling, isKeyBeginning } from "../../fleet-model/record.ts";
 import type { Placement } from "../../fleet-model/placement.ts";
 import type { EnvoyRecord, EnvoyState } from "../../fleet-model/record.ts";
-import type { SignedAssignment } from "../../fleet-model/statement.ts";
+import type { SignedAssignment, SignedReceipt } from "../../fleet-model/statement.ts";
 import { required } from "../../kernel/assert.ts";
 import type { BoltId, EnvoyId } from "../../kernel/id.ts";
 import { parseEnvoyId } from "../../kernel/id.ts";
@@ -47,6 +47,12 @@ export class Ledger {
 
   get(envoy: EnvoyId): LedgerEntry | undefined {
     return this.#entries.get(envoy);
+  }
+
+  /** The receipt by which the envoy is served here. */
+  receiptOf(envoy: EnvoyId): SignedReceipt | undefined {
+    const state = this.#entries.get(envoy)?.record.state;
+    return state?.type === "held" ? state.receipt : undefined;
   }
 
   /** The key that occupies this hostname, here or at the bolt it moved to (EN-4). */
@@ -145,7 +151,8 @@ export class Ledger {
     return this.#entries.values();
   }
 
-  #enter({ envoy, hostname, token, state }: EnvoyRecord): void {
+  #enter({ envoy, hostname, token, earlierTokens = [], state }: EnvoyRecord): void {
+    for (const id of earlierTokens) this.#uses.set(id, this.usesOf(id) + 1);
     if (token !== null) this.#uses.set(token, this.usesOf(token) + 1);
     if (state.type === "held") this.#held.add(envoy);
     if (isEnrolling(state)) this.#enrolling.add(envoy);
@@ -158,7 +165,8 @@ export class Ledger {
     this.#underway.set(state.to.owner, held.set(envoy, state.to));
   }
 
-  #drop({ envoy, hostname, token, state }: EnvoyRecord): void {
+  #drop({ envoy, hostname, token, earlierTokens = [], state }: EnvoyRecord): void {
+    for (const id of earlierTokens) this.#uses.set(id, this.usesOf(id) - 1);
     if (token !== null) this.#uses.set(token, this.usesOf(token) - 1);
     if (state.type === "held") this.#held.delete(envoy);
     this.#enrolling.delete(envoy);
@@ -236,7 +244,10 @@ export class PendingRecords {
   add(record: EnvoyRecord): void {
     const { envoy, hostname, state } = record;
     const before = this.#ledger.get(envoy)?.record;
-    const token = record.token === before?.token ? null : record.token;
+    const token =
+      record.token === before?.token && record.earlierTokens?.length === before.earlierTokens?.length
+        ? null
+        : record.token;
     const seats = isEnrolling(state) && !(before !== undefined && isEnrolling(before.state)) ? 1 : 0;
     this.#records.set(envoy, { record, token, seats });
     this.#byName.set(hostname, envoy);

@@ -10,7 +10,7 @@ import type { PeerRequest } from "../../protocol/peer.ts";
 import type { CallId, World } from "../context.ts";
 import type { PeerCaller } from "../room.ts";
 import { failedWrite } from "../storage.ts";
-import { elsewhereReply, placedReply, serve, waitReply } from "./check-in.ts";
+import { elsewhereReply, onFallbackSigned, onRunFailed, placedReply, serve, waitReply } from "./check-in.ts";
 import {
   countUses,
   issuedTokens,
@@ -30,12 +30,14 @@ import {
 import { answerArrivals, reassignForPeer, takeOffer, answerReassigned } from "./hand-over.ts";
 import type { LedgerEntry } from "./ledger.ts";
 import { addReply, locatedReply, answerWhere } from "./lookup.ts";
-import { push, pushTimeout } from "./push.ts";
-import { carryOutMove, answerRebalance } from "./rebalance.ts";
+import { onPushNotStored, push, pushTimeout } from "./push.ts";
+import { carryOutMove, onMoveNotStored, answerRebalance } from "./rebalance.ts";
 import * as refusals from "./refusals.ts";
-import type { EnvoysRoom, EnvoysContext, MemberReply, PendingAnswer } from "./state.ts";
-import { refuseHandOver } from "./state.ts";
+import type { EnvoysRoom, EnvoysContext, EnvoysContinuation, MemberReply, PendingAnswer } from "./state.ts";
+import { refuse, refuseHandOver } from "./state.ts";
 import { answerTaken, onTakeOutLookedUp, takeOutHere, answerTakeOut } from "./take-out.ts";
+import { keepDuplicate } from "./duplicates.ts";
+import { renameForPeer } from "./rename.ts";
 
 /** Answers the caller of a write whose record is on disk. */
 export function answerStored(
@@ -75,8 +77,34 @@ export function answerStored(
   }
 }
 
-/** Answers the caller of a write that failed. */
-export function answerNotStored(
+/** Undoes what waited for a write that failed, and answers its caller. */
+export function onWriteFailed(
+  room: EnvoysRoom,
+  why: StoreFailure,
+  continuation: EnvoysContinuation,
+  ctx: EnvoysContext,
+): void {
+  if (continuation.type === "arrived") {
+    for (const { envoy } of continuation.records) room.writing.remove(envoy);
+    return;
+  }
+  if (continuation.type === "presence" || continuation.type === "rebalanced") return;
+  if (continuation.type === "fallback") return onFallbackSigned(room, null);
+  if (continuation.type === "push-stored") return onPushNotStored(room, continuation, why, ctx);
+  if (continuation.type === "run") return onRunFailed(room, continuation.call, continuation.envoy, why, ctx);
+  if (continuation.type === "drain" || continuation.type === "rebalance") {
+    return onMoveNotStored(room, continuation, why, ctx);
+  }
+  if (continuation.type === "enrollment-token")
+    return refuse({ type: "admin", call: continuation.call }, failedWrite(why), ctx);
+  if (continuation.type === "revoked") return refuse(continuation.caller, failedWrite(why), ctx);
+  if (continuation.type !== "write") throw new Bug(`nothing is stored for ${continuation.type}`);
+  room.writing.remove(continuation.record.envoy);
+  answerNotStored(room, continuation.answer, continuation.record, why, ctx);
+}
+
+/** Answers the caller of a record that was not stored. */
+function answerNotStored(
   room: EnvoysRoom,
   answer: PendingAnswer,
   { envoy }: EnvoyRecord,
@@ -142,6 +170,7 @@ export const peerRequests: ReadonlySet<PeerRequest["type"]> = new Set([
     "reconcile-envoys",
     "push",
     "take-out",
+    "duplicate",
   ] as const),
   ...(["enrollment-tokens", "enrollment-token-uses", "revoke-enrollment-token", "expected"] as const),
   "old-agents",
@@ -164,7 +193,11 @@ export function answerPeer(
     case "arrived":
       return answerArrivals(room, call, request.envoys, ctx);
     case "enroll":
-      return enrollForPeer(room, call, request, ctx);
+      if (request.isRename !== true || request.last === null) return enrollForPeer(room, call, request, ctx);
+      return renameForPeer(room, call, from.bolt, { ...request, last: request.last }, ctx);
+    case "duplicate":
+      keepDuplicate(room, request, ctx.world);
+      return ctx.respond(call, { type: "accepted" });
     case "reassign":
       return reassignForPeer(room, call, request, ctx);
     case "take-out":

@@ -17,7 +17,7 @@ import {
   isSamePlacement,
 } from "../../fleet-model/placement.ts";
 import type { EnvoyRecord, Granted, Moved, PlacedBy } from "../../fleet-model/record.ts";
-import { placementOf } from "../../fleet-model/record.ts";
+import { earlierTokensMax, earlierTokensOf, placementOf } from "../../fleet-model/record.ts";
 import type { Receipt, SignedAdoptionRequest, SignedReceipt } from "../../fleet-model/statement.ts";
 import type { BoltId, EnvoyId, RowId } from "../../kernel/id.ts";
 import type { Hostname } from "../../pattern/hostname.ts";
@@ -125,7 +125,11 @@ const placedOnRecord: CheckInDecision = { type: "placed", write: null };
 function followAgent(record: EnvoyRecord, presented: PresentedPlacement, context: PlacementContext): CheckInDecision {
   if (presented.receipt === null) return { type: "show" };
   if (presented.held.owner === context.self) return acceptReceipt(record, presented);
-  return adoptOrRedirect({ ...record, state: arrivedState(presented.held) }, presented, context);
+  return adoptOrRedirect(
+    { ...record, hostname: presented.hostname, state: arrivedState(presented.held) },
+    presented,
+    context,
+  );
 }
 
 /** Whether the agent has taken another placement since the grant, which is void then even if it is higher. */
@@ -151,7 +155,10 @@ function acceptReceipt(
 ): CheckInDecision {
   if (receipt === null) return { type: "show" };
   const { placedBy, token } = record ?? unknown;
-  return { type: "serve", write: { envoy, hostname, placedBy, token, state: { type: "held", receipt } } };
+  return {
+    type: "serve",
+    write: { envoy, hostname, placedBy, token, ...earlierTokensOf(record), state: { type: "held", receipt } },
+  };
 }
 
 /** Adopts an envoy of another bolt when the agent asks for it and the owner is fenced or out; else names the owner. */
@@ -182,7 +189,24 @@ export function enrolledRecord(
   const highest = had.reduce((a, b) => (a === null || (b !== null && comparePlacements(b, a) > 0) ? b : a), null);
   const placement = highest === null ? firstPlacement(self) : handedTo(handedTo(highest, self), self);
   const state: Granted = { type: "granted", how: "enrolled", placement, base: null };
-  return { envoy, hostname, placedBy: "route", token, state };
+  return { envoy, hostname, placedBy: "route", token, ...earlierTokensOf(record), state };
+}
+
+/**
+ * The record at the owner of an envoy's new hostname. `base`: its placement under the old one. Coming from another bolt
+ * it is an offer, which is void once the agent goes elsewhere (PL-4).
+ */
+export function renamedRecord(
+  record: EnvoyRecord | undefined,
+  { envoy, hostname, base }: Pick<EnvoyRecord, "envoy" | "hostname"> & { readonly base: Placement },
+  token: string,
+  self: BoltId,
+): EnvoyRecord {
+  const enrolled = enrolledRecord(record, { envoy, hostname, last: base }, token, self);
+  const offered: Granted = { type: "granted", how: "offered", placement: placementOf(enrolled), base };
+  const renamed = base.owner === self ? enrolled : { ...enrolled, state: offered };
+  if (record === undefined || record.token === null) return renamed;
+  return { ...renamed, earlierTokens: [...(record.earlierTokens ?? []), record.token].slice(-earlierTokensMax) };
 }
 
 /** The tombstone of an envoy. The use of its token counts on, except with `replace`, which lets another key use it. */
@@ -192,7 +216,7 @@ export function removedRecord(
 ): EnvoyRecord {
   const { placedBy, token } = record ?? unknown;
   const state = { type: "removed", kind, last } as const;
-  return { envoy, hostname, placedBy, token: kind === "replace" ? null : token, state };
+  return { envoy, hostname, placedBy, token: kind === "replace" ? null : token, ...earlierTokensOf(record), state };
 }
 
 /** An offer by the source, which holds this receipt. */
@@ -214,7 +238,7 @@ export function onOffer(record: EnvoyRecord | undefined, { receipt, by }: Offer,
     return { type: "superseded", by: accepted, receipt: record?.state.type === "held" ? record.state.receipt : null };
   }
   const state: Granted = { type: "granted", how: "offered", placement: handedTo(base, self), base };
-  const promise = { envoy, hostname, placedBy: by, token: record?.token ?? null, state };
+  const promise = { envoy, hostname, placedBy: by, token: record?.token ?? null, ...earlierTokensOf(record), state };
   return { type: "took", write: record !== undefined && isRepeat(record, promise) ? null : promise };
 }
 
@@ -235,7 +259,7 @@ function acceptedOf({ state }: EnvoyRecord): Placement | null {
 function isRepeat(record: EnvoyRecord, promise: EnvoyRecord): boolean {
   const isSame =
     record.state.type === "granted" && record.state.how === "offered" && record.placedBy === promise.placedBy;
-  return isSame && isSamePlacement(placementOf(record), placementOf(promise));
+  return isSame && record.hostname === promise.hostname && isSamePlacement(placementOf(record), placementOf(promise));
 }
 
 /** The record at the source after the target has taken its offer. */

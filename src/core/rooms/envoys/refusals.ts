@@ -85,11 +85,12 @@ export function ownerSilent(owner: string): Refusal {
 
 export function noOwner(hostname: string, nearest: readonly string[]): Refusal {
   const near = nearest.length === 0 ? "" : ` The nearest patterns are ${nearest.join(", ")}.`;
+  const short = hostname.includes(".") ? "" : "; or give the full name, to vigo enrol with --hostname";
   return {
     code: "NO_OWNER",
     message: `No active bolt claims this hostname.${near}`,
     value: hostname,
-    next: `vigocli spanner route explain ${hostname}`,
+    next: `vigocli spanner route explain ${hostname}${short}`,
   };
 }
 
@@ -100,6 +101,17 @@ export function identityConflict(hostname: Hostname): Refusal {
     value: hostname,
     next: `vigocli envoys replace ${hostname}, if it is the same machine anew; else vigocli envoys remove ${hostname}`,
   };
+}
+
+export const checkInFirst: Refusal = {
+  code: "PLACEMENT_CHANGED",
+  message: "This machine is not placed as its agent has it; nothing was renamed.",
+  next: "vigo run --once, then the same command again",
+};
+
+export function cannotRename(bolt: string): Refusal {
+  const message = "The bolt that owns the new hostname is too old to take this machine under it; nothing was renamed.";
+  return { code: "BOLTS_BEHIND", message, value: bolt, next: "upgrade vigosrv there" };
 }
 
 export function enrollmentTokenRefused(why: string): Refusal {

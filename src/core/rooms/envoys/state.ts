@@ -23,6 +23,8 @@ import type { CallId, RoomContext } from "../context.ts";
 import type { LedgerEntry, Ledger, PendingRecords } from "./ledger.ts";
 import type { OwnFleet, OwnFleetState } from "./own-fleet.ts";
 import type { ServedEnvoys, ServedEnvoysState } from "./presence.ts";
+import type { Placement } from "../../fleet-model/placement.ts";
+import type { KnownDuplicate } from "../../protocol/duplicates.ts";
 
 /** A token that this bolt remembers until it expires: one it made, or revoked in place of its maker. */
 export interface KeptEnrollmentToken extends IssuedEnrollmentToken {
@@ -116,6 +118,11 @@ export type FanOutPurpose =
   /** Enrolls an agent that may be on record at some bolt. */
   | { readonly type: "enrollment"; readonly newcomer: EnrollmentRequest };
 
+/** An envoy that is to get another hostname; `last` is its placement under the old one. */
+export interface Rename extends EnrollmentRequest {
+  readonly last: Placement;
+}
+
 /** The continuation of an effect of this room, for its outcome. */
 export type EnvoysContinuation =
   | { readonly type: "write"; readonly record: EnvoyRecord; readonly answer: PendingAnswer }
@@ -135,6 +142,12 @@ export type EnvoysContinuation =
   | { readonly type: "fan-out"; readonly call: CallId; readonly bolt: BoltId }
   | { readonly type: "relayed-drain"; readonly call: CallId; readonly bolt: BoltId; readonly isStart: boolean }
   | { readonly type: "relayed-enrollment"; readonly call: CallId; readonly owner: BoltId }
+  | {
+      readonly type: "relayed-rename";
+      readonly call: CallId;
+      readonly owner: BoltId;
+      readonly rename: Rename;
+    }
   | { readonly type: "relayed-reassign"; readonly call: CallId; readonly from: BoltId; readonly dryRun: boolean }
   | {
       readonly type: "offer";
@@ -178,6 +191,8 @@ export interface EnvoysState {
   /** Tokens that were open when one was last made or revoked. */
   readonly tokens: readonly KeptEnrollmentToken[];
   readonly ownFleet: OwnFleetState;
+  /** Missing in recordings of older builds. */
+  readonly duplicates?: ReadonlyMap<EnvoyId, KnownDuplicate>;
 }
 
 /** The latest fallback list of this bolt; see endpoints.ts. */
@@ -275,6 +290,7 @@ export interface EnvoysRoom {
   readonly fallback: FallbackList;
   tokens: readonly KeptEnrollmentToken[];
   readonly ownFleet: OwnFleet;
+  readonly duplicates: Map<EnvoyId, KnownDuplicate>;
 }
 
 export const envoysLimits = {

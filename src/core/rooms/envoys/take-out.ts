@@ -250,11 +250,11 @@ export function onTaken(room: EnvoysRoom, outcome: CallOutcome, bolt: BoltId, ct
 
 /** The new record of an envoy whose agent has a higher placement at another bolt. */
 function movedRecord(room: EnvoysRoom, { message }: SignedReceipt, { world }: EnvoysContext): EnvoyRecord[] {
-  const { envoy, placement, genesis } = message;
+  const { envoy, hostname, placement, genesis } = message;
   const record = ownRecord(room, envoy);
   if (record === null || genesis !== world.roster.view().genesis) return [];
   if (placement.owner === world.self || comparePlacements(placement, placementOf(record)) <= 0) return [];
-  return [{ ...record, state: arrivedState(placement) }];
+  return [{ ...record, hostname, state: arrivedState(placement) }];
 }
 
 /** The new record of an envoy that was taken out while this bolt was away, or before its disk was restored. */

@@ -312,6 +312,7 @@ export class Gossip implements Room<GossipContinuation, GossipState> {
       case "publish":
       case "published":
       case "served-elsewhere":
+      case "renamed":
       case "arrived":
       case "dead-bolts":
         return;

@@ -168,6 +168,7 @@ export class Licensing implements Room<LicenseContinuation, LicenseState> {
       case "publish":
       case "published":
       case "served-elsewhere":
+      case "renamed":
       case "arrived":
       case "dead-bolts":
       case "jump":

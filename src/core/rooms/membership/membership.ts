@@ -349,6 +349,7 @@ export class Membership implements Room<MembershipContinuation, MembershipState>
       case "past-fleet":
       case "policy":
       case "served-elsewhere":
+      case "renamed":
       case "arrived":
       case "dead-bolts":
         return;

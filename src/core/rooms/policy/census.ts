@@ -104,8 +104,9 @@ export function leavingReport(
   }
   for (let [from, more] = [0, true]; more;) {
     const page = world.oldAgents(from);
-    for (const { hostname, level } of page.agents) machines.set(hostname, level >= composedLevel);
-    [from, more] = [from + page.agents.length, page.more];
+    for (const { hostname, level } of page.agents) if (level !== null) machines.set(hostname, level >= composedLevel);
+    // The unheard ones come last.
+    [from, more] = [from + page.agents.length, page.more && page.agents.at(-1)?.level !== null];
   }
   const { stays, jobs } = leavingOf(live, next, machines);
   if (stays.count + jobs.count + uncounted.length === 0) return {};

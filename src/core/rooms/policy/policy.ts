@@ -278,6 +278,7 @@ export class PolicyPublishing implements Room<PolicyContinuation, PolicyState> {
       case "settings":
       case "service":
       case "served-elsewhere":
+      case "renamed":
       case "arrived":
       case "dead-bolts":
       case "revoked":

@@ -183,10 +183,14 @@ function onPart(room: QueryRoom, pull: Pull, request: FleetRequest, part: FleetP
   if (proof !== null && isNewer) pull.outdated = [...pull.outdated, { author, version, proof }];
 }
 
-/** A bolt restored from an old disk learns here that others serve some of its envoys (PL-18). */
+/** A bolt restored from an old disk learns here that others serve some of its envoys (PL-18); any, of renames. */
 function reportServedElsewhere(room: QueryRoom, owner: BoltId, rows: readonly FleetRow[], ctx: QueryContext): void {
   const isOurs = (row: FleetRow): boolean => isMoved(row) && room.ownFleet.servesBelow(row.envoy, { ...row, owner });
   if (rows.some(isOurs)) ctx.offer({ type: "served-elsewhere" });
+  const envoys = rows
+    .filter((row) => isMoved(row) && (room.ownFleet.hostnameOf(row.envoy) ?? row.hostname) !== row.hostname)
+    .map(({ envoy, hostname, fence, generation }) => ({ envoy, hostname, placement: { fence, generation, owner } }));
+  if (envoys.length > 0) ctx.offer({ type: "renamed", envoys });
 }
 
 /** Fetches the next fleet by chunks, or ends the exchange. */

@@ -21,6 +21,7 @@ import type { PeerCaller, Room } from "../room.ts";
 import type { FanOutContinuation, FanOutState } from "./all-views.ts";
 import { FanOut, peerViewOf } from "./all-views.ts";
 import { pinReports, routeReport, undoneReports } from "./reports.ts";
+import { duplicateLimits } from "../../protocol/duplicates.ts";
 
 export type StatusContinuation = FanOutContinuation | { readonly type: "evidence"; readonly call: CallId };
 
@@ -79,6 +80,7 @@ export class Status implements Room<StatusContinuation, StatusState> {
     const view = world.roster.view();
     const isSpanner = world.config.mode === "spanner";
     const genesis = isStandalone(view) ? null : view.genesis;
+    const duplicates = world.duplicates().slice(0, duplicateLimits.named);
     const isInGossip = isSpanner && gossipPhases.has(phase.phase);
     return {
       mode: world.config.mode,
@@ -102,6 +104,7 @@ export class Status implements Room<StatusContinuation, StatusState> {
       openInvites: countOpenInvites(world, gossip),
       storeFailed: world.storeFailed,
       foreign: gossip.foreign(world),
+      ...(duplicates.length === 0 ? {} : { duplicates }),
     };
   }
 

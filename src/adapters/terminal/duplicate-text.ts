@@ -1,0 +1,18 @@
+/** What commands, pages and logs say about two machines with one key, and the way out. */
+import { wallText } from "../../core/kernel/time.ts";
+
+/** Two machines use the key of an envoy. */
+export type DuplicateJson = {
+  /** host:port of each, as their bolt saw them. */
+  readonly addresses: readonly string[];
+  /** When they last took the connection from each other. */
+  readonly seenMs: number;
+};
+
+export const newKeyCommand = "vigo enrol --new-key --hostname NAME --token TEXT";
+
+export const duplicateAdvice: string = `on the copy: stop vigo, then ${newKeyCommand}`;
+
+export function duplicateText({ addresses, seenMs }: DuplicateJson): string {
+  return `its key is used from ${addresses.join(" and ")}, last at ${wallText(seenMs)}`;
+}

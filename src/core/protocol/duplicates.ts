@@ -1,0 +1,27 @@
+/** Envoys whose key two machines use, as after a machine was cloned with its agent (HN-6). */
+import type { FleetKey } from "../fleet-model/fleet-row.ts";
+import type { Micros } from "../kernel/time.ts";
+
+export interface Duplicate {
+  /** host:port of the last two machines that took the connection from each other, as their bolt saw them. */
+  readonly addresses: readonly string[];
+  /** When they last did. */
+  readonly seenMs: number;
+}
+
+export interface DuplicateEnvoy extends FleetKey, Duplicate {}
+
+/** What the owner tells other bolts. `lastsMs`: for how long it is shown unless it is told again. */
+export interface DuplicateNotice extends Omit<DuplicateEnvoy, "seenMs"> {
+  readonly lastsMs: number;
+}
+
+/** A duplicate in the memory of a bolt. */
+export interface KnownDuplicate {
+  readonly duplicate: DuplicateEnvoy;
+  readonly since: Micros;
+  readonly until: Micros;
+}
+
+/** `kept`: by a bolt, of all bolts together. `named`: in a status. */
+export const duplicateLimits = { kept: 1_000, named: 20, addressBytes: 128, lastsMs: 2_000_000_000 } as const;

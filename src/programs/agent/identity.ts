@@ -1,0 +1,115 @@
+/**
+ * Changes of who an enrolled machine is: `vigo rename` gives it another hostname under its key (HN-1), and
+ * `vigo enrol --new-key` gives a copy of a machine a key of its own (HN-7). A refusal leaves it as it was.
+ */
+import { rmSync } from "node:fs";
+import { join } from "node:path";
+import { createEd25519 } from "../../adapters/crypto/ed25519.ts";
+import { Refused } from "../../adapters/os/refused.ts";
+import type { SavedEnrollment } from "../../core/agent/machine.ts";
+import type { BoltEndpoint } from "../../core/fleet-model/statement.ts";
+import { parseHostname } from "../../core/pattern/hostname.ts";
+import type { AskOptions } from "./enroll.ts";
+import { askForPlace, enroll, settingsOf } from "./enroll.ts";
+import { endpointsAt } from "./options.ts";
+import { placeIn } from "./run.ts";
+import { StateDir } from "./state-dir.ts";
+
+/** Refusals after which no bolt has given the machine the name. */
+const denials: ReadonlySet<string> = new Set([
+  "VOUCHER_REFUSED",
+  "VOUCHER_EXPIRED",
+  "IDENTITY_CONFLICT",
+  "NO_OWNER",
+  "BOLTS_BEHIND",
+  "HOSTNAME_ON_RECORD",
+  "ENVOY_REMOVED",
+]);
+
+/** Returns the hostname that it had, and its place. Throws `Refused` as `enroll` does, and NOT_ENROLLED. */
+export async function rename(options: AskOptions): Promise<{ readonly from: string; readonly place: SavedEnrollment }> {
+  const { state, server } = options;
+  const hostname = parseHostname(options.hostname);
+  if (!hostname.ok) throw new Refused(hostname.refusal);
+  const settings = settingsOf(options);
+  const release = state.lock();
+  try {
+    const held = placeIn(state);
+    const { hostname: from, placement: renames } = held.receipt.message;
+    const earlier = state.loadAskedNames(from);
+    if (from === hostname.value && earlier.length === 0) return { from, place: held };
+    if (from === hostname.value) throw unfinished(earlier);
+    state.saveAskedNames(from, [...earlier.filter((name) => name !== hostname.value), hostname.value]);
+    const endpoints = endpointsAt(server, ownerEndpoints(held, settings.endpoints));
+    try {
+      const place = await askForPlace(options, { ...settings, hostname: hostname.value, endpoints, renames });
+      state.saveAskedNames(from, []);
+      return { from, place };
+    } catch (caught) {
+      if (!(caught instanceof Refused)) throw caught;
+      if (denials.has(caught.refusal.code)) state.saveAskedNames(from, earlier);
+      throw asRename(caught, held);
+    }
+  } finally {
+    release();
+  }
+}
+
+/** The owner alone is asked; the token and the fallback list may know better where it is by now. */
+function ownerEndpoints({ assignment, fallback }: SavedEnrollment, ofToken: readonly BoltEndpoint[]): BoltEndpoint[] {
+  const { placement, addresses, tlsPin } = assignment.message;
+  const known = [...(fallback?.message.endpoints ?? []), ...ofToken].filter(({ bolt }) => bolt === placement.owner);
+  return [...known, { bolt: placement.owner, addresses, tlsPin }];
+}
+
+function unfinished(names: readonly string[]): Refused {
+  const message = "The machine has this name here, but an earlier rename got no answer and may have been carried out.";
+  const next = "vigo run --once; vigo status then has the name that holds";
+  return new Refused({ code: "ENROLMENT_UNCERTAIN", message, value: names.join(", "), next });
+}
+
+/** An older bolt takes the request for an enrollment, and answers with the name on record. */
+function asRename(refused: Refused, { assignment }: SavedEnrollment): Refused {
+  const { refusal } = refused;
+  if (refusal.code === "NO_ANSWER")
+    return new Refused({ ...refusal, message: "The bolt that serves this machine did not answer in time." });
+  if (refusal.code !== "HOSTNAME_ON_RECORD") return refused;
+  const message = "The bolt that serves this machine is too old to rename it; nothing was changed.";
+  const next = "upgrade vigosrv there, or move the machine: vigocli spanner bolt reassign";
+  return new Refused({ code: "BOLTS_BEHIND", message, value: assignment.message.addresses.join(", "), next });
+}
+
+/**
+ * Enrolls a new key in a folder of its own, which replaces the old one only once it has a place. After a crash the same
+ * command goes on with that key. Throws `Refused` as `enroll` does.
+ */
+export async function enrollWithNewKey(options: AskOptions): Promise<SavedEnrollment> {
+  const { state, log } = options;
+  const release = state.lock();
+  try {
+    const next = new StateDir(join(state.folder, "new-key"), (warning) => log.warn(warning));
+    const discard = (): void => rmSync(next.folder, { recursive: true, force: true });
+    const earlier = next.loadPlace();
+    if (earlier !== null && earlier.receipt.message.hostname !== options.hostname.toLowerCase()) discard();
+    const place = await enroll({ ...options, state: next, isReenrollment: true }).catch((caught: unknown) => {
+      if (!(caught instanceof Refused) || !denials.has(caught.refusal.code)) throw caught;
+      // Copies of this disk would share a key that is left here.
+      if (caught.refusal.code !== "HOSTNAME_ON_RECORD") discard();
+      throw asCopy(caught);
+    });
+    state.replaceIdentity(next.openKey(createEd25519()), place);
+    discard();
+    return place;
+  } finally {
+    release();
+  }
+}
+
+/** The usual advice would take the original out of the fleet. */
+function asCopy(refused: Refused): Refused {
+  const { refusal } = refused;
+  if (refusal.code === "IDENTITY_CONFLICT")
+    return new Refused({ ...refusal, next: "give the copy a name of its own with --hostname" });
+  if (refusal.code !== "HOSTNAME_ON_RECORD") return refused;
+  return new Refused({ ...refusal, next: `the same command with --hostname ${refusal.value ?? ""}, then vigo rename` });
+}

@@ -1,0 +1,41 @@
+/**
+ * Tells two machines with one key from one that came back while its old stream still seemed open (HN-6). An agent that
+ * was alive when its stream was replaced says so with its next one. Older agents do not: they show by two hosts that
+ * take the stream from each other in turn.
+ */
+import type { EnvoyId } from "../../src/core/kernel/id.ts";
+
+/** HOST:PORT of both streams. */
+type Replacement = readonly [older: string, newer: string];
+
+const keptMax = 4_096;
+/** Turns in a row after which it is not one machine that has changed its network and come back. */
+const turnsMin = 3;
+
+export class ReplacedStreams {
+  readonly #last = new Map<EnvoyId, { readonly addresses: Replacement; readonly turns: number }>();
+
+  /** Takes a new stream, which may replace one from `older`. Returns both addresses when two machines have the key. */
+  onStream(envoy: EnvoyId, older: string | undefined, newer: string, wasReplaced: boolean): Replacement | undefined {
+    const before = this.#last.get(envoy);
+    this.#last.delete(envoy);
+    if (older === undefined) return wasReplaced ? before?.addresses : undefined;
+    const isTurn = before?.addresses[1] === older && sourceOf(older) !== sourceOf(newer);
+    const turns = isTurn ? before.turns + 1 : 0;
+    const addresses = [older, newer] as const;
+    const [oldest] = this.#last.keys();
+    if (oldest !== undefined && this.#last.size >= keptMax) this.#last.delete(oldest);
+    this.#last.set(envoy, { addresses, turns });
+    return wasReplaced || turns >= turnsMin ? addresses : undefined;
+  }
+}
+
+/** The address without the port. */
+export function sourceOf(remote: string): string {
+  return remote.slice(0, remote.lastIndexOf(":"));
+}
+
+/** HOST:PORT as people write it: a port that listens on all addresses sees those of IPv4 inside IPv6. */
+export function plainAddress(remote: string): string {
+  return remote.replace(/^::ffff:(?=\d+\.)/u, "").replace(/^([^[]*:.*)(:\d+)$/u, "[$1]$2");
+}
