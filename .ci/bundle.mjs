@@ -20,6 +20,7 @@ const programs = [
   ],
   ...["sim/real/admission-bench.js", "sim/real/agents-bench.js", "sim/real/soak-bench.js"],
   "sim/real/bare-server.js",
+  ...["sim/real/power-cut-bench.js", "sim/real/herd-process.js"],
 ];
 
 const agentFolder = "src/programs/agent";

@@ -75,9 +75,13 @@ export class AgentPort {
     });
   }
 
-  static async open(order: Partial<AgentsOptions> = {}, times?: ConnectionTimes): Promise<AgentPort> {
+  static async open(
+    order: Partial<AgentsOptions> = {},
+    times?: ConnectionTimes,
+    host = "127.0.0.1",
+  ): Promise<AgentPort> {
     const tls = await newTls();
-    const port = await GrpcPort.open("127.0.0.1", 0, { certChain: tls.certPem, key: tls.keyPem }, { times });
+    const port = await GrpcPort.open(host, 0, { certChain: tls.certPem, key: tls.keyPem }, { times });
     const made = new AgentPort(port, tls.pin, order);
     onTestFinished(async () => {
       made.agents.close();

@@ -17,6 +17,8 @@ export const mains: readonly string[] = [
   "sim/real/agents-bench.ts",
   "sim/real/soak-bench.ts",
   "sim/real/bare-server.ts",
+  "sim/real/power-cut-bench.ts",
+  "sim/real/herd-process.ts",
   "vitest.config.ts",
 ];
 

@@ -19,6 +19,7 @@ import type { ReceivedRequest } from "../support/agent-port.ts";
 import { patienceMs } from "../support/patience.ts";
 import { newTls, signatures } from "../support/peer-ends.ts";
 import type { Hostname } from "../../src/core/pattern/hostname.ts";
+import { freePort } from "../../src/programs/trial/trial.ts";
 
 test("TR-19 T30 who asks is the key that its certificate proves, on a stream and in a unary call", async () => {
   const port = await AgentPort.open();
@@ -39,6 +40,20 @@ test("TR-19 without a certificate, or with one of another kind of key, nothing r
   }
   expect(port.requests).toEqual([]);
   expect(port.agents.stats().refused.get("no-key")).toBe(2);
+});
+
+test("TR-19 agents that call two addresses of a bolt from one address and port are told apart", async () => {
+  const port = await AgentPort.open({}, undefined, "0.0.0.0");
+  const agents = [new TestAgent(1), new TestAgent(2)];
+  const from = { localAddress: "127.0.0.1", localPort: await freePort() };
+  const doorAt = (at: number): typeof port.door => ({
+    ...port.door,
+    addresses: [`127.0.0.${at + 1}:${port.port.port}`],
+  });
+  const streams = await Promise.all(agents.map((agent, at) => port.lineOf(agent, { from, door: doorAt(at) })));
+  for (const stream of streams) expect(await stream.ask(checkIn(), patienceMs)).toMatchObject({ ok: true });
+  expect(port.requests.map(({ envoy }) => envoy)).toEqual(agents.map(({ id }) => id));
+  expect(port.port.connectionCount()).toBe(2);
 });
 
 test("TR-19 no session is resumed", async () => {

@@ -30,8 +30,8 @@ export function faultOf(
 export function envoyOf(certificate: X509Certificate): EnvoyId | undefined {
   const key = certificate.publicKey;
   if (key.asymmetricKeyType !== "ed25519") return undefined;
-  const spki = key.export({ format: "der", type: "spki" });
-  return envoyIdOf(new Uint8Array(spki.subarray(spki.length - 32)));
+  // As DER the export takes fifty times as long.
+  return envoyIdOf(new Uint8Array(Buffer.from(key.export({ format: "jwk" }).x ?? "", "base64url")));
 }
 
 function isIssuedBy(certificate: X509Certificate, authority: X509Certificate): boolean {

@@ -37,6 +37,10 @@ export class Connections {
     return this.#open.size;
   }
 
+  has(remote: string): boolean {
+    return this.#open.has(remote);
+  }
+
   add(remote: string, socket: Socket, nowMs: number): void {
     const made = { socket, envoy: null, heardMs: nowMs, hasSpoken: false, holds: 0 };
     this.#open.set(remote, made);

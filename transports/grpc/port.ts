@@ -32,6 +32,7 @@ export interface PortLimits {
 const handshakeMs = 5_000;
 const connectionsMaxDefault = 40_000;
 const closeMs = 1_000;
+const portCount = 65_536;
 
 export class GrpcPort {
   readonly port: number;
@@ -41,6 +42,8 @@ export class GrpcPort {
   readonly #server: Server;
   readonly #injector: ConnectionInjector;
   readonly #sweeper: NodeJS.Timeout;
+  /** Ports that stand in for the real ones, by both ends of a connection; see `#take`. */
+  readonly #aliases = new Map<string, number>();
   #pins: readonly string[];
 
   private constructor(tcp: TcpServer, port: number, tls: ServerTls, times: ConnectionTimes) {
@@ -129,14 +132,27 @@ export class GrpcPort {
     this.#server.forceShutdown();
   }
 
+  /**
+   * grpc-js tells of a call only the address and port it comes from. Connections to two addresses of this machine may
+   * have both in common, and a key each: then the later one goes by a port above all real ones.
+   */
   #take(socket: Socket): void {
-    this.connections.add(remoteOf(socket), socket, performance.now());
+    let port = socket.remotePort ?? 0;
+    while (this.connections.has(remoteOf(socket, port))) port += portCount;
+    if (port >= portCount) {
+      const ends = endsOf(socket);
+      this.#aliases.set(ends, port);
+      socket.once("close", () => this.#aliases.get(ends) === port && this.#aliases.delete(ends));
+    }
+    this.connections.add(remoteOf(socket, port), socket, performance.now());
     socket.on("error", () => socket.destroy());
     this.#tls.emit("connection", socket);
   }
 
   #hand(socket: TLSSocket): void {
     socket.on("error", () => socket.destroy());
+    const alias = this.#aliases.size === 0 ? undefined : this.#aliases.get(endsOf(socket));
+    if (alias !== undefined) Object.defineProperty(socket, "remotePort", { value: alias });
     const certificate = socket.getPeerX509Certificate();
     const envoy = certificate === undefined ? undefined : envoyOf(certificate);
     if (envoy !== undefined) this.connections.identify(remoteOf(socket), envoy);
@@ -144,8 +160,12 @@ export class GrpcPort {
   }
 }
 
-function remoteOf(socket: Socket): string {
-  return `${socket.remoteAddress ?? ""}:${socket.remotePort ?? 0}`;
+function remoteOf(socket: Socket, port = socket.remotePort ?? 0): string {
+  return `${socket.remoteAddress ?? ""}:${port}`;
+}
+
+function endsOf(socket: Socket): string {
+  return `${remoteOf(socket)} ${socket.localAddress ?? ""}`;
 }
 
 /** Without tickets no session is resumed, so each connection proves its key anew. */

@@ -19,7 +19,9 @@ const spkiHead = Buffer.from("302a300506032b6570032100", "hex");
 
 /** The certificate of a key pair, and its private key; the same for the same pair at any time. */
 export function envoyTlsOf(pair: KeyPair): EnvoyTls {
-  const key = createPrivateKey({ key: Buffer.concat([pkcs8Head, pair.seed]), format: "der", type: "pkcs8" });
+  // OpenSSL takes milliseconds to read and write a key as DER.
+  const [d, x] = [Buffer.from(pair.seed).toString("base64url"), Buffer.from(pair.publicKey).toString("base64url")];
+  const key = createPrivateKey({ key: { kty: "OKP", crv: "Ed25519", d, x }, format: "jwk" });
   const name = der(0x30, der(0x31, der(0x30, commonName, der(0x0c, Buffer.from("vigo envoy")))));
   // Valid whatever the clock says: the end is RFC 5280's value for "no expiry".
   const validity = der(0x30, der(0x17, Buffer.from("200101000000Z")), der(0x18, Buffer.from("99991231235959Z")));
@@ -27,11 +29,12 @@ export function envoyTlsOf(pair: KeyPair): EnvoyTls {
   const content = der(0x30, der(0x02, Buffer.of(1)), algorithm, name, validity, name, spki);
   const signature = der(0x03, Buffer.of(0), sign(null, content, key));
   const certificate = der(0x30, content, algorithm, signature);
-  const body = certificate.toString("base64").replace(/(.{64})/gu, "$1\n");
-  return {
-    cert: `-----BEGIN CERTIFICATE-----\n${body.trimEnd()}\n-----END CERTIFICATE-----\n`,
-    key: String(key.export({ format: "pem", type: "pkcs8" })),
-  };
+  return { cert: pem("CERTIFICATE", certificate), key: pem("PRIVATE KEY", Buffer.concat([pkcs8Head, pair.seed])) };
+}
+
+function pem(label: string, bytes: Buffer): string {
+  const body = bytes.toString("base64").replace(/(.{64})/gu, "$1\n");
+  return `-----BEGIN ${label}-----\n${body.trimEnd()}\n-----END ${label}-----\n`;
 }
 
 function der(tag: number, ...parts: readonly Buffer[]): Buffer {

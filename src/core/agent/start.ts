@@ -35,9 +35,11 @@ export function planStart(boot: AgentBoot, interval: Micros, nowMs: number, rand
     return { dueMs, reconnect: null, heldUntilMs: untilAnswered };
   }
   if (isAtOnce) return { dueMs: nowMs, reconnect: null, heldUntilMs: nowMs + answerMs };
-  const dueMs = nowMs + random.below(intervalMs);
+  const usualMs = nowMs + random.below(intervalMs);
   const spread = { spreadMs: boot.spreadMs ?? tenthMs, spanMsMax: intervalMs };
   const { atMs, spanMs } = scheduleReconnect(null, spread, nowMs, random);
+  // Nobody asks before its moment in the span, or up to twice as many would connect at first as the bolt has planned.
+  const dueMs = usualMs < atMs ? usualMs + intervalMs : usualMs;
   // Half of the span: the next one is twice as long, and a connection that is lost later is the first.
-  return { dueMs, reconnect: { atMs, spanMs: spanMs / 2 }, heldUntilMs: Math.min(dueMs, atMs) + answerMs };
+  return { dueMs, reconnect: { atMs, spanMs: spanMs / 2 }, heldUntilMs: atMs + answerMs };
 }

@@ -67,3 +67,12 @@ test("EV-17 those that start together ask over the span that their bolt has name
   }
   expect(seconds.size).toBeGreaterThanOrEqual(20);
 });
+
+test("EV-2 EV-17 over a span as long as the interval, no more ask in its first half than in the second", () => {
+  const saved = savedAt(firstPlacement(east));
+  const moments = Array.from({ length: 400 }, (_, seed) =>
+    required(new AgentBench({ saved, seed, spreadMs: 300_000 }).agent.deadline(), "rests"),
+  );
+  const half = Math.max(...moments) / 2;
+  expect(moments.filter((at) => at < half).length).toBeLessThan(240);
+});

@@ -1,0 +1,10 @@
+/** A herd in a process of its own, with its own limit of open files. It ends with its parent. */
+import { Herd } from "./herd.ts";
+import type { HerdOptions, LastAnswer } from "./herd.ts";
+
+process.once("disconnect", () => process.exit(0));
+process.once("message", (options: HerdOptions) => {
+  const herd = new Herd(options);
+  process.once("message", (last: LastAnswer) => void herd.start(last).then((result) => process.send?.(result)));
+  process.send?.(herd.receipts());
+});

@@ -1,0 +1,159 @@
+/**
+ * Thousands of agents in one process, each with a key and the core and connection of `vigo`, but no disk or machine.
+ * So when they ask, what they show and what they do after a refusal is as on real machines.
+ */
+import { createEd25519 } from "../../src/adapters/crypto/ed25519.ts";
+import { envoyTlsOf } from "../../src/adapters/crypto/envoy-certificate.ts";
+import { monotonicUs, wallMs } from "../../src/adapters/os/clock.ts";
+import { createLoggers } from "../../src/adapters/os/log.ts";
+import type { HeldPolicy, SavedEnrollment } from "../../src/core/agent/machine.ts";
+import type { ApplyRequest } from "../../src/core/driver/agent-driver.ts";
+import type { KeyPair } from "../../src/core/driver/keys.ts";
+import { signerOf } from "../../src/core/driver/keys.ts";
+import { firstPlacement } from "../../src/core/fleet-model/placement.ts";
+import type { BoltEndpoint, SignedFallback, SignedReceipt } from "../../src/core/fleet-model/statement.ts";
+import type { RowId } from "../../src/core/kernel/id.ts";
+import { envoyIdOf } from "../../src/core/kernel/id.ts";
+import { ofMs } from "../../src/core/kernel/time.ts";
+import type { Hostname } from "../../src/core/pattern/hostname.ts";
+import type { Signer } from "../../src/core/wire/signatures.ts";
+import { signAssignment, signReceipt } from "../../src/core/wire/statements.ts";
+import { AgentProcess } from "../../src/programs/agent/agent-process.ts";
+import type { ApplyOutcome, BoltRequest, BoltResponse } from "../../src/programs/agent/agent-process.ts";
+import { jitterSeedOf } from "../../src/programs/agent/state-dir.ts";
+import { AgentConnections } from "../../transports/grpc/agent-connections.ts";
+
+export interface HerdOptions {
+  readonly genesis: RowId;
+  readonly endpoint: BoltEndpoint;
+  /** The number of its first agent. */
+  readonly from: number;
+  readonly count: number;
+  /** Agents that keep their stream; later ones hang up when they are done. */
+  readonly streamsMax: number;
+}
+
+/** What agents have on disk of their bolt's last answer. */
+export interface LastAnswer {
+  readonly nextMs: number;
+  readonly spreadMs: number;
+  readonly policy: HeldPolicy;
+  readonly fallback: SignedFallback | null;
+}
+
+export interface HerdResult {
+  /** Of each check-in, with the connection and its handshake where one was needed. */
+  readonly tookMs: number[];
+  /** Requests that were told to wait, or refused. */
+  refused: number;
+  lost: number;
+  /** Agents that were served and have reported a run. */
+  back: number;
+}
+
+interface Member {
+  readonly key: KeyPair;
+  readonly signer: Signer;
+  readonly saved: SavedEnrollment;
+  readonly localAddress: string;
+}
+
+/** As in `vigo`. */
+const connectMs = 5_000;
+const agentsPerAddress = 250;
+/** After the spread, the time for those who had to ask again. */
+const graceMs = 20_000;
+const signatures = createEd25519();
+const log = createLoggers({ level: "error", format: "pretty" }).of("agent");
+const ignore = (): void => undefined;
+
+export class Herd {
+  readonly #options: HerdOptions;
+  readonly #members: readonly Member[];
+  readonly #result: HerdResult = { tookMs: [], refused: 0, lost: 0, back: 0 };
+
+  constructor(options: HerdOptions) {
+    const { genesis, endpoint, from, count } = options;
+    const { bolt, addresses, tlsPin } = endpoint;
+    // Stands for a bolt that handed them over: its signature costs the server the same as its own.
+    const issuer = signerOf(signatures, keyOf(-1));
+    this.#options = options;
+    this.#members = Array.from({ length: count }, (_, at) => {
+      const key = keyOf(from + at);
+      const signer = signerOf(signatures, key);
+      const hostname = `web${from + at}.east.example.com` as Hostname;
+      const taken = { genesis, envoy: envoyIdOf(key.publicKey), hostname, placement: firstPlacement(bolt) };
+      const assignment = signAssignment({ ...taken, issuer: issuer.id, addresses, tlsPin }, issuer);
+      const saved = { assignment, receipt: signReceipt(taken, signer), fallback: null, isRemoved: false };
+      const localAddress = `127.0.1.${1 + (Math.floor((from + at) / agentsPerAddress) % 250)}`;
+      return { key, signer, saved, localAddress };
+    });
+  }
+
+  receipts(): readonly SignedReceipt[] {
+    return this.#members.map(({ saved }) => saved.receipt);
+  }
+
+  /** Starts all at once; resolves when all are back, or should have been. They go on afterwards. */
+  async start(last: LastAnswer): Promise<HerdResult> {
+    const endMs = performance.now() + last.spreadMs + graceMs;
+    for (const member of this.#members) this.#startOne(member, last);
+    while (this.#result.back < this.#members.length && performance.now() < endMs)
+      await new Promise((resolve) => setTimeout(resolve, 100));
+    return this.#result;
+  }
+
+  #startOne({ key, signer, saved, localAddress }: Member, { nextMs, spreadMs, policy, fallback }: LastAnswer): void {
+    const [result, { streamsMax }] = [this.#result, this.#options];
+    let lines: AgentConnections | null = null;
+    let hangsUp = false;
+    const send = async (request: BoltRequest): Promise<BoltResponse> => {
+      const beganMs = performance.now();
+      lines ??= new AgentConnections({
+        tls: envoyTlsOf(key),
+        from: { localAddress },
+        connectMs,
+        onPush: ignore,
+        onLost: () => agent.onLost(),
+      });
+      const response = await lines.send(request);
+      if (request.method === "CheckIn") result.tookMs.push(performance.now() - beganMs);
+      if (!response.ok) result.lost++;
+      return response;
+    };
+    const disk = { saved: { ...saved, fallback }, work: { policy, queue: [], last: null }, unfinished: 0 };
+    const times = { seed: jitterSeedOf(key), interval: ofMs(nextMs), spreadMs, isOnce: false };
+    const saves = { savePlace: ignore, saveWork: ignore, saveUnfinished: ignore, saveRefusedPolicy: ignore };
+    const agent: AgentProcess = new AgentProcess({
+      boot: { envoy: saved.receipt.message.envoy, isNew: false, enrollment: null, ...disk, ...times },
+      host: { now: monotonicUs, send, apply: quietRun, log, ...saves },
+      signer,
+      verifier: signatures,
+      onStep: (reply) => {
+        if (reply?.type === "wait" || reply?.type === "refused") result.refused++;
+        if (reply?.type === "noted") hangsUp = ++result.back > streamsMax;
+        if (!hangsUp || !agent.isSettled()) return;
+        lines?.close();
+        lines = null;
+      },
+      onApplied: ignore,
+      onFailed: (caught) => {
+        throw caught;
+      },
+    });
+    agent.start();
+  }
+}
+
+/** The key of the agent of this number. */
+export function keyOf(number: number): KeyPair {
+  const seed = new Uint8Array(32);
+  new DataView(seed.buffer).setInt32(0, number);
+  return signatures.generate(seed);
+}
+
+function quietRun({ catalog: { fingerprint }, version, trigger }: ApplyRequest): Promise<ApplyOutcome> {
+  const result = { counts: { ok: 1, changed: 0, failed: 0, skipped: 0 }, outcomes: [], error: null };
+  const applied = { trigger, fingerprint, policyVersion: version, startedMs: wallMs(), tookMs: 0, ...result };
+  return Promise.resolve({ applied, endsAgent: false });
+}
