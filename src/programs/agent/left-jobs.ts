@@ -52,7 +52,7 @@ export function sweepJobs(catalog: readonly Resource[], options: JobOptions): re
     const managed = new Set(catalog.map(pathOf));
     for (const job of left.filter((one) => !managed.has(cronPath(one)))) {
       const waitedMs = waitedUntil(now, job);
-      const outcome = waitedMs < graceMs ? null : remove(job, options);
+      const outcome = waitedMs < graceMs ? foretell(job, graceMs - waitedMs, options) : remove(job, options);
       if (outcome !== null) outcomes.push(outcome);
       if (waitedMs < graceMs || outcome?.result === "failed") jobs.push({ name: job.name, waitedMs, ...now });
     }
@@ -64,6 +64,14 @@ export function sweepJobs(catalog: readonly Resource[], options: JobOptions): re
 function waitedUntil(now: Uptime, { waitedMs, boot, ms = 0 }: Job): number {
   if (waitedMs === undefined) return 0;
   return waitedMs + (boot === now.boot ? Math.max(0, now.ms - ms) : now.ms);
+}
+
+/** A dry run names a job that is going to be removed, though not by the next run. */
+function foretell(job: Job, leftMs: number, options: JobOptions): ResourceOutcome | null {
+  const removal = options.dryRun ? remove(job, options) : null;
+  if (removal?.result !== "changed") return null;
+  const detail = `not in this policy: it stays for now, and would be removed after ${Math.ceil(leftMs / 60_000)} min`;
+  return { id: removal.id, result: "skipped", detail };
 }
 
 /** Null when it is gone already, or somebody has put a file of their own in its place. */

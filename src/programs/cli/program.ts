@@ -18,7 +18,7 @@ import { Refused } from "../../adapters/os/refused.ts";
 import { helpOf } from "./actions.ts";
 import { addBoltCommands } from "./bolt-commands.ts";
 import { addCompletion } from "./completion.ts";
-import { addConfigCommands } from "./policy-commands.ts";
+import { addConfigCommands } from "./config-commands.ts";
 import { addDoctor } from "./doctor.ts";
 import { addEnvoyCommands } from "./envoy-commands.ts";
 import { addEvidence } from "./evidence.ts";

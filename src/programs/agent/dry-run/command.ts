@@ -57,7 +57,7 @@ async function show(
   { version, catalog }: Pick<DryRunCatalog, "version" | "catalog">,
   write: DryRunOptions["write"],
 ): Promise<ExitCode> {
-  if (catalog === null) write(`No line of it matches ${machine.hostname}: nothing would change.\n`);
+  if (catalog === null) write(`No line of it matches ${machine.hostname}.\n`);
   // A guard leads a process group of its own, which the signal does not reach.
   const cancel = new AbortController();
   for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, () => cancel.abort());

@@ -2,10 +2,13 @@
  * Why a run may find a resource otherwise than a dry run does (DY-2, DY-3). What happens to files is planned exactly;
  * commands, packages and services do things that only a run shows. Each doubt is the end of a sentence for operators.
  */
+import { readdirSync } from "node:fs";
 import { basename } from "node:path";
 import type { CommandResource, Resource } from "../../../core/policy/resource.ts";
 import { resourceId } from "../../../core/policy/resource.ts";
+import type { CheckResult } from "../resources/context.ts";
 import { foldersAbove } from "../../../core/policy/subject.ts";
+import { unlessRefused } from "./planned-tree.ts";
 import type { PlannedTree } from "./planned-tree.ts";
 import { isConstant, pathsIn, readsOnlyNamed, wordsIn } from "./shell-text.ts";
 
@@ -24,13 +27,17 @@ const settings: ReadonlyMap<string, readonly string[]> = new Map([
   ["GROUP", ["/etc/group", "/etc/nsswitch.conf"]],
 ]);
 
+const accountFiles = ["passwd", "shadow", "group", "gshadow", "subuid", "subgid"].map((name) => `/etc/${name}`);
+
+type Effects = Pick<CheckResult & { type: "differs" }, "leaves" | "packages">;
+
 export class Doubts {
   readonly #tree: PlannedTree;
   /** The last resource of each sort that would or might change. `unseen`: of those whose effects are not planned. */
   readonly #last: { [Sort in "any" | "unseen" | "command" | "install" | "removal" | "service"]?: string } = {};
   /** Commands and packages that would or might change the machine. */
   readonly #unseen = new Set<string>();
-  /** Paths and words in those commands, each with the last command that has it. */
+  /** Paths and words in those commands, and the files of accounts, each with the last resource that touches it. */
   readonly #named = new Map<string, string>();
 
   constructor(tree: PlannedTree) {
@@ -38,16 +45,22 @@ export class Doubts {
   }
 
   /** Takes note of a resource that would or might change. */
-  add(resource: Resource, removesPackages: boolean): void {
+  add(resource: Resource, { leaves = [], packages }: Effects = {}): void {
     const id = resourceId(resource);
     this.#last.any = id;
     if ("path" in resource || resource.kind === "cron") return;
     this.#last.unseen = id;
     if (resource.kind === "service") this.#last.service = id;
+    if (resource.kind === "user" || resource.kind === "group") {
+      const folders = leaves.filter(({ kind }) => kind === "directory").map(({ path }) => path);
+      // Useradd fills a new home.
+      const copies = skeletonNames().flatMap((name) => folders.map((folder) => `${folder}/${name}`));
+      for (const path of [...accountFiles, ...copies]) this.#named.set(path, id);
+    }
     if (resource.kind === "package") {
       this.#unseen.add(id);
       if (resource.ensure === "present") this.#last.install = id;
-      if (resource.ensure === "absent" || removesPackages) this.#last.removal = id;
+      if (resource.ensure === "absent" || (packages?.others.length ?? 0) > 0) this.#last.removal = id;
     }
     if (resource.kind !== "command") return;
     this.#unseen.add(id);
@@ -70,7 +83,7 @@ export class Doubts {
     const { any, command, install, removal } = this.#last;
     if (code === "GUARD_FAILED") return mayDo(any, "change what its guard says");
     const byPackage = wanting.test(code) ? (install ?? removal) : removal;
-    const other = this.#related(resource, null) ?? byPackage ?? command;
+    const other = this.#related(resource, "path" in resource ? resource.path : null) ?? byPackage ?? command;
     return this.#ofSettings(code.split("_")[0] ?? "") ?? mayDo(other, "change what it finds");
   }
 
@@ -78,16 +91,20 @@ export class Doubts {
   ofCheck(resource: Resource, differs: boolean): string | null {
     if (resource.kind === "command") return this.#ofCommand(resource);
     if ("path" in resource) {
-      // Whatever comes first, the machine ends up with this entry, which it has not now.
-      if (differs && resource.kind !== "line") return null;
-      return this.#ofPath(resource, resource.path);
+      const { kind, path, ensure } = resource;
+      if (!differs || kind === "line") return this.#ofPath(resource, path);
+      // Nothing but the policy has the content of a file.
+      if (kind === "file" && ensure === "present") return null;
+      return mayDo(this.#related(resource, path), `change ${path}`);
     }
     if (resource.kind === "cron") return null;
-    const other = this.#named.get(resource.name) ?? (differs ? undefined : this.#related(resource, null));
-    if (resource.kind !== "package") return mayDo(other, "change it");
+    const byName = this.#named.get(resource.name);
+    if (resource.kind !== "package") {
+      const namesake = this.#unseen.has(`package ${resource.name}`) ? `package ${resource.name}` : undefined;
+      return mayDo(byName ?? namesake ?? this.#related(resource, null), "change it");
+    }
     // What earlier packages do to this one, apt has said.
-    const byCommand = mayDo(this.#named.get(resource.name), "change it");
-    return byCommand ?? (differs && resource.ensure === "present" ? this.#ofSettings("PACKAGE") : null);
+    return mayDo(byName, "change it") ?? (differs && resource.ensure === "present" ? this.#ofSettings("PACKAGE") : null);
   }
 
   #ofPath(resource: Resource, path: string): string | null {
@@ -123,6 +140,10 @@ export class Doubts {
     const name = names.find((one) => this.#named.has(one));
     return name === undefined ? dependsOn.find((id) => this.#unseen.has(id)) : this.#named.get(name);
   }
+}
+
+function skeletonNames(): readonly string[] {
+  return unlessRefused(() => readdirSync("/etc/skel")) ?? [];
 }
 
 /** The doubt that an earlier resource raises; none without one. */

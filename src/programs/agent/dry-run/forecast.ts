@@ -81,8 +81,8 @@ export class Forecast {
     const detail = preview === "" ? summary : `${summary}\n${isWithheld ? withheld : preview}`;
     check.pretend?.();
     for (const change of leaves) this.#tree.plan(change, doubt);
+    this.#doubts.add(resource, check);
     if (doubt !== null) return this.#unknown(id, resource, doubt, detail);
-    this.#doubts.add(resource, packages !== undefined && packages.others.length > 0);
     this.#refreshes.add(resource.notify);
     return { result: "changed", detail };
   }
@@ -106,7 +106,7 @@ export class Forecast {
   }
 
   #unknown(id: string, resource: Resource, doubt: string, seen: string | null): Foreseen {
-    this.#doubts.add(resource, false);
+    this.#doubts.add(resource);
     for (const other of resource.notify) this.#perhapsNotified.set(other, id);
     const why = escapeUnsafe(doubt);
     return { result: "unknown", detail: seen === null ? why : `${why}\nas far as can be seen: ${seen}` };

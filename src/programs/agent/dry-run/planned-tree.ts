@@ -190,7 +190,8 @@ export class PlannedTree implements Tree {
   }
 }
 
-function unlessRefused<T>(look: () => T): T | null {
+/** Null where the machine does not let it be seen. */
+export function unlessRefused<T>(look: () => T): T | null {
   try {
     return look();
   } catch (caught) {

@@ -2,6 +2,7 @@
 import type { DryRunOutcome, DryRunReport } from "../../../core/fleet-model/dry-run.ts";
 import { dryRunLimits } from "../../../core/fleet-model/dry-run.ts";
 import { runLimits } from "../../../core/fleet-model/run.ts";
+import { encodeCatalog } from "../../../core/policy/codec.ts";
 import { catalogFingerprint } from "../../../core/policy/live.ts";
 import { cutBytes, fairShare } from "../apply-report.ts";
 import { runCatalog } from "../catalog-run.ts";
@@ -17,15 +18,15 @@ export interface LookOptions {
   readonly onOutcome?: (outcome: DryRunOutcome) => void;
 }
 
-/** Catalog null: no line of the policy is for this machine. */
+/** Catalog null: no line of the policy is for this machine, which still loses its cron jobs by that. */
 export async function lookAt(
   machine: Machine,
-  bytes: Uint8Array | null,
+  catalog: Uint8Array | null,
   { isRemote, cancel, onOutcome }: LookOptions,
 ): Promise<DryRunReport> {
   const counts = { ok: 0, changed: 0, unknown: 0, failed: 0, skipped: 0 };
   const outcomes: DryRunOutcome[] = [];
-  if (bytes === null) return { counts, outcomes, error: null };
+  const bytes = catalog ?? encodeCatalog([]);
   let cutAt: string | undefined;
   const { error } = await runCatalog(machine, {
     ...{ catalog: { bytes, fingerprint: catalogFingerprint(bytes) }, version: 0, trigger: "operator" },

@@ -1,5 +1,5 @@
 /** A dry run against the run that follows it: each verdict is true, or says that it is not known. */
-import { writeFileSync } from "node:fs";
+import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import type { Resource } from "../../../../src/core/policy/resource.ts";
@@ -37,6 +37,7 @@ test.each<Case>([
 
 test.each<Case>([
   ["a folder by a command", [first("mkdir -p a/b"), a("file", { path: "/a/b/c" })], "changed, unknown"],
+  ["a folder made twice", [first("mkdir folder"), a("directory")], "changed, unknown"],
   ["a command too late", [a("file", { path: "/a/c" }), first("mkdir a")], "failed NO_FOLDER, changed"],
   ["a file to take away", [first("touch file"), a("file", { ensure: "absent" })], "changed, unknown"],
   ["a file spoiled", [first("echo >> old"), a("file", { path: "/old", content: "old\n" })], "changed, unknown"],
@@ -75,4 +76,21 @@ test.skipIf(!hasApt)("DY-4 packages are seen together, and what they bring is no
   );
   expect(told.map((one) => one.split(":")[0])).toEqual(["changed", "ok", "unknown", "unknown", "unknown"]);
   expect(machine.installed()).toBe("");
+});
+
+test.skipIf(process.geteuid?.() !== 0 || !existsSync("/etc/skel/.profile"))(
+  "DY-2 a new user owns what follows, and its home is not taken for empty",
+  async () => {
+    const [name, home] = ["vigo-foreseen", join(tempFolder(), "home")];
+    const inside = [a("file", { path: `${home}/notes`, owner: name }), a("line", { path: `${home}/.profile` })];
+    const foreseen = await resultsIn(null, [a("user", { name, home }), ...inside], { dryRun: true });
+    expect(foreseen).toEqual(["changed", "changed", "unknown"]);
+  },
+);
+
+test("DY-12 a job that the policy drops is named with the time that it has left", async () => {
+  const [root, stateFolder] = [tempFolder(), tempFolder()];
+  await applyIn(root, [a("cron")], { stateFolder });
+  const { outcomes } = await applyIn(root, [], { stateFolder, dryRun: true });
+  expect(outcomes).toEqual([{ id: "cron job", result: "skipped", detail: expect.stringContaining("60 min") as string }]);
 });

@@ -35,7 +35,7 @@ test.skipIf(!hasApt)("RS-34 lists that explain why apt cannot do it are fetched 
   const machine = new AptMachine({ "lib 2.0": "", "lib-dev 1.0": "Depends: lib (= 1.0)" });
   machine.offer("lib-dev 2.0", "Depends: lib (= 2.0)");
   const [foreseen] = await machine.apply([wanted("lib-dev")], true);
-  expect(foreseen).toMatch(/^failed: PACKAGE_FAILED: apt-get cannot do it: /);
+  expect(foreseen).toMatch(/^unknown: a run fetches the lists of packages anew; .*apt-get cannot do it: /);
   expect(await machine.apply([wanted("lib-dev")])).toEqual([installed]);
   expect(machine.installed()).toBe("lib 2.0, lib-dev 2.0");
 });
