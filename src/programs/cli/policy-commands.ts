@@ -268,4 +268,3 @@ async function showChanges(session: Session, text: string): Promise<void> {
   ];
   session.showFacts(facts, { version, before, changes, more }, String(version.version));
 }
-

@@ -19,12 +19,15 @@ import type { Policy } from "../../policy/policy.ts";
 import type { DryRunPage, DryRunTarget, Published } from "../../protocol/policy.ts";
 import { nameOf } from "../../roster/names.ts";
 import type { CallId, CallOutcome, World } from "../context.ts";
+import { noAnswerText } from "../context.ts";
 import { acceptedOf } from "./history.ts";
 import * as refusals from "./refusals.ts";
 import type { DryRunJob, DryRunOrder, DryRuns, PolicyContext } from "./state.ts";
 
 /** For a page or a push to be acknowledged. Each who waits for the report allows this much more than the next. */
 const stepMs = 5_000;
+/** Reading a large policy can keep a bolt busy until its peers drop their streams; those are soon back. */
+const retry = { times: 2, pause: ofMs(2_000), within: ofMs(15_000) } as const;
 const numbersMax = 2 ** 30;
 
 /** Has the machine look at its catalog of the policy; the operator gets `answer` with what it found. */
@@ -39,7 +42,8 @@ export function orderDryRun(
   const catalog = unpublished.catalogFor(on.hostname)?.bytes ?? new Uint8Array(0);
   // Drawn, so that a late report for a job of another bolt, or of an earlier process, is not taken for this one's.
   const job = 1 + ctx.random.below(numbersMax);
-  const order = { job, on, answer, catalog, level: unpublished.levelFor(on.hostname), sent: 0 };
+  const tries = { begunAt: ctx.world.now, retryAt: null, retries: 0 };
+  const order = { job, on, answer, catalog, level: unpublished.levelFor(on.hostname), sent: 0, ...tries };
   runs.orders.set(call, order);
   if (on.bolt === ctx.world.self) takePage(runs, call, on.bolt, nextPage(order, catalog.length), ctx);
   else sendPage(call, order, ctx);
@@ -61,11 +65,15 @@ function sendPage(call: CallId, order: DryRunOrder, ctx: PolicyContext): void {
 export function onPageReply(runs: DryRuns, call: CallId, outcome: CallOutcome, ctx: PolicyContext): void {
   const order = runs.orders.get(call);
   if (order === undefined) return;
+  const { now } = ctx.world;
+  const mayRetry = order.retries < retry.times && now < after(order.begunAt, retry.within);
+  if (!outcome.ok && mayRetry) return void (order.retryAt = after(now, retry.pause));
   const reply = outcome.ok ? outcome.reply : null;
   if (reply?.type === "accepted" && order.sent < order.catalog.length) return sendPage(call, order, ctx);
   if (reply?.type === "dry-run") return answer(runs, call, done(reply.report), ctx);
   const owner = nameOf(ctx.world, order.on.bolt);
-  const refusal = reply?.type === "refused" ? reply.refusal : refusals.ownerSilent(owner, order.on.hostname);
+  const refusal =
+    reply?.type === "refused" ? reply.refusal : refusals.ownerSilent(owner, noAnswerText(outcome), order.on.hostname);
   answer(runs, call, refused(refusal.code === "REQUEST_INVALID" ? refusals.ownerTooOld(owner) : refusal), ctx);
 }
 
@@ -130,14 +138,25 @@ export function onJobQuestion(
   ctx.respond(call, { type: "noted", last: 0 });
 }
 
-export function jobsDeadline({ jobs }: DryRuns): Deadline | undefined {
-  if (jobs.size === 0) return undefined;
+export function jobsDeadline({ jobs, orders }: DryRuns): Deadline | undefined {
+  if (jobs.size === 0 && orders.size === 0) return undefined;
   let soonest: Deadline | undefined;
   for (const { until } of jobs.values()) soonest = sooner(soonest, { at: until, why: "end a dry run" });
+  for (const { retryAt } of orders.values()) {
+    if (retryAt !== null) soonest = sooner(soonest, { at: retryAt, why: "send a dry run anew" });
+  }
   return soonest;
 }
 
-export function endLateJobs(runs: DryRuns, ctx: PolicyContext): void {
+export function onJobsDue(runs: DryRuns, ctx: PolicyContext): void {
+  for (const [call, order] of runs.orders) {
+    if (order.retryAt === null || order.retryAt > ctx.world.now) continue;
+    order.retryAt = null;
+    order.retries++;
+    order.job++;
+    order.sent = 0;
+    sendPage(call, order, ctx);
+  }
   for (const [number, job] of runs.jobs) {
     if (job.until <= ctx.world.now) end(runs, number, job, refused(refusals.agentSilent(job.hostname)), ctx);
   }

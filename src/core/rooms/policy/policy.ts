@@ -294,7 +294,7 @@ export class PolicyPublishing implements Room<PolicyContinuation, PolicyState> {
   }
 
   onDue(ctx: PolicyContext): void {
-    jobs.endLateJobs(this.#room.dryRuns, ctx);
+    jobs.onJobsDue(this.#room.dryRuns, ctx);
     if (this.#room.files.retryAt !== null) beginRound(this.#room.files);
     this.#room.retryAt = null;
     this.#update(ctx);

@@ -148,10 +148,10 @@ export function notAccepted(bolt: string): Refusal {
   };
 }
 
-export function ownerSilent(bolt: string, hostname: string): Refusal {
+export function ownerSilent(bolt: string, why: string, hostname: string): Refusal {
   return {
     code: "OWNER_UNAVAILABLE",
-    message: `${bolt} does not answer, and only it reaches this machine.`,
+    message: `${bolt} gives no answer (${why}), and only it reaches this machine.`,
     value: hostname,
     next: "vigocli spanner status",
   };

@@ -121,7 +121,7 @@ export type FileContinuation = { readonly type: "file" } & (
 
 /** A dry run on a machine that an operator of this bolt waits for. */
 export interface DryRunOrder {
-  readonly job: number;
+  job: number;
   readonly on: DryRunTarget;
   /** All of the answer but what the machine finds. */
   readonly answer: Published;
@@ -129,6 +129,10 @@ export interface DryRunOrder {
   readonly catalog: Uint8Array;
   readonly level: number;
   sent: number;
+  readonly begunAt: Micros;
+  /** When it is sent anew after a broken stream, and how often it was. */
+  retryAt: Micros | null;
+  retries: number;
 }
 
 /** A dry run on a machine of this bolt. */

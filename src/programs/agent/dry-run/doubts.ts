@@ -104,7 +104,9 @@ export class Doubts {
       return mayDo(byName ?? namesake ?? this.#related(resource, null), "change it");
     }
     // What earlier packages do to this one, apt has said.
-    return mayDo(byName, "change it") ?? (differs && resource.ensure === "present" ? this.#ofSettings("PACKAGE") : null);
+    return (
+      mayDo(byName, "change it") ?? (differs && resource.ensure === "present" ? this.#ofSettings("PACKAGE") : null)
+    );
   }
 
   #ofPath(resource: Resource, path: string): string | null {

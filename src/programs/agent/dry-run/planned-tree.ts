@@ -30,6 +30,8 @@ export class PlannedTree implements Tree {
   readonly #entries = new Map<string, Planned>();
   /** All folders with a planned entry somewhere below. */
   readonly #above = new Set<string>();
+  /** What the disk has, asked once for each path. */
+  readonly #statuses = new Map<string, Stats | null>();
   /** How often a planned entry was met; it tells whether a walk has left the disk. */
   #met = 0;
   #doubt: string | null = null;
@@ -152,7 +154,11 @@ export class PlannedTree implements Tree {
 
   #statusAt(place: string): Stats | null {
     const planned = this.#plannedAt(place);
-    return planned === undefined ? (lstatSync(this.#real(place), { throwIfNoEntry: false }) ?? null) : planned.status;
+    if (planned !== undefined) return planned.status;
+    if (!this.#statuses.has(place)) {
+      this.#statuses.set(place, lstatSync(this.#real(place), { throwIfNoEntry: false }) ?? null);
+    }
+    return this.#statuses.get(place) ?? null;
   }
 
   /** Undefined: the disk decides. */

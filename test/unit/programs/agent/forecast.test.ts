@@ -92,5 +92,7 @@ test("DY-12 a job that the policy drops is named with the time that it has left"
   const [root, stateFolder] = [tempFolder(), tempFolder()];
   await applyIn(root, [a("cron")], { stateFolder });
   const { outcomes } = await applyIn(root, [], { stateFolder, dryRun: true });
-  expect(outcomes).toEqual([{ id: "cron job", result: "skipped", detail: expect.stringContaining("60 min") as string }]);
+  expect(outcomes).toEqual([
+    { id: "cron job", result: "skipped", detail: expect.stringContaining("60 min") as string },
+  ]);
 });

@@ -82,6 +82,16 @@ test.each(["east", "west"])("DY-8 asked at %s, a catalog of several pages reache
   for (const bolt of bench.bolts.values()) expect(bolt.disk.saved().policies).toEqual([]);
 });
 
+test("DY-8 a stream between the bolts that is soon back costs no dry run", () => {
+  const { bench, east, west, order, ask } = spanner();
+  bench.cut(east, west);
+  const box = order(east);
+  bench.cuts.clear();
+  bench.run(2_000);
+  ask({ type: "result", job: west.pushes[0]?.dryRun ?? 0, report });
+  expect(box.answer).toMatchObject({ on: report });
+});
+
 test("DY-9 a machine that is off or too old, or whose bolt is cut off, is refused", () => {
   const { bench, east, west, order } = spanner();
   const box = order(east);
@@ -91,7 +101,9 @@ test("DY-9 a machine that is off or too old, or whose bolt is cut off, is refuse
   checkIn(west, "web", { software: { version: null, level: 2 } });
   expect(order(east).answer).toMatchObject(refusal("AGENT_TOO_OLD"));
   bench.cut(east, west);
-  expect(order(east).answer).toMatchObject(refusal("OWNER_UNAVAILABLE"));
+  const cutOff = order(east);
+  bench.run(4_000);
+  expect(cutOff.answer).toMatchObject(refusal("OWNER_UNAVAILABLE"));
   expect(west.pushes).toEqual([]);
 });
 
