@@ -33,7 +33,7 @@ export async function checkService(
   // A restart would cut its work off, and what depends on it needs the result.
   if (unit.isAtWork && (resource.running ?? isRefreshed)) throw new StillRunning(atWork);
   // It may be one that ends again and again, seen while it runs.
-  if (resource.running === true && unit.restarts > 0 && unit.ageMs < steadyMs.unseen)
+  if (resource.running === true && !unit.awaitsRestart && unit.restarts > 0 && unit.ageMs < steadyMs.unseen)
     unit = await watch(resource, unit, ctx);
   const enablementChanges = await enablementVerbs(resource, unit, ctx);
   const runningChanges = runningVerbs(resource, unit, isRefreshed);
@@ -96,13 +96,17 @@ async function runVerbs(
 
 /** The unit once it has run for long enough, or has ended. `before`: what is known of it already. */
 async function watch(resource: ServiceResource, before: Unit | null, ctx: ResourceContext): Promise<Unit> {
+  let restarts = before?.restarts;
   let waitedMs = before?.ageMs ?? 0;
   for (;;) {
     await setTimeout(pollMs);
     waitedMs += pollMs;
     const unit = await loadUnit(resource, ctx);
     const enoughMs = unit.isStartedUnseen ? steadyMs.unseen : steadyMs.told;
-    if (!unit.isActive || unit.hasFailed || waitedMs >= enoughMs) return unit;
+    if (!unit.isActive || unit.awaitsRestart) return unit;
+    // Systemd is quicker to start it again than this is to look.
+    if (unit.restarts > (restarts ??= unit.restarts)) return { ...unit, hasFailed: true };
+    if (waitedMs >= enoughMs) return unit;
   }
 }
 

@@ -32,6 +32,8 @@ export interface Unit {
   /** Its work comes to an end, and did so without an error since the machine started. */
   readonly isDone: boolean;
   readonly isOneShot: boolean;
+  /** Its program has ended, and systemd is about to start it again. */
+  readonly awaitsRestart: boolean;
   /** A one-shot unit in the middle of its work. */
   readonly isAtWork: boolean;
   /** Whether systemd takes it for started before its program has done anything. */
@@ -91,13 +93,14 @@ function unitOf(value: Value, name: string): Unit {
   const isWell = value("Result") === "success";
   const isOneShot = type === "oneshot" && value("RemainAfterExit") === "no";
   const hasEnded = value("ExecMainCode") === "1" || existsSync(join(doneFolder, id));
+  const awaitsRestart = value("SubState") === "auto-restart";
   const startedMs = Number(value("ActiveEnterTimestampMonotonic")) / 1_000;
   return {
-    ...{ id, isOwn, isOneShot },
+    ...{ id, isOwn, isOneShot, awaitsRestart },
     isActive: isOwn || ["active", "reloading", "activating", "refreshing"].includes(state),
-    hasFailed: !isOwn && (state === "failed" || (value("SubState") === "auto-restart" && !isWell)),
+    hasFailed: !isOwn && (state === "failed" || (awaitsRestart && !isWell)),
     isDone: isOneShot && state === "inactive" && isWell && hasEnded,
-    isAtWork: !isOwn && type === "oneshot" && state === "activating" && value("SubState") !== "auto-restart",
+    isAtWork: !isOwn && type === "oneshot" && state === "activating" && !awaitsRestart,
     isStartedUnseen: ["simple", "exec", "idle"].includes(type),
     restarts: Number(value("NRestarts")),
     restartsFailed: !["always", "on-success"].includes(value("Restart")),

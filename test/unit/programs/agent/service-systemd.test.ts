@@ -227,3 +227,13 @@ test.skipIf(!canRunSystemd)("RS-54 a long job goes on, once, and what depends on
   expect(machine.apply(kept)).toEqual(["ok", expect.stringMatching(/^changed/u)]);
   expect(machine.ask("cat", "/run/ran")).toBe("ran");
 });
+
+test.skipIf(!canRunSystemd)(
+  "RS-37 a service that keeps ending has failed, however soon systemd starts it again",
+  async () => {
+    const machine = await SystemdMachine.start();
+    const content = unit("/bin/sh -c 'sleep 3; exit 1'", "Restart=always\nRestartSec=0\n");
+    const kept = [a("file", { path: unitPath("weak"), content }), a("service", { name: "weak", running: true })];
+    for (const run of [1, 2]) expect(machine.apply(kept)[1], `run ${run}`).toMatch(/^failed: SERVICE_FAILED/u);
+  },
+);
