@@ -228,6 +228,10 @@ const accountNumber = z.number().int().min(0).max(resourceLimits.accountNumber).
 const system = z.boolean().default(false).describe("Created for a program, with a number below those of people.");
 const inPasswd = (field: z.ZodString): z.ZodOptional<z.ZodString> =>
   field.refine((value) => !/[:\p{Cc}]/u.test(value), "This holds no colon and no control character.").optional();
+/** Other kinds have the keys `user` and `group` too; zod would take a form with unknown keys for the one meant. */
+function rejectStrangeKeys({ issues }: z.core.ParsePayload): void {
+  for (const issue of issues) if (issue.code === "unrecognized_keys") Object.assign(issue, { continue: false });
+}
 const keepsRoot = { error: "Root is never removed.", path: ["ensure"] };
 const user = z
   .strictObject({
@@ -253,6 +257,7 @@ const user = z
     error: "This removes all keys but those of `authorized_keys`; give them, or write `authorized_keys: []`.",
     path: ["exclusive_keys"],
   })
+  .check(rejectStrangeKeys)
   .describe("A user, with its home and its keys for ssh.");
 const group = z
   .strictObject({
@@ -263,6 +268,7 @@ const group = z
     ...relations,
   })
   .refine((value) => value.ensure === "present" || value.group !== "root", keepsRoot)
+  .check(rejectStrangeKeys)
   .describe("A group; each user says which ones it is in.");
 
 export const resourceForms = [

@@ -2,8 +2,8 @@
  * Liquid as templates of a policy have it (RS-40): only tags and filters that compute a text from the variables, so no
  * file, clock or chance has a say, and all of them within bounds.
  */
-import { CaseTag, evalToken, Expression, Filter, IfTag, Liquid, Output, Token, toValueSync } from "liquidjs";
-import { TypeGuards, UnlessTag, Value } from "liquidjs";
+import { CaseTag, evalToken, Expression, Filter, ForTag, IfTag, Liquid, Output, Token, toValueSync } from "liquidjs";
+import { ParseError, TypeGuards, UnlessTag, Value } from "liquidjs";
 import type { Context, Emitter, RangeToken, Template } from "liquidjs";
 import { resourceLimits } from "../../core/policy/resource.ts";
 import { compare, isTrue, operators, printable } from "./template-values.ts";
@@ -78,6 +78,7 @@ export function parseParts(text: string): Template[] {
 }
 
 function adapt(part: Template): void {
+  requireWhole(part);
   if (part instanceof Output) endWith(part.value, printable);
   if (part instanceof IfTag || part instanceof UnlessTag) for (const { value } of part.branches) endWith(value, isTrue);
   if (part instanceof CaseTag) endWith(part.value, comparable);
@@ -97,6 +98,24 @@ function adapt(part: Template): void {
     if (part.children === undefined) ctx.memoryLimit.use(emitter.buffer.length - before);
   };
   if (part.children !== undefined) toValueSync(part.children(false, true)).forEach(adapt);
+}
+
+/** The library would pass over the rest of `a b`, `a ==` and `for x in a | sort` without a word. */
+function requireWhole(part: Template): void {
+  const refuse = (message: string): never => {
+    throw new ParseError(new Error(message), part.token);
+  };
+  for (const value of part.arguments?.() ?? []) {
+    if (!(value instanceof Value)) continue;
+    const signs = value.initial.postfix.filter(TypeGuards.isOperatorToken);
+    const needed = 1 + signs.filter(({ operator }) => operator !== "not").length;
+    if (value.initial.postfix.length - signs.length !== needed) refuse("a value or an operator is missing here");
+  }
+  if (!(part instanceof ForTag)) return;
+  const isKnown = Object.keys(part.hash.hash).every((word) => ["limit", "offset", "reversed"].includes(word));
+  if (!isKnown || part.token.tokenizer.remaining().trim() !== "") {
+    refuse("a loop takes only limit, offset and reversed; for a filter, assign the list first");
+  }
 }
 
 /** Has the value pass through one more filter. */

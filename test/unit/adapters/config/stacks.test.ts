@@ -333,3 +333,13 @@ test("CO-20 the place of a line reaches the machine, and two sections can have l
   expect(first).not.toHaveProperty("multiple");
   expect(second).toMatchObject({ after: "[b]", multiple: true, check: "true %s" });
 });
+
+test.each([
+  ["{fiel: /x, group: a, content: x}", "Did you mean file?"],
+  ["{cron: x, user: bob, run: 1}", "run: This must be a text"],
+  ["{user: bob, group: a, shel: /bin/sh}", "Did you mean shell?"],
+  ["{user: root, ensure: absent}", "Root is never removed"],
+  ["{user: bob, authorized_keys: [ssh-rsa AAAA]}", "whole line of its .pub file"],
+])("RS-43 a slip in %s is told as one of its own kind", (resource, told) => {
+  expect(problemsOf({ envoys: "[]", one: `resources: [${resource}]` })).toEqual([expect.stringContaining(told)]);
+});

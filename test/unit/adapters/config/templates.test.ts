@@ -70,6 +70,7 @@ test.each([
     "{% assign n = port | plus: 1 %}{% for i in (port..n) %}{{ i }}{% endfor %} {{ tls | default: true }}",
     "8081 false",
   ],
+  ["{% if tls %}{% assign port = 443 %}{% endif %}{{ port }}{% for p in pool limit: 1 %}{{ p }}{% endfor %}", "80b"],
   ["{% raw %}{{ .Go }}{% x %}{% endraw %}{% # note %}{% capture c %}x{% endcapture %}{{ c }}", "{{ .Go }}{% x %}x"],
 ])("RS-39 %j makes %j", async (text, content) => {
   expect(await contentBy(stacks(fileOf(text)))).toBe(content);
@@ -81,6 +82,9 @@ test.each([
   ["{{ pool.constructor }}", "pool.constructor has no value"],
   ["{{ pool }}", "cannot be printed"],
   ["{% if port = 1 %}{% endif %}", "cannot be rendered"],
+  ["{% if port tls %}{% endif %}", "operator is missing"],
+  ["{% if port == %}{% endif %}", "operator is missing"],
+  ["{% for p in pool | sort %}{% endfor %}", "assign the list first"],
   ["{% if port %}", "not closed"],
   ["{{ port | divided_by: 0 }}", "no number"],
   ["{% for i in (1..99999999999) %}{% endfor %}", "items and characters"],
