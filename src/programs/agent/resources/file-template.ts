@@ -13,7 +13,7 @@ export async function rendered({ template = [], values = [], ...file }: FileReso
   } catch (caught) {
     if (!(caught instanceof TemplateFault)) throw caught;
     const { line, column } = caught.place;
-    const message = `The file stays as it is, because its template fails at line ${line}, column ${column}: ${caught.message}.`;
+    const message = `The file stays, as its template fails at line ${line}, column ${column}: ${caught.message}.`;
     const next = "correct the template, then vigocli config publish";
     throw new Refused({ code: "TEMPLATE_FAILED", message, value: file.path, next });
   }

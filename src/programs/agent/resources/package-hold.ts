@@ -3,7 +3,7 @@ import type { PackageResource } from "../../../core/policy/resource.ts";
 import type { CheckResult, ResourceContext } from "./context.ts";
 import { requireSuccess, StillRunning } from "./program-result.ts";
 
-/** The check of a package together with its hold, which is lifted for the time of a change that the resource asks for. */
+/** The check of a package with its hold, which is lifted for the time of a change that the resource asks for. */
 export function withHold(
   check: CheckResult,
   { name, hold }: PackageResource,
