@@ -3,12 +3,12 @@
  * node .ci/ready.mjs && npx tsx test/bench/policy-size.bench.ts
  */
 import { spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { usageOf } from "../../sim/real/loaded-server.ts";
 import { required } from "../../src/core/kernel/assert.ts";
-import { expectAnswer, foundTrial, freePort, prepareTrial } from "../../src/programs/trial/trial.ts";
+import { eventually, expectAnswer, foundTrial, freePort, prepareTrial } from "../../src/programs/trial/trial.ts";
 import type { TrialServer } from "../../src/programs/trial/trial.ts";
 
 const programOf = (name: string): string => join(import.meta.dirname, "../../.build/run/src/programs", name, "main.js");
@@ -58,8 +58,8 @@ function measure(what: string, program: string, ...args: string[]): void {
 async function measureServer(what: string, server: TrialServer, work: () => unknown): Promise<void> {
   const before = usageOf(server).cpuMs;
   await work();
-  // Answered once the server has done what followed.
-  await server.ask("config-status", {});
+  const isServed = (): Promise<boolean> => Promise.resolve(existsSync(join(server.dataDir, ".live")));
+  await eventually(isServed, 120_000, () => "the policy is not served");
   const peak = /VmHWM:\s+(\d+)/u.exec(readFileSync(`/proc/${server.pid}/status`, "utf8"))?.[1];
   print(`server, ${what}`, usageOf(server).cpuMs - before, Number(peak));
 }

@@ -1,6 +1,7 @@
 /** Single values of server.yaml as zod types, each with a sentence for wrong ones. */
 import { z } from "zod";
 import { parsePattern } from "../../core/pattern/glob.ts";
+import { isHostname } from "../../core/pattern/hostname.ts";
 import { parseHostname } from "../../core/pattern/hostname.ts";
 import type { ListenAddress } from "./listen.ts";
 import { isIpv4, isIpv6, isMulticastGroup } from "../yaml/ip-address.ts";
@@ -30,6 +31,7 @@ export function hostAddress(): z.ZodType<string, string> {
 /** A hostname pattern in its normal form. */
 export function pattern(): z.ZodType<string, string> {
   return z.string().transform((text, context) => {
+    if (isHostname(text)) return text;
     const parsed = parsePattern(text);
     if (parsed.ok) return parsed.value.text;
     const allowed = "for example web1.example.com, *.east.example.com or node[0-9].example.com";

@@ -146,7 +146,7 @@ class YamlReader {
       lineCounter: this.#lines,
     });
     const documents = [...composer.compose(this.#tokens(), true, this.#text.length)];
-    if (documents.some(({ errors }) => errors.length > 0)) this.#complainOfNoBreakSpace();
+    for (const { errors } of documents) for (const { pos } of errors.slice(0, 1)) this.#stopAtNoBreakSpace(pos[0]);
     for (const document of documents) {
       // Warnings are about tags, which are refused below where they stand.
       for (const { code, message, pos } of document.errors) {
@@ -162,13 +162,14 @@ class YamlReader {
   }
 
   /** Text that was copied from a web page has them, and they look like blanks. */
-  #complainOfNoBreakSpace(): void {
-    const found = /(?:^ *-?|:)\u00a0/mu.exec(this.#text);
+  #stopAtNoBreakSpace(errorAt: number): void {
+    const from = this.#lines.lineStarts[this.#place(errorAt).line - 2] ?? 0;
+    const near = this.#text.slice(from).split("\n", 3).join("\n");
+    const found = /(?:^ *-?|:)\u00a0/mu.exec(near);
     if (found === null) return;
-    this.#complain(
+    this.#stop(
       "A no-break space (U+00A0) stands here; YAML needs a plain one.",
-      found.index + found[0].length - 1,
-      [],
+      from + found.index + found[0].length - 1,
     );
   }
 

@@ -2,8 +2,8 @@
  * The bytes of catalogs and policies: one encoding for each value, so that a digest names one policy and a fingerprint
  * one catalog. Decoding never throws and accepts only what encoding would have written (PO-1).
  */
-import { decodeWhole, decoding, equalBytes, Malformed, readOrThrow, Writer } from "../kernel/bytes.ts";
-import { fromEnvelope, intoEnvelope, isEnvelope } from "./envelope.ts";
+import { decodeWhole, decoding, Malformed, readOrThrow, Writer } from "../kernel/bytes.ts";
+import { fromEnvelope, intoEnvelope, isBareEnvelope, isEnvelope } from "./envelope.ts";
 import type { Codec } from "./fields.ts";
 import { listOf, record, textOf } from "./fields.ts";
 import type { Crate, Policy, PolicyLine, SourceFile, Variables } from "./policy.ts";
@@ -59,7 +59,7 @@ export function decodePolicy(bytes: Uint8Array): Policy | Malformed {
     const plain = readOrThrow(decode(policy, body, policyLimits.bytes));
     const inside = level === composedLevel ? asComposed(plain) : plain;
     const isWhole = level > 1 && level === policyLevel(inside) && !isEnvelope(inside);
-    if (isWhole && equalBytes(encode(policy, intoEnvelope(body, level)), bytes)) return inside;
+    if (isWhole && isBareEnvelope(read, level)) return inside;
     throw new Malformed("an envelope that does not fit its policy");
   });
 }

@@ -30,6 +30,12 @@ export function intoEnvelope(body: Uint8Array, level: number): Policy {
   };
 }
 
+/** Whether it holds nothing beside its policy but what `intoEnvelope` writes. */
+export function isBareEnvelope({ lines, crates, sources }: Policy, level: number): boolean {
+  const emptied = { lines, crates, sources: sources.map((one, at) => (at === 1 ? { ...one, text: "" } : one)) };
+  return JSON.stringify(emptied) === JSON.stringify(intoEnvelope(new Uint8Array(), level));
+}
+
 /** The policy inside, and the level that its envelope tells; throws `Malformed`. */
 export function fromEnvelope({ sources }: Policy): { readonly body: Uint8Array; readonly level: number } {
   const [first, second] = sources;

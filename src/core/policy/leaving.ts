@@ -55,7 +55,7 @@ export function leavingOf(before: LivePolicy, after: Policy, machines: ReadonlyM
     const [had, gets] = [partsOf(old, moves[0]?.from), partsOf(next, moves[0]?.to)];
     const kept = keptBy(gets.fixed);
     const gone = distinct(had.fixed.filter((one) => leaves(one, kept)));
-    for (const { from, to, count, removesJobs } of moves) {
+    for (const { from, to, count, removesJobs } of had.isFixed && gets.isFixed ? joined(moves) : moves) {
       const alsoKept = keptBy(gets.filledFor(to));
       const own = distinct(had.filledFor(from).filter((one) => leaves(one, kept)));
       const left = [...new Map([...gone, ...own])].filter(([, one]) => alsoKept.size === 0 || leaves(one, alsoKept));
@@ -98,17 +98,30 @@ function movesByCrates(before: LivePolicy, after: LivePolicy, machines: Readonly
   return [...groups.values()];
 }
 
+/** Moves whose lines make no difference, as one for each kind of agent. */
+function joined(moves: readonly Move[]): readonly Move[] {
+  const sums = new Map<boolean, Move>();
+  for (const move of moves)
+    sums.set(move.removesJobs, { ...move, count: move.count + (sums.get(move.removesJobs)?.count ?? 0) });
+  return [...sums.values()];
+}
+
 /** The resources of a line's crates: those called alike on all machines, and those called by values of a line. */
 function partsOf(
   byName: ReadonlyMap<string, Crate>,
   line: PolicyLine | undefined,
-): { readonly fixed: readonly Resource[]; readonly filledFor: (line: PolicyLine | undefined) => Resource[] } {
+): {
+  readonly isFixed: boolean;
+  readonly fixed: readonly Resource[];
+  readonly filledFor: (line: PolicyLine | undefined) => Resource[];
+} {
   const crates = line?.crates.flatMap((name) => byName.get(name) ?? []) ?? [];
   const varies = (one: Resource): boolean => `${resourceId(one)}${removalOf(one)}`.includes("{{");
   const varying = crates.flatMap(({ variables, resources }) =>
     resources.filter(varies).map((one) => ({ variables, one })),
   );
   return {
+    isFixed: varying.length === 0,
     fixed: crates.flatMap(({ resources }) => resources.filter((one) => !varies(one))),
     filledFor: (own) =>
       varying.map(({ variables, one }) => fillResource(one, new Map([...variables, ...(own?.variables ?? [])]))),

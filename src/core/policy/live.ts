@@ -6,12 +6,10 @@ import { Bug, required } from "../kernel/assert.ts";
 import { Malformed } from "../kernel/bytes.ts";
 import { sha256Hex } from "../kernel/digest.ts";
 import type { RowId } from "../kernel/id.ts";
-import { parsePattern } from "../pattern/glob.ts";
 import type { Hostname } from "../pattern/hostname.ts";
-import { buildTable } from "../pattern/table.ts";
-import type { PatternTable } from "../pattern/table.ts";
 import { decodePolicy, encodeCatalog, encodePolicy, policyLevel } from "./codec.ts";
 import { fillAll, fillText } from "./fill.ts";
+import { LineTable } from "./line-table.ts";
 import { sortResources } from "./order.ts";
 import type { SortResult } from "./order.ts";
 import type { Policy, PolicyLine, Variables } from "./policy.ts";
@@ -47,7 +45,7 @@ export class LivePolicy {
   /** The level that a bolt needs; that of no catalog in it is higher. */
   readonly level: number;
   #bytes: Uint8Array | undefined;
-  readonly #table: PatternTable<PolicyLine>;
+  readonly #table: LineTable;
   readonly #fingerprints = new Map<PolicyLine, string>();
   readonly #levels = new Map<PolicyLine, number>();
   /** The lines whose catalogs may be too large for older agents. */
@@ -64,12 +62,7 @@ export class LivePolicy {
     this.row = row;
     this.policy = policy;
     this.level = policyLevel(policy);
-    this.#table = buildTable(
-      policy.lines.flatMap((line) => {
-        const pattern = parsePattern(line.match);
-        return pattern.ok ? [{ pattern: pattern.value, owner: line }] : [];
-      }),
-    );
+    this.#table = new LineTable(policy.lines);
   }
 
   static restore({ version, digest, row, bytes }: PolicyImage): LivePolicy {
@@ -90,20 +83,20 @@ export class LivePolicy {
 
   /** The catalog for a hostname; null when no line matches, and the machine is left as it is. */
   catalogFor(hostname: Hostname): Catalog | null {
-    const line = this.#table.find(hostname)?.owner;
+    const line = this.#table.find(hostname);
     return line === undefined ? null : (this.#catalogs.get(line) ?? this.#makeCatalog(line));
   }
 
   /** The fingerprint of the catalog for a hostname; empty when no line matches. */
   fingerprintFor(hostname: Hostname): string {
-    const line = this.#table.find(hostname)?.owner;
+    const line = this.#table.find(hostname);
     return line === undefined ? "" : (this.#fingerprints.get(line) ?? this.#makeCatalog(line).fingerprint);
   }
 
   /** The level that the agent of a hostname needs to read its catalog (SK-4). */
   levelFor(hostname: Hostname): number {
     if (this.level === 1) return 1;
-    const line = this.#table.find(hostname)?.owner;
+    const line = this.#table.find(hostname);
     if (line === undefined) return 1;
     const level = this.#levels.get(line) ?? Math.max(lineLevel(this.policy, line), this.#levelBySize(line));
     this.#levels.set(line, level);
@@ -115,12 +108,12 @@ export class LivePolicy {
     const digests = (this.#digests ??= new Map(
       this.policy.crates.map(({ name, resources }) => [name, new Set(sourcesIn(resources).map((one) => one.digest))]),
     ));
-    return this.#table.find(hostname)?.owner.crates.some((name) => digests.get(name)?.has(digest)) === true;
+    return this.#table.find(hostname)?.crates.some((name) => digests.get(name)?.has(digest)) === true;
   }
 
   /** The first line that matches a hostname. */
   lineFor(hostname: Hostname): PolicyLine | undefined {
-    return this.#table.find(hostname)?.owner;
+    return this.#table.find(hostname);
   }
 
   #levelBySize(line: PolicyLine): number {

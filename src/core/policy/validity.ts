@@ -3,6 +3,7 @@
  * must exist, paths must stay in their folder (PO-6, T42), and filled texts must not be too large for machines (PO-17).
  */
 import { parsePattern } from "../pattern/glob.ts";
+import { isHostname } from "../pattern/hostname.ts";
 import { policyLevel } from "./codec.ts";
 import type { Policy } from "./policy.ts";
 import { composedLevel, firstLimits } from "./policy.ts";
@@ -29,7 +30,7 @@ export function policyFault(policy: Policy): string | null {
     names.add(name);
   }
   for (const { match, crates: crateNames } of lines) {
-    if (!parsePattern(match).ok) return `${match} is no pattern`;
+    if (!isHostname(match) && !parsePattern(match).ok) return `${match} is no pattern`;
     const unknown = crateNames.find((name) => !names.has(name));
     if (unknown !== undefined) return `the line ${match} names a crate that is not there: ${unknown}`;
   }

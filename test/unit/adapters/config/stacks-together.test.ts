@@ -143,3 +143,8 @@ test("PO-22 what leaves is told with lines that can be published, after which no
     jobs: { count: 1 },
   });
 });
+
+test("PO-2 of a pattern and a plain hostname the earlier line counts", () => {
+  const first = (envoys: string): unknown => served(read("", "", envoys)).lineFor(host)?.match;
+  expect([first("[{match: h*}, {match: h1}]"), first("[{match: H1}, {match: h*}]")]).toEqual(["h*", "h1"]);
+});

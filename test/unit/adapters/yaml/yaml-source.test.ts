@@ -93,6 +93,6 @@ test("RD-7 a star without quotes and a no-break space are named, and CR alone en
       expect.stringMatching(/^1:[45] A value that begins with \* stands in/u),
     ]);
   expect(valueOf("a: 5 * *\nb: |\n  * x\n")).toEqual({ a: "5 * *", b: "* x\n" });
-  expect(refusals("a:\u00a01\nb: 2\n")[0]).toContain("1:3 A no-break space");
+  expect(refusals("a:\u00a01\nb: 2\n")).toEqual([expect.stringContaining("1:3 A no-break space")]);
   expect(valueOf("# first\ra: 1\rb: 2\r")).toEqual({ a: 1, b: 2 });
 });
