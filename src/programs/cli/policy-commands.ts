@@ -82,12 +82,16 @@ function inputOf({ message, leaveBehind, on }: PublishOptions, dryRun: boolean):
   return { message, dryRun, ...(leaveBehind ? { leaveBehind } : {}), ...(on === undefined ? {} : { on }) };
 }
 
+/** Longer than a server may take to check large stacks. */
+const publishTimeoutMs = 240_000;
+
 /** Shows the changes of a dry run and asks for confirmation; then publishes. */
 async function publishWithPreview(
   session: Session,
   isDryRun: boolean,
   ask: (isDryRun: boolean) => Promise<AnswerJson>,
 ): Promise<void> {
+  if (!session.hasTimeout) session.timeoutMs = publishTimeoutMs;
   const mustAsk = !isDryRun && session.options.yes !== true;
   if (mustAsk && !session.host.canConfirm) await session.confirm("", false, reaches);
   if (isDryRun || mustAsk) {

@@ -10,7 +10,7 @@ export const stacksFolder = "stacks";
 /** The result of the thread. */
 export type StacksResult = { readonly bytes: Uint8Array } | { readonly problems: readonly string[] };
 
-const timeoutMs = 60_000;
+const timeoutMs = 180_000;
 
 /** The bytes to publish, or every problem. */
 export async function readOwnStacks(dataDir: string): Promise<Outcome<Uint8Array>> {
@@ -27,7 +27,7 @@ export async function readOwnStacks(dataDir: string): Promise<Outcome<Uint8Array
 /** Equal lines are checked once, so this takes thousands of large different ones. */
 function tooMuch(folder: string): Refusal {
   const message = `These files take longer than ${timeoutMs / 1_000} s to check; nothing was published.`;
-  const next = "have fewer lines in envoys.vgo whose variables stand in names and paths of resources";
+  const next = "publish at a bolt that is less busy, or have fewer lines whose variables stand in names and paths";
   return { code: "CONFIG_INVALID", message, value: folder, next };
 }
 
