@@ -82,8 +82,8 @@ function inputOf({ message, leaveBehind, on }: PublishOptions, dryRun: boolean):
   return { message, dryRun, ...(leaveBehind ? { leaveBehind } : {}), ...(on === undefined ? {} : { on }) };
 }
 
-/** Longer than a server may take to check large stacks. */
-const publishTimeoutMs = 240_000;
+/** What a server may take to check large stacks. */
+const checkingMs = 180_000;
 
 /** Shows the changes of a dry run and asks for confirmation; then publishes. */
 async function publishWithPreview(
@@ -91,7 +91,7 @@ async function publishWithPreview(
   isDryRun: boolean,
   ask: (isDryRun: boolean) => Promise<AnswerJson>,
 ): Promise<void> {
-  if (!session.hasTimeout) session.timeoutMs = publishTimeoutMs;
+  if (!session.hasTimeout) session.timeoutMs += checkingMs;
   const mustAsk = !isDryRun && session.options.yes !== true;
   if (mustAsk && !session.host.canConfirm) await session.confirm("", false, reaches);
   if (isDryRun || mustAsk) {
