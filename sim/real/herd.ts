@@ -7,7 +7,7 @@ import { envoyTlsOf } from "../../src/adapters/crypto/envoy-certificate.ts";
 import { monotonicUs, wallMs } from "../../src/adapters/os/clock.ts";
 import { createLoggers } from "../../src/adapters/os/log.ts";
 import type { HeldPolicy, SavedEnrollment } from "../../src/core/agent/machine.ts";
-import type { ApplyRequest } from "../../src/core/driver/agent-driver.ts";
+import type { AppliedRun } from "../../src/core/fleet-model/run.ts";
 import type { KeyPair } from "../../src/core/driver/keys.ts";
 import { signerOf } from "../../src/core/driver/keys.ts";
 import { firstPlacement } from "../../src/core/fleet-model/placement.ts";
@@ -19,7 +19,7 @@ import type { Hostname } from "../../src/core/pattern/hostname.ts";
 import type { Signer } from "../../src/core/wire/signatures.ts";
 import { signAssignment, signReceipt } from "../../src/core/wire/statements.ts";
 import { AgentProcess } from "../../src/programs/agent/agent-process.ts";
-import type { ApplyOutcome, BoltRequest, BoltResponse } from "../../src/programs/agent/agent-process.ts";
+import type { BoltRequest, BoltResponse } from "../../src/programs/agent/agent-process.ts";
 import { jitterSeedOf } from "../../src/programs/agent/state-dir.ts";
 import { AgentConnections } from "../../transports/grpc/agent-connections.ts";
 
@@ -47,7 +47,7 @@ export interface HerdResult {
   /** Requests that were told to wait, or refused. */
   refused: number;
   lost: number;
-  /** Agents that were served and have reported a run. */
+  /** Agents that were told that their policy is still live. */
   back: number;
 }
 
@@ -106,7 +106,8 @@ export class Herd {
   #startOne({ key, signer, saved, localAddress }: Member, { nextMs, spreadMs, policy, fallback }: LastAnswer): void {
     const [result, { streamsMax }] = [this.#result, this.#options];
     let lines: AgentConnections | null = null;
-    let hangsUp = false;
+    let [isBack, hangsUp] = [false, false];
+    const applied = quietRun(policy);
     const send = async (request: BoltRequest): Promise<BoltResponse> => {
       const beganMs = performance.now();
       lines ??= new AgentConnections({
@@ -121,17 +122,21 @@ export class Herd {
       if (!response.ok) result.lost++;
       return response;
     };
-    const disk = { saved: { ...saved, fallback }, work: { policy, queue: [], last: null }, unfinished: 0 };
+    const disk = {
+      saved: { ...saved, fallback },
+      work: { policy, queue: [], last: { ...applied, number: 0 } },
+      unfinished: 0,
+    };
     const times = { seed: jitterSeedOf(key), interval: ofMs(nextMs), spreadMs, isOnce: false };
     const saves = { savePlace: ignore, saveWork: ignore, saveUnfinished: ignore, saveRefusedPolicy: ignore };
     const agent: AgentProcess = new AgentProcess({
       boot: { envoy: saved.receipt.message.envoy, isNew: false, enrollment: null, ...disk, ...times },
-      host: { now: monotonicUs, send, apply: quietRun, log, ...saves },
+      host: { now: monotonicUs, send, apply: () => Promise.resolve({ applied, endsAgent: false }), log, ...saves },
       signer,
       verifier: signatures,
       onStep: (reply) => {
         if (reply?.type === "wait" || reply?.type === "refused") result.refused++;
-        if (reply?.type === "noted") hangsUp = ++result.back > streamsMax;
+        if (reply?.type === "same" && !isBack) [isBack, hangsUp] = [true, ++result.back > streamsMax];
         if (!hangsUp || !agent.isSettled()) return;
         lines?.close();
         lines = null;
@@ -152,8 +157,9 @@ export function keyOf(number: number): KeyPair {
   return signatures.generate(seed);
 }
 
-function quietRun({ catalog: { fingerprint }, version, trigger }: ApplyRequest): Promise<ApplyOutcome> {
+/** A run without changes: after one like it, it is not reported (EV-7). */
+function quietRun({ catalog, version }: HeldPolicy): AppliedRun {
   const result = { counts: { ok: 1, changed: 0, failed: 0, skipped: 0 }, outcomes: [], error: null };
-  const applied = { trigger, fingerprint, policyVersion: version, startedMs: wallMs(), tookMs: 0, ...result };
-  return Promise.resolve({ applied, endsAgent: false });
+  const applied = { fingerprint: catalog?.fingerprint ?? "", policyVersion: version };
+  return { trigger: "interval", startedMs: wallMs(), tookMs: 0, ...applied, ...result };
 }

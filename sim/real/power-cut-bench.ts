@@ -142,7 +142,9 @@ async function bench(count: number): Promise<readonly Figure[]> {
   const servers = await prepareTrial({ folder, names: ["east"], multicastPort: await freePort(), ...usual });
   const server = required(servers[0], "no server was prepared");
   const program = new URL("./herd-process.js", import.meta.url);
-  const herds = Array.from({ length: Math.ceil(count / herdMax) }, () => fork(program, { serialization: "advanced" }));
+  const herds = Array.from({ length: Math.max(2, Math.ceil(count / herdMax)) }, () =>
+    fork(program, { serialization: "advanced" }),
+  );
   try {
     return await measure(server, herds, count);
   } finally {

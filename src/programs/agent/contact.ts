@@ -31,6 +31,7 @@ export class ContactRecorder {
   #contact: Contact | null;
   /** `wait` replies in a row: one or two mean nothing, after more the agent is not served. */
   #waits = 0;
+  #wasServed = false;
 
   constructor(state: StateDir) {
     this.#state = state;
@@ -44,11 +45,18 @@ export class ContactRecorder {
 
   onReply(reply: AgentReply): void {
     this.#waits = reply.type === "wait" ? this.#waits + 1 : 0;
-    if (reply.type === "same" || reply.type === "policy") this.#save(null);
+    if (reply.type === "same" || reply.type === "policy") this.#onServed();
     else if (reply.type === "placed") this.#onPlaced(reply.assignment.message.hostname);
     else if (reply.type === "refused" || (reply.type === "wait" && this.#waits >= waitsMax)) {
       this.#save(`${reply.refusal.code}: ${reply.refusal.message}`);
     }
+  }
+
+  /** Its owner has the name that it holds, so no rename is open. */
+  #onServed(): void {
+    if (!this.#wasServed) this.#state.unsaved.save("that no rename is open", () => this.#state.forgetAskedNames());
+    this.#wasServed = true;
+    this.#save(null);
   }
 
   /** A copy of this machine was renamed, or this one before its disk was put back. */

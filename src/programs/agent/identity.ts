@@ -43,7 +43,7 @@ export async function rename(options: AskOptions): Promise<{ readonly from: stri
     const endpoints = endpointsAt(server, ownerEndpoints(held, settings.endpoints));
     try {
       const place = await askForPlace(options, { ...settings, hostname: hostname.value, endpoints, renames });
-      state.saveAskedNames(from, []);
+      state.forgetAskedNames();
       return { from, place };
     } catch (caught) {
       if (!(caught instanceof Refused)) throw caught;
@@ -71,12 +71,17 @@ function unfinished(names: readonly string[]): Refused {
 /** An older bolt takes the request for an enrollment, and answers with the name on record. */
 function asRename(refused: Refused, { assignment }: SavedEnrollment): Refused {
   const { refusal } = refused;
+  const at = assignment.message.addresses.join(", ");
   if (refusal.code === "NO_ANSWER")
-    return new Refused({ ...refusal, message: "The bolt that serves this machine did not answer in time." });
+    return new Refused({
+      ...refusal,
+      message: "The bolt that serves this machine did not answer in time.",
+      value: refusal.value === "" ? at : (refusal.value ?? at),
+    });
   if (refusal.code !== "HOSTNAME_ON_RECORD") return refused;
   const message = "The bolt that serves this machine is too old to rename it; nothing was changed.";
   const next = "upgrade vigosrv there, or move the machine: vigocli spanner bolt reassign";
-  return new Refused({ code: "BOLTS_BEHIND", message, value: assignment.message.addresses.join(", "), next });
+  return new Refused({ code: "BOLTS_BEHIND", message, value: at, next });
 }
 
 /**

@@ -242,9 +242,13 @@ export class StateDir {
   }
 
   saveAskedNames(hostname: string, names: readonly string[]): void {
-    if (names.length === 0) return removeFile(this.#path("renaming"));
+    if (names.length === 0) return this.forgetAskedNames();
     const lines = [hostname, ...names.slice(-askedNamesMax)];
     saveFile(this.#path("renaming"), Buffer.from(`${lines.join("\n")}\n`), secretFileMode);
+  }
+
+  forgetAskedNames(): void {
+    if (existsSync(this.#path("renaming"))) removeFile(this.#path("renaming"));
   }
 
   /** Makes it another envoy. In between it has no place, and never the place of one with the key of the other. */

@@ -29,6 +29,7 @@ import type { Session } from "./session.ts";
 import { boltColumns, nameOf, skewText, statusText } from "../../adapters/terminal/status-listing.ts";
 import { askStatus } from "./status.ts";
 import type { CliHost } from "./host.ts";
+import { noteShortName } from "./short-name.ts";
 
 export function addBoltCommands(spanner: Command, host: CliHost): void {
   const group = spanner
@@ -163,6 +164,7 @@ async function invite(session: Session, options: InviteOptions): Promise<void> {
   if (dryRun || minted === null) return session.note(dryRunNote(would));
   session.note(`Invite ${shortId(minted.id)}, ${who}, until ${wallText(minted.expiresMs)}.`);
   session.note(isKept ? `It is in ${file.path}.` : "Hand it over like a password.");
+  noteShortName(session, invited.bundle?.addresses);
   session.note("Next, on the joining server: vigocli spanner bolt join --code-file FILE");
 }
 

@@ -21,6 +21,7 @@ import { askStatus } from "./status.ts";
 import type { VerbOutputs } from "./verb-outputs.ts";
 import type { CliHost } from "./host.ts";
 import { duplicateAdvice, duplicateText } from "../../adapters/terminal/duplicate-text.ts";
+import { shortNameWarning } from "./short-name.ts";
 
 /** The result of one check. */
 export interface Finding {
@@ -191,7 +192,7 @@ async function portFinding({ apiListen }: ServerConfig, host: CliHost): Promise<
 }
 
 async function spannerFindings(status: StatusJson, host: CliHost): Promise<Finding[]> {
-  if (status.mode === "standalone") return [ok("phase", "standalone: no spanner to check")];
+  if (status.mode === "standalone") return [ok("phase", "standalone: no spanner to check"), ...nameFindings(status)];
   const peers = status.bolts.filter((bolt) => !bolt.marks.includes("this bolt"));
   const reached = await Promise.all(peers.map((peer) => peerFinding(peer, host)));
   return [
@@ -213,14 +214,9 @@ function phaseFinding({ phase, phaseWhy }: StatusJson): Finding {
   return { check: "phase", result: "warning", says: `${phase}: ${phaseWhy}`, next };
 }
 
-/** A short name leads nowhere in another domain, where agents and peers may be. */
 function nameFindings({ bolts }: StatusJson): Finding[] {
-  const [address = ""] = bolts.find(({ marks }) => marks.includes("this bolt"))?.addresses.grpc ?? [];
-  const name = /^([^.:[\]]+):\d+$/u.exec(address)?.[1];
-  if (name === undefined || name === "localhost") return [];
-  const says = `others are told ${name}, which may lead nowhere in their network`;
-  const next = "give server.hostname the full name, and restart vigosrv";
-  return [{ check: "hostname", result: "warning", says, next }];
+  const warning = shortNameWarning(bolts.find(({ marks }) => marks.includes("this bolt"))?.addresses.grpc);
+  return warning === null ? [] : [{ check: "hostname", result: "warning", ...warning }];
 }
 
 function duplicateFindings({ duplicates = [] }: StatusJson): Finding[] {

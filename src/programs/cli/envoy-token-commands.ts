@@ -25,6 +25,7 @@ import { openSecretOutput } from "./login.ts";
 import { answerOf, badUsage } from "./session.ts";
 import type { Session } from "./session.ts";
 import type { CliHost } from "./host.ts";
+import { noteShortName } from "./short-name.ts";
 
 interface CreateOptions extends MutationOptions {
   readonly ttl: string;
@@ -155,5 +156,6 @@ async function createToken(session: Session, options: CreateOptions, [pattern = 
   const uses = voucher.count === 1 ? "one agent" : `${voucher.count} agents at each owner`;
   session.note(`Token ${shortId(voucher.id)} for ${pattern}: ${uses}, until ${wallText(voucher.expiresMs)}.`);
   session.note(isKept ? `It is in ${file.path}.` : "Hand it over like a password.");
+  noteShortName(session, doors[0]?.addresses);
   session.note("Next, on the machine: vigo enrol --token TEXT, then vigo run");
 }

@@ -65,3 +65,14 @@ test("AG-15 the status of an agent is as its schema says, before anything happen
   expect(readAgentStatus(statusText(state, "json")).contact?.trouble).toMatch(/^ENVOY_REMOVED/u);
   release();
 });
+
+test("HN-3 a name that was asked for counts under the hostname of that time, and until the agent is served", () => {
+  const state = new StateDir(join(tempFolder(), "state"), () => undefined);
+  state.lock()();
+  state.saveAskedNames("web1", ["db1"]);
+  const notes = new ContactRecorder(state);
+  notes.onReply(wait);
+  expect([state.loadAskedNames("web1"), state.loadAskedNames("db1")]).toEqual([["db1"], []]);
+  notes.onReply(served);
+  expect(state.loadAskedNames("web1")).toEqual([]);
+});
