@@ -98,15 +98,7 @@ export function startAgent(options: AgentOptions): RunningAgent {
     },
   });
   const process: AgentProcess = new AgentProcess({
-    boot: {
-      seed: jitterSeedOf(key),
-      envoy,
-      isNew,
-      saved,
-      askedNames,
-      work: state.loadWork(),
-      ...bootOf(options, cadence),
-    },
+    boot: { seed: jitterSeedOf(key), envoy, isNew, saved, askedNames, ...bootOf(options, cadence) },
     host: {
       now: monotonicUs,
       send: (request) => connections.send(request),
@@ -180,9 +172,10 @@ function withUnsaved(applied: AppliedRun, { unsaved, folder }: StateDir): Applie
 function bootOf(
   { state, isOnce, enrollment }: AgentOptions,
   { intervalMs, spreadMs }: Cadence,
-): Pick<AgentBoot, "unfinished" | "isOnce" | "enrollment" | "interval" | "spreadMs"> {
+): Pick<AgentBoot, "work" | "unfinished" | "isOnce" | "enrollment" | "interval" | "spreadMs"> {
   const interval = intervalMs === null ? null : ofMs(intervalMs);
-  return { unfinished: state.loadUnfinished(), isOnce: isOnce || interval === null, enrollment, interval, spreadMs };
+  const [work, unfinished] = [state.loadWork(), state.loadUnfinished()];
+  return { work, unfinished, isOnce: isOnce || interval === null, enrollment, interval, spreadMs };
 }
 
 function isSameCadence(a: Cadence, b: Cadence): boolean {
