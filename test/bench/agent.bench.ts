@@ -23,12 +23,12 @@ const [turns = 7, residentRuns = 60] = process.argv.slice(2).map(Number);
 const folder = mkdtempSync(join(tmpdir(), "vigo-bench-"));
 const files = Array.from({ length: 950 }, (_, at) => ({
   path: join(folder, "files", `${at}.conf`),
-  content: `setting_${at} = value ${at}`,
+  content: `setting_${at} = value ${at}\n`,
 }));
 const state = ["--state", join(folder, "state")];
 const env = {
   PATH: `${dirname(process.execPath)}:/usr/sbin:/usr/bin:/sbin:/bin`,
-  ...{ HOME: folder, LANG: "C.UTF-8", CFENGINE_TEST_OVERRIDE_WORKDIR: join(folder, "cfengine") },
+  ...{ HOME: folder, LANG: "C.UTF-8" },
 };
 const servers = await prepareTrial({
   ...{ folder, names: ["east"], interval: "10s", multicast: "off", checkin: "1s", multicastPort: await freePort() },
@@ -36,7 +36,12 @@ const servers = await prepareTrial({
 const server = required(servers[0], "a server");
 
 try {
-  const peers = { ...cfengine(), "puppet apply": puppet() };
+  const peers = {
+    "cf-agent installed": cfengine("installed"),
+    "cf-agent -f": cfengine("given"),
+    "cf-agent edit_line": cfengine("edited"),
+    "puppet apply": puppet(),
+  };
   mkdirSync(join(folder, "files"));
   await publish();
   const agents = Object.entries({ "vigo of /bootstrap": await bootstrapped(), "vigo of npm": packaged() });
@@ -66,18 +71,27 @@ function installed(program: string): string {
 }
 
 /**
- * A file that it is given is validated in each run, the policy that is installed only after a change. Without --no-lock
- * it would pass over what it has looked at within the last minute.
+ * What CFEngine takes depends on how it is asked. An `installed` policy with `content` is its cheapest; one that is
+ * `given` by -f is validated in each run; `edited` also says the content by edit_line. Without --no-lock it would pass
+ * over what it has looked at within the last minute.
  */
-function cfengine(): Readonly<Record<string, Words>> {
-  const promises = files.map(({ path, content }) => `"${path}" create => "true", content => "${content}", perms => p;`);
-  const policy = `body perms p { mode => "0644"; rxdirs => "false"; }\nbundle agent main { files:\n${promises.join("\n")}\n}\n`;
-  const work = env.CFENGINE_TEST_OVERRIDE_WORKDIR;
-  write(join(work, "inputs", "promises.cf"), policy);
-  mkdirSync(join(work, "bin"));
+function cfengine(how: "installed" | "given" | "edited"): Words {
+  const said = (content: string): string =>
+    how === "edited" ? `edit_defaults => anew, edit_line => only("${content.trim()}")` : `content => "${content}"`;
+  const policy = [
+    'body perms open { mode => "0644"; rxdirs => "false"; }',
+    'body edit_defaults anew { empty_file_before_editing => "true"; edit_backup => "false"; }',
+    'bundle edit_line only(line) { insert_lines: "$(line)"; }',
+    "bundle agent main { files:",
+    ...files.map(({ path, content }) => `"${path}" create => "true", perms => open, ${said(content)};`),
+    "}",
+  ];
+  const work = join(folder, `cfengine-${how}`);
+  const file = write(how === "installed" ? join(work, "inputs", "promises.cf") : `${work}.cf`, policy.join("\n"));
+  for (const name of ["bin", "inputs"]) mkdirSync(join(work, name), { recursive: true });
   symlinkSync(installed("cf-promises"), join(work, "bin", "cf-promises"));
-  const agent = ["unshare", "--net", installed("cf-agent"), "--no-lock"] as const;
-  return { "cf-agent -f": [...agent, "-f", write(join(folder, "files.cf"), policy)], "cf-agent": agent };
+  const agent = [installed("cf-agent"), "--no-lock", ...(how === "installed" ? [] : ["-f", file])];
+  return ["unshare", "--net", "env", `CFENGINE_TEST_OVERRIDE_WORKDIR=${work}`, ...agent];
 }
 
 /** Without the facts for which it would call the metadata services of clouds; only it sees that setting. */

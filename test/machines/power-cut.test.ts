@@ -37,7 +37,8 @@ async function installAgent(disk: MachineDisk, machine: SystemdMachine): Promise
   chmodSync(disk.path("/var/lib/vigo"), 0o700);
   disk.write("/srv/package.json", '{"type": "module"}');
   const vigo = ["/srv/node", "/srv/run/src/programs/agent/main.js"];
-  const service = `ExecStart=${vigo.join(" ")} run --log-format json\nStandardError=append:${logFile}\nKillMode=process`;
+  const service = `ExecStart=${vigo.join(" ")} run --log-format json
+StandardError=append:${logFile}\nKillMode=process`;
   disk.write("/etc/systemd/system/vigo.service", `[Service]\n${service}\n[Install]\nWantedBy=multi-user.target\n`);
   machine.ask(
     ...vigo,

@@ -1,6 +1,6 @@
 /**
  * The disk of a machine that can be started again and again: an overlay in memory over this machine's files, gone with
- * the test. Units, sources of apt and the database of dpkg begin empty; /run, /dev and the boot id are new at each start.
+ * the test. Units, sources of apt and the database of dpkg begin empty; /run, /dev and the boot id do not last.
  */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";

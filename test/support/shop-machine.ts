@@ -1,5 +1,5 @@
 /**
- * A made-up shop for a machine to keep: packages with scripts, dependencies and a trigger, files, and two services. Each
+ * A made-up shop for a machine to keep: packages with scripts, dependencies and a trigger, files, and services. Each
  * round wants nearly all of it otherwise than the round before.
  */
 import { execFileSync } from "node:child_process";

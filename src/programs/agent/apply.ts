@@ -83,7 +83,7 @@ interface Verdict {
 }
 
 /** A long catalog must not block the rest of this process for longer. */
-const sliceMs = 5;
+const sliceMs = 20;
 
 /** Applies the resources of a catalog, or previews the changes in a dry run. One at a time in a process. */
 export async function apply(resources: readonly Resource[], options: ApplyOptions): Promise<ApplyResult> {

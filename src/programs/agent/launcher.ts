@@ -5,7 +5,7 @@
 import { createRequire } from "node:module";
 import { CachedScript } from "./cached-script.ts";
 
-/** Optimizing takes more time than a run gets back, and as a growing young generation it takes memory for good. */
+/** Optimizing takes more time than a run gets back. Both it and a growing young generation keep their memory. */
 const flags = "--no-opt --no-maglev --semi-space-growth-factor=1 --expose-gc";
 const builtIn = ["child_process", "dns/promises", "http2", "os", "perf_hooks", "timers/promises", "worker_threads"];
 
@@ -20,7 +20,7 @@ Object.assign(globalThis, { gc });
 
 const script = new CachedScript(load.resolve("./program.cjs"));
 // By the end of a run all that runs need is compiled. Other commands leave the disk alone.
-if (process.argv[2] === "run" && !process.argv.includes("--dry-run")) {
+if (process.argv[2] === "run" && !process.argv.some((word) => ["--dry-run", "--help", "-h"].includes(word))) {
   process.once("exit", (code) => code === 0 && script.save());
 }
 (script.run() as (require: NodeJS.Require) => void)(load);

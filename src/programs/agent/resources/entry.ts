@@ -33,6 +33,7 @@ export interface Rights {
 
 /** O_NONBLOCK: opening a pipe must not hang the agent. */
 const safeFlags = constants.O_NOFOLLOW | constants.O_NONBLOCK;
+const scratch = Buffer.alloc(65_536);
 
 /** The status of the entry, null when there is none. */
 export function statusOf(location: EntryLocation): Stats | null {
@@ -76,6 +77,17 @@ export function readEntry(
     }
     return { bytes: bytes.subarray(0, length), status };
   });
+}
+
+/** Whether a small file holds exactly this text; false for larger ones. Most files of most runs end here. */
+export function holdsShortText(location: EntryLocation, text: string): boolean {
+  const length = Buffer.byteLength(text);
+  if (length >= scratch.length || location.seen?.size !== length) return false;
+  const count = withEntry(location, constants.O_RDONLY, (descriptor) =>
+    readSync(descriptor, scratch, 0, length + 1, 0),
+  );
+  // Bytes that are no UTF-8 are read as U+FFFD.
+  return count === length && scratch.toString("utf8", 0, count) === text && !text.includes("\ufffd");
 }
 
 /** SHA-256 of a regular file of this size, in hex. */

@@ -118,7 +118,7 @@ export class FileTree {
 
   /** The path without empty parts and dots. Throws `Refused` (PATH_BAD) unless it is absolute and has no `..`. */
   shown(path: string): string {
-    return `/${namesOf(path).join("/")}`;
+    return isPlain(path) ? path : `/${namesOf(path).join("/")}`;
   }
 
   /** Until `release` the last folder stays open, and its other entries need no walk. For looking only (RS-70). */
@@ -133,11 +133,11 @@ export class FileTree {
 
   /** Calls `use` with the location of the path. Throws `MissingFolder`, `Refused`, and errors of system calls. */
   within<T>(path: string, use: (location: EntryLocation) => T): T {
-    const names = namesOf(path);
-    const shown = `/${names.join("/")}`;
-    const name = names.pop();
-    if (name === undefined) throw badPath(path, "The root itself cannot be a resource.");
-    return this.#walk(path, names, ({ folders, isOwn }) => {
+    const shown = this.shown(path);
+    const slash = shown.lastIndexOf("/");
+    const name = shown.slice(slash + 1);
+    if (name === "") throw badPath(path, "The root itself cannot be a resource.");
+    return this.#walk(path, shown.slice(0, slash + 1), ({ folders, isOwn }) => {
       const at = (other: string): string => `${currentFolder(folders).systemPath}/${other}`;
       const sync = (): void => syncFolder(currentFolder(folders).systemPath);
       if (isOwn) throw ownPath(path);
@@ -161,12 +161,12 @@ export class FileTree {
    * `start` returns, so nobody can replace it before the process has started. Throws as `within` does.
    */
   inFolder<T>(path: string, start: (folder: string) => T): T {
-    return this.#walk(path, namesOf(path), ({ folders }) => start(`${currentFolder(folders).systemPath}/.`));
+    return this.#walk(path, path, ({ folders }) => start(`${currentFolder(folders).systemPath}/.`));
   }
 
-  #walk<T>(path: string, names: readonly string[], use: (way: Way) => T): T {
-    if (this.#held?.path !== names.join("/")) this.#keep(null);
-    const way = this.#held ?? this.#open(path, names);
+  #walk<T>(path: string, folder: string, use: (way: Way) => T): T {
+    if (this.#held?.path !== folder) this.#keep(null);
+    const way = this.#held ?? this.#open(path, folder);
     // `use` may walk elsewhere, which must not close this way.
     this.#held = null;
     try {
@@ -177,12 +177,12 @@ export class FileTree {
     }
   }
 
-  #open(path: string, names: readonly string[]): Way {
+  #open(path: string, end: string): Way {
     const folders = [openRoot(this.#top)];
     try {
-      this.#goDown(path, names, folders);
+      this.#goDown(path, namesOf(end), folders);
       const isOwn = folders.some((folder) => this.#stateEntries.has(entryId(statusOf(folder))));
-      return { path: names.join("/"), folders, isOwn };
+      return { path: end, folders, isOwn };
     } catch (caught) {
       closeAll(folders);
       throw caught;
@@ -226,6 +226,11 @@ export class FileTree {
 /** A path to the open file, whatever its name is by now; null where the system has none. */
 export function openedPath(descriptor: number): string | null {
   return hasDescriptors ? `${descriptors}/${descriptor}/.` : null;
+}
+
+/** Absolute, and without anything that `namesOf` drops or refuses. */
+function isPlain(path: string): boolean {
+  return path.startsWith("/") && !/\/\.{0,2}(?:\/|$)/u.test(path) && !path.includes("\0");
 }
 
 function namesOf(path: string): string[] {

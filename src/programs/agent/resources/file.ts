@@ -6,7 +6,7 @@ import { escapeUnsafe } from "../../../core/kernel/text.ts";
 import { defaultCheckOf, requireNoSlip } from "./default-check.ts";
 import { requireAccepted } from "./file-check.ts";
 import { contentDiff, contentSummary } from "./difference.ts";
-import { readEntry, removeEntry, statusOfKind, writeEntry, writeMountedEntry } from "./entry.ts";
+import { holdsShortText, readEntry, removeEntry, statusOfKind, writeEntry, writeMountedEntry } from "./entry.ts";
 import type { Rights } from "./entry.ts";
 import { modeText, requireSettableRights, rightsDifferences, rightsFor, wantedRights } from "./ownership.ts";
 import { ok, checkPath } from "./context.ts";
@@ -17,9 +17,12 @@ export const newFileMode = 0o644;
 export async function checkFile(resource: FileResource, ctx: ResourceContext): Promise<CheckResult> {
   if (resource.ensure === "absent") return checkAbsentFile(resource.path, ctx);
   const wanted = await wantedRights(resource, ctx);
-  const content = Buffer.from(resource.content, "utf8");
   return checkPath(ctx, resource.path, "present", (location) => {
     const current = location === null ? null : statusOfKind(location, "file");
+    const hasRights =
+      current !== null && rightsDifferences(rightsFor(wanted, current, newFileMode), current).length === 0;
+    if (location !== null && hasRights && holdsShortText(location, resource.content)) return ok;
+    const content = Buffer.from(resource.content, "utf8");
     const before = location === null || current === null ? null : readEntry(location, resourceLimits.contentBytes);
     const rights = rightsFor(wanted, before?.status ?? null, newFileMode);
     const differences = fileDifferences(before, content, rights);

@@ -33,3 +33,13 @@ test("RS-70 a change goes where its path leads by then", async () => {
   expect(await resultsIn(root, [a("file", { path: "/current/a", content: "b", check })])).toEqual(["changed"]);
   expect(["old", "new"].map((name) => readFileSync(join(root, name, "a"), "utf8"))).toEqual(["a", "b"]);
 });
+
+test.each([
+  ["ok", "ä", [0xc3, 0xa4]],
+  ["changed", "ab", [0x61, 0x63]],
+  ["changed", "\ufffd", [0xf0, 0x90, 0x80]],
+])("RS-10 a file of the wanted length is compared byte for byte: %s for %s", async (result, content, bytes) => {
+  const root = tempFolder();
+  writeFileSync(join(root, "file"), Buffer.from(bytes));
+  expect(await resultsIn(root, [a("file", { content })], { stateFolder: tempFolder() })).toEqual([result]);
+});
