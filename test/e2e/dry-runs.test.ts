@@ -56,5 +56,6 @@ test("DY-6 DY-7 DY-8 DY-9 a machine tells what live, kept and unpublished polici
   await west.end("SIGKILL");
   const alone = await agent.vigo("run", "--dry-run");
   expect(alone.out).toMatch(/does not answer.*version 2, which this machine holds.*\+two/su);
-  expect(alone.code).toBe(5);
+  expect(alone.code).toBe(0);
+  expect(await agent.vigo("run", "--dry-run", "--policy", "1")).toMatchObject({ code: 5, out: "" });
 });

@@ -21,8 +21,8 @@ const timeoutMs = 10_000;
 /** For all bolts together. */
 const searchMs = 15_000;
 
-export const noAnswer = "NO_ANSWER";
-export const boltTooOld = "BOLT_TOO_OLD";
+const noAnswer = "NO_ANSWER";
+const boltTooOld = "BOLT_TOO_OLD";
 
 /** The reply; without one, `wait` with the reason. */
 export async function askBolt(send: Send, endpoint: BoltEndpoint, question: DryRunQuestion): Promise<AgentReply> {

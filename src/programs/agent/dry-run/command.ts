@@ -13,7 +13,7 @@ import type { Machine } from "../catalog-run.ts";
 import { badUsage } from "../options.ts";
 import { machineOf, placeIn } from "../run.ts";
 import type { RunOptions } from "../run.ts";
-import { boltTooOld, fetchPublished, noAnswer } from "./ask-bolt.ts";
+import { fetchPublished } from "./ask-bolt.ts";
 import { lookAt } from "./report.ts";
 
 export interface DryRunOptions extends Pick<RunOptions, "state" | "root" | "write" | "openConnections"> {
@@ -37,14 +37,11 @@ export async function dryRun(options: DryRunOptions): Promise<ExitCode> {
     if (given.value.version === 0) return exitCodes.done;
     return show({ ...machine, hostname: given.value.hostname }, given.value, write);
   }
-  const { code, message } = given.refusal;
-  const mayUseHeld = version === null && (code === noAnswer || code === boltTooOld);
-  const held = mayUseHeld ? (state.loadWork()?.policy ?? null) : null;
+  const { message } = given.refusal;
+  const held = version === null ? (state.loadWork()?.policy ?? null) : null;
   if (held === null) throw new Refused(given.refusal);
   write(`${message}\nDry run of version ${held.version}, which this machine holds; another one may be live.\n`);
-  const exit = await show(machine, { version: held.version, catalog: held.catalog?.bytes ?? null }, write);
-  if (code === noAnswer && exit === exitCodes.done) throw new Refused(given.refusal);
-  return exit;
+  return show(machine, { version: held.version, catalog: held.catalog?.bytes ?? null }, write);
 }
 
 function headingOf({ version, isLive }: DryRunCatalog): string {
