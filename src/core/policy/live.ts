@@ -44,7 +44,7 @@ export class LivePolicy {
   readonly policy: Policy;
   /** The level that a bolt needs; that of no catalog in it is higher. */
   readonly level: number;
-  #bytes: Uint8Array | undefined;
+  #bytes: Uint8Array | null;
   readonly #table: LineTable;
   readonly #fingerprints = new Map<PolicyLine, string>();
   readonly #levels = new Map<PolicyLine, number>();
@@ -56,7 +56,15 @@ export class LivePolicy {
   /** The digests of the sources of each crate, once a file is asked for. */
   #digests: ReadonlyMap<string, ReadonlySet<string>> | undefined;
 
-  constructor(policy: Policy, version: number, digest: string, row: RowId | null = null) {
+  /** `bytes`: those that it was decoded from, which spares encoding it again. */
+  constructor(
+    policy: Policy,
+    version: number,
+    digest: string,
+    row: RowId | null = null,
+    bytes: Uint8Array | null = null,
+  ) {
+    this.#bytes = bytes;
     this.version = version;
     this.digest = digest;
     this.row = row;
@@ -68,7 +76,7 @@ export class LivePolicy {
   static restore({ version, digest, row, bytes }: PolicyImage): LivePolicy {
     const policy = decodePolicy(bytes);
     if (policy instanceof Malformed) throw new Bug(`a policy that was served cannot be read: ${policy.message}`);
-    return new LivePolicy(policy, version, digest, row);
+    return new LivePolicy(policy, version, digest, row, bytes);
   }
 
   image(): PolicyImage {

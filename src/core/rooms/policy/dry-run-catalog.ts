@@ -4,10 +4,8 @@ import { Malformed } from "../../kernel/bytes.ts";
 import type { EnvoyId } from "../../kernel/id.ts";
 import type { Refusal } from "../../kernel/refusal.ts";
 import type { Hostname } from "../../pattern/hostname.ts";
-import { decodePolicy } from "../../policy/codec.ts";
 import { LivePolicy } from "../../policy/live.ts";
 import { policyLimits } from "../../policy/policy.ts";
-import { policyFault } from "../../policy/validity.ts";
 import type { CallId } from "../context.ts";
 import { acceptedOf, historyOf } from "./history.ts";
 import { findVersion } from "./publish.ts";
@@ -43,22 +41,20 @@ export function givePublished(
   }
   room.dryRuns.loads++;
   const query = { type: "policy", digest, from: 0, limit: policyLimits.bytes } as const;
-  ctx.load(query, { type: "dry-run-version", call, hostname, version });
+  ctx.load(query, { type: "dry-run-version", call, hostname, of: found.value });
 }
 
 export function onVersionLoaded(
   room: PolicyRoom,
   bytes: Uint8Array | null,
-  { call, hostname, version }: Extract<PolicyContinuation, { type: "dry-run-version" }>,
+  { call, hostname, of: { tree, version } }: Extract<PolicyContinuation, { type: "dry-run-version" }>,
   ctx: PolicyContext,
 ): void {
   room.dryRuns.loads--;
   const refuse = (refusal: Refusal): void => ctx.respond(call, { type: "refused", refusal });
   if (bytes === null) return refuse(refusals.versionGone(version));
-  const policy = decodePolicy(bytes);
+  const policy = room.cache.read(tree, bytes);
   if (policy instanceof Malformed) return refuse(refusals.versionUnreadable(version, policy.message));
-  const fault = policyFault(policy);
-  if (fault !== null) return refuse(refusals.versionUnreadable(version, fault));
   give(call, hostname, new LivePolicy(policy, version, ""), ctx);
 }
 

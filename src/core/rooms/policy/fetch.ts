@@ -78,7 +78,7 @@ export function onPage(room: PolicyRoom, outcome: CallOutcome, number: number, c
   room.fetch = null;
   room.failures = 0;
   room.storing.add(fetch.tree);
-  learnFiles(room.files, fetch.tree, bytes);
+  learnFiles(room, fetch.tree, bytes);
   ctx.store([{ type: "policy", digest: fetch.tree, bytes }], [], {
     type: "fetched",
     tree: fetch.tree,

@@ -3,31 +3,42 @@
  * version that it serves or is publishing. All others go (FI-5).
  */
 import { Malformed } from "../../kernel/bytes.ts";
-import { decodePolicy } from "../../policy/codec.ts";
 import { mayBeEnvelope } from "../../policy/envelope.ts";
-import { fileLimits, filesFault, filesOf } from "../../policy/file-source.ts";
+import { fileLimits, filesOf } from "../../policy/file-source.ts";
 import type { FileSource } from "../../policy/resource.ts";
 import type { SavedState } from "../../protocol/durable.ts";
+import { savedIndex } from "./file-index.ts";
 import type { PolicyVersion } from "./history.ts";
 import { keptPolicies, treesToHold } from "./history.ts";
+import { PolicyCache } from "./policy-cache.ts";
 import type { FilesState, PolicyContext, PolicyRoom } from "./state.ts";
 
 /** The state at a start; `held`: the digests in the file store. */
-export function initialFiles(policies: SavedState["policies"], held: readonly string[]): FilesState {
+export function initialFiles(
+  { policies, settings }: Pick<SavedState, "policies" | "settings">,
+  held: readonly string[],
+): FilesState {
+  const index = savedIndex(settings);
   const files: FilesState = {
     ...{ named: new Map(), held: new Set(held), importing: new Map(), wanted: new Map(), wantedFor: null },
     ...{ fetch: null, queue: [], silent: new Set(), unavailable: new Map(), retryAt: null, rounds: 0, reads: 0 },
+    indexed: [...index.keys()],
   };
-  for (const { digest, bytes } of policies) learnFiles(files, digest, bytes);
+  for (const { digest, bytes } of policies) {
+    const named = index.get(digest);
+    if (named === undefined) learnFiles({ files, cache: new PolicyCache() }, digest, bytes);
+    else if (named.length > 0) files.named.set(digest, named);
+  }
   return files;
 }
 
 /** Notes which files a policy names. */
-export function learnFiles({ named }: FilesState, tree: string, bytes: Uint8Array): void {
+export function learnFiles(room: Pick<PolicyRoom, "files" | "cache">, tree: string, bytes: Uint8Array): void {
   if (!mayBeEnvelope(bytes)) return;
-  const policy = decodePolicy(bytes);
+  const { named } = room.files;
+  const policy = room.cache.read(tree, bytes);
   if (policy instanceof Malformed) return void named.set(tree, null);
-  const files = filesFault(policy) === null ? filesOf(policy) : [];
+  const files = filesOf(policy);
   if (files.length > 0) named.set(tree, files);
 }
 

@@ -14,10 +14,8 @@ import { clonePlain } from "../../kernel/collections.ts";
 import type { EnvoyId } from "../../kernel/id.ts";
 import type { Deadline, Micros } from "../../kernel/time.ts";
 import { sooner } from "../../kernel/time.ts";
-import { decodePolicy } from "../../policy/codec.ts";
 import { LivePolicy } from "../../policy/live.ts";
 import { policyLimits } from "../../policy/policy.ts";
-import { policyFault } from "../../policy/validity.ts";
 import type { AdminRequest } from "../../protocol/admin.ts";
 import type { LoadPage, SavedState, Signed, StoreFailure, Write } from "../../protocol/durable.ts";
 import type { PeerRequest } from "../../protocol/peer.ts";
@@ -29,6 +27,8 @@ import { compare, onComparedLoaded } from "./compare.ts";
 import { givePublished, onVersionLoaded } from "./dry-run-catalog.ts";
 import * as jobs from "./dry-run-jobs.ts";
 import { publishFirst, noteReplaced, onPage, fetchMissing, saveServedPolicy } from "./fetch.ts";
+import { saveIndex } from "./file-index.ts";
+import { PolicyCache } from "./policy-cache.ts";
 import { onReader } from "./left-behind.ts";
 import type { PolicyVersion } from "./history.ts";
 import { acceptedOf, historyOf, newestServable, treesToHold } from "./history.ts";
@@ -61,6 +61,7 @@ export class PolicyPublishing implements Room<PolicyContinuation, PolicyState> {
   constructor(state: PolicyState) {
     this.#room = {
       ...state,
+      cache: new PolicyCache(),
       held: new Map(state.held),
       unservable: new Map(state.unservable),
       publishing: new Map(clonePlain(state.publishing)),
@@ -92,7 +93,7 @@ export class PolicyPublishing implements Room<PolicyContinuation, PolicyState> {
       loading: null,
       retryAt: null,
       failures: 0,
-      files: initialFiles(policies, files),
+      files: initialFiles({ policies, settings }, files),
     };
   }
 
@@ -302,14 +303,14 @@ export class PolicyPublishing implements Room<PolicyContinuation, PolicyState> {
 
   deadline(): Deadline | undefined {
     const { retryAt, files } = this.#room;
-    if (files.retryAt !== null && files.retryAt < (retryAt ?? Infinity))
-      return { at: files.retryAt, why: "fetch files" };
+    const round = files.retryAt === null ? undefined : { at: files.retryAt, why: "fetch files" };
     const retry = retryAt === null ? undefined : { at: retryAt, why: "fetch a policy" };
-    return sooner(retry, jobs.jobsDeadline(this.#room.dryRuns));
+    return sooner(sooner(retry, round), jobs.jobsDeadline(this.#room.dryRuns));
   }
 
   image(): PolicyState {
-    return clonePlain({ ...this.#room });
+    const { cache: _cache, ...state } = this.#room;
+    return clonePlain(state);
   }
 
   /** Updates the served policy, the held bytes and the fetch after any change. */
@@ -325,6 +326,7 @@ export class PolicyPublishing implements Room<PolicyContinuation, PolicyState> {
     fetchMissing(room, accepted, ctx);
     publishFirst(room, ctx);
     saveServedPolicy(room, ctx);
+    saveIndex(room, ctx);
   }
 
   /** Serves this version after loading its bytes. */
@@ -343,19 +345,18 @@ export class PolicyPublishing implements Room<PolicyContinuation, PolicyState> {
   #onServedLoaded(bytes: Uint8Array | null, version: PolicyVersion, ctx: PolicyContext): void {
     const room = this.#room;
     room.loading = null;
-    const policy = bytes === null ? new Malformed("it is not on disk any more") : decodePolicy(bytes);
+    const policy = bytes === null ? new Malformed("it is not on disk any more") : room.cache.read(version.tree, bytes);
     if (bytes === null) room.held.delete(version.tree);
-    const why = policy instanceof Malformed ? policy.message : policyFault(policy);
-    if (policy instanceof Malformed || why !== null) {
-      room.unservable.set(version.tree, why ?? "");
+    if (policy instanceof Malformed) {
+      room.unservable.set(version.tree, policy.message);
       const served = ctx.world.policy === null ? "nothing" : `version ${ctx.world.policy.version}`;
-      const says = `${why ?? ""}; ${served} is served until it is mended in stacks/ and published anew`;
+      const says = `${policy.message}; ${served} is served until it is mended in stacks/ and published anew`;
       ctx.note({ what: "policy-refused", detail: `version ${version.version}: ${says}` });
       return this.#update(ctx);
     }
     noteReplaced(version, ctx);
     ctx.note({ what: "policy-live", detail: `version ${version.version}` });
-    ctx.offer({ type: "policy", live: new LivePolicy(policy, version.version, version.tree, version.row) });
+    ctx.offer({ type: "policy", live: new LivePolicy(policy, version.version, version.tree, version.row, bytes) });
   }
 
   /** Deletes the bytes of policies that are too old for a rollback; none while the history is empty. */

@@ -12,14 +12,13 @@ import { Malformed } from "../../kernel/bytes.ts";
 import type { BoltId, RowId } from "../../kernel/id.ts";
 import type { Outcome, Refusal } from "../../kernel/refusal.ts";
 import { done, refused } from "../../kernel/refusal.ts";
-import { decodePolicy, policyLevel } from "../../policy/codec.ts";
+import { policyLevel } from "../../policy/codec.ts";
 import { policyDifference } from "../../policy/difference.ts";
 import { mayLeave } from "../../policy/leaving.ts";
 import type { PolicyImage } from "../../policy/live.ts";
-import { LivePolicy, policyDigest } from "../../policy/live.ts";
+import { policyDigest } from "../../policy/live.ts";
 import type { Policy } from "../../policy/policy.ts";
 import { policyLimits } from "../../policy/policy.ts";
-import { policyFault } from "../../policy/validity.ts";
 import type { AdminAnswer } from "../../protocol/admin.ts";
 import type { LoadPage, SavedState, Write } from "../../protocol/durable.ts";
 import type { PolicyRequest, Published, VersionReport } from "../../protocol/policy.ts";
@@ -31,6 +30,7 @@ import { leavingReport, startCensus } from "./census.ts";
 import { orderDryRun } from "./dry-run-jobs.ts";
 import type { PolicyVersion } from "./history.ts";
 import { acceptedOf, historyOf, keptPolicies, nextVersion } from "./history.ts";
+import { validPolicy } from "./policy-cache.ts";
 import * as refusals from "./refusals.ts";
 import { askReaders, leftBehind } from "./left-behind.ts";
 import type { PendingReaders, PolicyContext, PolicyContinuation, PolicyRoom, PublishRequest } from "./state.ts";
@@ -45,7 +45,8 @@ const historyMax = 200;
 
 /**
  * Validates a policy and publishes it; a dry run only answers with the changes. `readers`: what bolts and agents read,
- * once a policy that uses something new has waited for that.
+ * once a policy that uses something new has waited for that. `hasFiles`: its files were stored in this very step. They
+ * are not kept for a publish that has to ask bolts again because the live policy has changed, so it stores them anew.
  */
 export function publish(
   room: PolicyRoom,
@@ -53,15 +54,16 @@ export function publish(
   request: PublishRequest,
   ctx: PolicyContext,
   readers: PendingReaders | null = null,
+  hasFiles = false,
 ): void {
   const { bytes, comment, dryRun } = request;
   const { world } = ctx;
-  const validated = validate(room, bytes, world);
-  if (!validated.ok) return refuse(call, validated.refusal, ctx);
   const tree = policyDigest(bytes);
+  const validated = validate(room, tree, bytes, world);
+  if (!validated.ok) return refuse(call, validated.refusal, ctx);
   const history = historyOf(world, room.standaloneHistory);
   const live = world.policy;
-  const isCounted = live !== null && mayLeave(live.policy, validated.value);
+  const isCounted = live !== null && (request.census !== undefined || mayLeave(live.policy, validated.value));
   const census = isCounted ? (request.census ?? startCensus(room, call, request, ctx)) : undefined;
   if (census === null) return;
   const newest = acceptedOf(world, history).at(-1);
@@ -78,7 +80,7 @@ export function publish(
   }
   const files = filesOf(validated.value);
   // Also for the live policy: that brings back a file that the store has lost.
-  if (files.length > 0 && !dryRun && request.hasFiles !== true) {
+  if (files.length > 0 && !dryRun && !hasFiles) {
     room.files.named.set(tree, files);
     room.files.importing.set(call, { tree, request, readers: known ?? null });
     return ctx.file({ type: "import", files }, { type: "file", step: "imported", call });
@@ -124,26 +126,23 @@ export function onImported(room: PolicyRoom, call: CallId, outcome: FileOutcome,
     files.held.add(digest);
     if (files.unavailable.delete(digest)) ctx.note({ what: "file-fetched", detail: path });
   }
-  publish(room, call, { ...request, hasFiles: true }, ctx, readers);
+  publish(room, call, request, ctx, readers, true);
 }
 
 function displacedField(displaced: readonly number[]): { readonly displaced?: readonly number[] } {
   return displaced.length === 0 ? {} : { displaced };
 }
 
-function validate(room: PolicyRoom, bytes: Uint8Array, world: World): Outcome<Policy> {
+function validate(room: PolicyRoom, tree: string, bytes: Uint8Array, world: World): Outcome<Policy> {
   if (world.phase !== "member" && world.phase !== "standalone") return refused(refusals.notAMember(world.phase));
   const noWrites = whyNoWrites(world);
   if (noWrites !== null) return refused(noWrites);
   // A standalone server has its history in one setting, so it publishes one policy at a time.
   const limit = isStandaloneServer(world) ? 1 : publishingLimits.publishing;
-  if (room.publishing.size + room.readers.size + room.files.importing.size >= limit)
-    return refused(refusals.publishingBusy);
-  if (room.publishing.size + room.readers.size + room.censuses.size >= limit) return refused(refusals.publishingBusy);
-  const policy = decodePolicy(bytes);
-  if (policy instanceof Malformed) return refused(refusals.policyInvalid(policy.message));
-  const why = policyFault(policy);
-  return why === null ? done(policy) : refused(refusals.policyInvalid(why));
+  const underWay = room.censuses.size + room.readers.size + room.files.importing.size + room.publishing.size;
+  if (underWay >= limit) return refused(refusals.publishingBusy);
+  const policy = room.cache.read(tree, bytes);
+  return policy instanceof Malformed ? refused(refusals.policyInvalid(policy.message)) : done(policy);
 }
 
 /** Whether this server writes no POLICY rows: in standalone mode its roster has only the GENESIS. */
@@ -313,9 +312,7 @@ export function policyAtStart(
   const history = acceptedOf(world, historyOf(world, standaloneHistory));
   for (const { tree, version, row } of [...standaloneHistory, ...history].reverse()) {
     const bytes = held.get(tree);
-    const policy = bytes === undefined ? null : decodePolicy(bytes);
-    if (policy === null || policy instanceof Malformed || policyFault(policy) !== null) continue;
-    return new LivePolicy(policy, version, tree, row).image();
+    if (bytes !== undefined && !(validPolicy(bytes) instanceof Malformed)) return { version, digest: tree, row, bytes };
   }
   return null;
 }

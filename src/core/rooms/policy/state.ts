@@ -6,6 +6,7 @@ import type { PolicyDifference } from "../../policy/difference.ts";
 import type { DryRunTarget, LeavingReport, LeftBehind, OldAgentsPage, Published } from "../../protocol/policy.ts";
 import type { CallId, RoomContext } from "../context.ts";
 import type { PolicyVersion } from "./history.ts";
+import type { PolicyCache } from "./policy-cache.ts";
 import type { FileSource } from "../../policy/resource.ts";
 
 /** The fetch of a policy, page by page from one bolt at a time. */
@@ -37,8 +38,6 @@ export interface PublishRequest {
   readonly dryRun: boolean;
   /** Publish it although bolts cannot read it. */
   readonly leaveBehind: boolean;
-  /** The files that it names are in the file store by now. */
-  readonly hasFiles?: true;
   readonly on?: DryRunTarget | undefined;
   /** Once other bolts were asked for their machines. */
   readonly census?: Census;
@@ -92,8 +91,10 @@ export interface FileRead {
 
 /** The files that policies name by `source`. */
 export interface FilesState {
-  /** By the digest of each policy that names any; null for one that this build cannot read. */
+  /** By the digest of each policy that names any; null for one that this build cannot serve. */
   readonly named: Map<string, readonly FileSource[] | null>;
+  /** The policies that file-index.ts has dealt with. */
+  indexed: readonly string[];
   /** The digests in the file store. */
   readonly held: Set<string>;
   readonly importing: Map<CallId, PendingImport>;
@@ -194,7 +195,7 @@ export type PolicyContinuation =
   | { readonly type: "reader"; readonly call: CallId; readonly bolt: BoltId; readonly from: number }
   | { readonly type: "census"; readonly call: CallId; readonly bolt: BoltId; readonly page: number }
   | ({ readonly type: "compare" } & Comparison)
-  | { readonly type: "dry-run-version"; readonly call: CallId; readonly hostname: Hostname; readonly version: number }
+  | { readonly type: "dry-run-version"; readonly call: CallId; readonly hostname: Hostname; readonly of: PolicyVersion }
   | { readonly type: "dry-run-page"; readonly call: CallId }
   | { readonly type: "dry-run-push"; readonly job: number }
   | { readonly type: "fetch"; readonly number: number }
@@ -218,6 +219,7 @@ export interface Comparison {
 
 /** The state as the files of the room use it. */
 export interface PolicyRoom {
+  readonly cache: PolicyCache;
   readonly held: Map<string, number>;
   readonly unservable: Map<string, string>;
   standaloneHistory: readonly PolicyVersion[];

@@ -7,6 +7,10 @@ import { encodePolicy } from "../../../../../src/core/policy/codec.ts";
 import { fileLimits } from "../../../../../src/core/policy/file-source.ts";
 import type { AdminAnswer, AdminRequest } from "../../../../../src/core/protocol/admin.ts";
 import { keptPolicies } from "../../../../../src/core/rooms/policy/history.ts";
+import { initialFiles } from "../../../../../src/core/rooms/policy/kept-files.ts";
+import { PolicyCache } from "../../../../../src/core/rooms/policy/policy-cache.ts";
+import { PolicyPublishing } from "../../../../../src/core/rooms/policy/policy.ts";
+import { micros } from "../../../../../src/core/kernel/time.ts";
 import { readsMax } from "../../../../../src/core/rooms/policy/serve-files.ts";
 import { a } from "../../../../support/apply-catalog.ts";
 import { checkIn, checkInOf, hostOf } from "../../../../support/bench-agents.ts";
@@ -62,6 +66,49 @@ test("FI-3 a crash at any step of a publish leaves the version with its files, o
     bench.run(100);
     expect([first.machine.policy !== null, heldBy(first)]).toEqual([isAnswered, isAnswered ? digests(short) : []]);
   }
+});
+
+test("FI-3 a publish keeps its files when another version goes live while they are stored", () => {
+  for (let steps = 0, isLive = false; !isLive; steps++) {
+    const { bench, first } = settled(2);
+    const told = first.ask(requestOf(first, [short]));
+    const lastReply = bench.until((next) => next.type === "reply" && next.reply.type === "old-agents");
+    const crates = [{ name: "other", variables: [], resources: [a("file")] }];
+    const policy = encodePolicy({ lines: [{ match: "*", crates: ["other"], variables: [] }], crates, sources: [] });
+    first.ask({ type: "config-publish", policy, comment: "", dryRun: false });
+    for (let step = 0; step < steps; step++) bench.pending.shift()?.perform();
+    isLive = first.machine.policy !== null;
+    lastReply.perform();
+    bench.run(100);
+    expect([told.answer?.type, heldBy(first)]).toEqual(["published", digests(short)]);
+  }
+});
+
+test("PO-24 a start knows the files of large policies without their bytes, and a policy is read once", () => {
+  const { bench, first, second } = settled(2);
+  const many = Array.from({ length: 20 }, (_, at) => testFile(`${at}${"x".repeat(2_000)}`, 8));
+  publish(first, ...many, long);
+  publish(first, short, ...many);
+  bench.run(2_000);
+  for (const bolt of [first, second]) {
+    const { policies, settings } = bolt.disk.saved();
+    const { named } = initialFiles({ policies, settings: new Map() }, []);
+    const blank = policies.map((one) => ({ ...one, bytes: new Uint8Array() }));
+    expect([named.size, initialFiles({ policies: blank, settings }, []).named]).toEqual([2, named]);
+    bolt.restart();
+    bench.settle();
+    expect(heldBy(bolt)).toEqual(digests(...many, long, short));
+    const cache = new PolicyCache();
+    for (const { digest, bytes } of policies) expect(cache.read(digest, bytes)).toBe(cache.read(digest, bytes));
+  }
+});
+
+test("DY-10 a file that is asked for again later does not put off the end of a dry run", () => {
+  const state = PolicyPublishing.initial({ policies: [], settings: new Map() }, []);
+  const on = { asker: keyOf("east"), envoy: envoyOf("web1"), hostname: hostOf("web1") };
+  state.dryRuns.jobs.set(1, { ...on, parts: [], received: 0, call: null, until: micros(1) });
+  state.files.retryAt = micros(2);
+  expect(new PolicyPublishing(state).deadline()?.at).toBe(1);
 });
 
 test("FI-4 a bolt that was off gets the files of all versions with their publisher gone, and can go back", () => {

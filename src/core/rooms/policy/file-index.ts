@@ -1,0 +1,47 @@
+/**
+ * Which files each large policy names, as a setting, so that a start need not decode them all (PO-24). A digest names
+ * one policy for good, so the index is never wrong; a policy that it lacks is decoded.
+ */
+import { required } from "../../kernel/assert.ts";
+import type { FileSource } from "../../policy/resource.ts";
+import type { PolicyContext, PolicyRoom } from "./state.ts";
+
+const setting = "policy-files";
+/** Size from which a policy is in the index. */
+const largeBytes = 65_536;
+/** The index is written whole, with each version. */
+const charactersMax = 2_097_152;
+
+/** These names are on disk. Versions share most files, so each has their places in one list. */
+interface SavedIndex {
+  readonly files: (readonly [path: string, digest: string, size: number])[];
+  readonly trees: (readonly [tree: string, places: readonly number[]])[];
+}
+
+export function savedIndex(settings: ReadonlyMap<string, string>): ReadonlyMap<string, readonly FileSource[]> {
+  const text = settings.get(setting);
+  if (text === undefined) return new Map();
+  // Only this file writes it, into a checksummed record.
+  const saved = JSON.parse(text) as SavedIndex;
+  const files = saved.files.map(([path, digest, size]) => ({ path, digest, size }));
+  const fileAt = (at: number): FileSource => required(files[at], "the index of files lacks one");
+  return new Map(saved.trees.map(([tree, places]) => [tree, places.map(fileAt)]));
+}
+
+/** Writes it anew when a large policy has come. One that this build cannot read is left for a later build. */
+export function saveIndex({ held, files }: PolicyRoom, ctx: PolicyContext): void {
+  const trees = [...held].flatMap(([tree, size]) => (size >= largeBytes && files.named.get(tree) !== null ? tree : []));
+  if (ctx.world.storeFailed !== null || trees.every((tree) => files.indexed.includes(tree))) return;
+  files.indexed = trees;
+  const index: SavedIndex = { files: [], trees: [] };
+  const places = new Map<string, number>();
+  const placeOf = ({ path, digest, size }: FileSource): number => {
+    const key = `${digest} ${size} ${path}`;
+    const at = places.get(key) ?? index.files.push([path, digest, size]) - 1;
+    places.set(key, at);
+    return at;
+  };
+  for (const tree of trees) index.trees.push([tree, (files.named.get(tree) ?? []).map(placeOf)]);
+  const value = JSON.stringify(index);
+  if (value.length <= charactersMax) ctx.store([{ type: "setting", name: setting, value }], [], { type: "saved" });
+}

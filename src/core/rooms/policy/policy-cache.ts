@@ -1,0 +1,25 @@
+/**
+ * The policy that was decoded and validated last. A publish or a fetch needs it in several steps, and reading a large
+ * one keeps check-ins waiting (PO-24). It is no part of an image: a bolt does the same without it.
+ */
+import { Malformed } from "../../kernel/bytes.ts";
+import { decodePolicy } from "../../policy/codec.ts";
+import type { Policy } from "../../policy/policy.ts";
+import { policyFault } from "../../policy/validity.ts";
+
+export class PolicyCache {
+  #last: { readonly tree: string; readonly read: Policy | Malformed } | null = null;
+
+  /** `tree`: the digest of the bytes. */
+  read(tree: string, bytes: Uint8Array): Policy | Malformed {
+    if (this.#last?.tree !== tree) this.#last = { tree, read: validPolicy(bytes) };
+    return this.#last.read;
+  }
+}
+
+/** The policy, or why it must not be served. */
+export function validPolicy(bytes: Uint8Array): Policy | Malformed {
+  const policy = decodePolicy(bytes);
+  const fault = policy instanceof Malformed ? null : policyFault(policy);
+  return fault === null ? policy : new Malformed(fault);
+}
