@@ -113,7 +113,11 @@ export function readStacks(
 
 /** The policy as older bolts read it, if they would serve it rightly (PO-21). */
 function atLowestLevel(policy: Policy, isComposed: boolean): StacksRead {
-  if (!isComposed && policy.lines.length <= firstLimits.lines && excessOf(policy, firstLimits).length === 0) {
+  // They also decode the crates that no line uses.
+  const isShort =
+    policy.lines.length <= firstLimits.lines &&
+    policy.crates.every(({ resources }) => resources.length <= firstLimits.resources);
+  if (!isComposed && isShort && excessOf(policy, firstLimits).length === 0) {
     const bytes = encodePolicy(policy);
     if (bytes.length <= firstLimits.bytes) return { ok: true, policy, bytes };
   }

@@ -37,6 +37,20 @@ const listedMax = 200;
 
 /** False when nothing can leave any machine, whatever it is called. */
 export function mayLeave(before: Policy, after: Policy): boolean {
+  const kept = keptCrates(before, after);
+  return before.lines.some(
+    (line, at) => line.match !== after.lines[at]?.match || !keepsAll(line, after.lines[at], kept),
+  );
+}
+
+/** Whether a machine that goes from one line to the other is sure to lose nothing. */
+function keepsAll(from: PolicyLine, to: PolicyLine | undefined, kept: ReadonlySet<string>): boolean {
+  const hasCrates = from.crates.every((name) => kept.has(name) && to?.crates.includes(name) === true);
+  return hasCrates && JSON.stringify(from.variables) === JSON.stringify(to?.variables);
+}
+
+/** The names of the crates that still have all their resources. */
+function keptCrates(before: Policy, after: Policy): ReadonlySet<string> {
   const crates = cratesByName(after);
   const isKept = ({ name, variables, resources }: Crate): boolean => {
     const next = crates.get(name);
@@ -44,7 +58,7 @@ export function mayLeave(before: Policy, after: Policy): boolean {
     const hasSameValues = JSON.stringify(variables) === JSON.stringify(next?.variables);
     return resources.map(resourceId).every((id) => ids.has(id) && (hasSameValues || !id.includes("{{")));
   };
-  return !before.crates.every(isKept) || JSON.stringify(before.lines) !== JSON.stringify(after.lines);
+  return new Set(before.crates.filter(isKept).map(({ name }) => name));
 }
 
 /** `machines`: each with whether its agent removes jobs. */
@@ -54,20 +68,40 @@ export function leavingOf(before: LivePolicy, after: Policy, machines: ReadonlyM
   for (const moves of movesByCrates(before, new LivePolicy(after, 0, ""), machines)) {
     const [had, gets] = [partsOf(old, moves[0]?.from), partsOf(next, moves[0]?.to)];
     const kept = keptBy(gets.fixed);
-    const gone = distinct(had.fixed.filter((one) => leaves(one, kept)));
-    for (const { from, to, count, removesJobs } of had.isFixed && gets.isFixed ? joined(moves) : moves) {
+    const gone = [...distinct(had.fixed.filter((one) => leaves(one, kept)))];
+    const keepers = new Set(gone.flatMap(([, one]) => keepersOf(one)));
+    // Lines seldom keep any of `gone` by their values, so it is gone through once for all that keep the same.
+    const shares = new Map<string, Share>();
+    for (const { from, to, count, removesJobs } of moves) {
       const alsoKept = keptBy(gets.filledFor(to));
-      const own = distinct(had.filledFor(from).filter((one) => leaves(one, kept)));
-      const left = [...new Map([...gone, ...own])].filter(([, one]) => alsoKept.size === 0 || leaves(one, alsoKept));
-      const isRemoved = ([, { kind }]: readonly [string, Resource]): boolean => removesJobs && kind === "cron";
-      jobs.add(left.filter(isRemoved), count);
-      stays.add(
-        left.filter((one) => !isRemoved(one)),
-        count,
-      );
+      const own = [...distinct(had.filledFor(from).filter((one) => leaves(one, kept) && leaves(one, alsoKept)))];
+      for (const tally of [stays, jobs]) {
+        const belongs = ([, { kind }]: Left): boolean => (removesJobs && kind === "cron") === (tally === jobs);
+        const key = JSON.stringify([tally === jobs, removesJobs, [...alsoKept].filter((name) => keepers.has(name))]);
+        const share = shares.get(key) ?? {
+          tally,
+          left: new Map(gone.filter((one) => belongs(one) && leaves(one[1], alsoKept))),
+          count: 0,
+        };
+        shares.set(key, share);
+        share.count += count;
+        const left = own.filter((one) => belongs(one) && !share.left.has(one[0]));
+        tally.add(left, count);
+        if (left.length + share.left.size > 0) tally.machines += count;
+      }
     }
+    for (const { tally, left, count } of shares.values()) tally.add(left, count);
   }
   return { stays: stays.group(), jobs: jobs.group() };
+}
+
+type Left = readonly [removeWith: string, Resource];
+
+/** What leaves `count` machines alike. */
+interface Share {
+  readonly tally: Tally;
+  readonly left: ReadonlyMap<string, Resource>;
+  count: number;
 }
 
 /** Machines that go from one line to another, or to none. */
@@ -78,8 +112,9 @@ interface Move {
   count: number;
 }
 
-/** Moves between the same crates stand together, so that those are compared once. */
+/** The moves that may lose something. Those between the same crates stand together, to compare these once. */
 function movesByCrates(before: LivePolicy, after: LivePolicy, machines: ReadonlyMap<Hostname, boolean>): Move[][] {
+  const kept = keptCrates(before.policy, after.policy);
   const moves = new Map<string, Move>();
   const groups = new Map<string, Move[]>();
   for (const [hostname, removesJobs] of machines) {
@@ -90,6 +125,7 @@ function movesByCrates(before: LivePolicy, after: LivePolicy, machines: Readonly
     const move = moves.get(key) ?? { from, to, removesJobs, count: 0 };
     if (move.count++ > 0) continue;
     moves.set(key, move);
+    if (keepsAll(from, to, kept)) continue;
     const crates = JSON.stringify([from.crates, to?.crates]);
     const group = groups.get(crates) ?? [];
     group.push(move);
@@ -98,20 +134,11 @@ function movesByCrates(before: LivePolicy, after: LivePolicy, machines: Readonly
   return [...groups.values()];
 }
 
-/** Moves whose lines make no difference, as one for each kind of agent. */
-function joined(moves: readonly Move[]): readonly Move[] {
-  const sums = new Map<boolean, Move>();
-  for (const move of moves)
-    sums.set(move.removesJobs, { ...move, count: move.count + (sums.get(move.removesJobs)?.count ?? 0) });
-  return [...sums.values()];
-}
-
 /** The resources of a line's crates: those called alike on all machines, and those called by values of a line. */
 function partsOf(
   byName: ReadonlyMap<string, Crate>,
   line: PolicyLine | undefined,
 ): {
-  readonly isFixed: boolean;
   readonly fixed: readonly Resource[];
   readonly filledFor: (line: PolicyLine | undefined) => Resource[];
 } {
@@ -121,7 +148,6 @@ function partsOf(
     resources.filter(varies).map((one) => ({ variables, one })),
   );
   return {
-    isFixed: varying.length === 0,
     fixed: crates.flatMap(({ resources }) => resources.filter((one) => !varies(one))),
     filledFor: (own) =>
       varying.map(({ variables, one }) => fillResource(one, new Map([...variables, ...(own?.variables ?? [])]))),
@@ -144,9 +170,13 @@ function keptBy(resources: readonly Resource[]): ReadonlySet<string> {
 function leaves(one: Resource, kept: ReadonlySet<string>): boolean {
   if (isAbsent(one) || one.kind === "command") return false;
   if (one.kind === "service" && one.running !== true && one.enabled !== true) return false;
+  return !keepersOf(one).some((name) => kept.has(name));
+}
+
+/** The entries of `keptBy` of which each keeps this resource. */
+function keepersOf(one: Resource): readonly string[] {
   const key = subjectKey(one);
-  if (one.kind !== "line") return !kept.has(key);
-  return ![resourceId(one), `text ${key} ${one.line}`, `whole ${key}`].some((name) => kept.has(name));
+  return one.kind === "line" ? [resourceId(one), `text ${key} ${one.line}`, `whole ${key}`] : [key];
 }
 
 /** By the line that takes each away. */
@@ -177,10 +207,9 @@ function cratesByName({ crates }: Policy): ReadonlyMap<string, Crate> {
 
 class Tally {
   readonly #resources = new Map<string, { resource: string; machines: number; removeWith: string }>();
-  #machines = 0;
+  machines = 0;
 
-  add(left: readonly (readonly [removeWith: string, Resource])[], machines: number): void {
-    if (left.length > 0) this.#machines += machines;
+  add(left: Iterable<Left>, machines: number): void {
     for (const [removeWith, one] of left) {
       const counted = this.#resources.get(removeWith);
       if (counted === undefined) this.#resources.set(removeWith, { resource: resourceId(one), machines, removeWith });
@@ -191,6 +220,6 @@ class Tally {
   group(): LeavingGroup {
     const all = [...this.#resources.values()];
     all.sort((a, b) => b.machines - a.machines || compareText(a.removeWith, b.removeWith));
-    return { count: all.length, machines: this.#machines, resources: all.slice(0, listedMax) };
+    return { count: all.length, machines: this.machines, resources: all.slice(0, listedMax) };
   }
 }

@@ -116,6 +116,22 @@ test("PO-21 a catalog of over 1,000 resources reaches only agents that read it",
   const live = served(read(many, "", "[{match: h1, crates: [a]}, {match: h2, crates: [b]}]"));
   expect(catalogOf(live)).toHaveLength(1_001);
   expect([live.levelFor(host), live.levelFor("h2" as Hostname)]).toEqual([3, 1]);
+  // An older bolt cannot decode such a crate, used or not.
+  expect(served(read(many, "", "- {match: h1, crates: [b]}")).level).toBe(3);
+});
+
+test("PO-22 a large crate leaves many machines with a line each, of which one keeps a part by its value", () => {
+  const many = Array.from({ length: 300 }, (_, at) => `{directory: /d${at}}`).join();
+  const lines = Array.from({ length: 1_000 }, (_, at) => {
+    return { match: `h${at}`, crates: ["a", "b"], variables: [["v", at === 0 ? "d0" : `own${at}`] as const] };
+  });
+  const policyOf = (a: string) => ({ ...served(read(a, "{directory: '/{{ v }}'}", withValues("x"))).policy, lines });
+  const machines = new Map(lines.map(({ match }) => [match as Hostname, true]));
+  const before = policyOf(many);
+  const { stays } = leavingOf(new LivePolicy(before, 1, ""), policyOf(""), machines);
+  expect(stays).toMatchObject({ count: 300, machines: 1_000 });
+  expect(stays.resources[0]).toMatchObject({ resource: "directory /d1", machines: 1_000 });
+  expect(mayLeave({ ...before, lines: lines.slice(0, -1) }, before)).toBe(false);
 });
 
 test("PO-22 what leaves is told with lines that can be published, after which nothing stays", () => {
