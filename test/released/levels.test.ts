@@ -1,7 +1,7 @@
 /** A policy that uses something new, where a bolt and an agent of a release do not know it yet. */
 import { execFileSync } from "node:child_process";
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { afterEach, expect, onTestFinished, test } from "vitest";
 import { expectAnswer, foundTrial } from "../../src/programs/trial/trial.ts";
 import type { TrialServer } from "../../src/programs/trial/trial.ts";
@@ -152,4 +152,42 @@ test("SK-4 SK-6 SK-7 SK-9 DY-7 DY-9 old bolts and agents keep their policy, are 
   if (old !== undefined) start(old, programs.vigo);
   await west.ready();
   await greet(machines, "Now Now Now");
+});
+
+test("PO-21 old agents apply merged and split stacks, and an old bolt follows after a large policy", async () => {
+  using workshop = new Workshop();
+  const then = workshop.releasedPrograms();
+  fleet = await TrialFleet.prepare({ names: ["east", "west"], checkin: "1s" });
+  const [east, west] = [fleet.server("east"), fleet.server("west")];
+  east.start([], programs.vigosrv);
+  west.start([], then.vigosrv);
+  await fleet.ready();
+  await foundTrial(fleet.servers);
+  const stacks = writeTrialStacks(east.dataDir);
+  const write = (path: string, text: string): void => writeFileSync(join(stacks, path), text);
+  const publish = async (): Promise<unknown> =>
+    expectAnswer(await east.ask("config-publish", { leaveBehind: true }), "published").behind;
+  const oldHistory = async (): Promise<unknown> => JSON.stringify(await west.ask("config-history", {}));
+  await publish();
+  const machine = await enrolled(east, "old.east.example.com", then.vigo);
+  await greet([machine], "This");
+
+  const job = join(machine.root, "etc/cron.d/vigo-job");
+  for (const folder of [dirname(job), join(stacks, "envoys.d")]) mkdirSync(folder);
+  writeFileSync(job, "");
+  write("envoys.d/old.vgo", "- {match: old.east.example.com, crates: [more, welcome], variables: {greeting: Now}}");
+  write("configcrates/more.vgo", 'resources: [{directory: /etc, mode: "0750"}, {cron: job, ensure: absent}]');
+  expect(await publish()).toMatchObject({ bolts: ["west"], machines: [] });
+  await greet([machine], "Now");
+  expect([statSync(join(machine.root, "etc")).mode & 0o777, existsSync(job)]).toEqual([0o750, false]);
+  await expect.poll(oldHistory, { timeout: waitMs }).toContain("this policy needs a newer vigosrv");
+
+  for (const name of ["a", "b", "c"]) write(`configcrates/${name}.vgo`, `resources: [] # ${"x".repeat(1_500_000)}`);
+  expect(await publish()).toMatchObject({ bolts: ["west"], machines: [] });
+  await expect.poll(oldHistory, { timeout: waitMs }).toContain('"version":3');
+  rmSync(stacks, { recursive: true });
+  writeTrialStacks(east.dataDir);
+  write("envoys.vgo", '- {match: "*", crates: [welcome], variables: {greeting: Again}}');
+  expect(await publish()).toBeUndefined();
+  await greet([machine, await enrolled(west, "old.west.example.com", then.vigo)], "Again Again");
 });
