@@ -16,7 +16,7 @@ import { isConstant, pathsIn, readsOnlyNamed, wordsIn } from "./shell-text.ts";
 const lasting = /_IN_ROOT$|NEEDS_ROOT$|_NAME$|^TEMPLATE_|^(?:MODE|LINE|CRON|TARGET|ACCOUNT)_BAD$/u;
 const alsoLasting: ReadonlySet<string> = new Set(["PATH_OWN", "LINK_LEAVES_ROOT", "NO_APT", "NO_SYSTEMD", "INTERNAL"]);
 /** Failures for want of something that a package may bring. */
-const wanting = /^NO_|_UNKNOWN$|^SERVICE_|^(?:LINE_NO_PLACE|PACKAGE_FAILED|NAME_SERVICE)$/u;
+const wanting = /^NO_|_UNKNOWN$|^SERVICE_|^(?:LINE_NO_PLACE|PACKAGE_FAILED|PACKAGE_VIRTUAL|NAME_SERVICE)$/u;
 
 const unitFolders = ["/etc/systemd", "/run/systemd", "/lib/systemd", "/usr/lib/systemd", "/usr/local/lib/systemd"];
 /** The files that decide about a failure, by the beginning of its code. */

@@ -175,6 +175,16 @@ export class Apt {
     return [...new Set([...providers.matchAll(/^(\S+) /gmu)].map(([, provider = ""]) => provider))];
   }
 
+  /** Whether an installed package provides this name. */
+  async isProvided(name: string): Promise<boolean> {
+    // eslint-disable-next-line no-template-curly-in-string -- dpkg-query fills these in
+    const lines = await this.#ask(["dpkg-query", "-W", "-f", "${db:Status-Status}, ${Provides}\\n"]);
+    return lines.split("\n").some((line) => {
+      const [state = "", ...provided] = line.split(", ");
+      return isWhole(state) && provided.some((one) => one.split(" ")[0] === name);
+    });
+  }
+
   async #states(): Promise<readonly PackageState[]> {
     // eslint-disable-next-line no-template-curly-in-string -- dpkg-query fills these in
     const lines = await this.#ask(["dpkg-query", "-W", "-f", "${Status} ${binary:Package} ${Version}\\n"]);
@@ -200,6 +210,11 @@ export class Apt {
     const result = await this.#run(words, { timeoutS: queryTimeoutS, outputBytesMax });
     return result.type === "exit" ? result.output : "";
   }
+}
+
+/** Whether a package in this state of dpkg is installed and set up. */
+export function isWhole(state: string): boolean {
+  return state === "installed" || state.startsWith("triggers-");
 }
 
 /** What apt or dpkg said of a lock that kept it from beginning; null when it did begin, or failed otherwise. */

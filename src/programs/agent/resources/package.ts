@@ -2,7 +2,7 @@
 import { packageName } from "../../../core/policy/resource.ts";
 import type { PackageResource } from "../../../core/policy/resource.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
-import { keepFiles } from "./apt.ts";
+import { isWhole, keepFiles } from "./apt.ts";
 import { requireSuccess } from "./program-result.ts";
 import { withHold } from "./package-hold.ts";
 import { guardOptions, otherRemovals, planOf, requireAsPlanned } from "./package-plan.ts";
@@ -50,7 +50,8 @@ export async function checkPackage(
     throw new Refused({ code: "PACKAGE_IN_ROOT", message, value: name });
   }
   const current = await installed(resource, ctx);
-  const check = await checkVersion(resource, current, ctx);
+  const isVirtual = current.state === "absent" && (await isProvided(resource, ctx));
+  const check = await (isVirtual ? checkVirtual : checkVersion)(resource, current, ctx);
   return withHold(check.type === "ok" && isOwed ? await checkRest(name, ctx) : check, resource, current.isHeld, ctx);
 }
 
@@ -62,6 +63,41 @@ async function checkRest(name: string, { apt }: ResourceContext): Promise<CheckR
     type: "differs",
     summary: "resumed an interrupted dpkg",
     apply: async () => void (await apt.finishOldWork()),
+  };
+}
+
+/** Whether the name is in no list, and an installed package provides it. A version or hold needs a real package. */
+async function isProvided(
+  { name, ensure, version, hold }: PackageResource,
+  { apt }: ResourceContext,
+): Promise<boolean> {
+  if (ensure === "absent" || version !== null || hold === true) return false;
+  return (await apt.isProvided(name)) && !(await apt.offers(name));
+}
+
+/** Its provider will do (RS-80), unless a list that is still missing has a real package of that name. */
+async function checkVirtual(
+  resource: PackageResource,
+  current: InstalledPackage,
+  ctx: ResourceContext,
+): Promise<CheckResult> {
+  const { apt } = ctx;
+  if (!(await apt.lacksLists())) return ok;
+  requireRoot(resource.name);
+  let summary = "fetched the lists of packages; an installed package provides it";
+  return {
+    type: "differs",
+    summary,
+    get preview(): string {
+      throw new Unforeseeable(needsNewLists);
+    },
+    apply: async () => {
+      await apt.fetchLists();
+      if (!(await apt.offers(resource.name))) return requireFetched(resource.name, ctx);
+      const plan = await applyChange(changeOf(resource, current), null, ctx);
+      summary = ["installed", ...otherRemovals(plan)].join("; ");
+    },
+    finalSummary: () => summary,
   };
 }
 
@@ -146,10 +182,15 @@ async function installed({ name, ensure }: PackageResource, ctx: ResourceContext
     if (status === "" || status === "not-installed" || status === "config-files") return [];
     // To dpkg a package for all architectures has none of the names `package:architecture`, but to apt it does.
     if (wanted !== undefined && architecture !== wanted && architecture !== "all") return [];
-    const isWhole = status === "installed" || status.startsWith("triggers-");
     const serves = multiArch === "foreign" ? "all" : architecture;
     return [
-      { state: isWhole ? "installed" : "broken", version, isHeld: selection === "hold", names: [fullName], serves },
+      {
+        state: isWhole(status) ? "installed" : "broken",
+        version,
+        isHeld: selection === "hold",
+        names: [fullName],
+        serves,
+      },
     ];
   });
   const states = ensure === "present" && wanted === undefined ? await meantBy(plainName, all, ctx) : all;
@@ -242,12 +283,15 @@ async function requireOffered(resource: PackageResource, ctx: ResourceContext): 
   if (await apt.offers(value)) return;
   const virtual = await virtualRefusal(name, ctx);
   if (virtual !== null) throw virtual;
-  if (apt.fetchFailure !== null) {
-    const message = `It is in no list of packages, and not all lists could be fetched: apt-get ${apt.fetchFailure}.`;
-    throw new Refused({ code: "PACKAGE_SOURCES", message, value, next: "apt-get update" });
-  }
+  requireFetched(value, ctx);
   const message = "No package source of this machine offers it; check the name, the version and the sources.";
   throw new Refused({ code: "PACKAGE_UNKNOWN", message, value, next: `apt-cache policy ${name}` });
+}
+
+function requireFetched(value: string, { apt }: ResourceContext): void {
+  if (apt.fetchFailure === null) return;
+  const message = `It is in no list of packages, and not all lists could be fetched: apt-get ${apt.fetchFailure}.`;
+  throw new Refused({ code: "PACKAGE_SOURCES", message, value, next: "apt-get update" });
 }
 
 async function virtualRefusal(name: string, { apt }: ResourceContext): Promise<Refused | null> {

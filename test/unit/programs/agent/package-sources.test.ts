@@ -147,3 +147,18 @@ test.skipIf(!hasApt)("RS-52 a hold keeps others away, and not the policy", async
   await machine.apply([a("package", { name: "db", ensure: "absent", hold: false })]);
   expect(machine.installed()).toBe("");
 });
+
+test.skipIf(!hasApt)("RS-80 a provider will do for a virtual package, and not for a real one", async () => {
+  const machine = new AptMachine({ "exim 4.9": "Provides: mail, post, mta (= 1)", "mail 1.0": "", "post 1.0": "" });
+  const all = ["exim", "mta", "mail"].map(wanted);
+  expect((await machine.apply(all, true))[1]).toMatch(/^unknown/u);
+  expect(await machine.apply(all)).toEqual([installed, "ok", installed]);
+  for (const [name, told] of [
+    ["mta", /^changed: fetched/u],
+    ["post", /^changed: installed/u],
+  ] as const) {
+    execFileSync("find", [machine.path("/var/lib/apt/lists"), "!", "-type", "d", "-delete"]);
+    expect((await machine.apply([wanted(name)]))[0]).toMatch(told);
+    expect(await machine.apply([wanted(name)])).toEqual(["ok"]);
+  }
+});
