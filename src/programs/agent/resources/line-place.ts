@@ -46,7 +46,7 @@ export function partFor(
   catalog: readonly Resource[],
 ): LinePart {
   const { after, before, section, ensure } = resource;
-  if (section !== undefined) return sectionPart(lines, section);
+  if (section !== undefined) return sectionPart(lines, section, resource.line);
   const kept = catalog.filter((one): one is LineResource => isLineOf(one, resource.path));
   if (after === undefined && before === undefined) {
     if (ensure === "absent") return between(0, lines.length);
@@ -79,17 +79,26 @@ function between(from: number, to: number, at: number = to): LinePart {
   return { has: (index) => index >= from && index < to, at };
 }
 
-/** A test whether a line is one that the resource replaces. */
-export function replacedBy({ path, replaces, section }: LineResource): (text: string) => boolean {
-  if (replaces === null) return () => false;
-  // Ssh takes its keywords in any case, and the first line that has one counts.
-  const isSsh = endings.some((ending) => ending.section !== null && ending.path.test(path));
-  const plain = (text: string): string => {
-    const line = section === undefined ? text : text.replace(/^[ \t]+(?=[^ \t])/u, "");
-    return isSsh ? line.replace(/^\s*\w+/u, (keyword) => keyword.toLowerCase()) : line;
+/** Tests whether one of these lines is the line of the resource, and whether it is one that it replaces. */
+export function lineTests(
+  lines: readonly TextLine[],
+  resource: LineResource,
+): Readonly<Record<"isWanted" | "isReplaced", (line: TextLine) => boolean>> {
+  const { path, replaces, section } = resource;
+  // Ssh takes its keywords in any case and however indented, and the first line that has one counts (RS-86).
+  const ssh = replaces === null ? undefined : endings.find((one) => one.section !== null && one.path.test(path));
+  const end = ssh === undefined || isIndented(resource) ? 0 : lines.findIndex(({ text }) => ssh.begins.test(text));
+  const forAll = new Set(end < 0 ? lines : lines.slice(0, end));
+  const plain = (text: string, isForAll = false): string => {
+    const line = section === undefined && !isForAll ? text : text.replace(/^[ \t]+(?=[^ \t])/u, "");
+    return ssh === undefined ? line : line.replace(/^\s*\w+/u, (keyword) => keyword.toLowerCase());
   };
-  const begins = beginsWith(plain(inBytes(replaces)));
-  return (text) => begins(plain(text));
+  const wanted = plain(inBytes(resource.line));
+  const begins = replaces === null ? (): boolean => false : beginsWith(plain(inBytes(replaces)));
+  return {
+    isWanted: (line) => plain(line.text, forAll.has(line)) === wanted,
+    isReplaced: (line) => begins(plain(line.text)) || (forAll.has(line) && begins(plain(line.text, true))),
+  };
 }
 
 function isLineOf(resource: Resource, path: string): boolean {

@@ -27,7 +27,7 @@ const mysqlClientOption = new RegExp(
 );
 
 /** All lines of the section, also where it is begun several times. Throws `Refused` (LINE_BAD). */
-export function sectionPart(lines: readonly TextLine[], section: string): LinePart {
+export function sectionPart(lines: readonly TextLine[], section: string, line: string): LinePart {
   const words = inBytes(section.trim());
   const form = sshHeading.test(words) ? sshHeading : iniHeading;
   const heading = form.test(words) ? words : `[${words}]`;
@@ -35,6 +35,10 @@ export function sectionPart(lines: readonly TextLine[], section: string): LinePa
   if (name === undefined) {
     const message = "A section is named as `mysqld` or `[mysqld]`, or by its whole `Match` or `Host` line.";
     throw new Refused({ code: "LINE_BAD", message, value: section });
+  }
+  if (form.test(line)) {
+    const message = "This line begins a section, so it cannot stand in one; leave `section` out.";
+    throw new Refused({ code: "LINE_BAD", message, value: line });
   }
   const sections = sectionsOf(lines, form);
   const has = (index: number): boolean => sections[index] === name && !form.test(lines[index]?.text ?? "");

@@ -5,7 +5,7 @@ import { Refused } from "../../../adapters/os/refused.ts";
 import { contentDiff, contentSummary } from "./difference.ts";
 import { readEntry, statusOfKind } from "./entry.ts";
 import { writingOf } from "./file.ts";
-import { partFor, replacedBy } from "./line-place.ts";
+import { lineTests, partFor } from "./line-place.ts";
 import { unchangedRights, requireSettableRights, rightsFor } from "./ownership.ts";
 import { ok, checkPath } from "./context.ts";
 import type { CheckResult, ResourceContext } from "./context.ts";
@@ -47,15 +47,13 @@ function withLine(
   catalog: readonly Resource[],
 ): readonly TextLine[] {
   const wanted = inBytes(resource.line);
-  const isReplaced = replacedBy(resource);
-  const isWanted = (text: string): boolean =>
-    resource.section === undefined ? text === wanted : text.trimStart() === wanted.trimStart();
-  const fits = ({ text }: TextLine): boolean => isWanted(text) || isReplaced(text);
+  const { isWanted, isReplaced } = lineTests(lines, resource);
+  const fits = (line: TextLine): boolean => isWanted(line) || isReplaced(line);
   const part = partFor(lines, resource, fits, catalog);
-  const fitting = lines.flatMap((line, at) => (part.has(at) && fits(line) ? [{ ...line, at }] : []));
+  const fitting = lines.flatMap((line, at) => (part.has(at) && fits(line) ? [{ line, at }] : []));
   if (resource.ensure === "absent") return without(lines, fitting);
-  const replaced = fitting.filter(({ text }) => isReplaced(text));
-  if (replaced.every(({ text }) => isWanted(text))) {
+  const replaced = fitting.filter(({ line }) => isReplaced(line));
+  if (replaced.every(({ line }) => isWanted(line))) {
     if (fitting.length > 0) return lines;
     const end = [lines[part.at - 1], lines[part.at]].find((line) => line?.end.endsWith("\n"))?.end ?? "";
     const added = part.heading === undefined ? [wanted] : [part.heading, wanted];

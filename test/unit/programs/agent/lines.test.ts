@@ -237,3 +237,19 @@ test.each<readonly [Partial<LineResource>, string, string]>([
   [{ path: "/etc/my.cnf", line: "quick" }, "[mysqld]\n[mysqldump]\n", "[mysqld]\n[mysqldump]\nquick\n"],
   [{ path: "/etc/ssh/sshd_config", line: "UseDNS no", replaces: "UseDNS" }, "usedns yes\n", "UseDNS no\n"],
 ])("RS-49 a line %j without a place goes where it holds in %j", expectSettled);
+
+test("RS-85 a line that begins a section stands in none", async () => {
+  const headings = [
+    a("line", { line: "[a]", section: "a" }),
+    a("line", { line: "Match all", section: "Match User b" }),
+  ];
+  expect(await resultsIn(tempFolder(), headings)).toEqual(["failed LINE_BAD", "failed LINE_BAD"]);
+});
+
+test.each([
+  ["  UseDNS yes\nMatch User b\n  UseDNS yes\n", "UseDNS no\nMatch User b\n  UseDNS yes\n"],
+  ["\tUseDNS yes\n", "UseDNS no\n"],
+  ["usedns no\n UseDNS no\nUseDNS no\n", "usedns no\n UseDNS no\nUseDNS no\n"],
+])("RS-86 a setting for all is found in %j as sshd finds it", (before, after) =>
+  expectSettled({ path: "/etc/ssh/sshd_config", line: "UseDNS no", replaces: "UseDNS" }, before, after),
+);
