@@ -1,14 +1,22 @@
 /** What users and groups share: they are changed by the machine's own tools, which lock and sync its tables. */
+import { lstatSync, rmSync } from "node:fs";
+import { uptime } from "node:os";
+import { escapeUnsafe } from "../../../core/kernel/text.ts";
 import { accountName } from "../../../core/policy/resource.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import type { AccountKind } from "./accounts.ts";
+import { ok } from "./context.ts";
+import type { ProgramResult } from "./program.ts";
 import type { CheckResult, ResourceContext } from "./context.ts";
 import { requireSuccess } from "./program-result.ts";
 
 const timeoutS = 600;
+/** One for each table. */
+const locksMax = 6;
+const lockAgeMaxS = 600;
 
 export interface ToolCall {
-  readonly tool: `${AccountKind}${"add" | "mod" | "del"}`;
+  readonly tool: `${AccountKind}${"add" | "mod" | "del"}` | "gpasswd";
   readonly options: readonly string[];
   readonly name: string;
 }
@@ -24,13 +32,50 @@ export function changeBy(
     throw new Refused({ code: "NEEDS_ROOT", message, value: name });
   }
   const apply = async (): Promise<void> => {
-    const result = await ctx.run([tool, ...options, "--", name], { timeoutS, isChange: true });
+    const run = (): Promise<ProgramResult> => ctx.run([tool, ...options, "--", name], { timeoutS, isChange: true });
+    let result = await run();
+    for (let left = locksMax; left > 0 && removeStaleLock(result); left--) result = await run();
     ctx.accounts.forget();
     const isBusy = "output" in result && /used by process|logged in/u.test(result.output);
     const next = isBusy ? `ps -fu ${name}` : `getent ${tool.startsWith("user") ? "passwd" : "group"} ${name}`;
     requireSuccess(result, "ACCOUNT_FAILED", `${tool} did not do it`, name, next);
   };
   return { type: "differs", summary, apply };
+}
+
+/**
+ * Removes the lock file that a tool stumbled over, if a crash has left it (RS-82): it names no process, or one that has
+ * its number by chance. A tool names the file only once it holds /etc/.pwd.lock, so none of its kin is at work.
+ */
+function removeStaleLock(result: ProgramResult): boolean {
+  if (result.type !== "exit" || result.code === 0) return false;
+  const lock = /(\/etc\/(?:passwd|group|g?shadow|sub[ug]id)\.lock) (without a|with an invalid|already used by) PID/u;
+  const [, path, why] = lock.exec(result.output) ?? [];
+  if (path === undefined) return false;
+  const status = lstatSync(path, { throwIfNoEntry: false });
+  if (status === undefined) return true;
+  const ageS = Math.abs(Date.now() - status.mtimeMs) / 1_000;
+  if (why === "already used by" && ageS < Math.min(uptime(), lockAgeMaxS)) return false;
+  rmSync(path, { force: true });
+  return true;
+}
+
+/** Several checks of one account as one, whose differences are removed in this order. */
+export function inTurn(checks: readonly CheckResult[]): CheckResult {
+  const differences = checks.filter((one) => one.type === "differs");
+  if (differences.length === 0) return ok;
+  return {
+    type: "differs",
+    summary: escapeUnsafe(differences.map(({ summary }) => summary).join("; ")),
+    preview: differences.flatMap(({ preview = "" }) => (preview === "" ? [] : preview)).join("\n"),
+    leaves: differences.flatMap(({ leaves }) => leaves ?? []),
+    pretend: () => {
+      for (const { pretend } of differences) pretend?.();
+    },
+    apply: async () => {
+      for (const { apply } of differences) await apply();
+    },
+  };
 }
 
 /** Throws `Refused`: ACCOUNT_BAD, ACCOUNT_IN_ROOT. */

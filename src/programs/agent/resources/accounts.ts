@@ -16,9 +16,11 @@ const numberMax = 4_294_967_294;
 export const comingNumber = -1;
 
 export type AccountKind = "user" | "group";
-const files: { readonly [K in AccountKind]: { readonly path: string; readonly table: string } } = {
-  user: { path: "/etc/passwd", table: "passwd" },
-  group: { path: "/etc/group", table: "group" },
+const files: {
+  readonly [K in AccountKind]: { readonly path: string; readonly table: string; readonly shadow: string };
+} = {
+  user: { path: "/etc/passwd", table: "passwd", shadow: "/etc/shadow" },
+  group: { path: "/etc/group", table: "group", shadow: "/etc/gshadow" },
 };
 
 export interface User {
@@ -75,14 +77,16 @@ export class Accounts {
   /** By name or number, as it is now. */
   async group(key: string): Promise<Group | null> {
     const row = await this.#row("group", key);
-    if (row === null) return null;
-    const [name = "", , gid, members = ""] = row;
-    return { name, gid: Number(gid), members: members === "" ? [] : members.split(",") };
+    return row === null ? null : groupOf(row);
   }
 
   /** Without those of a directory service. */
   localUsers(): readonly User[] {
     return this.#localRows("user").map(userOf);
+  }
+
+  localGroups(): readonly Group[] {
+    return this.#localRows("group").map(groupOf);
   }
 
   /** After a change of accounts. */
@@ -132,6 +136,16 @@ export class Accounts {
   }
 }
 
+/**
+ * The password field that the shadow file has of an account; null: its line is missing there. Undefined for one that is
+ * not local or needs no such line, and where the file cannot be read.
+ */
+export function shadowOf(kind: AccountKind, name: string): string | null | undefined {
+  const fieldIn = (text: string): string | undefined => `\n${text}`.split(`\n${name}:`, 2)[1]?.split(":", 1)[0];
+  const shadow = fieldIn(textOf(files[kind].path)) === "x" ? textOf(files[kind].shadow) : "";
+  return shadow === "" ? undefined : (fieldIn(shadow) ?? null);
+}
+
 function isNumber(name: string): boolean {
   return /^\d{1,10}$/.test(name) && Number(name) <= numberMax;
 }
@@ -155,8 +169,12 @@ function userOf([name = "", , uid, gid, comment = "", home = "", shell = ""]: Ro
   return { name, uid: Number(uid), gid: Number(gid), comment, home, shell };
 }
 
-/** Empty when the file is missing, unreadable or far too large; then `getent` answers. */
-function textOf(path: string): string {
+function groupOf([name = "", , gid, members = ""]: Row): Group {
+  return { name, gid: Number(gid), members: members === "" ? [] : members.split(",") };
+}
+
+/** Empty when the file is missing, unreadable or far too large. */
+export function textOf(path: string): string {
   try {
     const descriptor = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
     try {

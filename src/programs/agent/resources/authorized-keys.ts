@@ -56,8 +56,25 @@ export function checkKeys(resource: UserResource, user: User, ctx: ResourceConte
       { kind: "directory", path: folderPath, rights: folderRights },
       { kind: "file", path, rights, bytes: after },
     ] as const;
-    return { type: "differs", ...describe(old.lines, lines, isOpen), leaves, apply };
+    const { summary, preview } = describe(old.lines, lines, isOpen);
+    const remark = isOpenToAll(home) ? ", which sshd passes over while everybody can write in the home" : "";
+    return { type: "differs", summary: `${summary}${remark}`, preview, leaves, apply };
   });
+}
+
+/** Throws `Refused` (KEYS_UNSAFE) for keys that are in place and let nobody in (RS-84). The home is left as it is. */
+export function checkKeysRead(
+  { authorizedKeys = [] }: UserResource,
+  { home }: User,
+  ctx: ResourceContext,
+): CheckResult {
+  if (authorizedKeys.length === 0 || !isOpenToAll(homeStatus(home, ctx))) return ok;
+  throw unsafe("Everybody can write in this home, so sshd passes over its keys; give the directory a `mode`.", home);
+}
+
+/** Not by its group: the sshd of Debian allows one that has no other members. */
+function isOpenToAll(home: Stats | null): boolean {
+  return ((home?.mode ?? 0) & 0o002) !== 0;
 }
 
 function wantedKeys(lines: readonly string[]): Wanted {

@@ -1,6 +1,8 @@
 /** A group of the machine (RS-44). Who is in it is said by each user. */
 import { escapeUnsafe } from "../../../core/kernel/text.ts";
 import type { GroupResource } from "../../../core/policy/resource.ts";
+import { numberOptions } from "./account-numbers.ts";
+import { checkGroupRest } from "./account-repair.ts";
 import { changeBy, conflict, requireManageable, requireNumber } from "./account-tools.ts";
 import { comingNumber } from "./accounts.ts";
 import type { Group } from "./accounts.ts";
@@ -13,8 +15,11 @@ export async function checkGroup(resource: GroupResource, ctx: ResourceContext):
   const current = await ctx.accounts.group(name);
   if (resource.ensure === "absent") return current === null ? ok : removal(current, ctx);
   await requireNumber(resource, { wanted: gid, current: current?.gid }, ctx);
-  if (current !== null) return ok;
-  const options = [...(gid === undefined ? [] : [`--gid=${gid}`]), ...(system === true ? ["--system"] : [])];
+  if (current !== null) return checkGroupRest(name, ctx);
+  const options = [
+    ...(await numberOptions(resource, gid ?? comingNumber, ctx)),
+    ...(system === true ? ["--system"] : []),
+  ];
   return {
     ...changeBy({ tool: "groupadd", options, name }, gid === undefined ? "new group" : `new group, gid ${gid}`, ctx),
     pretend: () => ctx.accounts.pretendGroup(name, { name, gid: gid ?? comingNumber, members: [] }),

@@ -1,5 +1,5 @@
 /** The home of a user. It is made where it is missing, and never moved, removed or given to another (RS-45). */
-import { lstatSync, readdirSync, statSync } from "node:fs";
+import { statSync } from "node:fs";
 import type { Stats } from "node:fs";
 import type { UserResource } from "../../../core/policy/resource.ts";
 import type { User } from "./accounts.ts";
@@ -11,10 +11,8 @@ import { makeParents, missingParents, parentRights } from "./parent-folders.ts";
 
 /** By Debian's policy (9.2.3) it never exists. */
 export const noHome = "/nonexistent";
-const homes = "/home";
-const homeMode = 0o750;
-/** The numbers that useradd gives to people. */
-const ordinary = { from: 1_000, below: 59_000 } as const;
+export const homes = "/home";
+export const homeMode = 0o750;
 
 /** The home that the user gets when it is created. */
 export function newHome({ name, home, system, authorizedKeys = [] }: UserResource): string {
@@ -50,13 +48,4 @@ export function checkHome(resource: UserResource, { home, uid, gid }: User, ctx:
     leaves: [...above, { kind: "directory", path: home, rights }],
     apply,
   };
-}
-
-/** Options that keep useradd from giving out the number of a removed user, and with it the home that it left. */
-export async function numberOptions({ system }: UserResource, ctx: ResourceContext): Promise<readonly string[]> {
-  if (system === true || homeStatus(homes, ctx) === null) return [];
-  const owners = readdirSync(homes).map((name) => lstatSync(`${homes}/${name}`, { throwIfNoEntry: false })?.uid ?? 0);
-  const highest = owners.reduce((most, uid) => (uid < ordinary.below ? Math.max(most, uid) : most), 0);
-  if (highest < ordinary.from || (await ctx.accounts.user(String(highest))) !== null) return [];
-  return [`--key=UID_MIN=${highest + 1}`];
 }

@@ -6,13 +6,15 @@ import { existsSync } from "node:fs";
 import { escapeUnsafe } from "../../../core/kernel/text.ts";
 import type { UserResource } from "../../../core/policy/resource.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
-import { changeBy, conflict, requireManageable, requireNumber } from "./account-tools.ts";
+import { numberOptions } from "./account-numbers.ts";
+import { checkRemovalRest, checkUserRest, homePending, noPassword, passwordChange } from "./account-repair.ts";
+import { changeBy, conflict, inTurn, requireManageable, requireNumber } from "./account-tools.ts";
 import { comingNumber, unknownRefusal } from "./accounts.ts";
 import type { Group, User } from "./accounts.ts";
-import { checkKeys } from "./authorized-keys.ts";
+import { checkKeys, checkKeysRead } from "./authorized-keys.ts";
 import { ok } from "./context.ts";
 import type { CheckResult, ResourceContext } from "./context.ts";
-import { checkHome, homeStatus, newHome, noHome, numberOptions } from "./user-home.ts";
+import { checkHome, homeStatus, newHome, noHome } from "./user-home.ts";
 
 const noLogin = "/usr/sbin/nologin";
 
@@ -20,24 +22,24 @@ export async function checkUser(resource: UserResource, ctx: ResourceContext): P
   const { name } = resource;
   requireManageable(name, ctx);
   const current = await ctx.accounts.user(name);
-  if (resource.ensure === "absent") return current === null ? ok : removal(current, ctx);
+  if (resource.ensure === "absent") return current === null ? checkRemovalRest(name, ctx) : removal(current, ctx);
   await requireNumber(resource, { wanted: resource.uid, current: current?.uid }, ctx);
   requireFields(resource, current);
   const user = await wantedUser(resource, current, ctx);
   const account = await (current === null ? creation(resource, user, ctx) : correction(resource, current, user, ctx));
-  const home = checkHome(current === null ? { ...resource, home: user.home } : resource, user, ctx);
-  const differences = [account, home, checkKeys(resource, user, ctx)].filter((one) => one.type === "differs");
-  if (differences.length === 0) return ok;
+  const rest = current === null ? ok : await checkUserRest(resource, current, ctx);
+  const isHomeTold = rest.type === "differs" && rest.leaves?.some(({ path }) => path === user.home) === true;
+  const home = isHomeTold ? ok : checkHome(current === null ? { ...resource, home: user.home } : resource, user, ctx);
+  const all = inTurn([rest, account, home, checkKeys(resource, user, ctx)]);
+  if (all.type === "ok") return checkKeysRead(resource, user, ctx);
   return {
-    type: "differs",
-    summary: escapeUnsafe(differences.map(({ summary }) => summary).join("; ")),
-    preview: differences.flatMap(({ preview }) => preview ?? []).join("\n"),
-    leaves: differences.flatMap(({ leaves }) => leaves ?? []),
+    ...all,
     pretend: () => {
       ctx.accounts.pretendUser(name, user);
-      if (account.type === "differs") account.pretend?.();
+      all.pretend?.();
     },
     apply: async () => {
+      await settle(rest);
       await settle(account);
       // Only now are its numbers known.
       const made = await ctx.accounts.user(name);
@@ -75,18 +77,20 @@ async function creation(resource: UserResource, user: User, ctx: ResourceContext
   for (const other of groups) await groupOf(other, ctx);
   const group = resource.group ?? (await ctx.accounts.group(name))?.name;
   const shell = resource.shell ?? (system && authorizedKeys.length === 0 ? noLogin : undefined);
+  const makesHome = user.home !== noHome && homeStatus(user.home, ctx) === null;
   const options = [
-    // No password fits a star, and unlike the usual `!` it does not make sshd refuse keys too.
-    ...["--password=*", `--home-dir=${user.home}`, ...(system ? ["--system"] : [])],
-    user.home !== noHome && homeStatus(user.home, ctx) === null ? "--create-home" : "--no-create-home",
-    ...(user.uid === comingNumber ? await numberOptions(resource, ctx) : [`--uid=${user.uid}`]),
+    ...[`--password=${makesHome ? homePending : noPassword}`, ...(system ? ["--system"] : [])],
+    ...[`--home-dir=${user.home}`, makesHome ? "--create-home" : "--no-create-home"],
+    ...(await numberOptions(resource, user.uid, ctx)),
     group === undefined ? "--user-group" : `--gid=${group}`,
     ...(groups.length === 0 ? [] : [`--groups=${groups.join(",")}`]),
     ...(shell === undefined ? [] : [`--shell=${shell}`]),
     ...(comment === undefined ? [] : [`--comment=${comment}`]),
   ];
   const summary = `new user in ${[group ?? name, ...groups].join(", ")}`;
-  const change = changeBy({ tool: "useradd", options, name }, summary, ctx);
+  const added = changeBy({ tool: "useradd", options, name }, summary, ctx);
+  const unmarked = makesHome ? passwordChange(name, noPassword, summary, ctx) : ok;
+  const change = { ...added, apply: () => settle(inTurn([added, unmarked])) };
   if (group !== undefined) return change;
   return { ...change, pretend: () => ctx.accounts.pretendGroup(name, { name, gid: comingNumber, members: [] }) };
 }

@@ -1,6 +1,7 @@
 /** Files that programs of the system read, on a throw-away copy of /etc, /home and /usr. */
 import { execFileSync } from "node:child_process";
 import { existsSync } from "node:fs";
+import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
 import type { Resource } from "../../../../src/core/policy/resource.ts";
 import { a } from "../../../support/apply-catalog.ts";
@@ -8,7 +9,7 @@ import { canMount, tempFolder } from "../../../support/temp-folder.ts";
 import { typescriptArguments } from "../../../support/typescript-thread.ts";
 
 /** A script for the shell with its output, or one run with its results. */
-type Step = readonly [action: string | Resource, result: string];
+type Step = readonly [action: string | Resource | readonly Resource[], result: string];
 
 function play(steps: readonly Step[]): void {
   const copy = `mount -t tmpfs tmpfs "$0"; mount -t tmpfs tmpfs /var/log
@@ -19,22 +20,24 @@ function play(steps: readonly Step[]): void {
   const program = `const { resultsIn } = await import(${JSON.stringify(support)});
     const { execSync } = await import("node:child_process");
     const told = [];
-    for (const [step] of JSON.parse(process.argv[1]))
-      told.push([step, String(typeof step === "string" ? execSync(step) : await resultsIn(null, [step])).trim()]);
+    for (const [one] of JSON.parse(process.argv[1]))
+      told.push([one, String(typeof one === "string" ? execSync(one) : await resultsIn(null, [one].flat())).trim()]);
     console.log(JSON.stringify(told));`;
   const node = [process.execPath, ...typescriptArguments, "--input-type=module", "-e", program, JSON.stringify(steps)];
   const words = ["--mount", "--propagation=private", "sh", "-ec", copy, tempFolder(), ...node];
   expect(JSON.parse(execFileSync("unshare", words, { encoding: "utf8" }))).toEqual(steps);
 }
 
-const [hasSshd, hasSudo] = [existsSync("/usr/sbin/sshd"), existsSync("/usr/sbin/visudo")];
+const unpacked = fileURLToPath(new URL("../../../../.build/sshd", import.meta.url));
+const [hasSshd, hasSudo] = [existsSync("/usr/sbin/sshd") || existsSync(unpacked), existsSync("/usr/sbin/visudo")];
 if (!hasSshd || !hasSudo)
-  process.stderr.write("\n*** SKIPPED: no sshd or no visudo here; its check was NOT tested ***\n\n");
+  process.stderr.write("\n*** SKIPPED: no sshd (.ci/unpack-sshd) or no visudo here; its check was NOT tested ***\n\n");
 
 test.skipIf(!canMount || !hasSshd)("RS-50 a slip is kept from sshd, and nothing else is", () => {
   const ssh = "/etc/ssh/sshd_config.d/vt.conf";
   play([
-    ["rm -f /etc/ssh/ssh_host_*", ""],
+    [`[ -x /usr/sbin/sshd ] || tar -C '${unpacked}' -c sbin lib | tar -C /usr -x --skip-old-files`, ""],
+    ["mkdir -p /etc/ssh/sshd_config.d; rm -f /etc/ssh/ssh_host_*", ""],
     [a("file", { path: ssh, content: "PermitRootLogin never\n" }), "failed CHECK_FAILED"],
     [a("file", { path: ssh, content: "RSAAuthentication no\nHostKey /etc/ssh/later\n" }), "changed"],
     [a("line", { path: ssh, line: "IgnoreRhost yes" }), "failed CHECK_FAILED"],
@@ -84,5 +87,60 @@ test.skipIf(!canMount)("RS-45 a new user does not get the home of one that was r
     ["stat -c %U:%G /home/vt-alice /home/vt-bob", "UNKNOWN:UNKNOWN\nvt-bob:vt-bob"],
     [a("user", { name: "vt-app", system: true }), "changed"],
     ["getent passwd vt-app | cut -d: -f6,7", "/nonexistent:/usr/sbin/nologin"],
+  ]);
+});
+
+const hasStrace = existsSync("/usr/bin/strace");
+if (!hasStrace) process.stderr.write("\n*** SKIPPED: no strace here; an interrupted useradd was NOT tested ***\n\n");
+
+/** The next call of the tool is killed when it makes this system call for the nth time. */
+function cutOff(tool: string, call: string, nth: number): Step {
+  const script = `#!/bin/sh\nrm $0; exec strace -o /dev/null -e "inject=/${call}:signal=KILL:when=${nth}" ${tool} "$@"`;
+  return [`echo '${script}' > /usr/local/sbin/${tool}; chmod +x /usr/local/sbin/${tool}`, ""];
+}
+
+test.skipIf(!canMount || !hasStrace)("RS-81 an account is finished, wherever its tool was cut off", () => {
+  const cuts = [1, 2, 3, 4].map((nth) => cutOff("useradd", "^rename", nth));
+  cuts.push(
+    cutOff("useradd", "^mkdir", 1),
+    cutOff("useradd", "^(chmod|fchmodat)$", 1),
+    cutOff("usermod", "^rename", 1),
+  );
+  const twice = (one: Resource): Step[] => ["failed ACCOUNT_FAILED", "changed", "ok"].map((result) => [one, result]);
+  play([
+    ["touch /etc/skel/vt", ""],
+    ...cuts.flatMap((cut, at): Step[] => {
+      const name = `vt-${at}`;
+      return [
+        ...[cut, ...twice(a("user", { name, groups: ["adm"] }))],
+        [`id -Gn ${name}; stat -c %U /home/${name} /home/${name}/vt`, `${name} adm\n${name}\n${name}`],
+        [`grep -h ^${name}: /etc/shadow /etc/gshadow | cut -d: -f2`, "*\n!"],
+      ];
+    }),
+    ...[cutOff("groupadd", "^rename", 2), ...twice(a("group"))],
+    ...[cutOff("userdel", "^rename", 2), ...twice(a("user", { name: "vt-0", ensure: "absent" }))],
+    ["getent group adm | grep -c vt-0 || true", "0"],
+  ]);
+});
+
+test.skipIf(!canMount)("RS-82 locks that a crash has left are removed, and one that may be held is not", () => {
+  play([
+    ["cd /etc; : > group.lock; printf x > shadow.lock; printf 1 > passwd.lock", ""],
+    [a("user"), "failed ACCOUNT_FAILED"],
+    ["cat /etc/passwd.lock; touch -d yesterday /etc/passwd.lock", "1"],
+    [a("user"), "changed"],
+  ]);
+});
+
+test.skipIf(!canMount)("RS-83 no account gets by chance a number that the policy gives to a later one", () => {
+  const any = [a("group"), a("user"), a("user", { name: "vt-app", system: true })];
+  const numbered = [
+    ...[5_001, 5_003, 499].map((uid) => a("user", { name: `vt-u${uid}`, uid })),
+    ...[5_002, 5_003].map((gid) => a("group", { name: `vt-g${gid}`, gid })),
+  ];
+  play([
+    ["useradd -u 5000 vt-last; useradd -r -u 500 vt-low; sed -i '$ a SYS_UID_MAX 500' /etc/login.defs", ""],
+    [[...any, ...numbered], Array(8).fill("changed").join()],
+    ["id -g vt-u5001", "5001"],
   ]);
 });

@@ -114,3 +114,15 @@ test.skipIf(!canMount)("RS-46 keys are written through no link", async () => {
     expect([await apply(user), sh("cat other/*")]).toEqual([[`failed ${code}`], "mine"]);
   }
 });
+
+test.skipIf(!canMount)("RS-84 keys in a home that everybody can write in are kept up, and are not ok", async () => {
+  const { home, apply, sh } = await machine();
+  await apply([a("user", { home, authorizedKeys: [key("a")] })]);
+  sh("chmod 777 alice");
+  const next = [a("user", { authorizedKeys: [key("b")] })];
+  expect([await apply(next), await apply(next), keysIn(home)]).toEqual([
+    ["changed"],
+    ["failed KEYS_UNSAFE"],
+    [key("b")],
+  ]);
+});

@@ -1,0 +1,82 @@
+/**
+ * Finishes what useradd and its kin were cut off in (RS-81). They replace one table after the other, and the home is
+ * last, so a new user has a mark in place of a password until that is made:
+ *
+ *   passwd -> shadow, with the mark -> group -> gshadow -> home, as root's -> its owner -> /etc/skel -> no mark
+ */
+import { readdirSync } from "node:fs";
+import type { UserResource } from "../../../core/policy/resource.ts";
+import { changeBy, inTurn } from "./account-tools.ts";
+import { shadowOf } from "./accounts.ts";
+import type { User } from "./accounts.ts";
+import { ok } from "./context.ts";
+import type { CheckResult, ResourceContext } from "./context.ts";
+import { setFolderRights } from "./entry.ts";
+import { checkHome, homeMode, homeStatus, newHome, noHome } from "./user-home.ts";
+
+/** No password fits a star, and unlike the usual `!` it does not make sshd refuse keys too. */
+export const noPassword = "*";
+export const homePending = "*vigo-home-pending";
+const copyTimeoutS = 600;
+
+/** What a local user lacks of a whole account. */
+export async function checkUserRest(resource: UserResource, user: User, ctx: ResourceContext): Promise<CheckResult> {
+  const { name, home } = user;
+  const password = shadowOf("user", name);
+  if (password === undefined) return ok;
+  const isOwnHome = home !== noHome && home === newHome(resource);
+  const lacksHome = password === null ? isOwnHome && homeStatus(home, ctx) === null : password === homePending;
+  return inTurn([
+    password === null ? passwordChange(name, lacksHome ? homePending : noPassword, "added to /etc/shadow", ctx) : ok,
+    resource.group === undefined ? await checkOwnGroup(user, ctx) : ok,
+    ...(lacksHome ? [checkHome({ ...resource, home }, user, ctx), homeRest(user, ctx)] : []),
+  ]);
+}
+
+export function checkGroupRest(name: string, ctx: ResourceContext): CheckResult {
+  if (shadowOf("group", name) !== null) return ok;
+  return changeBy({ tool: "groupmod", options: ["--password=!"], name }, "added to /etc/gshadow", ctx);
+}
+
+/** The groups that still name a user who is gone: the next one of that name would be in them. */
+export function checkRemovalRest(user: string, ctx: ResourceContext): CheckResult {
+  const groups = ctx.accounts.localGroups().filter(({ members }) => members.includes(user));
+  return inTurn(
+    groups.map(({ name }) => changeBy({ tool: "gpasswd", options: [`--delete=${user}`], name }, `leaves ${name}`, ctx)),
+  );
+}
+
+export function passwordChange(
+  name: string,
+  password: string,
+  summary: string,
+  ctx: ResourceContext,
+): CheckResult & { type: "differs" } {
+  return changeBy({ tool: "usermod", options: [`--password=${password}`], name }, summary, ctx);
+}
+
+async function checkOwnGroup({ name, gid }: User, ctx: ResourceContext): Promise<CheckResult> {
+  const { accounts } = ctx;
+  const group = await accounts.group(String(gid));
+  if (group !== null) return group.name === name ? checkGroupRest(name, ctx) : ok;
+  const isShared = accounts.localUsers().some((one) => one.gid === gid && one.name !== name);
+  if (isShared || (await accounts.group(name)) !== null) return ok;
+  return {
+    ...changeBy({ tool: "groupadd", options: [`--gid=${gid}`], name }, `new group ${name} for its gid ${gid}`, ctx),
+    pretend: () => accounts.pretendGroup(name, { name, gid, members: [] }),
+  };
+}
+
+function homeRest({ name, home, uid, gid }: User, ctx: ResourceContext): CheckResult {
+  const unmark = passwordChange(name, noPassword, "finished an interrupted useradd", ctx);
+  const apply = async (): Promise<void> => {
+    if (homeStatus(home, ctx)?.uid === 0 && ctx.tree.inFolder(home, (folder) => readdirSync(folder).length === 0)) {
+      ctx.tree.within(home, (at) => setFolderRights(at, { mode: homeMode, uid, gid }));
+    }
+    // As the user, who may have laid links there by now. A home is of use without these files too.
+    const asUser = ["setpriv", `--reuid=${uid}`, `--regid=${gid}`, "--clear-groups"] as const;
+    await ctx.run([...asUser, "cp", "-Rn", "--", "/etc/skel/.", home], { timeoutS: copyTimeoutS });
+    await unmark.apply();
+  };
+  return { ...unmark, apply };
+}
