@@ -1,4 +1,5 @@
 /** How many connections each port takes, by what the system lets the process open. */
+import { execFileSync } from "node:child_process";
 import { expect, test } from "vitest";
 import { connectionShares } from "../../../../src/adapters/os/descriptors.ts";
 
@@ -22,4 +23,11 @@ test("SY-16 few descriptors leave a few connections; without a limit the ports h
   expect(connectionShares(limits("unlimited"))).toEqual({ grpc: 40_000, api: 2_000 });
   expect(connectionShares("")).toEqual({ grpc: 40_000, api: 2_000 });
   expect(connectionShares().api).toBeGreaterThan(0);
+});
+
+test("SY-16 the limit is that of the process", () => {
+  const module = new URL("../../../../src/adapters/os/descriptors.ts", import.meta.url).href;
+  const script = `console.log((await import(${JSON.stringify(module)})).connectionShares().grpc + "")`;
+  const node = [process.execPath, "--import", "tsx", "--input-type=module", "-e", script];
+  expect(execFileSync("sh", ["-c", 'ulimit -n 1024 && exec "$@"', "sh", ...node], { encoding: "utf8" })).toBe("720\n");
 });
