@@ -17,6 +17,7 @@ import type { CheckResult, ResourceContext } from "./context.ts";
 import { checkHome, homeStatus, newHome, noHome } from "./user-home.ts";
 
 const noLogin = "/usr/sbin/nologin";
+const firstOrdinaryGid = 1_000;
 
 export async function checkUser(resource: UserResource, ctx: ResourceContext): Promise<CheckResult> {
   const { name } = resource;
@@ -75,7 +76,7 @@ async function formerNumber(home: string, ctx: ResourceContext): Promise<number 
 async function creation(resource: UserResource, user: User, ctx: ResourceContext): Promise<CheckResult> {
   const { name, comment, groups = [], system = false, authorizedKeys = [] } = resource;
   for (const other of groups) await groupOf(other, ctx);
-  const group = resource.group ?? (await ctx.accounts.group(name))?.name;
+  const group = resource.group ?? (await namesakeGroup(name, ctx));
   const shell = resource.shell ?? (system && authorizedKeys.length === 0 ? noLogin : undefined);
   const makesHome = user.home !== noHome && homeStatus(user.home, ctx) === null;
   const options = [
@@ -93,6 +94,15 @@ async function creation(resource: UserResource, user: User, ctx: ResourceContext
   const change = { ...added, apply: () => settle(inTurn([added, unmarked])) };
   if (group !== undefined) return change;
   return { ...change, pretend: () => ctx.accounts.pretendGroup(name, { name, gid: comingNumber, members: [] }) };
+}
+
+/** The group with the name of a new user. One like `sudo` or `staff` gives rights, so the policy has to name it. */
+async function namesakeGroup(name: string, ctx: ResourceContext): Promise<string | undefined> {
+  const group = await ctx.accounts.group(name);
+  if (group === null) return undefined;
+  const isDeclared = ctx.catalog.some((other) => other.kind === "group" && other.name === name);
+  if (isDeclared || (group.gid >= firstOrdinaryGid && group.members.length === 0)) return name;
+  throw conflict("The new user would get the rights of the group of this name; say which `group` it has.", name);
 }
 
 async function correction(

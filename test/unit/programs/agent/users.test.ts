@@ -68,6 +68,7 @@ test.skipIf(!canMount)("RS-44 RS-45 what would do harm is refused, and a home ou
     [a("group", { gid: 4_801 }), "ACCOUNT_CONFLICT"],
     [a("user", { name: "vt-bob", uid: 0 }), "ACCOUNT_CONFLICT"],
     [a("user", { name: "root", ensure: "absent" }), "ACCOUNT_CONFLICT"],
+    [a("user", { name: "sudo", home: `${home}-2` }), "ACCOUNT_CONFLICT"],
     [a("user", { name: "root", home }), "ACCOUNT_CONFLICT"],
     [a("user", { shell: "/bin/bsah" }), "SHELL_UNKNOWN"],
     [a("user", { groups: ["vt-none"] }), "GROUP_UNKNOWN"],
