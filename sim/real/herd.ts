@@ -22,6 +22,8 @@ import { AgentProcess } from "../../src/programs/agent/agent-process.ts";
 import type { BoltRequest, BoltResponse } from "../../src/programs/agent/agent-process.ts";
 import { jitterSeedOf } from "../../src/programs/agent/state-dir.ts";
 import { AgentConnections } from "../../transports/grpc/agent-connections.ts";
+import { preparedTls } from "../../transports/grpc/client.ts";
+import type { ClientOptions } from "../../transports/grpc/client.ts";
 
 export interface HerdOptions {
   readonly genesis: RowId;
@@ -56,6 +58,8 @@ interface Member {
   readonly signer: Signer;
   readonly saved: SavedEnrollment;
   readonly localAddress: string;
+  /** Read before the power cut: real agents do that on processors of their own. */
+  readonly tls: ClientOptions["tls"];
 }
 
 /** As in `vigo`. */
@@ -86,7 +90,7 @@ export class Herd {
       const assignment = signAssignment({ ...taken, issuer: issuer.id, addresses, tlsPin }, issuer);
       const saved = { assignment, receipt: signReceipt(taken, signer), fallback: null, isRemoved: false };
       const localAddress = `127.0.1.${1 + (Math.floor((from + at) / agentsPerAddress) % 250)}`;
-      return { key, signer, saved, localAddress };
+      return { key, signer, saved, localAddress, tls: preparedTls(envoyTlsOf(key)) };
     });
   }
 
@@ -103,7 +107,10 @@ export class Herd {
     return this.#result;
   }
 
-  #startOne({ key, signer, saved, localAddress }: Member, { nextMs, spreadMs, policy, fallback }: LastAnswer): void {
+  #startOne(
+    { key, signer, saved, localAddress, tls }: Member,
+    { nextMs, spreadMs, policy, fallback }: LastAnswer,
+  ): void {
     const [result, { streamsMax }] = [this.#result, this.#options];
     let lines: AgentConnections | null = null;
     let [isBack, hangsUp] = [false, false];
@@ -111,7 +118,7 @@ export class Herd {
     const send = async (request: BoltRequest): Promise<BoltResponse> => {
       const beganMs = performance.now();
       lines ??= new AgentConnections({
-        tls: envoyTlsOf(key),
+        tls,
         from: { localAddress },
         connectMs,
         onPush: ignore,

@@ -97,3 +97,17 @@ test("AG-21 silence ends an attempt to connect, a call with a time limit, and by
   expect(await call(client)).toMatchObject(connectionLost);
   for (const socket of relayed) socket.destroy();
 });
+
+test("TR-26 the first message has a share for X25519, and a server that insists on P-384 is reached", async () => {
+  let hello = "";
+  const listener = createServer((socket) => {
+    socket.once("data", (bytes) => {
+      hello = bytes.toString("hex");
+      socket.destroy();
+    });
+  });
+  await dial(await portOf(listener));
+  // Group and length of the share: X25519, or X25519MLKEM768.
+  expect(hello).toMatch(/001d0020|11ec04c0/u);
+  expect(await clientOf(await portOf(createSecureServer({ ...tls, ecdhCurve: "P-384" })))).toBeInstanceOf(GrpcClient);
+});

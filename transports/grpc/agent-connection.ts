@@ -25,8 +25,8 @@ export type AgentCallOutcome =
 
 export interface AgentConnectionOptions {
   readonly door: BoltEndpoint;
-  /** The agent's certificate and key, PEM. */
-  readonly tls: { readonly cert: string; readonly key: string };
+  /** The agent's certificate and key. */
+  readonly tls: ClientOptions["tls"];
   readonly connectMs: number;
   readonly from?: ClientOptions["from"];
   /** Its last stream was ended for another one with its key, which the bolt is told. */

@@ -5,10 +5,15 @@
 import type { X509Certificate } from "node:crypto";
 import { connect as connectHttp2 } from "node:http2";
 import type { ClientHttp2Session } from "node:http2";
-import { connect as connectTls } from "node:tls";
-import type { TLSSocket } from "node:tls";
+import { connect as connectTls, createSecureContext } from "node:tls";
+import type { SecureContext, TLSSocket } from "node:tls";
 import { ClientCall } from "./client-call.ts";
 import type { CallOptions } from "./client-call.ts";
+
+interface PemTls {
+  readonly cert: string;
+  readonly key: string;
+}
 
 export interface ClientOptions {
   /** An IP address. */
@@ -18,8 +23,8 @@ export interface ClientOptions {
   readonly from?: { readonly localAddress: string; readonly localPort?: number } | undefined;
   /** What to ask for by SNI; undefined when the server is named by address. */
   readonly servername: string | undefined;
-  /** The certificate and key that this side shows, PEM. */
-  readonly tls: { readonly cert: string; readonly key: string };
+  /** The certificate and key that this side shows, as PEM or from `preparedTls`. */
+  readonly tls: PemTls | { readonly secureContext: SecureContext };
   /** Judges the server's certificate before HTTP/2 begins. */
   readonly accepts: (certificate: X509Certificate) => boolean;
   readonly connectMs: number;
@@ -29,8 +34,18 @@ export interface ClientOptions {
 
 /** No authority counts here, and without the empty list Node would read all that it knows. */
 const pinnedTls = { ca: [], rejectUnauthorized: false, ALPNProtocols: ["h2"], minVersion: "TLSv1.3" as const };
+/**
+ * Before 3.5 OpenSSL sends a share for the first group alone, and some systems put P-384 there, which doubles what a
+ * connection costs the bolt (TR-26). The bolt's own settings still say which groups it takes.
+ */
+const groups = /^3\.[0-4]\./u.test(process.versions.openssl) ? { ecdhCurve: "X25519:P-256:P-384:P-521" } : {};
 /** What a server may send ahead. With the 64 KiB of HTTP/2 a large answer would take many round trips. */
 const windowBytes = 1_048_576;
+
+/** Reads certificate and key ahead of any connection, which takes milliseconds. */
+export function preparedTls(tls: PemTls): ClientOptions["tls"] {
+  return { secureContext: createSecureContext({ ...pinnedTls, ...groups, ...tls }) };
+}
 
 export class GrpcClient {
   readonly #socket: TLSSocket;
@@ -50,7 +65,7 @@ export class GrpcClient {
     const { host, port, servername, tls, accepts } = options;
     return new Promise((resolve) => {
       const name = servername === undefined ? {} : { servername };
-      const socket = connectTls({ host, port, ...options.from, ...name, ...pinnedTls, ...tls });
+      const socket = connectTls({ host, port, ...options.from, ...name, ...pinnedTls, ...groups, ...tls });
       const fail = (why: "unreachable" | "wrong-identity"): void => {
         clearTimeout(timer);
         socket.destroy();
