@@ -31,7 +31,7 @@ export interface HerdOptions {
   /** The number of its first agent. */
   readonly from: number;
   readonly count: number;
-  /** Agents that keep their stream; later ones hang up when they are done. */
+  /** Agents that keep their stream; later ones end when they are done. */
   readonly streamsMax: number;
 }
 
@@ -145,8 +145,9 @@ export class Herd {
         if (reply?.type === "wait" || reply?.type === "refused") result.refused++;
         if (reply?.type === "same" && !isBack) [isBack, hangsUp] = [true, ++result.back > streamsMax];
         if (!hangsUp || !agent.isSettled()) return;
+        // Its next check-in would need a second handshake, which an agent with a stream does not make.
+        void agent.stop();
         lines?.close();
-        lines = null;
       },
       onApplied: ignore,
       onFailed: (caught) => {

@@ -30,7 +30,7 @@ import { keyOf } from "./herd.ts";
 import { usageOf } from "./loaded-server.ts";
 
 /** Small herds have short pauses for garbage, which would count as the server's. */
-const herdMax = 5_000;
+const herdMax = 10_000;
 const timeoutMs = 10_000;
 const batch = 1_000;
 /** Of the connections that the server takes; the rest is for those who hang up. */
@@ -143,7 +143,7 @@ async function bench(count: number): Promise<readonly Figure[]> {
   const server = required(servers[0], "no server was prepared");
   const program = new URL("./herd-process.js", import.meta.url);
   const herds = Array.from({ length: Math.max(2, Math.ceil(count / herdMax)) }, () =>
-    fork(program, { serialization: "advanced" }),
+    fork(program, { serialization: "advanced", execArgv: ["--min-semi-space-size=16"] }),
   );
   try {
     return await measure(server, herds, count);

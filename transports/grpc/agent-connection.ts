@@ -10,7 +10,7 @@ import { agentFrameOf, agentReplyBytesMax, encodePush } from "../../src/core/wir
 import type { AgentMethod } from "./agent-service.ts";
 import { agentPath, replacedHeader } from "./agent-service.ts";
 import { addressesMax, addressesOf, split } from "./addresses.ts";
-import { pinOf } from "./certificate.ts";
+import { pinOfDer } from "./certificate.ts";
 import { GrpcClient } from "./client.ts";
 import type { ClientOptions } from "./client.ts";
 import { connectionLost, statusCodes } from "./client-call.ts";
@@ -175,7 +175,7 @@ async function connectAt(
     from,
     ...{ host: at.one, port: at.port, tls, connectMs, ping },
     servername: isIP(at.host) === 0 ? at.host : undefined,
-    accepts: (certificate) => pinOf(certificate) === door.tlsPin,
+    accepts: (certificate) => pinOfDer(certificate) === door.tlsPin,
   });
   if (made instanceof GrpcClient) return made;
   const fault = made === "wrong-identity" ? "shows another TLS key than the pinned one" : "does not answer";

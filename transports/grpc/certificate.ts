@@ -14,6 +14,14 @@ export function pinOf(certificate: X509Certificate): string {
   return createHash("sha256").update(key).digest("hex");
 }
 
+let lastPinned: { readonly der: Buffer; readonly pin: string } | null = null;
+
+/** The same of its bytes, which take milliseconds to parse and are nearly always those of the connection before. */
+export function pinOfDer(der: Buffer): string {
+  if (lastPinned === null || !lastPinned.der.equals(der)) lastPinned = { der, pin: pinOf(new X509Certificate(der)) };
+  return lastPinned.pin;
+}
+
 /** Why the certificate cannot be that peer's, or undefined. A peer of which no PROFILE is held may show any. */
 export function faultOf(
   certificate: X509Certificate,

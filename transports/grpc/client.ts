@@ -2,7 +2,6 @@
  * The calling side of gRPC on one connection, by node:http2 alone (decision 15): agents do without grpc-js, which would
  * take much of their start and their memory. It never connects a second time, and repeats no call.
  */
-import type { X509Certificate } from "node:crypto";
 import { connect as connectHttp2 } from "node:http2";
 import type { ClientHttp2Session } from "node:http2";
 import { connect as connectTls, createSecureContext } from "node:tls";
@@ -25,8 +24,8 @@ export interface ClientOptions {
   readonly servername: string | undefined;
   /** The certificate and key that this side shows, as PEM or from `preparedTls`. */
   readonly tls: PemTls | { readonly secureContext: SecureContext };
-  /** Judges the server's certificate before HTTP/2 begins. */
-  readonly accepts: (certificate: X509Certificate) => boolean;
+  /** Judges the server's certificate, DER, before HTTP/2 begins. */
+  readonly accepts: (certificate: Buffer) => boolean;
   readonly connectMs: number;
   /** A ping finds a server that is gone without a word. */
   readonly ping: { readonly everyMs: number; readonly answerMs: number };
@@ -75,7 +74,8 @@ export class GrpcClient {
       const timer = setTimeout(lost, options.connectMs);
       socket.on("error", lost).once("close", lost);
       socket.once("secureConnect", () => {
-        const certificate = socket.getPeerX509Certificate();
+        // getPeerX509Certificate would parse the whole chain a second time.
+        const certificate = (socket.getPeerCertificate() as { readonly raw?: Buffer } | null)?.raw;
         if (certificate === undefined || !accepts(certificate)) return fail("wrong-identity");
         if (socket.alpnProtocol !== "h2") return lost();
         const settings = { enablePush: false, initialWindowSize: windowBytes };
