@@ -205,6 +205,7 @@ async function measurePage(page: Page): Promise<void> {
     requestAnimationFrame(step);
   })`);
   printTimes("a frame while scrolling", frames);
+  print("frames under 50 ms", (100 * frames.filter((ms) => Math.round(ms) < 50).length) / frames.length, "%");
 }
 
 /** Ten pages that stay open: what they cost the server, beyond what it costs without them. */

@@ -30,9 +30,10 @@ export function order<Field extends string, Row, Value extends Readonly<Record<F
     const keys = [...rows.keys()];
     shown = sorted.value === shownSorted ? keptOrder(shown, keys) : keys;
     shownSorted = sorted.value;
+    if (shown.every((key, at) => key === keys[at])) return { value, movedRows: 0 };
     const movedRows = keys.length - longestRise(shown.map((key) => keys.indexOf(key)));
     const list = shown.flatMap((key) => rows.get(key) ?? []);
-    return { value: movedRows === 0 ? value : { ...value, [field]: list }, movedRows };
+    return { value: { ...value, [field]: list }, movedRows };
   });
   const value = computed(() => current.value.value);
   const again = (): void => {
@@ -47,6 +48,7 @@ export function order<Field extends string, Row, Value extends Readonly<Record<F
 function keptOrder(shown: readonly string[], now: readonly string[]): readonly string[] {
   const there = new Set(now);
   const order = shown.filter((key) => there.has(key));
+  if (order.length === 0) return now;
   const known = new Set(order);
   for (const [at, key] of now.entries()) {
     if (known.has(key)) continue;

@@ -1,5 +1,5 @@
 /** Text of others as it may stand on a page (T41). */
-import { escapeUnsafe } from "../../core/kernel/text.ts";
+import { escapeUnsafe, isPrintable } from "../../core/kernel/text.ts";
 
 /**
  * The same value, whose texts show control characters and marks that turn the direction of text as their codes; line
@@ -10,7 +10,7 @@ export function printable<Value>(value: Value): Value {
 }
 
 function printableOf(value: unknown): unknown {
-  if (typeof value === "string") return value.split("\n").map(escapeUnsafe).join("\n");
+  if (typeof value === "string") return isPrintable(value) ? value : value.split("\n").map(escapeUnsafe).join("\n");
   if (typeof value !== "object" || value === null) return value;
   if (Array.isArray(value)) return value.map(printableOf);
   return Object.fromEntries(Object.entries(value).map(([name, item]) => [name, printableOf(item)]));
