@@ -6,4 +6,4 @@ export const softwareVersion = "0.1.0";
  * sent data it would have to refuse. It rises by one with each version that adds a field or a kind to one of these. A
  * new field of a message, which older builds ignore, is no reason.
  */
-export const softwareLevel = 3;
+export const softwareLevel = 4;
