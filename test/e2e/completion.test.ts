@@ -10,7 +10,7 @@ import { openAdminServer } from "../../src/programs/admin-api/server.ts";
 import { loginPath, storeLogin } from "../../src/programs/cli/session.ts";
 import { createStandInSignatures } from "../../src/adapters/crypto/stand-in.ts";
 import { openTls } from "../../src/adapters/crypto/tls.ts";
-import { webOptions } from "../support/web-options.ts";
+import { accessTokens, webOptions } from "../support/web-options.ts";
 import { boltReport, east, statusReport } from "../support/cli-world.ts";
 import { patienceMs } from "../support/patience.ts";
 import { hasProgram, openTerminal } from "../support/shell.ts";
@@ -52,7 +52,7 @@ async function homeWithServer(): Promise<Home & { readonly server: string }> {
     ...{
       host: "127.0.0.1",
       port: 0,
-      token: "a-token",
+      tokens: accessTokens("a-token"),
       version: "test",
       signatures: createStandInSignatures(1),
       readStacks: () => Promise.resolve(done(new Uint8Array(0))),

@@ -1,6 +1,11 @@
-/** Pages for a REST server under test: small files, and sessions by a clock that the test may hold. */
+/** Pages and tokens for a REST server under test: small files, and clocks that the test may hold. */
+import { mkdirSync } from "node:fs";
+import { join } from "node:path";
+import { AccessTokens } from "../../src/programs/admin-api/access-tokens.ts";
+import type { AccessTokensOptions } from "../../src/programs/admin-api/access-tokens.ts";
 import type { WebOptions } from "../../src/programs/admin-api/web-routes.ts";
 import { WebSessions } from "../../src/programs/admin-api/web-sessions.ts";
+import { tempFolder } from "./temp-folder.ts";
 
 const file = { type: "text/plain", plain: Buffer.from("a page"), gzip: Buffer.from("gz"), brotli: Buffer.from("br") };
 
@@ -14,4 +19,10 @@ export function webOptions(nowMs?: () => number): WebOptions {
     fingerprint: () => "ab".repeat(32),
     server: () => ({ name: "east-1", spannerId: null, tlsPin: "ab", tokenFile: "/srv/vigo/secrets/admin.token" }),
   };
+}
+
+export function accessTokens(adminToken: string, changes: Partial<AccessTokensOptions> = {}): AccessTokens {
+  const dataDir = changes.dataDir ?? tempFolder();
+  mkdirSync(join(dataDir, "secrets"), { recursive: true });
+  return new AccessTokens({ dataDir, server: "east", adminToken, nowMs: Date.now, ...changes });
 }

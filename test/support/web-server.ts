@@ -6,12 +6,14 @@ import { expect, onTestFinished } from "vitest";
 import { createStandInSignatures } from "../../src/adapters/crypto/stand-in.ts";
 import { openTls } from "../../src/adapters/crypto/tls.ts";
 import { done } from "../../src/core/kernel/refusal.ts";
+import type { Role } from "../../src/core/protocol/access.ts";
 import type { AdminAnswer, AdminRequest } from "../../src/core/protocol/admin.ts";
+import type { AccessTokens } from "../../src/programs/admin-api/access-tokens.ts";
 import { openAdminServer } from "../../src/programs/admin-api/server.ts";
 import type { WebOptions } from "../../src/programs/admin-api/web-routes.ts";
 import { statusReport } from "./cli-world.ts";
 import { tempFolder } from "./temp-folder.ts";
-import { webOptions } from "./web-options.ts";
+import { accessTokens, webOptions } from "./web-options.ts";
 
 export const token = "an-admin-token";
 /** What a browser and the page send along. */
@@ -27,6 +29,8 @@ type Ask = (method: string, path: string, headers?: Record<string, string>, body
 export interface WebServer {
   readonly ask: Ask;
   readonly port: number;
+  readonly pin: string;
+  readonly tokens: AccessTokens;
   /** What the bolt was asked. */
   readonly orders: readonly string[];
   readonly openPages: () => Promise<number>;
@@ -44,8 +48,9 @@ export async function serveWeb(
   const paths = { certFile: path("cert"), keyFile: path("key"), caFile: path("ca"), caKeyFile: path("ca_key") };
   const tls = await openTls(paths, { hostname: "127.0.0.1", sans: ["east.example.com"], nowMs: Date.now() });
   const orders: string[] = [];
+  const tokens = accessTokens(token);
   const open = await openAdminServer({
-    ...{ host: "127.0.0.1", port: 0, token, version: "test", connectionsMax },
+    ...{ host: "127.0.0.1", port: 0, tokens, version: "test", connectionsMax },
     tls: { cert: tls.certPem, key: tls.keyPem },
     ask: (_user, asked) => {
       orders.push(asked.type);
@@ -63,7 +68,7 @@ export async function serveWeb(
   });
   onTestFinished(() => open.close());
   const openPages = (): Promise<number> => open.openPages({ host: "127.0.0.1", port: 0 });
-  return { ask: askerOf(open.port), port: open.port, orders, openPages, close: () => open.close() };
+  return { ask: askerOf(open.port), port: open.port, pin: tls.pin, tokens, orders, openPages, close: () => open.close() };
 }
 
 export function askerOf(port: number): Ask {
@@ -81,9 +86,14 @@ export function askerOf(port: number): Ask {
     });
 }
 
-/** Signs in by the token; returns the cookie. */
-export async function signedIn({ ask }: WebServer): Promise<string> {
-  return cookieIn(await ask("POST", "/api/v1/web/session", own, { token }));
+/** The text of a new token, which is named after its role unless told otherwise. */
+export function tokenFor({ tokens }: Pick<WebServer, "tokens">, role: Role, name: string = role): string {
+  return tokens.create({ name, role, by: "admin", ttlMs: null, dryRun: false }).token ?? "";
+}
+
+/** Signs in by a token; returns the cookie. */
+export async function signedIn({ ask }: WebServer, by = token): Promise<string> {
+  return cookieIn(await ask("POST", "/api/v1/web/session", own, { token: by }));
 }
 
 export function cookieIn({ headers }: Reply): string {

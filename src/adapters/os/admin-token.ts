@@ -2,7 +2,7 @@
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
 import { toHex } from "../../core/kernel/hex.ts";
-import { loadText } from "./files.ts";
+import { loadText, saveFile, secretFileMode } from "./files.ts";
 import type { StatusCheck } from "./files.ts";
 import { quoted } from "../../core/kernel/text.ts";
 import { Refused } from "./refused.ts";
@@ -17,8 +17,19 @@ export function adminTokenPath(dataDir: string): string {
 /** The token, made when there is none. Throws `Refused`: ADMIN_TOKEN_CORRUPT, SECRET_MODE, storage codes. */
 export function openAdminToken(dataDir: string): string {
   const path = adminTokenPath(dataDir);
-  const bytes = openSecretFile(path, () => new Uint8Array(Buffer.from(`${toHex(randomBytes(tokenBytes))}\n`)));
+  const bytes = openSecretFile(path, drawTokenLine);
   return requireValidToken(Buffer.from(bytes).toString("utf8"), path);
+}
+
+/** Writes another token in its place, and returns it. Throws `Refused` of storage; then the old one stands. */
+export function replaceAdminToken(dataDir: string): string {
+  const line = drawTokenLine();
+  saveFile(adminTokenPath(dataDir), line, secretFileMode);
+  return line.toString("utf8").trim();
+}
+
+function drawTokenLine(): Buffer {
+  return Buffer.from(`${toHex(randomBytes(tokenBytes))}\n`);
 }
 
 /** The token, undefined when no server has run here. Throws as `openAdminToken` and `check` do. */

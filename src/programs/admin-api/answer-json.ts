@@ -17,6 +17,7 @@ import type { WhereReport } from "../../core/protocol/moves.ts";
 import { enrollmentTokenId } from "../../core/fleet-model/statement.ts";
 import { encodeBundle } from "../../core/wire/bundle.ts";
 import { encodeToken } from "../../core/wire/token-text.ts";
+import type { AccessAnswerJson } from "./access-json.ts";
 import type {
   BundleJson,
   ChangeJson,
@@ -34,7 +35,6 @@ import type {
   SourcesJson,
   VersionJson,
   VoucherJson,
-  WebSessionJson,
   WhereJson,
 } from "./report-json.ts";
 
@@ -265,11 +265,8 @@ export type AnswerJson =
     } & Omit<SourcesJson, "vector">)
   | ({ readonly answer: "run-failures" } & RunFailuresJson & Omit<SourcesJson, "vector">)
   | ({ readonly answer: "run"; readonly run: RunJson } & Omit<SourcesJson, "vector">)
-  /** `url` holds a code that signs one browser in. */
-  | { readonly answer: "web-link"; readonly url: string; readonly goodForS: number }
   | { readonly answer: "license-fingerprint"; readonly fingerprint: string }
-  | { readonly answer: "web-sessions"; readonly sessions: readonly WebSessionJson[] }
-  | { readonly answer: "web-sessions-ended"; readonly sessions: readonly WebSessionJson[]; readonly dryRun: boolean }
+  | AccessAnswerJson
   | { readonly answer: "refused"; readonly refusal: RefusalJson; readonly row: RowJson | null };
 
 export type RefusalJson = {

@@ -9,6 +9,7 @@ import { done } from "../../core/kernel/refusal.ts";
 import { toMs } from "../../core/kernel/time.ts";
 import type { AdminRequest } from "../../core/protocol/admin.ts";
 import { decodeBundle } from "../../core/wire/bundle.ts";
+import type { AuthVerb } from "./auth-verbs.ts";
 import type { ConfigTools } from "./config-verbs.ts";
 import { configRequests } from "./config-verbs.ts";
 import { envoyRequests } from "./envoy-verbs.ts";
@@ -18,7 +19,7 @@ import type { ParsedInput, VerbName } from "./verbs.ts";
 import type { WebVerb } from "./web-verbs.ts";
 
 /** Verbs that a bolt answers. */
-export type BoltVerb = Exclude<VerbName, WebVerb>;
+export type BoltVerb = Exclude<VerbName, WebVerb | AuthVerb>;
 
 export interface RequestTools extends ConfigTools {
   readonly signatures: Pick<SignatureScheme, "generate">;

@@ -271,14 +271,6 @@ export type EnvoyCountsJson = {
 };
 
 /** A browser that is signed in; `id` opens nothing. */
-export type WebSessionJson = {
-  readonly id: string;
-  readonly source: string;
-  readonly browser: string;
-  readonly ageMs: number;
-  readonly idleMs: number;
-};
-
 /** The resources that failed in the newest run of some envoys, those of most envoys first. */
 export type RunFailuresJson = {
   readonly failures: readonly {

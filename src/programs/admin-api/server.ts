@@ -1,16 +1,22 @@
 /**
  * The server of api_listen: the REST verbs for operators, the join port for new bolts, health and metrics. TLS only;
- * everything but join and health needs the token (AM-1 to AM-4).
+ * everything but join and health needs a credential and a role (AM-1 to AM-4, AC-1).
  */
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
-import { createHash, timingSafeEqual } from "node:crypto";
+import { allows, roleRefusal } from "../../core/protocol/access.ts";
+import type { Role } from "../../core/protocol/access.ts";
 import type { AdminAnswer, AdminRequest } from "../../core/protocol/admin.ts";
 import { frameBytesMax } from "../../core/wire/frame.ts";
+import type { AccessTokens } from "./access-tokens.ts";
 import { refusedJson } from "./answer-json.ts";
 import type { AnswerJson } from "./answer-json.ts";
 import type { BootstrapOptions } from "./bootstrap-routes.ts";
 import { addBootstrap } from "./bootstrap-routes.ts";
 import type { RequestTools } from "./build-request.ts";
+import type { Caller } from "./caller.ts";
+import { Guard, unauthorized } from "./guard.ts";
+import type { Credentials } from "./guard.ts";
+import { listenLocally } from "./local-socket.ts";
 import { createApp, listen } from "./https-app.ts";
 import type { Listening, TlsPair } from "./https-app.ts";
 import { broken, httpStatusOf } from "./http-errors.ts";
@@ -22,9 +28,8 @@ import type { WebFiles } from "./web-files.ts";
 import { addLive } from "./web-live.ts";
 import type { LivePages } from "./web-live.ts";
 import { readQuestion } from "./question-address.ts";
-import { addSigns, addWebRoutes, admitSocket, isFromOwnPage, WebHosts } from "./web-routes.ts";
+import { addSigns, addWebRoutes, admitSocket, WebHosts } from "./web-routes.ts";
 import type { WebOptions } from "./web-routes.ts";
-import { WrongTokens } from "./wrong-tokens.ts";
 
 /** The parts behind the routes. */
 export interface AdminServerOptions extends RequestTools {
@@ -32,7 +37,7 @@ export interface AdminServerOptions extends RequestTools {
   /** 0: any free one. */
   readonly port: number;
   readonly tls: TlsPair;
-  readonly token: string;
+  readonly tokens: AccessTokens;
   readonly ask: (user: string, request: AdminRequest) => Promise<AdminAnswer>;
   /** Answers a frame of a bolt that wants to join; rejects when the server is stopping. */
   readonly join: (frame: Uint8Array, source: string) => Promise<Uint8Array>;
@@ -50,7 +55,7 @@ export interface AdminServerOptions extends RequestTools {
 }
 
 interface Guarded extends AdminServerOptions {
-  readonly wrongTokens: WrongTokens;
+  readonly guard: Guard;
   readonly hosts: WebHosts;
   readonly live: LivePages[];
 }
@@ -58,6 +63,8 @@ interface Guarded extends AdminServerOptions {
 export interface AdminServer extends Listening {
   /** Opens the pages at an address of their own; the port, or 0 without pages. Rejects with the system's error. */
   openPages(at: { readonly host: string; readonly port: number }): Promise<number>;
+  /** Answers at the local socket too. Rejects when that cannot be made. */
+  openLocal(path: string): Promise<void>;
   /** Pages that follow questions now. */
   livePages(): number;
 }
@@ -70,21 +77,27 @@ export async function openAdminServer(options: AdminServerOptions): Promise<Admi
   const app = createApp(options);
   await describeRoutes(app, options.version);
   const live: LivePages[] = [];
-  const guarded = { ...options, wrongTokens: new WrongTokens(), hosts: new WebHosts(options.tls.cert), live };
+  const hosts = new WebHosts(options.tls.cert);
+  const guard = new Guard({ ...options, sessions: options.web.sessions, hosts });
+  const guarded = { ...options, guard, hosts, live };
   addJoin(app, options);
   addBootstrap(app, options.bootstrap, (reply, status, refusal) => reply.status(status).send(refusedJson(refusal)));
   const { place } = options.web;
-  const onRequest = guard(guarded, place.at === "api" ? "both" : "token");
-  addOpen(app, options, onRequest);
-  for (const name of Object.keys(verbs) as VerbName[]) addVerb(app, name, guarded, onRequest);
+  const opens = place.at === "api" ? "both" : "token";
+  addOpen(app, guarded, opens);
+  for (const name of Object.keys(verbs) as VerbName[]) addVerb(app, name, guarded, opens);
   const pagesMax = Math.ceil(options.connectionsMax / 4);
   if (place.at === "api") addPages(app, guarded, place.files, pagesMax);
   else addSigns(app, options.web);
   const connectionsMax = options.connectionsMax - (place.at === "apart" ? pagesMax : 0);
   const api = await listen(app, { ...options, connectionsMax });
   let pages: Listening | null = null;
+  let closeLocal: (() => Promise<void>) | null = null;
   return {
     port: api.port,
+    openLocal: async (path) => {
+      closeLocal = await listenLocally(path, (request, response) => app.routing(request, response));
+    },
     openPages: async (at) => {
       if (place.at === "off") return 0;
       pages = await openPages(guarded, place.files, { ...at, connectionsMax: pagesMax });
@@ -98,7 +111,8 @@ export async function openAdminServer(options: AdminServerOptions): Promise<Admi
     livePages: () => live.reduce((sum, one) => sum + one.count(), 0),
     close: async () => {
       live.forEach((one) => one.end());
-      await Promise.all([api.close(), pages?.close()]);
+      await Promise.all([api.close(), pages?.close(), closeLocal?.()]);
+      options.tokens.flush();
     },
   };
 }
@@ -107,41 +121,44 @@ export async function openAdminServer(options: AdminServerOptions): Promise<Admi
 async function openPages(options: Guarded, files: WebFiles, at: Parameters<typeof listen>[1]): Promise<Listening> {
   const app = createApp(options);
   const questions = (Object.keys(verbs) as VerbName[]).filter((name) => verbs[name].method === "GET");
-  for (const name of questions) addVerb(app, name, options, guard(options, "session"));
+  for (const name of questions) addVerb(app, name, options, "session");
   // The other half is for loading pages: a browser whose connection is closed unread is told nothing.
   addPages(app, options, files, Math.ceil(at.connectionsMax / 2));
   return listen(app, at);
 }
 
 function addPages(app: FastifyInstance, options: Guarded, files: WebFiles, socketsMax: number): void {
-  const { web, hosts } = options;
+  const { web, hosts, tokens, guard } = options;
   addWebRoutes(app, {
-    ...{ ...web, hosts, files },
-    isToken: (token) => isRight(`Bearer ${token}`, options),
-    holdBack: (request, reply) => holdBack(options, request, reply),
+    ...{ ...web, hosts, files, tokens },
+    holdBack: (request, reply) => guard.holdBack(request, reply),
   });
   const live = addLive(app.server, {
-    sessions: web.sessions,
     admit: (request) => admitSocket(request, { sessions: web.sessions, hosts }),
-    ask: (address) => answerQuestion(address, options),
+    ask: (address, caller) => answerQuestion(address, options, caller),
     socketsMax,
   });
   options.live.push(live);
 }
 
 /** Health without a token; metrics and the API's description with one. */
-function addOpen(app: FastifyInstance, options: AdminServerOptions, onRequest: Guard): void {
+function addOpen(app: FastifyInstance, options: Guarded, opens: Credentials): void {
+  const needs = (role: Role) => async (request: FastifyRequest, reply: FastifyReply): Promise<void> => {
+    const caller = await options.guard.identify(request, reply, opens);
+    const refusal = caller === null ? unauthorized : roleRefusal(caller.actor.role, role);
+    if (refusal !== null) await sendJson(reply, refusedJson(refusal));
+  };
   const open = { security: [] };
   app.get("/healthz", { schema: { ...open, summary: "Whether the process answers." } }, () => ({ ok: true }));
   app.get("/readyz", { schema: { ...open, summary: "Whether it may be asked; 503 when not." } }, (_request, reply) => {
     const { ready, why } = options.ready();
     return reply.status(ready ? 200 : 503).send({ ready, why });
   });
-  const metrics = { onRequest, schema: { summary: "Metrics as Prometheus reads them." } };
+  const metrics = { onRequest: needs("metrics"), schema: { summary: "Metrics as Prometheus reads them." } };
   app.get("/metrics", metrics, async (_request, reply) => {
     return reply.type("text/plain; version=0.0.4").send(await options.metrics());
   });
-  const description = { onRequest, schema: { summary: "This description." } };
+  const description = { onRequest: needs("viewer"), schema: { summary: "This description." } };
   app.get("/api/v1/openapi.json", description, () => app.swagger());
 }
 
@@ -175,27 +192,38 @@ function addJoin(app: FastifyInstance, options: AdminServerOptions): void {
   });
 }
 
-function addVerb(app: FastifyInstance, name: VerbName, options: Guarded, onRequest: Guard): void {
-  const { method, path } = verbs[name];
-  const url = `/api/v1${path.replace(/\{(\w+)\}/gu, ":$1")}`;
+function addVerb(app: FastifyInstance, name: VerbName, options: Guarded, opens: Credentials): void {
+  const { method, path, role } = verbs[name];
+  const callers = new WeakMap<FastifyRequest, Caller>();
   app.route({
     method,
-    url,
+    url: `/api/v1${path.replace(/\{(\w+)\}/gu, ":$1")}`,
     schema: verbSchema(name),
-    onRequest,
-    handler: async ({ params, query, body }, reply) => {
+    onRequest: async (request, reply) => {
+      const caller = await options.guard.identify(request, reply, opens);
+      if (caller === null) await sendJson(reply, refusedJson(unauthorized));
+      else if (allows(caller.actor.role, role)) callers.set(request, caller);
+      else await sendJson(reply, await answerVerb(name, {}, options, caller));
+    },
+    handler: async (request, reply) => {
+      const caller = callers.get(request);
+      // Its token may have been revoked while the body came.
+      if (caller?.isValid() !== true) return sendJson(reply, refusedJson(unauthorized));
+      const { params, query, body } = request;
       const input = { ...((method === "GET" ? query : body) as object), ...(params as object) };
-      return sendJson(reply, await answerVerb(name, input, options));
+      const answer = await answerVerb(name, input, options, caller);
+      if (method !== "GET") options.live.forEach((one) => one.sweep());
+      return sendJson(reply, answer);
     },
   });
 }
 
 /** Answers a question of a page as its route would; never rejects. */
-async function answerQuestion(address: string, options: AdminServerOptions): Promise<AnswerJson> {
+async function answerQuestion(address: string, options: AdminServerOptions, caller: Caller): Promise<AnswerJson> {
   const question = readQuestion(address);
   if (!question.ok) return refusedJson(question.refusal);
   try {
-    return await answerVerb(question.value.name, question.value.input, options);
+    return await answerVerb(question.value.name, question.value.input, options, caller);
   } catch (caught) {
     options.onBroken(caught);
     return refusedJson(broken);
@@ -209,39 +237,3 @@ function sendJson(reply: FastifyReply, answer: AnswerJson): FastifyReply {
   return reply.status(httpStatusOf(code)).send(answer);
 }
 
-type Guard = (request: FastifyRequest, reply: FastifyReply) => Promise<void>;
-
-/** Refuses requests without the token, or those but of an own page that only read (AM-14), or lets both in. */
-function guard(options: Guarded, opens: "token" | "session" | "both"): Guard {
-  return async (request, reply) => {
-    const { authorization } = request.headers;
-    // A request without any token is no guess.
-    const isPage = opens !== "token" && authorization === undefined;
-    if (isPage && isFromOwnPage(request, options.web.sessions, options.hosts)) return;
-    if (opens !== "session" && authorization !== undefined) {
-      if (isRight(authorization, options)) return;
-      await holdBack(options, request, reply);
-    }
-    const refusal = {
-      code: "UNAUTHORISED",
-      message: "This needs the token of an admin.",
-      next: "run vigocli on the server's host, or vigocli login",
-    };
-    await reply.status(401).send(refusedJson(refusal));
-  };
-}
-
-/** Whether this is the token, compared in constant time. */
-function isRight(authorization: string, { token }: Guarded): boolean {
-  return timingSafeEqual(digest(authorization), digest(`Bearer ${token}`));
-}
-
-/** Resolves when a wrong token may be answered (AM-12). */
-async function holdBack(options: Guarded, { ip }: FastifyRequest, reply: FastifyReply): Promise<void> {
-  options.onWrongToken(ip);
-  if (!(await options.wrongTokens.holdBack(ip))) void reply.header("connection", "close");
-}
-
-function digest(text: string): Buffer {
-  return createHash("sha256").update(text).digest();
-}

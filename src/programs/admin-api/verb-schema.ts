@@ -73,10 +73,11 @@ export async function describeRoutes(app: FastifyInstance, version: string): Pro
 
 /** The schema of a verb's route: path parameters, and the rest as query or body. */
 export function verbSchema(name: VerbName): FastifySchema {
-  const { method, about } = verbs[name];
+  const { method, about, role } = verbs[name];
   return {
     operationId: name,
     summary: about,
+    description: `Needs the role ${role}.`,
     params: inputPart(name, "path"),
     [method === "GET" ? "querystring" : "body"]: inputPart(name, "rest"),
     response: answers,

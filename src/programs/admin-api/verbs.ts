@@ -1,11 +1,12 @@
 /**
- * The REST verbs for operators: each with its route and its input. Server, client, CLI and the OpenAPI document use
+ * The REST verbs for operators: each with route, role and input. Server, client, CLI and the OpenAPI document use
  * this table.
  */
 import { z } from "zod";
 import { parseBoltId, parseRowId } from "../../core/kernel/id.ts";
 import { duration } from "../../adapters/yaml/amounts.ts";
 import { enrollmentTokenLimits } from "../../core/protocol/enrollment-tokens.ts";
+import { authInputs, authVerbs } from "./auth-verbs.ts";
 import { envoyInputs, envoyVerbs } from "./envoy-verbs.ts";
 import { configInputs, configVerbs } from "./config-verbs.ts";
 import { placementInputs, placementVerbs } from "./placement-verbs.ts";
@@ -102,6 +103,7 @@ export const inputs = {
     bolt: z.string().max(253).nullable().default(null),
     limit: z.coerce.number().int().min(1).max(1_000).default(100),
   }),
+  ...authInputs,
   ...envoyInputs,
   ...placementInputs,
   ...pushInputs,
@@ -117,28 +119,29 @@ export type ParsedInput<Name extends VerbName> = z.output<(typeof inputs)[Name]>
 
 /** Routes by verb. GET reads; POST changes something. */
 export const verbs: { readonly [Name in VerbName]: Verb } = {
-  identity: { method: "GET", path: "/spanner/identity", about: "This server's key, name and pins." },
-  status: { method: "GET", path: "/spanner/status", about: "What this bolt knows of its spanner." },
-  views: { method: "GET", path: "/spanner/views", about: "The status of every reachable bolt." },
-  verify: { method: "GET", path: "/spanner/verify", about: "Compares the rosters of all reachable bolts." },
-  init: { method: "POST", path: "/spanner/init", about: "Founds a spanner." },
-  "bolt-show": { method: "GET", path: "/spanner/bolts/{bolt}", about: "One bolt as seen from here." },
-  invite: { method: "POST", path: "/spanner/invites", about: "Mints an invite; the answer holds its text." },
-  "invite-list": { method: "GET", path: "/spanner/invites", about: "All invites known here." },
-  "invite-show": { method: "GET", path: "/spanner/invites/{invite}", about: "One invite." },
-  "invite-revoke": { method: "POST", path: "/spanner/invites/{invite}/revoke", about: "Withdraws an invite." },
-  join: { method: "POST", path: "/spanner/join", about: "Joins a spanner with an invite." },
-  leave: { method: "POST", path: "/spanner/leave", about: "Leaves the spanner for good." },
-  consent: { method: "POST", path: "/spanner/consent", about: "Consents to succeed a leaver." },
-  remove: { method: "POST", path: "/spanner/bolts/{bolt}/remove", about: "Removes a bolt for good." },
-  repoint: { method: "POST", path: "/spanner/bolts/{bolt}/repoint", about: "Notes another address of a bolt here." },
-  "route-explain": { method: "GET", path: "/spanner/routes/{hostname}", about: "Who owns a hostname, and why." },
-  "token-create": { method: "POST", path: "/envoys/tokens", about: "Lets agents enroll; the answer holds the text." },
-  "token-list": { method: "GET", path: "/envoys/tokens", about: "Tokens that agents can enroll with, of all bolts." },
-  expected: { method: "GET", path: "/envoys/expected", about: "Who enrolled and has not checked in, at any bolt." },
-  "token-revoke": { method: "POST", path: "/envoys/tokens/{token}/revoke", about: "Withdraws a token for agents." },
-  licence: { method: "GET", path: "/license", about: "What counts against the license of this bolt, by bolt." },
-  evidence: { method: "GET", path: "/spanner/evidence", about: "Oddities this bolt kept." },
+  identity: { method: "GET", path: "/spanner/identity", role: "viewer", about: "This server's key, name and pins." },
+  status: { method: "GET", path: "/spanner/status", role: "viewer", about: "What this bolt knows of its spanner." },
+  views: { method: "GET", path: "/spanner/views", role: "viewer", about: "The status of every reachable bolt." },
+  verify: { method: "GET", path: "/spanner/verify", role: "viewer", about: "Compares the rosters of all reachable bolts." },
+  init: { method: "POST", path: "/spanner/init", role: "owner", about: "Founds a spanner." },
+  "bolt-show": { method: "GET", path: "/spanner/bolts/{bolt}", role: "viewer", about: "One bolt as seen from here." },
+  invite: { method: "POST", path: "/spanner/invites", role: "owner", about: "Mints an invite; the answer holds its text." },
+  "invite-list": { method: "GET", path: "/spanner/invites", role: "owner", about: "All invites known here." },
+  "invite-show": { method: "GET", path: "/spanner/invites/{invite}", role: "owner", about: "One invite." },
+  "invite-revoke": { method: "POST", path: "/spanner/invites/{invite}/revoke", role: "owner", about: "Withdraws an invite." },
+  join: { method: "POST", path: "/spanner/join", role: "owner", about: "Joins a spanner with an invite." },
+  leave: { method: "POST", path: "/spanner/leave", role: "owner", about: "Leaves the spanner for good." },
+  consent: { method: "POST", path: "/spanner/consent", role: "owner", about: "Consents to succeed a leaver." },
+  remove: { method: "POST", path: "/spanner/bolts/{bolt}/remove", role: "owner", about: "Removes a bolt for good." },
+  repoint: { method: "POST", path: "/spanner/bolts/{bolt}/repoint", role: "owner", about: "Notes another address of a bolt here." },
+  "route-explain": { method: "GET", path: "/spanner/routes/{hostname}", role: "viewer", about: "Who owns a hostname, and why." },
+  "token-create": { method: "POST", path: "/envoys/tokens", role: "enroller", about: "Lets agents enroll; the answer holds the text." },
+  "token-list": { method: "GET", path: "/envoys/tokens", role: "enroller", about: "Tokens that agents can enroll with, of all bolts." },
+  expected: { method: "GET", path: "/envoys/expected", role: "viewer", about: "Who enrolled and has not checked in, at any bolt." },
+  "token-revoke": { method: "POST", path: "/envoys/tokens/{token}/revoke", role: "enroller", about: "Withdraws a token for agents." },
+  licence: { method: "GET", path: "/license", role: "viewer", about: "What counts against the license of this bolt, by bolt." },
+  evidence: { method: "GET", path: "/spanner/evidence", role: "viewer", about: "Oddities this bolt kept." },
+  ...authVerbs,
   ...envoyVerbs,
   ...placementVerbs,
   ...pushVerbs,

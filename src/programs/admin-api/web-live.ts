@@ -11,12 +11,13 @@ import type { Socket } from "node:net";
 import { WebSocketServer } from "ws";
 import type { WebSocket } from "ws";
 import { z } from "zod";
+import { invariant } from "../../core/kernel/assert.ts";
 import type { Refusal } from "../../core/kernel/refusal.ts";
 import type { AnswerJson } from "./answer-json.ts";
+import type { Caller } from "./caller.ts";
 import { refuseSocket } from "./http-errors.ts";
 import { LiveQuestions } from "./live-questions.ts";
 import type { Follower, LiveAnswer } from "./live-questions.ts";
-import type { WebSessions } from "./web-sessions.ts";
 
 export const liveLimits = {
   questions: 16,
@@ -32,11 +33,10 @@ export const liveLimits = {
 export const liveEnds = { sessionEnded: 4_401, misused: 1_008, stopping: 1_001 } as const;
 
 export interface LiveOptions {
-  readonly sessions: WebSessions;
-  /** The secret of the session that may open a socket by this request, or why it may not. */
-  readonly admit: (request: IncomingMessage) => { readonly secret: string } | Refusal;
+  /** The session that may open a socket by this request, or why it may not. */
+  readonly admit: (request: IncomingMessage) => Caller | Refusal;
   /** Answers as the REST route of this address would, and never rejects. */
-  readonly ask: (address: string) => Promise<AnswerJson>;
+  readonly ask: (address: string, caller: Caller) => Promise<AnswerJson>;
   /** Sockets at once. */
   readonly socketsMax: number;
 }
@@ -50,14 +50,21 @@ const message = z.union([
 
 export interface LivePages {
   count(): number;
+  /** Closes the sockets whose sessions have ended. */
+  sweep(): void;
   /** Closes all sockets. */
   end(): void;
 }
 
 /** Takes the upgrades of this server. */
 export function addLive(server: Server, options: LiveOptions): LivePages {
-  const questions = new LiveQuestions(options.ask);
   const pages = new Set<LivePage>();
+  const questions = new LiveQuestions((key) => {
+    const address = key.slice(key.indexOf("/"));
+    const page = [...pages].find(({ caller }) => questionKey(caller, address) === key);
+    invariant(page !== undefined, "a question is asked that no page follows");
+    return options.ask(address, page.caller);
+  });
   const upgrades = new WebSocketServer({
     ...{ noServer: true, clientTracking: false, perMessageDeflate: false },
     maxPayload: liveLimits.messageBytes,
@@ -66,9 +73,9 @@ export function addLive(server: Server, options: LiveOptions): LivePages {
     // A socket that breaks while it is refused must not end the server.
     socket.on("error", () => undefined);
     const admitted = pages.size < options.socketsMax ? options.admit(request) : tooMany;
-    if (!("secret" in admitted)) return refuseSocket(socket, statuses[admitted.code] ?? "403 Forbidden", admitted);
+    if (!("actor" in admitted)) return refuseSocket(socket, statuses[admitted.code] ?? "403 Forbidden", admitted);
     upgrades.handleUpgrade(request, socket, head, (opened) => {
-      const page = new LivePage(opened, questions, () => options.sessions.isOpen(admitted.secret));
+      const page = new LivePage(opened, questions, admitted);
       pages.add(page);
       opened.on("close", () => pages.delete(page));
     });
@@ -79,7 +86,15 @@ export function addLive(server: Server, options: LiveOptions): LivePages {
     clearInterval(beat);
     pages.forEach((page) => page.end(liveEnds.stopping));
   };
-  return { count: () => pages.size, end };
+  const sweep = (): void => {
+    for (const page of pages) if (!page.caller.isValid()) page.end(liveEnds.sessionEnded);
+  };
+  return { count: () => pages.size, sweep, end };
+}
+
+/** Pages of one role share an answer, unless it may be about the caller (AC-2). */
+function questionKey({ actor }: Caller, address: string): string {
+  return `${address.startsWith("/auth/") ? actor.credential : actor.role}${address}`;
 }
 
 const tooMany: Refusal = { code: "BUSY", message: "Too many pages are open here.", retryAfterS: 30 };
@@ -90,6 +105,7 @@ const statuses: Readonly<Record<string, string>> = {
 };
 
 interface FollowedQuestion {
+  /** With whom it is for in front, see `questionKey`. */
   readonly address: string;
   readonly follower: Follower;
   /** What the page holds. */
@@ -99,16 +115,16 @@ interface FollowedQuestion {
 }
 
 class LivePage {
+  readonly caller: Caller;
   readonly #socket: WebSocket;
   readonly #questions: LiveQuestions;
-  readonly #isSessionOpen: () => boolean;
   readonly #followed = new Map<number, FollowedQuestion>();
   #isHeard = true;
 
-  constructor(socket: WebSocket, questions: LiveQuestions, isSessionOpen: () => boolean) {
+  constructor(socket: WebSocket, questions: LiveQuestions, caller: Caller) {
     this.#socket = socket;
     this.#questions = questions;
-    this.#isSessionOpen = isSessionOpen;
+    this.caller = caller;
     socket.on("message", (data: Buffer) => this.#take(data));
     socket.on("pong", () => (this.#isHeard = true));
     socket.on("error", () => socket.terminate());
@@ -118,7 +134,7 @@ class LivePage {
   /** Tells the page how old its answers are, and gives it up when it has not reacted to the beat before. */
   beat(): void {
     if (!this.#isHeard) return this.#socket.terminate();
-    if (!this.#isSessionOpen()) return this.end(liveEnds.sessionEnded);
+    if (!this.caller.isValid()) return this.end(liveEnds.sessionEnded);
     this.#isHeard = false;
     const current = [...this.#followed].filter(([, { sent }]) => sent !== null);
     const ages = current.map(([of, { address }]) => [of, this.#questions.ageMs(address)] as const);
@@ -141,7 +157,7 @@ class LivePage {
     if (this.#socket.readyState !== this.#socket.OPEN) return;
     const said = readMessage(data);
     if (said === null) return this.end(liveEnds.misused);
-    if ("follow" in said) return this.#follow(said.follow, said.address);
+    if ("follow" in said) return this.#follow(said.follow, questionKey(this.caller, said.address));
     const of = "leave" in said ? said.leave : said.hurry;
     const question = this.#followed.get(of);
     if (question === undefined) return;
@@ -160,7 +176,7 @@ class LivePage {
 
   /** What a slow reader is not sent now is part of the next change. */
   #tell(of: number, question: FollowedQuestion, answer: LiveAnswer): void {
-    if (!this.#isSessionOpen()) return this.end(liveEnds.sessionEnded);
+    if (!this.caller.isValid()) return this.end(liveEnds.sessionEnded);
     const { sent } = question;
     const nowMs = performance.now();
     const waitingBytes = this.#socket.bufferedAmount;

@@ -1,5 +1,5 @@
 /**
- * The pages for browsers, and how one signs in: by the admin token, or by a link that `vigocli web` printed. A session
+ * The pages for browsers, and how one signs in: by a token, or by a link that `vigocli web` printed. A session
  * only reads: it opens the GET routes of the REST API and nothing else (AM-14 to AM-16).
  */
 import { X509Certificate } from "node:crypto";
@@ -8,7 +8,10 @@ import { isIP } from "node:net";
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
 import { z } from "zod";
 import type { Refusal } from "../../core/kernel/refusal.ts";
+import { roleRefusal } from "../../core/protocol/access.ts";
+import type { AccessTokens } from "./access-tokens.ts";
 import { refusedJson } from "./answer-json.ts";
+import type { Caller } from "./caller.ts";
 import { nothingHere } from "./http-errors.ts";
 import type { WebFile, WebFiles } from "./web-files.ts";
 import { webSessionLimits } from "./web-sessions.ts";
@@ -36,8 +39,7 @@ export interface WebOptions {
 
 interface Routes extends WebOptions {
   readonly files: WebFiles;
-  /** Whether this is the admin token. */
-  readonly isToken: (token: string) => boolean;
+  readonly tokens: AccessTokens;
   /** Counts a wrong token or code of this source, and resolves when it may be answered (AM-12). */
   readonly holdBack: (request: FastifyRequest, reply: FastifyReply) => Promise<void>;
   readonly hosts: WebHosts;
@@ -85,11 +87,11 @@ export class WebHosts {
   }
 }
 
-/** Whether a request comes from a page of this server that holds a session; such a session only reads. */
-export function isFromOwnPage(request: FastifyRequest, sessions: WebSessions, hosts: WebHosts): boolean {
-  if (request.method !== "GET" || originRefusal(request, hosts) !== null) return false;
+/** Who sends a request from a page of this server that holds a session; such a session only reads. */
+export function callerOfPage(request: FastifyRequest, sessions: WebSessions, hosts: WebHosts): Caller | null {
+  if (request.method !== "GET" || originRefusal(request, hosts) !== null) return null;
   const secret = secretIn(request);
-  return secret !== null && sessions.use(secret);
+  return secret === null ? null : sessions.use(secret, request.ip);
 }
 
 export function addWebRoutes(app: FastifyInstance, routes: Routes): void {
@@ -133,24 +135,26 @@ const proof = z.union([
   z.strictObject({ code: z.string().min(1).max(256) }),
 ]);
 
-function addSessionRoutes(app: FastifyInstance, { sessions, hosts, isToken, holdBack }: Routes): void {
+function addSessionRoutes(app: FastifyInstance, { sessions, hosts, tokens, holdBack }: Routes): void {
   const path = "/api/v1/web/session";
   app.post<{ Body: z.infer<typeof proof> }>(path, { schema: { ...hidden, body: proof } }, async (request, reply) => {
     const refusal = originRefusal(request, hosts);
     if (refusal !== null) return reply.status(403).send(refusedJson(refusal));
     const { body } = request;
     const isCode = "code" in body;
-    const isGood = isCode ? sessions.spendCode(body.code) : isToken(body.token);
-    if (!isGood) await holdBack(request, reply);
-    if (!isGood) return reply.status(401).send(refusedJson(isCode ? codeSpent : tokenWrong));
+    const caller = isCode ? sessions.spendCode(body.code) : tokens.use(body.token, request.ip);
+    if (caller === null) await holdBack(request, reply);
+    if (caller === null) return reply.status(401).send(refusedJson(isCode ? codeSpent : tokenWrong));
+    const forbidden = roleRefusal(caller.actor.role, "viewer");
+    if (forbidden !== null) return reply.status(403).send(refusedJson(forbidden));
     const browser = String(request.headers["user-agent"] ?? "").slice(0, 200);
-    const secret = sessions.begin(request.ip, browser);
+    const secret = sessions.begin(caller, request.ip, browser);
     const longestS = webSessionLimits.longestMs / 1_000;
     void reply.header("set-cookie", `${cookieName}=${secret}; ${cookieTraits}; Max-Age=${longestS}`);
     return reply.send({ answer: "signed-in" });
   });
   app.get(path, { schema: hidden }, (request, reply) => {
-    const isOpen = isFromOwnPage(request, sessions, hosts);
+    const isOpen = callerOfPage(request, sessions, hosts) !== null;
     return isOpen ? reply.send({ answer: "signed-in" }) : reply.status(401).send(refusedJson(tokenWrong));
   });
   app.delete(path, { schema: hidden }, (request, reply) => {
@@ -164,15 +168,15 @@ function addSessionRoutes(app: FastifyInstance, { sessions, hosts, isToken, hold
 
 /** The session that may open a live socket by this request: a browser sends no header of the page with it (T40). */
 export function admitSocket(
-  { headers, url }: IncomingMessage,
+  { headers, url, socket }: IncomingMessage,
   { sessions, hosts }: Pick<Routes, "sessions" | "hosts">,
-): { readonly secret: string } | Refusal {
+): Caller | Refusal {
   const host = headers.host ?? "";
   if (url !== "/api/v1/web/live") return nothingHere;
   if (!hosts.isOwn(host)) return hostRefusal(host);
   if (headers.origin === undefined || !isOwnOrigin(headers, host)) return foreignPage(headers);
   const secret = secretIn({ headers });
-  return secret !== null && sessions.use(secret) ? { secret } : tokenWrong;
+  return (secret === null ? null : sessions.use(secret, socket.remoteAddress ?? "")) ?? tokenWrong;
 }
 
 /** Why no page of this server made this request: another host, another origin, or no header of a page (T39). */
@@ -198,7 +202,7 @@ function hostRefusal(host: string): Refusal {
   return { code: "HOST_REFUSED", message, value: host, next: "add the name to server.tls_sans in server.yaml" };
 }
 
-const tokenWrong: Refusal = { code: "UNAUTHORISED", message: "This is not the admin token." };
+const tokenWrong: Refusal = { code: "UNAUTHORISED", message: "This is no valid token of this server." };
 const codeSpent: Refusal = {
   code: "UNAUTHORISED",
   message: "This link was used, or is older than a minute.",

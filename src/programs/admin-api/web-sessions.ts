@@ -2,14 +2,17 @@
  * Sessions of browsers: kept in memory alone, so a restart ends them. Each ends 15 minutes after its last request, and
  * after 12 hours in any case (AM-14). What browsers hold is known here only by its hash.
  *
- *   token or code -> session --15 min without a request | 12 h | signed out | ended by an admin--> gone
+ *   token or code -> session --15 min without a request | 12 h | signed out | ended by an owner | end of its token--> gone
  */
-import { createHash, randomBytes } from "node:crypto";
+import { randomBytes } from "node:crypto";
+import type { Role } from "../../core/protocol/access.ts";
+import { hashOf } from "./caller.ts";
+import type { Caller } from "./caller.ts";
 
 export const webSessionLimits = {
   idleMs: 15 * 60_000,
   longestMs: 12 * 3_600_000,
-  /** Open at once; the one that was used longest ago gives way. */
+  /** Open at once; see `makeRoom`. */
   open: 100,
   codeMs: 60_000,
   /** Codes that wait to be used. */
@@ -19,6 +22,9 @@ export const webSessionLimits = {
 export interface WebSession {
   /** Names it in lists; opens nothing. */
   readonly id: string;
+  /** Of whoever signed in. */
+  readonly name: string;
+  readonly role: Role;
   /** The address it was begun from. */
   readonly source: string;
   /** The browser, as it calls itself. */
@@ -28,15 +34,20 @@ export interface WebSession {
   readonly idleMs: number;
 }
 
-interface OpenSession extends Pick<WebSession, "id" | "source" | "browser"> {
-  readonly beganMs: number;
+/** A session or a code: it has the rights of whoever asked for it, as long as those last. */
+interface Grant {
+  readonly by: Caller;
   usedMs: number;
+}
+
+interface OpenSession extends Grant, Pick<WebSession, "id" | "source" | "browser"> {
+  readonly beganMs: number;
 }
 
 export class WebSessions {
   readonly #now: () => number;
   readonly #sessions = new Map<string, OpenSession>();
-  readonly #codes = new Map<string, number>();
+  readonly #codes = new Map<string, Grant>();
 
   /** `now`: a clock that is never set, ms. */
   constructor(now: () => number = () => performance.now()) {
@@ -44,29 +55,29 @@ export class WebSessions {
   }
 
   /** Begins a session; returns its secret, for the cookie. */
-  begin(source: string, browser: string): string {
+  begin(by: Caller, source: string, browser: string): string {
     this.#forget();
-    if (this.#sessions.size >= webSessionLimits.open) this.#sessions.delete(this.#leastUsed());
+    makeRoom(this.#sessions, webSessionLimits.open);
     const secret = randomBytes(32).toString("base64url");
     const nowMs = this.#now();
     const id = randomBytes(5).toString("hex");
-    this.#sessions.set(hashOf(secret), { id, source, browser, beganMs: nowMs, usedMs: nowMs });
+    this.#sessions.set(hashOf(secret), { by, id, source, browser, beganMs: nowMs, usedMs: nowMs });
     return secret;
   }
 
-  /** Whether the secret opens a session, which counts as used then. */
-  use(secret: string): boolean {
-    this.#forget();
-    const session = this.#sessions.get(hashOf(secret));
-    if (session === undefined) return false;
+  /** Who has the session of this secret, which counts as used then; null when it opens none. */
+  use(secret: string, address: string): Caller | null {
+    const hash = hashOf(secret);
+    const session = this.#sessions.get(hash);
+    if (session === undefined || !this.#isOpen(session)) return null;
     session.usedMs = this.#now();
-    return true;
-  }
-
-  /** Whether the secret opens a session; asking does not count as use. */
-  isOpen(secret: string): boolean {
-    this.#forget();
-    return this.#sessions.has(hashOf(secret));
+    const { by, id, beganMs, usedMs } = session;
+    return {
+      actor: { ...by.actor, address, credential: `session:${id}` },
+      expiresMs: by.expiresMs,
+      signInAgeMs: Math.floor(usedMs - beganMs),
+      isValid: () => this.#sessions.has(hash) && this.#isOpen(session),
+    };
   }
 
   /** Ends the session of this secret. */
@@ -82,40 +93,47 @@ export class WebSessions {
   list(): readonly WebSession[] {
     this.#forget();
     const nowMs = this.#now();
-    return [...this.#sessions.values()].map(({ beganMs, usedMs, ...session }) => {
-      return { ...session, ageMs: Math.floor(nowMs - beganMs), idleMs: Math.floor(nowMs - usedMs) };
+    return [...this.#sessions.values()].map(({ by, beganMs, usedMs, ...session }) => {
+      const { name, role } = by.actor;
+      return { ...session, name, role, ageMs: Math.floor(nowMs - beganMs), idleMs: Math.floor(nowMs - usedMs) };
     });
   }
 
   /** A code that begins one session, within a minute. */
-  makeCode(): string {
+  makeCode(by: Caller): string {
     this.#forget();
-    const [oldest] = this.#codes.keys();
-    if (this.#codes.size >= webSessionLimits.codes && oldest !== undefined) this.#codes.delete(oldest);
+    makeRoom(this.#codes, webSessionLimits.codes);
     const code = randomBytes(24).toString("base64url");
-    this.#codes.set(hashOf(code), this.#now() + webSessionLimits.codeMs);
+    this.#codes.set(hashOf(code), { by, usedMs: this.#now() });
     return code;
   }
 
-  /** Whether the code is good; it is not any more then. */
-  spendCode(code: string): boolean {
+  /** Who asked for the code, if it is good; it is not any more then. */
+  spendCode(code: string): Caller | null {
     this.#forget();
-    return this.#codes.delete(hashOf(code));
+    const by = this.#codes.get(hashOf(code))?.by;
+    this.#codes.delete(hashOf(code));
+    return by?.isValid() === true ? by : null;
+  }
+
+  #isOpen({ by, beganMs, usedMs }: OpenSession): boolean {
+    const nowMs = this.#now();
+    return nowMs - usedMs < webSessionLimits.idleMs && nowMs - beganMs < webSessionLimits.longestMs && by.isValid();
   }
 
   #forget(): void {
-    const nowMs = this.#now();
-    const { idleMs, longestMs } = webSessionLimits;
-    for (const [hash, { beganMs, usedMs }] of this.#sessions)
-      if (nowMs - usedMs >= idleMs || nowMs - beganMs >= longestMs) this.#sessions.delete(hash);
-    for (const [hash, untilMs] of this.#codes) if (nowMs >= untilMs) this.#codes.delete(hash);
-  }
-
-  #leastUsed(): string {
-    return [...this.#sessions].reduce((least, one) => (one[1].usedMs < least[1].usedMs ? one : least))[0];
+    for (const [hash, session] of this.#sessions) if (!this.#isOpen(session)) this.#sessions.delete(hash);
+    for (const [hash, { usedMs }] of this.#codes)
+      if (this.#now() - usedMs >= webSessionLimits.codeMs) this.#codes.delete(hash);
   }
 }
 
-function hashOf(secret: string): string {
-  return createHash("sha256").update(secret).digest("hex");
+/** Whoever has the most loses the one that was used longest ago, so a viewer signs no owner out. */
+function makeRoom(grants: Map<string, Grant>, max: number): void {
+  if (grants.size < max) return;
+  const counts = new Map<string, number>();
+  const countOf = ({ by }: Grant): number => counts.get(by.actor.name) ?? 0;
+  for (const grant of grants.values()) counts.set(grant.by.actor.name, countOf(grant) + 1);
+  const [first] = [...grants].sort(([, a], [, b]) => countOf(b) - countOf(a) || a.usedMs - b.usedMs);
+  if (first !== undefined) grants.delete(first[0]);
 }

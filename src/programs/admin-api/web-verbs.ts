@@ -5,6 +5,7 @@
 import { z } from "zod";
 import { refusedJson } from "./answer-json.ts";
 import type { AnswerJson } from "./answer-json.ts";
+import type { Caller } from "./caller.ts";
 import type { WebOptions } from "./web-routes.ts";
 import { webSessionLimits } from "./web-sessions.ts";
 import { dryRun } from "./words.ts";
@@ -23,10 +24,10 @@ export const webInputs = {
 export type WebVerb = keyof typeof webInputs;
 
 export const webVerbs: { readonly [Name in WebVerb]: Verb } = {
-  "web-link": { method: "POST", path: "/web/links", about: "A link that signs one browser in, within a minute." },
-  "web-sessions": { method: "GET", path: "/web/sessions", about: "Browsers that are signed in here." },
-  "license-fingerprint": { method: "GET", path: "/license/fingerprint", about: "What its licenses are bound to." },
-  "web-sessions-end": { method: "POST", path: "/web/sessions/end", about: "Signs browsers out." },
+  "web-link": { method: "POST", path: "/web/links", role: "viewer", about: "A link that signs one browser in, within a minute." },
+  "web-sessions": { method: "GET", path: "/web/sessions", role: "owner", about: "Browsers that are signed in here." },
+  "license-fingerprint": { method: "GET", path: "/license/fingerprint", role: "viewer", about: "What its licenses are bound to." },
+  "web-sessions-end": { method: "POST", path: "/web/sessions/end", role: "owner", about: "Signs browsers out." },
 };
 
 export function isWebVerb(name: string): name is WebVerb {
@@ -35,15 +36,20 @@ export function isWebVerb(name: string): name is WebVerb {
 
 export type WebParts = Pick<WebOptions, "sessions" | "fingerprint" | "place" | "url">;
 
+/** With a link a session could outlive its end, and pass for a new sign-in. */
+const noLinkForPages = { code: "FORBIDDEN", message: "A browser cannot sign another one in.", next: "vigocli web" };
+
 export function answerWebVerb(
   name: WebVerb,
   input: object,
   { sessions, fingerprint, place, url }: WebParts,
+  caller: Caller,
 ): AnswerJson {
   switch (name) {
     case "web-link": {
       if (place.at === "off") return refusedJson(place.why);
-      const link = `${url()}/sign-in#${sessions.makeCode()}`;
+      if (caller.signInAgeMs !== null) return refusedJson(noLinkForPages);
+      const link = `${url()}/sign-in#${sessions.makeCode(caller)}`;
       return { answer: "web-link", url: link, goodForS: webSessionLimits.codeMs / 1_000 };
     }
     case "web-sessions":

@@ -1,6 +1,7 @@
 /** Shared by the tables of verbs: the type of a verb, and fields of several inputs. */
 import { z } from "zod";
 import { envoyNaming } from "../../core/fleet-model/record.ts";
+import type { Role } from "../../core/protocol/access.ts";
 
 export const dryRun = z
   .boolean()
@@ -23,5 +24,7 @@ export interface Verb {
   readonly method: "GET" | "POST";
   /** Below /api/v1; parts in braces are taken from the input. */
   readonly path: string;
+  /** What a caller needs for it, dry runs included (AC-1). */
+  readonly role: Role;
   readonly about: string;
 }

@@ -2,7 +2,7 @@
 import type { Command } from "commander";
 import { ageText, countText } from "../../adapters/terminal/amount-text.ts";
 import type { Column } from "../../adapters/terminal/listing.ts";
-import type { WebSessionJson } from "../admin-api/report-json.ts";
+import type { WebSessionJson } from "../admin-api/access-json.ts";
 import type { MutationOptions } from "./actions.ts";
 import { asMutation, attach, attachList, showOutcome, withExample } from "./actions.ts";
 import type { CliHost } from "./host.ts";
@@ -14,6 +14,8 @@ const columns: readonly Column<WebSessionJson>[] = [
   { name: "FROM", of: ({ source }) => source },
   { name: "AGE", of: ({ ageMs }) => ageText(ageMs), sortKey: ({ ageMs }) => ageMs },
   { name: "IDLE", of: ({ idleMs }) => ageText(idleMs), sortKey: ({ idleMs }) => idleMs },
+  { name: "NAME", of: ({ name }) => name ?? "-" },
+  { name: "ROLE", of: ({ role }) => role ?? "-" },
   { name: "BROWSER", wide: true, of: ({ browser }) => browser },
 ];
 
@@ -22,7 +24,7 @@ export function addWebCommands(root: Command, host: CliHost): void {
   withExample(web, "vigocli web", "vigocli web sessions");
   const link = web
     .command("link", { isDefault: true })
-    .description("Print a link that signs one browser in; what vigocli web does by itself.");
+    .description("Print a link that signs one browser in, with your role; what vigocli web does by itself.");
   withExample(link, "vigocli web link", "vigocli --server https://west-1.example.com:8443 web");
   attach(link, host, async (session) => {
     const { url, goodForS } = answerOf(await session.ask("web-link", {}), "web-link");

@@ -21,6 +21,7 @@ import type { SignatureCounts } from "../../adapters/crypto/ed25519.ts";
 import type { BoundedVerifier } from "../../adapters/crypto/bounded-verifier.ts";
 import { ofMs, toMs } from "../../core/kernel/time.ts";
 import type { Micros } from "../../core/kernel/time.ts";
+import { AccessTokens } from "../admin-api/access-tokens.ts";
 import { openAdminServer } from "../admin-api/server.ts";
 import type { WebOptions } from "../admin-api/web-routes.ts";
 import { WebSessions } from "../admin-api/web-sessions.ts";
@@ -225,11 +226,12 @@ export class RunningServer {
     const { ctx, metrics, signatures, log } = this.#options;
     const { config, tls, adminToken } = ctx;
     const { apiListen, webListen } = config;
+    const server = signerOf(signatures, ctx.identity.key).id;
     const opening = openAdminServer({
       host: hostOf(apiListen),
       port: apiListen.port,
       tls: { cert: tls.certPem, key: tls.keyPem },
-      token: adminToken,
+      tokens: new AccessTokens({ dataDir: config.dataDir, server, adminToken, nowMs: () => this.wallMs() }),
       ask: (user, request) => this.ask(user, request),
       join: (frame, source) => this.#join(frame, source),
       ready: () => this.#ready(),

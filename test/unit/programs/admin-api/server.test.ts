@@ -23,7 +23,7 @@ import type { TlsMaterial } from "../../../../src/adapters/crypto/tls.ts";
 import { eventually, expectAnswer } from "../../../../src/programs/trial/trial.ts";
 import type { AdminAnswer, AdminRequest } from "../../../../src/core/protocol/admin.ts";
 import { decodeBundle } from "../../../../src/core/wire/bundle.ts";
-import { webOptions } from "../../../support/web-options.ts";
+import { accessTokens, webOptions } from "../../../support/web-options.ts";
 import { patienceMs } from "../../../support/patience.ts";
 import { keyOf } from "../../../support/toy-signatures.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
@@ -60,7 +60,7 @@ async function serve(answer: (request: AdminRequest) => AdminAnswer, connections
     host: "127.0.0.1",
     port: 0,
     tls: { cert: tls.certPem, key: tls.keyPem },
-    token,
+    tokens: accessTokens(token),
     ask: (_user, given) => {
       asked.push(given);
       return Promise.resolve(answer(given));

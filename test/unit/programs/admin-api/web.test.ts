@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { pagesOff } from "../../../../src/programs/admin-api/web-routes.ts";
 import { WebSessions, webSessionLimits } from "../../../../src/programs/admin-api/web-sessions.ts";
 import { wrongTokenLimits } from "../../../../src/programs/admin-api/wrong-tokens.ts";
-import { webFiles } from "../../../support/web-options.ts";
+import { accessTokens, webFiles } from "../../../support/web-options.ts";
 import { askerOf, cookieIn, own, serveWeb, token } from "../../../support/web-server.ts";
 
 test("AM-14 T39 a session reads and orders nothing, and its cookie alone opens nothing", async () => {
@@ -77,20 +77,22 @@ test("AM-16 T42 pages and their files are served by exact names, compressed, und
 test("AM-14 T49 sessions and codes end by their time, and the one used longest ago gives way", () => {
   let nowMs = 0;
   const sessions = new WebSessions(() => nowMs);
-  const idle = sessions.begin("a", "");
-  const busy = sessions.begin("b", "");
+  const by = accessTokens(token).local(null);
+  const opens = (secret: string): boolean => sessions.use(secret, "a") !== null;
+  const idle = sessions.begin(by, "a", "");
+  const busy = sessions.begin(by, "b", "");
   for (; nowMs < webSessionLimits.longestMs; nowMs += webSessionLimits.idleMs - 1)
-    expect(sessions.use(busy)).toBe(true);
-  expect([sessions.use(idle), sessions.use(busy)]).toEqual([false, false]);
-  const code = sessions.makeCode();
+    expect(opens(busy)).toBe(true);
+  expect([opens(idle), opens(busy)]).toEqual([false, false]);
+  const code = sessions.makeCode(by);
   nowMs += webSessionLimits.codeMs;
-  expect(sessions.spendCode(code)).toBe(false);
-  const first = sessions.begin("c", "");
+  expect(sessions.spendCode(code)).toBeNull();
+  const first = sessions.begin(by, "c", "");
   for (let at = 1; at <= webSessionLimits.open; at++) {
     nowMs++;
-    sessions.begin("d", "");
+    sessions.begin(by, "d", "");
   }
-  expect([sessions.use(first), sessions.list().length]).toEqual([false, webSessionLimits.open]);
+  expect([opens(first), sessions.list().length]).toEqual([false, webSessionLimits.open]);
 });
 
 test("AM-12 T49 guesses at the sign-in page wait ever longer, by token and by code", async () => {
