@@ -7,7 +7,7 @@
  */
 import { required } from "../../src/core/kernel/assert.ts";
 import type { Figure } from "../bench/figure.ts";
-import { workQueueLimits } from "../../transports/grpc/agents.ts";
+import { workQueueLimits } from "../../transports/grpc/work-queue.ts";
 import type { CheckInOutcome, LoadAgent } from "./load-agent.ts";
 import type { LoadedServer } from "./loaded-server.ts";
 import { settled, usageOf, withAgents } from "./loaded-server.ts";

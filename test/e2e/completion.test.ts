@@ -7,7 +7,7 @@ import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { openAdminServer } from "../../src/programs/admin-api/server.ts";
-import { loginPath, storeLogin } from "../../src/programs/cli/session.ts";
+import { loginPath, storeLogin } from "../../src/programs/cli/logins.ts";
 import { createStandInSignatures } from "../../src/adapters/crypto/stand-in.ts";
 import { openTls } from "../../src/adapters/crypto/tls.ts";
 import { accessTokens, webOptions } from "../support/web-options.ts";

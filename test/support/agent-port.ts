@@ -79,9 +79,10 @@ export class AgentPort {
     order: Partial<AgentsOptions> = {},
     times?: ConnectionTimes,
     host = "127.0.0.1",
+    connectionsMax?: number,
   ): Promise<AgentPort> {
     const tls = await newTls();
-    const port = await GrpcPort.open(host, 0, { certChain: tls.certPem, key: tls.keyPem }, { times });
+    const port = await GrpcPort.open(host, 0, { certChain: tls.certPem, key: tls.keyPem }, { times, connectionsMax });
     const made = new AgentPort(port, tls.pin, order);
     onTestFinished(async () => {
       made.agents.close();

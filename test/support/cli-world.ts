@@ -1,7 +1,8 @@
 /** vigocli in this process: a world whose answers, terminal and clock the test decides, and what was written to it. */
-import { loginPath, storeLogin } from "../../src/programs/cli/session.ts";
+import { loginPath, storeLogin } from "../../src/programs/cli/logins.ts";
 import { runCli } from "../../src/programs/cli/program.ts";
-import type { CliHost, Target } from "../../src/programs/cli/host.ts";
+import type { Target } from "../../src/programs/admin-api/client.ts";
+import type { CliHost } from "../../src/programs/cli/host.ts";
 import type { AnswerJson } from "../../src/programs/admin-api/answer-json.ts";
 import type { VerbName } from "../../src/programs/admin-api/verbs.ts";
 import { answerJson } from "../../src/programs/admin-api/answer-json.ts";

@@ -1,6 +1,7 @@
 /** A REST server with pages on a real TLS socket, whose bolt answers as the test says. */
 import type { IncomingHttpHeaders } from "node:http";
 import { request } from "node:https";
+import type { Agent } from "node:https";
 import { join } from "node:path";
 import { expect, onTestFinished } from "vitest";
 import { createStandInSignatures } from "../../src/adapters/crypto/stand-in.ts";
@@ -34,6 +35,7 @@ export interface WebServer {
   /** What the bolt was asked. */
   readonly orders: readonly string[];
   readonly openPages: () => Promise<number>;
+  readonly openLocal: (path: string) => Promise<void>;
   readonly close: () => Promise<void>;
 }
 
@@ -68,14 +70,23 @@ export async function serveWeb(
   });
   onTestFinished(() => open.close());
   const openPages = (): Promise<number> => open.openPages({ host: "127.0.0.1", port: 0 });
-  return { ask: askerOf(open.port), port: open.port, pin: tls.pin, tokens, orders, openPages, close: () => open.close() };
+  return {
+    ask: askerOf(open.port),
+    port: open.port,
+    pin: tls.pin,
+    tokens,
+    orders,
+    openPages,
+    openLocal: (at) => open.openLocal(at),
+    close: () => open.close(),
+  };
 }
 
-export function askerOf(port: number): Ask {
+export function askerOf(port: number, agent: Agent | false = false): Ask {
   return (method, at, headers = {}, body) =>
     new Promise((resolve, reject) => {
       const type = body === undefined ? {} : { "content-type": "application/json" };
-      const options = { method, headers: { ...type, ...headers }, rejectUnauthorized: false, agent: false } as const;
+      const options = { method, headers: { ...type, ...headers }, rejectUnauthorized: false, agent } as const;
       const sent = request(`https://127.0.0.1:${port}${at}`, options, (response) => {
         let text = "";
         response.setEncoding("utf8").on("data", (part: string) => (text += part));

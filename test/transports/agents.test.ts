@@ -13,7 +13,7 @@ import type { AgentConnection } from "../../transports/grpc/agent-connection.ts"
 import type { ConnectionTimes } from "../../transports/grpc/connections.ts";
 import { VerifyingCredentials } from "../../transports/grpc/verifying-credentials.ts";
 import type { GrpcPort } from "../../transports/grpc/port.ts";
-import { WorkQueue } from "../../transports/grpc/agents.ts";
+import { WorkQueue } from "../../transports/grpc/work-queue.ts";
 import { AgentPort, TestAgent, checkIn, enrollment, same } from "../support/agent-port.ts";
 import type { ReceivedRequest } from "../support/agent-port.ts";
 import { patienceMs } from "../support/patience.ts";

@@ -15,6 +15,7 @@ import type { AgentMethod } from "./agent-service.ts";
 import { agentServiceDefinition, replacedHeader } from "./agent-service.ts";
 import type { GrpcPort } from "./port.ts";
 import { ReplacedStreams, plainAddress, sourceOf } from "./replaced-streams.ts";
+import { WorkQueue } from "./work-queue.ts";
 
 export interface AgentsOptions {
   /** Whether signatures under the key may be believed at all; asked where a key is new, because it costs a lot. */
@@ -147,12 +148,20 @@ export class Agents {
     }
     const { connections } = this.#port;
     const release = connections.hold(remote);
-    const stream = new AgentStream({
+    let unvouch: (() => void) | null = null;
+    const stream: AgentStream = new AgentStream({
       envoy,
       call,
-      ask: (bytes, answer) => this.#onQuestion(envoy, bytes, answer),
+      ask: (bytes, answer) =>
+        this.#onQuestion(envoy, bytes, (reply, says) => {
+          // Anybody can make a key; only one that is served is known, and it has one stream.
+          const isKnown = unvouch === null && (says === "same" || says === "policy");
+          if (isKnown && this.#streams.get(envoy) === stream) unvouch = connections.vouchFor(remote);
+          answer(reply);
+        }),
       onEnded: (ended) => {
         release();
+        unvouch?.();
         connections.heard(remote, performance.now());
         if (this.#streams.get(envoy) === ended) this.#streams.delete(envoy);
       },
@@ -168,13 +177,13 @@ export class Agents {
     older.end(status.ABORTED, "another stream of this agent stays");
   }
 
-  #onQuestion(envoy: EnvoyId, bytes: Uint8Array, answer: (reply: Uint8Array) => void): void {
+  #onQuestion(envoy: EnvoyId, bytes: Uint8Array, answer: Parameters<AgentsOptions["onRequest"]>[2]): void {
     const hasRoom = this.#queue.take(() => {
       if (!this.#isClosed) this.#options.onRequest(envoy, bytes, answer);
     });
     if (hasRoom) return;
     this.#count("busy");
-    answer(waitReply(busyWait()));
+    answer(waitReply(busyWait()), "wait");
   }
 
   /** Null, and counted, when the connection shows no key of an agent. */
@@ -327,62 +336,5 @@ export class AgentStream {
     this.#ahead.length = 0;
     for (const number of [...this.#pushes.keys()]) this.#settle(number, false);
     this.#options.onEnded(this);
-  }
-}
-
-/*
- * A bounded queue for the work of many callers (TR-21). It is done in slices, with everything else of the process in
- * between. Work that does not fit is refused by the caller at once, which costs far less than doing it, so an overload
- * ends when the callers stay away.
- */
-
-export interface WorkQueueLimits {
-  readonly waitingMax: number;
-  /** Length of one slice, ms. */
-  readonly sliceMs: number;
-}
-
-export const workQueueLimits: WorkQueueLimits = { waitingMax: 2_048, sliceMs: 5 };
-
-export class WorkQueue {
-  readonly #limits: WorkQueueLimits;
-  readonly #waiting: (() => void)[] = [];
-  /** Position in this slice. */
-  #at = 0;
-  #isDue = false;
-
-  constructor(limits: WorkQueueLimits = workQueueLimits) {
-    this.#limits = limits;
-  }
-
-  get waiting(): number {
-    return this.#waiting.length - this.#at;
-  }
-
-  /** False when too much waits already; then it will not be done. */
-  take(work: () => void): boolean {
-    if (this.waiting >= this.#limits.waitingMax) return false;
-    this.#waiting.push(work);
-    this.#plan();
-    return true;
-  }
-
-  #plan(): void {
-    if (this.#isDue) return;
-    this.#isDue = true;
-    setImmediate(() => this.#slice());
-  }
-
-  #slice(): void {
-    this.#isDue = false;
-    const endMs = performance.now() + this.#limits.sliceMs;
-    while (this.#at < this.#waiting.length) {
-      this.#waiting[this.#at++]?.();
-      if (performance.now() >= endMs) break;
-    }
-    // What was done goes now: while callers never stop there is always something left.
-    this.#waiting.splice(0, this.#at);
-    this.#at = 0;
-    if (this.waiting > 0) this.#plan();
   }
 }

@@ -5,6 +5,7 @@
  *   accepted --TLS done--> silent --a message--> spoken to --hold--> held --release--> spoken to
  */
 import type { Socket } from "node:net";
+import type { ConnectionSlots } from "../../src/adapters/os/connection-slots.ts";
 import type { EnvoyId } from "../../src/core/kernel/id.ts";
 
 interface Connection {
@@ -26,10 +27,12 @@ export interface ConnectionTimes {
 export const connectionTimes: ConnectionTimes = { firstMessage: 10_000, nextMessage: 60_000 };
 
 export class Connections {
+  readonly #slots: ConnectionSlots;
   readonly #times: ConnectionTimes;
   readonly #open = new Map<string, Connection>();
 
-  constructor(times: ConnectionTimes = connectionTimes) {
+  constructor(slots: ConnectionSlots, times: ConnectionTimes) {
+    this.#slots = slots;
     this.#times = times;
   }
 
@@ -76,6 +79,11 @@ export class Connections {
       if (isHeld) found.holds--;
       isHeld = false;
     };
+  }
+
+  /** The caller there is a member or an enrolled agent, and gives way to nobody; returns what ends that (AC-10). */
+  vouchFor(remote: string): () => void {
+    return this.#slots.vouchFor(this.#open.get(remote)?.socket);
   }
 
   cut(remote: string): void {

@@ -5,7 +5,6 @@
  *   wanted --dial, address by address--> greeting --proven--> up --ended--> wait, longer each time --> dial ...
  *   called by a stranger --> greeting --proven--> may only present itself --on the roster--> up
  */
-import { status } from "@grpc/grpc-js";
 import type { ServerDuplexStream } from "@grpc/grpc-js";
 import type { BoltId } from "../../src/core/kernel/id.ts";
 import type { Micros } from "../../src/core/kernel/time.ts";
@@ -24,14 +23,13 @@ import { PeerStream } from "./peer-stream.ts";
 import type { StreamEvents } from "./peer-stream.ts";
 import { busyReply, strangerReply, timesDefault } from "./peers-options.ts";
 import type { PeersOptions, PeersStats, PeerTimes } from "./peers-options.ts";
+import { Greetings, refuseGreeting } from "./greetings.ts";
 import { Pipe } from "./pipe.ts";
 import { GrpcPort } from "./port.ts";
 import type { ServerTls } from "./port.ts";
 import { reflectionDefinition, reflectionService } from "./reflection.ts";
 import { serviceDefinition } from "./service.ts";
 
-/** Handshakes of callers under way. */
-const greetingsMax = 256;
 /** Streams of keys that are not on the roster; the oldest makes room. */
 const strangersMax = 64;
 /** Time for a duplicate stream to finish its calls, should its other end not end it. */
@@ -59,7 +57,7 @@ export class Peers {
   readonly #events: StreamEvents;
   readonly #ticker: NodeJS.Timeout;
   #keyring: Keyring | null = null;
-  #greetings = 0;
+  readonly #greetings = new Greetings();
   #dropped = 0;
   #tendedMs = performance.now();
   #isClosed = false;
@@ -135,7 +133,7 @@ export class Peers {
     return {
       open: open.length,
       strangers: open.filter(({ isStranger }) => isStranger).length,
-      greetings: this.#greetings,
+      greetings: this.#greetings.count,
       connections: this.#port.connectionCount(),
       dropped: this.#dropped + [...open, ...this.#fading.keys()].reduce((sum, { dropped }) => sum + dropped, 0),
     };
@@ -235,22 +233,20 @@ export class Peers {
   }
 
   #accept(call: ServerDuplexStream<PeerMessage, PeerMessage>): void {
-    if (this.#greetings >= greetingsMax || this.#isClosed) {
-      call.destroy(
-        Object.assign(new Error("busy"), { code: status.RESOURCE_EXHAUSTED, details: "too many greetings" }),
-      );
-      return;
-    }
+    if (this.#isClosed) return refuseGreeting(call);
     const remote = call.getPeer();
+    const endGreeting = this.#greetings.begin(remote, call);
+    if (endGreeting === null) return;
     const pipe = new Pipe(remote, call, () => this.#port.cut(remote));
     // From here on the greeting's time, then silence on the stream, decide how long it stays.
     call.once("close", this.#port.connections.hold(remote));
-    this.#greetings++;
     const begin = (done: (result: HandshakeResult) => void): ((message: PeerMessage) => void) =>
       handshakeAsAcceptor(this.#handshakeContext, pipe, this.#port.pins(), done);
     this.#handshake(pipe, false, begin, (result) => {
-      this.#greetings--;
+      endGreeting();
       if (!result.ok) this.#tellRefused(null, result, remote);
+      else if ((this.#slots.get(result.peer)?.address ?? null) !== null)
+        call.once("close", this.#port.connections.vouchFor(remote));
     });
   }
 

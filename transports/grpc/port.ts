@@ -10,6 +10,7 @@ import { createSecureContext, createServer as createTlsServer } from "node:tls";
 import type { Server as TlsServer, TLSSocket } from "node:tls";
 import { Server, ServerCredentials } from "@grpc/grpc-js";
 import type { ConnectionInjector, ServiceDefinition, UntypedServiceImplementation } from "@grpc/grpc-js";
+import { ConnectionSlots, endsOf } from "../../src/adapters/os/connection-slots.ts";
 import type { EnvoyId } from "../../src/core/kernel/id.ts";
 import { envoyOf, pinOf } from "./certificate.ts";
 import { Connections, connectionTimes } from "./connections.ts";
@@ -24,7 +25,7 @@ export interface ServerTls {
 
 /** Bounds of the port; the usual ones where they are left out. */
 export interface PortLimits {
-  /** Connections at once; more are closed unread. */
+  /** Connections at once; `ConnectionSlots` shares them out. */
   readonly connectionsMax?: number | undefined;
   readonly times?: ConnectionTimes | undefined;
 }
@@ -46,10 +47,10 @@ export class GrpcPort {
   readonly #aliases = new Map<string, number>();
   #pins: readonly string[];
 
-  private constructor(tcp: TcpServer, port: number, tls: ServerTls, times: ConnectionTimes) {
+  private constructor(tcp: TcpServer, port: number, tls: ServerTls, times: ConnectionTimes, slots: ConnectionSlots) {
     this.port = port;
     this.#tcp = tcp;
-    this.connections = new Connections(times);
+    this.connections = new Connections(slots, times);
     this.#pins = [pinOfPem(tls.certChain)];
     this.#server = new Server(listenOptions);
     this.#injector = this.#server.createConnectionInjector(ServerCredentials.createInsecure());
@@ -61,7 +62,7 @@ export class GrpcPort {
       ALPNProtocols: ["h2"],
       handshakeTimeout: handshakeMs,
     });
-    tcp.on("connection", (socket: Socket) => this.#take(socket));
+    tcp.on("connection", (socket: Socket) => slots.take(socket) && this.#take(socket));
     this.#tls.on("secureConnection", (socket: TLSSocket) => this.#hand(socket));
     this.#sweeper = setInterval(() => this.connections.sweep(performance.now()), times.firstMessage / 4);
     this.#sweeper.unref();
@@ -75,7 +76,6 @@ export class GrpcPort {
     const { connectionsMax = connectionsMaxDefault, times = connectionTimes } = limits;
     createSecureContext(contextOf(tls));
     const tcp = createServer({ noDelay: true });
-    tcp.maxConnections = connectionsMax;
     await new Promise<void>((resolve, reject) => {
       tcp.once("error", reject);
       tcp.listen(host === "" ? { port } : { host, port }, () => {
@@ -86,7 +86,8 @@ export class GrpcPort {
       });
     });
     const bound = tcp.address();
-    return new GrpcPort(tcp, bound !== null && typeof bound === "object" ? bound.port : port, tls, times);
+    const slots = new ConnectionSlots(connectionsMax);
+    return new GrpcPort(tcp, bound !== null && typeof bound === "object" ? bound.port : port, tls, times, slots);
   }
 
   addService(definition: ServiceDefinition, implementation: UntypedServiceImplementation): void {
@@ -162,10 +163,6 @@ export class GrpcPort {
 
 function remoteOf(socket: Socket, port = socket.remotePort ?? 0): string {
   return `${socket.remoteAddress ?? ""}:${port}`;
-}
-
-function endsOf(socket: Socket): string {
-  return `${remoteOf(socket)} ${socket.localAddress ?? ""}`;
 }
 
 /** Without tickets no session is resumed, so each connection proves its key anew. */

@@ -4,7 +4,7 @@
  * machine's master key by AES-256-GCM, each bound to a domain.
  */
 import { createCipheriv, createDecipheriv, randomBytes } from "node:crypto";
-import { lstatSync, readdirSync } from "node:fs";
+import { lstatSync, readdirSync, statSync } from "node:fs";
 import type { Stats } from "node:fs";
 import { join } from "node:path";
 import type { Refusal } from "../../core/kernel/refusal.ts";
@@ -70,20 +70,41 @@ export function requireSecretMode(path: string): void {
  * the user that the server runs as; this process's unless given.
  */
 export function inspectSecrets(dataDir: string, owner?: number): Refusal[] {
+  return [...inspectKeys(dataDir, owner), ...inspectPolicyFolders(dataDir)];
+}
+
+/**
+ * The database and the copies in `.live` hold the policy; those copies are for the group too (AC-11). Their folders
+ * decide, and may be links to another disk.
+ */
+function inspectPolicyFolders(dataDir: string): Refusal[] {
+  return namesIn(dataDir).flatMap((name) => {
+    const right = name === "db" ? secretFolderMode : name.startsWith(".live-") ? 0o750 : null;
+    const path = join(dataDir, name);
+    const status = right === null ? undefined : statusOf(path, statSync);
+    if (right === null || status?.isDirectory() !== true || (status.mode & 0o077 & ~right) === 0) return [];
+    const message = `This folder holds the policy with its secrets, and has mode ${octal(status.mode & 0o777)}.`;
+    return [{ code: "SECRET_MODE", message, value: path, next: `chmod ${octal(right)} ${quoted(path)}` }];
+  });
+}
+
+function inspectKeys(dataDir: string, owner?: number): Refusal[] {
   const paths = secretFiles.map((path) => join(dataDir, path));
   for (const folder of secretFolders) {
     const path = join(dataDir, folder);
     if (!exists(path)) continue;
     paths.push(path);
     if (statusOf(path)?.isDirectory() !== true) continue;
-    for (const entry of readdirSync(path).sort()) paths.push(join(path, entry));
+    for (const entry of namesIn(path)) paths.push(join(path, entry));
   }
   return paths.filter(exists).flatMap((path) => inspectSecret(path, owner) ?? []);
 }
 
 /** Throws `Refused` SECRET_MODE naming the first wrong secret, with the commands that put all of them right. */
 export function requireSecretModes(dataDir: string): void {
-  const [first, ...others] = inspectSecrets(dataDir);
+  // An open folder in a data directory that nobody can enter has given nothing away: that is left to `doctor`.
+  const isClosed = ((statusOf(dataDir, statSync)?.mode ?? 0) & 0o011) === 0;
+  const [first, ...others] = isClosed ? inspectKeys(dataDir) : inspectSecrets(dataDir);
   if (first === undefined) return;
   const next = [first, ...others].flatMap((refusal) => refusal.next ?? []).join(" && ");
   throw new Refused({ ...first, next });
@@ -149,9 +170,18 @@ function exists(path: string): boolean {
   return statusOf(path) !== undefined;
 }
 
-function statusOf(path: string): Stats | undefined {
+/** In order; none where there is no folder. Throws `Refused` of storage. */
+export function namesIn(folder: string): readonly string[] {
   try {
-    return lstatSync(path);
+    return exists(folder) ? readdirSync(folder).sort() : [];
+  } catch (caught) {
+    throw storageRefusal(folder, caught);
+  }
+}
+
+function statusOf(path: string, stat: (path: string) => Stats = lstatSync): Stats | undefined {
+  try {
+    return stat(path);
   } catch (caught) {
     const code = systemCode(caught);
     if (code === "ENOENT" || code === "ENOTDIR") return undefined;

@@ -42,7 +42,12 @@ export type AccessAnswerJson =
       readonly signInAgeMs: number | null;
     }
   /** `token` is its text, shown this once; null in a dry run. */
-  | { readonly answer: "auth-token"; readonly info: AccessTokenJson; readonly token: string | null; readonly dryRun: boolean }
+  | {
+      readonly answer: "auth-token";
+      readonly info: AccessTokenJson;
+      readonly token: string | null;
+      readonly dryRun: boolean;
+    }
   | { readonly answer: "auth-tokens"; readonly tokens: readonly AccessTokenJson[] }
   /** `created`: names of active tokens that were created or rotated with it; they go on. */
   | {

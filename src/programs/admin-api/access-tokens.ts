@@ -197,7 +197,8 @@ export class AccessTokens {
   #infoOf(token: StoredToken): AccessTokenJson {
     const { name, role, hash, createdMs, createdBy, expiresMs, previous } = token;
     const state = this.#stateOf(token);
-    const graceUntilMs = state === "active" && previous !== null && this.#now() < previous.untilMs ? previous.untilMs : null;
+    const graceUntilMs =
+      state === "active" && previous !== null && this.#now() < previous.untilMs ? previous.untilMs : null;
     return { name, id: idOf(hash), role, state, createdMs, createdBy, expiresMs, graceUntilMs, ...useOf(token) };
   }
 
@@ -218,7 +219,8 @@ function useOf({ lastUse }: TokenFile["admin"]): Pick<AccessTokenJson, "lastUsed
 }
 
 function nameTaken(value: string): Refusal {
-  const next = value === localName ? "choose another name" : `choose another name, or vigocli auth token rotate ${value}`;
+  const next =
+    value === localName ? "choose another name" : `choose another name, or vigocli auth token rotate ${value}`;
   return { code: "AUTH_TOKEN_EXISTS", message: "This name is in use at this server.", value, next };
 }
 

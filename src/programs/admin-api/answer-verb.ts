@@ -21,7 +21,12 @@ export interface Answerer extends RequestTools {
 }
 
 /** `input`: as the schema of the verb gives it; empty when the role is not enough, as it is not read then. */
-export async function answerVerb(name: VerbName, input: object, answerer: Answerer, caller: Caller): Promise<AnswerJson> {
+export async function answerVerb(
+  name: VerbName,
+  input: object,
+  answerer: Answerer,
+  caller: Caller,
+): Promise<AnswerJson> {
   const { actor } = caller;
   const refusal = roleRefusal(actor.role, verbs[name].role);
   if (refusal !== null) return refusedJson(refusal);

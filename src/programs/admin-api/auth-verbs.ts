@@ -45,10 +45,25 @@ export type AuthVerb = keyof typeof authInputs;
 
 export const authVerbs: { readonly [Name in AuthVerb]: Verb } = {
   whoami: { method: "GET", path: "/auth/whoami", role: "metrics", about: "Name and role of the caller." },
-  "auth-token-create": { method: "POST", path: "/auth/tokens", role: "owner", about: "Makes a token for this server; the answer holds its text." },
+  "auth-token-create": {
+    method: "POST",
+    path: "/auth/tokens",
+    role: "owner",
+    about: "Makes a token for this server; the answer holds its text.",
+  },
   "auth-token-list": { method: "GET", path: "/auth/tokens", role: "owner", about: "The tokens of this server." },
-  "auth-token-revoke": { method: "POST", path: "/auth/tokens/{name}/revoke", role: "owner", about: "Ends a token, and signs its browsers out." },
-  "auth-token-rotate": { method: "POST", path: "/auth/tokens/{name}/rotate", role: "owner", about: "Gives a token another text, which the answer holds." },
+  "auth-token-revoke": {
+    method: "POST",
+    path: "/auth/tokens/{name}/revoke",
+    role: "owner",
+    about: "Ends a token, and signs its browsers out.",
+  },
+  "auth-token-rotate": {
+    method: "POST",
+    path: "/auth/tokens/{name}/rotate",
+    role: "owner",
+    about: "Gives a token another text, which the answer holds.",
+  },
 };
 
 export function isAuthVerb(verb: string): verb is AuthVerb {
@@ -58,7 +73,12 @@ export function isAuthVerb(verb: string): verb is AuthVerb {
 type Answering<Input> = (input: Input, tokens: AccessTokens, caller: Caller) => AnswerJson;
 
 const answers: { readonly [Name in AuthVerb]: Answering<z.output<(typeof authInputs)[Name]>> } = {
-  whoami: (_input, _tokens, { actor, expiresMs, signInAgeMs }) => ({ answer: "whoami", ...actor, expiresMs, signInAgeMs }),
+  whoami: (_input, _tokens, { actor, expiresMs, signInAgeMs }) => ({
+    answer: "whoami",
+    ...actor,
+    expiresMs,
+    signInAgeMs,
+  }),
   "auth-token-create": (input, tokens, { actor }) => {
     const issued = tokens.create({ ...input, by: actor.name, ttlMs: input.ttl === null ? null : wholeMs(input.ttl) });
     return { answer: "auth-token", ...issued, dryRun: input.dryRun };

@@ -2,25 +2,47 @@
  * The client of a bolt's REST API. It checks the certificate against a pin or a CA before it sends the first byte, so a
  * token never reaches the wrong server (AM-5).
  */
-import { request } from "node:https";
+import { request as requestPlain } from "node:http";
+import { request as requestTls } from "node:https";
+import type { Socket } from "node:net";
 import type { IncomingMessage } from "node:http";
 import { X509Certificate, createHash } from "node:crypto";
 import { connect as connectTls } from "node:tls";
 import type { TLSSocket } from "node:tls";
 import type { Refusal } from "../../core/kernel/refusal.ts";
 import type { AnswerJson } from "./answer-json.ts";
+import { connectLocally, userHeader } from "./local-socket.ts";
 import type { VerbInput, VerbName } from "./verbs.ts";
 import { verbs } from "./verbs.ts";
 
 /** The trusted server: a pin (SHA-256 of the public key, hex), or a CA in PEM. */
 export type Trust = { readonly pin: string } | { readonly caPem: string };
 
-export interface ClientOptions {
+/** A server, and how to authenticate it. */
+export interface TlsTarget {
   /** https://host:port */
   readonly server: string;
   readonly trust: Trust;
   readonly token: string;
-  readonly timeoutMs: number;
+}
+
+/** The server of this host, at its socket (AC-8). */
+export interface SocketTarget {
+  readonly socket: string;
+  readonly user: string | null;
+  /** For when nobody listens there: a crash leaves the file behind, and older servers do not know it. */
+  readonly otherwise: () => TlsTarget;
+}
+
+export type Target = TlsTarget | SocketTarget;
+export type ClientOptions = Target & { readonly timeoutMs: number };
+
+interface Connection {
+  /** For messages. */
+  readonly server: string;
+  readonly origin: string;
+  readonly socket: Socket;
+  readonly credentials: Readonly<Record<string, string>>;
 }
 
 /** The server could not be reached, or is not the trusted one. */
@@ -68,13 +90,13 @@ export class AdminClient {
   }
 
   async #send(method: string, path: string, body: string | null, isOrder: boolean): Promise<string> {
-    const { server, timeoutMs, token } = this.#options;
-    const url = new URL(path, server);
-    const deadline = AbortSignal.timeout(timeoutMs);
-    const socket = await this.#connect(url, deadline);
+    const deadline = AbortSignal.timeout(this.#options.timeoutMs);
+    const { server, origin, socket, credentials } = await this.#open(this.#options, deadline);
+    const url = new URL(path, origin);
+    const request = url.protocol === "http:" ? requestPlain : requestTls;
     return new Promise((resolve, reject) => {
       const headers = {
-        authorization: `Bearer ${token}`,
+        ...credentials,
         connection: "close",
         ...(body === null ? {} : { "content-type": "application/json", "content-length": Buffer.byteLength(body) }),
       };
@@ -90,9 +112,21 @@ export class AdminClient {
     });
   }
 
+  async #open(target: Target, deadline: AbortSignal): Promise<Connection> {
+    if ("token" in target) {
+      const { server, token } = target;
+      const socket = await this.#connect(target, deadline);
+      return { server, origin: server, socket, credentials: { authorization: `Bearer ${token}` } };
+    }
+    const socket = await connectLocally(target.socket).catch(() => null);
+    if (socket === null) return this.#open(target.otherwise(), deadline);
+    const credentials = target.user === null ? {} : { [userHeader]: target.user };
+    return { server: target.socket, origin: "http://localhost", socket, credentials };
+  }
+
   /** A connection whose certificate is the trusted one. */
-  #connect(url: URL, deadline: AbortSignal): Promise<TLSSocket> {
-    const { trust, server } = this.#options;
+  #connect({ trust, server }: TlsTarget, deadline: AbortSignal): Promise<TLSSocket> {
+    const url = new URL(server);
     const host = url.hostname.replace(/^\[|\]$/gu, "");
     const ca = "caPem" in trust ? { ca: trust.caPem } : {};
     return new Promise((resolve, reject) => {

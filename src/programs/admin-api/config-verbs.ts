@@ -47,11 +47,36 @@ export const configInputs = {
 type ConfigVerb = keyof typeof configInputs;
 
 export const configVerbs: { readonly [Name in ConfigVerb]: Verb } = {
-  "config-publish": { method: "POST", path: "/config/publish", role: "publisher", about: "Publishes what stacks/ of this server says." },
-  "config-rollback": { method: "POST", path: "/config/rollback", role: "publisher", about: "Publishes an old version again." },
-  "config-history": { method: "GET", path: "/config/history", role: "viewer", about: "The versions that were published." },
-  "config-diff": { method: "GET", path: "/config/history/{version}", role: "publisher", about: "What a version changed, by name." },
-  "config-status": { method: "GET", path: "/config/status", role: "viewer", about: "The version that each bolt serves." },
+  "config-publish": {
+    method: "POST",
+    path: "/config/publish",
+    role: "publisher",
+    about: "Publishes what stacks/ of this server says.",
+  },
+  "config-rollback": {
+    method: "POST",
+    path: "/config/rollback",
+    role: "publisher",
+    about: "Publishes an old version again.",
+  },
+  "config-history": {
+    method: "GET",
+    path: "/config/history",
+    role: "viewer",
+    about: "The versions that were published.",
+  },
+  "config-diff": {
+    method: "GET",
+    path: "/config/history/{version}",
+    role: "publisher",
+    about: "What a version changed, by name.",
+  },
+  "config-status": {
+    method: "GET",
+    path: "/config/status",
+    role: "viewer",
+    about: "The version that each bolt serves.",
+  },
 };
 
 /** The tools for publishing. */

@@ -74,11 +74,31 @@ type Parsed<Name extends EnvoyVerb> = z.output<(typeof envoyInputs)[Name]>;
 
 export const envoyVerbs: { readonly [Name in EnvoyVerb]: Verb } = {
   envoys: { method: "GET", path: "/envoys", role: "viewer", about: "A page of the envoys of all bolts." },
-  "envoy-counts": { method: "GET", path: "/envoys/counts", role: "viewer", about: "How many envoys match, from what this bolt holds." },
+  "envoy-counts": {
+    method: "GET",
+    path: "/envoys/counts",
+    role: "viewer",
+    about: "How many envoys match, from what this bolt holds.",
+  },
   "envoy-show": { method: "GET", path: "/envoys/{envoy}", role: "viewer", about: "One envoy, wherever it is served." },
-  runs: { method: "GET", path: "/runs", role: "viewer", about: "A page of the runs that all bolts keep, the newest first." },
-  "run-failures": { method: "GET", path: "/runs/failures", role: "operator", about: "Which resources fail now, and on how many envoys." },
-  "run-show": { method: "GET", path: "/envoys/{envoy}/run", role: "operator", about: "A run with what became of each resource." },
+  runs: {
+    method: "GET",
+    path: "/runs",
+    role: "viewer",
+    about: "A page of the runs that all bolts keep, the newest first.",
+  },
+  "run-failures": {
+    method: "GET",
+    path: "/runs/failures",
+    role: "operator",
+    about: "Which resources fail now, and on how many envoys.",
+  },
+  "run-show": {
+    method: "GET",
+    path: "/envoys/{envoy}/run",
+    role: "operator",
+    about: "A run with what became of each resource.",
+  },
 };
 
 export const envoyRequests: { readonly [Name in EnvoyVerb]: (input: Parsed<Name>) => Outcome<AdminRequest> } = {

@@ -3,6 +3,7 @@ import type { FastifyInstance } from "fastify";
 import Fastify from "fastify";
 import type { Socket } from "node:net";
 import type { z } from "zod";
+import { ConnectionSlots, endsOf } from "../../adapters/os/connection-slots.ts";
 import { refusedJson } from "./answer-json.ts";
 import { nothingHere, sendError, sendUnreadable } from "./http-errors.ts";
 import { InputRefused, validateInput } from "./verb-schema.ts";
@@ -76,8 +77,8 @@ export async function listen(
   app: FastifyInstance,
   at: { readonly host: string; readonly port: number; readonly connectionsMax: number },
 ): Promise<Listening> {
-  app.server.maxConnections = at.connectionsMax;
-  const sockets = trackSockets(app.server);
+  const slots = new ConnectionSlots(at.connectionsMax);
+  const sockets = admitSockets(app.server, slots);
   await app.listen({ host: at.host, port: at.port });
   // A connection that is refused for lack of descriptors must not end the server.
   app.server.on("error", () => undefined);
@@ -93,12 +94,31 @@ export async function listen(
   };
 }
 
-/** Every connection, also those without finished TLS: HTTP does not know them, and `close` would wait for them. */
-function trackSockets(server: FastifyInstance["server"]): ReadonlySet<Socket> {
-  const sockets = new Set<Socket>();
-  server.on("connection", (socket: Socket) => {
-    sockets.add(socket);
-    socket.once("close", () => sockets.delete(socket));
+/** By the TLS socket, which is all that a route sees of a connection. */
+const vouchers = new WeakMap<Socket, () => () => void>();
+
+/** A known caller is served on this connection, so it gives way to no other; returns what ends that (AC-10). */
+export function vouchFor(socket: Socket): () => void {
+  return vouchers.get(socket)?.() ?? (() => undefined);
+}
+
+/**
+ * Begins TLS only for connections that get a slot. Returns them all, also those without finished TLS: HTTP does not know
+ * them, and `close` would wait for them.
+ */
+function admitSockets(server: FastifyInstance["server"], slots: ConnectionSlots): ReadonlyMap<string, Socket> {
+  const sockets = new Map<string, Socket>();
+  const listeners = server.listeners("connection") as ((socket: Socket) => void)[];
+  server.removeAllListeners("connection").on("connection", (socket: Socket) => {
+    if (!slots.take(socket)) return;
+    const ends = endsOf(socket);
+    sockets.set(ends, socket);
+    socket.once("close", () => sockets.get(ends) === socket && sockets.delete(ends));
+    for (const listener of listeners) listener.call(server, socket);
+  });
+  server.on("secureConnection", (secure: Socket) => {
+    const socket = sockets.get(endsOf(secure));
+    vouchers.set(secure, () => slots.vouchFor(socket));
   });
   return sockets;
 }

@@ -54,7 +54,8 @@ export async function listenLocally(path: string, answer: RequestListener): Prom
   }
   // A connection that is refused for lack of descriptors must not end the server.
   server.on("error", () => undefined);
-  return close;
+  let closing: Promise<void> | undefined;
+  return () => (closing ??= close());
 }
 
 /** Rejects with the system's error. */

@@ -26,8 +26,18 @@ export const pushInputs = {
 type PushVerb = keyof typeof pushInputs;
 
 export const pushVerbs: { readonly [Name in PushVerb]: Verb } = {
-  "envoys-push": { method: "POST", path: "/envoys/push", role: "operator", about: "Envoys check in and apply their policy now." },
-  "bolt-push": { method: "POST", path: "/spanner/bolts/{bolt}/push", role: "operator", about: "The same for all envoys of a bolt." },
+  "envoys-push": {
+    method: "POST",
+    path: "/envoys/push",
+    role: "operator",
+    about: "Envoys check in and apply their policy now.",
+  },
+  "bolt-push": {
+    method: "POST",
+    path: "/spanner/bolts/{bolt}/push",
+    role: "operator",
+    about: "The same for all envoys of a bolt.",
+  },
 };
 
 type RequestBuilders = {

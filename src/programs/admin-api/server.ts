@@ -17,7 +17,7 @@ import type { Caller } from "./caller.ts";
 import { Guard, unauthorized } from "./guard.ts";
 import type { Credentials } from "./guard.ts";
 import { listenLocally } from "./local-socket.ts";
-import { createApp, listen } from "./https-app.ts";
+import { createApp, listen, vouchFor } from "./https-app.ts";
 import type { Listening, TlsPair } from "./https-app.ts";
 import { broken, httpStatusOf } from "./http-errors.ts";
 import type { VerbName } from "./verbs.ts";
@@ -49,7 +49,7 @@ export interface AdminServerOptions extends RequestTools {
   readonly onBroken: (error: unknown) => void;
   /** Called for each wrong token or code of a link, with the client's address. */
   readonly onWrongToken: (source: string) => void;
-  /** Connections at once; more are closed unread. */
+  /** Connections at once; `ConnectionSlots` shares them out. */
   readonly connectionsMax: number;
   readonly version: string;
 }
@@ -143,11 +143,13 @@ function addPages(app: FastifyInstance, options: Guarded, files: WebFiles, socke
 
 /** Health without a token; metrics and the API's description with one. */
 function addOpen(app: FastifyInstance, options: Guarded, opens: Credentials): void {
-  const needs = (role: Role) => async (request: FastifyRequest, reply: FastifyReply): Promise<void> => {
-    const caller = await options.guard.identify(request, reply, opens);
-    const refusal = caller === null ? unauthorized : roleRefusal(caller.actor.role, role);
-    if (refusal !== null) await sendJson(reply, refusedJson(refusal));
-  };
+  const needs =
+    (role: Role) =>
+    async (request: FastifyRequest, reply: FastifyReply): Promise<void> => {
+      const caller = await options.guard.identify(request, reply, opens);
+      const refusal = caller === null ? unauthorized : roleRefusal(caller.actor.role, role);
+      if (refusal !== null) await sendJson(reply, refusedJson(refusal));
+    };
   const open = { security: [] };
   app.get("/healthz", { schema: { ...open, summary: "Whether the process answers." } }, () => ({ ok: true }));
   app.get("/readyz", { schema: { ...open, summary: "Whether it may be asked; 503 when not." } }, (_request, reply) => {
@@ -211,7 +213,7 @@ function addVerb(app: FastifyInstance, name: VerbName, options: Guarded, opens: 
       if (caller?.isValid() !== true) return sendJson(reply, refusedJson(unauthorized));
       const { params, query, body } = request;
       const input = { ...((method === "GET" ? query : body) as object), ...(params as object) };
-      const answer = await answerVerb(name, input, options, caller);
+      const answer = await answerVerb(name, input, options, caller).finally(vouchFor(request.socket));
       if (method !== "GET") options.live.forEach((one) => one.sweep());
       return sendJson(reply, answer);
     },
@@ -236,4 +238,3 @@ function sendJson(reply: FastifyReply, answer: AnswerJson): FastifyReply {
   if (retryAfterS !== undefined) void reply.header("retry-after", String(retryAfterS));
   return reply.status(httpStatusOf(code)).send(answer);
 }
-

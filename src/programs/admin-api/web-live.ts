@@ -16,6 +16,7 @@ import type { Refusal } from "../../core/kernel/refusal.ts";
 import type { AnswerJson } from "./answer-json.ts";
 import type { Caller } from "./caller.ts";
 import { refuseSocket } from "./http-errors.ts";
+import { vouchFor } from "./https-app.ts";
 import { LiveQuestions } from "./live-questions.ts";
 import type { Follower, LiveAnswer } from "./live-questions.ts";
 
@@ -76,6 +77,7 @@ export function addLive(server: Server, options: LiveOptions): LivePages {
     if (!("actor" in admitted)) return refuseSocket(socket, statuses[admitted.code] ?? "403 Forbidden", admitted);
     upgrades.handleUpgrade(request, socket, head, (opened) => {
       const page = new LivePage(opened, questions, admitted);
+      vouchFor(socket);
       pages.add(page);
       opened.on("close", () => pages.delete(page));
     });

@@ -24,9 +24,19 @@ export const webInputs = {
 export type WebVerb = keyof typeof webInputs;
 
 export const webVerbs: { readonly [Name in WebVerb]: Verb } = {
-  "web-link": { method: "POST", path: "/web/links", role: "viewer", about: "A link that signs one browser in, within a minute." },
+  "web-link": {
+    method: "POST",
+    path: "/web/links",
+    role: "viewer",
+    about: "A link that signs one browser in, within a minute.",
+  },
   "web-sessions": { method: "GET", path: "/web/sessions", role: "owner", about: "Browsers that are signed in here." },
-  "license-fingerprint": { method: "GET", path: "/license/fingerprint", role: "viewer", about: "What its licenses are bound to." },
+  "license-fingerprint": {
+    method: "GET",
+    path: "/license/fingerprint",
+    role: "viewer",
+    about: "What its licenses are bound to.",
+  },
   "web-sessions-end": { method: "POST", path: "/web/sessions/end", role: "owner", about: "Signs browsers out." },
 };
 

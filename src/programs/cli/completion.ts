@@ -13,8 +13,8 @@ import { formatTexts } from "../../adapters/terminal/output-formats.ts";
 import { statusText } from "../../adapters/terminal/status-listing.ts";
 import { required } from "../../core/kernel/assert.ts";
 import { attach, withExample } from "./actions.ts";
-import { targetOf } from "./session.ts";
-import type { TargetOptions } from "./session.ts";
+import { targetOf } from "./target.ts";
+import type { LocalServerOptions } from "./local-server.ts";
 import type { CliHost } from "./host.ts";
 
 /** How long a key press waits for the server. */
@@ -104,7 +104,7 @@ async function liveBolts(
 ): Promise<readonly { readonly name: string; readonly about: string }[]> {
   try {
     root.parseOptions([...words]);
-    const answer = await host.connect(targetOf(root.opts<TargetOptions>(), host), namesMs)("status", {});
+    const answer = await host.connect(targetOf(root.opts<LocalServerOptions>(), host), namesMs)("status", {});
     if (answer.answer !== "status") return [];
     const bolts = answer.status.bolts.filter(({ name }) => boltNameForm.test(name));
     return bolts.map((bolt) => ({ name: bolt.name, about: statusText(bolt) }));

@@ -10,7 +10,7 @@ import type { Problem } from "../../adapters/yaml/problem.ts";
 import { problemText, summaryOfProblems } from "../../adapters/yaml/problem.ts";
 import { cratesFolder, linesFolder } from "../../core/policy/validity.ts";
 import { attachShow, withExample } from "./actions.ts";
-import { configSources, localConfig } from "./local-server.ts";
+import { configSources, localConfig, requireLocalServer } from "./local-server.ts";
 import type { CliHost } from "./host.ts";
 import type { Session } from "./session.ts";
 import type { VerbOutputs } from "./verb-outputs.ts";
@@ -33,6 +33,8 @@ export function addConfigCommands(root: Command, host: CliHost): void {
     "vigocli config validate ./stacks",
   );
   attachShow(validate, host, (session, _options, [path]) => {
+    // Files that are named belong to no server, so a default one is not in the way.
+    if (path === undefined || session.namedServer !== undefined) requireLocalServer(session.options, host);
     const stacks = path === undefined ? null : stacksAt(path, host);
     if (stacks !== null) return showValidation(session, [validateStacks(resolve(host.workingFolder, stacks), stacks)]);
     const server = validateServerConfig(path, session, host);

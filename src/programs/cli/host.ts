@@ -4,7 +4,7 @@ import { homedir, hostname } from "node:os";
 import { setTimeout } from "node:timers/promises";
 import { workingFolder } from "../../adapters/os/working-folder.ts";
 import type { AnswerJson } from "../admin-api/answer-json.ts";
-import type { Trust } from "../admin-api/client.ts";
+import type { Target } from "../admin-api/client.ts";
 import { AdminClient } from "../admin-api/client.ts";
 import type { VerbInput, VerbName } from "../admin-api/verbs.ts";
 
@@ -61,14 +61,6 @@ function pause(ms: number): Promise<boolean> {
 
 /** Sends one request to a bolt. Rejects with `ClientRefused` when there is no answer. */
 export type Ask = <Name extends VerbName>(verb: Name, input: VerbInput<Name>) => Promise<AnswerJson>;
-
-/** A server, and how to authenticate it. */
-export interface Target {
-  /** https://host:port */
-  readonly server: string;
-  readonly trust: Trust;
-  readonly token: string;
-}
 
 export interface CliHost {
   readonly out: (text: string) => void;

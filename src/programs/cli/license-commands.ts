@@ -27,7 +27,7 @@ import { refusalJson } from "../admin-api/answer-json.ts";
 import type { LicenseJson } from "../admin-api/report-json.ts";
 import type { MutationOptions } from "./actions.ts";
 import { asMutation, attach, attachList, showOutcome, withExample } from "./actions.ts";
-import { localConfig } from "./local-server.ts";
+import { isForLocalServer, localConfig } from "./local-server.ts";
 import type { CliHost } from "./host.ts";
 import type { Session } from "./session.ts";
 import { answerOf, refusalIn } from "./session.ts";
@@ -54,13 +54,22 @@ export function addLicenseCommands(root: Command, host: CliHost): void {
     .description("The fingerprint that a license is bound to: safe to mail. Makes the TLS CA when there is none yet.");
   withExample(fingerprint, "vigocli license fingerprint > east.fingerprint");
   attach(fingerprint, host, async (session) => {
-    const config = localConfig(session.options, host);
-    const text = machineFingerprint(gatherFingerprint({ caPem: await openCa(config, host, session) }));
+    const text = await fingerprintOf(session);
     if (session.format === "json" || session.format === "yaml" || session.format === "jsonl") {
       return session.showFacts([], { fingerprint: text }, text);
     }
     host.out(`${text}\n`);
   });
+}
+
+async function fingerprintOf(session: Session): Promise<string> {
+  const { options, host } = session;
+  if (isForLocalServer(options, host)) {
+    return machineFingerprint(gatherFingerprint({ caPem: await openCa(localConfig(options, host), host, session) }));
+  }
+  const { fingerprint } = answerOf(await session.ask("license-fingerprint", {}), "license-fingerprint");
+  session.note(`This is the fingerprint of ${options.server ?? ""}.`);
+  return fingerprint;
 }
 
 async function openCa(config: ServerConfig, host: CliHost, session: Session): Promise<string> {

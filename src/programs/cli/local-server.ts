@@ -1,8 +1,8 @@
 /**
  * The server on this machine, found as vigosrv finds it: --config, VIGO_CONFIG_FILE, ./server.yaml, or --data-dir with
- * the default ports. Its root-only token works by itself; its certificate's pin is read from its file (CL-1).
+ * the default ports. It is asked at its socket, or else with the admin token and the pin from its files (CL-1).
  */
-import { statSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
 import { join, posix } from "node:path";
 import { findServerConfig, loadServerConfig } from "../../adapters/config/find-config.ts";
 import type { ConfigSources } from "../../adapters/config/find-config.ts";
@@ -17,9 +17,13 @@ import { pinOf } from "../../adapters/crypto/pin.ts";
 import { quoted } from "../../core/kernel/text.ts";
 import { Refused, systemCode } from "../../adapters/os/refused.ts";
 import { firstWritable, writersOf } from "../../adapters/os/writers.ts";
-import type { CliHost, Target } from "./host.ts";
+import type { Target, TlsTarget } from "../admin-api/client.ts";
+import { localSocketPath, userName } from "../admin-api/local-socket.ts";
+import type { CliHost } from "./host.ts";
+import { serverUrls } from "./logins.ts";
 
 export interface LocalServerOptions {
+  readonly server?: string | undefined;
   readonly config?: string | undefined;
   readonly dataDir?: string | undefined;
 }
@@ -38,8 +42,48 @@ export function configSources(options: LocalServerOptions, host: CliHost): Confi
   };
 }
 
-/** The local server's config. Throws `Refused` when it is invalid, or when other users could have written it. */
+/** Whether a server is set up here without any option: by a server.yaml, or by having run on the defaults. */
+export function hasLocalServer(host: CliHost): boolean {
+  const { by, path } = findServerConfig(configSources({}, host));
+  if (by !== "default" || existsSync(path)) return true;
+  const defaults = readServerConfig("", null, { hostname: "localhost", folder: host.workingFolder });
+  return defaults.ok && existsSync(adminTokenPath(defaults.config.dataDir));
+}
+
+export function isLoopback(url: string): boolean {
+  return ["127.0.0.1", "localhost", "[::1]"].includes(new URL(url).hostname);
+}
+
+/** Whether the command is for the server of this host: no other is chosen, or this one by its own address. */
+export function isForLocalServer(options: LocalServerOptions, host: CliHost): boolean {
+  if (options.server === undefined) return true;
+  const urls = serverUrls(options.server);
+  try {
+    const { config } = findLocal(options, host);
+    if (!existsSync(config.tls.certFile)) return false;
+    const own = localUrl(config);
+    const names = [config.hostname, ...(isLoopback(own) ? ["localhost"] : [])];
+    return [own, ...names.map((name) => `https://${name}:${config.apiListen.port}`)].includes(urls[0]);
+  } catch (caught) {
+    if (caught instanceof Refused) return false;
+    throw caught;
+  }
+}
+
+/** Throws `Refused` (BAD_USAGE) when the command is for another server: the files here are not its own (CL-22). */
+export function requireLocalServer(options: LocalServerOptions, host: CliHost): void {
+  if (isForLocalServer(options, host)) return;
+  const message = "This command works on a server's own files, so it is run on its host.";
+  const next = "run it there; for a server of this host, give its --config and no --server";
+  throw new Refused({ code: "BAD_USAGE", message, value: options.server ?? "", next });
+}
+
+/**
+ * The local server's config. Throws `Refused` when it is invalid, when other users could have written it, or when the
+ * command is for another server.
+ */
 export function localConfig(options: LocalServerOptions, host: CliHost): ServerConfig {
+  requireLocalServer(options, host);
   const server = findLocal(options, host);
   server.requireOwn(ownerOf(adminTokenPath(server.config.dataDir)));
   return server.config;
@@ -98,11 +142,17 @@ function moved(config: ServerConfig, dataDir: string): ServerConfig {
 /** The target for the local server. Throws `NO_LOCAL_SERVER` when none has ever run with this config. */
 export function localTarget(options: LocalServerOptions, host: CliHost): Target {
   const server = findLocal(options, host);
-  return { server: localUrl(server.config), ...keysOf(server) };
+  const otherwise = (): TlsTarget => ({ server: localUrl(server.config), ...keysOf(server) });
+  const socket = localSocketPath(server.config.dataDir);
+  const owner = ownerOf(socket);
+  if (owner === null) return otherwise();
+  server.requireOwn(owner);
+  const { SUDO_USER, LOGNAME, USER } = host.environment;
+  return { socket, user: userName(SUDO_USER ?? LOGNAME ?? USER), otherwise };
 }
 
 /** Pin and token of the local server; null when its API has another port. Throws as `localTarget`. */
-export function localKeys(options: LocalServerOptions, host: CliHost, port: number): Omit<Target, "server"> | null {
+export function localKeys(options: LocalServerOptions, host: CliHost, port: number): Omit<TlsTarget, "server"> | null {
   const server = findLocal(options, host);
   const own = server.config.apiListen.port;
   return own !== 0 && own !== port ? null : keysOf(server);
@@ -112,7 +162,7 @@ export function localKeys(options: LocalServerOptions, host: CliHost, port: numb
  * The owner of the certificate's key receives the token, so the certificate must not belong to another user than the
  * token. The owner is that of the file as it was opened.
  */
-function keysOf({ config, requireOwn, isOthers }: LocalServer): Omit<Target, "server"> {
+function keysOf({ config, requireOwn, isOthers }: LocalServer): Omit<TlsTarget, "server"> {
   let certOwner = 0;
   const pin = localPin(config, ({ uid }) => void (certOwner = uid));
   const token = loadAdminToken(config.dataDir, ({ uid }) => {
@@ -153,6 +203,6 @@ export function localPin({ tls: { certFile } }: ServerConfig, check?: StatusChec
 
 function noServer(path: string, what: string): Refused {
   const message = `No server has run here yet: there is no ${what} of it.`;
-  const next = "start vigosrv, or name its --config, or vigocli login URL --pin SHA256 --token-file F and use --server";
+  const next = "start vigosrv, or name its --config, or vigocli login URL --pin SHA256 --token-file FILE";
   return new Refused({ code: "NO_LOCAL_SERVER", message, value: path, next });
 }

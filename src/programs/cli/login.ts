@@ -5,60 +5,92 @@ import { dirname, resolve } from "node:path";
 import { loadText, secretFileMode, syncFolder } from "../../adapters/os/files.ts";
 import { Refused, storageRefusal, systemCode } from "../../adapters/os/refused.ts";
 import { quoted } from "../../core/kernel/text.ts";
-import type { Trust } from "../admin-api/client.ts";
+import { ClientRefused } from "../admin-api/client.ts";
+import type { TlsTarget, Trust } from "../admin-api/client.ts";
 import type { MutationOptions } from "./actions.ts";
 import { asMutation, attach, showOutcome, withExample } from "./actions.ts";
 import type { CliHost } from "./host.ts";
-import { answerOf, badUsage, loginPath, refusedBy, serverUrl, storeLogin } from "./session.ts";
+import { serverArgument } from "./login-commands.ts";
+import { loginFor, loginPath, serverUrls, setDefaultServer, storeLogin } from "./logins.ts";
+import { answerOf, badUsage, refusedBy } from "./session.ts";
+import type { Session } from "./session.ts";
+import { chosenServer } from "./target.ts";
 
 interface LoginOptions extends MutationOptions {
   readonly pin?: string;
   readonly caFile?: string;
-  readonly tokenFile: string;
+  readonly tokenFile?: string;
 }
 
-const example = "vigocli login https://east-1.example.com:8443 --pin SHA256 --token-file admin.token";
+const example = "vigocli login east-1.example.com --pin SHA256 --token-file alice.token";
 
 export function addLogin(root: Command, host: CliHost): void {
   const command = asMutation(
     root
       .command("login")
-      .description("Save pin or CA and token of a remote server; --server uses them from then on.")
-      .argument("<url>", "https://HOST:PORT of its API")
+      .description("Save pin or CA and token of a remote server, and make it the default where no local one is set up.")
+      .argument("[url]", "HOST or HOST:PORT of its API; alone, it makes a saved login the default")
       .option("--pin <sha256>", "its pin, from vigocli spanner identity there")
       .option("--ca-file <file>", "or the certificate of its CA")
-      .requiredOption("--token-file <file>", "a file with a token of that server"),
+      .option("--token-file <file>", "a file with a token from vigocli auth token create there"),
   );
-  withExample(command, example, "vigocli --server https://east-1.example.com:8443 spanner status");
-  attach<LoginOptions>(command, host, async (session, options, [url = ""]) => {
-    const server = serverUrl(url);
-    const trust = trustOf(options, host);
-    const token = fileText(options.tokenFile, host).trim();
-    if (!/^[\x21-\x7e]{1,4096}$/u.test(token)) {
-      throw new Refused({
-        code: "TOKEN_INVALID",
-        message: "The file does not hold a token.",
-        value: options.tokenFile,
-      });
-    }
-    const target = { server, trust, token };
-    const answer = await host.connect(target, session.timeoutMs)("identity", {});
-    if (answer.answer === "refused") throw refusedBy(answer.refusal);
-    const { name, key } = answerOf(answer, "identity");
+  withExample(command, example, "vigocli spanner status");
+  attach<LoginOptions>(command, host, async (session, options, [url]) => {
+    const { target, name, key } = await firstAnswering(targetsOf(serverArgument(session, url), options, host), session);
+    const { server } = target;
     const path = loginPath(host, server);
-    if (!options.dryRun) storeLogin(path, target);
-    const facts = [
-      ["server", server],
-      ["name", name],
-      ["key", key ?? "-"],
-    ] as const;
+    if (!options.dryRun) {
+      storeLogin(path, target);
+      setDefaultServer(host, server);
+    }
+    const next = chosenServer({}, host) === server ? "vigocli" : `vigocli --server ${server}`;
     showOutcome(session, {
       isDryRun: options.dryRun,
       would: `keep trust and token of ${server} in ${path}`,
-      done: `Kept in ${path}. Next: vigocli --server ${server} spanner status`,
-      ...{ facts, json: { server, name, key }, name: server },
+      done: `Kept in ${path}. Next: ${next} spanner status`,
+      ...{ facts: Object.entries({ server, name, key: key ?? "-" }), json: { server, name, key }, name: server },
     });
   });
+}
+
+/** What is not given is taken from the login that is there. */
+function targetsOf(typed: string, options: LoginOptions, host: CliHost): readonly TlsTarget[] {
+  const { pin, caFile, tokenFile } = options;
+  const urls = serverUrls(typed);
+  const hasTrust = pin !== undefined || caFile !== undefined;
+  const saved = hasTrust && tokenFile !== undefined ? undefined : loginFor(host, typed);
+  const trust = hasTrust || saved === undefined ? trustOf(options, host) : saved.trust;
+  const token = tokenFile === undefined ? saved?.token : tokenIn(tokenFile, host);
+  if (token === undefined) throw badUsage("The first login at a server needs --token-file.", typed, example);
+  return (saved === undefined ? urls : [saved.server]).map((server) => ({ server, trust, token }));
+}
+
+function tokenIn(file: string, host: CliHost): string {
+  const token = fileText(file, host).trim();
+  if (/^[\x21-\x7e]{1,4096}$/u.test(token)) return token;
+  const next = "on that server: vigocli auth token create NAME --role ROLE --out FILE";
+  throw new Refused({ code: "TOKEN_INVALID", message: "The file does not hold a token.", value: file, next });
+}
+
+/** When none answers, rejects as the first one did. */
+async function firstAnswering(
+  targets: readonly TlsTarget[],
+  { host, timeoutMs }: Session,
+): Promise<{ readonly target: TlsTarget; readonly name: string; readonly key: string | null }> {
+  let failure: unknown;
+  for (const target of targets) {
+    try {
+      const answer = await host.connect(target, timeoutMs)("identity", {});
+      if (answer.answer !== "refused") return { target, ...answerOf(answer, "identity") };
+      // The token is good, though its role may not ask even this.
+      if (answer.refusal.code === "FORBIDDEN") return { target, name: "", key: null };
+      throw refusedBy(answer.refusal);
+    } catch (caught) {
+      if (!(caught instanceof ClientRefused)) throw caught;
+      failure ??= caught;
+    }
+  }
+  throw failure;
 }
 
 function trustOf({ pin, caFile }: LoginOptions, host: CliHost): Trust {
@@ -66,6 +98,9 @@ function trustOf({ pin, caFile }: LoginOptions, host: CliHost): Trust {
     throw badUsage("A login needs --pin or --ca-file, and not both.", pin ?? "login", example);
   }
   if (caFile !== undefined) return { caPem: fileText(caFile, host) };
+  // As curl takes it, and the line of bootstrap shows it.
+  const base64 = /^sha256\/\/([A-Za-z0-9+/]{43}=?)$/u.exec(pin ?? "")?.[1];
+  if (base64 !== undefined) return { pin: Buffer.from(base64, "base64").toString("hex") };
   const digits = (pin ?? "").replaceAll(":", "").toLowerCase();
   if (/^[0-9a-f]{64}$/u.test(digits)) return { pin: digits };
   throw badUsage("A pin has 64 hex digits.", pin ?? "", "vigocli spanner identity, on that server");

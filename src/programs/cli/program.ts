@@ -16,6 +16,7 @@ import type { Refusal } from "../../core/kernel/refusal.ts";
 import { softwareVersion } from "../../core/kernel/software-version.ts";
 import { Refused } from "../../adapters/os/refused.ts";
 import { helpOf } from "./actions.ts";
+import { addAuthCommands } from "./auth-commands.ts";
 import { addBoltCommands } from "./bolt-commands.ts";
 import { addCompletion } from "./completion.ts";
 import { addConfigCommands } from "./config-commands.ts";
@@ -24,6 +25,7 @@ import { addEnvoyCommands } from "./envoy-commands.ts";
 import { addEvidence } from "./evidence.ts";
 import { addInviteCommands, addMemberCommands } from "./member-commands.ts";
 import { addLicenseCommands } from "./license-commands.ts";
+import { addLoginCommands } from "./login-commands.ts";
 import { addLogin } from "./login.ts";
 import { addPinCommands, addRouteCommands } from "./placement-commands.ts";
 import { addRebalance } from "./rebalance-command.ts";
@@ -61,7 +63,9 @@ export function buildProgram(host: CliHost): Command {
   addConfigCommands(root, host);
   addLicenseCommands(root, host);
   addDoctor(root, host);
+  addAuthCommands(root, host);
   addLogin(root, host);
+  addLoginCommands(root, host);
   addWebCommands(root, host);
   addCompletion(root, host);
   return root;
@@ -86,12 +90,12 @@ From two servers to a spanner:
   vigocli spanner status                                  on either
 
 Exit codes: 0 done, 1 failed, 2 bad usage or input, 3 partial (some bolts did not answer),
-            4 refused by policy or license, 5 timed out, 6 conflict (nothing changed)`;
+            4 refused by role, policy or license, 5 timed out, 6 conflict (nothing changed)`;
 
 function addGlobalOptions(root: Command): void {
   const collect = (value: string, before: readonly string[]): readonly string[] => [...before, value];
   root
-    .option("--server <url>", "the bolt to ask, https://HOST:PORT; the local one unless given")
+    .option("--server <url>", "the bolt to ask, HOST[:PORT]; else VIGO_SERVER, the local one, the last login")
     .option("--config <file>", "server.yaml of the local server; else VIGO_CONFIG_FILE, else ./server.yaml")
     .option("--data-dir <dir>", "data directory of the local server")
     .option("--timeout <duration>", "how long to wait for an answer, such as 30s", "30s")

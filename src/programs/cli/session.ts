@@ -2,11 +2,7 @@
  * One run of a command: its global options, its server, and its output. Refusals are thrown; program.ts prints them.
  */
 import type { Command } from "commander";
-import { dirname, join } from "node:path";
-import { z } from "zod";
-import { loadText, makeFolder, saveFile, secretFileMode, secretFolderMode } from "../../adapters/os/files.ts";
 import { Refused } from "../../adapters/os/refused.ts";
-import { requireSecretMode } from "../../adapters/os/secrets.ts";
 import type { ColorMode, Paint } from "../../adapters/terminal/colors.ts";
 import { paintFor } from "../../adapters/terminal/colors.ts";
 import type { OutputFormat } from "../../adapters/terminal/output-formats.ts";
@@ -16,18 +12,18 @@ import { select } from "../../adapters/terminal/listing.ts";
 import { textWithoutAges } from "../../adapters/terminal/redraw.ts";
 import { parseDuration } from "../../adapters/yaml/units.ts";
 import type { Refusal } from "../../core/kernel/refusal.ts";
-import { sanitizeForTerminal, quoted } from "../../core/kernel/text.ts";
+import { sanitizeForTerminal } from "../../core/kernel/text.ts";
 import { toMs } from "../../core/kernel/time.ts";
 import type { AnswerJson, RefusalJson } from "../admin-api/answer-json.ts";
 import { ClientRefused } from "../admin-api/client.ts";
 import type { VerbInput, VerbName } from "../admin-api/verbs.ts";
-import type { LocalServerOptions } from "./local-server.ts";
-import { localKeys, localTarget } from "./local-server.ts";
-import type { Ask, CliHost, Target } from "./host.ts";
+import type { Ask, CliHost } from "./host.ts";
+import { chosenServer, targetOf } from "./target.ts";
 
 /** The options that every command takes, as typed. */
 export interface GlobalOptions {
-  readonly server?: string;
+  /** In a session also that of VIGO_SERVER or the default login; undefined: the local one. */
+  readonly server?: string | undefined;
   readonly config?: string;
   readonly dataDir?: string;
   readonly timeout: string;
@@ -47,6 +43,8 @@ export type Sink = (text: string, changeKey: string) => void;
 export class Session {
   readonly host: CliHost;
   readonly options: GlobalOptions;
+  /** What --server itself says. */
+  readonly namedServer: string | undefined;
   readonly format: OutputFormat;
   readonly paint: Paint;
   /** A command may raise it before its first request. */
@@ -58,7 +56,9 @@ export class Session {
 
   constructor(host: CliHost, command: Command) {
     this.host = host;
-    this.options = command.optsWithGlobals<GlobalOptions>();
+    const typed = command.optsWithGlobals<GlobalOptions>();
+    this.namedServer = typed.server;
+    this.options = { ...typed, server: chosenServer(typed, host) };
     this.format = formatOf(this.options.output);
     const facts = { isTerminal: host.outIsTerminal, environment: host.environment };
     this.paint = paintFor(colorOf(this.options.color), facts);
@@ -135,7 +135,9 @@ export class Session {
       const message = `${why}, and there is no terminal to ask for confirmation; nothing was changed.`;
       throw new Refused({ code, message, next: "the same command with --yes, or first with --dry-run" });
     }
-    if (await this.host.confirm(sanitizeForTerminal(question))) return;
+    const { server } = this.options;
+    const where = server === undefined || this.namedServer !== undefined ? "" : `At ${server}: `;
+    if (await this.host.confirm(sanitizeForTerminal(where + question))) return;
     throw new Refused({ code, message: "It was not confirmed; nothing was changed." });
   }
 }
@@ -188,90 +190,4 @@ export function badUsage(message: string, value: string, next: string): Refused 
 export function refusalIn(caught: unknown): Refusal {
   if (caught instanceof Refused || caught instanceof ClientRefused) return caught.refusal;
   throw caught;
-}
-
-/* The server of a command: the local one, unless --server names another, which needs a login (CL-1). */
-
-export interface TargetOptions extends LocalServerOptions {
-  readonly server?: string | undefined;
-}
-
-const localHosts = new Set(["127.0.0.1", "localhost", "[::1]"]);
-
-/** The server for requests. Throws `Refused`: NO_LOGIN, NO_LOCAL_SERVER, and the codes of reading files. */
-export function targetOf(options: TargetOptions, host: CliHost): Target {
-  if (options.server === undefined) return localTarget(options, host);
-  const server = serverUrl(options.server);
-  const login = findLogin(loginPath(host, server));
-  if (login !== undefined) return { server, ...login };
-  const local = localHosts.has(new URL(server).hostname) ? localTrust(server, options, host) : undefined;
-  if (local !== undefined) return local;
-  const message = "There is no login for this server.";
-  const here = localHosts.has(new URL(server).hostname) ? "--config with the server.yaml of that server, or " : "";
-  const next = `${here}vigocli login ${server} --pin SHA256 --token-file FILE`;
-  throw new Refused({ code: "NO_LOGIN", message, value: server, next });
-}
-
-/**
- * On the server's own host its files replace a login. Undefined when no server has run with this configuration, and for
- * another port: that is another server with its own key and token.
- */
-function localTrust(server: string, options: LocalServerOptions, host: CliHost): Target | undefined {
-  try {
-    const keys = localKeys(options, host, Number(new URL(server).port || 443));
-    return keys === null ? undefined : { server, ...keys };
-  } catch (caught) {
-    if (caught instanceof Refused && caught.refusal.code === "NO_LOCAL_SERVER") return undefined;
-    throw caught;
-  }
-}
-
-/*
- * The logins that `vigocli login` stored: token and trust, mode 0600 (CL-6). Each server has a file of its own,
- * ~/.config/vigo/logins/HOST:PORT.json, so that logins made at one moment do not undo each other.
- */
-
-const trust = z.union([z.strictObject({ pin: z.string() }), z.strictObject({ caPem: z.string() })]);
-const loginFile = z.strictObject({ trust, token: z.string() });
-const loginLimitBytes = 4 * 1_024 * 1_024;
-
-/** The path of the login for a server; `server` as `serverUrl` returns it. */
-export function loginPath(host: Pick<CliHost, "environment" | "homeFolder">, server: string): string {
-  const { environment, homeFolder } = host;
-  const config = environment["XDG_CONFIG_HOME"];
-  const isSet = config !== undefined && config.startsWith("/");
-  const folder = join(isSet ? config : join(homeFolder, ".config"), "vigo", "logins");
-  return join(folder, `${server.slice("https://".length)}.json`);
-}
-
-/** `https://host:port` of a URL as people type it, or `BAD_USAGE`. */
-export function serverUrl(text: string): string {
-  const withScheme = /^[a-z]+:\/\//u.test(text) ? text : `https://${text}`;
-  const url = URL.canParse(withScheme) ? new URL(withScheme) : undefined;
-  const isPlain = url?.protocol === "https:" && url.hostname !== "" && url.username === "" && url.pathname === "/";
-  if (url === undefined || !isPlain || url.search !== "" || url.hash !== "") {
-    const message = "A server is given as https://HOST:PORT.";
-    throw new Refused({ code: "BAD_USAGE", message, value: text, next: "--server https://east.example.com:8443" });
-  }
-  return `https://${url.hostname}:${url.port === "" ? "443" : url.port}`;
-}
-
-/** The login kept at the path, if any. Throws `Refused`: SECRET_MODE when others can read it, LOGIN_CORRUPT. */
-export function findLogin(path: string): Omit<Target, "server"> | undefined {
-  requireSecretMode(path);
-  const text = loadText(path, loginLimitBytes);
-  if (text === undefined) return undefined;
-  try {
-    return loginFile.parse(JSON.parse(text));
-  } catch (caught) {
-    const message = "The file of this login is damaged.";
-    throw new Refused({ code: "LOGIN_CORRUPT", message, value: path, next: `rm ${quoted(path)}` }, caught);
-  }
-}
-
-/** Keeps a login at the path, in place of the one that is there. */
-export function storeLogin(path: string, { trust: trusted, token }: Target): void {
-  makeFolder(dirname(path), secretFolderMode);
-  const login: z.infer<typeof loginFile> = { trust: trusted, token };
-  saveFile(path, Buffer.from(`${JSON.stringify(login, null, 2)}\n`), secretFileMode);
 }

@@ -148,6 +148,20 @@ export interface VerbOutputs {
   readonly "web link": Pick<Answer<"web-link">, "url" | "goodForS">;
   readonly "web sessions": Answer<"web-sessions">["sessions"];
   readonly "web end": MutationOutput<"web-sessions-ended", "sessions">;
+  readonly "auth whoami": Omit<AnswerFields<"whoami">, "signInAgeMs">;
+  readonly "auth token create": MutationOutput<"auth-token", "info" | "token">;
+  readonly "auth token list": Answer<"auth-tokens">["tokens"];
+  readonly "auth token revoke": MutationOutput<"auth-token-revoked", "info" | "created">;
+  readonly "auth token rotate": MutationOutput<"auth-token", "info" | "token">;
+  readonly logins: readonly {
+    readonly server: string;
+    readonly isDefault: boolean;
+    readonly trust: "pin" | "ca" | null;
+    readonly pin: string | null;
+    /** Why its file cannot be used. */
+    readonly problem: string | null;
+  }[];
+  readonly logout: { readonly servers: readonly string[] } & DryRunFields;
   readonly login: { readonly server: string; readonly name: string; readonly key: string | null } & DryRunFields;
 }
 

@@ -6,17 +6,19 @@ import { appendFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { RecordingSink } from "../../core/driver/recorder.ts";
 import { makeFolder, secretFileMode, secretFolderMode } from "../../adapters/os/files.ts";
+import { namesIn, requireSecretMode } from "../../adapters/os/secrets.ts";
 
 /** Segments kept: about 32 MiB. */
 const segmentsMax = 8;
 const form = /^\d{8}\.rec$/u;
 
 /**
- * Appends to the folder; each start begins a new segment. Throws `Refused` when the folder cannot be made. The first
- * failed write ends the recording and calls `onFailed`.
+ * Appends to the folder; each start begins a new segment. Throws `Refused` when the folder cannot be made, or others
+ * can read a segment in it (AC-11). The first failed write ends the recording and calls `onFailed`.
  */
 export function openRecording(folder: string, onFailed: (why: string) => void): RecordingSink {
   makeFolder(folder, secretFolderMode);
+  for (const name of namesIn(folder)) if (form.test(name)) requireSecretMode(join(folder, name));
   let current: string | null = null;
   let hasFailed = false;
   const attempt = (write: () => void): void => {
@@ -40,7 +42,7 @@ export function openRecording(folder: string, onFailed: (why: string) => void): 
     for (const name of names.slice(0, Math.max(0, names.length - segmentsMax + 1))) rmSync(join(folder, name));
     const next = Number((names.at(-1) ?? "00000000.rec").slice(0, 8)) + 1;
     current = join(folder, `${String(next).padStart(8, "0")}.rec`);
-    writeFileSync(current, `${line}\n`, { mode: secretFileMode });
+    writeFileSync(current, `${line}\n`, { mode: secretFileMode, flag: "wx" });
   }
 
   function append(line: string): void {

@@ -22,6 +22,7 @@ import type { BoundedVerifier } from "../../adapters/crypto/bounded-verifier.ts"
 import { ofMs, toMs } from "../../core/kernel/time.ts";
 import type { Micros } from "../../core/kernel/time.ts";
 import { AccessTokens } from "../admin-api/access-tokens.ts";
+import { localSocketPath } from "../admin-api/local-socket.ts";
 import { openAdminServer } from "../admin-api/server.ts";
 import type { WebOptions } from "../admin-api/web-routes.ts";
 import { WebSessions } from "../admin-api/web-sessions.ts";
@@ -252,6 +253,9 @@ export class RunningServer {
     });
     this.#admin = await opening.catch((caught: unknown) => {
       throw bindRefused(apiListen, "api_listen", caught);
+    });
+    await this.#admin.openLocal(localSocketPath(config.dataDir)).catch((caught: unknown) => {
+      log.warn("there is no local socket, so vigocli uses the admin token", { why: String(caught) });
     });
     if (webListen === null || webListen === "off") return;
     const at = { host: hostOf(webListen), port: webListen.port };

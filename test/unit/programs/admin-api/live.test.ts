@@ -9,7 +9,7 @@ import type { Change, Json } from "../../../../src/programs/admin-api/changes.ts
 import { liveLimits } from "../../../../src/programs/admin-api/web-live.ts";
 import { statusReport } from "../../../support/cli-world.ts";
 import { webFiles } from "../../../support/web-options.ts";
-import { askerOf, own, serveWeb, signedIn } from "../../../support/web-server.ts";
+import { askerOf, own, serveWeb, signedIn, token, tokenFor } from "../../../support/web-server.ts";
 import type { WebServer } from "../../../support/web-server.ts";
 
 interface News {
@@ -240,4 +240,21 @@ test("AM-20 a page that takes nothing for a while is brought up to date in one s
     status: { rows: number };
   };
   expect(status.rows).toBeGreaterThan(3);
+});
+
+test("AC-2 AC-5 T44 a page is not told the answer of another role, and its socket ends with its token", async () => {
+  const server = await serveWeb();
+  const cookie = await signedIn(server, tokenFor(server, "viewer"));
+  const [owner, viewer] = [await open(server, { cookie: await signedIn(server) }), await open(server, { cookie })];
+  for (const page of [owner, viewer]) {
+    page.send({ follow: 1, address: "/runs/failures" });
+    await expect.poll(() => heldOf(page, 1)).not.toBeNull();
+  }
+  expect([heldOf(owner, 1), heldOf(viewer, 1)]).toMatchObject([
+    { answer: "status" },
+    { refusal: { code: "FORBIDDEN" } },
+  ]);
+  await server.ask("POST", "/api/v1/auth/tokens/viewer/revoke", { authorization: `Bearer ${token}` }, {});
+  expect(await viewer.closed).toBe(4_401);
+  expect((await server.ask("GET", "/api/v1/spanner/status", { ...own, cookie })).status).toBe(401);
 });

@@ -81,8 +81,7 @@ test("AM-14 T49 sessions and codes end by their time, and the one used longest a
   const opens = (secret: string): boolean => sessions.use(secret, "a") !== null;
   const idle = sessions.begin(by, "a", "");
   const busy = sessions.begin(by, "b", "");
-  for (; nowMs < webSessionLimits.longestMs; nowMs += webSessionLimits.idleMs - 1)
-    expect(opens(busy)).toBe(true);
+  for (; nowMs < webSessionLimits.longestMs; nowMs += webSessionLimits.idleMs - 1) expect(opens(busy)).toBe(true);
   expect([opens(idle), opens(busy)]).toEqual([false, false]);
   const code = sessions.makeCode(by);
   nowMs += webSessionLimits.codeMs;

@@ -13,15 +13,23 @@ import { gatherFingerprint } from "../../../../src/adapters/license/fingerprint.
 import { commandsOf } from "../../../support/command-tree.ts";
 import { east, genesis, inviteReport, json, run, runAt, statusAnswer, west } from "../../../support/cli-world.ts";
 import type { AnswerJson } from "../../../../src/programs/admin-api/answer-json.ts";
+import { answerAuthVerb, authInputs, isAuthVerb } from "../../../../src/programs/admin-api/auth-verbs.ts";
 import type { VerbName } from "../../../../src/programs/admin-api/verbs.ts";
 import type { Answers } from "../../../support/cli-world.ts";
 import { authorityKey, signedFile } from "../../../support/licenses.ts";
 import { serverFolder } from "../../../support/server-folder.ts";
+import { accessTokens } from "../../../support/web-options.ts";
 
 const hostname = "web-1.east.example.com" as Hostname;
 
 const answers: Answers = (verb, input) => {
   expect((input as { dryRun?: boolean }).dryRun ?? true).toBe(true);
+  if (isAuthVerb(verb)) {
+    const tokens = accessTokens("an-admin-token");
+    if (verb !== "auth-token-create")
+      tokens.create({ name: "alice", role: "viewer", by: "", ttlMs: null, dryRun: false });
+    return answerAuthVerb(verb, authInputs[verb].parse(input), tokens, tokens.local(null));
+  }
   switch (verb) {
     case "init":
       return { answer: "founded", genesis: null, recoveryKey: null, recoverySeed: null, dryRun: true };
@@ -155,6 +163,10 @@ const lines: Readonly<Record<string, readonly [line: string, would: string]>> = 
   "envoys push": ["envoys push --pattern web-*", "push 2 envoys"],
   "force-push": ["force-push web-1 web-2", "push 2 envoys"],
   "spanner bolt push": ["spanner bolt push west-1", "push 2 envoys"],
+  "auth token create": ["auth token create alice --role viewer", "make the token alice"],
+  "auth token revoke": ["auth token revoke alice", "revoke the token alice"],
+  "auth token rotate": ["auth token rotate alice", "give the token alice a new text"],
+  logout: ["logout", "log out of https://bolt.test:8443"],
   login: [
     `login https://far.test:1 --pin ${"ab".repeat(32)} --token-file token`,
     "keep trust and token of https://far.test:1 in .*logins/far.test:1.json",
@@ -189,7 +201,7 @@ test.each(outputFormats)("CL-11 a dry run as %s says what it would do, and nothi
   const yaml = "server: {data_dir: data, hostname: east-1.example.com}\nspanner: {mode: spanner, spanner_id: prod}\n";
   writeFileSync(join(folder, "server.yaml"), yaml);
   for (const [line, would] of Object.values(lines)) {
-    const go = line.includes("identity") ? run : runAt;
+    const go = /identity|^license|^login/u.test(line) ? run : runAt;
     writeFileSync(join(folder, "token"), "t0ken");
     const lock = line === "license update" ? lockDataDir(join(folder, "data")) : null;
     const { code, out, err } = await go(`${line} --dry-run -o ${format}`, answers, { workingFolder: folder });

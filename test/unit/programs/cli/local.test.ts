@@ -96,7 +96,7 @@ test("CL-6 login asks once, keeps trust and token with mode 0600, and --server t
   const status = await run("spanner status --server https://far.test:8443/", identity, host);
   expect(status.targets).toEqual([wanted]);
   const other = await run("spanner status --server https://b.test:1", identity, host);
-  expect(other.targets[0]?.trust).toEqual({ caPem: "PEM" });
+  expect(other.targets).toMatchObject([{ trust: { caPem: "PEM" } }]);
   // A file for each: of logins made at one moment none writes over another.
   expect(readdirSync(join(home, ".config/vigo/logins"))).toEqual(["b.test:1.json", "far.test:8443.json"]);
 });
@@ -119,7 +119,7 @@ test("CL-6 T50 a login that fails, or is a dry run, keeps nothing, and a file ot
   writeFileSync(join(tried, "token"), "t0ken");
   const dry = await run(`${line} --dry-run`, identity, { homeFolder: tried, workingFolder: tried });
   expect([dry.code, dry.targets.length, existsSync(join(tried, ".config"))]).toEqual([0, 1, false]);
-  const pinless = await run("login https://far.test --token-file token", identity, host);
+  const pinless = await run("login https://new.test --token-file token", identity, host);
   expect([pinless.code, pinless.targets]).toEqual([2, []]);
 });
 

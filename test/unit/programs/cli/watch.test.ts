@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import { ClientRefused } from "../../../../src/programs/admin-api/client.ts";
 import { commandsOf } from "../../../support/command-tree.ts";
 import { boltReport, east, envoyReport, runReport, genesis, inviteReport } from "../../../support/cli-world.ts";
-import { json, runAt, statusAnswer, statusReport, west } from "../../../support/cli-world.ts";
+import { json, run, runAt, statusAnswer, statusReport, west } from "../../../support/cli-world.ts";
 import { envoyCounts } from "../../../support/cli-world.ts";
 import type { Answers } from "../../../support/cli-world.ts";
 import type { MoveReport } from "../../../../src/core/protocol/moves.ts";
@@ -89,6 +89,10 @@ const answers: Answers = (verb) => {
       return json({ type: "expected", envoys: [], more: false, missing: [] });
     case "evidence":
       return json({ type: "evidence", evidence: [] });
+    case "whoami":
+      return { answer: "whoami", name: "a", role: "owner", address: "", credential: "", expiresMs: 0, signInAgeMs: 0 };
+    case "auth-token-list":
+      return { answer: "auth-tokens", tokens: [] };
     case "web-sessions":
       return { answer: "web-sessions", sessions: [] };
     default:
@@ -125,6 +129,9 @@ const looks: Readonly<Record<string, readonly string[]>> = {
   "config diff": ["config diff 3"],
   "license status": ["license status"],
   "license explain": ["license explain"],
+  "auth whoami": ["auth whoami"],
+  "auth token list": ["auth token list"],
+  logins: ["logins"],
   doctor: ["doctor"],
   "web sessions": ["web sessions"],
 };
@@ -132,6 +139,10 @@ const looks: Readonly<Record<string, readonly string[]>> = {
 /** What does something, or writes for a program. */
 const deeds: Readonly<Record<string, string>> = {
   "envoys token create": "envoys token create '*.east.example.com'",
+  "auth token create": "auth token create alice --role viewer",
+  "auth token revoke": "auth token revoke alice --yes",
+  "auth token rotate": "auth token rotate alice --yes",
+  logout: "logout",
   "envoys token revoke": "envoys token revoke 4f2a --yes",
   "envoys remove": "envoys remove web-1 --yes",
   "envoys replace": "envoys replace web-1 --yes",
@@ -187,10 +198,11 @@ test("CL-13 what only looks is looked at again until interrupted, and shown once
   for (const line of Object.values(looks).flat()) {
     let pauses = 0;
     const pause = async (): Promise<boolean> => ++pauses < 3;
-    const watched = await runAt(`${line} --watch`, answers, { workingFolder, pause });
+    const runIt = /^(config validate|license status)/u.test(line) ? run : runAt;
+    const watched = await runIt(`${line} --watch`, answers, { workingFolder, pause });
     expect([line, watched.code, pauses]).toEqual([line, 0, 3]);
     // Nobody sees remarks while watching, so what they need is not asked for.
-    const once = await runAt(`${line} --quiet`, answers, { workingFolder });
+    const once = await runIt(`${line} --quiet`, answers, { workingFolder });
     expect(watched.asked).toHaveLength(3 * once.asked.length);
     if (!line.includes("bad.yaml")) expect(watched.out).toBe(once.out);
   }

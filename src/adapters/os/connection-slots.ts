@@ -1,0 +1,132 @@
+/**
+ * Shares the connections of one port among those who come, so that nobody can take them all (AC-9, AC-10). A connection
+ * is anonymous unless it is vouched for; only anonymous ones count against their source, and only they give way. So any
+ * number of enrolled machines may share one address.
+ */
+import type { Socket } from "node:net";
+
+export type Connection = Pick<Socket, "remoteAddress" | "bytesRead"> & {
+  destroy(): unknown;
+  once(event: "close", listener: () => void): unknown;
+};
+
+/** The anonymous connections of one source, the oldest first. */
+interface Source {
+  readonly all: Set<Connection>;
+  /** Those that had sent nothing when they were last looked at. */
+  readonly silent: Set<Connection>;
+}
+
+const localhost = "localhost";
+const reservedMax = 32;
+
+export class ConnectionSlots {
+  readonly #max: number;
+  readonly #remoteMax: number;
+  readonly #share: number;
+  readonly #slots = new Map<Connection, { readonly source: string; vouchers: number }>();
+  readonly #sources = new Map<string, Source>();
+  /** Sources other than localhost by their number of anonymous connections; the last set is not empty. */
+  readonly #byCount: Set<Source>[] = [];
+  #remote = 0;
+
+  constructor(max: number) {
+    this.#max = max;
+    this.#remoteMax = max - Math.min(reservedMax, Math.floor(max / 8));
+    this.#share = Math.ceil(max / 4);
+  }
+
+  /** Gives a new connection a slot, for which another may be closed; or closes it unread and returns false. */
+  take(connection: Connection): boolean {
+    const source = sourceOfAddress(connection.remoteAddress ?? "");
+    const loser = source === "" ? connection : this.#loserTo(connection, source);
+    if (loser !== null) {
+      this.#free(loser);
+      loser.destroy();
+    }
+    if (loser === connection) return false;
+    this.#slots.set(connection, { source, vouchers: 0 });
+    if (source !== localhost) this.#remote++;
+    this.#setAnonymous(connection, source, true);
+    connection.once("close", () => this.#free(connection));
+    return true;
+  }
+
+  /** Its caller is known; returns what takes that back, to be called once. */
+  vouchFor(connection: Connection | undefined): () => void {
+    const count = (change: number): void => {
+      const slot = connection === undefined ? undefined : this.#slots.get(connection);
+      if (connection === undefined || slot === undefined) return;
+      slot.vouchers += change;
+      this.#setAnonymous(connection, slot.source, slot.vouchers === 0);
+    };
+    count(1);
+    return () => count(-1);
+  }
+
+  /** The connection that is closed when this one comes; null when there is room. */
+  #loserTo(connection: Connection, source: string): Connection | null {
+    const own = this.#sources.get(source);
+    const isRemote = source !== localhost;
+    const isReserved = isRemote && this.#remote >= this.#remoteMax;
+    const hasItsShare = isRemote && countOf(own) >= this.#share && this.#slots.size >= this.#max / 2;
+    if (!hasItsShare) {
+      if (!isReserved && this.#slots.size < this.#max) return null;
+      const [remote] = this.#byCount.at(-1) ?? [];
+      const local = isReserved ? undefined : this.#sources.get(localhost);
+      const largest = countOf(local) > countOf(remote) ? local : remote;
+      const [oldest] = largest?.all ?? [];
+      if (countOf(largest) > countOf(own)) return oldestSilent(largest) ?? oldest ?? connection;
+    }
+    // No handshake is cut for another of its own source: a crowd behind one address would never get one through.
+    return oldestSilent(own) ?? connection;
+  }
+
+  #free(connection: Connection): void {
+    const slot = this.#slots.get(connection);
+    if (slot === undefined) return;
+    this.#slots.delete(connection);
+    if (slot.source !== localhost) this.#remote--;
+    this.#setAnonymous(connection, slot.source, false);
+  }
+
+  #setAnonymous(connection: Connection, name: string, isAnonymous: boolean): void {
+    const source = this.#sources.get(name) ?? { all: new Set(), silent: new Set() };
+    this.#byCount[source.all.size - 1]?.delete(source);
+    for (const set of [source.all, source.silent]) {
+      if (isAnonymous) set.add(connection);
+      else set.delete(connection);
+    }
+    if (source.all.size === 0) this.#sources.delete(name);
+    else this.#sources.set(name, source);
+    if (source.all.size > 0 && name !== localhost) (this.#byCount[source.all.size - 1] ??= new Set()).add(source);
+    while (this.#byCount.at(-1)?.size === 0) this.#byCount.pop();
+  }
+}
+
+function countOf(source: Source | undefined): number {
+  return source?.all.size ?? 0;
+}
+
+function oldestSilent(source: Source | undefined): Connection | undefined {
+  for (const connection of source?.silent ?? []) {
+    if (connection.bytesRead === 0) return connection;
+    source?.silent.delete(connection);
+  }
+  return undefined;
+}
+
+/** An IPv4 address, or the first 64 bits of an IPv6 one: a host may choose the others. `address`: as sockets tell it. */
+export function sourceOfAddress(address: string): string {
+  const plain = address.replace(/^::ffff:(?=\d+\.)/u, "");
+  if (plain === "127.0.0.1" || plain === "::1") return localhost;
+  if (!plain.includes(":")) return plain;
+  const [head = [], tail = []] = plain.split("::").map((part) => (part === "" ? [] : part.split(":")));
+  const zeros = Array.from({ length: 8 - head.length - tail.length }, () => "0");
+  return [...head, ...zeros, ...tail].slice(0, 4).join(":");
+}
+
+/** The same for a TCP socket and the TLS socket on it, and different for any two that are open at one port. */
+export function endsOf({ remoteAddress = "", remotePort = 0, localAddress = "" }: Socket): string {
+  return `${remoteAddress}:${remotePort} ${localAddress}`;
+}

@@ -1,0 +1,45 @@
+/** Which server a command is for, and how it is reached (CL-1, CL-23). */
+import { Refused } from "../../adapters/os/refused.ts";
+import type { Target, TlsTarget } from "../admin-api/client.ts";
+import type { CliHost } from "./host.ts";
+import { hasLocalServer, isLoopback, localKeys, localTarget } from "./local-server.ts";
+import type { LocalServerOptions } from "./local-server.ts";
+import { defaultServer, loginFor, noLogin, serverUrls } from "./logins.ts";
+
+/** The command line, then VIGO_SERVER, then a server of this host, then the last login. Undefined: the local one. */
+export function chosenServer(options: LocalServerOptions, host: CliHost): string | undefined {
+  if (options.server !== undefined) return options.server;
+  if (options.config !== undefined || options.dataDir !== undefined) return undefined;
+  const variable = host.environment["VIGO_SERVER"];
+  if (variable !== undefined && variable !== "") return variable;
+  return hasLocalServer(host) ? undefined : defaultServer(host);
+}
+
+/** The server for requests. Throws `Refused`: NO_LOGIN, NO_LOCAL_SERVER, and the codes of reading files. */
+export function targetOf(options: LocalServerOptions, host: CliHost): Target {
+  const chosen = chosenServer(options, host);
+  if (chosen === undefined) return localTarget(options, host);
+  const login = loginFor(host, chosen);
+  if (login !== undefined) return login;
+  const urls = serverUrls(chosen);
+  if (!isLoopback(urls[0])) throw noLogin(urls[0]);
+  for (const server of urls) {
+    const local = localTrust(server, options, host);
+    if (local !== undefined) return local;
+  }
+  throw noLogin(urls[0], "--config with the server.yaml of that server, or ");
+}
+
+/**
+ * On the server's own host its files replace a login. Undefined when no server has run with this configuration, and for
+ * another port: that is another server with its own key and token.
+ */
+function localTrust(server: string, options: LocalServerOptions, host: CliHost): TlsTarget | undefined {
+  try {
+    const keys = localKeys(options, host, Number(new URL(server).port || 443));
+    return keys === null ? undefined : { server, ...keys };
+  } catch (caught) {
+    if (caught instanceof Refused && caught.refusal.code === "NO_LOCAL_SERVER") return undefined;
+    throw caught;
+  }
+}

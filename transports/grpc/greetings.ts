@@ -1,0 +1,36 @@
+/** The hellos of callers that are under way. One connection can begin many, so they are shared out too (AC-9). */
+import { EventEmitter } from "node:events";
+import { status } from "@grpc/grpc-js";
+import { ConnectionSlots } from "../../src/adapters/os/connection-slots.ts";
+import { sourceOf } from "./replaced-streams.ts";
+
+const greetingsMax = 256;
+
+interface Call {
+  destroy(error: Error): unknown;
+}
+
+export class Greetings {
+  readonly #slots = new ConnectionSlots(greetingsMax);
+  #count = 0;
+
+  get count(): number {
+    return this.#count;
+  }
+
+  /** Returns what ends it; null when it was refused. It may be refused later too, for one of another source. */
+  begin(remote: string, call: Call): (() => void) | null {
+    const traits = { remoteAddress: sourceOf(remote), bytesRead: 1, destroy: () => refuseGreeting(call) };
+    const greeting = Object.assign(new EventEmitter(), traits);
+    if (!this.#slots.take(greeting)) return null;
+    this.#count++;
+    return () => {
+      this.#count--;
+      greeting.emit("close");
+    };
+  }
+}
+
+export function refuseGreeting(call: Call): void {
+  call.destroy(Object.assign(new Error("busy"), { code: status.RESOURCE_EXHAUSTED, details: "too many greetings" }));
+}
