@@ -8,6 +8,9 @@ import { countText } from "../../src/adapters/terminal/amount-text.ts";
 import { replay } from "../../src/core/driver/replay.ts";
 import { sanitizeForTerminal } from "../../src/core/kernel/text.ts";
 import { createEd25519 } from "../../src/adapters/crypto/ed25519.ts";
+import { unsealWith } from "../../src/adapters/crypto/recording-key.ts";
+import type { ReplayResult } from "../../src/core/driver/replay.ts";
+import { Malformed } from "../../src/core/kernel/bytes.ts";
 
 const advice = " Next: record one with vigosrv --record FOLDER, stop the server, then vigosim replay FOLDER";
 const shownCharacters = 2_000;
@@ -17,6 +20,7 @@ export function addReplay(root: Command): void {
     .command("replay")
     .description("Step through a recording of vigosrv --record. Exit 0: the same, 1: diverged, 2: unreadable.")
     .argument("<recording>", "the folder given to --record, or one segment of it")
+    .option("--key <file>", "secrets/recording.key of the server, which opens its policies (default: where it was)")
     .addHelpText(
       "after",
       `
@@ -27,10 +31,11 @@ Example:
 A recording says what the bolt was fed. This build's bolt is fed the same; each step must do the same, and each later
 segment must begin with the state that the steps before it lead to.`,
     )
-    .action((path: string) => {
+    .action((path: string, options: { readonly key?: string }) => {
       const lines = linesOf(path);
       if (lines === null) return reportMissing(path);
-      const replayed = replay(lines, (image) => Bolt.restore(image as BoltImage), createEd25519(null));
+      const replayed = replayWith(lines, options.key ?? keyFileOf(lines));
+      if (replayed === null) return;
       switch (replayed.type) {
         case "same":
           if (replayed.segments === 0) return reportMissing(path);
@@ -71,6 +76,29 @@ segment must begin with the state that the steps before it lead to.`,
         }
       }
     });
+}
+
+/** Null, and told, when the key does not open what is sealed. */
+function replayWith(lines: readonly string[], keyFile: string): ReplayResult | null {
+  let isSealed = false;
+  const unseal = (sealed: Uint8Array): Uint8Array => {
+    const bytes = unsealWith(keyFile, sealed);
+    isSealed = bytes === undefined;
+    if (bytes === undefined) throw new Malformed("sealed");
+    return bytes;
+  };
+  const replayed = replay(lines, (image) => Bolt.restore(image as BoltImage), createEd25519(null), unseal);
+  if (!isSealed || replayed.type !== "unreadable") return replayed;
+  process.stderr.write(
+    `RECORDING_SEALED: Line ${replayed.line} holds a policy, and its key is not in this file. Value: ` +
+      `"${sanitizeForTerminal(keyFile, 300)}". Next: replay on the server, or give its secrets/recording.key to --key\n`,
+  );
+  process.exitCode = 2;
+  return null;
+}
+
+function keyFileOf([head = ""]: readonly string[]): string {
+  return /"keyFile":"([^"]*\/recording\.key)"/u.exec(head)?.[1] ?? "recording.key";
 }
 
 function reportMissing(path: string): void {

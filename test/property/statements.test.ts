@@ -185,5 +185,9 @@ test("WI-15 WI-12 requests and replies of agents come back from their bytes, and
   for (const request of requests) expect(decodeAgentRequest(encodeAgentRequest(request), signatures)).toEqual(request);
   for (const reply of replies) expect(decodeAgentReply(encodeAgentReply(reply), signatures)).toEqual(reply);
   const said = { requests, replies };
-  expect(fromRecordedText(recordedText(said), signatures, (label) => boxSecret(label, nonce))).toEqual(said);
+  const unsigned = requests.map((one) =>
+    "token" in one ? { ...one, token: { ...one.token, signature: new Uint8Array(64) } } : one,
+  );
+  const read = fromRecordedText(recordedText(said), signatures, (label) => boxSecret(label, nonce));
+  expect(read).toEqual({ requests: unsigned, replies });
 });

@@ -317,7 +317,7 @@ function ringProblem(ring: readonly string[], items: readonly Item[]): Problem {
   return item.from.problemAt(["resources", item.at], { message, value: ring[0] });
 }
 
-function textsOf(value: unknown): string[] {
+export function textsOf(value: unknown): string[] {
   if (typeof value === "string") return [value];
   if (typeof value !== "object" || value === null) return [];
   return Object.values(value).flatMap(textsOf);

@@ -6,8 +6,8 @@ import type { Crate, Variables } from "../../core/policy/policy.ts";
 import type { Relations, Resource } from "../../core/policy/resource.ts";
 import type { CrateFile, ResourceForm } from "./stacks-schema.ts";
 
-export function crateOf(name: string, { variables, resources }: CrateFile): Crate {
-  return { name, variables: variablesOf(variables), resources: resources.map(resourceOf) };
+export function crateOf(name: string, { variables, secrets, resources }: CrateFile): Crate {
+  return { name, variables: variablesOf({ ...variables, ...secrets }), resources: resources.map(resourceOf) };
 }
 
 /** Sorted by name, so that equal policies have equal digests. */
@@ -101,6 +101,7 @@ function commandOf(form: Extract<ResourceForm, { command: string }>, relations: 
     cwd: form.cwd ?? null,
     timeoutS: form.timeout,
     refreshOnly: form.refresh_only,
+    ...given({ env: form.env?.toSorted(compareText) }),
     ...relations,
   };
 }

@@ -12,6 +12,8 @@ import type { VariableValue } from "../../core/policy/variable-value.ts";
 import { keyFingerprint, keyForm } from "../os/authorized-key.ts";
 import { textMatching, pattern } from "./value-types.ts";
 import { isSourcePath } from "../../core/policy/file-source.ts";
+import { escapeBraces } from "../../core/policy/fill.ts";
+import { hiddenText } from "../../core/policy/secrets.ts";
 
 const bytesOf = (text: string): number => new TextEncoder().encode(text).length;
 const bounded = (most: number): z.ZodString =>
@@ -51,6 +53,25 @@ const variables = z
     (value) => Object.keys(value).length <= policyLimits.variables,
     `At most ${policyLimits.variables} variables.`,
   );
+const secret = z
+  .string()
+  .refine((value) => !value.startsWith(hiddenText), "This only stands for a secret, as in .live/; write its value.")
+  .transform(escapeBraces)
+  .pipe(text);
+const secrets = z
+  .record(variableName, secret)
+  .default({})
+  .describe("Variables whose values no run, diff, log or page shows; texts only.");
+const areFew = (owner: Readonly<Record<"variables" | "secrets", object>>): boolean =>
+  Object.keys(owner.secrets).length === 0 ||
+  Object.keys({ ...owner.variables, ...owner.secrets }).length <= policyLimits.variables;
+const tooMany = { error: `At most ${policyLimits.variables} variables and secrets together.`, path: ["secrets"] };
+const env = z
+  .record(textMatching(/^[A-Za-z_]\w*$/u, "A name has letters, digits and _, and begins with no digit."), z.string())
+  .transform((values) => Object.entries(values).map(([name, value]) => `${name}=${value}`))
+  .pipe(z.array(text).max(policyLimits.variables))
+  .optional()
+  .describe("Variables of the environment, for the command and its guards: the place for secrets.");
 
 const ids = z.array(word).max(resourceLimits.relations).default([]);
 const relations = {
@@ -161,6 +182,7 @@ const command = z
     only_if: word.optional().describe("Run only when this command succeeds."),
     creates: path.optional().describe("Not run when this path is there."),
     cwd: path.optional().describe("The directory it runs in."),
+    env,
     timeout: z.number().int().min(1).max(resourceLimits.timeoutS).default(300).describe("Seconds until it is ended."),
     refresh_only: z.boolean().default(false).describe("Run only when another resource notifies it."),
     ...relations,
@@ -287,33 +309,39 @@ const resource = z.union(resourceForms);
 export type ResourceForm = z.output<typeof resource>;
 
 /** A file of configcrates/. */
-export const crateFile = z.strictObject({
-  variables: variables
-    .default({})
-    .describe("Values for {{ name }} in its texts; a line of envoys.vgo may give others."),
-  resources: z
-    .array(resource)
-    .max(
-      resourceLimits.resources,
-      `A machine gets at most ${resourceLimits.resources} resources; bring many files as one package or archive.`,
-    )
-    .default([])
-    .describe("In the order they are applied."),
-});
+export const crateFile = z
+  .strictObject({
+    variables: variables
+      .default({})
+      .describe("Values for {{ name }} in its texts; a line of envoys.vgo may give others."),
+    secrets,
+    resources: z
+      .array(resource)
+      .max(
+        resourceLimits.resources,
+        `A machine gets at most ${resourceLimits.resources} resources; bring many files as one package or archive.`,
+      )
+      .default([])
+      .describe("In the order they are applied."),
+  })
+  .refine(areFew, tooMany);
 export type CrateFile = z.output<typeof crateFile>;
 
 /** envoys.vgo: the first line that matches a hostname says what its machine gets. */
 export const envoysFile = z
   .array(
-    z.strictObject({
-      match: pattern().describe("Which hostnames."),
-      crates: z
-        .array(textMatching(crateName, "A crate is called by a-z, 0-9, - and _."))
-        .max(policyLimits.crates)
-        .default([])
-        .describe("Crates, in the order they are applied."),
-      variables: variables.default({}).describe("Values that come before those of the crates."),
-    }),
+    z
+      .strictObject({
+        match: pattern().describe("Which hostnames."),
+        crates: z
+          .array(textMatching(crateName, "A crate is called by a-z, 0-9, - and _."))
+          .max(policyLimits.crates)
+          .default([])
+          .describe("Crates, in the order they are applied."),
+        variables: variables.default({}).describe("Values that come before those of the crates."),
+        secrets,
+      })
+      .refine(areFew, tooMany),
   )
   .max(policyLimits.lines);
 export type EnvoysFile = z.output<typeof envoysFile>;

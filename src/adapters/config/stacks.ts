@@ -33,6 +33,8 @@ import { crateFile, envoysFile } from "./stacks-schema.ts";
 import type { EnvoysFile } from "./stacks-schema.ts";
 import { StacksFiles } from "./stacks-files.ts";
 import { resolveTemplates } from "./stacks-templates.ts";
+import { StacksSecrets } from "./stacks-secrets.ts";
+import { secretsLevel } from "../../core/policy/secrets.ts";
 
 /** A policy as it is published. */
 export interface StacksRead {
@@ -50,9 +52,18 @@ const linesLimits: YamlLimits = {
   advice: `Split it into files ${linesFolder}/NAME.vgo, which count in the order of their names, before ${linesPath}.`,
 };
 /** Values of variables are always texts. */
-const isText: IsText = (path) => path.slice(0, -1).includes("variables");
+const isText: IsText = (path) =>
+  path.slice(0, -1).some((key) => key === "variables" || key === "secrets" || key === "env");
 /** Keys that may stand without a value, as they do when all below them is commented out. */
-const sections: ReadonlySet<unknown> = new Set(["variables", "resources", "crates", "depends_on", "notify"]);
+const sections: ReadonlySet<unknown> = new Set([
+  "variables",
+  "secrets",
+  "env",
+  "resources",
+  "crates",
+  "depends_on",
+  "notify",
+]);
 const mayBeEmpty = (path: Path): boolean => sections.has(path.at(-1)) && !isText(path);
 
 /** The way on for a policy that is too large as a whole. */
@@ -73,6 +84,7 @@ interface ReadFiles {
   readonly crates: Map<string, LoadedCrate>;
   /** Names of the crates with problems. */
   readonly unread: Set<string>;
+  readonly secrets: StacksSecrets;
   hasAllLines: boolean;
 }
 
@@ -89,7 +101,10 @@ export function readStacks(
     hasMerged: false,
   };
   const addProblem = (path: string, message: string): void => found.add([fileProblem(`${shownAs}/${path}`, message)]);
-  const refusal = (): StacksReadResult => ({ ok: false, problems: told([...problems.values()]) });
+  const refusal = (): StacksReadResult => ({
+    ok: false,
+    problems: read.secrets.hideIn(told([...problems.values()]), sources),
+  });
   // This order has envoys.d/ before envoys.vgo.
   const sources = [...files].sort((a, b) => compareText(a.path, b.path));
   const read = readFiles(sources, shownAs, stacksFiles, found);
@@ -104,7 +119,11 @@ export function readStacks(
   if (problems.size > 0) return refusal();
   const lines = read.lines.map(({ line }) => line);
   const crates = [...read.crates.values()].map(({ crate }) => crate);
-  const whole = atLowestLevel({ lines, crates, sources }, isSplit || found.hasMerged);
+  const policy = { lines, crates, sources };
+  const whole = atLowestLevel(
+    read.secrets.isEmpty ? policy : asComposed(policy, secretsLevel),
+    isSplit || found.hasMerged,
+  );
   if (whole.bytes.length <= policyLimits.bytes) return whole;
   const size = `${whole.bytes.length} bytes; at most ${policyLimits.bytes} are published`;
   addProblem(linesPath, `All files together make a policy of ${size}. ${smallerPolicy}`);
@@ -131,13 +150,20 @@ function readFiles(
   stacksFiles: StacksFiles,
   found: Findings,
 ): ReadFiles {
-  const files: ReadFiles = { lines: [], crates: new Map(), unread: new Set(), hasAllLines: true };
+  const files: ReadFiles = {
+    lines: [],
+    crates: new Map(),
+    unread: new Set(),
+    secrets: new StacksSecrets(),
+    hasAllLines: true,
+  };
   for (const { path, text } of sources) {
     const options = { file: `${shownAs}/${path}`, isText, mayBeEmpty };
     const name = nameIn(cratesFolder, path);
     if (name !== undefined) {
       const read = readYaml(text, { ...options, schema: crateFile, limits: crateLimits });
       const problems = read.ok ? [] : [...read.problems];
+      if (read.ok) files.secrets.add(read.value, read.problemAt);
       if (read.ok)
         files.crates.set(
           name,
@@ -147,7 +173,7 @@ function readFiles(
       found.add(problems);
     } else if (path === linesPath || nameIn(linesFolder, path) !== undefined) {
       const read = readYaml(text, { ...options, schema: envoysFile, limits: linesLimits });
-      if (read.ok) for (const line of linesOf(read)) files.lines.push(line);
+      if (read.ok) for (const line of linesOf(read, files.secrets)) files.lines.push(line);
       else found.add(read.problems);
       files.hasAllLines &&= read.ok;
     } else {
@@ -168,9 +194,10 @@ function nameIn(folder: string, path: string): string | undefined {
   return inside === folder && crateName.test(name) ? name : undefined;
 }
 
-function linesOf({ value, problemAt }: YamlFile<EnvoysFile>): readonly PlacedLine[] {
-  return value.map(({ match, crates, variables }, at) => {
-    return { line: { match, crates, variables: variablesOf(variables) }, problemAt, at };
+function linesOf({ value, problemAt }: YamlFile<EnvoysFile>, all: StacksSecrets): readonly PlacedLine[] {
+  return value.map(({ match, crates, variables, secrets }, at) => {
+    all.add({ variables, secrets }, (path, complaint) => problemAt([at, ...path], complaint));
+    return { line: { match, crates, variables: variablesOf({ ...variables, ...secrets }) }, problemAt, at };
   });
 }
 
@@ -183,6 +210,7 @@ function checkTogether(files: ReadFiles, sources: readonly SourceFile[], found: 
   const { crates } = files;
   const lines = files.lines.map(({ line }) => line);
   found.add(resolveTemplates(files, lines, sources));
+  found.add(files.secrets.resolve(crates));
   const readsOf = (names: readonly string[]): readonly LoadedCrate[] =>
     [...new Set(names)].flatMap((name) => crates.get(name) ?? []);
   const alike = new Map<string, PolicyLine[]>();

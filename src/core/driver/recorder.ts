@@ -10,6 +10,7 @@ import type { Micros } from "../kernel/time.ts";
 import { encodeUtf8 } from "../kernel/utf8.ts";
 import type { Effect, Input, Machine } from "../bolt/machine.ts";
 import { recordedText } from "../wire/recorded.ts";
+import type { Cipher } from "../wire/recorded.ts";
 import type { Observer } from "./driver.ts";
 
 /**
@@ -34,11 +35,18 @@ export interface RecordingSink {
   append(line: string): void;
 }
 
+/** Seals the bytes that may hold secrets, with the key in this file. */
+export interface RecordingSeal {
+  readonly keyFile: string;
+  readonly seal: Cipher;
+}
+
 /** The head of a segment. */
 export interface SegmentHead {
   readonly segment: number;
   readonly at: Micros;
   readonly image: unknown;
+  readonly keyFile?: string | undefined;
 }
 
 /** One step. */
@@ -53,10 +61,12 @@ export interface RecordedStep {
 export class Recorder implements Observer {
   readonly #sink: RecordingSink;
   readonly #segmentBytes: number;
+  readonly #key: RecordingSeal | undefined;
   #written = Infinity;
 
   /** A new segment begins after so many characters. */
-  constructor(sink: RecordingSink, segmentBytes: number) {
+  constructor(sink: RecordingSink, segmentBytes: number, key?: RecordingSeal) {
+    this.#key = key;
     this.#sink = sink;
     this.#segmentBytes = segmentBytes;
   }
@@ -64,15 +74,20 @@ export class Recorder implements Observer {
   /** To be called before a step, while the machine is as the step will find it. */
   beforeStep(machine: Machine<unknown>, now: Micros): void {
     if (this.#written < this.#segmentBytes) return;
-    const head: SegmentHead = { segment: recordingVersion, at: now, image: machine.image() };
-    const line = recordedText(head);
+    const head: SegmentHead = {
+      segment: recordingVersion,
+      at: now,
+      keyFile: this.#key?.keyFile,
+      image: machine.image(),
+    };
+    const line = recordedText(head, this.#key?.seal);
     this.#sink.begin(line);
     this.#written = 0;
   }
 
   afterStep(input: Input, now: Micros, effects: readonly Effect[]): void {
     const step: RecordedStep = { at: now, input, does: effects.map((effect) => effect.type), effects: hashOf(effects) };
-    const line = recordedText(step);
+    const line = recordedText(step, this.#key?.seal);
     this.#written += line.length;
     this.#sink.append(line);
   }

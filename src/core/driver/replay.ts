@@ -6,6 +6,9 @@ import { fromRecordedText, recordedText } from "../wire/recorded.ts";
 import { boxSecret } from "./keys.ts";
 import type { RecordedStep, SegmentHead } from "./recorder.ts";
 import { hashOf, recordingVersion, replayedBy } from "./recorder.ts";
+import type { Cipher } from "../wire/recorded.ts";
+import { sha256Hex } from "../kernel/digest.ts";
+import { fromHex } from "../kernel/hex.ts";
 
 export type ReplayResult =
   | { readonly type: "same"; readonly steps: number; readonly segments: number }
@@ -39,6 +42,7 @@ export function replay(
   lines: readonly string[],
   restore: (image: unknown) => Machine<unknown>,
   verifier: Verifier,
+  unseal?: Cipher,
 ): ReplayResult {
   let machine: Machine<unknown> | null = null;
   let before: SegmentEnd | null = null;
@@ -47,7 +51,7 @@ export function replay(
   for (const [at, text] of lines.entries()) {
     const line = at + 1;
     if (text === "") continue;
-    const read = parse(text, verifier);
+    const read = parse(text, verifier, unseal);
     if (read instanceof Malformed) return { type: "unreadable", line, why: read.message };
     if ("segment" in read) {
       if (read.segment !== recordingVersion) {
@@ -75,7 +79,7 @@ export function replay(
 /** Null when the effects are as recorded. A machine that fails at a step has diverged. */
 function divergedAt(machine: Machine<unknown>, step: RecordedStep, line: number): ReplayResult | null {
   const head = (): { type: "diverged"; line: number; input: string; recorded: readonly string[] } => {
-    return { type: "diverged", line, input: recordedText(step.input), recorded: step.does };
+    return { type: "diverged", line, input: shown(step.input), recorded: step.does };
   };
   let effects: readonly Effect[];
   try {
@@ -85,7 +89,7 @@ function divergedAt(machine: Machine<unknown>, step: RecordedStep, line: number)
     return { ...head(), replayed: [`failed: ${why}`], effects: "none" };
   }
   if (hashOf(effects) === step.effects) return null;
-  return { ...head(), replayed: effects.map((effect) => effect.type), effects: recordedText(effects) };
+  return { ...head(), replayed: effects.map((effect) => effect.type), effects: shown(effects) };
 }
 
 /** Null when no machine can be made of the image. */
@@ -105,20 +109,21 @@ interface SegmentEnd {
 }
 
 function partedAt({ machine, line, image }: SegmentEnd): ReplayResult | null {
-  const [recorded, replayed] = [recordedText(image), recordedText(machine.image())];
+  const [recorded, replayed] = [shown(image), shown(machine.image())];
   if (recorded === replayed) return null;
   const parted = firstDifference(JSON.parse(recorded), JSON.parse(replayed));
   const { path, left, right } = parted ?? { path: "", left: recorded, right: replayed };
   return { type: "parted", line, path, recorded: shown(left), replayed: shown(right) };
 }
 
+/** With digests for the bytes that a recording seals. */
 function shown(value: unknown): string {
-  return value === undefined ? "nothing" : recordedText(value);
+  return value === undefined ? "nothing" : recordedText(value, (bytes) => fromHex(sha256Hex(bytes)));
 }
 
-function parse(text: string, verifier: Verifier): SegmentHead | RecordedStep | Malformed {
+function parse(text: string, verifier: Verifier, unseal?: Cipher): SegmentHead | RecordedStep | Malformed {
   try {
-    const value = fromRecordedText(text, verifier, (label) => boxSecret(label, new Uint8Array(32)));
+    const value = fromRecordedText(text, verifier, (label) => boxSecret(label, new Uint8Array(32)), unseal);
     return isLine(value) ? value : new Malformed("a line of another kind");
   } catch (error) {
     if (error instanceof Malformed) return error;

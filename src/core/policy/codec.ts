@@ -39,9 +39,9 @@ export function policyLevel({ crates, minLevel = 1 }: Pick<Policy, "crates" | "m
   return crates.reduce((highest, one) => Math.max(highest, levelOf(one.resources)), minLevel);
 }
 
-/** The policy, marked so that no bolt below `composedLevel` serves it. */
-export function asComposed(value: Policy): Policy {
-  return policyLevel(value) < composedLevel ? { ...value, minLevel: composedLevel } : value;
+/** The policy, marked so that no bolt below this level serves it. */
+export function asComposed(value: Policy, minLevel: number = composedLevel): Policy {
+  return policyLevel(value) < minLevel ? { ...value, minLevel } : value;
 }
 
 export function encodePolicy(value: Policy): Uint8Array {
@@ -57,7 +57,7 @@ export function decodePolicy(bytes: Uint8Array): Policy | Malformed {
   return decoding(() => {
     const { body, level } = fromEnvelope(read);
     const plain = readOrThrow(decode(policy, body, policyLimits.bytes));
-    const inside = level === composedLevel ? asComposed(plain) : plain;
+    const inside = level >= composedLevel ? asComposed(plain, level) : plain;
     const isWhole = level > 1 && level === policyLevel(inside) && !isEnvelope(inside);
     if (isWhole && isBareEnvelope(read, level)) return inside;
     throw new Malformed("an envelope that does not fit its policy");

@@ -7,10 +7,12 @@ import { escapeUnsafe } from "../kernel/text.ts";
 import type { Hostname } from "../pattern/hostname.ts";
 import { fillResource, LivePolicy } from "./live.ts";
 import { isAbsent } from "./merge.ts";
-import type { Crate, Policy, PolicyLine } from "./policy.ts";
+import type { Crate, Policy, PolicyLine, Variables } from "./policy.ts";
 import type { Resource } from "./resource.ts";
 import { resourceId } from "./resource.ts";
 import { neededBy, subjectKey } from "./subject.ts";
+import { namesIn } from "./fill.ts";
+import { secretsOf } from "./secrets.ts";
 
 export interface LeavingResource {
   readonly resource: string;
@@ -149,9 +151,15 @@ function partsOf(
   );
   return {
     fixed: crates.flatMap(({ resources }) => resources.filter((one) => !varies(one))),
-    filledFor: (own) =>
-      varying.map(({ variables, one }) => fillResource(one, new Map([...variables, ...(own?.variables ?? [])]))),
+    filledFor: (own) => varying.map(({ variables, one }) => fillOpenly(one, [...variables, ...(own?.variables ?? [])])),
   };
+}
+
+/** Secrets keep their names. */
+function fillOpenly(one: Resource, variables: Variables): Resource {
+  const values = new Map(variables);
+  for (const name of secretsOf(one).flatMap(namesIn)) values.delete(name);
+  return fillResource(one, values);
 }
 
 /** All that these resources say something about, or need. */
@@ -190,7 +198,8 @@ function removalOf(one: Resource): string {
   if (one.kind !== "line")
     return `- {${one.kind}: ${scalar("path" in one ? subjectKey(one) : one.name)}, ensure: absent}`;
   const { after, before, section } = one;
-  const place = Object.entries({ after, before, section }).map(([key, text]) =>
+  const replaces = one.secrets === undefined ? undefined : (one.replaces ?? undefined);
+  const place = Object.entries({ replaces, after, before, section }).map(([key, text]) =>
     text === undefined ? "" : `, ${key}: ${scalar(text)}`,
   );
   return `- {line: ${scalar(one.line)}, in: ${scalar(subjectKey(one))}${place.join("")}, ensure: absent}`;

@@ -11,9 +11,16 @@ export type MergeResult =
   | { readonly ok: false; readonly field: string };
 
 /** Lists that each declaration adds to. */
-const additive: ReadonlySet<string> = new Set(["dependsOn", "notify", "mayRemove", "groups", "authorizedKeys"]);
+const additive: ReadonlySet<string> = new Set([
+  "dependsOn",
+  "notify",
+  "mayRemove",
+  "groups",
+  "authorizedKeys",
+  "secrets",
+]);
 /** Fields that say something by being left out: a command without a guard always runs. */
-const neverOpen: ReadonlySet<string> = new Set(["unless", "onlyIf", "creates", "cwd", "source", "template"]);
+const neverOpen: ReadonlySet<string> = new Set(["unless", "onlyIf", "creates", "cwd", "source", "template", "env"]);
 /** Fields that name a user or a group. */
 const accountFields: readonly string[] = ["owner", "group", "user"];
 

@@ -41,6 +41,7 @@ const ofVariables = listOf(text, 2 * policyLimits.variables + envoyVariables.len
 
 const related = { dependsOn: listOf(text, relations), notify: listOf(text, relations) };
 const owned = { mode: nullable(text), owner: nullable(text), group: nullable(text) };
+const secrets = { number: 7, level: 4, codec: ofVariables };
 const account = {
   name: { number: 1, level: 3, codec: text, isRequired: true },
   ensure: { number: 2, level: 3, codec: ensure, isRequired: true },
@@ -72,6 +73,7 @@ const forms: { readonly [K in Resource["kind"]]: K extends "user" | "group" ? La
       template: { number: 4, level: 3, codec: ofVariables },
       values: { number: 5, level: 3, codec: ofVariables },
       inPlace: { number: 6, level: 3, codec: said },
+      secrets,
     },
   },
   directory: { fields: { path: text, ensure, ...owned, ...related }, later: {} },
@@ -85,6 +87,7 @@ const forms: { readonly [K in Resource["kind"]]: K extends "user" | "group" ? La
       check: { number: 4, level: 2, codec: text },
       section: { number: 5, level: 3, codec: text },
       inPlace: { number: 6, level: 3, codec: said },
+      secrets,
     },
   },
   command: {
@@ -92,7 +95,7 @@ const forms: { readonly [K in Resource["kind"]]: K extends "user" | "group" ? La
       ...{ name: text, run: text, unless: nullable(text), onlyIf: nullable(text), creates: nullable(text) },
       ...{ cwd: nullable(text), timeoutS: seconds, refreshOnly: flag, ...related },
     },
-    later: {},
+    later: { env: { number: 1, level: 4, codec: listOf(text, policyLimits.variables) }, secrets },
   },
   package: {
     fields: { name: text, ensure, version: nullable(text), ...related },

@@ -24,6 +24,11 @@ export interface Ownership {
   readonly group: string | null;
 }
 
+export interface UsesSecrets {
+  /** The secret variables in its texts: `{{ name }}` until they are filled in. */
+  readonly secrets?: readonly string[];
+}
+
 /** A file of stacks/files. */
 export interface FileSource {
   /** As it is written: `files/nginx.conf`. */
@@ -33,7 +38,7 @@ export interface FileSource {
   readonly size: number;
 }
 
-export interface FileResource extends Relations, Ownership {
+export interface FileResource extends Relations, Ownership, UsesSecrets {
   readonly kind: "file";
   readonly path: string;
   readonly ensure: Ensure;
@@ -61,7 +66,7 @@ export interface SymlinkResource extends Relations {
   readonly target: string;
 }
 /** One line of a text file; the rest of the file is the machine's. */
-export interface LineResource extends Relations {
+export interface LineResource extends Relations, UsesSecrets {
   readonly kind: "line";
   readonly path: string;
   readonly ensure: Ensure;
@@ -82,7 +87,7 @@ export interface LineResource extends Relations {
   readonly inPlace?: true;
 }
 /** Run by `/bin/sh -c`, once for each time it is needed. */
-export interface CommandResource extends Relations {
+export interface CommandResource extends Relations, UsesSecrets {
   readonly kind: "command";
   readonly name: string;
   readonly run: string;
@@ -96,6 +101,8 @@ export interface CommandResource extends Relations {
   readonly timeoutS: number;
   /** Run only when another resource notifies it. */
   readonly refreshOnly: boolean;
+  /** `NAME=value`, for the command and its guards. */
+  readonly env?: readonly string[];
 }
 export interface PackageResource extends Relations {
   readonly kind: "package";

@@ -1,7 +1,8 @@
 /**
  * Plain values as text and back, for recordings: byte arrays, maps, sets and signed messages keep what they are, secret
  * boxes keep their label alone (T60, WI-12). A signed message is written as its bytes and read back from them, so a
- * recording cannot hold one whose parsed half differs.
+ * recording cannot hold one whose parsed half differs. An enrollment token loses its signature, which is its secret;
+ * other bytes are sealed unless they are known to be public, since policies travel as bytes (SC-7).
  */
 import { required } from "../kernel/assert.ts";
 import { Malformed, readOrThrow } from "../kernel/bytes.ts";
@@ -36,7 +37,7 @@ const plainKinds = [
 type PlainKind = (typeof plainKinds)[number][0];
 
 type Tagged =
-  | { readonly $: "bytes"; readonly hex: string }
+  | { readonly $: "bytes" | "sealed"; readonly hex: string }
   | { readonly $: "map"; readonly of: readonly (readonly [unknown, unknown])[] }
   | { readonly $: "set"; readonly of: readonly unknown[] }
   | { readonly $: "secret"; readonly label: string }
@@ -45,13 +46,31 @@ type Tagged =
   | { readonly $: "beacon"; readonly genesis: RowId; readonly payload: string; readonly signature: string }
   | { readonly $: "join"; readonly claim: JoinClaim; readonly tokenProof: string; readonly signature: string };
 
+/** The fields whose bytes anybody may see. */
+const publicFields: ReadonlySet<string> = new Set([
+  "caCertificate",
+  "license",
+  "signature",
+  "consent",
+  "keyProof",
+  "tokenProof",
+]);
+
+/** Encrypts bytes, or decrypts them. */
+export type Cipher = (bytes: Uint8Array) => Uint8Array;
+
 /** The value as one line of JSON. */
-export function recordedText(value: unknown): string {
-  return JSON.stringify(tag(value));
+export function recordedText(value: unknown, seal?: Cipher): string {
+  return JSON.stringify(tag(value, seal));
 }
 
 /** The value again; `box` makes a stand-in for a secret that was not recorded. Throws `Malformed`. */
-export function fromRecordedText(text: string, verifier: Verifier, box: (label: string) => Secret): unknown {
+export function fromRecordedText(
+  text: string,
+  verifier: Verifier,
+  box: (label: string) => Secret,
+  unseal?: Cipher,
+): unknown {
   let parsed: unknown;
   try {
     parsed = JSON.parse(text);
@@ -59,22 +78,31 @@ export function fromRecordedText(text: string, verifier: Verifier, box: (label: 
     throw new Malformed("a line of the recording is no JSON");
   }
   try {
-    return untag(parsed, verifier, box);
+    return untag(parsed, verifier, box, unseal);
   } catch (error) {
     // A damaged line: odd hex, a list that is none, an unknown tag, nesting past the stack.
     throw error instanceof Malformed ? error : new Malformed("a line of the recording holds a value that is none");
   }
 }
 
-function tag(value: unknown): unknown {
+function tag(value: unknown, seal: Cipher | undefined): unknown {
   if (typeof value !== "object" || value === null) return value;
-  if (value instanceof Uint8Array) return { $: "bytes", hex: toHex(value) } satisfies Tagged;
-  if (Array.isArray(value)) return value.map(tag);
-  if (value instanceof Map) return { $: "map", of: [...value].map(([key, item]) => [tag(key), tag(item)]) };
-  if (value instanceof Set) return { $: "set", of: [...value].map(tag) };
+  if (value instanceof Uint8Array) {
+    const isOpen = seal === undefined || value.length === 0;
+    return (isOpen ? { $: "bytes", hex: toHex(value) } : { $: "sealed", hex: toHex(seal(value)) }) satisfies Tagged;
+  }
+  const again = (inner: unknown): unknown => tag(inner, seal);
+  if (Array.isArray(value)) return value.map(again);
+  if (value instanceof Map) return { $: "map", of: [...value].map(([key, item]) => [again(key), again(item)]) };
+  if (value instanceof Set) return { $: "set", of: [...value].map(again) };
   if (isSigned(value)) return tagSigned(value);
   if (isSecret(value)) return { $: "secret", label: value.label } satisfies Tagged;
-  return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, tag(item)]));
+  return Object.fromEntries(
+    Object.entries(value).map(([key, item]) => [
+      key,
+      tag(item, item instanceof Uint8Array && publicFields.has(key) ? undefined : seal),
+    ]),
+  );
 }
 
 function isSigned(value: object): value is Verified<object> {
@@ -94,18 +122,21 @@ function tagSigned({ message, bytes, signature }: Verified<object>): Tagged {
   }
   if ("author" in message) return { $: "beacon", genesis: (message as Beacon).genesis, ...signed };
   const kind = plainKinds.find(([, field]) => field in message);
+  if (kind?.[0] === "enrollment-token") signed.signature = "00".repeat(signature.length);
   return { $: required(kind, "a signed message of a kind that no recording holds")[0], ...signed };
 }
 
-function untag(value: unknown, verifier: Verifier, box: (label: string) => Secret): unknown {
+function untag(value: unknown, verifier: Verifier, box: (label: string) => Secret, unseal?: Cipher): unknown {
   if (typeof value !== "object" || value === null) return value;
-  const again = (inner: unknown): unknown => untag(inner, verifier, box);
+  const again = (inner: unknown): unknown => untag(inner, verifier, box, unseal);
   if (Array.isArray(value)) return value.map(again);
   if (!("$" in value)) return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, again(item)]));
   const tagged = value as Tagged;
   switch (tagged.$) {
     case "bytes":
       return fromHex(tagged.hex);
+    case "sealed":
+      return required(unseal, "sealed bytes need a key")(fromHex(tagged.hex));
     case "map":
       return new Map(tagged.of.map(([key, item]) => [again(key), again(item)]));
     case "set":
@@ -117,7 +148,10 @@ function untag(value: unknown, verifier: Verifier, box: (label: string) => Secre
   }
 }
 
-function untagSigned(tagged: Exclude<Tagged, { $: "bytes" | "map" | "set" | "secret" }>, verifier: Verifier): unknown {
+function untagSigned(
+  tagged: Exclude<Tagged, { $: "bytes" | "sealed" | "map" | "set" | "secret" }>,
+  verifier: Verifier,
+): unknown {
   if (tagged.$ === "join") {
     return trustJoin(tagged.claim, fromHex(tagged.signature), fromHex(tagged.tokenProof));
   }

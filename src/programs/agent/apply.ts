@@ -40,6 +40,7 @@ import { refusalOf, refusalLine } from "./resources/resource-refusal.ts";
 import { SourceCache } from "./resources/source-cache.ts";
 import type { Download } from "./resources/source-cache.ts";
 import { sourcesIn } from "../../core/policy/file-source.ts";
+import { RunSecrets } from "./run-secrets.ts";
 
 export interface ApplyOptions extends Pick<JobOptions, "uptime"> {
   /** The folder that stands for `/`; null: the whole machine. */
@@ -137,7 +138,9 @@ class ApplyRun {
     const cache = options.stateFolder === null ? null : new SourceCache(options.stateFolder);
     if (!options.dryRun) cache?.keepOnly(sourcesIn(catalog));
     const sources = { cache, download: options.dryRun ? null : (options.download ?? null) };
-    this.#ctx = { tree, run, accounts: new Accounts(run), apt: new Apt(run), catalog, sources };
+    const secrets = new RunSecrets(catalog, options.stateFolder);
+    if (!options.dryRun) secrets.save();
+    this.#ctx = { tree, run, accounts: new Accounts(run), apt: new Apt(run), catalog, sources, secrets };
     this.#forecast = options.dryRun ? new Forecast(this.#ctx, refreshes, options.isRemote === true) : null;
     this.#undoing = options.undoing === undefined ? null : new Undoing(options.undoing, this.#ctx);
   }
@@ -145,6 +148,7 @@ class ApplyRun {
   finish(report: ApplyReport): void {
     // Programs that were cut off say nothing about what holds.
     if (this.#options.dryRun || this.#options.cancel?.aborted === true) return;
+    this.#ctx.secrets.save();
     this.#refreshes.add(this.#undoing?.finish(report) ?? []);
   }
 
@@ -154,7 +158,9 @@ class ApplyRun {
       (await this.#held(id)) ??
       (await (this.#forecast?.foresee(id, this.#muted(id, resource)) ?? this.#try(id, resource)));
     this.#results.set(id, verdict.isHeld === true ? "ok" : verdict.result);
-    return verdict;
+    const { secrets } = this.#ctx;
+    if (verdict.result === "ok" || verdict.result === "changed") secrets.onApplied(resource);
+    return verdict.detail === "" ? verdict : { ...verdict, detail: secrets.hide(verdict.detail) };
   }
 
   #skipped({ dependsOn }: Resource): Verdict | null {

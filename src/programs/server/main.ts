@@ -51,7 +51,7 @@ const program = new Command("vigosrv")
   .description("Keeps a fleet of machines in a desired state; in spanner mode as one of several equal bolts.")
   .version(softwareVersion, "--version", "print the version")
   .option("--config <file>", "server.yaml; else VIGO_CONFIG_FILE, else ./server.yaml")
-  .option("--record <folder>", "record every input of the bolt there, without secrets, for vigosim replay")
+  .option("--record <folder>", "record every input of the bolt there, policies encrypted, for vigosim replay")
   .configureOutput({ outputError: (text, write) => write(usageText(text, "vigosrv")) })
   .exitOverride()
   .addHelpText(

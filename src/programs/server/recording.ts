@@ -7,10 +7,18 @@ import { join } from "node:path";
 import type { RecordingSink } from "../../core/driver/recorder.ts";
 import { makeFolder, secretFileMode, secretFolderMode } from "../../adapters/os/files.ts";
 import { namesIn, requireSecretMode } from "../../adapters/os/secrets.ts";
+import { openRecordingSeal } from "../../adapters/crypto/recording-key.ts";
+import { Recorder } from "../../core/driver/recorder.ts";
 
 /** Segments kept: about 32 MiB. */
 const segmentsMax = 8;
+const segmentBytes = 4_194_304;
 const form = /^\d{8}\.rec$/u;
+
+/** Throws `Refused` when the folder or the key cannot be made. */
+export function openRecorder(folder: string, dataDir: string, onFailed: (why: string) => void): Recorder {
+  return new Recorder(openRecording(folder, onFailed), segmentBytes, openRecordingSeal(dataDir));
+}
 
 /**
  * Appends to the folder; each start begins a new segment. Throws `Refused` when the folder cannot be made, or others

@@ -14,8 +14,7 @@ import { signerOf } from "../../core/driver/keys.ts";
 import type { NetPort, Ports as HostPorts } from "../../core/driver/ports.ts";
 import { readinessOf } from "./readiness.ts";
 import type { Readiness } from "./readiness.ts";
-import { Recorder } from "../../core/driver/recorder.ts";
-import type { RecordingSink } from "../../core/driver/recorder.ts";
+import type { Recorder } from "../../core/driver/recorder.ts";
 import type { SignatureScheme } from "../../core/driver/keys.ts";
 import type { SignatureCounts } from "../../adapters/crypto/ed25519.ts";
 import type { BoundedVerifier } from "../../adapters/crypto/bounded-verifier.ts";
@@ -51,7 +50,7 @@ import type { Net } from "./net.ts";
 import { openAgentNet, openNet } from "./net.ts";
 import { fingerprintOf } from "./server-context.ts";
 import type { ServerContext } from "./server-context.ts";
-import { openRecording } from "./recording.ts";
+import { openRecorder } from "./recording.ts";
 import { webPlaceOf } from "./web-place.ts";
 import { readOwnStacks } from "./stacks.ts";
 
@@ -93,7 +92,7 @@ export class RunningServer {
   readonly #logRate = new LogRateLimit();
   readonly #live: LiveFolder;
 
-  private constructor(options: ServerOptions, net: Net, boot: Boot, recording: RecordingSink | null) {
+  private constructor(options: ServerOptions, net: Net, boot: Boot, recorder: Recorder | null) {
     const { ctx, signatures } = options;
     this.#options = options;
     this.#net = net;
@@ -108,7 +107,7 @@ export class RunningServer {
       signatures,
       self: signerOf(signatures, ctx.identity.key),
       codec: this.#codec,
-      observer: recording === null ? null : new Recorder(recording, recordingSegmentBytes),
+      observer: recorder,
     });
     net.attach(this.#driver);
   }
@@ -118,7 +117,7 @@ export class RunningServer {
     const { ctx, signatures, log, recordingFolder } = options;
     const { config, identity } = ctx;
     const onFailed = (why: string): void => log.error("the recording ended, its disk failed", { why });
-    const recording = recordingFolder === null ? null : openRecording(recordingFolder, onFailed);
+    const recording = recordingFolder === null ? null : openRecorder(recordingFolder, config.dataDir, onFailed);
     const net = await openPorts(options);
     const boot: Boot = {
       seed: randomBytes(4).readUInt32LE(0),
@@ -353,8 +352,6 @@ export class RunningServer {
     else log.info(noteTexts[what], fields);
   }
 }
-
-const recordingSegmentBytes = 4_194_304;
 
 async function openPorts({ ctx, signatures, verifier, log, connections }: ServerOptions): Promise<Net> {
   const open = ctx.config.mode === "standalone" ? openAgentNet : openNet;

@@ -27,6 +27,7 @@ export interface Foreseen {
 
 const asWanted: Foreseen = { result: "ok", detail: "" };
 const withheld = "its lines are shown on the machine only, as not everybody there may read them";
+const secret = "its lines are not shown, as a secret may be among them";
 
 export class Forecast {
   readonly #ctx: ResourceContext;
@@ -78,7 +79,8 @@ export class Forecast {
       doubt ??= await this.#packages.plan(resource, packages, this.#ctx.run);
     }
     const isWithheld = this.#isRemote && leaves.some(({ path }) => this.#tree.isPrivate(path));
-    const detail = preview === "" ? summary : `${summary}\n${isWithheld ? withheld : preview}`;
+    const lines = this.#ctx.secrets.areInFileOf(resource) ? secret : isWithheld ? withheld : preview;
+    const detail = preview === "" ? summary : `${summary}\n${lines}`;
     check.pretend?.();
     for (const change of leaves) this.#tree.plan(change, doubt);
     this.#doubts.add(resource, check);

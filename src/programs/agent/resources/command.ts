@@ -13,7 +13,8 @@ import { resultText, requireEnded } from "./program-result.ts";
 import { ok } from "./context.ts";
 import type { CheckResult, ResourceContext } from "./context.ts";
 
-const shell = "/bin/sh";
+/** Every user can read the arguments of a process, and only its own user the environment (SC-6). */
+const shell = ["/bin/sh", "-c", 'eval "unset VIGO_COMMAND; $VIGO_COMMAND"'] as const;
 
 export async function checkCommand(
   resource: CommandResource,
@@ -23,7 +24,7 @@ export async function checkCommand(
   if (resource.refreshOnly && !isRefreshed) return ok;
   if (!(await isNeeded(resource, ctx))) return ok;
   const summary = escapeUnsafe(`run: ${resource.run}`);
-  return { type: "differs", summary, apply: () => runCommand(resource, ctx) };
+  return { type: "differs", summary, finalSummary: () => "ran", apply: () => runCommand(resource, ctx) };
 }
 
 async function isNeeded(resource: CommandResource, ctx: ResourceContext): Promise<boolean> {
@@ -46,7 +47,7 @@ async function succeeds(guard: string, run: string, resource: CommandResource, c
   const result = await runInFolder(run, resource, ctx, false);
   if (result.type === "exit") return result.code === 0;
   const message = `Its guard \`${guard}\` ${resultText(result)}; whether it is needed is not known.`;
-  throw new Refused({ code: "GUARD_FAILED", message, value: run });
+  throw new Refused({ code: "GUARD_FAILED", message, value: resource.name });
 }
 
 async function runCommand(resource: CommandResource, ctx: ResourceContext): Promise<void> {
@@ -56,19 +57,22 @@ async function runCommand(resource: CommandResource, ctx: ResourceContext): Prom
   requireEnded(result);
   if (result.type === "exit" && result.code === 0) return;
   const code = result.type === "timed-out" ? "COMMAND_LATE" : "COMMAND_FAILED";
-  throw new Refused({ code, message: `The command ${resultText(result)}.`, value: resource.run });
+  throw new Refused({ code, message: `The command ${resultText(result)}.`, value: resource.name });
 }
 
 /** In a root a command starts there and gets VIGO_ROOT; nothing but its user's rights keeps it inside. */
-export function runInFolder(
+export async function runInFolder(
   run: string,
-  { cwd, timeoutS }: Pick<CommandResource, "cwd" | "timeoutS">,
+  { cwd, timeoutS, env: own = [] }: Pick<CommandResource, "cwd" | "timeoutS" | "env">,
   ctx: ResourceContext,
   isChange: boolean,
 ): Promise<ProgramResult> {
   const { root } = ctx.tree;
-  const env = root === null ? { HOME: homedir() } : { HOME: root, VIGO_ROOT: root };
-  return ctx.tree.inFolder(cwd ?? "/", (folder) =>
-    ctx.run([shell, "-c", run], { timeoutS, cwd: folder, env, isChange }),
+  const home = root === null ? { HOME: homedir() } : { HOME: root, VIGO_ROOT: root };
+  const pairs = own.map((pair) => [pair.slice(0, pair.indexOf("=")), pair.slice(pair.indexOf("=") + 1)] as const);
+  const env = { ...home, ...Object.fromEntries(pairs), VIGO_COMMAND: run };
+  const result = await ctx.tree.inFolder(cwd ?? "/", (folder) =>
+    ctx.run(shell, { timeoutS, cwd: folder, env, isChange }),
   );
+  return "output" in result ? { ...result, output: ctx.secrets.hide(result.output) } : result;
 }

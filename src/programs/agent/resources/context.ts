@@ -14,6 +14,7 @@ import { MissingFolder } from "./file-tree.ts";
 import type { FileTree, EntryLocation } from "./file-tree.ts";
 import type { RunProgram } from "./program.ts";
 import type { Download, SourceCache } from "./source-cache.ts";
+import type { RunSecrets } from "../run-secrets.ts";
 
 /** The files of the machine; in a dry run as earlier resources would have left them. */
 export type Tree = Pick<FileTree, "root" | "shown" | "within" | "inFolder">;
@@ -25,6 +26,7 @@ export interface ResourceContext {
   /** All resources of this machine. */
   readonly catalog: readonly Resource[];
   readonly apt: Apt;
+  readonly secrets: RunSecrets;
   /** Where files with a `source` come from. Without `download`, as in a dry run, the cache is only read. */
   readonly sources: { readonly cache: SourceCache | null; readonly download: Download | null };
 }

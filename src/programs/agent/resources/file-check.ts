@@ -23,7 +23,7 @@ export async function requireAccepted(
   const candidate = ctx.tree.within(path, (at) => writeCandidate(at, content, rights));
   try {
     const result = await runInFolder(check.replaceAll("%s", quoted(candidate)), { cwd: null, timeoutS }, ctx, false);
-    requireSuccess(result, "CHECK_FAILED", "Its check does not accept the new file, so the old one stays", check);
+    requireSuccess(result, "CHECK_FAILED", "Its check does not accept the new file, so the old one stays", path);
   } finally {
     ctx.tree.within(path, removeCandidate);
   }

@@ -1,6 +1,6 @@
 /** A file with its content, mode and owner (RS-10). */
 import type { Stats } from "node:fs";
-import type { FileResource } from "../../../core/policy/resource.ts";
+import type { FileResource, UsesSecrets } from "../../../core/policy/resource.ts";
 import { resourceLimits } from "../../../core/policy/resource.ts";
 import { escapeUnsafe } from "../../../core/kernel/text.ts";
 import { defaultCheckOf, requireNoSlip } from "./default-check.ts";
@@ -14,6 +14,11 @@ import type { CheckResult, ResourceContext } from "./context.ts";
 
 export const newFileMode = 0o644;
 
+/** A new file with a secret is for its owner alone, unless it is given a mode. */
+export function newModeOf({ secrets }: UsesSecrets): number {
+  return secrets === undefined ? newFileMode : 0o600;
+}
+
 export async function checkFile(resource: FileResource, ctx: ResourceContext): Promise<CheckResult> {
   if (resource.ensure === "absent") return checkAbsentFile(resource.path, ctx);
   const wanted = await wantedRights(resource, ctx);
@@ -24,7 +29,7 @@ export async function checkFile(resource: FileResource, ctx: ResourceContext): P
     if (location !== null && hasRights && holdsShortText(location, resource.content)) return ok;
     const content = Buffer.from(resource.content, "utf8");
     const before = location === null || current === null ? null : readEntry(location, resourceLimits.contentBytes);
-    const rights = rightsFor(wanted, before?.status ?? null, newFileMode);
+    const rights = rightsFor(wanted, before?.status ?? null, newModeOf(resource));
     const differences = fileDifferences(before, content, rights);
     if (differences.length === 0) return ok;
     requireSettableRights(resource.path, rights, before?.status ?? null);

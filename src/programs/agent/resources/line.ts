@@ -4,7 +4,7 @@ import type { LineResource, Resource } from "../../../core/policy/resource.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { contentDiff, contentSummary } from "./difference.ts";
 import { readEntry, statusOfKind } from "./entry.ts";
-import { writingOf } from "./file.ts";
+import { newModeOf, writingOf } from "./file.ts";
 import { lineTests, partFor } from "./line-place.ts";
 import { unchangedRights, requireSettableRights, rightsFor } from "./ownership.ts";
 import { ok, checkPath } from "./context.ts";
@@ -14,7 +14,6 @@ import type { TextLine } from "./text-lines.ts";
 
 /** The largest file that a line can be changed in. */
 export const editedFileBytesMax = 1_048_576;
-const newFileMode = 0o644;
 const namedLinesMax = 10;
 
 export function checkLine(resource: LineResource, ctx: ResourceContext): CheckResult {
@@ -29,7 +28,7 @@ export function checkLine(resource: LineResource, ctx: ResourceContext): CheckRe
     const after = bytesWith(file, withLine(file.lines, resource, ctx.catalog));
     if (before.equals(after)) return ok;
     if (after.length > editedFileBytesMax) throw tooLarge(path);
-    const rights = rightsFor(unchangedRights, current?.status ?? null, newFileMode);
+    const rights = rightsFor(unchangedRights, current?.status ?? null, newModeOf(resource));
     requireSettableRights(path, rights, current?.status ?? null);
     const summary = current === null ? "new file with the line" : contentSummary(before, after);
     const diff = contentDiff(ctx.tree.shown(path), current?.bytes ?? null, after);

@@ -1,0 +1,109 @@
+/**
+ * The secrets of stacks/: where they may stand, and problems that do not tell them (SC-1, SC-2). They are filled in as
+ * all variables are; a resource lists those that it uses, so that its agent knows what to hide.
+ */
+import { namesIn, unescapeBraces } from "../../core/policy/fill.ts";
+import type { SourceFile, Variables } from "../../core/policy/policy.ts";
+import type { Resource } from "../../core/policy/resource.ts";
+import { maskOf } from "../../core/policy/secrets.ts";
+import type { Complaint, Path, Position, Problem } from "../yaml/problem.ts";
+import { loadCrate, textsOf } from "./stacks-check.ts";
+import type { LoadedCrate } from "./stacks-check.ts";
+
+/** A crate or a line as it was written. */
+interface Owner {
+  readonly variables: Readonly<Record<string, string>>;
+  readonly secrets: Readonly<Record<string, string>>;
+}
+type ProblemAt = (path: Path, complaint: Complaint) => Problem;
+
+const places = "the content of a file, a line with `replaces`, or the `env` of a command";
+const advice: Readonly<Record<string, string>> = {
+  command: 'Process lists would show this secret; write `env: {NAME: "{{ name }}"}`, and "$NAME" in the command.',
+  cron: "Process lists would show this secret; put it into a file that the job reads.",
+  line: "Runs name a line by its text, or by what it `replaces`; give that, with the secret in `line` alone.",
+};
+
+export class StacksSecrets {
+  readonly #owners: (readonly [Owner, ProblemAt])[] = [];
+  readonly #secrets: Variables[number][] = [];
+
+  get isEmpty(): boolean {
+    return this.#secrets.length === 0;
+  }
+
+  add({ variables, secrets }: Owner, problemAt: ProblemAt): void {
+    this.#owners.push([{ variables, secrets }, problemAt]);
+    this.#secrets.push(...Object.entries(secrets));
+  }
+
+  /** Replaces the crates that use secrets. */
+  resolve(crates: Map<string, LoadedCrate>): Problem[] {
+    if (this.isEmpty) return [];
+    const names = new Set(this.#secrets.map(([name]) => name));
+    const message = "A secret has this name; write this value below `secrets` too, and only there.";
+    const problems = this.#owners.flatMap(([{ variables }, problemAt]) =>
+      Object.keys(variables).flatMap((name) => (names.has(name) ? problemAt(["variables", name], { message }) : [])),
+    );
+    for (const { crate, problemAt, names: used } of crates.values()) {
+      const resources = crate.resources.map((resource, at) => {
+        const secrets = (used[at] ?? []).filter((name) => names.has(name)).map((name) => `{{ ${name} }}`);
+        if (secrets.length === 0) return resource;
+        const open = textsOf(shownPartOf(resource))
+          .flatMap(namesIn)
+          .find((name) => names.has(name));
+        if (open === undefined) return { ...resource, secrets };
+        const why = advice[resource.kind] ?? `Runs would show this secret; it may stand in ${places}.`;
+        problems.push(problemAt(["resources", at], { message: why, value: `{{ ${open} }}` }));
+        return resource;
+      });
+      crates.set(crate.name, loadCrate({ ...crate, resources }, problemAt));
+    }
+    return problems;
+  }
+
+  /** The problems without what they quote of secrets, also of those that could not be read. */
+  hideIn(problems: readonly Problem[], sources: readonly SourceFile[]): readonly Problem[] {
+    const values = this.#secrets.flatMap(([, value]) => [value, unescapeBraces(value)]);
+    // A secret of a letter or two would only spoil the sentences.
+    const mask = maskOf(values.filter(({ length }) => length > 2));
+    const linesOf = new Map<string, readonly string[]>();
+    return problems.map(({ value, suggestion, ...problem }) => {
+      const { file, path, message } = problem;
+      const lines = linesOf.get(file) ?? sources.find((one) => file.endsWith(`/${one.path}`))?.text.split(/\r\n?|\n/u);
+      linesOf.set(file, lines ?? []);
+      const section = /^(?:\[\d+\]\.)?secrets(?=$|[.[])/u.exec(path)?.[0];
+      // A comma or a colon may have made a key of a part of the secret.
+      if (section !== undefined) return { ...problem, path: section };
+      if (path === "" && isBelowSecrets(lines ?? [], problem)) {
+        return { ...problem, message: "This is not YAML; write each secret as name: 'its value', in single quotes." };
+      }
+      return {
+        ...{ ...problem, message: mask(message) },
+        ...(value === undefined || /"secrets"/u.test(value) ? {} : { value: mask(value) }),
+        ...(suggestion === undefined ? {} : { suggestion: mask(suggestion) }),
+      };
+    });
+  }
+}
+
+/** The resource without the fields that nobody is shown. */
+function shownPartOf(resource: Resource): Resource {
+  if (resource.kind === "file") return { ...resource, content: "", values: [] };
+  if (resource.kind === "command") return { ...resource, env: [] };
+  return resource.kind === "line" && resource.replaces !== null ? { ...resource, line: "" } : resource;
+}
+
+/** By indentation, since the file could not be read. */
+function isBelowSecrets(lines: readonly string[], { line, column }: Position): boolean {
+  const key = /(?:^[\s-]*|[{,]\s*)["']?secrets["']?\s*:/u;
+  let indent = Infinity;
+  for (let at = line - 1; at >= 0 && indent > 0; at--) {
+    const text = lines[at] ?? "";
+    const own = text.search(/\S/u);
+    if (own < 0 || own >= indent || text[own] === "#") continue;
+    if (key.test(at === line - 1 ? text.slice(0, column) : text)) return true;
+    indent = own;
+  }
+  return false;
+}
