@@ -4,6 +4,7 @@
  */
 import { join } from "node:path";
 import ts from "typescript";
+import { textFieldOf } from "../src/adapters/terminal/moments.ts";
 import { root } from "./ready.mjs";
 
 const draft = "https://json-schema.org/draft/2020-12/schema";
@@ -97,6 +98,8 @@ class Reader {
       const about = ts.displayPartsToString(property.getDocumentationComment(checker)).replace(/\s+/g, " ").trim();
       properties[property.name] = about === "" ? schema : { description: about, ...schema };
       if (!(property.flags & ts.SymbolFlags.Optional)) required.push(property.name);
+      const beside = textFieldOf(property.name);
+      if (beside !== undefined) properties[beside] ??= { type: ["string", "null"], format: "date-time" };
     }
     const record = checker.getIndexTypeOfType(type, ts.IndexKind.String);
     return {

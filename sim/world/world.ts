@@ -327,7 +327,7 @@ const strangerRefusal: Packet<Frame> = packet<Frame>(
     type: "reply",
     reply: {
       type: "refused",
-      refusal: { code: "NOT_A_MEMBER", message: "This key is not on the roster of the bolt that was asked." },
+      refusal: { code: "NOT_A_MEMBER", message: "This key is not on the member list of the bolt that was asked." },
       row: null,
     },
   },

@@ -19,6 +19,6 @@ test("HN-6 the page of a duplicate has both addresses and the command for the co
   const { page, troubles } = await signedIn(east);
   await page.goto(`${east.url}/envoys/${agent.status().envoy ?? ""}`);
   await page.getByText(/its key is used from 127\S+ and 127/u).waitFor();
-  await page.getByText("vigo enrol --new-key").waitFor();
+  await page.getByText("vigo enroll --new-key").waitFor();
   expect([...(await faultsOf(page)), ...troubles]).toEqual([]);
 });

@@ -191,7 +191,7 @@ test("AG-7 HN-6 HN-7 T12 two copies of one agent have one stream, and are shown 
   const shown = await Promise.all(
     [["envoys", "list"], ["envoys", "show", agent.hostname], ["doctor"]].map((words) => cli(west, words)),
   );
-  for (const { out, err } of shown) expect(out + err).toMatch(/duplicate.*127\S+ and 127.*vigo enrol --new-key/su);
+  for (const { out, err } of shown) expect(out + err).toMatch(/duplicate.*127\S+ and 127.*vigo enroll --new-key/su);
   await clone.end();
   const token = await tokenOf(east, "*.east.example.com");
   expect(await clone.enroll(token, "--new-key")).toMatchObject({ code: 6 });

@@ -331,5 +331,5 @@ test("SV-9 T29 a multicast port that another program does not share: it is said,
   onTestFinished(() => void holder.close());
   fleet = await TrialFleet.founded({ names: ["east", "west"], multicastPort: port });
   await allFresh(fleet.servers);
-  expect(fleet.server("east").log()).toContain("multicast does not work; beacons go over streams");
+  expect(fleet.server("east").log()).toContain("multicast does not work; heartbeats go over streams");
 });

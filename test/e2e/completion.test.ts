@@ -134,6 +134,7 @@ async function pressTabs(at: Home & { readonly server: string }, shell: string, 
     ["vigocli spanner bolt invite --tt\t", "--ttl "],
     ["vigocli spanner status -o ya\t", "yaml "],
     [`vigocli --server ${at.server} spanner bolt show we\t`, "west-1 "],
+    ["vigocli spanner status --output=wi\t", "wide "],
     ["vigocli license install lic\t", "license.txt "],
     ["vigocli --data-dir fol\t", "folder"],
   ] as const;

@@ -20,6 +20,7 @@ import { toMs } from "../../src/core/kernel/time.ts";
 import type { Micros } from "../../src/core/kernel/time.ts";
 import type { JoinAddress } from "../../src/core/rooms/context.ts";
 import { frameBytesMax } from "../../src/core/wire/frame.ts";
+import { connectionErrorText } from "../../src/adapters/os/connection-error.ts";
 
 /** The pin is the SHA-256 of the public key, hex; null asks whoever answers there. */
 export interface JoinCall extends JoinAddress {
@@ -39,7 +40,7 @@ export async function callJoinPort(call: JoinCall): Promise<CarrierOutcome> {
   const timer = setTimeout(() => deadline.abort(), timeoutMs);
   try {
     const socket = await connected(url, call.linkLocal, deadline.signal);
-    if (socket === null) return notSent(deadline.signal.aborted ? "late" : "unreachable");
+    if (typeof socket === "string") return deadline.signal.aborted ? notSent("late") : { ...notSent("unreachable"), cause: socket };
     if (call.pin !== null && pinOf(socket) !== call.pin) {
       socket.destroy();
       return notSent("wrong-identity");
@@ -50,7 +51,7 @@ export async function callJoinPort(call: JoinCall): Promise<CarrierOutcome> {
   }
 }
 
-function notSent(why: "late" | "unreachable" | "wrong-identity"): CarrierOutcome {
+function notSent(why: "late" | "unreachable" | "wrong-identity"): Extract<CarrierOutcome, { ok: false }> {
   return { ok: false, why, perhapsDone: false };
 }
 
@@ -60,10 +61,10 @@ function urlOf(text: string): URL | undefined {
   return url?.protocol === "https:" && url.username === "" && url.password === "" ? url : undefined;
 }
 
-/** A connection after its TLS handshake, or null. The name is looked up once, and what was judged is connected to. */
-function connected(url: URL, allowsLinkLocal: boolean, deadline: AbortSignal): Promise<TLSSocket | null> {
+/** A connection after its TLS handshake, or why not. The name is looked up once; what was judged is connected to. */
+function connected(url: URL, allowsLinkLocal: boolean, deadline: AbortSignal): Promise<TLSSocket | string> {
   const host = url.hostname.replace(/^\[|\]$/gu, "");
-  if (isIP(host) !== 0 && isLinkLocal(host) && !allowsLinkLocal) return Promise.resolve(null);
+  if (isIP(host) !== 0 && isLinkLocal(host) && !allowsLinkLocal) return Promise.resolve("a link-local address");
   return new Promise((resolve) => {
     const socket = connect({
       host,
@@ -73,13 +74,13 @@ function connected(url: URL, allowsLinkLocal: boolean, deadline: AbortSignal): P
       rejectUnauthorized: false,
       ...(isIP(host) === 0 ? { servername: host } : {}),
     });
-    const fail = (): void => {
+    const fail = (error: unknown): void => {
       socket.destroy();
-      resolve(null);
+      resolve(connectionErrorText(error));
     };
     deadline.addEventListener("abort", fail, { once: true });
     socket.on("error", fail);
-    socket.once("close", () => resolve(null));
+    socket.once("close", () => resolve("connection closed"));
     socket.once("secureConnect", () => {
       deadline.removeEventListener("abort", fail);
       resolve(socket);

@@ -223,7 +223,7 @@ function refusalOf(caught: unknown, value: string): Refusal {
     const message = "This process has no right to use the UDP port of the multicast group.";
     return { code: "MULTICAST_DENIED", message, value, next: "choose a multicast_port above 1023, or allow the port" };
   }
-  const message = "The multicast group cannot be joined on this machine; beacons go over peer streams.";
+  const message = "The multicast group cannot be joined on this machine; heartbeats go over peer streams.";
   const next = "correct spanner.transport.interface in server.yaml, or set multicast: off";
   return { code: "MULTICAST_UNAVAILABLE", message, value, next };
 }

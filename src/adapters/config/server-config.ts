@@ -98,7 +98,7 @@ function wholeProblems(read: YamlFile<ServerFile>): Problem[] {
   const problems: Problem[] = [];
   if (spanner.mode === "spanner" && spanner.spanner_id === undefined) {
     const message = "This key is missing; spanner mode needs it, equal on all bolts.";
-    problems.push(problemAt(["spanner", "spanner_id"], { message, allowed: "for example alexander4-prod" }));
+    problems.push(problemAt(["spanner", "spanner_id"], { message, allowed: "any name, the same on all bolts, such as example-prod" }));
   }
   if (collide(server.grpc_listen, server.api_listen)) {
     const message = "grpc_listen and api_listen cannot share an address and port.";

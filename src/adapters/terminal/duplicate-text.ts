@@ -9,7 +9,7 @@ export type DuplicateJson = {
   readonly seenMs: number;
 };
 
-export const newKeyCommand = "vigo enrol --new-key --hostname NAME --token TEXT";
+export const newKeyCommand = "vigo enroll --new-key --hostname NAME --token TEXT";
 
 export const duplicateAdvice: string = `on the copy: stop vigo, then ${newKeyCommand}`;
 

@@ -1,9 +1,9 @@
-/** Envoys as table rows, with lines above the table for the sources of an answer. */
+/** Envoys as table rows, with lines below the table for the sources of an answer. */
 import { ageText, countText, shortId } from "./amount-text.ts";
 import type { Tone } from "./colors.ts";
 import type { Column, HeadingLine } from "./listing.ts";
-import { wallText } from "../../core/kernel/time.ts";
 import type { DuplicateJson } from "./duplicate-text.ts";
+import { ageColumn } from "./moments.ts";
 
 /** An envoy as it leaves the process, written out as a status is. */
 export type EnvoyJson = {
@@ -55,7 +55,7 @@ export const envoyColumns: readonly Column<EnvoyJson>[] = [
   { name: "STATUS", of: ({ status }) => status, tone: ({ status }) => statusTone(status) },
   { name: "DRIFT", of: ({ drift }) => drift, tone: ({ drift }) => (drift === "none" ? undefined : "warning") },
   { name: "REACHABILITY", of: ({ reachability }) => reachability, tone: reachabilityTone },
-  { name: "LAST RUN", of: ({ lastRunMs }) => (lastRunMs === 0 ? "-" : wallText(lastRunMs)) },
+  ageColumn("LAST RUN", ({ lastRunMs }) => (lastRunMs === 0 ? null : lastRunMs)),
   { name: "REMARK", of: remarkOf },
   { name: "KEY", wide: true, of: ({ envoy }) => shortId(envoy) },
   { name: "POLICY", wide: true, of: ({ policyVersion }) => (policyVersion === 0 ? "-" : String(policyVersion)) },

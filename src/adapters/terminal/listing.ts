@@ -12,6 +12,8 @@ export interface Column<Row> {
   /** Upper case, as the header shows it. */
   readonly name: string;
   readonly of: (row: Row) => string;
+  /** Takes the place of `of` in the table for people, which is not wide and has headers. */
+  readonly brief?: (row: Row, nowMs: number) => string;
   /** Shown with `-o wide` alone. */
   readonly wide?: boolean;
   /** Sorts rows where the text would sort wrongly; null comes last. */
@@ -37,6 +39,8 @@ export interface Listing<Row> {
   readonly heading?: readonly HeadingLine[];
   /** The heading for `-o wide`, where it has more lines. */
   readonly wideHeading?: readonly HeadingLine[];
+  /** Lines below the table, about the answer itself: how many rows it has, and how old they are. */
+  readonly footing?: readonly HeadingLine[];
 }
 
 export interface Selection {

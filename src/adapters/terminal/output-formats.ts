@@ -8,7 +8,8 @@ import { assertNever } from "../../core/kernel/assert.ts";
 import type { Refusal } from "../../core/kernel/refusal.ts";
 import { escapeUnsafe, sanitizeForTerminal, isPrintable } from "../../core/kernel/text.ts";
 import type { Paint } from "./colors.ts";
-import type { Column, Listing } from "./listing.ts";
+import type { Column, HeadingLine, Listing } from "./listing.ts";
+import { withMomentTexts } from "./moments.ts";
 
 /** Each format with its help text. */
 export const formatTexts = {
@@ -26,6 +27,8 @@ export interface ListingOptions {
   readonly format: OutputFormat;
   readonly headers: boolean;
   readonly paint: Paint;
+  /** What ages are counted from; without it moments are written out. */
+  readonly nowMs?: number;
 }
 
 /** The text of a listing; it ends with a new line, unless there is nothing to show. */
@@ -49,18 +52,18 @@ export function listingText<Row>(listing: Listing<Row>, options: ListingOptions)
 
 /** A value as indented JSON. */
 export function jsonText(value: unknown): string {
-  const lines = (JSON.stringify(value, null, 2) ?? "null").split("\n");
+  const lines = (JSON.stringify(withMomentTexts(value), null, 2) ?? "null").split("\n");
   return `${lines.map(escapeUnsafe).join("\n")}\n`;
 }
 
 /** A value as JSON on one line. */
 export function jsonLine(value: unknown): string {
-  return `${escapeUnsafe(JSON.stringify(value) ?? "null")}\n`;
+  return `${escapeUnsafe(JSON.stringify(withMomentTexts(value)) ?? "null")}\n`;
 }
 
 /** A value as YAML. Text with control characters gets double quotes, where escapes work. */
 export function yamlText(value: unknown): string {
-  const document = new Document(value, { aliasDuplicateObjects: false });
+  const document = new Document(withMomentTexts(value), { aliasDuplicateObjects: false });
   visit(document, (_key, node) => {
     if (isScalar(node) && typeof node.value === "string" && !isPrintable(node.value)) node.type = "QUOTE_DOUBLE";
   });
@@ -68,23 +71,28 @@ export function yamlText(value: unknown): string {
   return text.split("\n").map(escapeUnsafe).join("\n");
 }
 
-function tableText<Row>(listing: Listing<Row>, { format, headers, paint }: ListingOptions): string {
+function tableText<Row>(listing: Listing<Row>, options: ListingOptions): string {
+  const { format, headers, paint } = options;
   const columns = listing.columns.filter(({ wide }) => wide !== true || format === "wide");
-  const lines = (format === "wide" ? listing.wideHeading : undefined) ?? listing.heading ?? [];
-  const width = Math.max(0, ...lines.map(([label]) => label.length + 1));
-  const heading = lines.map(
-    ([label, text]) =>
-      `${paint("heading", `${label}:`.padEnd(width))} ${text === "" ? "-" : sanitizeForTerminal(text)}`,
-  );
-  const above = headers && heading.length > 0 ? `${heading.join("\n")}\n` : "";
-  if (listing.rows.length === 0) return above;
   const head = headers ? [columns.map(({ name }) => paint("heading", name))] : [];
-  const body = listing.rows.map((row) => columns.map((column) => cell(column, row, paint)));
-  return `${above}${above === "" ? "" : "\n"}${gridText([...head, ...body])}`;
+  const body = listing.rows.map((row) => columns.map((column) => cell(column, row, options)));
+  const grid = body.length === 0 ? "" : gridText([...head, ...body]);
+  if (!headers) return grid;
+  const heading = (format === "wide" ? listing.wideHeading : undefined) ?? listing.heading ?? [];
+  const parts = [linesText(heading, paint), grid, linesText(listing.footing ?? [], paint)];
+  return parts.filter((part) => part !== "").join("\n");
 }
 
-function cell<Row>(column: Column<Row>, row: Row, paint: Paint): string {
-  const text = column.of(row);
+function linesText(lines: readonly HeadingLine[], paint: Paint): string {
+  const width = Math.max(0, ...lines.map(([label]) => label.length + 1));
+  const lineText = ([label, text]: HeadingLine): string =>
+    `${paint("heading", `${label}:`.padEnd(width))} ${text === "" ? "-" : sanitizeForTerminal(text)}\n`;
+  return lines.map(lineText).join("");
+}
+
+function cell<Row>(column: Column<Row>, row: Row, { format, headers, paint, nowMs }: ListingOptions): string {
+  const isBrief = format === "table" && headers && nowMs !== undefined;
+  const text = (isBrief ? column.brief?.(row, nowMs) : undefined) ?? column.of(row);
   const shown = text === "" ? "-" : sanitizeForTerminal(text, 400);
   const tone = column.tone?.(row);
   return tone === undefined ? shown : paint(tone, shown);

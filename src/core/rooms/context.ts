@@ -110,6 +110,8 @@ export interface World {
 export type CallFailure = {
   readonly why: "unreachable" | "wrong-identity" | "refused" | "late";
   readonly perhapsDone: boolean;
+  /** In a few words for people, where the transport knows more than `why`. */
+  readonly cause?: string;
 };
 export type CallOutcome = { readonly ok: true; readonly reply: PeerReply } | ({ readonly ok: false } & CallFailure);
 

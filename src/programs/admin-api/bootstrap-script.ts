@@ -195,7 +195,7 @@ else
   [ -z "$hostname" ] || set -- "$@" --hostname "$hostname"
   if [ -n "$token_file" ]; then "$vigo" enrol --no-next "$@" --token-file "$token_file"
   elif [ -n "$token" ]; then printf '%s' "$token" | "$vigo" enrol --no-next "$@" --token-file -
-  else fail "vigo is installed in $prefix; enroll with: $vigo enrol --token TEXT" 2
+  else fail "vigo is installed in $prefix; enroll with: $vigo enroll --token TEXT" 2
   fi
 fi
 

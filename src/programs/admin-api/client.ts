@@ -10,6 +10,7 @@ import { X509Certificate, createHash } from "node:crypto";
 import { connect as connectTls } from "node:tls";
 import type { TLSSocket } from "node:tls";
 import type { Refusal } from "../../core/kernel/refusal.ts";
+import { connectionErrorText } from "../../adapters/os/connection-error.ts";
 import type { AnswerJson } from "./answer-json.ts";
 import { connectLocally, userHeader } from "./local-socket.ts";
 import type { VerbInput, VerbName } from "./verbs.ts";
@@ -218,6 +219,6 @@ function unreachable(server: string, error: Error, isTimeout: boolean): ClientRe
     const message = "The server did not answer in time.";
     return new ClientRefused({ code: "TIMEOUT", message, value: server, next }, true);
   }
-  const message = `The server cannot be asked: ${error.message.replace(/\.$/u, "")}.`;
+  const message = `The server cannot be asked: ${connectionErrorText(error)}.`;
   return new ClientRefused({ code: "UNREACHABLE", message, value: server, next: "is vigosrv running there?" });
 }

@@ -19,8 +19,8 @@ const yesNo = z.enum(["true", "false"]);
 /** The allowed sources of an answer about the fleet. */
 const readPreference = {
   source: maybe(z.enum(["local", "fanout"])).describe("From what this bolt holds, or by asking every bolt."),
-  maxAge: maybe(duration({ min: "0s", max: "30d" })).describe("Bolts of which only older rows are held are asked."),
-  require: maybe(z.literal("fresh")).describe("Not complete when a part is staler than stale_after."),
+  maxAge: maybe(duration({ min: "0s", max: "30d" })).describe("Cached data up to this age is used."),
+  require: maybe(z.literal("fresh")).describe("Asks every bolt whose copy is stale."),
 };
 
 /** Which envoys are meant. */

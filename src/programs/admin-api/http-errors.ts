@@ -41,9 +41,12 @@ export function sendError(error: unknown, reply: FastifyReply, onBroken: (error:
   return reply.status(status).send(refusedJson(broken));
 }
 
+/** Of request line and headers: the longest vector and the longest cursor fit one address. */
+export const headerKiBMax = 128;
+
 /** Status line and sentence for each error code of the HTTP parser. */
 const statusLines: Readonly<Record<string, readonly [string, string]>> = {
-  HPE_HEADER_OVERFLOW: ["431 Request Header Fields Too Large", "The headers are larger than 16 KiB."],
+  HPE_HEADER_OVERFLOW: ["431 Request Header Fields Too Large", `The headers are larger than ${headerKiBMax} KiB.`],
   ERR_HTTP_REQUEST_TIMEOUT: ["408 Request Timeout", "The request took too long to come."],
 };
 

@@ -4,8 +4,9 @@ import Fastify from "fastify";
 import type { Socket } from "node:net";
 import type { z } from "zod";
 import { ConnectionSlots, endsOf } from "../../adapters/os/connection-slots.ts";
+import { withMomentTexts } from "../../adapters/terminal/moments.ts";
 import { refusedJson } from "./answer-json.ts";
-import { nothingHere, sendError, sendUnreadable } from "./http-errors.ts";
+import { headerKiBMax, nothingHere, sendError, sendUnreadable } from "./http-errors.ts";
 import { InputRefused, validateInput } from "./verb-schema.ts";
 
 export interface TlsPair {
@@ -35,6 +36,7 @@ export function createApp(options: {
       key: options.tls.key,
       minVersion: "TLSv1.2",
       handshakeTimeout: handshakeMs,
+      maxHeaderSize: headerKiBMax * 1_024,
       headersTimeout: headersMs,
       connectionsCheckingInterval: checkEveryMs,
     },
@@ -51,7 +53,7 @@ export function createApp(options: {
       (input) =>
         validateInput(schema, input),
   );
-  app.setSerializerCompiler(() => JSON.stringify);
+  app.setSerializerCompiler(() => (answer) => JSON.stringify(withMomentTexts(answer)));
   app.setErrorHandler((error, _request, reply) => {
     if (error instanceof InputRefused) return reply.status(400).send(refusedJson(error.refusal));
     return sendError(error, reply, options.onBroken);

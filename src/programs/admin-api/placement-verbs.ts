@@ -21,7 +21,7 @@ export const placementInputs = {
   reassign: z.strictObject({
     envoy,
     from: bolt.describe("The bolt that serves it; when another does, nothing is changed."),
-    to: bolt.describe("The bolt that shall."),
+    to: bolt.describe("The bolt it moves to."),
     dryRun,
   }),
   drain: z.strictObject({

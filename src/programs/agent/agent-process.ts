@@ -102,7 +102,7 @@ export class AgentProcess {
 
   /** Its bolt asks it to check in. */
   onPush(): void {
-    this.#options.host.log.info("pushed: checking in now");
+    this.#options.host.log.info("asked to apply policy: checking in now");
     this.#run(() => this.#driver.onPush());
   }
 

@@ -1,5 +1,5 @@
 /**
- * `vigo enrol`: enrolls with a token, until the agent has a place or is refused. The key is on disk before the first
+ * `vigo enroll`: enrolls with a token, until the agent has a place or is refused. The key is on disk before the first
  * request, so a lost answer costs nothing: the same key gets the same place again (EN-3).
  */
 import type { Refusal } from "../../core/kernel/refusal.ts";
@@ -98,7 +98,7 @@ function alreadyEnrolled({ receipt }: SavedEnrollment): Refused {
 /** An earlier try reached a bolt, under another hostname. */
 function otherHostname(given: string, state: StateDir): Refused {
   const message = "The key of this machine is on record under another hostname.";
-  const command = state.loadPlace() === null ? "enrol --hostname" : "rename";
+  const command = state.loadPlace() === null ? "enroll --hostname" : "rename";
   const next = `vigo ${command} ${given}, or let it in anew: vigocli envoys remove ${given}`;
   return new Refused({ code: "HOSTNAME_ON_RECORD", message, value: given, next });
 }

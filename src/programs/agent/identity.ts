@@ -1,6 +1,6 @@
 /**
  * Changes of who an enrolled machine is: `vigo rename` gives it another hostname under its key (HN-1), and
- * `vigo enrol --new-key` gives a copy of a machine a key of its own (HN-7). A refusal leaves it as it was.
+ * `vigo enroll --new-key` gives a copy of a machine a key of its own (HN-7). A refusal leaves it as it was.
  */
 import { rmSync } from "node:fs";
 import { join } from "node:path";

@@ -56,12 +56,12 @@ const program = new Command("vigo")
   .addHelpText(
     "after",
     `
-Begin:      vigo enrol --token TEXT      with a token from vigocli envoys token create
+Begin:      vigo enroll --token TEXT     with a token from vigocli envoys token create
             vigo run                     until a signal ends it; a service unit does that
 Exit codes: 0 done, 1 failed, 2 bad usage or input, 4 refused, 5 no answer in time, 6 conflict (nothing changed)`,
   );
 
-addCommonFlags(program.command("enrol").alias("enroll"))
+addCommonFlags(program.command("enroll").alias("enrol"))
   .description("Enroll this machine with a token.")
   .option("--token <text>", "as vigocli envoys token create printed it")
   .option("--token-file <file>", "a file with the token, - for stdin; nobody on the machine sees it then")
@@ -142,7 +142,7 @@ async function enrollHere(options: EnrollFlags): Promise<ExitCode> {
   if (isReenrollment && (options.hostname !== undefined || options.newKey === true)) {
     const message = "With --again the machine keeps its key and hostname.";
     const [name, rest] = [quoted(options.hostname ?? "NAME"), `--token TEXT${folderFlagsText(options)}`];
-    const next = `vigo rename ${name} ${rest}; on a copy of a machine: vigo enrol --new-key --hostname ${name} ${rest}`;
+    const next = `vigo rename ${name} ${rest}; on a copy of a machine: vigo enroll --new-key --hostname ${name} ${rest}`;
     throw new Refused({ code: "BAD_USAGE", message, value: options.hostname ?? "--new-key", next });
   }
   const asked = await askOptionsOf(options, options.hostname);

@@ -151,7 +151,7 @@ export function placeIn(state: StateDir): SavedEnrollment {
   const place = state.loadPlace();
   if (place !== null) return place;
   const message = "This machine is not enrolled.";
-  throw new Refused({ code: "NOT_ENROLLED", message, value: state.folder, next: "vigo enrol --token TEXT" });
+  throw new Refused({ code: "NOT_ENROLLED", message, value: state.folder, next: "vigo enroll --token TEXT" });
 }
 
 function logRun(log: Log, { trigger, counts, outcomes, error, tookMs, policyVersion }: AppliedRun): void {

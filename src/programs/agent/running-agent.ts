@@ -1,5 +1,5 @@
 /**
- * The part that `vigo enrol` and `vigo run` share: opens state directory and key, starts the core over real
+ * The part that `vigo enroll` and `vigo run` share: opens state directory and key, starts the core over real
  * connections, and stops everything in order. Each command decides itself how long the agent runs.
  */
 import { withFailure } from "../../core/fleet-model/run.ts";

@@ -31,7 +31,7 @@ export function statusText(state: StateDir, format: StatusFormat): string {
       return `${status.hostname ?? status.envoy ?? "-"}\n`;
     case "table":
     case "wide":
-      return tableOf(status);
+      return tableOf(status, format === "wide");
   }
 }
 
@@ -92,7 +92,7 @@ function statusOf(state: StateDir): AgentStatus {
   };
 }
 
-function tableOf(status: AgentStatus): string {
+function tableOf(status: AgentStatus, isWide: boolean): string {
   const { owner, placement, policy, refused, lastRun } = status;
   const facts: readonly (readonly [string, string])[] = [
     ["state", status.state],
@@ -109,7 +109,7 @@ function tableOf(status: AgentStatus): string {
     ["runs waiting", String(status.runsWaiting)],
     ["last run", lastRun === null ? "-" : runText(lastRun)],
   ];
-  return facts.map(([label, text]) => `${`${label}:`.padEnd(14)}${sanitizeForTerminal(text, 2_000)}\n`).join("");
+  return facts.filter(([label]) => isWide || label !== "placement").map(([label, text]) => `${`${label}:`.padEnd(14)}${sanitizeForTerminal(text, 2_000)}\n`).join("");
 }
 
 function contactText(contact: Contact | null): string {

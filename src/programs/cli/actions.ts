@@ -79,7 +79,7 @@ export function helpOf(command: Command): string {
 /** --dry-run and --yes, which every mutation takes. */
 export function asMutation(command: Command): Command {
   return command
-    .option("--dry-run", "check everything and show the change, without making it", false)
+    .option("--dry-run", "show what would happen, change nothing", false)
     .option("--yes", "do not ask for confirmation", false);
 }
 
@@ -90,6 +90,11 @@ export interface MutationOptions {
 /** Examples below the help of a command. */
 export function withExample(command: Command, ...lines: readonly string[]): Command {
   return command.addHelpText("after", `\nExample:\n${lines.map((line) => `  ${line}`).join("\n")}`);
+}
+
+/** A line of facts that few people need: for `-o wide`, and for scripts, which count the lines of `--no-headers`. */
+export function wideOnly({ format, options }: Session, line: HeadingLine): readonly HeadingLine[] {
+  return format === "wide" || !options.headers ? [line] : [];
 }
 
 /* The report of a mutation or its dry run, which differ in every output format (CL-11). */

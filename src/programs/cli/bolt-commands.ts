@@ -164,6 +164,7 @@ async function invite(session: Session, options: InviteOptions): Promise<void> {
   if (dryRun || minted === null) return session.note(dryRunNote(would));
   session.note(`Invite ${shortId(minted.id)}, ${who}, until ${wallText(minted.expiresMs)}.`);
   session.note(isKept ? `It is in ${file.path}.` : "Hand it over like a password.");
+  if (bound === null) session.note(`A restart of ${minted.minterName} makes it void; one made with --for outlasts that.`);
   noteShortName(session, invited.bundle?.addresses);
   session.note("Next, on the joining server: vigocli spanner bolt join --code-file FILE");
 }

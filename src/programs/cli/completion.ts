@@ -1,31 +1,36 @@
 /**
  * `completion` prints a script for the shell, and the hidden `complete` answers that script at each key press (CL-8).
  * Both come from @bomb.sh/tab, which reads the tree of commands. This file adds values with a fixed choice, global
- * options after any command, live bolt names, and places where the shell completes names of files.
+ * options after any command, names of bolts and envoys, and places where the shell completes names of files.
  */
 import tab from "@bomb.sh/tab/commander";
 import { ShellCompDirective } from "@bomb.sh/tab";
 import type { RootCommand } from "@bomb.sh/tab";
 import type { Command } from "commander";
-import { boltNameForm } from "../../adapters/config/value-types.ts";
 import { colorModes } from "../../adapters/terminal/colors.ts";
 import { formatTexts } from "../../adapters/terminal/output-formats.ts";
 import { statusText } from "../../adapters/terminal/status-listing.ts";
 import { required } from "../../core/kernel/assert.ts";
+import { isHostname } from "../../core/pattern/hostname.ts";
+import { sanitizeForTerminal } from "../../core/kernel/text.ts";
 import { attach, withExample } from "./actions.ts";
+import { answerOf } from "./session.ts";
 import { targetOf } from "./target.ts";
 import type { LocalServerOptions } from "./local-server.ts";
-import type { CliHost } from "./host.ts";
+import type { CliHost, Ask } from "./host.ts";
+import { shortcuts, writtenOut } from "./help.ts";
 
 /** How long a key press waits for the server. */
 const namesMs = 1_500;
-const about = "A script that completes commands, options, their values, and live bolt names.";
+const joinedOption = /^(--[\w-]+)=/u;
+const about = "A script that completes commands, options, their values, and names of bolts and envoys.";
 
 /** Adds both commands. Call it last: commands that are added later get no completion. */
 export function addCompletion(root: Command, host: CliHost): void {
   const known = tab(root, { completionCommandName: "completion" });
   addValues(known);
   addGlobals(known);
+  for (const [word, words] of shortcuts) known.command(word, `Short for ${words.join(" ")}.`);
   const script = commandOf(root, "completion").description(about);
   required(known.commands.get("completion"), "the completion command is missing").description = about;
   attach(script, host, (_session, _options, [shell = ""]) => printScript(known, shell, host));
@@ -36,7 +41,7 @@ export function addCompletion(root: Command, host: CliHost): void {
     "vigocli completion fish > ~/.config/fish/completions/vigocli.fish",
   );
   const answer = commandOf(root, "complete").description("Used by the completion script at each key press.");
-  answer.action((words: readonly string[]) => complete(known, root, words, host));
+  answer.action((words: readonly string[]) => complete(known, root, [...writtenOut(words.slice(0, -1), root), ...words.slice(-1)], host));
   withExample(answer, "vigocli complete -- spanner bo");
 }
 
@@ -62,21 +67,34 @@ function printScript(known: RootCommand, shell: string, host: CliHost): void {
   const library = "/usr/share/bash-completion/bash_completion";
   if (isBash) host.out(`declare -F _get_comp_words_by_ref > /dev/null || . ${library}\n`);
   known.setup("vigocli", "vigocli", shell);
-  if (isBash) host.out("complete -o default -F __vigocli_complete vigocli\n");
+  if (isBash) host.out(bashEnding);
 }
+
+/** The library's script compares values with the whole of `--output=j`, and so finds none. */
+const bashEnding = `__vigocli_values() {
+    local cur words cword lead=
+    _get_comp_words_by_ref -n "=:" cur words cword
+    [[ $cur == --*=* ]] || { __vigocli_complete; return; }
+    [[ $COMP_WORDBREAKS == *=* ]] || lead=\${cur%%=*}=
+    mapfile -t COMPREPLY < <(vigocli complete -- "\${words[@]:1:cword}" 2> /dev/null | grep -v '^:' | cut -f1)
+    COMPREPLY=("\${COMPREPLY[@]/#/$lead}")
+}
+complete -o default -F __vigocli_values vigocli
+`;
 
 /** Prints the candidates for the last word, one on each line, and a directive for the shell. */
 async function complete(known: RootCommand, root: Command, words: readonly string[], host: CliHost): Promise<void> {
   const wanted = wantedAt(root, words);
-  if (wanted === "file") return host.out(`:${ShellCompDirective.ShellCompDirectiveDefault}\n`);
+  if (wanted === "file" || wanted === "path") return host.out(`:${ShellCompDirective.ShellCompDirectiveDefault}\n`);
   if (wanted === "dir") return host.out(`:${ShellCompDirective.ShellCompDirectiveFilterDirs}\n`);
-  const bolts = wanted === "bolt" ? await liveBolts(root, words, host) : [];
-  for (const command of known.commands.values()) {
-    const argument = command.arguments.get("bolt");
-    if (argument === undefined) continue;
-    argument.handler = (offer) => bolts.forEach(({ name, about }) => offer(name, about));
+  if (wanted !== "bolt" && wanted !== "envoy") return known.parse([...words]);
+  const beginning = (words.at(-1) ?? "").replace(joinedOption, "");
+  const offers = await askQuietly(root, words, host, (ask) => (wanted === "bolt" ? bolts(ask) : envoys(ask, beginning)));
+  for (const [name, meaning] of offers) {
+    // Names of another form are left out: the scripts of some shells would execute code in them.
+    if (isHostname(name) && name.startsWith(beginning)) host.out(`${name}\t${sanitizeForTerminal(meaning)}\n`);
   }
-  known.parse([...words]);
+  host.out(`:${ShellCompDirective.ShellCompDirectiveNoFileComp}\n`);
 }
 
 /** The placeholder of the last word in the help: the value of the option before it, else the command's argument. */
@@ -84,7 +102,7 @@ function wantedAt(root: Command, words: readonly string[]): string | undefined {
   const typed = words.slice(0, -1);
   let command = root;
   for (const word of typed) command = command.commands.find((child) => child.name() === word) ?? command;
-  const before = typed.at(-1) ?? "";
+  const before = joinedOption.exec(words.at(-1) ?? "")?.[1] ?? typed.at(-1) ?? "";
   const option = [...command.options, ...root.options].find(
     (one) => one.required && [one.short, one.long].includes(before),
   );
@@ -93,24 +111,33 @@ function wantedAt(root: Command, words: readonly string[]): string | undefined {
   return command.registeredArguments[0]?.name();
 }
 
-/**
- * The bolts that the server knows; none when it does not answer, because a key press must not print errors. Names of
- * another form are left out: the scripts of some shells would execute code in them.
- */
-async function liveBolts(
+type Offers = readonly (readonly [name: string, meaning: string])[];
+
+/** Nothing when the server does not answer, because a key press must not print errors. */
+async function askQuietly(
   root: Command,
   words: readonly string[],
   host: CliHost,
-): Promise<readonly { readonly name: string; readonly about: string }[]> {
+  offersOf: (ask: Ask) => Promise<Offers>,
+): Promise<Offers> {
   try {
     root.parseOptions([...words]);
-    const answer = await host.connect(targetOf(root.opts<LocalServerOptions>(), host), namesMs)("status", {});
-    if (answer.answer !== "status") return [];
-    const bolts = answer.status.bolts.filter(({ name }) => boltNameForm.test(name));
-    return bolts.map((bolt) => ({ name: bolt.name, about: statusText(bolt) }));
+    return await offersOf(host.connect(targetOf(root.opts<LocalServerOptions>(), host), namesMs));
   } catch {
     return [];
   }
+}
+
+async function bolts(ask: Ask): Promise<Offers> {
+  return answerOf(await ask("status", {}), "status").status.bolts.map((bolt) => [bolt.name, statusText(bolt)]);
+}
+
+/** Of more than a page also the last one, or the shell would fill in what only the first ones have in common. */
+async function envoys(ask: Ask, beginning: string): Promise<Offers> {
+  const input = { hostname: `${beginning}*`, source: "local" } as const;
+  const pages = await Promise.all([ask("envoys", input), ask("envoys", { ...input, falling: "true", limit: 1 })]);
+  const rows = pages.flatMap((page) => answerOf(page, "envoys").envoys);
+  return [...new Map(rows.map(({ hostname, status, reachability }) => [hostname, `${status}, ${reachability}`]))];
 }
 
 function commandOf(root: Command, name: string): Command {

@@ -76,7 +76,7 @@ function addDrain(group: Command, host: CliHost): void {
       .argument("<bolt>")
       .option("--to <bolt>", "the target for all envoys, instead of the owner of each")
       .option("--rate <n/s>", "hand-overs begun a second", rateOf, drainLimits.perSDefault)
-      .option("--dead", "the bolt is gone: fence it, so that others adopt its envoys as their agents ask", false)
+      .option("--dead", "fail over: the bolt is gone, and others adopt its envoys as their agents ask", false)
       .option("--wait", "wait until all envoys have arrived, or until --timeout", false),
   );
   withExample(
@@ -155,13 +155,13 @@ async function takeOver(
   const name = nameOf(await askStatus(session), target);
   const facts = [
     ["bolt", `${name} (${shortId(target)})`],
-    ["takeover", row ?? "-"],
+    ["failover", row ?? "-"],
   ] as const;
   showOutcome(session, {
     isDryRun: dryRun,
     // The answer to a dry run has a row only when the bolt is fenced already.
-    would: row === null ? `fence ${name}, so that its envoys may be adopted` : `leave ${name} fenced, as it is`,
-    done: `${name} is fenced: its agents are adopted as they ask. When it is back: vigocli spanner bolt return ${name}`,
+    would: row === null ? `fail over from ${name}, so that others adopt its envoys` : `leave ${name} fenced, as it is`,
+    done: `${name} is fenced: its envoys fail over as they ask. When it is back: vigocli spanner bolt return ${name}`,
     ...{ facts, json: { target, row }, name },
   });
 }

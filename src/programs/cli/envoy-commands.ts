@@ -4,12 +4,11 @@ import { Option } from "commander";
 import { countText, shortId } from "../../adapters/terminal/amount-text.ts";
 import { countLine, envoyColumns, sourceLines } from "../../adapters/terminal/envoy-listing.ts";
 import type { Column } from "../../adapters/terminal/listing.ts";
-import { envoyNaming } from "../../core/fleet-model/record.ts";
 import { wallText } from "../../core/kernel/time.ts";
 import type { AnswerJson } from "../admin-api/answer-json.ts";
 import type { VerbInput } from "../admin-api/verbs.ts";
 import { envoyWords } from "../admin-api/words.ts";
-import { attachList, attachShow, missingIn, unanswered, withExample } from "./actions.ts";
+import { attachList, attachShow, missingIn, unanswered, withExample, wideOnly } from "./actions.ts";
 import { addCount } from "./envoy-count.ts";
 import type { FilterOptions } from "./envoy-filter.ts";
 import { filterOf, filterOptions, isFiltered } from "./envoy-filter.ts";
@@ -20,6 +19,8 @@ import { addEnvoysPush } from "./run-commands.ts";
 import type { Session } from "./session.ts";
 import { answerOf, badUsage, refusalIn } from "./session.ts";
 import { duplicateAdvice, duplicateText } from "../../adapters/terminal/duplicate-text.ts";
+import { momentText } from "../../adapters/terminal/moments.ts";
+import { askByName, envoyNames } from "./envoy-names.ts";
 
 type EnvoysJson = Extract<AnswerJson, { answer: "envoys" }>;
 
@@ -68,7 +69,7 @@ function addList(group: Command, host: CliHost): void {
         "Envoys that are served, a page at a time; exit 3 when a bolt is missing. Not yet seen: envoys expected.",
       ),
   );
-  command.option("--bolt <bolt>", "of this bolt alone");
+  command.option("--bolt <bolt>", "only envoys of this bolt");
   withExample(
     command,
     "vigocli envoys list --hostname 'web*.east.example.com' --sort-by -last-run",
@@ -84,23 +85,24 @@ function addList(group: Command, host: CliHost): void {
 }
 
 function listOptions(command: Command): Command {
-  filterOptions(command.option("--hostname <pattern>", "whose hostname is this or matches it"))
-    .option("--limit <count>", "of a page, 1 to 500", "500")
-    .option("--cursor <cursor>", "the page after that one, as -o json told it")
-    .option("--all", "all pages", false);
+  filterOptions(command.option("--hostname <pattern>", "only envoys whose hostname matches"))
+    .option("--limit <count>", "rows of a page, 1 to 500", "500")
+    .option("--cursor <cursor>", "go on after an earlier page: its `next` in -o json")
+    .option("--all", "all pages", false)
+.addHelpText("after", `\n--sort-by takes: ${envoyWords.sort.join(", ")}`);
   return sourceOptions(command);
 }
 
 function sourceOptions(command: Command): Command {
   return command
     .addOption(
-      new Option("--source <source>", "what this bolt holds, or ask every bolt; else as server.yaml says").choices([
+      new Option("--source <source>", "use cached data, or ask every bolt; else as fallback_admin says").choices([
         "local",
         "fanout",
       ]),
     )
-    .option("--max-age <duration>", "ask bolts of which only older rows are held")
-    .addOption(new Option("--require <what>", "not complete when a part is stale").choices(["fresh"]));
+    .option("--max-age <duration>", "use cached data up to this age; ask the bolt itself for newer")
+    .addOption(new Option("--require <what>", "ask every bolt whose copy is stale").choices(["fresh"]));
 }
 
 async function showList(session: Session, options: ListOptions): Promise<void> {
@@ -123,7 +125,7 @@ async function showList(session: Session, options: ListOptions): Promise<void> {
     nameOf: ({ hostname }) => hostname,
     json: (rows) => ({ envoys: rows, next, complete, vector, bolts }),
     isSorted: true,
-    heading: [["shown", countLine(envoys.length, next === null)], ...sourceLines(bolts)],
+    footing: [["shown", countLine(envoys.length, next === null)], ...sourceLines(bolts)],
   });
   const isFromCopies = bolts.some(({ source, why }) => source === "cache" && why === null);
   if (session.format === "wide" && isFromCopies && options.at === undefined) {
@@ -160,23 +162,24 @@ function sourceOf({
 }
 
 function addShow(group: Command, host: CliHost): void {
-  const command = sourceOptions(group.command("show").description(`One envoy, by ${envoyNaming}.`).argument("<envoy>"));
+  const command = sourceOptions(group.command("show").description(`One envoy, by ${envoyNames}.`).argument("<envoy>"));
   withExample(command, "vigocli envoys show web-1.east.example.com", "vigocli envoys show 3f9a61c0de -o json");
   attachShow<SourceOptions>(command, host, async (session, options, [envoy = ""]) => {
-    const shown = answerOf(await session.ask("envoy-show", { envoy, ...sourceOf(options) }), "envoy");
+    const ask = (name: string): Promise<AnswerJson> => session.ask("envoy-show", { envoy: name, ...sourceOf(options) });
+    const shown = answerOf(await askByName(session, envoy, ask), "envoy");
     const { answer: _answer, ...json } = shown;
-    session.showFacts(factsOf(shown), json, shown.envoy.hostname);
+    session.showFacts(factsOf(session, shown), json, shown.envoy.hostname);
     if (!shown.complete) throw unanswered(missingIn(shown));
   });
 }
 
-function factsOf({
+function factsOf(session: Session, {
   envoy,
   voucher,
   seenMs,
   bolts,
 }: Extract<AnswerJson, { answer: "envoy" }>): readonly (readonly [string, string])[] {
-  const when = (ms: number | null): string => (ms === null || ms === 0 ? "-" : wallText(ms));
+  const when = (ms: number | null): string => (ms === null || ms === 0 ? "-" : session.options.headers ? momentText(ms, session.host.nowMs()) : wallText(ms));
   const isCopy = bolts.some(({ bolt, source, why }) => bolt === envoy.bolt && source === "cache" && why === null);
   // Copies lack this field, so only the owner knows it.
   const untold = isCopy ? "told with --source fanout" : "-";
@@ -197,7 +200,7 @@ function factsOf({
     ["last run", envoy.lastRun === 0 ? "-" : `${envoy.lastRun}, ${when(envoy.lastRunMs)}`],
     ["policy", envoy.policyVersion === 0 ? "-" : `${envoy.policyVersion}`],
     ["fingerprint", envoy.fingerprint],
-    ["placement", `${envoy.fence}.${envoy.generation}, by ${envoy.placedBy}`],
+    ...wideOnly(session, ["placement", `${envoy.fence}.${envoy.generation}, by ${envoy.placedBy}`]),
     ["token", voucher ?? untold],
     ["agent", envoy.agent ? agentText(envoy.agent) : isCopy ? untold : "-"],
     ...sourceLines(bolts),

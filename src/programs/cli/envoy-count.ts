@@ -15,8 +15,8 @@ export function addCount(group: Command, host: CliHost): void {
       .description(
         "How many envoys match, from what the asked bolt holds. The total has all filters, a line not its own.",
       )
-      .argument("[pattern]", "whose hostname is this or matches it"),
-  ).option("--bolt <bolt>", "of this bolt alone");
+      .argument("[pattern]", "only envoys whose hostname matches"),
+  ).option("--bolt <bolt>", "only envoys of this bolt");
   withExample(command, "vigocli envoys count", "vigocli envoys count 'web*.east.example.com' --status failed -o json");
   attachShow<FilterOptions>(command, host, async (session, options, [hostname]) => {
     const input = filterOf({ ...options, ...(hostname === undefined ? {} : { hostname }) });

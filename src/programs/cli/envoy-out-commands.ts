@@ -2,7 +2,6 @@
 import type { Command } from "commander";
 import { shortId } from "../../adapters/terminal/amount-text.ts";
 import type { TakeOutKind } from "../../core/fleet-model/record.ts";
-import { envoyNaming } from "../../core/fleet-model/record.ts";
 import type { MutationOptions } from "./actions.ts";
 import { asMutation, attach, showOutcome, withExample } from "./actions.ts";
 import type { CliHost } from "./host.ts";
@@ -10,6 +9,7 @@ import type { RemovalOptions } from "./remove-matching.ts";
 import { isRemovalFiltered, removalOptions, removeMatching } from "./remove-matching.ts";
 import type { Session } from "./session.ts";
 import { answerOf, badUsage } from "./session.ts";
+import { envoyNames, nameForOrder } from "./envoy-names.ts";
 
 interface Words {
   readonly about: string;
@@ -32,13 +32,13 @@ const words: { readonly [Kind in TakeOutKind]: Words } = {
     asks: (envoy) => `Let another key in as ${envoy}? The one that has the name now gets no policy any more.`,
     would: (hostname) => `let the next key in as ${hostname}`,
     done: (hostname) => `The next key that enrolls as ${hostname} is let in; the one before is out.`,
-    next: "On the machine: vigo enrol --token TEXT, with the token it had while that is good.",
+    next: "On the machine: vigo enroll --token TEXT, with the token it had while that is good.",
   },
 };
 
 export function addEnvoyOutCommands(group: Command, host: CliHost): void {
   const remove = removalOptions(
-    asMutation(group.command("remove").description(words.remove.about).argument("[envoy]", envoyNaming)),
+    asMutation(group.command("remove").description(words.remove.about).argument("[envoy]", envoyNames)),
   );
   withExample(
     remove,
@@ -51,7 +51,7 @@ export function addEnvoyOutCommands(group: Command, host: CliHost): void {
     throw badUsage("Either one envoy is named or a filter is given.", envoy, "vigocli envoys remove --help");
   });
   const replace = asMutation(
-    group.command("replace").description(words.replace.about).argument("<envoy>", envoyNaming),
+    group.command("replace").description(words.replace.about).argument("<envoy>", envoyNames),
   );
   withExample(replace, "vigocli envoys replace web-1.east.example.com", "vigocli envoys replace 3f9a61c0de --dry-run");
   attach<MutationOptions>(replace, host, (session, { dryRun }, [envoy = ""]) =>
@@ -59,8 +59,10 @@ export function addEnvoyOutCommands(group: Command, host: CliHost): void {
   );
 }
 
-async function takeOut(session: Session, kind: TakeOutKind, envoy: string, dryRun: boolean): Promise<void> {
+async function takeOut(session: Session, kind: TakeOutKind, name: string, dryRun: boolean): Promise<void> {
   const { asks, would, done, next } = words[kind];
+  if (!session.host.canConfirm) await session.confirm("", dryRun);
+  const envoy = await nameForOrder(session, name);
   await session.confirm(asks(envoy), dryRun);
   const out = answerOf(await session.ask(`envoy-${kind}`, { envoy, dryRun }), "taken-out");
   const { answer: _answer, dryRun: _dryRun, ...json } = out;

@@ -10,6 +10,7 @@ import type { Column } from "../../adapters/terminal/listing.ts";
 import { createEd25519 } from "../../adapters/crypto/ed25519.ts";
 import { Refused } from "../../adapters/os/refused.ts";
 import { decodeToken, isTokenText } from "../../core/wire/token-text.ts";
+import { endColumn } from "../../adapters/terminal/moments.ts";
 import {
   asMutation,
   attach,
@@ -70,7 +71,7 @@ const columns: readonly Column<Token>[] = [
   { name: "COUNT", of: ({ count }) => String(count), sortKey: ({ count }) => count },
   { name: "USED", of: ({ used }) => String(used ?? "-"), sortKey: ({ used }) => used },
   { name: "MADE BY", of: ({ issuerName }) => issuerName },
-  { name: "EXPIRES", of: ({ expiresMs }) => wallText(expiresMs), sortKey: ({ expiresMs }) => expiresMs },
+  endColumn("EXPIRES", ({ expiresMs }) => expiresMs),
   { name: "MADE", wide: true, of: ({ madeMs }) => wallText(madeMs), sortKey: ({ madeMs }) => madeMs },
 ];
 
@@ -157,5 +158,5 @@ async function createToken(session: Session, options: CreateOptions, [pattern = 
   session.note(`Token ${shortId(voucher.id)} for ${pattern}: ${uses}, until ${wallText(voucher.expiresMs)}.`);
   session.note(isKept ? `It is in ${file.path}.` : "Hand it over like a password.");
   noteShortName(session, doors[0]?.addresses);
-  session.note("Next, on the machine: vigo enrol --token TEXT, then vigo run");
+  session.note("Next, on the machine: vigo enroll --token TEXT, then vigo run");
 }

@@ -3,7 +3,7 @@ import type { Command } from "commander";
 import { shortId } from "../../adapters/terminal/amount-text.ts";
 import type { Column } from "../../adapters/terminal/listing.ts";
 import { nameOf } from "../../adapters/terminal/status-listing.ts";
-import { wallText } from "../../core/kernel/time.ts";
+import { ageColumn } from "../../adapters/terminal/moments.ts";
 import { attachList, withExample } from "./actions.ts";
 import { answerOf } from "./session.ts";
 import { askStatus } from "./status.ts";
@@ -18,7 +18,7 @@ interface Piece {
 }
 
 const columns: readonly Column<Piece>[] = [
-  { name: "WHEN", of: ({ wallMs }) => wallText(wallMs), sortKey: ({ wallMs }) => wallMs },
+  ageColumn("WHEN", ({ wallMs }) => wallMs),
   { name: "ABOUT", of: ({ name }) => name },
   { name: "KEY", wide: true, of: ({ about }) => shortId(about) },
   { name: "SAYS", of: ({ text }) => text },
@@ -27,7 +27,7 @@ const columns: readonly Column<Piece>[] = [
 export function addEvidence(spanner: Command, host: CliHost): void {
   const command = spanner
     .command("evidence")
-    .description("Misbehavior of other bolts that this one recorded, such as a key used twice; the newest 1000.")
+    .description("Security events that this bolt recorded about others, such as a key used twice; the newest 1000.")
     .argument("[bolt]", "only what is about this bolt")
     .option("--limit <n>", "the newest so many, 1 to 1000", "100");
   withExample(command, "vigocli spanner evidence", "vigocli spanner evidence west-1 --limit 10 -o json");
@@ -37,6 +37,6 @@ export function addEvidence(spanner: Command, host: CliHost): void {
     const json = (shown: readonly Piece[]): VerbOutputs["spanner evidence"] => shown;
     const rows = evidence.map((one): Piece => ({ ...one, name: nameOf(status, one.about) }));
     session.show({ rows, columns, nameOf: ({ name }) => name, json });
-    if (rows.length === 0) session.note("Nothing odd was seen.");
+    if (rows.length === 0) session.note("No security events.");
   });
 }

@@ -6,6 +6,7 @@ import type { Column } from "../../adapters/terminal/listing.ts";
 import { wallText } from "../../core/kernel/time.ts";
 import { ClientRefused } from "../admin-api/client.ts";
 import type { InviteJson } from "../admin-api/report-json.ts";
+import { endColumn } from "../../adapters/terminal/moments.ts";
 import type { MutationOptions } from "./actions.ts";
 import { asMutation, attach, attachList, attachShow, showOutcome, withExample } from "./actions.ts";
 import { openSecretOutput } from "./login.ts";
@@ -93,7 +94,7 @@ function addIdentity(spanner: Command, host: CliHost): void {
       .command("identity")
       .description("This server's public key, name and pin, to hand over for an invite bound to it; or a new key.")
       .option("--new", "give a stopped server, whose key is out of its spanner, a new one; the old one is kept", false)
-      .option("--lost", "with --new: also when its roster is lost or damaged, so that it cannot tell", false),
+      .option("--lost", "with --new: also when its member list is lost or damaged, so that it cannot tell", false),
   );
   const plain = ["vigocli spanner identity", "vigocli spanner identity -o json | jq -r .key"];
   withExample(command, ...plain, "vigocli spanner identity --new --dry-run");
@@ -189,7 +190,7 @@ const columns: readonly Column<InviteJson>[] = [
   { name: "MODE", of: ({ mode }) => mode },
   { name: "MINTER", of: ({ minterName }) => minterName },
   { name: "FOR", of: ({ boundTo }) => boundTo?.name ?? "whoever carries it" },
-  { name: "EXPIRES", of: ({ expiresMs }) => wallText(expiresMs), sortKey: ({ expiresMs }) => expiresMs },
+  endColumn("EXPIRES", ({ expiresMs }) => expiresMs),
   { name: "MINTED", wide: true, of: ({ mintedMs }) => wallText(mintedMs), sortKey: ({ mintedMs }) => mintedMs },
   { name: "ADMITTED", wide: true, of: ({ admitted }) => shortId(admitted) },
 ];

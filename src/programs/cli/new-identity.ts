@@ -67,7 +67,7 @@ function replace(session: Session, dataDir: string, { key: oldKey, phase, why }:
   ] as const;
   showOutcome(session, {
     isDryRun,
-    would: `give this server a new key, and keep the old one with its roster in ${keptIn}`,
+    would: `give this server a new key, and keep the old one with its member list in ${keptIn}`,
     done: "This server has a new key and belongs to no spanner.",
     ...{ facts, json: { key, oldKey, phase, keptIn }, name: key ?? "" },
   });

@@ -3,14 +3,15 @@ import type { Command } from "commander";
 import { shortId } from "../../adapters/terminal/amount-text.ts";
 import type { Column } from "../../adapters/terminal/listing.ts";
 import { nameOf } from "../../adapters/terminal/status-listing.ts";
-import { envoyNaming } from "../../core/fleet-model/record.ts";
-import { wallText } from "../../core/kernel/time.ts";
 import type { AnswerJson } from "../admin-api/answer-json.ts";
+import { ageColumn } from "../../adapters/terminal/moments.ts";
 import type { MutationOptions } from "./actions.ts";
-import { asMutation, attach, attachList, attachShow, showOutcome, withExample } from "./actions.ts";
+import { asMutation, attach, attachList, attachShow, showOutcome, withExample, wideOnly } from "./actions.ts";
 import type { CliHost } from "./host.ts";
 import { answerOf } from "./session.ts";
 import { askStatus } from "./status.ts";
+import { envoyNames, nameForOrder } from "./envoy-names.ts";
+import type { Session } from "./session.ts";
 
 interface ReassignOptions extends MutationOptions {
   readonly from: string;
@@ -22,19 +23,20 @@ export function addReassign(group: Command, host: CliHost): void {
     group
       .command("reassign")
       .description("Hand one envoy over. Changes nothing when --from does not serve it any more (exit 6).")
-      .argument("<envoy>", envoyNaming)
+      .argument("<envoy>", envoyNames)
       .requiredOption("--from <bolt>", "the bolt that serves it")
-      .requiredOption("--to <bolt>", "the bolt that is to serve it"),
+      .requiredOption("--to <bolt>", "the bolt it moves to"),
   );
   withExample(command, "vigocli spanner bolt reassign web-1.east.example.com --from east-1 --to west-1");
-  attach<ReassignOptions>(command, host, async (session, { from, to, dryRun }, [envoy = ""]) => {
+  attach<ReassignOptions>(command, host, async (session, { from, to, dryRun }, [name = ""]) => {
+    const envoy = await nameForOrder(session, name);
     const moved = answerOf(await session.ask("reassign", { envoy, from, to, dryRun }), "reassigned");
     const { hostname, placement } = moved;
     const target = nameOf(await askStatus(session), placement.owner);
     const facts = [
       ["envoy", `${hostname} (${shortId(moved.envoy)})`],
       ["to", `${target} (${shortId(placement.owner)})`],
-      ["placement", `fence ${placement.fence}, generation ${placement.generation}`],
+      ...wideOnly(session, ["placement", `fence ${placement.fence}, generation ${placement.generation}`]),
     ] as const;
     showOutcome(session, {
       isDryRun: dryRun,
@@ -105,7 +107,7 @@ const pinColumns: readonly Column<Pin>[] = [
     tone: ({ state }) => (state === "active" ? "good" : "warning"),
   },
   { name: "BY", of: ({ byName }) => byName },
-  { name: "SINCE", of: ({ wallMs }) => wallText(wallMs), sortKey: ({ wallMs }) => wallMs },
+  ageColumn("SINCE", ({ wallMs }) => wallMs),
   { name: "ROW", wide: true, of: ({ row }) => row },
 ];
 
@@ -116,7 +118,7 @@ function stateText(state: string): string {
 type Where = Extract<AnswerJson, { answer: "where" }>["where"];
 
 /** The bolt that serves the envoy now, and how it got there. */
-function placedFacts({ found, missing }: Where, owner: string | null): (readonly [string, string])[] {
+function placedFacts(session: Session, { found, missing }: Where, owner: string | null): (readonly [string, string])[] {
   const unasked: (readonly [string, string])[] = missing.length === 0 ? [] : [["not asked", missing.join(", ")]];
   if (found === null) return [["envoy", "not enrolled"], ...unasked];
   const { name, bolt, is, placement, placedBy, misplaced } = found;
@@ -125,7 +127,7 @@ function placedFacts({ found, missing }: Where, owner: string | null): (readonly
   const wrong = misplaced === null ? stays : `misplaced: ${misplaced.by} says ${misplaced.name}`;
   return [
     ["envoy", `${is} by ${name}, ${by}; ${wrong}`],
-    ["placement", `fence ${placement.fence}, generation ${placement.generation}`],
+    ...wideOnly(session, ["placement", `fence ${placement.fence}, generation ${placement.generation}`]),
     ...unasked,
   ];
 }
@@ -149,7 +151,7 @@ export function addRouteCommands(spanner: Command, host: CliHost): void {
       ["because", route.because],
     ];
     const { where } = answerOf(await session.ask("where", { envoy: route.hostname }), "where");
-    facts.push(...placedFacts(where, owner));
+    facts.push(...placedFacts(session, where, owner));
     for (const { name, pattern, why } of route.others) facts.push(["also", `${name} (${pattern}): ${why}`]);
     for (const { name, pattern } of route.nearest) facts.push(["nearest", `${name} (${pattern})`]);
     for (const change of route.wouldChange) facts.push(["change", change]);

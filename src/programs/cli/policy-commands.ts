@@ -7,6 +7,7 @@ import { compareText } from "../../core/kernel/collections.ts";
 import { wallText } from "../../core/kernel/time.ts";
 import type { AnswerJson } from "../admin-api/answer-json.ts";
 import type { VerbInput } from "../admin-api/verbs.ts";
+import { ageColumn } from "../../adapters/terminal/moments.ts";
 import type { MutationOptions } from "./actions.ts";
 import { asMutation, attach, attachList, attachShow, showOutcome, withExample } from "./actions.ts";
 import { prepareOn, showMachine } from "./machine-dry-run.ts";
@@ -238,7 +239,7 @@ async function showHistory(session: Session): Promise<void> {
   const { versions, older } = answerOf(await session.ask("config-history", {}), "policy-history");
   const columns: readonly Column<Version>[] = [
     { name: "VERSION", of: ({ version }) => String(version), sortKey: ({ version }) => version },
-    { name: "PUBLISHED", of: ({ wallMs }) => wallText(wallMs), sortKey: ({ wallMs }) => wallMs },
+    ageColumn("PUBLISHED", ({ wallMs }) => wallMs),
     { name: "BY", of: ({ authorName }) => authorName ?? "this server" },
     { name: "TREE", of: ({ tree }) => shortId(tree) },
     { name: "ROW", of: ({ row }) => shortId(row), wide: true },

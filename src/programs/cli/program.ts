@@ -2,8 +2,7 @@
  * The command tree of vigocli, and one run of it: arguments in, exit code out. Refusals end a command early and are
  * printed here on stderr, as JSON with -o json (CL-2).
  */
-import { Command, CommanderError, Help } from "commander";
-import type { Option } from "commander";
+import { Command, CommanderError } from "commander";
 import { ClientRefused } from "../admin-api/client.ts";
 import { apiDescription } from "../admin-api/http-errors.ts";
 import { exitCodeOf, exitCodes } from "../../adapters/terminal/exit-codes.ts";
@@ -33,6 +32,7 @@ import { addRunCommands } from "./run-commands.ts";
 import { addStatus } from "./status.ts";
 import { addWebCommands } from "./web-commands.ts";
 import type { CliHost } from "./host.ts";
+import { commandIn, helpLayout, writtenOut } from "./help.ts";
 
 /** The whole tree. */
 export function buildProgram(host: CliHost): Command {
@@ -43,7 +43,7 @@ export function buildProgram(host: CliHost): Command {
     .version(softwareVersion, "--version", "print the version")
     .exitOverride()
     .configureOutput({ writeOut: host.out, writeErr: host.err, outputError: () => undefined })
-    .configureHelp({ showGlobalOptions: true, optionDescription, visibleGlobalOptions })
+    .configureHelp(helpLayout)
     .addHelpText("after", rootHelp);
   addGlobalOptions(root);
   const spanner = root
@@ -69,17 +69,6 @@ export function buildProgram(host: CliHost): Command {
   addWebCommands(root, host);
   addCompletion(root, host);
   return root;
-}
-
-/** Empty defaults are left out. */
-function optionDescription({ description, defaultValue }: Option): string {
-  const isTold = typeof defaultValue === "string" && defaultValue !== "";
-  return isTold ? `${description} (default: ${defaultValue})` : description;
-}
-
-/** Global options are listed only in the help of commands, which keeps the help of groups short. */
-function visibleGlobalOptions(this: Help, command: Command): Option[] {
-  return command.commands.length > 0 ? [] : Help.prototype.visibleGlobalOptions.call(this, command);
 }
 
 const rootHelp = `
@@ -109,8 +98,9 @@ function addGlobalOptions(root: Command): void {
 }
 
 /** Runs one command line (without program name). Rejects only for bugs. */
-export async function runCli(args: readonly string[], host: CliHost): Promise<ExitCode> {
+export async function runCli(typed: readonly string[], host: CliHost): Promise<ExitCode> {
   const program = buildProgram(host);
+  const args = writtenOut(typed, program);
   try {
     await program.parseAsync([...args], { from: "user" });
     return exitCodes.done;
@@ -130,7 +120,7 @@ function ended(caught: unknown, args: readonly string[], program: Command, host:
   if (!(caught instanceof Refused || caught instanceof ClientRefused)) throw caught;
   // In a terminal the help of the command is more useful than the API description.
   const isOfInput = caught.refusal.next === apiDescription;
-  tell(isOfInput ? { ...caught.refusal, next: helpOf(commandIn(args, program)) } : caught.refusal, args, host);
+  tell(isOfInput ? { ...caught.refusal, next: helpOf(commandIn(args, program).command) } : caught.refusal, args, host);
   const isTimeout = caught instanceof ClientRefused && caught.isTimeout;
   return isTimeout ? exitCodes.timedOut : exitCodeOf(caught.refusal.code);
 }
@@ -151,19 +141,5 @@ function wantsJson(args: readonly string[]): boolean {
 }
 
 function usageRefusal(caught: CommanderError, args: readonly string[], program: Command): Refusal {
-  return { code: "BAD_USAGE", message: usageMessage(caught.message), next: helpOf(commandIn(args, program)) };
-}
-
-/** The innermost command in these arguments. */
-function commandIn(args: readonly string[], program: Command): Command {
-  let command = program;
-  for (const [at, word] of args.entries()) {
-    const before = args[at - 1] ?? "";
-    const isOfOption = program.options.some(({ required, short, long }) => required && [short, long].includes(before));
-    if (isOfOption || word.startsWith("-")) continue;
-    const named = command.commands.find((one) => one.name() === word || one.aliases().includes(word));
-    if (named === undefined) break;
-    command = named;
-  }
-  return command;
+  return { code: "BAD_USAGE", message: usageMessage(caught.message), next: helpOf(commandIn(args, program).command) };
 }

@@ -8,9 +8,9 @@ import type { EnvoyJson } from "../../adapters/terminal/envoy-listing.ts";
 import type { Column } from "../../adapters/terminal/listing.ts";
 import { Refused } from "../../adapters/os/refused.ts";
 import type { Refusal } from "../../core/kernel/refusal.ts";
-import { wallText } from "../../core/kernel/time.ts";
 import type { AnswerJson } from "../admin-api/answer-json.ts";
 import { ClientRefused } from "../admin-api/client.ts";
+import { ageColumn } from "../../adapters/terminal/moments.ts";
 import type { MutationOptions } from "./actions.ts";
 import { dryRunFields, dryRunLine, dryRunNote, missingIn, showReport, unanswered } from "./actions.ts";
 import type { FilterOptions } from "./envoy-filter.ts";
@@ -132,7 +132,7 @@ function questionOf(envoys: readonly Removal[]): string {
 const columns: readonly Column<Removal>[] = [
   { name: "HOSTNAME", of: ({ hostname }) => hostname },
   { name: "BOLT", of: ({ boltName }) => boltName },
-  { name: "LAST SEEN", of: ({ seenMs }) => (seenMs === null ? "-" : wallText(seenMs)) },
+  ageColumn("LAST SEEN", ({ seenMs }) => seenMs),
   { name: "REFUSED", of: ({ refusal }) => refusal?.code ?? "-", tone: ({ refusal }) => (refusal ? "bad" : undefined) },
   { name: "KEY", wide: true, of: ({ envoy }) => shortId(envoy) },
 ];

@@ -6,12 +6,13 @@ import { countText, shortId } from "../../adapters/terminal/amount-text.ts";
 import { countLine, sourceLines, statusTone } from "../../adapters/terminal/envoy-listing.ts";
 import type { Column, HeadingLine } from "../../adapters/terminal/listing.ts";
 import { parseDuration } from "../../adapters/yaml/units.ts";
-import { envoyNaming } from "../../core/fleet-model/record.ts";
 import { toMs, wallText } from "../../core/kernel/time.ts";
 import type { AnswerJson } from "../admin-api/answer-json.ts";
 import type { RunJson } from "../admin-api/report-json.ts";
 import type { VerbInput } from "../admin-api/verbs.ts";
 import { envoyWords } from "../admin-api/words.ts";
+import { ageColumn } from "../../adapters/terminal/moments.ts";
+import { pushLimits } from "../../core/protocol/push.ts";
 import type { MutationOptions } from "./actions.ts";
 import {
   asMutation,
@@ -30,6 +31,7 @@ import type { CliHost } from "./host.ts";
 import { addFailures } from "./run-failures.ts";
 import type { Session } from "./session.ts";
 import { answerOf, badUsage } from "./session.ts";
+import { askByName, envoyNames, nameForOrder, requireKnown } from "./envoy-names.ts";
 
 type RunsJson = Extract<AnswerJson, { answer: "runs" }>;
 
@@ -47,7 +49,7 @@ export function addRunCommands(root: Command, host: CliHost): void {
   const group = root.command("runs").description("What agents did, and what became of it.");
   withExample(group, "vigocli runs list --status failed --since 1h", "vigocli runs show web-1.east.example.com");
   const list = listOptions(group.command("list", { isDefault: true }).description("Runs, the newest first."));
-  list.option("--bolt <bolt>", "that this bolt alone keeps");
+  list.option("--bolt <bolt>", "only runs that this bolt keeps");
   withExample(list, "vigocli runs list --envoy web-1.east.example.com", "vigocli runs list --since 24h -o jsonl");
   attachList<ListOptions>(list, host, showRuns);
   addFailures(group, host);
@@ -63,12 +65,12 @@ export function addBoltRuns(group: Command, host: CliHost): void {
 
 function listOptions(command: Command): Command {
   return command
-    .option("--envoy <envoy>", `of this envoy: ${envoyNaming}`)
-    .addOption(new Option("--status <status>", "that ended so").choices(envoyWords.status))
-    .option("--since <when>", "begun then or later: 2026-03-01T12:00:00Z, or 1h for an hour ago")
-    .option("--before <when>", "begun before")
-    .option("--limit <count>", "of a page, 1 to 200", "100")
-    .option("--cursor <cursor>", "the page after that one, as -o json told it");
+    .option("--envoy <envoy>", `only runs of this envoy: ${envoyNames}`)
+    .addOption(new Option("--status <status>", "only runs with this status").choices(envoyWords.status))
+    .option("--since <when>", "only runs begun then or later: 2026-03-01T12:00:00Z, or 1h for an hour ago")
+    .option("--before <when>", "only runs begun before then")
+    .option("--limit <count>", "rows of a page, 1 to 200", "100")
+    .option("--cursor <cursor>", "go on after an earlier page: its `next` in -o json");
 }
 
 async function showRuns(session: Session, options: ListOptions): Promise<void> {
@@ -78,17 +80,30 @@ async function showRuns(session: Session, options: ListOptions): Promise<void> {
     ...{ bolt: bolt ?? null, envoy: envoy ?? null, status: status ?? null, limit, cursor: cursor ?? null },
     ...{ sinceMs: momentOf(since, nowMs()), beforeMs: momentOf(before, nowMs()) },
   };
-  const answer: RunsJson = answerOf(await session.ask("runs", input), "runs");
+  const answer = await (envoy === undefined ? askRuns(session, input) : askRunsOf(session, envoy, input));
   const { runs, next, complete, bolts } = answer;
   session.show({
     rows: runs,
     columns: runColumns,
     nameOf: nameOfRun,
     json: (rows) => ({ runs: rows, next, complete, bolts }),
-    heading: [["shown", countLine(runs.length, next === null, "run")], ...sourceLines(bolts, "runs")],
+    footing: [["shown", countLine(runs.length, next === null, "run")], ...sourceLines(bolts, "runs")],
   });
   if (next !== null) session.note("There are more: a --limit of up to 200, or --cursor with the `next` of -o json.");
   if (!complete) throw unanswered(missingIn(answer));
+}
+
+async function askRuns(session: Session, input: VerbInput<"runs">): Promise<RunsJson> {
+  return answerOf(await session.ask("runs", input), "runs");
+}
+
+/** No runs of a misspelled name would read as good news. */
+function askRunsOf(session: Session, name: string, input: VerbInput<"runs">): Promise<RunsJson> {
+  return askByName(session, name, async (envoy) => {
+    const answer = await askRuns(session, { ...input, envoy });
+    if (answer.runs.length === 0) await requireKnown(session, envoy);
+    return answer;
+  });
 }
 
 /** A moment of the wall clock, or one so long ago. */
@@ -101,7 +116,7 @@ export function momentOf(text: string | undefined, nowMs: number): number | null
 }
 
 const runColumns: readonly Column<RunJson>[] = [
-  { name: "STARTED", of: ({ startedMs }) => wallText(startedMs), sortKey: ({ startedMs }) => startedMs },
+  ageColumn("STARTED", ({ startedMs }) => startedMs),
   { name: "HOSTNAME", of: ({ hostname, envoy }) => hostname ?? shortId(envoy) },
   { name: "RUN", of: ({ number }) => String(number), sortKey: ({ number }) => number },
   { name: "STATUS", of: ({ status }) => status, tone: ({ status }) => statusTone(status) },
@@ -125,7 +140,7 @@ function addShow(group: Command, host: CliHost): void {
   const command = group
     .command("show")
     .description("A run of an envoy, its newest unless a number is given, with what became of each resource.")
-    .argument("<envoy>")
+    .argument("<envoy>", envoyNames)
     .argument("[number]");
   withExample(
     command,
@@ -133,7 +148,8 @@ function addShow(group: Command, host: CliHost): void {
     "vigocli runs show web-1.east.example.com 17 -o json",
   );
   attachShow<object>(command, host, async (session, _options, [envoy = "", number]) => {
-    const shown = answerOf(await session.ask("run-show", { envoy, number: number ?? null }), "run");
+    const ask = (name: string): Promise<AnswerJson> => session.ask("run-show", { envoy: name, number: number ?? null });
+    const shown = answerOf(await askByName(session, envoy, ask), "run");
     const { run, complete, bolts } = shown;
     session.showFacts([...factsOf(run), ...sourceLines(bolts, "runs")], { run, complete, bolts }, nameOfRun(run));
     if (!complete) throw unanswered(missingIn(shown));
@@ -184,7 +200,7 @@ function addTo(command: Command, words: string, host: CliHost): void {
   asMutation(
     command
       .description(about)
-      .argument("[envoy...]", `each by ${envoyNaming}`)
+      .argument("[envoy...]", `each by ${envoyNames}`)
       .option("--pattern <pattern>", "all whose hostname matches, instead of single ones"),
   );
   withExample(command, `${words} web-1.east.example.com`, `${words} --pattern '*.east.example.com' --dry-run`);
@@ -193,7 +209,9 @@ function addTo(command: Command, words: string, host: CliHost): void {
       const next = `${words} --help`;
       throw new Refused({ code: "BAD_USAGE", message: "No envoy is named and no pattern is given.", next });
     }
-    const input = { names: [...names], pattern: pattern ?? null, dryRun };
+    const envoys: string[] = [];
+    for (const name of names) envoys.push(names.length > pushLimits.names ? name : await nameForOrder(session, name));
+    const input = { names: envoys, pattern: pattern ?? null, dryRun };
     show(session, answerOf(await session.ask("envoys-push", input), "pushed"));
   });
 }
@@ -227,7 +245,7 @@ const columns: readonly Column<Envoy>[] = [
 function show(session: Session, { report, missing, dryRun }: Pushed): void {
   const { delivered, queued, unreachable } = report.counts;
   const all = delivered + queued + unreachable;
-  const would = `push ${countText(all, "envoy")}`;
+  const would = `apply policy on ${countText(all, "envoy")}`;
   const more = dryRunFields(dryRun, would);
   const counted: readonly HeadingLine[] = [
     ["delivered", countText(delivered, "envoy")],
@@ -243,18 +261,18 @@ function show(session: Session, { report, missing, dryRun }: Pushed): void {
     json: () => ({ ...report, missing, ...more }),
     heading,
   });
-  session.note(dryRun ? dryRunNote(would) : `Pushed ${countText(all, "envoy")}; delivered to ${delivered}.`);
+  session.note(dryRun ? dryRunNote(would) : `Asked ${countText(all, "envoy")} to apply policy; delivered to ${delivered}.`);
   throwIfPartial({ report, missing });
 }
 
 function throwIfPartial({ report, missing }: Pick<Pushed, "report" | "missing">): void {
   if (missing.length > 0) {
     const value = missing.map(({ name, why }) => `${name} (${why})`).join(", ");
-    const message = "Some bolts did not answer; what they serve was perhaps not pushed.";
+    const message = "Some bolts did not answer; their envoys were perhaps not asked to apply policy.";
     throw new Refused({ code: "ANSWERS_MISSING", message, value, next: "vigocli spanner status" });
   }
   if (report.unknown.length === 0) return;
   const value = report.unknown.join(", ");
-  const message = "No bolt serves an envoy of this hostname, given whole, or of a key that begins so.";
+  const message = "No bolt serves an envoy of this name or key.";
   throw new Refused({ code: "ENVOY_UNKNOWN", message, value, next: "vigocli envoys list" });
 }

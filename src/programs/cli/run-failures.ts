@@ -3,8 +3,8 @@ import type { Command } from "commander";
 import { countText } from "../../adapters/terminal/amount-text.ts";
 import { sourceLines } from "../../adapters/terminal/envoy-listing.ts";
 import type { Column } from "../../adapters/terminal/listing.ts";
-import { wallText } from "../../core/kernel/time.ts";
 import type { RunFailuresJson } from "../admin-api/report-json.ts";
+import { ageColumn } from "../../adapters/terminal/moments.ts";
 import { attachList, missingIn, unanswered, withExample } from "./actions.ts";
 import type { CliHost } from "./host.ts";
 import { answerOf } from "./session.ts";
@@ -14,7 +14,7 @@ type Failure = RunFailuresJson["failures"][number];
 const columns: readonly Column<Failure>[] = [
   { name: "ENVOYS", of: ({ envoys }) => String(envoys), sortKey: ({ envoys }) => envoys },
   { name: "RESOURCE", of: ({ resource }) => resource ?? "(nothing was applied)" },
-  { name: "SINCE", of: ({ sinceMs }) => wallText(sinceMs), sortKey: ({ sinceMs }) => sinceMs },
+  ageColumn("SINCE", ({ sinceMs }) => sinceMs),
   { name: "EXAMPLE", of: ({ example: { hostname, number } }) => `${hostname} ${number}` },
   { name: "REASON", of: ({ detail }) => detail },
 ];
@@ -33,7 +33,8 @@ export function addFailures(group: Command, host: CliHost): void {
       nameOf: ({ resource }) => resource ?? "",
       json: (rows) => ({ failures: rows, failing, more, complete, bolts }),
       isSorted: true,
-      heading: [["failing", countText(failing, "envoy")], ...sourceLines(bolts, "runs")],
+      heading: [["failing", countText(failing, "envoy")]],
+footing: sourceLines(bolts, "runs"),
     });
     if (more)
       session.note("Not all are counted: of each bolt the newest failing runs are read, and 100 resources told.");

@@ -166,7 +166,7 @@ function openGroup(
     if (isJoined === wasJoined) return;
     wasJoined = isJoined;
     if (isJoined) log.info("multicast group joined", { group, port });
-    else log.warn("multicast does not work; beacons go over streams", { group, port, why });
+    else log.warn("multicast does not work; heartbeats go over streams", { group, port, why });
   };
   return new MulticastGroup({ group, port, interface: address.value, onDatagram, onState });
 }

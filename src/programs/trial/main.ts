@@ -156,7 +156,7 @@ Move machines from server to server, and back:
   ${npx}vigocli spanner bolt reassign web1.west.example.com --from north --to west
 Enroll one more, at any server; north owns its name:
   ${npx}vigocli envoys token create '*.north.example.com' > ${token}
-  ${npx}vigo enrol --token-file ${token} --hostname web2.north.example.com --root ${added}
+  ${npx}vigo enroll --token-file ${token} --hostname web2.north.example.com --root ${added}
   ${npx}vigo run --once --root ${added}
 
 Look at the spanner, and who owns a hostname:

@@ -39,7 +39,7 @@ export class TrialMachine {
     return this.#process?.pid;
   }
 
-  /** Does the same as `vigo enrol`, within this process. Throws `Refused` as `enroll` does. */
+  /** Does the same as `vigo enroll`, within this process. Throws `Refused` as `enroll` does. */
   async enrollHere(token: string, timeoutMs: number): Promise<void> {
     const log = createLoggers({ level: "error", format: "pretty" }).of("agent");
     await enroll({

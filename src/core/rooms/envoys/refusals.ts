@@ -35,7 +35,7 @@ export function notMemberPeer(): Refusal {
 }
 
 export function statementInvalid(why: string): Refusal {
-  const next = "vigo enrol --again with a new token, on the machine";
+  const next = "vigo enroll --again with a new token, on the machine";
   return { code: "STATEMENT_INVALID", message: `What the agent shows does not hold: ${why}.`, next };
 }
 
@@ -85,7 +85,7 @@ export function ownerSilent(owner: string): Refusal {
 
 export function noOwner(hostname: string, nearest: readonly string[]): Refusal {
   const near = nearest.length === 0 ? "" : ` The nearest patterns are ${nearest.join(", ")}.`;
-  const short = hostname.includes(".") ? "" : "; or give the full name, to vigo enrol with --hostname";
+  const short = hostname.includes(".") ? "" : "; or give the full name, to vigo enroll with --hostname";
   return {
     code: "NO_OWNER",
     message: `No active bolt claims this hostname.${near}`,

@@ -183,7 +183,7 @@ export function onSameNumber(id: BoltId, peer: Peer, beacon: SignedBeacon, ctx: 
   const { wallMs, digest, head } = beacon.message;
   if (held.wallMs === wallMs && held.digest === digest && held.head === head) return;
   peer.evidence ??= noEvidence();
-  markDuplicate(id, peer.evidence, "two different beacons under one number", ctx);
+  markDuplicate(id, peer.evidence, "two different heartbeats under one number", ctx);
 }
 
 /** Handles a beacon of this bolt's own key. */
@@ -195,7 +195,7 @@ export function onOwnBeacon({ state }: GossipRoom, beacon: SignedBeacon, ctx: Go
   if (world.ownIncarnations.has(message.incarnation)) {
     if (message.incarnation !== world.incarnation || message.number < sender.nextNumber) return;
     sender.evidence ??= noEvidence();
-    return markDuplicate(world.self, sender.evidence, "a beacon of this incarnation that this process never sent", ctx);
+    return markDuplicate(world.self, sender.evidence, "a heartbeat of this incarnation that this process never sent", ctx);
   }
   reportPastBeacon(sender, beacon, ctx);
   const rival = sender.evidence?.rival ?? null;
@@ -249,7 +249,7 @@ function addEvidence(id: BoltId, evidence: DuplicateEvidence, interval: Micros, 
   evidence.count++;
   evidence.lastAt = now;
   if (evidence.count >= evidenceNeeded && now - evidence.firstAt >= Math.min(2 * interval, longestSpread)) {
-    markDuplicate(id, evidence, "two incarnations of this key beacon at once", ctx);
+    markDuplicate(id, evidence, "two incarnations of this key send heartbeats at once", ctx);
   }
 }
 

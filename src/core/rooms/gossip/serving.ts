@@ -161,7 +161,7 @@ export const rowsWait: Refusal = {
 };
 const notAMember: Refusal = {
   code: "NOT_A_MEMBER",
-  message: "This key is not on the roster of the bolt that was asked.",
+  message: "This key is not on the member list of the bolt that was asked.",
   // A bolt that was just admitted is on the roster as soon as the row has arrived.
   retryAfterS: 2,
 };

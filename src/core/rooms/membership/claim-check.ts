@@ -35,7 +35,7 @@ export function checkClaim(claim: JoinClaim, world: World, neighbors: Neighbors)
   const view = world.roster.view();
   if (view.genesis === null || claim.genesis !== view.genesis) {
     return rejected(
-      refusals.wrongSpanner("The bundle belongs to another spanner than the bolt that was asked.", claim.genesis),
+      refusals.wrongSpanner("The invite belongs to another spanner than the bolt that was asked.", claim.genesis),
     );
   }
   const invite = view.invites.get(claim.mint);

@@ -89,7 +89,7 @@ function aliveRefusal({ id, name }: Member, room: MembershipRoom, world: World):
   const silence = room.neighbors.silenceOf(id, world);
   if (silence === null || silence.silentUs >= silence.staleUs) return null;
   const [silentS, staleS] = [toMs(silence.silentUs) / 1_000, toMs(silence.staleUs) / 1_000].map(Math.ceil);
-  const since = silence.isHeard ? "its last beacon came" : "this server has listened for it since";
+  const since = silence.isHeard ? "it was heard" : "this server began to listen for it";
   return refusals.notDead(
     name,
     `${since} ${silentS ?? 0} s ago, less than ${staleS ?? 0} s`,

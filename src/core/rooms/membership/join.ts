@@ -24,6 +24,7 @@ import { Roster } from "../../roster/roster.ts";
 import type { Row, SignedRow } from "../../roster/row.ts";
 import type { CallId, CallOutcome, World } from "../context.ts";
 import { failedWrite, whyNoWrites } from "../storage.ts";
+import { noAnswerText } from "../context.ts";
 import { claimRefusal } from "./claim-check.ts";
 import { settlesInvite, rememberUncertain } from "./redeem.ts";
 import * as refusals from "./refusals.ts";
@@ -80,18 +81,18 @@ function joinRefusal(bundle: Bundle, from: readonly string[], room: MembershipRo
   }
   if (bundle.spannerId !== world.config.spannerId) {
     return refusals.wrongSpanner(
-      `The bundle is for spanner "${bundle.spannerId}", this server for another.`,
+      `The invite is for spanner "${bundle.spannerId}", this server for another.`,
       world.config.spannerId,
     );
   }
   const { genesis } = world.roster.view();
   if (genesis !== null && genesis !== bundle.genesis && !maySwitchSpanner(bundle, room, world)) {
-    return refusals.wrongSpanner("The bundle is for a spanner of the same name but another founding.", bundle.genesis);
+    return refusals.wrongSpanner("The invite is for a spanner of the same name but another founding.", bundle.genesis);
   }
   if (from.length === 0) {
     return {
       code: "NO_ADDRESS",
-      message: "The bundle names no address to ask.",
+      message: "The invite names no address to ask.",
       next: "vigocli spanner bolt join --from URL",
     };
   }
@@ -149,12 +150,8 @@ function onLost(
   if (failure.why === "wrong-identity")
     return tryNextUrl({ weight: weights.wrongPin, refusal: refusals.pinMismatch(url) }, join, room, ctx);
   if (failure.perhapsDone || join.announced !== null) rememberUncertain(room.state, pairOf(join, ctx));
-  const why = "None of the addresses asked could be reached; nothing was spent.";
-  const refusal = refusals.inviteUnverifiable(
-    join.bundle.mint,
-    why,
-    "vigocli spanner bolt join --from URL-OF-ANOTHER-MEMBER",
-  );
+  const cause = failure.cause ?? (failure.why === "late" ? "no answer in time" : noAnswerText(failure));
+  const refusal = refusals.membersUnreachable(url, cause, join.urls.length - 1);
   tryNextUrl({ weight: weights.unreachable, refusal }, join, room, ctx);
 }
 
@@ -297,7 +294,7 @@ export function verifyAdmission(
   const view = scratch.view();
   if (view.genesis !== bundle.genesis) {
     return refused(
-      refusals.wrongSpanner("The answer does not reach the founding statement that the bundle names.", bundle.genesis),
+      refusals.wrongSpanner("The answer does not reach the founding statement that the invite names.", bundle.genesis),
     );
   }
   // All these rows will be stored, and an empty roster takes its genesis from the first row that founds one.

@@ -86,6 +86,15 @@ export function inviteVoid(mint: RowId, why: string): Refusal {
   return { code: "TOKEN_VOID", message: `This invite is void: ${why}.`, value: mint, next: mintAgain };
 }
 
+export function membersUnreachable(url: string, cause: string, others: number): Refusal {
+  return {
+    code: "TOKEN_UNVERIFIABLE",
+    message: `Cannot reach ${url} (${cause})${others === 0 ? "" : ", nor any other address"}. The invite is still good.`,
+    next: "check name, port and firewall, or run the same command with --from https://HOST:PORT of any member",
+    retryAfterS: 5,
+  };
+}
+
 export function inviteUnverifiable(mint: RowId, message: string, next: string): Refusal {
   return { code: "TOKEN_UNVERIFIABLE", message, value: mint, next, retryAfterS: 5 };
 }
@@ -103,16 +112,16 @@ export function inviteUncertain(mint: RowId, why: string): Refusal {
 export function bundleCorrupt(mint: RowId): Refusal {
   return {
     code: "BUNDLE_CORRUPT",
-    message: "The secret of this bundle is not that of the invite it names.",
+    message: "The secret in this text is not that of the invite it names.",
     value: mint,
-    next: "copy the bundle again, whole",
+    next: "copy the invite again, whole",
   };
 }
 
 export function pinMismatch(url: string): Refusal {
   return {
     code: "PIN_MISMATCH",
-    message: "The server at this address does not hold the certificate that the bundle names; nothing was sent to it.",
+    message: "The server at this address does not hold the certificate that the invite names; nothing was sent to it.",
     value: url,
     next: "vigocli spanner bolt join --from URL-OF-ANOTHER-MEMBER",
   };
@@ -226,7 +235,7 @@ export function notDead(name: string, what: string, againS: number | null): Refu
   return {
     code: "NOT_DEAD",
     message: `${name} does not count as dead: ${what}; nothing was changed.`,
-    next: `vigocli spanner bolt drain ${name}, while it runs`,
+    next: againS === null ? `vigocli spanner bolt drain ${name}, without --dead` : `run the same command again in ${againS} s`,
     ...(againS === null ? {} : { retryAfterS: againS }),
   };
 }

@@ -135,7 +135,7 @@ export function onPeerRemove(
   if (target === undefined) {
     return refuse(
       requester,
-      { code: "BOLT_UNKNOWN", message: "No bolt on the roster has this key.", value: request.target },
+      { code: "BOLT_UNKNOWN", message: "No bolt on the member list has this key.", value: request.target },
       ctx,
     );
   }
@@ -371,7 +371,7 @@ export function onHeadsOf(
 ): void {
   const { roster } = ctx.world;
   if (from.type !== "bolt" || !isMemberKey(roster.view(), from.bolt)) {
-    const refusal = { code: "NOT_A_MEMBER", message: "Only members are shown the roster." };
+    const refusal = { code: "NOT_A_MEMBER", message: "Only members are shown the member list." };
     return ctx.respond(call, { type: "refused", refusal, row: null });
   }
   const all = roster.ofAuthor(request.author);

@@ -137,7 +137,7 @@ function rowText({ message: { origin, body } }: SignedRow, view: RosterView): st
     case "remove":
       return `removal of ${name(body.target)} by ${name(origin)}`;
     case "takeover":
-      return `takeover of ${name(body.target)} by ${name(origin)}`;
+      return `failover of ${name(body.target)} by ${name(origin)}`;
     case "return":
       return `return of ${name(origin)}`;
     case "policy":

@@ -86,7 +86,7 @@ test("CL-15 CL-11 a dry run of fencing says whether the bolt is fenced already",
     return (verb) => (verb === "status" ? statusAnswer() : json({ type: "fenced", target: west, row, dryRun: true }));
   };
   const line = "spanner bolt drain west-1 --dead --dry-run";
-  expect((await runAt(line, fenced(null))).err).toContain("would fence west-1");
+  expect((await runAt(line, fenced(null))).err).toContain("would fail over from west-1");
   expect((await runAt(line, fenced(genesis))).err).toContain("would leave west-1 fenced, as it is");
 });
 

@@ -173,7 +173,7 @@ const lines: Readonly<Record<string, readonly [line: string, would: string]>> = 
   ],
   "spanner identity": [
     "spanner identity --new --lost",
-    "give this server a new key, and keep the old one with its roster in .*",
+    "give this server a new key, and keep the old one with its member list in .*",
   ],
   "license update": ["license update", `have process ${process.pid} read its files again`],
   "config publish": ["config publish", "publish version 4"],

@@ -67,7 +67,7 @@ test("QU-12 runs failures shows resources with their number of envoys, and says 
   const { code, out, err } = await runAt("runs failures", () => answered());
   expect([code, err]).toEqual([0, ""]);
   expect(out).toMatch(/^failing: +13 envoys\n/u);
-  expect(out).toMatch(/\n12 +file:\/etc\/motd +1970-01-01T00:00:00Z +web-1\.east\.example\.com 7 +read-only/u);
+  expect(out).toMatch(/\n12 +file:\/etc\/motd +20514 d +web-1\.east\.example\.com 7 +read-only/u);
   expect(out).toMatch(/\n1 +\(nothing was applied\) .* no catalog\n/u);
   expect(out).not.toContain("\u001b");
   expect((await runAt("runs failures", () => answered({ more: true }))).err).toContain("Not all are counted");
@@ -79,10 +79,10 @@ test("QU-12 runs failures shows resources with their number of envoys, and says 
 test("QU-7 envoys are rows with status, drift, reachability and where they are served", async () => {
   const { code, out, err } = await runAt("envoys list", () => envoys());
   expect([code, err]).toEqual([0, ""]);
-  expect(out).toMatch(/^shown: +2 envoys\n/u);
+  expect(out).toMatch(/^HOSTNAME[^]*\n\nshown: +2 envoys\n$/u);
   expect(out).toMatch(/HOSTNAME +BOLT +STATUS +DRIFT +REACHABILITY +LAST RUN +REMARK/u);
-  expect(out).toMatch(/web-1\.east\.example\.com +east-1 +converged +none +online +2026-03-01T00:00:00Z +-\n/u);
-  expect(out).toMatch(/web-2\.east\.example\.com +east-1 +failed +changed +online +\S+ +misplaced/u);
+  expect(out).toMatch(/web-1\.east\.example\.com +east-1 +converged +none +online +24 h +-\n/u);
+  expect(out).toMatch(/web-2\.east\.example\.com +east-1 +failed +changed +online +24 h +misplaced/u);
   const names = await runAt("envoys list -o name", () => envoys());
   expect(names.out).toBe("web-1.east.example.com\nweb-2.east.example.com\n");
   const json = JSON.parse((await runAt("envoys list -o json", () => envoys())).out) as Record<string, unknown>;
@@ -96,7 +96,7 @@ test("CL-19 the wide list shows what each agent runs, and what is not known", as
   const list = of.map((_, at) => envoyReport(at + 1));
   const agents = new Map(list.flatMap(({ envoy }, at) => (of[at] === undefined ? [] : [[envoy, of[at]] as const])));
   const { out } = await runAt("envoys list -o wide", () => envoys({ envoys: list, agents }));
-  const [heads = "", ...rows] = out.trim().split("\n").slice(2);
+  const [heads = "", ...rows] = out.trim().split("\n").slice(0, -2);
   expect(heads).toMatch(/ AGENT +LEVEL$/u);
   expect(rows.map((row) => row.split(/ +/u).slice(-2))).toEqual([
     ["0.3.0", "2"],
@@ -227,8 +227,8 @@ test("QU-7 envoys show tells one envoy with what only its bolt knows", async () 
   expect(code).toBe(0);
   expect(asked).toMatchObject([{ verb: "envoy-show", input: { envoy: "web-1.east.example.com" } }]);
   expect(out).toMatch(/^status: +converged$/mu);
-  expect(out).toMatch(/^last seen: +2026-03-02T00:00:00Z$/mu);
-  expect(out).toMatch(/^last run: +4, 2026-03-01T00:00:00Z$/mu);
+  expect(out).toMatch(/^last seen: +2026-03-02T00:00:00Z \(0 ms ago\)$/mu);
+  expect(out).toMatch(/^last run: +4, 2026-03-01T00:00:00Z \(24 h ago\)$/mu);
   const copy = { ...live, source: "cache", ageMs: 900 } as const;
   const held = await runAt("envoys show web-1", () => shown({ bolts: [copy], token: null, seenMs: null }));
   expect(held.out).toMatch(/last seen: +told with --source fanout\n/u);
@@ -243,8 +243,8 @@ test("QU-7 QU-8 runs are rows, one run is its facts with what became of each res
     json({ type: "runs", runs: [runReport(4), runReport(3)], next: null, complete: true, bolts: [live], ...over });
   const { code, out, asked } = await runAt("runs --status failed --since 1h --envoy web-1 --limit 5", () => list());
   expect(code).toBe(0);
-  expect(out).toMatch(/^shown: +2 runs\n/u);
-  expect(out).toMatch(/2026-03-01T00:00:00Z +web-1\.east\.example\.com +4 +converged +1 +0 +east-1 +interval/u);
+  expect(out).toMatch(/\nshown: +2 runs\n$/u);
+  expect(out).toMatch(/24 h +web-1\.east\.example\.com +4 +converged +1 +0 +east-1 +interval/u);
   const sinceMs = Date.UTC(2026, 2, 2) - 3_600_000;
   const input = { bolt: null, envoy: "web-1", status: "failed", sinceMs, beforeMs: null, limit: "5", cursor: null };
   expect(asked).toEqual([{ verb: "runs", input }]);

@@ -44,7 +44,7 @@ test("CV-13 CL-8 envoys are pushed by name or pattern, and each is told what bec
 
 test("CV-15 CL-11 a dry run says whom it would push", async () => {
   const dry = await run("envoys push --pattern *.example.com --dry-run", () => pushed({ dryRun: true }));
-  expect(dry.out).toContain("would push 2 envoys");
+  expect(dry.out).toContain("would apply policy on 2 envoys");
   expect(dry.err).toContain("nothing was changed");
 });
 

@@ -229,5 +229,5 @@ test("CL-9 evidence is listed with its time and the bolt it is about, of all or 
   const none = await runAt("spanner evidence", (verb) =>
     verb === "evidence" ? json({ type: "evidence", evidence: [] }) : statusAnswer(),
   );
-  expect([none.code, none.out, none.err]).toEqual([0, "", "Nothing odd was seen.\n"]);
+  expect([none.code, none.out, none.err]).toEqual([0, "", "No security events.\n"]);
 });

@@ -1,0 +1,59 @@
+/** How the help of vigocli is laid out, and the short ways to common commands (CL-30). */
+import { Help } from "commander";
+import type { Command, HelpConfiguration, Option } from "commander";
+
+/** First words that stand for others. */
+export const shortcuts: ReadonlyMap<string, readonly string[]> = new Map([
+  ["status", ["spanner", "status"]],
+  ["version", ["--version"]],
+]);
+
+export const helpLayout: HelpConfiguration = { optionDescription, formatHelp };
+
+/** With the allowed values; empty defaults are left out. */
+function optionDescription({ description, defaultValue, argChoices }: Option): string {
+  const text = argChoices === undefined ? description : `${description}: ${argChoices.join(", ")}`;
+  const isTold = typeof defaultValue === "number" || (typeof defaultValue === "string" && defaultValue !== "");
+  return isTold ? `${text} (default: ${defaultValue})` : text;
+}
+
+/** Global options are only named below a command, so that they do not bury its own. */
+function formatHelp(command: Command, help: Help): string {
+  const text = Help.prototype.formatHelp.call(help, command, help);
+  let root = command;
+  while (root.parent !== null) root = root.parent;
+  if (root === command) {
+    const rows = [...shortcuts].map(([word, words]) => `  ${word.padEnd(9)}vigocli ${words.join(" ")}\n`);
+    return `${text}\nShortcuts:\n${rows.join("")}`;
+  }
+  if (command.commands.length > 0) return text;
+  const names = root.options.flatMap(({ short, long }) => (long === "--version" ? [] : (short ?? long ?? [])));
+  return `${text}\n${help.boxWrap(`Global options (see vigocli --help): ${names.join(", ")}`, help.helpWidth ?? 80)}\n`;
+}
+
+/** The innermost command in these arguments, and the place of the first word that names none; -1 without one. */
+export function commandIn(args: readonly string[], program: Command): { command: Command; restAt: number } {
+  let command = program;
+  for (const [at, word] of args.entries()) {
+    const before = args[at - 1] ?? "";
+    const isOfOption = program.options.some(({ required, short, long }) => required && [short, long].includes(before));
+    if (isOfOption || word.startsWith("-")) continue;
+    const named = command.commands.find((one) => one.name() === word || one.aliases().includes(word));
+    if (named === undefined) return { command, restAt: at };
+    command = named;
+  }
+  return { command, restAt: -1 };
+}
+
+/** The arguments with a shortcut written out, and `help envoys list` as `envoys list --help`. */
+export function writtenOut(args: readonly string[], program: Command): readonly string[] {
+  const { command, restAt } = commandIn(args, program);
+  const word = args[restAt] ?? "";
+  const isValue = args[restAt - 1]?.startsWith("-") === true && command !== program;
+  if (word === "help" && command.commands.length > 0 && !isValue) {
+    const about = writtenOut(args.toSpliced(restAt, 1), program);
+    return commandIn(about, program).restAt < 0 ? [...about, "--help"] : args;
+  }
+  const words = command === program ? shortcuts.get(word) : undefined;
+  return words === undefined ? args : args.toSpliced(restAt, 1, ...words);
+}
