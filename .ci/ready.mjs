@@ -11,7 +11,7 @@
  *
  * READY_DESPITE_TYPE_ERRORS=1 runs what the compiler emitted although types do not fit; for work in progress only.
  */
-import { spawnSync } from "node:child_process";
+import { spawn, spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import {
   copyFileSync,
@@ -45,6 +45,8 @@ const modulesDir = join(root, "node_modules");
 const modulesStamp = join(modulesDir, ".stamp");
 const lockDir = join(root, ".ready");
 const lockPollMs = 100;
+/** After so long an install makes sure that the registry answers, and gives it so long again. */
+const registryMs = 10_000;
 
 const installing = "VIGO_READY_INSTALLS";
 /** Whether npm runs this because a checkout that is made ready installs its packages. */
@@ -60,7 +62,7 @@ export async function ready({ modulesOnly = false } = {}) {
     }
     if (isModulesReady() && (modulesOnly || isBuildReady())) return;
     await locked(async () => {
-      if (!isModulesReady()) install();
+      if (!isModulesReady()) await install();
       if (!modulesOnly && !isBuildReady()) await compile();
     });
   } catch (error) {
@@ -121,27 +123,48 @@ function isInstalledAsLocked(lock) {
   });
 }
 
-function install() {
+async function install() {
+  let silent = null;
   for (const attempt of [1, 2]) {
     const started = Date.now();
     say(attempt === 1 ? "installing packages (npm ci)" : "installing packages again, from nothing");
     if (attempt === 2) rmSync(modulesDir, { recursive: true, force: true });
-    const done = spawnSync(
-      "npm",
-      ["ci", "--include=dev", "--include=optional", "--no-audit", "--no-fund", "--loglevel=error"],
-      {
-        cwd: root,
-        env: installEnvironment(),
-        stdio: ["ignore", 2, 2],
-      },
-    );
+    const done = await runInstall(silent !== null);
+    silent ??= done.silent;
     if (done.error?.code === "ENOENT") throw new NotReady("npm is not in PATH.");
     if (done.status === 0 && isModulesReady()) {
       say(`packages installed in ${seconds(started)}`);
       return;
     }
   }
-  throw new NotReady("the packages could not be installed; what npm said is above.");
+  if (silent === null) throw new NotReady("the packages could not be installed; what npm said is above.");
+  throw new NotReady(
+    `the registry ${silent} does not answer. Name a mirror with npm config set registry URL, or run npm ci in this ` +
+      "checkout on a machine of the same kind that has internet, and bring its node_modules along.",
+  );
+}
+
+/** `silent`: the registry, when npm was stopped because that does not answer; by itself it tries for many minutes. */
+function runInstall(isFromCache) {
+  const words = ["ci", "--include=dev", "--include=optional", "--no-audit", "--no-fund", "--loglevel=error"];
+  const options = { cwd: root, env: installEnvironment() };
+  const npm = spawn("npm", isFromCache ? [...words, "--offline"] : words, { ...options, stdio: ["ignore", 2, 2] });
+  let silent = null;
+  const timer = setTimeout(() => {
+    silent = isFromCache ? null : silentRegistry({ ...options, encoding: "utf8" });
+    if (silent !== null) npm.kill("SIGKILL");
+  }, registryMs);
+  return new Promise((done) => {
+    npm.once("error", (error) => done({ error, silent }));
+    npm.once("exit", (status) => done({ status, silent }));
+  }).finally(() => clearTimeout(timer));
+}
+
+/** Any status of HTTP is an answer: not every mirror knows a ping. */
+function silentRegistry(options) {
+  const words = ["ping", "--fetch-retries=0", `--fetch-timeout=${registryMs}`, "--loglevel=notice"];
+  const { status, stderr } = spawnSync("npm", words, { ...options, timeout: 2 * registryMs, killSignal: "SIGKILL" });
+  return status === 0 || /\bE\d{3}\b/.test(stderr) ? null : (/PING (\S+)/.exec(stderr)?.[1] ?? null);
 }
 
 /** npm and npx hand their own settings down; these would turn an install of the checkout into another one. */

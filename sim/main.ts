@@ -7,6 +7,7 @@ import { exitOnClosedOutput } from "../src/adapters/terminal/closed-output.ts";
 import { usageText } from "../src/adapters/terminal/usage-text.ts";
 import { sanitizeForTerminal } from "../src/core/kernel/text.ts";
 import { softwareVersion } from "../src/core/kernel/software-version.ts";
+import { readTypedValues } from "../src/adapters/input/command-line.ts";
 import { addBench } from "./cli/bench-command.ts";
 import { addFuzz } from "./cli/fuzz-command.ts";
 import { addImport } from "./cli/import-command.ts";
@@ -35,6 +36,7 @@ addAuthoring(root);
 addReplay(root);
 addBench(root);
 addImport(root);
+readTypedValues(root);
 
 inlineMore();
 exitOnClosedOutput();

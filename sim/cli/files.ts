@@ -8,6 +8,7 @@ import { sanitizeForTerminal } from "../../src/core/kernel/text.ts";
 import type { Problem } from "../../src/adapters/yaml/problem.ts";
 import type { Scenario } from "../scenario/grammar.ts";
 import { loadScenario } from "../scenario/load.ts";
+import { decodeText, notUtf8, undecoded } from "../../src/adapters/input/text.ts";
 
 export interface ScenarioFile {
   readonly file: string;
@@ -41,8 +42,12 @@ export function openScenarios(paths: readonly string[]): OpenedScenarios {
   const files: ScenarioFile[] = [];
   const problems: Problem[] = [];
   for (const file of paths.flatMap((path) => below(path, problems))) {
-    const loaded = loadScenario(readFileSync(file, "utf8"), file);
-    if (loaded.ok) files.push({ file, scenario: loaded.scenario });
+    const { text, badLine } = decodeText(readFileSync(file));
+    const loaded = loadScenario(text, file);
+    // In a comment such bytes do no harm.
+    const isGarbled = badLine !== null && (!loaded.ok || JSON.stringify(loaded.scenario).includes(undecoded));
+    if (isGarbled) refused(file, notUtf8, problems, badLine);
+    else if (loaded.ok) files.push({ file, scenario: loaded.scenario });
     else problems.push(...loaded.problems);
   }
   return { files, problems };
@@ -66,8 +71,8 @@ function readable(path: string, stat: Stats, problems: Problem[]): string[] {
   return refused(path, `The file has ${stat.size} bytes; at most ${fileBytesMax} are read.`, problems);
 }
 
-function refused(path: string, message: string, problems: Problem[]): string[] {
+function refused(path: string, message: string, problems: Problem[], line = 1): string[] {
   const code = message.startsWith("There is no") ? "SCENARIO_MISSING" : "SCENARIO_INVALID";
-  problems.push({ code, file: sanitizeForTerminal(path, 300), line: 1, column: 1, path: "", message });
+  problems.push({ code, file: sanitizeForTerminal(path, 300), line, column: 1, path: "", message });
   return [];
 }

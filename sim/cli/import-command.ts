@@ -5,6 +5,8 @@ import { fileURLToPath } from "node:url";
 import type { Command } from "commander";
 import { sanitizeForTerminal } from "../../src/core/kernel/text.ts";
 import { importedScenario, readStatus } from "../scenario/imported.ts";
+import { decodeText } from "../../src/adapters/input/text.ts";
+import { parseYaml } from "../../src/adapters/yaml/yaml-source.ts";
 import { notWrittenText } from "./out-file.ts";
 
 interface ImportOptions {
@@ -25,7 +27,7 @@ export function addImport(root: Command): void {
     .option("--server <url>", "a bolt that vigocli has a login for; the local one unless given")
     .option("--config <file>", "server.yaml of the local server")
     .option("--data-dir <dir>", "data directory of the local server")
-    .option("--status <file>", "read this output of vigocli spanner status -o json instead; - is stdin")
+    .option("--status <file>", "read this output of vigocli spanner status -o json or yaml instead; - is stdin")
     .option("--out <file>", "where the scenario goes; must not exist; stdout unless given")
     .addHelpText(
       "after",
@@ -38,7 +40,7 @@ Examples:
     .action(async (options: ImportOptions) => {
       const text = options.status === undefined ? await fetchStatus(options) : readText(options.status);
       if (text === null) return;
-      const read = readStatus(jsonOf(text));
+      const read = statusIn(text);
       if ("why" in read)
         return refuse("STATUS_INVALID", `The status cannot be read: ${read.why}.`, "vigocli spanner status -o json");
       writeScenario(importedScenario(read.status), options.out);
@@ -69,7 +71,7 @@ function fetchStatus({ server, config, dataDir }: ImportOptions): Promise<string
 
 function readText(file: string): string | null {
   try {
-    return readFileSync(file === "-" ? 0 : file, "utf8");
+    return decodeText(readFileSync(file === "-" ? 0 : file)).text;
   } catch (error) {
     const why = error instanceof Error ? error.message : String(error);
     refuse("FILE_UNREADABLE", `The status cannot be read: ${why}.`, "vigosim import --status FILE");
@@ -77,12 +79,13 @@ function readText(file: string): string | null {
   }
 }
 
-function jsonOf(text: string): unknown {
-  try {
-    return JSON.parse(text) as unknown;
-  } catch {
-    return undefined;
-  }
+/** JSON is YAML too, and its reader names the line of a mistake. */
+function statusIn(text: string): ReturnType<typeof readStatus> {
+  if (text.trim() === "") return { why: "it is empty" };
+  const parsed = parseYaml(text, { characters: statusBytesMax, depth: 32, nodes: 1_000_000 });
+  if (parsed.ok) return readStatus(parsed.source.value);
+  const [first] = parsed.complaints.map(({ place, message }) => `line ${place.line}: ${message.replace(/\.$/u, "")}`);
+  return { why: `it is no JSON or YAML, at ${first ?? "its beginning"}` };
 }
 
 function writeScenario(scenario: string, out: string | undefined): void {

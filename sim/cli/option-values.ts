@@ -22,8 +22,10 @@ export function workers(text: string): number {
 }
 
 export function interval(text: string): Interval {
-  const [first, last] = text.split("..");
-  const [from, to] = [whole(first ?? ""), whole(last ?? "")];
+  const [, first, last] = /^(\d+)\.\.(\d+)$/u.exec(text) ?? [];
+  if (first === undefined || last === undefined)
+    throw new InvalidArgumentError("Seeds are A..B, such as 1..3; one alone is --seed 3.");
+  const [from, to] = [whole(first), whole(last)];
   if (to < from || to - from >= 10_000_000) throw new InvalidArgumentError("Seeds are two numbers, such as 1..100.");
   return [from, to];
 }

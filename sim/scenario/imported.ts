@@ -42,6 +42,7 @@ export function readStatus(json: unknown): { readonly status: LiveStatus } | { r
   const read = statusSchema.safeParse(json);
   if (read.success) return { status: read.data };
   const [issue] = read.error.issues;
+  if (issue?.path.length === 0) return { why: "it is no object with the fields of a status" };
   return { why: `${issue?.path.join(".") ?? ""}: ${issue?.message ?? "it does not fit"}` };
 }
 

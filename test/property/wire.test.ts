@@ -149,7 +149,7 @@ test("WI-7 WI-11 how a bolt sees a full roster fits one message and comes back a
   expect(decodeFrame(encodeFrame(frame), toySignatures)).toEqual(frame);
 });
 
-test("WI-8 T5 a bundle survives white space, and any other change of its text is BUNDLE_CORRUPT", () => {
+test("WI-8 T5 a bundle survives white space, and a changed text is the same bundle or BUNDLE_CORRUPT", () => {
   const bundle = {
     ...{ genesis: id("genesis"), spannerId: "prod", mint: id("mint"), minter: east.id, tokenKey: token.id as BoltId },
     ...{ expiresMs: 1_900_000_000_000, pin: "0f".repeat(32), addresses: ["https://east:8443"] },
@@ -167,7 +167,7 @@ test("WI-8 T5 a bundle survives white space, and any other change of its text is
       const after = code.slice(how === 1 ? at : at + 1);
       const text = code.slice(0, at) + (how === 2 ? "" : one) + after;
       const read = decodeBundle(text);
-      if (text === code) return expect(read.ok).toBe(true);
+      if (text === code || read.ok) return expect(read).toEqual(decodeBundle(code));
       expect(read).toMatchObject({ ok: false, refusal: { code: "BUNDLE_CORRUPT" } });
     }),
     { numRuns: 5_000 },

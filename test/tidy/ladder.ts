@@ -21,6 +21,7 @@ export const ladder: readonly (readonly string[])[] = [
   ["src/core/bolt"],
   ["src/core/wire"],
   ["src/core/driver"],
+  ["src/adapters/input"],
   ["src/adapters/os", "src/adapters/store", "src/adapters/template", "src/adapters/terminal", "src/adapters/yaml"],
   ["src/adapters/config", "src/adapters/crypto", "src/adapters/sqlite"],
   ["src/adapters/license", "transports/grpc", "transports/join", "transports/udp-multicast"],

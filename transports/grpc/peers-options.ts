@@ -64,7 +64,10 @@ export const timesDefault: PeerTimes = {
   longestWait: 15_000,
 };
 /** Both pass by themselves: a bolt that was just admitted is no stranger as soon as the row has got there (EN-5). */
-export const strangerReply = refusalFrame("NOT_A_MEMBER", "This key is not on the member list of the bolt that was asked.");
+export const strangerReply = refusalFrame(
+  "NOT_A_MEMBER",
+  "This key is not on the member list of the bolt that was asked.",
+);
 export const busyReply = refusalFrame("PEER_BUSY", "Too many calls are under way on this stream.");
 
 function refusalFrame(code: string, message: string): Uint8Array {

@@ -40,7 +40,8 @@ export async function callJoinPort(call: JoinCall): Promise<CarrierOutcome> {
   const timer = setTimeout(() => deadline.abort(), timeoutMs);
   try {
     const socket = await connected(url, call.linkLocal, deadline.signal);
-    if (typeof socket === "string") return deadline.signal.aborted ? notSent("late") : { ...notSent("unreachable"), cause: socket };
+    if (typeof socket === "string")
+      return deadline.signal.aborted ? notSent("late") : { ...notSent("unreachable"), cause: socket };
     if (call.pin !== null && pinOf(socket) !== call.pin) {
       socket.destroy();
       return notSent("wrong-identity");

@@ -6,6 +6,7 @@ import { posix } from "node:path";
 import { sanitizeForTerminal } from "../../core/kernel/text.ts";
 import type { Problem } from "../yaml/problem.ts";
 import { createProblem } from "../yaml/problem.ts";
+import { pathSlip } from "../input/path.ts";
 import type { ConfigResult } from "./server-config.ts";
 import { readServerConfig } from "./server-config.ts";
 
@@ -50,7 +51,7 @@ export function findServerConfig(sources: Omit<ConfigSources, "readText" | "host
 }
 
 function missing(shown: string, by: string): Problem {
-  const message = `There is no such file; ${by} names it.`;
+  const message = `There is no such file; ${by} names it. ${pathSlip(shown) ?? ""}`.trim();
   const problem = createProblem("CONFIG_MISSING", shown, { line: 1, column: 1 }, [], { message });
   return { ...problem, file: sanitizeForTerminal(shown, 300) };
 }

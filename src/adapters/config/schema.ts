@@ -36,7 +36,9 @@ const transport = z.strictObject({
   multicast_group: multicastGroup().prefault("224.0.0.45").describe("The group that heartbeats are sent to."),
   multicast_port: z.number().int().min(1).max(65_535).default(1534).describe("The UDP port of heartbeats."),
   multicast: z.enum(["auto", "on", "off"]).default("auto").describe("off: heartbeats go over peer streams only."),
-  interface: networkInterface().prefault("auto").describe("The network interface of heartbeats: auto, name or address."),
+  interface: networkInterface()
+    .prefault("auto")
+    .describe("The network interface of heartbeats: auto, name or address."),
 });
 
 const spanner = z.strictObject({
@@ -51,7 +53,7 @@ const spanner = z.strictObject({
     .optional()
     .describe("This bolt's short name; the first label of the hostname unless given."),
   patterns: z
-    .array(pattern())
+    .array(pattern({ takesRanges: true }))
     .max(rowLimits.patterns)
     .default([])
     .describe("Hostnames of envoys that belong to this bolt."),
@@ -87,7 +89,7 @@ export const serverFile = z.strictObject({
       mode: z.enum(["local", "aggregate"]).default("local").describe("Count own envoys, or the whole fleet's."),
     })
     .prefault({}),
-  peers: z.strictObject({}).prefault({}).describe("Standby servers of this bolt."),
+  peers: z.strictObject({}).optional().describe("Standby servers of this bolt; not built yet."),
   checkin: z
     .strictObject({ interval: interval("24h").prefault("5m").describe("How often agents check in.") })
     .prefault({}),

@@ -11,10 +11,11 @@ import { readYaml } from "../yaml/read-yaml.ts";
 import type { ListenAddress } from "./listen.ts";
 import { isIpv4, isIpv6 } from "../yaml/ip-address.ts";
 import { collide, listenText } from "./listen.ts";
-import { retiredComplaints } from "./retired.ts";
+import { retiredComplaints, noStandby } from "./retired.ts";
 import type { ServerFile } from "./schema.ts";
 import { serverFile } from "./schema.ts";
 import { boltNameForm } from "./value-types.ts";
+import { slipsIn } from "./server-slips.ts";
 
 /** All paths are absolute, all spans in microseconds. */
 export interface ServerConfig {
@@ -74,7 +75,15 @@ export interface MachineFacts {
 }
 
 export type ConfigResult =
-  { readonly ok: true; readonly config: ServerConfig } | { readonly ok: false; readonly problems: readonly Problem[] };
+  | {
+      readonly ok: true;
+      readonly config: ServerConfig;
+      /** Values that count as written, though they cannot be meant so. */
+      readonly slips: readonly Problem[];
+      /** Keys without any effect. */
+      readonly unused: readonly Problem[];
+    }
+  | { readonly ok: false; readonly problems: readonly Problem[] };
 
 /** server.yaml is small; a larger file is something else. */
 const limits = { characters: 262_144, depth: 12, nodes: 10_000 };
@@ -86,9 +95,11 @@ export function readServerConfig(text: string, file: string | null, machine: Mac
   if (!read.ok) return read;
   const hostname = resolveHostname(read.value, machine);
   const problems = [...wholeProblems(read), ...hostProblems(read, hostname)];
+  const slips = slipsIn(read, machine.folder);
   if (problems.length > 0 || hostname === undefined)
-    return { ok: false, problems: problems.sort((a, b) => a.line - b.line) };
-  return { ok: true, config: deepFreeze(resolve(read.value, file, hostname, machine)) };
+    return { ok: false, problems: [...problems, ...slips].sort((a, b) => a.line - b.line) };
+  const unused = read.value.peers === undefined ? [] : [read.problemAt(["peers"], { message: noStandby })];
+  return { ok: true, config: deepFreeze(resolve(read.value, file, hostname, machine)), slips, unused };
 }
 
 /** Problems between several keys. */
@@ -98,7 +109,12 @@ function wholeProblems(read: YamlFile<ServerFile>): Problem[] {
   const problems: Problem[] = [];
   if (spanner.mode === "spanner" && spanner.spanner_id === undefined) {
     const message = "This key is missing; spanner mode needs it, equal on all bolts.";
-    problems.push(problemAt(["spanner", "spanner_id"], { message, allowed: "any name, the same on all bolts, such as example-prod" }));
+    problems.push(
+      problemAt(["spanner", "spanner_id"], {
+        message,
+        allowed: "any name, the same on all bolts, such as example-prod",
+      }),
+    );
   }
   if (collide(server.grpc_listen, server.api_listen)) {
     const message = "grpc_listen and api_listen cannot share an address and port.";

@@ -13,6 +13,7 @@ import { readStacks, smallerPolicy } from "./stacks.ts";
 import type { StacksReadResult } from "./stacks.ts";
 import { StacksFiles } from "./stacks-files.ts";
 import { filesFolder } from "../../core/policy/file-source.ts";
+import { decodeText, notUtf8 } from "../input/text.ts";
 
 /** The policy in the folder, or every problem. `shownAs`: the folder's name in problems. */
 export function readStacksFolder(folder: string, shownAs: string = folder): StacksReadResult {
@@ -29,16 +30,16 @@ interface FoundFiles {
 
 function findFiles(folder: string, shownAs: string): FoundFiles {
   const found: FoundFiles = { files: [], problems: [] };
-  const addProblem = (path: string, message: string): void =>
+  const addProblem = (path: string, message: string, line = 1): void =>
     void found.problems.push(
-      createProblem("CONFIG_INVALID", join(shownAs, path), { line: 1, column: 1 }, [], { message }),
+      createProblem("CONFIG_INVALID", join(shownAs, path), { line, column: 1 }, [], { message }),
     );
   let left: number = policyLimits.bytes;
   const take = (path: string): void => {
     if (found.files.length >= policyLimits.sources)
       return addProblem(path, `More than ${policyLimits.sources} files are not read; join small ones.`);
-    const read = readUtf8(join(folder, path), left);
-    if ("trouble" in read) return addProblem(path, read.trouble);
+    const read = readSource(join(folder, path), left);
+    if ("trouble" in read) return addProblem(path, read.trouble, read.line);
     left -= read.size;
     found.files.push({ path, text: read.text });
   };
@@ -74,18 +75,17 @@ function entriesOf(folder: string, addProblem: (path: string, message: string) =
   }
 }
 
-type Reading = { readonly text: string; readonly size: number } | { readonly trouble: string };
+type Reading = { readonly text: string; readonly size: number } | { readonly trouble: string; readonly line?: number };
 
-function readUtf8(path: string, limitBytes: number): Reading {
+function readSource(path: string, limitBytes: number): Reading {
   try {
     const { size } = lstatSync(path);
     if (size > limitBytes)
       return { trouble: `The files together have more than ${policyLimits.bytes} bytes. ${smallerPolicy}` };
-    return { text: new TextDecoder("utf-8", { fatal: true }).decode(readFileSync(path)), size };
+    const { text, badLine } = decodeText(readFileSync(path));
+    return badLine === null ? { text, size } : { trouble: notUtf8, line: badLine };
   } catch (caught) {
-    return {
-      trouble: caught instanceof TypeError ? "This is not text in UTF-8; save it as UTF-8." : troubleOf(caught),
-    };
+    return { trouble: troubleOf(caught) };
   }
 }
 

@@ -5,6 +5,7 @@ import { isHostname } from "../../core/pattern/hostname.ts";
 import { parseHostname } from "../../core/pattern/hostname.ts";
 import type { ListenAddress } from "./listen.ts";
 import { isIpv4, isIpv6, isMulticastGroup } from "../yaml/ip-address.ts";
+import { rangeSlip } from "../../core/pattern/number-range.ts";
 import { parseListen } from "./listen.ts";
 
 /** `:1530`, `127.0.0.1:1530` or `[::1]:1530`. */
@@ -28,11 +29,16 @@ export function hostAddress(): z.ZodType<string, string> {
   });
 }
 
-/** A hostname pattern in its normal form. */
-export function pattern(): z.ZodType<string, string> {
+/** A hostname pattern in its normal form. With `takesRanges` the caller warns of what looks like a range of numbers. */
+export function pattern({ takesRanges = false } = {}): z.ZodType<string, string> {
   return z.string().transform((text, context) => {
     if (isHostname(text)) return text;
     const parsed = parsePattern(text);
+    const slip = parsed.ok && takesRanges ? undefined : rangeSlip(text);
+    if (slip !== undefined) {
+      context.addIssue({ code: "custom", message: slip });
+      return z.NEVER;
+    }
     if (parsed.ok) return parsed.value.text;
     const allowed = "for example web1.example.com, *.east.example.com or node[0-9].example.com";
     context.addIssue({ code: "custom", message: parsed.refusal.message, params: { allowed } });

@@ -15,6 +15,7 @@ import { pinOf, pinOfKey } from "./pin.ts";
 import { Refused } from "../os/refused.ts";
 import { requireSecretMode } from "../os/secrets.ts";
 import { canIssue, createTlsKey, dayMs, keyPem } from "./tls-key.ts";
+import { formAdvice, orderAdvice } from "./pem-slips.ts";
 
 const pemLimitBytes = 256 * 1_024;
 const renewBeforeDays = 30;
@@ -181,7 +182,7 @@ function parsed<T>(path: string, parse: () => T): T {
   } catch (caught) {
     const message = "The file does not hold the PEM text that belongs there.";
     const next = "restore the file from a backup, or remove the TLS files to have them made anew (pins change)";
-    throw new Refused({ code: "TLS_CORRUPT", message, value: path, next }, caught);
+    throw new Refused({ code: "TLS_CORRUPT", message, value: path, next, ...formAdvice(path) }, caught);
   }
 }
 
@@ -196,7 +197,13 @@ function caTooLarge(path: string, bytes: number): Refused {
 function mismatch(certificatePath: string, keyPath: string): Refused {
   const message = "The certificate and the key do not belong together.";
   const next = "lay the two of one pair there, or remove both to have them made anew";
-  return new Refused({ code: "TLS_MISMATCH", message, value: `${certificatePath} ${keyPath}`, next });
+  return new Refused({
+    code: "TLS_MISMATCH",
+    message,
+    value: `${certificatePath} ${keyPath}`,
+    next,
+    ...orderAdvice(certificatePath, keyPath),
+  });
 }
 
 function cannotIssue(paths: TlsPaths, why: string): Refused {

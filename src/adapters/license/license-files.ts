@@ -12,9 +12,10 @@ import { parseAuthority } from "../../core/rooms/license/authority.ts";
 import type { LicenseContext, LicenseInForce, LicenseVerdict } from "../../core/rooms/license/license-checks.ts";
 import { checkLicense, licenseInForce } from "../../core/rooms/license/license-checks.ts";
 import type { License } from "../../core/rooms/license/terms.ts";
-import { licenseLimitBytes, parseLicense } from "../../core/rooms/license/terms.ts";
+import { licenseLimitBytes, parsePastedLicense } from "../../core/rooms/license/terms.ts";
 import { loadFile, loadText, makeFolder, openFileMode, saveFile, secretFolderMode } from "../os/files.ts";
 import { Refused, storageRefusal, systemCode } from "../os/refused.ts";
+import { decodeText, notUtf8, undecoded } from "../input/text.ts";
 
 /** More files than this are not read: nobody has so many. */
 const filesMax = 64;
@@ -90,6 +91,14 @@ export function installLicense(dataDir: string, license: License): string {
   return name;
 }
 
+/** The license in a file that somebody saved, or `LICENSE_CORRUPT`. */
+export function parseLicenseFile(bytes: Uint8Array): Outcome<License> {
+  const { text, badLine } = decodeText(bytes);
+  const license = parsePastedLicense(text);
+  if (badLine === null || !license.ok || !license.value.customer.includes(undecoded)) return license;
+  return refused({ code: "LICENSE_CORRUPT", message: notUtf8, next: "copy the file again, as the authority made it" });
+}
+
 function licenseNames(folder: string): string[] {
   try {
     return readdirSync(folder)
@@ -105,7 +114,7 @@ function licenseNames(folder: string): string[] {
 function readLicense(path: string): Outcome<License> {
   const bytes = readPlain(path, (plain) => loadFile(plain, licenseLimitBytes));
   if (!bytes.ok) return bytes;
-  return bytes.value === undefined ? refused(gone(path)) : parseLicense(bytes.value);
+  return bytes.value === undefined ? refused(gone(path)) : parseLicenseFile(bytes.value);
 }
 
 function readAuthority(path: string, signatures: Pick<SignatureScheme, "acceptsKey">): Outcome<string> | undefined {

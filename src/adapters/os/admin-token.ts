@@ -5,6 +5,7 @@ import { toHex } from "../../core/kernel/hex.ts";
 import { loadText, saveFile, secretFileMode } from "./files.ts";
 import type { StatusCheck } from "./files.ts";
 import { quoted } from "../../core/kernel/text.ts";
+import { decodeText } from "../input/text.ts";
 import { Refused } from "./refused.ts";
 import { openSecretFile } from "./secrets.ts";
 
@@ -18,7 +19,7 @@ export function adminTokenPath(dataDir: string): string {
 export function openAdminToken(dataDir: string): string {
   const path = adminTokenPath(dataDir);
   const bytes = openSecretFile(path, drawTokenLine);
-  return requireValidToken(Buffer.from(bytes).toString("utf8"), path);
+  return requireValidToken(decodeText(bytes).text, path);
 }
 
 /** Writes another token in its place, and returns it. Throws `Refused` of storage; then the old one stands. */

@@ -12,6 +12,7 @@ import { renameSync, rmSync, statfsSync, writeSync } from "node:fs";
 import type { Stats } from "node:fs";
 import { dirname, join, basename } from "node:path";
 import { quoted } from "../../core/kernel/text.ts";
+import { decodeText } from "../input/text.ts";
 import { Refused, storageRefusal, systemCode } from "./refused.ts";
 
 /** Modes of what only this server may read. */
@@ -85,10 +86,10 @@ export function loadFile(path: string, limitBytes: number, check?: StatusCheck):
   }
 }
 
-/** As `loadFile`, as UTF-8 text. */
+/** As `loadFile`, as text. */
 export function loadText(path: string, limitBytes: number, check?: StatusCheck): string | undefined {
   const bytes = loadFile(path, limitBytes, check);
-  return bytes === undefined ? undefined : Buffer.from(bytes).toString("utf8");
+  return bytes === undefined ? undefined : decodeText(bytes).text;
 }
 
 const hashedAtOnce = 65_536;

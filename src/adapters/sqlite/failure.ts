@@ -2,7 +2,7 @@
  * Translates SQLite's errors: into a kind of failure for the core (T52, T53), and into a refusal for operators. Both
  * depend on SQLite's result code, and for a failed read or write also on the file system.
  */
-import { accessSync, constants } from "node:fs";
+import { accessSync, constants, rmSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import type { Refusal } from "../../core/kernel/refusal.ts";
 import type { StoreFailure } from "../../core/protocol/durable.ts";
@@ -12,7 +12,8 @@ import { DamagedRecord } from "./records.ts";
 const sqlite = { busy: 5, locked: 6, readOnly: 8, ioError: 10, corrupt: 11, full: 13, cannotOpen: 14, notDatabase: 26 };
 
 /** The kind of failure of a transaction, which had no effect. */
-export function storeFailureOf(caught: unknown, path: string): StoreFailure {
+export function storeFailureOf(caught: unknown, path: string, probe = refusedWrite): StoreFailure {
+  if (isFailedWrite(caught) && probe(path) === "EDQUOT") return "full";
   switch (primaryCode(caught)) {
     case sqlite.full:
       return "full";
@@ -85,7 +86,7 @@ function readOnlyRefusal(path: string): Refusal {
 
 function systemRefusal(caught: unknown, path: string, why: string): Refusal {
   const code = systemCode(caught);
-  if (code === "ENOSPC" || code === "EDQUOT") return fullRefusal(path);
+  if (code === "ENOSPC" || code === "EDQUOT" || storeFailureOf(caught, path) === "full") return fullRefusal(path);
   const denied = code === "EROFS" || code === "EACCES" || code === "EPERM" ? code : refusedAccess(path);
   if (denied === "EROFS") return readOnlyRefusal(path);
   if (denied !== undefined) {
@@ -104,6 +105,26 @@ function refusedAccess(path: string): string | undefined {
   } catch (caught) {
     const code = systemCode(caught);
     return code === "EROFS" || code === "EACCES" || code === "EPERM" ? code : undefined;
+  }
+}
+
+/** SQLITE_IOERR_WRITE, which is also what SQLite makes of a spent quota. */
+function isFailedWrite(caught: unknown): boolean {
+  return caught instanceof Error && "errcode" in caught && caught.errcode === (sqlite.ioError | (3 << 8));
+}
+
+/** The system's error code for a write beside the file, which SQLite does not pass on; undefined when it succeeds. */
+function refusedWrite(path: string): string | undefined {
+  const probe = `${path}-probe`;
+  try {
+    try {
+      writeFileSync(probe, new Uint8Array(65_536), { flag: "wx", mode: 0o600 });
+    } finally {
+      rmSync(probe, { force: true });
+    }
+    return undefined;
+  } catch (caught) {
+    return systemCode(caught);
   }
 }
 

@@ -9,7 +9,8 @@ import { withoutColor } from "./colors.ts";
 export function refusalText({ code, message, value, next, retryAfterS }: Refusal, paint = withoutColor): string {
   const parts = [`${paint("bad", `${sanitizeForTerminal(code, 80)}:`)} ${sentence(sanitizeForTerminal(message))}`];
   if (value !== undefined) parts.push(`Value: "${sanitizeForTerminal(value, 200).replaceAll('"', '\\"')}".`);
-  if (retryAfterS !== undefined && next?.endsWith(`again in ${retryAfterS} s`) !== true) parts.push(`Try again in ${retryAfterS} s.`);
+  if (retryAfterS !== undefined && next?.endsWith(`again in ${retryAfterS} s`) !== true)
+    parts.push(`Try again in ${retryAfterS} s.`);
   if (next !== undefined) parts.push(`Next: ${sanitizeForTerminal(next)}`);
   return `${parts.join(" ")}\n`;
 }

@@ -157,9 +157,17 @@ function kindOf(issue: Issue): string[] {
   return issue.code === "invalid_value" ? [wordsText(issue.values)] : [];
 }
 
+/** By its letters `no` is nearest to `on`. */
+const switchWords = [
+  ["off", "no", "n", "false", "0", "none", "never", "disable", "disabled", "of"],
+  ["on", "yes", "y", "true", "1", "always", "enable", "enabled"],
+];
+
 function choice(value: unknown, values: readonly z.core.util.Primitive[]): Partial<Complaint> {
   const words = values.filter((word) => word !== undefined).map(String);
-  const suggestion = typeof value === "string" ? closestWord(value, words) : undefined;
+  const typed = typeof value === "object" ? "" : String(value as string).toLowerCase();
+  const meant = switchWords.find((same) => same.includes(typed))?.find((word) => words.includes(word));
+  const suggestion = meant ?? (typeof value === "string" ? closestWord(value, words) : undefined);
   return {
     ...(suggestion === undefined ? {} : { suggestion }),
     ...(words.length === 0 ? {} : { allowed: wordsText(words) }),

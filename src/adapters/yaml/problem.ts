@@ -67,6 +67,11 @@ export function problemText(problem: Problem): string {
   return parts.join(" ");
 }
 
+/** A problem that stops nothing, on one line and without a code. */
+export function warningText({ file, line, column, path, message, value }: Problem): string {
+  return `${file}:${line}:${column} ${path}: ${message}${value === undefined ? "" : ` Value: ${value}.`}`;
+}
+
 /** The last line after a list of problems: how many, in which file, and what to do next. */
 export function summaryOfProblems(problems: readonly Problem[], file: string): Refusal {
   const isMissing = problems.some(({ code }) => code === "CONFIG_MISSING");

@@ -21,7 +21,7 @@ export interface YamlOptions<T> {
   readonly code?: string;
   readonly limits?: Partial<YamlLimits>;
   readonly isText?: IsText;
-  /** Whether a key at that path that has no value counts as not given. */
+  /** Whether a key at that path that has no value counts as not given; by default optional maps and lists. */
   readonly mayBeEmpty?: (path: Path) => boolean;
   /**
    * Checks the plain value before the schema does, for retired words. Its complaints replace those of the schema about
@@ -53,7 +53,7 @@ export function readYaml<T>(text: string, reading: YamlOptions<T>): YamlResult<T
   const early = before?.(source.value) ?? [];
   const judged = validateValue(schema, source.value);
   const late = judged.ok ? [] : judged.complaints.filter(({ path }) => !early.some((one) => isWithin(path, one.path)));
-  const problems = [...early, ...late].slice(0, complaintLimit).map((complaint) => {
+  const problems = [...early, ...late.map(plainWhenEmpty)].slice(0, complaintLimit).map((complaint) => {
     const { path, isKey } = complaint;
     return createProblem(code, file, isKey ? source.positionOfKey(path) : source.positionOf(path), path, complaint);
   });
@@ -61,8 +61,27 @@ export function readYaml<T>(text: string, reading: YamlOptions<T>): YamlResult<T
   return { ok: false, problems: problems.sort((a, b) => a.line - b.line || a.column - b.column) };
 }
 
-function parse<T>(text: string, { limits, isText, mayBeEmpty }: YamlOptions<T>): YamlOutcome {
-  return parseYaml(text, { ...ordinaryLimits, ...limits }, isText, mayBeEmpty);
+function parse<T>(text: string, { limits, isText, mayBeEmpty, schema }: YamlOptions<T>): YamlOutcome {
+  return parseYaml(text, { ...ordinaryLimits, ...limits }, isText, mayBeEmpty ?? ((path) => isSection(schema, path)));
+}
+
+/** Whether a map or list that may be left out stands at the path: it has no value when all in it is commented out. */
+function isSection(schema: z.core.$ZodType | undefined, path: Path, isOptional = false): boolean {
+  if (schema === undefined) return false;
+  const { def } = (schema as z.core.$ZodTypes)._zod;
+  if ("innerType" in def) return def.type !== "nullable" && isSection(def.innerType, path, true);
+  const [step, ...rest] = path;
+  if (step === undefined) return isOptional && ["object", "array", "record"].includes(def.type);
+  if (def.type === "object") return Object.hasOwn(def.shape, step) && isSection(def.shape[step], rest);
+  return def.type === "array" && isSection(def.element, rest);
+}
+
+/** The schema can only say what kind of value it misses. */
+function plainWhenEmpty(complaint: PathComplaint): PathComplaint {
+  const { value, ...rest } = complaint;
+  if (value !== null || complaint.isKey) return complaint;
+  const what = typeof complaint.path.at(-1) === "number" ? "item" : "key";
+  return { ...rest, message: `This ${what} has no value; take it out or give it one.` };
 }
 
 /** Parses the text again when a place is first asked for: its tree takes many times the memory of its value. */

@@ -8,6 +8,7 @@
  */
 import { Composer, CST, isMap, isPair, isScalar, isSeq, Lexer, LineCounter, Parser } from "yaml";
 import type { Node, Pair, YAMLMap } from "yaml";
+import { notUtf8 } from "../input/text.ts";
 import type { Complaint, Path, Position } from "./problem.ts";
 
 /** Bounds of one file. */
@@ -131,6 +132,7 @@ class YamlReader {
     this.#lines.addNewLine(0);
     const control = controlCharacter.exec(this.#text);
     this.#countLines();
+    if (control?.[0] === "\0" && control.index < 3) this.#stop(notUtf8, 0);
     if (control !== null) this.#stop("This control character may not stand in a file.", control.index, control[0]);
     const composer = new Composer({
       version: "1.2",
@@ -158,7 +160,7 @@ class YamlReader {
       this.#complain("A file holds one document; a second one begins here.", second.range[0], []);
     if (this.complaints.length > 0 || first === undefined) return undefined;
     this.#root = first.contents;
-    return first.contents === null ? {} : this.#plain(first.contents, []);
+    return this.#plain(first.contents, []) ?? (offsetOf(first.contents) === undefined ? {} : null);
   }
 
   /** Text that was copied from a web page has them, and they look like blanks. */
@@ -275,7 +277,7 @@ class YamlReader {
 
   /** Anchors are refused where they are set: unused they are noise, used they need an alias. */
   #refuseProperties(node: Node, path: Path): void {
-    const offset = offsetOf(node) ?? 0;
+    const offset = node.range?.[0] ?? 0;
     if ("anchor" in node && node.anchor !== undefined) {
       this.#complain("Anchors (&name) are not supported.", offset, path, node.anchor);
     }

@@ -17,7 +17,7 @@ export interface OpenBundle {
   readonly tokenSeed: Uint8Array;
 }
 
-const kind: TextKind = { prefix: "vigo1-", domain: "vigo.bundle.1", noun: "bundle", charactersMax: 8_192 };
+const kind: TextKind = { prefix: "vigo1-", domain: "vigo.bundle.1", noun: "invite", charactersMax: 8_192 };
 
 /** The text to hand over. It holds the secret. */
 export function encodeBundle({ bundle, tokenSeed }: OpenBundle): string {

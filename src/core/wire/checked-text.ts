@@ -1,9 +1,11 @@
 /**
  * Bytes as text that survives mail and chat: a prefix that names what it is, and base64url of the content and a
- * checksum (WI-8). White space from copying is taken out; any other mistake is described in words.
+ * checksum (WI-8). It is found in whatever was pasted with it (IN-6); a mistake in it is described in words.
  */
 import { equalBytes } from "../kernel/bytes.ts";
 import { inDomain, sha256 } from "../kernel/digest.ts";
+import { pastedLines, unquoted } from "../kernel/pasted-text.ts";
+import { nameCharacter } from "../pattern/alphabet.ts";
 
 /** A kind of text. */
 export interface TextKind {
@@ -17,6 +19,9 @@ export interface TextKind {
 }
 
 const checksumBytes = 4;
+/** Bounds of the search: places where a text may begin, and pieces of one text. */
+const textsMax = 16;
+const wordsMax = 128;
 const alphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
 const values = new Map([...alphabet].map((letter, at) => [letter, at]));
 
@@ -28,16 +33,52 @@ export function toCheckedText({ prefix, domain }: TextKind, content: Uint8Array)
 }
 
 /** The content, or what looks wrong about the text: a sentence without its full stop. */
-export function fromCheckedText({ prefix, domain, noun, charactersMax }: TextKind, text: string): Uint8Array | string {
-  if (text.length > charactersMax) return "It is far too long";
+export function fromCheckedText(kind: TextKind, text: string): Uint8Array | string {
+  if (text.length > kind.charactersMax) return "It is far too long";
   const compact = text.replace(/\s+/gu, "");
   if (compact === "") return "It is empty";
-  if (!compact.startsWith(prefix)) {
-    const isOther = new RegExp(`^${prefix.replace(/\d+-$/u, "")}\\d+-`, "u").test(compact);
-    return isOther ? "It is of another version" : `It does not begin with ${prefix}`;
+  const whole = compact.startsWith(kind.prefix) ? contentOf(kind, compact.slice(kind.prefix.length)) : "";
+  if (typeof whole !== "string") return whole;
+  const pasted = pastedLines(text).join("\n");
+  // Word processors make a dash of one hyphen or of two.
+  const [first, ...others] = ["-", "--"].flatMap((hyphens) => contentsIn(kind, withHyphens(pasted, hyphens)));
+  if (first === undefined) return mistakeIn(kind, withHyphens(pasted, "-"));
+  return others.every((other) => equalBytes(first, other)) ? first : `It holds several ${kind.noun}s; give one`;
+}
+
+function withHyphens(text: string, forDash: string): string {
+  return text.replace(/[\u2010-\u2012\u2212]/gu, "-").replace(/[\u2013-\u2015]/gu, forDash);
+}
+
+/** Other words may follow a text that is wrapped over lines, so the checksum says at which word it ends. */
+function contentsIn(kind: TextKind, pasted: string): Uint8Array[] {
+  const [, ...tails] = pasted.split(kind.prefix, textsMax + 1);
+  return tails.flatMap((tail) => {
+    let body = "";
+    for (const word of tail.replace(/[^\w\s-].*/su, "").split(/\s+/u, wordsMax)) {
+      const content = contentOf(kind, (body += word));
+      if (typeof content !== "string") return [content];
+    }
+    return [];
+  });
+}
+
+function mistakeIn(kind: TextKind, pasted: string): string {
+  const { prefix, noun } = kind;
+  const start = pasted.indexOf(prefix);
+  if (start < 0) {
+    if (new RegExp(`${prefix.replace(/\d+-$/u, "")}\\d+-`, "u").test(pasted)) return "It is of another version";
+    const other = /\bvigot?1-/u.test(pasted) ? ": invites (vigo1-) are for bolts, tokens (vigot1-) for agents" : "";
+    return `It does not begin with ${prefix}${other}`;
   }
-  const body = compact.slice(prefix.length);
-  if (!/^[\w-]*$/u.test(body)) return `It holds a character that no ${noun} has`;
+  const own = unquoted(pasted.slice(start).split("\n\n", 1).join("")).replace(/\s+/gu, "");
+  const at = own.search(/[^\w-]/u);
+  if (at >= 0) return `It holds ${nameCharacter(own, at)} at character ${at + 1}, which no ${noun} has`;
+  const content = contentOf(kind, own.slice(prefix.length));
+  return typeof content === "string" ? content : "It is broken into too many pieces";
+}
+
+function contentOf({ domain }: TextKind, body: string): Uint8Array | string {
   const bytes = fromBase64(body);
   if (bytes === undefined || bytes.length <= checksumBytes) return "It is cut off";
   const content = bytes.slice(0, -checksumBytes);

@@ -26,7 +26,7 @@ const payloadBytes = 4_096;
 
 /** Whether this is meant to be a token's text, and not its id. */
 export function isTokenText(text: string): boolean {
-  return text.trim().startsWith(kind.prefix);
+  return text.includes(kind.prefix.slice(0, -1));
 }
 
 /** The text to hand over: whoever has it may enroll agents that its token lets in. */

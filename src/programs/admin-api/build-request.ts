@@ -10,6 +10,7 @@ import { toMs } from "../../core/kernel/time.ts";
 import type { AdminRequest } from "../../core/protocol/admin.ts";
 import { decodeBundle } from "../../core/wire/bundle.ts";
 import type { AuthVerb } from "./auth-verbs.ts";
+import { rangeRefusal } from "../../core/pattern/number-range.ts";
 import type { ConfigTools } from "./config-verbs.ts";
 import { configRequests } from "./config-verbs.ts";
 import { envoyRequests } from "./envoy-verbs.ts";
@@ -78,7 +79,18 @@ const requestBuilders: RequestBuilders = {
 /** The request, or a refusal. */
 export async function buildRequest(name: BoltVerb, input: unknown, tools: RequestTools): Promise<BuiltRequest> {
   const make = requestBuilders[name] as (input: unknown, tools: RequestTools) => BuiltRequest | Promise<BuiltRequest>;
-  return await make(input, tools);
+  const built = await make(input, tools);
+  const slip = built.ok ? rangeRefusal(patternsIn(built.value)) : null;
+  return slip === null ? built : { ok: false, refusal: slip };
+}
+
+/** The patterns that an operator typed for this request. */
+function patternsIn(request: AdminRequest): readonly string[] {
+  if (request.type === "token-create") return [request.pattern];
+  if (request.type === "invite") return request.bound?.patterns ?? [];
+  if (request.type === "push") return request.choice.type === "pattern" ? [request.choice.pattern] : [];
+  const isFiltered = request.type === "envoys" || request.type === "envoy-counts";
+  return isFiltered && request.filter.hostname !== null ? [request.filter.hostname] : [];
 }
 
 function recoveryOf(

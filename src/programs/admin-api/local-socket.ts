@@ -10,6 +10,7 @@ import { connect } from "node:net";
 import type { Socket } from "node:net";
 import { basename, dirname, join } from "node:path";
 import { makeFolder, secretFileMode, secretFolderMode } from "../../adapters/os/files.ts";
+import { headerKiBMax } from "./http-errors.ts";
 
 /** Stands for the IP address of its connections. */
 export const localAddress = "local";
@@ -33,7 +34,7 @@ export function userName(text: unknown): string | null {
 export async function listenLocally(path: string, answer: RequestListener): Promise<() => Promise<void>> {
   makeFolder(dirname(path), secretFolderMode);
   const { folder, address } = openAddress(path);
-  const server = createServer(answer);
+  const server = createServer({ maxHeaderSize: headerKiBMax * 1_024 }, answer);
   server.on("connection", (socket) => Object.defineProperty(socket, "remoteAddress", { value: localAddress }));
   const close = async (): Promise<void> => {
     const cut = setTimeout(() => server.closeAllConnections(), closeMs);

@@ -58,6 +58,19 @@ const refused = z
   .describe("A refusal with its code.");
 const answers = { 200: z.looseObject({ answer: z.string() }).describe("The answer."), default: refused };
 
+const frame = (description: string): object => ({
+  description,
+  content: { "application/octet-stream": { schema: { type: "string", format: "binary" } } },
+});
+/** The join port takes and gives bytes, which no schema of zod checks. */
+const joinFrames = {
+  body: frame("A Frame of spanner.proto with the proof of an invite, as a joining server sends it."),
+  response: {
+    200: frame("A Frame of spanner.proto: a page of the admission, or the refusal of the invite."),
+    default: z.toJSONSchema(refused),
+  },
+};
+
 /** Call it before adding routes: `app.swagger()` describes the later ones, OpenAPI 3.1. */
 export async function describeRoutes(app: FastifyInstance, version: string): Promise<void> {
   await app.register(swagger, {
@@ -67,7 +80,12 @@ export async function describeRoutes(app: FastifyInstance, version: string): Pro
       components: { securitySchemes: { token: { type: "http", scheme: "bearer" } } },
       security: [{ token: [] }],
     },
-    transform: jsonSchemaTransform,
+    transform: (route) => {
+      const described = jsonSchemaTransform(route);
+      return route.url === "/api/v1/join"
+        ? { ...described, schema: { ...described.schema, ...joinFrames } }
+        : described;
+    },
   });
 }
 

@@ -3,10 +3,7 @@ import { z } from "zod";
 import { envoyNaming } from "../../core/fleet-model/record.ts";
 import type { Role } from "../../core/protocol/access.ts";
 
-export const dryRun = z
-  .boolean()
-  .default(false)
-  .describe("Shows what would happen, and changes nothing.");
+export const dryRun = z.boolean().default(false).describe("Shows what would happen, and changes nothing.");
 export const bolt = z.string().min(1).max(253).describe("A bolt: its name, its key, or the beginning of either.");
 /** A bolt that may be left out. */
 export const target = bolt.nullable().default(null);

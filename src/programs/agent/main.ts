@@ -18,6 +18,8 @@ import { createLoggers } from "../../adapters/os/log.ts";
 import type { Log, LogLevel } from "../../adapters/os/log.ts";
 import { loadText } from "../../adapters/os/files.ts";
 import { Refused } from "../../adapters/os/refused.ts";
+import { decodeText } from "../../adapters/input/text.ts";
+import { readTypedValues } from "../../adapters/input/command-line.ts";
 import type { Connections, ConnectionOptions } from "./running-agent.ts";
 import { enroll } from "./enroll.ts";
 import type { AskOptions } from "./enroll.ts";
@@ -96,6 +98,7 @@ addCommonFlags(program.command("status"))
   .action((options: StatusFlags) => runCommand(() => statusHere(options)));
 
 ignoreClosedOutput();
+readTypedValues(program);
 void main();
 
 /** Not at the top level: the built agent is a script, which cannot wait there. */
@@ -142,7 +145,7 @@ async function enrollHere(options: EnrollFlags): Promise<ExitCode> {
   if (isReenrollment && (options.hostname !== undefined || options.newKey === true)) {
     const message = "With --again the machine keeps its key and hostname.";
     const [name, rest] = [quoted(options.hostname ?? "NAME"), `--token TEXT${folderFlagsText(options)}`];
-    const next = `vigo rename ${name} ${rest}; on a copy of a machine: vigo enroll --new-key --hostname ${name} ${rest}`;
+    const next = `vigo rename ${name} ${rest}; on a cloned machine: vigo enroll --new-key --hostname ${name} ${rest}`;
     throw new Refused({ code: "BAD_USAGE", message, value: options.hostname ?? "--new-key", next });
   }
   const asked = await askOptionsOf(options, options.hostname);
@@ -208,13 +211,12 @@ async function readToken({ token, tokenFile }: EnrollFlags): Promise<string> {
   if (tokenFile === undefined || token !== undefined)
     throw badUsage("This needs --token or --token-file; vigocli envoys token create makes one.", "");
   if (tokenFile !== "-") return loadText(tokenFile, tokenBytesMax) ?? fileMissing(tokenFile);
-  let read = "";
-  process.stdin.setEncoding("utf8");
-  for await (const part of process.stdin) {
-    read += String(part);
+  let read = Buffer.alloc(0);
+  for await (const part of process.stdin as AsyncIterable<Buffer>) {
+    read = Buffer.concat([read, part]);
     if (read.length > tokenBytesMax) break;
   }
-  return read;
+  return decodeText(read).text;
 }
 
 function fileMissing(path: string): never {

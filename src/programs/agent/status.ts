@@ -109,7 +109,10 @@ function tableOf(status: AgentStatus, isWide: boolean): string {
     ["runs waiting", String(status.runsWaiting)],
     ["last run", lastRun === null ? "-" : runText(lastRun)],
   ];
-  return facts.filter(([label]) => isWide || label !== "placement").map(([label, text]) => `${`${label}:`.padEnd(14)}${sanitizeForTerminal(text, 2_000)}\n`).join("");
+  return facts
+    .filter(([label]) => isWide || label !== "placement")
+    .map(([label, text]) => `${`${label}:`.padEnd(14)}${sanitizeForTerminal(text, 2_000)}\n`)
+    .join("");
 }
 
 function contactText(contact: Contact | null): string {

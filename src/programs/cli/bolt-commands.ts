@@ -164,7 +164,8 @@ async function invite(session: Session, options: InviteOptions): Promise<void> {
   if (dryRun || minted === null) return session.note(dryRunNote(would));
   session.note(`Invite ${shortId(minted.id)}, ${who}, until ${wallText(minted.expiresMs)}.`);
   session.note(isKept ? `It is in ${file.path}.` : "Hand it over like a password.");
-  if (bound === null) session.note(`A restart of ${minted.minterName} makes it void; one made with --for outlasts that.`);
+  if (bound === null)
+    session.note(`A restart of ${minted.minterName} makes it void; one made with --for outlasts that.`);
   noteShortName(session, invited.bundle?.addresses);
   session.note("Next, on the joining server: vigocli spanner bolt join --code-file FILE");
 }
@@ -210,7 +211,7 @@ function addJoin(group: Command, host: CliHost): void {
   attach<JoinOptions>(command, host, async (session, options) => {
     const { allowAddress, dryRun } = options;
     const code = await codeOf(session, options);
-    const input = { code, from: [...options.from], allowAddress, dryRun };
+    const input = { code, from: options.from.map(memberUrl), allowAddress, dryRun };
     const joined = answerOf(await session.ask("join", input), "joined");
     const { bolt, sponsor, admit } = joined;
     const facts = [
@@ -226,6 +227,11 @@ function addJoin(group: Command, host: CliHost): void {
     });
     if (!dryRun) session.note("Next: vigocli spanner status");
   });
+}
+
+/** `HOST` and `HOST:PORT` as the URL of a member. */
+function memberUrl(text: string): string {
+  return text.includes("/") ? text : `https://${text}${/:\d+$/u.test(text) ? "" : ":8443"}`;
 }
 
 const codeLimitBytes = 64 * 1_024;

@@ -1,8 +1,9 @@
 /** Reads stdin up to a limit: an endless pipe ends in a refusal instead of filling the memory. */
 import { Refused, storageRefusal } from "../../adapters/os/refused.ts";
+import { decodeText } from "../../adapters/input/text.ts";
 
 /**
- * All of the input as UTF-8 text. Throws `Refused`: INPUT_TOO_LARGE once there are more bytes, then no more are read;
+ * All of the input as text. Throws `Refused`: INPUT_TOO_LARGE once there are more bytes, then no more are read;
  * and the codes of storage.
  */
 export async function boundedInput(input: AsyncIterable<Uint8Array>, limitBytes: number): Promise<string> {
@@ -17,7 +18,7 @@ export async function boundedInput(input: AsyncIterable<Uint8Array>, limitBytes:
   } catch (caught) {
     throw caught instanceof Refused ? caught : storageRefusal("stdin", caught);
   }
-  return Buffer.concat(chunks).toString("utf8");
+  return decodeText(Buffer.concat(chunks)).text;
 }
 
 function tooLarge(limitBytes: number): Refused {

@@ -41,7 +41,9 @@ export function addCompletion(root: Command, host: CliHost): void {
     "vigocli completion fish > ~/.config/fish/completions/vigocli.fish",
   );
   const answer = commandOf(root, "complete").description("Used by the completion script at each key press.");
-  answer.action((words: readonly string[]) => complete(known, root, [...writtenOut(words.slice(0, -1), root), ...words.slice(-1)], host));
+  answer.action((words: readonly string[]) =>
+    complete(known, root, [...writtenOut(words.slice(0, -1), root), ...words.slice(-1)], host),
+  );
   withExample(answer, "vigocli complete -- spanner bo");
 }
 
@@ -89,7 +91,9 @@ async function complete(known: RootCommand, root: Command, words: readonly strin
   if (wanted === "dir") return host.out(`:${ShellCompDirective.ShellCompDirectiveFilterDirs}\n`);
   if (wanted !== "bolt" && wanted !== "envoy") return known.parse([...words]);
   const beginning = (words.at(-1) ?? "").replace(joinedOption, "");
-  const offers = await askQuietly(root, words, host, (ask) => (wanted === "bolt" ? bolts(ask) : envoys(ask, beginning)));
+  const offers = await askQuietly(root, words, host, (ask) =>
+    wanted === "bolt" ? bolts(ask) : envoys(ask, beginning),
+  );
   for (const [name, meaning] of offers) {
     // Names of another form are left out: the scripts of some shells would execute code in them.
     if (isHostname(name) && name.startsWith(beginning)) host.out(`${name}\t${sanitizeForTerminal(meaning)}\n`);

@@ -7,7 +7,7 @@ import { readStacksFolder } from "../../adapters/config/stacks-folder.ts";
 import { Refused } from "../../adapters/os/refused.ts";
 import { countText } from "../../adapters/terminal/amount-text.ts";
 import type { Problem } from "../../adapters/yaml/problem.ts";
-import { problemText, summaryOfProblems } from "../../adapters/yaml/problem.ts";
+import { problemText, summaryOfProblems, warningText } from "../../adapters/yaml/problem.ts";
 import { cratesFolder, linesFolder } from "../../core/policy/validity.ts";
 import { attachShow, withExample } from "./actions.ts";
 import { configSources, localConfig, requireLocalServer } from "./local-server.ts";
@@ -69,12 +69,18 @@ function validateServerConfig(
   const shown = findServerConfig(sources).shown;
   const answer = loadServerConfig(sources);
   if (!answer.ok) return { shown, says: "", problems: answer.problems, stacks: null };
+  for (const key of answer.unused) session.note(`Warning: ${warningText(key)}`);
   const isIgnored = path === undefined && !isTrustedConfig(session, host);
   const says =
     answer.config.file === null
       ? "valid: there is no file, so every default holds"
       : `valid${isIgnored ? ", but others could have written it, so it counts only when --config names it" : ""}`;
-  return { shown, says, problems: [], stacks: join(session.options.dataDir ?? answer.config.dataDir, "stacks") };
+  return {
+    shown,
+    says,
+    problems: answer.slips,
+    stacks: join(session.options.dataDir ?? answer.config.dataDir, "stacks"),
+  };
 }
 
 /** Whether vigosrv and vigocli would use the file that they find here. */

@@ -89,7 +89,7 @@ function listOptions(command: Command): Command {
     .option("--limit <count>", "rows of a page, 1 to 500", "500")
     .option("--cursor <cursor>", "go on after an earlier page: its `next` in -o json")
     .option("--all", "all pages", false)
-.addHelpText("after", `\n--sort-by takes: ${envoyWords.sort.join(", ")}`);
+    .addHelpText("after", `\n--sort-by takes: ${envoyWords.sort.join(", ")}`);
   return sourceOptions(command);
 }
 
@@ -173,13 +173,12 @@ function addShow(group: Command, host: CliHost): void {
   });
 }
 
-function factsOf(session: Session, {
-  envoy,
-  voucher,
-  seenMs,
-  bolts,
-}: Extract<AnswerJson, { answer: "envoy" }>): readonly (readonly [string, string])[] {
-  const when = (ms: number | null): string => (ms === null || ms === 0 ? "-" : session.options.headers ? momentText(ms, session.host.nowMs()) : wallText(ms));
+function factsOf(
+  session: Session,
+  { envoy, voucher, seenMs, bolts }: Extract<AnswerJson, { answer: "envoy" }>,
+): readonly (readonly [string, string])[] {
+  const when = (ms: number | null): string =>
+    ms === null || ms === 0 ? "-" : session.options.headers ? momentText(ms, session.host.nowMs()) : wallText(ms);
   const isCopy = bolts.some(({ bolt, source, why }) => bolt === envoy.bolt && source === "cache" && why === null);
   // Copies lack this field, so only the owner knows it.
   const untold = isCopy ? "told with --source fanout" : "-";

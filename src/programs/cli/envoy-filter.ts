@@ -18,7 +18,10 @@ export interface FilterOptions {
 
 /** All but the bolt and the hostname, which some commands take as arguments. */
 export function filterOptions(command: Command): Command {
-  return conditionOptions(command).option("--at <vector>", "the fleet as an earlier answer saw it: its `vector` in -o json");
+  return conditionOptions(command).option(
+    "--at <vector>",
+    "the fleet as an earlier answer saw it: its `vector` in -o json",
+  );
 }
 
 /** What an envoy is like now. */
@@ -26,7 +29,9 @@ export function conditionOptions(command: Command): Command {
   return command
     .addOption(new Option("--status <status>", "only envoys with this status").choices(envoyWords.status))
     .addOption(new Option("--drift <drift>", "only envoys with this drift").choices(envoyWords.drift))
-    .addOption(new Option("--reachability <word>", "only envoys with this reachability").choices(envoyWords.reachability))
+    .addOption(
+      new Option("--reachability <word>", "only envoys with this reachability").choices(envoyWords.reachability),
+    )
     .option("--misplaced", "only envoys that belong to another bolt", false)
     .option("--policy <version>", "only envoys whose last run had this version of the policy");
 }

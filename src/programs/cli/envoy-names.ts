@@ -50,7 +50,13 @@ export async function requireKnown(session: Session, envoy: string): Promise<voi
  */
 export async function nameForOrder(session: Session, text: string): Promise<string> {
   if (text.split(".").length > 2 || !parseHostname(text).ok) return text;
-  const { hostnames, unknownAt } = await search(session, `${text}.`);
+  const found = await search(session, `${text}.`).catch((caught: unknown) => {
+    // A bolt that is too busy to search still takes an order for a whole name.
+    if (caught instanceof Refused) return null;
+    throw caught;
+  });
+  if (found === null) return text;
+  const { hostnames, unknownAt } = found;
   if (hostnames.length === 0 || (await recordOf(session, text)) !== null) return text;
   const hostname = theOnly(hostnames, text);
   if (unknownAt.length === 0) return hostname;

@@ -50,9 +50,7 @@ export function addEnvoyOutCommands(group: Command, host: CliHost): void {
     if (!isRemovalFiltered(options)) return takeOut(session, "remove", envoy, options.dryRun);
     throw badUsage("Either one envoy is named or a filter is given.", envoy, "vigocli envoys remove --help");
   });
-  const replace = asMutation(
-    group.command("replace").description(words.replace.about).argument("<envoy>", envoyNames),
-  );
+  const replace = asMutation(group.command("replace").description(words.replace.about).argument("<envoy>", envoyNames));
   withExample(replace, "vigocli envoys replace web-1.east.example.com", "vigocli envoys replace 3f9a61c0de --dry-run");
   attach<MutationOptions>(replace, host, (session, { dryRun }, [envoy = ""]) =>
     takeOut(session, "replace", envoy, dryRun),

@@ -8,7 +8,7 @@ import { createEd25519 } from "../../adapters/crypto/ed25519.ts";
 import { openTls } from "../../adapters/crypto/tls.ts";
 import { KnownMachine, gatherFingerprint } from "../../adapters/license/fingerprint.ts";
 import type { InstalledLicenses, LicenseEntry } from "../../adapters/license/license-files.ts";
-import { installLicense, openLicenses } from "../../adapters/license/license-files.ts";
+import { installLicense, openLicenses, parseLicenseFile } from "../../adapters/license/license-files.ts";
 import { requestClockTrust } from "../../adapters/os/clock-trust.ts";
 import { loadFile, loadText, makeFolder, secretFolderMode } from "../../adapters/os/files.ts";
 import { lockHolder } from "../../adapters/os/lockfile.ts";
@@ -20,7 +20,7 @@ import { wallText } from "../../core/kernel/time.ts";
 import { parseAuthority } from "../../core/rooms/license/authority.ts";
 import { checkLicense } from "../../core/rooms/license/license-checks.ts";
 import type { License } from "../../core/rooms/license/terms.ts";
-import { licenseLimitBytes, parseLicense } from "../../core/rooms/license/terms.ts";
+import { licenseLimitBytes } from "../../core/rooms/license/terms.ts";
 import type { MachineFingerprint } from "../../core/rooms/license/machine.ts";
 import { machineFingerprint } from "../../core/rooms/license/machine.ts";
 import { refusalJson } from "../admin-api/answer-json.ts";
@@ -197,7 +197,7 @@ function installFile(session: Session, { dryRun }: MutationOptions, [file = ""]:
       next: "vigocli license install FILE",
     });
   }
-  const license = parseLicense(bytes);
+  const license = parseLicenseFile(bytes);
   if (!license.ok) throw new Refused({ ...license.refusal, value: path });
   requireUsable(license.value, config, host);
   const name = dryRun ? `${license.value.id}.lic` : installLicense(config.dataDir, license.value);

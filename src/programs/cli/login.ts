@@ -7,6 +7,7 @@ import { Refused, storageRefusal, systemCode } from "../../adapters/os/refused.t
 import { quoted } from "../../core/kernel/text.ts";
 import { ClientRefused } from "../admin-api/client.ts";
 import type { TlsTarget, Trust } from "../admin-api/client.ts";
+import { unquoted } from "../../core/kernel/pasted-text.ts";
 import type { MutationOptions } from "./actions.ts";
 import { asMutation, attach, showOutcome, withExample } from "./actions.ts";
 import type { CliHost } from "./host.ts";
@@ -66,7 +67,7 @@ function targetsOf(typed: string, options: LoginOptions, host: CliHost): readonl
 }
 
 function tokenIn(file: string, host: CliHost): string {
-  const token = fileText(file, host).trim();
+  const token = bareToken(fileText(file, host));
   if (/^[\x21-\x7e]{1,4096}$/u.test(token)) return token;
   const next = "on that server: vigocli auth token create NAME --role ROLE --out FILE";
   throw new Refused({ code: "TOKEN_INVALID", message: "The file does not hold a token.", value: file, next });
@@ -104,6 +105,12 @@ function trustOf({ pin, caFile }: LoginOptions, host: CliHost): Trust {
   const digits = (pin ?? "").replaceAll(":", "").toLowerCase();
   if (/^[0-9a-f]{64}$/u.test(digits)) return { pin: digits };
   throw badUsage("A pin has 64 hex digits.", pin ?? "", "vigocli spanner identity, on that server");
+}
+
+/** A token that an operator chose may have a quote at one end. */
+function bareToken(text: string): string {
+  const [whole, bare] = [text.trim(), unquoted(text)];
+  return whole.startsWith(bare) || whole.endsWith(bare) ? whole : bare;
 }
 
 function fileText(file: string, host: CliHost): string {

@@ -14,6 +14,7 @@ import { sanitizeForTerminal } from "../../core/kernel/text.ts";
 import type { Refusal } from "../../core/kernel/refusal.ts";
 import { softwareVersion } from "../../core/kernel/software-version.ts";
 import { Refused } from "../../adapters/os/refused.ts";
+import { readTypedValues } from "../../adapters/input/command-line.ts";
 import { helpOf } from "./actions.ts";
 import { addAuthCommands } from "./auth-commands.ts";
 import { addBoltCommands } from "./bolt-commands.ts";
@@ -46,6 +47,7 @@ export function buildProgram(host: CliHost): Command {
     .configureHelp(helpLayout)
     .addHelpText("after", rootHelp);
   addGlobalOptions(root);
+  readTypedValues(root, host.workingFolder);
   const spanner = root
     .command("spanner")
     .description("The spanner this server belongs to: found it, show its state, change its members.")

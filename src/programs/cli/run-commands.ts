@@ -13,6 +13,7 @@ import type { VerbInput } from "../admin-api/verbs.ts";
 import { envoyWords } from "../admin-api/words.ts";
 import { ageColumn } from "../../adapters/terminal/moments.ts";
 import { pushLimits } from "../../core/protocol/push.ts";
+import { parseMoment } from "../../adapters/input/moment.ts";
 import type { MutationOptions } from "./actions.ts";
 import {
   asMutation,
@@ -110,9 +111,13 @@ function askRunsOf(session: Session, name: string, input: VerbInput<"runs">): Pr
 export function momentOf(text: string | undefined, nowMs: number): number | null {
   if (text === undefined) return null;
   const ago = parseDuration(text);
-  const ms = ago === undefined ? Date.parse(text) : nowMs - toMs(ago);
-  if (Number.isFinite(ms) && /^\d/u.test(text)) return Math.max(0, Math.floor(ms));
-  throw badUsage("This is no moment.", text, "--since 2026-03-01T12:00:00Z, or --since 1h");
+  const ms = ago === undefined ? parseMoment(text) : nowMs - toMs(ago);
+  if (ms !== undefined) return Math.max(0, Math.floor(ms));
+  throw badUsage(
+    "A moment is a date as YEAR-MONTH-DAY, with or without a time, or a duration with its unit.",
+    text,
+    "--since 2026-03-01T12:00:00Z, or --since 1h",
+  );
 }
 
 const runColumns: readonly Column<RunJson>[] = [
@@ -261,7 +266,9 @@ function show(session: Session, { report, missing, dryRun }: Pushed): void {
     json: () => ({ ...report, missing, ...more }),
     heading,
   });
-  session.note(dryRun ? dryRunNote(would) : `Asked ${countText(all, "envoy")} to apply policy; delivered to ${delivered}.`);
+  session.note(
+    dryRun ? dryRunNote(would) : `Asked ${countText(all, "envoy")} to apply policy; delivered to ${delivered}.`,
+  );
   throwIfPartial({ report, missing });
 }
 

@@ -34,7 +34,7 @@ export function addFailures(group: Command, host: CliHost): void {
       json: (rows) => ({ failures: rows, failing, more, complete, bolts }),
       isSorted: true,
       heading: [["failing", countText(failing, "envoy")]],
-footing: sourceLines(bolts, "runs"),
+      footing: sourceLines(bolts, "runs"),
     });
     if (more)
       session.note("Not all are counted: of each bolt the newest failing runs are read, and 100 resources told.");

@@ -85,7 +85,12 @@ export class Session {
     const selected = select(listing, { sortBy, filters: filter });
     if (!selected.ok) throw new Refused(selected.refusal);
     const { json, rows, changeKey } = selected.value;
-    const text = listingText(selected.value, { format: this.format, headers, paint: this.paint, nowMs: this.host.nowMs() });
+    const text = listingText(selected.value, {
+      format: this.format,
+      headers,
+      paint: this.paint,
+      nowMs: this.host.nowMs(),
+    });
     this.#put(text, changeKey ?? textWithoutAges(json(rows)));
   }
 

@@ -15,7 +15,7 @@ import { usageText } from "../../adapters/terminal/usage-text.ts";
 import { sanitizeForTerminal } from "../../core/kernel/text.ts";
 import type { Refusal } from "../../core/kernel/refusal.ts";
 import { softwareVersion } from "../../core/kernel/software-version.ts";
-import { problemText, summaryOfProblems } from "../../adapters/yaml/problem.ts";
+import { problemText, summaryOfProblems, warningText } from "../../adapters/yaml/problem.ts";
 import { createEd25519 } from "../../adapters/crypto/ed25519.ts";
 import { createBoundedVerifier } from "../../adapters/crypto/bounded-verifier.ts";
 import { monotonicUs } from "../../adapters/os/clock.ts";
@@ -28,6 +28,7 @@ import type { Loggers } from "../../adapters/os/log.ts";
 import { fullHostname } from "../../adapters/os/machine-name.ts";
 import { Refused } from "../../adapters/os/refused.ts";
 import { workingFolder } from "../../adapters/os/working-folder.ts";
+import { readTypedValues } from "../../adapters/input/command-line.ts";
 import { Metrics } from "./metrics.ts";
 import { openServer } from "./server-context.ts";
 import { waitForRecovery } from "./recovery.ts";
@@ -74,6 +75,7 @@ program
   });
 
 ignoreClosedOutput();
+readTypedValues(program);
 try {
   await program.parseAsync(process.argv);
 } catch (error) {
@@ -82,12 +84,14 @@ try {
 }
 
 async function main(options: Options): Promise<void> {
-  const config = readConfig(options);
+  const warnings: string[] = [];
+  const config = readConfig(options, (text) => warnings.push(text));
   if (config === null) {
     process.exitCode = 2;
     return;
   }
   const logs = createLoggers({ level: config.logLevel, format: config.logFormat });
+  for (const text of warnings) logs.of("server").warn(text);
   try {
     await serve(config, options, logs);
   } catch (caught) {
@@ -129,7 +133,7 @@ async function runOnce(config: ServerConfig, shared: SharedContext, isRestart: b
     log: logs.of("bolt"),
     connections: connectionShares(),
   });
-  const readAgain = (): ServerConfig | null => readConfig(options);
+  const readAgain = (): ServerConfig | null => readConfig(options, (text) => log.warn(text));
   const reloadOptions = { running, ctx, logs, signatures };
   // In sequence: of two signals, the later one has read the newer file.
   const license = activeLicenseOf(ctx.license, ctx.isLicenseAwaited);
@@ -162,7 +166,7 @@ async function startOrClose(options: ServerOptions): Promise<RunningServer> {
 }
 
 /** The config, or null after printing its problems. */
-function readConfig(options: Options): ServerConfig | null {
+function readConfig(options: Options, warn: (text: string) => void): ServerConfig | null {
   const sources: ConfigSources = {
     option: options.config,
     environment: process.env,
@@ -173,7 +177,10 @@ function readConfig(options: Options): ServerConfig | null {
   };
   try {
     const read = loadServerConfig(sources);
-    if (read.ok) return read.config;
+    if (read.ok) {
+      for (const problem of [...read.slips, ...read.unused]) warn(warningText(problem));
+      return read.config;
+    }
     for (const problem of read.problems) process.stderr.write(`${problemText(problem)}\n`);
     printRefusal(summaryOfProblems(read.problems, findServerConfig(sources).shown));
   } catch (caught) {

@@ -7,7 +7,7 @@ import { closeSync, fsyncSync, openSync, rmSync, writeSync } from "node:fs";
 import { dirname } from "node:path";
 import { fromHex, toHex } from "../../core/kernel/hex.ts";
 import type { Outcome, Refusal } from "../../core/kernel/refusal.ts";
-import { parseWallText, toMs, wallText } from "../../core/kernel/time.ts";
+import { toMs, wallText } from "../../core/kernel/time.ts";
 import { closestWord, quoted } from "../../core/kernel/text.ts";
 import type { SignatureScheme } from "../../core/driver/keys.ts";
 import {
@@ -28,11 +28,14 @@ import {
   tiers,
 } from "../../core/rooms/license/terms.ts";
 import type { MachineFingerprint } from "../../core/rooms/license/machine.ts";
-import { parseMachineFingerprint } from "../../core/rooms/license/machine.ts";
+import { findMachineFingerprint } from "../../core/rooms/license/machine.ts";
 import { parseDuration } from "../../adapters/yaml/units.ts";
 import { loadFile, loadText, openFileMode, secretFileMode, syncFolder } from "../../adapters/os/files.ts";
 import { Refused, storageRefusal, systemCode } from "../../adapters/os/refused.ts";
 import { requireSecretMode } from "../../adapters/os/secrets.ts";
+import { parseLicenseFile } from "../../adapters/license/license-files.ts";
+import { parseMoment } from "../../adapters/input/moment.ts";
+import { pathSlip } from "../../adapters/input/path.ts";
 
 /** The parts of the process that the work needs. */
 export interface LicenseTools {
@@ -95,7 +98,7 @@ export function issueLicense(
 export function inspectLicense(options: InspectOptions, { signatures, nowMs }: LicenseTools): Inspected {
   const bytes = loadFile(options.file, licenseLimitBytes);
   if (bytes === undefined) throw noFile(options.file);
-  const license = valueOf(parseLicense(bytes));
+  const license = valueOf(parseLicenseFile(bytes));
   const named = fromHex(license.authority);
   const isIntact = signatures.verify(named, license.signedBytes, license.signature);
   if (options.authority === undefined) return { license, isIntact, verdict: null };
@@ -142,19 +145,20 @@ function readNodes(text: string): number {
 /** A date, a moment, or a span from now. */
 function readExpiry(text: string, issuedMs: number): number {
   const span = parseDuration(text);
-  const moment = span === undefined ? parseWallText(text) : issuedMs + Math.floor(toMs(span) / 1_000) * 1_000;
+  const moment = span === undefined ? parseMoment(text) : issuedMs + toMs(span);
   const next = `--expires ${wallText(issuedMs + 365 * 86_400_000).slice(0, 10)}, or --expires 365d`;
   if (moment === undefined) {
     const message = "The end of a license is a date, a moment in UTC, or a span from now.";
     throw new Refused({ code: "LICENSE_TERMS", message, value: text, next });
   }
-  if (moment > issuedMs) return moment;
+  const endMs = Math.floor(moment / 1_000) * 1_000;
+  if (endMs > issuedMs) return endMs;
   throw new Refused({ code: "LICENSE_TERMS", message: "The license would be expired already.", value: text, next });
 }
 
 function readFingerprint(text: string): MachineFingerprint | null {
   if (text === "any") return null;
-  const direct = parseMachineFingerprint(text.trim());
+  const direct = findMachineFingerprint(text);
   if (direct !== undefined) return direct;
   const next = "vigocli license fingerprint, run on the server that the license is for, prints it";
   if (text.startsWith("vigo-machine-")) {
@@ -163,10 +167,10 @@ function readFingerprint(text: string): MachineFingerprint | null {
   }
   const content = loadText(text, 4_096);
   if (content === undefined) {
-    const message = "This is neither a machine fingerprint nor a file that holds one.";
+    const message = pathSlip(text) ?? "This is neither a machine fingerprint nor a file that holds one.";
     throw new Refused({ code: "FINGERPRINT_INVALID", message, value: text, next });
   }
-  const parsed = parseMachineFingerprint(content.trim());
+  const parsed = findMachineFingerprint(content);
   if (parsed !== undefined) return parsed;
   throw new Refused({
     code: "FINGERPRINT_INVALID",

@@ -12,6 +12,7 @@ import { softwareVersion } from "../../core/kernel/software-version.ts";
 import { wallText } from "../../core/kernel/time.ts";
 import { createEd25519 } from "../../adapters/crypto/ed25519.ts";
 import { Refused } from "../../adapters/os/refused.ts";
+import { readTypedValues } from "../../adapters/input/command-line.ts";
 import type { Inspected, IssueOptions, LicenseTools } from "./license-work.ts";
 import { inspectLicense, issueLicense, makeAuthority } from "./license-work.ts";
 
@@ -39,6 +40,7 @@ From nothing to a licensed bolt:
   addKeygen(root);
   addIssue(root);
   addInspect(root);
+  readTypedValues(root);
   return root;
 }
 

@@ -195,7 +195,12 @@ export function onOwnBeacon({ state }: GossipRoom, beacon: SignedBeacon, ctx: Go
   if (world.ownIncarnations.has(message.incarnation)) {
     if (message.incarnation !== world.incarnation || message.number < sender.nextNumber) return;
     sender.evidence ??= noEvidence();
-    return markDuplicate(world.self, sender.evidence, "a heartbeat of this incarnation that this process never sent", ctx);
+    return markDuplicate(
+      world.self,
+      sender.evidence,
+      "a heartbeat of this incarnation that this process never sent",
+      ctx,
+    );
   }
   reportPastBeacon(sender, beacon, ctx);
   const rival = sender.evidence?.rival ?? null;

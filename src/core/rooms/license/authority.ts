@@ -5,9 +5,10 @@
 import { fromHex, toHex } from "../../kernel/hex.ts";
 import type { Outcome } from "../../kernel/refusal.ts";
 import { done, refused } from "../../kernel/refusal.ts";
+import { digitsAfter } from "../../kernel/pasted-text.ts";
 
-const publicForm = /^vigo-authority-1 ([0-9a-f]{64})\s*$/;
-const secretForm = /^vigo-authority-secret-1 ([0-9a-f]{64})\s*$/;
+const publicIn = (text: string): string | undefined => digitsAfter("vigo-authority-1", 64, text);
+const secretIn = (text: string): string | undefined => digitsAfter("vigo-authority-secret-1", 64, text);
 
 /** The text of `authority.pub`. */
 export function authorityText(publicKey: Uint8Array): string {
@@ -24,11 +25,11 @@ export function authoritySecretText(seed: Uint8Array): string {
  * (T10): under others anyone could sign.
  */
 export function parseAuthority(text: string, acceptsKey: (key: Uint8Array) => boolean): Outcome<string> {
-  const key = publicForm.exec(text)?.[1];
+  const key = publicIn(text);
   const code = "AUTHORITY_CORRUPT";
   const next = "Copy authority.pub again, as vigolicense keygen printed it.";
   if (key === undefined) {
-    const isSecret = secretForm.test(text);
+    const isSecret = secretIn(text) !== undefined;
     const message = isSecret
       ? "This is an authority's private key; only authority.pub belongs here."
       : "This is no public key of an authority.";
@@ -45,7 +46,7 @@ export function parseAuthority(text: string, acceptsKey: (key: Uint8Array) => bo
 
 /** The 32 secret bytes of an authority's private key file, or `AUTHORITY_CORRUPT`; the text is never repeated. */
 export function parseAuthoritySecret(text: string): Outcome<Uint8Array> {
-  const seed = secretForm.exec(text)?.[1];
+  const seed = secretIn(text);
   if (seed !== undefined) return done(fromHex(seed));
   const message = "This is no private key of an authority.";
   return refused({ code: "AUTHORITY_CORRUPT", message, next: "vigolicense keygen --out FILE makes one." });

@@ -6,6 +6,7 @@
  */
 import { inDomain, sha256Hex } from "../../kernel/digest.ts";
 import { encodeUtf8 } from "../../kernel/utf8.ts";
+import { digitsAfter } from "../../kernel/pasted-text.ts";
 
 /** The parts that identify a machine. */
 export interface MachineParts {
@@ -40,6 +41,12 @@ export function machineFingerprint(parts: MachineParts): MachineFingerprint {
 /** The text as a fingerprint, or undefined when it is none. */
 export function parseMachineFingerprint(text: string): MachineFingerprint | undefined {
   return form.test(text) ? (text as MachineFingerprint) : undefined;
+}
+
+/** The fingerprint in a pasted text, such as a mail. */
+export function findMachineFingerprint(text: string): MachineFingerprint | undefined {
+  const digits = digitsAfter("vigo-machine-1", 96, text) ?? "";
+  return parseMachineFingerprint(`vigo-machine-1${digits.replace(/.{32}/gu, ":$&")}`);
 }
 
 /** Whether two fingerprints agree, part by part, in the order of `machinePartNames`. */

@@ -16,6 +16,7 @@ import type { Outcome } from "../../kernel/refusal.ts";
 import { done, refused } from "../../kernel/refusal.ts";
 import { decodeUtf8, encodeUtf8 } from "../../kernel/utf8.ts";
 import { parseWallText, wallText } from "../../kernel/time.ts";
+import { digitsAfter, pastedLines } from "../../kernel/pasted-text.ts";
 import type { MachineFingerprint } from "./machine.ts";
 import { parseMachineFingerprint } from "./machine.ts";
 
@@ -100,6 +101,26 @@ export function parseLicense(file: Uint8Array): Outcome<License> {
     return corrupt("something follows the signature, or its line does not end");
   }
   return parseValues(values, file, text);
+}
+
+/** Parses a license as mail clients and editors leave it; `file` of the result is as it was issued (IN-8). */
+export function parsePastedLicense(text: string): Outcome<License> {
+  const exact = parseLicense(encodeUtf8(text));
+  if (exact.ok) return exact;
+  const pasted = pastedLines(text)
+    .filter((line) => line !== "")
+    .join("\n");
+  const [, body, second] = pasted.split(`${magic}\n`);
+  if (body === undefined) return exact;
+  if (second !== undefined) return corrupt("it holds several licenses; save each in a file of its own");
+  // Long lines may have been wrapped, so a field goes on until the next one begins.
+  const parts = body.split(new RegExp(`\\n(?=(?:${fields.join("|")}|signature):)`, "u"), fields.length + 1);
+  const lines = parts.map((part) => {
+    const name = part.slice(0, part.indexOf(":") + 1);
+    const value = (name === "signature:" ? digitsAfter(name, 128, part) : undefined) ?? part.slice(name.length).trim();
+    return `${name} ${value.replaceAll("\n", name === "customer:" ? " " : "")}`;
+  });
+  return parseLicense(encodeUtf8([magic, ...lines, ""].join("\n")));
 }
 
 function parseValues(values: readonly string[], file: Uint8Array, text: string): Outcome<License> {

@@ -89,7 +89,7 @@ export function inviteVoid(mint: RowId, why: string): Refusal {
 export function membersUnreachable(url: string, cause: string, others: number): Refusal {
   return {
     code: "TOKEN_UNVERIFIABLE",
-    message: `Cannot reach ${url} (${cause})${others === 0 ? "" : ", nor any other address"}. The invite is still good.`,
+    message: `Cannot reach ${url} (${cause})${others === 0 ? "" : ", nor the others"}. The invite is still good.`,
     next: "check name, port and firewall, or run the same command with --from https://HOST:PORT of any member",
     retryAfterS: 5,
   };
@@ -235,7 +235,10 @@ export function notDead(name: string, what: string, againS: number | null): Refu
   return {
     code: "NOT_DEAD",
     message: `${name} does not count as dead: ${what}; nothing was changed.`,
-    next: againS === null ? `vigocli spanner bolt drain ${name}, without --dead` : `run the same command again in ${againS} s`,
+    next:
+      againS === null
+        ? `vigocli spanner bolt drain ${name}, without --dead`
+        : `run the same command again in ${againS} s`,
     ...(againS === null ? {} : { retryAfterS: againS }),
   };
 }

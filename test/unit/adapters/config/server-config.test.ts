@@ -107,7 +107,7 @@ test.each([
   ["spanner: {transport: {multicast_port: 0}}", "This must be at least 1."],
   ["spanner: {transport: {multicast: yes}}", "Allowed: auto, on, off."],
   ["database: {driver: postgres}", "Allowed: sqlite."],
-  ["peers: {primary: x}", "This key is not known here."],
+  ["peers: {primary: x}", "peers (standby servers) is not built yet; take the key out."],
 ])("CO-4 %j is refused and says what is allowed", (text, sentence) => {
   expect(problemsOf(text)).toEqual([expect.stringContaining(sentence)]);
 });

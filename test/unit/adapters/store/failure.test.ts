@@ -52,3 +52,10 @@ test("ST-11 the built-in SQLite is taken from Node 22.13", () => {
   expect(built.map(hasBuiltIn)).toEqual(built.map(() => true));
   expect(packaged.map(hasBuiltIn)).toEqual(packaged.map(() => false));
 });
+
+test("ST-12 T52 a write that a quota refuses is a full disk, a failed fsync never is", () => {
+  const failures = [3, 4].map((kind) =>
+    storeFailureOf(numbered(10 | (kind << 8)), join(tempFolder(), "db"), () => "EDQUOT"),
+  );
+  expect(failures).toEqual(["full", "fsync"]);
+});

@@ -323,8 +323,8 @@ test("AM-9 T45 what is no request, or too much of one, is told what is wrong wit
     ["part of the address is too long", raw(`${url}/api/v1/spanner/bolts/${"x".repeat(9_000)}`, { method: "GET" })],
     ["escape that means nothing", raw(`${url}/api/v1/spanner/bolts/%ff`, { method: "GET" })],
     [
-      "larger than 16 KiB",
-      bytesOver(url, `GET / HTTP/1.1\r\nhost: x\r\nx: ${"x".repeat(20_000)}\r\n\r\n`).then(bodyOf),
+      "larger than 128 KiB",
+      bytesOver(url, `GET / HTTP/1.1\r\nhost: x\r\nx: ${"x".repeat(131_100)}\r\n\r\n`).then(bodyOf),
     ],
     ["no HTTP request", bytesOver(url, "\u0000\u0001 not a request\r\n\r\n").then(bodyOf)],
   ];

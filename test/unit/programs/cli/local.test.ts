@@ -305,7 +305,7 @@ test("CL-8 every command and group has help with an example that names it", asyn
     expect(code).toBe(0);
     expect(out, path).toMatch(new RegExp(`(Example|From two servers)[^]*\\n {2}.*vigocli ${path}`, "u"));
     // Groups name their commands; what every command takes stands with the commands and at the top.
-    expect(out.includes("--output <form>"), path).toBe(path === "" || command.commands.length === 0);
+    expect(out.includes("--no-headers"), path).toBe(path === "" || command.commands.length === 0);
   }
 });
 

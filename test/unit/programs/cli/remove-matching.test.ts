@@ -45,7 +45,7 @@ test("CL-21 those that were silent for so long are taken out, on all pages, and 
   const { code, out, err, asked } = await runAt(`${line} --yes`, fleet([8, 6.9, null, 30, 7, 90], 5));
   expect([code, removedIn(asked)]).toEqual([0, [0, 3, 4]]);
   expect(asked[0]).toMatchObject({ verb: "envoys", input: { reachability: "offline", source: "fanout" } });
-  expect(out).toMatch(/^web-3\.east\.example\.com +east-1 +2026-01-31T00:00:00Z +-$/mu);
+  expect(out).toMatch(/^web-3\.east\.example\.com +east-1 +30 d +-$/mu);
   expect(err).toContain("Taken out of the fleet: 3 envoys.");
   const none = await runAt(`${line} --yes -o json`, fleet([1]));
   expect([none.code, JSON.parse(none.out)]).toEqual([0, { envoys: [], dryRun: false, would: null }]);

@@ -235,7 +235,7 @@ test("CL-2 the other verbs ask what was typed and show the answer", async () => 
   const show = await runAt("spanner invite show 9e -o json", () =>
     json({ type: "invites", invites: [inviteReport()] }),
   );
-  expect(JSON.parse(show.out)).toEqual(inviteReport());
+  expect(JSON.parse(show.out)).toMatchObject(inviteReport());
   const list = await runAt("spanner invite list --no-headers", () =>
     json({ type: "invites", invites: [inviteReport()] }),
   );

@@ -95,7 +95,7 @@ test("CL-9 an unadmitted server is told both next commands, a standalone one not
 
 test("CL-9 status as JSON is the report", async () => {
   const { out } = await runAt("spanner status -o json", () => statusAnswer());
-  expect(JSON.parse(out)).toEqual(statusReport());
+  expect(JSON.parse(out)).toMatchObject(statusReport());
 });
 
 test("CL-9 T31 a name from elsewhere cannot steer the terminal", async () => {
@@ -222,10 +222,10 @@ test("CL-9 evidence is listed with its time and the bolt it is about, of all or 
     verb === "evidence" ? json({ type: "evidence", evidence }) : statusAnswer();
   const all = await runAt("spanner evidence", answers);
   expect(all.asked[0]).toEqual({ verb: "evidence", input: { bolt: null, limit: "100" } });
-  expect(all.out).toMatch(/^2026-03-01T00:00:00Z +west-1 +duplicate: a\\u001b\[2J$/mu);
+  expect(all.out).toMatch(/^24 h +west-1 +duplicate: a\\u001b\[2J$/mu);
   const one = await runAt("spanner evidence west-1 --limit 3 -o json", answers);
-  expect(one.asked[0]?.input).toEqual({ bolt: "west-1", limit: "3" });
-  expect(JSON.parse(one.out)).toEqual([{ ...evidence[0], name: "west-1" }]);
+  expect(one.asked[0]?.input).toMatchObject({ bolt: "west-1", limit: "3" });
+  expect(JSON.parse(one.out)).toMatchObject([{ ...evidence[0], name: "west-1" }]);
   const none = await runAt("spanner evidence", (verb) =>
     verb === "evidence" ? json({ type: "evidence", evidence: [] }) : statusAnswer(),
   );

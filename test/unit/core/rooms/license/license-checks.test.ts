@@ -55,7 +55,7 @@ test("LI-4 T10 an authority is a key that signatures may be believed under, in i
   const text = authorityText(authorityKey.publicKey);
   expect(parseAuthority(text, accepts)).toEqual({ ok: true, value: toHex(authorityKey.publicKey) });
   const smallOrder = authorityText(Uint8Array.of(1, ...new Uint8Array(31)));
-  for (const bad of ["", "x", smallOrder, text.replace("1 ", "2 "), text + text]) {
+  for (const bad of ["", "x", smallOrder, text.replace("1 ", "2 "), text + smallOrder]) {
     expect(parseAuthority(bad, accepts)).toMatchObject({ refusal: { code: "AUTHORITY_CORRUPT" } });
   }
   expect(parseAuthoritySecret(text)).toMatchObject({ refusal: { code: "AUTHORITY_CORRUPT" } });

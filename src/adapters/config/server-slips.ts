@@ -1,0 +1,90 @@
+/**
+ * Values of server.yaml that are valid and mean something else than they seem to (IN-9). Servers run on such files, so
+ * a start only warns of them; `config validate` refuses them.
+ */
+import { posix } from "node:path";
+import { quoted } from "../../core/kernel/text.ts";
+import { rangeSlip } from "../../core/pattern/number-range.ts";
+import { hostSlip } from "../input/address.ts";
+import { pathSlip } from "../input/path.ts";
+import type { StatusJson } from "../terminal/status-json.ts";
+import type { Path, Problem } from "../yaml/problem.ts";
+import type { YamlFile } from "../yaml/read-yaml.ts";
+import type { ServerFile } from "./schema.ts";
+import { boltNameForm } from "./value-types.ts";
+
+type Judge = (value: string) => string | undefined;
+
+/** `folder`: that of the file. */
+export function slipsIn({ value: file, problemAt }: YamlFile<ServerFile>, folder: string): Problem[] {
+  const { server, spanner, policy } = file;
+  const one = (path: Path, value: string, judge: Judge): Problem[] => {
+    const message = judge(value);
+    return message === undefined ? [] : [problemAt(path, { message, value })];
+  };
+  const each = (path: Path, values: readonly string[], judge: Judge): Problem[] =>
+    values.flatMap((value, at) => one([...path, at], value, judge));
+  const inData = pathFrom(posix.resolve(folder, server.data_dir));
+  return [
+    ...one(["server", "hostname"], server.hostname, toldHostSlip),
+    ...one(["server", "data_dir"], server.data_dir, pathFrom(folder)),
+    ...Object.entries(server.tls).flatMap(([key, path]) => one(["server", "tls", key], path, inData)),
+    ...each(["server", "tls_sans"], server.tls_sans, hostSlip),
+    ...each(["spanner", "patterns"], spanner.patterns, rangeSlip),
+    ...each(["policy", "accept"], policy.accept === "all" ? [] : policy.accept, acceptSlip),
+  ].sort((a, b) => a.line - b.line);
+}
+
+/** Who corrects the path and leaves the files behind starts a server with new keys. */
+function pathFrom(folder: string): Judge {
+  return (path) => {
+    const slip = pathSlip(path);
+    if (slip === undefined) return undefined;
+    return `${slip} As written it means ${quoted(posix.resolve(folder, path))}; move along what is there.`;
+  };
+}
+
+function toldHostSlip(host: string): string | undefined {
+  if (host !== "0.0.0.0" && host !== "::") return hostSlip(host);
+  return "This is an address to listen on; write the name or address at which others reach this server.";
+}
+
+function acceptSlip(text: string): string | undefined {
+  const name = text.toLowerCase();
+  if (name === "all" || name === "*")
+    return "In a list this is the name of one bolt; for every bolt write accept: all.";
+  if (boltNameForm.test(name) || /^[0-9a-f]{64}$/u.test(name)) return undefined;
+  const meant = name
+    .trim()
+    .split(/[\s,;]+/u)
+    .map((word) => word.split(".", 1).join(""));
+  const example = meant.every((word) => boltNameForm.test(word)) ? meant : ["east-1", "west-1"];
+  return `No bolt can have this name or key; list short names or whole keys, as in [${example.join(", ")}].`;
+}
+
+export interface Warning {
+  readonly says: string;
+  readonly next: string;
+}
+
+/** What only the member list shows: names in `policy.accept` that no bolt has, and ranges in their patterns. */
+export function memberSlips(
+  accept: "all" | readonly string[],
+  { phase, bolts }: Pick<StatusJson, "phase" | "bolts">,
+): Warning[] {
+  if (phase !== "member") return [];
+  const isMember = (text: string): boolean => bolts.some(({ id, name }) => [id, name].includes(text.toLowerCase()));
+  const strangers = accept === "all" ? [] : accept.filter((text) => acceptSlip(text) === undefined && !isMember(text));
+  const warnings = strangers.map((text) => ({
+    says: `policy.accept names ${text}, which is not the name or whole key of any member`,
+    next: "vigocli spanner bolt list; correct policy.accept in server.yaml",
+  }));
+  for (const { name, patterns } of bolts) {
+    for (const pattern of patterns) {
+      const slip = rangeSlip(pattern);
+      if (slip === undefined) continue;
+      warnings.push({ says: `pattern ${pattern} of ${name}: ${slip}`, next: `correct spanner.patterns on ${name}` });
+    }
+  }
+  return warnings;
+}

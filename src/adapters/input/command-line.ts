@@ -1,0 +1,78 @@
+/**
+ * Reads the values on the command line of any program before its command runs. The placeholder in the help says what a
+ * value is, so a new `--out <file>` or `--to <url>` is read like all others (IN-2, IN-4, IN-7).
+ */
+import { existsSync } from "node:fs";
+import { resolve } from "node:path";
+import type { Command } from "commander";
+import { unquoted } from "../../core/kernel/pasted-text.ts";
+import { quoted, sanitizeForTerminal } from "../../core/kernel/text.ts";
+import { addressSlip } from "./address.ts";
+import { pathSlip } from "./path.ts";
+
+interface Place {
+  readonly root: Command;
+  readonly workingFolder: string;
+  /** The option, or the name of the argument. */
+  readonly name: string;
+}
+
+type Reader = (text: string, place: Place) => string;
+
+const readers: ReadonlyMap<string, Reader> = new Map([
+  ...["file", "dir", "folder", "path", "recording"].map((word) => [word, readPath] as const),
+  ...["url", "address"].map((word) => [word, readAddress] as const),
+  ...["key", "row", "hex", "id", "bolt", "envoy", "invite", "token"].map((word) => [word, unquoted] as const),
+  ["sha256", readPin],
+]);
+
+/** What cannot be meant is a usage error of the program. */
+export function readTypedValues(root: Command, workingFolder = "."): void {
+  const read = (value: unknown, placeholder: string, name: string): unknown => {
+    if (Array.isArray(value)) return value.map((one) => read(one, placeholder, name));
+    const reader = readers.get(placeholder);
+    return reader === undefined || typeof value !== "string" ? value : reader(value, { root, workingFolder, name });
+  };
+  root.hook("preAction", (_root, command) => {
+    for (let owner: Command | null = command; owner !== null; owner = owner.parent) {
+      for (const option of owner.options) {
+        const key = option.attributeName();
+        if (owner.getOptionValueSource(key) !== "cli") continue;
+        const placeholder = /<(\w+)(?:\.\.\.)?>/u.exec(option.flags)?.[1] ?? "";
+        owner.setOptionValueWithSource(key, read(owner.getOptionValue(key), placeholder, `--${option.name()}`), "cli");
+      }
+    }
+    command.args = command.args.map((text, at) => {
+      const name = (command.registeredArguments[at] ?? command.registeredArguments.at(-1))?.name() ?? "";
+      return String(read(text, name, name));
+    });
+  });
+}
+
+/** What exists under such a name is in use, perhaps by a service that has always been started so. */
+function readPath(text: string, place: Place): string {
+  const slip = pathSlip(text);
+  if (slip === undefined) return text;
+  const path = resolve(place.workingFolder, text);
+  if (!existsSync(path)) return refuse(slip, text, place);
+  const warning = `Warning: ${place.name} means ${quoted(path)}. ${slip}`;
+  place.root.configureOutput().writeErr?.(`${sanitizeForTerminal(warning)}\n`);
+  return text;
+}
+
+function readAddress(text: string, place: Place): string {
+  const address = unquoted(text).replace(/^[a-z]+:\/\//iu, (scheme) => scheme.toLowerCase());
+  const slip = addressSlip(address);
+  return slip === undefined ? address : refuse(slip, text, place);
+}
+
+/** Also as curl takes it, which is how the line that installs agents shows it. */
+function readPin(text: string): string {
+  const pin = unquoted(text);
+  const base64 = /^sha256\/\/([A-Za-z0-9+/]{43})=?$/u.exec(pin)?.[1];
+  return base64 === undefined ? pin : Buffer.from(base64, "base64").toString("hex");
+}
+
+function refuse(slip: string, text: string, { root, name }: Place): never {
+  return root.error(`${name} ${quoted(text)}: ${slip}`);
+}

@@ -1,0 +1,19 @@
+/** Typed dates and times. Nothing is guessed: not the order of day and month, and not a local zone (IN-5). */
+import { parseWallText } from "../../core/kernel/time.ts";
+
+const form = /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d)(?:(:\d\d)(?:[.,](\d{1,9}))?)? ?(Z|UTC|GMT|[+-][\d:]+)?)?$/iu;
+
+/** Milliseconds since 1970 of a date or moment in RFC 3339; seconds may be missing, and without a zone it is UTC. */
+export function parseMoment(text: string): number | undefined {
+  const [, day = "", clock = "00:00", seconds = ":00", fraction = "", zone = "Z"] = form.exec(text.trim()) ?? [];
+  const [ms, aheadMs] = [parseWallText(`${day}T${clock}${seconds}Z`), offsetMs(zone)];
+  if (ms === undefined || aheadMs === undefined) return undefined;
+  return ms + Number(fraction.padEnd(3, "0").slice(0, 3)) - aheadMs;
+}
+
+function offsetMs(zone: string): number | undefined {
+  if (!/^[+-]/u.test(zone)) return 0;
+  const [, hours, minutes = "0"] = /^.([01]\d|2[0-3])(?::?([0-5]\d))?$/u.exec(zone) ?? [];
+  if (hours === undefined) return undefined;
+  return (zone.startsWith("-") ? -1 : 1) * (Number(hours) * 60 + Number(minutes)) * 60_000;
+}

@@ -1,0 +1,19 @@
+/** The one judge of typed paths: finds those that name another place than their writer means (IN-2). */
+import { isPrintable } from "../../core/kernel/text.ts";
+import { notUtf8, undecoded } from "./text.ts";
+
+const slips: readonly (readonly [RegExp, string])[] = [
+  [/^~/u, "No shell put your home folder in for ~; write the whole path, such as /home/NAME/vigo."],
+  [/\$[A-Za-z_{(]|%[A-Z_]{3,}%/u, "No shell put in the value of this variable; write the whole path."],
+  [/^["'`\p{Pi}\p{Pf}„‚]|["'`\p{Pi}\p{Pf}]$/u, "These quotes count as part of the path; write it without them."],
+  [/^\s|\s$/u, "The path begins or ends with a blank; write it without."],
+  [/^(?:file:\/|[a-z]+:\/\/)/iu, "This is a URL; write the path alone, such as /srv/vigo."],
+  [/^(?:[A-Za-z]:[\\/]|\.{0,2}\\)/u, "This is a path of Windows; write one of this machine, such as /srv/vigo."],
+];
+
+/** A sentence with the cause and the right spelling; undefined for a path that means what it seems to. */
+export function pathSlip(path: string): string | undefined {
+  if (path.includes(undecoded)) return notUtf8;
+  const found = slips.find(([form]) => form.test(path))?.[1];
+  return found ?? (isPrintable(path) ? undefined : "The path holds an invisible character; type it anew.");
+}

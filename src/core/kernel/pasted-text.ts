@@ -1,0 +1,36 @@
+/** Takes from a pasted text what mail clients, chats and editors have added on its way (IN-6, IN-7). */
+import { fromHex } from "./hex.ts";
+import { decodeUtf8 } from "./utf8.ts";
+
+const invisible = /[\u00ad\u200b-\u200f\u202a-\u202e\u2060-\u2069\ufeff]/gu;
+const wrapping = /[\s"'`<>\p{Pi}\p{Pf}„‚]/u;
+
+/** Its lines, without marks of replies, blanks at their ends, invisible characters and quoted-printable. */
+export function pastedLines(text: string): string[] {
+  const lines = text.replace(/\r\n?/gu, "\n");
+  return (/=\n|=(?:20|0A|0D)$/mu.test(lines) ? fromQuotedPrintable(lines) : lines)
+    .replace(invisible, "")
+    .split("\n")
+    .map((line) => line.replace(/^[\s>|]+/u, "").trimEnd());
+}
+
+function fromQuotedPrintable(text: string): string {
+  const decode = (escapes: string): string => decodeUtf8(fromHex(escapes.replaceAll("=", "").toLowerCase())) ?? escapes;
+  return text.replace(/=\n(?:>+ )*/gu, "").replace(/(?:=[0-9A-F]{2})+/gu, decode);
+}
+
+/** One value without the quotes and blanks around it. */
+export function unquoted(text: string): string {
+  const characters = text.replace(invisible, "").split("");
+  const isOwn = (character: string): boolean => !wrapping.test(character);
+  return characters.slice(characters.findIndex(isOwn), characters.findLastIndex(isOwn) + 1).join("");
+}
+
+/** So many hex digits after a label, also in groups or lines; undefined for none, and for two that differ. */
+export function digitsAfter(label: string, count: number, text: string): string | undefined {
+  const form = new RegExp(`${label}((?:[\\s:]*[0-9a-f]){${count}})(?![\\w:])`, "gu");
+  const found = [...pastedLines(text).join("\n").matchAll(form)].map(([, digits = ""]) =>
+    digits.replace(/[\s:]/gu, ""),
+  );
+  return new Set(found).size === 1 ? found[0] : undefined;
+}

@@ -1,0 +1,49 @@
+/**
+ * Finds ranges of numbers in typed patterns (IN-3). To pdsh and Slurm `web[01-12]` is twelve machines; as a glob it is
+ * web0, web1 and web2. Patterns that are stored keep that meaning, so this check stands before `parsePattern`.
+ */
+import type { Refusal } from "../kernel/refusal.ts";
+import { patternLimit } from "./glob.ts";
+
+const range = /[[{](\d{1,6})(?:-|:|\.\.|\u2013)(\d{1,6})[\]}]/gu;
+const cause = "[...] stands for one character, not for a range of numbers";
+
+/** A sentence with the patterns that were meant; undefined for a pattern without such a range. */
+export function rangeSlip(pattern: string): string | undefined {
+  if (pattern.length > patternLimit || !/[[{]/u.test(pattern)) return undefined;
+  for (const { 0: whole, 1: from = "", 2: to = "", index } of pattern.matchAll(range)) {
+    if (/^\[\d-\d\]$/u.test(whole) || Number(from) > Number(to)) continue;
+    const meant = globsOf(from, to).map((glob) => pattern.slice(0, index) + glob + pattern.slice(index + whole.length));
+    const why = whole.startsWith("{") ? "Patterns have no {...}" : cause;
+    return `${why}; for ${from} to ${to} write ${meant.join(" and ")}${meant.length > 1 ? ", each by itself" : ""}.`;
+  }
+  const sets = pattern.match(/\[[^\]]*\]/gu) ?? [];
+  if (!sets.some((set) => /\d#|#\d|[\d#],[\d#]/u.test(set.replace(/\d-\d/gu, "#")))) return undefined;
+  return `${cause}; list its digits, as in [1235], and write longer numbers as in 1[0-2].`;
+}
+
+/** `PATTERN_INVALID` for the first of them that has such a range. */
+export function rangeRefusal(patterns: readonly string[]): Refusal | null {
+  for (const value of patterns) {
+    const message = rangeSlip(value);
+    if (message !== undefined) return { code: "PATTERN_INVALID", message, value, next: "the same for each pattern" };
+  }
+  return null;
+}
+
+/** Globs that together match these numbers and no others, padded as the first one is. */
+function globsOf(from: string, to: string): string[] {
+  const end = Number(to) + 1;
+  const globs: string[] = [];
+  for (let number = Number(from); number < end;) {
+    const digits = String(number).padStart(from.length, "0");
+    let [at, step] = [digits.length - 1, 1];
+    while (at > 0 && digits[at] === "0" && number + step * 10 <= end) [at, step] = [at - 1, step * 10];
+    const first = Number(digits[at]);
+    const count = Math.min(10 - first, Math.floor((end - number) / step));
+    const choice = count === 1 ? `${first}` : `[${first}-${first + count - 1}]`;
+    globs.push(digits.slice(0, at) + choice + "[0-9]".repeat(digits.length - 1 - at));
+    number += count * step;
+  }
+  return globs;
+}

@@ -1,0 +1,58 @@
+/** Invites, licenses and keys after their way through mail, chat and editors. */
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { parseLicenseFile } from "../../../../src/adapters/license/license-files.ts";
+import { toHex } from "../../../../src/core/kernel/hex.ts";
+import { authorityText, parseAuthority } from "../../../../src/core/rooms/license/authority.ts";
+import { findMachineFingerprint, machineFingerprint } from "../../../../src/core/rooms/license/machine.ts";
+import { licenseFile } from "../../../../src/core/rooms/license/terms.ts";
+import { fromCheckedText, toCheckedText } from "../../../../src/core/wire/checked-text.ts";
+import { run } from "../../../support/cli-world.ts";
+import { tempFolder } from "../../../support/temp-folder.ts";
+
+const wrapped = (text: string, end = "\n"): string => text.replace(/.{60}/gu, `$&${end}`);
+const ways = Object.entries<(text: string) => string>({
+  Notepad: (text) => `\ufeff${text.replaceAll("\n", "\r\n")}`,
+  "blanks and empty lines": (text) => `\n  ${text.replaceAll("\n", " \n\n").replaceAll(": ", ":\u00a0")}`,
+  quotes: (text) => `“${text.trim()}”`,
+  "a fence": (text) => `\`\`\`\n${text}\`\`\`\n`,
+  "a reply": (text) => wrapped(text).replace(/^/gmu, "> > "),
+  "a mail": (text) => `$ cat it.txt\nHere it is: ${wrapped(text)}bye\n-- \nAda, ada@example.com\n`,
+  "quoted-printable": (text) => wrapped(text.replaceAll("ü", "=C3=BC"), "=\r\n"),
+  "invisible characters": (text) => text.replace(/.{9}/gu, "$&\u200b\u00ad"),
+});
+
+const kind = { prefix: "vigo1-", domain: "test", noun: "invite", charactersMax: 8_192 };
+const content = Uint8Array.from({ length: 256 }, (_, at) => at);
+const invite = toCheckedText(kind, content);
+const key = content.slice(0, 32);
+const machine = machineFingerprint({ machineId: "a", mac: "b", caSpki: "c" });
+const terms = { id: "a", customer: "Süd – Ltd", nodes: 5, issuedMs: 0, expiresMs: 1_000, machine };
+const file = licenseFile({ ...terms, tier: "commercial" }, key, content.slice(0, 64));
+const license = Buffer.from(file).toString();
+
+test.each(ways)("IN-6 IN-7 IN-8 invite, authority, fingerprint and license survive %s", (_name, way) => {
+  expect(fromCheckedText(kind, way(`${invite}\n`))).toEqual(content);
+  expect(parseAuthority(way(authorityText(key)), () => true)).toEqual({ ok: true, value: toHex(key) });
+  expect(findMachineFingerprint(way(`${machine}\n`))).toBe(machine);
+  expect(parseLicenseFile(Buffer.from(way(license)))).toMatchObject({ value: { file } });
+});
+
+test("IN-6 IN-8 the checksum decides about dashes, and nobody chooses between two texts", () => {
+  expect(fromCheckedText(kind, invite.replaceAll("-", "\u2013"))).toEqual(content);
+  expect(fromCheckedText(kind, `${invite}\n> ${invite}`)).toEqual(content);
+  expect(fromCheckedText(kind, `${invite}\n${toCheckedText(kind, key)}`)).toContain("several");
+  expect(fromCheckedText(kind, `"${invite.slice(0, 40)}…"`)).toContain("U+2026 at character 41");
+  expect(fromCheckedText(kind, "vigot1-AAAA")).toContain("for agents");
+  for (const bytes of [Buffer.from(license + license), Buffer.from(license, "latin1"), file.slice(0, -3)])
+    expect(parseLicenseFile(bytes)).toMatchObject({ refusal: { code: "LICENSE_CORRUPT" } });
+});
+
+test("IN-7 a login takes the pin as curl does, and a token in quotes and UTF-16", async () => {
+  const tokenFile = join(tempFolder(), "token");
+  writeFileSync(tokenFile, '\ufeff"secret"\r\n', "utf16le");
+  const pin = `'sha256//${Buffer.from(key).toString("base64")}'`;
+  const { targets } = await run(`login HTTPS://bolt.test:8443 --pin ${pin} --token-file ${tokenFile}`);
+  expect(targets[0]).toMatchObject({ server: "https://bolt.test:8443", trust: { pin: toHex(key) }, token: "secret" });
+});

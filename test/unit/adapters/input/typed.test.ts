@@ -1,0 +1,144 @@
+/** Files as people save them, and values as they type them. */
+import { X509Certificate, createPrivateKey } from "node:crypto";
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { openScenarios } from "../../../../sim/cli/files.ts";
+import { readServerConfig } from "../../../../src/adapters/config/server-config.ts";
+import { openTls } from "../../../../src/adapters/crypto/tls.ts";
+import { parseMoment } from "../../../../src/adapters/input/moment.ts";
+import { pathSlip } from "../../../../src/adapters/input/path.ts";
+import { decodeText, notUtf8 } from "../../../../src/adapters/input/text.ts";
+import { rangeSlip } from "../../../../src/core/pattern/number-range.ts";
+import { buildRequest } from "../../../../src/programs/admin-api/build-request.ts";
+import type { RequestTools } from "../../../../src/programs/admin-api/build-request.ts";
+import { inputs } from "../../../../src/programs/admin-api/verbs.ts";
+import { run, runAt } from "../../../support/cli-world.ts";
+import { tempFolder } from "../../../support/temp-folder.ts";
+
+async function validate(content: string | Uint8Array, name = "server.yaml"): Promise<string> {
+  const workingFolder = tempFolder();
+  writeFileSync(join(workingFolder, name), content);
+  const { code, err } = await run(`config validate ${name}`, undefined, { workingFolder });
+  return code === 0 ? "valid" : err;
+}
+
+test("IN-1 UTF-16 of either order is read, and Latin-1 is told with its line", async () => {
+  const text = "server:\r\n  data_dir: /srv/données\r\n";
+  for (const marked of [text, `\ufeff${text}`]) {
+    for (const bytes of [Buffer.from(marked), Buffer.from(marked, "utf16le"), Buffer.from(marked, "utf16le").swap16()])
+      expect(decodeText(bytes)).toEqual({ text, badLine: null });
+  }
+  expect(await validate(Buffer.from(text, "utf16le"))).toBe("valid");
+  expect(await validate(Buffer.from("- match: web1\n", "utf16le"), "envoys.vgo")).toBe("valid");
+  expect(await validate(Buffer.from(text, "latin1"))).toMatch(/^server.yaml:2:.*not text in UTF-8/u);
+  const file = join(tempFolder(), "s.yaml");
+  writeFileSync(file, "bolts: {count: 1}\nname: Köln\nsteps: []\n", "latin1");
+  expect(openScenarios([file]).problems).toMatchObject([{ line: 2, message: notUtf8 }]);
+});
+
+test("IN-2 a path that no shell expanded is refused before anything is asked, unless it exists", async () => {
+  for (const path of [
+    "~/x",
+    "~bob/x",
+    "$HOME/x",
+    "/srv/${USER}",
+    "“/x”",
+    "/x\u00a0",
+    "file:///x",
+    "C:\\x",
+    "/\u200bx",
+  ]) {
+    const { code, err, asked } = await runAt(`spanner bolt invite --out=${path}`);
+    expect([code, err, asked]).toEqual([2, expect.stringMatching(/^BAD_USAGE: --out /u), []]);
+  }
+  expect(["-", "./~", "a~", "/Bob's files/Süd", "/mnt/c$/x", "100%"].filter(pathSlip)).toEqual([]);
+  const workingFolder = tempFolder();
+  mkdirSync(join(workingFolder, "~"));
+  writeFileSync(join(workingFolder, "~/server.yaml"), "");
+  const { code, err } = await run("config validate ~/server.yaml", undefined, { workingFolder });
+  expect([code, err]).toEqual([0, expect.stringContaining(`Warning: path means '${workingFolder}/~/server.yaml'`)]);
+});
+
+test.each(["01-12", "1-20", "001-100", "0-199", "00:99", "7..1234", "10-10", "1:3"])(
+  "IN-3 the patterns offered for [%s] match these numbers and no others",
+  (range) => {
+    const [from = "", to = ""] = range.split(/\D+/u);
+    const offered = rangeSlip(`n[${range}]`)?.match(/\bn[\d[][^ ,.]*/gu) ?? [];
+    const form = new RegExp(`^(?:${offered.join("|")})$`, "u");
+    const numbers = Array.from({ length: 2_000 }, (_, number) => number);
+    const matched = numbers.filter((number) => form.test(`n${String(number).padStart(from.length, "0")}`));
+    expect(matched).toEqual(numbers.slice(Number(from), Number(to) + 1));
+    expect(offered.filter(rangeSlip)).toEqual([]);
+  },
+);
+
+test("IN-3 stacks and requests refuse a range, and sets of characters pass", async () => {
+  expect(["[0-9][0-9]", "[0-35-9]", "[0-9a-f]", "[135]", "a-1[0-2]-3"].filter(rangeSlip)).toEqual([]);
+  expect(rangeSlip("n[1-3,7]")).toContain("one character");
+  const pattern = "web[01-12]";
+  expect(await validate(`- match: "${pattern}"\n`, "envoys.vgo")).toContain("web0[1-9] and web1[0-2]");
+  for (const name of ["token-create", "envoys-push", "envoys", "envoy-counts"] as const) {
+    const input = inputs[name].parse("pattern" in inputs[name].shape ? { pattern } : { hostname: pattern });
+    expect(await buildRequest(name, input, {} as RequestTools)).toMatchObject({ refusal: { code: "PATTERN_INVALID" } });
+  }
+});
+
+test("IN-4 a mistyped address is not asked", async () => {
+  for (const host of ["10.0.0.256", "192.168.1", "010.0.0.1", "10.0.0.1O"])
+    expect((await runAt(`spanner bolt join --code x --from https://${host}:8443`)).err).toContain("no IPv4 address");
+  const { asked } = await runAt("spanner bolt join --code x --from HTTPS://[::1]:1 --from 1.test --from 127.0.0.1:9");
+  expect(asked[0]?.input).toMatchObject({ from: ["https://[::1]:1", "https://1.test:8443", "https://127.0.0.1:9"] });
+});
+
+test("IN-5 a moment is RFC 3339, in UTC unless it says otherwise", async () => {
+  for (const time of ["T14:20:00", " 14:20", "t14:20:00.000z", "T15:50:00+01:30", " 09:20:00 -0500", " 14:20 UTC"])
+    expect(parseMoment(`2026-12-20${time}`)).toBe(Date.UTC(2026, 11, 20, 14, 20));
+  for (const text of ["10/12/2026", "60", "5", "2026-02-30", "1.3.2027", "2026-12-20T14:20+25:00"])
+    expect(await runAt(`runs list --since ${text}`)).toMatchObject({ code: 2, asked: [] });
+});
+
+test.each([
+  ["server: {data_dir: ~/vigo}", "home folder", { dataDir: "/etc/~/vigo" }],
+  ["server: {tls: {key_file: $HOME/k}}", "variable", { tls: { keyFile: "/srv/vigo/$HOME/k" } }],
+  ["server: {hostname: 10.0.0.256}", "no IPv4", { hostname: "10.0.0.256" }],
+  ["server: {tls_sans: [192.168.1]}", "no IPv4", { tlsSans: ["192.168.1"] }],
+  ['spanner: {patterns: ["n[1-20]"]}', "n1[0-9]", { patterns: ["n[1-20]"] }],
+  ["policy: {accept: [all]}", "accept: all", { acceptPolicyOf: ["all"] }],
+  ['policy: {accept: ["a, b.example.com"]}', "[a, b]", { acceptPolicyOf: ["a, b.example.com"] }],
+])("IN-9 %s keeps its meaning for a server, and does not validate", async (text, cause, config) => {
+  const slips = [{ message: expect.stringContaining(cause) }];
+  expect(readServerConfig(text, "server.yaml", { hostname: "a", folder: "/etc" })).toMatchObject({ config, slips });
+  expect(await validate(text)).toContain(cause);
+});
+
+test("IN-10 an empty section is not given, and any other empty value is told", async () => {
+  expect(await validate("server:\n  # hostname: a\nspanner:\n  patterns:\n  transport:\n")).toBe("valid");
+  expect(await validate("---\n# nothing\n")).toBe("valid");
+  for (const text of ["policy:\n  accept:\n", "server:\n  data_dir:\n"])
+    expect(await validate(text)).toContain("no value");
+  expect(await validate("sever:\n")).toContain("Did you mean server?");
+  expect(await validate("spanner: {transport: {multicast: no}}")).toContain("Did you mean off?");
+  expect(await validate("log:\n  level: !important\n")).toMatch(/^server.yaml:2:/u);
+});
+
+test("IN-11 a TLS file in another form is refused with its cause", async () => {
+  const at = join.bind(null, tempFolder());
+  const paths = { certFile: at("cert"), keyFile: at("key"), caFile: at("ca"), caKeyFile: at("ca_key") };
+  const open = (): ReturnType<typeof openTls> => openTls(paths, { hostname: "a.test", sans: [], nowMs: Date.now() });
+  const { certPem, keyPem, caPem } = await open();
+  const key = createPrivateKey(keyPem);
+  const forms = [
+    [paths.keyFile, key.export({ format: "pem", type: "pkcs8", cipher: "aes-256-cbc", passphrase: "x" }), "passphrase"],
+    [paths.keyFile, key.export({ format: "der", type: "pkcs8" }), "key is in DER"],
+    [paths.certFile, new X509Certificate(certPem).raw, "certificate is in DER"],
+    [paths.certFile, `${caPem}\n${certPem}`, "own certificate comes first"],
+  ] as const;
+  rmSync(paths.caKeyFile);
+  for (const [path, content, cause] of forms) {
+    const before = readFileSync(path);
+    writeFileSync(path, content);
+    await expect(open()).rejects.toThrow(cause);
+    writeFileSync(path, before);
+  }
+});
