@@ -17,7 +17,6 @@ import type { FleetHistory } from "../fleet-model/fleet-history.ts";
 import type { Ledger } from "../rooms/envoys/ledger.ts";
 import type { ServedEnvoys } from "../rooms/envoys/presence.ts";
 import type { Counters, SignedBeacon } from "../protocol/fleet.ts";
-import type { LicenseContinuation } from "../rooms/license/licensing.ts";
 import type { LivePolicy } from "../policy/live.ts";
 import type { Signed, StoreFailure } from "../protocol/durable.ts";
 import type { Roster } from "../roster/roster.ts";
@@ -25,14 +24,15 @@ import type { InviteReport } from "../protocol/membership.ts";
 import type { StatusReport } from "../protocol/status.ts";
 import { drawIncarnation } from "../rooms/incarnation.ts";
 import type { Fact } from "../rooms/context.ts";
+import { refusedAnswer } from "./room-context.ts";
 import { SharedWorld, bootWorld } from "./world.ts";
-import { Outbox, PendingOperations, nothingPending, refusedAnswer } from "./room-context.ts";
-import type { BoltRoomContext, NewRows, Operation, PendingOperationsImage, PendingTicket } from "./room-context.ts";
+import { Outbox, PendingOperations, nothingPending } from "./pending.ts";
+import type { NewRows, Operation, PendingOperationsImage, PendingTicket } from "./pending.ts";
 import { Intake } from "./intake.ts";
 import { KeyringCache } from "./keyring.ts";
-import type { Boot, Effect, Input, Keyring, Machine } from "./machine.ts";
-import { forkedRandoms, initialStates, Rooms } from "./rooms.ts";
-import type { AnyRoom, RoomRandoms, RoomStates } from "./rooms.ts";
+import type { Boot, Effect, Input, Keyring, Machine, Ticket } from "./machine.ts";
+import { initialContexts, initialStates, Rooms } from "./rooms.ts";
+import type { ContextImages, RoomStates } from "./rooms.ts";
 import type { WorldImage } from "./world.ts";
 
 /** Plain state of a whole bolt. */
@@ -40,7 +40,7 @@ export interface BoltImage {
   readonly world: WorldImage;
   readonly pending: PendingOperationsImage;
   readonly rooms: RoomStates;
-  readonly random: RoomRandoms;
+  readonly contexts: ContextImages;
   readonly stoppingBy: Micros | null;
   readonly stopped: boolean;
 }
@@ -58,7 +58,7 @@ export class Bolt implements Machine<BoltImage> {
   private constructor(image: BoltImage) {
     this.#world = new SharedWorld(image.world);
     this.#pending = new PendingOperations(image.pending);
-    this.#rooms = new Rooms(image.rooms, image.random, {
+    this.#rooms = new Rooms(image.rooms, image.contexts, {
       world: this.#world,
       pending: this.#pending,
       outbox: this.#outbox,
@@ -79,7 +79,7 @@ export class Bolt implements Machine<BoltImage> {
       world,
       pending: nothingPending,
       rooms: initialStates(boot.saved, boot.files ?? []),
-      random: forkedRandoms(root),
+      contexts: initialContexts(root),
       stoppingBy: null,
       stopped: false,
     });
@@ -129,7 +129,7 @@ export class Bolt implements Machine<BoltImage> {
       world: this.#world.image(),
       pending: this.#pending.image(),
       rooms: this.#rooms.image(),
-      random: this.#rooms.randoms(),
+      contexts: this.#rooms.contextImages(),
       stoppingBy: this.#stoppingBy,
       stopped: this.#stopped,
     };
@@ -206,26 +206,19 @@ export class Bolt implements Machine<BoltImage> {
       case "request":
         return this.#request(input);
       case "reply":
-        return this.#deliverReply(input);
+        return this.#rooms.onReply(this.#pending.endCall(input.call), input.outcome);
       case "stored":
         return this.#stored(this.#pending.endTicket(input.ticket), input.signed);
       case "store-failed":
         return this.#storeFailed(this.#pending.endTicket(input.ticket), input.why);
-      case "loaded": {
-        const { room, continuation } = operationOf(this.#pending.endTicket(input.ticket));
-        return this.#rooms.room(room).onLoaded(input.page, continuation, this.#rooms.contexts[room]);
-      }
+      case "loaded":
+        return this.#rooms.resume(this.#endTicket(input), (to) => to.loaded, input.page);
       case "file-done":
-        return this.#rooms.onFileDone(input.outcome, operationOf(this.#pending.endTicket(input.ticket)));
-      case "verified": {
-        const { continuation } = operationOf(this.#pending.endTicket(input.ticket));
-        return this.#rooms.license.onVerified(input.isValid, continuation as LicenseContinuation);
-      }
-      case "drawn": {
-        const { room, continuation } = operationOf(this.#pending.endTicket(input.ticket));
-        const ctx = this.#rooms.contexts[room];
-        return this.#rooms.room(room).onDrawn(input.publicKey, input.secret, continuation, ctx);
-      }
+        return this.#rooms.resume(this.#endTicket(input), (to) => to.fileDone, input.outcome);
+      case "verified":
+        return this.#rooms.resume(this.#endTicket(input), (to) => to.verified, input.isValid);
+      case "drawn":
+        return this.#rooms.resume(this.#endTicket(input), (to) => to.drawn, input.publicKey, input.secret);
       default:
         return assertNever(input);
     }
@@ -233,19 +226,13 @@ export class Bolt implements Machine<BoltImage> {
 
   #start(): void {
     this.#world.phase = this.#rooms.membership.resume(this.#world);
-    if (this.#world.config.mode === "spanner") this.#rooms.gossip.start(this.#rooms.contexts.gossip);
-    this.#rooms.membership.start(this.#rooms.contexts.membership);
-    this.#rooms.envoys.start(this.#rooms.contexts.envoys);
-    this.#rooms.policy.start(this.#rooms.contexts.policy);
-    this.#rooms.query.start(this.#rooms.contexts.query);
-    this.#rooms.license.start(this.#rooms.contexts.license);
+    this.#rooms.start();
     this.#writeFloor();
   }
 
   #stop(grace: Micros): void {
     this.#stoppingBy = after(this.#world.now, grace);
-    if (this.#world.config.mode === "spanner") this.#rooms.gossip.stop(this.#rooms.contexts.gossip);
-    this.#rooms.envoys.stop(this.#rooms.contexts.envoys);
+    this.#rooms.stop();
   }
 
   #wall(wallMs: number, isTrusted: boolean): void {
@@ -276,23 +263,24 @@ export class Bolt implements Machine<BoltImage> {
       const message = this.#stoppingBy === null ? "Too much is under way here." : "This server is stopping.";
       const refusal = { code: "BUSY", message, retryAfterS: 5 };
       this.#pending.answered(input.call);
-      this.#outbox.effect({ type: "respond", call: input.call, answer: refusedAnswer(input.request, refusal) });
+      this.#outbox.effect({
+        type: "respond",
+        call: input.call,
+        answer: refusedAnswer("agent" in input.request, refusal),
+      });
       return;
     }
     if ("agent" in input.request) {
       const envoy = required(input.from.type === "envoy" ? input.from.envoy : null, "an agent has no certificate");
       return this.#rooms.onAgent(input.call, envoy, input.request.agent);
     }
-    for (const [, room, ctx] of this.#rooms.inOrder()) {
-      if (isHandled(room, ctx, input)) return;
-    }
+    if (this.#rooms.onRequest(input)) return;
     const refusal = { code: "NOT_SUPPORTED", message: "This server does not know that request." };
-    this.#rooms.contexts.status.respond(input.call, refusedAnswer(input.request, refusal));
+    this.#rooms.contexts.status.refuse(input.call, refusal);
   }
 
-  #deliverReply(input: Extract<Input, { type: "reply" }>): void {
-    const { room, continuation } = this.#pending.endCall(input.call);
-    this.#rooms.room(room).onReply(input.outcome, continuation, this.#rooms.contexts[room]);
+  #endTicket({ ticket }: { readonly ticket: Ticket }): Operation | null {
+    return this.#pending.endTicket(ticket).operation;
   }
 
   /** Own rows join the roster the moment they are on disk; then the room that wrote them is told (BO-2). */
@@ -326,18 +314,13 @@ export class Bolt implements Machine<BoltImage> {
   }
 
   #tellStored(operation: Operation | null, signed: readonly Signed[]): void {
-    if (operation === null) return;
-    const { room, continuation } = operation;
-    this.#rooms.room(room).onStored(signed, continuation, this.#rooms.contexts[room]);
+    this.#rooms.resume(operation, (to) => to.stored, signed);
   }
 
   #storeFailed(waiting: PendingTicket, why: StoreFailure): void {
     this.#world.storeFailed = why;
     this.#outbox.effect({ type: "note", note: { what: "store-failed", detail: why } });
-    const operation = "operation" in waiting ? waiting.operation : null;
-    if (operation === null) return;
-    const { room, continuation } = operation;
-    this.#rooms.room(room).onStoreFailed(why, continuation, this.#rooms.contexts[room]);
+    this.#rooms.resume(waiting.operation, (to) => to.notStored, why);
   }
 
   #addRows(incoming: NewRows): void {
@@ -377,22 +360,4 @@ export class Bolt implements Machine<BoltImage> {
     this.#world.phase = phase;
     this.#outbox.fact({ type: "phase", phase, why });
   }
-}
-
-function operationOf(waiting: PendingTicket): Operation {
-  return required("operation" in waiting ? waiting.operation : null, "an outcome belongs to no room");
-}
-
-/** Hands the request to the room; false when the room does not handle it. */
-function isHandled(room: AnyRoom, ctx: BoltRoomContext, input: Extract<Input, { type: "request" }>): boolean {
-  const { call, request, from, timeout } = input;
-  if ("admin" in request) {
-    if (from.type !== "admin" || !room.handlesAdmin(request.admin)) return false;
-    room.onAdmin(call, request.admin, ctx);
-    return true;
-  }
-  if ("agent" in request || from.type === "admin" || from.type === "envoy" || !room.handlesPeer(request.peer))
-    return false;
-  room.onPeer(call, from, request.peer, timeout, ctx);
-  return true;
 }

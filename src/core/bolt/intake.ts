@@ -15,7 +15,7 @@ import type { SignedProfile } from "../roster/profile.ts";
 import type { MergeResult, Roster } from "../roster/roster.ts";
 import { compareSignedRows } from "../roster/row-index.ts";
 import type { SignedRow } from "../roster/row.ts";
-import type { NewRows, Outbox, PendingOperations } from "./room-context.ts";
+import type { NewRows, Outbox, PendingOperations } from "./pending.ts";
 import type { SharedWorld } from "./world.ts";
 
 /**

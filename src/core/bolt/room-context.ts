@@ -3,80 +3,150 @@
  * the result comes.
  */
 import type { AgentReply } from "../fleet-model/agent.ts";
-import { Bug, invariant } from "../kernel/assert.ts";
-import { InFlightMap, clonePlain } from "../kernel/collections.ts";
-import type { BoltId, EnvoyId, RowId } from "../kernel/id.ts";
-import type { Random } from "../kernel/random.ts";
+import type { BoltId, EnvoyId } from "../kernel/id.ts";
+import { Random } from "../kernel/random.ts";
+import type { RandomState } from "../kernel/random.ts";
 import type { Refusal } from "../kernel/refusal.ts";
 import type { Micros } from "../kernel/time.ts";
 import type { AdminAnswer } from "../protocol/admin.ts";
 import type { Draft, LoadQuery, Write } from "../protocol/durable.ts";
 import type { Beacon } from "../protocol/fleet.ts";
 import type { PeerNotification, PeerReply, PeerRequest } from "../protocol/peer.ts";
-import type { CallId, CallTarget, Fact, JoinOrder, KeyKind, Note, RoomContext, World } from "../rooms/context.ts";
+import type {
+  CallId,
+  CallTarget,
+  Fact,
+  JoinOrder,
+  KeyKind,
+  Note,
+  RoomContext,
+  World,
+  Continuations,
+  Tagged,
+} from "../rooms/context.ts";
+import type { Question } from "../rooms/gather.ts";
+import type { EventHandlers, RequestHandlers } from "../rooms/room.ts";
 import type { SignedProfile } from "../roster/profile.ts";
 import { Roster } from "../roster/roster.ts";
 import type { SignedRow } from "../roster/row.ts";
-import type { AnyRequest, Effect, Ticket } from "./machine.ts";
+import type { AnyHandlers } from "./dispatch.ts";
+import { handlerOf, resume } from "./dispatch.ts";
+import type { GatheringsImage } from "./gatherings.ts";
+import { Gatherings } from "./gatherings.ts";
 import type { FileOperation } from "../protocol/files.ts";
+import type { Operation, Outbox, PendingOperations, RoomName } from "./pending.ts";
 
-export class BoltRoomContext implements RoomContext<unknown> {
+/** The plain state of a context. */
+export interface ContextImage {
+  readonly random: RandomState;
+  readonly gatherings: GatheringsImage;
+}
+
+/** What the contexts of a bolt share. */
+export interface ContextDependencies {
+  readonly world: World;
+  readonly pending: PendingOperations;
+  readonly outbox: Outbox;
+}
+
+const busy: Refusal = { code: "BUSY", message: "Too much of this kind is under way here.", retryAfterS: 5 };
+
+export class BoltRoomContext implements RoomContext<Required<Continuations>> {
   readonly world: World;
   readonly random: Random;
+  readonly gatherings: Gatherings;
+  readonly handlers: AnyHandlers;
   readonly #room: RoomName;
   readonly #pending: PendingOperations;
   readonly #outbox: Outbox;
 
-  constructor(room: RoomName, world: World, random: Random, pending: PendingOperations, outbox: Outbox) {
-    this.#room = room;
+  constructor(
+    name: RoomName,
+    room: { handlers(ctx: BoltRoomContext): RequestHandlers & EventHandlers },
+    image: ContextImage,
+    { world, pending, outbox }: ContextDependencies,
+  ) {
+    this.#room = name;
     this.world = world;
-    this.random = random;
+    this.random = new Random(image.random);
     this.#pending = pending;
     this.#outbox = outbox;
+    this.gatherings = new Gatherings(image.gatherings, {
+      ask: (gathering, bolt, request, timeout) => {
+        const call = pending.call({ room: name, gathering, bolt });
+        outbox.effect({ type: "call", call, to: { bolt }, request, timeout });
+      },
+      followUp: (continuation, ...rest) =>
+        handlerOf(this.handlers.followUp, continuation)?.(continuation, ...rest) ?? false,
+      gathered: (continuation, call, replies) => resume(this.handlers.gathered, continuation, call, replies),
+    });
+    this.handlers = room.handlers(this);
   }
 
-  store(writes: readonly Write[], drafts: readonly Draft[], continuation: unknown): void {
+  image(): ContextImage {
+    return { random: this.random.state(), gatherings: this.gatherings.image() };
+  }
+
+  store(writes: readonly Write[], drafts: readonly Draft[], continuation: Tagged | null): void {
     const resetsRoster = writes.some(({ type: put }) => put === "reset");
     const ticket = this.#pending.ticket({
       type: "store",
-      operation: { room: this.#room, continuation },
+      operation: this.#operation(continuation),
       resetsRoster,
     });
     this.#outbox.effect({ type: "store", ticket, writes, drafts });
   }
 
-  draw(what: KeyKind, continuation: unknown): void {
+  draw(what: KeyKind, continuation: Tagged): void {
     const ticket = this.#pending.ticket({ type: "draw", operation: { room: this.#room, continuation } });
     this.#outbox.effect({ type: "draw", ticket, what });
   }
 
-  verify(key: Uint8Array, bytes: Uint8Array, signature: Uint8Array, continuation: unknown): void {
+  verify(key: Uint8Array, bytes: Uint8Array, signature: Uint8Array, continuation: Tagged): void {
     const ticket = this.#pending.ticket({ type: "verify", operation: { room: this.#room, continuation } });
     this.#outbox.effect({ type: "verify", ticket, key, bytes, signature });
   }
 
-  load(query: LoadQuery, continuation: unknown): void {
+  load(query: LoadQuery, continuation: Tagged): void {
     const ticket = this.#pending.ticket({ type: "load", operation: { room: this.#room, continuation } });
     this.#outbox.effect({ type: "load", ticket, query });
   }
 
-  file(operation: FileOperation, continuation: unknown): void {
+  file(operation: FileOperation, continuation: Tagged): void {
     const ticket = this.#pending.ticket({ type: "file", operation: { room: this.#room, continuation } });
     this.#outbox.effect({ type: "file", ticket, operation });
   }
 
-  call(to: CallTarget, request: PeerRequest | JoinOrder, timeout: Micros, continuation: unknown): void {
-    const call = this.#pending.call({ room: this.#room, continuation });
+  call(to: CallTarget, request: PeerRequest | JoinOrder, timeout: Micros, continuation: Tagged | null): void {
+    const call = this.#pending.call(this.#operation(continuation));
     this.#outbox.effect({ type: "call", call, to, request, timeout });
   }
 
-  push(to: EnvoyId, timeout: Micros, continuation: unknown, dryRun?: number): void {
-    const call = this.#pending.call({ room: this.#room, continuation });
+  push(to: EnvoyId, timeout: Micros, continuation: Tagged | null, dryRun?: number): void {
+    const call = this.#pending.call(this.#operation(continuation));
     this.#outbox.effect({ type: "push", call, to, timeout, ...(dryRun === undefined ? {} : { dryRun }) });
   }
 
   respond(call: CallId, answer: PeerReply | AgentReply | AdminAnswer): void {
     if (this.#pending.answered(call)) this.#outbox.effect({ type: "respond", call, answer });
+  }
+
+  refuse(call: CallId, refusal: Refusal): void {
+    this.respond(call, { type: "refused", refusal, row: null });
+  }
+
+  gather(call: CallId, question: Question, continuation: Tagged): boolean {
+    if (this.gatherings.start(call, question, continuation, this.world)) return true;
+    this.respond(call, refusedAnswer(question.isForAgent === true, busy));
+    return false;
+  }
+
+  addReply(call: CallId, reply: PeerReply, bolt: BoltId | null = this.world.self): void {
+    if (bolt !== null) this.gatherings.add(call, { bolt, reply });
+  }
+
+  askAgain(call: CallId, bolt: BoltId, request: PeerRequest): void {
+    this.gatherings.ask(call, bolt, request);
   }
 
   tell(to: BoltId, say: PeerNotification): void {
@@ -95,14 +165,14 @@ export class BoltRoomContext implements RoomContext<unknown> {
   addRows(
     rows: readonly SignedRow[],
     profiles: readonly SignedProfile[],
-    continuation: unknown,
+    continuation: Tagged | null,
     from: BoltId | null,
   ): void {
-    const operation = continuation === null ? null : { room: this.#room, continuation };
+    const operation = this.#operation(continuation);
     this.#outbox.addRows({ rows, profiles, operation, from });
   }
 
-  switchSpanner(rows: readonly SignedRow[], continuation: unknown): void {
+  switchSpanner(rows: readonly SignedRow[], continuation: Tagged): void {
     // Rows without their ancestors would wait for ever in an empty roster: they are not stored (BO-5).
     const complete = Roster.create().merge(rows).merged;
     const operation = { room: this.#room, continuation };
@@ -118,207 +188,14 @@ export class BoltRoomContext implements RoomContext<unknown> {
   note(note: Note): void {
     this.#outbox.effect({ type: "note", note });
   }
-}
 
-export function refusedAnswer(request: AnyRequest, refusal: Refusal): PeerReply | AgentReply | AdminAnswer {
-  if ("agent" in request) return { type: "wait", retryMs: (refusal.retryAfterS ?? 5) * 1_000, refusal };
-  return "admin" in request ? { type: "refused", refusal, row: null } : { type: "refused", refusal, row: null };
-}
-
-/*
- * Pending operations: a ticket or call leads from an outcome back to its room and continuation. Tickets complete in the
- * order they were given out (BO-1). Also the outbox, which collects the effects, facts and new rows of one step.
- * Everything here is plain and bounded.
- */
-
-export type RoomName = "membership" | "gossip" | "envoys" | "policy" | "query" | "license" | "status";
-
-/** A continuation as its room gave it; only that room reads it again. */
-export interface Operation {
-  readonly room: RoomName;
-  readonly continuation: unknown;
-}
-
-/** The operation behind a ticket. `rows`: rows and profiles of others, merged once they are on disk. */
-export type PendingTicket =
-  | {
-      readonly type: "store";
-      readonly operation: Operation | null;
-      /** The store empties the roster first. */ readonly resetsRoster: boolean;
-    }
-  | {
-      readonly type: "rows";
-      readonly operation: Operation | null;
-      readonly resetsRoster: boolean;
-      readonly rows: readonly SignedRow[];
-      readonly profiles: readonly SignedProfile[];
-    }
-  | { readonly type: "draw" | "verify"; readonly operation: Operation }
-  | { readonly type: "load" | "file"; readonly operation: Operation };
-
-/** Plain state of `PendingOperations`. */
-export interface PendingOperationsImage {
-  readonly nextTicket: number;
-  readonly nextCall: number;
-  readonly tickets: ReadonlyMap<Ticket, PendingTicket>;
-  readonly calls: ReadonlyMap<CallId, Operation>;
-  readonly open: ReadonlySet<CallId>;
-}
-
-/**
- * Limits of operations under way; reaching one is a bug of a room, for rooms have smaller bounds of their own. Calls at
- * 1,024 bolts: 8,192 each of fan-outs and of questions about envoys and about runs, 4,096 each of questions about
- * records and of relayed pushes, 16 pushes of 1,000 agents, 16 removals that ask all, three a bolt of gossip, 256 each
- * of relays and hand-overs, one an open request: 73,000.
- */
-export const pendingLimits = { tickets: 65_536, calls: 131_072, open: 4_096 } as const;
-
-export const nothingPending: PendingOperationsImage = {
-  nextTicket: 1,
-  nextCall: 1,
-  tickets: new Map(),
-  calls: new Map(),
-  open: new Set(),
-};
-
-export class PendingOperations {
-  #nextTicket: number;
-  #nextCall: number;
-  readonly #tickets: Map<Ticket, PendingTicket>;
-  readonly #calls: Map<CallId, Operation>;
-  /** Calls of others without an answer yet. */
-  readonly #open = new InFlightMap<CallId, true>();
-  /** Rows of others in all tickets. */
-  readonly #rowsUnderWay = new Map<RowId, SignedRow>();
-
-  constructor(image: PendingOperationsImage) {
-    this.#nextTicket = image.nextTicket;
-    this.#nextCall = image.nextCall;
-    this.#tickets = new Map(image.tickets);
-    this.#calls = new Map(image.calls);
-    for (const call of image.open) this.#open.add(call, true);
-    for (const waiting of this.#tickets.values()) {
-      for (const row of rowsOf(waiting)) this.#rowsUnderWay.set(row.message.id, row);
-    }
-  }
-
-  ticket(waiting: PendingTicket): Ticket {
-    invariant(this.#tickets.size < pendingLimits.tickets, "too many tickets under way");
-    const ticket = this.#nextTicket++;
-    this.#tickets.set(ticket, waiting);
-    for (const row of rowsOf(waiting)) this.#rowsUnderWay.set(row.message.id, row);
-    return ticket;
-  }
-
-  /** Ends a ticket; a `Bug` when the host never got it or ended it before. */
-  endTicket(ticket: Ticket): PendingTicket {
-    const waiting = this.#tickets.get(ticket);
-    if (waiting === undefined) throw new Bug(`outcome of an unknown ticket ${ticket}`);
-    this.#tickets.delete(ticket);
-    for (const { message } of rowsOf(waiting)) this.#rowsUnderWay.delete(message.id);
-    return waiting;
-  }
-
-  /** Rows of others on their way to disk; each is in one ticket. */
-  rowsUnderWay(): ReadonlyMap<RowId, SignedRow> {
-    return this.#rowsUnderWay;
-  }
-
-  call(operation: Operation): CallId {
-    invariant(this.#calls.size < pendingLimits.calls, "too many calls under way");
-    const call = this.#nextCall++;
-    this.#calls.set(call, operation);
-    return call;
-  }
-
-  endCall(call: CallId): Operation {
-    const operation = this.#calls.get(call);
-    if (operation === undefined) throw new Bug(`outcome of an unknown call ${call}`);
-    this.#calls.delete(call);
-    return operation;
-  }
-
-  /** Registers a call of a peer, an agent or an operator; false when too many are open. */
-  open(call: CallId): boolean {
-    if (this.#open.size() >= pendingLimits.open) return false;
-    this.#open.add(call, true);
-    return true;
-  }
-
-  /** True the first time a call is answered. */
-  answered(call: CallId): boolean {
-    return this.#open.take(call) !== undefined;
-  }
-
-  /** Whether no write and no call of others is pending. Calls of ours may be; no caller waits for them. */
-  isIdle(): boolean {
-    return this.#tickets.size === 0 && this.#open.size() === 0;
-  }
-
-  /** Numbers of pending operations, for bounds checked from outside. */
-  load(): { readonly tickets: number; readonly calls: number; readonly open: number } {
-    return { tickets: this.#tickets.size, calls: this.#calls.size, open: this.#open.size() };
-  }
-
-  image(): PendingOperationsImage {
-    return {
-      nextTicket: this.#nextTicket,
-      nextCall: this.#nextCall,
-      tickets: clonePlain(this.#tickets),
-      calls: clonePlain(this.#calls),
-      open: new Set(this.#open.keys()),
-    };
+  #operation(continuation: Tagged | null): Operation | null {
+    return continuation === null ? null : { room: this.#room, continuation };
   }
 }
 
-function rowsOf(waiting: PendingTicket): readonly SignedRow[] {
-  return waiting.type === "rows" ? waiting.rows : [];
-}
-
-/** Rows and profiles to store and merge. */
-export interface NewRows {
-  readonly rows: readonly SignedRow[];
-  readonly profiles: readonly SignedProfile[];
-  readonly operation: Operation | null;
-  /** The bolt that handed them over; null when they were pushed to everyone. */
-  readonly from: BoltId | null;
-}
-
-export type Task =
-  { readonly type: "fact"; readonly fact: Fact } | { readonly type: "rows"; readonly incoming: NewRows };
-
-/** Limit of tasks of one step; beyond it two rooms feed each other for ever. */
-const tasksMax = 20_000;
-
-export class Outbox {
-  #effects: Effect[] = [];
-  #tasks: Task[] = [];
-  #next = 0;
-
-  effect(effect: Effect): void {
-    this.#effects.push(effect);
-  }
-
-  fact(fact: Fact): void {
-    this.#tasks.push({ type: "fact", fact });
-  }
-
-  addRows(incoming: NewRows): void {
-    this.#tasks.push({ type: "rows", incoming });
-  }
-
-  /** The next task, in the order of their arrival. */
-  nextTask(): Task | undefined {
-    invariant(this.#next < tasksMax, "the rooms of a bolt offer each other facts without end");
-    return this.#tasks[this.#next++];
-  }
-
-  /** Ends the step and gives its effects. */
-  drain(): readonly Effect[] {
-    const effects = this.#effects;
-    this.#effects = [];
-    this.#tasks = [];
-    this.#next = 0;
-    return effects;
-  }
+/** An agent is told to wait, anyone else is refused. */
+export function refusedAnswer(isForAgent: boolean, refusal: Refusal): PeerReply | AgentReply {
+  if (isForAgent) return { type: "wait", retryMs: (refusal.retryAfterS ?? 5) * 1_000, refusal };
+  return { type: "refused", refusal, row: null };
 }

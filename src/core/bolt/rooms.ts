@@ -4,8 +4,8 @@
  */
 import { isDue, sooner } from "../kernel/time.ts";
 import type { Deadline } from "../kernel/time.ts";
-import { Random } from "../kernel/random.ts";
-import type { RandomState } from "../kernel/random.ts";
+import type { Random } from "../kernel/random.ts";
+import { noAnswerText } from "../rooms/context.ts";
 import { Membership } from "../rooms/membership/membership.ts";
 import type { MembershipState } from "../rooms/membership/state.ts";
 import { Envoys } from "../rooms/envoys/envoys.ts";
@@ -15,7 +15,7 @@ import type { EnvoysState } from "../rooms/envoys/state.ts";
 import { Gossip } from "../rooms/gossip/gossip.ts";
 import type { GossipState } from "../rooms/gossip/state.ts";
 import { PolicyPublishing } from "../rooms/policy/policy.ts";
-import type { FileContinuation, PolicyState } from "../rooms/policy/state.ts";
+import type { PolicyState } from "../rooms/policy/state.ts";
 import { Licensing } from "../rooms/license/licensing.ts";
 import type { LicenseState } from "../rooms/license/licensing.ts";
 import { Query } from "../rooms/query/query.ts";
@@ -25,15 +25,17 @@ import type { FleetHead } from "../protocol/fleet.ts";
 import type { OldAgentsPage } from "../protocol/policy.ts";
 import type { EnvoyLocation } from "../protocol/peer.ts";
 import type { SavedState } from "../protocol/durable.ts";
-import type { Room } from "../rooms/room.ts";
-import type { AgentStanding, CallId, Fact } from "../rooms/context.ts";
+import type { Room, Table } from "../rooms/room.ts";
+import type { AgentStanding, CallId, Fact, CallOutcome, Tagged } from "../rooms/context.ts";
 import type { StatusReport } from "../protocol/status.ts";
-import type { Operation, Outbox, PendingOperations, RoomName } from "./room-context.ts";
+import { offerFact, offerRequest, resume } from "./dispatch.ts";
+import type { AnyHandlers } from "./dispatch.ts";
+import type { Input } from "./machine.ts";
+import type { Operation, RoomName, PendingCall } from "./pending.ts";
 import { Status } from "../rooms/status/status.ts";
-import type { StatusState } from "../rooms/status/status.ts";
 import { BoltRoomContext } from "./room-context.ts";
+import type { ContextDependencies, ContextImage } from "./room-context.ts";
 import type { SharedWorld } from "./world.ts";
-import type { FileOutcome } from "../protocol/files.ts";
 import type { AgentRequest } from "../fleet-model/agent.ts";
 import type { EnvoyId } from "../kernel/id.ts";
 import { hostnameInFleet } from "../rooms/envoys/lookup.ts";
@@ -47,13 +49,14 @@ export interface RoomStates {
   readonly policy: PolicyState;
   readonly query: QueryState;
   readonly license: LicenseState;
-  readonly status: StatusState;
 }
-/** The generators as plain state. */
-export type RoomRandoms = Readonly<Record<RoomName, RandomState>>;
+export type ContextImages = Readonly<Record<RoomName, ContextImage>>;
 
-export type AnyRoom = Room<unknown, unknown>;
-type RoomEntry = readonly [name: RoomName, room: AnyRoom, ctx: BoltRoomContext];
+const roomNames = ["membership", "gossip", "envoys", "policy", "query", "license", "status"] as const;
+
+function byRoom<Value>(make: (name: RoomName) => Value): Record<RoomName, Value> {
+  return Object.fromEntries(roomNames.map((name) => [name, make(name)])) as Record<RoomName, Value>;
+}
 
 /** The states at a start, from the disk. */
 export function initialStates(saved: SavedState, files: readonly string[]): RoomStates {
@@ -64,32 +67,30 @@ export function initialStates(saved: SavedState, files: readonly string[]): Room
     policy: PolicyPublishing.initial(saved, files),
     query: Query.initial(),
     license: Licensing.initial(saved.settings),
-    status: Status.initial(),
   };
 }
 
-export function forkedRandoms(root: Random): RoomRandoms {
-  // These names stay although rooms are called otherwise: another name would change every draw.
-  const fork = (name: string): RandomState => root.fork(name).state();
-  return {
-    membership: fork("admissions"),
-    gossip: fork("gossip"),
-    envoys: fork("fleet"),
-    policy: fork("publishing"),
-    query: fork("query"),
-    license: fork("licensing"),
-    status: fork("reporter"),
-  };
+/** The generators of these rooms keep earlier names: another name would change every draw. */
+const generatorNames: Partial<Record<RoomName, string>> = {
+  membership: "admissions",
+  envoys: "fleet",
+  policy: "publishing",
+  license: "licensing",
+  status: "reporter",
+};
+
+export function initialContexts(root: Random): ContextImages {
+  return byRoom((name) => ({ random: root.fork(generatorNames[name] ?? name).state(), gatherings: new Map() }));
 }
 
 /** The dependencies of all rooms. */
-export interface RoomDependencies {
+export interface RoomDependencies extends ContextDependencies {
   readonly world: SharedWorld;
-  readonly pending: PendingOperations;
-  readonly outbox: Outbox;
   /** The status report of the bolt. */
   readonly view: () => StatusReport;
 }
+
+type Timed = object & Pick<Room<never, never>, "deadline">;
 
 export class Rooms {
   readonly membership: Membership;
@@ -100,11 +101,10 @@ export class Rooms {
   readonly license: Licensing;
   readonly status: Status;
   readonly contexts: Readonly<Record<RoomName, BoltRoomContext>>;
-  readonly #inOrder: readonly RoomEntry[];
+  readonly #inOrder: readonly { readonly room: Timed; readonly ctx: BoltRoomContext }[];
 
-  constructor(states: RoomStates, randoms: RoomRandoms, { world, pending, outbox, view }: RoomDependencies) {
-    const ctx = (name: RoomName): BoltRoomContext =>
-      new BoltRoomContext(name, world, new Random(randoms[name]), pending, outbox);
+  constructor(states: RoomStates, contexts: ContextImages, dependencies: RoomDependencies) {
+    const { world, view } = dependencies;
     this.gossip = new Gossip(states.gossip);
     this.membership = new Membership(states.membership, this.gossip);
     this.envoys = new Envoys(states.envoys);
@@ -120,27 +120,47 @@ export class Rooms {
     const license = new Licensing(states.license, this.gossip, this.query, this.envoys);
     this.license = license;
     world.license = { report: () => license.report(world), refusal: () => license.refusal(world) };
-    this.status = new Status(states.status, view);
-    this.contexts = {
-      membership: ctx("membership"),
-      gossip: ctx("gossip"),
-      envoys: ctx("envoys"),
-      policy: ctx("policy"),
-      query: ctx("query"),
-      license: ctx("license"),
-      status: ctx("status"),
-    };
-    const names = ["membership", "gossip", "envoys", "policy", "query", "license", "status"] as const;
-    this.#inOrder = names.map((name) => [name, this.room(name), this.contexts[name]]);
+    this.status = new Status(view);
+    this.contexts = byRoom((name) => new BoltRoomContext(name, this[name], contexts[name], dependencies));
+    this.#inOrder = roomNames.map((name) => ({ room: this[name], ctx: this.contexts[name] }));
   }
 
-  /** A room by its name. */
-  room(name: RoomName): AnyRoom {
-    return this[name] as AnyRoom;
+  start(): void {
+    // Gossip is first: it has to run before membership writes a row.
+    const { gossip } = this.contexts;
+    gossip.handlers.start?.();
+    for (const { ctx } of this.#inOrder) if (ctx !== gossip) ctx.handlers.start?.();
   }
 
-  inOrder(): readonly RoomEntry[] {
-    return this.#inOrder;
+  stop(): void {
+    for (const { ctx } of this.#inOrder) ctx.handlers.stop?.();
+  }
+
+  /** False when no room handles this request of an operator or a peer. */
+  onRequest(input: Extract<Input, { type: "request" }>): boolean {
+    const found = this.#inOrder.find(({ ctx }) => offerRequest(ctx.handlers, input, ctx));
+    found?.ctx.handlers.afterEach?.();
+    return found !== undefined;
+  }
+
+  onReply(pending: PendingCall, outcome: CallOutcome): void {
+    if (pending === null || "continuation" in pending) return this.resume(pending, (to) => to.replied, outcome);
+    const { room, gathering, bolt } = pending;
+    const reply = outcome.ok ? { bolt, reply: outcome.reply } : { bolt, reply: null, failure: noAnswerText(outcome) };
+    this.contexts[room].gatherings.add(gathering, reply);
+    this.contexts[room].handlers.afterEach?.();
+  }
+
+  /** Hands an outcome to the room that waits for it, if one does. */
+  resume<Outcome extends unknown[]>(
+    operation: Operation | null,
+    tableOf: (handlers: AnyHandlers) => Table<Tagged, Outcome> | undefined,
+    ...outcome: Outcome
+  ): void {
+    if (operation === null) return;
+    const { handlers } = this.contexts[operation.room];
+    resume(tableOf(handlers), operation.continuation, ...outcome);
+    handlers.afterEach?.();
   }
 
   onAgent(call: CallId, envoy: EnvoyId, request: AgentRequest): void {
@@ -151,23 +171,19 @@ export class Rooms {
     this.policy.onAgentFile(call, hostname, request, ctx);
   }
 
-  onFileDone(outcome: FileOutcome, { continuation }: Operation): void {
-    this.policy.onFileDone(outcome, continuation as FileContinuation, this.contexts.policy);
-  }
-
   offer(fact: Fact): void {
-    for (const [, room, ctx] of this.#inOrder) room.onFact(fact, ctx);
+    for (const { ctx } of this.#inOrder) offerFact(ctx.handlers, fact);
   }
 
   onDue(): void {
-    for (const [, room, ctx] of this.#inOrder) {
-      if (isDue(room.deadline(), ctx.world.now)) room.onDue(ctx);
+    for (const { room, ctx } of this.#inOrder) {
+      if (isDue(room.deadline?.(), ctx.world.now)) ctx.handlers.due?.();
     }
   }
 
   deadline(): Deadline | undefined {
     let soonest: Deadline | undefined;
-    for (const named of this.#inOrder) soonest = sooner(soonest, named[1].deadline());
+    for (const { room } of this.#inOrder) soonest = sooner(soonest, room.deadline?.());
     return soonest;
   }
 
@@ -179,19 +195,10 @@ export class Rooms {
       policy: this.policy.image(),
       query: this.query.image(),
       license: this.license.image(),
-      status: this.status.image(),
     };
   }
 
-  randoms(): RoomRandoms {
-    return {
-      membership: this.contexts.membership.random.state(),
-      gossip: this.contexts.gossip.random.state(),
-      envoys: this.contexts.envoys.random.state(),
-      policy: this.contexts.policy.random.state(),
-      query: this.contexts.query.random.state(),
-      license: this.contexts.license.random.state(),
-      status: this.contexts.status.random.state(),
-    };
+  contextImages(): ContextImages {
+    return byRoom((name) => this.contexts[name].image());
   }
 }

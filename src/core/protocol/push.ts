@@ -41,9 +41,6 @@ export const pushLimits = {
   listed: 100,
   /** Pushes that a bolt performs at once. */
   jobs: 16,
-  /** Pushes that a bolt has forwarded, and their awaited replies. */
-  relays: 64,
-  awaited: 4_096,
 } as const;
 
 export const emptyPushReport: PushReport = {

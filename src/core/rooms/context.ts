@@ -10,7 +10,7 @@ import type { FleetTree } from "../fleet-model/fleet-tree.ts";
 import type { Placement } from "../fleet-model/placement.ts";
 import type { Beacon, Counters, FleetHead, SignedBeacon } from "../protocol/fleet.ts";
 import type { Random } from "../kernel/random.ts";
-import type { Outcome } from "../kernel/refusal.ts";
+import type { Outcome, Refusal } from "../kernel/refusal.ts";
 import type { Micros } from "../kernel/time.ts";
 import type { Secret } from "../kernel/verified.ts";
 import type { Draft, LoadQuery, StoreFailure, Write } from "../protocol/durable.ts";
@@ -28,6 +28,7 @@ import type { OldAgentsPage } from "../protocol/policy.ts";
 import type { Phase } from "../protocol/status.ts";
 import type { FileOperation } from "../protocol/files.ts";
 import type { DuplicateEnvoy } from "../protocol/duplicates.ts";
+import type { Question } from "./gather.ts";
 
 /** The number of one call, ours or another's, until it is answered. */
 export type CallId = number;
@@ -232,46 +233,76 @@ export interface Note {
 /** The keys that the host generates, never the core. */
 export type KeyKind = "token-key" | "recovery-key";
 
-export interface RoomContext<Continuation> {
+export interface Tagged {
+  readonly type: string;
+}
+
+/** The continuations of a room: a union for each operation that it uses. */
+export type Continuations = Partial<
+  Readonly<Record<"store" | "call" | "load" | "draw" | "verify" | "file" | "gather", Tagged>>
+>;
+export type ContinuationOf<Own extends Continuations, Operation extends keyof Continuations> = Extract<
+  Own[Operation],
+  Tagged
+>;
+
+/** The outcome of an operation goes to the room's table that is named here; with the continuation null, nowhere. */
+export interface RoomContext<Own extends Continuations> {
   readonly world: World;
   readonly random: Random;
-  /** Makes writes durable and drafts signed; `onStored` follows. Stores complete in order. */
-  store(writes: readonly Write[], drafts: readonly Draft[], continuation: Continuation): void;
-  /** `onDrawn` follows. */
-  draw(what: KeyKind, continuation: Continuation): void;
-  /** Checks a signature over these bytes; `onVerified` follows. */
-  verify(key: Uint8Array, bytes: Uint8Array, signature: Uint8Array, continuation: Continuation): void;
-  /** `onLoaded` follows. */
-  load(query: LoadQuery, continuation: Continuation): void;
-  /** For the policy room; `onFileDone` follows. */
-  file(operation: FileOperation, continuation: Continuation): void;
-  /** `onReply` always follows, at the latest after `timeout`. */
-  call(to: CallTarget, request: PeerRequest | JoinOrder, timeout: Micros, continuation: Continuation): void;
+  /** Makes writes durable and drafts signed; `stored` follows. Stores complete in order. */
+  store(writes: readonly Write[], drafts: readonly Draft[], continuation: ContinuationOf<Own, "store"> | null): void;
+  /** `drawn` follows. */
+  draw(what: KeyKind, continuation: ContinuationOf<Own, "draw">): void;
+  /** Checks a signature over these bytes; `verified` follows. */
+  verify(key: Uint8Array, bytes: Uint8Array, signature: Uint8Array, continuation: ContinuationOf<Own, "verify">): void;
+  /** `loaded` follows. */
+  load(query: LoadQuery, continuation: ContinuationOf<Own, "load">): void;
+  /** For the policy room; `fileDone` follows. */
+  file(operation: FileOperation, continuation: ContinuationOf<Own, "file">): void;
+  /** `replied` always follows, at the latest after `timeout`. */
+  call(
+    to: CallTarget,
+    request: PeerRequest | JoinOrder,
+    timeout: Micros,
+    continuation: ContinuationOf<Own, "call"> | null,
+  ): void;
   /**
-   * Tells an agent on its open stream to check in now; `onReply` follows as after `call`, with `took` if the agent has
+   * Tells an agent on its open stream to check in now; `replied` follows as after `call`, with `took` if the agent has
    * it. `dryRun`: it is to ask for this job instead.
    */
-  push(to: EnvoyId, timeout: Micros, continuation: Continuation, dryRun?: number): void;
+  push(to: EnvoyId, timeout: Micros, continuation: ContinuationOf<Own, "call"> | null, dryRun?: number): void;
   /** Answers a call of a peer, an anonymous client, an agent or an operator; at most once each. */
   respond(call: CallId, answer: PeerReply | AgentReply | AdminAnswer): void;
+  /** Answers an operator or a peer with a refusal. */
+  refuse(call: CallId, refusal: Refusal): void;
+  /**
+   * Asks several members on behalf of a call; `gathered` follows once, at once when there is nobody to wait for. False:
+   * too many such questions are open, and the call was answered with BUSY.
+   */
+  gather(call: CallId, question: Question, continuation: ContinuationOf<Own, "gather">): boolean;
+  /** Gives the open question of a call a reply that no call brings, such as this bolt's own. */
+  addReply(call: CallId, reply: PeerReply, bolt?: BoltId): void;
+  /** The next round of that question with one bolt. */
+  askAgain(call: CallId, bolt: BoltId, request: PeerRequest): void;
   tell(to: BoltId, say: PeerNotification): void;
   multicast(say: PeerNotification): void;
   /** Signed once by the host, then sent to the group (when asked) and to each peer named. */
   beacon(beacon: Beacon, multicast: boolean, to: readonly BoltId[]): void;
   /**
    * Stores rows and profiles of others, then merges them: all rooms are offered the new ones as the fact `merged`, then
-   * `onStored` follows (unless the continuation is null). Rows of a `store` draft are merged by themselves. `from`: the
+   * `stored` follows (unless the continuation is null). Rows of a `store` draft are merged by themselves. `from`: the
    * bolt that handed them over, whose budget pays when their author has written too many (BO-12); null when they were
    * pushed to everyone, this bolt itself when its operator told it to accept them.
    */
   addRows(
     rows: readonly SignedRow[],
     profiles: readonly SignedProfile[],
-    continuation: Continuation | null,
+    continuation: ContinuationOf<Own, "store"> | null,
     from: BoltId | null,
   ): void;
   /** Moves this bolt to the spanner of these rows; those of the old one are gone (GR-3). */
-  switchSpanner(rows: readonly SignedRow[], continuation: Continuation): void;
+  switchSpanner(rows: readonly SignedRow[], continuation: ContinuationOf<Own, "store">): void;
   offer(fact: Fact): void;
   note(note: Note): void;
 }

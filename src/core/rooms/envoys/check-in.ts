@@ -23,7 +23,7 @@ import { encodeUtf8 } from "../../kernel/utf8.ts";
 import type { StoreFailure } from "../../protocol/durable.ts";
 import { nameOf } from "../../roster/names.ts";
 import { hasDeparted } from "../../roster/view.ts";
-import type { CallId, Fact, World } from "../context.ts";
+import type { CallId, World } from "../context.ts";
 import { failedWrite, whyNoWrites } from "../storage.ts";
 import { endpointOf, endpointsOf } from "./endpoints.ts";
 import type { PlacementContext, CheckInDecision, PresentedPlacement } from "./placement-transitions.ts";
@@ -270,7 +270,7 @@ function storeBatch(room: EnvoysRoom, ctx: EnvoysContext): void {
   const writes = room.served.takeBatch(now, wallMs).map(({ type, envoy, presence }) => {
     return { type, envoy, presence: { ...presence, isPushed: hasPush(room, envoy) } } as const;
   });
-  if (writes.length > 0 && storeFailed === null) ctx.store(writes, [], { type: "presence" });
+  if (writes.length > 0 && storeFailed === null) ctx.store(writes, [], null);
 }
 
 /*
@@ -297,15 +297,6 @@ export function fallbackAbove(room: EnvoysRoom, rank: number, ctx: EnvoysContext
   if (held.isSigning || held.list === null) return null;
   return held.list.message.rank > rank ? held.list : null;
 }
-
-/** Facts that may change endpoints; `settings` may bring another TLS key of this server. */
-export const mayChangeEndpoints: ReadonlySet<Fact["type"]> = new Set([
-  "merged",
-  "own-row",
-  "phase",
-  "service",
-  "settings",
-]);
 
 /** Called when the roster or a profile has changed. */
 export function markFallbackStale(room: EnvoysRoom): void {

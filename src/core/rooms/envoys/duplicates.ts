@@ -30,7 +30,7 @@ export class Duplicates {
     const notice = { envoy, hostname, addresses, lastsMs: Math.round(lastsIntervals * toMs(config.checkinUs)) };
     if (!keepDuplicate(this.#room, notice, ctx.world)) return;
     for (const { id } of roster.view().members) {
-      if (links.has(id)) ctx.call({ bolt: id }, { type: "duplicate", ...notice }, timeout, { type: "sent-on" });
+      if (links.has(id)) ctx.call({ bolt: id }, { type: "duplicate", ...notice }, timeout, null);
     }
   }
 

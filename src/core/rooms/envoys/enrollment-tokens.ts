@@ -28,17 +28,11 @@ import type {
 import { enrollmentTokenLimits } from "../../protocol/enrollment-tokens.ts";
 import { nameOf } from "../../roster/names.ts";
 import type { CallId, CallOutcome, World } from "../context.ts";
+import type { MemberReply, Question } from "../gather.ts";
+import { missingBolts } from "../gather.ts";
 import { whyNoWrites } from "../storage.ts";
-import { askMembers, missingBolts } from "./lookup.ts";
 import * as refusals from "./refusals.ts";
-import type {
-  EnvoysRoom,
-  EnvoysContinuation,
-  EnvoysContext,
-  MemberReply,
-  KeptEnrollmentToken,
-  OperatorCaller,
-} from "./state.ts";
+import type { EnvoysRoom, EnvoysContinuation, EnvoysContext, KeptEnrollmentToken, OperatorCaller } from "./state.ts";
 import { refuse } from "./state.ts";
 
 /** Endpoints in a token: enough that one is reachable, few enough to copy the token by hand. */
@@ -108,10 +102,11 @@ export function makeEnrollmentToken(
 
 /** `envoys token list`: all bolts tell their tokens, and then the uses of each token there. */
 export function listEnrollmentTokens(room: EnvoysRoom, call: CallId, ctx: EnvoysContext): void {
-  const question = { purpose: { type: "enrollment-tokens" }, request: { type: "enrollment-tokens", id: "" } } as const;
-  const own = issuedTokens(room, "", ctx.world);
-  const isStarted = askMembers(room, call, { ...question, own }, (replies) => countUses(room, call, replies, ctx), ctx);
-  if (!isStarted) refuse({ type: "admin", call }, refusals.busy, ctx);
+  ctx.gather(call, tokensQuestion(room, "", ctx.world), { type: "enrollment-tokens" });
+}
+
+function tokensQuestion(room: EnvoysRoom, id: string, world: World): Question {
+  return { kind: "records", request: { type: "enrollment-tokens", id }, own: issuedTokens(room, id, world) };
 }
 
 export function countUses(room: EnvoysRoom, call: CallId, replies: readonly MemberReply[], ctx: EnvoysContext): void {
@@ -121,13 +116,8 @@ export function countUses(room: EnvoysRoom, call: CallId, replies: readonly Memb
   const ids = tokens.slice(0, enrollmentTokenLimits.counted).map(({ id }) => id);
   const list = { tokens, more, missing };
   if (ids.length === 0) return answerTokens(call, list, [], ctx);
-  const question = {
-    purpose: { type: "uses", list },
-    request: { type: "enrollment-token-uses", ids },
-    own: tokenUses(room, ids),
-  } as const;
-  const isStarted = askMembers(room, call, question, (counted) => answerTokens(call, list, counted, ctx), ctx);
-  if (!isStarted) refuse({ type: "admin", call }, refusals.busy, ctx);
+  const request = { type: "enrollment-token-uses", ids } as const;
+  ctx.gather(call, { kind: "records", request, own: tokenUses(room, ids) }, { type: "uses", list });
 }
 
 /** The number of agents enrolled here with each token. */
@@ -230,20 +220,7 @@ export function revokeEnrollmentToken(
   { token, terms, dryRun }: RevokeRequest,
   ctx: EnvoysContext,
 ): void {
-  const [id, purpose] = [token.toLowerCase(), { type: "revoke", token, terms, dryRun } as const];
-  const question = {
-    purpose,
-    request: { type: "enrollment-tokens", id },
-    own: issuedTokens(room, id, ctx.world),
-  } as const;
-  const isStarted = askMembers(
-    room,
-    call,
-    question,
-    (replies) => onEnrollmentTokenFound(room, call, purpose, replies, ctx),
-    ctx,
-  );
-  if (!isStarted) refuse({ type: "admin", call }, refusals.busy, ctx);
+  ctx.gather(call, tokensQuestion(room, token.toLowerCase(), ctx.world), { type: "revoke", token, terms, dryRun });
 }
 
 export function onEnrollmentTokenFound(

@@ -28,16 +28,17 @@ import type { EnrollmentRequest, PeerReply } from "../../protocol/peer.ts";
 import { expectedMax } from "../../protocol/peer.ts";
 import { nameOf } from "../../roster/names.ts";
 import type { CallId, CallOutcome, World } from "../context.ts";
+import type { MemberReply } from "../gather.ts";
+import { missingBolts } from "../gather.ts";
 import { whyNoWrites } from "../storage.ts";
 import { fallbackAbove, isRemembering, waitReply } from "./check-in.ts";
 import { isRevoked } from "./enrollment-tokens.ts";
 import type { Ledger } from "./ledger.ts";
-import { askMembers, locatedReply, latestRecords, missingBolts, toLocated, withLastKnown } from "./lookup.ts";
+import { latestRecords, toLocated, withLastKnown, locateQuestion } from "./lookup.ts";
 import { enrolledRecord } from "./placement-transitions.ts";
 import { isFull, hasCurrentAssignment, mustWait, writeRecord } from "./record-writer.ts";
 import * as refusals from "./refusals.ts";
-import type { EnvoysRoom, EnvoysContext, MemberReply } from "./state.ts";
-import { refuse } from "./state.ts";
+import type { EnvoysRoom, EnvoysContext } from "./state.ts";
 
 export const relayTimeout: Micros = ofMs(8_000);
 
@@ -213,10 +214,7 @@ export function enrollAgent(
   fallbackAbove(room, 0, ctx);
   const newcomer: EnrollmentRequest = { envoy, hostname: hostname.value, token, last: null };
   if (!again) return enrollByRoute(room, call, newcomer, ctx);
-  const question = { purpose: { type: "enrollment", newcomer }, request: { type: "locate", envoy } } as const;
-  const own = locatedReply(room.ledger, envoy);
-  const done = (replies: readonly MemberReply[]): void => onEnvoyLookedUp(room, call, newcomer, replies, ctx);
-  if (!askMembers(room, call, { ...question, own }, done, ctx)) ctx.respond(call, waitReply(refusals.busy, 5_000));
+  ctx.gather(call, { ...locateQuestion(room.ledger, envoy), isForAgent: true }, { type: "enrollment", newcomer });
 }
 
 /** Goes on once all bolts have replied whether they know the key, or were not reached. */
@@ -259,13 +257,8 @@ function aboveAnyKnown(last: Placement | null, { token }: EnrollmentRequest, { w
  * them, so they are in no list of the fleet, but those that enrolled count for the license (LI-18).
  */
 export function listExpected(room: EnvoysRoom, call: CallId, ctx: EnvoysContext): void {
-  const question = {
-    purpose: { type: "expected" },
-    request: { type: "expected" },
-    own: expectedReply(room.ledger, ctx.world),
-  } as const;
-  const isStarted = askMembers(room, call, question, (replies) => answerExpected(call, replies, ctx), ctx);
-  if (!isStarted) refuse({ type: "admin", call }, refusals.busy, ctx);
+  const own = expectedReply(room.ledger, ctx.world);
+  ctx.gather(call, { kind: "records", request: { type: "expected" }, own }, { type: "expected" });
 }
 
 /** The first of the expected envoys of this bolt: enrolled here, offered to it, or handed over by it. */

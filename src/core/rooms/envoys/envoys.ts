@@ -3,52 +3,39 @@
  * whatever the roster says meanwhile (PL-15), until this bolt is out of the spanner (PL-26).
  */
 import type { ContactRequest } from "../../fleet-model/agent.ts";
-import { Bug, assertNever } from "../../kernel/assert.ts";
+import { assertNever } from "../../kernel/assert.ts";
 import { clonePlain } from "../../kernel/collections.ts";
 import type { Deadline, Micros } from "../../kernel/time.ts";
 import { NextDeadline } from "../../kernel/time.ts";
 import type { EnvoyId } from "../../kernel/id.ts";
-import type { AdminRequest } from "../../protocol/admin.ts";
 import type { Counters } from "../../protocol/fleet.ts";
-import type { SavedState, Signed, StoreFailure } from "../../protocol/durable.ts";
-import type { PeerRequest } from "../../protocol/peer.ts";
-import type { CallId, CallOutcome, Fact, World } from "../context.ts";
-import type { PeerCaller, Room } from "../room.ts";
+import type { SavedState } from "../../protocol/durable.ts";
+import type { CallId, World } from "../context.ts";
+import type { Room, Handlers, OutcomeHandlers } from "../room.ts";
+import { failedWrite } from "../storage.ts";
 import * as checkIns from "./check-in.ts";
 import { applyDrain, continueDrain } from "./drain.ts";
 import { endpointsOf } from "./endpoints.ts";
 import * as tokens from "./enrollment-tokens.ts";
-import { enrollAgent, listExpected, onRelayedEnrollment } from "./enrollment.ts";
+import { enrollAgent } from "./enrollment.ts";
 import * as handOver from "./hand-over.ts";
+import { replyHandlers, requestHandlers } from "./handlers.ts";
 import type { LedgerEntry } from "./ledger.ts";
 import { Ledger, PendingRecords } from "./ledger.ts";
-import { OwnRows, memberReply, where } from "./lookup.ts";
-import { answerPeer, peerRequests, onMemberReply, answerStored, onWriteFailed } from "./outcomes.ts";
+import { OwnRows } from "./lookup.ts";
+import { answerStored, answerNotStored } from "./outcomes.ts";
 import { OwnFleet } from "./own-fleet.ts";
 import { ServedEnvoys } from "./presence.ts";
 import * as pushes from "./push.ts";
 import * as moving from "./rebalance.ts";
 import * as refusals from "./refusals.ts";
-import type { EnvoysRoom, EnvoysContinuation, EnvoysState, EnvoysContext } from "./state.ts";
-import { noPushes, refuse } from "./state.ts";
-import {
-  followFence,
-  noReconciliation,
-  onTakeOutReply,
-  onTaken,
-  continueReconciliation,
-  reconcileOnce,
-  takeOut,
-} from "./take-out.ts";
+import type { EnvoysRoom, EnvoysState, EnvoysContext, EnvoysContinuations } from "./state.ts";
+import { noPushes } from "./state.ts";
+import { followFence, noReconciliation, continueReconciliation, reconcileOnce } from "./take-out.ts";
 import { Duplicates } from "./duplicates.ts";
-import { followRenames, onRelayedRename, renameAgent } from "./rename.ts";
+import { followRenames, renameAgent } from "./rename.ts";
 
-const adminRequests: ReadonlySet<AdminRequest["type"]> = new Set([
-  ...(["reassign", "token-create", "drain", "rebalance", "where", "push", "take-out"] as const),
-  ...(["token-list", "token-revoke", "expected"] as const),
-]);
-
-export class Envoys implements Room<EnvoysContinuation, EnvoysState> {
+export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
   /** The envoys served here, for other rooms. */
   readonly rows: OwnRows;
   readonly duplicates: Duplicates;
@@ -69,7 +56,6 @@ export class Envoys implements Room<EnvoysContinuation, EnvoysState> {
       unchangedReply: { type: "same", nextMs: 0, spreadMs: 0, fallback: null, wantsRun: false, push: 0 },
       arrivalCheckAt: state.arrivalCheckAt,
       moves: clonePlain(state.moves),
-      fanOuts: new Map(state.fanOuts),
       reconciliation: clonePlain(state.reconciliation),
       fallback: { ...state.fallback },
       tokens: state.tokens,
@@ -94,7 +80,6 @@ export class Envoys implements Room<EnvoysContinuation, EnvoysState> {
       reporting: new Set(),
       pushes: noPushes(),
       moves: moving.savedMoves(saved.settings),
-      fanOuts: new Map(),
       reconciliation: noReconciliation,
       fallback: checkIns.savedFallback(saved.settings),
       tokens: tokens.savedEnrollmentTokens(saved.settings),
@@ -102,7 +87,7 @@ export class Envoys implements Room<EnvoysContinuation, EnvoysState> {
     };
   }
 
-  start(ctx: EnvoysContext): void {
+  #start(ctx: EnvoysContext): void {
     this.#room.served.start(ctx.world.now, ctx.world.config.checkinUs);
     if (this.#room.ledger.targets().length > 0) handOver.expectArrival(this.#room, ctx);
     const { drain, rebalance } = this.#room.moves;
@@ -149,175 +134,84 @@ export class Envoys implements Room<EnvoysContinuation, EnvoysState> {
     }
   }
 
-  handlesAdmin(request: AdminRequest): boolean {
-    return adminRequests.has(request.type);
+  handlers(ctx: EnvoysContext): Handlers<EnvoysContinuations> {
+    const room = this.#room;
+    const followRoster = (): void => {
+      followFence(room, ctx);
+      checkIns.markFallbackStale(room);
+    };
+    return {
+      ...requestHandlers(room, ctx),
+      ...replyHandlers(room, ctx),
+      ...this.#storeHandlers(ctx),
+      start: () => this.#start(ctx),
+      stop: () => checkIns.storeAllPresence(room, ctx),
+      due: () => this.#onDue(ctx),
+      facts: {
+        "past-beacon": () => checkIns.beginRemembering(room, ctx),
+        "past-fleet": ({ rows }) => checkIns.rememberFleet(room, rows, ctx),
+        renamed: (fact) => followRenames(room, fact, ctx),
+        "dead-bolts": () => checkIns.tellRemoved(room),
+        "served-elsewhere": () => reconcileOnce(room, ctx),
+        merged: followRoster,
+        "own-row": followRoster,
+        phase: followRoster,
+        service: followRoster,
+        settings: followRoster,
+      },
+    };
   }
 
-  onAdmin(call: CallId, request: AdminRequest, ctx: EnvoysContext): void {
-    if (ctx.world.phase !== "member") {
-      return refuse({ type: "admin", call }, refusals.membersOnly(ctx.world.phase), ctx);
-    }
-    switch (request.type) {
-      case "reassign":
-        return handOver.reassign(this.#room, call, request, ctx);
-      case "drain":
-        return moving.drain(this.#room, call, request, ctx);
-      case "rebalance":
-        return moving.rebalance(this.#room, call, request, ctx);
-      case "where":
-        return where(this.#room, call, request, ctx);
-      case "take-out":
-        return takeOut(this.#room, call, request, ctx);
-      case "push":
-        return pushes.requestPush(this.#room, call, request, ctx);
-      case "token-create":
-        return tokens.makeEnrollmentToken(this.#room, call, request, ctx);
-      case "token-list":
-        return tokens.listEnrollmentTokens(this.#room, call, ctx);
-      case "expected":
-        return listExpected(this.#room, call, ctx);
-      case "token-revoke":
-        return tokens.revokeEnrollmentToken(this.#room, call, request, ctx);
-      default:
-        throw new Bug(`the room of the envoys does not handle ${request.type}`);
-    }
+  #storeHandlers(ctx: EnvoysContext): OutcomeHandlers<EnvoysContinuations>["store"] {
+    const room = this.#room;
+    return {
+      stored: {
+        write: ({ record, answer }, [item]) => {
+          const assignment = item?.type === "assignment" ? item.assignment : (this.#assignment(record.envoy) ?? null);
+          const entry: LedgerEntry = { record: pushes.withLatePush(room, record), assignment };
+          this.#enter(entry, ctx.world);
+          const { state } = entry.record;
+          if (state.type === "moved" && state.agent !== "arrived") handOver.expectArrival(room, ctx);
+          answerStored(room, answer, entry, ctx);
+        },
+        arrived: ({ records }) => {
+          for (const record of records)
+            this.#enter({ record, assignment: this.#assignment(record.envoy) ?? null }, ctx.world);
+          handOver.checkArrivalsSooner(room, records.length, ctx);
+        },
+        run: ({ call, envoy, health }) => checkIns.onRunStored(room, call, envoy, health, ctx),
+        "push-stored": ({ job, envoys }) => pushes.onPushStored(room, job, envoys, ctx),
+        "enrollment-token": ({ call }, [item]) => {
+          const token = item?.type === "enrollment-token" ? item.token : null;
+          const endpoints = endpointsOf(ctx.world, tokens.tokenEndpoints);
+          ctx.respond(call, { type: "token-created", token, endpoints, dryRun: false });
+        },
+        revoked: ({ caller, token }) => tokens.onRevoked(room, caller, token, ctx),
+        drain: (move) => moving.onMoveStored(room, move, ctx),
+        rebalance: (move) => moving.onMoveStored(room, move, ctx),
+        rebalanced: () => moving.onRebalanceEnded(room),
+        fallback: (_, [item]) => checkIns.onFallbackSigned(room, item?.type === "fallback" ? item.fallback : null),
+      },
+      notStored: {
+        write: ({ record, answer }, why) => {
+          room.writing.remove(record.envoy);
+          answerNotStored(room, answer, record, why, ctx);
+        },
+        arrived: ({ records }) => records.forEach(({ envoy }) => room.writing.remove(envoy)),
+        run: ({ call, envoy }, why) => checkIns.onRunFailed(room, call, envoy, why, ctx),
+        "push-stored": (page, why) => pushes.onPushNotStored(room, page, why, ctx),
+        "enrollment-token": ({ call }, why) => ctx.refuse(call, failedWrite(why)),
+        revoked: ({ caller }, why) => ctx.refuse(caller.call, failedWrite(why)),
+        drain: (move, why) => moving.onMoveNotStored(room, move, why, ctx),
+        rebalance: (move, why) => moving.onMoveNotStored(room, move, why, ctx),
+        // It stays on disk, and ends after the next start.
+        rebalanced: () => undefined,
+        fallback: () => checkIns.onFallbackSigned(room, null),
+      },
+    };
   }
 
-  handlesPeer(request: PeerRequest): boolean {
-    return peerRequests.has(request.type);
-  }
-
-  onPeer(call: CallId, from: PeerCaller, request: PeerRequest, _timeout: Micros, ctx: EnvoysContext): void {
-    answerPeer(this.#room, call, from, request, ctx);
-  }
-
-  onReply(outcome: CallOutcome, continuation: EnvoysContinuation, ctx: EnvoysContext): void {
-    switch (continuation.type) {
-      case "relayed-enrollment":
-        return onRelayedEnrollment(this.#room, outcome, continuation.call, continuation.owner, ctx);
-      case "relayed-rename":
-        return onRelayedRename(this.#room, outcome, continuation, ctx);
-      case "relayed-reassign":
-        return handOver.onRelayedReassign(outcome, continuation.call, continuation.from, continuation.dryRun, ctx);
-      case "relayed-drain":
-        return moving.onRelayedDrain(outcome, continuation, ctx);
-      case "reconciliation":
-        return onTaken(this.#room, outcome, continuation.bolt, ctx);
-      case "fan-out":
-        return onMemberReply(this.#room, continuation.call, memberReply(continuation.bolt, outcome), ctx);
-      case "relayed-revoke":
-        return tokens.onRelayedRevoke(this.#room, outcome, continuation, ctx);
-      case "taken-out":
-        return onTakeOutReply(this.#room, outcome, continuation.job, continuation.bolt, ctx);
-      case "offer":
-        return handOver.onOffered(outcome, continuation, this.#room, ctx);
-      case "arrivals":
-        return handOver.onArrivals(outcome, continuation.target, this.#room, ctx);
-      case "pushed":
-        return pushes.onPushTried(this.#room, continuation.job, continuation.envoy, outcome.ok, ctx);
-      case "sent-on":
-        return;
-      case "relayed-push":
-        return pushes.onRelayedPush(this.#room, outcome, continuation.call, continuation.bolt, ctx);
-      case "push-stored":
-      case "revoked":
-      case "write":
-      case "enrollment-token":
-      case "drain":
-      case "run":
-      case "presence":
-      case "rebalance":
-      case "rebalanced":
-      case "fallback":
-      case "arrived":
-        throw new Bug(`no bolt is called for ${continuation.type}`);
-      default:
-        return assertNever(continuation);
-    }
-  }
-
-  onStored(signed: readonly Signed[], continuation: EnvoysContinuation, ctx: EnvoysContext): void {
-    switch (continuation.type) {
-      case "write": {
-        const [item] = signed;
-        const assignment =
-          item?.type === "assignment" ? item.assignment : (this.#assignment(continuation.record.envoy) ?? null);
-        const entry: LedgerEntry = { record: pushes.withLatePush(this.#room, continuation.record), assignment };
-        this.#enter(entry, ctx.world);
-        if (entry.record.state.type === "moved" && entry.record.state.agent !== "arrived")
-          handOver.expectArrival(this.#room, ctx);
-        return answerStored(this.#room, continuation.answer, entry, ctx);
-      }
-      case "arrived":
-        for (const record of continuation.records)
-          this.#enter({ record, assignment: this.#assignment(record.envoy) ?? null }, ctx.world);
-        return handOver.checkArrivalsSooner(this.#room, continuation.records.length, ctx);
-      case "run":
-        return checkIns.onRunStored(this.#room, continuation.call, continuation.envoy, continuation.health, ctx);
-      case "presence":
-        return;
-      case "push-stored":
-        return pushes.onPushStored(this.#room, continuation.job, continuation.envoys, ctx);
-      case "enrollment-token": {
-        const [item] = signed;
-        const token = item?.type === "enrollment-token" ? item.token : null;
-        const endpoints = endpointsOf(ctx.world, tokens.tokenEndpoints);
-        return ctx.respond(continuation.call, { type: "token-created", token, endpoints, dryRun: false });
-      }
-      case "revoked":
-        return tokens.onRevoked(this.#room, continuation.caller, continuation.token, ctx);
-      case "drain":
-      case "rebalance":
-        return moving.onMoveStored(this.#room, continuation, ctx);
-      case "fallback": {
-        const [item] = signed;
-        return checkIns.onFallbackSigned(this.#room, item?.type === "fallback" ? item.fallback : null);
-      }
-      case "rebalanced":
-        return moving.onRebalanceEnded(this.#room);
-      case "relayed-enrollment":
-      case "relayed-rename":
-      case "relayed-reassign":
-      case "relayed-drain":
-      case "fan-out":
-      case "reconciliation":
-      case "taken-out":
-      case "relayed-revoke":
-      case "offer":
-      case "arrivals":
-      case "pushed":
-      case "sent-on":
-      case "relayed-push":
-        throw new Bug(`nothing is stored for ${continuation.type}`);
-      default:
-        return assertNever(continuation);
-    }
-  }
-
-  onStoreFailed(why: StoreFailure, continuation: EnvoysContinuation, ctx: EnvoysContext): void {
-    onWriteFailed(this.#room, why, continuation, ctx);
-  }
-
-  onDrawn(): void {
-    throw new Bug("the room of the envoys draws no random numbers");
-  }
-
-  onLoaded(): void {
-    throw new Bug("the room of the envoys loads nothing");
-  }
-
-  onFact(fact: Fact, ctx: EnvoysContext): void {
-    if (fact.type === "past-beacon") return checkIns.beginRemembering(this.#room, ctx);
-    if (fact.type === "past-fleet") return checkIns.rememberFleet(this.#room, fact.rows, ctx);
-    if (fact.type === "renamed") return followRenames(this.#room, fact, ctx);
-    if (fact.type === "dead-bolts") return checkIns.tellRemoved(this.#room);
-    if (fact.type === "served-elsewhere") return reconcileOnce(this.#room, ctx);
-    if (!checkIns.mayChangeEndpoints.has(fact.type)) return;
-    followFence(this.#room, ctx);
-    checkIns.markFallbackStale(this.#room);
-  }
-
-  onDue(ctx: EnvoysContext): void {
+  #onDue(ctx: EnvoysContext): void {
     handOver.checkArrivals(this.#room, ctx);
     continueDrain(this.#room, ctx);
     moving.continueRebalance(this.#room, ctx);
@@ -326,11 +220,6 @@ export class Envoys implements Room<EnvoysContinuation, EnvoysState> {
     this.#room.served.findSilent(ctx.world.now);
     pushes.continuePushes(this.#room, ctx);
     checkIns.storePresence(this.#room, ctx);
-  }
-
-  /** Stores all last-seen times before an orderly end. */
-  stop(ctx: EnvoysContext): void {
-    checkIns.storeAllPresence(this.#room, ctx);
   }
 
   deadline(): Deadline | undefined {
@@ -359,7 +248,6 @@ export class Envoys implements Room<EnvoysContinuation, EnvoysState> {
       reporting: new Set(room.reporting),
       pushes: clonePlain(room.pushes),
       moves: clonePlain(room.moves),
-      fanOuts: new Map(room.fanOuts),
       reconciliation: clonePlain(room.reconciliation),
       fallback: { ...room.fallback },
       tokens: room.tokens,

@@ -1,9 +1,4 @@
-/**
- * Finding envoys: questions to all members at once, and what their records come to. The call is answered when the last
- * linked member has replied or timed out; the others count as missing.
- *
- *   open --reply of a member, or of this bolt--> open --the last one--> answered
- */
+/** Finding envoys: what the records of all members come to. */
 import type { FleetHistory } from "../../fleet-model/fleet-history.ts";
 import type { FleetKey, FleetRow } from "../../fleet-model/fleet-row.ts";
 import { fleetRow } from "../../fleet-model/fleet-row.ts";
@@ -13,95 +8,25 @@ import { comparePlacements } from "../../fleet-model/placement.ts";
 import type { EnvoyRecord } from "../../fleet-model/record.ts";
 import { noHealth } from "../../fleet-model/run.ts";
 import type { BoltId, EnvoyId } from "../../kernel/id.ts";
-import { ofMs } from "../../kernel/time.ts";
 import type { Hostname } from "../../pattern/hostname.ts";
 import type { AdminRequest } from "../../protocol/admin.ts";
 import type { EnvoyDetail } from "../../protocol/envoys.ts";
-import type { EnvoyLocation, PeerReply, PeerRequest } from "../../protocol/peer.ts";
+import type { EnvoyLocation, PeerReply } from "../../protocol/peer.ts";
 import { locationsMax } from "../../protocol/peer.ts";
 import type { WhereReport } from "../../protocol/moves.ts";
 import { nameOf } from "../../roster/names.ts";
-import type { CallId, CallOutcome, World } from "../context.ts";
+import type { CallId, World } from "../context.ts";
+import type { MemberReply, Question } from "../gather.ts";
+import { missingBolts } from "../gather.ts";
 import type { Ledger } from "./ledger.ts";
 import { findEnvoy, recordsOf } from "./ledger.ts";
 import * as refusals from "./refusals.ts";
-import type { EnvoysRoom, EnvoysContext, MemberReply, FanOut, FanOutPurpose } from "./state.ts";
-import { envoysLimits, refuse } from "./state.ts";
+import type { EnvoysRoom, EnvoysContext } from "./state.ts";
+import { refuse } from "./state.ts";
 
-const timeout = ofMs(5_000);
-
-/**
- * Asks all members; `own` is the reply of this bolt. `done` is called at once when no other member is linked; otherwise
- * `onMemberReply` goes on after the last reply. False when too many questions are open.
- */
-export function askMembers(
-  room: EnvoysRoom,
-  call: CallId,
-  {
-    purpose,
-    request,
-    own,
-  }: { readonly purpose: FanOutPurpose; readonly request: PeerRequest; readonly own: PeerReply },
-  done: (replies: readonly MemberReply[]) => void,
-  ctx: EnvoysContext,
-): boolean {
-  const { self } = ctx.world;
-  if (self === null || !startFanOut(room, call, purpose, request, ctx)) return false;
-  const fanOut = addReply(room, call, { bolt: self, reply: own });
-  if (fanOut !== null) done(fanOut.replies);
-  return true;
-}
-
-/**
- * Asks all other members; the reply of this bolt comes by `addReply`. False when too many questions are open: agents
- * are many, so theirs get half of the limits and leave the rest to operators (EN-8).
- */
-export function startFanOut(
-  { fanOuts }: Pick<EnvoysRoom, "fanOuts">,
-  call: CallId,
-  purpose: FanOutPurpose,
-  request: PeerRequest,
-  ctx: EnvoysContext,
-): boolean {
-  const { world } = ctx;
-  const others = world.roster.view().members.filter(({ id }) => id !== world.self);
-  const replies = others.filter(({ id }) => !world.links.has(id)).map(({ id }) => ({ bolt: id, reply: null }));
-  const open = others.length - replies.length + 1;
-  let awaited = open;
-  for (const fanOut of fanOuts.values()) awaited += fanOut.awaited;
-  const share = purpose.type === "enrollment" ? 2 : 1;
-  if (fanOuts.size >= envoysLimits.fanOuts / share || awaited > envoysLimits.awaitedReplies / share) return false;
-  fanOuts.set(call, { replies, awaited: open, purpose });
-  for (const { id } of others) {
-    if (world.links.has(id)) ctx.call({ bolt: id }, request, timeout, { type: "fan-out", call, bolt: id });
-  }
-  return true;
-}
-
-/** Adds the reply of one bolt. Returns the fan-out when that was the last one, and null before. */
-export function addReply(room: EnvoysRoom, call: CallId, reply: MemberReply): FanOut | null {
-  const fanOut = room.fanOuts.get(call);
-  if (fanOut === undefined) return null;
-  const next = { ...fanOut, replies: [...fanOut.replies, reply], awaited: fanOut.awaited - 1 };
-  if (next.awaited > 0) {
-    room.fanOuts.set(call, next);
-    return null;
-  }
-  room.fanOuts.delete(call);
-  return next;
-}
-
-export function memberReply(bolt: BoltId, outcome: CallOutcome): MemberReply {
-  return { bolt, reply: outcome.ok ? outcome.reply : null };
-}
-
-/** Names of the bolts without a reply of this kind. */
-export function missingBolts(
-  replies: readonly MemberReply[],
-  wanted: PeerReply["type"],
-  world: World,
-): readonly string[] {
-  return replies.filter(({ reply }) => reply?.type !== wanted).map(({ bolt }) => nameOf(world, bolt));
+/** The question to all members for their records of an envoy. `text`: a hostname, a key or the beginning of one. */
+export function locateQuestion(ledger: Ledger, text: string): Question {
+  return { kind: "records", request: { type: "locate", envoy: text }, own: locatedReply(ledger, text) };
 }
 
 /**
@@ -114,16 +39,7 @@ export function where(
   { envoy }: Extract<AdminRequest, { type: "where" }>,
   ctx: EnvoysContext,
 ): void {
-  const question = { purpose: { type: "where", envoy }, request: { type: "locate", envoy } } as const;
-  const own = locatedReply(room.ledger, envoy);
-  const isStarted = askMembers(
-    room,
-    call,
-    { ...question, own },
-    (replies) => answerWhere(call, envoy, replies, ctx),
-    ctx,
-  );
-  if (!isStarted) refuse({ type: "admin", call }, refusals.busy, ctx);
+  ctx.gather(call, locateQuestion(room.ledger, envoy), { type: "where", envoy });
 }
 
 export function answerWhere(call: CallId, text: string, replies: readonly MemberReply[], ctx: EnvoysContext): void {

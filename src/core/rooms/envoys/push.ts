@@ -22,7 +22,8 @@ import type { StoreFailure } from "../../protocol/durable.ts";
 import type { PushSelection, PushReport, PushResult, PushedEnvoy } from "../../protocol/push.ts";
 import { mergePushReports, emptyPushReport, pushLimits } from "../../protocol/push.ts";
 import { findBolt, nameOf } from "../../roster/names.ts";
-import type { CallId, CallOutcome, World } from "../context.ts";
+import type { CallId, World } from "../context.ts";
+import type { MemberReply } from "../gather.ts";
 import { failedWrite, whyNoWrites } from "../storage.ts";
 import { findEnvoy } from "./ledger.ts";
 import { lastKnown } from "./lookup.ts";
@@ -50,8 +51,8 @@ const pageMax = 500;
 /** Starts a push of envoys that this bolt serves. */
 export function push(room: EnvoysRoom, caller: PushCaller, { choice, dryRun }: PushOptions, ctx: EnvoysContext): void {
   const noWrites = whyNoWrites(ctx.world);
-  if (noWrites !== null) return refusePush(room, caller, noWrites, ctx);
-  if (room.pushes.jobs.size >= pushLimits.jobs) return refusePush(room, caller, refusals.busy, ctx);
+  if (noWrites !== null) return refusePush(caller, noWrites, ctx);
+  if (room.pushes.jobs.size >= pushLimits.jobs) return refusePush(caller, refusals.busy, ctx);
   const { left, unknown } = chosenBy(room, choice);
   const job: PushJob = {
     ...{ caller, dryRun, pattern: choice.type === "pattern" ? choice.pattern : null, left, underway: 0 },
@@ -101,7 +102,7 @@ export function onPushNotStored(
   for (const envoy of envoys) room.pushes.storing.delete(envoy);
   const job = room.pushes.jobs.get(number);
   room.pushes.jobs.delete(number);
-  if (job !== undefined) refusePush(room, job.caller, failedWrite(why), ctx);
+  if (job !== undefined) refusePush(job.caller, failedWrite(why), ctx);
 }
 
 /** Counts a push that the agent has acknowledged, or has not. */
@@ -150,7 +151,7 @@ function answerIfDone(room: EnvoysRoom, number: number, job: PushJob, ctx: Envoy
   if (job.left.length > 0 || job.underway > 0) return;
   room.pushes.jobs.delete(number);
   const { caller, counts, envoys, unknown, dryRun } = job;
-  answerPush(room, caller, { counts, envoys, unknown }, dryRun, ctx);
+  answerPush(caller, { counts, envoys, unknown }, dryRun, ctx);
 }
 
 /** The candidates of a job in reverse order, for the last one is taken first. */
@@ -188,9 +189,6 @@ function count(room: EnvoysRoom, job: PushJob, envoy: EnvoyId, isDelivered: bool
   if (hostname !== undefined && job.envoys.length < pushLimits.listed) job.envoys.push({ envoy, hostname, result });
 }
 
-/** Longer than a job takes. */
-const relayTimeout = ofMs(20_000);
-
 /** Carries out an operator's request, here or at the bolts it is for. */
 export function requestPush(
   room: EnvoysRoom,
@@ -208,45 +206,9 @@ export function requestPush(
   const options: PushOptions = { choice, dryRun };
   if (found?.value.id === self) return push(room, caller, options, ctx);
   const bolts = found === null ? view.members.map(({ id }) => id) : [found.value.id];
-  const { relays } = room.pushes;
-  let awaited = bolts.length;
-  for (const relay of relays.values()) awaited += relay.awaited.size;
-  const isBusy = relays.size >= pushLimits.relays || awaited > pushLimits.awaited;
-  if (isBusy) return refuse(caller, refusals.busy, ctx);
-  relayPush(room, call, bolts, options, ctx);
-}
-
-function relayPush(
-  room: EnvoysRoom,
-  call: CallId,
-  bolts: readonly BoltId[],
-  options: PushOptions,
-  ctx: EnvoysContext,
-): void {
-  const { self } = ctx.world;
-  room.pushes.relays.set(call, { awaited: new Set(bolts), dryRun: options.dryRun, report: null, missing: [] });
-  for (const bolt of bolts) {
-    if (bolt === self) push(room, { type: "relay", call }, options, ctx);
-    else ctx.call({ bolt }, { type: "push", ...options }, relayTimeout, { type: "relayed-push", call, bolt });
-  }
-}
-
-export function onRelayedPush(
-  room: EnvoysRoom,
-  outcome: CallOutcome,
-  call: CallId,
-  bolt: BoltId,
-  ctx: EnvoysContext,
-): void {
-  if (outcome.ok && outcome.reply.type === "pushed") return onBoltPushed(room, call, bolt, outcome.reply.report, ctx);
-  const isRefused = outcome.ok && outcome.reply.type === "refused";
-  onBoltPushed(
-    room,
-    call,
-    bolt,
-    isRefused ? outcome.reply.refusal : refusals.boltUnavailable(nameOf(ctx.world, bolt)),
-    ctx,
-  );
+  const question = { kind: "push", bolts, request: { type: "push", ...options } } as const;
+  const isStarted = ctx.gather(call, question, { type: "push", dryRun });
+  if (isStarted && found === null) push(room, { type: "relay", call }, options, ctx);
 }
 
 function whyInvalid(choice: PushSelection): Refusal | null {
@@ -260,47 +222,41 @@ function whyInvalid(choice: PushSelection): Refusal | null {
 }
 
 /** Answers the caller of a job that is done. */
-export function answerPush(
-  room: EnvoysRoom,
-  caller: PushCaller,
-  report: PushReport,
-  dryRun: boolean,
-  ctx: EnvoysContext,
-): void {
+export function answerPush(caller: PushCaller, report: PushReport, dryRun: boolean, ctx: EnvoysContext): void {
   switch (caller.type) {
     case "peer":
       return ctx.respond(caller.call, { type: "pushed", report });
     case "admin":
       return ctx.respond(caller.call, { type: "pushed", report, missing: [], dryRun });
     case "relay":
-      return ctx.world.self === null ? undefined : onBoltPushed(room, caller.call, ctx.world.self, report, ctx);
+      return ctx.addReply(caller.call, { type: "pushed", report });
     default:
       return assertNever(caller.type);
   }
 }
 
-export function refusePush(room: EnvoysRoom, caller: PushCaller, refusal: Refusal, ctx: EnvoysContext): void {
-  const { type, call } = caller;
-  if (type !== "relay") return refuse({ type, call }, refusal, ctx);
-  if (ctx.world.self !== null) onBoltPushed(room, call, ctx.world.self, refusal, ctx);
+function refusePush({ type, call }: PushCaller, refusal: Refusal, ctx: EnvoysContext): void {
+  if (type === "relay") ctx.addReply(call, { type: "refused", refusal, row: null });
+  else ctx.refuse(call, refusal);
 }
 
-/** Adds the report of one bolt, or the reason why there is none; the last one answers the operator. */
-export function onBoltPushed(
+/** Answers the operator with the reports of all bolts, and for each that gave none with the reason. */
+export function answerPushed(
   room: EnvoysRoom,
   call: CallId,
-  bolt: BoltId,
-  part: PushReport | Refusal,
+  dryRun: boolean,
+  replies: readonly MemberReply[],
   ctx: EnvoysContext,
 ): void {
-  const relay = room.pushes.relays.get(call);
-  if (relay === undefined || !relay.awaited.delete(bolt)) return;
-  if ("code" in part) relay.missing.push({ bolt, name: nameOf(ctx.world, bolt), why: part.code });
-  else relay.report = relay.report === null ? part : mergePushReports(relay.report, part);
-  if (relay.awaited.size > 0) return;
-  room.pushes.relays.delete(call);
-  const { dryRun, missing } = relay;
-  const report = withUnreached(relay.report ?? emptyPushReport, missing, room, ctx.world);
+  const [first = emptyPushReport, ...others] = replies.flatMap(({ reply }) =>
+    reply?.type === "pushed" ? [reply.report] : [],
+  );
+  const missing = replies.flatMap(({ bolt, reply }) => {
+    if (reply?.type === "pushed") return [];
+    const name = nameOf(ctx.world, bolt);
+    return [{ bolt, name, why: (reply?.type === "refused" ? reply.refusal : refusals.boltUnavailable(name)).code }];
+  });
+  const report = withUnreached(others.reduce(mergePushReports, first), missing, room, ctx.world);
   ctx.respond(call, { type: "pushed", report, missing, dryRun });
 }
 

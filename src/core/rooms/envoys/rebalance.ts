@@ -17,6 +17,7 @@ import { drainLimits } from "../../protocol/moves.ts";
 import type { PeerReply } from "../../protocol/peer.ts";
 import { findBolt, nameOf } from "../../roster/names.ts";
 import type { CallId, CallOutcome, World } from "../context.ts";
+import type { MemberReply } from "../gather.ts";
 import { failedWrite, whyNoWrites } from "../storage.ts";
 import type { MoveTarget, DrainRequest } from "./drain.ts";
 import {
@@ -33,13 +34,11 @@ import {
   whyNotDrain,
 } from "./drain.ts";
 import { offer } from "./hand-over.ts";
-import { startFanOut, addReply } from "./lookup.ts";
 import * as refusals from "./refusals.ts";
 import type {
   EnvoysRoom,
   EnvoysContinuation,
   EnvoysContext,
-  MemberReply,
   MoveCaller,
   MoveContinuation,
   Moves,
@@ -172,7 +171,7 @@ export function continueReport(room: EnvoysRoom, ctx: EnvoysContext): void {
     move.type === "drain"
       ? drainReport(room, move.drain, plan, ctx.world)
       : rebalanceReport(room, move.rebalance, plan, ctx.world);
-  answerMove(room, move.caller, report, ctx);
+  answerMove(move.caller, report, ctx);
 }
 
 /** Finds the target of each envoy; null when none is to move. */
@@ -237,15 +236,14 @@ export function rebalance(
   { request }: Extract<AdminRequest, { type: "rebalance" }>,
   ctx: EnvoysContext,
 ): void {
-  const isStarted = startFanOut(room, call, { type: "rebalance" }, { type: "move", request }, ctx);
-  if (!isStarted) refuse({ type: "admin", call }, refusals.busy, ctx);
-  else carryOutMove(room, { type: "fan-out", call }, request, ctx);
+  const isStarted = ctx.gather(call, { kind: "records", request: { type: "move", request } }, { type: "rebalance" });
+  if (isStarted) carryOutMove(room, { type: "fan-out", call }, request, ctx);
 }
 
 /** Carries out a request for this bolt: stores it first, unless it only asks or is a dry run. */
 export function carryOutMove(room: EnvoysRoom, caller: MoveCaller, request: MoveRequest, ctx: EnvoysContext): void {
   const refusal = whyNot(room, request, ctx.world);
-  if (refusal !== null) return refuseMove(room, caller, refusal, ctx);
+  if (refusal !== null) return refuseMove(caller, refusal, ctx);
   const isDry = request.type === "status" || request.type === "rebalance-status" || request.dryRun;
   if (isRebalance(request)) {
     const after = rebalanceAfter(room, request);
@@ -285,37 +283,35 @@ export function onMoveNotStored(
   ctx: EnvoysContext,
 ): void {
   if (continuation.type === "rebalance") room.moves.rebalanceRequests--;
-  refuseMove(room, continuation.caller, failedWrite(why), ctx);
+  refuseMove(continuation.caller, failedWrite(why), ctx);
 }
 
-export function answerMove(room: EnvoysRoom, caller: MoveCaller, report: MoveReport, ctx: EnvoysContext): void {
+export function answerMove(caller: MoveCaller, report: MoveReport, ctx: EnvoysContext): void {
   if (caller.type === "admin") return ctx.respond(caller.call, { type: "drain", report });
-  replyToMember(room, caller, { type: "moves", report }, ctx);
+  replyToMember(caller, { type: "moves", report }, ctx);
 }
 
-export function refuseMove(room: EnvoysRoom, caller: MoveCaller, refusal: Refusal, ctx: EnvoysContext): void {
+export function refuseMove(caller: MoveCaller, refusal: Refusal, ctx: EnvoysContext): void {
   if (caller.type === "admin") return refuse({ type: "admin", call: caller.call }, refusal, ctx);
-  replyToMember(room, caller, { type: "refused", refusal, row: null }, ctx);
+  replyToMember(caller, { type: "refused", refusal, row: null }, ctx);
 }
 
 /** Replies to a peer, or adds this bolt's own reply to the fan-out. */
-function replyToMember(room: EnvoysRoom, { type, call }: MoveCaller, reply: PeerReply, ctx: EnvoysContext): void {
+function replyToMember({ type, call }: MoveCaller, reply: PeerReply, ctx: EnvoysContext): void {
   if (type === "peer") return ctx.respond(call, reply);
-  const self = ctx.world.self;
-  const fanOut = self === null ? null : addReply(room, call, { bolt: self, reply });
-  if (fanOut !== null) answerRebalance(call, fanOut.replies, ctx);
+  ctx.addReply(call, reply);
 }
 
 /** Answers the operator once all bolts have replied, or were not reached. */
 export function answerRebalance(call: CallId, replies: readonly MemberReply[], ctx: EnvoysContext): void {
   const bolts = replies.map(({ bolt, reply }) => {
     const report = reply?.type === "moves" ? reply.report : null;
-    return { bolt, name: nameOf(ctx.world, bolt), report, missing: report === null ? whyMissing(reply) : null };
+    return { bolt, name: nameOf(ctx.world, bolt), report, missing: report === null ? missingCode(reply) : null };
   });
   ctx.respond(call, { type: "rebalance", bolts, complete: bolts.every(({ report }) => report !== null) });
 }
 
-function whyMissing(reply: PeerReply | null): string {
+function missingCode(reply: PeerReply | null): string {
   return reply?.type === "refused" ? reply.refusal.code : "UNREACHABLE";
 }
 

@@ -30,9 +30,6 @@ export function membersOnly(phase: string): Refusal {
   return { code: "NOT_A_MEMBER", message, next: "vigocli spanner status" };
 }
 
-export function notMemberPeer(): Refusal {
-  return { code: "NOT_A_MEMBER", message: "Only members of this spanner hand envoys over." };
-}
 
 export function statementInvalid(why: string): Refusal {
   const next = "vigo enroll --again with a new token, on the machine";

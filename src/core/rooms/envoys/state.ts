@@ -9,10 +9,9 @@ import type { BoltId, EnvoyId, RowId } from "../../kernel/id.ts";
 import type { Refusal } from "../../kernel/refusal.ts";
 import type { Micros } from "../../kernel/time.ts";
 import { after, ofMs } from "../../kernel/time.ts";
-import type { AdminAnswer } from "../../protocol/admin.ts";
 import type { Drain, MoveReason, Rebalance, TakeOut, TakeOutRequest } from "../../protocol/moves.ts";
-import type { EnrollmentRequest, PeerReply } from "../../protocol/peer.ts";
-import type { PushSelection, PushReport, PushResult, PushedEnvoy } from "../../protocol/push.ts";
+import type { EnrollmentRequest } from "../../protocol/peer.ts";
+import type { PushSelection, PushResult, PushedEnvoy } from "../../protocol/push.ts";
 import type {
   IssuedEnrollmentToken,
   RevokedEnrollmentToken,
@@ -86,20 +85,6 @@ export type HandOverCaller = OperatorCaller | { readonly type: "own" };
 /** The caller of a drain or a rebalance; `fan-out`: an operator here asked all bolts, this one among them. */
 export type MoveCaller = { readonly type: OperatorCaller["type"] | "fan-out"; readonly call: CallId };
 
-/** The reply of one bolt to a fan-out; null: it was not reached. */
-export interface MemberReply {
-  readonly bolt: BoltId;
-  readonly reply: PeerReply | null;
-}
-
-/** A question to all members, until the last has replied. */
-export interface FanOut {
-  readonly replies: readonly MemberReply[];
-  /** Number of replies still to come. */
-  readonly awaited: number;
-  readonly purpose: FanOutPurpose;
-}
-
 /** The use of the replies to a fan-out. `envoy`: a hostname, a key, or the beginning of one. */
 export type FanOutPurpose =
   | { readonly type: "rebalance" }
@@ -108,6 +93,7 @@ export type FanOutPurpose =
   /** Counts the uses of the tokens in this list. */
   | { readonly type: "uses"; readonly list: EnrollmentTokenList }
   | { readonly type: "expected" }
+  | { readonly type: "push"; readonly dryRun: boolean }
   | {
       readonly type: "revoke";
       readonly token: string;
@@ -123,50 +109,51 @@ export interface Rename extends EnrollmentRequest {
   readonly last: Placement;
 }
 
-/** The continuation of an effect of this room, for its outcome. */
-export type EnvoysContinuation =
-  | { readonly type: "write"; readonly record: EnvoyRecord; readonly answer: PendingAnswer }
-  | { readonly type: "enrollment-token"; readonly call: CallId }
-  | { readonly type: "revoked"; readonly caller: OperatorCaller; readonly token: RevokedEnrollmentToken }
-  | {
-      readonly type: "relayed-revoke";
-      readonly call: CallId;
-      readonly token: RevokedEnrollmentToken;
-      readonly dryRun: boolean;
-    }
-  | { readonly type: "drain"; readonly drain: Drain | null; readonly caller: MoveCaller }
-  | { readonly type: "rebalance"; readonly rebalance: Rebalance | null; readonly caller: MoveCaller }
-  | { readonly type: "rebalanced" }
-  | { readonly type: "fallback" }
-  | { readonly type: "reconciliation"; readonly bolt: BoltId }
-  | { readonly type: "fan-out"; readonly call: CallId; readonly bolt: BoltId }
-  | { readonly type: "relayed-drain"; readonly call: CallId; readonly bolt: BoltId; readonly isStart: boolean }
-  | { readonly type: "relayed-enrollment"; readonly call: CallId; readonly owner: BoltId }
-  | {
-      readonly type: "relayed-rename";
-      readonly call: CallId;
-      readonly owner: BoltId;
-      readonly rename: Rename;
-    }
-  | { readonly type: "relayed-reassign"; readonly call: CallId; readonly from: BoltId; readonly dryRun: boolean }
-  | {
-      readonly type: "offer";
-      readonly receipt: SignedReceipt;
-      readonly target: BoltId;
-      readonly caller: HandOverCaller;
-    }
-  | { readonly type: "arrivals"; readonly target: BoltId }
-  | { readonly type: "taken-out"; readonly bolt: BoltId; readonly job: TakeOutJob }
-  | { readonly type: "run"; readonly call: CallId; readonly envoy: EnvoyId; readonly health: Health }
-  | { readonly type: "presence" }
-  | { readonly type: "push-stored"; readonly job: number; readonly envoys: readonly EnvoyId[] }
-  | { readonly type: "pushed"; readonly job: number; readonly envoy: EnvoyId }
-  | { readonly type: "sent-on" }
-  | { readonly type: "relayed-push"; readonly call: CallId; readonly bolt: BoltId }
-  | { readonly type: "arrived"; readonly records: readonly EnvoyRecord[] };
+/** The continuations of this room, by operation. */
+export interface EnvoysContinuations {
+  readonly store:
+    | { readonly type: "write"; readonly record: EnvoyRecord; readonly answer: PendingAnswer }
+    | { readonly type: "enrollment-token"; readonly call: CallId }
+    | { readonly type: "revoked"; readonly caller: OperatorCaller; readonly token: RevokedEnrollmentToken }
+    | { readonly type: "drain"; readonly drain: Drain | null; readonly caller: MoveCaller }
+    | { readonly type: "rebalance"; readonly rebalance: Rebalance | null; readonly caller: MoveCaller }
+    | { readonly type: "rebalanced" }
+    | { readonly type: "fallback" }
+    | { readonly type: "run"; readonly call: CallId; readonly envoy: EnvoyId; readonly health: Health }
+    | { readonly type: "push-stored"; readonly job: number; readonly envoys: readonly EnvoyId[] }
+    | { readonly type: "arrived"; readonly records: readonly EnvoyRecord[] };
+  readonly call:
+    | {
+        readonly type: "relayed-revoke";
+        readonly call: CallId;
+        readonly token: RevokedEnrollmentToken;
+        readonly dryRun: boolean;
+      }
+    | { readonly type: "reconciliation"; readonly bolt: BoltId }
+    | { readonly type: "relayed-drain"; readonly call: CallId; readonly bolt: BoltId; readonly isStart: boolean }
+    | { readonly type: "relayed-enrollment"; readonly call: CallId; readonly owner: BoltId }
+    | {
+        readonly type: "relayed-rename";
+        readonly call: CallId;
+        readonly owner: BoltId;
+        readonly rename: Rename;
+      }
+    | { readonly type: "relayed-reassign"; readonly call: CallId; readonly from: BoltId; readonly dryRun: boolean }
+    | {
+        readonly type: "offer";
+        readonly receipt: SignedReceipt;
+        readonly target: BoltId;
+        readonly caller: HandOverCaller;
+      }
+    | { readonly type: "arrivals"; readonly target: BoltId }
+    | { readonly type: "taken-out"; readonly bolt: BoltId; readonly job: TakeOutJob }
+    | { readonly type: "pushed"; readonly job: number; readonly envoy: EnvoyId };
+  readonly gather: FanOutPurpose;
+}
+export type EnvoysContinuation = EnvoysContinuations["store" | "call"];
 
 export type MoveContinuation = Extract<EnvoysContinuation, { type: "drain" | "rebalance" }>;
-export type EnvoysContext = RoomContext<EnvoysContinuation>;
+export type EnvoysContext = RoomContext<EnvoysContinuations>;
 
 /** The room as plain state. */
 export interface EnvoysState {
@@ -184,8 +171,6 @@ export interface EnvoysState {
   /** When targets are asked next; null while no envoy is under way. */
   readonly arrivalCheckAt: Micros | null;
   readonly moves: Moves;
-  /** Open questions to all members, by the call they answer. */
-  readonly fanOuts: ReadonlyMap<CallId, FanOut>;
   readonly reconciliation: Reconciliation;
   readonly fallback: FallbackList;
   /** Tokens that were open when one was last made or revoked. */
@@ -285,7 +270,6 @@ export interface EnvoysRoom {
   unchangedReply: Extract<AgentReply, { type: "same" }>;
   arrivalCheckAt: Micros | null;
   readonly moves: Moves;
-  readonly fanOuts: Map<CallId, FanOut>;
   readonly reconciliation: Reconciliation;
   readonly fallback: FallbackList;
   tokens: readonly KeptEnrollmentToken[];
@@ -304,9 +288,6 @@ export const envoysLimits = {
   reporting: 4_096,
   /** Open offers at once. */
   offers: 256,
-  /** Open questions to all members at once, and the replies they wait for. */
-  fanOuts: 64,
-  awaitedReplies: 4_096,
   /** Envoys in one question for arrivals. */
   arrivals: 400,
 } as const;
@@ -339,26 +320,16 @@ export interface PushJob {
   readonly unknown: readonly string[];
 }
 
-/** A request that other bolts carry out as well, until all have replied. */
-export interface PushRelay {
-  readonly awaited: Set<BoltId>;
-  readonly dryRun: boolean;
-  /** Null until the first has replied. */
-  report: PushReport | null;
-  readonly missing: { readonly bolt: BoltId; readonly name: string; readonly why: string }[];
-}
-
-/** All pushes: jobs by number, relays by the operator's call. */
+/** All pushes: jobs by number. */
 export interface PushState {
   next: number;
   readonly jobs: Map<number, PushJob>;
-  readonly relays: Map<CallId, PushRelay>;
   /** Envoys whose push is being stored. */
   readonly storing: Set<EnvoyId>;
 }
 
 export function noPushes(): PushState {
-  return { next: 1, jobs: new Map(), relays: new Map(), storing: new Set() };
+  return { next: 1, jobs: new Map(), storing: new Set() };
 }
 
 /** Pause before a drain or a rebalance tries an envoy again. */
@@ -366,9 +337,7 @@ const refusalBackoff = ofMs(10_000);
 
 /** Refuses a request of an operator. */
 export function refuse(caller: OperatorCaller, refusal: Refusal, ctx: EnvoysContext): void {
-  const answer: AdminAnswer | PeerReply =
-    caller.type === "admin" ? { type: "refused", refusal, row: null } : { type: "refused", refusal, row: null };
-  ctx.respond(caller.call, answer);
+  ctx.refuse(caller.call, refusal);
 }
 
 /** Refuses a hand-over; a drain or a rebalance of this bolt tries again later. */

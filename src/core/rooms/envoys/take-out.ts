@@ -18,29 +18,21 @@ import { takenMax } from "../../protocol/peer.ts";
 import type { TakeOut, TakeOutRequest } from "../../protocol/moves.ts";
 import { nameOf } from "../../roster/names.ts";
 import type { CallId, CallOutcome, World } from "../context.ts";
+import type { MemberReply } from "../gather.ts";
+import { missingBolts } from "../gather.ts";
 import { whyNoWrites } from "../storage.ts";
 import type { HeldRecord } from "./lookup.ts";
-import { askMembers, locatedReply, latestRecords, heldRecords, missingBolts, withLastKnown } from "./lookup.ts";
+import { latestRecords, heldRecords, withLastKnown, locateQuestion } from "./lookup.ts";
 import { arrivedState, removedRecord } from "./placement-transitions.ts";
 import { writeRecord, writeRecords } from "./record-writer.ts";
 import * as refusals from "./refusals.ts";
-import type { EnvoysRoom, EnvoysContext, MemberReply, TakeOutCaller, TakeOutJob, Reconciliation } from "./state.ts";
+import type { EnvoysRoom, EnvoysContext, TakeOutCaller, TakeOutJob, Reconciliation } from "./state.ts";
 import { refuse } from "./state.ts";
 
 const timeout = ofMs(5_000);
 
 export function takeOut(room: EnvoysRoom, call: CallId, request: TakeOutRequest, ctx: EnvoysContext): void {
-  const { envoy } = request;
-  const question = { purpose: { type: "take-out", request }, request: { type: "locate", envoy } } as const;
-  const own = locatedReply(room.ledger, envoy);
-  const isStarted = askMembers(
-    room,
-    call,
-    { ...question, own },
-    (replies) => onTakeOutLookedUp(room, call, request, replies, ctx),
-    ctx,
-  );
-  if (!isStarted) refuse({ type: "admin", call }, refusals.busy, ctx);
+  ctx.gather(call, locateQuestion(room.ledger, request.envoy), { type: "take-out", request });
 }
 
 /** Continues once all bolts have replied, or were not reached. */

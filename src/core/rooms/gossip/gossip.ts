@@ -6,18 +6,17 @@
  *
  * Rules: docs/rules/GOSSIP.md.
  */
-import { assertNever, Bug } from "../../kernel/assert.ts";
+import { assertNever } from "../../kernel/assert.ts";
 import { clonePlain } from "../../kernel/collections.ts";
 import { NextDeadline, after, between } from "../../kernel/time.ts";
 import type { Deadline, Micros } from "../../kernel/time.ts";
 import type { BoltId } from "../../kernel/id.ts";
-import type { SavedState, Signed, StoreFailure } from "../../protocol/durable.ts";
-import type { AdminRequest } from "../../protocol/admin.ts";
+import type { SavedState } from "../../protocol/durable.ts";
 import type { SignedBeacon } from "../../protocol/fleet.ts";
-import type { PeerRequest, PeerNotification } from "../../protocol/peer.ts";
-import type { PeerCaller, Room } from "../room.ts";
+import type { PeerNotification } from "../../protocol/peer.ts";
+import type { Room, Handlers, EventHandlers } from "../room.ts";
 import type { Silence, StatusReport } from "../../protocol/status.ts";
-import type { CallId, CallOutcome, Fact, World } from "../context.ts";
+import type { CallOutcome, Fact, World } from "../context.ts";
 import { ageOf, markOf, sendsBeacons, staleAfter, writeMarks } from "./peer.ts";
 import { heldUs, onBeacon, onOwnBeacon } from "./received-beacons.ts";
 import { onExchangeNotStored, onExchangeReply, onExchangeStored, onExchangesDue } from "./exchange.ts";
@@ -36,9 +35,16 @@ import {
 import { onNotRepointed, onRepoint, onRepointed } from "./repoint.ts";
 import { isIsolated, multicastWorks, reportsOf } from "./report.ts";
 import type { PeerReport } from "./report.ts";
-import { onNotTaken, onOffered, onPeerRequest, peerRequests } from "./serving.ts";
+import { onNotTaken, onOffered, peerHandlers } from "./serving.ts";
 import { emptyGossip, foreignFor, gossipLimits } from "./state.ts";
-import type { GossipRoom, GossipContinuation, GossipState, GossipContext, HighWaterMark } from "./state.ts";
+import type {
+  GossipRoom,
+  GossipContinuation,
+  GossipState,
+  GossipContext,
+  HighWaterMark,
+  GossipContinuations,
+} from "./state.ts";
 import {
   updateSender,
   onIntervalChanged,
@@ -56,7 +62,7 @@ export interface ReceivedMessage {
   readonly message: PeerNotification;
 }
 
-export class Gossip implements Room<GossipContinuation, GossipState> {
+export class Gossip implements Room<GossipContinuations, GossipState> {
   readonly #room: GossipRoom;
   readonly #soonest = new NextDeadline();
 
@@ -73,7 +79,7 @@ export class Gossip implements Room<GossipContinuation, GossipState> {
     return emptyGossip(highWater, settings);
   }
 
-  start(ctx: GossipContext): void {
+  #start(ctx: GossipContext): void {
     const { state } = this.#room;
     state.phase = "running";
     state.sender.startedWallMs = ctx.world.wallMs;
@@ -82,7 +88,7 @@ export class Gossip implements Room<GossipContinuation, GossipState> {
   }
 
   /** Sends the last beacon and writes the marks. */
-  stop(ctx: GossipContext): void {
+  #stop(ctx: GossipContext): void {
     const { state } = this.#room;
     if (state.phase !== "running") return;
     state.phase = "stopping";
@@ -202,83 +208,41 @@ export class Gossip implements Room<GossipContinuation, GossipState> {
     return { silentUs, staleUs: staleAfter(peer, world), isHeard: peer.newest !== null };
   }
 
-  handlesAdmin(request: AdminRequest): boolean {
-    return request.type === "repoint";
-  }
-
-  onAdmin(call: CallId, request: AdminRequest, ctx: GossipContext): void {
-    if (request.type !== "repoint") throw new Bug(`unexpected request for the gossip room: ${request.type}`);
-    onRepoint(call, request, ctx);
-  }
-
-  handlesPeer(request: PeerRequest): boolean {
-    return peerRequests.has(request.type);
-  }
-
-  onPeer(call: CallId, from: PeerCaller, request: PeerRequest, _timeout: Micros, ctx: GossipContext): void {
-    onPeerRequest(this.#room, call, from, request, ctx);
-  }
-
-  onStored(_signed: readonly Signed[], continuation: GossipContinuation, ctx: GossipContext): void {
+  handlers(ctx: GossipContext): Handlers<GossipContinuations> {
     const room = this.#room;
-    switch (continuation.type) {
-      case "marks":
-      case "evidence":
-        return;
-      case "reserve":
-        return onReserved(room, continuation.incarnation, ctx);
-      case "exchange":
-        return onExchangeStored(room, continuation, ctx);
-      case "offered":
-        return onOffered(continuation, ctx);
-      case "presented":
-        return ctx.respond(continuation.call, { type: "accepted" });
-      case "repoint":
-        return onRepointed(room, continuation, ctx);
-      case "query":
-      case "farewell":
-        throw new Bug(`unexpected write for ${continuation.type}`);
-      default:
-        return assertNever(continuation);
-    }
+    return {
+      ...peerHandlers(room, ctx),
+      // The mode does not change while a bolt runs, and a standalone one never starts this room.
+      ...(ctx.world.config.mode === "spanner" ? this.#eventHandlers(ctx) : {}),
+      admin: { repoint: (request, call) => onRepoint(call, request, ctx) },
+      stored: {
+        reserve: ({ incarnation }) => onReserved(room, incarnation, ctx),
+        exchange: (exchange) => onExchangeStored(room, exchange, ctx),
+        offered: (offered) => onOffered(offered, ctx),
+        presented: ({ call }) => ctx.respond(call, { type: "accepted" }),
+        repoint: (repoint) => onRepointed(room, repoint, ctx),
+      },
+      notStored: {
+        reserve: ({ incarnation }) => onReserved(room, incarnation, ctx),
+        exchange: (exchange) => onExchangeNotStored(room, exchange, ctx),
+        offered: ({ call }, why) => onNotTaken(call, why, ctx),
+        presented: ({ call }, why) => onNotTaken(call, why, ctx),
+        repoint: ({ call }, why) => onNotRepointed(call, why, ctx),
+      },
+      replied: {
+        exchange: (exchange, outcome) => onExchangeReply(room, outcome, exchange, ctx),
+        farewell: (farewell, outcome) => onFarewell(room, outcome, farewell, ctx),
+        query: (query, outcome) => this.#onBeaconReply(outcome, query, ctx),
+      },
+    };
   }
 
-  onStoreFailed(why: StoreFailure, continuation: GossipContinuation, ctx: GossipContext): void {
+  #onBeaconReply(
+    outcome: CallOutcome,
+    continuation: Extract<GossipContinuation, { type: "query" }>,
+    ctx: GossipContext,
+  ): void {
     const room = this.#room;
-    switch (continuation.type) {
-      case "marks":
-      case "evidence":
-        return;
-      case "reserve":
-        return onReserved(room, continuation.incarnation, ctx);
-      case "exchange":
-        return onExchangeNotStored(room, continuation, ctx);
-      case "offered":
-      case "presented":
-        return onNotTaken(continuation.call, why, ctx);
-      case "repoint":
-        return onNotRepointed(continuation.call, why, ctx);
-      case "query":
-      case "farewell":
-        throw new Bug(`unexpected write for ${continuation.type}`);
-      default:
-        return assertNever(continuation);
-    }
-  }
-
-  onDrawn(): void {
-    throw new Bug("unexpected key for the gossip room");
-  }
-
-  onLoaded(): void {
-    throw new Bug("unexpected page for the gossip room");
-  }
-
-  onReply(outcome: CallOutcome, continuation: GossipContinuation, ctx: GossipContext): void {
-    const room = this.#room;
-    if (continuation.type === "exchange") return onExchangeReply(room, outcome, continuation, ctx);
-    if (continuation.type === "farewell") return onFarewell(room, outcome, continuation, ctx);
-    if (continuation.type !== "query") throw new Bug(`unexpected reply for ${continuation.type}`);
     const found = beaconInReply(outcome, continuation.author);
     const path = continuation.from === continuation.author ? "stream" : "relay";
     const beacon = found?.beacon ?? null;
@@ -286,41 +250,32 @@ export class Gossip implements Room<GossipContinuation, GossipState> {
     onQueryReply(room, continuation, isNews, ctx);
   }
 
-  onFact(fact: Fact, ctx: GossipContext): void {
+  #eventHandlers(ctx: GossipContext): EventHandlers {
     const room = this.#room;
-    const { exchanges } = room.state;
-    if (room.state.phase === "created") return;
-    switch (fact.type) {
-      case "merged":
-        return this.#onMerged(fact, ctx);
-      case "own-row":
-        pushOwn(room, fact.row, ctx);
-        return sendBeaconSoon(room, ctx);
-      case "phase":
-      case "jump":
-        this.#followRoster(ctx);
-        return sendBeaconSoon(room, ctx);
-      case "settings":
-        onIntervalChanged(room, ctx);
-        if (exchanges.auditAt !== null) planAudit(room, ctx);
-        return sendBeaconSoon(room, ctx);
-      case "service":
-      case "revoked":
-      case "policy":
-      case "past-beacon":
-      case "past-fleet":
-      case "publish":
-      case "published":
-      case "served-elsewhere":
-      case "renamed":
-      case "arrived":
-      case "dead-bolts":
-        return;
-      case "missing-rows":
-        return onMissingRows(room, ctx);
-      default:
-        return assertNever(fact);
-    }
+    const announce = (): void => {
+      this.#followRoster(ctx);
+      sendBeaconSoon(room, ctx);
+    };
+    return {
+      start: () => this.#start(ctx),
+      stop: () => this.#stop(ctx),
+      due: () => this.#onDue(ctx),
+      facts: {
+        merged: (fact) => this.#onMerged(fact, ctx),
+        "own-row": ({ row }) => {
+          pushOwn(room, row, ctx);
+          sendBeaconSoon(room, ctx);
+        },
+        phase: announce,
+        jump: announce,
+        settings: () => {
+          onIntervalChanged(room, ctx);
+          if (room.state.exchanges.auditAt !== null) planAudit(room, ctx);
+          sendBeaconSoon(room, ctx);
+        },
+        "missing-rows": () => onMissingRows(room, ctx),
+      },
+    };
   }
 
   /** Brings peers, own beacons and a pending LEAVE in line with the roster. */
@@ -348,7 +303,7 @@ export class Gossip implements Room<GossipContinuation, GossipState> {
     if (fact.profiles.some(({ message }) => message.origin === ctx.world.self)) sendBeaconSoon(room, ctx);
   }
 
-  onDue(ctx: GossipContext): void {
+  #onDue(ctx: GossipContext): void {
     const room = this.#room;
     if (room.state.phase !== "running") return;
     onBeaconDue(room, ctx);

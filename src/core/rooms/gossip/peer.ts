@@ -40,14 +40,14 @@ export function writeMarks(room: GossipRoom, ctx: GossipContext): void {
   state.writeMarksAt = null;
   const writes = [...state.unwritten].flatMap((author) => writeOf(room, author));
   state.unwritten.clear();
-  if (writes.length > 0 && ctx.world.storeFailed === null) ctx.store(writes, [], { type: "marks" });
+  if (writes.length > 0 && ctx.world.storeFailed === null) ctx.store(writes, [], null);
 }
 
 /** Writes one mark now. */
 export function writeMarkNow(room: GossipRoom, author: BoltId, ctx: GossipContext): void {
   room.state.unwritten.delete(author);
   const writes = writeOf(room, author);
-  if (writes.length > 0 && ctx.world.storeFailed === null) ctx.store(writes, [], { type: "marks" });
+  if (writes.length > 0 && ctx.world.storeFailed === null) ctx.store(writes, [], null);
 }
 
 function writeOf(room: GossipRoom, author: BoltId): Write[] {

@@ -266,7 +266,5 @@ function markDuplicate(id: BoltId, evidence: DuplicateEvidence, text: string, ct
   if (wasMarked) return;
   ctx.note({ what: "duplicate", about: id, detail: text });
   if (world.storeFailed !== null) return;
-  ctx.store([{ type: "evidence", about: id, wallMs: world.wallMs, text: `duplicate: ${text}` }], [], {
-    type: "evidence",
-  });
+  ctx.store([{ type: "evidence", about: id, wallMs: world.wallMs, text: `duplicate: ${text}` }], [], null);
 }

@@ -2,7 +2,6 @@
  * Answers to other bolts: exchanges, rows and newest beacons for those on the roster; any other bolt may only show its
  * admission (GS-15, GS-16). Offered rows are on disk before they are acknowledged.
  */
-import { Bug } from "../../kernel/assert.ts";
 import type { BoltId, RowId } from "../../kernel/id.ts";
 import type { Refusal } from "../../kernel/refusal.ts";
 import { ofMs } from "../../kernel/time.ts";
@@ -11,7 +10,7 @@ import { answerFetch, answerReconcile, exchangeLimits, rowBytes } from "../../ro
 import { Roster } from "../../roster/roster.ts";
 import type { SignedRow } from "../../roster/row.ts";
 import type { PeerRequest } from "../../protocol/peer.ts";
-import type { PeerCaller } from "../room.ts";
+import type { PeerCaller, RequestHandlers } from "../room.ts";
 import type { CallId, World } from "../context.ts";
 import { failedWrite } from "../storage.ts";
 import { answerBeaconOf } from "./freshness.ts";
@@ -27,42 +26,29 @@ const presentingFor = ofMs(30_000);
 /** The least time between two checks of a presentation: each walks the whole roster. */
 const checkGap = ofMs(100);
 
-export const peerRequests: ReadonlySet<PeerRequest["type"]> = new Set([
-  "reconcile",
-  "fetch",
-  "offer",
-  "newest-beacon",
-  "present-ancestry",
-]);
-
-/** Answers a call of another bolt. */
-export function onPeerRequest(
-  room: GossipRoom,
-  call: CallId,
-  from: PeerCaller,
-  request: PeerRequest,
-  ctx: GossipContext,
-): void {
+export function peerHandlers(room: GossipRoom, ctx: GossipContext): RequestHandlers {
   const { world } = ctx;
-  if (from.type !== "bolt") return refuse(call, notAMember, null, ctx);
-  if (!isSeated(world.roster.view(), from.bolt)) return onNonMember(room, call, from.bolt, request, ctx);
-  switch (request.type) {
-    case "reconcile":
-      return ctx.respond(call, {
-        type: "reconcile",
-        ...answerReconcile(world.roster, request, exchangeLimits.pageBytes),
-      });
-    case "fetch":
-      return ctx.respond(call, { type: "fetch", ...answerFetch(world.roster, request, exchangeLimits.pageBytes) });
-    case "offer":
-      return onOffer(call, from.bolt, request, ctx);
-    case "newest-beacon":
-      return ctx.respond(call, answerBeaconOf(room, request.author, world));
-    case "present-ancestry":
-      return ctx.respond(call, { type: "accepted" });
-    default:
-      throw new Bug(`unexpected request for the gossip room: ${request.type}`);
-  }
+  const { pageBytes } = exchangeLimits;
+  const ifSeated =
+    <Request extends PeerRequest>(answer: (request: Request, call: CallId, from: BoltId) => void) =>
+    (request: Request, call: CallId, from: PeerCaller): void => {
+      if (from.type !== "bolt") ctx.refuse(call, notAMember);
+      else if (isSeated(world.roster.view(), from.bolt)) answer(request, call, from.bolt);
+      else onNonMember(room, call, from.bolt, request, ctx);
+    };
+  return {
+    peer: {
+      reconcile: ifSeated((request, call) =>
+        ctx.respond(call, { type: "reconcile", ...answerReconcile(world.roster, request, pageBytes) }),
+      ),
+      fetch: ifSeated((request, call) =>
+        ctx.respond(call, { type: "fetch", ...answerFetch(world.roster, request, pageBytes) }),
+      ),
+      offer: ifSeated((request, call, from) => onOffer(call, from, request, ctx)),
+      "newest-beacon": ifSeated(({ author }, call) => ctx.respond(call, answerBeaconOf(room, author, world))),
+      "present-ancestry": ifSeated((_, call) => ctx.respond(call, { type: "accepted" })),
+    },
+  };
 }
 
 function onOffer(call: CallId, from: BoltId, { rows, profiles }: Offer, ctx: GossipContext): void {

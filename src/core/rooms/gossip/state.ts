@@ -237,20 +237,27 @@ export interface GossipState {
   hasOfferedLeave: boolean;
 }
 
-/** The continuations of operations. */
-export type GossipContinuation =
-  | { readonly type: "marks" }
-  | { readonly type: "evidence" }
-  | { readonly type: "reserve"; readonly incarnation: number }
-  | { readonly type: "query"; readonly author: BoltId; readonly from: BoltId; readonly round: Micros }
-  | { readonly type: "exchange"; readonly peer: BoltId; readonly exchange: number }
-  /** `admission`: the rows left to show, or whether it was shown before the LEAVE was offered. */
-  | { readonly type: "farewell"; readonly to: BoltId; readonly admission: "to show" | "shown" | readonly SignedRow[] }
-  | { readonly type: "offered"; readonly call: CallId; readonly rows: readonly RowId[] }
-  | { readonly type: "presented"; readonly call: CallId }
-  | { readonly type: "repoint"; readonly call: CallId; readonly bolt: BoltId; readonly address: string };
+/** The continuations of this room, by operation. */
+export interface GossipContinuations {
+  readonly store:
+    | { readonly type: "reserve"; readonly incarnation: number }
+    | { readonly type: "exchange"; readonly peer: BoltId; readonly exchange: number }
+    | { readonly type: "offered"; readonly call: CallId; readonly rows: readonly RowId[] }
+    | { readonly type: "presented"; readonly call: CallId }
+    | { readonly type: "repoint"; readonly call: CallId; readonly bolt: BoltId; readonly address: string };
+  readonly call:
+    | { readonly type: "query"; readonly author: BoltId; readonly from: BoltId; readonly round: Micros }
+    | { readonly type: "exchange"; readonly peer: BoltId; readonly exchange: number }
+    /** `admission`: the rows left to show, or whether it was shown before the LEAVE was offered. */
+    | {
+        readonly type: "farewell";
+        readonly to: BoltId;
+        readonly admission: "to show" | "shown" | readonly SignedRow[];
+      };
+}
+export type GossipContinuation = GossipContinuations[keyof GossipContinuations];
 
-export type GossipContext = RoomContext<GossipContinuation>;
+export type GossipContext = RoomContext<GossipContinuations>;
 
 /** The state, and the marks by author as the keyring reads them: bolts with a seat and this one. */
 export interface GossipRoom {

@@ -4,7 +4,6 @@
  *
  *   PROFILE with a license of our authority --verify--> its limit        another or none --> the free tier
  */
-import { assertNever, Bug } from "../../kernel/assert.ts";
 import { NextDeadline, after, ofMs } from "../../kernel/time.ts";
 import type { Deadline, Micros } from "../../kernel/time.ts";
 import { fromHex } from "../../kernel/hex.ts";
@@ -12,20 +11,20 @@ import type { BoltId } from "../../kernel/id.ts";
 import type { Refusal } from "../../kernel/refusal.ts";
 import { ownName } from "../../roster/names.ts";
 import type { SignedProfile } from "../../roster/profile.ts";
-import type { AdminRequest } from "../../protocol/admin.ts";
 import type { LicenseReport } from "../../protocol/license.ts";
 import type { BoltReport } from "../../protocol/status.ts";
-import type { CallId, Fact, RoomContext, World } from "../context.ts";
-import type { Room } from "../room.ts";
+import type { RoomContext, World } from "../context.ts";
+import type { Room, Handlers } from "../room.ts";
 import { allowanceOf, enrollmentRefusal, nextFullSince, reportOf, countBolt } from "./counting.ts";
 import type { Count } from "./counting.ts";
 import { freeNodes } from "./license-checks.ts";
 import type { License } from "./terms.ts";
 import { parseLicense } from "./terms.ts";
 
-export type LicenseContinuation =
-  | { readonly type: "limit"; readonly bolt: BoltId; readonly hash: string; readonly nodes: number }
-  | { readonly type: "full-since" };
+/** The continuations of this room, by operation. */
+export interface LicenseContinuations {
+  readonly verify: { readonly type: "limit"; readonly bolt: BoltId; readonly hash: string; readonly nodes: number };
+}
 
 /** The room as plain state. */
 export interface LicenseState {
@@ -58,14 +57,14 @@ export interface ExpectedEnvoys {
   expected(): number;
 }
 
-type LicensingContext = RoomContext<LicenseContinuation>;
+type LicensingContext = RoomContext<LicenseContinuations>;
 
 const settingName = "licence-full-since";
 const countInterval = ofMs(60_000);
 /** The interval while a bolt is silent: envoys that others take over count twice until the next count. */
 const silentCountInterval = ofMs(10_000);
 
-export class Licensing implements Room<LicenseContinuation, LicenseState> {
+export class Licensing implements Room<LicenseContinuations, LicenseState> {
   readonly #limits: Map<BoltId, { readonly hash: string; readonly nodes: number | null }>;
   #fullSinceMs: number | null;
   #aheadMs: number;
@@ -95,9 +94,27 @@ export class Licensing implements Room<LicenseContinuation, LicenseState> {
     return { limits: new Map(), fullSinceMs, aheadMs: 0, nextCountAt: null, takenOver: new Map() };
   }
 
-  start(ctx: LicensingContext): void {
-    this.#nextCountAt = after(ctx.world.now, countInterval);
-    this.#readLimits(ctx.world.roster.profiles(), ctx);
+  handlers(ctx: LicensingContext): Handlers<LicenseContinuations> {
+    return {
+      start: () => {
+        this.#nextCountAt = after(ctx.world.now, countInterval);
+        this.#readLimits(ctx.world.roster.profiles(), ctx);
+      },
+      due: () => this.#onDue(ctx),
+      admin: { licence: (_, call) => ctx.respond(call, { type: "licence", licence: this.report(ctx.world) }) },
+      verified: {
+        limit: ({ bolt, hash, nodes }, isValid) => {
+          if (isValid && this.#limits.get(bolt)?.hash === hash) this.#limits.set(bolt, { hash, nodes });
+        },
+      },
+      facts: {
+        merged: ({ profiles }) => this.#readLimits(profiles, ctx),
+        settings: () => {
+          this.#limits.clear();
+          this.#readLimits(ctx.world.roster.profiles(), ctx);
+        },
+      },
+    };
   }
 
   report(world: World): LicenseReport {
@@ -108,82 +125,11 @@ export class Licensing implements Room<LicenseContinuation, LicenseState> {
     return enrollmentRefusal(this.#count(world));
   }
 
-  handlesAdmin(request: AdminRequest): boolean {
-    return request.type === "licence";
-  }
-
-  onAdmin(call: CallId, _request: AdminRequest, ctx: LicensingContext): void {
-    ctx.respond(call, { type: "licence", licence: this.report(ctx.world) });
-  }
-
-  handlesPeer(): boolean {
-    return false;
-  }
-
-  onPeer(): void {
-    throw new Bug("unexpected peer request for the license room");
-  }
-
-  /** Takes the result of a signature check of a peer's license. */
-  onVerified(isValid: boolean, continuation: LicenseContinuation): void {
-    if (continuation.type !== "limit") throw new Bug("unexpected verification for the license room");
-    if (this.#limits.get(continuation.bolt)?.hash !== continuation.hash || !isValid) return;
-    this.#limits.set(continuation.bolt, { hash: continuation.hash, nodes: continuation.nodes });
-  }
-
-  onStored(): void {
-    return;
-  }
-
-  onStoreFailed(): void {
-    return;
-  }
-
-  onDrawn(): void {
-    throw new Bug("unexpected key for the license room");
-  }
-
-  onLoaded(): void {
-    throw new Bug("unexpected page for the license room");
-  }
-
-  onReply(): void {
-    throw new Bug("unexpected reply for the license room");
-  }
-
-  onFact(fact: Fact, ctx: LicensingContext): void {
-    switch (fact.type) {
-      case "merged":
-        return this.#readLimits(fact.profiles, ctx);
-      case "settings":
-        this.#limits.clear();
-        return this.#readLimits(ctx.world.roster.profiles(), ctx);
-      case "phase":
-      case "own-row":
-      case "past-beacon":
-      case "past-fleet":
-      case "service":
-      case "revoked":
-      case "policy":
-      case "publish":
-      case "published":
-      case "served-elsewhere":
-      case "renamed":
-      case "arrived":
-      case "dead-bolts":
-      case "jump":
-      case "missing-rows":
-        return;
-      default:
-        return assertNever(fact);
-    }
-  }
-
   /**
    * Counts regularly: the lead of other clocks, the envoys taken over from silent bolts, and the time at which the
    * limit was reached.
    */
-  onDue(ctx: LicensingContext): void {
+  #onDue(ctx: LicensingContext): void {
     const { world } = ctx;
     const others = this.#peers.reports(world).filter(({ id }) => id !== world.self);
     this.#aheadMs = aheadMs(others);
@@ -194,7 +140,7 @@ export class Licensing implements Room<LicenseContinuation, LicenseState> {
     const since = nextFullSince(this.#count(world));
     if (since === this.#fullSinceMs || world.storeFailed !== null) return;
     this.#fullSinceMs = since;
-    ctx.store([{ type: "setting", name: settingName, value: String(since ?? 0) }], [], { type: "full-since" });
+    ctx.store([{ type: "setting", name: settingName, value: String(since ?? 0) }], [], null);
   }
 
   deadline(): Deadline | undefined {

@@ -28,6 +28,7 @@ import { rowLimits } from "../../roster/row.ts";
 import type { Member } from "../../roster/view.ts";
 import { hasDeparted } from "../../roster/view.ts";
 import type { CallId, CallOutcome, World } from "../context.ts";
+import type { MemberReply } from "../gather.ts";
 import { whyNoWrites } from "../storage.ts";
 import * as refusals from "./refusals.ts";
 import { isMember } from "./standing.ts";
@@ -38,14 +39,13 @@ import type {
   RemoteOrder,
   MembershipRoom,
   LogOrder,
+  LivenessProbe,
 } from "./state.ts";
-import { membershipLimits, queueRow } from "./state.ts";
+import { queueRow } from "./state.ts";
 
 type TakeoverOrder = Extract<LogOrder, { type: "takeover" }>;
 type ReturnOrder = Extract<LogOrder, { type: "return" }>;
-type ProbeContinuation = Extract<MembershipContinuation, { type: "probe" }>;
 
-const probeTimeout = ofMs(3_000);
 const relayTimeout = ofMs(10_000);
 /** The number of other bolts to ask for a beacon of the target. */
 const othersProbed = 2;
@@ -66,7 +66,7 @@ export function onTakeover(
   if (standing !== undefined) {
     return ctx.respond(call, { type: "fenced", target: target.id, row: standing, dryRun });
   }
-  startProbe(call, target, dryRun, room, ctx);
+  startProbe(call, target, dryRun, ctx);
 }
 
 function checkTarget(text: string, room: MembershipRoom, world: World): Outcome<Member> {
@@ -98,44 +98,35 @@ function aliveRefusal({ id, name }: Member, room: MembershipRoom, world: World):
 }
 
 /** Calls the target, and two others for its newest beacon. */
-function startProbe(call: CallId, target: Member, dryRun: boolean, room: MembershipRoom, ctx: MembershipContext): void {
-  const { state } = room;
-  if (state.probes.size >= membershipLimits.probes) {
-    return ctx.respond(call, { type: "refused", refusal: refusals.busy, row: null });
-  }
+function startProbe(call: CallId, target: Member, dryRun: boolean, ctx: MembershipContext): void {
   const others = [...ctx.world.links].filter((id) => id !== target.id && isSeat(id, ctx.world));
   const probed: BoltId[] = [target.id];
   while (probed.length <= othersProbed && others.length > 0)
     probed.push(...others.splice(ctx.random.below(others.length), 1));
-  state.probes.set(call, { target: target.id, dryRun, open: probed.length, heardBy: null });
-  for (const bolt of probed) {
-    ctx.call({ bolt }, { type: "newest-beacon", author: target.id }, probeTimeout, { type: "probe", call, bolt });
-  }
+  const request = { type: "newest-beacon", author: target.id } as const;
+  ctx.gather(call, { kind: "probe", bolts: probed, request }, { type: "probe", target: target.id, dryRun });
 }
 
 function isSeat(id: BoltId, world: World): boolean {
   return world.roster.view().byId.get(id)?.standing.status === "member";
 }
 
-/** A probe was answered, or failed. */
-export function onProbeReply(
-  outcome: CallOutcome,
-  { call, bolt }: ProbeContinuation,
-  room: MembershipRoom,
+/** Refuses when any of the bolts has heard the target lately; else the TAKEOVER is queued. */
+export function onProbed(
+  call: CallId,
+  probe: LivenessProbe,
+  replies: readonly MemberReply[],
+  { state, neighbors }: MembershipRoom,
   ctx: MembershipContext,
 ): void {
-  const { state } = room;
-  const probe = state.probes.get(call);
-  if (probe === undefined) return;
-  const heard = heardAgoMs(outcome, probe.target);
-  const staleMs = toMs(room.neighbors.silenceOf(probe.target, ctx.world)?.staleUs ?? ofMs(0));
-  const isHeard = heard !== null && heard < staleMs;
-  const next = { ...probe, open: probe.open - 1, heardBy: isHeard ? { bolt, ms: heard } : probe.heardBy };
-  if (next.open > 0) return void state.probes.set(call, next);
-  state.probes.delete(call);
-  const name = nameOf(ctx.world, probe.target);
-  if (next.heardBy !== null) {
-    const { bolt: by, ms } = next.heardBy;
+  const staleMs = toMs(neighbors.silenceOf(probe.target, ctx.world)?.staleUs ?? ofMs(0));
+  const heard = replies.flatMap(({ bolt, reply }) =>
+    reply?.type === "beacon" && reply.beacon?.message.author === probe.target ? [{ by: bolt, ms: reply.heldMs }] : [],
+  );
+  const lately = heard.findLast(({ ms }) => ms < staleMs);
+  if (lately !== undefined) {
+    const { by, ms } = lately;
+    const name = nameOf(ctx.world, probe.target);
     const what =
       by === probe.target ? "it answers itself" : `${nameOf(ctx.world, by)} heard it ${Math.ceil(ms / 1_000)} s ago`;
     return ctx.respond(call, { type: "refused", refusal: refusals.notDead(name, what, null), row: null });
@@ -145,12 +136,6 @@ export function onProbeReply(
   }
   const isQueued = queueRow(state, { type: "takeover", call, target: probe.target });
   if (!isQueued) ctx.respond(call, { type: "refused", refusal: refusals.busy, row: null });
-}
-
-function heardAgoMs(outcome: CallOutcome, target: BoltId): number | null {
-  if (!outcome.ok || outcome.reply.type !== "beacon") return null;
-  const { beacon, heldMs } = outcome.reply;
-  return beacon?.message.author === target ? heldMs : null;
 }
 
 /** The TAKEOVER to write; the target may have sent a beacon in the meantime. */
@@ -175,7 +160,7 @@ export function onReturn(
   const requester: Requester = { type: "admin", call };
   const { world } = ctx;
   const found = findBolt(world.roster.view(), bolt);
-  if (!found.ok) return refuse(requester, found.refusal, ctx);
+  if (!found.ok) return ctx.refuse(requester.call, found.refusal);
   const { id } = found.value;
   if (id === world.self) return beginReturn(requester, dryRun, room, ctx);
   ctx.call({ bolt: id }, { type: "return", dryRun }, relayTimeout, { type: "return", call, bolt: id, dryRun });
@@ -188,10 +173,10 @@ export function onPeerReturn(call: CallId, dryRun: boolean, room: MembershipRoom
 
 function beginReturn(requester: Requester, dryRun: boolean, room: MembershipRoom, ctx: MembershipContext): void {
   const body = returnBody(ctx.world);
-  if (!body.ok) return refuse(requester, body.refusal, ctx);
+  if (!body.ok) return ctx.refuse(requester.call, body.refusal);
   if (dryRun) return answerReturned(requester, body.value.takeovers, null, ctx);
   const isQueued = queueRow(room.state, { type: "return", requester });
-  if (!isQueued) refuse(requester, refusals.busy, ctx);
+  if (!isQueued) ctx.refuse(requester.call, refusals.busy);
 }
 
 function returnBody(world: World): Outcome<Return> {
@@ -211,7 +196,7 @@ export function draftReturn(world: World): Outcome<Return> {
 }
 
 export function onReturnSettled({ requester }: ReturnOrder, outcome: Outcome<SignedRow>, ctx: MembershipContext): void {
-  if (!outcome.ok) return refuse(requester, outcome.refusal, ctx);
+  if (!outcome.ok) return ctx.refuse(requester.call, outcome.refusal);
   const { id, body } = outcome.value.message;
   ctx.note({ what: "returned", detail: id });
   answerReturned(requester, body.kind === "return" ? body.takeovers : [], id, ctx);
@@ -229,10 +214,10 @@ export function onReturnReply(
     if (row !== null) return answerRemoteOrder({ call, order: { type: "return" }, by: bolt, row, rounds: 0 }, ctx);
     return ctx.respond(call, { type: "returned", bolt, row, takeovers, dryRun });
   }
-  if (outcome.ok && outcome.reply.type === "refused") return refuse(requester, outcome.reply.refusal, ctx);
+  if (outcome.ok && outcome.reply.type === "refused") return ctx.refuse(requester.call, outcome.reply.refusal);
   const name = nameOf(ctx.world, bolt);
   const isUncertain = !dryRun && (outcome.ok || outcome.perhapsDone);
-  refuse(requester, isUncertain ? refusals.returnUncertain(name) : refusals.returnUnreachable(name), ctx);
+  ctx.refuse(requester.call, isUncertain ? refusals.returnUncertain(name) : refusals.returnUnreachable(name));
 }
 
 function answerReturned(
@@ -244,10 +229,6 @@ function answerReturned(
   if (requester.type === "peer") return ctx.respond(requester.call, { type: "returned", row, takeovers });
   const bolt = required(ctx.world.self, "a returned bolt has no key");
   ctx.respond(requester.call, { type: "returned", bolt, row, takeovers, dryRun: row === null });
-}
-
-function refuse({ type: by, call }: Requester, refusal: Refusal, ctx: MembershipContext): void {
-  ctx.respond(call, by === "admin" ? { type: "refused", refusal, row: null } : { type: "refused", refusal, row: null });
 }
 
 const timeout = ofMs(3_000);

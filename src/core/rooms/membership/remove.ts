@@ -20,7 +20,7 @@ import type { Outcome, Refusal } from "../../kernel/refusal.ts";
 import { done, refused } from "../../kernel/refusal.ts";
 import { ofMs } from "../../kernel/time.ts";
 import type { AdminAnswer, AdminRequest } from "../../protocol/admin.ts";
-import type { PeerReply, PeerRequest } from "../../protocol/peer.ts";
+import type { PeerRequest } from "../../protocol/peer.ts";
 import { fetchMissing, rowBytes } from "../../roster/exchange.ts";
 import { findBolt, nameOf } from "../../roster/names.ts";
 import type { Roster } from "../../roster/roster.ts";
@@ -28,10 +28,11 @@ import type { Remove, SignedRow } from "../../roster/row.ts";
 import { rowLimits } from "../../roster/row.ts";
 import type { Member } from "../../roster/view.ts";
 import type { CallId, CallOutcome, World } from "../context.ts";
-import type { PeerCaller } from "../room.ts";
+import type { MemberReply } from "../gather.ts";
+import { missingBolts } from "../gather.ts";
 import { whyNoWrites } from "../storage.ts";
 import * as refusals from "./refusals.ts";
-import { isMember, isMemberKey, standingOf } from "./standing.ts";
+import { isMember, standingOf } from "./standing.ts";
 import type {
   MembershipContinuation,
   MembershipContext,
@@ -41,7 +42,7 @@ import type {
   Recovery,
   Removal,
 } from "./state.ts";
-import { membershipLimits, queueRow } from "./state.ts";
+import { queueRow } from "./state.ts";
 import { answerRemoteOrder } from "./declare-dead.ts";
 
 type RemoveRequest = Extract<AdminRequest, { type: "remove" }>;
@@ -119,7 +120,7 @@ function removeRefusal(
 /** A removal relayed by another bolt for its operator. */
 export function onPeerRemove(
   call: CallId,
-  from: PeerCaller,
+  from: BoltId,
   request: Extract<PeerRequest, { type: "remove" }>,
   room: MembershipRoom,
   ctx: MembershipContext,
@@ -128,9 +129,6 @@ export function onPeerRemove(
   const view = world.roster.view();
   const requester: Requester = { type: "peer", call };
   if (!isMember(world)) return refuse(requester, refusals.notAMember(standingOf(world).phase), ctx);
-  if (from.type !== "bolt" || !isMemberKey(view, from.bolt)) {
-    return refuse(requester, { code: "NOT_A_MEMBER", message: "Only members may ask for a removal." }, ctx);
-  }
   const target = view.byId.get(request.target);
   if (target === undefined) {
     return refuse(
@@ -141,7 +139,7 @@ export function onPeerRemove(
   }
   const refusal = removeRefusal(target, request.cut, null, world);
   if (refusal !== null) return refuse(requester, refusal, ctx);
-  ctx.note({ what: "removal-relayed", about: request.target, detail: from.bolt });
+  ctx.note({ what: "removal-relayed", about: request.target, detail: from });
   beginRemoval(requester, target, request.cut, null, room, ctx);
 }
 
@@ -154,11 +152,12 @@ function beginRemoval(
   room: MembershipRoom,
   ctx: MembershipContext,
 ): void {
-  const isUnderWay =
-    cut === null
-      ? gatherHeads({ requester, target: target.id, recovery }, room, ctx)
-      : queueRow(room.state, { type: "remove", requester, target: target.id, cut, notAsked: [], recovery });
-  if (!isUnderWay) refuse(requester, refusals.busy, ctx);
+  const removal = { requester, target: target.id, recovery };
+  if (cut !== null) return queueRemoval({ type: "remove", ...removal, cut, notAsked: [] }, room, ctx);
+  const { roster, self } = ctx.world;
+  const bolts = roster.view().members.flatMap(({ id }) => (id === self || id === target.id ? [] : [id]));
+  const request = { type: "heads", author: target.id } as const;
+  ctx.gather(requester.call, { kind: "heads", bolts, request }, { type: "heads", ...removal });
 }
 
 /** The REMOVE to write, checked again. */
@@ -239,11 +238,7 @@ export function onElderReply(outcome: CallOutcome, continuation: ElderContinuati
 }
 
 function refuse(requester: Requester, refusal: Refusal, ctx: MembershipContext, row: SignedRow | null = null): void {
-  const answer =
-    requester.type === "admin"
-      ? ({ type: "refused", refusal, row } as const)
-      : ({ type: "refused", refusal, row } as const);
-  ctx.respond(requester.call, answer);
+  ctx.respond(requester.call, { type: "refused", refusal, row });
 }
 
 /**
@@ -279,101 +274,49 @@ export function cutRefusal(roster: Roster, target: Member, cut: readonly RowId[]
   return null;
 }
 
-const headsTimeout = ofMs(3_000);
 const fetchRoundsMax = 8;
 const headsBytes = 60 * 1024;
 
-/** Calls every linked member but the target; false when too many removals are under way. */
-export function gatherHeads(
-  wanted: Pick<Removal, "requester" | "target" | "recovery">,
-  room: MembershipRoom,
-  ctx: MembershipContext,
-): boolean {
-  const { state } = room;
-  if (state.removals.size >= membershipLimits.removals) return false;
-  const { world } = ctx;
-  const others = world.roster.view().members.filter(({ id }) => id !== world.self && id !== wanted.target);
-  const linked = others.filter(({ id }) => world.links.has(id));
-  const notAsked = others.filter(({ id }) => !world.links.has(id)).map(({ name }) => name);
-  const number = state.nextRemoval++;
-  state.removals.set(number, { ...wanted, open: linked.length, notAsked });
-  for (const { id } of linked) {
-    const continuation = { type: "heads", removal: number, bolt: id, rounds: 0 } as const;
-    ctx.call({ bolt: id }, { type: "heads", author: wanted.target }, headsTimeout, continuation);
-  }
-  if (linked.length === 0) queueRemoval(number, room, ctx);
+/** Stores the rows that a member sent; false when it sent none, and so is done. */
+export function takeHeads(call: CallId, { bolt, reply }: MemberReply, rounds: number, ctx: MembershipContext): boolean {
+  if (reply?.type !== "heads" && reply?.type !== "fetch") return false;
+  ctx.addRows(reply.rows, [], { type: "heads-taken", call, bolt, rounds }, bolt);
   return true;
 }
 
-interface Gathering {
-  readonly removal: number;
-  readonly bolt: BoltId;
-  readonly rounds: number;
-}
-
-/** A member sent rows, or did not answer. */
-export function onHeads(outcome: CallOutcome, of: Gathering, room: MembershipRoom, ctx: MembershipContext): void {
-  const { removal, bolt, rounds } = of;
-  const rows = outcome.ok ? rowsOf(outcome.reply) : null;
-  if (rows !== null) return ctx.addRows(rows, [], { type: "heads-taken", removal, bolt, rounds }, bolt);
-  const current = room.state.removals.get(removal);
-  if (current === undefined) return;
-  const name = nameOf(ctx.world, bolt);
-  room.state.removals.set(removal, { ...current, notAsked: [...current.notAsked, name] });
-  onMemberDone(removal, room, ctx);
-}
-
-function rowsOf(reply: PeerReply): Extract<PeerReply, { type: "heads" | "fetch" }>["rows"] | null {
-  return reply.type === "heads" || reply.type === "fetch" ? reply.rows : null;
-}
-
-/** The rows of a member are on disk; missing ancestors are fetched from the same one. */
-export function onHeadsTaken(of: Gathering, room: MembershipRoom, ctx: MembershipContext): void {
-  const { removal, bolt, rounds } = of;
+/** Fetches missing ancestors from the same member. If its rows were not stored, the REMOVE fails with the reason. */
+export function onHeadsTaken(
+  { call, bolt, rounds }: Extract<MembershipContinuation, { type: "heads-taken" }>,
+  ctx: MembershipContext,
+): void {
   const { roster, storeFailed } = ctx.world;
   const fetch = fetchMissing(roster);
-  if (fetch === undefined || rounds >= fetchRoundsMax || storeFailed !== null) return onMemberDone(removal, room, ctx);
-  ctx.call({ bolt }, { type: "fetch", ...fetch }, headsTimeout, { type: "heads", removal, bolt, rounds: rounds + 1 });
+  const isDone = fetch === undefined || rounds > fetchRoundsMax || storeFailed !== null;
+  if (isDone) ctx.addReply(call, { type: "accepted" }, bolt);
+  else ctx.askAgain(call, bolt, { type: "fetch", ...fetch });
 }
 
-/** The rows of a member could not be stored: the REMOVE itself will fail with the reason. */
-export function onHeadsNotTaken(of: Gathering, room: MembershipRoom, ctx: MembershipContext): void {
-  onMemberDone(of.removal, room, ctx);
+export function onHeadsGathered(
+  removal: Removal,
+  replies: readonly MemberReply[],
+  room: MembershipRoom,
+  ctx: MembershipContext,
+): void {
+  const notAsked = missingBolts(replies, "accepted", ctx.world);
+  queueRemoval({ ...removal, type: "remove", cut: null, notAsked }, room, ctx);
 }
 
-function onMemberDone(number: number, room: MembershipRoom, ctx: MembershipContext): void {
-  const removal = room.state.removals.get(number);
-  if (removal === undefined) return;
-  room.state.removals.set(number, { ...removal, open: removal.open - 1 });
-  if (removal.open === 1) queueRemoval(number, room, ctx);
-}
-
-function queueRemoval(number: number, room: MembershipRoom, ctx: MembershipContext): void {
-  const { requester, target, recovery, notAsked } = required(
-    room.state.removals.get(number),
-    "a removal was finished twice",
-  );
-  room.state.removals.delete(number);
-  if (queueRow(room.state, { type: "remove", requester, target, cut: null, notAsked, recovery })) return;
-  const refused = { refusal: refusals.busy, row: null } as const;
-  ctx.respond(
-    requester.call,
-    requester.type === "admin" ? { type: "refused", ...refused } : { type: "refused", ...refused },
-  );
+function queueRemoval(order: RemoveOrder, { state }: MembershipRoom, ctx: MembershipContext): void {
+  if (!queueRow(state, order)) refuse(order.requester, refusals.busy, ctx);
 }
 
 /** Answers the newest rows of an author's log that fit a message, in row order. */
 export function onHeadsOf(
   call: CallId,
-  from: PeerCaller,
   request: Extract<PeerRequest, { type: "heads" }>,
   ctx: MembershipContext,
 ): void {
   const { roster } = ctx.world;
-  if (from.type !== "bolt" || !isMemberKey(roster.view(), from.bolt)) {
-    const refusal = { code: "NOT_A_MEMBER", message: "Only members are shown the member list." };
-    return ctx.respond(call, { type: "refused", refusal, row: null });
-  }
   const all = roster.ofAuthor(request.author);
   let bytes = 0;
   let first = all.length;

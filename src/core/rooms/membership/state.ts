@@ -28,8 +28,6 @@ export const membershipLimits = {
   relays: 256,
   uncertain: 1_024,
   sources: 4_096,
-  removals: 16,
-  probes: 16,
   openInvites: 1_024,
   joinUrls: 16,
   joinPages: 256,
@@ -150,20 +148,17 @@ export interface JoinFailure {
 
 /** The check whether a bolt is dead: calls to it and to others. */
 export interface LivenessProbe {
+  readonly type: "probe";
   readonly target: BoltId;
   readonly dryRun: boolean;
-  readonly open: number;
-  /** The bolt that heard it lately, and how long ago; null while there is none. */
-  readonly heardBy: { readonly bolt: BoltId; readonly ms: number } | null;
 }
 
 /** A removal that still gathers the target's rows from other members. */
 export interface Removal {
+  readonly type: "heads";
   readonly requester: Requester;
   readonly target: BoltId;
   readonly recovery: Recovery | null;
-  readonly open: number;
-  readonly notAsked: readonly string[];
 }
 
 /** The outcome of an order that another bolt carried out for an operator here; see takeover.ts. */
@@ -192,10 +187,6 @@ export interface MembershipState {
   readonly attempts: RateLimits;
   /** The rate limit on statements of this bolt's operators (answers.ts). */
   readonly statements: RateLimits;
-  readonly removals: Map<number, Removal>;
-  nextRemoval: number;
-  /** By the operator's call. */
-  readonly probes: Map<CallId, LivenessProbe>;
   isWritingProfile: boolean;
 }
 
@@ -212,40 +203,42 @@ export function emptyMembership(): MembershipState {
     uncertain: new Set(),
     attempts: new Map(),
     statements: new Map(),
-    removals: new Map(),
-    nextRemoval: 1,
-    probes: new Map(),
     isWritingProfile: false,
   };
 }
 
-/** The continuations of operations. */
-export type MembershipContinuation =
-  | { readonly type: "row" }
-  | { readonly type: "profile" }
-  | { readonly type: "consent"; readonly call: CallId }
-  | { readonly type: "recovery-key"; readonly call: CallId }
-  | { readonly type: "token-key"; readonly call: CallId; readonly ttlMs: number; readonly bound: InviteBound | null }
-  | { readonly type: "relay"; readonly redemption: Redemption; readonly minter: BoltId }
-  | { readonly type: "relayed"; readonly redemption: Redemption; readonly reply: PeerReply }
-  | { readonly type: "join-page"; readonly attempt: number }
-  | { readonly type: "joined"; readonly attempt: number; readonly admit: RowId; readonly sponsor: BoltId }
-  | { readonly type: "heads"; readonly removal: number; readonly bolt: BoltId; readonly rounds: number }
-  | { readonly type: "heads-taken"; readonly removal: number; readonly bolt: BoltId; readonly rounds: number }
-  | { readonly type: "probe"; readonly call: CallId; readonly bolt: BoltId }
-  | { readonly type: "return"; readonly call: CallId; readonly bolt: BoltId; readonly dryRun: boolean }
-  | { readonly type: "remote-row"; readonly remote: RemoteOrder }
-  | {
-      readonly type: "elder";
-      readonly call: CallId;
-      readonly target: BoltId;
-      readonly cut: readonly RowId[] | null;
-      readonly elder: BoltId;
-      /** Elders to try next, oldest first. */
-      readonly others: readonly BoltId[];
-    };
+/** The continuations of this room, by operation. */
+export interface MembershipContinuations {
+  readonly store:
+    | { readonly type: "row" }
+    | { readonly type: "profile" }
+    | { readonly type: "consent"; readonly call: CallId }
+    | { readonly type: "relayed"; readonly redemption: Redemption; readonly reply: PeerReply }
+    | { readonly type: "joined"; readonly attempt: number; readonly admit: RowId; readonly sponsor: BoltId }
+    | { readonly type: "heads-taken"; readonly call: CallId; readonly bolt: BoltId; readonly rounds: number }
+    | { readonly type: "remote-row"; readonly remote: RemoteOrder };
+  readonly draw:
+    | { readonly type: "recovery-key"; readonly call: CallId }
+    | { readonly type: "token-key"; readonly call: CallId; readonly ttlMs: number; readonly bound: InviteBound | null };
+  readonly call:
+    | { readonly type: "relay"; readonly redemption: Redemption; readonly minter: BoltId }
+    | { readonly type: "join-page"; readonly attempt: number }
+    | { readonly type: "return"; readonly call: CallId; readonly bolt: BoltId; readonly dryRun: boolean }
+    | { readonly type: "remote-row"; readonly remote: RemoteOrder }
+    | {
+        readonly type: "elder";
+        readonly call: CallId;
+        readonly target: BoltId;
+        readonly cut: readonly RowId[] | null;
+        readonly elder: BoltId;
+        /** Elders to try next, oldest first. */
+        readonly others: readonly BoltId[];
+      };
+  readonly gather: LivenessProbe | Removal;
+}
+export type MembershipContinuation = MembershipContinuations[keyof MembershipContinuations];
 
-export type MembershipContext = RoomContext<MembershipContinuation>;
+export type MembershipContext = RoomContext<MembershipContinuations>;
 
 /** The part of gossip that this room may read. */
 export interface Neighbors {

@@ -8,7 +8,6 @@
  */
 import { isServedRow } from "../../fleet-model/fleet-row.ts";
 import type { BoltId } from "../../kernel/id.ts";
-import { ofMs } from "../../kernel/time.ts";
 import type { Hostname } from "../../pattern/hostname.ts";
 import { leavingOf } from "../../policy/leaving.ts";
 import type { LivePolicy } from "../../policy/live.ts";
@@ -16,17 +15,16 @@ import type { Policy } from "../../policy/policy.ts";
 import { composedLevel } from "../../policy/policy.ts";
 import { allEnvoys, envoyPageMax } from "../../protocol/envoys.ts";
 import type { EnvoyPosition } from "../../protocol/envoys.ts";
+import type { PeerRequest } from "../../protocol/peer.ts";
 import type { LeavingReport } from "../../protocol/policy.ts";
 import { nameOf } from "../../roster/names.ts";
-import type { CallId, CallOutcome, World } from "../context.ts";
-import type { Census, PolicyContext, PolicyContinuation, PolicyRoom, PublishRequest } from "./state.ts";
+import type { CallId, World } from "../context.ts";
+import type { MemberReply } from "../gather.ts";
+import type { Census, PolicyContext, PolicyRoom, PublishRequest } from "./state.ts";
 
-const timeout = ofMs(3_000);
 /** A bolt with more envoys in its copy is not asked. */
 const askedMax = 2_000;
 const pagesMax = 20;
-
-type Question = Extract<PolicyContinuation, { type: "census" }>;
 
 /** Null: the answers are still to come. */
 export function startCensus(
@@ -40,14 +38,14 @@ export function startCensus(
   const asked = members.filter(
     ({ id }) => id !== world.self && !fenced.has(id) && (world.fleetOf(id)?.size ?? 0) <= askedMax,
   );
-  const census: Census = { open: asked.length, answered: new Set(), machines: new Map() };
+  const census: Census = { answered: new Set(), machines: new Map() };
   if (asked.length === 0) return census;
-  room.censuses.set(call, { ...request, census });
-  for (const { id } of asked) ask({ type: "census", call, bolt: id, page: 1 }, null, ctx);
+  const question = { kind: "publish", bolts: asked.map(({ id }) => id), request: pageAfter(null) } as const;
+  if (ctx.gather(call, question, { type: "census" })) room.censuses.set(call, { ...request, census });
   return null;
 }
 
-function ask(question: Question, after: EnvoyPosition | null, ctx: PolicyContext): void {
+function pageAfter(after: EnvoyPosition | null): PeerRequest {
   const query = {
     filter: allEnvoys,
     sort: "hostname",
@@ -56,33 +54,27 @@ function ask(question: Question, after: EnvoyPosition | null, ctx: PolicyContext
     limit: envoyPageMax,
     at: null,
   } as const;
-  ctx.call({ bolt: question.bolt }, { type: "envoys", query }, timeout, question);
+  return { type: "envoys", query };
 }
 
-/** Takes one answer. With the last one the publish can go on: it is returned, and forgotten here. */
-export function onCensusPage(
+/** Takes one page of a bolt; true when it is asked for the next. */
+export function takeCensusPage(
   room: PolicyRoom,
-  outcome: CallOutcome,
-  question: Question,
+  call: CallId,
+  { bolt, reply }: MemberReply,
+  page: number,
   ctx: PolicyContext,
-): PublishRequest | null {
-  const request = room.censuses.get(question.call);
-  const census = request?.census;
-  if (request === undefined || census === undefined) return null;
-  if (outcome.ok && outcome.reply.type === "envoys") {
-    const { rows, more, agents } = outcome.reply;
-    for (const { hostname, envoy } of rows)
-      census.machines.set(hostname, (agents?.get(envoy)?.level ?? composedLevel) >= composedLevel);
-    const last = rows.at(-1);
-    if (!more) census.answered.add(question.bolt);
-    else if (last !== undefined && question.page < pagesMax) {
-      ask({ ...question, page: question.page + 1 }, { value: 0, hostname: last.hostname, envoy: last.envoy }, ctx);
-      return null;
-    }
-  }
-  if (--census.open > 0) return null;
-  room.censuses.delete(question.call);
-  return request;
+): boolean {
+  const census = room.censuses.get(call)?.census;
+  if (census === undefined || reply?.type !== "envoys") return false;
+  const { rows, more, agents } = reply;
+  for (const { hostname, envoy } of rows)
+    census.machines.set(hostname, (agents?.get(envoy)?.level ?? composedLevel) >= composedLevel);
+  const last = rows.at(-1);
+  if (!more) census.answered.add(bolt);
+  if (!more || last === undefined || page >= pagesMax) return false;
+  ctx.askAgain(call, bolt, pageAfter({ value: 0, hostname: last.hostname, envoy: last.envoy }));
+  return true;
 }
 
 /** What leaves the machines that were found; nothing when that is known to be nothing. */

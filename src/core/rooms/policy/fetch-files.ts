@@ -38,7 +38,7 @@ function requestPart(files: FilesState, fetch: FileFetch, ctx: PolicyContext): v
   if (bolt === undefined) return giveUp(files, fetch, "no bolt that it reaches has a sound copy", ctx);
   files.fetch = fetch;
   const request = { type: "file-part", digest: fetch.file.digest, from: fetch.from } as const;
-  ctx.call({ bolt }, request, partTimeout, { type: "file", step: "asked" });
+  ctx.call({ bolt }, request, partTimeout, { type: "file-part" });
 }
 
 export function onFilePart(files: FilesState, outcome: CallOutcome, ctx: PolicyContext): void {

@@ -144,7 +144,7 @@ export function saveServedPolicy(room: PolicyRoom, ctx: PolicyContext): void {
   if (published === undefined) return;
   const { version, tree, comment } = published;
   room.standaloneHistory = [{ row: null, author: null, version, tree, comment, wallMs }];
-  ctx.store([historyWrite(room.standaloneHistory)], [], { type: "saved" });
+  ctx.store([historyWrite(room.standaloneHistory)], [], null);
 }
 
 /** Logs that the policy of the spanner replaces the one of this server, which no operator here ordered. */

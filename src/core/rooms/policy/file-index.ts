@@ -43,5 +43,5 @@ export function saveIndex({ held, files }: PolicyRoom, ctx: PolicyContext): void
   };
   for (const tree of trees) index.trees.push([tree, (files.named.get(tree) ?? []).map(placeOf)]);
   const value = JSON.stringify(index);
-  if (value.length <= charactersMax) ctx.store([{ type: "setting", name: setting, value }], [], { type: "saved" });
+  if (value.length <= charactersMax) ctx.store([{ type: "setting", name: setting, value }], [], null);
 }

@@ -8,16 +8,14 @@
  *   the last bolt is done --> published, or its operator told
  */
 import type { BoltId } from "../../kernel/id.ts";
-import { ofMs } from "../../kernel/time.ts";
 import { LivePolicy } from "../../policy/live.ts";
 import type { Policy } from "../../policy/policy.ts";
 import type { LeftBehind } from "../../protocol/policy.ts";
 import { oldAgentsLimits } from "../../protocol/policy.ts";
 import { nameOf } from "../../roster/names.ts";
-import type { CallId, CallOutcome } from "../context.ts";
-import type { PendingReaders, PolicyContext, PolicyContinuation, PolicyRoom, PublishRequest } from "./state.ts";
-
-const timeout = ofMs(3_000);
+import type { CallId } from "../context.ts";
+import type { MemberReply } from "../gather.ts";
+import type { PendingReaders, PolicyContext, PolicyRoom, PublishRequest } from "./state.ts";
 
 /** Asks all bolts what they and their agents read. Null: the answers are still to come. */
 export function askReaders(
@@ -33,7 +31,6 @@ export function askReaders(
   const pending: PendingReaders = {
     request,
     level,
-    open: others.length,
     bolts: [],
     unknown: [],
     agents: [],
@@ -45,44 +42,39 @@ export function askReaders(
     more = pending.more = page.more;
   }
   if (others.length === 0) return pending;
-  room.readers.set(call, pending);
-  for (const { id } of others) {
-    ctx.call({ bolt: id }, { type: "peer-view" }, timeout, { type: "reader", call, bolt: id, from: 0 });
-  }
+  const question = { kind: "publish", bolts: others.map(({ id }) => id), request: { type: "peer-view" } } as const;
+  if (ctx.gather(call, question, { type: "readers", from: new Map() })) room.readers.set(call, pending);
   return null;
 }
 
-/** Takes one answer. With the last one the publish can go on: it is returned, and forgotten here. */
-export function onReader(
+/** Takes one answer of a bolt; true when it is asked for more. */
+export function takeReader(
   room: PolicyRoom,
-  outcome: CallOutcome,
-  { call, bolt, from }: Extract<PolicyContinuation, { type: "reader" }>,
+  call: CallId,
+  from: Map<BoltId, number>,
+  { bolt, reply }: MemberReply,
   ctx: PolicyContext,
-): PendingReaders | null {
+): boolean {
   const pending = room.readers.get(call);
-  if (pending === undefined) return null;
-  const next = takeAnswer(pending, outcome, nameOf(ctx.world, bolt), from);
-  if (next !== null) {
-    askOldAgents(call, bolt, next, ctx);
-    return null;
-  }
-  if (--pending.open > 0) return null;
-  room.readers.delete(call);
-  return pending;
+  const next = pending === undefined ? null : takeAnswer(pending, reply, nameOf(ctx.world, bolt), from.get(bolt) ?? 0);
+  if (next === null) return false;
+  from.set(bolt, next);
+  ctx.askAgain(call, bolt, { type: "old-agents", from: next });
+  return true;
 }
 
 /** The place of the next page to ask for; null when this bolt is done. */
-function takeAnswer(pending: PendingReaders, outcome: CallOutcome, name: string, from: number): number | null {
-  if (outcome.ok && outcome.reply.type === "peer-view") {
-    if (outcome.reply.view.level >= pending.level) return 0;
+function takeAnswer(pending: PendingReaders, reply: MemberReply["reply"], name: string, from: number): number | null {
+  if (reply?.type === "peer-view") {
+    if (reply.view.level >= pending.level) return 0;
     pending.bolts.push(name);
     return null;
   }
-  if (!outcome.ok || outcome.reply.type !== "old-agents") {
+  if (reply?.type !== "old-agents") {
     pending.unknown.push(name);
     return null;
   }
-  const { agents, more } = outcome.reply;
+  const { agents, more } = reply;
   pending.agents.push(...agents);
   if (!more) return null;
   // The unheard agents of a bolt that has just started leave room for the old ones of others.
@@ -91,10 +83,6 @@ function takeAnswer(pending: PendingReaders, outcome: CallOutcome, name: string,
   if (agents.length > 0 && alike.length < oldAgentsLimits.asked) return from + agents.length;
   pending.more = true;
   return null;
-}
-
-function askOldAgents(call: CallId, bolt: BoltId, from: number, ctx: PolicyContext): void {
-  ctx.call({ bolt }, { type: "old-agents", from }, timeout, { type: "reader", call, bolt, from });
 }
 
 /** The bolts that are behind, and the machines whose own line uses something that their agents do not know. */

@@ -8,28 +8,27 @@
  * A version that names files is served once they are here too, or were asked for in vain (docs/rules/FILES.md).
  */
 import type { DryRunQuestion } from "../../fleet-model/dry-run.ts";
-import { Bug, assertNever } from "../../kernel/assert.ts";
+import { Bug, required } from "../../kernel/assert.ts";
 import { Malformed } from "../../kernel/bytes.ts";
 import { clonePlain } from "../../kernel/collections.ts";
 import type { EnvoyId } from "../../kernel/id.ts";
-import type { Deadline, Micros } from "../../kernel/time.ts";
+import type { Deadline } from "../../kernel/time.ts";
 import { sooner } from "../../kernel/time.ts";
 import { LivePolicy } from "../../policy/live.ts";
 import { policyLimits } from "../../policy/policy.ts";
-import type { AdminRequest } from "../../protocol/admin.ts";
-import type { LoadPage, SavedState, Signed, StoreFailure, Write } from "../../protocol/durable.ts";
+import type { LoadPage, SavedState, Write } from "../../protocol/durable.ts";
 import type { PeerRequest } from "../../protocol/peer.ts";
-import type { CallId, CallOutcome, Fact, World } from "../context.ts";
-import type { PeerCaller, Room } from "../room.ts";
+import type { CallId, Fact, World } from "../context.ts";
+import type { Room, Handlers, OutcomeHandlers } from "../room.ts";
 import { failedWrite } from "../storage.ts";
-import { onCensusPage } from "./census.ts";
+import { takeCensusPage } from "./census.ts";
 import { compare, onComparedLoaded } from "./compare.ts";
 import { givePublished, onVersionLoaded } from "./dry-run-catalog.ts";
 import * as jobs from "./dry-run-jobs.ts";
 import { publishFirst, noteReplaced, onPage, fetchMissing, saveServedPolicy } from "./fetch.ts";
 import { saveIndex } from "./file-index.ts";
 import { PolicyCache } from "./policy-cache.ts";
-import { onReader } from "./left-behind.ts";
+import { takeReader } from "./left-behind.ts";
 import type { PolicyVersion } from "./history.ts";
 import { acceptedOf, historyOf, newestServable, treesToHold } from "./history.ts";
 import {
@@ -43,7 +42,7 @@ import {
   savedHistory,
 } from "./publish.ts";
 import * as refusals from "./refusals.ts";
-import type { FileContinuation, PolicyRoom, PolicyContinuation, PolicyState, PolicyContext } from "./state.ts";
+import type { FileContinuation, PolicyRoom, PolicyState, PolicyContext, PolicyContinuations } from "./state.ts";
 import { publishingLimits } from "./state.ts";
 import { fetchFiles, onFilePart, onPartWritten } from "./fetch-files.ts";
 import { beginRound, initialFiles, isAwaitingFiles, keepFiles } from "./kept-files.ts";
@@ -51,11 +50,9 @@ import { givePart, giveToAgent, onPartRead } from "./serve-files.ts";
 import type { FileOutcome, FilePartRequest } from "../../protocol/files.ts";
 import type { Hostname } from "../../pattern/hostname.ts";
 
-const requests: ReadonlySet<AdminRequest["type"]> = new Set([
-  ...(["config-publish", "config-rollback", "config-history", "config-diff"] as const),
-]);
+type Outcomes = OutcomeHandlers<PolicyContinuations>;
 
-export class PolicyPublishing implements Room<PolicyContinuation, PolicyState> {
+export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> {
   readonly #room: PolicyRoom;
 
   constructor(state: PolicyState) {
@@ -97,29 +94,106 @@ export class PolicyPublishing implements Room<PolicyContinuation, PolicyState> {
     };
   }
 
-  start(ctx: PolicyContext): void {
-    this.#update(ctx);
+  handlers(ctx: PolicyContext): Handlers<PolicyContinuations> {
+    const room = this.#room;
+    const update = (): void => this.#update(ctx);
+    return {
+      ...this.#diskHandlers(ctx),
+      ...this.#replyHandlers(ctx),
+      start: update,
+      due: () => this.#onDue(ctx),
+      admin: {
+        "config-publish": ({ policy, comment, dryRun, leaveBehind = false, on }, call) =>
+          publish(room, call, { bytes: policy, comment, dryRun, leaveBehind, on }, ctx),
+        "config-rollback": (request, call) => rollBack(room, call, request, ctx),
+        "config-history": (_, call) => ctx.respond(call, historyAnswer(room, ctx.world)),
+        "config-diff": ({ version }, call) => compare(room, call, version, ctx),
+      },
+      strangerRefusal: refusals.notKept,
+      member: {
+        "policy-page": (request, call) => this.#givePage(call, request, ctx),
+        "file-part": ({ digest, from }, call) => givePart(room.files, { call, digest, isAgent: false }, from, ctx),
+        "dry-run": (page, call, from) => jobs.takePage(room.dryRuns, call, from, page, ctx),
+      },
+      facts: {
+        merged: ({ rows }) => {
+          if (rows.length === 0) return;
+          room.retryAt = null;
+          room.failures = 0;
+          update();
+        },
+        phase: update,
+        policy: update,
+        published: (fact) => this.#onPublished(fact, ctx),
+      },
+    };
   }
 
-  handlesAdmin(request: AdminRequest): boolean {
-    return requests.has(request.type);
+  #diskHandlers(ctx: PolicyContext): Outcomes["load"] & Outcomes["store"] & Outcomes["file"] {
+    const room = this.#room;
+    return {
+      loaded: {
+        serve: ({ version }, page) => this.#onServedLoaded(policyPage(page).bytes, version, ctx),
+        page: ({ call }, page) => {
+          const { bytes, length } = policyPage(page);
+          ctx.respond(call, { type: "policy-page", bytes, length });
+        },
+        rollback: (request, page) => onRollbackLoaded(room, page, request, ctx),
+        compare: (comparison, page) => onComparedLoaded(room, policyPage(page), comparison, ctx),
+        "dry-run-version": (asked, page) => onVersionLoaded(room, policyPage(page).bytes, asked, ctx),
+      },
+      stored: {
+        fetched: ({ tree, length }) => {
+          room.storing.delete(tree);
+          room.held.set(tree, length);
+          this.#update(ctx);
+        },
+        standalone: ({ call, version }) => {
+          room.standaloneHistory = [...room.standaloneHistory, version];
+          onPublished(room, call, version, ctx);
+          this.#update(ctx);
+        },
+      },
+      notStored: {
+        fetched: ({ tree }) => void room.storing.delete(tree),
+        standalone: ({ call }, why) => onPublishFailed(room, call, failedWrite(why), ctx),
+      },
+      fileDone: { file: (continuation, outcome) => this.#onFileDone(outcome, continuation, ctx) },
+    };
   }
 
-  onAdmin(call: CallId, request: AdminRequest, ctx: PolicyContext): void {
-    switch (request.type) {
-      case "config-publish": {
-        const { policy, comment, dryRun, leaveBehind = false } = request;
-        return publish(this.#room, call, { bytes: policy, comment, dryRun, leaveBehind, on: request.on }, ctx);
-      }
-      case "config-rollback":
-        return rollBack(this.#room, call, request, ctx);
-      case "config-history":
-        return ctx.respond(call, historyAnswer(this.#room, ctx.world));
-      case "config-diff":
-        return compare(this.#room, call, request.version, ctx);
-      default:
-        throw new Bug(`unexpected request for the policy room: ${request.type}`);
-    }
+  #replyHandlers(ctx: PolicyContext): Outcomes["call"] & Outcomes["gather"] {
+    const room = this.#room;
+    return {
+      replied: {
+        "file-part": (_, outcome) => {
+          onFilePart(room.files, outcome, ctx);
+          if (room.files.fetch === null) this.#update(ctx);
+        },
+        "dry-run-page": ({ call }, outcome) => jobs.onPageReply(room.dryRuns, call, outcome, ctx),
+        "dry-run-push": ({ job }, outcome) => jobs.onJobPushed(room.dryRuns, job, outcome.ok, ctx),
+        fetch: ({ number }, outcome) => {
+          onPage(room, outcome, number, ctx);
+          this.#update(ctx);
+        },
+      },
+      followUp: {
+        census: (_, call, reply, page) => takeCensusPage(room, call, reply, page, ctx),
+        readers: ({ from }, call, reply) => takeReader(room, call, from, reply, ctx),
+      },
+      gathered: {
+        census: (_, call) => {
+          const request = required(room.censuses.get(call), "machines were counted for no publish");
+          room.censuses.delete(call);
+          publish(room, call, request, ctx);
+        },
+        readers: (_, call) => {
+          const readers = required(room.readers.get(call), "readers were asked for no publish");
+          room.readers.delete(call);
+          publish(room, call, readers.request, ctx, readers);
+        },
+      },
+    };
   }
 
   onDryRun(call: CallId, envoy: EnvoyId, question: DryRunQuestion, ctx: PolicyContext): void {
@@ -127,19 +201,7 @@ export class PolicyPublishing implements Room<PolicyContinuation, PolicyState> {
     else jobs.onJobQuestion(this.#room.dryRuns, call, envoy, question, ctx);
   }
 
-  handlesPeer(request: PeerRequest): boolean {
-    return request.type === "policy-page" || request.type === "dry-run" || request.type === "file-part";
-  }
-
-  onPeer(call: CallId, from: PeerCaller, request: PeerRequest, _timeout: Micros, ctx: PolicyContext): void {
-    if (from.type !== "bolt" || ctx.world.roster.view().byId.get(from.bolt)?.standing.status !== "member") {
-      return ctx.respond(call, { type: "refused", refusal: refusals.notKept, row: null });
-    }
-    if (request.type === "file-part") {
-      return givePart(this.#room.files, { call, digest: request.digest, isAgent: false }, request.from, ctx);
-    }
-    if (request.type === "dry-run") return jobs.takePage(this.#room.dryRuns, call, from.bolt, request, ctx);
-    if (request.type !== "policy-page") throw new Bug(`unexpected request for the policy room: ${request.type}`);
+  #givePage(call: CallId, request: Extract<PeerRequest, { type: "policy-page" }>, ctx: PolicyContext): void {
     const { policy } = ctx.world;
     if (policy?.digest === request.tree) {
       const bytes = policy.bytes();
@@ -158,7 +220,7 @@ export class PolicyPublishing implements Room<PolicyContinuation, PolicyState> {
     giveToAgent(this.#room.files, call, hostname, request, ctx);
   }
 
-  onFileDone(outcome: FileOutcome, continuation: FileContinuation, ctx: PolicyContext): void {
+  #onFileDone(outcome: FileOutcome, continuation: FileContinuation, ctx: PolicyContext): void {
     const { files } = this.#room;
     if (continuation.step === "imported") onImported(this.#room, continuation.call, outcome, ctx);
     if (continuation.step === "written") onPartWritten(files, outcome, ctx);
@@ -167,134 +229,17 @@ export class PolicyPublishing implements Room<PolicyContinuation, PolicyState> {
     if (!isRoutine || continuation.step === "imported") this.#update(ctx);
   }
 
-  onLoaded(page: LoadPage, continuation: PolicyContinuation, ctx: PolicyContext): void {
-    if (page.type !== "policy") throw new Bug("another page was loaded than a policy");
-    switch (continuation.type) {
-      case "serve":
-        return this.#onServedLoaded(page.bytes, continuation.version, ctx);
-      case "page":
-        return ctx.respond(continuation.call, { type: "policy-page", bytes: page.bytes, length: page.length });
-      case "rollback":
-        return onRollbackLoaded(this.#room, page, continuation, ctx);
-      case "compare":
-        return onComparedLoaded(this.#room, page, continuation, ctx);
-      case "dry-run-version":
-        return onVersionLoaded(this.#room, page.bytes, continuation, ctx);
-      case "dry-run-page":
-      case "dry-run-push":
-      case "file":
-      case "fetch":
-      case "reader":
-      case "census":
-      case "fetched":
-      case "standalone":
-      case "deleted":
-      case "saved":
-        throw new Bug(`unexpected page for ${continuation.type}`);
-      default:
-        return assertNever(continuation);
-    }
-  }
-
-  onStored(_signed: readonly Signed[], continuation: PolicyContinuation, ctx: PolicyContext): void {
-    switch (continuation.type) {
-      case "fetched":
-        this.#room.storing.delete(continuation.tree);
-        this.#room.held.set(continuation.tree, continuation.length);
-        return this.#update(ctx);
-      case "standalone":
-        this.#room.standaloneHistory = [...this.#room.standaloneHistory, continuation.version];
-        onPublished(this.#room, continuation.call, continuation.version, ctx);
-        return this.#update(ctx);
-      case "deleted":
-      case "saved":
-        return;
-      case "file":
-      case "serve":
-      case "page":
-      case "rollback":
-      case "dry-run-version":
-      case "dry-run-page":
-      case "dry-run-push":
-      case "compare":
-      case "fetch":
-      case "reader":
-      case "census":
-        throw new Bug(`unexpected write for ${continuation.type}`);
-      default:
-        return assertNever(continuation);
-    }
-  }
-
-  onStoreFailed(why: StoreFailure, continuation: PolicyContinuation, ctx: PolicyContext): void {
-    if (continuation.type === "fetched") this.#room.storing.delete(continuation.tree);
-    if (continuation.type === "standalone") onPublishFailed(this.#room, continuation.call, failedWrite(why), ctx);
-  }
-
-  onReply(outcome: CallOutcome, continuation: PolicyContinuation, ctx: PolicyContext): void {
-    if (continuation.type === "file") {
-      onFilePart(this.#room.files, outcome, ctx);
-      return this.#room.files.fetch === null ? this.#update(ctx) : undefined;
-    }
-    if (continuation.type === "census") {
-      const request = onCensusPage(this.#room, outcome, continuation, ctx);
-      return request === null ? undefined : publish(this.#room, continuation.call, request, ctx);
-    }
-    const { dryRuns } = this.#room;
-    if (continuation.type === "dry-run-page") return jobs.onPageReply(dryRuns, continuation.call, outcome, ctx);
-    if (continuation.type === "dry-run-push") return jobs.onJobPushed(dryRuns, continuation.job, outcome.ok, ctx);
-    if (continuation.type === "reader") {
-      const readers = onReader(this.#room, outcome, continuation, ctx);
-      return readers === null ? undefined : publish(this.#room, continuation.call, readers.request, ctx, readers);
-    }
-    if (continuation.type !== "fetch") throw new Bug(`unexpected reply for ${continuation.type}`);
-    onPage(this.#room, outcome, continuation.number, ctx);
+  #onPublished({ call, outcome }: Extract<Fact, { type: "published" }>, ctx: PolicyContext): void {
+    if (call === null) {
+      this.#room.isPublishingFirst = false;
+      // Retried at the next event: at once it would fail again.
+      if (!outcome.ok) return;
+    } else if (outcome.ok) onPublished(this.#room, call, outcome.value, ctx);
+    else onPublishFailed(this.#room, call, outcome.refusal, ctx);
     this.#update(ctx);
   }
 
-  onDrawn(): void {
-    throw new Bug("unexpected key for the policy room");
-  }
-
-  onFact(fact: Fact, ctx: PolicyContext): void {
-    switch (fact.type) {
-      case "merged":
-        if (fact.rows.length === 0) return;
-        this.#room.retryAt = null;
-        this.#room.failures = 0;
-        return this.#update(ctx);
-      case "phase":
-      case "policy":
-        return this.#update(ctx);
-      case "published":
-        if (fact.call === null) {
-          this.#room.isPublishingFirst = false;
-          // Retried at the next event: at once it would fail again.
-          return fact.outcome.ok ? this.#update(ctx) : undefined;
-        }
-        if (fact.outcome.ok) onPublished(this.#room, fact.call, fact.outcome.value, ctx);
-        else onPublishFailed(this.#room, fact.call, fact.outcome.refusal, ctx);
-        return this.#update(ctx);
-      case "publish":
-      case "settings":
-      case "service":
-      case "served-elsewhere":
-      case "renamed":
-      case "arrived":
-      case "dead-bolts":
-      case "revoked":
-      case "jump":
-      case "own-row":
-      case "past-beacon":
-      case "past-fleet":
-      case "missing-rows":
-        return;
-      default:
-        return assertNever(fact);
-    }
-  }
-
-  onDue(ctx: PolicyContext): void {
+  #onDue(ctx: PolicyContext): void {
     jobs.onJobsDue(this.#room.dryRuns, ctx);
     if (this.#room.files.retryAt !== null) beginRound(this.#room.files);
     this.#room.retryAt = null;
@@ -372,10 +317,15 @@ export class PolicyPublishing implements Room<PolicyContinuation, PolicyState> {
       room.unservable.delete(tree);
     }
     const writes = dropped.map((digest): Write => ({ type: "policy", digest, bytes: null }));
-    ctx.store(writes, [], { type: "deleted" });
+    ctx.store(writes, [], null);
   }
 }
 
 function isServed(best: PolicyVersion, { policy }: World): boolean {
   return policy?.digest === best.tree && policy.row === best.row && policy.version === best.version;
+}
+
+function policyPage(page: LoadPage): Extract<LoadPage, { type: "policy" }> {
+  if (page.type !== "policy") throw new Bug("another page was loaded than a policy");
+  return page;
 }

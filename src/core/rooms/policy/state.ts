@@ -45,8 +45,6 @@ export interface PublishRequest {
 
 /** The machines that other bolts have named. */
 export interface Census {
-  /** Bolts that are not done. */
-  open: number;
   /** Those that named all of theirs. */
   readonly answered: Set<BoltId>;
   /** Each with whether its agent removes jobs that have left. */
@@ -58,8 +56,6 @@ export interface PendingReaders {
   readonly request: PublishRequest;
   /** What a bolt has to read. */
   readonly level: number;
-  /** Bolts that are not done. */
-  open: number;
   /** Names of those that read less, and of those that did not answer. */
   readonly bolts: string[];
   readonly unknown: string[];
@@ -115,7 +111,7 @@ export interface FilesState {
 }
 
 export type FileContinuation = { readonly type: "file" } & (
-  | { readonly step: "asked" | "written" | "removed" }
+  | { readonly step: "written" | "removed" }
   | { readonly step: "imported"; readonly call: CallId }
   | ({ readonly step: "read" } & FileRead)
 );
@@ -179,33 +175,44 @@ export interface PolicyState {
   readonly files: FilesState;
 }
 
-export type PolicyContinuation =
-  | { readonly type: "serve"; readonly version: PolicyVersion }
-  | { readonly type: "page"; readonly call: CallId }
-  | {
-      readonly type: "rollback";
-      readonly call: CallId;
-      readonly version: PolicyVersion;
-      readonly comment: string;
-      readonly dryRun: boolean;
-      readonly leaveBehind: boolean;
-      readonly on?: DryRunTarget | undefined;
-    }
-  /** `from`: after how many of its old agents the page begins that it was asked for. */
-  | { readonly type: "reader"; readonly call: CallId; readonly bolt: BoltId; readonly from: number }
-  | { readonly type: "census"; readonly call: CallId; readonly bolt: BoltId; readonly page: number }
-  | ({ readonly type: "compare" } & Comparison)
-  | { readonly type: "dry-run-version"; readonly call: CallId; readonly hostname: Hostname; readonly of: PolicyVersion }
-  | { readonly type: "dry-run-page"; readonly call: CallId }
-  | { readonly type: "dry-run-push"; readonly job: number }
-  | { readonly type: "fetch"; readonly number: number }
-  | { readonly type: "fetched"; readonly tree: string; readonly length: number }
-  | { readonly type: "standalone"; readonly call: CallId; readonly version: PolicyVersion }
-  | FileContinuation
-  | { readonly type: "deleted" }
-  | { readonly type: "saved" };
+/** The continuations of this room, by operation. */
+export interface PolicyContinuations {
+  readonly load:
+    | { readonly type: "serve"; readonly version: PolicyVersion }
+    | { readonly type: "page"; readonly call: CallId }
+    | {
+        readonly type: "rollback";
+        readonly call: CallId;
+        readonly version: PolicyVersion;
+        readonly comment: string;
+        readonly dryRun: boolean;
+        readonly leaveBehind: boolean;
+        readonly on?: DryRunTarget | undefined;
+      }
+    | ({ readonly type: "compare" } & Comparison)
+    | {
+        readonly type: "dry-run-version";
+        readonly call: CallId;
+        readonly hostname: Hostname;
+        readonly of: PolicyVersion;
+      };
+  readonly call:
+    | { readonly type: "dry-run-page"; readonly call: CallId }
+    | { readonly type: "dry-run-push"; readonly job: number }
+    | { readonly type: "fetch"; readonly number: number }
+    | { readonly type: "file-part" };
+  readonly store:
+    | { readonly type: "fetched"; readonly tree: string; readonly length: number }
+    | { readonly type: "standalone"; readonly call: CallId; readonly version: PolicyVersion };
+  readonly file: FileContinuation;
+  readonly gather:
+    | { readonly type: "census" }
+    /** `from`: after how many of its old agents the page begins that each bolt was asked for. */
+    | { readonly type: "readers"; readonly from: Map<BoltId, number> };
+}
+export type PolicyContinuation = PolicyContinuations[keyof PolicyContinuations];
 
-export type PolicyContext = RoomContext<PolicyContinuation>;
+export type PolicyContext = RoomContext<PolicyContinuations>;
 
 /** A comparison that waits for bytes. */
 export interface Comparison {

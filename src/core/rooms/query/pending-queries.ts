@@ -2,7 +2,7 @@
  * Pending queries: from each bolt its own answer or, without one, the replica held here. Every part names its source.
  *
  *   started --> calls to other bolts, and scans of the fleets held here, some rows a step
- *   a call ends: its rows --> a part,   no answer --> a scan of the replica, or a missing part
+ *   the calls end: rows --> a part,   no answer --> a scan of the replica, or a missing part
  *   no scan left, no call open --> answered, or for a page at an offset the query of the next step
  */
 import type { FleetVersion } from "../../fleet-model/fleet-history.ts";
@@ -19,8 +19,9 @@ import type { EnvoyDetail, EnvoyFilter, EnvoySource, PageAgents } from "../../pr
 import { allEnvoys } from "../../protocol/envoys.ts";
 import type { PeerRequest } from "../../protocol/peer.ts";
 import { nameOf } from "../../roster/names.ts";
-import type { CallOutcome, World } from "../context.ts";
-import { noAnswerText } from "../context.ts";
+import type { World } from "../context.ts";
+import type { MemberReply, Question } from "../gather.ts";
+import { whyMissing } from "../gather.ts";
 import { answer, talliesOf } from "./envoy-answers.ts";
 import { rowMatcher, pageOf, continueScan } from "./envoy-scan.ts";
 import type { RowMatcher } from "./envoy-scan.ts";
@@ -30,19 +31,8 @@ import { continueTally, countsOf } from "./row-tally.ts";
 import { readFailures } from "./run-failures.ts";
 import { takenOverFrom } from "./taken-over.ts";
 import { heldFleet, heldFleets, localScan } from "./replicas.ts";
-import type {
-  QueryCaller,
-  QueryRoom,
-  PendingQuery,
-  LocalScan,
-  Part,
-  QueryContinuation,
-  QueryContext,
-  EnvoyRequest,
-} from "./state.ts";
-import { partTimeout, queryLimits } from "./state.ts";
-
-type PartContinuation = Extract<QueryContinuation, { type: "part" }>;
+import type { QueryCaller, QueryRoom, PendingQuery, LocalScan, Part, QueryContext, EnvoyRequest } from "./state.ts";
+import { queryLimits } from "./state.ts";
 
 /** A bolt whose fleet is queried, and at which version; null: the current one. */
 export interface Target {
@@ -54,11 +44,9 @@ export interface Target {
   readonly why: string | null;
 }
 
-/** Whether another query with so many calls may start. */
-export function hasCapacity(room: QueryRoom, calls: number): boolean {
-  let open = calls;
-  for (const { awaited } of room.queries.values()) open += awaited.size;
-  return room.queries.size < queryLimits.queries && open <= queryLimits.calls;
+/** Whether another query may start. */
+export function hasCapacity({ queries }: QueryRoom): boolean {
+  return queries.size < queryLimits.queries;
 }
 
 /** Starts a query and returns the rest of the budget; small ones are answered at once. */
@@ -72,15 +60,16 @@ export function startQuery(
 ): number {
   const number = room.nextQuery++;
   const versions = new Map(targets.map(({ bolt, at }) => [bolt, at] as const));
-  const pending: PendingQuery = { caller, request, parts: [], scans: [], versions, awaited: new Set() };
+  const bolts = targets.flatMap(({ bolt, isCalled }) => (isCalled ? [bolt] : []));
+  const pending: PendingQuery = { caller, request, parts: [], scans: [], versions, isAsking: bolts.length > 0 };
+  const question: Question = {
+    kind: "envoys",
+    bolts,
+    request: (bolt) => requestOf(request, versions.get(bolt) ?? null),
+  };
+  if (pending.isAsking && !ctx.gather(caller.call, question, { type: "parts", query: number })) return budget;
   room.queries.set(number, pending);
-  for (const { bolt, at, isCalled, why } of targets) {
-    if (!isCalled) startScan(room, pending, bolt, at, why, ctx.world);
-    else {
-      pending.awaited.add(bolt);
-      ctx.call({ bolt }, requestOf(request, at), partTimeout, { type: "part", query: number, bolt });
-    }
-  }
+  for (const { bolt, at, isCalled, why } of targets) if (!isCalled) startScan(room, pending, bolt, at, why, ctx.world);
   return continueQuery(room, number, pending, budget, ctx);
 }
 
@@ -99,24 +88,21 @@ export function hasScans({ queries }: QueryRoom): boolean {
   return false;
 }
 
-/** Takes the outcome of the call to one bolt. */
-export function onPart(
-  room: QueryRoom,
-  outcome: CallOutcome,
-  { query: number, bolt }: PartContinuation,
-  ctx: QueryContext,
-): void {
+/** Takes the replies of the bolts that were called. */
+export function onParts(room: QueryRoom, number: number, replies: readonly MemberReply[], ctx: QueryContext): void {
   const pending = room.queries.get(number);
   if (pending === undefined) return;
-  pending.awaited.delete(bolt);
-  const part = outcome.ok ? livePart(outcome.reply, bolt, ctx.world) : null;
-  if (part !== null) pending.parts.push(part);
-  else startScan(room, pending, bolt, pending.versions.get(bolt) ?? null, noAnswerText(outcome), ctx.world);
+  pending.isAsking = false;
+  for (const one of replies) {
+    const part = livePart(one, ctx.world);
+    if (part !== null) pending.parts.push(part);
+    else startScan(room, pending, one.bolt, pending.versions.get(one.bolt) ?? null, whyMissing(one), ctx.world);
+  }
   continueQuery(room, number, pending, queryLimits.budget, ctx);
 }
 
-function livePart(reply: Extract<CallOutcome, { ok: true }>["reply"], bolt: BoltId, world: World): Part | null {
-  if (reply.type !== "envoys" && reply.type !== "envoy") return null;
+function livePart({ bolt, reply }: MemberReply, world: World): Part | null {
+  if (reply?.type !== "envoys" && reply?.type !== "envoy") return null;
   const name = nameOf(world, bolt);
   const source: EnvoySource = { bolt, name, source: "live", ageMs: 0, version: reply.version, why: null };
   if (reply.type === "envoy") return { source, page: noPage, found: reply.found.filter(({ row }) => isServedRow(row)) };
@@ -159,7 +145,7 @@ function continueQuery(
     if (scan === undefined) break;
     left -= scanFleet(room, pending, scan, left, ctx.world);
   }
-  if (pending.scans.length + pending.awaited.size > 0) return left;
+  if (pending.scans.length > 0 || pending.isAsking) return left;
   room.queries.delete(number);
   if (pending.caller.type === "failures") {
     const { status } = countsOf(talliesOf(pending.parts), allEnvoys);

@@ -2,7 +2,6 @@
  * The query room: answers operators about all envoys and peers about this bolt's, and holds replicas of all other
  * fleets in memory. Rules: docs/rules/QUERY.md and docs/rules/FLEET.md.
  */
-import { Bug } from "../../kernel/assert.ts";
 import { clonePlain } from "../../kernel/collections.ts";
 import { NextDeadline, toMs } from "../../kernel/time.ts";
 import type { Deadline, Micros } from "../../kernel/time.ts";
@@ -11,29 +10,21 @@ import { comparePlacements } from "../../fleet-model/placement.ts";
 import { FleetHistory } from "../../fleet-model/fleet-history.ts";
 import type { FleetKey } from "../../fleet-model/fleet-row.ts";
 import { FleetTree } from "../../fleet-model/fleet-tree.ts";
-import type { LoadPage } from "../../protocol/durable.ts";
-import type { AdminRequest } from "../../protocol/admin.ts";
-import type { EnvoyLocation, PeerRequest } from "../../protocol/peer.ts";
-import type { PeerCaller, Room } from "../room.ts";
-import type { CallId, CallOutcome, Fact, World } from "../context.ts";
+import type { EnvoyLocation } from "../../protocol/peer.ts";
+import type { Room, Handlers, RequestHandlers } from "../room.ts";
+import type { Fact, World } from "../context.ts";
 import { reportFencedBolts, startRecovery, heldFleets, rowsAge } from "./replicas.ts";
-import { continueAll, hasScans, onPart, findRows } from "./pending-queries.ts";
+import { continueAll, hasScans, findRows, onParts } from "./pending-queries.ts";
 import { answerPart, countEnvoys, listEnvoys, showEnvoy, showFailures } from "./requests.ts";
 import { onPulled, onPullDue, schedulePulls } from "./pulling.ts";
-import { answerRuns, listRuns, onRunsLoaded, onRunsPart, showRun } from "./runs.ts";
-import { onFailuresLoaded, onFailuresPart } from "./run-failures.ts";
+import { answerRuns, listRuns, showRun, loadRuns, withHostnames } from "./runs.ts";
+import { answerFailures, takeFailures } from "./run-failures.ts";
 import { countByBolt, takenOverFrom } from "./taken-over.ts";
 import * as refusals from "./refusals.ts";
 import { answerChunks, answerFleet } from "./serving.ts";
-import type { QueryRoom, PeerBeacons, OwnFleet, QueryContinuation, QueryState, QueryContext } from "./state.ts";
+import type { QueryRoom, PeerBeacons, OwnFleet, QueryState, QueryContext, QueryContinuations } from "./state.ts";
 
-const peerRequests: ReadonlySet<PeerRequest["type"]> = new Set(["envoys", "envoy", "fleet", "chunks", "runs"]);
-const adminRequests: ReadonlySet<AdminRequest["type"]> = new Set([
-  ...(["envoys", "envoy-counts", "envoy-show"] as const),
-  ...(["runs", "run-failures", "run-show"] as const),
-]);
-
-export class Query implements Room<QueryContinuation, QueryState> {
+export class Query implements Room<QueryContinuations, QueryState> {
   readonly #room: QueryRoom;
   readonly #soonest = new NextDeadline();
 
@@ -45,8 +36,6 @@ export class Query implements Room<QueryContinuation, QueryState> {
       beacons,
       ownFleet,
       queries: new Map(clonePlain(state.queries)),
-      runQueries: new Map(clonePlain(state.runQueries)),
-      failures: new Map(clonePlain(state.failures)),
       nextQuery: state.nextQuery,
       replicas: new Map(replicas),
       nextPullAt: state.nextPullAt,
@@ -61,17 +50,11 @@ export class Query implements Room<QueryContinuation, QueryState> {
   static initial(): QueryState {
     const none = {
       queries: new Map(),
-      runQueries: new Map(),
-      failures: new Map(),
       nextQuery: 1,
       replicas: new Map(),
       rejectedVersions: new Map(),
     };
     return { ...none, nextPullAt: null, pull: null, nextPull: 1, beforeRestore: null, fencedBolts: new Map() };
-  }
-
-  start(ctx: QueryContext): void {
-    schedulePulls(this.#room, hasFleet(ctx.world), ctx);
   }
 
   /** Age of the rows of a bolt, ms; 0 for this bolt, null without a replica. */
@@ -106,79 +89,65 @@ export class Query implements Room<QueryContinuation, QueryState> {
     return this.#room.replicas.get(author)?.history ?? null;
   }
 
-  handlesAdmin(request: AdminRequest): boolean {
-    return adminRequests.has(request.type);
+  handlers(ctx: QueryContext): Handlers<QueryContinuations> {
+    const room = this.#room;
+    const { world } = ctx;
+    return {
+      start: () => schedulePulls(room, hasFleet(world), ctx),
+      due: () => {
+        continueAll(room, ctx);
+        onPullDue(room, ctx);
+      },
+      ...this.#requestHandlers(ctx),
+      replied: {
+        pull: ({ pull }, outcome) => {
+          onPulled(room, outcome, pull, ctx);
+          reportFencedBolts(room, ctx);
+        },
+      },
+      loaded: {
+        "own-runs": ({ call }, page) => ctx.addReply(call, { type: "runs", ...withHostnames(room, page) }),
+        "peer-runs": ({ call }, page) => ctx.respond(call, { type: "runs", ...withHostnames(room, page) }),
+      },
+      followUp: { failures: (pending, call, reply) => takeFailures(room, call, pending, reply, ctx) },
+      gathered: {
+        parts: ({ query }, _, replies) => onParts(room, query, replies, ctx),
+        runs: (pending, call, replies) => answerRuns(call, pending, replies, ctx),
+        failures: (pending, call, replies) => answerFailures(call, pending, replies, ctx),
+      },
+      facts: {
+        phase: () => schedulePulls(room, hasFleet(world), ctx),
+        merged: () => reportFencedBolts(room, ctx),
+        "own-row": () => reportFencedBolts(room, ctx),
+        arrived: (fact) => {
+          if (hasHigherPlacement(room, fact)) ctx.offer({ type: "served-elsewhere" });
+        },
+        "past-beacon": ({ beacon }) => startRecovery(room, beacon, ctx),
+      },
+    };
   }
 
-  onAdmin(call: CallId, request: AdminRequest, ctx: QueryContext): void {
-    if (!hasFleet(ctx.world) && !servesAlone(ctx.world)) {
-      return ctx.respond(call, { type: "refused", refusal: refusals.noFleetHere(ctx.world.phase), row: null });
-    }
-    if (request.type === "runs") return listRuns(this.#room, call, request, ctx);
-    if (request.type === "run-failures") return showFailures(this.#room, call, ctx);
-    if (request.type === "run-show") return showRun(this.#room, call, request, ctx);
-    if (request.type === "envoys") return listEnvoys(this.#room, call, request, ctx);
-    if (request.type === "envoy-counts") return countEnvoys(this.#room, call, request, ctx);
-    if (request.type === "envoy-show") return showEnvoy(this.#room, call, request, ctx);
-    throw new Bug(`unexpected request for the query room: ${request.type}`);
-  }
-
-  handlesPeer(request: PeerRequest): boolean {
-    return peerRequests.has(request.type);
-  }
-
-  onPeer(call: CallId, from: PeerCaller, request: PeerRequest, _timeout: Micros, ctx: QueryContext): void {
-    const isMember = from.type === "bolt" && ctx.world.roster.view().byId.get(from.bolt)?.standing.status === "member";
-    if (!isMember) return ctx.respond(call, { type: "refused", refusal: refusals.notAMember, row: null });
-    if (request.type === "envoys") return answerPart(this.#room, call, { type: "page", query: request.query }, ctx);
-    if (request.type === "envoy") return answerPart(this.#room, call, { type: "envoy", text: request.envoy }, ctx);
-    if (request.type === "runs") return answerRuns(this.#room, call, request.query, ctx);
-    if (request.type === "fleet") return answerFleet(this.#room, call, request.requests, ctx);
-    if (request.type === "chunks") return answerChunks(this.#room, call, request.request, ctx);
-    throw new Bug(`unexpected request for the query room: ${request.type}`);
-  }
-
-  onReply(outcome: CallOutcome, continuation: QueryContinuation, ctx: QueryContext): void {
-    if (continuation.type === "part") return onPart(this.#room, outcome, continuation, ctx);
-    if (continuation.type === "pull") {
-      onPulled(this.#room, outcome, continuation.pull, ctx);
-      return reportFencedBolts(this.#room, ctx);
-    }
-    if (continuation.type === "failing-runs") return onFailuresPart(this.#room, outcome, continuation, ctx);
-    if (continuation.type === "runs") return onRunsPart(this.#room, outcome, continuation, ctx);
-    throw new Bug(`unexpected reply for ${continuation.type}`);
-  }
-
-  /** Evidence was stored, which nothing waits for. */
-  onStored(): void {
-    return;
-  }
-
-  onStoreFailed(): void {
-    return;
-  }
-
-  onDrawn(): void {
-    throw new Bug("unexpected key for the query room");
-  }
-
-  onLoaded(page: LoadPage, continuation: QueryContinuation, ctx: QueryContext): void {
-    if (continuation.type === "failing-runs") return onFailuresLoaded(this.#room, page, continuation, ctx);
-    const isOurs = continuation.type === "own-runs" || continuation.type === "peer-runs";
-    if (!isOurs) throw new Bug(`unexpected page for ${continuation.type}`);
-    onRunsLoaded(this.#room, page, continuation, ctx);
-  }
-
-  onFact(fact: Fact, ctx: QueryContext): void {
-    if (fact.type === "phase") schedulePulls(this.#room, hasFleet(ctx.world), ctx);
-    if (fact.type === "merged" || fact.type === "own-row") reportFencedBolts(this.#room, ctx);
-    if (fact.type === "arrived" && hasHigherPlacement(this.#room, fact)) ctx.offer({ type: "served-elsewhere" });
-    if (fact.type === "past-beacon") startRecovery(this.#room, fact.beacon, ctx);
-  }
-
-  onDue(ctx: QueryContext): void {
-    continueAll(this.#room, ctx);
-    onPullDue(this.#room, ctx);
+  #requestHandlers(ctx: QueryContext): RequestHandlers {
+    const room = this.#room;
+    const { world } = ctx;
+    return {
+      adminRefusal: () => (hasFleet(world) || servesAlone(world) ? null : refusals.noFleetHere(world.phase)),
+      admin: {
+        runs: (request, call) => listRuns(room, call, request, ctx),
+        "run-failures": (_, call) => showFailures(room, call, ctx),
+        "run-show": (request, call) => showRun(room, call, request, ctx),
+        envoys: (request, call) => listEnvoys(room, call, request, ctx),
+        "envoy-counts": (request, call) => countEnvoys(room, call, request, ctx),
+        "envoy-show": (request, call) => showEnvoy(room, call, request, ctx),
+      },
+      member: {
+        envoys: ({ query }, call) => answerPart(room, call, { type: "page", query }, ctx),
+        envoy: ({ envoy }, call) => answerPart(room, call, { type: "envoy", text: envoy }, ctx),
+        runs: ({ query }, call) => loadRuns(room, query, { type: "peer-runs", call }, ctx),
+        fleet: ({ requests }, call) => answerFleet(room, call, requests, ctx),
+        chunks: ({ request }, call) => answerChunks(room, call, request, ctx),
+      },
+    };
   }
 
   deadline(): Deadline | undefined {
@@ -189,19 +158,8 @@ export class Query implements Room<QueryContinuation, QueryState> {
   }
 
   image(): QueryState {
-    const {
-      queries,
-      runQueries,
-      failures,
-      nextQuery,
-      replicas,
-      nextPullAt,
-      pull,
-      nextPull,
-      rejectedVersions,
-      beforeRestore,
-      fencedBolts,
-    } = this.#room;
+    const { queries, nextQuery, replicas, nextPullAt, pull, nextPull, rejectedVersions, beforeRestore, fencedBolts } =
+      this.#room;
     const images = [...replicas].map(([author, { history, proof, confirmedAt }]) => {
       return [author, { history: history.image(), proof, confirmedAt }] as const;
     });
@@ -213,12 +171,7 @@ export class Query implements Room<QueryContinuation, QueryState> {
       beforeRestore,
       fencedBolts: new Map(fencedBolts),
     };
-    const pending = {
-      queries: clonePlain(queries),
-      runQueries: clonePlain(runQueries),
-      failures: clonePlain(failures),
-    };
-    return { ...pending, nextQuery, replicas: new Map(images), ...pulls };
+    return { queries: clonePlain(queries), nextQuery, replicas: new Map(images), ...pulls };
   }
 }
 

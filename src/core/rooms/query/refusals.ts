@@ -8,11 +8,6 @@ export const busy: Refusal = {
   retryAfterS: 5,
 };
 
-export const notAMember: Refusal = {
-  code: "NOT_A_MEMBER",
-  message: "Only members of this spanner are told of each other's envoys.",
-};
-
 export function noFleetHere(phase: string): Refusal {
   return {
     code: "NOT_A_MEMBER",

@@ -115,7 +115,7 @@ function isRejected(room: QueryRoom, author: BoltId, beacon: SignedBeacon, ctx: 
   ctx.note({ what: isTwin ? "duplicate" : "fleet-rollback", about: author, detail: text });
   if (ctx.world.storeFailed === null) {
     const evidence = { type: "evidence", about: author, wallMs: ctx.world.wallMs, text: `fleet: ${text}` } as const;
-    ctx.store([evidence], [], { type: "evidence" });
+    ctx.store([evidence], [], null);
   }
   return true;
 }

@@ -6,7 +6,7 @@ import { parsePattern } from "../../pattern/glob.ts";
 import { findBolt } from "../../roster/names.ts";
 import type { FleetVersion } from "../../fleet-model/fleet-history.ts";
 import { done } from "../../kernel/refusal.ts";
-import type { Outcome, Refusal } from "../../kernel/refusal.ts";
+import type { Outcome } from "../../kernel/refusal.ts";
 import type { AdminRequest } from "../../protocol/admin.ts";
 import { allEnvoys, envoyPageMax } from "../../protocol/envoys.ts";
 import type { ReadPreference, EnvoyQuery } from "../../protocol/envoys.ts";
@@ -17,7 +17,6 @@ import type { Target } from "./pending-queries.ts";
 import { boltPrefix, decodeEnvoyCursor, parseVector, skippedReason } from "./cursors.ts";
 import { pageAt } from "./offset-search.ts";
 import * as refusals from "./refusals.ts";
-import { mayAskForFailures } from "./run-failures.ts";
 import type { QueryCaller, QueryRoom, QueryContext, EnvoyRequest } from "./state.ts";
 
 type ListRequest = Extract<AdminRequest, { type: "envoys" }>;
@@ -28,15 +27,15 @@ export function listEnvoys(room: QueryRoom, call: CallId, request: ListRequest, 
   const { world } = ctx;
   const { filter, sort, descending, offset } = request;
   if (offset !== null && (request.cursor !== null || request.readPreference.source === "fanout"))
-    return refuse(call, refusals.offsetInvalid(offset, request.cursor !== null), ctx);
+    return ctx.refuse(call, refusals.offsetInvalid(offset, request.cursor !== null));
   const readPreference =
     offset === null ? request.readPreference : ({ ...request.readPreference, source: "local" } as const);
   const cursor = request.cursor === null ? null : decodeEnvoyCursor(request.cursor);
   const isOfOther = cursor !== null && (cursor.sort !== sort || cursor.descending !== descending);
   if (request.cursor !== null && (cursor === null || isOfOther))
-    return refuse(call, refusals.cursorInvalid(request.cursor), ctx);
+    return ctx.refuse(call, refusals.cursorInvalid(request.cursor));
   const choice = choiceOf(request, world);
-  if (!choice.ok) return refuse(call, choice.refusal, ctx);
+  if (!choice.ok) return ctx.refuse(call, choice.refusal);
   const { only, versions } = choice.value;
   const limit = Math.min(Math.max(1, request.limit), envoyPageMax);
   const query: EnvoyQuery = { filter, sort, descending, after: cursor?.position ?? null, limit, at: null };
@@ -55,7 +54,7 @@ export function countEnvoys(
   ctx: QueryContext,
 ): void {
   const choice = choiceOf({ bolt, filter, at }, ctx.world);
-  if (!choice.ok) return refuse(call, choice.refusal, ctx);
+  if (!choice.ok) return ctx.refuse(call, choice.refusal);
   const { only, versions } = choice.value;
   const targets = targetsOf(room, heldRows, { only, versions, silent: new Set() }, ctx.world);
   const caller = callerOf(call, heldRows, versions !== null, ctx.world);
@@ -64,7 +63,6 @@ export function countEnvoys(
 
 /** Starts a query for the resources that fail, with the number of envoys that do. */
 export function showFailures(room: QueryRoom, call: CallId, ctx: QueryContext): void {
-  if (!mayAskForFailures(room)) return refuse(call, refusals.busy, ctx);
   const targets = targetsOf(room, heldRows, { only: null, versions: null, silent: new Set() }, ctx.world);
   ask(room, { type: "failures", call }, { type: "counts", filter: allEnvoys }, targets.map(withoutCall), ctx);
 }
@@ -108,7 +106,7 @@ export function showEnvoy(
 /** Answers a peer's request for a page of this bolt's own fleet, or for one envoy. */
 export function answerPart(room: QueryRoom, call: CallId, envoyRequest: EnvoyRequest, ctx: QueryContext): void {
   const { self } = ctx.world;
-  if (self === null || !hasCapacity(room, 0))
+  if (self === null || !hasCapacity(room))
     return ctx.respond(call, { type: "refused", refusal: refusals.busy, row: null });
   const at = envoyRequest.type === "page" ? envoyRequest.query.at : null;
   startQuery(room, { type: "peer", call }, envoyRequest, [{ bolt: self, at, isCalled: false, why: null }], ctx);
@@ -121,8 +119,7 @@ function ask(
   targets: readonly Target[],
   ctx: QueryContext,
 ): void {
-  const calls = targets.filter(({ isCalled }) => isCalled).length;
-  if (!hasCapacity(room, calls)) return refuse(caller.call, refusals.busy, ctx);
+  if (!hasCapacity(room)) return ctx.refuse(caller.call, refusals.busy);
   startQuery(room, caller, envoyRequest, targets, ctx);
 }
 
@@ -171,8 +168,4 @@ function isRecentEnough(room: QueryRoom, bolt: BoltId, { maxAgeMs, fresh }: Read
   // There is no replica yet after a join or a restart.
   if (age === null) return false;
   return !(maxAgeMs !== null && age > ofMs(maxAgeMs)) && !(fresh && age > room.beacons.staleAfterOf(bolt, world));
-}
-
-function refuse(call: CallId, refusal: Refusal, ctx: QueryContext): void {
-  ctx.respond(call, { type: "refused", refusal, row: null });
 }

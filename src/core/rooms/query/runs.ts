@@ -4,10 +4,8 @@
  *
  *   started --> calls to other bolts, own runs loaded --all complete--> merged by time, answered
  */
-import { required } from "../../kernel/assert.ts";
 import type { BoltId, EnvoyId } from "../../kernel/id.ts";
 import { done } from "../../kernel/refusal.ts";
-import type { Refusal } from "../../kernel/refusal.ts";
 import { isHostname } from "../../pattern/hostname.ts";
 import { findBolt, nameOf } from "../../roster/names.ts";
 import { compareRunPositions, statusOfRun } from "../../fleet-model/run.ts";
@@ -20,19 +18,16 @@ import type { AdminRequest } from "../../protocol/admin.ts";
 import type { EnvoySource } from "../../protocol/envoys.ts";
 import { fleetLimits } from "../../protocol/fleet.ts";
 import type { RunReport, RunQuery, PeerRun } from "../../protocol/runs.ts";
-import { noAnswerText } from "../context.ts";
-import type { CallId, CallOutcome, World } from "../context.ts";
+import type { CallId, World } from "../context.ts";
+import type { MemberReply } from "../gather.ts";
+import { whyMissing } from "../gather.ts";
 import { heldFleet } from "./replicas.ts";
 import { boltPrefix, decodeRunCursor, encodeRunCursor, skippedReason } from "./cursors.ts";
 import { sourcesOf } from "./envoy-answers.ts";
 import type { SourcedRow } from "./merging.ts";
 import { compareByPlacement } from "./merging.ts";
 import * as refusals from "./refusals.ts";
-import { partTimeout, queryLimits } from "./state.ts";
-import type { QueryRoom, QueryContinuation, QueryContext, PendingRunQuery, RunPart } from "./state.ts";
-
-type LoadContinuation = Extract<QueryContinuation, { type: "own-runs" | "peer-runs" }>;
-type PartContinuation = Extract<QueryContinuation, { type: "runs" }>;
+import type { QueryRoom, QueryContext, PendingRunQuery, RunPart, QueryContinuations } from "./state.ts";
 
 /** Bytes of a run in a message besides its encoding. */
 const overheadBytes = 320;
@@ -45,12 +40,12 @@ export function listRuns(
   ctx: QueryContext,
 ): void {
   const cursor = request.cursor === null ? null : decodeRunCursor(request.cursor);
-  if (request.cursor !== null && cursor === null) return refuse(call, refusals.cursorInvalid(request.cursor), ctx);
+  if (request.cursor !== null && cursor === null) return ctx.refuse(call, refusals.cursorInvalid(request.cursor));
   const only = request.bolt === null ? done(null) : findBolt(ctx.world.roster.view(), request.bolt);
-  if (!only.ok) return refuse(call, only.refusal, ctx);
+  if (!only.ok) return ctx.refuse(call, only.refusal);
   const limit = Math.min(Math.max(1, request.query.limit), runPageMax);
   const query = { ...request.query, limit, outcomes: false, after: cursor?.after ?? null };
-  startRunQuery(room, { call, type: "page", query, silent: cursor?.silent ?? [] }, only.value?.id ?? null, ctx);
+  startRunQuery(room, { call, wanted: "page", query, silent: cursor?.silent ?? [] }, only.value?.id ?? null, ctx);
 }
 
 /** Starts a query for one run with the outcomes of its resources. */
@@ -62,33 +57,25 @@ export function showRun(
 ): void {
   const any = { status: null, sinceMs: null, beforeMs: null, after: null };
   const query = { ...any, envoy: request.envoy, number: request.number, outcomes: true, limit: 1 };
-  startRunQuery(room, { call, type: "one", query, silent: [] }, null, ctx);
+  startRunQuery(room, { call, wanted: "one", query, silent: [] }, null, ctx);
 }
 
-type RunQueryStart = Pick<PendingRunQuery, "call" | "type" | "query" | "silent">;
+interface RunQueryStart extends Pick<PendingRunQuery, "wanted" | "query"> {
+  readonly call: CallId;
+  /** The beginnings of the keys of bolts without an answer for the previous page. */
+  readonly silent: readonly string[];
+}
 
 function startRunQuery(room: QueryRoom, start: RunQueryStart, only: BoltId | null, ctx: QueryContext): void {
-  const members = ctx.world.roster.view().members.map(({ id }) => id);
-  const bolts = only === null ? members : members.filter((id) => id === only);
-  let open = bolts.length;
-  for (const pending of room.runQueries.values()) open += pending.open.size;
-  if (room.runQueries.size >= queryLimits.queries || open > queryLimits.calls)
-    return refuse(start.call, refusals.busy, ctx);
-  const number = room.nextQuery++;
+  const { call, wanted, silent } = start;
+  const { self, roster } = ctx.world;
+  const chosen = roster.view().members.flatMap(({ id }) => (only === null || id === only ? [id] : []));
+  const isSkipped = (bolt: BoltId): boolean => bolt !== self && silent.includes(boltPrefix(bolt));
+  const bolts = chosen.filter((bolt) => !isSkipped(bolt));
   const query = { ...start.query, envoy: keyOf(room, start.query.envoy, ctx.world) };
-  const pending: PendingRunQuery = { ...start, query, parts: [], open: new Set(bolts) };
-  room.runQueries.set(number, pending);
-  for (const bolt of bolts) {
-    const continuation = { type: "runs", query: number, bolt } as const;
-    if (bolt === ctx.world.self) loadOwn(room, query, { type: "own-runs", query: number }, ctx);
-    else if (!start.silent.includes(boltPrefix(bolt)))
-      ctx.call({ bolt }, { type: "runs", query }, partTimeout, continuation);
-    else {
-      pending.parts.push(missing(bolt, skippedReason, ctx.world));
-      pending.open.delete(bolt);
-    }
-  }
-  endIfDone(room, number, pending, ctx);
+  const pending: PendingRunQuery = { type: "runs", wanted, query, skipped: chosen.filter(isSkipped) };
+  const isStarted = ctx.gather(call, { kind: "runs", bolts, request: { type: "runs", query } }, pending);
+  if (isStarted && self !== null && bolts.includes(self)) loadRuns(room, query, { type: "own-runs", call }, ctx);
 }
 
 /** Resolves a known hostname to a key: another bolt may have stored the runs of an envoy under its key alone. */
@@ -113,29 +100,17 @@ function keyOf(room: QueryRoom, text: string | null, world: World): string | nul
 }
 
 /** Loads runs from this bolt's disk. */
-function loadOwn(room: QueryRoom, runQuery: RunQuery, continuation: LoadContinuation, ctx: QueryContext): void {
+export function loadRuns(
+  room: QueryRoom,
+  runQuery: RunQuery,
+  continuation: QueryContinuations["load"],
+  ctx: QueryContext,
+): void {
   const { envoy: text, ...rest } = runQuery;
   const envoy = text === null ? null : room.ownFleet.find(text);
   // An unknown envoy has no runs: no run has the number 0.
   const query = text !== null && envoy === null ? { ...rest, envoy, number: 0 } : { ...rest, envoy };
   ctx.load({ type: "runs", ...query }, continuation);
-}
-
-/** Answers a peer's request for this bolt's runs. */
-export function answerRuns(room: QueryRoom, call: CallId, query: RunQuery, ctx: QueryContext): void {
-  loadOwn(room, query, { type: "peer-runs", call }, ctx);
-}
-
-/** Takes runs loaded from disk. */
-export function onRunsLoaded(room: QueryRoom, page: LoadPage, continuation: LoadContinuation, ctx: QueryContext): void {
-  const loaded = withHostnames(room, page);
-  if (continuation.type === "peer-runs") return ctx.respond(continuation.call, { type: "runs", ...loaded });
-  const pending = room.runQueries.get(continuation.query);
-  if (pending === undefined) return;
-  const self = required(ctx.world.self, "a bolt that loads runs has no key");
-  pending.parts.push({ source: live(self, ctx.world), ...loaded });
-  pending.open.delete(self);
-  endIfDone(room, continuation.query, pending, ctx);
 }
 
 /** Adds hostnames to the loaded runs, as many as fit a message. */
@@ -151,53 +126,41 @@ export function withHostnames(room: QueryRoom, page: LoadPage): { runs: PeerRun[
   return { runs, more: page.more };
 }
 
-/** Takes the outcome of the call to one bolt. */
-export function onRunsPart(
-  room: QueryRoom,
-  outcome: CallOutcome,
-  { query: number, bolt }: PartContinuation,
+/** The runs in the reply of one bolt; none, and the reason, without one. */
+export function runPartOf(one: MemberReply, world: World): RunPart {
+  const { bolt, reply } = one;
+  const source: EnvoySource = { bolt, name: nameOf(world, bolt), source: "live", ageMs: 0, version: null, why: null };
+  if (reply?.type === "runs") return { source, runs: reply.runs, more: reply.more };
+  return { source: { ...source, source: "missing", ageMs: null, why: whyMissing(one) }, runs: [], more: false };
+}
+
+export function answerRuns(
+  call: CallId,
+  pending: PendingRunQuery,
+  replies: readonly MemberReply[],
   ctx: QueryContext,
 ): void {
-  const pending = room.runQueries.get(number);
-  if (pending === undefined) return;
-  pending.open.delete(bolt);
-  const reply = outcome.ok && outcome.reply.type === "runs" ? outcome.reply : null;
-  const why = noAnswerText(outcome);
-  if (reply === null) pending.parts.push(missing(bolt, why, ctx.world));
-  else pending.parts.push({ source: live(bolt, ctx.world), runs: reply.runs, more: reply.more });
-  endIfDone(room, number, pending, ctx);
-}
-
-export function live(bolt: BoltId, world: World): EnvoySource {
-  return { bolt, name: nameOf(world, bolt), source: "live", ageMs: 0, version: null, why: null };
-}
-
-export function missing(bolt: BoltId, why: string, world: World): RunPart {
-  const source: EnvoySource = { bolt, name: nameOf(world, bolt), source: "missing", ageMs: null, version: null, why };
-  return { source, runs: [], more: false };
-}
-
-function endIfDone(room: QueryRoom, number: number, pending: PendingRunQuery, ctx: QueryContext): void {
-  if (pending.open.size > 0) return;
-  room.runQueries.delete(number);
   const { world } = ctx;
-  const bolts = sourcesOf(pending.parts, world);
+  const skipped = pending.skipped.map((bolt) => ({ bolt, reply: null, failure: skippedReason }));
+  const parts = [...skipped, ...replies].map((one) => runPartOf(one, world));
+  const bolts = sourcesOf(parts, world);
   const complete = bolts.every(({ source }) => source === "live");
-  const { reports, next } = mergeRuns(pending, world);
-  if (pending.type === "one") {
+  const { reports, next } = mergeRuns(parts, pending.query, world);
+  if (pending.wanted === "one") {
     const [run] = reports;
     const silent = bolts.filter(({ source }) => source === "missing").map(({ name }) => name);
-    if (run === undefined) return refuse(pending.call, refusals.runUnknown(pending.query, silent), ctx);
-    return ctx.respond(pending.call, { type: "run", run, complete, bolts });
+    if (run === undefined) return ctx.refuse(call, refusals.runUnknown(pending.query, silent));
+    return ctx.respond(call, { type: "run", run, complete, bolts });
   }
   const silent = bolts.filter(({ source }) => source === "missing").map(({ bolt }) => boltPrefix(bolt));
   const cursor = next === null ? null : encodeRunCursor({ after: next, silent });
-  ctx.respond(pending.call, { type: "runs", runs: reports, next: cursor, complete, bolts });
+  ctx.respond(call, { type: "runs", runs: reports, next: cursor, complete, bolts });
 }
 
 /** Merges the runs by time. A run that two bolts have stored, after a hand-over of its envoy, is listed once. */
 function mergeRuns(
-  { parts, query }: PendingRunQuery,
+  parts: readonly RunPart[],
+  query: RunQuery,
   world: World,
 ): { reports: RunReport[]; next: RunPosition | null } {
   const all = parts.flatMap(({ source, runs }) =>
@@ -224,7 +187,7 @@ function mergeRuns(
   return { reports: taken.map(({ peerRun, bolt }) => reportOf(peerRun, bolt, world)), next };
 }
 
-function positionOf({ envoy, run }: PeerRun): RunPosition {
+export function positionOf({ envoy, run }: PeerRun): RunPosition {
   return { startedMs: run.startedMs, envoy, number: run.number };
 }
 
@@ -236,8 +199,4 @@ function reportOf({ envoy, hostname, heldMs, run }: PeerRun, bolt: BoltId, world
     ...{ startedMs, tookMs, heldMs, policyVersion, fingerprint, counts, error, outcomes },
     ...(refusedPolicy === undefined ? {} : { refusedPolicy }),
   };
-}
-
-function refuse(call: CallId, refusal: Refusal, ctx: QueryContext): void {
-  ctx.respond(call, { type: "refused", refusal, row: null });
 }

@@ -6,7 +6,6 @@ import type { RunPosition } from "../../fleet-model/run.ts";
 import type { Placement } from "../../fleet-model/placement.ts";
 import type { BoltId, EnvoyId } from "../../kernel/id.ts";
 import type { Micros } from "../../kernel/time.ts";
-import { ofMs } from "../../kernel/time.ts";
 import type { FleetRequest, SignedBeacon } from "../../protocol/fleet.ts";
 import type { EnvoyDetail, EnvoyFilter, EnvoyQuery, EnvoySource } from "../../protocol/envoys.ts";
 import type { FailingResource, RunQuery, PeerRun } from "../../protocol/runs.ts";
@@ -102,8 +101,8 @@ export interface PendingQuery {
   readonly scans: LocalScan[];
   /** The queried bolts with the requested versions of their fleets; null: the current one. */
   readonly versions: ReadonlyMap<BoltId, FleetVersion | null>;
-  /** The bolts whose replies are missing. */
-  readonly awaited: Set<BoltId>;
+  /** Whether other bolts still have to reply. */
+  isAsking: boolean;
 }
 
 /** The runs of one bolt; none when its source is missing. */
@@ -115,35 +114,27 @@ export interface RunPart {
 
 /** A query about runs without an answer yet. */
 export interface PendingRunQuery {
-  readonly call: CallId;
-  readonly type: "page" | "one";
+  readonly type: "runs";
+  readonly wanted: "page" | "one";
   readonly query: RunQuery;
-  /** The beginnings of the keys of bolts without an answer for the previous page. */
-  readonly silent: readonly string[];
-  readonly parts: RunPart[];
-  /** The bolts whose runs are missing. */
-  readonly open: Set<BoltId>;
+  /** The bolts that are not asked, because they had no answer for the previous page. */
+  readonly skipped: readonly BoltId[];
 }
 
 /** A page of failing runs that one bolt is asked for. */
 export interface FailingRunsPage {
-  readonly type: "failing-runs";
-  readonly query: number;
-  readonly bolt: BoltId;
   readonly status: "failed" | "degraded";
   readonly page: number;
 }
 
 /** A query for the failures of all bolts without an answer yet. */
 export interface PendingFailures {
-  readonly call: CallId;
+  readonly type: "failures";
   /** The number of envoys that fail, by the rows held here. */
   readonly failing: number;
   readonly bolts: readonly BoltId[];
-  /** The bolts without an answer, and why. */
-  readonly missed: Map<BoltId, string>;
-  /** Pages that have not come. */
-  open: number;
+  /** The page that each bolt was last asked for, once it is past the first. */
+  readonly pages: Map<BoltId, FailingRunsPage>;
   /** The envoys whose newest run has come. */
   readonly found: Set<EnvoyId>;
   readonly resources: Map<string, FailingResource & { readonly newest: RunPosition }>;
@@ -195,8 +186,6 @@ export interface Pull {
 /** The room as plain state. */
 export interface QueryState {
   readonly queries: ReadonlyMap<number, PendingQuery>;
-  readonly runQueries: ReadonlyMap<number, PendingRunQuery>;
-  readonly failures: ReadonlyMap<number, PendingFailures>;
   readonly nextQuery: number;
   readonly replicas: ReadonlyMap<BoltId, ReplicaImage>;
   readonly nextPullAt: Micros | null;
@@ -207,25 +196,21 @@ export interface QueryState {
   readonly fencedBolts: ReadonlyMap<BoltId, boolean>;
 }
 
-/** The continuation of the room after an effect. */
-export type QueryContinuation =
-  | { readonly type: "part"; readonly query: number; readonly bolt: BoltId }
-  | { readonly type: "pull"; readonly pull: number }
-  | { readonly type: "runs"; readonly query: number; readonly bolt: BoltId }
-  | FailingRunsPage
-  | { readonly type: "own-runs"; readonly query: number }
-  | { readonly type: "peer-runs"; readonly call: CallId }
-  | { readonly type: "evidence" };
+/** The continuations of this room, by operation. */
+export interface QueryContinuations {
+  readonly call: { readonly type: "pull"; readonly pull: number };
+  readonly load:
+    { readonly type: "own-runs"; readonly call: CallId } | { readonly type: "peer-runs"; readonly call: CallId };
+  readonly gather: { readonly type: "parts"; readonly query: number } | PendingRunQuery | PendingFailures;
+}
 
-export type QueryContext = RoomContext<QueryContinuation>;
+export type QueryContext = RoomContext<QueryContinuations>;
 
 /** The state as the files of the room use it. */
 export interface QueryRoom {
   readonly beacons: PeerBeacons;
   readonly ownFleet: OwnFleet;
   readonly queries: Map<number, PendingQuery>;
-  readonly runQueries: Map<number, PendingRunQuery>;
-  readonly failures: Map<number, PendingFailures>;
   nextQuery: number;
   readonly replicas: Map<BoltId, Replica>;
   /** The time of the next pull; null while this bolt is in no spanner. */
@@ -242,15 +227,11 @@ export interface QueryRoom {
   beforeRestore: SignedBeacon | null;
 }
 
-export const queryLimits: Readonly<Record<"queries" | "calls" | "budget" | "found", number>> = {
-  /** Pending queries, and their open calls together. */
+export const queryLimits: Readonly<Record<"queries" | "budget" | "found", number>> = {
+  /** Pending queries. */
   queries: 256,
-  calls: 8_192,
   /** The scan budget of one step, in plain rows. */
   budget: 40_000,
   /** The matches of one bolt for a request for one envoy. */
   found: 8,
 };
-
-/** The time after which the replica is used instead of the answer of a bolt. */
-export const partTimeout: Micros = ofMs(3_000);

@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { Bolt } from "../../../../src/core/bolt/bolt.ts";
 import type { Boot, Effect, Input } from "../../../../src/core/bolt/machine.ts";
-import { pendingLimits } from "../../../../src/core/bolt/room-context.ts";
+import { pendingLimits } from "../../../../src/core/bolt/pending.ts";
 import { Bug, required } from "../../../../src/core/kernel/assert.ts";
 import { micros, ofMs } from "../../../../src/core/kernel/time.ts";
 import { sha256 } from "../../../../src/core/kernel/digest.ts";

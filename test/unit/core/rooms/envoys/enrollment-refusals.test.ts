@@ -2,10 +2,10 @@
 import { expect, test } from "vitest";
 import type { AgentReply } from "../../../../../src/core/fleet-model/agent.ts";
 import type { SignedEnrollmentToken, EnrollmentToken } from "../../../../../src/core/fleet-model/statement.ts";
-import { envoysLimits } from "../../../../../src/core/rooms/envoys/state.ts";
 import type { RowId } from "../../../../../src/core/kernel/id.ts";
 import type { Refusal } from "../../../../../src/core/kernel/refusal.ts";
 import type { PeerReply } from "../../../../../src/core/protocol/peer.ts";
+import { gatherLimits } from "../../../../../src/core/rooms/gather.ts";
 import { signEnrollmentToken } from "../../../../../src/core/wire/statements.ts";
 import { hostOf } from "../../../../support/bench-agents.ts";
 import type { BenchBolt } from "../../../../support/bench-bolt.ts";
@@ -65,7 +65,10 @@ test("EN-8 T5 agents that want in leave half of the questions to all bolts to op
   const agents = Array.from({ length: 100 }, (_, at) => enroll(bolt, `north-${at}`, token, true));
   const operators = Array.from({ length: 100 }, () => bolt.ask({ type: "expected" }));
   const waiting = [agents.filter((told) => told.length === 0), operators.filter(({ answer }) => answer === null)];
-  expect(waiting.map(({ length }) => length)).toEqual([envoysLimits.fanOuts / 2, envoysLimits.fanOuts / 2]);
+  expect(waiting.map(({ length }) => length)).toEqual([
+    gatherLimits.records.questions / 2,
+    gatherLimits.records.questions / 2,
+  ]);
 });
 
 test("EN-5 an owner that is asked itself has the agent wait for the same", () => {

@@ -1,0 +1,64 @@
+/** Finds the handler of a request, an outcome or a fact in the tables of one room. */
+import { required } from "../kernel/assert.ts";
+import type { Refusal } from "../kernel/refusal.ts";
+import type { Continuations, Fact, RoomContext, Tagged } from "../rooms/context.ts";
+import type { Handlers } from "../rooms/room.ts";
+import type { Input } from "./machine.ts";
+
+/** The tables of any room. A continuation goes back to the room that gave it, so its handler there fits it. */
+export type AnyHandlers = Partial<Handlers<Required<Continuations>>>;
+
+type AnyTable<Rest extends unknown[], Result> = Readonly<
+  Record<string, ((value: never, ...rest: Rest) => Result) | undefined>
+>;
+
+/** The handler for the `type` of this value, which is what makes it fit: the compiler cannot follow that. */
+export function handlerOf<Value extends Tagged, Rest extends unknown[], Result>(
+  table: AnyTable<Rest, Result> | undefined,
+  { type }: Value,
+): ((value: Value, ...rest: Rest) => Result) | undefined {
+  return table?.[type] as ((value: Value, ...rest: Rest) => Result) | undefined;
+}
+
+/** Hands an outcome to the handler of its continuation. */
+export function resume<Rest extends unknown[]>(
+  table: AnyTable<Rest, void> | undefined,
+  continuation: Tagged,
+  ...outcome: Rest
+): void {
+  required(handlerOf(table, continuation), "a continuation has no handler")(continuation, ...outcome);
+}
+
+export function offerFact({ facts, afterEach }: AnyHandlers, fact: Fact): void {
+  const handler = handlerOf<Fact, [], void>(facts, fact);
+  if (handler === undefined) return;
+  handler(fact);
+  afterEach?.();
+}
+
+const notAMember: Refusal = { code: "NOT_A_MEMBER", message: "Only members of this spanner may ask that." };
+
+/** Hands the request of an operator or a peer to the room; false when the room does not handle it. */
+export function offerRequest(
+  handlers: AnyHandlers,
+  { call, request, from, timeout }: Extract<Input, { type: "request" }>,
+  ctx: Pick<RoomContext<Continuations>, "world" | "refuse">,
+): boolean {
+  if ("admin" in request) {
+    const handler = from.type === "admin" ? handlerOf(handlers.admin, request.admin) : undefined;
+    if (handler === undefined) return false;
+    const refusal = handlers.adminRefusal?.(request.admin) ?? null;
+    if (refusal === null) handler(request.admin, call);
+    else ctx.refuse(call, refusal);
+    return true;
+  }
+  if (!("peer" in request) || from.type === "admin" || from.type === "envoy") return false;
+  const forAnyone = handlerOf(handlers.peer, request.peer);
+  const forMembers = handlerOf(handlers.member, request.peer);
+  if (forAnyone !== undefined) forAnyone(request.peer, call, from, timeout);
+  else if (forMembers === undefined) return false;
+  else if (from.type === "bolt" && ctx.world.roster.view().byId.get(from.bolt)?.standing.status === "member") {
+    forMembers(request.peer, call, from.bolt);
+  } else ctx.refuse(call, handlers.strangerRefusal ?? notAMember);
+  return true;
+}

@@ -1,0 +1,95 @@
+/**
+ * The open questions of one room to several members (BO-17). Each belongs to the call that it is to answer.
+ *
+ *   asked --beyond the bounds of its kind--> BUSY
+ *         --else--> open --a reply, a timeout--> followUp: that bolt is asked again, or done --the last--> gathered
+ */
+import { invariant } from "../kernel/assert.ts";
+import { clonePlain } from "../kernel/collections.ts";
+import type { BoltId } from "../kernel/id.ts";
+import type { Micros } from "../kernel/time.ts";
+import { ofMs } from "../kernel/time.ts";
+import type { PeerRequest } from "../protocol/peer.ts";
+import type { CallId, Tagged, World } from "../rooms/context.ts";
+import type { GatherKind, MemberReply, Question } from "../rooms/gather.ts";
+import { gatherLimits } from "../rooms/gather.ts";
+
+interface Gathering {
+  readonly kind: GatherKind;
+  readonly continuation: Tagged;
+  /** The bolts that are not done, each with the number of its replies so far. */
+  readonly awaited: Map<BoltId, number>;
+  readonly replies: MemberReply[];
+}
+
+export type GatheringsImage = ReadonlyMap<CallId, Gathering>;
+
+/** The way to other bolts, and back to the room. */
+export interface GatherPorts {
+  ask(call: CallId, bolt: BoltId, request: PeerRequest, timeout: Micros): void;
+  followUp(continuation: Tagged, call: CallId, reply: MemberReply, round: number): boolean;
+  gathered(continuation: Tagged, call: CallId, replies: readonly MemberReply[]): void;
+}
+
+export class Gatherings {
+  readonly #open: Map<CallId, Gathering>;
+  readonly #ports: GatherPorts;
+
+  constructor(image: GatheringsImage, ports: GatherPorts) {
+    this.#open = new Map(clonePlain(image));
+    this.#ports = ports;
+  }
+
+  /** False, and nobody is asked, beyond the bounds. */
+  start(call: CallId, question: Question, continuation: Tagged, { self, links, roster }: World): boolean {
+    invariant(!this.#open.has(call), "a call has two open questions");
+    const { kind, request, own } = question;
+    const gathering: Gathering = { kind, continuation, awaited: new Map(), replies: [] };
+    for (const bolt of question.bolts ?? roster.view().members.map(({ id }) => id)) {
+      if (bolt === self || links.has(bolt) || !gatherLimits[kind].linkedOnly) gathering.awaited.set(bolt, 0);
+      else gathering.replies.push({ bolt, reply: null, failure: "unreachable" });
+    }
+    if (self !== null && own !== undefined) gathering.awaited.set(self, 0);
+    if (!this.#fits(gathering, question.isForAgent ? 2 : 1)) return false;
+    this.#open.set(call, gathering);
+    for (const bolt of gathering.awaited.keys()) {
+      if (bolt !== self) this.ask(call, bolt, typeof request === "function" ? request(bolt) : request);
+    }
+    if (self !== null && own !== undefined) this.add(call, { bolt: self, reply: own });
+    else this.#endIfDone(call, gathering);
+    return true;
+  }
+
+  ask(call: CallId, bolt: BoltId, request: PeerRequest): void {
+    const kind = this.#open.get(call)?.kind;
+    if (kind !== undefined) this.#ports.ask(call, bolt, request, ofMs(gatherLimits[kind].timeoutMs));
+  }
+
+  add(call: CallId, reply: MemberReply): void {
+    const gathering = this.#open.get(call);
+    const rounds = gathering?.awaited.get(reply.bolt);
+    if (gathering === undefined || rounds === undefined) return;
+    gathering.awaited.set(reply.bolt, rounds + 1);
+    if (this.#ports.followUp(gathering.continuation, call, reply, rounds + 1)) return;
+    gathering.awaited.delete(reply.bolt);
+    gathering.replies.push(reply);
+    this.#endIfDone(call, gathering);
+  }
+
+  image(): GatheringsImage {
+    return clonePlain(this.#open);
+  }
+
+  #endIfDone(call: CallId, { awaited, continuation, replies }: Gathering): void {
+    if (awaited.size > 0) return;
+    this.#open.delete(call);
+    this.#ports.gathered(continuation, call, replies);
+  }
+
+  #fits(next: Gathering, divisor: number): boolean {
+    const limits = gatherLimits[next.kind];
+    const alike = [...this.#open.values(), next].filter(({ kind }) => kind === next.kind);
+    const replies = alike.reduce((sum, one) => sum + one.awaited.size + (limits.asksTwice ? one.replies.length : 0), 0);
+    return alike.length <= limits.questions / divisor && replies <= limits.replies / divisor;
+  }
+}

@@ -1,0 +1,88 @@
+/** The requests that the envoys room answers, and where the replies of other bolts go. */
+import type { OutcomeHandlers, RequestHandlers } from "../room.ts";
+import { keepDuplicate } from "./duplicates.ts";
+import * as tokens from "./enrollment-tokens.ts";
+import * as enrollment from "./enrollment.ts";
+import * as handOver from "./hand-over.ts";
+import { answerWhere, locatedReply, where } from "./lookup.ts";
+import * as pushes from "./push.ts";
+import * as moving from "./rebalance.ts";
+import * as refusals from "./refusals.ts";
+import { onRelayedRename, renameForPeer } from "./rename.ts";
+import type { EnvoysContext, EnvoysContinuations, EnvoysRoom } from "./state.ts";
+import { answerTaken, onTakeOutLookedUp, onTakeOutReply, onTaken, takeOut, takeOutHere } from "./take-out.ts";
+
+type Outcomes = OutcomeHandlers<EnvoysContinuations>;
+
+export function requestHandlers(room: EnvoysRoom, ctx: EnvoysContext): RequestHandlers {
+  const { world } = ctx;
+  return {
+    adminRefusal: () => (world.phase === "member" ? null : refusals.membersOnly(world.phase)),
+    admin: {
+      reassign: (request, call) => handOver.reassign(room, call, request, ctx),
+      drain: (request, call) => moving.drain(room, call, request, ctx),
+      rebalance: (request, call) => moving.rebalance(room, call, request, ctx),
+      where: (request, call) => where(room, call, request, ctx),
+      "take-out": (request, call) => takeOut(room, call, request, ctx),
+      push: (request, call) => pushes.requestPush(room, call, request, ctx),
+      "token-create": (request, call) => tokens.makeEnrollmentToken(room, call, request, ctx),
+      "token-list": (_, call) => tokens.listEnrollmentTokens(room, call, ctx),
+      "token-revoke": (request, call) => tokens.revokeEnrollmentToken(room, call, request, ctx),
+      expected: (_, call) => enrollment.listExpected(room, call, ctx),
+    },
+    member: {
+      "offer-envoy": (request, call, from) => handOver.takeOffer(room, call, from, request, ctx),
+      arrived: ({ envoys }, call) => handOver.answerArrivals(room, call, envoys, ctx),
+      enroll: (request, call, from) => {
+        if (request.isRename !== true || request.last === null) enrollment.enrollForPeer(room, call, request, ctx);
+        else renameForPeer(room, call, from, { ...request, last: request.last }, ctx);
+      },
+      duplicate: (request, call) => {
+        keepDuplicate(room, request, world);
+        ctx.respond(call, { type: "accepted" });
+      },
+      reassign: (request, call) => handOver.reassignForPeer(room, call, request, ctx),
+      "take-out": ({ request }, call) => takeOutHere(room, { type: "peer", call }, request, ctx),
+      push: (request, call) => pushes.push(room, { type: "peer", call }, request, ctx),
+      move: ({ request }, call) => moving.carryOutMove(room, { type: "peer", call }, request, ctx),
+      "reconcile-envoys": ({ envoys }, call) => answerTaken(room, call, envoys, ctx),
+      locate: ({ envoy }, call) => ctx.respond(call, locatedReply(room.ledger, envoy)),
+      "enrollment-tokens": ({ id }, call) => ctx.respond(call, tokens.issuedTokens(room, id, world)),
+      "enrollment-token-uses": ({ ids }, call) => ctx.respond(call, tokens.tokenUses(room, ids)),
+      "old-agents": ({ from }, call) => ctx.respond(call, { type: "old-agents", ...room.served.old.page(from) }),
+      expected: (_, call) => ctx.respond(call, enrollment.expectedReply(room.ledger, world)),
+      "revoke-enrollment-token": (request, call) =>
+        tokens.revokeHere(room, { type: "peer", call }, request, request.dryRun, ctx),
+    },
+  };
+}
+
+export function replyHandlers(room: EnvoysRoom, ctx: EnvoysContext): Outcomes["call"] & Outcomes["gather"] {
+  return {
+    replied: {
+      "relayed-enrollment": ({ call, owner }, outcome) =>
+        enrollment.onRelayedEnrollment(room, outcome, call, owner, ctx),
+      "relayed-rename": (relayed, outcome) => onRelayedRename(room, outcome, relayed, ctx),
+      "relayed-reassign": ({ call, from, dryRun }, outcome) =>
+        handOver.onRelayedReassign(outcome, call, from, dryRun, ctx),
+      "relayed-drain": (relayed, outcome) => moving.onRelayedDrain(outcome, relayed, ctx),
+      "relayed-revoke": (relayed, outcome) => tokens.onRelayedRevoke(room, outcome, relayed, ctx),
+      reconciliation: ({ bolt }, outcome) => onTaken(room, outcome, bolt, ctx),
+      "taken-out": ({ job, bolt }, outcome) => onTakeOutReply(room, outcome, job, bolt, ctx),
+      offer: (offer, outcome) => handOver.onOffered(outcome, offer, room, ctx),
+      arrivals: ({ target }, outcome) => handOver.onArrivals(outcome, target, room, ctx),
+      pushed: ({ job, envoy }, outcome) => pushes.onPushTried(room, job, envoy, outcome.ok, ctx),
+    },
+    gathered: {
+      rebalance: (_, call, replies) => moving.answerRebalance(call, replies, ctx),
+      where: ({ envoy }, call, replies) => answerWhere(call, envoy, replies, ctx),
+      "take-out": ({ request }, call, replies) => onTakeOutLookedUp(room, call, request, replies, ctx),
+      "enrollment-tokens": (_, call, replies) => tokens.countUses(room, call, replies, ctx),
+      uses: ({ list }, call, replies) => tokens.answerTokens(call, list, replies, ctx),
+      revoke: (request, call, replies) => tokens.onEnrollmentTokenFound(room, call, request, replies, ctx),
+      expected: (_, call, replies) => enrollment.answerExpected(call, replies, ctx),
+      enrollment: ({ newcomer }, call, replies) => enrollment.onEnvoyLookedUp(room, call, newcomer, replies, ctx),
+      push: ({ dryRun }, call, replies) => pushes.answerPushed(room, call, dryRun, replies, ctx),
+    },
+  };
+}
