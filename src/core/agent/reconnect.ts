@@ -16,7 +16,7 @@ export interface Reconnect {
   readonly spanMs: number;
 }
 
-/** `spanMsMax`: the time between two usual check-ins. */
+/** `spanMsMax`: the time between two usual check-ins; after a start twice that. */
 export interface ReconnectSpread {
   readonly spreadMs: number;
   readonly spanMsMax: number;

@@ -36,10 +36,10 @@ export function planStart(boot: AgentBoot, interval: Micros, nowMs: number, rand
   }
   if (isAtOnce) return { dueMs: nowMs, reconnect: null, heldUntilMs: nowMs + answerMs };
   const usualMs = nowMs + random.below(intervalMs);
-  const spread = { spreadMs: boot.spreadMs ?? tenthMs, spanMsMax: intervalMs };
+  const spread = { spreadMs: boot.spreadMs ?? tenthMs, spanMsMax: 2 * intervalMs };
   const { atMs, spanMs } = scheduleReconnect(null, spread, nowMs, random);
   // Nobody asks before its moment in the span, or up to twice as many would connect at first as the bolt has planned.
-  const dueMs = usualMs < atMs ? usualMs + intervalMs : usualMs;
+  const dueMs = usualMs + intervalMs * Math.max(0, Math.ceil((atMs - usualMs) / intervalMs));
   // Half of the span: the next one is twice as long, and a connection that is lost later is the first.
   return { dueMs, reconnect: { atMs, spanMs: spanMs / 2 }, heldUntilMs: atMs + answerMs };
 }

@@ -36,8 +36,16 @@ import type { CheckInDetails, EnvoysContext, EnvoysRoom, FallbackList } from "./
 import { envoysLimits } from "./state.ts";
 import { restartReconciliation } from "./take-out.ts";
 
-/** A new connection costs some milliseconds, thirty times a check-in; so at most 100 agents reconnect in a second. */
-const spreadPerThousandMs = 10_000;
+/**
+ * The span over which `envoys` agents connect anew (EV-13). A connection costs some milliseconds, thirty times a
+ * check-in, so at most 100 are opened in a second. Past ten thousand it is 40, which leaves time to collect the garbage
+ * of a heap that holds them all. Everybody is back within two intervals.
+ */
+export function spreadOf(envoys: number, intervalMs: number): number {
+  const thousands = Math.ceil(envoys / 1_000);
+  const forLargeFleets = Math.min(Math.floor(0.9 * intervalMs), 15_000 * Math.max(0, thousands - 10));
+  return Math.min(intervalMs, 10_000 * thousands) + forLargeFleets;
+}
 
 export function checkIn(room: EnvoysRoom, call: CallId, envoy: EnvoyId, request: CheckIn, ctx: EnvoysContext): void {
   const isIdle = !room.writing.has(envoy);
@@ -108,7 +116,7 @@ export function serve(
     policy === null || seen.fingerprint === fingerprint || policy.levelFor(seen.hostname) > levelOfAgent(software);
   const fallback = fallbackAbove(room, rank, ctx);
   const nextMs = Math.round(toMs(config.checkinUs));
-  const spreadMs = Math.min(nextMs, spreadPerThousandMs * Math.ceil(room.ledger.held() / 1_000));
+  const spreadMs = spreadOf(room.ledger.held(), nextMs);
   if (isSame && !wantsRun && push === 0 && fallback === null)
     return ctx.respond(call, unchangedReply(room, nextMs, spreadMs));
   const served: ServedReply = { nextMs, spreadMs, fallback, wantsRun, push };
