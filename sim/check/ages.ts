@@ -5,7 +5,7 @@
  */
 import type { Effect, Input } from "../../src/core/bolt/machine.ts";
 import type { BoltId } from "../../src/core/kernel/id.ts";
-import type { SignedBeacon } from "../../src/core/protocol/fleet.ts";
+import type { Beacon, SignedBeacon } from "../../src/core/protocol/fleet.ts";
 import type { SimProcess } from "../world/process.ts";
 import type { Finding } from "./roster-checks.ts";
 
@@ -13,12 +13,26 @@ import type { Finding } from "./roster-checks.ts";
 const keptPerAuthor = 4_096;
 /** Tolerance for rounding to whole milliseconds, ms. */
 const roundingMs = 3;
+/** Tolerance for a clock that runs slow. */
+const driftMax = 0.11;
 
 /** The longest transit of a relay's answer, µs: calls time out sooner. */
 const relayedForUs = 10_000_000;
 
+type Numbered = Pick<Beacon, "author" | "incarnation" | "number">;
+
+/** A beacon that was signed, with the recent answers of relays that held it. */
 interface Signed {
+  readonly incarnation: number;
+  readonly number: number;
   readonly atUs: number;
+  relayed: readonly Relayed[];
+}
+
+/** The newest beacon that a bolt has taken of an author, and its transit time, µs. */
+interface Held {
+  readonly signed: Signed;
+  readonly transitUs: number;
 }
 
 /** The answer of a relay with a beacon: its time, and the transit time of the beacon to the relay. */
@@ -29,19 +43,17 @@ interface Relayed {
 }
 
 export class Ages {
-  readonly #signed = new Map<BoltId, Map<string, Signed>>();
-  /** The transit time of each received beacon, by receiver, its life and beacon, µs. */
-  readonly #transit = new Map<SimProcess, { readonly epoch: number; readonly ways: Map<string, number> }>();
-
-  /** Recent answers of relays, by author and beacon. */
-  readonly #relayed = new Map<string, Relayed[]>();
+  /** By author, the newest last. */
+  readonly #signed = new Map<BoltId, Signed[]>();
+  /** By receiver in its current life, and author. */
+  readonly #held = new Map<SimProcess, { readonly epoch: number; readonly byAuthor: Map<BoltId, Held> }>();
 
   watch(process: SimProcess, nowUs: number, input: Input, effects: readonly Effect[]): void {
     for (const effect of effects) {
-      if (effect.type === "beacon") this.#sign(effect.beacon.author, nameOf(effect.beacon), nowUs);
+      if (effect.type === "beacon") this.#sign(effect.beacon, nowUs);
       else if (effect.type === "respond" && effect.answer.type === "beacon") {
         const { fresh, beacon } = effect.answer;
-        if (fresh !== null) this.#sign(fresh.author, nameOf(fresh), nowUs);
+        if (fresh !== null) this.#sign(fresh, nowUs);
         else if (beacon !== null) this.#relay(process, nowUs, beacon);
       }
     }
@@ -55,59 +67,45 @@ export class Ages {
     }
   }
 
+  /** Whether the ages that a bolt holds call for a look at its status, which costs a hundred times as much. */
+  isSuspect(process: SimProcess, nowUs: number): boolean {
+    for (const [author, held] of this.#heldBy(process)) {
+      if (isTooYoung(process.beaconAgeMs(author), held, nowUs)) return true;
+    }
+    return false;
+  }
+
   /** Compares the ages that a bolt shows with the signing times. */
   findings(process: SimProcess, nowUs: number): Finding[] {
-    const status = process.status();
-    const keyring = process.keyring();
-    if (status === null || keyring === null) return [];
-    return status.bolts.flatMap((report): Finding[] => {
-      const held = keyring.authors.get(report.id);
-      if (held === undefined || report.ageMs === null || report.id === process.id) return [];
-      const name = nameOf(held);
-      const signedUs = this.#signed.get(report.id)?.get(name)?.atUs;
-      const transitUs = this.#transitsTo(process).get(`${report.id} ${name}`);
-      if (signedUs === undefined || transitUs === undefined) return [];
-      const trueMs = (nowUs - signedUs - transitUs) / 1_000;
-      const driftMs = trueMs * 0.11;
-      if (report.ageMs + roundingMs + driftMs >= trueMs) return [];
-      return [["I11", `shows ${report.name} ${report.ageMs.toFixed(0)} ms old, but it is ${trueMs.toFixed(0)} ms`]];
+    return (process.status()?.bolts ?? []).flatMap(({ id, name, ageMs }): Finding[] => {
+      const held = id === process.id ? undefined : this.#heldBy(process).get(id);
+      if (held === undefined || !isSame(process.keyring()?.authors.get(id), held.signed)) return [];
+      if (!isTooYoung(ageMs, held, nowUs)) return [];
+      return [["I11", `shows ${name} ${ageMs.toFixed(0)} ms old, but it is ${trueAgeMs(held, nowUs).toFixed(0)} ms`]];
     });
   }
 
-  /** The transit times to the current process; a restarted one has none yet. */
-  #transitsTo(process: SimProcess): Map<string, number> {
+  /** A restarted process holds none yet. */
+  #heldBy(process: SimProcess): Map<BoltId, Held> {
     const epoch = process.epoch();
-    const known = this.#transit.get(process);
-    if (known?.epoch === epoch) return known.ways;
-    const ways = new Map<string, number>();
-    this.#transit.set(process, { epoch, ways });
-    return ways;
+    const known = this.#held.get(process);
+    if (known?.epoch === epoch) return known.byAuthor;
+    const byAuthor = new Map<BoltId, Held>();
+    this.#held.set(process, { epoch, byAuthor });
+    return byAuthor;
   }
 
-  #sign(author: BoltId, name: string, atUs: number): void {
-    const held = this.#signed.get(author) ?? new Map<string, Signed>();
-    this.#signed.set(author, held);
-    if (held.size >= keptPerAuthor)
-      for (const oldest of [...held.keys()].slice(0, keptPerAuthor / 2)) held.delete(oldest);
-    held.set(name, { atUs });
+  #sign({ author, incarnation, number }: Numbered, atUs: number): void {
+    const all = this.#signed.get(author) ?? [];
+    this.#signed.set(author, all);
+    if (all.length >= keptPerAuthor) all.splice(0, keptPerAuthor / 2);
+    all.push({ incarnation, number, atUs, relayed: [] });
   }
 
   #relay(by: SimProcess, nowUs: number, { message }: SignedBeacon): void {
-    const key = `${message.author} ${nameOf(message)}`;
-    const transitUs = this.#transitsTo(by).get(key);
-    if (transitUs === undefined) return;
-    const recent = (this.#relayed.get(key) ?? []).filter(({ atUs }) => nowUs - atUs <= relayedForUs);
-    this.#relayed.set(key, [...recent, { by, atUs: nowUs, transitUs }]);
-    if (this.#relayed.size <= keptPerAuthor) return;
-    for (const oldest of [...this.#relayed.keys()].slice(0, keptPerAuthor / 2)) this.#relayed.delete(oldest);
-  }
-
-  /** The longest possible transit of a beacon, without the time that relays held it. */
-  #transitOf(process: SimProcess, nowUs: number, key: string, signedUs: number): number {
-    const ways = (this.#relayed.get(key) ?? [])
-      .filter(({ by, atUs }) => by !== process && nowUs - atUs <= relayedForUs)
-      .map(({ atUs, transitUs }) => nowUs - atUs + transitUs);
-    return ways.length === 0 ? nowUs - signedUs : Math.max(...ways);
+    const held = this.#heldBy(by).get(message.author);
+    if (held === undefined || !isSame(message, held.signed)) return;
+    held.signed.relayed = [...recentRelays(held.signed, nowUs), { by, atUs: nowUs, transitUs: held.transitUs }];
   }
 
   /**
@@ -115,20 +113,35 @@ export class Ages {
    * member yet, does not count: it may come again later by a slower route.
    */
   #receive(process: SimProcess, nowUs: number, { message }: SignedBeacon, isFromAuthor: boolean): void {
-    const name = nameOf(message);
-    const taken = process.keyring()?.authors.get(message.author);
-    if (taken === undefined || nameOf(taken) !== name) return;
-    const signedUs = this.#signed.get(message.author)?.get(name)?.atUs;
-    if (signedUs === undefined) return;
-    const held = this.#transitsTo(process);
-    const key = `${message.author} ${name}`;
-    const transitUs = isFromAuthor ? nowUs - signedUs : this.#transitOf(process, nowUs, key, signedUs);
-    if (!held.has(key)) held.set(key, transitUs);
-    if (held.size > keptPerAuthor)
-      for (const oldest of [...held.keys()].slice(0, keptPerAuthor / 2)) held.delete(oldest);
+    const { author } = message;
+    const held = this.#heldBy(process);
+    if (isSame(held.get(author)?.signed, message) || !isSame(process.keyring()?.authors.get(author), message)) return;
+    const signed = this.#signed.get(author)?.findLast((one) => isSame(one, message));
+    if (signed === undefined) return;
+    held.set(author, { signed, transitUs: isFromAuthor ? nowUs - signed.atUs : transitOf(signed, process, nowUs) });
   }
 }
 
-function nameOf({ incarnation, number }: { readonly incarnation: number; readonly number: number }): string {
-  return `${incarnation}:${number}`;
+/** The longest possible transit of a beacon, without the time that relays held it. */
+function transitOf(signed: Signed, receiver: SimProcess, nowUs: number): number {
+  const ways = recentRelays(signed, nowUs)
+    .filter(({ by }) => by !== receiver)
+    .map(({ atUs, transitUs }) => nowUs - atUs + transitUs);
+  return ways.length === 0 ? nowUs - signed.atUs : Math.max(...ways);
+}
+
+function recentRelays({ relayed }: Signed, nowUs: number): readonly Relayed[] {
+  return relayed.filter(({ atUs }) => nowUs - atUs <= relayedForUs);
+}
+
+function trueAgeMs({ signed, transitUs }: Held, nowUs: number): number {
+  return (nowUs - signed.atUs - transitUs) / 1_000;
+}
+
+function isTooYoung(ageMs: number | null, held: Held, nowUs: number): ageMs is number {
+  return ageMs !== null && ageMs + roundingMs < trueAgeMs(held, nowUs) * (1 - driftMax);
+}
+
+function isSame(a: Omit<Numbered, "author"> | undefined, b: Omit<Numbered, "author">): boolean {
+  return a?.number === b.number && a.incarnation === b.incarnation;
 }

@@ -36,10 +36,11 @@ export interface Acknowledged {
 
 /** The number of rows above which sets are compared at periodic checks only, not after every step. */
 const largeRoster = 1_000;
-/** The number of probed hostnames at the end, and at periodic checks. */
+/** The largest number of probed hostnames at the end, and at periodic checks. */
 const probes = 10_000;
 const periodicProbes = 200;
-const ownersEvery = 50;
+/** Owners, and the whole status of one bolt in turn, are compared at one of this many periodic checks. */
+const thoroughEvery = 50;
 
 export class Checker {
   readonly #violations = new Violations();
@@ -51,6 +52,10 @@ export class Checker {
   readonly #secrets: { readonly label: string; readonly forms: readonly string[] }[] = [];
   readonly #digests = new Map<string, string>();
   readonly #seen = new Map<SimProcess, { readonly epoch: number; readonly size: number; readonly digest: string }>();
+  /** Bolts whose roster has changed since their last periodic check. */
+  readonly #changed = new Set<SimProcess>();
+  /** The routings whose owners were compared last. */
+  #routings: readonly unknown[] = [];
   /** Machines with a cloned key or a restored disk: their acknowledgements do not count. */
   readonly #exempt = new Set<SimProcess>();
   /** Machines that were removed at some time, even if it was undone. */
@@ -113,16 +118,26 @@ export class Checker {
   /** Compares bolts: ages, bounds, owners, texts. */
   check(): void {
     const world = required(this.#world, "the checker is not attached to a world");
+    const { nowUs } = world.loop;
+    const isThorough = this.#checks++ % thoroughEvery === 0;
+    const inTurn = Math.floor(this.#checks / thoroughEvery) % world.processes.length;
     for (const process of world.processes) {
       const bolt = process.bolt();
       if (bolt === null) continue;
-      this.#report(process, this.#ages.findings(process, world.loop.nowUs));
+      if ((isThorough && process.index === inTurn) || this.#ages.isSuspect(process, nowUs))
+        this.#report(process, this.#ages.findings(process, nowUs));
       this.#report(process, loadFindings(bolt));
-      this.#compareSet(process, bolt.roster);
-      this.#checkView(process, bolt.roster);
-      if (!this.#isClone(process, world)) this.#report(process, this.#fleets.check(process, world.loop.nowUs));
+      if (this.#changed.delete(process)) {
+        if (bolt.roster.size() > largeRoster) this.#compareSet(process, bolt.roster);
+        this.#checkView(process, bolt.roster);
+      }
+      if (!this.#isClone(process, world)) this.#report(process, this.#fleets.check(process, nowUs));
     }
-    if (this.#checks++ % ownersEvery === 0) this.#compareOwners(world.processes, periodicProbes);
+    if (!isThorough) return;
+    const routings = world.processes.map((process) => process.bolt()?.roster.routing());
+    const changed = world.processes.filter((_, at) => routings[at] !== this.#routings[at]);
+    this.#compareOwners(changed, periodicProbes);
+    this.#routings = routings;
   }
 
   /** The last check, after `quietUs` without steps. `healthy` are the bolts without remaining faults. */
@@ -136,7 +151,10 @@ export class Checker {
     for (const [process, finding] of this.#fleets.atEnd(lone, world.loop.nowUs)) this.#report(process, [finding]);
     for (const process of world.processes) {
       const bolt = process.bolt();
-      if (bolt !== null) this.#report(process, stateFindings(bolt));
+      if (bolt === null) continue;
+      this.#report(process, [...stateFindings(bolt), ...this.#ages.findings(process, world.loop.nowUs)]);
+      this.#compareSet(process, bolt.roster);
+      this.#checkView(process, bolt.roster);
     }
     if (healthy.length > 0) {
       const { envoys, loop } = world;
@@ -182,6 +200,7 @@ export class Checker {
       this.#report(process, [["I6", `a roster shrank from ${seen.size} to ${roster.size()} rows`]]);
     }
     this.#seen.set(process, { epoch, size: roster.size(), digest: roster.digest() });
+    this.#changed.add(process);
     if (roster.view().byId.get(process.id)?.standing.status === "removed") this.#removed.add(process);
     // A set that another bolt held first was checked there, and is checked here at the next periodic check.
     if (roster.size() > largeRoster || this.#compareSet(process, roster)) this.#checkView(process, roster);

@@ -2,6 +2,7 @@
  * I13: one version of a fleet has the same rows wherever it is held. Compares the rows of authors with the copies at
  * other bolts; the step `compare-answers` compares answers.
  */
+import type { FleetHistory } from "../../src/core/fleet-model/fleet-history.ts";
 import type { BoltId } from "../../src/core/kernel/id.ts";
 import type { SimProcess } from "../world/process.ts";
 import type { Finding } from "./roster-checks.ts";
@@ -14,18 +15,24 @@ interface FleetRoot {
   readonly sinceUs: number;
 }
 
+type Fleet = Pick<FleetHistory, "version" | "tree">;
+
 export class Fleets {
   /** Roots by author, incarnation and version. */
   readonly #roots = new Map<string, string>();
   readonly #current = new Map<SimProcess, FleetRoot>();
+  /** What was compared last, by holder and author. */
+  readonly #compared = new Map<SimProcess, Map<BoltId, Fleet>>();
 
   /** Records the bolt's own fleet, and compares its copies of other fleets. */
   check(process: SimProcess, nowUs: number): Finding[] {
     const bolt = process.bolt();
     if (bolt === null) return [];
     const found: Finding[] = [];
+    const compared = this.#compared.get(process) ?? new Map<BoltId, Fleet>();
+    this.#compared.set(process, compared);
     const own = bolt.fleetRows;
-    if (own !== null) {
+    if (own !== null && isNew(compared, process.id, own)) {
       const root = own.tree.root();
       const before = this.#current.get(process);
       if (before?.root !== root) this.#current.set(process, { root, sinceUs: nowUs });
@@ -34,7 +41,8 @@ export class Fleets {
     for (const { id } of bolt.roster.view().members) {
       // Its copy of its own fleet has no version.
       const copy = id === process.id ? null : bolt.replicaOf(id);
-      if (copy !== null) found.push(...this.#compare(id, copy.version, copy.tree.root(), "holds"));
+      if (copy !== null && isNew(compared, id, copy))
+        found.push(...this.#compare(id, copy.version, copy.tree.root(), "holds"));
     }
     return found;
   }
@@ -65,4 +73,12 @@ export class Fleets {
     if (before === undefined || before === root) return [];
     return [["I13", `${does} another fleet of ${author.slice(0, 12)} at ${stand.incarnation}.${stand.version}`]];
   }
+}
+
+/** Enters a fleet unless it is the one compared last; neither versions nor trees change in place. */
+function isNew(compared: Map<BoltId, Fleet>, author: BoltId, { version, tree }: Fleet): boolean {
+  const before = compared.get(author);
+  if (before?.version === version && before.tree === tree) return false;
+  compared.set(author, { version, tree });
+  return true;
 }

@@ -18,12 +18,15 @@ interface Claim {
   readonly pattern: Pattern;
 }
 
+/** Names made of each pattern: after these, `?` has been every letter. */
+const rounds = 26;
+
 /** Hostnames to probe, at most `most`. */
 export function probesOf(roster: Roster, most: number): Hostname[] {
   const pinned = roster.index.pins().flatMap(({ message: { body } }) => (body.kind === "pin" ? [body.hostname] : []));
   const texts = roster.view().admitted.flatMap(({ patterns }) => patterns.map(({ pattern }) => pattern));
   const probes = new Set<Hostname>(pinned.slice(0, Math.ceil(most / 2)));
-  for (let round = 0; probes.size < most && round < Math.ceil(most / Math.max(1, texts.length)); round++) {
+  for (let round = 0; probes.size < most && round < rounds; round++) {
     for (const text of texts) {
       const match = filled(text, round);
       for (const name of [match, `${match}x`, `a.${match}`]) {

@@ -8,7 +8,7 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { Option } from "commander";
 import type { Command } from "commander";
 import { jsonLine, jsonText } from "../../src/adapters/terminal/output-formats.ts";
-import { generateScenario, scenarioText, loadGenerated, topics } from "../fuzz/generated-scenario.ts";
+import { generateScenario, scenarioText, loadGenerated, loadShrunk, topics } from "../fuzz/generated-scenario.ts";
 import type { Topic } from "../fuzz/generated-scenario.ts";
 import { shrink, failureKeyOf } from "../fuzz/shrink.ts";
 import { play } from "../scenario/play.ts";
@@ -16,7 +16,7 @@ import { junitOf } from "./junit.ts";
 import { format, interval, whole, workers } from "./option-values.ts";
 import type { Interval, OutputFormat } from "./option-values.ts";
 import { unwrittenText, whyNoFolder, whyUnwritable, writePieces } from "./out-file.ts";
-import { playAll } from "./play-all.ts";
+import { playInThreads } from "./play-all.ts";
 import type { PlayOrder } from "./play-order.ts";
 import { withProgress } from "./progress.ts";
 import { repeatCommand, linesOf, reportOf, summaryOf } from "./report.ts";
@@ -33,9 +33,6 @@ interface FuzzOptions {
   readonly jobs: number;
   readonly output: OutputFormat;
 }
-
-/** Scenarios generated at once: few at first, so that the first run starts soon, and never millions. */
-const batches = { first: 8, most: 512 };
 
 export function addFuzz(root: Command): void {
   root
@@ -81,14 +78,17 @@ async function fuzz(options: FuzzOptions): Promise<void> {
   const runs: RunReport[] = [];
   /** The first run of each kind of failure. */
   const known = new Map<string, RunReport>();
-  for await (const played of withProgress(playSeeds(first, last, options, stop), last - first + 1)) {
+  const results = playInThreads({ files: [], mode: options }, orders(options.about, [first, last], stop), options.jobs);
+  for await (const { report: played } of withProgress(results, last - first + 1)) {
     const failure = failureKeyOf(played.violations);
     const small =
       failure === null ? played : (known.get(failure) ?? (await shrinkFailure(played.seed, failure, options, stop)));
     if (failure !== null) known.set(failure, small);
     const run = small.seed === played.seed ? small : { ...played, file: small.file };
     runs.push(run);
-    if (options.output === "text") process.stdout.write(`${linesOf(run, repeatCommand(small, options))}\n`);
+    // Random operators are refused all the time.
+    const shown = run.ok ? { ...run, refusals: [], refusals_total: 0 } : run;
+    if (options.output === "text") process.stdout.write(`${linesOf(shown, repeatCommand(small, options))}\n`);
     if (options.output === "jsonl") process.stdout.write(jsonLine(run));
   }
   if (options.output === "json") process.stdout.write(jsonText({ runs }));
@@ -125,29 +125,10 @@ function canWrite({ out, junit }: FuzzOptions): boolean {
   return false;
 }
 
-/** Plays the whole scenario of each seed; after a stop request no further run starts. */
-async function* playSeeds(
-  first: number,
-  last: number,
-  options: FuzzOptions,
-  stop: StopRequest,
-): AsyncGenerator<RunReport> {
-  let batch = batches.first;
-  for (let from = first; from <= last && stop.signal === null; from += batch) {
-    if (from > first) batch = Math.min(batches.most, 2 * batch);
-    const seeds = Array.from({ length: Math.min(batch, last - from + 1) }, (_, at) => from + at);
-    const files = seeds.map((seed) => ({ file: "", scenario: loadGenerated(generateScenario(options.about, seed)) }));
-    const orders = seeds.map((seed, file): PlayOrder => ({ file, seed, traceTo: null, timeline: "never" }));
-    const wanted = untilStopped(orders, stop);
-    for await (const { report } of playAll(files, wanted, options, options.jobs)) yield report;
-  }
-}
-
-function* untilStopped(orders: readonly PlayOrder[], stop: StopRequest): Generator<PlayOrder> {
-  for (const order of orders) {
-    if (stop.signal !== null) return;
-    yield order;
-  }
+/** The whole scenario of each seed; after a stop request no further run starts. */
+function* orders(about: Topic, [first, last]: Interval, stop: StopRequest): Generator<PlayOrder> {
+  for (let seed = first; seed <= last && stop.signal === null; seed++)
+    yield { file: about, seed, traceTo: null, timeline: "never" };
 }
 
 /** Shrinks a failed scenario until a stop request at the latest, writes it to a file and plays it. */
@@ -160,8 +141,9 @@ async function shrinkFailure(
   const mode = { seed, inBytes: options.bytes, realCrypto: options.realCrypto, keepRecords: 0 };
   const generated = await shrink(generateScenario(options.about, seed), async (smaller) => {
     await nextTurn();
-    if (stop.signal !== null) return false;
-    return play(loadGenerated(smaller), mode).violations.some((violation) => failureKeyOf([violation]) === failure);
+    const scenario = stop.signal === null ? loadShrunk(smaller) : null;
+    if (scenario === null) return false;
+    return play(scenario, mode).violations.some((violation) => failureKeyOf([violation]) === failure);
   });
   const file = join(options.out, `fuzz-${options.about}-${seed}.yaml`);
   const why = writePieces(file, [scenarioText(generated)]);

@@ -38,7 +38,8 @@ export async function* playAll(
   }
 }
 
-async function* playInThreads(
+/** The same in threads that have room for garbage, also when there is only one. */
+export async function* playInThreads(
   start: WorkerStart,
   orders: Iterator<PlayOrder>,
   jobs: number,

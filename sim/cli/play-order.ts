@@ -1,6 +1,8 @@
 /** The request for a run as plain data, so that any thread can play it. */
 import { performance } from "node:perf_hooks";
 import { required } from "../../src/core/kernel/assert.ts";
+import { generateScenario, loadGenerated } from "../fuzz/generated-scenario.ts";
+import type { Topic } from "../fuzz/generated-scenario.ts";
 import { timelineOf } from "../report/timeline.ts";
 import type { RunTimeline } from "../report/timeline.ts";
 import { play } from "../scenario/play.ts";
@@ -10,9 +12,9 @@ import type { RunReport } from "./report.ts";
 import { reportOf } from "./report.ts";
 import { writeTrace } from "./trace-text.ts";
 
-/** One run: a scenario by its place among the files, and a seed. */
+/** One run: a scenario by its place among the files or the topic of a random one, and a seed. */
 export interface PlayOrder {
-  readonly file: number;
+  readonly file: number | Topic;
   readonly seed: number;
   /** The file for its trace; null for none. */
   readonly traceTo: string | null;
@@ -33,16 +35,21 @@ const recordsMax = 4_000_000;
 
 /** Plays it here and now. Throws when the simulator itself fails, naming the run. */
 export function playOrder(files: readonly ScenarioFile[], order: PlayOrder, mode: RunMode): PlayResult {
-  const one = required(files[order.file], "a run names an unknown scenario file");
+  const one =
+    typeof order.file === "number"
+      ? required(files[order.file], "a run names an unknown scenario file")
+      : { file: "", scenario: loadGenerated(generateScenario(order.file, order.seed)) };
   try {
     return played(one, order, mode);
   } catch (cause) {
-    throw new Error(`The simulator failed while it played ${one.file} with seed ${order.seed}.`, { cause });
+    throw new Error(`The simulator failed while it played ${one.file || one.scenario.name} with seed ${order.seed}.`, {
+      cause,
+    });
   }
 }
 
 function played({ file, scenario }: ScenarioFile, { seed, traceTo, timeline }: PlayOrder, mode: RunMode): PlayResult {
-  const options = { seed, inBytes: mode.bytes, realCrypto: mode.realCrypto };
+  const options = { seed, inBytes: mode.bytes, realCrypto: mode.realCrypto, isStrict: mode.strict === true };
   const keepRecords = traceTo === null && timeline !== "always" ? 0 : recordsMax;
   const startedMs = performance.now();
   const verdict = play(scenario, { ...options, keepRecords });

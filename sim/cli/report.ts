@@ -15,18 +15,20 @@ export interface RunReport {
     readonly bolt: string;
     readonly text: string;
   }[];
-  /** The first refusals in a failed run. */
+  /** The first refusals that no expectation asks for; in a failed run the others too. */
   readonly refusals: readonly { readonly at_ms: number; readonly bolt: string; readonly text: string }[];
+  readonly refusals_total: number;
   readonly events: number;
   readonly simulated_ms: number;
   readonly wall_ms: number;
   readonly fingerprint: string;
 }
 
-const refusalsMax = 5;
+const refusalsMax = 20;
 
 export function reportOf(file: string, verdict: Verdict, wallMs: number): RunReport {
-  const refusals = verdict.ok ? [] : verdict.run.eventLog.entries().filter(({ type }) => type === "refusal");
+  const hasFailed = verdict.violations.some(({ oracle }) => oracle !== "strict");
+  const refusals = verdict.refusals.filter(({ isExpected }) => hasFailed || !isExpected);
   return {
     file,
     scenario: verdict.scenario,
@@ -36,6 +38,7 @@ export function reportOf(file: string, verdict: Verdict, wallMs: number): RunRep
       return { oracle, at_ms: atUs / 1_000, bolt, text };
     }),
     refusals: refusals.slice(0, refusalsMax).map(({ atUs, bolt, text }) => ({ at_ms: atUs / 1_000, bolt, text })),
+    refusals_total: refusals.length,
     events: verdict.events,
     simulated_ms: verdict.simulatedMs,
     wall_ms: Math.round(wallMs * 10) / 10,
@@ -46,10 +49,10 @@ export function reportOf(file: string, verdict: Verdict, wallMs: number): RunRep
 /** The command that repeats the run, quoted for a shell. */
 export function repeatCommand(
   { file, seed }: Pick<RunReport, "file" | "seed">,
-  { bytes, realCrypto }: RunMode,
+  { bytes, realCrypto, strict }: RunMode,
 ): string {
-  const name = quoted(file);
-  return `vigosim run ${name} --seed ${seed}${bytes ? " --bytes" : ""}${realCrypto ? " --real-crypto" : ""}`;
+  const flags = `${bytes ? " --bytes" : ""}${realCrypto ? " --real-crypto" : ""}${strict === true ? " --strict" : ""}`;
+  return `vigosim run ${quoted(file)} --seed ${seed}${flags}`;
 }
 
 /** The verdict line; below it a line for each violation and refusal, and the command that repeats the run. */
@@ -61,8 +64,9 @@ export function linesOf(run: RunReport, repeat: string): string {
     return `      ${oracle} at ${spanText(at_ms)}${bolt === "" ? "" : ` on ${bolt}`}: ${text}`;
   });
   const refusals = run.refusals.map(({ at_ms, bolt, text }) => {
-    return `      refused at ${spanText(at_ms)} on ${bolt}: ${text}`;
+    return `      refused ${bolt === "" ? "until" : "at"} ${spanText(at_ms)}${bolt === "" ? "" : ` on ${bolt}`}: ${text}`;
   });
+  if (run.refusals_total > refusals.length) refusals.push(`      and ${run.refusals_total - refusals.length} more`);
   const next = run.ok ? [] : [`      again: ${repeat}`, "      --report FILE.html tells the whole story"];
   // Names come from a file that may be hostile.
   return [head, ...violations, ...refusals, ...next].map((line) => sanitizeForTerminal(line)).join("\n");

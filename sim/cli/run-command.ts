@@ -25,6 +25,7 @@ interface RunOptions {
   readonly seeds?: Interval;
   readonly bytes: boolean;
   readonly realCrypto: boolean;
+  readonly strict: boolean;
   readonly trace?: string;
   readonly junit?: string;
   readonly report?: string;
@@ -46,6 +47,7 @@ export function addRun(root: Command): void {
     .option("--seeds <a..b>", "play with each of these seeds", interval)
     .option("--bytes", "encode, verify and decode on every hop", false)
     .option("--real-crypto", "Ed25519 instead of stand-in signatures", false)
+    .option("--strict", "fail when something is refused and no expectation asks for that", false)
     .option("--trace <file>", "write every event of the last run as JSON lines")
     .option("--junit <file>", "write a JUnit report")
     .option("--report <file>", "write an HTML page: verdicts, what led to each violation, messages between bolts")

@@ -4,4 +4,6 @@ export interface RunMode {
   readonly bytes: boolean;
   /** Ed25519 instead of stand-in signatures. */
   readonly realCrypto: boolean;
+  /** Refusals that no expectation asks for fail a run. */
+  readonly strict?: boolean;
 }

@@ -142,5 +142,7 @@ export const fleetEvents: readonly EventGenerator[] = [
 function someOf(actors: Actors, random: ScenarioRandom): string {
   const one = random.pickAny([...actors.envoys.keys()]);
   const all = "*";
-  return random.pick([one ?? all, `*.${random.pick(actors.servers).name}.example.com`, all]);
+  const domain = `.${random.pick(actors.servers).name}.example.com`;
+  const isUsed = [...actors.envoys.keys()].some((hostname) => hostname.endsWith(domain));
+  return random.pick([one ?? all, isUsed ? `*${domain}` : all, all]);
 }

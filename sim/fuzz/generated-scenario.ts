@@ -3,7 +3,7 @@
  * is fair (SM-23): any violation is a fault of the bolts and not of the scenario.
  */
 import { Document, visit } from "yaml";
-import { Bug } from "../../src/core/kernel/assert.ts";
+import { scenarioSchema } from "../scenario/grammar.ts";
 import type { Scenario } from "../scenario/grammar.ts";
 import { loadScenario } from "../scenario/load.ts";
 import { Actors } from "./actors.ts";
@@ -93,16 +93,21 @@ function admissions({ members, eventGroups: groups }: GeneratedScenario): EventG
   return [founded, ...(others.length > 0 ? [admitted] : []), ...invited];
 }
 
-/** The text of its scenario file, which has the same seed. */
-export function scenarioText(generated: GeneratedScenario): string {
+function fileContent(generated: GeneratedScenario): object {
   const { about, seed, servers, eventGroups: groups } = generated;
   const steps = [...admissions(generated), ...groups.flat()].toSorted((a, b) => a.atMs - b.atMs);
-  const document = new Document({
+  return {
     name: `fuzz ${about} ${seed}`,
     seed,
     bolts: { count: servers, tier1: "5s", tier2: "1m", checkin: "10s" },
     steps: steps.map(({ atMs, event }) => ({ at: momentText(atMs), ...event })),
-  });
+  };
+}
+
+/** The text of its scenario file, which has the same seed. */
+export function scenarioText(generated: GeneratedScenario): string {
+  const { about, seed } = generated;
+  const document = new Document(fileContent(generated));
   document.commentBefore = ` Made by: vigosim fuzz --about ${about} --seed ${seed}`;
   // Each step has a line of its own, as in files written by hand.
   visit(document, {
@@ -113,9 +118,13 @@ export function scenarioText(generated: GeneratedScenario): string {
   return document.toString({ lineWidth: 0, flowCollectionPadding: false });
 }
 
-/** The scenario as its file is read. */
-export function loadGenerated(generated: GeneratedScenario): Scenario {
+/** The scenario as its file is read; null when it names what no step makes, as a shrunk one may. */
+export function loadShrunk(generated: GeneratedScenario): Scenario | null {
   const loaded = loadScenario(scenarioText(generated), "generated.yaml");
-  if (!loaded.ok) throw new Bug(`a generated scenario is invalid: ${JSON.stringify(loaded.problems)}`);
-  return loaded.scenario;
+  return loaded.ok ? loaded.scenario : null;
+}
+
+/** The same scenario without the way through its text, which costs a tenth of a run. */
+export function loadGenerated(generated: GeneratedScenario): Scenario {
+  return scenarioSchema.parse(fileContent(generated));
 }

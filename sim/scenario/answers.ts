@@ -26,9 +26,7 @@ function listRequest(at: string | null, source: ReadSource): AdminRequest {
 
 /** Performs a step about all envoys. Its result is recorded under its id: `partial` for an incomplete answer. */
 export function queryFleet(run: ScenarioRun, step: Extract<Step, { do: "list-envoys" | "compare-answers" }>): void {
-  const onResult = (word: string): void => {
-    if (step.id !== undefined) run.answers.set(step.id, word);
-  };
+  const onResult = (word: string): void => run.recordAnswer(step.id, word);
   const on = run.bolt(step.on);
   if (step.do === "compare-answers") return compareAnswers(run, on, step.source, onResult);
   run.ask(on, listRequest(null, step.source), (answer) => {

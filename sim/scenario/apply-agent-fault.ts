@@ -4,7 +4,8 @@
  */
 import { assertNever } from "../../src/core/kernel/assert.ts";
 import type { SimEnvoy } from "../world/envoy.ts";
-import { agentsOf, numbered } from "./enroll.ts";
+import { agentsOf } from "./enroll.ts";
+import { numbered } from "./hostnames.ts";
 import type { Fault } from "./fault-forms.ts";
 import type { ScenarioRun } from "./scenario-run.ts";
 

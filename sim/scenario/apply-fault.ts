@@ -270,14 +270,9 @@ function applyDiskFault(
   switch (fault.fault) {
     case "disk-full":
     case "disk-read-only":
-    case "disk-fsync": {
+    case "disk-fsync":
       process.disk.fault = diskFaults[fault.fault];
-      return then(() => {
-        process.disk.fault = "none";
-        // A real server restarts too: a store that failed once accepts no more writes (ST-6, SV-33).
-        restart(process);
-      });
-    }
+      return then(() => (process.disk.fault = "none"));
     case "disk-slow":
       process.disk.slowUs = fault.by;
       return then(() => (process.disk.slowUs = 0));

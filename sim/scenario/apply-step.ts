@@ -27,9 +27,7 @@ const retryable: ReadonlySet<string> = new Set([
 
 /** Performs one step now. */
 export function applyStep(run: ScenarioRun, step: Step): void {
-  const onAnswer = (answer: OperatorAnswer): void => {
-    if (step.id !== undefined) run.answers.set(step.id, codeOf(answer));
-  };
+  const onAnswer = (answer: OperatorAnswer): void => run.recordAnswer(step.id, codeOf(answer));
   switch (step.do) {
     case "start":
       return run.bolts(step.bolts).forEach((process) => process.start());

@@ -2,6 +2,7 @@
 import { matches, parsePattern } from "../../src/core/pattern/glob.ts";
 import { parseHostname } from "../../src/core/pattern/hostname.ts";
 import type { SimEnvoy } from "../world/envoy.ts";
+import { numbered } from "./hostnames.ts";
 import type { ScenarioRun, OperatorAnswer } from "./scenario-run.ts";
 import type { Step } from "./steps.ts";
 import type { SignedEnrollmentToken } from "../../src/core/fleet-model/statement.ts";
@@ -65,11 +66,6 @@ function renameOne(run: ScenarioRun, envoy: SimEnvoy, hostname: string, token: S
     envoy.crash();
     envoy.start();
   });
-}
-
-/** A hostname with its number filled in. */
-export function numbered(hostname: string, number: number | string): string {
-  return hostname.replaceAll("{n}", String(number));
 }
 
 /** The agents of the run whose current hostname matches. */

@@ -71,6 +71,8 @@ export class Expectations {
 
 /** The actual value, where a few words describe it. */
 function actualText(run: ScenarioRun, state: State): string {
+  if ("on" in state && !run.bolt(state.on).isUp()) return `; ${state.on} is off`;
+  if ("that" in state && state.that === "every envoy served") return unservedText(run);
   if ("answer" in state) return `; it was ${run.answers.get(state.answer) ?? "never given"}`;
   if ("envoy" in state && "served_by" in state) return `; it was ${servedBy(run, state.envoy)}`;
   if ("envoy" in state && "refused" in state) return `; it was ${run.envoys.get(state.envoy)?.refusal ?? "taken"}`;
@@ -80,6 +82,13 @@ function actualText(run: ScenarioRun, state: State): string {
   if ("members" in state) return `; ${membersText(run)}`;
   if ("bolt" in state && "is" in state) return `; it was ${statusOf(run.bolt(state.bolt))?.phase ?? "down"}`;
   return "";
+}
+
+function unservedText(run: ScenarioRun): string {
+  if (run.envoys.size === 0) return "; no agent was started";
+  const unserved = [...run.envoys.keys()].filter((hostname) => servedBy(run, hostname) === "nobody");
+  if (unserved.length === 0) return "; fewer than two members are up";
+  return `; nobody serves ${unserved.slice(0, 3).join(", ")}${unserved.length > 3 ? ` and ${unserved.length - 3} more` : ""}`;
 }
 
 /** Whether further checks cannot change the result. */

@@ -143,7 +143,7 @@ export const faultForms = [
   form("resource-fails", "Nothing can be made of a resource on these machines.", {
     until,
     envoys,
-    resource: z.string().max(512).describe("Its id, such as `file /etc/motd`."),
+    resource: z.string().max(512).describe("Its id, such as `file /etc/scenario`."),
   }),
   form("lost-answer", "Answers of one kind get lost on their way to these agents.", {
     until,

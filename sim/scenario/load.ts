@@ -6,9 +6,13 @@ import { closestWord } from "../../src/core/kernel/text.ts";
 import { parsePattern } from "../../src/core/pattern/glob.ts";
 import type { Complaint, Path, Problem } from "../../src/adapters/yaml/problem.ts";
 import { readYaml } from "../../src/adapters/yaml/read-yaml.ts";
+import { answerWords } from "../world/order-words.ts";
+import { stateOf } from "./expectations.ts";
 import type { Expectation, State } from "./expectation-forms.ts";
 import { scenarioSchema } from "./grammar.ts";
 import type { Scenario, ScenarioEvent } from "./grammar.ts";
+import { Hostnames } from "./hostnames.ts";
+import { resourceIds } from "./publish.ts";
 import { withSynonym } from "./synonyms.ts";
 
 export type LoadedScenario =
@@ -63,7 +67,7 @@ const end: DefinedAt = { at: Infinity, step: Infinity };
 function checkNames(scenario: Scenario, complain: Complain): void {
   const known = knownNames(scenario);
   for (const bolt of Object.keys(scenario.bolts.each)) {
-    if (!known.bolts.has(bolt)) complain(["bolts", "each", bolt], unknown("bolt", bolt, known.bolts));
+    if (!known.bolts.has(bolt)) complain(["bolts", "each", bolt], unknown("bolt", bolt, [...known.bolts.keys()]));
   }
   for (const bolt of known.bolts.keys()) {
     for (const pattern of patternsOf(scenario, bolt)) {
@@ -71,12 +75,66 @@ function checkNames(scenario: Scenario, complain: Complain): void {
       if (!parsed.ok) complain(["bolts"], { message: parsed.refusal.message, value: pattern });
     }
   }
-  scenario.steps.forEach((event, step) => checkEvent(event, step, known, complain));
+  const hostnames = new Hostnames(scenario);
+  const policies = ["none", ...scenario.steps.flatMap((event) => ("says" in event && "do" in event ? event.says : []))];
+  const expectedToFail = stepsExpectedToFail(scenario);
+  scenario.steps.forEach((event, step) => {
+    checkEvent(event, step, known, complain);
+    if (!("do" in event && expectedToFail.has(event.id))) checkEnvoys(event, ["steps", step], hostnames, complain);
+  });
   scenario.expect.forEach((expectation, at) => {
     const [when, state] = Object.entries(expectation).find(([, value]) => typeof value === "object") ?? [];
     if (when === undefined) return;
     checkFields(state as object, ["expect", at, when], known, firstCheckedAt(expectation), complain);
+    checkEnvoys(stateOf(expectation), ["expect", at, when], hostnames, complain);
+    const choice = choiceIn(stateOf(expectation), [...known.bolts.keys()], policies);
+    if (choice === null) return;
+    for (const name of choice.given.filter((one) => !choice.known.includes(one)))
+      complain(["expect", at, when, choice.field], unknown(choice.kind, name, choice.known));
   });
+}
+
+/** The ids of steps whose refusal is expected; they may name a machine that does not exist. */
+function stepsExpectedToFail({ expect }: Scenario): ReadonlySet<string | undefined> {
+  const states = expect.filter((one) => !("never" in one)).map(stateOf);
+  return new Set(states.flatMap((state) => ("answer" in state && state.is.some(isCode) ? state.answer : [])));
+}
+
+function isCode(answer: string): boolean {
+  return /^[A-Z_]+$/u.test(answer);
+}
+
+function checkEnvoys(holder: ScenarioEvent | State, path: Path, hostnames: Hostnames, complain: Complain): void {
+  if ("envoy" in holder && !hostnames.has(holder.envoy)) {
+    // A bolt also knows an envoy by its short name, and in any case.
+    const isKnownToBolts = "do" in holder && [holder.envoy, `${holder.envoy}.*`].some((one) => hostnames.hasMatch(one));
+    if (!isKnownToBolts) complain([...path, "envoy"], unknown("envoy", holder.envoy, hostnames.examples()));
+  }
+  if ("envoys" in holder && typeof holder.envoys === "string" && !hostnames.hasMatch(holder.envoys))
+    complain([...path, "envoys"], unknown("envoy", holder.envoys, hostnames.examples()));
+}
+
+/** A field that holds some of the `known` words. */
+interface Choice {
+  readonly field: string;
+  readonly kind: string;
+  readonly given: readonly string[];
+  readonly known: readonly string[];
+}
+
+const answers = [...Object.values(answerWords), "no process", "partial", "equal", "alone", "differ"];
+
+function choiceIn(state: State, bolts: readonly string[], policies: readonly string[]): Choice | null {
+  const bolt = { kind: "bolt", known: [...bolts, "nobody"] };
+  if ("served_by" in state) return { field: "served_by", given: [state.served_by], ...bolt };
+  if ("owner_of" in state) return { field: "is", given: [state.is], ...bolt };
+  if ("admits" in state && Array.isArray(state.admits))
+    return { field: "admits", kind: "bolt", given: state.admits, known: bolts };
+  if ("gives" in state) return { field: "gives", kind: "policy", given: [state.gives], known: policies };
+  if (!("answer" in state)) return null;
+  // Beside an answer that can come, one that cannot does no harm.
+  const canCome = state.is.some((answer) => isCode(answer) || answers.includes(answer));
+  return { field: "is", kind: "answer", given: canCome ? [] : state.is, known: answers };
 }
 
 function knownNames(scenario: Scenario): DefinedNames {
@@ -112,6 +170,17 @@ function checkEvent(event: ScenarioEvent, step: number, known: DefinedNames, com
   if (until !== undefined && until <= event.at) {
     complain([...path, "until"], { message: "A fault ends after it begins.", value: until / 1_000_000 });
   }
+  if ("resource" in event && event.resource !== undefined && !resourceIds.includes(event.resource))
+    complain([...path, "resource"], unknown("resource", event.resource, resourceIds));
+  if (!("groups" in event)) return;
+  const grouped = new Set<string>();
+  for (const name of event.groups.flatMap((group) => [...new Set(group)])) {
+    if (grouped.has(name) && !("by" in event && event.by === name)) {
+      const message = "This bolt is in two groups. For one that reaches both sides, use the fault bridge with by.";
+      complain([...path, "groups"], { message, value: name });
+    }
+    grouped.add(name);
+  }
 }
 
 type FieldsOf<Form> = Form extends unknown ? keyof Form : never;
@@ -129,6 +198,8 @@ const fieldKinds: Readonly<Partial<Record<FieldsOf<ScenarioEvent | State>, keyof
   successor: "bolts",
   beside: "bolts",
   sees: "bolts",
+  holds_of: "bolts",
+  rows_of: "bolts",
   members: "bolts",
   groups: "bolts",
   with: "invites",
@@ -155,7 +226,7 @@ function checkFields(holder: object, path: Path, known: DefinedNames, used: Defi
     for (const name of [value].flat(2)) {
       if (typeof name !== "string") continue;
       const definedAt = known[kind].get(name);
-      if (definedAt === undefined) complain([...path, field], unknown(words[kind], name, known[kind]));
+      if (definedAt === undefined) complain([...path, field], unknown(words[kind], name, [...known[kind].keys()]));
       else if (isBeforeDefinition(used, definedAt) && (kind === "bolts" || path[0] === "steps")) {
         const message = `The ${words[kind]} of this name comes about only at ${definedAt.at / 1_000_000}s.`;
         complain([...path, field], { message, value: name });
@@ -180,12 +251,12 @@ function isBeforeDefinition(used: DefinedAt, definedAt: DefinedAt): boolean {
   return used.at < definedAt.at || (used.at === definedAt.at && used.step < definedAt.step);
 }
 
-function unknown(kind: string, name: string, known: ReadonlyMap<string, DefinedAt>): Complaint {
-  const suggestion = closestWord(name, [...known.keys()]);
+function unknown(kind: string, name: string, known: readonly string[]): Complaint {
+  const suggestion = closestWord(name, known);
   return {
     message: `There is no ${kind} of this name in the scenario.`,
     value: name,
     ...(suggestion === undefined ? {} : { suggestion }),
-    ...(known.size > 0 && known.size <= 20 ? { allowed: [...known.keys()].join(", ") } : {}),
+    ...(known.length > 0 && known.length <= 20 ? { allowed: known.join(", ") } : {}),
   };
 }

@@ -18,6 +18,8 @@ import { eventText } from "./event-text.ts";
 import { Expectations, stateOf } from "./expectations.ts";
 import type { Scenario, ScenarioEvent } from "./grammar.ts";
 import { boltNames, patternsOf } from "./load.ts";
+import { refusalsOf } from "./refusals.ts";
+import type { RunRefusal } from "./refusals.ts";
 import { ScenarioRun } from "./scenario-run.ts";
 
 /** Options of a run. */
@@ -25,6 +27,8 @@ export interface PlayOptions {
   readonly seed: number;
   readonly inBytes: boolean;
   readonly realCrypto: boolean;
+  /** Refusals that no expectation asks for are violations. */
+  readonly isStrict?: boolean;
   /** Trace records to keep; 0 for none. */
   readonly keepRecords: number;
   /** Makes the recorder of a bolt, at each of its starts; none unless given. */
@@ -39,6 +43,7 @@ export interface Verdict {
   readonly seed: number;
   readonly ok: boolean;
   readonly violations: readonly Violation[];
+  readonly refusals: readonly RunRefusal[];
   readonly events: number;
   readonly simulatedMs: number;
   readonly fingerprint: string;
@@ -77,6 +82,10 @@ export function play(scenario: Scenario, options: PlayOptions): Verdict {
   }
   world.run(endUs);
   expectations.finish();
+  const refusals = refusalsOf(run);
+  const unexpected = refusals.filter(({ isExpected }) => !isExpected).length;
+  if (options.isStrict === true && unexpected > 0)
+    checker.fail("strict", "", `refusals that no expectation asks for: ${unexpected}`);
   const violations = checker.finish(healthyBolts(run), run.pending(), scenario.settle);
   const { trace } = world.loop;
   return {
@@ -84,6 +93,7 @@ export function play(scenario: Scenario, options: PlayOptions): Verdict {
     seed: options.seed,
     ok: violations.length === 0,
     violations,
+    refusals,
     events: trace.count(),
     simulatedMs: endUs / 1_000,
     fingerprint: trace.fingerprint(),

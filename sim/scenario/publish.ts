@@ -7,6 +7,9 @@ import type { Step } from "./steps.ts";
 const path = "/etc/scenario";
 const dependsOn = ["directory /srv/scenario"];
 
+/** The ids of the resources in every policy. */
+export const resourceIds: readonly string[] = [`file ${path}`, ...dependsOn, "file /srv/scenario/page"];
+
 /** The request of a step. */
 export function publishRequest(step: Extract<Step, { do: "publish" | "rollback" }>): AdminRequest {
   const real = { dryRun: false } as const;

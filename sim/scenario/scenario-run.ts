@@ -29,6 +29,16 @@ export interface HeldInvite {
 /** The answer to an operator; `no process` when the bolt was down. */
 export type OperatorAnswer = AdminAnswer | { readonly type: "no process" };
 
+/** An order that was refused, or that found its bolt down. */
+export interface RefusedOrder {
+  readonly atUs: number;
+  readonly bolt: string;
+  readonly order: string;
+  readonly code: string;
+  /** The id of the step that had it for an answer. */
+  step: string | null;
+}
+
 export class ScenarioRun {
   readonly scenario: Scenario;
   readonly world: SimWorld;
@@ -42,6 +52,7 @@ export class ScenarioRun {
   readonly marks = new Map<string, RowId>();
   /** Answers by step id. */
   readonly answers = new Map<string, string>();
+  readonly refusedOrders: RefusedOrder[] = [];
   /** Answers to joins, by bolt, in order. */
   readonly joinAnswers = new Map<SimProcess, OperatorAnswer[]>();
   readonly noteCounts = new Map<string, number>();
@@ -88,7 +99,7 @@ export class ScenarioRun {
   ask(process: SimProcess, request: AdminRequest, onAnswer: (answer: OperatorAnswer) => void): void {
     const order = orderWords[request.type];
     if (!process.isUp()) {
-      this.log("refusal", process.name, `${order}: no process`);
+      this.#refused(process.name, order, "no process");
       return onAnswer({ type: "no process" });
     }
     const number = this.#nextRequest++;
@@ -96,9 +107,18 @@ export class ScenarioRun {
     this.world.ask(process, request, (answer) => {
       this.#pending.delete(number);
       this.#passToChecker(process, answer);
-      this.log(answer.type === "refused" ? "refusal" : "answer", process.name, `${order}: ${codeOf(answer)}`);
+      if (answer.type === "refused") this.#refused(process.name, order, codeOf(answer));
+      else this.log("answer", process.name, `${order}: ${codeOf(answer)}`);
       onAnswer(answer);
     });
+  }
+
+  /** Keeps the answer that has just come under the id of its step. */
+  recordAnswer(step: string | undefined, word: string): void {
+    if (step === undefined) return;
+    this.answers.set(step, word);
+    const last = this.refusedOrders.at(-1);
+    if (last?.atUs === this.world.loop.nowUs && last.code === word) last.step ??= step;
   }
 
   /** Adds an entry to the log. */
@@ -116,6 +136,11 @@ export class ScenarioRun {
 
   addSecret(label: string, secret: Secret): void {
     this.checker.addSecret(label, toHex(openSecret(secret)));
+  }
+
+  #refused(bolt: string, order: string, code: string): void {
+    this.refusedOrders.push({ atUs: this.world.loop.nowUs, bolt, order, code, step: null });
+    this.log("refusal", bolt, `${order}: ${code}`);
   }
 
   /** Registers acknowledged rows (I2) and secrets (I10) with the checker. */

@@ -125,7 +125,7 @@ export const stepForms = [
   }),
   form("edit", "Somebody changes things on machines that a policy manages.", {
     envoys: hosts,
-    resource: z.string().max(512).optional().describe("Its id, such as `file /etc/motd`; all unless given."),
+    resource: z.string().max(512).optional().describe("Its id, such as `file /etc/scenario`; all unless given."),
   }),
   form("push", "An operator wants envoys to check in and to apply now.", {
     on: name("The bolt that gets the request."),

@@ -10,6 +10,8 @@ import type { StatusReport } from "../../src/core/protocol/status.ts";
 import { Bug } from "../../src/core/kernel/assert.ts";
 import type { BoltId } from "../../src/core/kernel/id.ts";
 import type { Micros } from "../../src/core/kernel/time.ts";
+import { toMs } from "../../src/core/kernel/time.ts";
+import { recoveryEveryMs, recoveryRestMs } from "../../src/adapters/store/recovery-pace.ts";
 import { Codec } from "../../src/core/driver/codec.ts";
 import { Driver } from "../../src/core/driver/driver.ts";
 import type { Observer } from "../../src/core/driver/driver.ts";
@@ -60,6 +62,9 @@ export class SimProcess implements Endpoint {
   readonly #exitListeners: (() => void)[] = [];
   #state: State = { phase: "down" };
   #epoch = 0;
+  /** The life in which a write failed last, and the earliest moment at which this one may recover (SV-33). */
+  #failedEpoch = 0;
+  #restsUntilUs = 0;
   /** Counts deadline events over all lives, so that their ids are unique. */
   #armings = 0;
   /** Counts actions on the process, to know whether `#lastStatus` is current. */
@@ -107,6 +112,11 @@ export class SimProcess implements Endpoint {
       this.#lastStatus = { atUs, runs: this.#actions, status: this.bolt()?.view(this.#now()) ?? null };
     }
     return this.#lastStatus.status;
+  }
+
+  beaconAgeMs(author: BoltId): number | null {
+    const age = this.bolt()?.beaconAge(author, this.#now()) ?? null;
+    return age === null ? null : toMs(age);
   }
 
   keyring(): Keyring | null {
@@ -187,7 +197,8 @@ export class SimProcess implements Endpoint {
   resume(): void {
     if (this.#state.phase !== "paused") return;
     this.#state = { phase: "up", running: this.#state.running };
-    for (const action of this.#inbox.splice(0)) this.run(action);
+    const epoch = this.#epoch;
+    for (const action of this.#inbox.splice(0)) if (epoch === this.#epoch) this.run(action);
   }
 
   /** Handles a deadline event. */
@@ -212,6 +223,7 @@ export class SimProcess implements Endpoint {
     this.#epoch++;
     this.#actions++;
     this.#inbox.length = 0;
+    this.#restsUntilUs = 0;
     const listeners = this.#exitListeners.splice(0);
     if (!withPower) for (const listener of listeners) listener();
     if (bolt !== null) this.#context.onExit(this, bolt, withPower);
@@ -323,6 +335,21 @@ export class SimProcess implements Endpoint {
   #note(note: Note): void {
     this.#context.loop.mark(marks.note, this.index, nobody, noteTexts[note.what].length);
     this.#context.onNote(this, note);
+    if (note.what !== "store-failed" || this.#failedEpoch === this.#epoch) return;
+    this.#failedEpoch = this.#epoch;
+    this.#recoverLater();
+  }
+
+  /** As vigosrv does after a failed write: it looks at the disk now and then, and begins anew once that is well. */
+  #recoverLater(): void {
+    const { loop } = this.#context;
+    const delayUs = Math.max(recoveryEveryMs * 1_000, this.#restsUntilUs - loop.nowUs);
+    this.#later(delayUs, events.synced, this.#epoch, () => {
+      if (this.disk.fault !== "none") return this.#recoverLater();
+      this.crash(false);
+      this.start();
+      this.#restsUntilUs = loop.nowUs + recoveryRestMs * 1_000;
+    });
   }
 
   #store(epoch: number): StorePort & FilePort {

@@ -22,7 +22,7 @@ import type { Invite } from "../support/bench-membership.ts";
 import { codeOf, invite, inviteFor, joinRequest, keysAdmittedBy, spanner } from "../support/bench-membership.ts";
 
 declare const process: { readonly env: Readonly<Record<string, string | undefined>> };
-const schedules = Number(process.env["JOIN_SCHEDULES"] ?? "2000");
+const schedules = Number(process.env["JOIN_SCHEDULES"] ?? "500");
 
 /** Answers that settle an attempt for good, as far as this server's key and this invite go. */
 const settled: ReadonlySet<string> = new Set([

@@ -166,6 +166,11 @@ export class Bolt implements Machine<BoltImage> {
     return this.#rooms.gossip.newestOf(bolt);
   }
 
+  /** The age of that beacon as its status would show it, for checkers. */
+  beaconAge(bolt: BoltId, now: Micros): Micros | null {
+    return this.#rooms.gossip.ageOf(bolt, now);
+  }
+
   /** The policy for its agents; read-only. */
   get policy(): LivePolicy | null {
     return this.#world.policy;

@@ -3,19 +3,15 @@
  * restart afterwards drops everything that is not on the disk.
  */
 import { setTimeout as sleep } from "node:timers/promises";
+import { recoveryEveryMs, recoveryRestMs } from "../../adapters/store/recovery-pace.ts";
 import type { ServerContext } from "./server-context.ts";
-
-/** How often a failed disk is checked. */
-const everyMs = 10_000;
-/** The least time between two restarts, so that peers and agents do not lose the server again and again. */
-const restMs = 60_000;
 
 /** True once the database failed and could be opened again; false when `stop` resolves first. */
 export async function waitForRecovery(ctx: ServerContext, stop: Promise<void>, isRestart: boolean): Promise<boolean> {
   const polling = new AbortController();
   const stopped = stop.then(() => false);
   try {
-    return await Promise.race([stopped, poll(ctx, isRestart ? restMs : everyMs, polling.signal)]);
+    return await Promise.race([stopped, poll(ctx, isRestart ? recoveryRestMs : recoveryEveryMs, polling.signal)]);
   } finally {
     polling.abort();
   }
@@ -24,6 +20,6 @@ export async function waitForRecovery(ctx: ServerContext, stop: Promise<void>, i
 async function poll(ctx: ServerContext, firstMs: number, signal: AbortSignal): Promise<boolean> {
   const options = { signal };
   await sleep(firstMs, undefined, options);
-  while (!(await ctx.hasRecovered())) await sleep(everyMs, undefined, options);
+  while (!(await ctx.hasRecovered())) await sleep(recoveryEveryMs, undefined, options);
   return true;
 }

@@ -14,7 +14,11 @@ test("SM-23 each seed gives one valid scenario of each topic, and another seed a
     const texts = seeds.map((seed) => scenarioText(generateScenario(about, seed)));
     expect(seeds.map((seed) => scenarioText(generateScenario(about, seed)))).toEqual(texts);
     expect(new Set(texts).size).toBe(seeds.length);
-    for (const text of texts) expect(loadScenario(text, "fuzz.yaml")).toMatchObject({ ok: true });
+    for (const [seed, text] of texts.entries())
+      expect(loadScenario(text, "fuzz.yaml")).toEqual({
+        ok: true,
+        scenario: loadGenerated(generateScenario(about, seed)),
+      });
   }
 });
 

@@ -127,7 +127,8 @@ test("SM-9 I11 an age shown too young is reported, also where a relay made light
   const process = (name: string, ageMs: number): SimProcess => {
     const status = { bolts: [{ id: beacon.author, name: "author", ageMs }] };
     const keyring = { authors: new Map([[beacon.author, beacon]]) };
-    return { id: keyOf(name), epoch: () => 1, status: () => status, keyring: () => keyring } as unknown as SimProcess;
+    const shown = { status: () => status, keyring: () => keyring, beaconAgeMs: () => ageMs };
+    return { id: keyOf(name), epoch: () => 1, ...shown } as unknown as SimProcess;
   };
   const found = (ageMs: number): string[] => {
     const ages = new Ages();
@@ -138,7 +139,9 @@ test("SM-9 I11 an age shown too young is reported, also where a relay made light
     ages.watch(relay, 10_000, { type: "message", via: "multicast", from: null, heldMs: 0, message: say }, []);
     ages.watch(relay, 30_000_000, { type: "due" }, [{ type: "respond", call: 1, answer }]);
     ages.watch(asker, 30_020_000, { type: "reply", call: 1, outcome: { ok: true, reply: answer } }, []);
-    return ages.findings(asker, 30_020_000).map(([oracle]) => oracle);
+    const oracles = ages.findings(asker, 30_020_000).map(([oracle]) => oracle);
+    expect(ages.isSuspect(asker, 30_020_000)).toBe(oracles.length > 0);
+    return oracles;
   };
   expect(found(0)).toEqual(["I11"]);
   expect(found(29_990)).toEqual([]);

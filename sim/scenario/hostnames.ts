@@ -1,0 +1,65 @@
+/** The hostnames that the steps of a scenario give to machines. They are not listed: there may be millions. */
+import { matches, parsePattern } from "../../src/core/pattern/glob.ts";
+import { parseHostname } from "../../src/core/pattern/hostname.ts";
+import type { Scenario } from "./grammar.ts";
+
+/** A hostname with `{n}` for the numbers from 1 to `count`. */
+interface Series {
+  readonly hostname: string;
+  readonly count: number;
+}
+
+/** Hostnames that are compared for one file; after that every name is believed. */
+const comparisonsMax = 1_000_000;
+
+/** A hostname with its number filled in. */
+export function numbered(hostname: string, number: number | string): string {
+  return hostname.replaceAll("{n}", String(number));
+}
+
+export class Hostnames {
+  readonly #series: Series[] = [];
+  #comparisons = 0;
+
+  constructor({ steps }: Scenario) {
+    for (const step of steps) {
+      if (!("do" in step) || step.do !== "enrol") continue;
+      for (const on of step.on) this.#add(step.hostname.replaceAll("{name}", on), step.envoys);
+    }
+    const machines = this.#series.reduce((sum, { count }) => sum + count, 0);
+    for (const step of steps) if ("envoys" in step && "to" in step) this.#add(step.to, machines);
+  }
+
+  has(name: string): boolean {
+    return this.#some((hostname) => hostname === name);
+  }
+
+  hasMatch(pattern: string): boolean {
+    const parsed = parsePattern(pattern);
+    if (!parsed.ok) return false;
+    return this.#some((name) => {
+      const hostname = parseHostname(name);
+      return hostname.ok && matches(parsed.value, hostname.value);
+    });
+  }
+
+  /** The first few of the first series, to suggest one. */
+  examples(): string[] {
+    return this.#series.slice(0, 20).flatMap(({ hostname, count }) => {
+      return Array.from({ length: Math.min(count, 21) }, (_, at) => numbered(hostname, at + 1));
+    });
+  }
+
+  #add(hostname: string, count: number): void {
+    this.#series.push({ hostname, count });
+  }
+
+  #some(isMeant: (hostname: string) => boolean): boolean {
+    return this.#series.some(({ hostname, count }) => {
+      for (let number = 1; number <= count; number++) {
+        if (++this.#comparisons > comparisonsMax || isMeant(numbered(hostname, number))) return true;
+      }
+      return false;
+    });
+  }
+}

@@ -1,0 +1,44 @@
+/** What was refused in a run, and which of it no expectation asks for: a run in which nothing worked proves nothing. */
+import type { Expectation } from "./expectation-forms.ts";
+import { stateOf } from "./expectations.ts";
+import type { RefusedOrder, ScenarioRun } from "./scenario-run.ts";
+
+export interface RunRefusal {
+  readonly atUs: number;
+  readonly bolt: string;
+  readonly text: string;
+  readonly isExpected: boolean;
+}
+
+/** Refused orders in their order, then the agents that never got in. */
+export function refusalsOf(run: ScenarioRun): readonly RunRefusal[] {
+  const { expect } = run.scenario;
+  const refusals: RunRefusal[] = [];
+  const seen = new Set<string>();
+  for (const refused of run.refusedOrders) {
+    const { atUs, bolt, order, code, step } = refused;
+    const kind = JSON.stringify([bolt, order, code, step]);
+    // A join is tried again and again, and would crowd out the rest.
+    if (order === "join" && seen.has(kind)) continue;
+    seen.add(kind);
+    refusals.push({ atUs, bolt, text: `${order}: ${code}`, isExpected: expect.some((one) => asksFor(one, refused)) });
+  }
+  const wanted = expect.filter((one) => !("never" in one)).map(stateOf);
+  for (const [hostname, { saved, refusal }] of run.envoys) {
+    if (saved !== null || refusal === null) continue;
+    const isExpected = wanted.some(
+      (state) => "envoy" in state && "refused" in state && state.envoy === hostname && state.refused.includes(refusal),
+    );
+    refusals.push({ atUs: run.world.loop.nowUs, bolt: "", text: `enrollment of ${hostname}: ${refusal}`, isExpected });
+  }
+  return refusals;
+}
+
+function asksFor(expectation: Expectation, { bolt, order, code, step }: RefusedOrder): boolean {
+  const state = stateOf(expectation);
+  const isWanted = !("never" in expectation);
+  if ("answer" in state) return isWanted && state.answer === step && state.is.includes(code);
+  if (order !== "join" || !("bolt" in state) || state.bolt !== bolt) return false;
+  if ("joined" in state) return state.joined !== isWanted;
+  return "refused" in state && isWanted && state.refused.includes(code);
+}

@@ -1,0 +1,88 @@
+/** A run does not pass unnoticed because nothing happened in it. */
+import { expect, test } from "vitest";
+import { linesOf, reportOf } from "../../../sim/cli/report.ts";
+import { loadScenario } from "../../../sim/scenario/load.ts";
+import { playLines } from "../../support/play-lines.ts";
+
+const two = [
+  ...["name: two", "bolts: {count: 3, tier1: 5s}", "settle: 60s", "steps:"],
+  "  - {at: 0s, do: found, on: b1}",
+  "  - {at: 1s, do: admit, bolts: b2, by: b1}",
+  '  - {at: 20s, do: enrol, on: b1, envoys: 2, hostname: "web{n}.{name}.example.com"}',
+];
+
+const refused = [
+  ...two,
+  "  - {at: 21s, do: invite, on: b1, as: ticket, ttl: 1m}",
+  "  - {at: 30s, do: takeover, on: b1, bolt: b2, id: early}",
+  "  - {at: 40s, do: enrol, on: b1, hostname: db.b1.example.com, voucher: mail.b1.example.com}",
+  "  - {at: 600s, do: join, bolt: b3, with: ticket}",
+];
+
+test("SM-27 a run that passes tells what was refused, and fails by it when strict", () => {
+  const story = [...refused, "expect: [{never: {answer: early, is: [BUSY]}}]"];
+  const report = reportOf("two.yaml", playLines(story), 1);
+  expect(linesOf(report, "").split("\n")).toEqual([
+    expect.stringMatching(/^pass/u),
+    "      refused at 30 s on b1: takeover: NOT_DEAD",
+    "      refused at 10 min on b3: join: TOKEN_EXPIRED",
+    expect.stringContaining("refused until 11 min: enrollment of db.b1.example.com: "),
+  ]);
+  expect(playLines(story, { isStrict: true }).violations).toMatchObject([{ oracle: "strict" }]);
+});
+
+test("SM-27 refusals that are expected are not told", () => {
+  const code = playLines(refused).run.envoys.get("db.b1.example.com")?.refusal;
+  const expected = [
+    "expect:",
+    "  - {finally: {answer: early, is: [NOT_DEAD]}}",
+    "  - {finally: {bolt: b3, refused: [TOKEN_EXPIRED]}}",
+    `  - {finally: {envoy: db.b1.example.com, refused: [${code}]}}`,
+  ];
+  const verdict = playLines([...refused, ...expected], { isStrict: true });
+  expect(reportOf("two.yaml", verdict, 1)).toMatchObject({ ok: true, refusals: [] });
+});
+
+test.each([
+  ["  - {at: 30s, do: reassign, on: b1, envoy: web3.b1.example.com, from: b1, to: b2}", "steps[3].envoy"],
+  ['  - {at: 30s, do: push, on: b1, envoys: "wbe*.b1.example.com"}', "steps[3].envoys"],
+  ['  - {at: 30s, fault: agent-crash, envoys: "*.b2.example.com"}', "steps[3].envoys"],
+  ['  - {at: 30s, do: edit, envoys: "*", resource: file /etc/other}', "steps[3].resource"],
+  ["  - {at: 30s, fault: partition, groups: [[b1, b2], [b1, b3]]}", "steps[3].groups"],
+  ["expect: [{never: {envoy: web1.b1.exmaple.com, offline: true}}]", "expect[0].never.envoy"],
+  ["expect: [{never: {envoy: web1.b1.example.com, served_by: b4}}]", "expect[0].never.served_by"],
+  ["expect: [{never: {on: b1, owner_of: a.example.com, is: b4}}]", "expect[0].never.is"],
+  ["expect: [{never: {on: b1, holds_of: b4, envoys: 1}}]", "expect[0].never.holds_of"],
+  ["expect: [{never: {on: b1, gives: second}}]", "expect[0].never.gives"],
+  ["  - {at: 30s, do: found, on: b3, id: it}\nexpect: [{never: {answer: it, is: [fonded]}}]", "expect[0].never.is"],
+])("SM-28 %s is refused", (line, path) => {
+  expect(loadScenario([...two, line].join("\n"), "two.yaml")).toMatchObject({ problems: [{ path }] });
+});
+
+test("SM-28 a step may name an unknown envoy when its refusal is expected", () => {
+  const step = "  - {at: 30s, do: take-out, on: b1, envoy: ghost.example.com, id: it}";
+  expect(playLines([...two, step, "expect: [{finally: {answer: it, is: [ENVOY_UNKNOWN]}}]"]).ok).toBe(true);
+});
+
+test("SM-29 a server whose write failed recovers by itself; one that wrote nothing runs on", () => {
+  const idle = playLines([...two, "  - {at: 41001ms, fault: disk-full, bolt: b2, until: 41002ms}"]);
+  expect(idle.run.bolt("b2").epoch()).toBe(1);
+  const failed = playLines([
+    ...two,
+    "  - {at: 40s, fault: disk-full, bolt: b2, until: 42s}",
+    ...[41, 43, 55].map((at) => `  - {at: ${at}s, do: publish, on: b2, says: v${at}, id: at${at}}`),
+  ]);
+  expect([...failed.run.answers.values()].map((answer) => answer === "published")).toEqual([false, false, true]);
+});
+
+test("SM-6 a failed expectation says that its bolt is off, and whom nobody serves", () => {
+  const { violations } = playLines([
+    ...two,
+    "  - {at: 30s, fault: crash, bolt: b1, until: 50s}",
+    "expect: [{at: 40s, expect: {on: b1, serves: 2}}, {at: 40s, expect: {that: every envoy served}}]",
+  ]);
+  expect(violations.map(({ text }) => text.split("; ")[1])).toEqual([
+    "b1 is off",
+    "nobody serves web1.b1.example.com, web2.b1.example.com",
+  ]);
+});
