@@ -65,6 +65,7 @@ export class SimEnvoy implements AgentPorts {
   saved: SavedEnrollment | null = null;
   /** The bolt at the other end of its open stream. */
   servedBy: Bolt | null = null;
+  #servedAt: SimProcess | null = null;
   /** The placement, disk content and time of the last served check-in, whose answer may have been lost. */
   servedPlacement: Placement | null = null;
   servedSaved: SavedEnrollment | null = null;
@@ -155,6 +156,7 @@ export class SimEnvoy implements AgentPorts {
 
   /** Crashes now; its disk stays. */
   crash(): void {
+    this.#endStream();
     this.#driver?.die();
     this.#driver = null;
     this.#life++;
@@ -162,6 +164,15 @@ export class SimEnvoy implements AgentPorts {
     this.#armedMs = null;
     this.servedBy = null;
     this.#crashPoint = null;
+  }
+
+  /** Its bolt notices at once; no later check-in of this agent overtakes that. */
+  #endStream(): void {
+    const [{ loop }, bolt, there] = [this.#context, this.servedBy, this.#servedAt];
+    if (bolt === null || there === null) return;
+    loop.schedule(loop.nowUs, events.envoy, there.index, this.site, () => {
+      if (there.isUp() && there.bolt() === bolt) there.run((driver) => driver.onVanished(this.id));
+    });
   }
 
   /** Crashes the agent at a later write of its disk: just before it, or just after. */
@@ -324,6 +335,7 @@ export class SimEnvoy implements AgentPorts {
       this.servedMs = Math.floor(loop.nowUs / 1_000);
       this.#context.onServed(this, target);
       this.servedBy = target.bolt();
+      this.#servedAt = target;
       this.servedPlacement = open.held;
       this.servedSaved = this.saved;
     }

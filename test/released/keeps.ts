@@ -39,7 +39,8 @@ export function lost(then: Json, now: Json, place = ""): string[] {
   if (isRecord(then) && isRecord(now)) {
     return Object.keys(then).flatMap((name) => lost(then[name], now[name], `${place}.${name}`));
   }
-  if (Array.isArray(then) && Array.isArray(now) && then.length === now.length) {
+  // Checks that came later stand behind those of the release.
+  if (Array.isArray(then) && Array.isArray(now) && (then.length === now.length || key === "findings")) {
     return then.flatMap((item, at) => lost(item, now[at], `${place}[${at}]`));
   }
   const isKept = typeof then === "string" && then.startsWith("~") ? kindOf(now) === then : same(then, now);

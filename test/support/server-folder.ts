@@ -17,7 +17,7 @@ export async function serverFolder(api = "127.0.0.1:9443"): Promise<{ folder: st
   const tls = (name: string): string => join(folder, "data/tls", name);
   mkdirSync(join(folder, "data/secrets"), { recursive: true, mode: 0o700 });
   const paths = { certFile: tls("cert"), keyFile: tls("key"), caFile: tls("ca"), caKeyFile: tls("ca_key") };
-  const { pin } = await openTls(paths, { hostname: "east-1.example.com", sans: [], nowMs: Date.now() });
+  const { pin } = await openTls(paths, { hostname: "east-1.example.com", sans: [], nowMs: Date.UTC(2026, 2, 1) });
   writeFileSync(join(folder, "data/secrets/admin.token"), `${localToken}\n`, { mode: 0o600 });
   return { folder, pin };
 }

@@ -1,5 +1,5 @@
 /** Both ports on loopback with few slots, and more silent connections than that. */
-import { once } from "node:events";
+import { EventEmitter, once } from "node:events";
 import { connect } from "node:net";
 import type { Socket } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
@@ -41,9 +41,11 @@ test("AC-10 T45 agents behind one address get into a crowded gRPC port beyond it
 
 test("AC-9 unfinished greetings of one address leave room for those of another bolt", () => {
   const greetings = new Greetings();
-  const call = { destroy: (): void => undefined };
+  const codes = new Set<number>();
+  const call = new EventEmitter().setMaxListeners(0).on("error", ({ code }: { code: number }) => codes.add(code));
   const ends = Array.from({ length: 300 }, () => greetings.begin("10.0.0.1:4000", call));
   expect([greetings.count, greetings.begin("10.0.0.2:4000", call) === null]).toEqual([128, false]);
+  expect([...codes]).toEqual([8]);
   for (const end of ends) end?.();
   expect([greetings.count, greetings.begin("10.0.0.1:4000", call) === null]).toEqual([1, false]);
 });

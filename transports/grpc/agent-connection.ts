@@ -8,7 +8,7 @@ import { isIP } from "node:net";
 import type { BoltEndpoint } from "../../src/core/fleet-model/statement.ts";
 import { agentFrameOf, agentReplyBytesMax, encodePush } from "../../src/core/wire/agent-frames.ts";
 import type { AgentMethod } from "./agent-service.ts";
-import { agentPath, replacedHeader } from "./agent-service.ts";
+import { agentPath, replacedHeader, staysHeader } from "./agent-service.ts";
 import { addressesMax, addressesOf, split } from "./addresses.ts";
 import { pinOfDer } from "./certificate.ts";
 import { GrpcClient } from "./client.ts";
@@ -31,6 +31,8 @@ export interface AgentConnectionOptions {
   readonly from?: ClientOptions["from"];
   /** Its last stream was ended for another one with its key, which the bolt is told. */
   readonly wasReplaced?: boolean;
+  /** It opens another stream when this one is lost, so its bolt may miss it if it does not. */
+  readonly stays?: boolean | undefined;
   /** The bolt wants a check-in now; it is answered already. */
   readonly onPush: () => void;
   /** The bolt wants a dry run; it is answered already. */
@@ -118,7 +120,10 @@ export class AgentConnection {
   #openStream(): ClientCall | null {
     return this.#client.call(agentPath("Stream"), {
       timeoutMs: null,
-      metadata: this.#options.wasReplaced === true ? { [replacedHeader]: "1" } : {},
+      metadata: {
+        [staysHeader]: this.#options.stays === true ? "1" : "0",
+        ...(this.#options.wasReplaced === true ? { [replacedHeader]: "1" } : {}),
+      },
       bytesMax: agentReplyBytesMax,
       onMessage: (bytes) => this.#onMessage(bytes),
       onEnd: (end) => this.#over(failureOf(end), end.code === statusCodes.aborted),

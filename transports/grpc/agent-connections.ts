@@ -7,7 +7,10 @@ import { AgentConnection } from "./agent-connection.ts";
 import type { ConnectionEnd, AgentConnectionOptions, AgentCallOutcome } from "./agent-connection.ts";
 import type { AgentMethod } from "./agent-service.ts";
 
-export interface AgentConnectionsOptions extends Pick<AgentConnectionOptions, "tls" | "from" | "onPush" | "onDryRun"> {
+export interface AgentConnectionsOptions extends Pick<
+  AgentConnectionOptions,
+  "tls" | "from" | "stays" | "onPush" | "onDryRun"
+> {
   /** To connect to one address, ms. */
   readonly connectMs: number;
   /** The kept line is gone; the next question opens another. */

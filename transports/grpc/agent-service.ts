@@ -22,6 +22,9 @@ export const agentServiceDefinition: ServiceDefinition = {
 /** Metadata of a stream: the last one of this agent was ended for another one with its key. */
 export const replacedHeader = "vigo-replaced";
 
+/** Metadata of a stream: 1 when its agent opens another one after a loss, 0 when it ends after one run. */
+export const staysHeader = "vigo-stays";
+
 /** Bytes as they are. */
 export function raw(bytes: Buffer): Buffer {
   return bytes;

@@ -12,10 +12,11 @@ import type { RateLimit, RateLimits } from "../../src/core/kernel/rate-limit.ts"
 import { rateLimitWait, takeFromLimit } from "../../src/core/kernel/rate-limit.ts";
 import { agentFrameOf, encodeAgentReply, encodePush } from "../../src/core/wire/agent-frames.ts";
 import type { AgentMethod } from "./agent-service.ts";
-import { agentServiceDefinition, replacedHeader } from "./agent-service.ts";
+import { agentServiceDefinition, replacedHeader, staysHeader } from "./agent-service.ts";
 import type { GrpcPort } from "./port.ts";
 import { ReplacedStreams, plainAddress, sourceOf } from "./replaced-streams.ts";
 import { WorkQueue } from "./work-queue.ts";
+import { LostStreams, tickMs } from "./lost-streams.ts";
 
 export interface AgentsOptions {
   /** Whether signatures under the key may be believed at all; asked where a key is new, because it costs a lot. */
@@ -26,6 +27,8 @@ export interface AgentsOptions {
   onReplaced?(envoy: EnvoyId, older: string, newer: string): void;
   /** Two machines have its key, at these addresses. */
   onDuplicate?(envoy: EnvoyId, addresses: readonly string[]): void;
+  /** The stream of an agent that keeps one open has ended, and it has no other. */
+  onVanished?(envoy: EnvoyId): void;
   readonly times?: Partial<AgentTimes>;
   readonly turns?: WorkQueue;
 }
@@ -70,6 +73,8 @@ export class Agents {
   readonly #streams = new Map<EnvoyId, AgentStream>();
   readonly #refused = new Map<AgentRefusal, number>();
   readonly #replaced = new ReplacedStreams();
+  readonly #lost = new LostStreams(performance.now());
+  readonly #ticker = setInterval(() => this.#lost.onTick(performance.now()), tickMs).unref();
   #isClosed = false;
 
   constructor(port: GrpcPort, options: AgentsOptions) {
@@ -105,6 +110,7 @@ export class Agents {
   /** Ends all streams; the port is its owner's to close. */
   close(): void {
     this.#isClosed = true;
+    clearInterval(this.#ticker);
     for (const stream of [...this.#streams.values()]) stream.end(status.UNAVAILABLE, "this bolt stops");
   }
 
@@ -148,6 +154,7 @@ export class Agents {
     }
     const { connections } = this.#port;
     const release = connections.hold(remote);
+    const [stays, openedMs] = [call.metadata.get(staysHeader)[0]?.toString(), performance.now()];
     let unvouch: (() => void) | null = null;
     const stream: AgentStream = new AgentStream({
       envoy,
@@ -163,7 +170,9 @@ export class Agents {
         release();
         unvouch?.();
         connections.heard(remote, performance.now());
-        if (this.#streams.get(envoy) === ended) this.#streams.delete(envoy);
+        if (this.#streams.get(envoy) !== ended) return;
+        this.#streams.delete(envoy);
+        if (!this.#isClosed && this.#lost.counts(stays, openedMs, performance.now())) this.#options.onVanished?.(envoy);
       },
       firstMessageMs: this.#times.firstMessage,
     });

@@ -10,7 +10,7 @@ import { addressesMax, addressesOf, split } from "./addresses.ts";
 import { faultOf, pinOf } from "./certificate.ts";
 import { VerifyingCredentials } from "./verifying-credentials.ts";
 import { Pipe } from "./pipe.ts";
-import { decode, dialOptions, encode, streamPath } from "./service.ts";
+import { decode, dialOptions, encode, hangs, streamPath } from "./service.ts";
 
 /** A stream whose hello has not begun, and the pin of the certificate at its other end. */
 export interface DialledStream {
@@ -70,12 +70,12 @@ function connect(
       () => {
         client.close();
         credentials.destroy();
-        finish(() => reject(new Error(isLate ? "it does not answer" : pipe.why)));
+        finish(() => reject(new Error(late ?? pipe.why)));
       },
     );
-    let isLate = false;
+    let late: string | undefined;
     const timer = setTimeout(() => {
-      isLate = true;
+      late = credentials.isConnected ? hangs.tls : "it does not answer";
       pipe.cut();
     }, timeoutMs);
     function finish(told: () => void): void {

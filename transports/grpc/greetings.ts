@@ -6,9 +6,7 @@ import { sourceOf } from "./replaced-streams.ts";
 
 const greetingsMax = 256;
 
-interface Call {
-  destroy(error: Error): unknown;
-}
+type Call = Pick<EventEmitter, "on" | "emit">;
 
 export class Greetings {
   readonly #slots = new ConnectionSlots(greetingsMax);
@@ -32,5 +30,7 @@ export class Greetings {
 }
 
 export function refuseGreeting(call: Call): void {
-  call.destroy(Object.assign(new Error("busy"), { code: status.RESOURCE_EXHAUSTED, details: "too many greetings" }));
+  // Only an emitted error makes grpc-js send a status.
+  call.on("error", () => undefined);
+  call.emit("error", { code: status.RESOURCE_EXHAUSTED, details: "too many greetings" });
 }

@@ -17,7 +17,7 @@ import { Calls, failSoon } from "./calls.ts";
 import { Outbox } from "./outbox.ts";
 import type { OutboxLimits } from "./outbox.ts";
 import type { Pipe, Reader } from "./pipe.ts";
-import { keepalive } from "./service.ts";
+import { hangs, keepalive } from "./service.ts";
 
 export interface StreamEvents {
   onMessage(peer: BoltId, frame: Uint8Array): void;
@@ -115,8 +115,7 @@ export class PeerStream implements Reader {
     const { silenceMs } = this.#options;
     const nowMs = this.#options.nowMs();
     this.#calls.expire(nowMs);
-    if (nowMs - this.#receivedMs >= silenceMs)
-      return this.#end("no answer to keepalive", () => this.#options.pipe.cut());
+    if (nowMs - this.#receivedMs >= silenceMs) return this.#end(hangs.stream, () => this.#options.pipe.cut());
     if (nowMs - this.#sentMs < silenceMs / 3) return;
     this.#sentMs = nowMs;
     this.#options.pipe.write(keepalive());

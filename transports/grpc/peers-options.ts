@@ -31,8 +31,8 @@ export interface PeersEvents extends Pick<StreamEvents, "onMessage" | "onRequest
   onShown(peer: BoltId, row: SignedRow): void;
   /** A bolt of another spanner of our name: its genesis, and where it was met. */
   onForeign(genesis: RowId, remote: string): void;
-  /** Worth a line in the log, now and then. */
-  onTrouble(peer: BoltId | null, why: string): void;
+  /** Each failed attempt to connect, from the third in a row on. */
+  onTrouble(peer: BoltId, why: string): void;
 }
 
 /** All in ms. */

@@ -28,13 +28,12 @@ import { Pipe } from "./pipe.ts";
 import { GrpcPort } from "./port.ts";
 import type { ServerTls } from "./port.ts";
 import { reflectionDefinition, reflectionService } from "./reflection.ts";
-import { serviceDefinition } from "./service.ts";
+import { serviceDefinition, hangs } from "./service.ts";
 
 /** Streams of keys that are not on the roster; the oldest makes room. */
 const strangersMax = 64;
 /** Time for a duplicate stream to finish its calls, should its other end not end it. */
 const fadeMs = 10_000;
-const troubleEvery = 16;
 
 interface Slot {
   readonly peer: BoltId;
@@ -195,18 +194,19 @@ export class Peers {
   async #dial(slot: Slot): Promise<void> {
     slot.timer = null;
     slot.isDialling = true;
-    let why = "it has no address";
+    let why: string | undefined;
     for (const address of slot.address?.grpc ?? []) {
       if (slot.address === null || slot.current !== null || this.#isClosed) break;
       const result = await this.#tryAddress(address, slot.address);
       if (result.ok) break;
-      why = `${address}: ${result.why}`;
+      // The first address is the full name, whose fault says most.
+      why ??= `${address}: ${result.why}`;
       this.#tellRefused(slot.peer, result, address);
     }
     slot.isDialling = false;
     if (slot.current !== null || this.#isClosed) return;
     if (slot.address === null) return this.#forgetIfUnused(slot);
-    if (slot.failures % troubleEvery === 2) this.#options.on.onTrouble(slot.peer, why);
+    if (slot.failures >= 2) this.#options.on.onTrouble(slot.peer, why ?? "it has no address");
     const { firstWait, longestWait } = this.#times;
     this.#dialAfter(slot, Math.min(longestWait, firstWait * 2 ** Math.min(10, slot.failures++)));
   }
@@ -266,7 +266,7 @@ export class Peers {
       else pipe.end();
       resolve(result);
     };
-    const timer = setTimeout(() => finish(failed("the hello took too long")), this.#times.greeting);
+    const timer = setTimeout(() => finish(failed(hangs.hello)), this.#times.greeting);
     pipe.attach({ onMessage: begin(finish), onEnded: (why) => finish(failed(why)) });
   }
 

@@ -32,6 +32,8 @@ export interface PortLimits {
 
 const handshakeMs = 5_000;
 const connectionsMaxDefault = 40_000;
+/** A machine that loses power closes nothing. The kernel then asks ten times, a second apart, and wakes no process. */
+const probeAfterMs = 15_000;
 const closeMs = 1_000;
 const portCount = 65_536;
 
@@ -75,7 +77,7 @@ export class GrpcPort {
   static async open(host: string, port: number, tls: ServerTls, limits: PortLimits = {}): Promise<GrpcPort> {
     const { connectionsMax = connectionsMaxDefault, times = connectionTimes } = limits;
     createSecureContext(contextOf(tls));
-    const tcp = createServer({ noDelay: true });
+    const tcp = createServer({ noDelay: true, keepAlive: true, keepAliveInitialDelay: probeAfterMs });
     await new Promise<void>((resolve, reject) => {
       tcp.once("error", reject);
       tcp.listen(host === "" ? { port } : { host, port }, () => {

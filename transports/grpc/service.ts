@@ -78,3 +78,10 @@ export const dialOptions: ChannelOptions = {
   "grpc.service_config_disable_resolution": 1,
   "grpc.client_idle_timeout_ms": 2_147_483_647,
 };
+
+/** Why a connection ended that was taken and then hung, as when large packets are lost on the way. */
+export const hangs = {
+  tls: "the TLS handshake took too long",
+  hello: "the hello took too long",
+  stream: "no answer to keepalive",
+} as const;

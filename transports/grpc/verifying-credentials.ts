@@ -33,6 +33,11 @@ export class VerifyingCredentials extends ChannelCredentials {
     this.#check = check;
   }
 
+  /** Whether the other side has taken the TCP connection. */
+  get isConnected(): boolean {
+    return this.#sockets.size > 0;
+  }
+
   /** Ends the connection at once. */
   destroy(): void {
     for (const socket of this.#sockets) socket.destroy();

@@ -11,6 +11,7 @@ const bootOnly: readonly (readonly [keyof ServerConfig, string])[] = [
   ["webListen", "server.web_listen"],
   ["hostname", "server.hostname"],
   ["shortHostname", "server.hostname"],
+  ["advertise", "server.advertise"],
   ["dataDir", "server.data_dir"],
   ["tls", "server.tls"],
   ["multicast", "spanner.transport"],

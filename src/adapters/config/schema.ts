@@ -7,6 +7,7 @@ import { duration } from "../yaml/amounts.ts";
 import { rowLimits } from "../../core/roster/row.ts";
 import { filePath, textMatching, boltNameForm, hostAddress, listenAddress } from "./value-types.ts";
 import { multicastGroup, networkInterface, pattern } from "./value-types.ts";
+import { advertisedAddress } from "./advertise.ts";
 
 const interval = (max: string): ReturnType<typeof duration> => duration({ min: "200ms", max });
 
@@ -27,6 +28,14 @@ const server = z.strictObject({
   hostname: hostAddress()
     .prefault("auto")
     .describe("The address told to agents and peers; auto: this machine's full hostname."),
+  advertise: z
+    .strictObject({
+      grpc: advertisedAddress().optional().describe("Where agents and peers reach grpc_listen."),
+      api: advertisedAddress().optional().describe("Where joiners, new machines and vigocli reach api_listen."),
+      web: advertisedAddress().optional().describe("Where browsers reach the pages."),
+    })
+    .prefault({})
+    .describe("Behind NAT or Docker: HOST:PORT, HOST or :PORT; hostname and the port listened at unless given."),
   data_dir: filePath().default("/srv/vigo").describe("Where everything is kept; other paths are relative to it."),
   tls: tls.prefault({}).describe("TLS files, made on first boot when absent."),
   tls_sans: z.array(hostAddress()).max(64).default([]).describe("More names and addresses for the certificate."),

@@ -16,6 +16,7 @@ import type { ServerFile } from "./schema.ts";
 import { serverFile } from "./schema.ts";
 import { boltNameForm } from "./value-types.ts";
 import { slipsIn } from "./server-slips.ts";
+import type { Advertised } from "./advertise.ts";
 
 /** All paths are absolute, all spans in microseconds. */
 export interface ServerConfig {
@@ -35,6 +36,7 @@ export interface ServerConfig {
   readonly hostname: string;
   /** Told after it: with `hostname: auto` the machine's short name, by which others may know the server. */
   readonly shortHostname: string | null;
+  readonly advertise: Advertised;
   readonly dataDir: string;
   readonly tls: {
     readonly certFile: string;
@@ -200,6 +202,7 @@ function resolve(file: ServerFile, path: string | null, hostname: string, machin
     webListen: server.web_listen ?? null,
     hostname,
     shortHostname: short === undefined || short === hostname ? null : short,
+    advertise: server.advertise,
     dataDir,
     tls: {
       certFile: inData(server.tls.cert_file),

@@ -24,7 +24,11 @@ export function hostAddress(): z.ZodType<string, string> {
     if (isIpv4(text) || isIpv6(text)) return text.toLowerCase();
     const hostname = parseHostname(text);
     if (hostname.ok) return hostname.value;
-    context.addIssue({ code: "custom", message: hostname.refusal.message });
+    const withPort = "This takes no port; one that differs from outside belongs in server.advertise.grpc, api or web.";
+    context.addIssue({
+      code: "custom",
+      message: /^(?:[^:]+|\[.+\]):\d+$/u.test(text) ? withPort : hostname.refusal.message,
+    });
     return z.NEVER;
   });
 }

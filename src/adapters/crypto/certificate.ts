@@ -4,7 +4,7 @@
  * only when something is to be issued.
  */
 import "reflect-metadata"; // @peculiar/x509 needs it loaded before itself
-import { createPublicKey, webcrypto } from "node:crypto";
+import { X509Certificate as ParsedCertificate, createPublicKey, webcrypto } from "node:crypto";
 import type { KeyObject } from "node:crypto";
 import { isIP } from "node:net";
 import {
@@ -20,7 +20,9 @@ import {
   X509CertificateGenerator,
   cryptoProvider,
 } from "@peculiar/x509";
-import { dayMs, tidyPem } from "./tls-key.ts";
+import { required } from "../../core/kernel/assert.ts";
+import { dayMs, signingAlgorithmOf, tidyPem } from "./tls-key.ts";
+import type { SigningAlgorithm } from "./tls-key.ts";
 
 cryptoProvider.set(webcrypto);
 
@@ -29,17 +31,19 @@ export const leafDaysMax = 825;
 const caDays = 7_300;
 // Clocks of clients that are a little behind must not find the certificate from the future.
 const backdatedMs = dayMs;
+/** No right clock shows less. A CA covers the twenty years from here on, whatever the clock said when it was made. */
+const earliestMs = Date.UTC(2026, 0, 1);
+const nameConstraintsOid = "2.5.29.30";
 
 /** A self-signed CA certificate in PEM, valid for twenty years, that may sign server and client certificates only. */
 export async function issueCa(name: string, key: KeyObject, nowMs: number): Promise<string> {
   const certificate = await X509CertificateGenerator.create({
     subject: [{ CN: [name] }],
     issuer: [{ CN: [name] }],
-    notBefore: new Date(nowMs - backdatedMs),
-    notAfter: new Date(nowMs + caDays * dayMs),
+    notBefore: new Date(Math.min(nowMs - backdatedMs, earliestMs)),
+    notAfter: new Date(Math.max(nowMs, earliestMs) + caDays * dayMs),
     publicKey: spkiOf(key),
-    signingKey: await importSigner(key),
-    signingAlgorithm: { name: "ECDSA", hash: "SHA-256" },
+    ...(await signerOf(key)),
     extensions: [
       new BasicConstraintsExtension(true, 0, true),
       new KeyUsagesExtension(KeyUsageFlags.keyCertSign | KeyUsageFlags.cRLSign, true),
@@ -60,17 +64,21 @@ export interface LeafOptions {
 
 /** A server certificate in PEM for host names and addresses, for 825 days but never past its CA. */
 export async function issueLeaf(options: LeafOptions): Promise<string> {
-  const ca = new X509Certificate(options.caPem);
-  const endsMs = Math.min(options.nowMs + (leafDaysMax - 1) * dayMs, ca.notAfter.getTime());
+  // Node finds the first certificate among the comments that tools write around it.
+  const ca = new X509Certificate(new ParsedCertificate(options.caPem).raw);
+  const [firstMs, lastMs] = [ca.notBefore.getTime(), ca.notAfter.getTime()];
+  const beginsMs = Math.max(Math.min(options.nowMs, lastMs) - backdatedMs, firstMs);
+  const endsMs = Math.min(beginsMs + leafDaysMax * dayMs, lastMs);
+  const keyId = ca.getExtension(SubjectKeyIdentifierExtension)?.keyId;
   const names = options.names.map((value) => ({ type: isIP(value) === 0 ? ("dns" as const) : ("ip" as const), value }));
   const certificate = await X509CertificateGenerator.create({
     subject: [{ CN: [(options.names[0] ?? "localhost").slice(0, 64)] }],
-    issuer: ca.subject,
-    notBefore: new Date(Math.max(options.nowMs - backdatedMs, ca.notBefore.getTime())),
+    // Clients find the CA by the very bytes of its name and of its key identifier (RFC 5280, 4.1.2.6 and 4.2.1.2).
+    issuer: ca.subjectName,
+    notBefore: new Date(beginsMs),
     notAfter: new Date(endsMs),
     publicKey: spkiOf(options.key),
-    signingKey: await importSigner(options.caKey),
-    signingAlgorithm: { name: "ECDSA", hash: "SHA-256" },
+    ...(await signerOf(options.caKey)),
     extensions: [
       new BasicConstraintsExtension(false, undefined, true),
       new KeyUsagesExtension(KeyUsageFlags.digitalSignature, true),
@@ -78,15 +86,34 @@ export async function issueLeaf(options: LeafOptions): Promise<string> {
       new ExtendedKeyUsageExtension([ExtendedKeyUsage.serverAuth, ExtendedKeyUsage.clientAuth]),
       new SubjectAlternativeNameExtension(names),
       await SubjectKeyIdentifierExtension.create(spkiOf(options.key)),
-      await AuthorityKeyIdentifierExtension.create(ca),
+      keyId === undefined
+        ? await AuthorityKeyIdentifierExtension.create(ca)
+        : new AuthorityKeyIdentifierExtension(keyId),
     ],
   });
   return tidyPem(certificate.toString("pem"));
 }
 
-function importSigner(key: KeyObject): Promise<webcrypto.CryptoKey> {
+/** Whether a certificate names its CA to the byte; OpenSSL is lenient there, other clients are not. */
+export function namesIssuerExactly(certificate: Uint8Array, ca: Uint8Array): boolean {
+  const issuer = new X509Certificate(certificate).issuerName.toArrayBuffer();
+  return Buffer.from(issuer).equals(Buffer.from(new X509Certificate(ca).subjectName.toArrayBuffer()));
+}
+
+/** Whether a CA may vouch for certain names only. */
+export function hasNameConstraints(ca: Uint8Array): boolean {
+  return new X509Certificate(ca).getExtension(nameConstraintsOid) !== null;
+}
+
+async function signerOf(
+  key: KeyObject,
+): Promise<{ signingKey: webcrypto.CryptoKey; signingAlgorithm: SigningAlgorithm }> {
+  const signingAlgorithm = required(signingAlgorithmOf(key), "a CA has a key that signs nothing here");
   const der = key.export({ format: "der", type: "pkcs8" });
-  return webcrypto.subtle.importKey("pkcs8", der, { name: "ECDSA", namedCurve: "P-256" }, false, ["sign"]);
+  return {
+    signingKey: await webcrypto.subtle.importKey("pkcs8", der, signingAlgorithm, false, ["sign"]),
+    signingAlgorithm,
+  };
 }
 
 function spkiOf(key: KeyObject): Buffer {

@@ -3,6 +3,9 @@ import { generateKeyPairSync } from "node:crypto";
 import type { KeyObject } from "node:crypto";
 
 export const dayMs = 86_400_000;
+/** A certificate is renewed, or warned of, so long before its end. */
+export const renewBeforeMs: number = 30 * dayMs;
+export const pemLimitBytes: number = 256 * 1_024;
 
 /** A fresh P-256 private key. */
 export function createTlsKey(): KeyObject {
@@ -14,9 +17,24 @@ export function keyPem(key: KeyObject): string {
   return tidyPem(String(key.export({ format: "pem", type: "pkcs8" })));
 }
 
-/** True when certificates can be signed with the key here: P-256 only. */
-export function canIssue(key: KeyObject): boolean {
-  return key.asymmetricKeyType === "ec" && key.asymmetricKeyDetails?.namedCurve === "prime256v1";
+/** An algorithm as WebCrypto names it. */
+export interface SigningAlgorithm {
+  readonly name: string;
+  readonly hash?: string;
+  readonly namedCurve?: string;
+}
+
+const signingAlgorithms: Readonly<Record<string, SigningAlgorithm>> = {
+  prime256v1: { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" },
+  secp384r1: { name: "ECDSA", namedCurve: "P-384", hash: "SHA-384" },
+  secp521r1: { name: "ECDSA", namedCurve: "P-521", hash: "SHA-512" },
+  rsa: { name: "RSASSA-PKCS1-v1_5", hash: "SHA-256" },
+  ed25519: { name: "Ed25519" },
+};
+
+/** How the key of a CA signs certificates here; undefined when it cannot. */
+export function signingAlgorithmOf(key: KeyObject): SigningAlgorithm | undefined {
+  return signingAlgorithms[key.asymmetricKeyDetails?.namedCurve ?? key.asymmetricKeyType ?? ""];
 }
 
 /** One newline at the end and no empty line, which OpenSSL would answer with "DECODER unsupported". */

@@ -14,11 +14,12 @@ import { loadText, makeFolder, openFileMode, saveFile, secretFileMode, secretFol
 import { pinOf, pinOfKey } from "./pin.ts";
 import { Refused } from "../os/refused.ts";
 import { requireSecretMode } from "../os/secrets.ts";
-import { canIssue, createTlsKey, dayMs, keyPem } from "./tls-key.ts";
+import { createTlsKey, keyPem, pemLimitBytes, renewBeforeMs, signingAlgorithmOf, tidyPem } from "./tls-key.ts";
+import { quoted } from "../../core/kernel/text.ts";
 import { formAdvice, orderAdvice } from "./pem-slips.ts";
 
-const pemLimitBytes = 256 * 1_024;
-const renewBeforeDays = 30;
+const certificateBlock = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/gu;
+const loopbackNames = ["localhost", "127.0.0.1", "::1"];
 
 /** Absolute paths. */
 export interface TlsPaths {
@@ -51,28 +52,51 @@ export interface TlsOptions {
  * TLS_CA_TOO_LARGE, TLS_MISMATCH, TLS_NAME_INVALID, SECRET_MODE, and the codes of storage.
  */
 export async function openTls(paths: TlsPaths, options: TlsOptions): Promise<TlsMaterial> {
-  const names = wantedNames(options);
+  const wanted = wantedNames(options);
   const notes: string[] = [];
   for (const path of [paths.certFile, paths.keyFile, paths.caFile, paths.caKeyFile])
     makeFolder(dirname(path), secretFolderMode);
   for (const path of [paths.keyFile, paths.caKeyFile]) requireSecretMode(path);
   const ca = await openCa(paths, options, notes);
+  // One name outside of its constraints would make the whole certificate invalid.
+  const isImplied = (name: string): boolean => loopbackNames.includes(name) || !/[.:]/u.test(name);
+  const names = ca.isConstrained ? wanted.filter((name, at) => at === 0 || !isImplied(name)) : wanted;
   const key = openLeafKey(paths);
-  const existing = loadCertificate(paths.certFile);
-  const why = existing === undefined ? "there was none" : reasonToIssue(existing, ca, names, options.nowMs, notes);
+  const existing = loadCertificate(paths, "certFile");
+  const why =
+    existing === undefined ? "there was none" : await reasonToIssue(existing, ca, names, options.nowMs, notes);
   let certPem = loadText(paths.certFile, pemLimitBytes) ?? "";
   if (why !== undefined) {
     if (ca.key === undefined) throw cannotIssue(paths, why);
     const { issueLeaf } = await import("./certificate.ts");
     certPem = await issueLeaf({ names, key, caPem: ca.pem, caKey: ca.key, nowMs: options.nowMs });
+    // Clients know the root alone.
+    if (ca.certificate.issuer !== ca.certificate.subject)
+      certPem += tidyPem(ca.pem.match(certificateBlock)?.join("\n") ?? "");
     saveFile(paths.certFile, Buffer.from(certPem), openFileMode);
     notes.push(`a server certificate was issued, because ${why}`);
   }
-  const pin = pinOf(certPem);
-  if (pin !== pinOfKey(createPublicKey(key))) throw mismatch(paths.certFile, paths.keyFile);
-  // The checks above read only the first certificate of a chain; a listening server needs all.
-  parsed(paths.certFile, () => createSecureContext({ cert: certPem, key: keyPem(key) }));
-  return { certPem, keyPem: keyPem(key), caPem: ca.pem, pin, caPin: pinOf(ca.pem), notes };
+  requirePair(paths, certPem, key);
+  return { certPem, keyPem: keyPem(key), caPem: ca.pem, pin: pinOf(certPem), caPin: pinOf(ca.pem), notes };
+}
+
+/** Both certificates as they are on disk; undefined while one is missing. Changes nothing; throws as `openTls`. */
+export function inspectTls(paths: TlsPaths): Pick<TlsMaterial, "certPem" | "caPem"> | undefined {
+  const [ca, caKey] = [loadCertificate(paths, "caFile"), loadKey(paths, "caKeyFile")];
+  if (ca !== undefined && caKey !== undefined && !ca.checkPrivateKey(caKey)) throw caMismatch(paths);
+  if (loadCertificate(paths, "certFile") === undefined) return undefined;
+  const certPem = loadText(paths.certFile, pemLimitBytes) ?? "";
+  const key = loadKey(paths, "keyFile");
+  if (key === undefined) throw keyMissing(paths);
+  requirePair(paths, certPem, key);
+  return ca && { certPem, caPem: loadText(paths.caFile, pemLimitBytes) ?? "" };
+}
+
+function requirePair(paths: TlsPaths, certPem: string, key: KeyObject): void {
+  const next = `lay the two of one pair there, or rm ${quoted(paths.certFile)} to have one issued for this key`;
+  if (pinOf(certPem) !== pinOfKey(createPublicKey(key))) throw mismatch(paths.certFile, paths.keyFile, next);
+  // The check above reads only the first certificate of a chain; a listening server needs all.
+  parsed(paths, "certFile", () => createSecureContext({ cert: certPem, key: keyPem(key) }));
 }
 
 interface Authority {
@@ -80,24 +104,36 @@ interface Authority {
   readonly certificate: X509Certificate;
   /** Undefined when the operator keeps the CA's key elsewhere. */
   readonly key: KeyObject | undefined;
+  readonly isConstrained: boolean;
 }
 
 async function openCa(paths: TlsPaths, options: TlsOptions, notes: string[]): Promise<Authority> {
-  const existing = loadCertificate(paths.caFile);
-  let key = loadKey(paths.caKeyFile);
+  const existing = loadCertificate(paths, "caFile");
+  let key = loadKey(paths, "caKeyFile");
   if (existing !== undefined) {
     const pem = loadText(paths.caFile, pemLimitBytes) ?? "";
     if (existing.raw.length > profileLimits.caCertificateBytes) throw caTooLarge(paths.caFile, existing.raw.length);
-    if (key !== undefined && !existing.checkPrivateKey(key)) throw mismatch(paths.caFile, paths.caKeyFile);
-    if (key !== undefined && !canIssue(key)) {
-      notes.push("the CA's key is not P-256, so certificates cannot be issued with it here");
+    if (key !== undefined && !existing.checkPrivateKey(key)) throw caMismatch(paths);
+    if (key !== undefined && signingAlgorithmOf(key) === undefined) {
+      notes.push(
+        "the CA's key is none of RSA, P-256, P-384, P-521 and Ed25519, so certificates cannot be issued with it here",
+      );
       key = undefined;
     }
-    return { pem, certificate: existing, key };
+    const name = ownCaName(existing);
+    const why = timeFault(existing, options.nowMs);
+    if (key !== undefined && name !== undefined && why !== undefined) {
+      notes.push(`the certificate authority was renewed under the same key, because ${why}`);
+      return saveCa(paths, name, key, options.nowMs);
+    }
+    const isOperators = key !== undefined && name === undefined;
+    const isConstrained = isOperators && (await import("./certificate.ts")).hasNameConstraints(existing.raw);
+    return { pem, certificate: existing, key, isConstrained };
   }
-  if (key === undefined && loadCertificate(paths.certFile) !== undefined) {
+  if (key === undefined && loadCertificate(paths, "certFile") !== undefined) {
     const message = "There is a server certificate, but the CA it was issued by is missing.";
-    const next = "lay the CA certificate there, or remove the server certificate to have both made anew";
+    const next =
+      "lay the CA certificate there, or remove the server certificate to have both made anew (needs a new license)";
     throw new Refused({ code: "TLS_INCOMPLETE", message, value: paths.caFile, next });
   }
   if (key === undefined) {
@@ -105,59 +141,102 @@ async function openCa(paths: TlsPaths, options: TlsOptions, notes: string[]): Pr
     saveFile(paths.caKeyFile, Buffer.from(keyPem(key)), secretFileMode);
   }
   const pin = pinOfKey(createPublicKey(key));
-  const { issueCa } = await import("./certificate.ts");
-  const pem = await issueCa(`vigo CA ${options.hostname.slice(0, 40)} ${pin.slice(0, 8)}`, key, options.nowMs);
-  saveFile(paths.caFile, Buffer.from(pem), openFileMode);
   notes.push("a certificate authority was made");
-  return { pem, certificate: new X509Certificate(pem), key };
+  return saveCa(paths, `vigo CA ${options.hostname.slice(0, 40)} ${pin.slice(0, 8)}`, key, options.nowMs);
+}
+
+async function saveCa(paths: TlsPaths, name: string, key: KeyObject, nowMs: number): Promise<Authority> {
+  const { issueCa } = await import("./certificate.ts");
+  const pem = await issueCa(name, key, nowMs);
+  saveFile(paths.caFile, Buffer.from(pem), openFileMode);
+  return { pem, certificate: new X509Certificate(pem), key, isConstrained: false };
+}
+
+/** The name of a CA that a server made for itself; undefined for an operator's. */
+function ownCaName({ subject, issuer }: X509Certificate): string | undefined {
+  return subject === issuer ? /^CN=(vigo CA \S+ [0-9a-f]{8})$/u.exec(subject)?.[1] : undefined;
 }
 
 function openLeafKey(paths: TlsPaths): KeyObject {
-  const existing = loadKey(paths.keyFile);
+  const existing = loadKey(paths, "keyFile");
   if (existing !== undefined) return existing;
-  if (loadCertificate(paths.certFile) !== undefined) {
-    const message = "There is a server certificate, but its key is missing.";
-    const next = "lay the key there, or remove the certificate to have both made anew";
-    throw new Refused({ code: "TLS_INCOMPLETE", message, value: paths.keyFile, next });
-  }
+  if (loadCertificate(paths, "certFile") !== undefined) throw keyMissing(paths);
   const key = createTlsKey();
   saveFile(paths.keyFile, Buffer.from(keyPem(key)), secretFileMode);
   return key;
 }
 
 /** Why the certificate must be re-issued, or undefined. One that is not from our CA only gets a note. */
-function reasonToIssue(
+async function reasonToIssue(
   existing: X509Certificate,
   ca: Authority,
   names: readonly string[],
   nowMs: number,
   notes: string[],
-): string | undefined {
-  const why = faultOf(existing, names, nowMs);
-  if (why === undefined) return undefined;
-  const isOurs =
-    ca.key !== undefined && existing.checkIssued(ca.certificate) && existing.verify(ca.certificate.publicKey);
-  if (isOurs) return why;
-  notes.push(`the server certificate was not issued here and is left alone, although ${why}`);
+): Promise<string | undefined> {
+  const why = hasNames(existing, names)
+    ? curableTimeFault(existing, ca, nowMs)
+    : `its names are not ${names.join(", ")}`;
+  if (isLookedAfter(existing, ca, names, nowMs)) return why ?? (await issuerFault(existing, ca));
+  if (why !== undefined) notes.push(`the server certificate was not issued here and is left alone, although ${why}`);
   return undefined;
 }
 
-function faultOf(existing: X509Certificate, names: readonly string[], nowMs: number): string | undefined {
-  if (!hasNames(existing, names)) return `its names are not ${names.join(", ")}`;
-  if (Date.parse(existing.validTo) < nowMs + renewBeforeDays * dayMs) return `it ends on ${existing.validTo}`;
-  if (Date.parse(existing.validFrom) > nowMs) return `it begins only on ${existing.validFrom}`;
-  return undefined;
+/**
+ * Under a CA of P-256, as servers make them, all that it signed is looked after. Other CAs sign elsewhere too: there it
+ * is what was issued here, as its names tell, and what ends soon and loses no name by a renewal.
+ */
+function isLookedAfter(
+  existing: X509Certificate,
+  { key, certificate }: Authority,
+  names: readonly string[],
+  nowMs: number,
+): boolean {
+  if (key === undefined || !existing.verify(certificate.publicKey)) return false;
+  if (signingAlgorithmOf(key)?.namedCurve === "P-256") return true;
+  const hasLoopback = existing.checkHost("localhost") !== undefined && existing.checkIP("::1") !== undefined;
+  if (hasLoopback && /^CN=[^\n]+$/u.test(existing.subject)) return true;
+  return timeFault(existing, nowMs) !== undefined && countNames(existing, names).others === 0;
+}
+
+async function issuerFault(existing: X509Certificate, { certificate: ca }: Authority): Promise<string | undefined> {
+  const isExact =
+    ownCaName(ca) !== undefined || (await import("./certificate.ts")).namesIssuerExactly(existing.raw, ca.raw);
+  // OpenSSL also denies it for a certificate that is no CA, which another issue would not cure.
+  return isExact && (existing.checkIssued(ca) || !ca.ca) ? undefined : "not all clients would find its CA by it";
+}
+
+/** A certificate lies within the time of its CA, so at the ends of that a new one would be no better. */
+function curableTimeFault(
+  existing: X509Certificate,
+  { certificate: ca }: Authority,
+  nowMs: number,
+): string | undefined {
+  const isEarly = Date.parse(existing.validFrom) > nowMs;
+  const isAtLimit = isEarly ? existing.validFrom === ca.validFrom : existing.validTo === ca.validTo;
+  return isAtLimit ? undefined : timeFault(existing, nowMs);
+}
+
+/** Why the dates of a certificate call for another one; undefined when they do not. */
+export function timeFault({ validFrom, validTo }: X509Certificate, nowMs: number): string | undefined {
+  if (Date.parse(validTo) < nowMs + renewBeforeMs) return `it ends on ${validTo}`;
+  return Date.parse(validFrom) > nowMs ? `it begins only on ${validFrom}` : undefined;
 }
 
 function hasNames(existing: X509Certificate, names: readonly string[]): boolean {
+  const { wanted, others } = countNames(existing, names);
+  return wanted === names.length && others === 0;
+}
+
+function countNames(existing: X509Certificate, names: readonly string[]): { wanted: number; others: number } {
   const entries = (existing.subjectAltName ?? "").split(", ").filter((entry) => entry !== "");
   const hosts = new Set(entries.filter((entry) => entry.startsWith("DNS:")).map((entry) => entry.slice(4)));
-  if (entries.length !== names.length) return false;
-  return names.every((name) => (isIP(name) === 0 ? hosts.has(name) : existing.checkIP(name) !== undefined));
+  const found = names.filter((name) => (isIP(name) === 0 ? hosts.has(name) : existing.checkIP(name) !== undefined));
+  return { wanted: found.length, others: entries.length - found.length };
 }
 
 function wantedNames(options: TlsOptions): string[] {
-  const names = [options.hostname, ...options.sans, "localhost", "127.0.0.1", "::1"].map((name) => name.toLowerCase());
+  const names = [options.hostname, ...options.sans, ...loopbackNames].map((name) => name.toLowerCase());
   for (const name of names) {
     if (isIP(name) !== 0 || /^(\*\.)?[a-z0-9_]([a-z0-9_.-]*[a-z0-9_])?$/.test(name)) continue;
     const message = "A certificate takes host names, wildcards like *.example.com, and addresses.";
@@ -166,24 +245,45 @@ function wantedNames(options: TlsOptions): string[] {
   return [...new Set(names)];
 }
 
-function loadCertificate(path: string): X509Certificate | undefined {
-  const pem = loadText(path, pemLimitBytes);
-  return pem === undefined ? undefined : parsed(path, () => new X509Certificate(pem));
+function loadCertificate(paths: TlsPaths, file: "certFile" | "caFile"): X509Certificate | undefined {
+  const pem = loadText(paths[file], pemLimitBytes);
+  return pem === undefined ? undefined : parsed(paths, file, () => new X509Certificate(pem));
 }
 
-function loadKey(path: string): KeyObject | undefined {
-  const pem = loadText(path, pemLimitBytes);
-  return pem === undefined ? undefined : parsed(path, () => createPrivateKey(pem));
+function loadKey(paths: TlsPaths, file: "keyFile" | "caKeyFile"): KeyObject | undefined {
+  const pem = loadText(paths[file], pemLimitBytes);
+  return pem === undefined ? undefined : parsed(paths, file, () => createPrivateKey(pem));
 }
 
-function parsed<T>(path: string, parse: () => T): T {
+function parsed<T>(paths: TlsPaths, file: keyof TlsPaths, parse: () => T): T {
   try {
     return parse();
   } catch (caught) {
     const message = "The file does not hold the PEM text that belongs there.";
-    const next = "restore the file from a backup, or remove the TLS files to have them made anew (pins change)";
-    throw new Refused({ code: "TLS_CORRUPT", message, value: path, next, ...formAdvice(path) }, caught);
+    // The least that helps: the license is bound to the key of the CA, and pins to that of the server.
+    const cure = {
+      certFile: "alone: another one is issued, and pin and license hold",
+      keyFile: `and ${quoted(paths.certFile)}: both are made anew; the pin changes, the license holds`,
+      caFile: "alone: it is made anew from its key, and pin and license hold",
+      caKeyFile: "alone: pin and license hold, but the certificate is no longer renewed",
+    }[file];
+    const next = `restore it from a backup, or remove ${quoted(paths[file])} ${cure}`;
+    throw new Refused({ code: "TLS_CORRUPT", message, value: paths[file], next, ...formAdvice(paths[file]) }, caught);
   }
+}
+
+function keyMissing({ keyFile }: TlsPaths): Refused {
+  const message = "There is a server certificate, but its key is missing.";
+  const next = "lay the key there, or remove the certificate to have both made anew";
+  return new Refused({ code: "TLS_INCOMPLETE", message, value: keyFile, next });
+}
+
+function caMismatch({ caFile, caKeyFile }: TlsPaths): Refused {
+  return mismatch(
+    caFile,
+    caKeyFile,
+    "lay the two of one pair there; the license is bound to the CA that it was issued for",
+  );
 }
 
 /** Every peer gets it with the PROFILE, and refuses a larger one. */
@@ -194,9 +294,8 @@ function caTooLarge(path: string, bytes: number): Refused {
   return new Refused({ code: "TLS_CA_TOO_LARGE", message, value: path, next });
 }
 
-function mismatch(certificatePath: string, keyPath: string): Refused {
+function mismatch(certificatePath: string, keyPath: string, next: string): Refused {
   const message = "The certificate and the key do not belong together.";
-  const next = "lay the two of one pair there, or remove both to have them made anew";
   return new Refused({
     code: "TLS_MISMATCH",
     message,

@@ -70,7 +70,7 @@ export function createLoggers(options: LogOptions): Loggers {
   };
 }
 
-/** Turns pino's JSON lines into "12:34:56.789 warn  gossip     text key=value". */
+/** Turns pino's JSON lines into "2026-03-01T12:34:56.789Z warn  gossip     text key=value". */
 export function prettyStream(destination: DestinationStream): DestinationStream {
   return { write: (line) => void destination.write(prettyLine(line)) };
 }
@@ -82,9 +82,8 @@ function fieldsBesideOwn(fields: object): Record<string, unknown> {
 
 function prettyLine(line: string): string {
   const { level, time, module, msg, ...fields } = JSON.parse(line) as Record<string, unknown>;
-  const clock = String(time).slice(11, 23);
   const shown = Object.entries(fields).map(([name, value]) => `${name}=${fieldText(value)}`);
-  const head = `${clock} ${String(level).padEnd(5)} ${String(module).padEnd(10)}`;
+  const head = `${String(time)} ${String(level).padEnd(5)} ${String(module).padEnd(10)}`;
   return `${[head, String(msg), ...shown].join(" ")}\n`;
 }
 

@@ -2,7 +2,7 @@
  * How a bolt is doing, in the words and shapes that people read: the worst of its marks decides the shape. One function
  * for every page, so that no two of them disagree about a bolt.
  */
-import type { SightingJson } from "./status-json.ts";
+import type { BoltJson, SightingJson } from "./status-json.ts";
 
 /** Told apart by form as well as by color: circle, triangle, cross, ring, dash, arrow. */
 export type Shape = "good" | "warn" | "fail" | "none" | "gone" | "moves";
@@ -31,12 +31,20 @@ const states: Readonly<Record<Mark, readonly [word: string, shape: Shape]>> = {
 /** The worst first. */
 export const shapesByUrgency: readonly Shape[] = ["fail", "warn", "gone", "moves", "none", "good"];
 
-export function boltState({ marks, linkUp, ageMs }: SightingJson): BoltState {
+type SeenBolt = SightingJson & Partial<Pick<BoltJson, "counters">>;
+
+/** Its drain has left it no envoy. */
+export function isDrained({ marks, ageMs, counters }: SeenBolt): boolean {
+  return marks.includes("draining") && ageMs !== null && counters?.envoys === 0;
+}
+
+export function boltState(bolt: SeenBolt): BoltState {
+  const { marks, linkUp, ageMs } = bolt;
   const isSelf = marks.includes("this bolt");
   const found = marks.flatMap((mark) => (mark === "this bolt" ? [] : [states[mark]]));
   if (found.length > 0) {
     const shape = shapesByUrgency.find((one) => found.some(([, shown]) => shown === one)) ?? "warn";
-    return { words: found.map(([word]) => word), shape };
+    return { words: found.map(([word]) => (word === "draining" && isDrained(bolt) ? "drained" : word)), shape };
   }
   const isKnown = isSelf || linkUp !== null || ageMs !== null;
   return isKnown ? { words: ["online"], shape: "good" } : { words: ["never connected"], shape: "none" };

@@ -51,6 +51,7 @@ const byCode: Readonly<Record<string, ExitCode>> = {
   AUTH_TOKEN_REVOKED: conflict,
   TOO_MANY_AUTH_TOKENS: refused,
   LICENSE_REFUSED: refused,
+  RELOAD_REFUSED: refused,
   LICENSE_LIMIT: refused,
   LICENSE_EXPIRED: refused,
   REMOVE_NEEDS_ELDER: refused,

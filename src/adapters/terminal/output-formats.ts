@@ -86,7 +86,7 @@ function tableText<Row>(listing: Listing<Row>, options: ListingOptions): string 
 function linesText(lines: readonly HeadingLine[], paint: Paint): string {
   const width = Math.max(0, ...lines.map(([label]) => label.length + 1));
   const lineText = ([label, text]: HeadingLine): string =>
-    `${paint("heading", `${label}:`.padEnd(width))} ${text === "" ? "-" : sanitizeForTerminal(text)}\n`;
+    `${paint("heading", (label && `${label}:`).padEnd(width))} ${text === "" ? "-" : sanitizeForTerminal(text)}\n`;
   return lines.map(lineText).join("");
 }
 

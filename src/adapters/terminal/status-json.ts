@@ -3,6 +3,7 @@
  * types of bolts, whose names and words may change; src/programs/admin-api/answer-json.ts says more.
  */
 import type { DuplicateJson } from "./duplicate-text.ts";
+import type { Finding } from "./finding.ts";
 
 export type StatusJson = {
   readonly mode: "standalone" | "spanner";
@@ -59,6 +60,18 @@ export type StatusJson = {
   readonly foreign: readonly { readonly tag: string; readonly from: string }[];
   /** The first envoys of all bolts whose key two machines use; left out without any. */
   readonly duplicates?: readonly ({ readonly envoy: string; readonly hostname: string } & DuplicateJson)[];
+  /** The results of its checks; left out by earlier releases and by the simulator. */
+  readonly findings?: readonly Finding[];
+  /** How often the server has read its files again since its start, and why it refused them the last time. */
+  readonly reloads?: {
+    readonly count: number;
+    readonly refusal: {
+      readonly code: string;
+      readonly message: string;
+      readonly value?: string;
+      readonly next?: string;
+    } | null;
+  };
 };
 
 export type BoltJson = {

@@ -5,7 +5,9 @@ import { ageText, countText, shortId } from "./amount-text.ts";
 import { boltState } from "./bolt-state.ts";
 import type { Tone } from "./colors.ts";
 import type { Column, HeadingLine, Listing } from "./listing.ts";
-import { assertNever } from "../../core/kernel/assert.ts";
+import { findingsOf } from "./checks.ts";
+import { problemsOf } from "./finding.ts";
+import { diskText, isDead, rosterTroubles } from "./trouble-text.ts";
 import { noEnvoys } from "../../core/protocol/fleet.ts";
 import type { BoltJson, SightingJson, StatusJson } from "./status-json.ts";
 
@@ -41,12 +43,52 @@ export const boltColumns: readonly Column<BoltJson>[] = [
 export function statusListing(status: StatusJson): Listing<BoltJson> {
   return {
     rows: status.bolts,
-    columns: boltColumns,
+    columns: statusColumns(status.bolts),
     nameOf: ({ name }) => name,
     json: (bolts) => ({ ...status, bolts }),
-    heading: headingOf(status, false),
+    heading: wrapped(headingOf(status, false)),
     wideHeading: headingOf(status, true),
   };
+}
+
+const widthMax = 100;
+const countColumns = ["CONVERGED", "DEGRADED", "FAILED"];
+/** Left to `-o wide` in this order while the table is too wide. */
+const spareColumns = ["CONNECTION", "KEY", "LAST SEEN"];
+
+/** The counts of each bolt without `-o wide`, in 100 columns (CK-11). */
+function statusColumns(bolts: readonly BoltJson[]): readonly Column<BoltJson>[] {
+  const widthOf = ({ name, of, wide }: Column<BoltJson>): number =>
+    wide === true ? 0 : 2 + Math.max(name.length, ...bolts.map((bolt) => of(bolt).length));
+  let columns = boltColumns.map((column) => (countColumns.includes(column.name) ? { ...column, wide: false } : column));
+  for (const spare of spareColumns) {
+    if (columns.reduce((sum, column) => sum + widthOf(column), -2) <= widthMax) break;
+    columns = columns.map((column) => (column.name === spare ? { ...column, wide: true } : column));
+  }
+  return columns;
+}
+
+/** Long texts go on in lines without a label: after a clause where one fits, so that commands stay whole. */
+function wrapped(lines: readonly HeadingLine[]): readonly HeadingLine[] {
+  const room = widthMax - 2 - Math.max(...lines.map(([label]) => label.length));
+  const piece = new RegExp(`\\S.{0,${room - 1}}$|\\S.{20,${room - 2}}[;:.?](?= )|\\S.{0,${room - 1}}(?= )|\\S+`, "gsu");
+  return lines.flatMap(([label, text]) =>
+    (text.match(piece) ?? [text]).map((part, at): HeadingLine => [at === 0 ? label : "", part]),
+  );
+}
+
+const problemsShown = 10;
+
+/** The phase has lines of its own. */
+function problemLines(status: StatusJson, isWide: boolean): readonly HeadingLine[] {
+  const problems = problemsOf(findingsOf(status)).filter(({ check }) => check !== "phase");
+  const shown = isWide ? problems : problems.slice(0, problemsShown);
+  const lines = shown.flatMap(({ check, result, says, next }): HeadingLine[] => [
+    [result, `${check}: ${says}`],
+    ["next", next],
+  ]);
+  const more = problems.length - shown.length;
+  return more === 0 ? lines : [...lines, ["more", `${countText(more, "problem")}, see vigocli doctor`]];
 }
 
 /** The state of a bolt in words, as on the pages. */
@@ -97,15 +139,16 @@ function headingOf(status: StatusJson, isWide: boolean): readonly HeadingLine[] 
   const { mode, phase, phaseWhy, name, self, spannerId, genesis, digest, rows, isolated, openInvites } = status;
   const lines: HeadingLine[] = [
     ["server", `${name}${self === null ? "" : ` (${shortId(self)})`}`],
+    ...(self === null ? [] : [["key", self] as const]),
     ["mode", mode],
     ["phase", phaseWhy === "" || phaseWhy === phase ? phase : `${phase}: ${phaseWhy}`],
   ];
   lines.push(["license", licenseText(status.licence)]);
-  if (mode === "standalone") return lines;
+  if (mode === "standalone") return [...lines, ...problemLines(status, isWide)];
   lines.push(["spanner", `${spannerId}${genesis === null ? "" : ` (genesis ${shortId(genesis)})`}`]);
   if (digest !== null) lines.push(["members", `${countText(rows, "row")}, digest ${digest}`]);
-  if (status.multicastWorks !== null) lines.push(["multicast", multicastText(status.multicastWorks)]);
-  const dead = status.bolts.filter(({ marks }) => marks.includes("fenced") && marks.includes("stale"));
+  if (status.multicastWorks !== null && !isolated) lines.push(["multicast", multicastText(status.multicastWorks)]);
+  const dead = status.bolts.filter(isDead);
   const total = totalOf(status.bolts.filter((bolt) => !dead.includes(bolt)).map(({ counters }) => counters));
   if (total.envoys > 0) lines.push(["envoys", totalText(total)]);
   for (const { name: of, counters } of dead) {
@@ -115,16 +158,8 @@ function headingOf(status: StatusJson, isWide: boolean): readonly HeadingLine[] 
   if (openInvites > 0) lines.push(["invites", `${openInvites} open`]);
   if (status.storeFailed !== null) lines.push(["disk", diskText(status.storeFailed)]);
   if (isolated) lines.push(["isolated", "no other bolt is heard: what is shown here may be old"]);
-  for (const contest of status.contested) {
-    const { winner, winnerPattern, loser, loserPattern, witness } = contest;
-    const names = `${nameOf(status, winner)} (${winnerPattern}) over ${nameOf(status, loser)} (${loserPattern})`;
-    lines.push(["conflict", `${names}, for example at ${witness}`]);
-  }
-  for (const alarm of status.alarms) lines.push(["alarm", alarmText(alarm, status)]);
+  for (const { label, text } of rosterTroubles(status)) lines.push([label, text]);
   lines.push(...undoneLines(status.undone, isWide));
-  for (const { from } of status.foreign) {
-    lines.push(["foreign", `another spanner of the same id is heard from ${from}`]);
-  }
   if (phase === "left" || phase === "removed") {
     lines.push(["next", "stop vigosrv, then vigocli spanner identity --new, to join again under a new key"]);
   }
@@ -132,7 +167,7 @@ function headingOf(status: StatusJson, isWide: boolean): readonly HeadingLine[] 
     lines.push(["next", "vigocli spanner init                               founds a new spanner"]);
     lines.push(["or", "vigocli spanner bolt join --code-file invite.txt   joins one"]);
   }
-  return lines;
+  return [...lines, ...problemLines(status, isWide)];
 }
 
 type Counters = BoltJson["counters"];
@@ -158,22 +193,6 @@ function totalText({ envoys, converged, degraded, failed, noData, changed, diver
   return `${envoys}: ${shown.join(", ")}`;
 }
 
-/** The failure of a disk in words. */
-export function diskText(failure: NonNullable<StatusJson["storeFailed"]>): string {
-  switch (failure) {
-    case "full":
-      return "full: nothing more is kept, what is there is still told";
-    case "read-only":
-      return "read-only: nothing more is kept, what is there is still told";
-    case "fsync":
-      return "failed: the last writes may be lost, and nothing more is kept";
-    case "stopped":
-      return "closed: the part of the server that writes it ended, and nothing more is kept";
-    default:
-      return assertNever(failure);
-  }
-}
-
 const undoneShown = 20;
 
 function undoneLines(undone: StatusJson["undone"], isWide: boolean): readonly HeadingLine[] {
@@ -188,24 +207,6 @@ function undoneLines(undone: StatusJson["undone"], isWide: boolean): readonly He
 
 function multicastText(works: boolean): string {
   return works ? "works" : "does not work: no bolt is heard by it, heartbeats come over streams";
-}
-
-/** The name of a bolt of the report, else the beginning of its key. */
-export function nameOf({ bolts }: StatusJson, id: string): string {
-  return bolts.find((bolt) => bolt.id === id)?.name ?? shortId(id);
-}
-
-function alarmText(alarm: StatusJson["alarms"][number], status: StatusJson): string {
-  switch (alarm.kind) {
-    case "twin-rows":
-      return `${nameOf(status, alarm.origin)} signed two rows of one rank; its key may be in use twice`;
-    case "fork":
-      return `the rows of ${nameOf(status, alarm.origin)} fork; its data may have been restored from a backup`;
-    case "many-rows":
-      return `the member list has ${alarm.rows} rows, more than expected`;
-    default:
-      return assertNever(alarm);
-  }
 }
 
 function licenseText({ counted, nodes, stage, why }: StatusJson["licence"]): string {

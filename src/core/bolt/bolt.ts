@@ -34,6 +34,8 @@ import type { Boot, Effect, Input, Keyring, Machine, Ticket } from "./machine.ts
 import { initialContexts, initialStates, Rooms } from "./rooms.ts";
 import type { ContextImages, RoomStates } from "./rooms.ts";
 import type { WorldImage } from "./world.ts";
+import type { LicenseReport } from "../protocol/license.ts";
+import type { VersionReport } from "../protocol/policy.ts";
 
 /** Plain state of a whole bolt. */
 export interface BoltImage {
@@ -181,6 +183,11 @@ export class Bolt implements Machine<BoltImage> {
     return this.#rooms.envoys.served;
   }
 
+  /** What the checks of a server need beside its status. */
+  checkFacts(): { readonly versions: readonly VersionReport[]; readonly time: LicenseReport } {
+    return { versions: this.#rooms.policy.versions(this.#world), time: this.#world.license.report() };
+  }
+
   counters(): Counters {
     return this.#rooms.envoys.counters();
   }
@@ -206,6 +213,8 @@ export class Bolt implements Machine<BoltImage> {
         return this.#rooms.gossip.onMessage(input, this.#rooms.contexts.gossip);
       case "duplicate":
         return this.#rooms.envoys.duplicates.onSeen(input.envoy, input.addresses, this.#rooms.contexts.envoys);
+      case "vanished":
+        return this.#rooms.envoys.onVanished(input.envoy, this.#world.now);
       case "foreign":
         return this.#rooms.gossip.onForeign(input.tag, input.from, this.#rooms.contexts.gossip);
       case "request":

@@ -62,6 +62,8 @@ export type Input =
     }
   /** A datagram of our spanner_id under another genesis; `tag` shows which. */
   | { readonly type: "foreign"; readonly tag: string; readonly from: string }
+  /** The stream of an agent that keeps one open has ended. */
+  | { readonly type: "vanished"; readonly envoy: EnvoyId }
   /** Agents at these two addresses use one key. */
   | { readonly type: "duplicate"; readonly envoy: EnvoyId; readonly addresses: readonly string[] }
   | {

@@ -104,6 +104,11 @@ export class Driver {
     this.#feed({ type: "foreign", tag: genesisTagOf(genesis), from });
   }
 
+  /** The stream of an agent that keeps one open has ended. */
+  onVanished(envoy: EnvoyId): void {
+    this.#feed({ type: "vanished", envoy });
+  }
+
   /** Agents at these two addresses use one key. */
   onDuplicate(envoy: EnvoyId, addresses: readonly string[]): void {
     this.#feed({ type: "duplicate", envoy, addresses });

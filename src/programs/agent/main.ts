@@ -196,9 +196,10 @@ function openState(
 /** Imported on demand: help and status do not need it. */
 async function loadConnections(): Promise<(options: ConnectionOptions) => Connections> {
   const { AgentConnections } = await import("../../../transports/grpc/agent-connections.ts");
-  return ({ tls, onPush, onDryRun, onLost }) =>
+  return ({ tls, stays, onPush, onDryRun, onLost }) =>
     new AgentConnections({
       tls,
+      stays,
       connectMs,
       onPush,
       onDryRun,

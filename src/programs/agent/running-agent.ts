@@ -43,6 +43,8 @@ export interface LostConnection {
 
 export interface ConnectionOptions {
   readonly tls: EnvoyTls;
+  /** Not for one run alone. */
+  readonly stays?: boolean;
   readonly onPush: () => void;
   readonly onDryRun?: (endpoint: BoltRequest["endpoint"], job: number) => void;
   readonly onLost: (lost: LostConnection) => void;
@@ -86,6 +88,7 @@ export function startAgent(options: AgentOptions): RunningAgent {
   if (state.loadRefusedPolicy() !== null) saveRefusedPolicy(null);
   const connections = options.openConnections({
     tls: envoyTlsOf(key),
+    stays: !options.isOnce,
     onPush: () => process.onPush(),
     onLost: ({ at, why, isReplaced }) => {
       // Two agents with one key would take the connection from each other without end.

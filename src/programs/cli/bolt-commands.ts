@@ -26,10 +26,11 @@ import { addBoltEnvoys } from "./envoy-commands.ts";
 import { openSecretOutput } from "./login.ts";
 import { answerOf, badUsage } from "./session.ts";
 import type { Session } from "./session.ts";
-import { boltColumns, nameOf, skewText, statusText } from "../../adapters/terminal/status-listing.ts";
+import { boltColumns, skewText, statusText } from "../../adapters/terminal/status-listing.ts";
 import { askStatus } from "./status.ts";
 import type { CliHost } from "./host.ts";
 import { noteShortName } from "./short-name.ts";
+import { nameOf } from "../../adapters/terminal/trouble-text.ts";
 
 export function addBoltCommands(spanner: Command, host: CliHost): void {
   const group = spanner

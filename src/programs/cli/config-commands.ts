@@ -15,6 +15,7 @@ import type { CliHost } from "./host.ts";
 import type { Session } from "./session.ts";
 import type { VerbOutputs } from "./verb-outputs.ts";
 import { addPolicyCommands } from "./policy-commands.ts";
+import { patternProblems } from "./pattern-problems.ts";
 
 export function addConfigCommands(root: Command, host: CliHost): void {
   const group = root.command("config").description("Configuration of servers, and the policy of the fleet.");
@@ -32,12 +33,12 @@ export function addConfigCommands(root: Command, host: CliHost): void {
     "vigocli config validate /etc/vigo/server.yaml",
     "vigocli config validate ./stacks",
   );
-  attachShow(validate, host, (session, _options, [path]) => {
+  attachShow(validate, host, async (session, _options, [path]) => {
     // Files that are named belong to no server, so a default one is not in the way.
     if (path === undefined || session.namedServer !== undefined) requireLocalServer(session.options, host);
     const stacks = path === undefined ? null : stacksAt(path, host);
     if (stacks !== null) return showValidation(session, [validateStacks(resolve(host.workingFolder, stacks), stacks)]);
-    const server = validateServerConfig(path, session, host);
+    const server = await validateServerConfig(path, session, host);
     const folder = server.stacks;
     const isThere = path === undefined && folder !== null && existsSync(folder);
     showValidation(session, isThere ? [server, validateStacks(folder)] : [server]);
@@ -60,11 +61,11 @@ interface Validation {
   readonly problems: readonly Problem[];
 }
 
-function validateServerConfig(
+async function validateServerConfig(
   path: string | undefined,
   session: Session,
   host: CliHost,
-): Validation & { readonly stacks: string | null } {
+): Promise<Validation & { readonly stacks: string | null }> {
   const sources = configSources({ ...session.options, config: path ?? session.options.config }, host);
   const shown = findServerConfig(sources).shown;
   const answer = loadServerConfig(sources);
@@ -75,12 +76,8 @@ function validateServerConfig(
     answer.config.file === null
       ? "valid: there is no file, so every default holds"
       : `valid${isIgnored ? ", but others could have written it, so it counts only when --config names it" : ""}`;
-  return {
-    shown,
-    says,
-    problems: answer.slips,
-    stacks: join(session.options.dataDir ?? answer.config.dataDir, "stacks"),
-  };
+  const problems = [...answer.slips, ...(await patternProblems(session, answer.config, sources))];
+  return { shown, says, problems, stacks: join(session.options.dataDir ?? answer.config.dataDir, "stacks") };
 }
 
 /** Whether vigosrv and vigocli would use the file that they find here. */

@@ -1,35 +1,29 @@
-/** `doctor`: checks for common problems and says what to do. Exit 1 when a check fails. */
+/**
+ * `doctor`: the findings of the server (CK-1), and what only a look from outside shows: whether its files would start
+ * it, and whether its ports and those of its peers are open. Exit 1 when a check fails.
+ */
 import { statSync } from "node:fs";
 import type { Command } from "commander";
 import type { Column } from "../../adapters/terminal/listing.ts";
-import { diskText } from "../../adapters/terminal/status-listing.ts";
-import { timeAdvice, timeWarning } from "../../adapters/terminal/license-time.ts";
 import { ageText, countText } from "../../adapters/terminal/amount-text.ts";
-import type { Refusal } from "../../core/kernel/refusal.ts";
+import { runChecks } from "../../adapters/terminal/checks.ts";
+import { failedBy, ok } from "../../adapters/terminal/finding.ts";
+import type { Finding } from "../../adapters/terminal/finding.ts";
+import { peerAdvice } from "../../adapters/terminal/spanner-checks.ts";
 import type { BoltJson, StatusJson } from "../../adapters/terminal/status-json.ts";
+import { loadLastSeen, overlapsOf } from "../../adapters/config/last-seen.ts";
 import type { ServerConfig } from "../../adapters/config/server-config.ts";
-import { quoted } from "../../core/kernel/text.ts";
+import { tlsFindings } from "../../adapters/crypto/tls-findings.ts";
 import { Refused } from "../../adapters/os/refused.ts";
 import { inspectSecrets } from "../../adapters/os/secrets.ts";
 import { attachList, withExample } from "./actions.ts";
 import { readLicenses } from "./license-commands.ts";
 import { localConfig, localPin } from "./local-server.ts";
-import { lackText, refusedAbove } from "./policy-commands.ts";
 import { answerOf, refusalIn } from "./session.ts";
 import type { Session } from "./session.ts";
 import { askStatus } from "./status.ts";
 import type { VerbOutputs } from "./verb-outputs.ts";
 import type { CliHost } from "./host.ts";
-import { duplicateAdvice, duplicateText } from "../../adapters/terminal/duplicate-text.ts";
-import { shortNameWarning } from "./short-name.ts";
-
-/** The result of one check. */
-export interface Finding {
-  readonly check: string;
-  readonly result: "ok" | "warning" | "failed";
-  readonly says: string;
-  readonly next: string;
-}
 
 const columns: readonly Column<Finding>[] = [
   { name: "CHECK", of: ({ check }) => check },
@@ -43,25 +37,16 @@ const columns: readonly Column<Finding>[] = [
 ];
 
 const dialMs = 2_000;
-/** With a larger difference, beacons look old or from the future. */
-const skewMaxMs = 5_000;
 
 export function addDoctor(root: Command, host: CliHost): void {
   const command = root
     .command("doctor")
-    .description("Check configuration, file modes, license, ports, multicast, clocks and peers, and say what to do.");
+    .description(
+      "Check configuration, certificates, license, ports, clocks, peers, drains and envoys, and say what to do.",
+    );
   withExample(command, "vigocli doctor", "vigocli doctor --filter result=failed");
   attachList(command, host, async (session) => {
-    const isLocal = session.options.server === undefined;
-    const answer = await statusOf(session);
-    const time = answer.status === null ? null : await timeFinding(session);
-    const local = isLocal ? localFindings(session, time?.nowMs) : { findings: [], config: null };
-    const findings = [...local.findings, answer.finding];
-    if (answer.status !== null) {
-      findings.push(diskFinding(answer.status, local.config), await policyFinding(session));
-      if (time !== null) findings.push(time.finding);
-      findings.push(...duplicateFindings(answer.status), ...(await spannerFindings(answer.status, host)));
-    } else if (local.config !== null) findings.push(await portFinding(local.config, host));
+    const findings = await allFindings(session);
     const failed = findings.filter(({ result }) => result === "failed");
     const healthy = failed.length === 0;
     session.show({
@@ -78,29 +63,45 @@ export function addDoctor(root: Command, host: CliHost): void {
   });
 }
 
-function ok(check: string, says: string): Finding {
-  return { check, result: "ok", says, next: "" };
+async function allFindings(session: Session): Promise<Finding[]> {
+  const { options, host } = session;
+  const { findings: local, config } =
+    options.server === undefined ? localFindings(session) : { findings: [], config: null };
+  const status = await askStatus(session).catch(refusalIn);
+  if ("code" in status) {
+    const stopped = config === null ? [] : [await portFinding(config, host), ...patternFindings(config)];
+    return [...local, failedBy("server", status), ...stopped];
+  }
+  const told = status.findings ?? (await checkOldServer(session, status, config));
+  const toldOf = (check: string): Finding | undefined => told.find((one) => one.check === check);
+  // What the server runs with goes before its files, unless they would not start it again.
+  const merged = local.map((one) => {
+    const other = toldOf(one.check);
+    return other === undefined || (one.result === "failed" && other.result === "ok") ? one : other;
+  });
+  const peers = status.mode === "spanner" ? status.bolts.filter(({ marks }) => !marks.includes("this bolt")) : [];
+  const clocks = peers.map(clockFinding).filter(({ check }) => toldOf(check) === undefined);
+  const ports = await Promise.all(
+    peers.filter(({ name }) => toldOf(`peer ${name}`) === undefined).map((peer) => peerFinding(peer, host)),
+  );
+  const rest = told.filter(({ check }) => local.every((one) => one.check !== check));
+  const at = rest.findIndex(({ check }) => check === "roster") + 1;
+  return [...merged, ok("server", `${status.name} answers`), ...rest.toSpliced(at, 0, ...clocks, ...ports)];
 }
 
-function failedBy(check: string, { code, message, value, next }: Refusal): Finding {
-  const about = value === undefined ? "" : ` (${value})`;
-  return { check, result: "failed", says: `${code}: ${message}${about}`, next: next ?? "" };
+/** A server of an earlier release makes no findings itself. */
+async function checkOldServer(session: Session, status: StatusJson, config: ServerConfig | null): Promise<Finding[]> {
+  const { licence: time } = answerOf(await session.ask("licence", {}), "licence");
+  const { versions } = answerOf(await session.ask("config-history", {}), "policy-history");
+  return runChecks(status, { time, versions, dataDir: config?.dataDir });
 }
 
-/** A warning when the server uses a later time than its clock, which ends licenses and tokens early. */
-async function timeFinding(session: Session): Promise<{ finding: Finding; nowMs: number } | null> {
-  const answer = await session.ask("licence", {}).catch(refusalIn);
-  if (!("answer" in answer)) return null;
-  const { licence: license } = answerOf(answer, "licence");
-  const says = timeWarning(license);
-  if (says === null) return null;
-  return { finding: { check: "time", result: "warning", says, next: timeAdvice }, nowMs: license.nowMs };
+function patternFindings({ dataDir, patterns }: ServerConfig): Finding[] {
+  const { claims } = loadLastSeen(dataDir);
+  return claims === null ? [] : overlapsOf(patterns, claims).map((refusal) => failedBy("patterns", refusal));
 }
 
-function localFindings(
-  session: Session,
-  judgedMs?: number,
-): { readonly findings: Finding[]; readonly config: ServerConfig | null } {
+function localFindings(session: Session): { readonly findings: Finding[]; readonly config: ServerConfig | null } {
   const { options, host } = session;
   const findings: Finding[] = [];
   let config: ServerConfig | null = null;
@@ -126,9 +127,11 @@ function localFindings(
     const next = [first, ...others].flatMap((refusal) => refusal.next ?? []).join(" && ");
     throw new Refused({ ...first, next });
   });
-  look("certificate", () => `pin ${localPin(found)}`);
+  const certificates = tlsFindings(found.tls, null, host.nowMs());
+  findings.push(...certificates);
+  if (certificates.length === 0) look("certificate", () => `pin ${localPin(found)}`);
   look("licence", () => {
-    const { inForce } = readLicenses(found, judgedMs ?? host.nowMs());
+    const { inForce } = readLicenses(found, host.nowMs());
     if (!inForce.ok) throw new Refused(inForce.refusal);
     const { tier, nodes, isCurrent } = inForce.value;
     if (isCurrent) return `${tier}, ${countText(nodes, "node")}`;
@@ -136,45 +139,6 @@ function localFindings(
     throw new Refused({ code: "LICENSE_EXPIRED", message, next: "vigocli license install FILE" });
   });
   return { findings, config: found };
-}
-
-async function statusOf(session: Session): Promise<{ readonly finding: Finding; readonly status: StatusJson | null }> {
-  const status = await askStatus(session).catch(refusalIn);
-  if ("code" in status) return { finding: failedBy("server", status), status: null };
-  return { finding: ok("server", `${status.name} answers`), status };
-}
-
-/** A failed disk refuses every change until it recovers; reads go on. */
-function diskFinding({ storeFailed }: StatusJson, config: ServerConfig | null): Finding {
-  if (storeFailed === null) return ok("disk", "takes writes");
-  const place = config === null ? "its data_dir" : quoted(config.dataDir);
-  const look = {
-    full: `df -h ${place}; make room, a tenth of the disk or 128 MiB`,
-    "read-only": `findmnt -T ${place}; mount it writable`,
-    fsync: "dmesg | tail; mend or replace the disk",
-    stopped: "look at the log of vigosrv",
-  }[storeFailed];
-  const says = `is ${diskText(storeFailed)}`;
-  return { check: "disk", result: "failed", says, next: `${look}; vigosrv then goes on by itself` };
-}
-
-/** Whether agents get the latest published policy. No bolt serves one beyond the limits of its build (PO-17). */
-async function policyFinding(session: Session): Promise<Finding> {
-  const check = "policy";
-  const answer = await session.ask("config-history", {}).catch(refusalIn);
-  if (!("answer" in answer)) return failedBy(check, answer);
-  const { versions } = answerOf(answer, "policy-history");
-  const live = versions.findLast(({ isLive }) => isLive)?.version ?? null;
-  const refused = refusedAbove(versions, live ?? 0).at(-1);
-  const lacks = versions.findLast(({ isLive }) => isLive)?.lacks;
-  if (refused === undefined && lacks !== undefined && lacks.why !== null) {
-    const next = "make room if its disk is full; start a bolt that has the file, or publish it again from stacks/";
-    return { check, result: "failed", says: lackText(lacks), next };
-  }
-  if (refused === undefined) return ok(check, live === null ? "nothing was published" : `version ${live} is live`);
-  const instead = live === null ? "nothing" : `version ${live}`;
-  const says = `no bolt may serve version ${refused.version}, so agents get ${instead}: ${refused.refusedFor ?? ""}`;
-  return { check, result: "failed", says, next: "mend it in stacks/; vigocli config validate; vigocli config publish" };
 }
 
 /** When the server does not answer: whether another program uses its port. */
@@ -191,84 +155,21 @@ async function portFinding({ apiListen }: ServerConfig, host: CliHost): Promise<
   };
 }
 
-async function spannerFindings(status: StatusJson, host: CliHost): Promise<Finding[]> {
-  if (status.mode === "standalone") return [ok("phase", "standalone: no spanner to check"), ...nameFindings(status)];
-  const peers = status.bolts.filter((bolt) => !bolt.marks.includes("this bolt"));
-  const reached = await Promise.all(peers.map((peer) => peerFinding(peer, host)));
-  return [
-    phaseFinding(status),
-    ...nameFindings(status),
-    multicastFinding(status),
-    ...contestFindings(status),
-    ...peers.map(skewFinding),
-    ...reached,
-  ];
+/** Of a clock with which the server finds no fault. */
+function clockFinding({ name, skewMs }: BoltJson): Finding {
+  return ok(`clock of ${name}`, skewMs === null ? "not known yet" : `differs by ${ageText(Math.abs(skewMs))}`);
 }
 
-function phaseFinding({ phase, phaseWhy }: StatusJson): Finding {
-  if (phase === "member") return ok("phase", phase);
-  const isOut = phase === "left" || phase === "removed";
-  const out = "to join again: stop vigosrv, then vigocli spanner identity --new";
-  const first = "vigocli spanner init, or vigocli spanner bolt join";
-  const next = isOut ? out : phase === "unadmitted" ? first : "vigocli spanner status";
-  return { check: "phase", result: "warning", says: `${phase}: ${phaseWhy}`, next };
-}
-
-function nameFindings({ bolts }: StatusJson): Finding[] {
-  const warning = shortNameWarning(bolts.find(({ marks }) => marks.includes("this bolt"))?.addresses.grpc);
-  return warning === null ? [] : [{ check: "hostname", result: "warning", ...warning }];
-}
-
-function duplicateFindings({ duplicates = [] }: StatusJson): Finding[] {
-  return duplicates.map((one) => {
-    const says = `duplicate: ${duplicateText(one)}`;
-    return { check: `envoy ${one.hostname}`, result: "warning", says, next: duplicateAdvice };
-  });
-}
-
-function multicastFinding({ multicastWorks }: StatusJson): Finding {
-  if (multicastWorks === null) return ok("multicast", "switched off, or no peer to hear");
-  if (multicastWorks) return ok("multicast", "other bolts are heard by it");
-  const next = "fine across routers; else look at firewalls and spanner.transport.interface";
-  return {
-    check: "multicast",
-    result: "warning",
-    says: "no other bolt is heard by it; streams are used instead",
-    next,
-  };
-}
-
-function contestFindings({ contested, alarms, foreign }: StatusJson): Finding[] {
-  const count = contested.length + alarms.length + foreign.length;
-  if (count === 0) return [ok("roster", "no pattern conflicts, no alarms")];
-  const [contests, alarmed] = [countText(contested.length, "pattern conflict"), countText(alarms.length, "alarm")];
-  const says = `${contests}, ${alarmed}, ${countText(foreign.length, "foreign spanner")}`;
-  return [{ check: "roster", result: "warning", says, next: "vigocli spanner status" }];
-}
-
-function skewFinding({ name, skewMs }: BoltJson): Finding {
-  const check = `clock of ${name}`;
-  if (skewMs === null) return ok(check, "not known yet");
-  if (Math.abs(skewMs) <= skewMaxMs) return ok(check, `differs by ${ageText(Math.abs(skewMs))}`);
-  const says = `is ${ageText(Math.abs(skewMs))} ${skewMs > 0 ? "ahead" : "behind"}`;
-  return { check, result: "warning", says, next: "check the time service on both (timedatectl)" };
-}
-
+/** Of a peer with which the server finds no fault: it may have dialed out itself, while nobody gets in. */
 async function peerFinding(peer: BoltJson, host: CliHost): Promise<Finding> {
   const check = `peer ${peer.name}`;
   const addresses = peer.addresses.grpc;
   if (addresses.length === 0)
     return { check, result: "warning", says: "its address is not known", next: "vigocli spanner bolt show" };
   const open = await firstOpen(addresses, host);
-  if (open !== null) {
-    const isSilent = peer.marks.includes("stale") || peer.marks.includes("never heard");
-    if (!isSilent) return ok(check, `${open} is open, last seen ${ageText(peer.ageMs)} ago`);
-    const next = "look at its log; check that both clocks and spanner ids agree";
-    return { check, result: "warning", says: `${open} is open, but its last heartbeat is old`, next };
-  }
-  const repoint = `vigocli spanner bolt repoint ${peer.name} --address HOST:PORT`;
-  const next = `is vigosrv running there, and the port open? If it moved: ${repoint}`;
-  return { check, result: "failed", says: `${addresses.join(", ")} takes no connection`, next };
+  if (open !== null) return ok(check, `${open} is open, last seen ${ageText(peer.ageMs)} ago`);
+  const says = `${addresses.join(", ")} takes no connection from this machine`;
+  return { check, result: "failed", says, next: peerAdvice(peer.name) };
 }
 
 async function firstOpen(addresses: readonly string[], host: CliHost): Promise<string | null> {

@@ -5,7 +5,7 @@
 import type { Command } from "commander";
 import { countText, shortId } from "../../adapters/terminal/amount-text.ts";
 import type { Column, HeadingLine, Listing } from "../../adapters/terminal/listing.ts";
-import { nameOf } from "../../adapters/terminal/status-listing.ts";
+import { nameOf } from "../../adapters/terminal/trouble-text.ts";
 import { drainLimits, notArrived } from "../../core/protocol/moves.ts";
 import type { StatusJson } from "../../adapters/terminal/status-json.ts";
 import type { AnswerJson } from "../admin-api/answer-json.ts";

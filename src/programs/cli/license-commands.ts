@@ -32,6 +32,7 @@ import type { CliHost } from "./host.ts";
 import type { Session } from "./session.ts";
 import { answerOf, refusalIn } from "./session.ts";
 import type { VerbOutputs } from "./verb-outputs.ts";
+import { reloadServer } from "./reload-server.ts";
 
 const pemLimitBytes = 256 * 1_024;
 
@@ -306,13 +307,13 @@ async function updateLocal(session: Session, { dryRun, trustClock }: UpdateOptio
     await session.confirm(question, dryRun, "This turns the time of the server back");
     if (!dryRun) requestClockTrust(dataDir);
   }
-  if (!dryRun) process.kill(pid, "SIGHUP");
+  const outcome = dryRun ? "" : await reloadServer(session, pid);
   const taking = trustClock ? ` and take ${clock} for the time` : "";
   const takes = trustClock ? ` and takes ${clock} for the time` : "";
   showOutcome(session, {
     isDryRun: dryRun,
     would: `have process ${pid} read its files again${taking}`,
-    done: `Process ${pid} reads its files again${takes}; its log says what came of it.`,
+    done: `Process ${pid} reads its files again${takes}. ${outcome}`,
     ...{ facts: [["process", String(pid)]], json: { pid }, name: String(pid) },
   });
 }

@@ -2,7 +2,7 @@
 import type { Command } from "commander";
 import { shortId } from "../../adapters/terminal/amount-text.ts";
 import type { Column } from "../../adapters/terminal/listing.ts";
-import { nameOf } from "../../adapters/terminal/status-listing.ts";
+import { nameOf } from "../../adapters/terminal/trouble-text.ts";
 import type { AnswerJson } from "../admin-api/answer-json.ts";
 import { ageColumn } from "../../adapters/terminal/moments.ts";
 import type { MutationOptions } from "./actions.ts";

@@ -15,6 +15,7 @@ import type { CliHost } from "./host.ts";
 import type { Session } from "./session.ts";
 import { answerOf } from "./session.ts";
 import { behindOf } from "./left-behind.ts";
+import { lackText, refusedAbove } from "../../adapters/terminal/trouble-text.ts";
 
 type Published = Extract<AnswerJson, { answer: "published" }>;
 type Version = Extract<AnswerJson, { answer: "policy-history" }>["versions"][number];
@@ -114,12 +115,6 @@ async function publishWithPreview(
 function displacedOf({ displaced }: Published): readonly HeadingLine[] {
   if (displaced === undefined) return [];
   return [["no rollback any more", `to version ${displaced.join(", ")}, whose files give way to the new ones`]];
-}
-
-/** Which files of the live version the bolt that is asked does not have. */
-export function lackText({ files, first, why }: NonNullable<Version["lacks"]>): string {
-  const others = files === 1 ? "" : ` and ${countText(files - 1, "other file")}`;
-  return `this bolt lacks ${first}${others}: ${why ?? "it is still fetching"}`;
 }
 
 /** What leaves the policy, and what becomes of it. */
@@ -228,11 +223,6 @@ async function showStatus(session: Session): Promise<void> {
   const missing = bolts.filter((one) => one.missing !== null).map(({ name }) => name);
   const message = `${countText(missing.length, "bolt")} did not answer.`;
   throw new Refused({ code: "ANSWERS_MISSING", message, value: missing.join(", "), next: "vigocli doctor" });
-}
-
-/** Later versions that no bolt may serve, although they were published. */
-export function refusedAbove(versions: readonly Version[], live: number): readonly Version[] {
-  return versions.filter(({ refusedFor, version }) => refusedFor !== null && version > live);
 }
 
 async function showHistory(session: Session): Promise<void> {

@@ -3,6 +3,7 @@
  * which are those of the REST answers or written out here; tests compare it with real output (CL-17).
  */
 import type { AnswerJson } from "../admin-api/answer-json.ts";
+import type { Finding } from "../../adapters/terminal/finding.ts";
 
 type Answer<Kind extends AnswerJson["answer"]> = Extract<AnswerJson, { readonly answer: Kind }>;
 /** An answer without its `answer` field. */
@@ -138,12 +139,7 @@ export interface VerbOutputs {
   readonly "license fingerprint": { readonly fingerprint: string };
   readonly doctor: {
     readonly healthy: boolean;
-    readonly findings: readonly {
-      readonly check: string;
-      readonly result: "ok" | "warning" | "failed";
-      readonly says: string;
-      readonly next: string;
-    }[];
+    readonly findings: readonly Finding[];
   };
   readonly "web link": Pick<Answer<"web-link">, "url" | "goodForS">;
   readonly "web sessions": Answer<"web-sessions">["sessions"];

@@ -7,6 +7,8 @@ import type { TlsMaterial } from "../../adapters/crypto/tls.ts";
 import type { LiveSettings } from "../../core/protocol/membership.ts";
 import type { BoltConfig } from "../../core/rooms/context.ts";
 import type { ServerContext } from "./server-context.ts";
+import type { AdvertisedAddress } from "../../adapters/config/advertise.ts";
+import { listenText } from "../../adapters/config/listen.ts";
 
 /** The open ports: those of the config, or free ones chosen by the system. */
 export interface Ports {
@@ -56,37 +58,39 @@ function certificateOf(tls: TlsMaterial): Pick<BoltConfig, "tlsPin" | "caCertifi
 
 /** The public address of the API. */
 export function apiUrlOf(config: ServerConfig, apiPort: number): string {
-  return urlOf(config, apiPort);
-}
-
-function urlOf(at: Pick<ServerConfig, "hostname">, port: number): string {
-  return `https://${hostText(at)}:${port}`;
+  return `https://${reachedAt(config.hostname, apiPort, config.advertise.api)}`;
 }
 
 /** Where browsers find the pages, unless they are off. An address that only this machine reaches is named as such. */
 export function webUrlOf(
-  config: Pick<ServerConfig, "hostname" | "apiListen" | "webListen">,
+  config: Pick<ServerConfig, "hostname" | "apiListen" | "webListen" | "advertise">,
   ports: { readonly api: number; readonly web: number },
 ): string {
-  const { hostname, apiListen, webListen } = config;
+  const { hostname, apiListen, webListen, advertise } = config;
   const isApart = webListen !== null && webListen !== "off";
   const { host } = isApart ? webListen : apiListen;
   const isLocal = host?.startsWith("127.") === true || host === "::1";
   // Browsers may know localhost as 127.0.0.1 alone.
   const local = host === "127.0.0.1" ? "localhost" : host;
   const name = isLocal && local !== null && host !== hostname ? local : hostname;
-  return `https://${hostText({ hostname: name })}:${isApart ? ports.web : ports.api}`;
+  const advertised = advertise.web ?? (isApart ? undefined : advertise.api);
+  const port = isApart ? ports.web : ports.api;
+  return `https://${reachedAt(advertised === undefined ? name : hostname, port, advertised)}`;
 }
 
-function hostText({ hostname }: Pick<ServerConfig, "hostname">): string {
-  return hostname.includes(":") ? `[${hostname}]` : hostname;
+/** HOST:PORT of a listener; what is advertised goes first. */
+function reachedAt(hostname: string, port: number, advertised: AdvertisedAddress | undefined): string {
+  return listenText({ host: advertised?.host ?? hostname, port: advertised?.port ?? port });
 }
 
 /** Each is tried in turn. */
-function addressesOf({ hostname, shortHostname }: ServerConfig, ports: Ports): BoltConfig["addresses"] {
-  const names = [{ hostname }, ...(shortHostname === null ? [] : [{ hostname: shortHostname }])];
-  return {
-    grpc: names.map((name) => `${hostText(name)}:${ports.grpc}`),
-    api: names.map((name) => urlOf(name, ports.api)),
-  };
+export function addressesOf(
+  { hostname, shortHostname, advertise }: ServerConfig,
+  ports: Ports,
+): BoltConfig["addresses"] {
+  const names = shortHostname === null ? [hostname] : [hostname, shortHostname];
+  const of = (listener: keyof Ports): string[] => [
+    ...new Set(names.map((name) => reachedAt(name, ports[listener], advertise[listener]))),
+  ];
+  return { grpc: of("grpc"), api: of("api").map((address) => `https://${address}`) };
 }

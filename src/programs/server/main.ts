@@ -18,7 +18,7 @@ import { softwareVersion } from "../../core/kernel/software-version.ts";
 import { problemText, summaryOfProblems, warningText } from "../../adapters/yaml/problem.ts";
 import { createEd25519 } from "../../adapters/crypto/ed25519.ts";
 import { createBoundedVerifier } from "../../adapters/crypto/bounded-verifier.ts";
-import { monotonicUs } from "../../adapters/os/clock.ts";
+import { monotonicUs, wallMs } from "../../adapters/os/clock.ts";
 import { StoreRefused } from "../../adapters/sqlite/store.ts";
 import { loadText } from "../../adapters/os/files.ts";
 import { connectionShares } from "../../adapters/os/descriptors.ts";
@@ -32,7 +32,7 @@ import { readTypedValues } from "../../adapters/input/command-line.ts";
 import { Metrics } from "./metrics.ts";
 import { openServer } from "./server-context.ts";
 import { waitForRecovery } from "./recovery.ts";
-import { followLicense, activeLicenseOf, reload } from "./reload.ts";
+import { followLicense, activeLicenseOf, reload, renewTls } from "./reload.ts";
 import type { ActiveSettings } from "./reload.ts";
 import type { RunningServer, ServerOptions } from "./running.ts";
 import { Signals } from "./signals.ts";
@@ -43,7 +43,7 @@ interface Options {
 }
 
 const configBytes = 1_048_576;
-/** How often the server checks whether its license has expired. */
+/** How often the server checks whether its license or its certificate ends. */
 const licenseEveryMs = 10_000;
 /** Asked once: a reload neither waits for the resolver nor renames the server. */
 let nameAtStart: string | undefined;
@@ -134,13 +134,14 @@ async function runOnce(config: ServerConfig, shared: SharedContext, isRestart: b
     connections: connectionShares(),
   });
   const readAgain = (): ServerConfig | null => readConfig(options, (text) => log.warn(text));
-  const reloadOptions = { running, ctx, logs, signatures };
+  const reloadOptions = { running, monitor: running.monitor, ctx, logs, signatures };
   // In sequence: of two signals, the later one has read the newer file.
   const license = activeLicenseOf(ctx.license, ctx.isLicenseAwaited);
   let active: Promise<ActiveSettings> = Promise.resolve({ config, tls: ctx.tls, license });
   signals.onReload(() => void (active = active.then((before) => reload(reloadOptions, before, readAgain))));
   const licenses = setInterval(() => {
     active = active.then((before) => followLicense(reloadOptions, before));
+    active = active.then((before) => renewTls(reloadOptions, before, wallMs()));
   }, licenseEveryMs);
   const hasRecovered = await waitForRecovery(ctx, signals.stop, isRestart);
   clearInterval(licenses);

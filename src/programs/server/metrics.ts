@@ -6,6 +6,9 @@ import { replyTexts } from "../../core/fleet-model/agent.ts";
 import type { AgentReply } from "../../core/fleet-model/agent.ts";
 import type { BoltJson, StatusJson } from "../../adapters/terminal/status-json.ts";
 import type { AgentsStats } from "../../../transports/grpc/agents.ts";
+import { results } from "../../adapters/terminal/finding.ts";
+import type { Finding } from "../../adapters/terminal/finding.ts";
+import type { Monitor } from "./monitor.ts";
 
 // Labels are written out here, or where a status is: words of the program may change, and these stay.
 type AgentRefusals = ReadonlyMap<"no-key" | "bad-key" | "malformed" | "busy" | "attempts" | "replaced", number>;
@@ -39,6 +42,7 @@ export interface MetricsSource {
   signatures(): SignatureCounts;
   /** Pages in browsers that are told what changes. */
   livePages(): number;
+  readonly monitor: Pick<Monitor, "certificateEnds">;
 }
 
 export class Metrics {
@@ -47,6 +51,8 @@ export class Metrics {
   readonly #commitFailures: Counter;
   readonly #notes: Counter;
   #source: MetricsSource | null = null;
+  /** One for all series of a scrape. */
+  #status: StatusJson | undefined;
 
   constructor() {
     const registers = [this.#registry];
@@ -68,6 +74,7 @@ export class Metrics {
     this.#addPages(registers);
     this.#addFleet(registers);
     this.#addLicense(registers);
+    this.#addChecks(registers);
     this.#addAgentGauges(registers);
   }
 
@@ -86,12 +93,40 @@ export class Metrics {
   }
 
   /** The text for /metrics. */
-  text(): Promise<string> {
-    return this.#registry.metrics();
+  async text(): Promise<string> {
+    this.#status = this.#source?.status();
+    // prom-client has three gauges with the name of a counter; without a type they keep their names and mislead nobody.
+    return (await this.#registry.metrics()).replace(/^(# TYPE vigo_nodejs_\w+_total) gauge$/gmu, "$1 untyped");
+  }
+
+  #addChecks(registers: Registry[]): void {
+    const add = (name: string, help: string, label: string, read: () => Iterable<readonly [string, number]>): void => {
+      new Gauge({
+        ...{ name, help, labelNames: [label], registers },
+        collect() {
+          this.reset();
+          for (const [key, value] of read()) this.set({ [label]: key }, value);
+        },
+      });
+    };
+    const findings = (): readonly Finding[] => this.#status?.findings ?? [];
+    add("vigo_check_result", "The result of each check of vigocli doctor: 0 ok, 1 warning, 2 failed.", "check", () =>
+      findings().map(({ check, result }) => [check, results.indexOf(result)]),
+    );
+    add("vigo_checks", "Checks by result: ok, warning, failed.", "result", () =>
+      results.map((wanted) => [wanted, findings().filter(({ result }) => result === wanted).length]),
+    );
+    add(
+      "vigo_certificate_expires_seconds",
+      "When the certificate in use (server) and its CA (ca) end, in Unix time.",
+      "certificate",
+      () =>
+        Object.entries(this.#source?.monitor.certificateEnds() ?? {}).map(([which, endMs]) => [which, endMs / 1_000]),
+    );
   }
 
   #addLicense(registers: Registry[]): void {
-    const read = (): StatusJson | undefined => this.#source?.status();
+    const read = (): StatusJson | undefined => this.#status;
     new Gauge({
       name: "vigo_license_nodes",
       help: "Nodes of the license, by what: limit (allowed), counted.",
@@ -101,6 +136,14 @@ export class Metrics {
         const license = read()?.licence;
         this.set({ what: "limit" }, license?.nodes ?? 0);
         this.set({ what: "counted" }, license?.counted ?? 0);
+      },
+    });
+    new Gauge({
+      name: "vigo_license_expires_seconds",
+      help: "When the license in force ends, in Unix time; +Inf for the free tier.",
+      registers,
+      collect() {
+        this.set((read()?.licence.expiresMs ?? Infinity) / 1_000);
       },
     });
     new Gauge({
@@ -117,7 +160,7 @@ export class Metrics {
   }
 
   #addGauges(registers: Registry[]): void {
-    const read = (): StatusJson | undefined => this.#source?.status();
+    const read = (): StatusJson | undefined => this.#status;
     const drops = (): ReadonlyMap<string, number> => this.#source?.drops() ?? new Map<string, number>();
     new Gauge({
       name: "vigo_roster_rows",
@@ -159,27 +202,28 @@ export class Metrics {
         this.set(read()?.bolts.filter(({ linkUp }) => linkUp === true).length ?? 0);
       },
     });
-    new Gauge({
+    new Counter({
       name: "vigo_datagrams_rejected_total",
       help: "Datagrams dropped, by reason.",
       labelNames: ["reason"],
       registers,
       collect() {
         this.reset();
-        for (const [reason, count] of drops()) this.set({ reason }, count);
+        for (const [reason, count] of drops()) this.inc({ reason }, count);
       },
     });
     const signatures = (): SignatureCounts => this.#source?.signatures() ?? { fast: 0, slow: 0, deferred: 0 };
-    new Gauge({
+    new Counter({
       name: "vigo_signatures_judged_total",
       help: "Signatures of others judged, by path: fast, slow (odd ones), deferred (too many odd ones).",
       labelNames: ["path"],
       registers,
       collect() {
         const { fast, slow, deferred } = signatures();
-        this.set({ path: "fast" }, fast);
-        this.set({ path: "slow" }, slow);
-        this.set({ path: "deferred" }, deferred);
+        this.reset();
+        this.inc({ path: "fast" }, fast);
+        this.inc({ path: "slow" }, slow);
+        this.inc({ path: "deferred" }, deferred);
       },
     });
   }
@@ -198,30 +242,33 @@ export class Metrics {
 
   #addFleet(registers: Registry[]): void {
     const own = (): BoltJson["counters"] => {
-      const status = this.#source?.status();
+      const status = this.#status;
       return status?.bolts.find(({ id }) => id === status.self)?.counters ?? noEnvoys;
     };
-    new Gauge({
-      name: "vigo_nodes_total",
-      help: "Envoys this bolt serves, by state: all, or those in one state of status, drift or reachability.",
-      labelNames: ["state"],
-      registers,
-      collect() {
-        const { envoys, noData, ...states } = own();
-        for (const [state, count] of Object.entries({ all: envoys, "no-data": noData, ...states })) {
-          this.set({ state }, count);
-        }
-      },
-    });
+    // The second name is that of earlier releases.
+    for (const name of ["vigo_nodes", "vigo_nodes_total"])
+      new Gauge({
+        name,
+        help: "Envoys this bolt serves, by state: all, or those in one state of status, drift or reachability.",
+        labelNames: ["state"],
+        registers,
+        collect() {
+          const { envoys, noData, ...states } = own();
+          for (const [state, count] of Object.entries({ all: envoys, "no-data": noData, ...states })) {
+            this.set({ state }, count);
+          }
+        },
+      });
     const answers = (): ReturnType<MetricsSource["agentAnswers"]> => this.#source?.agentAnswers() ?? {};
-    new Gauge({
+    new Counter({
       name: "vigo_checkins_total",
       help: "Answers to agents, by kind: same, policy, placed (redirects), noted (runs), wait, refused, ...",
       labelNames: ["status"],
       registers,
       collect() {
+        this.reset();
         for (const [says, count] of Object.entries(answers())) {
-          this.set({ status: replyTexts[says as AgentReply["type"]] }, count);
+          this.inc({ status: replyTexts[says as AgentReply["type"]] }, count);
         }
       },
     });
@@ -245,7 +292,7 @@ export class Metrics {
         this.set(read()?.waiting ?? 0);
       },
     });
-    new Gauge({
+    new Counter({
       name: "vigo_agent_refused_total",
       help: "What agents asked and was turned away undecoded, by reason.",
       labelNames: ["reason"],
@@ -253,7 +300,7 @@ export class Metrics {
       collect() {
         this.reset();
         const refused: AgentRefusals = read()?.refused ?? new Map();
-        for (const [reason, count] of refused) this.set({ reason }, count);
+        for (const [reason, count] of refused) this.inc({ reason }, count);
       },
     });
   }

@@ -24,6 +24,7 @@ import { hostOf } from "./listening.ts";
 import type { DropLabel } from "./metrics.ts";
 import type { ServerContext } from "./server-context.ts";
 import { duplicateAdvice } from "../../adapters/terminal/duplicate-text.ts";
+import { PeerLinks } from "./peer-links.ts";
 
 /** The network as the server sees it. */
 export interface Net {
@@ -34,6 +35,7 @@ export interface Net {
   /** Datagrams dropped before they were decoded, by reason. */
   drops(): ReadonlyMap<DropLabel, number>;
   agents(): AgentsStats;
+  readonly links: PeerLinks;
   /** New connections get this certificate. */
   setTls(tls: TlsMaterial): void;
   close(): Promise<void>;
@@ -52,6 +54,7 @@ export interface NetOptions {
 export async function openNet({ ctx, self, verifier, log, connectionsMax }: NetOptions): Promise<Net> {
   const { config, tls } = ctx;
   let driver: Driver | null = null;
+  const links = new PeerLinks();
   const group = openGroup(ctx, log, (bytes, source) => driver?.onDatagram({ bytes }, source));
   const opening = Peers.open({
     host: hostOf(config.grpcListen),
@@ -62,7 +65,10 @@ export async function openNet({ ctx, self, verifier, log, connectionsMax }: NetO
     verifier,
     spannerId: config.spannerId,
     on: {
-      onLink: (peer, isUp, why) => driver?.onLink(peer, isUp, why),
+      onLink: (peer, isUp, why) => {
+        links.onLink(peer, isUp, why, performance.now());
+        driver?.onLink(peer, isUp, why);
+      },
       onMessage: (peer, bytes) => driver?.onMessage(peer, { bytes }),
       onRequest: (bolt, bytes, timeout, answer) =>
         driver?.onRequest({ type: "bolt", bolt }, { bytes }, timeout, (reply) => answer(reply.bytes())),
@@ -72,7 +78,7 @@ export async function openNet({ ctx, self, verifier, log, connectionsMax }: NetO
           packet<Frame>({ type: "notification", message: { type: "row", row }, heldMs: 0 }, encodeFrame),
         ),
       onForeign: (genesis, remote) => driver?.onForeign(genesis, hostIn(remote)),
-      onTrouble: (peer, why) => log.warn("a peer cannot be reached", { peer, why }),
+      onTrouble: (peer, why) => links.onTrouble(peer, why, performance.now()),
     },
   });
   // An open socket would keep a refused server running.
@@ -82,6 +88,7 @@ export async function openNet({ ctx, self, verifier, log, connectionsMax }: NetO
   return {
     port: netPort(peers, group, agents),
     grpcPort: port,
+    links,
     attach: (attached) => void (driver = attached),
     drops: () => dropsOf(group),
     agents: () => agents.stats(),
@@ -106,6 +113,7 @@ export async function openAgentNet({ ctx, verifier, log, connectionsMax }: NetOp
   return {
     port: standaloneNet(agents),
     grpcPort: grpc.port,
+    links: new PeerLinks(),
     attach: (attached) => void (driver = attached),
     drops: () => new Map(),
     agents: () => agents.stats(),
@@ -127,6 +135,7 @@ function agentsOn(
     onReplaced: (envoy, older, newer) =>
       log.warn("an agent connected while another connection with its key was open", { envoy, older, newer, next }),
     onDuplicate: (envoy, addresses) => driver()?.onDuplicate(envoy, addresses),
+    onVanished: (envoy) => driver()?.onVanished(envoy),
     acceptsKey: (envoy) => verifier.acceptsKey(idBytes(envoy)),
     onRequest: (envoy, bytes, answer) =>
       driver()?.onAgent(envoy, { bytes }, (reply) => answer(reply.bytes(), reply.message.type)),

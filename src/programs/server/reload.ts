@@ -15,9 +15,13 @@ import { liveSettingsOf } from "./bolt-config.ts";
 import type { ServerContext } from "./server-context.ts";
 import { judgeInstalledLicenses, openConfiguredTls } from "./server-context.ts";
 import type { RunningServer } from "./running.ts";
+import type { Monitor } from "./monitor.ts";
+import { inspectTls, timeFault } from "../../adapters/crypto/tls.ts";
+import { X509Certificate } from "node:crypto";
 
 export interface ReloadOptions {
   readonly running: Pick<RunningServer, "ask" | "setTls" | "wallMs" | "applyClockTrust">;
+  readonly monitor: Pick<Monitor, "onReloaded" | "standingPatterns" | "whileChanging">;
   readonly ctx: Pick<ServerContext, "config" | "machine">;
   readonly logs: Loggers;
   readonly signatures: SignatureScheme;
@@ -28,6 +32,8 @@ export interface ActiveSettings {
   readonly config: ServerConfig;
   readonly tls: TlsMaterial;
   readonly license: ActiveLicense;
+  /** When a renewal of the certificate was last tried. */
+  readonly renewedMs?: number;
 }
 
 /** The license in force, with the reasons to look for another one. */
@@ -52,18 +58,23 @@ export async function reload(
   active: ActiveSettings,
   readConfig: () => ServerConfig | null,
 ): Promise<ActiveSettings> {
-  const { running, ctx, logs } = options;
+  const { running, monitor, ctx, logs } = options;
   const log = logs.of("reload");
   running.applyClockTrust();
   const config = readConfig();
   if (config === null) {
     log.error("server.yaml has problems; nothing was changed");
+    monitor.onReloaded(null, {
+      code: "CONFIG_INVALID",
+      message: "server.yaml has problems.",
+      next: "vigocli config validate",
+    });
     return active;
   }
   const waiting = keysNeedingRestart(ctx.config, config);
   if (waiting.length > 0) log.warn("some changes wait for a restart", { keys: waiting });
   logs.setLevel(config.logLevel);
-  return orUnchanged(log, active, async () => {
+  const change = async (): Promise<ActiveSettings> => {
     const tls = await openConfiguredTls({ ...ctx.config, tlsSans: config.tlsSans });
     for (const text of tls.notes) log.info(text);
     const { inForce, isAwaited } = installed(options, tls);
@@ -72,8 +83,39 @@ export async function reload(
     // Only now: peers and agents get the new pin with the accepted settings.
     running.setTls(tls);
     log.info("reloaded");
+    monitor.onReloaded(config.patterns, null);
     return { config, tls, license: activeLicenseOf(inForce.value, isAwaited) };
-  });
+  };
+  return orUnchanged(
+    log,
+    active,
+    () => monitor.whileChanging(change),
+    (refusal) => monitor.onReloaded(config.patterns, refusal),
+  );
+}
+
+const renewEveryMs = 3_600_000;
+
+/**
+ * Renews the certificate of a running server, and a CA that it made (SY-22). Keys stay, so peers and agents need not be
+ * told. Files that an operator has changed wait for a reload.
+ */
+export async function renewTls(options: ReloadOptions, active: ActiveSettings, nowMs: number): Promise<ActiveSettings> {
+  const { running, monitor, ctx, logs } = options;
+  const { certPem, caPem } = active.tls;
+  if (Math.abs(nowMs - (active.renewedMs ?? Infinity)) < renewEveryMs) return active;
+  if ([certPem, caPem].every((pem) => timeFault(new X509Certificate(pem), nowMs) === undefined)) return active;
+  const [log, tried] = [logs.of("reload"), { ...active, renewedMs: nowMs }];
+  const renew = async (): Promise<ActiveSettings> => {
+    const onDisk = inspectTls(ctx.config.tls);
+    if (onDisk?.certPem !== certPem || onDisk.caPem !== caPem) return tried;
+    const tls = await openConfiguredTls({ ...ctx.config, tlsSans: active.config.tlsSans }, nowMs);
+    if (tls.certPem === certPem && tls.caPem === caPem) return tried;
+    for (const text of tls.notes) log.info(text);
+    running.setTls(tls);
+    return { ...tried, tls };
+  };
+  return orUnchanged(log, tried, () => monitor.whileChanging(renew));
 }
 
 /**
@@ -95,7 +137,8 @@ export async function followLicense(options: ReloadOptions, active: ActiveSettin
     if (!inForce.ok || !inForce.value.isCurrent) return unchanged;
     const id = inForce.value.license?.id ?? null;
     if (id === license.id) return unchanged;
-    await reconfigure(options, config, tls, inForce.value);
+    const patterns = options.monitor.standingPatterns() ?? config.patterns;
+    await reconfigure(options, { ...config, patterns }, tls, inForce.value);
     log.info(hasExpired ? "the license has ended, and another one is in force" : "another license is in force", { id });
     const switchedMs = hasExpired ? nowMs : null;
     return { ...active, license: { ...activeLicenseOf(inForce.value, isAwaited), switchedMs } };
@@ -129,12 +172,14 @@ async function orUnchanged(
   log: Log,
   active: ActiveSettings,
   change: () => Promise<ActiveSettings>,
+  onRefused?: (refusal: Refusal) => void,
 ): Promise<ActiveSettings> {
   try {
     return await change();
   } catch (caught) {
     if (caught instanceof Refused) sayRefused(log, caught.refusal);
     else log.error("the reload failed; settings without a message above are unchanged", { err: caught });
+    onRefused?.(caught instanceof Refused ? caught.refusal : { code: "RELOAD_REFUSED", message: "The reload failed." });
     return active;
   }
 }

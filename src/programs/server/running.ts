@@ -41,7 +41,7 @@ import type { Note } from "../../core/rooms/context.ts";
 import type { BootstrapOptions } from "../admin-api/bootstrap-routes.ts";
 import { makeAgentPackage } from "./agent-package.ts";
 import type { AgentPackage } from "./agent-package.ts";
-import { apiUrlOf, boltConfigOf, webUrlOf } from "./bolt-config.ts";
+import { apiUrlOf, boltConfigOf, liveSettingsOf, webUrlOf } from "./bolt-config.ts";
 import { bindRefused, hostOf } from "./listening.ts";
 import { LiveFolder } from "./live-folder.ts";
 import type { DropLabel, Metrics } from "./metrics.ts";
@@ -53,9 +53,12 @@ import type { ServerContext } from "./server-context.ts";
 import { openRecorder } from "./recording.ts";
 import { webPlaceOf } from "./web-place.ts";
 import { readOwnStacks } from "./stacks.ts";
+import { awaitFreePatterns, isUseless, monitorOf, withFindings } from "./bolt-checks.ts";
+import type { Checked, Monitor } from "./monitor.ts";
 
 const joinTimeout = ofMs(20_000);
 const wallEveryMs = 10_000;
+const checkEveryMs = 2_000;
 const graceMs = 5_000;
 /** Time services correct clocks by up to this much. */
 const correctedMs = 60_000;
@@ -91,6 +94,8 @@ export class RunningServer {
   #tlsPin: string;
   readonly #logRate = new LogRateLimit();
   readonly #live: LiveFolder;
+  readonly monitor: Monitor;
+  #checkTimer: NodeJS.Timeout | undefined;
 
   private constructor(options: ServerOptions, net: Net, boot: Boot, recorder: Recorder | null) {
     const { ctx, signatures } = options;
@@ -109,6 +114,7 @@ export class RunningServer {
       codec: this.#codec,
       observer: recorder,
     });
+    this.monitor = monitorOf(this.#bolt, net.links, ctx, options.log);
     net.attach(this.#driver);
   }
 
@@ -138,6 +144,9 @@ export class RunningServer {
       throw caught;
     }
     running.#begin(boot);
+    if (isUseless(running.#bolt, running.monitor)) await running.#claimOrStop();
+    running.#checkTimer = setInterval(() => running.status(), checkEveryMs);
+    running.status();
     log.info("ready", { mode: config.mode, grpc: net.grpcPort, api: running.apiPort });
     return running;
   }
@@ -146,8 +155,10 @@ export class RunningServer {
     return this.#admin?.port ?? 0;
   }
 
-  status(): StatusReport {
-    return this.#bolt.view(monotonicUs());
+  /** With the findings of all checks. */
+  status(): StatusReport & Checked {
+    const status = this.#bolt.view(monotonicUs());
+    return { ...status, ...this.monitor.check(status) };
   }
 
   /** The bolt's wall time, which never goes back with the clock (BO-3). */
@@ -199,6 +210,7 @@ export class RunningServer {
   /** New connections at both ports get this certificate; open ones stay. */
   setTls(tls: TlsMaterial): void {
     this.#tlsPin = tls.pin;
+    this.monitor.setTls(tls);
     this.#admin?.setTls({ cert: tls.certPem, key: tls.keyPem });
     this.#net.setTls(tls);
   }
@@ -207,6 +219,8 @@ export class RunningServer {
   async stop(): Promise<void> {
     if (this.#isStopping) return this.#stopped;
     this.#isStopping = true;
+    clearInterval(this.#checkTimer);
+    this.monitor.remember(this.#bolt.view(monotonicUs()));
     this.#driver.stop(ofMs(graceMs));
     await this.#stopped;
     this.#wake(undefined);
@@ -222,6 +236,19 @@ export class RunningServer {
     this.#live.follow(this.#bolt.policy);
   }
 
+  async #claimOrStop(): Promise<void> {
+    const { config, tls, licenseFile } = this.#options.ctx;
+    await awaitFreePatterns(this.#bolt, this.monitor).catch(async (caught: unknown) => {
+      await this.stop();
+      throw caught;
+    });
+    await this.ask("SIGHUP", {
+      type: "reconfigure",
+      settings: liveSettingsOf(config, tls, licenseFile),
+      dryRun: false,
+    });
+  }
+
   async #serve(): Promise<void> {
     const { ctx, metrics, signatures, log } = this.#options;
     const { config, tls, adminToken } = ctx;
@@ -232,7 +259,7 @@ export class RunningServer {
       port: apiListen.port,
       tls: { cert: tls.certPem, key: tls.keyPem },
       tokens: new AccessTokens({ dataDir: config.dataDir, server, adminToken, nowMs: () => this.wallMs() }),
-      ask: (user, request) => this.ask(user, request),
+      ask: async (user, request) => withFindings(await this.ask(user, request), this.monitor),
       join: (frame, source) => this.#join(frame, source),
       ready: () => this.#ready(),
       metrics: () => metrics.text(),
@@ -294,7 +321,8 @@ export class RunningServer {
 
   #ready(): Readiness {
     if (this.#isStopping) return { ready: false, why: "stopping" };
-    return readinessOf(this.#options.ctx.database.stats().failure, this.status());
+    if (this.#checkTimer === undefined) return { ready: false, why: "starting" };
+    return readinessOf(this.#options.ctx.database.stats().failure, this.#bolt.view(monotonicUs()));
   }
 
   #ports(net: NetPort): HostPorts {

@@ -154,10 +154,11 @@ function giveUp(reserve: Reserve, log: Log): void {
 }
 
 /** TLS as the config names it; made at first boot. */
-export function openConfiguredTls(config: ServerConfig): Promise<TlsMaterial> {
+export function openConfiguredTls(config: ServerConfig, nowMs: number = wallMs()): Promise<TlsMaterial> {
   const { hostname, shortHostname, tlsSans } = config;
-  const sans = shortHostname === null ? tlsSans : [shortHostname, ...tlsSans];
-  return openTls(config.tls, { hostname, sans, nowMs: wallMs() });
+  const advertised = Object.values(config.advertise).map((address) => address?.host ?? null);
+  const sans = [shortHostname, ...tlsSans, ...advertised].filter((name) => name !== null);
+  return openTls(config.tls, { hostname, sans, nowMs });
 }
 
 function openOwnIdentity(dataDir: string, signatures: SignatureScheme, log: Log): Identity {

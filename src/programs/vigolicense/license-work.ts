@@ -25,6 +25,7 @@ import {
   licenseLimitBytes,
   parseLicense,
   termsFault,
+  nodesMax,
   tiers,
 } from "../../core/rooms/license/terms.ts";
 import type { MachineFingerprint } from "../../core/rooms/license/machine.ts";
@@ -132,11 +133,12 @@ function readTier(text: string): Tier {
   const tier = tiers.find((known) => known === text);
   if (tier !== undefined) return tier;
   const suggestion = closestWord(text, tiers);
-  const message = `There is no such tier; there are ${tiers.join(" and ")}.`;
+  const message = `There is no such tier; there are ${tiers.join(", ")}.`;
   throw new Refused({ code: "LICENSE_TERMS", message, value: text, next: `--tier ${suggestion ?? "commercial"}` });
 }
 
 function readNodes(text: string): number {
+  if (text === "unlimited") return nodesMax;
   if (/^[1-9]\d{0,8}$/.test(text)) return Number(text);
   const message = "The number of nodes is a whole number above 0.";
   throw new Refused({ code: "LICENSE_TERMS", message, value: text, next: "--nodes 5000" });

@@ -178,7 +178,7 @@ const envoyTerms = [
   ["No data", "No run reported yet."],
   ["Changed", "The last 1 or 2 runs made changes."],
   ["Diverged", "3 or more runs in a row made changes."],
-  ["Offline", "No check-in for 2.5 times the usual interval."],
+  ["Offline", "Connection lost and not back, or no check-in for 2.5 times the usual interval."],
 ] as const;
 
 /** What the words on this page mean. */

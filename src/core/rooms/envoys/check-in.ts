@@ -28,7 +28,7 @@ import { failedWrite, whyNoWrites } from "../storage.ts";
 import { endpointOf, endpointsOf } from "./endpoints.ts";
 import type { PlacementContext, CheckInDecision, PresentedPlacement } from "./placement-transitions.ts";
 import { isOfThisSpanner, decideCheckIn, removedRecord } from "./placement-transitions.ts";
-import type { ServedEnvoy } from "./presence.ts";
+import type { ServedEnvoy } from "./served-envoy.ts";
 import { hasPush } from "./push.ts";
 import { isFull, hasCurrentAssignment, mustWait, writeRecord } from "./record-writer.ts";
 import * as refusals from "./refusals.ts";
@@ -117,8 +117,8 @@ export function serve(
   const fallback = fallbackAbove(room, rank, ctx);
   const nextMs = Math.round(toMs(config.checkinUs));
   const spreadMs = spreadOf(room.ledger.held(), nextMs);
-  if (isSame && !wantsRun && push === 0 && fallback === null)
-    return ctx.respond(call, unchangedReply(room, nextMs, spreadMs));
+  const unchanged = unchangedReply(room, nextMs, spreadMs);
+  if (isSame && !wantsRun && push === 0 && fallback === null) return ctx.respond(call, unchanged);
   const served: ServedReply = { nextMs, spreadMs, fallback, wantsRun, push };
   if (isSame) return ctx.respond(call, { type: "same", ...served });
   ctx.respond(call, {

@@ -50,10 +50,7 @@ export function enrollByRoute(room: EnvoysRoom, call: CallId, newcomer: Enrollme
   const { hostname } = newcomer;
   const routing = ctx.world.roster.routing();
   const owner = routing.route(hostname)?.owner.bolt;
-  if (owner === undefined) {
-    const nearest = routing.nearest(hostname, 3).map(({ pattern }) => pattern.text);
-    return ctx.respond(call, { type: "refused", refusal: refusals.noOwner(hostname, nearest) });
-  }
+  if (owner === undefined) return ctx.respond(call, { type: "refused", refusal: refusals.noOwner(hostname, routing) });
   if (owner === ctx.world.self) return enrollHere(room, call, newcomer, "enrolled", ctx);
   enrollAt(owner, call, newcomer, ctx);
 }

@@ -53,7 +53,14 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
       served: new ServedEnvoys(state.served, ledger, (envoy) => ownFleet.markDirty(envoy)),
       pushes: clonePlain(state.pushes),
       reporting: new Set(state.reporting),
-      unchangedReply: { type: "same", nextMs: 0, spreadMs: 0, fallback: null, wantsRun: false, push: 0 },
+      unchangedReply: {
+        type: "same",
+        nextMs: 0,
+        spreadMs: state.spreadMs ?? 0,
+        fallback: null,
+        wantsRun: false,
+        push: 0,
+      },
       arrivalCheckAt: state.arrivalCheckAt,
       moves: clonePlain(state.moves),
       reconciliation: clonePlain(state.reconciliation),
@@ -113,6 +120,11 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
   }
   get served(): ServedEnvoys {
     return this.#room.served;
+  }
+
+  /** Its agent has the span that agents were told last to come back. */
+  onVanished(envoy: EnvoyId, now: Micros): void {
+    this.#room.served.onVanished(envoy, now, this.#room.unchangedReply.spreadMs);
   }
 
   onAgent(call: CallId, envoy: EnvoyId, request: ContactRequest, ctx: EnvoysContext): void {
@@ -253,6 +265,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
       tokens: room.tokens,
       ownFleet: room.ownFleet.image(),
       duplicates: new Map(room.duplicates),
+      spreadMs: room.unchangedReply.spreadMs,
     };
   }
 

@@ -3,16 +3,15 @@
  * Counted as it changes (CV-10); stored in batches, except health, which is stored with its run (CV-9).
  *
  *   reachable --silent for 2.5 of its own cadence, while this bolt could hear--> offline --check-in--> reachable
+ *   reachable --its stream is lost, and no check-in follows in the span for coming back--> offline
  */
-import type { Placement } from "../../fleet-model/placement.ts";
 import type { EnvoyRecord } from "../../fleet-model/record.ts";
 import type { Health, Presence } from "../../fleet-model/run.ts";
-import { noHealth } from "../../fleet-model/run.ts";
 import type { Software } from "../../fleet-model/agent.ts";
 import { isSameSoftware } from "../../fleet-model/agent.ts";
 import type { Receipt } from "../../fleet-model/statement.ts";
 import { Bug, required } from "../../kernel/assert.ts";
-import type { EnvoyId, RowId } from "../../kernel/id.ts";
+import type { EnvoyId } from "../../kernel/id.ts";
 import type { Micros } from "../../kernel/time.ts";
 import { after, ofMs, toMs } from "../../kernel/time.ts";
 import { TimerWheel } from "../../kernel/timer-wheel.ts";
@@ -23,9 +22,13 @@ import type { SavedState, Write } from "../../protocol/durable.ts";
 import { OldAgents } from "./old-agents.ts";
 import type { Ledger } from "./ledger.ts";
 import { StatusCounts } from "./own-fleet.ts";
+import { ServedEnvoyEntry, loadedEnvoy, never } from "./served-envoy.ts";
+import type { ServedEnvoy, ServedEnvoyState } from "./served-envoy.ts";
 
 /** Silence, in cadences of the envoy, after which it counts as offline (CV-8). */
 const timeout = 2.5;
+/** After a lost stream: time for a restart of the agent and a connection, beside the span for coming back, ms. */
+const comeBackMs = 10_000;
 /** A timer that is this late, ms, means that the process stood still and could hear nobody. */
 const stallMs = 10_000;
 /** Delay before a last-seen time is stored; a restart may show an envoy as older by so much. */
@@ -50,6 +53,13 @@ export interface ServedEnvoysState {
   readonly batchAt: Micros | null;
   /** Since when this bolt could hear, ms; earlier silence does not count. */
   readonly listensSince: number;
+  readonly lost?: ReadonlyMap<EnvoyId, LostStream>;
+}
+
+/** Counts until the next check-in, which changes the envoy's `seenAt` and so need not look here. */
+interface LostStream {
+  readonly seenAt: number;
+  readonly offlineAt: number;
 }
 
 export class ServedEnvoys {
@@ -59,6 +69,8 @@ export class ServedEnvoys {
   #dirty: ServedEnvoyEntry[];
   #batchAt: Micros | null;
   #listensSince: number;
+  readonly #lost: Map<EnvoyId, LostStream>;
+  readonly #offline = new Set<ServedEnvoyEntry>();
   /** One object for all agents with the same software, so that a check-in finds it in the processor's cache. */
   readonly #programs = new Map<string, Software>();
 
@@ -67,16 +79,18 @@ export class ServedEnvoys {
 
   /** `changed` is called for each envoy whose health or reachability changes. */
   constructor(
-    { envoys, dirty, batchAt, listensSince }: ServedEnvoysState,
+    { envoys, dirty, batchAt, listensSince, lost }: ServedEnvoysState,
     ledger: Pick<Ledger, "get">,
     changed: (envoy: EnvoyId) => void,
   ) {
     this.#changed = changed;
+    this.#lost = new Map(lost);
     for (const image of envoys) {
       const entry = new ServedEnvoyEntry(image, receiptOf(ledger.get(image.envoy)?.record));
       this.#served.set(image.envoy, entry);
       this.#counts.add(entry, 1);
       this.old.note(entry);
+      if (entry.isOffline) this.#offline.add(entry);
       if (entry.dueAt !== never) this.#wheel.add(entry, entry.dueAt);
     }
     this.#dirty = dirty.map((envoy) => required(this.#served.get(envoy), "a changed envoy is not served"));
@@ -122,6 +136,8 @@ export class ServedEnvoys {
     if (entry === undefined) return;
     this.#served.delete(envoy);
     this.old.remove(envoy);
+    this.#lost.delete(envoy);
+    this.#offline.delete(entry);
     entry.isDirty = false;
     this.#counts.add(entry, -1);
     if (entry.dueAt !== never) this.#wheel.remove(entry, entry.dueAt);
@@ -167,6 +183,25 @@ export class ServedEnvoys {
     return entry;
   }
 
+  /** The stream of an agent that would open another one within `spreadMs` has ended (CK-8). */
+  onVanished(envoy: EnvoyId, now: Micros, spreadMs: number): void {
+    const entry = this.#served.get(envoy);
+    if (entry === undefined || entry.dueAt === never || entry.seenAt === never) return;
+    const backAt = wholeMs(now) + spreadMs;
+    const offlineAt = Math.min(Math.max(this.#silentAt(entry), backAt), backAt + comeBackMs);
+    this.#lost.set(envoy, { seenAt: entry.seenAt, offlineAt });
+    this.#wheel.remove(entry, entry.dueAt);
+    this.#watch(entry);
+  }
+
+  /** The hostnames of those that went offline last, the latest first; for people, since an image keeps no order. */
+  lastOffline(most: number): readonly Hostname[] {
+    return [...this.#offline]
+      .slice(-most)
+      .map(({ hostname }) => hostname)
+      .reverse();
+  }
+
   /** Called once the newest run is on disk. */
   setHealth(envoy: EnvoyId, health: Health): void {
     const entry = this.#served.get(envoy);
@@ -207,9 +242,14 @@ export class ServedEnvoys {
   findSilent(now: Micros): void {
     const [due, nowMs] = [this.#wheel.due(), wholeMs(now)];
     if (due === undefined || due > nowMs) return;
-    if (nowMs - due > stallMs) this.#listensSince = nowMs;
+    if (nowMs - due > stallMs) {
+      this.#listensSince = nowMs;
+      this.#lost.clear();
+    }
     for (const entry of this.#wheel.take(nowMs, looksMax)) {
-      if (this.#silentAt(entry) > nowMs) this.#watch(entry);
+      const isSilent = this.#silentAt(entry) <= nowMs;
+      if (this.#lost.size > 0) this.#lost.delete(entry.envoy);
+      if (!isSilent) this.#watch(entry);
       else {
         entry.dueAt = never;
         this.#change(entry, () => (entry.isOffline = true));
@@ -242,11 +282,19 @@ export class ServedEnvoys {
   image(): ServedEnvoysState {
     const envoys = [...this.#served.values()].map((entry) => entry.image());
     const dirty = new Set(this.#dirty.flatMap(({ envoy, isDirty }) => (isDirty ? [envoy] : [])));
-    return { envoys, dirty: [...dirty], batchAt: this.#batchAt, listensSince: this.#listensSince };
+    return {
+      envoys,
+      dirty: [...dirty],
+      batchAt: this.#batchAt,
+      listensSince: this.#listensSince,
+      lost: new Map(this.#lost),
+    };
   }
 
   /** When the envoy counts as offline without another check-in. */
-  #silentAt({ seenAt, cadence }: ServedEnvoyEntry): number {
+  #silentAt({ envoy, seenAt, cadence }: ServedEnvoyEntry): number {
+    const lost = this.#lost.size === 0 ? undefined : this.#lost.get(envoy);
+    if (lost?.seenAt === seenAt) return lost.offlineAt;
     return Math.max(seenAt, this.#listensSince) + Math.ceil(cadence * timeout);
   }
 
@@ -275,6 +323,8 @@ export class ServedEnvoys {
   #change(entry: ServedEnvoyEntry, change: () => void): void {
     this.#counts.add(entry, -1);
     change();
+    if (entry.isOffline) this.#offline.add(entry);
+    else this.#offline.delete(entry);
     this.#counts.add(entry, 1);
     this.#changed(entry.envoy);
   }
@@ -288,111 +338,3 @@ function receiptOf(record: EnvoyRecord | undefined): Receipt {
   if (record?.state.type !== "held") throw new Bug("a served envoy is not held by its record");
   return record.state.receipt.message;
 }
-
-/*
- * The entry of one served envoy. There may be hundreds of thousands, scattered over memory, and each object that a
- * check-in reads may be a cache miss: so all it needs is in one object, with times as whole milliseconds, which need no
- * object of their own.
- */
-
-/** The time of something that has not happened, or is not scheduled. */
-export const never = -1;
-
-/** A served envoy with the receipt of its placement, as in the ledger; only this room changes it. */
-export interface ServedEnvoy extends Receipt {
-  readonly health: Health;
-  readonly isOffline: boolean;
-  readonly isPushed: boolean;
-  /** The software its agent last reported; unknown before its first check-in, for it is not stored. */
-  readonly software?: Software | undefined;
-}
-
-/** A served envoy as plain state. */
-export interface ServedEnvoyState extends Omit<ServedEnvoy, Exclude<keyof Receipt, "envoy">> {
-  /** Last-seen time by the wall clock, as it was on disk at the start; 0: never. */
-  readonly seenMs: number;
-  /** Last-seen time by this bolt's own clock, ms; `never` before its first check-in. */
-  readonly seenAt: number;
-  /** Observed interval between check-ins, ms. */
-  readonly cadence: number;
-  /** When its silence is checked, ms; `never` while no timer is set. */
-  readonly dueAt: number;
-  /** The number last sent for the waiting push; 0: none yet. */
-  readonly lastPush: number;
-}
-
-export class ServedEnvoyEntry implements ServedEnvoy, ServedEnvoyState {
-  placement: Placement;
-  genesis: RowId;
-  seenAt: number;
-  cadence: number;
-  dueAt: number;
-  isOffline: boolean;
-  isPushed: boolean;
-  /** Changed since it was last stored. */
-  isDirty = false;
-  /** The policy that `fingerprint` belongs to. */
-  live: LivePolicy | null = null;
-  /** Fingerprint of its catalog; empty without one. */
-  fingerprint = "";
-  software: Software | undefined;
-  health: Health;
-  lastPush: number;
-  readonly envoy: EnvoyId;
-  hostname: Hostname;
-  readonly seenMs: number;
-
-  constructor(image: ServedEnvoyState, receipt: Receipt) {
-    this.placement = receipt.placement;
-    this.genesis = receipt.genesis;
-    this.seenAt = image.seenAt;
-    this.cadence = image.cadence;
-    this.dueAt = image.dueAt;
-    this.isOffline = image.isOffline;
-    this.isPushed = image.isPushed;
-    this.health = image.health;
-    this.lastPush = image.lastPush;
-    this.software = image.software;
-    this.envoy = image.envoy;
-    this.hostname = receipt.hostname;
-    this.seenMs = image.seenMs;
-  }
-
-  /** Takes over another receipt. */
-  follow({ placement, genesis, hostname }: Receipt): void {
-    this.placement = placement;
-    this.genesis = genesis;
-    this.hostname = hostname;
-    this.live = null;
-  }
-
-  image(): ServedEnvoyState {
-    const { envoy, health, isOffline, isPushed, seenMs, seenAt, cadence, dueAt, lastPush: lastPush, software } = this;
-    return { envoy, health, isOffline, isPushed, seenMs, seenAt, cadence, dueAt, lastPush: lastPush, software };
-  }
-
-  /** The `presence` to store now. */
-  presence(now: Micros, wallMs: number): Presence {
-    const { seenMs, seenAt, cadence, isOffline, isPushed } = this;
-    const lastMs = seenAt === never ? seenMs : Math.max(0, wallMs - Math.round(toMs(now) - seenAt));
-    return { seenMs: lastMs, cadenceMs: cadence, isOffline, isPushed };
-  }
-}
-
-/** The entry of an envoy by what is on disk; without arguments that of a new one. */
-export function loadedEnvoy(envoy: EnvoyId, health: Health = noHealth, presence: Presence = unknown): ServedEnvoyState {
-  const { seenMs, cadenceMs, isOffline, isPushed } = presence;
-  return {
-    envoy,
-    health,
-    isOffline,
-    isPushed,
-    lastPush: 0,
-    seenMs,
-    seenAt: never,
-    cadence: cadenceMs,
-    dueAt: never,
-  };
-}
-
-const unknown: Presence = { seenMs: 0, cadenceMs: 0, isOffline: false, isPushed: false };

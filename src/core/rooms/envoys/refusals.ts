@@ -3,6 +3,7 @@ import { boltGone, enrollmentUncertain, envoyTakenOut, notAMember } from "../../
 import type { Hostname } from "../../pattern/hostname.ts";
 import type { Refusal } from "../../kernel/refusal.ts";
 import { wallText } from "../../kernel/time.ts";
+import type { Routing } from "../../roster/routing.ts";
 
 export const busy: Refusal = { code: "BUSY", message: "Too much of this kind is under way here.", retryAfterS: 5 };
 
@@ -29,7 +30,6 @@ export function membersOnly(phase: string): Refusal {
   const message = `This server is ${phase}: only a member of a spanner lets envoys in, moves them or takes them out.`;
   return { code: "NOT_A_MEMBER", message, next: "vigocli spanner status" };
 }
-
 
 export function statementInvalid(why: string): Refusal {
   const next = "vigo enroll --again with a new token, on the machine";
@@ -80,7 +80,14 @@ export function ownerSilent(owner: string): Refusal {
   };
 }
 
-export function noOwner(hostname: string, nearest: readonly string[]): Refusal {
+export function noOwner(hostname: Hostname, routing: Routing): Refusal {
+  const owners = [routing.pin(hostname), ...routing.claims(hostname).map(({ owner }) => owner)];
+  const drained = owners.find((owner) => owner?.state === "draining")?.name;
+  if (drained !== undefined) {
+    const message = `This hostname belongs to ${drained}, which is being drained and takes no new machines.`;
+    return { code: "NO_OWNER", message, value: hostname, next: `vigocli spanner bolt activate ${drained}` };
+  }
+  const nearest = routing.nearest(hostname, 3).map(({ pattern }) => pattern.text);
   const near = nearest.length === 0 ? "" : ` The nearest patterns are ${nearest.join(", ")}.`;
   const short = hostname.includes(".") ? "" : "; or give the full name, to vigo enroll with --hostname";
   return {

@@ -61,10 +61,7 @@ export function renameAgent(
   if (refusal !== null) return refuse(refusal);
   const routing = ctx.world.roster.routing();
   const owner = routing.route(rename.hostname)?.owner.bolt;
-  if (owner === undefined) {
-    const nearest = routing.nearest(rename.hostname, 3).map(({ pattern }) => pattern.text);
-    return refuse(refusals.noOwner(rename.hostname, nearest));
-  }
+  if (owner === undefined) return refuse(refusals.noOwner(rename.hostname, routing));
   if (owner === ctx.world.self) return grantName(room, call, rename, "enrolled", ctx);
   room.offers.set(envoy, owner);
   const continuation = { type: "relayed-rename", call, owner, rename } as const;

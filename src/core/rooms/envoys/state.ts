@@ -165,6 +165,8 @@ export interface EnvoysState {
   /** Targets asked for arrivals that have not replied. */
   readonly arrivalChecks: ReadonlySet<BoltId>;
   readonly served: ServedEnvoysState;
+  /** The span for coming back that agents were told last. */
+  readonly spreadMs?: number;
   readonly pushes: PushState;
   /** Envoys whose run is being stored, one at a time for each. */
   readonly reporting: ReadonlySet<EnvoyId>;

@@ -212,7 +212,7 @@ export function onOwnBeacon({ state }: GossipRoom, beacon: SignedBeacon, ctx: Go
   }
   if (message.incarnation > world.incarnation && mayJump(state.sender, message, world)) {
     sender.jumpedAt = world.now;
-    ctx.note({ what: "jump", detail: `a beacon of this key shows incarnation ${message.incarnation}` });
+    ctx.note({ what: "jump", detail: "restored from a backup; caught up with the other bolts" });
     ctx.offer({ type: "jump", above: message.incarnation });
   }
 }

@@ -128,6 +128,8 @@ export function enrollmentRefusal(count: Count): Refusal | null {
   if (stage !== "blocked") return null;
   const { expiresMs } = count.allowance;
   const isExpired = expiresMs !== null && count.nowMs >= expiresMs;
-  const code = isExpired ? "LICENSE_EXPIRED" : "LICENSE_LIMIT";
-  return { code, message: why, value: String(seatsOf(count)), next: "vigocli license explain" };
+  const refusal = { message: why, next: "vigocli license explain" };
+  return isExpired
+    ? { code: "LICENSE_EXPIRED", ...refusal }
+    : { code: "LICENSE_LIMIT", ...refusal, value: String(seatsOf(count)) };
 }

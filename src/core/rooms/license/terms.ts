@@ -21,7 +21,7 @@ import type { MachineFingerprint } from "./machine.ts";
 import { parseMachineFingerprint } from "./machine.ts";
 
 /** License tiers: `free` is also built in, and only `commercial` allows spanner mode. */
-export const tiers = ["free", "commercial"] as const;
+export const tiers = ["free", "community", "commercial", "unlimited"] as const;
 export type Tier = (typeof tiers)[number];
 
 /** The signed content of a license. Times are whole seconds, in milliseconds since 1970. */

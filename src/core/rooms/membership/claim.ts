@@ -13,7 +13,7 @@ import type { Hostname } from "../../pattern/hostname.ts";
 import { parseHostname } from "../../pattern/hostname.ts";
 import type { AdminRequest } from "../../protocol/admin.ts";
 import type { LiveSettings } from "../../protocol/membership.ts";
-import { findBolt } from "../../roster/names.ts";
+import { findBolt, ownName } from "../../roster/names.ts";
 import type { Claim, Pin, SignedRow } from "../../roster/row.ts";
 import { pinLimit } from "../../roster/row.ts";
 import type { CallId, World } from "../context.ts";
@@ -35,6 +35,13 @@ export function claimConfigured(room: MembershipRoom, ctx: MembershipContext): v
     return ctx.note({ what: "patterns-inherited", detail });
   }
   queueRow(room.state, { type: "claim", call: null, patterns: world.config.patterns, settings: null });
+}
+
+/** Name and patterns that count: among others those of the roster, else those of server.yaml, which a join claims. */
+export function claimInUse(world: World): { readonly name: string; readonly patterns: readonly string[] } {
+  const { name, patterns } = world.config;
+  const isAmongOthers = isMember(world) && world.roster.view().admitted.length > 1;
+  return isAmongOthers ? { name: ownName(world), patterns: ownPatterns(world) } : { name, patterns };
 }
 
 /** Reload of server.yaml: patterns become a CLAIM first, then all settings apply together. */
@@ -72,7 +79,7 @@ function isNewClaim(patterns: readonly string[], world: World): boolean {
 }
 
 /** Whether this bolt is a successor without a claim of its own: its inherited patterns are not lost to server.yaml. */
-function hasInheritedPatterns({ self, roster }: World): boolean {
+export function hasInheritedPatterns({ self, roster }: Pick<World, "self" | "roster">): boolean {
   const key = required(self, "a member has no key");
   const admitted = required(roster.view().byId.get(key), "a member is missing from its own view").admittedBy;
   if (roster.get(admitted)?.message.body.kind !== "leave") return false;

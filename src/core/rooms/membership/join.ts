@@ -149,6 +149,13 @@ function onLost(
   const url = required(join.urls[join.urlIndex], "a join is past its last URL");
   if (failure.why === "wrong-identity")
     return tryNextUrl({ weight: weights.wrongPin, refusal: refusals.pinMismatch(url) }, join, room, ctx);
+  if (failure.why === "late" && failure.perhapsDone && room.state.uncertain.has(pairOf(join, ctx)))
+    return tryNextUrl(
+      { weight: weights.unverified, refusal: refusals.answersLost(join.bundle.mint, url) },
+      join,
+      room,
+      ctx,
+    );
   if (failure.perhapsDone || join.announced !== null) rememberUncertain(room.state, pairOf(join, ctx));
   const cause = failure.cause ?? (failure.why === "late" ? "no answer in time" : noAnswerText(failure));
   const refusal = refusals.membersUnreachable(url, cause, join.urls.length - 1);

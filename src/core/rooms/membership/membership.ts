@@ -13,7 +13,7 @@ import type { CallId, World } from "../context.ts";
 import type { PeerCaller, Room, Handlers, OutcomeHandlers, RequestHandlers } from "../room.ts";
 import { failedWrite } from "../storage.ts";
 import { takeAttempt } from "./answers.ts";
-import { claimConfigured, onPin, onReconfigure } from "./claim.ts";
+import { claimConfigured, claimInUse, onPin, onReconfigure } from "./claim.ts";
 import { foundStandalone, onInit, onProfileWritten, onRecoveryKey, registerProfile } from "./found.ts";
 import { onInvite, onInviteList, onInviteShow, onRevoke, onTokenKey } from "./invite.ts";
 import { onJoin, onJoinNotStored, onJoinReply, onJoined } from "./join.ts";
@@ -171,8 +171,12 @@ function adminHandlers(room: MembershipRoom, ctx: MembershipContext): RequestHan
     },
     admin: {
       identity: (_, call) => {
-        const { name, patterns, tlsPin } = world.config;
-        ctx.respond(call, { type: "identity", key: world.self, name, patterns, tlsPin });
+        ctx.respond(call, {
+          type: "identity",
+          key: world.self,
+          ...claimInUse(ctx.world),
+          tlsPin: ctx.world.config.tlsPin,
+        });
       },
       "invite-list": (_, call) => onInviteList(call, room, ctx),
       init: (request, call) => onInit(call, request, room, ctx),

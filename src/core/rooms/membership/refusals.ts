@@ -99,6 +99,13 @@ export function inviteUnverifiable(mint: RowId, message: string, next: string): 
   return { code: "TOKEN_UNVERIFIABLE", message, value: mint, next, retryAfterS: 5 };
 }
 
+/** The second time: a connection comes about, so small packets pass. */
+export function answersLost(mint: RowId, url: string): Refusal {
+  const why = `${url} takes the connection, but its answer was lost again, as when large packets do not pass`;
+  const next = "look at the MTU on the way (ping -M do -s 1472 HOST); then run the same join again with the same key";
+  return { ...inviteUncertain(mint, why), next };
+}
+
 export function inviteUncertain(mint: RowId, why: string): Refusal {
   return {
     code: "TOKEN_UNCERTAIN",

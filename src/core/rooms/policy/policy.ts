@@ -49,6 +49,7 @@ import { beginRound, initialFiles, isAwaitingFiles, keepFiles } from "./kept-fil
 import { givePart, giveToAgent, onPartRead } from "./serve-files.ts";
 import type { FileOutcome, FilePartRequest } from "../../protocol/files.ts";
 import type { Hostname } from "../../pattern/hostname.ts";
+import type { VersionReport } from "../../protocol/policy.ts";
 
 type Outcomes = OutcomeHandlers<PolicyContinuations>;
 
@@ -251,6 +252,10 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
     const round = files.retryAt === null ? undefined : { at: files.retryAt, why: "fetch files" };
     const retry = retryAt === null ? undefined : { at: retryAt, why: "fetch a policy" };
     return sooner(sooner(retry, round), jobs.jobsDeadline(this.#room.dryRuns));
+  }
+
+  versions(world: World): readonly VersionReport[] {
+    return historyAnswer(this.#room, world).versions;
   }
 
   image(): PolicyState {

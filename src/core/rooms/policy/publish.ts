@@ -261,7 +261,7 @@ export function onRollbackLoaded(
 }
 
 /** Answers with the newest known versions, the oldest of them first. */
-export function historyAnswer(room: PolicyRoom, world: World): AdminAnswer {
+export function historyAnswer(room: PolicyRoom, world: World): Extract<AdminAnswer, { type: "policy-history" }> {
   const history = historyOf(world, room.standaloneHistory);
   const versions = versionReports(room, world, history.slice(-historyMax));
   return { type: "policy-history", versions, older: Math.max(0, history.length - historyMax) };

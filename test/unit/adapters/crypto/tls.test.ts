@@ -12,6 +12,7 @@ import { openTls } from "../../../../src/adapters/crypto/tls.ts";
 import type { TlsPaths } from "../../../../src/adapters/crypto/tls.ts";
 import { refusalOfAsync } from "../../../support/refusal-of.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
+import { tlsFindings } from "../../../../src/adapters/crypto/tls-findings.ts";
 
 const nowMs = Date.UTC(2026, 10, 23);
 const dayMs = 86_400_000;
@@ -187,4 +188,25 @@ test("SY-8 a client that trusts the CA connects and sees the pinned key, others 
   const [failure] = (await once(stranger, "error")) as [Error];
   expect(failure.message).toContain("unable to verify");
   server.close();
+});
+
+test("SY-22 a CA that is made by a wrong clock holds when the clock is right", async () => {
+  for (const wrongMs of [0, Date.UTC(2001, 0), Date.UTC(2040, 0)]) {
+    const paths = newPaths();
+    const made = await openTls(paths, { ...order, nowMs: wrongMs });
+    expect((await openTls(paths, order)).caPem).toBe(made.caPem);
+    expect(tlsFindings(paths, null, nowMs).map(({ result }) => result)).toEqual(["ok"]);
+  }
+});
+
+test("SY-23 the advice for an empty file keeps the license, and the pin where its key is whole", async () => {
+  for (const name of ["certFile", "keyFile", "caFile", "caKeyFile"] as const) {
+    const paths = newPaths();
+    const made = await openTls(paths, order);
+    writeFileSync(paths[name], "");
+    const { next = "" } = await refusalOfAsync(() => openTls(paths, order));
+    for (const path of next.match(/\/\S+\w/gu) ?? []) rmSync(path);
+    const { pin, caPin } = await openTls(paths, order);
+    expect([caPin, pin === made.pin], name).toEqual([made.caPin, name !== "keyFile"]);
+  }
 });

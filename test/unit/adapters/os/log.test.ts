@@ -82,6 +82,7 @@ test("SY-10 the level can change while running, for loggers given out before", (
 test("SY-10 pretty lines show time, level, module, text and fields", () => {
   const { book, lines } = bookOf("pretty");
   book.of("gossip").info("peer is stale", { bolt: "east-1", ageMs: 90_000, why: "two words" });
-  const shown = /^\d\d:\d\d:\d\d\.\d{3} info {2}gossip {5}peer is stale bolt=east-1 ageMs=90000 why="two words"\n$/;
+  const shown =
+    /^\d{4}-\d\d-\d\dT[\d:.]{12}Z info {2}gossip {5}peer is stale bolt=east-1 ageMs=90000 why="two words"\n$/;
   expect(lines[0]).toMatch(shown);
 });

@@ -16,7 +16,7 @@ import {
 test("CL-9 status shows every bolt with key, marks, age, path and envoys below the state of this one", async () => {
   const { code, out, err } = await runAt("spanner status", () => statusAnswer());
   expect([code, err]).toEqual([0, ""]);
-  expect(out).toMatch(/^server: +east-1 \(eaeaeaeaea\)\nmode: +spanner\nphase: +member\n/u);
+  expect(out).toMatch(/^server: +east-1 \(eaeaeaeaea\)\nkey: +(ea){32}\nmode: +spanner\nphase: +member\n/u);
   expect(out).toContain("alexander4-prod (genesis 9e9e9e9e9e)");
   expect(out).toContain("7 rows, digest 0123456789abcdef0123456789abcdef");
   expect(out).toMatch(/multicast: +works/u);
@@ -55,7 +55,8 @@ test("CL-9 status says what is off: marks, isolation, contests, alarms, multicas
     }),
   );
   expect(out).toMatch(/west-1 +eeeeeeeeee +stale, link down +3 min/u);
-  expect(out).toMatch(/multicast: +does not work/u);
+  expect(out).not.toContain("multicast:");
+  expect((await runAt("spanner status", () => statusAnswer({ multicastWorks: false }))).out).toContain("does not work");
   expect(out).toContain("isolated:");
   expect(out).toMatch(/^disk: +full: nothing more is kept/mu);
   expect(out).toContain("west-1 (x.*), for example at x.a");

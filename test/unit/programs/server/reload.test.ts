@@ -44,6 +44,7 @@ class Bench {
         applyClockTrust: () => undefined,
         ask: (_user, request) => this.#take(request),
       },
+      monitor: { onReloaded: () => undefined, standingPatterns: () => null, whileChanging: (change) => change() },
       ctx: { config: read.config, machine: { fingerprints: () => this.machines } },
       logs: createLoggers({ level: "fatal", format: "json" }),
       signatures: createEd25519(),

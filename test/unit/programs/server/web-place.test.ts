@@ -34,7 +34,7 @@ test("AM-22 a server without the files of its pages serves, and says why it show
 test("AM-22 a link names the address where browsers find the pages, also one that only this machine reaches", () => {
   const ports = { api: 8_443, web: 443 };
   const url = (api: string, web: string | null, hostname = "east.example.com"): string =>
-    webUrlOf({ hostname, apiListen: listen(api), webListen: web === null ? null : listen(web) }, ports);
+    webUrlOf({ advertise: {}, hostname, apiListen: listen(api), webListen: web === null ? null : listen(web) }, ports);
   expect(url(":8443", null)).toBe("https://east.example.com:8443");
   expect(url("127.0.0.1:8443", null)).toBe("https://localhost:8443");
   expect(url("127.0.0.1:8443", null, "127.0.0.1")).toBe("https://127.0.0.1:8443");

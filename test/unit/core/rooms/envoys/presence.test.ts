@@ -5,11 +5,12 @@ import { Bolt } from "../../../../../src/core/bolt/bolt.ts";
 import { TimerWheel } from "../../../../../src/core/kernel/timer-wheel.ts";
 import { required } from "../../../../../src/core/kernel/assert.ts";
 import { after, micros, ofMs, toMs } from "../../../../../src/core/kernel/time.ts";
-import { checkIn } from "../../../../support/bench-agents.ts";
+import { checkIn, hostOf } from "../../../../support/bench-agents.ts";
 import type { BenchBolt } from "../../../../support/bench-bolt.ts";
 import { Bench } from "../../../../support/bench.ts";
 import { askSim, listOf } from "../../../../support/sim-fleet.ts";
 import { playLines } from "../../../../support/play-lines.ts";
+import { envoyOf } from "../../../../support/toy-signatures.ts";
 
 const minute = 60_000;
 const offline = (bolt: BenchBolt): number => bolt.machine.counters().offline;
@@ -204,4 +205,15 @@ test.each([
   world.envoys[0]?.crash();
   world.run(world.loop.nowUs + one.silentS * 1_000_000);
   expect(listOf(verdict, "b1").envoys).toMatchObject([{ reachability: one.reachability }]);
+});
+
+test("CK-8 a vanished envoy has the whole span that it was told, also beyond 2.5 intervals of silence", () => {
+  const { bench, bolt } = north();
+  checkIn(bolt, "web1");
+  bench.run(4 * minute);
+  bolt.machine.served.onVanished(envoyOf("web1"), bench.now, 10 * minute);
+  bench.run(9.9 * minute);
+  expect(offline(bolt)).toBe(0);
+  bench.run(0.2 * minute);
+  expect(bolt.machine.served.lastOffline(3)).toEqual([hostOf("web1")]);
 });

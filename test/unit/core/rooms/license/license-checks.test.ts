@@ -113,8 +113,10 @@ test("LI-6 T56 the refusal to start names every check that failed", () => {
 
 test.each([
   ["free", { tier: "free" }],
+  ["community", { tier: "community" }],
+  ["unlimited", { tier: "unlimited" }],
   ["unbound", { machine: null }],
-] as const)("LI-6 a license that is %s serves standalone but not spanner mode", (_what, terms) => {
+] as const)("LI-6 LI-20 a license that is %s serves standalone but not spanner mode", (_what, terms) => {
   expect(licenseInForce([judged(terms)], "spanner").ok).toBe(false);
   const standalone = licenseInForce([judged(terms, { mode: "standalone" })], "standalone");
   expect(standalone).toMatchObject({ ok: true, value: { nodes: 5_000 } });

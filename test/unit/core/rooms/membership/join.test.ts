@@ -234,3 +234,12 @@ test("AD-11 AD-13 a successor shows any invite of the spanner and is given the L
     invites: [{ state: "open" }],
   });
 });
+
+test("CK-5 the second answer that does not come in time names the MTU", () => {
+  const bench = new Bench();
+  const order = { ...joinRequest(invite(found(bench, "east"))), from: [thief] };
+  const one = bench.bolt("one");
+  bench.responders.set(thief, ({ end }) => end({ ok: false, why: "late", perhapsDone: true }));
+  expect(JSON.stringify(one.execute(order))).not.toContain("MTU");
+  expect(JSON.stringify(one.execute(order))).toMatch(/TOKEN_UNCERTAIN.*MTU/u);
+});

@@ -1,0 +1,70 @@
+/**
+ * What a server last saw of its spanner, in `last-seen.json` of its data directory: who claims which patterns, so that
+ * server.yaml can be checked while the server is down (CK-10), and since when bolts are drained (CK-6). Only checks
+ * read it, so one that is lost or damaged counts as none.
+ */
+import { join } from "node:path";
+import { z } from "zod";
+import type { Refusal } from "../../core/kernel/refusal.ts";
+import { parsePattern } from "../../core/pattern/glob.ts";
+import { overlap } from "../../core/pattern/overlap.ts";
+import { loadText, saveFile, secretFileMode } from "../os/files.ts";
+import { Refused } from "../os/refused.ts";
+import type { StatusJson } from "../terminal/status-json.ts";
+
+const patterns = z.array(z.string()).readonly();
+const lastSeen = z.object({
+  claims: z.object({ own: patterns, others: z.array(z.object({ name: z.string(), patterns })) }).nullable(),
+  drains: z.record(z.string(), z.object({ sinceMs: z.number(), incarnation: z.number().nullable() })),
+});
+
+export type LastSeen = z.output<typeof lastSeen>;
+/** The patterns of this bolt and of the other active ones. */
+export type Claims = NonNullable<LastSeen["claims"]>;
+
+const fileName = "last-seen.json";
+const limitBytes = 32 * 1_024 * 1_024;
+const nothing: LastSeen = { claims: null, drains: {} };
+const inactiveMarks: ReadonlySet<string> = new Set(["draining", "leaving", "orphaned", "fenced"]);
+
+export function loadLastSeen(dataDir: string): LastSeen {
+  try {
+    return lastSeen.safeParse(JSON.parse(loadText(join(dataDir, fileName), limitBytes) ?? "")).data ?? nothing;
+  } catch (caught) {
+    if (caught instanceof Refused || caught instanceof SyntaxError) return nothing;
+    throw caught;
+  }
+}
+
+/** Throws `Refused` with the codes of storage. */
+export function saveLastSeen(dataDir: string, seen: LastSeen): void {
+  saveFile(join(dataDir, fileName), Buffer.from(JSON.stringify(seen)), secretFileMode);
+}
+
+/** Null for a server that is no member of a spanner. */
+export function claimsOf({ phase, self, bolts }: StatusJson): Claims | null {
+  const own = bolts.find(({ id }) => id === self);
+  if (phase !== "member" || own === undefined) return null;
+  const others = bolts.filter((bolt) => bolt !== own && !bolt.marks.some((mark) => inactiveMarks.has(mark)));
+  return { own: own.patterns, others: others.map((bolt) => ({ name: bolt.name, patterns: bolt.patterns })) };
+}
+
+/** A refusal for each new pattern that overlaps another bolt's; a claim on the roster stands (AD-14). */
+export function overlapsOf(wanted: readonly string[], { own, others }: Claims): (Refusal & { value: string })[] {
+  return wanted
+    .filter((value) => !own.includes(value))
+    .flatMap((value) => {
+      const pattern = parsePattern(value);
+      for (const { name, patterns: claimed } of others) {
+        for (const text of claimed) {
+          const other = parsePattern(text);
+          const witness = pattern.ok && other.ok ? overlap(pattern.value, other.value) : undefined;
+          if (witness === undefined) continue;
+          const message = `Pattern "${value}" and pattern "${text}" of ${name} both match "${witness}".`;
+          const next = `vigocli spanner route explain ${witness}; change spanner.patterns here or on ${name}`;
+          return [{ code: "PATTERN_OVERLAP", message, value, next }];
+        }
+      }
+      return [];
+    });
+}

@@ -1,0 +1,137 @@
+/**
+ * The one list of findings (CK-1). A server makes it from its status and from what only its process knows, and sends it
+ * with the status; for a server of an earlier release the reader makes it. A new check is a line in `runChecks`.
+ */
+import { quoted } from "../../core/kernel/text.ts";
+import { wallText } from "../../core/kernel/time.ts";
+import { countText } from "./amount-text.ts";
+import { duplicateAdvice, duplicateText } from "./duplicate-text.ts";
+import { ok } from "./finding.ts";
+import type { Finding } from "./finding.ts";
+import { timeAdvice, timeWarning } from "./license-time.ts";
+import { spannerFindings } from "./spanner-checks.ts";
+import type { SpannerFacts } from "./spanner-checks.ts";
+import type { StatusJson } from "./status-json.ts";
+import { diskText, isDead, lackText, refusedAbove, shortNameWarning } from "./trouble-text.ts";
+import type { VersionState } from "./trouble-text.ts";
+
+/** What a status does not hold. A check whose facts are missing says less, or nothing. */
+export interface CheckFacts extends SpannerFacts {
+  readonly dataDir?: string | undefined;
+  readonly versions?: readonly VersionState[] | undefined;
+  readonly time?: Parameters<typeof timeWarning>[0] | undefined;
+  /** Hostnames of this bolt's envoys that went offline last. */
+  readonly offline?: readonly string[];
+}
+
+const boltsNamed = 5;
+
+export function findingsOf(status: StatusJson): readonly Finding[] {
+  return status.findings ?? runChecks(status, {});
+}
+
+export function runChecks(status: StatusJson, facts: CheckFacts): Finding[] {
+  return [
+    licenseFinding(status.licence),
+    diskFinding(status, facts),
+    ...(facts.versions === undefined ? [] : [policyFinding(facts.versions)]),
+    ...timeFindings(facts),
+    ...duplicateFindings(status),
+    phaseFinding(status),
+    ...nameFindings(status),
+    ...(status.mode === "spanner" ? spannerFindings(status, facts) : []),
+    ...fleetFindings(status, facts),
+  ];
+}
+
+function licenseFinding({ stage, why, counted, nodes, expiresMs, blockedAtMs }: StatusJson["licence"]): Finding {
+  const check = "licence";
+  if (stage === "within") {
+    const until = expiresMs === null ? "" : `, until ${wallText(expiresMs)}`;
+    return ok(check, `${counted} of ${countText(nodes, "node")} of the license${until}`);
+  }
+  const isByDate = expiresMs !== null && blockedAtMs === expiresMs;
+  const title = {
+    warning: isByDate ? "The license expires soon" : "The license is nearly used up",
+    grace: "The license is in its grace period",
+    blocked: isByDate ? "The license has expired" : "The license is used up",
+  }[stage];
+  const next = "vigocli license explain; vigocli license install FILE && vigocli license update";
+  return { check, result: stage === "blocked" ? "failed" : "warning", title, says: `${stage}: ${why}`, next };
+}
+
+/** A failed disk refuses every change until it recovers; reads go on. */
+function diskFinding({ storeFailed }: StatusJson, { dataDir }: CheckFacts): Finding {
+  if (storeFailed === null) return ok("disk", "takes writes");
+  const place = dataDir === undefined ? "DATA_DIR" : quoted(dataDir);
+  const look = {
+    full: `df -h ${place}; make room, a tenth of the disk or 128 MiB`,
+    "read-only": `findmnt -T ${place}; mount it writable`,
+    fsync: "dmesg | tail; mend or replace the disk",
+    stopped: "look at the log of vigosrv",
+  }[storeFailed];
+  const [says, next] = [`is ${diskText(storeFailed)}`, `${look}; vigosrv then goes on by itself`];
+  return { check: "disk", result: "failed", title: "The disk has failed", says, next };
+}
+
+/** Whether agents get the latest published policy. No bolt serves one beyond the limits of its build (PO-17). */
+function policyFinding(versions: readonly VersionState[]): Finding {
+  const check = "policy";
+  const { version: live, lacks } = versions.findLast(({ isLive }) => isLive) ?? {};
+  const refused = refusedAbove(versions, live ?? 0).at(-1);
+  if (refused === undefined && lacks !== undefined && lacks.why !== null) {
+    const next = "make room if its disk is full; start a bolt that has the file, or publish it again from stacks/";
+    return { check, result: "failed", title: "A file of the policy is missing", says: lackText(lacks), next };
+  }
+  if (refused === undefined) return ok(check, live === undefined ? "nothing was published" : `version ${live} is live`);
+  const instead = live === undefined ? "nothing" : `version ${live}`;
+  const says = `no bolt may serve version ${refused.version}, so agents get ${instead}: ${refused.refusedFor ?? ""}`;
+  const next = "mend it in stacks/; vigocli config validate; vigocli config publish";
+  return { check, result: "failed", title: "The newest policy is not served", says, next };
+}
+
+/** A later time than the clock's ends licenses and tokens early. */
+function timeFindings({ time = {} }: CheckFacts): Finding[] {
+  const says = timeWarning(time);
+  const title = "A later time counts than the clock shows";
+  return says === null ? [] : [{ check: "time", result: "warning", title, says, next: timeAdvice }];
+}
+
+function duplicateFindings({ duplicates = [] }: StatusJson): Finding[] {
+  return duplicates.map((one) => {
+    const [title, says] = [`Two machines are ${one.hostname}`, `duplicate: ${duplicateText(one)}`];
+    return { check: `envoy ${one.hostname}`, result: "warning", title, says, next: duplicateAdvice };
+  });
+}
+
+function phaseFinding({ name, phase, phaseWhy }: StatusJson): Finding {
+  if (phase === "standalone") return ok("phase", "standalone: no spanner to check");
+  if (phase === "member") return ok("phase", phase);
+  const isOut = phase === "left" || phase === "removed";
+  const out = "to join again: stop vigosrv, then vigocli spanner identity --new";
+  const first = "vigocli spanner init, or vigocli spanner bolt join";
+  const next = isOut ? out : phase === "unadmitted" ? first : "vigocli spanner status";
+  const title = `${name} is ${phase === "orphaned" || phase === "leaving" ? phase : "in no spanner"}`;
+  return { check: "phase", result: "warning", title, says: `${phase}: ${phaseWhy}`, next };
+}
+
+function nameFindings({ bolts }: StatusJson): Finding[] {
+  const warning = shortNameWarning(bolts.find(({ marks }) => marks.includes("this bolt"))?.addresses.grpc);
+  return warning === null ? [] : [{ check: "hostname", result: "warning", title: "Short hostname", ...warning }];
+}
+
+function fleetFindings({ bolts }: StatusJson, { offline = [] }: CheckFacts): Finding[] {
+  const living = bolts.filter((bolt) => !isDead(bolt));
+  const sumOf = (name: "envoys" | "offline"): number => living.reduce((sum, { counters }) => sum + counters[name], 0);
+  const [all, count] = [sumOf("envoys"), sumOf("offline")];
+  if (all === 0) return [];
+  if (count === 0) return [ok("fleet", `${countText(all, "envoy")}, none known to be offline`)];
+  const places = living.flatMap(({ name, counters }) =>
+    counters.offline > 0 ? [`${counters.offline} at ${name}`] : [],
+  );
+  const where = places.length > boltsNamed ? `at ${places.length} bolts` : places.join(", ");
+  const names = offline.length === 0 ? "" : `; last here: ${offline.join(", ")}`;
+  const says = `${count} of ${countText(all, "envoy")} offline (${where})${names}`;
+  const next = "vigocli envoys list --reachability offline";
+  return [{ check: "fleet", result: "warning", title: "Envoys are offline", says, next, count }];
+}

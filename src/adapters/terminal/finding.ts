@@ -1,0 +1,37 @@
+/** The result of one check, as `doctor`, `status`, log, metrics and the pages show it (CK-1). */
+import type { Refusal } from "../../core/kernel/refusal.ts";
+
+export type Finding = {
+  readonly check: string;
+  readonly result: "ok" | "warning" | "failed";
+  /** The state in a few words. The log has a line when it changes, so it holds no figure that moves. */
+  readonly title?: string;
+  /** Holds moments and no ages, so that it stays the same while nothing happens. */
+  readonly says: string;
+  readonly next: string;
+  /** The key of the bolt that it is about. */
+  readonly bolt?: string;
+  /** How many are affected; the log has a line when they become more. */
+  readonly count?: number;
+};
+
+/** The best first. */
+export const results: readonly Finding["result"][] = ["ok", "warning", "failed"];
+
+/** Has a server read server.yaml, TLS files and licenses again. */
+export const reloadCommand = "vigocli license update (or SIGHUP)";
+
+export function ok(check: string, says: string): Finding {
+  return { check, result: "ok", says, next: "" };
+}
+
+export function failedBy(check: string, { code, message, value, next }: Refusal, title: string = code): Finding {
+  const about = value === undefined ? "" : ` (${value})`;
+  return { check, result: "failed", title, says: `${code}: ${message}${about}`, next: next ?? "" };
+}
+
+/** Those that need a person, the worst first. */
+export function problemsOf(findings: readonly Finding[]): Finding[] {
+  const problems = findings.filter(({ result }) => result !== "ok");
+  return problems.sort((a, b) => results.indexOf(b.result) - results.indexOf(a.result));
+}

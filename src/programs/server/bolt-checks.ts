@@ -1,0 +1,59 @@
+/** Puts the monitor of a server to its bolt, and holds up the start of one whose patterns are refused (CK-9). */
+import { setTimeout } from "node:timers/promises";
+import { monotonicUs, wallMs } from "../../adapters/os/clock.ts";
+import type { Log } from "../../adapters/os/log.ts";
+import { Refused } from "../../adapters/os/refused.ts";
+import type { Bolt } from "../../core/bolt/bolt.ts";
+import { hasInheritedPatterns } from "../../core/rooms/membership/claim.ts";
+import { Monitor } from "./monitor.ts";
+import type { PeerLinks } from "./peer-links.ts";
+import type { ServerContext } from "./server-context.ts";
+import type { BoltId } from "../../core/kernel/id.ts";
+import type { AdminAnswer } from "../../core/protocol/admin.ts";
+
+const offlineNamed = 3;
+/** Time for the peers to tell that the other bolt has given the pattern up. */
+const catchUpMs = 3_000;
+const catchUpStepMs = 100;
+
+export function monitorOf(bolt: Bolt, links: PeerLinks, { config, tls }: ServerContext, log: Log): Monitor {
+  return new Monitor({
+    ...{ config, tls, log, clockMs: wallMs },
+    facts: (status) => ({
+      ...links.facts(status, performance.now()),
+      ...bolt.checkFacts(),
+      offline: bolt.served.lastOffline(offlineNamed),
+    }),
+    hasInherited: (self) => hasInheritedPatterns({ self: self as BoltId, roster: bolt.roster }),
+  });
+}
+
+/** Whether a started bolt has no use without the patterns of server.yaml, which overlap. */
+export function isUseless(bolt: Bolt, monitor: Monitor): boolean {
+  const status = bolt.view(monotonicUs());
+  if (
+    monitor.overlap(status) === null ||
+    status.bolts.some(({ id, patterns }) => id === status.self && patterns.length > 0)
+  )
+    return false;
+  const { ledger } = bolt;
+  return ledger.held() + ledger.enrolling() + ledger.underway() === 0;
+}
+
+/** The roster on disk may be outdated, and no later start would learn that. Throws `Refused` PATTERN_OVERLAP. */
+export async function awaitFreePatterns(bolt: Bolt, monitor: Monitor): Promise<void> {
+  for (let waitedMs = 0; ; waitedMs += catchUpStepMs) {
+    const overlap = monitor.overlap(bolt.view(monotonicUs()));
+    if (overlap === null) return;
+    if (waitedMs >= catchUpMs)
+      throw new Refused({ ...overlap, next: `on another bolt: ${overlap.next ?? ""}; then vigocli config validate` });
+    await setTimeout(catchUpStepMs);
+  }
+}
+
+/** A status leaves the server with its findings. */
+export function withFindings(answer: AdminAnswer, monitor: Monitor): AdminAnswer {
+  return answer.type === "status"
+    ? { ...answer, status: { ...answer.status, ...monitor.check(answer.status) } }
+    : answer;
+}

@@ -1,0 +1,57 @@
+/** Findings in the log: one line when a problem begins or changes, also at a start, and one when it ends (CK-2). */
+import type { Log } from "../../adapters/os/log.ts";
+import { ageText } from "../../adapters/terminal/amount-text.ts";
+import { problemsOf } from "../../adapters/terminal/finding.ts";
+import type { Finding } from "../../adapters/terminal/finding.ts";
+
+interface Problem {
+  readonly finding: Finding;
+  readonly sinceMs: number;
+  readonly toldMs: number;
+}
+
+/** Machines that vanish one after the other share a line. */
+const growthEveryMs = 10_000;
+const dayMs = 86_400_000;
+
+export class FindingLog {
+  readonly #log: Log;
+  readonly #open = new Map<string, Problem>();
+
+  constructor(log: Log) {
+    this.#log = log;
+  }
+
+  /** `nowMs` never falls. */
+  follow(findings: readonly Finding[], nowMs: number): void {
+    const problems = new Map(problemsOf(findings).map((one) => [`${one.check} ${one.bolt ?? ""}`, one]));
+    for (const [key, { finding, sinceMs }] of this.#open) {
+      if (problems.has(key)) continue;
+      this.#open.delete(key);
+      const { check } = finding;
+      this.#log.info(`${check} is ok again`, { check, after: ageText(nowMs - sinceMs) });
+    }
+    for (const [key, finding] of problems) {
+      const before = this.#open.get(key);
+      if (before === undefined || isNews(before, finding, nowMs)) {
+        this.#open.set(key, { finding, sinceMs: before?.sinceMs ?? nowMs, toldMs: nowMs });
+        this.#write(finding);
+      } else if ((finding.count ?? 0) < (before.finding.count ?? 0)) this.#open.set(key, { ...before, finding });
+    }
+  }
+
+  /** A server that does not run as its server.yaml says is an error; all else befalls it. */
+  #write({ check, result, title = check, says, next }: Finding): void {
+    this.#log[check === "patterns" ? "error" : "warn"](`${title}: ${says}`, { check, result, next });
+  }
+}
+
+function isNews(
+  { finding: before, toldMs }: Problem,
+  { check, result, title, count = 0 }: Finding,
+  nowMs: number,
+): boolean {
+  if (result !== before.result || title !== before.title) return true;
+  if (count > (before.count ?? 0)) return nowMs - toldMs >= growthEveryMs;
+  return check.endsWith("certificate") && nowMs - toldMs >= dayMs;
+}

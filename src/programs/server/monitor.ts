@@ -1,0 +1,174 @@
+/**
+ * Runs the checks of a running server: every few seconds, and for each status and scrape. Each list of findings goes
+ * through the log before anybody else sees it, so they all agree (CK-1).
+ */
+import { statSync } from "node:fs";
+import { claimsOf, loadLastSeen, overlapsOf, saveLastSeen } from "../../adapters/config/last-seen.ts";
+import type { Claims, LastSeen } from "../../adapters/config/last-seen.ts";
+import type { ServerConfig } from "../../adapters/config/server-config.ts";
+import { endOf, tlsFindings } from "../../adapters/crypto/tls-findings.ts";
+import type { Certificates } from "../../adapters/crypto/tls-findings.ts";
+import type { Log } from "../../adapters/os/log.ts";
+import { Refused, systemCode } from "../../adapters/os/refused.ts";
+import { runChecks } from "../../adapters/terminal/checks.ts";
+import type { CheckFacts } from "../../adapters/terminal/checks.ts";
+import { failedBy, reloadCommand } from "../../adapters/terminal/finding.ts";
+import type { Finding } from "../../adapters/terminal/finding.ts";
+import type { StatusJson } from "../../adapters/terminal/status-json.ts";
+import type { Refusal } from "../../core/kernel/refusal.ts";
+import { FindingLog } from "./finding-log.ts";
+
+export interface MonitorOptions {
+  readonly config: Pick<ServerConfig, "dataDir" | "tls" | "patterns">;
+  readonly tls: Certificates;
+  readonly log: Log;
+  readonly clockMs: () => number;
+  /** What bolt and network know beside the status. */
+  readonly facts: (status: StatusJson) => CheckFacts;
+  /** A successor goes on with the patterns of its predecessor, whatever server.yaml says. */
+  readonly hasInherited: (self: string | null) => boolean;
+}
+
+export type Checked = Required<Pick<StatusJson, "findings" | "reloads">>;
+
+export class Monitor {
+  readonly #options: MonitorOptions;
+  readonly #log: FindingLog;
+  #seen: LastSeen;
+  #tls: Certificates;
+  #tlsChecked: { readonly stamp: string; readonly findings: readonly Finding[] } = { stamp: "", findings: [] };
+  /** Those of server.yaml as it was read last. */
+  #patterns: readonly string[];
+  #overlap: { readonly of: Claims; readonly refusal: Refusal | null } | null = null;
+  #werePatternsRefused = false;
+  #reloads: Checked["reloads"] = { count: 0, refusal: null };
+  #isChanging = false;
+
+  constructor(options: MonitorOptions) {
+    this.#options = options;
+    this.#log = new FindingLog(options.log);
+    this.#seen = loadLastSeen(options.config.dataDir);
+    this.#tls = options.tls;
+    this.#patterns = options.config.patterns;
+  }
+
+  check(status: StatusJson): Checked {
+    const { config, clockMs, facts } = this.#options;
+    const nowMs = clockMs();
+    const patterns = this.#patternFindings(status);
+    const findings = [
+      ...this.#tlsFindings(nowMs),
+      ...runChecks(status, { ...facts(status), nowMs, dataDir: config.dataDir, drains: this.#seen.drains }),
+      ...patterns,
+      ...this.#reloadFindings(patterns.length > 0),
+    ];
+    this.#log.follow(findings, performance.now());
+    return { findings, reloads: this.#reloads };
+  }
+
+  /** Why the patterns of server.yaml cannot be claimed now; null when they can, or are. */
+  overlap(status: StatusJson): Refusal | null {
+    this.remember(status);
+    const { claims } = this.#seen;
+    if (claims === null || this.#options.hasInherited(status.self)) return null;
+    if (this.#overlap?.of !== claims)
+      this.#overlap = { of: claims, refusal: overlapsOf(this.#patterns, claims)[0] ?? null };
+    return this.#overlap.refusal;
+  }
+
+  /** The patterns on the roster while those of server.yaml are refused; else null. */
+  standingPatterns(): readonly string[] | null {
+    return this.#werePatternsRefused ? (this.#seen.claims?.own ?? null) : null;
+  }
+
+  certificateEnds(): { readonly server: number; readonly ca: number } {
+    return { server: endOf(this.#tls.certPem), ca: endOf(this.#tls.caPem) };
+  }
+
+  setTls(tls: Certificates): void {
+    this.#tls = tls;
+    this.#tlsChecked = { ...this.#tlsChecked, stamp: "" };
+  }
+
+  /** While the server itself changes its TLS files, it is no finding that they are not in use. */
+  async whileChanging<T>(change: () => Promise<T>): Promise<T> {
+    this.#isChanging = true;
+    try {
+      return await change();
+    } finally {
+      this.#isChanging = false;
+    }
+  }
+
+  /** `patterns`: null when server.yaml could not be read. */
+  onReloaded(patterns: readonly string[] | null, refusal: Refusal | null): void {
+    this.#patterns = patterns ?? this.#patterns;
+    this.#overlap = null;
+    this.#reloads = { count: this.#reloads.count + 1, refusal };
+  }
+
+  /** Keys take milliseconds to read, so the files are judged when one has changed, and once a minute. */
+  #tlsFindings(nowMs: number): readonly Finding[] {
+    const paths = this.#options.config.tls;
+    const stamp = [Math.floor(nowMs / 60_000), ...Object.values(paths).map(changeStampOf)].join();
+    if (stamp !== this.#tlsChecked.stamp && !this.#isChanging)
+      this.#tlsChecked = { stamp, findings: tlsFindings(paths, this.#tls, nowMs) };
+    return this.#tlsChecked.findings;
+  }
+
+  /** Refused patterns are not claimed unasked when the overlap ends: the other bolt may only be drained. */
+  #patternFindings(status: StatusJson): Finding[] {
+    const overlap = this.overlap(status);
+    const own = this.#seen.claims?.own;
+    const differ = own !== undefined && own.join() !== this.#patterns.join();
+    this.#werePatternsRefused = differ && (overlap !== null || this.#werePatternsRefused);
+    if (own === undefined || !this.#werePatternsRefused) return [];
+    const why =
+      overlap === null ? "They overlapped another bolt's, and no longer do." : `${overlap.code}: ${overlap.message}`;
+    const says = `${why} Not in use: ${this.#patterns.join(", ")}. Still in use: ${own.join(", ") || "none"}.`;
+    const next = overlap === null ? reloadCommand : `${overlap.next ?? ""}; then ${reloadCommand}`;
+    return [{ check: "patterns", result: "failed", title: "The patterns in server.yaml are NOT in use", says, next }];
+  }
+
+  #reloadFindings(hasPatternFinding: boolean): Finding[] {
+    const { refusal } = this.#reloads;
+    if (refusal === null || (hasPatternFinding && refusal.code === "PATTERN_OVERLAP")) return [];
+    const next = `${refusal.next ?? "look at the log of vigosrv"}; then ${reloadCommand}`;
+    return [{ ...failedBy("reload", refusal, "The last reload changed nothing"), result: "warning", next }];
+  }
+
+  /** Writes down what has changed of claims and drains. */
+  remember(status: StatusJson): void {
+    const { config, clockMs, log } = this.#options;
+    const drains = status.bolts
+      .filter(({ marks }) => marks.includes("draining"))
+      .map(({ id, incarnation }) => {
+        const before = this.#seen.drains[id];
+        return [
+          id,
+          {
+            sinceMs: Math.min(before?.sinceMs ?? Infinity, clockMs()),
+            incarnation: before?.incarnation ?? incarnation,
+          },
+        ] as const;
+      });
+    const seen = { claims: claimsOf(status), drains: Object.fromEntries(drains) };
+    if (JSON.stringify(seen) === JSON.stringify(this.#seen)) return;
+    this.#seen = seen;
+    try {
+      saveLastSeen(config.dataDir, seen);
+    } catch (caught) {
+      if (!(caught instanceof Refused)) throw caught;
+      log.debug("what was seen last could not be written", { code: caught.refusal.code });
+    }
+  }
+}
+
+function changeStampOf(path: string): string {
+  try {
+    const { ino, size, ctimeMs } = statSync(path);
+    return `${ino} ${size} ${ctimeMs}`;
+  } catch (caught) {
+    return systemCode(caught) ?? "";
+  }
+}

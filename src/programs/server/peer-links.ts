@@ -1,0 +1,56 @@
+/** What the streams to peers have shown lately: who cannot be reached and why, and who needs more time (CK-5). */
+import type { LinkTrouble, SpannerFacts } from "../../adapters/terminal/spanner-checks.ts";
+import type { StatusJson } from "../../adapters/terminal/status-json.ts";
+import { hangs } from "../../../transports/grpc/service.ts";
+
+interface Link {
+  /** When the peer became known, or its stream last came up. */
+  sinceMs: number;
+  trouble: LinkTrouble | null;
+  /** Streams in a row that came up and soon went silent. */
+  stalls: number;
+}
+
+const awaitedMs = 10_000;
+/** A stream that has lasted so long carries large messages, too. */
+const provenMs = 60_000;
+
+/** Times never fall. */
+export class PeerLinks {
+  readonly #links = new Map<string, Link>();
+
+  onLink(peer: string, isUp: boolean, why: string, nowMs: number): void {
+    const link = this.#linkOf(peer, nowMs);
+    if (isUp) [link.sinceMs, link.trouble] = [nowMs, null];
+    else if (nowMs - link.sinceMs >= provenMs) link.stalls = 0;
+    else if (why === hangs.stream) link.stalls++;
+  }
+
+  /** Several attempts in a row have failed. */
+  onTrouble(peer: string, why: string, nowMs: number): void {
+    const link = this.#linkOf(peer, nowMs);
+    link.trouble = { why, isStalling: Object.values(hangs).some((text) => why.endsWith(text)) };
+    link.stalls = 0;
+  }
+
+  facts({ bolts, self }: StatusJson, nowMs: number): SpannerFacts {
+    const [awaited, troubles] = [new Set<string>(), new Map<string, LinkTrouble>()];
+    let isMulticastAwaited = true;
+    for (const { id, linkUp, intervalMs } of bolts) {
+      if (id === self) continue;
+      const { sinceMs, trouble, stalls } = this.#linkOf(id, nowMs);
+      const passedMs = nowMs - sinceMs;
+      if (trouble !== null) troubles.set(id, trouble);
+      else if (stalls >= 2 && passedMs < provenMs) troubles.set(id, { why: hangs.stream, isStalling: true });
+      else if (passedMs < awaitedMs) awaited.add(id);
+      if (linkUp === true && intervalMs !== null && passedMs > 2 * intervalMs) isMulticastAwaited = false;
+    }
+    return { awaited, troubles, isMulticastAwaited };
+  }
+
+  #linkOf(peer: string, nowMs: number): Link {
+    const link = this.#links.get(peer) ?? { sinceMs: nowMs, trouble: null, stalls: 0 };
+    this.#links.set(peer, link);
+    return link;
+  }
+}

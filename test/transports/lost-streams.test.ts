@@ -1,0 +1,24 @@
+/** Which ends of streams tell a bolt that a machine may be gone. */
+import { expect, test } from "vitest";
+import { LostStreams } from "../../transports/grpc/lost-streams.ts";
+import { AgentPort, TestAgent, checkIn } from "../support/agent-port.ts";
+import { patienceMs } from "../support/patience.ts";
+
+test("CK-8 an agent that stays is missed; one that runs once is not, nor anybody when the bolt stops", async () => {
+  const missed: string[] = [];
+  const port = await AgentPort.open({ onVanished: (envoy) => missed.push(envoy) });
+  for (const number of [1, 2, 3]) {
+    const line = await port.lineOf(new TestAgent(number), { stays: number > 1 });
+    await line.ask(checkIn(), patienceMs);
+    if (number < 3) line.close();
+  }
+  await expect.poll(() => port.agents.stats().streams).toBe(1);
+  port.agents.close();
+  expect(missed).toEqual([new TestAgent(2).id]);
+});
+
+test("CK-8 an older agent is missed after a long stream, and nobody after the bolt stood still", () => {
+  const lost = new LostStreams(200_000);
+  expect([lost.counts(undefined, 190_000, 200_000), lost.counts(undefined, 0, 200_000)]).toEqual([false, true]);
+  expect([300_000, 305_000, 310_000].map((nowMs) => lost.counts("1", 0, nowMs))).toEqual([false, false, true]);
+});

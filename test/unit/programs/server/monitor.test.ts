@@ -1,0 +1,208 @@
+/** The checks of a running server, and that log, metrics, status, doctor and the overview say the same of them. */
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { createEd25519 } from "../../../../src/adapters/crypto/ed25519.ts";
+import { endOf } from "../../../../src/adapters/crypto/tls-findings.ts";
+import { createTlsKey, dayMs, keyPem } from "../../../../src/adapters/crypto/tls-key.ts";
+import { createLoggers } from "../../../../src/adapters/os/log.ts";
+import { problemsOf } from "../../../../src/adapters/terminal/finding.ts";
+import type { Finding } from "../../../../src/adapters/terminal/finding.ts";
+import { noEnvoys } from "../../../../src/core/protocol/fleet.ts";
+import type { BoltReport, StatusReport } from "../../../../src/core/protocol/status.ts";
+import type { BoltId } from "../../../../src/core/kernel/id.ts";
+import { FindingLog } from "../../../../src/programs/server/finding-log.ts";
+import { Metrics } from "../../../../src/programs/server/metrics.ts";
+import { Monitor } from "../../../../src/programs/server/monitor.ts";
+import { PeerLinks } from "../../../../src/programs/server/peer-links.ts";
+import { renewTls } from "../../../../src/programs/server/reload.ts";
+import { openConfiguredTls } from "../../../../src/programs/server/server-context.ts";
+import { readConfig } from "../../../../src/programs/trial/trial.ts";
+import { noticesOf } from "../../../../src/programs/web/attention.ts";
+import { hangs } from "../../../../transports/grpc/service.ts";
+import { boltReport, east, run, runAt, statusReport, west } from "../../../support/cli-world.ts";
+import { tempFolder } from "../../../support/temp-folder.ts";
+
+const own = boltReport({ id: east, name: "east-1", marks: ["this bolt"], patterns: ["*.east.example.com"] });
+const beside = (...peers: Partial<BoltReport>[]): Partial<StatusReport> => ({ bolts: [own, ...peers.map(boltReport)] });
+const license = (stage: StatusReport["licence"]["stage"]): Partial<StatusReport> => ({
+  licence: { ...statusReport().licence, stage, why: "Nodes are counted." },
+});
+
+/** The monitor of east-1, with a clock that the test moves. */
+async function server(pattern = "*.east.example.com") {
+  const folder = tempFolder();
+  const text = `server: {data_dir: ., hostname: east-1.example.com}\nspanner:\n  mode: spanner\n  spanner_id: a\n`;
+  writeFileSync(join(folder, "server.yaml"), `${text}  patterns: ["${pattern}"]\n`);
+  const [config, clock, links] = [
+    readConfig(join(folder, "server.yaml")),
+    { ms: Date.UTC(2026, 2, 2) },
+    new PeerLinks(),
+  ];
+  const tls = await openConfiguredTls(config, clock.ms);
+  const lines: string[] = [];
+  const logs = createLoggers({ level: "info", format: "pretty", destination: { write: (line) => lines.push(line) } });
+  const start = (): Monitor =>
+    new Monitor({
+      ...{ config, tls, log: logs.of("bolt"), clockMs: () => clock.ms, hasInherited: () => false },
+      facts: (status) => links.facts(status, clock.ms),
+    });
+  const monitor = start();
+  const problems = (changes: Partial<StatusReport> = {}, by = monitor): string[] =>
+    problemsOf(by.check(statusReport({ ...beside({}), ...changes })).findings).map(
+      ({ check, result, says, next }) => `${check} ${result}: ${says}; ${next}`,
+    );
+  return { folder, config, tls, clock, links, lines, logs, start, monitor, problems };
+}
+
+const like = (...forms: RegExp[]): unknown[] => forms.map((form): unknown => expect.stringMatching(form));
+
+test("CK-1 CK-11 doctor, status, log, metrics and the overview have the same problems", async () => {
+  const { monitor, lines } = await server("db*.west.example.com");
+  const peer = {
+    name: "frankfurt-am-main-dc2-rack17",
+    skewMs: 90_000,
+    counters: { ...noEnvoys, envoys: 9, converged: 4, degraded: 3, failed: 2, offline: 7 },
+  };
+  const report = statusReport({ ...license("blocked"), ...beside(peer) });
+  const status = { ...report, ...monitor.check(report) };
+  const metrics = new Metrics();
+  metrics.observe({
+    ...{ monitor, status: () => status, drops: () => new Map(), agentAnswers: () => ({}), livePages: () => 0 },
+    agents: () => ({ streams: 0, waiting: 0, refused: new Map() }),
+    signatures: () => ({ fast: 0, slow: 0, deferred: 0 }),
+  });
+  const shown = async (line: string): Promise<string> => (await runAt(line, () => ({ answer: "status", status }))).out;
+  const [doctor, table, text] = [await shown("doctor -o json"), await shown("spanner status"), await metrics.text()];
+  const problems = problemsOf(status.findings);
+  expect(problems.map(({ check }) => check)).toEqual(["licence", "patterns", `clock of ${peer.name}`, "fleet"]);
+  expect(problemsOf((JSON.parse(doctor) as { findings: Finding[] }).findings)).toEqual(problems);
+  expect(noticesOf(status).map(({ title }) => title)).toEqual(problems.map(({ title }) => title));
+  for (const { check, result, says } of problems) {
+    expect(table.replace(/\s+/gu, " ")).toContain(`${result}: ${check}: ${says}`);
+    expect(lines.filter((line) => line.includes(says))).toHaveLength(1);
+    expect(text).toContain(`vigo_check_result{check="${check}"} ${result === "failed" ? 2 : 1}`);
+  }
+  expect(table).toContain(east);
+  expect(table).toMatch(/ENVOYS +CONVERGED +DEGRADED +FAILED\n.*\nfrankfurt.* 9 +4 +3 +2$/mu);
+  expect(table.split("\n").filter((line) => line.length > 100)).toEqual([]);
+});
+
+test("CK-2 CK-3 each stage of the license is logged once, again at a start, and so is its end", async () => {
+  const { problems, lines, start } = await server();
+  for (const stage of ["within", "warning", "warning", "grace", "blocked", "blocked"] as const)
+    problems(license(stage));
+  problems(license("blocked"), start());
+  problems();
+  expect(lines).toEqual(
+    like(
+      /^\d{4}-.* warn .*nearly used up/u,
+      /warn .*grace.*result=warning/u,
+      /used up.*result=failed/u,
+      /used up/u,
+      /info .*ok again/u,
+    ),
+  );
+});
+
+test("CK-2 more machines are logged, fewer are not; a certificate is logged every day", async () => {
+  const { logs, lines } = await server();
+  const log = new FindingLog(logs.of("bolt"));
+  const certificate: Finding = { check: "certificate", result: "warning", says: "ends", next: "" };
+  for (const [nowMs, count] of [
+    [0, 1],
+    [1_000, 2],
+    [10_000, 3],
+    [30_000, 1],
+    [50_000, 2],
+    [dayMs, 2],
+  ] as const) {
+    log.follow([certificate, { ...certificate, check: "fleet", says: String(count), count }], nowMs);
+  }
+  expect(lines).toEqual(like(/ends/u, /fleet: 1/u, /fleet: 3/u, /fleet: 2/u, /ends/u));
+});
+
+test("CK-4 the ends of certificate and CA warn and then fail, and so do files that are not in use", async () => {
+  const { problems, clock, tls, config } = await server();
+  const at = (ms: number): string[] => ((clock.ms = ms), problems());
+  expect(at(endOf(tls.certPem) - 29 * dayMs)).toEqual(like(/^certificate warning: ends at 2028/u));
+  expect(at(endOf(tls.caPem) - dayMs)).toEqual(like(/^certificate failed: ended/u, /^CA certificate warning/u));
+  expect(at(endOf(tls.certPem) - 31 * dayMs)).toEqual([]);
+  await openConfiguredTls({ ...config, tlsSans: ["other.example.com"] }, clock.ms);
+  expect(problems()).toEqual(like(/^certificate warning: .* not in use/u));
+  writeFileSync(config.tls.keyFile, `${keyPem(createTlsKey())}\n`);
+  expect(problems()).toEqual(like(/^certificate failed: TLS_MISMATCH/u));
+});
+
+test("SY-22 a running server renews its certificate and its own CA under their keys", async () => {
+  const { problems, clock, tls, config, monitor, logs } = await server();
+  const running = {
+    setTls: monitor.setTls.bind(monitor),
+    wallMs: () => clock.ms,
+    applyClockTrust: () => undefined,
+    ask: () => Promise.reject(new Error("no setting changes")),
+  };
+  const options = {
+    running,
+    monitor,
+    logs,
+    ctx: { config, machine: { fingerprints: () => [] } },
+    signatures: createEd25519(),
+  };
+  let active = {
+    config,
+    tls,
+    license: { id: null, expiresMs: null, switchedMs: null, isAwaited: false },
+  } as Parameters<typeof renewTls>[1];
+  for (const pem of [tls.certPem, tls.caPem]) {
+    clock.ms = endOf(pem) - dayMs;
+    active = await renewTls(options, active, clock.ms);
+    expect([problems(), active.tls.pin, active.tls.caPin]).toEqual([[], tls.pin, tls.caPin]);
+  }
+});
+
+test("CK-5 peers get time after a start; then a silent one is named with the cause, and isolation alone", async () => {
+  const { problems, links, clock } = await server();
+  const cut = { ...beside({ marks: ["stale", "link down"], linkUp: false }), isolated: true, multicastWorks: false };
+  expect(problems(cut)).toEqual([]);
+  links.onTrouble(west, "west-1:1530: it does not answer", clock.ms);
+  expect(problems(cut)).toEqual(like(/^isolation failed/u, /^peer west-1 failed: .*does not answer.*repoint/u));
+  for (const isUp of [true, false, true]) links.onLink(west, isUp, hangs.stream, clock.ms);
+  expect(problems()).toEqual([]);
+  for (const isUp of [false, true]) links.onLink(west, isUp, hangs.stream, clock.ms);
+  expect(problems()).toEqual(like(/^peer west-1 failed: .*MTU/u));
+  clock.ms += 60_000;
+  expect(problems()).toEqual([]);
+});
+
+test("CK-6 a drain is forgotten after an hour, restarts between or not, or when the drained bolt is back", async () => {
+  const { problems, clock, start } = await server();
+  const drained = { marks: ["draining"], counters: noEnvoys } as const;
+  const forgotten = like(/^drain of west-1 warning: drained since 2026-03-02T00:00:00Z.* activate west-1$/u);
+  expect(problems(beside(drained))).toEqual([]);
+  expect(problems(beside({ ...drained, incarnation: 2 }))).toEqual(forgotten);
+  clock.ms += 3_600_000;
+  expect(problems(beside(drained), start())).toEqual(forgotten);
+  expect([problems(), problems(beside(drained))]).toEqual([[], []]);
+});
+
+test("CK-7 the clock that differs from most is named, also when it is this server's", async () => {
+  const { problems } = await server();
+  const north = { id: "ab".repeat(32) as BoltId, name: "north", skewMs: -600_000 };
+  expect(problems(beside({}, north))).toEqual(like(/^clock of north warning: is 10 min behind/u));
+  expect(problems(beside({ skewMs: -600_100 }, north))).toEqual(like(/^clock warning: is 10 min ahead/u));
+});
+
+test("CK-9 CK-10 refused patterns stay an error until claimed, and are found while the server is down", async () => {
+  const { problems, lines, folder, monitor } = await server("db*.west.example.com");
+  expect(problems()).toEqual(
+    like(/^patterns failed: .*of west-1 both match "db.west.example.com".*Still in use: \*.east/u),
+  );
+  expect([lines, monitor.standingPatterns()]).toEqual([like(/ error /u), own.patterns]);
+  const validate = (): ReturnType<typeof run> => run("config validate", undefined, { workingFolder: folder });
+  expect((await validate()).err).toMatch(/^server.yaml:5:14 PATTERN_OVERLAP .*route explain db.west.example.com/u);
+  writeFileSync(join(folder, "last-seen.json"), "{");
+  expect((await validate()).code).toBe(0);
+  expect(problems(beside({ patterns: [] }))).toEqual(like(/no longer do/u));
+  expect(problems({ bolts: [{ ...own, patterns: ["db*.west.example.com"] }] })).toEqual([]);
+});
