@@ -9,7 +9,7 @@ import { validateValue } from "./complaints.ts";
 import type { Complaint, Path, Position, Problem } from "./problem.ts";
 import { createProblem } from "./problem.ts";
 import type { IsText, YamlLimits, YamlOutcome } from "./yaml-source.ts";
-import { complaintLimit, ordinaryLimits, parseYaml } from "./yaml-source.ts";
+import { complaintLimit, ordinaryLimits, parseYaml, noBreakSpace } from "./yaml-source.ts";
 
 /** How to read one kind of file. */
 export interface YamlOptions<T> {
@@ -53,7 +53,7 @@ export function readYaml<T>(text: string, reading: YamlOptions<T>): YamlResult<T
   const early = before?.(source.value) ?? [];
   const judged = validateValue(schema, source.value);
   const late = judged.ok ? [] : judged.complaints.filter(({ path }) => !early.some((one) => isWithin(path, one.path)));
-  const problems = [...early, ...late.map(plainWhenEmpty)].slice(0, complaintLimit).map((complaint) => {
+  const problems = [...early, ...late.map(withCause)].slice(0, complaintLimit).map((complaint) => {
     const { path, isKey } = complaint;
     return createProblem(code, file, isKey ? source.positionOfKey(path) : source.positionOf(path), path, complaint);
   });
@@ -77,8 +77,11 @@ function isSection(schema: z.core.$ZodType | undefined, path: Path, isOptional =
 }
 
 /** The schema can only say what kind of value it misses. */
-function plainWhenEmpty(complaint: PathComplaint): PathComplaint {
+function withCause(complaint: PathComplaint): PathComplaint {
   const { value, ...rest } = complaint;
+  const written = complaint.isKey ? complaint.path.at(-1) : value;
+  if (typeof written === "string" && /^(?:-|[\w-]+:)?\u00a0/u.test(written))
+    return { path: complaint.path, isKey: complaint.isKey, message: noBreakSpace };
   if (value !== null || complaint.isKey) return complaint;
   const what = typeof complaint.path.at(-1) === "number" ? "item" : "key";
   return { ...rest, message: `This ${what} has no value; take it out or give it one.` };

@@ -80,9 +80,12 @@ function withAdvice(message: string, { advice }: YamlLimits): string {
 /** Slips that people make, where the parser's own words do not help them. */
 const inOurWords: ReadonlyMap<string, string> = new Map([
   ["NON_STRING_KEY", "A key must be a plain text; a value that begins with { stands in quotes."],
+  ["BAD_SCALAR_START", 'A value that begins with this character stands in quotes, as in "@daily".'],
   ["TAG_RESOLVE_FAILED", "Tags (!name) are not supported."],
   ["BLOCK_AS_IMPLICIT_KEY", "This line is indented too far, or a text with a colon stands without quotes."],
 ]);
+
+export const noBreakSpace = "A no-break space (U+00A0) stands here; YAML needs a plain one.";
 
 /** Ends reading early, when going on would cost more than it tells. */
 class Enough extends Error {
@@ -148,6 +151,8 @@ class YamlReader {
       lineCounter: this.#lines,
     });
     const documents = [...composer.compose(this.#tokens(), true, this.#text.length)];
+    const fence = documents.some(({ errors }) => errors.length > 0) ? this.#text.search(/^```/mu) : -1;
+    if (fence >= 0) this.#stop("This line is Markdown, copied with the text; take out the lines with ```.", fence);
     for (const { errors } of documents) for (const { pos } of errors.slice(0, 1)) this.#stopAtNoBreakSpace(pos[0]);
     for (const document of documents) {
       // Warnings are about tags, which are refused below where they stand.
@@ -169,8 +174,7 @@ class YamlReader {
     const near = this.#text.slice(from).split("\n", 3).join("\n");
     const found = /(?:^ *-?|:)\u00a0/mu.exec(near);
     if (found === null) return;
-    this.#stop(
-      "A no-break space (U+00A0) stands here; YAML needs a plain one.",
+    this.#stop(noBreakSpace,
       from + found.index + found[0].length - 1,
     );
   }

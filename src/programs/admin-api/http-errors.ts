@@ -41,6 +41,9 @@ export function sendError(error: unknown, reply: FastifyReply, onBroken: (error:
   return reply.status(status).send(refusedJson(broken));
 }
 
+/** RFC 9110 wants one with every 401. */
+export const challenge = 'Bearer realm="vigo"';
+
 /** Of request line and headers: the longest vector and the longest cursor fit one address. */
 export const headerKiBMax = 128;
 
@@ -64,7 +67,8 @@ export function sendUnreadable({ code = "" }: { readonly code?: string }, socket
 export function refuseSocket(socket: Socket, status: string, refusal: Refusal): void {
   const body = JSON.stringify(refusedJson(refusal));
   const head = `HTTP/1.1 ${status}\r\ncontent-type: application/json; charset=utf-8\r\nconnection: close\r\n`;
-  socket.end(`${head}content-length: ${Buffer.byteLength(body)}\r\n\r\n${body}`);
+  const how = status.startsWith("401") ? `www-authenticate: ${challenge}\r\n` : "";
+  socket.end(`${head}${how}content-length: ${Buffer.byteLength(body)}\r\n\r\n${body}`);
   socket.destroySoon();
 }
 

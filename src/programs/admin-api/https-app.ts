@@ -6,7 +6,7 @@ import type { z } from "zod";
 import { ConnectionSlots, endsOf } from "../../adapters/os/connection-slots.ts";
 import { withMomentTexts } from "../../adapters/terminal/moments.ts";
 import { refusedJson } from "./answer-json.ts";
-import { headerKiBMax, nothingHere, sendError, sendUnreadable } from "./http-errors.ts";
+import { headerKiBMax, nothingHere, sendError, sendUnreadable, challenge } from "./http-errors.ts";
 import { InputRefused, validateInput } from "./verb-schema.ts";
 
 export interface TlsPair {
@@ -62,6 +62,10 @@ export function createApp(options: {
   app.addHook("onRequest", async (_request, reply) => {
     void reply.headers({ "cache-control": "no-store", "x-content-type-options": "nosniff" });
     await Promise.resolve();
+  });
+  app.addHook("onSend", (_request, reply, _payload, done) => {
+    if (reply.statusCode === 401) void reply.header("www-authenticate", challenge);
+    done();
   });
   app.setNotFoundHandler((_request, reply) => void reply.status(404).send(refusedJson(nothingHere)));
   return app as unknown as FastifyInstance;

@@ -111,7 +111,7 @@ export function parsePastedLicense(text: string): Outcome<License> {
     .filter((line) => line !== "")
     .join("\n");
   const [, body, second] = pasted.split(`${magic}\n`);
-  if (body === undefined) return exact;
+  if (body === undefined) return pasted === "" ? corrupt("it is empty") : exact;
   if (second !== undefined) return corrupt("it holds several licenses; save each in a file of its own");
   // Long lines may have been wrapped, so a field goes on until the next one begins.
   const parts = body.split(new RegExp(`\\n(?=(?:${fields.join("|")}|signature):)`, "u"), fields.length + 1);

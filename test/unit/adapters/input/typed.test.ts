@@ -142,3 +142,8 @@ test("IN-11 a TLS file in another form is refused with its cause", async () => {
     writeFileSync(path, before);
   }
 });
+
+test("RD-7 what comes along from a web page is named", async () => {
+  expect(await validate("```yaml\nlog: {}\n```\n")).toMatch(/^server.yaml:1:1 .*Markdown/u);
+  for (const text of ["log:\n  level:\u00a0info\n", "log:\n\u00a0 level: info\n"]) expect(await validate(text)).toContain("U+00A0");
+});
