@@ -9,6 +9,7 @@ import type { Problem } from "../../src/adapters/yaml/problem.ts";
 import type { Scenario } from "../scenario/grammar.ts";
 import { loadScenario } from "../scenario/load.ts";
 import { decodeText, notUtf8, undecoded } from "../../src/adapters/input/text.ts";
+import { rangeSlip } from "../../src/core/pattern/number-range.ts";
 
 export interface ScenarioFile {
   readonly file: string;
@@ -51,6 +52,15 @@ export function openScenarios(paths: readonly string[]): OpenedScenarios {
     else problems.push(...loaded.problems);
   }
   return { files, problems };
+}
+
+/** Lines about patterns with a range of numbers; the scenario is played as written, as a server would run (IN-9). */
+export function rangeWarnings({ file, scenario: { bolts } }: ScenarioFile): string[] {
+  return [bolts, ...Object.values(bolts.each)].flatMap(({ patterns = [] }) =>
+    patterns
+      .flatMap((pattern) => rangeSlip(pattern) ?? [])
+      .map((slip) => sanitizeForTerminal(`Warning: ${file}: ${slip}`)),
+  );
 }
 
 function below(path: string, problems: Problem[]): string[] {

@@ -7,6 +7,7 @@ import { z } from "zod";
 import { sanitizeForTerminal } from "../../src/core/kernel/text.ts";
 import { matches, parsePattern } from "../../src/core/pattern/glob.ts";
 import { parseHostname } from "../../src/core/pattern/hostname.ts";
+import { validateValue } from "../../src/adapters/yaml/complaints.ts";
 
 /** The fields used of `vigocli spanner status -o json`. */
 const statusSchema = z.object({
@@ -39,11 +40,12 @@ const enrollMax = 100_000;
 
 /** The status, or one sentence about the field that is invalid. */
 export function readStatus(json: unknown): { readonly status: LiveStatus } | { readonly why: string } {
-  const read = statusSchema.safeParse(json);
-  if (read.success) return { status: read.data };
-  const [issue] = read.error.issues;
-  if (issue?.path.length === 0) return { why: "it is no object with the fields of a status" };
-  return { why: `${issue?.path.join(".") ?? ""}: ${issue?.message ?? "it does not fit"}` };
+  const read = validateValue(statusSchema, json);
+  if (read.ok) return { status: read.value };
+  const { path = [], message = "", value } = read.complaints[0] ?? {};
+  if (path.length === 0) return { why: "it is no object with the fields of a status" };
+  if (path[0] === "spannerId" && value === "") return { why: "it is of a standalone server, not of a spanner" };
+  return { why: `${path.join(".")}: ${message.replace(/\.$/u, "")}` };
 }
 
 /** The scenario as YAML; it can be played as it is and is meant to be edited. */

@@ -209,5 +209,5 @@ test("AG-12 TR-24 a push asked at another bolt reaches the agent over the stream
   await expect
     .poll(async () => (await cli(server("east"), ["envoys", "push", agent.hostname, "--yes"])).out)
     .toContain("delivered");
-  await agent.waitForLog("pushed");
+  await agent.waitForLog("asked to apply policy");
 });

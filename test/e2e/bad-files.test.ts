@@ -29,7 +29,7 @@ const badYaml: Readonly<Record<string, readonly [text: string | Uint8Array, comp
   "no number": ["server: {a: .nan, b: 1e400}\n", "finite"],
   twice: ["server: {}\nserver: {}\n", "stands here twice"],
   noise: [Uint8Array.from({ length: 5_000 }, (_, at) => (at * 97 + 13) % 256), "control character"],
-  "another encoding": [new Uint8Array(Buffer.from("server: {}\n", "utf16le")), "control character"],
+  "another encoding": [new Uint8Array(Uint32Array.from(Buffer.from("server: {}\n")).buffer), "not text in UTF-8"],
   steering: ["server: {a: \u001b[2J}\n", "control character"],
   tabs: ["server:\n\tgrpc_listen: x\n", "Tabs are not allowed"],
   "a list": ["- a\n", "must be a map"],

@@ -281,7 +281,7 @@ test("SV-4 T12 one identity that runs twice shows as duplicate on every bolt, an
   expect(status.bolts).toHaveLength(2);
   const evidence = (): Promise<string> => cli(west, ["spanner", "evidence", "east"]).then(({ out }) => out);
   await eventually(
-    async () => /^\S+Z +east +duplicate: /mu.test(await evidence()),
+    async () => /^(?:in )?\d+ \w+ +east +duplicate: /mu.test(await evidence()),
     patienceMs,
     () => "west kept no evidence",
   );

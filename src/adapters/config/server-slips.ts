@@ -7,7 +7,6 @@ import { quoted } from "../../core/kernel/text.ts";
 import { rangeSlip } from "../../core/pattern/number-range.ts";
 import { hostSlip } from "../input/address.ts";
 import { pathSlip } from "../input/path.ts";
-import type { StatusJson } from "../terminal/status-json.ts";
 import type { Path, Problem } from "../yaml/problem.ts";
 import type { YamlFile } from "../yaml/read-yaml.ts";
 import type { ServerFile } from "./schema.ts";
@@ -60,31 +59,4 @@ function acceptSlip(text: string): string | undefined {
     .map((word) => word.split(".", 1).join(""));
   const example = meant.every((word) => boltNameForm.test(word)) ? meant : ["east-1", "west-1"];
   return `No bolt can have this name or key; list short names or whole keys, as in [${example.join(", ")}].`;
-}
-
-export interface Warning {
-  readonly says: string;
-  readonly next: string;
-}
-
-/** What only the member list shows: names in `policy.accept` that no bolt has, and ranges in their patterns. */
-export function memberSlips(
-  accept: "all" | readonly string[],
-  { phase, bolts }: Pick<StatusJson, "phase" | "bolts">,
-): Warning[] {
-  if (phase !== "member") return [];
-  const isMember = (text: string): boolean => bolts.some(({ id, name }) => [id, name].includes(text.toLowerCase()));
-  const strangers = accept === "all" ? [] : accept.filter((text) => acceptSlip(text) === undefined && !isMember(text));
-  const warnings = strangers.map((text) => ({
-    says: `policy.accept names ${text}, which is not the name or whole key of any member`,
-    next: "vigocli spanner bolt list; correct policy.accept in server.yaml",
-  }));
-  for (const { name, patterns } of bolts) {
-    for (const pattern of patterns) {
-      const slip = rangeSlip(pattern);
-      if (slip === undefined) continue;
-      warnings.push({ says: `pattern ${pattern} of ${name}: ${slip}`, next: `correct spanner.patterns on ${name}` });
-    }
-  }
-  return warnings;
 }

@@ -13,7 +13,7 @@ export function formAdvice(path: string): Advice | undefined {
   const bytes = Buffer.from(loadFile(path, limitBytes) ?? []);
   const convert = (message: string, command: string): Advice => {
     const [file, plain] = [quoted(path), quoted(`${path}.pem`)];
-    return { message, next: `openssl ${command} -in ${file} -out ${plain} && mv ${plain} ${file}` };
+    return { message, next: `openssl ${command} -in ${file} -out ${plain} && mv -b ${plain} ${file}` };
   };
   if (bytes.includes("ENCRYPTED")) return convert("The key has a passphrase, which a server cannot ask for.", "pkey");
   if (bytes.includes("BEGIN PKCS7")) return convert("The certificates are in PKCS #7.", "pkcs7 -print_certs");

@@ -14,9 +14,11 @@ import type { SpannerFacts } from "./spanner-checks.ts";
 import type { StatusJson } from "./status-json.ts";
 import { diskText, isDead, lackText, refusedAbove, shortNameWarning } from "./trouble-text.ts";
 import type { VersionState } from "./trouble-text.ts";
+import { slipFindings } from "./slip-checks.ts";
+import type { SlipFacts } from "./slip-checks.ts";
 
 /** What a status does not hold. A check whose facts are missing says less, or nothing. */
-export interface CheckFacts extends SpannerFacts {
+export interface CheckFacts extends SpannerFacts, SlipFacts {
   readonly dataDir?: string | undefined;
   readonly versions?: readonly VersionState[] | undefined;
   readonly time?: Parameters<typeof timeWarning>[0] | undefined;
@@ -35,6 +37,7 @@ export function runChecks(status: StatusJson, facts: CheckFacts): Finding[] {
     licenseFinding(status.licence),
     diskFinding(status, facts),
     ...(facts.versions === undefined ? [] : [policyFinding(facts.versions)]),
+    ...slipFindings(status, facts),
     ...timeFindings(facts),
     ...duplicateFindings(status),
     phaseFinding(status),

@@ -35,3 +35,8 @@ export function problemsOf(findings: readonly Finding[]): Finding[] {
   const problems = findings.filter(({ result }) => result !== "ok");
   return problems.sort((a, b) => results.indexOf(b.result) - results.indexOf(a.result));
 }
+
+/** A check as people read it; JSON and metrics keep the names that were released. */
+export function checkName(check: string): string {
+  return check === "licence" ? "license" : check === "roster" ? "member list" : check;
+}

@@ -6,7 +6,7 @@ import { boltState } from "./bolt-state.ts";
 import type { Tone } from "./colors.ts";
 import type { Column, HeadingLine, Listing } from "./listing.ts";
 import { findingsOf } from "./checks.ts";
-import { problemsOf } from "./finding.ts";
+import { problemsOf, checkName } from "./finding.ts";
 import { diskText, isDead, rosterTroubles } from "./trouble-text.ts";
 import { noEnvoys } from "../../core/protocol/fleet.ts";
 import type { BoltJson, SightingJson, StatusJson } from "./status-json.ts";
@@ -84,7 +84,7 @@ function problemLines(status: StatusJson, isWide: boolean): readonly HeadingLine
   const problems = problemsOf(findingsOf(status)).filter(({ check }) => check !== "phase");
   const shown = isWide ? problems : problems.slice(0, problemsShown);
   const lines = shown.flatMap(({ check, result, says, next }): HeadingLine[] => [
-    [result, `${check}: ${says}`],
+    [result, `${checkName(check)}: ${says}`],
     ["next", next],
   ]);
   const more = problems.length - shown.length;

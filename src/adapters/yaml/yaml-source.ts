@@ -174,9 +174,7 @@ class YamlReader {
     const near = this.#text.slice(from).split("\n", 3).join("\n");
     const found = /(?:^ *-?|:)\u00a0/mu.exec(near);
     if (found === null) return;
-    this.#stop(noBreakSpace,
-      from + found.index + found[0].length - 1,
-    );
+    this.#stop(noBreakSpace, from + found.index + found[0].length - 1);
   }
 
   /** Lines are counted before anything can be refused, so that every refusal has its place. */

@@ -7,7 +7,7 @@ import type { Command } from "commander";
 import type { Column } from "../../adapters/terminal/listing.ts";
 import { ageText, countText } from "../../adapters/terminal/amount-text.ts";
 import { runChecks } from "../../adapters/terminal/checks.ts";
-import { failedBy, ok } from "../../adapters/terminal/finding.ts";
+import { failedBy, ok, checkName } from "../../adapters/terminal/finding.ts";
 import type { Finding } from "../../adapters/terminal/finding.ts";
 import { peerAdvice } from "../../adapters/terminal/spanner-checks.ts";
 import type { BoltJson, StatusJson } from "../../adapters/terminal/status-json.ts";
@@ -16,9 +16,11 @@ import type { ServerConfig } from "../../adapters/config/server-config.ts";
 import { tlsFindings } from "../../adapters/crypto/tls-findings.ts";
 import { Refused } from "../../adapters/os/refused.ts";
 import { inspectSecrets } from "../../adapters/os/secrets.ts";
+import { loadServerConfig } from "../../adapters/config/find-config.ts";
+import { warningText } from "../../adapters/yaml/problem.ts";
 import { attachList, withExample } from "./actions.ts";
 import { readLicenses } from "./license-commands.ts";
-import { localConfig, localPin } from "./local-server.ts";
+import { localConfig, localPin, configSources } from "./local-server.ts";
 import { answerOf, refusalIn } from "./session.ts";
 import type { Session } from "./session.ts";
 import { askStatus } from "./status.ts";
@@ -26,7 +28,7 @@ import type { VerbOutputs } from "./verb-outputs.ts";
 import type { CliHost } from "./host.ts";
 
 const columns: readonly Column<Finding>[] = [
-  { name: "CHECK", of: ({ check }) => check },
+  { name: "CHECK", of: ({ check }) => checkName(check), released: { name: "CHECK", of: ({ check }) => check } },
   {
     name: "RESULT",
     of: ({ result }) => result,
@@ -101,6 +103,17 @@ function patternFindings({ dataDir, patterns }: ServerConfig): Finding[] {
   return claims === null ? [] : overlapsOf(patterns, claims).map((refusal) => failedBy("patterns", refusal));
 }
 
+function configSlips({ options, host }: Session): Finding[] {
+  const read = loadServerConfig(configSources(options, host));
+  const next = "correct server.yaml; vigocli config validate";
+  return (read.ok ? read.slips : []).map((slip) => ({
+    check: "config",
+    result: "warning",
+    says: warningText(slip),
+    next,
+  }));
+}
+
 function localFindings(session: Session): { readonly findings: Finding[]; readonly config: ServerConfig | null } {
   const { options, host } = session;
   const findings: Finding[] = [];
@@ -119,6 +132,8 @@ function localFindings(session: Session): { readonly findings: Finding[]; readon
   });
   const found = config as ServerConfig | null;
   if (found === null) return { findings, config: null };
+  const slips = found.file === null ? [] : configSlips(session);
+  if (slips.length > 0) findings.splice(0, 1, ...slips);
   look("file modes", () => {
     // Run by root, the check expects the user of the server, who owns the folder.
     const owner = statSync(found.dataDir, { throwIfNoEntry: false })?.uid;

@@ -12,7 +12,7 @@ export const helpLayout: HelpConfiguration = { optionDescription, formatHelp };
 
 /** With the allowed values; empty defaults are left out. */
 function optionDescription({ description, defaultValue, argChoices }: Option): string {
-  const text = argChoices === undefined ? description : `${description}: ${argChoices.join(", ")}`;
+  const text = argChoices === undefined ? description : `${description} (allowed: ${argChoices.join(", ")})`;
   const isTold = typeof defaultValue === "number" || (typeof defaultValue === "string" && defaultValue !== "");
   return isTold ? `${text} (default: ${defaultValue})` : text;
 }

@@ -22,6 +22,8 @@ export function monitorOf(bolt: Bolt, links: PeerLinks, { config, tls }: ServerC
     facts: (status) => ({
       ...links.facts(status, performance.now()),
       ...bolt.checkFacts(),
+      accept: config.acceptPolicyOf === "all" ? null : config.acceptPolicyOf,
+      policyLines: bolt.policy?.policy.lines,
       offline: bolt.served.lastOffline(offlineNamed),
     }),
     hasInherited: (self) => hasInheritedPatterns({ self: self as BoltId, roster: bolt.roster }),

@@ -1,7 +1,7 @@
 /** Findings in the log: one line when a problem begins or changes, also at a start, and one when it ends (CK-2). */
 import type { Log } from "../../adapters/os/log.ts";
 import { ageText } from "../../adapters/terminal/amount-text.ts";
-import { problemsOf } from "../../adapters/terminal/finding.ts";
+import { problemsOf, checkName } from "../../adapters/terminal/finding.ts";
 import type { Finding } from "../../adapters/terminal/finding.ts";
 
 interface Problem {
@@ -29,7 +29,7 @@ export class FindingLog {
       if (problems.has(key)) continue;
       this.#open.delete(key);
       const { check } = finding;
-      this.#log.info(`${check} is ok again`, { check, after: ageText(nowMs - sinceMs) });
+      this.#log.info(`${checkName(check)} is ok again`, { check, after: ageText(nowMs - sinceMs) });
     }
     for (const [key, finding] of problems) {
       const before = this.#open.get(key);

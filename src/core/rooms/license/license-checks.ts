@@ -160,7 +160,12 @@ function machineCheck({ machine }: License, context: LicenseContext): LicenseChe
     return { check, passed, says: `It is bound to no machine${passed ? "." : ", which spanner mode requires."}` };
   }
   if (context.machines.length === 0) {
-    return { check, passed: false, says: "It is bound to a machine, but this machine's fingerprint is incomplete." };
+    const cause = "no network interface is there yet, or its machine id or TLS CA is missing";
+    return {
+      check,
+      passed: false,
+      says: `It cannot be checked while this machine's fingerprint is incomplete: ${cause}.`,
+    };
   }
   const differing = differingParts(machine, context.machines);
   if (differing.length === 0) return { check, passed: true, says: "It is bound to this machine." };

@@ -13,8 +13,10 @@ import { rangeSlip } from "../../../../src/core/pattern/number-range.ts";
 import { buildRequest } from "../../../../src/programs/admin-api/build-request.ts";
 import type { RequestTools } from "../../../../src/programs/admin-api/build-request.ts";
 import { inputs } from "../../../../src/programs/admin-api/verbs.ts";
-import { run, runAt } from "../../../support/cli-world.ts";
+import { run, runAt, boltReport, statusReport } from "../../../support/cli-world.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
+import { runChecks } from "../../../../src/adapters/terminal/checks.ts";
+import { problemsOf } from "../../../../src/adapters/terminal/finding.ts";
 
 async function validate(content: string | Uint8Array, name = "server.yaml"): Promise<string> {
   const workingFolder = tempFolder();
@@ -112,6 +114,15 @@ test.each([
   expect(await validate(text)).toContain(cause);
 });
 
+test("IN-9 the checks warn of ranges that are in use, and of names that no member has", () => {
+  const facts = { accept: ["WEST-1", "wset-1"], policyLines: [{ match: "*" }, { match: "db[01-12]" }] };
+  expect(problemsOf(runChecks(statusReport({ bolts: [boltReport({ patterns: ["n[1-20]"] })] }), facts))).toMatchObject([
+    { check: "policy.accept", says: expect.stringMatching(/key wset-1$/u) },
+    { check: "patterns of west-1", says: expect.stringContaining("n1[0-9]") },
+    { check: "policy patterns", says: expect.stringContaining("db0[1-9]") },
+  ]);
+});
+
 test("IN-10 an empty section is not given, and any other empty value is told", async () => {
   expect(await validate("server:\n  # hostname: a\nspanner:\n  patterns:\n  transport:\n")).toBe("valid");
   expect(await validate("---\n# nothing\n")).toBe("valid");
@@ -145,5 +156,6 @@ test("IN-11 a TLS file in another form is refused with its cause", async () => {
 
 test("RD-7 what comes along from a web page is named", async () => {
   expect(await validate("```yaml\nlog: {}\n```\n")).toMatch(/^server.yaml:1:1 .*Markdown/u);
-  for (const text of ["log:\n  level:\u00a0info\n", "log:\n\u00a0 level: info\n"]) expect(await validate(text)).toContain("U+00A0");
+  for (const text of ["log:\n  level:\u00a0info\n", "log:\n\u00a0 level: info\n"])
+    expect(await validate(text)).toContain("U+00A0");
 });

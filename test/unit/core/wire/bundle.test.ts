@@ -57,7 +57,7 @@ test("WI-8 T5 what looks wrong is said: empty, other version, other text, cut, m
   expect(why(code.replace("vigo1-", "vigo2-"))).toBe("It is of another version.");
   expect(why(code.slice(1))).toBe("It does not begin with vigo1-.");
   expect(why("vigo1-")).toBe("It is cut off.");
-  expect(why("vigo1-AAAAA")).toMatch(/character that no bundle has|cut off/u);
+  expect(why("vigo1-AAAAA")).toMatch(/cut off/u);
   expect(why(`${code.slice(0, 40)}=${code.slice(41)}`)).toBe('It holds "=" at character 41, which no invite has.');
   expect(why(`${code.slice(0, 40)}+${code.slice(41)}`)).toBe('It holds "+" at character 41, which no invite has.');
   expect(why(code.slice(0, -4))).toContain("checksum");

@@ -224,7 +224,7 @@ test("CL-10 doctor looks at everything and passes when all is well", async () =>
     "config",
     "file modes",
     "certificate",
-    "licence",
+    "license",
     "server",
     "disk",
     "policy",

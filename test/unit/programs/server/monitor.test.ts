@@ -6,7 +6,7 @@ import { createEd25519 } from "../../../../src/adapters/crypto/ed25519.ts";
 import { endOf } from "../../../../src/adapters/crypto/tls-findings.ts";
 import { createTlsKey, dayMs, keyPem } from "../../../../src/adapters/crypto/tls-key.ts";
 import { createLoggers } from "../../../../src/adapters/os/log.ts";
-import { problemsOf } from "../../../../src/adapters/terminal/finding.ts";
+import { checkName, problemsOf } from "../../../../src/adapters/terminal/finding.ts";
 import type { Finding } from "../../../../src/adapters/terminal/finding.ts";
 import { noEnvoys } from "../../../../src/core/protocol/fleet.ts";
 import type { BoltReport, StatusReport } from "../../../../src/core/protocol/status.ts";
@@ -79,7 +79,7 @@ test("CK-1 CK-11 doctor, status, log, metrics and the overview have the same pro
   expect(problemsOf((JSON.parse(doctor) as { findings: Finding[] }).findings)).toEqual(problems);
   expect(noticesOf(status).map(({ title }) => title)).toEqual(problems.map(({ title }) => title));
   for (const { check, result, says } of problems) {
-    expect(table.replace(/\s+/gu, " ")).toContain(`${result}: ${check}: ${says}`);
+    expect(table.replace(/\s+/gu, " ")).toContain(`${result}: ${checkName(check)}: ${says}`);
     expect(lines.filter((line) => line.includes(says))).toHaveLength(1);
     expect(text).toContain(`vigo_check_result{check="${check}"} ${result === "failed" ? 2 : 1}`);
   }
