@@ -137,6 +137,7 @@ export class Herd {
     const times = { seed: jitterSeedOf(key), interval: ofMs(nextMs), spreadMs, isOnce: false };
     const saves = { savePlace: ignore, saveWork: ignore, saveUnfinished: ignore, saveRefusedPolicy: ignore };
     const agent: AgentProcess = new AgentProcess({
+      gate: null,
       boot: { envoy: saved.receipt.message.envoy, isNew: false, enrollment: null, ...disk, ...times },
       host: { now: monotonicUs, send, apply: () => Promise.resolve({ applied, endsAgent: false }), log, ...saves },
       signer,

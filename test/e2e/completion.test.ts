@@ -16,6 +16,7 @@ import { patienceMs } from "../support/patience.ts";
 import { hasProgram, openTerminal } from "../support/shell.ts";
 import { programs } from "../support/run-program.ts";
 import { tempFolder } from "../support/temp-folder.ts";
+import { policyFilesOf } from "../../src/programs/server/policy-files.ts";
 
 const main = programs.vigocli;
 
@@ -55,6 +56,7 @@ async function homeWithServer(): Promise<Home & { readonly server: string }> {
       tokens: accessTokens("a-token"),
       version: "test",
       signatures: createStandInSignatures(1),
+      policyFiles: policyFilesOf("/nonexistent"),
       readStacks: () => Promise.resolve(done(new Uint8Array(0))),
     },
     tls: { cert: tls.certPem, key: tls.keyPem },

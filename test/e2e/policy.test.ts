@@ -178,7 +178,7 @@ test("SV-30 SV-31 CV-2 CL-17 AG-14 EV-6 QU-2 one publishes, all serve it; machin
   await driftsAndHeals(second, north);
 
   write(west, "goodbye");
-  expect((await cli(west, ["config", "publish", "--yes"])).code).toBe(0);
+  expect((await cli(west, ["config", "publish", "--yes", "--force"])).code).toBe(0);
   await everyoneServes(east, 2);
   await eventually(
     async () => Object.values(liveFiles(north)).some((text) => text.includes("goodbye")),
@@ -205,7 +205,7 @@ test("SV-30 SV-31 CV-2 CL-17 AG-14 EV-6 QU-2 one publishes, all serve it; machin
   expect(partial.code).toBe(3);
   expect(partial.out).toMatch(/north .*no answer/u);
   write(east, "again");
-  expect((await cli(east, ["config", "publish", "--yes"])).code).toBe(0);
+  expect((await cli(east, ["config", "publish", "--yes", "--force"])).code).toBe(0);
   await fleet.start("north");
   await everyoneServes(north, 4);
 });

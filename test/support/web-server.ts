@@ -15,6 +15,7 @@ import type { WebOptions } from "../../src/programs/admin-api/web-routes.ts";
 import { statusReport } from "./cli-world.ts";
 import { tempFolder } from "./temp-folder.ts";
 import { accessTokens, webOptions } from "./web-options.ts";
+import { policyFilesOf } from "../../src/programs/server/policy-files.ts";
 
 export const token = "an-admin-token";
 /** What a browser and the page send along. */
@@ -66,6 +67,7 @@ export async function serveWeb(
     onBroken: (error) => expect.fail(String(error)),
     onWrongToken: () => undefined,
     signatures: createStandInSignatures(1),
+    policyFiles: policyFilesOf("/nonexistent"),
     readStacks: () => Promise.resolve(done(new Uint8Array(0))),
   });
   onTestFinished(() => open.close());

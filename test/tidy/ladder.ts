@@ -10,6 +10,7 @@ export const ladder: readonly (readonly string[])[] = [
   ["src/core/kernel"],
   ["src/core/pattern"],
   ["src/core/roster", "src/core/policy"],
+  ["src/core/authors"],
   ["src/core/fleet-model"],
   ["src/core/protocol"],
   ["src/core/rooms"],

@@ -10,7 +10,7 @@ import type { Source } from "./source.ts";
 export const core = "src/core/";
 
 /** Packages that the core may import: pure arithmetic over bytes. */
-const corePackages = ["@noble/hashes/", "@bufbuild/protobuf"];
+const corePackages = ["@noble/hashes/", "@noble/ed25519", "@bufbuild/protobuf"];
 
 /** Files of sim that run worker processes or measure how long something took, and the ones that play in real time. */
 const wallClockFiles = ["sim/main.ts", "sim/bench/", "sim/cli/", "sim/real/"];

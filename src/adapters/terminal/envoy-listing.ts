@@ -30,6 +30,8 @@ export type EnvoyJson = {
     readonly level: number;
     /** It cannot read its policy and keeps the one before; left out where it can. */
     readonly isTooOld?: boolean;
+    /** The pin of the list of authors and the release that it holds; left out without any. */
+    readonly authors?: string;
   } | null;
 };
 

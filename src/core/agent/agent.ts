@@ -331,8 +331,7 @@ export class Agent implements AgentMachine {
     this.#work.onAnswer(now);
     this.#lastPush = reply.push;
     if (reply.push > 0) this.#work.requestRun("push");
-    const policy = reply.type === "policy" ? { version: reply.version, catalog: reply.catalog } : null;
-    const saves = policy === null ? this.#work.onSame() : this.#work.onPolicy(policy);
+    const saves = this.#work.onServed(reply);
     if (reply.wantsRun) this.#work.resendLast();
     const saved = this.saved();
     const changed = saved === null ? null : enrollmentAfterCheckIn(saved, reply.fallback);

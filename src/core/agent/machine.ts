@@ -34,7 +34,7 @@ export interface HeldPolicy {
   readonly catalog: Catalog | null;
 }
 
-/** A policy that the bolt serves and this agent cannot read. */
+/** A policy that the bolt serves and this agent cannot read, or must not take. */
 export interface RefusedPolicy {
   readonly version: number;
   /** A code, then one sentence. */
@@ -78,6 +78,8 @@ export interface AgentBoot {
   readonly spreadMs: number | null;
   /** Hostnames that it asked for on this machine without getting an answer; a bolt may have given it one (HN-3). */
   readonly askedNames?: readonly string[];
+  /** Authors are on, so bolts cannot have runs repeated at will (AU-20). */
+  readonly hasAuthors?: boolean;
   /** Null for an agent that is enrolled already. */
   readonly enrollment: EnrollmentSettings | null;
 }

@@ -15,9 +15,12 @@ import type { AppliedRun, Run, RunTrigger } from "../fleet-model/run.ts";
 import { decodeCatalog } from "../policy/codec.ts";
 import type { AgentBoot, AgentEffect, HeldPolicy, RefusedPolicy, SavedWork } from "./machine.ts";
 import { untilAnswered } from "./start.ts";
+import type { Served } from "../fleet-model/agent.ts";
 
 /** Length of the queue of runs to report; the oldest are dropped (EV-8). */
 export const queueMax = 20;
+/** Between two runs of one catalog while authors are on, whatever bolts order (AU-20). */
+const signedPause = ofMs(30_000);
 
 /** Shared by all agents with nothing to report. */
 const noRuns: readonly Run[] = [];
@@ -43,12 +46,14 @@ export class Work {
   /** Nothing is applied before this moment, or `untilAnswered`, unless the bolt has answered; 0: it has. */
   #heldUntilMs: number;
   readonly #isOnce: boolean;
+  #hasAuthors: boolean;
 
   constructor(
-    { work: saved, unfinished, isOnce }: Pick<AgentBoot, "work" | "unfinished" | "isOnce">,
+    { work: saved, unfinished, isOnce, hasAuthors }: Pick<AgentBoot, "work" | "unfinished" | "isOnce" | "hasAuthors">,
     heldUntilMs: number,
   ) {
     this.#isOnce = isOnce;
+    this.#hasAuthors = hasAuthors === true;
     this.#unfinished = unfinished;
     this.#heldUntilMs = heldUntilMs;
     this.#policy = saved?.policy ?? null;
@@ -74,6 +79,13 @@ export class Work {
     return this.#last?.number ?? 0;
   }
 
+  onServed(reply: Served): readonly AgentEffect[] {
+    const { checked } = reply;
+    this.#hasAuthors = checked !== undefined;
+    if (checked !== undefined && checked.refused !== null) return this.#refuse(checked.refused);
+    return reply.type === "policy" ? this.onPolicy({ version: reply.version, catalog: reply.catalog }) : this.onSame();
+  }
+
   /** Another policy: saved, then applied at once. One that cannot be read never replaces one that can. */
   onPolicy(policy: HeldPolicy): readonly AgentEffect[] {
     const held = this.#policy;
@@ -93,7 +105,7 @@ export class Work {
 
   /** The next run says so, and comes at once. */
   #refuse(refused: RefusedPolicy): readonly AgentEffect[] {
-    if (this.#refused?.version === refused.version) return noEffects;
+    if (this.#refused?.version === refused.version && this.#refused.why === refused.why) return noEffects;
     this.#refused = refused;
     this.requestRun("policy");
     return [{ type: "policy-refused", refused }];
@@ -102,6 +114,8 @@ export class Work {
   #take(policy: HeldPolicy): AgentEffect[] {
     const isNew = policy.catalog?.fingerprint !== this.#policy?.catalog?.fingerprint;
     this.#policy = policy;
+    // No pause keeps a new catalog waiting.
+    if (isNew) this.#begunAt = null;
     if (isNew && policy.catalog !== null) this.requestRun("policy");
     return [this.#keep()];
   }
@@ -128,11 +142,13 @@ export class Work {
     if (this.#applying || this.#policy === null || this.#policy.catalog === null) return undefined;
     if (this.#heldUntilMs === untilAnswered) return undefined;
     if (this.#heldUntilMs !== 0) return ofMs(this.#heldUntilMs);
-    if (this.#begunAt === null || this.#endedAt === null || this.#trigger !== null) return 0 as Micros;
+    if (this.#begunAt === null || this.#endedAt === null) return 0 as Micros;
+    const earliest = this.#hasAuthors ? after(this.#begunAt, signedPause) : (0 as Micros);
+    if (this.#trigger !== null) return earliest;
     // There is a pause after a long run, too.
     const rested = after(this.#endedAt, Math.floor((interval * 2) / 3) as Micros);
     const due = after(this.#begunAt, interval);
-    return due > rested ? due : rested;
+    return Math.max(due, rested, earliest) as Micros;
   }
 
   applyIfDue(now: Micros, interval: Micros): AgentEffect[] {

@@ -18,6 +18,8 @@ import type {
   SignedReceipt,
   SignedEnrollmentToken,
 } from "./statement.ts";
+import type { Signing } from "../policy/signing.ts";
+import { parsePin } from "../authors/release.ts";
 
 /** Refusal: the agent may have been enrolled or not; its next request is marked as repeated. */
 export const enrollmentUncertain = "ENROLMENT_UNCERTAIN";
@@ -96,6 +98,8 @@ export type AgentReply =
   | { readonly type: "wait"; readonly retryMs: number; readonly refusal: Refusal; readonly ownerAt?: Endpoint }
   | { readonly type: "refused"; readonly refusal: Refusal };
 
+export type Served = Extract<AgentReply, { type: "same" | "policy" }>;
+
 /** Names of the replies in metrics and logs; they stay when names here change. */
 export const replyTexts: Readonly<Record<AgentReply["type"], string>> = {
   enrolled: "enrolled",
@@ -120,6 +124,10 @@ export interface ServedReply {
   readonly wantsRun: boolean;
   /** Above 0: an operator wants a run now. The next check-in returns the number. */
   readonly push: number;
+  /** Lists and the release, for an agent that does not hold them. */
+  readonly signing?: Signing;
+  /** Never on the wire: the agent's own host adds it while authors are on, with what it has kept out. */
+  readonly checked?: { readonly refused: { readonly version: number; readonly why: string } | null };
 }
 
 /** An agent as a caller, by its certificate. */
@@ -136,6 +144,8 @@ export interface Software {
   /** Null: none was sent, or a text that cannot be a version. */
   readonly version: string | null;
   readonly level: number;
+  /** The pin of the list of authors and the release that it holds; left out without any. */
+  readonly authors?: string;
 }
 
 /** The software of this build. */
@@ -154,11 +164,20 @@ export const versionBytesMax = 64;
 const version = /^[0-9A-Za-z][0-9A-Za-z.+~_-]*$/u;
 
 /** Untrusted software data in the form that is kept and shown; 0 and an empty text mean that none was sent. */
-export function parseSoftware(level: number, text: string): Software {
+export function parseSoftware(level: number, text: string, authors = ""): Software {
   const isVersion = text.length <= versionBytesMax && version.test(text);
-  return { version: isVersion ? text : null, level: level === 0 ? defaultLevel : level };
+  const pin = authors === "" || parsePin(authors) === null ? null : { authors };
+  return { version: isVersion ? text : null, level: level === 0 ? defaultLevel : level, ...pin };
 }
 
 export function isSameSoftware(a: Software | undefined, b: Software | undefined): boolean {
-  return a === b || (a !== undefined && b !== undefined && a.level === b.level && a.version === b.version);
+  return (
+    a === b ||
+    (a !== undefined && b !== undefined && a.level === b.level && a.version === b.version && a.authors === b.authors)
+  );
+}
+
+/** Equal for the same software. */
+export function softwareKey({ level, version, authors = "" }: Software): string {
+  return `${level} ${version ?? ""} ${authors}`;
 }

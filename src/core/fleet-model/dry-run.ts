@@ -1,6 +1,7 @@
 /** Dry runs between an agent and its bolt: what the agent asks, the catalog that it gets, and what it found. */
 import type { Hostname } from "../pattern/hostname.ts";
 import type { ResourceResult } from "./run.ts";
+import type { Signing } from "../policy/signing.ts";
 
 /** `unknown`: it depends on something that only a run shows. */
 export type DryRunResult = ResourceResult | "unknown";
@@ -37,6 +38,7 @@ export interface DryRunCatalog {
   readonly isLive: boolean;
   /** Null: no line of the policy is for this machine. */
   readonly catalog: Uint8Array | null;
+  readonly signing?: Signing;
 }
 
 /** The level from which agents take jobs. */
@@ -54,4 +56,6 @@ export const dryRunLimits = {
   reportBytes: 49_152,
   outcomes: 1_000,
   versionBytes: 64,
+  /** Of what authors sign for one; it travels with each page. */
+  signingBytes: 2_048,
 } as const;

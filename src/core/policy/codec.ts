@@ -2,8 +2,8 @@
  * The bytes of catalogs and policies: one encoding for each value, so that a digest names one policy and a fingerprint
  * one catalog. Decoding never throws and accepts only what encoding would have written (PO-1).
  */
-import { decodeWhole, decoding, Malformed, readOrThrow, Writer } from "../kernel/bytes.ts";
-import { fromEnvelope, intoEnvelope, isBareEnvelope, isEnvelope } from "./envelope.ts";
+import { decodeWhole, decoding, Malformed, readOrThrow, Writer, equalBytes, Reader } from "../kernel/bytes.ts";
+import { fromEnvelope, intoEnvelope, isBareEnvelope, isEnvelope, bytesOf, latin1Of } from "./envelope.ts";
 import type { Codec } from "./fields.ts";
 import { listOf, record, textOf } from "./fields.ts";
 import type { Crate, Policy, PolicyLine, SourceFile, Variables } from "./policy.ts";
@@ -11,6 +11,8 @@ import { composedLevel, policyLimits } from "./policy.ts";
 import { resource } from "./resource-codec.ts";
 import type { Resource } from "./resource.ts";
 import { resourceLimits } from "./resource.ts";
+import type { Signing } from "./signing.ts";
+import { signedLevel, signingCodec, signingLimits } from "./signing.ts";
 
 const { textBytes } = resourceLimits;
 const text = textOf(textBytes);
@@ -23,7 +25,7 @@ const resources = listOf(resource, resourceLimits.resources);
 const crate = record<Crate>({ name: text, variables, resources });
 const line = record<PolicyLine>({ match: text, crates: listOf(text, policyLimits.crates), variables });
 const source = record<SourceFile>({ path: text, text: textOf(policyLimits.bytes) });
-const policy = record<Omit<Policy, "minLevel">>({
+const policy = record<Omit<Policy, "minLevel" | "signing">>({
   lines: listOf(line, policyLimits.lines),
   crates: listOf(crate, policyLimits.crates),
   sources: listOf(source, policyLimits.sources),
@@ -35,8 +37,13 @@ export function levelOf(catalog: readonly Resource[]): number {
 }
 
 /** The level that a bolt needs for a policy. */
-export function policyLevel({ crates, minLevel = 1 }: Pick<Policy, "crates" | "minLevel">): number {
-  return crates.reduce((highest, one) => Math.max(highest, levelOf(one.resources)), minLevel);
+export function policyLevel({
+  crates,
+  minLevel = 1,
+  signing,
+}: Pick<Policy, "crates" | "minLevel" | "signing">): number {
+  const least = signing === undefined ? minLevel : Math.max(minLevel, signedLevel);
+  return crates.reduce((highest, one) => Math.max(highest, levelOf(one.resources)), least);
 }
 
 /** The policy, marked so that no bolt below this level serves it. */
@@ -45,12 +52,23 @@ export function asComposed(value: Policy, minLevel: number = composedLevel): Pol
 }
 
 export function encodePolicy(value: Policy): Uint8Array {
+  if (value.signing !== undefined) return intoSigned(encodeSigning(value.signing), encodePolicy(unsigned(value)));
   const body = encode(policy, value);
   const level = policyLevel(value);
   return level === 1 ? body : encode(policy, intoEnvelope(body, level));
 }
 
 export function decodePolicy(bytes: Uint8Array): Policy | Malformed {
+  if (!isSigned(bytes) || bytes.length > policyLimits.bytes) return decodeUnsigned(bytes);
+  return decodeWhole(bytes, (from) => {
+    const signing = readSigning(from);
+    const { path, text: body } = source.read(from);
+    if (path !== "body") throw new Malformed("an envelope without a policy");
+    return { ...readOrThrow(decodeUnsigned(bytesOf(body))), signing };
+  });
+}
+
+function decodeUnsigned(bytes: Uint8Array): Policy | Malformed {
   const read = decode(policy, bytes, policyLimits.bytes);
   if (read instanceof Malformed) return read;
   if (!isEnvelope(read)) return policyLevel(read) === 1 ? read : new Malformed("a newer policy without its envelope");
@@ -62,6 +80,46 @@ export function decodePolicy(bytes: Uint8Array): Policy | Malformed {
     if (isWhole && isBareEnvelope(read, level)) return inside;
     throw new Malformed("an envelope that does not fit its policy");
   });
+}
+
+/** A signed policy is an envelope around the bytes that it has without signatures. These come first. */
+function intoSigned(signing: Uint8Array, body: Uint8Array): Uint8Array {
+  const envelope = intoEnvelope(body, signedLevel);
+  const sources = envelope.sources.toSpliced(1, 0, { path: "signing", text: latin1Of(signing) });
+  return encode(policy, { ...envelope, sources });
+}
+
+/** What stands before the text of the signatures. */
+const signedStart = intoSigned(new Uint8Array(0), new Uint8Array(0)).slice(
+  0,
+  -1 - encode(source, { path: "body", text: "" }).length,
+);
+
+function isSigned(bytes: Uint8Array): boolean {
+  return equalBytes(bytes.subarray(0, signedStart.length), signedStart);
+}
+
+function readSigning(from: Reader): Signing {
+  from.fixed(signedStart.length);
+  return readOrThrow(decodeSigning(bytesOf(from.text(policyLimits.bytes))));
+}
+
+/** Without decoding the policy; null when it has none that can be read. */
+export function signingIn(bytes: Uint8Array): Signing | null {
+  const signing = isSigned(bytes) ? decoding(() => readSigning(new Reader(bytes))) : null;
+  return signing instanceof Malformed ? null : signing;
+}
+
+export function unsigned({ signing: _signing, ...rest }: Policy): Policy {
+  return rest;
+}
+
+export function encodeSigning(value: Signing): Uint8Array {
+  return encode(signingCodec, value);
+}
+
+export function decodeSigning(bytes: Uint8Array): Signing | Malformed {
+  return decode(signingCodec, bytes, signingLimits.bytes);
 }
 
 /** Resources in the order they are applied. */

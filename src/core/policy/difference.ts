@@ -22,12 +22,16 @@ export interface PolicyDifference {
 }
 
 /** Lines first, then crates, each with its resources, then the files that are their sources. */
-export function policyDifference(before: Policy | null, after: Policy): PolicyDifference {
-  const changes = [
+export function allChanges(before: Policy | null, after: Policy): PolicyChange[] {
+  return [
     ...lineChanges(before?.lines ?? [], after.lines),
     ...crateChanges(before?.crates ?? [], after.crates),
     ...changesOf("file", filesByPath(before), filesByPath(after), ({ digest }) => digest),
   ];
+}
+
+export function policyDifference(before: Policy | null, after: Policy): PolicyDifference {
+  const changes = allChanges(before, after);
   return { changes: changes.slice(0, changesMax), more: Math.max(0, changes.length - changesMax) };
 }
 
@@ -80,8 +84,15 @@ function byName<T>(items: readonly T[], name: (item: T) => string): ReadonlyMap<
 
 const lineName = ({ match }: PolicyLine): string => match;
 
-function resourcesOf(crate: Crate | undefined): ReadonlyMap<string, Resource> {
-  return byName(crate?.resources ?? [], resourceId);
+/** With all declarations of each: a later one may add to the first. */
+function resourcesOf(crate: Crate | undefined): ReadonlyMap<string, readonly Resource[]> {
+  const byId = new Map<string, Resource[]>();
+  for (const one of crate?.resources ?? []) {
+    const all = byId.get(resourceId(one)) ?? [];
+    all.push(one);
+    byId.set(resourceId(one), all);
+  }
+  return byId;
 }
 
 function filesByPath(policy: Policy | null): ReadonlyMap<string, FileSource> {
@@ -92,6 +103,6 @@ function crateText({ variables, resources }: Crate): string {
   return `${JSON.stringify(variables)} ${catalogFingerprint(encodeCatalog(resources))}`;
 }
 
-function textOf(resource: Resource): string {
-  return catalogFingerprint(encodeCatalog([resource]));
+function textOf(resources: readonly Resource[]): string {
+  return catalogFingerprint(encodeCatalog(resources));
 }

@@ -50,14 +50,14 @@ export function fromEnvelope({ sources }: Policy): { readonly body: Uint8Array; 
 
 const chunk = 8_192;
 
-function latin1Of(bytes: Uint8Array): string {
+export function latin1Of(bytes: Uint8Array): string {
   let text = "";
   for (let at = 0; at < bytes.length; at += chunk)
     text += Reflect.apply(String.fromCharCode, String, bytes.subarray(at, at + chunk));
   return text;
 }
 
-function bytesOf(text: string): Uint8Array {
+export function bytesOf(text: string): Uint8Array {
   const bytes = new Uint8Array(text.length);
   for (let at = 0; at < text.length; at++) {
     const code = text.charCodeAt(at);

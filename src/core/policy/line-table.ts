@@ -6,13 +6,13 @@ import { buildTable } from "../pattern/table.ts";
 import type { Entry, PatternTable } from "../pattern/table.ts";
 import type { PolicyLine } from "./policy.ts";
 
-export class LineTable {
-  readonly #lines: readonly PolicyLine[];
+export class LineTable<Line extends Pick<PolicyLine, "match"> = PolicyLine> {
+  readonly #lines: readonly Line[];
   /** Places of lines. A plain hostname is not parsed as a pattern, which would take most of the time of a publish. */
   readonly #plain = new Map<string, number>();
   readonly #patterns: PatternTable<number>;
 
-  constructor(lines: readonly PolicyLine[]) {
+  constructor(lines: readonly Line[]) {
     this.#lines = lines;
     const entries: Entry<number>[] = [];
     for (const [at, { match }] of lines.entries()) {
@@ -23,7 +23,7 @@ export class LineTable {
     this.#patterns = buildTable(entries);
   }
 
-  find(hostname: Hostname): PolicyLine | undefined {
+  find(hostname: Hostname): Line | undefined {
     const none = this.#lines.length;
     return this.#lines[Math.min(this.#plain.get(hostname) ?? none, this.#patterns.find(hostname)?.owner ?? none)];
   }

@@ -133,8 +133,7 @@ export class LivePolicy {
   }
 
   #makeCatalog(line: PolicyLine): Catalog {
-    const ordered = lineResources(this.policy, line);
-    const catalog = catalogOf(ordered.ok ? ordered.resources : []);
+    const catalog = lineCatalog(this.policy, line);
     this.#fingerprints.set(line, catalog.fingerprint);
     this.#catalogs.set(line, catalog);
     this.#catalogBytes += catalog.bytes.length;
@@ -145,6 +144,12 @@ export class LivePolicy {
     }
     return catalog;
   }
+}
+
+/** Authors sign its hash, so for a given policy its bytes never change (AU-1). */
+export function lineCatalog(policy: Policy, line: PolicyLine): Catalog {
+  const ordered = lineResources(policy, line);
+  return catalogOf(ordered.ok ? ordered.resources : []);
 }
 
 export function catalogOf(resources: readonly Resource[]): Catalog {

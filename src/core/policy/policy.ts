@@ -3,6 +3,7 @@
  * holds its bytes by their digest, and gives each agent the catalog of the first line that matches its hostname.
  */
 import type { Resource } from "./resource.ts";
+import type { Signing } from "./signing.ts";
 
 /** A name and a value, in order of the names. */
 export type Variables = readonly (readonly [name: string, value: string])[];
@@ -36,6 +37,7 @@ export interface Policy {
   readonly sources: readonly SourceFile[];
   /** The level that a bolt needs, where that is more than its resources say: see `composedLevel`. */
   readonly minLevel?: number;
+  readonly signing?: Signing;
 }
 
 export const policyLimits = {

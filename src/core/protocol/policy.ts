@@ -5,6 +5,10 @@ import type { Hostname } from "../pattern/hostname.ts";
 import type { PolicyDifference } from "../policy/difference.ts";
 import type { Leaving } from "../policy/leaving.ts";
 import type { ServedPolicy } from "./status.ts";
+import type { Signing } from "../policy/signing.ts";
+import type { Pin } from "../authors/release.ts";
+import type { Refusal } from "../kernel/refusal.ts";
+import type { ChangedText } from "../policy/changed-texts.ts";
 
 /** A published version of the policy. */
 export interface VersionReport {
@@ -24,6 +28,38 @@ export interface VersionReport {
   readonly refusedFor: string | null;
   /** Of the live version, when files of it are not here. `why`: of the first; null while it is being fetched. */
   readonly lacks?: { readonly files: number; readonly first: string; readonly why: string | null };
+  /** Of a version that is held, where there are or were authors. */
+  readonly signatures?: SignatureReport;
+}
+
+export interface SignatureReport {
+  /**
+   * `waiting`: a proposal; `closed`: one that was published or overtaken. `beside`: under a list that branched off
+   * from this bolt's; `foreign`: under one that has nothing to do with it.
+   */
+  readonly state: "signed" | "unsigned" | "waiting" | "closed" | "beside" | "foreign";
+  readonly by: readonly string[];
+  /** How many more authors have to sign, at least. */
+  readonly missing: number;
+}
+
+/** A version that somebody published at another bolt. */
+export interface Elsewhere {
+  readonly version: number;
+  readonly bolt: string;
+  readonly comment: string;
+}
+
+/** What a pull did to a folder; paths are relative to it. */
+export interface PullReport {
+  readonly version: number;
+  readonly tree: string;
+  readonly folder: string;
+  readonly written: readonly string[];
+  readonly removed: readonly string[];
+  /** The folder with the files that were replaced or removed; null without any. */
+  readonly keptIn: string | null;
+  readonly dryRun: boolean;
 }
 
 /** Who cannot read a policy that uses something new, and keeps the one before. */
@@ -71,16 +107,26 @@ export interface DryRunPage extends Omit<DryRunTarget, "bolt"> {
   readonly length: number;
   readonly from: number;
   readonly bytes: Uint8Array;
+  readonly signing?: Signing | undefined;
 }
 
 /** How a policy is published. */
-interface PublishOptions {
+export interface PublishOptions {
   readonly comment: string;
   readonly dryRun: boolean;
   /** Publish although bolts cannot read it. */
   readonly leaveBehind?: boolean;
   /** In a dry run: the machine that is asked what it would do. */
-  readonly on?: DryRunTarget;
+  readonly on?: DryRunTarget | undefined;
+  /** What authors have signed for that dry run. */
+  readonly onSigning?: Signing | undefined;
+  /** As a dry run told them: the digest of the policy or its beginning, and that of the live one. */
+  readonly tree?: string | undefined;
+  readonly after?: string | undefined;
+  /** It comes from a folder, which may lack what was published elsewhere. */
+  readonly stacks?: "checked" | "forced" | undefined;
+  /** An author has sent it. `first`: it turns authors on. */
+  readonly sent?: "release" | "proposal" | "first" | undefined;
 }
 
 export type PolicyRequest =
@@ -89,12 +135,28 @@ export type PolicyRequest =
   /** `version`: a number, or the beginning of a POLICY row. */
   | ({ readonly type: "config-rollback"; readonly version: string } & PublishOptions)
   | { readonly type: "config-history" }
+  /** Version null: the one that is served. */
+  | { readonly type: "config-export"; readonly version: string | null }
+  /** A folder was filled. `wantsLive`: no version was named. */
+  | { readonly type: "config-pull"; readonly report: PullReport; readonly wantsLive: boolean }
+  | { readonly type: "authors" }
+  | { readonly type: "authors-reset"; readonly pin: Pin; readonly dryRun: boolean }
   /** What a version changed; `version` as for a rollback. */
   | { readonly type: "config-diff"; readonly version: string }
   /** The policies that all bolts serve. */
   | { readonly type: "config-status" };
 
 export type PolicyAnswer =
+  /** Bytes null: nothing is served. `unseen`: a later version that is not here yet. */
+  | {
+      readonly type: "policy-export";
+      readonly version: number;
+      readonly bytes: Uint8Array | null;
+      readonly unseen: number | null;
+    }
+  | ({ readonly type: "pulled"; readonly isLive: boolean } & PullReport)
+  /** `signing`: the lists and the release that are served, encoded. */
+  | { readonly type: "authors"; readonly isOn: boolean; readonly signing: Uint8Array | null }
   /** `isNew`: false when the policy was live already, and no row is written. */
   | ({
       readonly type: "published";
@@ -112,6 +174,8 @@ export type PolicyAnswer =
       readonly displaced?: readonly number[];
       /** Left out when nothing does. */
       readonly leaving?: LeavingReport;
+      /** Of a dry run. */
+      readonly preview?: Preview;
       readonly dryRun: boolean;
     } & PolicyDifference)
   /** The newest versions, oldest of them first; `older`: the number of earlier ones. */
@@ -136,3 +200,53 @@ export type PolicyAnswer =
     };
 
 export type Published = Extract<PolicyAnswer, { type: "published" }>;
+
+export interface Preview {
+  /** The digest of the policy that it was compared with; empty without one. */
+  readonly after: string;
+  readonly texts: readonly ChangedText[];
+  /** What the folder may lack, so that the publish has to be forced. */
+  readonly elsewhere: Elsewhere | null;
+  /** The digests of its files that the bolt does not hold. */
+  readonly lacking: readonly string[];
+}
+
+export const authorNeeded: Refusal = {
+  code: "AUTHOR_NEEDED",
+  message: "Authors are on, and this lacks their signatures, so no machine would take it.",
+  next: "vigocli config publish or config rollback on the machine of an author; vigocli authors names them",
+};
+
+export const authorsOff: Refusal = {
+  code: "AUTHORS_OFF",
+  message: "Authors are off, so nothing is signed, and the policy comes from the server's own stacks/.",
+  next: "vigocli config publish without --stacks and --key, or vigocli authors init",
+};
+
+export function planChanged(why: string): Refusal {
+  return {
+    code: "PLAN_CHANGED",
+    message: `This is not what was shown any more: ${why}.`,
+    next: "the same command again",
+  };
+}
+
+export function stacksBehind({ version, bolt, comment }: Elsewhere): Refusal {
+  return {
+    code: "STACKS_BEHIND",
+    message: `Version ${version} was published at ${bolt} since this server's last publish or pull, and would be undone.`,
+    ...(comment === "" ? {} : { value: comment }),
+    next: "vigocli config pull, then make your change again; or the same command with --force",
+  };
+}
+
+export function versionNotHere(version: number): Refusal {
+  const message = `Version ${version} is live, and has not reached this bolt yet.`;
+  return { code: "POLICY_BEHIND", message, next: "ask again in a moment, or ask another bolt", retryAfterS: 2 };
+}
+
+export const nothingPublished: Refusal = {
+  code: "VERSION_UNKNOWN",
+  message: "No policy was published yet.",
+  next: "write stacks/envoys.vgo, then vigocli config publish",
+};

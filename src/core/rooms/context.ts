@@ -211,6 +211,7 @@ export const noteTexts = {
   "policy-live": "policy-live",
   "policy-refused": "policy-refused",
   "policy-replaced": "policy-replaced",
+  "authors-changed": "authors-changed",
   "file-fetched": "file-fetched",
   "file-unavailable": "file-unavailable",
   "file-damaged": "file-damaged",

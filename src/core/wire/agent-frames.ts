@@ -37,7 +37,7 @@ import { EmptySchema } from "./gen/spanner_pb.ts";
 import type * as wire from "./gen/agent_pb.ts";
 import type { Verifier } from "./signatures.ts";
 import { packRefusal as packRefusal, unpackRefusal } from "./replies.ts";
-import { bytesOf, hexOf, requiredPart, packSigned, boundedText } from "./parts.ts";
+import { bytesOf, hexOf, requiredPart, packSigned, boundedText, packSigning, unpackSigning } from "./parts.ts";
 import {
   checkAssignment,
   checkFallback,
@@ -46,10 +46,11 @@ import {
   checkEnrollmentToken,
 } from "./statements.ts";
 import { packFilePartRequest, unpackFilePart, unpackFilePartRequest } from "./file-parts.ts";
+import { signingLimits } from "../policy/signing.ts";
 
 /** Bytes of one request, and of one reply, which may bring a catalog. */
 export const agentBytesMax = 66_560;
-export const agentReplyBytesMax: number = agentBytesMax + policyLimits.catalogBytes;
+export const agentReplyBytesMax: number = agentBytesMax + policyLimits.catalogBytes + signingLimits.bytes;
 const fingerprintBytes = 16;
 /** Longest wait that a bolt may order, ms. */
 const waitMax = 7 * 24 * 3_600_000;
@@ -128,6 +129,7 @@ function packedRequest(request: AgentRequest): Exclude<wire.AgentRequest["reques
         push: BigInt(push),
         level: software?.level ?? 0,
         version: encodeUtf8(software?.version ?? ""),
+        authors: software?.authors ?? "",
       };
       return { case: "checkIn", value: create(CheckInSchema, { ...plain, ...statements }) };
     }
@@ -175,7 +177,7 @@ function unpackedRequest({ request }: wire.AgentRequest, verifier: Verifier, onR
       return { type: "dry-run", question: unpackDryRunQuestion(request.value) };
     case "checkIn": {
       const { hostname, held, receipt, assignment, plea, fingerprint, reported, fallback, push } = request.value;
-      const { level, version } = request.value;
+      const { level, version, authors } = request.value;
       return {
         type: "check-in",
         hostname: envoys.unpackHostname(hostname),
@@ -187,7 +189,7 @@ function unpackedRequest({ request }: wire.AgentRequest, verifier: Verifier, onR
         reported: unpackCount(reported),
         fallback: unpackCount(fallback),
         push: unpackCount(push),
-        software: parseSoftware(level, version.length > versionBytesMax ? "" : (decodeUtf8(version) ?? "")),
+        software: parseSoftware(level, version.length > versionBytesMax ? "" : (decodeUtf8(version) ?? ""), authors),
       };
     }
     case "report": {
@@ -330,7 +332,7 @@ export function encodePush(number: number, dryRun = 0): Uint8Array {
   return new BinaryWriter().tag(pushField, WireType.LengthDelimited).bytes(toBinary(PushSchema, push)).finish();
 }
 
-function servedOf({ nextMs, spreadMs, fallback, wantsRun, push }: ServedReply): {
+function servedOf({ nextMs, spreadMs, fallback, wantsRun, push, signing }: ServedReply): {
   readonly nextMs: number;
   readonly spreadMs: number;
   readonly wantsRun: boolean;
@@ -338,16 +340,18 @@ function servedOf({ nextMs, spreadMs, fallback, wantsRun, push }: ServedReply): 
   readonly level: number;
   readonly fallback?: ReturnType<typeof packSigned>;
 } {
-  return { nextMs, spreadMs, wantsRun, push: BigInt(push), level: softwareLevel, ...withFallback(fallback) };
+  const level = softwareLevel;
+  return { nextMs, spreadMs, wantsRun, push: BigInt(push), level, ...withFallback(fallback), ...packSigning(signing) };
 }
 
 function unpackServed(
-  { nextMs, spreadMs, fallback, wantsRun, push }: wire.Same | wire.Policy,
+  { nextMs, spreadMs, fallback, wantsRun, push, signing }: wire.Same | wire.Policy,
   verifier: Verifier,
 ): ServedReply {
   const list = envoys.optionalStatement(fallback, checkFallback, verifier);
   const spread = waitOf(spreadMs === 0 ? nextMs : spreadMs);
-  return { nextMs: waitOf(nextMs), spreadMs: spread, fallback: list, wantsRun, push: unpackCount(push) };
+  const signed = unpackSigning(signing);
+  return { nextMs: waitOf(nextMs), spreadMs: spread, fallback: list, wantsRun, push: unpackCount(push), ...signed };
 }
 
 function unpackCount(value: bigint): number {

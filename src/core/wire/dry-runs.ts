@@ -12,18 +12,54 @@ import type * as agent from "./gen/agent_pb.ts";
 import { DryRunCatalogSchema, DryRunQuestionSchema } from "./gen/agent_pb.ts";
 import type * as wire from "./gen/spanner_pb.ts";
 import { DryRunPageSchema, DryRunReportSchema } from "./gen/spanner_pb.ts";
-import { boundedText, listOf, oneOf } from "./parts.ts";
+import { boundedText, listOf, oneOf, packSigning, unpackSigning } from "./parts.ts";
 
 /** By their numbers on the wire. */
 const results = ["changed", "failed", "skipped", "unknown"] as const;
 
-export function packDryRunPage({ job, envoy, hostname, level, length, from, bytes }: DryRunPage): wire.DryRunPage {
-  return create(DryRunPageSchema, { job, envoy: idBytes(envoy), hostname, level, length, from, page: bytes });
+export function packDryRunPage({
+  job,
+  envoy,
+  hostname,
+  level,
+  length,
+  from,
+  bytes,
+  signing,
+}: DryRunPage): wire.DryRunPage {
+  return create(DryRunPageSchema, {
+    job,
+    envoy: idBytes(envoy),
+    hostname,
+    level,
+    length,
+    from,
+    page: bytes,
+    ...packSigning(signing),
+  });
 }
 
-export function unpackDryRunPage({ job, envoy, hostname, level, length, from, page }: wire.DryRunPage): DryRunPage {
+export function unpackDryRunPage({
+  job,
+  envoy,
+  hostname,
+  level,
+  length,
+  from,
+  page,
+  signing,
+}: wire.DryRunPage): DryRunPage {
   if (length > policyLimits.catalogBytes || from + page.length > length) throw new Malformed("a page out of bounds");
-  return { job, envoy: unpackEnvoyId(envoy), hostname: unpackHostname(hostname), level, length, from, bytes: page };
+  return {
+    job,
+    envoy: unpackEnvoyId(envoy),
+    hostname: unpackHostname(hostname),
+    level,
+    length,
+    from,
+    bytes: page,
+    ...unpackSigning(signing),
+  };
 }
 
 export function packDryRunReport({ counts, outcomes, error }: DryRunReport): wire.DryRunReport {
@@ -76,11 +112,23 @@ export function unpackDryRunQuestion({ question }: agent.DryRunQuestion): DryRun
   }
 }
 
-export function packDryRunCatalog({ hostname, version, isLive, catalog }: DryRunCatalog): agent.DryRunCatalog {
+export function packDryRunCatalog({ hostname, version, isLive, catalog, signing }: DryRunCatalog): agent.DryRunCatalog {
   const given = catalog === null ? {} : { catalog };
-  return create(DryRunCatalogSchema, { hostname, version: BigInt(version), isLive, ...given });
+  return create(DryRunCatalogSchema, { hostname, version: BigInt(version), isLive, ...given, ...packSigning(signing) });
 }
 
-export function unpackDryRunCatalog({ hostname, version, isLive, catalog }: agent.DryRunCatalog): DryRunCatalog {
-  return { hostname: unpackHostname(hostname), version: Number(version), isLive, catalog: catalog ?? null };
+export function unpackDryRunCatalog({
+  hostname,
+  version,
+  isLive,
+  catalog,
+  signing,
+}: agent.DryRunCatalog): DryRunCatalog {
+  return {
+    hostname: unpackHostname(hostname),
+    version: Number(version),
+    isLive,
+    catalog: catalog ?? null,
+    ...unpackSigning(signing),
+  };
 }

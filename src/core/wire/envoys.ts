@@ -1,7 +1,7 @@
 /** Parts of messages about envoys, packed and unpacked with their bounds. */
 import { create } from "@bufbuild/protobuf";
 import type { Software } from "../fleet-model/agent.ts";
-import { parseSoftware } from "../fleet-model/agent.ts";
+import { parseSoftware, softwareKey } from "../fleet-model/agent.ts";
 import type { FleetRow } from "../fleet-model/fleet-row.ts";
 import type { Placement } from "../fleet-model/placement.ts";
 import { placementMax } from "../fleet-model/placement.ts";
@@ -87,12 +87,12 @@ function unpackPlacementNumber(value: bigint): number {
  */
 const programsMax = 64;
 
-export function packSoftware({ level, version }: Software): wire.Software {
-  return create(SoftwareSchema, version === null ? { level } : { level, version });
+export function packSoftware({ level, version, authors = "" }: Software): wire.Software {
+  return create(SoftwareSchema, version === null ? { level, authors } : { level, version, authors });
 }
 
-export function unpackSoftware({ level, version }: wire.Software): Software {
-  return parseSoftware(level, version ?? "");
+export function unpackSoftware({ level, version, authors }: wire.Software): Software {
+  return parseSoftware(level, version ?? "", authors);
 }
 
 type Packed = Pick<wire.EnvoysReply, "software" | "agents">;
@@ -104,7 +104,7 @@ export function packAgents(rows: readonly FleetRow[], known: PageAgents | undefi
   const agents = rows.map(({ envoy }) => {
     const agent = known.get(envoy);
     if (agent === undefined) return 0;
-    const name = `${agent.level} ${agent.version ?? ""}`;
+    const name = softwareKey(agent);
     const place = places.get(name);
     if (place !== undefined || programs.length === programsMax) return place ?? 0;
     places.set(name, programs.push(packSoftware(agent)));

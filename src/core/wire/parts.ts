@@ -14,6 +14,8 @@ import { AuthorHeadsSchema, SealedBeaconSchema, SealedSchema, SpanSchema } from 
 import type * as wire from "./gen/spanner_pb.ts";
 import type { Verifier } from "./signatures.ts";
 import { checkProfile, checkRow } from "./rows.ts";
+import type { Signing } from "../policy/signing.ts";
+import { decodeSigning, encodeSigning } from "../policy/codec.ts";
 
 /** Items a list in a message may have; a message within 64 KiB has fewer of anything that says something. */
 export const listMax = 4_096;
@@ -127,4 +129,12 @@ export function unpackSpan(message: wire.Span | undefined): AuthorRange {
 export function unpackAddresses(grpc: readonly string[], api: readonly string[]): Addresses {
   const address = (value: string): string => boundedText(value, rowLimits.addressBytes);
   return { grpc: listOf(grpc, address, rowLimits.addresses), api: listOf(api, address, rowLimits.addresses) };
+}
+
+export function packSigning(signing: Signing | undefined): { readonly signing: Uint8Array } | null {
+  return signing === undefined ? null : { signing: encodeSigning(signing) };
+}
+
+export function unpackSigning(bytes: Uint8Array): { readonly signing: Signing } | null {
+  return bytes.length === 0 ? null : { signing: readOrThrow(decodeSigning(bytes)) };
 }

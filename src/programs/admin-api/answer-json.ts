@@ -37,6 +37,7 @@ import type {
   VoucherJson,
   WhereJson,
 } from "./report-json.ts";
+import type { StacksAnswerJson } from "./stacks-json.ts";
 
 /** An answer in JSON. `refused` comes with an HTTP status above 399, everything else with 200. */
 export type AnswerJson =
@@ -145,6 +146,7 @@ export type AnswerJson =
       readonly unseen: number | null;
       readonly dryRun: boolean;
     } & PublishedChangesJson)
+  | StacksAnswerJson
   | { readonly answer: "policy-history"; readonly versions: readonly VersionJson[]; readonly older: number }
   /** `before`: the version that it was compared with; null for the first one. */
   | {

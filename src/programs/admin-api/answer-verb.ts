@@ -13,6 +13,7 @@ import { verbs } from "./verbs.ts";
 import type { VerbName } from "./verbs.ts";
 import { answerWebVerb, isWebVerb } from "./web-verbs.ts";
 import type { WebParts } from "./web-verbs.ts";
+import { answerFileVerb, isFileVerb } from "./stacks-verbs.ts";
 
 export interface Answerer extends RequestTools {
   readonly ask: (user: string, request: AdminRequest) => Promise<AdminAnswer>;
@@ -31,6 +32,7 @@ export async function answerVerb(
   const refusal = roleRefusal(actor.role, verbs[name].role);
   if (refusal !== null) return refusedJson(refusal);
   if (isAuthVerb(name)) return answerAuthVerb(name, input, answerer.tokens, caller);
+  if (isFileVerb(name)) return answerFileVerb(name, input, answerer);
   if (isWebVerb(name)) return answerWebVerb(name, input, answerer.web, caller);
   const built = await buildRequest(name, input, answerer);
   if (!built.ok) return refusedJson(built.refusal);

@@ -39,6 +39,7 @@ const body = `prefix=
 token=
 token_file=
 hostname=
+authors=
 root=
 state=
 service=yes
@@ -47,6 +48,7 @@ usage() {
   cat <<'END'
 usage: sh -s -- --token TEXT | --token-file FILE  [options]
   --hostname NAME   the name to enroll, instead of this machine's
+  --authors PIN     take only policies of these authors
   --prefix DIR      where to install (default /opt/vigo, with --root below that)
   --root DIR        for trials: DIR stands for /, no service is installed
   --state DIR       where key, place and work are kept
@@ -118,6 +120,7 @@ while [ $# -gt 0 ]; do
     --token) need $# "$1"; token=$2; shift 2 ;;
     --token-file) need $# "$1"; token_file=$2; shift 2 ;;
     --hostname) need $# "$1"; hostname=$2; shift 2 ;;
+    --authors) need $# "$1"; authors=$2; shift 2 ;;
     --prefix) need $# "$1"; prefix=$2; shift 2 ;;
     --root) need $# "$1"; root=$2; service=no; shift 2 ;;
     --state) need $# "$1"; state=$2; shift 2 ;;
@@ -191,8 +194,10 @@ set --
 [ -z "$state" ] || set -- "$@" --state "$state"
 if "$vigo" status "$@" -o json | grep -q '"state": "enrolled"'; then
   echo "vigo is installed in $prefix; this machine is enrolled already."
+  [ -z "$authors" ] || echo "--authors is for new machines; on this one: vigo authors reset --authors $authors"
 else
   [ -z "$hostname" ] || set -- "$@" --hostname "$hostname"
+  [ -z "$authors" ] || set -- "$@" --authors "$authors"
   if [ -n "$token_file" ]; then "$vigo" enrol --no-next "$@" --token-file "$token_file"
   elif [ -n "$token" ]; then printf '%s' "$token" | "$vigo" enrol --no-next "$@" --token-file -
   else fail "vigo is installed in $prefix; enroll with: $vigo enroll --token TEXT" 2

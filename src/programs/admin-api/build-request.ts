@@ -11,18 +11,19 @@ import type { AdminRequest } from "../../core/protocol/admin.ts";
 import { decodeBundle } from "../../core/wire/bundle.ts";
 import type { AuthVerb } from "./auth-verbs.ts";
 import { rangeRefusal } from "../../core/pattern/number-range.ts";
-import type { ConfigTools } from "./config-verbs.ts";
 import { configRequests } from "./config-verbs.ts";
 import { envoyRequests } from "./envoy-verbs.ts";
 import { placementRequests } from "./placement-verbs.ts";
 import { pushRequests } from "./push-verbs.ts";
 import type { ParsedInput, VerbName } from "./verbs.ts";
 import type { WebVerb } from "./web-verbs.ts";
+import { stacksRequests } from "./stacks-verbs.ts";
+import type { FileVerb, StacksTools } from "./stacks-verbs.ts";
 
 /** Verbs that a bolt answers. */
-export type BoltVerb = Exclude<VerbName, WebVerb | AuthVerb>;
+export type BoltVerb = Exclude<VerbName, FileVerb | WebVerb | AuthVerb>;
 
-export interface RequestTools extends ConfigTools {
+export interface RequestTools extends StacksTools {
   readonly signatures: Pick<SignatureScheme, "generate">;
 }
 
@@ -74,6 +75,7 @@ const requestBuilders: RequestBuilders = {
   ...placementRequests,
   ...pushRequests,
   ...configRequests,
+  ...stacksRequests,
 };
 
 /** The request, or a refusal. */

@@ -8,6 +8,7 @@ import type { AdminAnswer, AdminRequest } from "../../core/protocol/admin.ts";
 import type { DryRunTarget } from "../../core/protocol/policy.ts";
 import { dryRun } from "./words.ts";
 import type { Verb } from "./words.ts";
+import { authorNeeded } from "../../core/protocol/policy.ts";
 
 const message = z
   .string()
@@ -30,14 +31,33 @@ const on = z
   .optional()
   .describe("With dryRun: hostname or key of a machine whose agent is asked what it would change there.");
 
+const tree = z
+  .string()
+  .regex(/^[0-9a-f]{8,64}$/u, "A digest has 8 to 64 hex digits.")
+  .optional()
+  .describe("The digest that a dry run told, or its beginning; another policy is refused with PLAN_CHANGED.");
+
+const after = z
+  .string()
+  .max(64)
+  .optional()
+  .describe("`preview.after` of a dry run; refused when another version has come since.");
+
+const force = z
+  .boolean()
+  .default(false)
+  .describe("Although somebody published at another bolt since the last publish or pull here.");
+
 export const configInputs = {
-  "config-publish": z.strictObject({ message, dryRun, leaveBehind, on }),
+  "config-publish": z.strictObject({ message, dryRun, leaveBehind, on, tree, after, force }),
   "config-rollback": z.strictObject({
     version,
     message,
     dryRun,
     leaveBehind,
     on,
+    tree,
+    after,
   }),
   "config-history": z.strictObject({}),
   "config-diff": z.strictObject({ version }),
@@ -95,19 +115,13 @@ type RequestBuilders = {
 };
 
 export const configRequests: RequestBuilders = {
-  "config-publish": async ({ message: comment, dryRun: isDry, leaveBehind: leaves, on: host }, tools) => {
-    const target = await targetOf(host, isDry, tools);
+  "config-publish": async ({ message: comment, on: host, force: isForced, ...rest }, tools) => {
+    const target = await targetOf(host, rest.dryRun, tools);
     if (!target.ok) return target;
     const read = await tools.readStacks();
-    if (!read.ok) return read;
-    return done({
-      type: "config-publish",
-      policy: read.value,
-      comment,
-      dryRun: isDry,
-      leaveBehind: leaves,
-      ...target.value,
-    });
+    if (!read.ok) return (await hasAuthors(tools)) ? refused(authorNeeded) : read;
+    const stacks = isForced ? "forced" : "checked";
+    return done({ type: "config-publish", policy: read.value, comment, stacks, ...rest, ...target.value });
   },
   "config-rollback": async ({ message: comment, on: host, ...rest }, tools) => {
     const target = await targetOf(host, rest.dryRun, tools);
@@ -118,8 +132,13 @@ export const configRequests: RequestBuilders = {
   "config-status": () => done({ type: "config-status" }),
 };
 
+export async function hasAuthors({ ask }: ConfigTools): Promise<boolean> {
+  const answer = await ask("local admin", { type: "authors" });
+  return answer.type === "authors" && answer.isOn;
+}
+
 /** Finds the machine of a dry run, at whichever bolt it is. */
-async function targetOf(
+export async function targetOf(
   value: string | undefined,
   isDry: boolean,
   { ask }: ConfigTools,

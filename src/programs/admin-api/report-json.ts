@@ -1,5 +1,6 @@
 /** Invites, routes, runs and other parts of answers, written out by hand for the reasons in answer-json.ts. */
 import type { SourceJson } from "../../adapters/terminal/envoy-listing.ts";
+import type { PreviewJson, SignaturesJson } from "./stacks-json.ts";
 
 export type InviteJson = {
   readonly id: string;
@@ -119,6 +120,8 @@ export type VersionJson = {
   readonly refusedFor: string | null;
   /** Of the live version, when files of it are not here. `why`: of the first; null while it is being fetched. */
   readonly lacks?: { readonly files: number; readonly first: string; readonly why: string | null };
+  /** Of a version that is held, where there are or were authors. */
+  readonly signatures?: SignaturesJson;
 };
 
 /** What one version of the policy has and another has not, or has otherwise. */
@@ -302,6 +305,8 @@ interface LeavingGroupJson {
 export interface PublishedChangesJson {
   /** Only of a dry run that names a machine. */
   readonly on?: MachineDryRunJson;
+  /** Of a dry run. */
+  readonly preview?: PreviewJson;
   readonly changes: readonly ChangeJson[];
   readonly more: number;
   /** Versions whose files give way to those of this one, so that one cannot go back to them. */

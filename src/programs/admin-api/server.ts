@@ -195,12 +195,13 @@ function addJoin(app: FastifyInstance, options: AdminServerOptions): void {
 }
 
 function addVerb(app: FastifyInstance, name: VerbName, options: Guarded, opens: Credentials): void {
-  const { method, path, role } = verbs[name];
+  const { method, path, role, bodyBytes } = verbs[name];
   const callers = new WeakMap<FastifyRequest, Caller>();
   app.route({
     method,
     url: `/api/v1${path.replace(/\{(\w+)\}/gu, ":$1")}`,
     schema: verbSchema(name),
+    ...(bodyBytes === undefined ? {} : { bodyLimit: bodyBytes }),
     onRequest: async (request, reply) => {
       const caller = await options.guard.identify(request, reply, opens);
       if (caller === null) await sendJson(reply, refusedJson(unauthorized));

@@ -14,6 +14,7 @@ import { pushInputs, pushVerbs } from "./push-verbs.ts";
 import { webInputs, webVerbs } from "./web-verbs.ts";
 import { bolt, dryRun } from "./words.ts";
 import type { Verb } from "./words.ts";
+import { stacksInputs, stacksVerbs } from "./stacks-verbs.ts";
 
 const invite = z.string().min(1).max(64).describe("An invite: its id or the beginning of it.");
 const rowId = z
@@ -108,6 +109,7 @@ export const inputs = {
   ...placementInputs,
   ...pushInputs,
   ...configInputs,
+  ...stacksInputs,
   ...webInputs,
 } as const;
 
@@ -196,5 +198,6 @@ export const verbs: { readonly [Name in VerbName]: Verb } = {
   ...placementVerbs,
   ...pushVerbs,
   ...configVerbs,
+  ...stacksVerbs,
   ...webVerbs,
 };

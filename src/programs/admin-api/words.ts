@@ -23,5 +23,9 @@ export interface Verb {
   readonly path: string;
   /** What a caller needs for it, dry runs included (AC-1). */
   readonly role: Role;
+  /** Fields of the input whose values stay out of the journal (JO-2). */
+  readonly secretInputs?: readonly string[];
   readonly about: string;
+  /** The largest body, where that is more than usual. */
+  readonly bodyBytes?: number;
 }

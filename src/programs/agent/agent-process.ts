@@ -18,6 +18,7 @@ import { Refused } from "../../adapters/os/refused.ts";
 import { noAnswerText } from "../../core/rooms/context.ts";
 import { decodeAgentReply, encodeAgentRequest } from "../../core/wire/agent-frames.ts";
 import type { Signer, Verifier } from "../../core/wire/signatures.ts";
+import type { AuthorsGate } from "./authors/gate.ts";
 
 /** A request to one bolt, encoded. */
 export interface BoltRequest {
@@ -62,6 +63,8 @@ export interface AgentProcessOptions {
   readonly host: AgentHost;
   readonly signer: Signer;
   readonly verifier: Verifier;
+  /** Null for the agents of a bench, which have no disk and apply nothing. */
+  readonly gate: AuthorsGate | null;
   /** Called after each input, with the reply if it was one. */
   readonly onStep: (reply: AgentReply | null) => void;
   /** Called before `onStep`, once the result of the run is on disk. */
@@ -192,6 +195,7 @@ export class AgentProcess {
   #onPolicyRefused(refused: RefusedPolicy | null): void {
     const { log } = this.#options.host;
     if (refused === null) log.info("the policy of the bolt can be read again");
+    else if (!refused.why.startsWith("POLICY_TOO_NEW")) log.error("the policy is refused", { why: refused.why });
     else log.error("the policy cannot be read; the one before goes on", { why: refused.why });
     this.#options.host.saveRefusedPolicy(refused);
   }
@@ -211,14 +215,15 @@ export class AgentProcess {
     this.#hasSent = true;
     const method = methods[request.type];
     const isHome = request.type === "report" || (request.type === "check-in" && request.adoptionRequest === null);
+    const told = request.type === "check-in" ? (this.#options.gate?.tell(request) ?? request) : request;
     void this.#options.host
-      .send({ endpoint, method, bytes: encodeAgentRequest(request), timeoutMs, isToOwner: isHome })
-      .then((response) => this.#onResponse(response, endpoint));
+      .send({ endpoint, method, bytes: encodeAgentRequest(told), timeoutMs, isToOwner: isHome })
+      .then((response) => this.#onResponse(response, endpoint, request));
   }
 
-  #onResponse(response: BoltResponse, endpoint: BoltEndpoint): void {
+  #onResponse(response: BoltResponse, endpoint: BoltEndpoint, request: AgentRequest): void {
     if (this.#isStopped) return;
-    const outcome = this.#outcomeOf(response);
+    const outcome = this.#outcomeOf(response, request);
     const { log } = this.#options.host;
     if (!outcome.ok) {
       log.warn("no answer", { at: endpoint.addresses.join(), why: noAnswerText(outcome), ...detailOf(response) });
@@ -229,10 +234,20 @@ export class AgentProcess {
     this.#run(() => this.#driver.onReply(outcome));
   }
 
-  #outcomeOf(response: BoltResponse): AgentOutcome {
+  /** The core takes a policy only from its owner's reply to a check-in. */
+  #throughGate(reply: AgentReply, request: AgentRequest): AgentReply {
+    const { gate } = this.#options;
+    if (gate === null || (reply.type !== "same" && reply.type !== "policy")) return reply;
+    if (request.type === "check-in" && request.adoptionRequest === null)
+      return gate.pass(reply, request.hostname, this.#policy);
+    const refusal = { code: "ANSWER_INVALID", message: "The bolt serves a policy where none was asked for." };
+    return gate.isOn() ? { type: "refused", refusal } : reply;
+  }
+
+  #outcomeOf(response: BoltResponse, request: AgentRequest): AgentOutcome {
     if (response.ok) {
       const reply = decodeAgentReply(response.reply, this.#options.verifier);
-      if (!(reply instanceof Malformed)) return { ok: true, reply };
+      if (!(reply instanceof Malformed)) return { ok: true, reply: this.#throughGate(reply, request) };
       this.#options.host.log.warn("an answer cannot be read", { why: reply.message });
       return { ok: false, why: "late" };
     }

@@ -9,6 +9,9 @@ import { wallMs } from "../../adapters/os/clock.ts";
 import { apply } from "./apply.ts";
 import type { ApplyOptions } from "./apply.ts";
 import { refreshesInFile } from "./resources/pending-refreshes.ts";
+import type { Refusal } from "../../core/kernel/refusal.ts";
+import type { Resource } from "../../core/policy/resource.ts";
+import { refusalLine } from "./resources/resource-refusal.ts";
 
 /** The machine that catalogs are applied to. */
 export interface Machine {
@@ -29,19 +32,19 @@ export interface CatalogRunOptions extends Pick<
   readonly trigger: RunTrigger;
 }
 
-export async function runCatalog(machine: Machine, options: CatalogRunOptions): Promise<AppliedRun> {
+/** With a refusal nothing is applied, and the run tells it. */
+export async function runCatalog(
+  machine: Machine,
+  options: CatalogRunOptions,
+  refusal: Refusal | null = null,
+): Promise<AppliedRun> {
   const { catalog, version, trigger, ...rest } = options;
   const startedMs = wallMs();
   const startedAt = performance.now();
-  const resources = decodeCatalog(catalog.bytes);
+  const resources = refusal === null ? resourcesOf(catalog) : refusalLine(refusal);
   const result =
-    resources instanceof Malformed
-      ? {
-          counts: { ok: 0, changed: 0, failed: 0, skipped: 0 },
-          outcomes: [],
-          // A bolt sends only policies that it can read, so this agent is older than its bolt.
-          error: `POLICY_UNREADABLE: This vigo cannot read its policy (${resources.message}); upgrade it.`,
-        }
+    typeof resources === "string"
+      ? { counts: { ok: 0, changed: 0, failed: 0, skipped: 0 }, outcomes: [], error: resources }
       : await apply(resources, {
           ...rest,
           root: machine.root,
@@ -52,4 +55,13 @@ export async function runCatalog(machine: Machine, options: CatalogRunOptions): 
         });
   const tookMs = Math.min(runLimits.tookMs, Math.round(performance.now() - startedAt));
   return { trigger, fingerprint: catalog.fingerprint, policyVersion: version, startedMs, tookMs, ...result };
+}
+
+/** Or why there are none. */
+function resourcesOf({ bytes }: Catalog): readonly Resource[] | string {
+  const read = decodeCatalog(bytes);
+  // A bolt sends only policies that it can read, so this agent is older than its bolt.
+  return read instanceof Malformed
+    ? `POLICY_UNREADABLE: This vigo cannot read its policy (${read.message}); upgrade it.`
+    : read;
 }

@@ -13,6 +13,8 @@ import type { AgentOptions } from "./running-agent.ts";
 import { observeConnections } from "./contact.ts";
 import { endpointsAt } from "./options.ts";
 import type { StateDir } from "./state-dir.ts";
+import type { Pin } from "../../core/authors/release.ts";
+import { pinAtEnrollment } from "./authors/pin.ts";
 
 export interface EnrollOptions extends Pick<AgentOptions, "openConnections"> {
   readonly state: StateDir;
@@ -22,6 +24,7 @@ export interface EnrollOptions extends Pick<AgentOptions, "openConnections"> {
   /** An address to use instead of those in the token. */
   readonly server: string | undefined;
   readonly timeoutMs: number;
+  readonly authors?: Pin | undefined;
   /** Enrolls again although it has a place: none of its known endpoints answers any more. */
   readonly isReenrollment: boolean;
   /** Called with each reason why it is not enrolled yet, once. */
@@ -38,6 +41,7 @@ export async function enroll(options: EnrollOptions): Promise<SavedEnrollment> {
   try {
     const place = state.loadPlace();
     if (place !== null && !options.isReenrollment) throw alreadyEnrolled(place);
+    pinAtEnrollment(state, options.authors);
     const asked = place?.receipt.message.hostname ?? hostname;
     return await askForPlace(options, { ...settings, hostname: asked });
   } finally {

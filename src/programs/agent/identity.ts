@@ -14,6 +14,7 @@ import { askForPlace, enroll, settingsOf } from "./enroll.ts";
 import { endpointsAt } from "./options.ts";
 import { placeIn } from "./run.ts";
 import { StateDir } from "./state-dir.ts";
+import { pinAtEnrollment } from "./authors/pin.ts";
 
 /** Refusals after which no bolt has given the machine the name. */
 const denials: ReadonlySet<string> = new Set([
@@ -92,6 +93,7 @@ export async function enrollWithNewKey(options: AskOptions): Promise<SavedEnroll
   const { state, log } = options;
   const release = state.lock();
   try {
+    pinAtEnrollment(state, options.authors);
     const next = new StateDir(join(state.folder, "new-key"), (warning) => log.warn(warning));
     const discard = (): void => rmSync(next.folder, { recursive: true, force: true });
     const earlier = next.loadPlace();

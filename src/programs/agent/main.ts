@@ -27,6 +27,7 @@ import { addCommonFlags, badUsage, hostnameOf, logFormatOf, foldersOf, folderFla
 import type { CommonFlags } from "./options.ts";
 import { run } from "./run.ts";
 import { StateDir } from "./state-dir.ts";
+import { pinOf, savePin } from "./authors/pin.ts";
 
 interface EnrollFlags extends CommonFlags {
   readonly server?: string;
@@ -37,6 +38,7 @@ interface EnrollFlags extends CommonFlags {
   readonly next: boolean;
   readonly again?: true;
   readonly newKey?: true;
+  readonly authors?: string;
 }
 interface RunFlags extends CommonFlags {
   readonly once?: true;
@@ -70,6 +72,7 @@ addCommonFlags(program.command("enroll").alias("enrol"))
   .option("--server <address>", "HOST:1530 of any bolt, instead of the addresses in the token")
   .option("--hostname <name>", "the name to enroll, instead of what hostname -f prints")
   .option("--timeout <duration>", "how long to try", "60s")
+  .option("--authors <pin>", "take only policies of these authors, from the first one on; vigocli authors shows it")
   .option("--again", "although it is enrolled: its bolts got other addresses or TLS keys while it was away")
   .option("--new-key", "on a copy of an enrolled machine: become an envoy of its own, under another hostname")
   .option("--no-next", "do not say what to do next, for scripts that do it")
@@ -97,6 +100,17 @@ addCommonFlags(program.command("status"))
   .option("-o, --output <form>", "table, wide, json, jsonl, yaml or name", "table")
   .action((options: StatusFlags) => runCommand(() => statusHere(options)));
 
+const authorsGroup = program.command("authors").description("Whose signed policies this machine takes.");
+
+addCommonFlags(authorsGroup.command("show", { isDefault: true }))
+  .description("The list of authors and the release that it holds.")
+  .action((options: CommonFlags) => runCommand(() => showAuthors(options)));
+
+addCommonFlags(authorsGroup.command("reset"))
+  .description("Trust another list of authors, when their keys or this machine's list are lost. Stop the agent first.")
+  .requiredOption("--authors <pin>", "as vigocli authors shows it on the machine of an author")
+  .action((options: CommonFlags & { authors: string }) => runCommand(() => resetAuthors(options.authors, options)));
+
 ignoreClosedOutput();
 readTypedValues(program);
 void main();
@@ -116,6 +130,7 @@ async function askOptionsOf(options: EnrollFlags, name: string | undefined): Pro
   // The command prints the refusal itself, so the log does not repeat it.
   const { log, state } = openState(options, "error");
   const { server } = options;
+  const authors = options.authors === undefined ? undefined : pinOf(options.authors);
   const token = await readToken(options);
   const timeout = parseDuration(options.timeout);
   if (timeout === undefined) throw badUsage("The timeout is a duration such as 60s.", options.timeout);
@@ -127,7 +142,7 @@ async function askOptionsOf(options: EnrollFlags, name: string | undefined): Pro
     if (process.stderr.isTTY !== true) return;
     process.stderr.write(`${sanitizeForTerminal(why.replace(/\.$/u, ""), 300)}; trying for up to ${options.timeout}\n`);
   };
-  return { state, log, openConnections, hostname, token, server, timeoutMs, onDelay };
+  return { state, log, openConnections, hostname, token, server, timeoutMs, onDelay, authors };
 }
 
 async function renameHere(hostname: string | undefined, options: EnrollFlags): Promise<ExitCode> {
@@ -182,6 +197,25 @@ async function statusHere(options: StatusFlags): Promise<ExitCode> {
   const format = statusFormatOf(options.output);
   process.stdout.write(statusText(openState(options).state, format));
   return exitCodes.done;
+}
+
+async function showAuthors(options: CommonFlags): Promise<ExitCode> {
+  const { authorsText } = await import("./status.ts");
+  process.stdout.write(authorsText(openState(options).state));
+  return exitCodes.done;
+}
+
+function resetAuthors(text: string, options: CommonFlags): Promise<ExitCode> {
+  const pin = pinOf(text);
+  const { state } = openState(options);
+  const release = state.lock();
+  try {
+    savePin(state, pin);
+  } finally {
+    release();
+  }
+  process.stderr.write(`Next: start its service again, or vigo run${folderFlagsText(options)}\n`);
+  return showAuthors(options);
 }
 
 function openState(

@@ -19,6 +19,7 @@ import { sweepJobs } from "./left-jobs.ts";
 import { DryRunJobs } from "./dry-run/jobs.ts";
 import { refusalOf, refusalLine } from "./resources/resource-refusal.ts";
 import type { StateDir } from "./state-dir.ts";
+import { AuthorsGate } from "./authors/gate.ts";
 
 export interface RunOptions extends Pick<AgentOptions, "openConnections"> {
   readonly state: StateDir;
@@ -51,7 +52,8 @@ async function runUntilStopped(options: RunOptions, atStart: Machine, log: Log):
   const cancel = new AbortController();
   /** Steps of the last run that end this agent (RS-26); another run replaces them. */
   let deferred: DeferredStep[] = [];
-  const dryRuns = new DryRunJobs({ machine, log, shutdown: shutdown.signal });
+  const gate = new AuthorsGate(machine.stateFolder);
+  const dryRuns = new DryRunJobs({ machine, log, gate, shutdown: shutdown.signal });
   const contact = new ContactRecorder(options.state);
   const progress: Progress = { reply: null, applied: null, isServed: false };
   let end: (failed: Error | null) => void = () => undefined;
@@ -64,6 +66,7 @@ async function runUntilStopped(options: RunOptions, atStart: Machine, log: Log):
         contact.onNoAnswer(request, why),
       ),
     enrollment: null,
+    gate,
     isOnce: options.once,
     apply: async (catalogAndTrigger) => {
       deferred = [];
@@ -71,7 +74,9 @@ async function runUntilStopped(options: RunOptions, atStart: Machine, log: Log):
       const signals = { shutdown: shutdown.signal, cancel: cancel.signal };
       const download = agent.downloader(shutdown.signal);
       const order = { ...catalogAndTrigger, dryRun: false, ...signals, defer, download };
-      const applied = await dryRuns.inTurn(() => runCatalog(machine, order));
+      const applied = await dryRuns.inTurn(() =>
+        runCatalog(machine, order, gate.whyNotHeld(order.catalog.bytes, machine.hostname)),
+      );
       return { applied, endsAgent: deferred.length > 0 };
     },
     onApplied: (applied) => {
@@ -87,7 +92,8 @@ async function runUntilStopped(options: RunOptions, atStart: Machine, log: Log):
       // A check-in may finish a rename that was cut off.
       machine.hostname = agent.process.saved()?.receipt.message.hostname ?? machine.hostname;
       if (!agent.process.isSettled()) return;
-      if (agent.process.hasLostPolicy()) sweepWithoutPolicy(machine, log);
+      if (agent.process.hasLostPolicy() && gate.whyNotHeld(null, machine.hostname) === null)
+        sweepWithoutPolicy(machine, log);
       const steps = deferred.splice(0);
       if (steps.length > 0) void runDeferred(steps, log).then(() => options.once && end(null));
       else if (options.once) end(null);

@@ -27,6 +27,7 @@ import type { Download } from "./resources/source-cache.ts";
 import { required } from "../../core/kernel/assert.ts";
 import type { DownloadOptions } from "./download.ts";
 import { duplicateAdvice } from "../../adapters/terminal/duplicate-text.ts";
+import { AuthorsGate } from "./authors/gate.ts";
 
 /** Connections to bolts. */
 export interface Connections {
@@ -57,6 +58,8 @@ export interface AgentOptions {
   readonly apply: AgentHost["apply"];
   readonly enrollment: EnrollmentSettings | null;
   readonly isOnce: boolean;
+  /** That of the state directory, where others use it too. */
+  readonly gate?: AuthorsGate;
   readonly onStep: (reply: AgentReply | null) => void;
   readonly onApplied: (applied: AppliedRun) => void;
   readonly onFailed: (caught: Error) => void;
@@ -73,7 +76,7 @@ export interface RunningAgent {
 
 /** Starts an agent on a state directory that this process has locked. Throws `Refused` as `StateDir` does. */
 export function startAgent(options: AgentOptions): RunningAgent {
-  const { state, log } = options;
+  const { state, log, gate = new AuthorsGate(state.folder) } = options;
   const { unsaved } = state;
   const signatures = createEd25519();
   const isNew = state.loadKey(signatures) === null;
@@ -101,7 +104,7 @@ export function startAgent(options: AgentOptions): RunningAgent {
     },
   });
   const process: AgentProcess = new AgentProcess({
-    boot: { seed: jitterSeedOf(key), envoy, isNew, saved, askedNames, ...bootOf(options, cadence) },
+    boot: { seed: jitterSeedOf(key), envoy, isNew, saved, askedNames, ...bootOf(options, cadence, gate) },
     host: {
       now: monotonicUs,
       send: (request) => connections.send(request),
@@ -117,6 +120,7 @@ export function startAgent(options: AgentOptions): RunningAgent {
     },
     signer: signerOf(signatures, key),
     verifier: signatures,
+    gate,
     onStep: (reply) => {
       unsaved.catchUp();
       if (reply?.type === "same" || reply?.type === "policy") {
@@ -175,10 +179,12 @@ function withUnsaved(applied: AppliedRun, { unsaved, folder }: StateDir): Applie
 function bootOf(
   { state, isOnce, enrollment }: AgentOptions,
   { intervalMs, spreadMs }: Cadence,
-): Pick<AgentBoot, "work" | "unfinished" | "isOnce" | "enrollment" | "interval" | "spreadMs"> {
+  gate: AuthorsGate,
+): Pick<AgentBoot, "hasAuthors" | "work" | "unfinished" | "isOnce" | "enrollment" | "interval" | "spreadMs"> {
   const interval = intervalMs === null ? null : ofMs(intervalMs);
-  const [work, unfinished] = [state.loadWork(), state.loadUnfinished()];
-  return { work, unfinished, isOnce: isOnce || interval === null, enrollment, interval, spreadMs };
+  state.unsaved.save("the second copy of the authors", () => gate.repair());
+  const [work, unfinished, hasAuthors] = [gate.restore(state.loadWork()), state.loadUnfinished(), gate.isOn()];
+  return { work, unfinished, hasAuthors, isOnce: isOnce || interval === null, enrollment, interval, spreadMs };
 }
 
 function isSameCadence(a: Cadence, b: Cadence): boolean {

@@ -7,6 +7,9 @@ import { wallText } from "../../core/kernel/time.ts";
 import { createEd25519 } from "../../adapters/crypto/ed25519.ts";
 import { badUsage } from "./options.ts";
 import type { Contact, StateDir } from "./state-dir.ts";
+import { AuthorsGate } from "./authors/gate.ts";
+import { authorsFacts, authorsStatus } from "./authors/status.ts";
+import type { AuthorsStatus } from "./authors/status.ts";
 
 const formats = ["table", "wide", "json", "jsonl", "yaml", "name"] as const;
 export type StatusFormat = (typeof formats)[number];
@@ -54,6 +57,8 @@ export interface AgentStatus {
   readonly policy: { readonly version: number; readonly fingerprint: string | null } | null;
   /** The policy that its bolt serves and this vigo cannot read: it goes on with the one before. */
   readonly refused: { readonly version: number; readonly why: string } | null;
+  /** Left out while authors are off. */
+  readonly authors?: AuthorsStatus;
   readonly runsWaiting: number;
   readonly lastRun: {
     readonly number: number;
@@ -69,7 +74,8 @@ export interface AgentStatus {
 function statusOf(state: StateDir): AgentStatus {
   const key = state.loadKey(createEd25519());
   const place = state.loadPlace();
-  const work = state.loadWork();
+  const work = new AuthorsGate(state.folder).restore(state.loadWork());
+  const authors = authorsStatus(state.folder);
   const run = work?.queue.at(-1) ?? work?.last ?? null;
   const policy = work?.policy ?? null;
   const assigned = place?.assignment.message ?? null;
@@ -87,6 +93,7 @@ function statusOf(state: StateDir): AgentStatus {
     fallback: (place?.fallback?.message.endpoints ?? []).map(({ bolt }) => bolt),
     policy: policy === null ? null : { version: policy.version, fingerprint: policy.catalog?.fingerprint ?? null },
     refused: state.loadRefusedPolicy(),
+    ...(authors.state === "off" ? {} : { authors }),
     runsWaiting: work?.queue.length ?? 0,
     lastRun: run === null ? null : { number: run.number, startedMs: run.startedMs, ...run.counts, error: run.error },
   };
@@ -105,14 +112,21 @@ function tableOf(status: AgentStatus, isWide: boolean): string {
     ["placement", placement === null ? "-" : `fence ${placement.fence}, generation ${placement.generation}`],
     ["fallback", status.fallback.length === 0 ? "-" : status.fallback.join(", ")],
     ["policy", policy === null ? "-" : `version ${policy.version}, catalog ${policy.fingerprint ?? "none"}`],
+    ...(status.authors === undefined ? [] : authorsFacts(status.authors)),
     ...(refused === null ? [] : [["refused", refused.why] as const]),
     ["runs waiting", String(status.runsWaiting)],
     ["last run", lastRun === null ? "-" : runText(lastRun)],
   ];
-  return facts
-    .filter(([label]) => isWide || label !== "placement")
-    .map(([label, text]) => `${`${label}:`.padEnd(14)}${sanitizeForTerminal(text, 2_000)}\n`)
-    .join("");
+  return factsText(facts.filter(([label]) => isWide || label !== "placement"));
+}
+
+/** `vigo authors`. */
+export function authorsText({ folder }: StateDir): string {
+  return factsText(authorsFacts(authorsStatus(folder)));
+}
+
+function factsText(facts: readonly (readonly [string, string])[]): string {
+  return facts.map(([label, text]) => `${`${label}:`.padEnd(14)}${sanitizeForTerminal(text, 2_000)}\n`).join("");
 }
 
 function contactText(contact: Contact | null): string {

@@ -2,7 +2,7 @@
  * `doctor`: the findings of the server (CK-1), and what only a look from outside shows: whether its files would start
  * it, and whether its ports and those of its peers are open. Exit 1 when a check fails.
  */
-import { statSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
 import type { Command } from "commander";
 import type { Column } from "../../adapters/terminal/listing.ts";
 import { ageText, countText } from "../../adapters/terminal/amount-text.ts";
@@ -26,6 +26,7 @@ import type { Session } from "./session.ts";
 import { askStatus } from "./status.ts";
 import type { VerbOutputs } from "./verb-outputs.ts";
 import type { CliHost } from "./host.ts";
+import { inspectStacks } from "../../adapters/config/stacks-writers.ts";
 
 const columns: readonly Column<Finding>[] = [
   { name: "CHECK", of: ({ check }) => checkName(check), released: { name: "CHECK", of: ({ check }) => check } },
@@ -145,6 +146,7 @@ function localFindings(session: Session): { readonly findings: Finding[]; readon
   const certificates = tlsFindings(found.tls, null, host.nowMs());
   findings.push(...certificates);
   if (certificates.length === 0) look("certificate", () => `pin ${localPin(found)}`);
+  if (existsSync(`${found.dataDir}/stacks`)) look("stacks", () => inspectStacks(found.dataDir));
   look("licence", () => {
     const { inForce } = readLicenses(found, host.nowMs());
     if (!inForce.ok) throw new Refused(inForce.refusal);

@@ -27,6 +27,7 @@ import { answerOf, badUsage } from "./session.ts";
 import type { Session } from "./session.ts";
 import type { CliHost } from "./host.ts";
 import { noteShortName } from "./short-name.ts";
+import { authorsOption } from "./authors/live.ts";
 
 interface CreateOptions extends MutationOptions {
   readonly ttl: string;
@@ -158,5 +159,5 @@ async function createToken(session: Session, options: CreateOptions, [pattern = 
   session.note(`Token ${shortId(voucher.id)} for ${pattern}: ${uses}, until ${wallText(voucher.expiresMs)}.`);
   session.note(isKept ? `It is in ${file.path}.` : "Hand it over like a password.");
   noteShortName(session, doors[0]?.addresses);
-  session.note("Next, on the machine: vigo enroll --token TEXT, then vigo run");
+  session.note(`Next, on the machine: vigo enroll --token TEXT${await authorsOption(session)}, then vigo run`);
 }

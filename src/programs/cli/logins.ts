@@ -28,7 +28,7 @@ const trust = z.union([z.strictObject({ pin: z.string() }), z.strictObject({ caP
 const loginFile = z.strictObject({ trust, token: z.string() });
 const loginLimitBytes = 4 * 1_024 * 1_024;
 
-function configPath({ environment, homeFolder }: Home, name: "logins" | "default-server"): string {
+export function configPath({ environment, homeFolder }: Home, name: "authors" | "logins" | "default-server"): string {
   const config = environment["XDG_CONFIG_HOME"];
   const isSet = config !== undefined && config.startsWith("/");
   return join(isSet ? config : join(homeFolder, ".config"), "vigo", name);

@@ -34,6 +34,7 @@ import { addStatus } from "./status.ts";
 import { addWebCommands } from "./web-commands.ts";
 import type { CliHost } from "./host.ts";
 import { commandIn, helpLayout, writtenOut } from "./help.ts";
+import { addAuthorsCommands } from "./authors/commands.ts";
 
 /** The whole tree. */
 export function buildProgram(host: CliHost): Command {
@@ -63,6 +64,7 @@ export function buildProgram(host: CliHost): Command {
   addEnvoyCommands(root, host);
   addRunCommands(root, host);
   addConfigCommands(root, host);
+  addAuthorsCommands(root, host);
   addLicenseCommands(root, host);
   addDoctor(root, host);
   addAuthCommands(root, host);

@@ -4,6 +4,8 @@
  */
 import type { AnswerJson } from "../admin-api/answer-json.ts";
 import type { Finding } from "../../adapters/terminal/finding.ts";
+import type { AuthorsOutput } from "./authors/listing.ts";
+import type { Signatures } from "./publish-output.ts";
 
 type Answer<Kind extends AnswerJson["answer"]> = Extract<AnswerJson, { readonly answer: Kind }>;
 /** An answer without its `answer` field. */
@@ -104,6 +106,20 @@ export interface VerbOutputs {
   };
   readonly "config publish": Published;
   readonly "config rollback": Published;
+  readonly "config propose": Published;
+  readonly "config pull": MutationOutput<
+    "pulled",
+    "version" | "tree" | "isLive" | "folder" | "written" | "removed" | "keptIn"
+  >;
+  readonly "authors list": AuthorsOutput;
+  readonly "authors init": Published;
+  readonly "authors add": Published;
+  readonly "authors remove": Published;
+  readonly "authors need": Published;
+  readonly "authors merge": Published;
+  readonly "authors off": Published;
+  readonly "authors trust": Pinned;
+  readonly "authors reset": Pinned;
   readonly "config status": AnswerFields<"policy-status"> & {
     readonly refused: AnswerFields<"policy-history">["versions"];
   };
@@ -177,8 +193,20 @@ type Removed = DryRunFields & {
 };
 type Published = MutationOutput<
   "published",
-  "version" | "row" | "tree" | "isNew" | "unseen" | "behind" | "on" | "displaced" | "leaving" | "changes" | "more"
->;
+  | "version"
+  | "row"
+  | "tree"
+  | "isNew"
+  | "unseen"
+  | "behind"
+  | "on"
+  | "displaced"
+  | "leaving"
+  | "changes"
+  | "more"
+  | "preview"
+> & { readonly signatures?: Signatures };
+type Pinned = { readonly pin: string; readonly dryRun: boolean; readonly would: string | null };
 
 /** On stderr, whatever the command, when it was refused. */
 export interface ErrorOutput {

@@ -33,11 +33,17 @@ export function fileStoreFolder(dataDir: string): string {
   return join(dataDir, "db", "files");
 }
 
+/** Where files that authors have sent wait for their publish, each under its digest. */
+export function uploadsFolder(dataDir: string): string {
+  return join(dataDir, "db", "uploads");
+}
+
 export class FileStore implements FilePort {
   /** The digests of the files at the opening. */
   readonly saved: readonly string[];
   readonly #folder: string;
   readonly #stacks: string;
+  readonly #uploads: string;
   /** Files that had their digest: how they looked then, and when that was. */
   readonly #sound = new Map<string, { readonly stamp: string; readonly atMs: number }>();
   #last: Promise<unknown> = Promise.resolve();
@@ -46,7 +52,9 @@ export class FileStore implements FilePort {
   constructor(dataDir: string) {
     this.#folder = fileStoreFolder(dataDir);
     this.#stacks = join(dataDir, stacksFolder);
+    this.#uploads = uploadsFolder(dataDir);
     try {
+      if (existsSync(this.#uploads)) rmSync(this.#uploads, { recursive: true });
       const names = existsSync(this.#folder) ? readdirSync(this.#folder).sort() : [];
       for (const name of [arriving, importing]) if (names.includes(name)) rmSync(this.#path(name));
       this.saved = names.filter((name) => digestForm.test(name));
@@ -107,7 +115,9 @@ export class FileStore implements FilePort {
   }
 
   /** One byte more than its size is taken, so that a file that has grown has another digest. */
-  async #copy({ path, size }: FileSource): Promise<boolean> {
+  async #copy({ path, digest, size }: FileSource): Promise<boolean> {
+    const sent = join(this.#uploads, digest);
+    if (existsSync(sent)) return rename(sent, this.#path(importing)).then(() => true);
     let fd: number;
     try {
       fd = openPlainFile(this.#stacks, path);

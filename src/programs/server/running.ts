@@ -55,6 +55,7 @@ import { webPlaceOf } from "./web-place.ts";
 import { readOwnStacks } from "./stacks.ts";
 import { awaitFreePatterns, isUseless, monitorOf, withFindings } from "./bolt-checks.ts";
 import type { Checked, Monitor } from "./monitor.ts";
+import { policyFilesOf } from "./policy-files.ts";
 
 const joinTimeout = ofMs(20_000);
 const wallEveryMs = 10_000;
@@ -276,6 +277,7 @@ export class RunningServer {
       version: softwareVersion,
       signatures,
       readStacks: () => readOwnStacks(config.dataDir),
+      policyFiles: policyFilesOf(config.dataDir),
     });
     this.#admin = await opening.catch((caught: unknown) => {
       throw bindRefused(apiListen, "api_listen", caught);

@@ -4,7 +4,14 @@ import { readStacksFolder } from "../../adapters/config/stacks-folder.ts";
 import { required } from "../../core/kernel/assert.ts";
 import { problemText } from "../../adapters/yaml/problem.ts";
 import type { StacksResult } from "./stacks.ts";
+import { unsafeStacks } from "../../adapters/config/stacks-writers.ts";
 
-const answer = readStacksFolder(workerData as string);
-const result: StacksResult = answer.ok ? { bytes: answer.bytes } : { problems: answer.problems.map(problemText) };
+function read(folder: string): StacksResult {
+  const unsafe = unsafeStacks(folder, { uid: process.geteuid?.() ?? 0, gid: process.getegid?.() ?? 0 });
+  if (unsafe !== null) return { unsafe };
+  const answer = readStacksFolder(folder);
+  return answer.ok ? { bytes: answer.bytes } : { problems: answer.problems.map(problemText) };
+}
+
+const result = read(workerData as string);
 required(parentPort, "the stacks worker runs outside a worker thread").postMessage(result);

@@ -8,7 +8,8 @@ import type { Outcome, Refusal } from "../../core/kernel/refusal.ts";
 export const stacksFolder = "stacks";
 
 /** The result of the thread. */
-export type StacksResult = { readonly bytes: Uint8Array } | { readonly problems: readonly string[] };
+export type StacksResult =
+  { readonly bytes: Uint8Array } | { readonly problems: readonly string[] } | { readonly unsafe: Refusal };
 
 const timeoutMs = 180_000;
 
@@ -17,6 +18,7 @@ export async function readOwnStacks(dataDir: string): Promise<Outcome<Uint8Array
   const folder = join(dataDir, stacksFolder);
   const result = await readInThread(folder);
   if (result === null) return refused(tooMuch(folder));
+  if ("unsafe" in result) return refused(result.unsafe);
   if ("bytes" in result) return done(result.bytes);
   const { problems } = result;
   const message = `${problems.length} ${problems.length === 1 ? "problem" : "problems"} found; nothing was published.`;

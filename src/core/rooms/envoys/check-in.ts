@@ -35,6 +35,8 @@ import * as refusals from "./refusals.ts";
 import type { CheckInDetails, EnvoysContext, EnvoysRoom, FallbackList } from "./state.ts";
 import { envoysLimits } from "./state.ts";
 import { restartReconciliation } from "./take-out.ts";
+import { servedRelease } from "../../authors/served-release.ts";
+import { lacksRelease, signedReply } from "./signed-reply.ts";
 
 /**
  * The span over which `envoys` agents connect anew (EV-13). A connection costs some milliseconds, thirty times a
@@ -118,15 +120,15 @@ export function serve(
   const nextMs = Math.round(toMs(config.checkinUs));
   const spreadMs = spreadOf(room.ledger.held(), nextMs);
   const unchanged = unchangedReply(room, nextMs, spreadMs);
-  if (isSame && !wantsRun && push === 0 && fallback === null) return ctx.respond(call, unchanged);
+  const release = servedRelease(policy);
+  const isCurrent = isSame && (release === null || !lacksRelease(release, software));
+  if (isCurrent && !wantsRun && push === 0 && fallback === null) return ctx.respond(call, unchanged);
   const served: ServedReply = { nextMs, spreadMs, fallback, wantsRun, push };
+  const { hostname } = seen;
+  if (policy !== null && release !== null)
+    return ctx.respond(call, signedReply(policy, release, { hostname, software, isSame }, served, ctx));
   if (isSame) return ctx.respond(call, { type: "same", ...served });
-  ctx.respond(call, {
-    type: "policy",
-    ...served,
-    version: policy.version,
-    catalog: policy.catalogFor(seen.hostname),
-  });
+  ctx.respond(call, { type: "policy", ...served, version: policy.version, catalog: policy.catalogFor(hostname) });
 }
 
 function unchangedReply(room: EnvoysRoom, nextMs: number, spreadMs: number): AgentReply {

@@ -8,7 +8,7 @@
 import type { EnvoyRecord } from "../../fleet-model/record.ts";
 import type { Health, Presence } from "../../fleet-model/run.ts";
 import type { Software } from "../../fleet-model/agent.ts";
-import { isSameSoftware } from "../../fleet-model/agent.ts";
+import { isSameSoftware, softwareKey } from "../../fleet-model/agent.ts";
 import type { Receipt } from "../../fleet-model/statement.ts";
 import { Bug, required } from "../../kernel/assert.ts";
 import type { EnvoyId } from "../../kernel/id.ts";
@@ -300,7 +300,7 @@ export class ServedEnvoys {
 
   #shared(software: Software | undefined): Software | undefined {
     if (software === undefined) return undefined;
-    const name = `${software.level} ${software.version ?? ""}`;
+    const name = softwareKey(software);
     const known = this.#programs.get(name);
     if (known !== undefined) return known;
     // Honest fleets run a few versions.

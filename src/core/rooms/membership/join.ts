@@ -31,6 +31,7 @@ import * as refusals from "./refusals.ts";
 import { isAlone, standingOf } from "./standing.ts";
 import type { MembershipContext, PendingJoin, JoinFailure, MembershipRoom } from "./state.ts";
 import { membershipLimits } from "./state.ts";
+import { servedRelease } from "../../authors/served-release.ts";
 
 const joinTimeout = ofMs(10_000);
 /** Refusals that another member may not repeat, besides those that leave the invite undecided. */
@@ -88,6 +89,14 @@ function joinRefusal(bundle: Bundle, from: readonly string[], room: MembershipRo
   const { genesis } = world.roster.view();
   if (genesis !== null && genesis !== bundle.genesis && !maySwitchSpanner(bundle, room, world)) {
     return refusals.wrongSpanner("The invite is for a spanner of the same name but another founding.", bundle.genesis);
+  }
+  if (genesis !== bundle.genesis && servedRelease(world.policy)?.isOn === true) {
+    const message = "Authors are on here, so this server's machines would take no policy of the other spanner.";
+    return {
+      code: "AUTHORS_ON",
+      message,
+      next: "vigocli authors off; join once vigocli authors counts no machine behind",
+    };
   }
   if (from.length === 0) {
     return {

@@ -13,9 +13,10 @@ import type { LoadPage } from "../../protocol/durable.ts";
 import type { CallId } from "../context.ts";
 import type { PolicyVersion } from "./history.ts";
 import { acceptedOf, historyOf } from "./history.ts";
-import { findVersion, refuse, versionReports } from "./publish.ts";
+import { refuse } from "./publish.ts";
 import * as refusals from "./refusals.ts";
 import type { Comparison, PolicyContext, PolicyRoom } from "./state.ts";
+import { findVersion, versionReports } from "./versions.ts";
 
 /** Answers what this version changed, a number or the beginning of its row. */
 export function compare(room: PolicyRoom, call: CallId, text: string, ctx: PolicyContext): void {
@@ -24,7 +25,9 @@ export function compare(room: PolicyRoom, call: CallId, text: string, ctx: Polic
   if (!found.ok) return refuse(call, found.refusal, ctx);
   const version = found.value;
   const earlier = new Set(history.slice(0, history.indexOf(version)));
-  const served = acceptedOf(ctx.world, history).filter(({ tree }) => !room.unservable.has(tree));
+  const served = acceptedOf(ctx.world, history).filter(
+    ({ tree }) => !room.unservable.has(tree) && (room.authors.versions.get(tree)?.missing ?? 0) === 0,
+  );
   const before = served.findLast((one) => earlier.has(one)) ?? null;
   // Rows are kept for good, so the first of them is the first of its spanner; the history of one server is cut.
   const isCut = version.row === null && earlier.size === 0 && version.version > 1;

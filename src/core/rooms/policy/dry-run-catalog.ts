@@ -8,9 +8,12 @@ import { LivePolicy } from "../../policy/live.ts";
 import { policyLimits } from "../../policy/policy.ts";
 import type { CallId } from "../context.ts";
 import { acceptedOf, historyOf } from "./history.ts";
-import { findVersion } from "./publish.ts";
+import { findVersion } from "./versions.ts";
 import * as refusals from "./refusals.ts";
 import type { PolicyContext, PolicyContinuation, PolicyRoom } from "./state.ts";
+import { servedRelease } from "../../authors/served-release.ts";
+import { authorNeeded } from "../../protocol/policy.ts";
+import { signatureReport } from "./authors.ts";
 
 /** Each holds a whole policy, and reading it keeps check-ins waiting. */
 const loadsMax = 2;
@@ -36,6 +39,8 @@ export function givePublished(
   const { tree: digest, version } = found.value;
   const live = world.policy;
   if (live?.digest === digest && live.version === version) return give(call, hostname, live, ctx);
+  const signatures = room.held.has(digest) ? signatureReport(room.authors, digest) : undefined;
+  if (signatures !== undefined && signatures.state !== "signed") return refuse(authorNeeded);
   if (room.dryRuns.loads >= loadsMax) {
     return ctx.respond(call, { type: "wait", retryMs: 1_000, refusal: refusals.dryRunsBusy });
   }
@@ -60,6 +65,8 @@ export function onVersionLoaded(
 
 function give(call: CallId, hostname: Hostname, policy: LivePolicy | null, ctx: PolicyContext): void {
   const catalog = policy?.catalogFor(hostname)?.bytes ?? null;
+  const release = servedRelease(policy);
+  const signed = release === null ? {} : { signing: release.offer(hostname) };
   const isLive = policy === ctx.world.policy;
-  ctx.respond(call, { type: "dry-run", hostname, version: policy?.version ?? 0, isLive, catalog });
+  ctx.respond(call, { type: "dry-run", hostname, version: policy?.version ?? 0, isLive, catalog, ...signed });
 }

@@ -16,13 +16,17 @@ import type { Deadline } from "../../kernel/time.ts";
 import { after, ofMs, sooner } from "../../kernel/time.ts";
 import { LivePolicy } from "../../policy/live.ts";
 import type { Policy } from "../../policy/policy.ts";
-import type { DryRunPage, DryRunTarget, Published } from "../../protocol/policy.ts";
+import type { DryRunPage } from "../../protocol/policy.ts";
 import { nameOf } from "../../roster/names.ts";
 import type { CallId, CallOutcome, World } from "../context.ts";
 import { noAnswerText } from "../context.ts";
 import { acceptedOf } from "./history.ts";
 import * as refusals from "./refusals.ts";
 import type { DryRunJob, DryRunOrder, DryRuns, PolicyContext } from "./state.ts";
+import { servedRelease } from "../../authors/served-release.ts";
+import { parsePin } from "../../authors/release.ts";
+import { signedLevel } from "../../policy/signing.ts";
+import { authorNeeded } from "../../protocol/policy.ts";
 
 /** For a page or a push to be acknowledged. Each who waits for the report allows this much more than the next. */
 const stepMs = 5_000;
@@ -34,7 +38,7 @@ const numbersMax = 2 ** 30;
 export function orderDryRun(
   runs: DryRuns,
   call: CallId,
-  { on, policy, answer }: { readonly on: DryRunTarget; readonly policy: Policy; readonly answer: Published },
+  { on, policy, answer, signing }: Pick<DryRunOrder, "on" | "answer" | "signing"> & { readonly policy: Policy },
   ctx: PolicyContext,
 ): void {
   if (runs.orders.size >= dryRunLimits.jobs) return refuse(call, refusals.dryRunsBusy, ctx);
@@ -43,17 +47,17 @@ export function orderDryRun(
   // Drawn, so that a late report for a job of another bolt, or of an earlier process, is not taken for this one's.
   const job = 1 + ctx.random.below(numbersMax);
   const tries = { begunAt: ctx.world.now, retryAt: null, retries: 0 };
-  const order = { job, on, answer, catalog, level: unpublished.levelFor(on.hostname), sent: 0, ...tries };
+  const order = { job, on, answer, signing, catalog, level: unpublished.levelFor(on.hostname), sent: 0, ...tries };
   runs.orders.set(call, order);
   if (on.bolt === ctx.world.self) takePage(runs, call, on.bolt, nextPage(order, catalog.length), ctx);
   else sendPage(call, order, ctx);
 }
 
 function nextPage(order: DryRunOrder, most: number): DryRunPage {
-  const { job, on, level, catalog, sent: from } = order;
+  const { job, on, level, catalog, signing, sent: from } = order;
   const bytes = catalog.slice(from, from + most);
   order.sent += bytes.length;
-  return { job, envoy: on.envoy, hostname: on.hostname, level, length: catalog.length, from, bytes };
+  return { job, envoy: on.envoy, hostname: on.hostname, level, length: catalog.length, from, bytes, signing };
 }
 
 function sendPage(call: CallId, order: DryRunOrder, ctx: PolicyContext): void {
@@ -80,7 +84,7 @@ export function onPageReply(runs: DryRuns, call: CallId, outcome: CallOutcome, c
 /** Takes a page of a catalog from a member, or all of it from this bolt itself. The last page starts the job. */
 export function takePage(runs: DryRuns, call: CallId, asker: BoltId, page: DryRunPage, ctx: PolicyContext): void {
   const { world } = ctx;
-  const { job: number, envoy, hostname } = page;
+  const { job: number, envoy, hostname, signing } = page;
   const before = runs.jobs.get(number);
   const why = whyNot(asker, page, world) ?? whyNoPlace(runs, asker, page);
   if (why !== null) return answer(runs, call, refused(why), ctx);
@@ -88,19 +92,26 @@ export function takePage(runs: DryRuns, call: CallId, asker: BoltId, page: DryRu
   const received = page.from + page.bytes.length;
   const isWhole = received === page.length;
   const until = after(world.now, ofMs(2 * stepMs + (isWhole ? dryRunLimits.machineMs : 0)));
-  runs.jobs.set(number, { asker, envoy, hostname, parts, received, until, call: isWhole ? call : null });
+  runs.jobs.set(number, { asker, envoy, hostname, parts, received, signing, until, call: isWhole ? call : null });
   if (!isWhole) return ctx.respond(call, { type: "accepted" });
   ctx.note({ what: "dry-run", about: asker, detail: `of a policy that is not published, on ${hostname}` });
   ctx.push(envoy, ofMs(stepMs), { type: "dry-run-push", job: number }, number);
 }
 
-function whyNot(asker: BoltId, { envoy, hostname, level }: DryRunPage, world: World): Refusal | null {
+function whyNot(asker: BoltId, { envoy, hostname, level, signing }: DryRunPage, world: World): Refusal | null {
   // Guards are commands, so who may have them asked can do all that a policy can.
   if (acceptedOf(world, [{ author: asker }]).length === 0) return refusals.notAccepted(world.config.name);
   const standing = world.standingOf({ envoy, hostname });
   if (standing.type !== "here") return standing.refusal;
   if (standing.software === undefined) return refusals.agentOff(hostname);
-  return standing.software.level < Math.max(level, dryRunLevel) ? refusals.agentTooOld(hostname) : null;
+  const { software } = standing;
+  const release = servedRelease(world.policy);
+  const least = release?.isOn === true ? signedLevel : dryRunLevel;
+  if (software.level < Math.max(level, least)) return refusals.agentTooOld(hostname);
+  if (release?.isOn !== true) return signing === undefined ? null : refusals.listBehind(hostname);
+  if (signing === undefined) return authorNeeded;
+  // The agent judges the signatures, so it must have a list to judge them by.
+  return parsePin(software.authors ?? "")?.list === release.pin.list ? null : refusals.listBehind(hostname);
 }
 
 function whyNoPlace({ jobs }: DryRuns, asker: BoltId, { job, from, bytes, length }: DryRunPage): Refusal | null {
@@ -128,10 +139,11 @@ export function onJobQuestion(
   if (job?.envoy !== envoy || job.call === null) {
     return ctx.respond(call, { type: "refused", refusal: refusals.dryRunOver });
   }
-  const { hostname, parts, received } = job;
+  const { hostname, parts, received, signing } = job;
   if (question.type === "job") {
     const catalog = received === 0 ? null : concat(...parts);
-    return ctx.respond(call, { type: "dry-run", hostname, version: 0, isLive: false, catalog });
+    const signed = signing === undefined ? {} : { signing };
+    return ctx.respond(call, { type: "dry-run", hostname, version: 0, isLive: false, catalog, ...signed });
   }
   const { report } = question;
   end(runs, question.job, job, report === null ? refused(refusals.agentBusy(hostname)) : done(report), ctx);

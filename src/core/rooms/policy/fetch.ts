@@ -19,6 +19,8 @@ import { historyWrite } from "./publish.ts";
 import type { PolicyRoom, PolicyContext, PolicyFetch } from "./state.ts";
 import { learnFiles } from "./kept-files.ts";
 import type { Micros } from "../../kernel/time.ts";
+import { learnSigning } from "./authors.ts";
+import { baseWrite } from "./stacks-base.ts";
 
 const pageTimeout = ofMs(5_000);
 const pauseMs = 2_000;
@@ -79,7 +81,10 @@ export function onPage(room: PolicyRoom, outcome: CallOutcome, number: number, c
   room.failures = 0;
   room.storing.add(fetch.tree);
   learnFiles(room, fetch.tree, bytes);
-  ctx.store([{ type: "policy", digest: fetch.tree, bytes }], [], {
+  learnSigning(room, fetch.tree, bytes);
+  // With its first policy a bolt stores that it is of no release before those that remember pulls.
+  const base = room.held.size === 0 && room.base !== null ? [baseWrite(room.base)] : [];
+  ctx.store([{ type: "policy", digest: fetch.tree, bytes }, ...base], [], {
     type: "fetched",
     tree: fetch.tree,
     length: bytes.length,

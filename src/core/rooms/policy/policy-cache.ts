@@ -6,6 +6,8 @@ import { Malformed } from "../../kernel/bytes.ts";
 import { decodePolicy } from "../../policy/codec.ts";
 import type { Policy } from "../../policy/policy.ts";
 import { policyFault } from "../../policy/validity.ts";
+import { standingOf } from "../../authors/standing.ts";
+import { fitsRelease } from "../../authors/release.ts";
 
 export class PolicyCache {
   #last: { readonly tree: string; readonly read: Policy | Malformed } | null = null;
@@ -20,6 +22,8 @@ export class PolicyCache {
 /** The policy, or why it must not be served. */
 export function validPolicy(bytes: Uint8Array): Policy | Malformed {
   const policy = decodePolicy(bytes);
-  const fault = policy instanceof Malformed ? null : policyFault(policy);
+  if (policy instanceof Malformed) return policy;
+  const isWhole = policy.signing === undefined || (standingOf(policy.signing) !== null && fitsRelease(policy));
+  const fault = isWhole ? policyFault(policy) : "its signatures are not those of this policy";
   return fault === null ? policy : new Malformed(fault);
 }

@@ -32,7 +32,7 @@ import { takeReader } from "./left-behind.ts";
 import type { PolicyVersion } from "./history.ts";
 import { acceptedOf, historyOf, newestServable, treesToHold } from "./history.ts";
 import {
-  historyAnswer,
+  refuse,
   onImported,
   onRollbackLoaded,
   onPublishFailed,
@@ -50,6 +50,10 @@ import { givePart, giveToAgent, onPartRead } from "./serve-files.ts";
 import type { FileOutcome, FilePartRequest } from "../../protocol/files.ts";
 import type { Hostname } from "../../pattern/hostname.ts";
 import type { VersionReport } from "../../protocol/policy.ts";
+import { historyAnswer } from "./versions.ts";
+import { followAuthors, initialAuthors, mayServe, resetAuthors, tellAuthors, withOwnLists } from "./authors.ts";
+import { exportVersion, notePull, onExportLoaded } from "./export.ts";
+import { savedBase } from "./stacks-base.ts";
 
 type Outcomes = OutcomeHandlers<PolicyContinuations>;
 
@@ -68,6 +72,7 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
       dryRuns: clonePlain(state.dryRuns),
       storing: new Set(state.storing),
       files: clonePlain(state.files),
+      authors: clonePlain(state.authors),
     };
   }
 
@@ -78,7 +83,6 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
   ): PolicyState {
     return {
       held: new Map(policies.map(({ digest, bytes }) => [digest, bytes.length])),
-      unservable: new Map(),
       standaloneHistory: savedHistory(settings),
       isPublishingFirst: false,
       publishing: new Map(),
@@ -91,6 +95,8 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
       loading: null,
       retryAt: null,
       failures: 0,
+      ...initialAuthors({ policies, settings }),
+      base: savedBase({ policies, settings }),
       files: initialFiles({ policies, settings }, files),
     };
   }
@@ -104,8 +110,14 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
       start: update,
       due: () => this.#onDue(ctx),
       admin: {
-        "config-publish": ({ policy, comment, dryRun, leaveBehind = false, on }, call) =>
-          publish(room, call, { bytes: policy, comment, dryRun, leaveBehind, on }, ctx),
+        "config-publish": ({ type: _type, policy, ...options }, call) => {
+          const bytes = options.sent === undefined ? withOwnLists(policy, ctx.world) : policy;
+          publish(room, call, { ...options, bytes }, ctx);
+        },
+        "config-export": ({ version }, call) => exportVersion(room, call, version, ctx),
+        "config-pull": (request, call) => notePull(room, call, request, ctx),
+        authors: (_, call) => tellAuthors(room.authors, call, ctx),
+        "authors-reset": (request, call) => resetAuthors(room.authors, call, request, ctx),
         "config-rollback": (request, call) => rollBack(room, call, request, ctx),
         "config-history": (_, call) => ctx.respond(call, historyAnswer(room, ctx.world)),
         "config-diff": ({ version }, call) => compare(room, call, version, ctx),
@@ -140,10 +152,20 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
           ctx.respond(call, { type: "policy-page", bytes, length });
         },
         rollback: (request, page) => onRollbackLoaded(room, page, request, ctx),
+        export: (asked, page) => onExportLoaded(policyPage(page).bytes, asked, ctx),
         compare: (comparison, page) => onComparedLoaded(room, policyPage(page), comparison, ctx),
         "dry-run-version": (asked, page) => onVersionLoaded(room, policyPage(page).bytes, asked, ctx),
       },
       stored: {
+        pulled: ({ call, base, answer }) => {
+          room.base = base;
+          ctx.respond(call, answer);
+        },
+        "authors-reset": ({ call, held }) => {
+          room.authors.held = held;
+          this.#update(ctx);
+          tellAuthors(room.authors, call, ctx);
+        },
         fetched: ({ tree, length }) => {
           room.storing.delete(tree);
           room.held.set(tree, length);
@@ -156,6 +178,8 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
         },
       },
       notStored: {
+        pulled: ({ call }, why) => refuse(call, failedWrite(why), ctx),
+        "authors-reset": ({ call }, why) => refuse(call, failedWrite(why), ctx),
         fetched: ({ tree }) => void room.storing.delete(tree),
         standalone: ({ call }, why) => onPublishFailed(room, call, failedWrite(why), ctx),
       },
@@ -267,7 +291,14 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
   #update(ctx: PolicyContext): void {
     const room = this.#room;
     const accepted = acceptedOf(ctx.world, historyOf(ctx.world, room.standaloneHistory));
-    const isServable = (tree: string): boolean => room.held.has(tree) && !room.unservable.has(tree);
+    if (room.authors.versions.size > 0)
+      followAuthors(
+        room.authors,
+        accepted.filter(({ tree }) => room.held.has(tree)),
+        ctx,
+      );
+    const isServable = (tree: string): boolean =>
+      room.held.has(tree) && !room.unservable.has(tree) && mayServe(room.authors, tree);
     const best = newestServable(accepted, isServable);
     this.#deleteUnused(accepted, best, ctx);
     keepFiles(room, accepted, ctx);
@@ -304,6 +335,7 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
       ctx.note({ what: "policy-refused", detail: `version ${version.version}: ${says}` });
       return this.#update(ctx);
     }
+    if (!mayServe(room.authors, version.tree)) return this.#update(ctx);
     noteReplaced(version, ctx);
     ctx.note({ what: "policy-live", detail: `version ${version.version}` });
     ctx.offer({ type: "policy", live: new LivePolicy(policy, version.version, version.tree, version.row, bytes) });
@@ -320,6 +352,7 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
     for (const tree of dropped) {
       room.held.delete(tree);
       room.unservable.delete(tree);
+      room.authors.versions.delete(tree);
     }
     const writes = dropped.map((digest): Write => ({ type: "policy", digest, bytes: null }));
     ctx.store(writes, [], null);

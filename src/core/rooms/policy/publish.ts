@@ -19,29 +19,37 @@ import type { PolicyImage } from "../../policy/live.ts";
 import { policyDigest } from "../../policy/live.ts";
 import type { Policy } from "../../policy/policy.ts";
 import { policyLimits } from "../../policy/policy.ts";
-import type { AdminAnswer } from "../../protocol/admin.ts";
 import type { LoadPage, SavedState, Write } from "../../protocol/durable.ts";
-import type { PolicyRequest, Published, VersionReport } from "../../protocol/policy.ts";
-import { nameOf } from "../../roster/names.ts";
+import type { PolicyRequest, Published } from "../../protocol/policy.ts";
 import { isStandalone } from "../../roster/view.ts";
 import type { CallId, World } from "../context.ts";
 import { whyNoWrites } from "../storage.ts";
 import { leavingReport, startCensus } from "./census.ts";
 import { orderDryRun } from "./dry-run-jobs.ts";
 import type { PolicyVersion } from "./history.ts";
-import { acceptedOf, historyOf, keptPolicies, nextVersion } from "./history.ts";
+import { acceptedOf, historyOf, nextVersion, keptPolicies } from "./history.ts";
 import { validPolicy } from "./policy-cache.ts";
 import * as refusals from "./refusals.ts";
 import { askReaders, leftBehind } from "./left-behind.ts";
-import type { PendingReaders, PolicyContext, PolicyContinuation, PolicyRoom, PublishRequest } from "./state.ts";
+import type {
+  PendingReaders,
+  PolicyContext,
+  PolicyContinuation,
+  PolicyRoom,
+  PublishRequest,
+  Census,
+  PendingPublish,
+} from "./state.ts";
 import { publishingLimits } from "./state.ts";
 import { displacedBy, isAwaitingFiles, missingFiles } from "./kept-files.ts";
 import { filesOf } from "../../policy/file-source.ts";
 import type { FileOutcome } from "../../protocol/files.ts";
 import { required } from "../../kernel/assert.ts";
-
-/** Maximum number of versions in an answer. */
-const historyMax = 200;
+import { advance, initialAuthors, learnSigning, mayServe, whyNotSigned, withOwnLists } from "./authors.ts";
+import { baseOf, saveBase } from "./stacks-base.ts";
+import { findVersion } from "./versions.ts";
+import { previewOf, whyNotAsMeant } from "./preview.ts";
+import { authorNeeded } from "../../protocol/policy.ts";
 
 /**
  * Validates a policy and publishes it; a dry run only answers with the changes. `readers`: what bolts and agents read,
@@ -56,12 +64,16 @@ export function publish(
   readers: PendingReaders | null = null,
   hasFiles = false,
 ): void {
-  const { bytes, comment, dryRun } = request;
+  const { bytes, dryRun } = request;
   const { world } = ctx;
   const tree = policyDigest(bytes);
   const validated = validate(room, tree, bytes, world);
   if (!validated.ok) return refuse(call, validated.refusal, ctx);
   const history = historyOf(world, room.standaloneHistory);
+  const unwanted =
+    whyNotSigned(room.authors, validated.value, request, acceptedOf(world, history)) ??
+    whyNotAsMeant(room, tree, request, world);
+  if (unwanted !== null) return refuse(call, unwanted, ctx);
   const live = world.policy;
   const isCounted = live !== null && (request.census !== undefined || mayLeave(live.policy, validated.value));
   const census = isCounted ? (request.census ?? startCensus(room, call, request, ctx)) : undefined;
@@ -75,7 +87,7 @@ export function publish(
   const known = readers ?? (isLive || level === 1 ? undefined : askReaders(room, call, request, level, ctx));
   if (known === null) return;
   const behind = known === undefined ? null : leftBehind(known, validated.value);
-  if (behind !== null && behind.bolts.length > 0 && !request.leaveBehind) {
+  if (behind !== null && behind.bolts.length > 0 && request.leaveBehind !== true) {
     return refuse(call, refusals.boltsBehind(behind.bolts), ctx);
   }
   const files = filesOf(validated.value);
@@ -85,14 +97,30 @@ export function publish(
     room.files.importing.set(call, { tree, request, readers: known ?? null });
     return ctx.file({ type: "import", files }, { type: "file", step: "imported", call });
   }
-  const displaced = displacedBy(room, acceptedOf(world, history), files);
+  finish(room, call, request, { tree, policy: validated.value, census, isLive, unseen, behind }, ctx);
+}
+
+/** What was found out about a policy that may be published. */
+interface Checked extends Pick<PendingPublish, "tree" | "unseen" | "behind"> {
+  readonly policy: Policy;
+  readonly census: Census | undefined;
+  readonly isLive: boolean;
+}
+
+function finish(room: PolicyRoom, call: CallId, request: PublishRequest, checked: Checked, ctx: PolicyContext): void {
+  const { bytes, comment, dryRun } = request;
+  const { tree, policy, census, isLive, unseen, behind } = checked;
+  const { world } = ctx;
+  const [live, history] = [world.policy, historyOf(world, room.standaloneHistory)];
+  const base = request.stacks === undefined || dryRun ? null : baseOf(policy, world);
+  const displaced = displacedBy(room, acceptedOf(world, history), filesOf(policy));
   const difference = {
-    ...policyDifference(live?.policy ?? null, validated.value),
-    ...(live === null || census === undefined ? {} : leavingReport(census, live, validated.value, world)),
+    ...policyDifference(live?.policy ?? null, policy),
+    ...(live === null || census === undefined ? {} : leavingReport(census, live, policy, world)),
   };
   if (isLive || dryRun) {
-    const version = isLive ? live.version : nextVersion(history);
-    const row = isLive ? live.row : null;
+    if (base !== null) saveBase(room, base, ctx);
+    const { version, row } = isLive && live !== null ? live : { version: nextVersion(history), row: null };
     const answer: Published = {
       type: "published",
       version,
@@ -102,13 +130,15 @@ export function publish(
       unseen,
       ...(behind === null ? {} : { behind }),
       ...displacedField(displaced),
+      ...(dryRun ? { preview: previewOf(room, policy, request, isLive, world) } : {}),
       isNew: !isLive,
       dryRun,
     };
     if (request.on === undefined) return ctx.respond(call, answer);
-    return orderDryRun(room.dryRuns, call, { on: request.on, policy: validated.value, answer }, ctx);
+    return orderDryRun(room.dryRuns, call, { on: request.on, policy, answer, signing: request.onSigning }, ctx);
   }
-  room.publishing.set(call, { tree, length: bytes.length, difference, unseen, behind, displaced });
+  room.publishing.set(call, { tree, length: bytes.length, difference, unseen, behind, displaced, base });
+  learnSigning(room, tree, bytes);
   if (isStandaloneServer(world)) return publishStandalone(room, call, tree, request, ctx);
   const above = nextVersion(history) - 1;
   ctx.offer({ type: "publish", call, tree, bytes, comment, above });
@@ -194,6 +224,7 @@ export function onPublished(
   const { tree, length, difference, unseen, behind } = pending;
   room.publishing.delete(call);
   room.held.set(tree, length);
+  if (pending.base !== null) saveBase(room, pending.base, ctx);
   const told = { ...version, tree, ...difference, unseen, ...(behind === null ? {} : { behind }) };
   ctx.respond(call, { type: "published", ...told, ...displacedField(pending.displaced), isNew: true, dryRun: false });
 }
@@ -204,27 +235,6 @@ export function onPublishFailed(room: PolicyRoom, call: CallId, refusal: Refusal
   refuse(call, refusal, ctx);
 }
 
-/** Finds a version by its number or the beginning of its row. */
-export function findVersion(history: readonly PolicyVersion[], text: string): Outcome<PolicyVersion> {
-  const wanted = text.toLowerCase().replace(/^v/u, "");
-  const byNumber = history.filter(({ version }) => String(version) === wanted);
-  const found = byNumber.length > 0 ? byNumber : history.filter(({ row }) => isBeginning(wanted, row));
-  const [first] = found;
-  if (first === undefined) return refused(refusals.versionUnknown(text));
-  const trees = new Set(found.map(({ tree }) => tree));
-  if (trees.size === 1) return done(first);
-  return refused(
-    refusals.versionAmbiguous(
-      text,
-      found.flatMap(({ row }) => row ?? []),
-    ),
-  );
-}
-
-function isBeginning(text: string, row: PolicyVersion["row"]): boolean {
-  return text.length >= 6 && row !== null && row.startsWith(text);
-}
-
 /** Rolls back: loads the bytes of an old version and publishes them as a new one. */
 export function rollBack(
   room: PolicyRoom,
@@ -232,6 +242,7 @@ export function rollBack(
   request: Extract<PolicyRequest, { type: "config-rollback" }>,
   ctx: PolicyContext,
 ): void {
+  if (room.authors.held?.isOn === true) return refuse(call, authorNeeded, ctx);
   const history = historyOf(ctx.world, room.standaloneHistory);
   const found = findVersion(history, request.version);
   if (!found.ok) return refuse(call, found.refusal, ctx);
@@ -244,8 +255,8 @@ export function rollBack(
   if (lacking !== undefined) return refuse(call, refusals.versionLacksFile(version.version, lacking.path), ctx);
   const comment = request.comment === "" ? `back to version ${version.version}` : request.comment;
   const query = { type: "policy", digest: version.tree, from: 0, limit: policyLimits.bytes } as const;
-  const { dryRun, leaveBehind = false } = request;
-  ctx.load(query, { type: "rollback", call, version, comment, dryRun, leaveBehind, on: request.on });
+  const { type: _type, version: _version, ...options } = request;
+  ctx.load(query, { type: "rollback", call, version, options: { ...options, comment } });
 }
 
 export function onRollbackLoaded(
@@ -256,36 +267,7 @@ export function onRollbackLoaded(
 ): void {
   const bytes = page.type === "policy" ? page.bytes : null;
   if (bytes === null) return refuse(request.call, refusals.versionGone(request.version.version), ctx);
-  const { call, comment, dryRun, leaveBehind } = request;
-  publish(room, call, { bytes, comment, dryRun, leaveBehind, on: request.on }, ctx);
-}
-
-/** Answers with the newest known versions, the oldest of them first. */
-export function historyAnswer(room: PolicyRoom, world: World): Extract<AdminAnswer, { type: "policy-history" }> {
-  const history = historyOf(world, room.standaloneHistory);
-  const versions = versionReports(room, world, history.slice(-historyMax));
-  return { type: "policy-history", versions, older: Math.max(0, history.length - historyMax) };
-}
-
-/** These versions of the history, with what this bolt knows of each. */
-export function versionReports(room: PolicyRoom, world: World, versions: readonly PolicyVersion[]): VersionReport[] {
-  const history = historyOf(world, room.standaloneHistory);
-  const live = acceptedOf(world, history).findLast(({ tree }) => !room.unservable.has(tree));
-  return versions.map((version) => ({
-    ...version,
-    authorName: version.author === null ? null : nameOf(world, version.author),
-    isLive: version === live,
-    isHeld: room.held.has(version.tree) && missingFiles(room.files, version.tree).length === 0,
-    ...(version === live ? lackOf(room, version) : {}),
-    refusedFor: room.unservable.get(version.tree) ?? null,
-  }));
-}
-
-function lackOf({ files }: PolicyRoom, { tree }: PolicyVersion): Pick<VersionReport, "lacks"> {
-  const missing = missingFiles(files, tree);
-  const first = missing.find(({ digest }) => files.unavailable.has(digest)) ?? missing[0];
-  if (first === undefined) return {};
-  return { lacks: { files: missing.length, first: first.path, why: files.unavailable.get(first.digest) ?? null } };
+  publish(room, request.call, { ...request.options, bytes: withOwnLists(bytes, ctx.world) }, ctx);
 }
 
 export function refuse(call: CallId, refusal: Refusal, ctx: PolicyContext): void {
@@ -310,8 +292,10 @@ export function policyAtStart(
   const held = new Map(policies.map(({ digest, bytes }) => [digest, bytes]));
   const standaloneHistory = savedHistory(settings);
   const history = acceptedOf(world, historyOf(world, standaloneHistory));
+  const { authors } = initialAuthors({ policies, settings });
+  advance(authors, history);
   for (const { tree, version, row } of [...standaloneHistory, ...history].reverse()) {
-    const bytes = held.get(tree);
+    const bytes = mayServe(authors, tree) ? held.get(tree) : undefined;
     if (bytes !== undefined && !(validPolicy(bytes) instanceof Malformed)) return { version, digest: tree, row, bytes };
   }
   return null;

@@ -202,3 +202,20 @@ export function agentSilent(hostname: string): Refusal {
     next: "vigo status on that machine",
   };
 }
+
+export function tooManyProposals(count: number): Refusal {
+  return {
+    code: "TOO_MANY_PROPOSALS",
+    message: `${count} proposals have come since the last release, and more would push it out of the history.`,
+    next: "vigocli config publish VERSION with one of them, or publish with a --key for each author needed",
+  };
+}
+
+export function listBehind(hostname: string): Refusal {
+  return {
+    code: "POLICY_BEHIND",
+    message: "The agent of this machine has not told yet that it holds the live list of authors.",
+    value: hostname,
+    next: "vigocli envoys push with its name, then the same command again",
+  };
+}

@@ -3,11 +3,21 @@ import type { BoltId } from "../../kernel/id.ts";
 import type { Micros } from "../../kernel/time.ts";
 import type { Hostname } from "../../pattern/hostname.ts";
 import type { PolicyDifference } from "../../policy/difference.ts";
-import type { DryRunTarget, LeavingReport, LeftBehind, OldAgentsPage, Published } from "../../protocol/policy.ts";
+import type {
+  DryRunTarget,
+  LeavingReport,
+  LeftBehind,
+  OldAgentsPage,
+  Published,
+  PolicyAnswer,
+  PublishOptions,
+} from "../../protocol/policy.ts";
 import type { CallId, RoomContext } from "../context.ts";
 import type { PolicyVersion } from "./history.ts";
 import type { PolicyCache } from "./policy-cache.ts";
 import type { FileSource } from "../../policy/resource.ts";
+import type { Standing, VersionStanding } from "../../authors/standing.ts";
+import type { Signing } from "../../policy/signing.ts";
 
 /** The fetch of a policy, page by page from one bolt at a time. */
 export interface PolicyFetch {
@@ -29,16 +39,13 @@ export interface PendingPublish {
   readonly unseen: number | null;
   readonly behind: LeftBehind | null;
   readonly displaced: readonly number[];
+  /** Of a publish from a folder. */
+  readonly base: StacksBase | null;
 }
 
 /** A request to publish a policy. */
-export interface PublishRequest {
+export interface PublishRequest extends PublishOptions {
   readonly bytes: Uint8Array;
-  readonly comment: string;
-  readonly dryRun: boolean;
-  /** Publish it although bolts cannot read it. */
-  readonly leaveBehind: boolean;
-  readonly on?: DryRunTarget | undefined;
   /** Once other bolts were asked for their machines. */
   readonly census?: Census;
 }
@@ -125,6 +132,7 @@ export interface DryRunOrder {
   /** Empty: no line is for this machine. */
   readonly catalog: Uint8Array;
   readonly level: number;
+  readonly signing: Signing | undefined;
   sent: number;
   readonly begunAt: Micros;
   /** When it is sent anew after a broken stream, and how often it was. */
@@ -137,6 +145,7 @@ export interface DryRunJob extends Omit<DryRunTarget, "bolt"> {
   readonly asker: BoltId;
   readonly parts: readonly Uint8Array[];
   readonly received: number;
+  readonly signing?: Signing | undefined;
   /** Who waits for the report; null while pages are missing. */
   readonly call: CallId | null;
   readonly until: Micros;
@@ -147,6 +156,21 @@ export interface DryRuns {
   readonly jobs: Map<number, DryRunJob>;
   /** Kept versions that are being loaded for agents. */
   loads: number;
+}
+
+export interface AuthorsState {
+  /** The newest list and release that this bolt has followed to; null before any. */
+  held: Standing | null;
+  /** Of the signed policies here, by their digests. */
+  readonly versions: Map<string, VersionStanding>;
+}
+
+/** What this server knew at its last publish or pull. These names are on disk. */
+export interface StacksBase {
+  /** The last POLICY row of each bolt. */
+  readonly rows: readonly string[];
+  /** Of a signed policy: its digest without the signatures. */
+  readonly body: string | null;
 }
 
 /** The room as plain state. */
@@ -172,22 +196,22 @@ export interface PolicyState {
   /** The time of the next fetch after no bolt had a policy, and the number of failures. */
   readonly retryAt: Micros | null;
   readonly failures: number;
+  readonly authors: AuthorsState;
+  readonly base: StacksBase | null;
   readonly files: FilesState;
 }
 
 /** The continuations of this room, by operation. */
 export interface PolicyContinuations {
   readonly load:
+    | { readonly type: "export"; readonly call: CallId; readonly version: PolicyVersion }
     | { readonly type: "serve"; readonly version: PolicyVersion }
     | { readonly type: "page"; readonly call: CallId }
     | {
         readonly type: "rollback";
         readonly call: CallId;
         readonly version: PolicyVersion;
-        readonly comment: string;
-        readonly dryRun: boolean;
-        readonly leaveBehind: boolean;
-        readonly on?: DryRunTarget | undefined;
+        readonly options: PublishOptions;
       }
     | ({ readonly type: "compare" } & Comparison)
     | {
@@ -202,6 +226,8 @@ export interface PolicyContinuations {
     | { readonly type: "fetch"; readonly number: number }
     | { readonly type: "file-part" };
   readonly store:
+    | { readonly type: "pulled"; readonly call: CallId; readonly base: StacksBase; readonly answer: PolicyAnswer }
+    | { readonly type: "authors-reset"; readonly call: CallId; readonly held: Standing }
     | { readonly type: "fetched"; readonly tree: string; readonly length: number }
     | { readonly type: "standalone"; readonly call: CallId; readonly version: PolicyVersion };
   readonly file: FileContinuation;
@@ -241,6 +267,8 @@ export interface PolicyRoom {
   loading: string | null;
   retryAt: Micros | null;
   failures: number;
+  readonly authors: AuthorsState;
+  base: StacksBase | null;
   readonly files: FilesState;
 }
 

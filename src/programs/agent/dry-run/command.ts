@@ -15,6 +15,7 @@ import { machineOf, placeIn } from "../run.ts";
 import type { RunOptions } from "../run.ts";
 import { fetchPublished } from "./ask-bolt.ts";
 import { lookAt } from "./report.ts";
+import { AuthorsGate } from "../authors/gate.ts";
 
 export interface DryRunOptions extends Pick<RunOptions, "state" | "root" | "write" | "openConnections"> {
   /** A number or the beginning of a row; null: the live one. */
@@ -32,14 +33,20 @@ export async function dryRun(options: DryRunOptions): Promise<ExitCode> {
   const connections = options.openConnections({ tls, onPush: () => undefined, onLost: () => undefined });
   const given = await fetchPublished((request) => connections.send(request), place, version);
   connections.close();
+  const gate = new AuthorsGate(state.folder);
+  const { hostname } = place.receipt.message;
   if (given.ok) {
+    const refusal = given.value.version === 0 ? null : gate.whyNotPublished(given.value, hostname, version !== null);
+    if (refusal !== null) throw new Refused(refusal);
     write(headingOf(given.value));
     if (given.value.version === 0) return exitCodes.done;
-    return show({ ...machine, hostname: given.value.hostname }, given.value, write);
+    return show({ ...machine, hostname: gate.isOn() ? hostname : given.value.hostname }, given.value, write);
   }
   const { message } = given.refusal;
-  const held = version === null ? (state.loadWork()?.policy ?? null) : null;
+  const held = version === null ? (gate.restore(state.loadWork())?.policy ?? null) : null;
   if (held === null) throw new Refused(given.refusal);
+  const refusal = gate.whyNotHeld(held.catalog?.bytes ?? null, hostname);
+  if (refusal !== null) throw new Refused(refusal);
   write(`${message}\nDry run of version ${held.version}, which this machine holds; another one may be live.\n`);
   return show(machine, { version: held.version, catalog: held.catalog?.bytes ?? null }, write);
 }

@@ -14,10 +14,14 @@ import type { ConnectionOptions, Connections } from "../running-agent.ts";
 import { askBolt } from "./ask-bolt.ts";
 import type { Send } from "./ask-bolt.ts";
 import { fitReport, lookAt } from "./report.ts";
+import type { AuthorsGate } from "../authors/gate.ts";
+import type { Hostname } from "../../../core/pattern/hostname.ts";
+import { refusalLine } from "../resources/resource-refusal.ts";
 
 export interface DryRunJobsOptions {
   readonly machine: Machine;
   readonly log: Log;
+  readonly gate: AuthorsGate;
   readonly shutdown: AbortSignal;
   readonly times?: Readonly<Record<"machineMs" | "turnMs", number>>;
 }
@@ -62,7 +66,7 @@ export class DryRunJobs {
   }
 
   async #carryOut(send: Send, endpoint: BoltEndpoint, job: number): Promise<void> {
-    const { machine, log, shutdown, times = dryRunLimits } = this.#options;
+    const { machine, log, gate, shutdown, times = dryRunLimits } = this.#options;
     const cancel = new AbortController();
     const abort = (): void => cancel.abort();
     let hasTurn = false;
@@ -76,8 +80,14 @@ export class DryRunJobs {
       hasTurn = true;
       const given = await askBolt(send, endpoint, { type: "job", job });
       if (given.type !== "dry-run") return null;
+      const refusal = gate.whyNotJob(given, machine.hostname as Hostname);
+      if (refusal !== null) {
+        const error = refusalLine(refusal);
+        log.error("a dry run is refused", { why: error });
+        return { counts: { ok: 0, changed: 0, unknown: 0, failed: 0, skipped: 0 }, outcomes: [], error };
+      }
       log.info("dry run of a policy that is not published, for an operator");
-      const named = { ...machine, hostname: given.hostname };
+      const named = { ...machine, hostname: gate.isOn() ? machine.hostname : given.hostname };
       return fitReport(await lookAt(named, given.catalog, { isRemote: true, cancel: cancel.signal }));
     };
     const report = await Promise.race([this.inTurn(look), noTurn]).finally(() => {

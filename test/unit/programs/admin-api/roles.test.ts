@@ -62,7 +62,15 @@ test("AC-1 roles allow what the manual says, and only owners change who has acce
     expect(whoMay(name)).toBe("operator publisher owner");
   for (const name of ["config-publish", "config-diff"] as const) expect(whoMay(name)).toBe("publisher owner");
   expect(whoMay("token-create")).toBe("enroller owner");
-  for (const name of ["invite", "join", "remove", "auth-token-create", "auth-token-rotate"] as const)
+  for (const name of [
+    "authors-init",
+    "authors-reset",
+    "invite",
+    "join",
+    "remove",
+    "auth-token-create",
+    "auth-token-rotate",
+  ] as const)
     expect(whoMay(name)).toBe("owner");
 });
 

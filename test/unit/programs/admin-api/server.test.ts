@@ -27,6 +27,7 @@ import { accessTokens, webOptions } from "../../../support/web-options.ts";
 import { patienceMs } from "../../../support/patience.ts";
 import { keyOf } from "../../../support/toy-signatures.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
+import { policyFilesOf } from "../../../../src/programs/server/policy-files.ts";
 
 const token = "a-token";
 const genesis = "1".repeat(64);
@@ -75,6 +76,7 @@ async function serve(answer: (request: AdminRequest) => AdminAnswer, connections
     connectionsMax,
     version: "test",
     signatures: createStandInSignatures(1),
+    policyFiles: policyFilesOf("/nonexistent"),
     readStacks: () => Promise.resolve(done(new Uint8Array(0))),
   });
   const url = `https://127.0.0.1:${open.port}`;

@@ -15,12 +15,14 @@ import { DryRunJobs } from "../../../../src/programs/agent/dry-run/jobs.ts";
 import { a } from "../../../support/apply-catalog.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
 import { keyOf, toySignatures } from "../../../support/toy-signatures.ts";
+import { AuthorsGate } from "../../../../src/programs/agent/authors/gate.ts";
 
 const hostname = "web.example.com" as Hostname;
 
 function jobsIn(root: string, times: object = {}): DryRunJobs {
   const stateFolder = tempFolder();
   return new DryRunJobs({
+    gate: new AuthorsGate(stateFolder),
     machine: { root, hostname, stateFolder, refreshesFile: join(stateFolder, "owed") },
     log: createLoggers({ level: "error", format: "json" }).of("agent"),
     shutdown: new AbortController().signal,

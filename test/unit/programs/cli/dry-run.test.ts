@@ -89,6 +89,12 @@ function ofEnvoys(verb: VerbName): AnswerJson {
     case "pin":
     case "unpin":
       return json({ type: "pinned", hostname, bolt: verb === "pin" ? west : null, row: null, dryRun: true });
+    case "authors":
+      return json({ type: "authors", isOn: false, signing: null });
+    case "config-pull": {
+      const changes = { folder: "/stacks", written: ["envoys.vgo"], removed: [], keptIn: null, dryRun: true };
+      return json({ type: "pulled", version: 4, tree: "ab".repeat(32), isLive: true, ...changes });
+    }
     case "config-publish":
     case "config-rollback": {
       const change = { what: "changed", of: "crate", name: "motd" } as const;
@@ -177,6 +183,9 @@ const lines: Readonly<Record<string, readonly [line: string, would: string]>> = 
   ],
   "license update": ["license update", `have process ${process.pid} read its files again`],
   "config publish": ["config publish", "publish version 4"],
+  "config pull": ["config pull", "fill /stacks from version 4"],
+  "authors trust": [`authors trust ${genesis}:1`, "believe this server only what these authors sign"],
+  "authors reset": [`authors reset --authors ${genesis}:1`, "make this bolt follow the authors of this pin"],
   "config rollback": ["config rollback 3", "publish version 4"],
   "license install": ["license install good.lic", "install license lic-1"],
   "web end": ["web end --all", "sign 1 browser out"],
@@ -189,7 +198,9 @@ test("CL-11 CL-3 every command that has a dry run is here", () => {
   const paths = commandsOf().flatMap(({ command, path }) =>
     command.options.some(({ long }) => long === "--dry-run") ? [path] : [],
   );
-  expect(paths.sort()).toEqual(Object.keys(lines).sort());
+  // These need keys, and have the output of config publish: test/machines/authors.test.ts.
+  const signing = ["init", "add", "remove", "need", "merge", "off"].map((name) => `authors ${name}`);
+  expect(paths.sort()).toEqual([...Object.keys(lines), "config propose", ...signing].sort());
 });
 
 test.each(outputFormats)("CL-11 a dry run as %s says what it would do, and nothing as done", async (format) => {

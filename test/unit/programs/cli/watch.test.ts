@@ -79,6 +79,8 @@ const answers: Answers = (verb) => {
       return json({ type: "run", run: runReport(1), complete: true, bolts: [] });
     case "config-status":
       return json({ type: "policy-status", live: null, bolts: [], complete: true });
+    case "authors":
+      return json({ type: "authors", isOn: false, signing: null });
     case "config-history":
       return json({ type: "policy-history", versions: [], older: 0 });
     case "config-diff":
@@ -126,6 +128,7 @@ const looks: Readonly<Record<string, readonly string[]>> = {
   "config validate": ["config validate", "config validate bad.yaml"],
   "config status": ["config status"],
   "config history": ["config history"],
+  "authors list": ["authors list"],
   "config diff": ["config diff 3"],
   "license status": ["license status"],
   "license explain": ["license explain"],
@@ -167,6 +170,16 @@ const deeds: Readonly<Record<string, string>> = {
   "force-push": "force-push --pattern web-*",
   "spanner invite revoke": "spanner invite revoke 9e --yes",
   "config publish": "config publish --yes",
+  "config propose": "config propose",
+  "config pull": "config pull",
+  "authors init": "authors init",
+  "authors add": "authors add bob bob.pub",
+  "authors remove": "authors remove bob",
+  "authors need": "authors need 2",
+  "authors merge": "authors merge",
+  "authors off": "authors off",
+  "authors trust": "authors trust x",
+  "authors reset": "authors reset --authors x",
   "config rollback": "config rollback 3 --yes",
   "license install": "license install good.lic",
   "license fingerprint": "license fingerprint",

@@ -1,0 +1,152 @@
+/**
+ * Fills stacks/ from a published policy (PO-28). The folder stays, as it may be a checkout or a mount; nothing in it is
+ * touched before all new files are on its disk, and what gives way is kept.
+ *
+ *   new files -> .pulls/TIME/new/ ;  old ones -> .pulls/TIME/ ;  new ones into place  (a failure moves all back)
+ */
+import {
+  closeSync,
+  fstatSync,
+  lstatSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+} from "node:fs";
+import { chmod, writeFile } from "node:fs/promises";
+import { dirname, join } from "node:path";
+import { setImmediate } from "node:timers/promises";
+import { sha256Hex } from "../../core/kernel/digest.ts";
+import { quoted } from "../../core/kernel/text.ts";
+import { fileLimits, filesOf, isSourcePath } from "../../core/policy/file-source.ts";
+import type { Policy } from "../../core/policy/policy.ts";
+import type { FileSource } from "../../core/policy/resource.ts";
+import { cratesFolder, linesFolder, linesPath } from "../../core/policy/validity.ts";
+import type { PullReport } from "../../core/protocol/policy.ts";
+import { NotPlain, openPlainFile } from "../os/plain-file.ts";
+import { Refused, storageRefusal, systemCode } from "../os/refused.ts";
+
+/** The bytes with this digest; null when they cannot be had. */
+export type FileReader = (file: Pick<FileSource, "path" | "digest">) => Promise<Uint8Array | null>;
+
+export type FolderChanges = Omit<PullReport, "version" | "tree">;
+
+const pullsFolder = ".pulls";
+const folderMode = 0o750;
+const fileMode = 0o640;
+
+/** Reads the sources of files in this stacks/. */
+export function stacksReader(folder: string): FileReader {
+  return ({ path, digest }) => Promise.resolve(isSourcePath(path) ? readWithDigest(folder, path, digest) : null);
+}
+
+/** Null unless a plain file with this digest is there. */
+export function readWithDigest(folder: string, path: string, digest: string): Uint8Array | null {
+  try {
+    const descriptor = openPlainFile(folder, path);
+    try {
+      const bytes = fstatSync(descriptor).size > fileLimits.bytes ? null : readFileSync(descriptor);
+      return bytes !== null && sha256Hex(bytes) === digest ? bytes : null;
+    } finally {
+      closeSync(descriptor);
+    }
+  } catch (caught) {
+    if (caught instanceof NotPlain || systemCode(caught) !== undefined) return null;
+    throw caught;
+  }
+}
+
+/** The policy has been validated. Throws `Refused`: VERSION_GONE, STACKS_UNSAFE, the codes of storage. */
+export async function fillStacks(
+  folder: string,
+  policy: Policy,
+  readFile: FileReader,
+  dryRun: boolean,
+): Promise<FolderChanges> {
+  const texts = new Map(policy.sources.map(({ path, text }) => [path, Buffer.from(text)]));
+  const wanted = [...[...texts].map(([path, bytes]) => ({ path, digest: sha256Hex(bytes) })), ...filesOf(policy)];
+  try {
+    for (const path of [`${pullsFolder}/x`, ...wanted.map((one) => one.path)]) requireFolders(folder, path);
+    const fresh: typeof wanted = [];
+    for (const file of wanted) {
+      if (readWithDigest(folder, file.path, file.digest) === null) fresh.push(file);
+      await setImmediate();
+    }
+    const removed = policyFilesIn(folder).filter((path) => !texts.has(path));
+    const changes = { folder, written: fresh.map(({ path }) => path), removed, keptIn: null, dryRun };
+    if (dryRun || fresh.length + removed.length === 0) return changes;
+    const work = await makeWorkFolder(folder);
+    try {
+      for (const file of fresh) await stage(folder, work, file.path, texts.get(file.path) ?? (await readFile(file)));
+      return { ...changes, keptIn: turnOver(work, changes) ? work : null };
+    } finally {
+      rmSync(join(work, "new"), { recursive: true, force: true });
+      if (readdirSync(work).length === 0) rmSync(work, { recursive: true });
+    }
+  } catch (caught) {
+    throw systemCode(caught) === undefined ? caught : storageRefusal(folder, caught);
+  }
+}
+
+const statusOf = (path: string) => lstatSync(path, { throwIfNoEntry: false });
+
+/** A link on the way would lead the write elsewhere. */
+function requireFolders(folder: string, path: string): void {
+  const above = dirname(path);
+  if (above === ".") return;
+  requireFolders(folder, above);
+  const value = join(folder, above);
+  if (statusOf(value)?.isDirectory() !== false) return;
+  const message = "A link or a file stands where the policy has a folder; nothing was changed.";
+  throw new Refused({ code: "STACKS_UNSAFE", message, value, next: `move ${quoted(value)} away, and pull again` });
+}
+
+function policyFilesIn(folder: string): string[] {
+  const below = [cratesFolder, linesFolder].flatMap((inner) =>
+    statusOf(join(folder, inner))?.isDirectory() === true
+      ? readdirSync(join(folder, inner)).map((name) => `${inner}/${name}`)
+      : [],
+  );
+  return [linesPath, ...below].filter(
+    (path) => /(^|\/)[^./][^/]*\.vgo$/u.test(path) && statusOf(join(folder, path)) !== undefined,
+  );
+}
+
+async function makeWorkFolder(folder: string): Promise<string> {
+  const pulls = join(folder, pullsFolder);
+  if (mkdirSync(pulls, { recursive: true, mode: folderMode }) !== undefined)
+    await writeFile(join(pulls, ".gitignore"), "*\n");
+  return mkdtempSync(join(pulls, `${new Date().toISOString().slice(0, 19).replaceAll(":", "")}-`));
+}
+
+async function stage(folder: string, work: string, path: string, bytes: Uint8Array | null): Promise<void> {
+  if (bytes === null) {
+    const message = "This bolt lacks a file of that version; nothing was changed.";
+    throw new Refused({ code: "VERSION_GONE", message, value: path, next: "pull at another bolt, or another version" });
+  }
+  const [staged, old] = [join(work, "new", path), statusOf(join(folder, path))];
+  mkdirSync(dirname(staged), { recursive: true });
+  await writeFile(staged, bytes, { flag: "wx", flush: true, mode: fileMode });
+  if (old?.isFile() === true) await chmod(staged, old.mode & 0o775);
+}
+
+/** True when files gave way. */
+function turnOver(work: string, { folder, written, removed }: FolderChanges): boolean {
+  const old = [...written, ...removed].filter((path) => statusOf(join(folder, path)) !== undefined);
+  const moved: (readonly [from: string, to: string])[] = [];
+  const move = (from: string, to: string): void => {
+    mkdirSync(dirname(to), { recursive: true, mode: folderMode });
+    renameSync(from, to);
+    moved.unshift([from, to]);
+  };
+  try {
+    for (const path of old) move(join(folder, path), join(work, path));
+    for (const path of written) move(join(work, "new", path), join(folder, path));
+  } catch (caught) {
+    for (const [from, to] of moved) renameSync(to, from);
+    throw caught;
+  }
+  return old.length > 0;
+}

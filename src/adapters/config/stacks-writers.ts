@@ -1,0 +1,49 @@
+/** Who can write in stacks/ decides what runs as root on every machine, so not everybody may (PO-29). */
+import { lstatSync, readdirSync, statSync } from "node:fs";
+import type { Stats } from "node:fs";
+import { join } from "node:path";
+import type { Refusal } from "../../core/kernel/refusal.ts";
+import { quoted } from "../../core/kernel/text.ts";
+import { membersOf } from "../os/group-members.ts";
+import { systemCode, Refused } from "../os/refused.ts";
+
+/** The user that publishes the folder, with its group. */
+export type Publisher = Pick<Stats, "uid" | "gid">;
+
+/** The first file or folder that others than root, the publisher and its group can write; null without one. */
+export function unsafeStacks(folder: string, { uid, gid }: Publisher): Refusal | null {
+  const users = new Set([0, uid, ...(membersOf(gid) ?? [])]);
+  const othersOf = (status: Stats): string | null => {
+    if ((status.mode & 0o002) !== 0) return "Everybody";
+    if (!users.has(status.uid)) return `User ${status.uid}`;
+    if ((status.mode & 0o020) === 0 || status.gid === gid || status.gid === 0) return null;
+    return membersOf(status.gid)?.every((one) => users.has(one)) === true ? null : `Group ${status.gid}`;
+  };
+  const paths = [folder];
+  for (const path of paths) {
+    try {
+      const status = path === folder ? statSync(path) : lstatSync(path);
+      const others = status.isSymbolicLink() ? null : othersOf(status);
+      if (others !== null) {
+        const message = `${others} can write this part of stacks/, and so decide what runs as root on every machine.`;
+        const next = `look at what it says; then chown -R ${uid}:${gid} ${quoted(`${folder}/`)} && chmod -R o-w ${quoted(folder)}`;
+        return { code: "STACKS_UNSAFE", message, value: path, next };
+      }
+      for (const name of status.isDirectory() ? readdirSync(path) : []) {
+        // Such as .git, which is never read.
+        if (path !== folder || !name.startsWith(".")) paths.push(join(path, name));
+      }
+    } catch (caught) {
+      // What cannot be read is told by the reader of stacks/, if a policy needs it.
+      if (systemCode(caught) === undefined) throw caught;
+    }
+  }
+  return null;
+}
+
+/** For `doctor`, which takes the owner of the data directory for the server's user. Throws `Refused`. */
+export function inspectStacks(dataDir: string): string {
+  const unsafe = unsafeStacks(join(dataDir, "stacks"), statSync(dataDir));
+  if (unsafe !== null) throw new Refused(unsafe);
+  return "only the server's user and its group can write there";
+}

@@ -1,0 +1,73 @@
+/** The lists and the release of a policy as a bolt hands them to agents: each gets its own salt alone (AU-10). */
+import { sha256 } from "../kernel/digest.ts";
+import type { Hostname } from "../pattern/hostname.ts";
+import type { LivePolicy } from "../policy/live.ts";
+import type { Signing } from "../policy/signing.ts";
+import { parseLists } from "./list.ts";
+import { parseHead, parseLines, parsePin, pinText, saltedHash, saltOf } from "./release.ts";
+import type { Pin } from "./release.ts";
+
+const made = new WeakMap<LivePolicy, ServedRelease>();
+
+/** Null for a policy without authors. */
+export function servedRelease(live: LivePolicy | null): ServedRelease | null {
+  if (live?.policy.signing === undefined) return null;
+  const known = made.get(live);
+  if (known !== undefined) return known;
+  const served = new ServedRelease(live, live.policy.signing);
+  made.set(live, served);
+  return served;
+}
+
+export class ServedRelease {
+  readonly isOn: boolean;
+  readonly pin: Pin;
+  /** What an agent tells that holds this release. */
+  readonly pinText: string;
+  readonly #live: LivePolicy;
+  readonly #signing: Signing;
+  readonly #lists: readonly string[];
+  #hashes: ReadonlyMap<string, string> | undefined;
+  readonly #fitting = new Map<string, boolean>();
+
+  constructor(live: LivePolicy, signing: Signing) {
+    const { lists, release } = signing;
+    this.#live = live;
+    this.#signing = signing;
+    this.#lists = parseLists(lists).map(({ hash }) => hash);
+    this.isOn = release !== null;
+    this.pin = (release === null ? null : parseHead(release.bytes)) ?? { list: this.#lists.at(-1) ?? "", number: 0 };
+    this.pinText = pinText(this.pin);
+  }
+
+  /** Whether an agent that tells this pin holds a later release. */
+  isBehind(told = ""): boolean {
+    const pin = parsePin(told);
+    return pin?.list === this.pin.list && pin.number > this.pin.number;
+  }
+
+  /** Whether this bolt makes the catalog for a hostname that its authors have made (AU-1). */
+  fits(hostname: Hostname): boolean {
+    const { release, salt } = this.#signing;
+    const match = this.#live.lineFor(hostname)?.match;
+    if (release === null || match === undefined) return true;
+    const known = this.#fitting.get(match);
+    if (known !== undefined) return known;
+    this.#hashes ??= new Map((parseLines(release.bytes) ?? []).reverse().map((line) => [line.match, line.hash]));
+    const digest = sha256(this.#live.catalogFor(hostname)?.bytes ?? new Uint8Array(0));
+    const fits = this.#hashes.get(match) === saltedHash(saltOf(salt, match), digest);
+    this.#fitting.set(match, fits);
+    return fits;
+  }
+
+  /** With the lists from that of the told pin on. Hostname null: the lists alone. */
+  offer(hostname: Hostname | null, told = ""): Signing {
+    const { lists, release, salt } = this.#signing;
+    const match = hostname === null ? undefined : this.#live.lineFor(hostname)?.match;
+    return {
+      lists: lists.slice(Math.max(0, this.#lists.indexOf(parsePin(told)?.list ?? ""))),
+      release: hostname === null ? null : release,
+      salt: match === undefined ? new Uint8Array(0) : saltOf(salt, match),
+    };
+  }
+}

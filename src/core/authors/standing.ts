@@ -1,0 +1,59 @@
+/** Where a signed version stands among others, for bolts and vigocli, which hold whole policies (AU-15, AU-19). */
+import type { Signing } from "../policy/signing.ts";
+import { lineage, parseLists, shortfall, signersOf } from "./list.ts";
+import type { Pin, Position } from "./release.ts";
+import { isOlder, parseHead } from "./release.ts";
+
+/** These names are on disk. */
+export interface Standing extends Position {
+  readonly isOn: boolean;
+  /** The hashes of its list and of those from which signed steps lead to it. */
+  readonly lists: readonly string[];
+}
+
+export interface VersionStanding extends Standing {
+  readonly signers: readonly string[];
+  /** How many more authors have to sign at least; above 0 it is a proposal. */
+  readonly missing: number;
+  /** The lists that its own says that it follows. */
+  readonly after: readonly string[];
+}
+
+/** Null when its parts do not belong together. */
+export function standingOf({ lists: texts, release }: Signing): VersionStanding | null {
+  const lists = parseLists(texts);
+  const last = lists.at(-1);
+  if (last === undefined || lists.length < texts.length || (last.need === 0) !== (release === null)) return null;
+  const head = release === null ? { list: last.hash, number: 0, id: "" } : parseHead(release.bytes);
+  if (head?.list !== last.hash) return null;
+  const deciding = [last, ...lists.filter(({ hash }) => last.after.includes(hash))];
+  const signers = release === null ? [] : signersOf(release, "vigo-release", last);
+  return {
+    ...{ list: head.list, number: head.number, id: head.id, isOn: last.need > 0, signers, after: last.after },
+    lists: lineage(lists).map(({ hash }) => hash),
+    missing: Math.max(last.need - signers.length, ...deciding.map((list) => shortfall(last, "vigo-authors", list))),
+  };
+}
+
+export function pinned({ list, number }: Pin): Standing {
+  return { list, number, id: "", isOn: true, lists: [list] };
+}
+
+/** `beside`: both come from one list, and neither from the other. `foreign`: they share none. */
+export type Relation = "same" | "newer" | "older" | "beside" | "foreign";
+
+/** How `one` stands to what is held. */
+export function relationOf(one: Standing, held: Standing): Relation {
+  if (one.list === held.list) {
+    if (one.id === held.id) return "same";
+    return isOlder(one, held) ? "older" : "newer";
+  }
+  if (one.lists.includes(held.list)) return "newer";
+  if (held.lists.includes(one.list)) return "older";
+  return one.lists.some((hash) => held.lists.includes(hash)) ? "beside" : "foreign";
+}
+
+/** Whether a version comes after what is held, or would with its missing signatures. */
+export function comesAfter(one: VersionStanding, held: Standing): boolean {
+  return relationOf(one, held) === "newer" || (one.missing > 0 && one.after.includes(held.list));
+}

@@ -1,0 +1,120 @@
+/** What changed lines, crates and resources say before and after, as texts to compare, without secrets (PO-26). */
+import { policyLevel, unsigned } from "./codec.ts";
+import type { PolicyChange } from "./difference.ts";
+import { allChanges } from "./difference.ts";
+import { filesOf } from "./file-source.ts";
+import { fillAll, namesIn, unescapeBraces } from "./fill.ts";
+import type { Policy, Variables } from "./policy.ts";
+import type { Resource } from "./resource.ts";
+import { resourceId } from "./resource.ts";
+import { hiddenText, maskOf, secretsLevel, secretsOf } from "./secrets.ts";
+
+/** Empty where there is none. Of a file the texts are its digest and size, with a space between. */
+export interface ChangedText extends PolicyChange {
+  readonly before: string;
+  readonly after: string;
+  /** A file whose lines are not shown: not everybody on a machine may read it, or its resource shows them. */
+  readonly isPrivate?: boolean;
+}
+
+const unbounded = { changes: Infinity, characters: Infinity };
+
+export function changedTexts(
+  before: Policy | null,
+  after: Policy,
+  bounds: Readonly<Record<"changes" | "characters", number>> = unbounded,
+): ChangedText[] {
+  const both = before === null ? [after] : [before, after];
+  const [{ isSecret, mask }, closed] = [secrecyOf(both), privateFiles(both)];
+  const [old, next] = [partsOf(before), partsOf(after)];
+  let left = bounds.characters;
+  return allChanges(before, after)
+    .slice(0, bounds.changes)
+    .map((change) => {
+      const key = `${change.of} ${change.name}`;
+      const [was, is] = [old.get(key) ?? [], next.get(key) ?? []];
+      const known = new Map(was.flatMap(({ variables = [] }) => variables));
+      const shown = ([name, value]: Variables[number]): string =>
+        isSecret(name)
+          ? `${name}: ${hiddenText}${(known.get(name) ?? value) === value ? "" : ", another value"}\n`
+          : field(name, value);
+      const textOf = (parts: readonly Part[]): string =>
+        parts.map(({ text, variables = [] }) => text() + variables.map(shown).join("")).join("");
+      const texts = { before: textOf(was), after: textOf(is) };
+      if (change.of === "file") return { ...change, ...texts, isPrivate: closed.has(change.name) };
+      const size = texts.before.length + texts.after.length;
+      if (size > left) return { ...change, before: "", after: "(too much to show)\n" };
+      left -= size;
+      return { ...change, before: mask(texts.before), after: mask(texts.after) };
+    });
+}
+
+function privateFiles(policies: readonly Policy[]): ReadonlySet<string | undefined> {
+  const resources = policies.flatMap(({ crates }) => crates).flatMap((crate) => crate.resources);
+  const files = resources.filter((one) => one.kind === "file");
+  const closed = files.filter(({ mode, template }) => template !== undefined || !/[4-7]$/u.test(mode ?? "4"));
+  return new Set(closed.map(({ source }) => source?.path));
+}
+
+interface Part {
+  readonly text: () => string;
+  readonly variables?: Variables;
+}
+
+/** By the kind and name that a change has. A resource may be declared several times. */
+function partsOf(policy: Policy | null): ReadonlyMap<string, readonly Part[]> {
+  const parts = new Map<string, Part[]>();
+  if (policy === null) return parts;
+  const add = (key: string, part: Part): unknown => parts.get(key)?.push(part) ?? parts.set(key, [part]);
+  add("line order", { text: () => policy.lines.map(({ match }) => `${match}\n`).join("") });
+  for (const { match, crates, variables } of policy.lines)
+    add(`line ${match}`, { text: () => field("crates", crates.join(", ")), variables });
+  for (const { name, variables, resources } of policy.crates) {
+    add(`crate ${name}`, { text: () => resources.map((one) => `${resourceId(one)}\n`).join(""), variables });
+    for (const one of resources) add(`resource ${name}: ${resourceId(one)}`, { text: () => resourceText(one) });
+  }
+  for (const { path, digest, size } of filesOf(policy)) add(`file ${path}`, { text: () => `${digest} ${size}` });
+  return parts;
+}
+
+/** The id tells these. */
+const inId: ReadonlySet<string> = new Set(["kind", "path", "name"]);
+
+function resourceText(resource: Resource): string {
+  const { source, template, content } = resource.kind === "file" ? resource : {};
+  const rendered = template === undefined ? {} : { template: true, content: unescapeBraces(content ?? "") };
+  const fields = Object.entries({ ...resource, source: source?.path, ...rendered }).map(([name, value]) => {
+    const text = Array.isArray(value) ? value.join("\n") : String(value ?? "");
+    return inId.has(name) || text === "" ? "" : field(name.replace(/[A-Z]/gu, "_$&").toLowerCase(), text);
+  });
+  return fields.sort().join("");
+}
+
+/** Lines of a value are indented, so that none can pass for a field. */
+function field(name: string, value: string): string {
+  if (!value.includes("\n")) return `${name}: ${value}\n`;
+  const lines = value.replace(/\n$/u, "").split("\n");
+  return `${name}: ${value.endsWith("\n") ? "|" : "|-"}\n${lines.map((line) => `  ${line}\n`).join("")}`;
+}
+
+/** A policy marks a secret only where it is used, so a variable that nothing uses may be one too. */
+function secrecyOf(policies: readonly Policy[]): {
+  readonly isSecret: (name: string) => boolean;
+  readonly mask: (text: string) => string;
+} {
+  const [names, values] = [new Set<string>(), [] as string[]];
+  for (const { lines, crates } of policies.filter((one) => policyLevel(unsigned(one)) >= secretsLevel)) {
+    const resources = crates.flatMap((crate) => crate.resources);
+    const marked = new Set(resources.flatMap(secretsOf).flatMap(namesIn));
+    const used = new Set<string>();
+    fillAll(resources, (text) => {
+      for (const name of namesIn(text)) used.add(name);
+      return text;
+    });
+    for (const [name, value] of [...lines, ...crates].flatMap(({ variables }) => variables)) {
+      if (marked.has(name)) values.push(value);
+      if (marked.has(name) || !used.has(name)) names.add(name);
+    }
+  }
+  return { isSecret: (name) => names.has(name), mask: maskOf(values) };
+}

@@ -1,0 +1,54 @@
+/** Gives operators the bytes of a version, to sign it or to fill stacks/ from it, and takes note of a pull (PO-28). */
+import { policyLimits } from "../../policy/policy.ts";
+import type { PolicyRequest } from "../../protocol/policy.ts";
+import { planChanged } from "../../protocol/policy.ts";
+import type { CallId } from "../context.ts";
+import type { PolicyVersion } from "./history.ts";
+import { historyOf } from "./history.ts";
+import { refuse } from "./publish.ts";
+import * as refusals from "./refusals.ts";
+import { baseOf, baseWrite } from "./stacks-base.ts";
+import type { PolicyContext, PolicyRoom } from "./state.ts";
+import { countingVersions, findVersion } from "./versions.ts";
+
+/** Text null: the live one. */
+export function exportVersion(room: PolicyRoom, call: CallId, text: string | null, ctx: PolicyContext): void {
+  const { world } = ctx;
+  if (text === null) {
+    const { policy } = world;
+    const newest = countingVersions(room, world).at(-1);
+    const unseen = newest === undefined || newest.tree === policy?.digest ? null : newest.version;
+    const [version, bytes] = [policy?.version ?? 0, policy?.bytes() ?? null];
+    return ctx.respond(call, { type: "policy-export", version, bytes, unseen });
+  }
+  const found = findVersion(historyOf(world, room.standaloneHistory), text);
+  if (!found.ok) return refuse(call, found.refusal, ctx);
+  const query = { type: "policy", digest: found.value.tree, from: 0, limit: policyLimits.bytes } as const;
+  ctx.load(query, { type: "export", call, version: found.value });
+}
+
+export function onExportLoaded(
+  bytes: Uint8Array | null,
+  { call, version: { version } }: { readonly call: CallId; readonly version: PolicyVersion },
+  ctx: PolicyContext,
+): void {
+  if (bytes === null) refuse(call, refusals.versionGone(version), ctx);
+  else ctx.respond(call, { type: "policy-export", version, bytes, unseen: null });
+}
+
+/** Only the live version makes stacks/ fit for a publish. */
+export function notePull(
+  room: PolicyRoom,
+  call: CallId,
+  { report, wantsLive }: Extract<PolicyRequest, { type: "config-pull" }>,
+  ctx: PolicyContext,
+): void {
+  const { policy } = ctx.world;
+  const counting = countingVersions(room, ctx.world);
+  const isLive = policy?.digest === report.tree && (counting.at(-1)?.tree ?? report.tree) === report.tree;
+  const answer = { type: "pulled", ...report, isLive } as const;
+  if (wantsLive && !isLive) return refuse(call, planChanged("another version came during the pull"), ctx);
+  if (!isLive || report.dryRun) return ctx.respond(call, answer);
+  const base = baseOf(policy.policy, ctx.world);
+  ctx.store([baseWrite(base)], [], { type: "pulled", call, base, answer });
+}

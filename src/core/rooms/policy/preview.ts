@@ -1,0 +1,47 @@
+/** What a dry run shows beyond names, and whether a publish still is what its operator saw (PO-25 to PO-27). */
+import type { Refusal } from "../../kernel/refusal.ts";
+import { changedTexts } from "../../policy/changed-texts.ts";
+import { changesMax } from "../../policy/difference.ts";
+import { filesOf } from "../../policy/file-source.ts";
+import type { Policy } from "../../policy/policy.ts";
+import type { Elsewhere, Preview } from "../../protocol/policy.ts";
+import { planChanged, stacksBehind } from "../../protocol/policy.ts";
+import type { World } from "../context.ts";
+import { publishedElsewhere } from "./stacks-base.ts";
+import type { PolicyRoom, PublishRequest } from "./state.ts";
+import { countingVersions } from "./versions.ts";
+
+const bounds = { changes: changesMax, characters: 1_048_576 };
+
+export function previewOf(
+  room: PolicyRoom,
+  policy: Policy,
+  request: PublishRequest,
+  isLive: boolean,
+  world: World,
+): Preview {
+  const digests = new Set(filesOf(policy).map(({ digest }) => digest));
+  return {
+    after: world.policy?.digest ?? "",
+    // Authors compare for themselves.
+    texts: request.sent === undefined ? changedTexts(world.policy?.policy ?? null, policy, bounds) : [],
+    elsewhere: isLive ? null : undoneBy(room, request, world),
+    lacking: [...digests].filter((digest) => !room.files.held.has(digest)),
+  };
+}
+
+function undoneBy(room: PolicyRoom, { stacks }: PublishRequest, world: World): Elsewhere | null {
+  return stacks === "checked" ? publishedElsewhere(room.base, countingVersions(room, world), world) : null;
+}
+
+export function whyNotAsMeant(room: PolicyRoom, tree: string, request: PublishRequest, world: World): Refusal | null {
+  if (!tree.startsWith(request.tree ?? ""))
+    return planChanged("the files have changed since, so nothing was published");
+  const live = world.policy?.digest ?? "";
+  const isChanging = room.publishing.size > 0 || room.loading !== null;
+  if (request.after !== undefined && (request.after !== live || isChanging))
+    return planChanged("another version has come since, so nothing was published");
+  const isHarmless = request.dryRun || countingVersions(room, world).at(-1)?.tree === tree;
+  const elsewhere = isHarmless ? null : undoneBy(room, request, world);
+  return elsewhere === null ? null : stacksBehind(elsewhere);
+}

@@ -1,0 +1,90 @@
+/** Finds the versions of the history, and reports what this bolt knows of each. */
+import type { Outcome } from "../../kernel/refusal.ts";
+import { done, refused } from "../../kernel/refusal.ts";
+import type { AdminAnswer } from "../../protocol/admin.ts";
+import type { VersionReport, SignatureReport } from "../../protocol/policy.ts";
+import { nameOf } from "../../roster/names.ts";
+import type { World } from "../context.ts";
+import type { PolicyVersion } from "./history.ts";
+import { acceptedOf, historyOf } from "./history.ts";
+import * as refusals from "./refusals.ts";
+import type { PolicyRoom } from "./state.ts";
+import { missingFiles } from "./kept-files.ts";
+import { mayServe, signatureReport } from "./authors.ts";
+
+/** Maximum number of versions in an answer. */
+const historyMax = 200;
+
+/** The accepted versions of which nothing is known that keeps them from being served. The last one is live. */
+export function countingVersions(room: PolicyRoom, world: World): readonly PolicyVersion[] {
+  return acceptedOf(world, historyOf(world, room.standaloneHistory)).filter(
+    ({ tree }) => !room.unservable.has(tree) && (!room.held.has(tree) || mayServe(room.authors, tree)),
+  );
+}
+
+/** Finds a version by its number or the beginning of its row. */
+export function findVersion(history: readonly PolicyVersion[], text: string): Outcome<PolicyVersion> {
+  const wanted = text.toLowerCase().replace(/^v/u, "");
+  const byNumber = history.filter(({ version }) => String(version) === wanted);
+  const found = byNumber.length > 0 ? byNumber : history.filter(({ row }) => isBeginning(wanted, row));
+  const [first] = found;
+  if (first === undefined) return refused(refusals.versionUnknown(text));
+  const trees = new Set(found.map(({ tree }) => tree));
+  if (trees.size === 1) return done(first);
+  return refused(
+    refusals.versionAmbiguous(
+      text,
+      found.flatMap(({ row }) => row ?? []),
+    ),
+  );
+}
+
+function isBeginning(text: string, row: PolicyVersion["row"]): boolean {
+  return text.length >= 6 && row !== null && row.startsWith(text);
+}
+
+/** Answers with the newest known versions, the oldest of them first. */
+export function historyAnswer(room: PolicyRoom, world: World): Extract<AdminAnswer, { type: "policy-history" }> {
+  const history = historyOf(world, room.standaloneHistory);
+  const versions = versionReports(room, world, history.slice(-historyMax));
+  return { type: "policy-history", versions, older: Math.max(0, history.length - historyMax) };
+}
+
+/** These versions of the history, with what this bolt knows of each. */
+export function versionReports(room: PolicyRoom, world: World, versions: readonly PolicyVersion[]): VersionReport[] {
+  const history = historyOf(world, room.standaloneHistory);
+  const live = countingVersions(room, world).at(-1);
+  const later = new Set(history.slice(live === undefined ? 0 : history.indexOf(live) + 1));
+  return versions.map((version) => ({
+    ...version,
+    authorName: version.author === null ? null : nameOf(world, version.author),
+    isLive: version === live,
+    isHeld: room.held.has(version.tree) && missingFiles(room.files, version.tree).length === 0,
+    ...(version === live ? lackOf(room, version) : {}),
+    refusedFor: room.unservable.get(version.tree) ?? null,
+    ...signaturesOf(room, version, later.has(version)),
+  }));
+}
+
+function lackOf({ files }: PolicyRoom, { tree }: PolicyVersion): Pick<VersionReport, "lacks"> {
+  const missing = missingFiles(files, tree);
+  const first = missing.find(({ digest }) => files.unavailable.has(digest)) ?? missing[0];
+  if (first === undefined) return {};
+  return { lacks: { files: missing.length, first: first.path, why: files.unavailable.get(first.digest) ?? null } };
+}
+
+/** A version after the live one that authors keep from being served is refused, unless it is a proposal. */
+function signaturesOf(room: PolicyRoom, { tree }: PolicyVersion, isAfterLive: boolean): Partial<VersionReport> {
+  const signatures =
+    room.held.has(tree) && !room.unservable.has(tree) ? signatureReport(room.authors, tree) : undefined;
+  if (signatures === undefined) return {};
+  if (signatures.state === "waiting" && !isAfterLive) return { signatures: { ...signatures, state: "closed" } };
+  const refusedFor = isAfterLive ? notServedFor[signatures.state] : undefined;
+  return refusedFor === undefined ? { signatures } : { signatures, refusedFor };
+}
+
+const notServedFor: Partial<Record<SignatureReport["state"], string>> = {
+  unsigned: "no author has signed it",
+  beside: "its list of authors stands beside the one held here (vigocli authors merge)",
+  foreign: "it is signed by other authors than this bolt follows (vigocli authors)",
+};

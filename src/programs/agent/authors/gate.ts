@@ -1,0 +1,172 @@
+/**
+ * Stands between bolts and the agent: while authors are on, no catalog passes that they have not signed for this
+ * hostname, for a run or a dry run (docs/rules/AUTHORS.md). What passes is on disk first.
+ */
+import { Refused } from "../../../adapters/os/refused.ts";
+import type { HeldPolicy, SavedWork } from "../../../core/agent/machine.ts";
+import type { Trust } from "../../../core/authors/judge.ts";
+import { followLists, isOn, judgeCatalog } from "../../../core/authors/judge.ts";
+import { parseHead, pinText } from "../../../core/authors/release.ts";
+import { ownSoftware } from "../../../core/fleet-model/agent.ts";
+import type { CheckIn, Served } from "../../../core/fleet-model/agent.ts";
+import type { DryRunCatalog } from "../../../core/fleet-model/dry-run.ts";
+import { equalBytes, Malformed } from "../../../core/kernel/bytes.ts";
+import type { Refusal } from "../../../core/kernel/refusal.ts";
+import type { Hostname } from "../../../core/pattern/hostname.ts";
+import { decodeCatalog } from "../../../core/policy/codec.ts";
+import { catalogFingerprint } from "../../../core/policy/live.ts";
+import { refusalLine } from "../resources/resource-refusal.ts";
+import type { SavedAuthors } from "./saved.ts";
+import { dryRunsKept, isSavedWhole, loadAuthors, saveAuthors } from "./saved.ts";
+
+/** Without an answer a run comes after five quarters of the interval: within a day. */
+const intervalMaxMs = 18 * 3_600_000;
+
+export const authorsLost: Refusal = {
+  code: "AUTHORS_LOST",
+  message: "Both copies of this machine's list of authors are damaged or gone, so it applies no policy.",
+  next: "vigo authors reset --authors PIN, with the pin that vigocli authors shows",
+};
+
+function notSigned(message: string): Refusal {
+  return { code: "POLICY_NOT_SIGNED", message, next: "compare vigo authors here with vigocli authors" };
+}
+
+export class AuthorsGate {
+  readonly #folder: string;
+  #saved: SavedAuthors | "lost" | null;
+
+  constructor(stateFolder: string) {
+    this.#folder = stateFolder;
+    this.#saved = loadAuthors(stateFolder);
+  }
+
+  isOn(): boolean {
+    return this.#saved === "lost" || isOn(this.#saved?.trust ?? null);
+  }
+
+  /** Makes both copies equal again. Throws `Refused` with the codes of storage. */
+  repair(): void {
+    const saved = this.#sound();
+    if (saved !== null && !isSavedWhole(this.#folder)) saveAuthors(this.#folder, saved);
+  }
+
+  /** The work with the signed policy: its own file may have fallen back to an older one. */
+  restore(work: SavedWork | null): SavedWork | null {
+    const signed = this.#sound()?.policy ?? null;
+    if (signed === null) return work;
+    const { version, catalog: bytes } = signed;
+    const catalog = bytes === null ? null : { bytes, fingerprint: catalogFingerprint(bytes) };
+    return { queue: [], last: null, ...work, policy: { version, catalog } };
+  }
+
+  /** The check-in with the pin of what is held; number 0 asks for the release. */
+  tell(request: CheckIn): CheckIn {
+    const saved = this.#sound();
+    if (saved === null) return request;
+    const number = saved.policy?.hostname === request.hostname ? saved.trust.number : 0;
+    return { ...request, software: { ...ownSoftware, authors: pinText({ list: saved.trust.list, number }) } };
+  }
+
+  /** The reply of the owner as the agent's core may take it. */
+  pass(reply: Served, hostname: Hostname, held: HeldPolicy | null): Served {
+    if (this.#saved === null && reply.signing === undefined) return reply;
+    const verdict = orRefusal(() => this.#take(reply, hostname, held));
+    if (!this.isOn()) return reply;
+    const { fallback, wantsRun, push } = reply;
+    const [nextMs, spreadMs] = [Math.min(reply.nextMs, intervalMaxMs), Math.min(reply.spreadMs, intervalMaxMs)];
+    if (verdict === "pass") return { ...reply, nextMs, spreadMs, checked: { refused: null } };
+    const version = reply.type === "policy" ? reply.version : (held?.version ?? 0);
+    const refused = verdict === "behind" ? null : { version, why: refusalLine(verdict) };
+    return { type: "same", nextMs, spreadMs, fallback, wantsRun, push, checked: { refused } };
+  }
+
+  #take(reply: Served, hostname: Hostname, held: HeldPolicy | null): Refusal | "pass" | "behind" {
+    if (this.#saved === "lost") return authorsLost;
+    const { signing } = reply;
+    const saved = this.#keepList(followLists(this.#saved?.trust ?? null, signing?.lists ?? []));
+    const release = signing?.release ?? null;
+    if (saved === null || !this.isOn() || (reply.type === "same" && release === null)) return "pass";
+    const { trust, policy } = saved;
+    const offered = reply.type === "policy" ? reply : held;
+    const catalog = offered?.catalog?.bytes ?? null;
+    const approval = judgeCatalog(trust, { signing, catalog, hostname });
+    if (typeof approval === "string") {
+      // A bolt that has not heard of the newest list cannot know that it is behind.
+      const list = release === null ? undefined : parseHead(release.bytes)?.list;
+      if (policy?.hostname === hostname && trust.terms?.after.some((hash) => hash === list) === true) return "behind";
+      return notSigned(`The bolt offered ${approval}; the policy held stays.`);
+    }
+    if (approval.id === trust.id && policy?.hostname === hostname) return "pass";
+    // The core keeps its catalog then, and says why (SK-5).
+    const isUnreadable = catalog !== null && decodeCatalog(catalog) instanceof Malformed;
+    if (isUnreadable && (held?.catalog ?? null) !== null) return "pass";
+    const { number, id, signers } = approval;
+    const signed = { hostname, version: offered?.version ?? 0, number, signers, catalog };
+    this.#keep({ ...saved, trust: { ...trust, number, id }, policy: signed });
+    return "pass";
+  }
+
+  #keepList(trust: Trust | null): SavedAuthors | null {
+    const saved = this.#sound();
+    if (trust === null || trust === saved?.trust) return saved;
+    const kept = isOn(trust) && saved !== null ? saved : { isPinned: false, policy: null };
+    return this.#keep({ ...kept, trust, dryRuns: [] });
+  }
+
+  #keep(saved: SavedAuthors): SavedAuthors {
+    saveAuthors(this.#folder, saved);
+    return (this.#saved = saved);
+  }
+
+  #sound(): SavedAuthors | null {
+    return this.#saved === "lost" ? null : this.#saved;
+  }
+
+  /** Why the catalog that the agent holds must not be used, as after a rename; null when it may. */
+  whyNotHeld(catalog: Uint8Array | null, hostname: string): Refusal | null {
+    if (this.#saved === "lost") return authorsLost;
+    if (!this.isOn()) return null;
+    const [signed, none] = [this.#saved?.policy, new Uint8Array(0)];
+    if (signed?.hostname === hostname && equalBytes(signed.catalog ?? none, catalog ?? none)) return null;
+    return notSigned(`No bolt has brought a release for ${hostname} yet, so the policy held is not used.`);
+  }
+
+  /** For `vigo run --dry-run`; writes nothing. `isNamed`: root has asked for a version, which may be an older one. */
+  whyNotPublished({ signing, catalog }: DryRunCatalog, hostname: Hostname, isNamed: boolean): Refusal | null {
+    if (this.#saved === "lost") return authorsLost;
+    const trust = this.isOn() ? followLists(this.#saved?.trust ?? null, signing?.lists ?? []) : null;
+    if (trust === null || !isOn(trust)) return null;
+    const approval = judgeCatalog(isNamed ? { ...trust, number: 0 } : trust, { signing, catalog, hostname });
+    return typeof approval === "string" ? notLookedAt(approval) : null;
+  }
+
+  /** For a dry run that a bolt asks for. Each signature is good for one. */
+  whyNotJob({ signing, catalog }: DryRunCatalog, hostname: Hostname): Refusal | null {
+    const saved = this.#saved;
+    if (saved === "lost") return authorsLost;
+    if (saved === null || !this.isOn()) return null;
+    const approval = judgeCatalog(saved.trust, { signing, catalog, hostname }, "vigo-dry-run");
+    if (typeof approval === "string") return notLookedAt(approval);
+    const dryRuns = [...saved.dryRuns, approval.number].sort((a, b) => a - b).slice(-dryRunsKept);
+    if (saved.dryRuns.includes(approval.number) || !dryRuns.includes(approval.number))
+      return notLookedAt("a dry run that was made before");
+    return orRefusal(() => {
+      this.#keep({ ...saved, dryRuns });
+      return null;
+    });
+  }
+}
+
+function notLookedAt(offered: string): Refusal {
+  return notSigned(`The bolt offered ${offered}; nothing of it was looked at.`);
+}
+
+function orRefusal<T>(work: () => T): T | Refusal {
+  try {
+    return work();
+  } catch (caught) {
+    if (caught instanceof Refused) return caught.refusal;
+    throw caught;
+  }
+}

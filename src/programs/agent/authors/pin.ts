@@ -1,0 +1,34 @@
+/** `--authors PIN`: root says whose policies this machine takes, and from which release on (AU-16). */
+import { Refused } from "../../../adapters/os/refused.ts";
+import type { Pin } from "../../../core/authors/release.ts";
+import { parsePin, pinInvalid } from "../../../core/authors/release.ts";
+import { isOn } from "../../../core/authors/judge.ts";
+import type { StateDir } from "../state-dir.ts";
+import { loadAuthors, saveAuthors } from "./saved.ts";
+
+export function pinOf(text: string): Pin {
+  const pin = parsePin(text.trim().toLowerCase());
+  if (pin === null) throw new Refused(pinInvalid(text));
+  return pin;
+}
+
+/** The pin of the list held only confirms it, and never lowers the number. The caller has locked the directory. */
+export function savePin({ folder }: StateDir, pin: Pin): void {
+  const saved = loadAuthors(folder);
+  if (saved !== null && saved !== "lost" && saved.trust.list === pin.list) {
+    const raised = { trust: { ...saved.trust, ...pin, id: "" }, policy: null };
+    return saveAuthors(folder, { ...saved, ...(pin.number > saved.trust.number ? raised : {}), isPinned: true });
+  }
+  saveAuthors(folder, { trust: { ...pin, id: "", terms: null }, isPinned: true, policy: null, dryRuns: [] });
+}
+
+/** Before a machine asks for a place. An old line for enrolling must not bring back authors who were removed since. */
+export function pinAtEnrollment(state: StateDir, pin: Pin | undefined): void {
+  if (pin === undefined) return;
+  const saved = loadAuthors(state.folder);
+  const trust = saved === "lost" ? null : (saved?.trust ?? null);
+  if (trust === null || trust.terms === null || !isOn(trust) || trust.list === pin.list) return savePin(state, pin);
+  const message = "This machine holds another list of authors; nothing was changed.";
+  const next = "leave --authors out to keep that list, or first vigo authors reset --authors PIN";
+  throw new Refused({ code: "AUTHORS_DIFFER", message, value: trust.list, next });
+}

@@ -1,0 +1,92 @@
+/**
+ * The file `authors` of the state directory: the list, the release and its catalog, in two equal copies (AU-13). The
+ * file `signed` says that there has been one, so that losing both copies does not turn authors off.
+ */
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { backupPathOf, loadWithBackup, saveBothCopies } from "../../../adapters/os/backed-up-file.ts";
+import { loadFile, saveFile, secretFileMode } from "../../../adapters/os/files.ts";
+import { Refused } from "../../../adapters/os/refused.ts";
+import type { Trust } from "../../../core/authors/judge.ts";
+import { parseList } from "../../../core/authors/list.ts";
+import type { AuthorList } from "../../../core/authors/list.ts";
+import { decodeWhole, equalBytes, Malformed, readOrThrow, Writer } from "../../../core/kernel/bytes.ts";
+import type { Codec } from "../../../core/policy/fields.ts";
+import { listOf, nullable, record, textOf } from "../../../core/policy/fields.ts";
+import { policyLimits } from "../../../core/policy/policy.ts";
+import { blobOf, signingLimits } from "../../../core/policy/signing.ts";
+
+/** What authors have signed for this machine. */
+export interface SignedPolicy {
+  readonly hostname: string;
+  /** As the bolt told it; nothing depends on it. */
+  readonly version: number;
+  readonly number: number;
+  readonly signers: readonly string[];
+  readonly catalog: Uint8Array | null;
+}
+
+export interface SavedAuthors {
+  readonly trust: Trust;
+  /** Root gave its pin, or that of a list before it. */
+  readonly isPinned: boolean;
+  readonly policy: SignedPolicy | null;
+  /** The highest numbers of the dry runs made under this list, rising. */
+  readonly dryRuns: readonly number[];
+}
+
+export const dryRunsKept = 64;
+const format = 1;
+const bytesMax = policyLimits.catalogBytes + 65_536;
+
+const text = textOf(256);
+const number: Codec<number> = { write: (to, value) => to.varint(value), read: (from) => from.varint() };
+const list: Codec<AuthorList> = {
+  write: (to, { bytes }) => to.blob(bytes),
+  read: (from) =>
+    readOrThrow(parseList({ bytes: from.blob(signingLimits.listBytes), signatures: [] }) ?? new Malformed("no list")),
+};
+const codec = record<SavedAuthors>({
+  trust: record<Trust>({ list: text, number, id: text, terms: nullable(list) }),
+  isPinned: { write: (to, value) => to.byte(Number(value)), read: (from) => from.oneOf([false, true]) },
+  policy: nullable(
+    record<SignedPolicy>({
+      ...{ hostname: text, version: number, number, signers: listOf(text, signingLimits.keys) },
+      catalog: nullable(blobOf(policyLimits.catalogBytes)),
+    }),
+  ),
+  dryRuns: listOf(number, dryRunsKept),
+});
+
+/** Null: this machine never had authors. */
+export function loadAuthors(folder: string): SavedAuthors | "lost" | null {
+  try {
+    const loaded = loadWithBackup(join(folder, "authors"), bytesMax);
+    if (loaded === undefined) return existsSync(join(folder, "signed")) ? "lost" : null;
+    const saved = decodeWhole(loaded.bytes, (from) => (from.byte() === format ? codec.read(from) : "lost"));
+    return saved instanceof Malformed ? "lost" : saved;
+  } catch (caught) {
+    if (caught instanceof Refused && caught.refusal.code === "STATE_CORRUPT") return "lost";
+    throw caught;
+  }
+}
+
+/** Throws `Refused` with the codes of storage. */
+export function saveAuthors(folder: string, saved: SavedAuthors): void {
+  const writer = new Writer().byte(format);
+  codec.write(writer, saved);
+  saveBothCopies(join(folder, "authors"), writer.finish(), secretFileMode);
+  if (!existsSync(join(folder, "signed"))) saveFile(join(folder, "signed"), new Uint8Array(0), secretFileMode);
+}
+
+/** False after a crash between the writes, or when a file was spoiled. */
+export function isSavedWhole(folder: string): boolean {
+  const path = join(folder, "authors");
+  try {
+    const [one, other] = [loadFile(path, bytesMax), loadFile(backupPathOf(path), bytesMax)];
+    return one !== undefined && other !== undefined && equalBytes(one, other) && existsSync(join(folder, "signed"));
+  } catch (caught) {
+    if (caught instanceof Refused) return false;
+    throw caught;
+  }
+}

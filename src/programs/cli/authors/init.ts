@@ -1,0 +1,150 @@
+/** `authors init`: the first list, with a spare key, and the live policy signed under it. */
+import { existsSync } from "node:fs";
+import { resolve } from "node:path";
+import { readStacksFolder } from "../../../adapters/config/stacks-folder.ts";
+import { keyFingerprint } from "../../../adapters/os/authorized-key.ts";
+import { Refused } from "../../../adapters/os/refused.ts";
+import { sshFields } from "../../../core/authors/ssh-signature.ts";
+import { quoted } from "../../../core/kernel/text.ts";
+import { changedTexts } from "../../../core/policy/changed-texts.ts";
+import { encodePolicy } from "../../../core/policy/codec.ts";
+import { versionNotHere } from "../../../core/protocol/policy.ts";
+import { hexOfBytes } from "../../admin-api/stacks-verbs.ts";
+import { diffText, serverReader } from "../policy-diff.ts";
+import type { Published, PublishOptions } from "../publish-output.ts";
+import { showPublished, reaches } from "../publish-output.ts";
+import type { Session } from "../session.ts";
+import { answerOf, refusalIn } from "../session.ts";
+import type { Draft } from "./draft.ts";
+import { draftOf, newSalt, signDraft } from "./draft.ts";
+import { listAfter } from "./list-changes.ts";
+import type { Fetched } from "./live.ts";
+import { fetchLive, fetchVersion, ownStacks } from "./live.ts";
+import { countMachines, groupText } from "./machines.ts";
+import { bodyDigest, listChanges, showSigned } from "./release.ts";
+import { makeKey, namedKeys, noKey, publicKeyIn, usualKeys } from "./ssh-keygen.ts";
+import { isLoopback } from "../local-server.ts";
+import { remoteServer } from "./memory.ts";
+
+export interface InitOptions extends PublishOptions {
+  readonly name?: string;
+  readonly spare?: string;
+  readonly keyHere?: true;
+  readonly anew?: true;
+}
+
+export async function init(session: Session, options: InitOptions): Promise<void> {
+  const { host } = session;
+  const { live, isOn } = await startingPoint(session, options);
+  const own = namedKeys(host, options.key)[0] ?? usualKeys(host)[0];
+  if (own === undefined) throw noKey();
+  const name = options.name ?? (host.environment["SUDO_USER"] ?? host.environment["USER"] ?? "admin").toLowerCase();
+  const spare = spareOf(session, options);
+  const earlier = isOn ? [] : live.lists;
+  const listWith = (key: string) =>
+    listAfter(earlier.slice(-1), {
+      need: 1,
+      authors: [
+        { name, key: own.key },
+        { name: "spare", key },
+      ],
+    });
+  const send = async (draft: Draft, dryRun: boolean): Promise<Published> => {
+    const input = {
+      policy: hexOfBytes(encodePolicy(draft)),
+      message: options.message || "authors: on",
+      after: live.tree,
+      dryRun,
+    };
+    return answerOf(await session.ask("authors-init", input).catch(allMustRead), "published");
+  };
+  // No key file is made before the answer to the question.
+  const standIn = `ssh-ed25519 ${Buffer.from(sshFields("ssh-ed25519", newSalt())).toString("base64")}`;
+  const planned = await send(draftOf(live.policy, [...earlier, listWith(spare.key ?? standIn)], host.nowMs()), true);
+  session.note(`Author: ${name}, ${keyFingerprint(own.key) ?? ""}, from ${own.file ?? "your ssh-agent"}`);
+  session.note(`Spare key: ${spare.key === null ? `${spare.path}, to be made` : (keyFingerprint(spare.key) ?? "")}`);
+  await noteReach(session, live, planned, options);
+  if (options.dryRun) return showPublished(session, planned);
+  const question = isOn
+    ? "No machine follows the new list until root resets it there. Replace the authors?"
+    : "From then on every change of policy needs the key of an author. Turn on?";
+  await session.confirm(question, false, reaches);
+  const list = listWith(spare.key ?? makeSpare(session, spare.path));
+  const signed = signDraft(host, draftOf(live.policy, [...earlier, list], host.nowMs()), [{ ...own, name }]);
+  if (isOn) await session.ask("authors-reset", { pin: `${list.hash}:0` });
+  showSigned(session, await send(signed, false), signed, listChanges(undefined, list));
+  session.note(
+    isOn
+      ? "Next: vigocli authors reset --authors PIN at each other bolt, vigo authors reset --authors PIN on each machine."
+      : "Authors are on. Machines take the list with their next check-in: vigocli authors",
+  );
+}
+
+async function startingPoint(
+  session: Session,
+  { keyHere, anew }: InitOptions,
+): Promise<{ live: Fetched; isOn: boolean }> {
+  const { isOn } = answerOf(await session.ask("authors", {}), "authors");
+  if (isOn && anew !== true) {
+    const next = "vigocli authors add NAME KEY.pub; if all keys are lost: vigocli authors init --anew";
+    throw new Refused({ code: "AUTHORS_ON", message: "Authors are on already.", next });
+  }
+  const server = remoteServer(session);
+  if ((server === null || isLoopback(server)) && keyHere !== true) {
+    const message = "Whoever takes over this server could use a key that is on it, or in an ssh-agent forwarded to it.";
+    const next =
+      "vigocli login on your own machine and run it there; or --key-here, which still helps against a stolen TLS key";
+    throw new Refused({ code: "KEY_ON_SERVER", message, next });
+  }
+  const live = await (anew === true ? fetchVersion(session) : fetchLive(session));
+  if (live.unseen !== null && anew !== true) throw new Refused(versionNotHere(live.unseen));
+  return { live, isOn };
+}
+
+/** Key null: it is to be made. */
+function spareOf({ host }: Session, { spare }: InitOptions): { readonly key: string | null; readonly path: string } {
+  const path = resolve(host.workingFolder, "vigo-spare-key");
+  if (spare !== undefined) return { key: publicKeyIn(host, spare), path };
+  if (!existsSync(path) && !existsSync(`${path}.pub`)) return { key: null, path };
+  const next = `move it away, or use it: --spare ${quoted(`${path}.pub`)}`;
+  throw new Refused({ code: "FILE_EXISTS", message: "A spare key is here already.", value: path, next });
+}
+
+function makeSpare(session: Session, path: string): string {
+  const passphrase = session.host.canConfirm
+    ? "Choose its passphrase."
+    : "It has no passphrase; ssh-keygen -p sets one.";
+  session.note(`Put ${path} where you keep the recovery key. ${passphrase}`);
+  return makeKey(session.host, path);
+}
+
+function allMustRead(caught: unknown): never {
+  const refusal = refusalIn(caught);
+  if (refusal.code !== "BOLTS_BEHIND") throw caught;
+  throw new Refused({ ...refusal, message: "Bolts are too old to carry signed policies.", next: "upgrade them first" });
+}
+
+/** The policy is signed as the bolt shows it, so the author learns how it differs from their own. */
+async function noteReach(
+  session: Session,
+  live: Fetched,
+  { behind }: Published,
+  { stacks }: InitOptions,
+): Promise<void> {
+  const own = readStacksFolder(ownStacks(session, stacks).folder);
+  const signed = `Version ${live.version} is signed as this bolt serves it`;
+  if (live.tree === "") session.note("Nothing was published yet, so the first release gives no machine anything.");
+  else if (!own.ok) session.note(`${signed}; to read it first: vigocli config pull --stacks stacks`);
+  else if (bodyDigest(own.policy) === bodyDigest(live.policy))
+    session.note(`${signed}; your own stacks/ says the same.`);
+  else
+    session.complain(
+      `${signed}, unlike your stacks/:\n${await diffText(changedTexts(own.policy, live.policy), serverReader(session))}`,
+    );
+  const { tooOld, unknown } = await countMachines(session, null);
+  const silent = behind?.unknown ?? [];
+  session.note(
+    `All bolts can carry signed policies${silent.length === 0 ? "" : `, but ${silent.join(", ")} did not answer`}.`,
+  );
+  session.note(`Machines: ${groupText(tooOld, "too old to check them")}, ${groupText(unknown, "not heard yet")}.`);
+}

@@ -1,0 +1,126 @@
+/** Changes of the list of authors. Each signs the new list, and the live policy anew under it (AU-7, AU-17, AU-18). */
+import { keyFingerprint } from "../../../adapters/os/authorized-key.ts";
+import { Refused } from "../../../adapters/os/refused.ts";
+import type { Author, AuthorList, ListTerms } from "../../../core/authors/list.ts";
+import { lineage, listBytes, listFault, parseList, signersOf } from "../../../core/authors/list.ts";
+import { relationOf } from "../../../core/authors/standing.ts";
+import { required } from "../../../core/kernel/assert.ts";
+import { toHex } from "../../../core/kernel/hex.ts";
+import { versionNotHere } from "../../../core/protocol/policy.ts";
+import type { PublishOptions } from "../publish-output.ts";
+import type { Session } from "../session.ts";
+import { answerOf, badUsage } from "../session.ts";
+import { draftOf, newSalt } from "./draft.ts";
+import type { SignedVersion } from "./live.ts";
+import { fetchLive, fetchVersion, withAuthors } from "./live.ts";
+import { release } from "./release.ts";
+import { publicKeyIn } from "./ssh-keygen.ts";
+
+type Terms = Pick<ListTerms, "need" | "authors">;
+export type Change = (session: Session, options: PublishOptions, args: readonly string[]) => Promise<void>;
+
+/** The list after these; a first one follows random bytes, so that no two fleets have the same (AU-6). */
+export function listAfter(before: readonly AuthorList[], { need, authors }: Terms): AuthorList {
+  const fault = listFault({ need, authors });
+  if (fault !== null) {
+    const next = "vigocli authors shows the list; vigocli authors add NAME KEY.pub adds to it";
+    throw new Refused({ code: "AUTHORS_INVALID", message: `There can be no such list of authors: ${fault}.`, next });
+  }
+  const after = before.length === 0 ? [toHex(newSalt())] : before.map(({ hash }) => hash);
+  const number = Math.max(0, ...before.map((one) => one.number)) + 1;
+  return required(
+    parseList({ bytes: listBytes({ number, after, need, authors }), signatures: [] }) ?? undefined,
+    "a new list cannot be read",
+  );
+}
+
+function signList(
+  session: Session,
+  options: PublishOptions,
+  live: SignedVersion,
+  lists: readonly AuthorList[],
+  says: string,
+): Promise<void> {
+  // The policy that this bolt serves would take its place.
+  if (live.unseen !== null && options.force !== true) {
+    const next = "ask again in a moment; if it never comes, the same command with --force";
+    throw new Refused({ ...versionNotHere(live.unseen), next });
+  }
+  const draft = draftOf(live.policy, lists, session.host.nowMs());
+  return release(session, { live, draft, options: { ...options, message: options.message || `authors: ${says}` } });
+}
+
+async function change(
+  session: Session,
+  options: PublishOptions,
+  says: string,
+  terms: (live: SignedVersion) => Terms,
+): Promise<void> {
+  const live = withAuthors(await fetchLive(session));
+  await signList(session, options, live, [...live.lists, listAfter([live.list], terms(live))], says);
+}
+
+export const add: Change = (session, options, [name = "", file = ""]) => {
+  const author = { name, key: publicKeyIn(session.host, file) };
+  return change(session, options, `add ${name}`, ({ list }) => ({ ...list, authors: [...list.authors, author] }));
+};
+
+export const remove: Change = (session, options, [named = ""]) =>
+  change(session, options, `remove ${named}`, ({ list, standing, version }) => {
+    const gone = list.authors.filter(({ name, key }) => name === named || keyFingerprint(key) === named);
+    if (gone.length === 0) {
+      const message = "No author has this name, and no key this fingerprint.";
+      throw new Refused({ code: "AUTHOR_UNKNOWN", message, value: named, next: "vigocli authors" });
+    }
+    if (gone.some(({ name }) => standing.signers.includes(name)))
+      session.note(
+        `${named} signed the live policy, which stays; after a theft look at vigocli config diff ${version}.`,
+      );
+    return { ...list, authors: list.authors.filter((one) => !gone.includes(one)) };
+  });
+
+export const need: Change = (session, options, [count = ""]) => {
+  if (!/^[1-9]\d?$/u.test(count))
+    throw badUsage("The number of signatures is 1 or more.", count, "vigocli authors need 2, or vigocli authors off");
+  return change(session, options, `need ${count}`, ({ list }) => ({ ...list, need: Number(count) }));
+};
+
+export const off: Change = (session, options) => change(session, options, "off", () => ({ need: 0, authors: [] }));
+
+export const merge: Change = async (session, options) => {
+  const live = withAuthors(await fetchLive(session, true));
+  const { versions } = answerOf(await session.ask("config-history", {}), "policy-history");
+  const beside = versions.findLast(({ signatures }) => signatures?.state === "beside");
+  const other = beside === undefined ? null : await fetchVersion(session, beside.row ?? String(beside.version));
+  const theirs = other?.lists.at(-1);
+  if (
+    theirs === undefined ||
+    other?.standing?.missing !== 0 ||
+    relationOf(other.standing, live.standing) !== "beside"
+  ) {
+    const message = "This bolt knows of no list of authors beside its own.";
+    throw new Refused({ code: "NOTHING_TO_MERGE", message, next: "vigocli authors, once the bolts are linked" });
+  }
+  const [here, there] = [lineage(live.lists), lineage(other.lists)];
+  const common = here.findLast(({ hash }) => there.some((one) => one.hash === hash));
+  const lists = [...new Map([...there, ...here].map((one) => [one.hash, one])).values()].sort(
+    (a, b) => a.number - b.number,
+  );
+  session.note(`The policy of version ${live.version} stays; that of the other list is in vigocli config history.`);
+  const next = listAfter([live.list, theirs], mergedTerms(live.list, theirs, common?.authors ?? []));
+  await signList(session, options, live, [...lists, next], "merge");
+};
+
+/** What either side removed stays out. What one added comes in, unless only removed authors stand for that. */
+export function mergedTerms(ours: AuthorList, theirs: AuthorList, common: readonly Author[]): Terms {
+  if (theirs.need === 0) return ours;
+  const has = (authors: readonly Author[], { key }: Author): boolean => authors.some((one) => one.key === key);
+  const kept = ours.authors.filter((one) => has(theirs.authors, one));
+  const added = [ours, theirs]
+    .filter((list) => signersOf(list, "vigo-authors", { ...list, authors: kept }).length > 0)
+    .flatMap(({ authors }) => authors.filter((one) => !has(kept, one) && !has(common, one)));
+  const authors = [...kept, ...added];
+  const terms = { need: Math.max(ours.need, theirs.need), authors };
+  // Both sides together may have removed too many.
+  return listFault(terms) === null ? terms : ours;
+}

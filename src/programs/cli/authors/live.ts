@@ -1,0 +1,131 @@
+/** What an author works on: versions as a bolt gives them, checked here (AU-19), and the folder on this machine. */
+import { existsSync, statSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { readStacksFolder } from "../../../adapters/config/stacks-folder.ts";
+import { unsafeStacks } from "../../../adapters/config/stacks-writers.ts";
+import { Refused } from "../../../adapters/os/refused.ts";
+import { problemText, summaryOfProblems } from "../../../adapters/yaml/problem.ts";
+import type { AuthorList } from "../../../core/authors/list.ts";
+import { parseLists } from "../../../core/authors/list.ts";
+import { pinText } from "../../../core/authors/release.ts";
+import type { VersionStanding } from "../../../core/authors/standing.ts";
+import { standingOf } from "../../../core/authors/standing.ts";
+import { Malformed } from "../../../core/kernel/bytes.ts";
+import { decodeSigning } from "../../../core/policy/codec.ts";
+import { policyDigest } from "../../../core/policy/live.ts";
+import type { Policy } from "../../../core/policy/policy.ts";
+import type { Signing } from "../../../core/policy/signing.ts";
+import { authorsOff } from "../../../core/protocol/policy.ts";
+import { validPolicy } from "../../../core/rooms/policy/policy-cache.ts";
+import { versionUnreadable } from "../../../core/rooms/policy/refusals.ts";
+import { bytesOfHex } from "../../admin-api/stacks-verbs.ts";
+import { localConfig } from "../local-server.ts";
+import type { Session } from "../session.ts";
+import { answerOf, refusalIn } from "../session.ts";
+import { believe, remembered } from "./memory.ts";
+
+export interface Fetched {
+  readonly version: number;
+  /** Empty, as the policy, when nothing was published. */
+  readonly tree: string;
+  readonly policy: Policy;
+  readonly unseen: number | null;
+  readonly standing: VersionStanding | null;
+  readonly lists: readonly AuthorList[];
+}
+
+export interface SignedVersion extends Fetched {
+  readonly standing: VersionStanding;
+  readonly list: AuthorList;
+}
+
+/** As the bolt says it; the live one unless named. */
+export async function fetchVersion(session: Session, named?: string): Promise<Fetched> {
+  const {
+    version,
+    bytes: hex,
+    unseen,
+  } = answerOf(await session.ask("config-export", { version: named }), "policy-export");
+  const bytes = hex === null ? null : bytesOfHex(hex);
+  const policy: Policy | Malformed = bytes === null ? { lines: [], crates: [], sources: [] } : validPolicy(bytes);
+  if (policy instanceof Malformed) throw new Refused(versionUnreadable(version, policy.message));
+  const { signing } = policy;
+  const standing = signing === undefined ? null : standingOf(signing);
+  return {
+    version,
+    tree: bytes === null ? "" : policyDigest(bytes),
+    policy,
+    unseen,
+    standing,
+    lists: parseLists(signing?.lists ?? []),
+  };
+}
+
+export async function fetchLive(session: Session, mayBeBeside = false): Promise<Fetched> {
+  const live = await fetchVersion(session);
+  believeLive(session, live.standing, mayBeBeside);
+  return live;
+}
+
+function believeLive(session: Session, standing: VersionStanding | null, mayBeBeside: boolean): void {
+  if (standing === null || standing.missing === 0) return believe(session, standing, mayBeBeside);
+  const message = "This bolt shows a policy as live that its authors have not signed.";
+  throw new Refused({ code: "POLICY_NOT_SIGNED", message, next: "ask another bolt, and find out who has this one" });
+}
+
+export function withAuthors(fetched: Fetched): SignedVersion {
+  const [{ standing }, list] = [fetched, fetched.lists.at(-1)];
+  if (standing?.isOn !== true || list === undefined) throw new Refused(authorsOff);
+  return { ...fetched, standing, list };
+}
+
+export interface LiveAuthors {
+  readonly isOn: boolean;
+  readonly signing: Signing | null;
+  readonly standing: VersionStanding | null;
+}
+
+/** The lists and the release without their policy, which every role may see. */
+export async function askAuthors(session: Session): Promise<LiveAuthors> {
+  const { isOn, signing: hex } = answerOf(await session.ask("authors", {}), "authors");
+  const read = hex === null ? null : decodeSigning(bytesOfHex(hex));
+  const signing = read instanceof Malformed ? null : read;
+  const standing = signing === null ? null : standingOf(signing);
+  believeLive(session, standing, true);
+  return { isOn: isOn || standing?.isOn === true, signing, standing };
+}
+
+/** What new machines are given (AU-16); a bolt that shows less than was seen here does not take it away. */
+export async function authorsOption(session: Session): Promise<string> {
+  const asked = await askAuthors(session).catch(refusalIn);
+  const standing = "standing" in asked ? asked.standing : remembered(session);
+  return standing?.isOn === true ? ` --authors ${pinText(standing)}` : "";
+}
+
+/** ./stacks unless one is named; on a server without that, its own. */
+export function ownStacks(
+  { host, options }: Session,
+  named: string | undefined,
+): { readonly folder: string; readonly isServers: boolean } {
+  const folder = resolve(host.workingFolder, named ?? "stacks");
+  const servers = options.server === undefined ? join(localConfig(options, host).dataDir, "stacks") : null;
+  const isServers = servers !== null && (folder === servers || (named === undefined && !existsSync(folder)));
+  return { folder: isServers ? servers : folder, isServers };
+}
+
+export function readOwnStacks(folder: string): Policy {
+  if (!existsSync(folder)) {
+    const message = "With authors the policy is read on this machine, and there is no such folder.";
+    throw new Refused({
+      code: "FILE_MISSING",
+      message,
+      value: folder,
+      next: "vigocli config pull, or name it with --stacks DIR",
+    });
+  }
+  const unsafe = unsafeStacks(folder, statSync(folder));
+  if (unsafe !== null) throw new Refused(unsafe);
+  const read = readStacksFolder(folder);
+  if (read.ok) return read.policy;
+  throw new Refused({ ...summaryOfProblems(read.problems, folder), details: read.problems.map(problemText) });
+}

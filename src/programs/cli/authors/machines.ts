@@ -1,0 +1,68 @@
+/** The machines of the fleet as authors see them: which of them check signatures, and by which list. */
+import type { EnvoyJson } from "../../../adapters/terminal/envoy-listing.ts";
+import { parsePin } from "../../../core/authors/release.ts";
+import type { Standing } from "../../../core/authors/standing.ts";
+import { signedLevel } from "../../../core/policy/signing.ts";
+import { envoyPageMax } from "../../../core/protocol/envoys.ts";
+import type { Session } from "../session.ts";
+import { answerOf } from "../session.ts";
+
+/** The first few hostnames, and how many there are. */
+export interface MachineGroup {
+  readonly count: number;
+  readonly hostnames: readonly string[];
+}
+
+/** `behind`: the live list has not reached them. `unknown`: not heard since their bolt's start, or it is silent. */
+export interface MachineCounts {
+  readonly checking: MachineGroup;
+  readonly behind: MachineGroup;
+  readonly otherList: MachineGroup;
+  readonly tooOld: MachineGroup;
+  readonly unknown: MachineGroup;
+}
+
+const namedMax = 5;
+/** A bolt could go on for ever. */
+const pagesMax = 2_000;
+
+export async function allEnvoys(session: Session, source: "local" | "fanout"): Promise<EnvoyJson[]> {
+  const all: EnvoyJson[] = [];
+  let cursor: string | null = null;
+  for (let pages = 0; pages === 0 || (cursor !== null && pages < pagesMax); pages++) {
+    const page: { envoys: readonly EnvoyJson[]; next: string | null } = answerOf(
+      await session.ask("envoys", { source, cursor, limit: envoyPageMax }),
+      "envoys",
+    );
+    all.push(...page.envoys);
+    cursor = page.next;
+  }
+  return all;
+}
+
+export async function countMachines(session: Session, live: Standing | null): Promise<MachineCounts> {
+  const envoys = await allEnvoys(session, "fanout");
+  const kindOf = ({ agent }: EnvoyJson): keyof MachineCounts | "off" => {
+    if (agent === null || agent === undefined) return "unknown";
+    if (agent.level < signedLevel) return "tooOld";
+    const list = parsePin(agent.authors ?? "")?.list;
+    if (list === undefined) return live?.isOn === true ? "behind" : "off";
+    if (list === live?.list) return live.isOn ? "checking" : "off";
+    return live?.lists.includes(list) === true ? "behind" : "otherList";
+  };
+  const group = (kind: keyof MachineCounts): MachineGroup => {
+    const found = envoys.filter((one) => kindOf(one) === kind);
+    return { count: found.length, hostnames: found.slice(0, namedMax).map(({ hostname }) => hostname) };
+  };
+  return {
+    checking: group("checking"),
+    behind: group("behind"),
+    otherList: group("otherList"),
+    tooOld: group("tooOld"),
+    unknown: group("unknown"),
+  };
+}
+
+export function groupText({ count, hostnames }: MachineGroup, what: string): string {
+  return `${count} ${what}${count === 0 ? "" : ` (${hostnames.join(", ")}${count > hostnames.length ? ", ..." : ""})`}`;
+}

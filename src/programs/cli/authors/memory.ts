@@ -1,0 +1,113 @@
+/**
+ * The newest list and release that vigocli has seen at each server, so that no bolt shows an author an older or
+ * another "before" (AU-19). One file a server in ~/.config/vigo/authors.
+ */
+import { existsSync, readdirSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { z } from "zod";
+import { loadText, makeFolder, saveFile, secretFileMode, secretFolderMode } from "../../../adapters/os/files.ts";
+import { Refused } from "../../../adapters/os/refused.ts";
+import { pinText } from "../../../core/authors/release.ts";
+import type { Standing } from "../../../core/authors/standing.ts";
+import { relationOf, pinned } from "../../../core/authors/standing.ts";
+import { sha256Hex } from "../../../core/kernel/digest.ts";
+import { quoted } from "../../../core/kernel/text.ts";
+import { localConfig } from "../local-server.ts";
+import { configPath } from "../logins.ts";
+import type { Session } from "../session.ts";
+import { refusalIn } from "../session.ts";
+import { targetOf } from "../target.ts";
+import type { Pin } from "../../../core/authors/release.ts";
+
+const saved = z.object({
+  list: z.string(),
+  number: z.number(),
+  id: z.string(),
+  isOn: z.boolean(),
+  lists: z.array(z.string()),
+});
+
+/** The URL of the server; null for the local one. */
+export function remoteServer({ options, host }: Session): string | null {
+  const target = options.server === undefined ? null : targetOf(options, host);
+  return target !== null && "server" in target ? target.server : null;
+}
+
+function pathOf(session: Session): string {
+  const { options, host } = session;
+  const server = remoteServer(session) ?? localConfig(options, host).dataDir;
+  return join(configPath(host, "authors"), `${sha256Hex(Buffer.from(server), 16)}.json`);
+}
+
+function load(path: string): Standing | null {
+  const text = existsSync(path) ? loadText(path, 65_536) : undefined;
+  try {
+    return text === undefined ? null : saved.parse(JSON.parse(text));
+  } catch (caught) {
+    const message = "What vigocli has noted of the authors of a server is damaged.";
+    const next = `rm ${quoted(path)}, then vigocli authors trust PIN with the pin that a machine's vigo status shows`;
+    throw new Refused({ code: "STATE_CORRUPT", message, value: path, next }, caught);
+  }
+}
+
+export function remembered(session: Session): Standing | null {
+  return load(pathOf(session));
+}
+
+/** Throws `Refused` with the codes of storage. */
+function store(path: string, standing: Standing): void {
+  makeFolder(dirname(path), secretFolderMode);
+  saveFile(path, Buffer.from(`${JSON.stringify(saved.parse(standing))}\n`), secretFileMode);
+}
+
+function pathsBeside(path: string): string[] {
+  const folder = dirname(path);
+  return (existsSync(folder) ? readdirSync(folder) : [])
+    .filter((name) => name.endsWith(".json"))
+    .map((name) => join(folder, name));
+}
+
+/** The user's word replaces what was seen of these authors, at any server. */
+export function trustPin(session: Session, pin: Pin): void {
+  store(pathOf(session), pinned(pin));
+  for (const path of pathsBeside(pathOf(session)))
+    if (load(path)?.lists.includes(pin.list) === true) store(path, pinned(pin));
+}
+
+/** A user without a home goes on, and is told. */
+export function remember(session: Session, standing: Standing): void {
+  try {
+    store(pathOf(session), standing);
+  } catch (caught) {
+    session.note(`The list of authors cannot be noted for the next time: ${refusalIn(caught).message}`);
+  }
+}
+
+/** Takes what a bolt shows as live, or throws. `mayBeBeside`: lists seen at other bolts may have branched off. */
+export function believe(session: Session, shown: Standing | null, mayBeBeside: boolean): void {
+  const path = pathOf(session);
+  const own = load(path);
+  const all = pathsBeside(path)
+    .flatMap((one) => load(one) ?? [])
+    .filter(({ isOn }) => isOn);
+  const relations = new Set(shown === null ? [] : all.map((one) => relationOf(shown, one)));
+  const toOwn = own?.isOn !== true ? "newer" : shown === null ? "foreign" : relationOf(shown, own);
+  if (shown !== null && relations.has("older")) {
+    const message = "This bolt shows an older release than vigocli has seen here before.";
+    const next = `ask again, or another bolt; if the newer one is lost with its bolt: vigocli authors trust ${pinText(shown)}`;
+    throw new Refused({ code: "POLICY_BEHIND", message, next });
+  }
+  if (toOwn === "foreign" || toOwn === "beside") {
+    const message = `This bolt shows ${shown === null ? "no" : "other"} authors, and those seen there before have not signed that.`;
+    const next = `ask another bolt; if they were replaced: vigocli authors trust PIN; for a new server: rm ${quoted(path)}`;
+    throw new Refused({ code: "AUTHORS_DIFFER", message, next });
+  }
+  if (relations.has("beside") && !mayBeBeside) {
+    const message = "The list of authors at this bolt stands beside one that another bolt has shown.";
+    throw new Refused({ code: "AUTHORS_DIFFER", message, next: "vigocli authors merge, once the bolts are linked" });
+  }
+  if (shown === null || toOwn === "same") return;
+  if (shown.isOn && !relations.has("same") && !relations.has("newer"))
+    session.note(`These authors are new to this machine; compare the pin with an author's: ${pinText(shown)}`);
+  remember(session, shown);
+}

@@ -1,0 +1,173 @@
+/**
+ * The one way by which anything gets signed. A signature counts wherever it turns up, so all that can refuse a version
+ * comes before it.
+ *
+ *   the bolt's dry run --> what changes, as compared here --> the question --> files sent --> signed --> published
+ */
+import { randomInt } from "node:crypto";
+import type { FileReader } from "../../../adapters/config/stacks-pull.ts";
+import { keyFingerprint } from "../../../adapters/os/authorized-key.ts";
+import { Refused } from "../../../adapters/os/refused.ts";
+import { countText } from "../../../adapters/terminal/amount-text.ts";
+import type { HeadingLine } from "../../../adapters/terminal/listing.ts";
+import type { AuthorList } from "../../../core/authors/list.ts";
+import { parseLists } from "../../../core/authors/list.ts";
+import { pinText, releaseBytes, saltedHash, treeHash } from "../../../core/authors/release.ts";
+import { standingOf } from "../../../core/authors/standing.ts";
+import { required } from "../../../core/kernel/assert.ts";
+import { sha256 } from "../../../core/kernel/digest.ts";
+import { isHostname } from "../../../core/pattern/hostname.ts";
+import { changedTexts } from "../../../core/policy/changed-texts.ts";
+import { encodePolicy, encodeSigning, unsigned } from "../../../core/policy/codec.ts";
+import { policyDifference } from "../../../core/policy/difference.ts";
+import { filesOf } from "../../../core/policy/file-source.ts";
+import { LivePolicy, policyDigest } from "../../../core/policy/live.ts";
+import type { Policy } from "../../../core/policy/policy.ts";
+import { planChanged } from "../../../core/protocol/policy.ts";
+import { sourceChanged } from "../../../core/rooms/policy/refusals.ts";
+import { hexOfBytes } from "../../admin-api/stacks-verbs.ts";
+import { serverReader } from "../policy-diff.ts";
+import type { Published, PublishOptions } from "../publish-output.ts";
+import { confirmPublish, showDryRun, showPublished } from "../publish-output.ts";
+import type { Session } from "../session.ts";
+import { answerOf, badUsage } from "../session.ts";
+import type { Draft, Duty, Signer } from "./draft.ts";
+import { dutiesOf, lacking, newSalt, noAuthor, signDraft, signDuty, signersFor } from "./draft.ts";
+import type { Fetched } from "./live.ts";
+import { withAuthors } from "./live.ts";
+import { allEnvoys } from "./machines.ts";
+import { remember } from "./memory.ts";
+
+export interface Order {
+  readonly live: Fetched;
+  readonly draft: Draft;
+  readonly options: PublishOptions;
+  /** Reads the files of the folder that it comes from. */
+  readonly folder?: FileReader;
+  /** It stays a proposal, also where one signature would do. */
+  readonly isProposal?: boolean;
+}
+
+export function bodyDigest(policy: Policy): string {
+  return policyDigest(encodePolicy(unsigned(policy)));
+}
+
+export async function release(session: Session, order: Order): Promise<void> {
+  const { live, draft, options, folder } = order;
+  const duties = dutiesOf(draft.signing);
+  const signers = options.dryRun ? [] : chooseSigners(session, order, duties);
+  const stacks = folder === undefined ? undefined : options.force === true ? "forced" : "checked";
+  const input = { message: options.message, leaveBehind: options.leaveBehind, after: live.tree, stacks } as const;
+  const send = async (policy: Policy, more: object): Promise<Published> => {
+    const answer = await session.ask("config-release", { ...input, policy: hexOfBytes(encodePolicy(policy)), ...more });
+    return { ...answerOf(answer, "published"), ...policyDifference(live.policy, draft) };
+  };
+  // A dry run tells this digest, for the whole one changes with each signature.
+  const tree = bodyDigest(draft);
+  if (!tree.startsWith(options.tree ?? "")) throw new Refused(planChanged("the files have changed since"));
+  const told = await send(draft, { dryRun: true, ...(await signedDryRun(session, order)) });
+  const preview = {
+    after: live.tree,
+    elsewhere: null,
+    lacking: [],
+    ...told.preview,
+    texts: changedTexts(live.policy, draft),
+  };
+  const planned = { ...told, tree, preview };
+  const readFile: FileReader = async (file) => (await folder?.(file)) ?? serverReader(session)(file);
+  const authors = listChanges(live.lists.at(-1), parseLists(draft.signing.lists).at(-1));
+  if (options.dryRun) return showDryRun(session, planned, readFile, [...authors, ["for --tree", tree]]);
+  const isProposal = lacking(duties, signers) > 0;
+  const names = signers.map(({ name }) => name).join(" and ");
+  const deed = signers.length === 0 ? "Propose" : `Sign as ${names} and ${isProposal ? "propose" : "publish"}`;
+  const facts = session.options.yes === true ? [] : [...authors, await reach(session, order)];
+  await confirmPublish(session, planned, readFile, deed, facts);
+  await sendFiles(session, draft, preview.lacking, readFile);
+  const signed = signDraft(session.host, draft, signers);
+  showSigned(session, await send(signed, { isProposal }), signed, authors);
+}
+
+function chooseSigners({ host }: Session, { options, isProposal }: Order, duties: readonly Duty[]): Signer[] {
+  const signers = signersFor(host, options.key, duties);
+  if (isProposal === true) return lacking(duties, signers) > 0 ? signers : signers.slice(0, -1);
+  if (signers.length === 0) throw noAuthor(duties);
+  return signers;
+}
+
+export function showSigned(
+  session: Session,
+  published: Published,
+  { signing }: Draft,
+  facts: readonly HeadingLine[],
+): void {
+  const standing = required(standingOf(signing) ?? undefined, "what was signed cannot be read");
+  const { signers: by, missing, isOn } = standing;
+  if (missing === 0) remember(session, standing);
+  showPublished(session, published, facts, { by, missing, pin: missing === 0 && isOn ? pinText(standing) : null });
+}
+
+export function listChanges(before: AuthorList | undefined, after: AuthorList | undefined): HeadingLine[] {
+  if (after === undefined || before?.hash === after.hash) return [];
+  if (after.need === 0) return [["authors", "off: whoever has a bolt decides again what its machines run"]];
+  const named = (list?: AuthorList): string[] =>
+    (list?.authors ?? []).map(({ name, key }) => `${name} ${keyFingerprint(key) ?? ""}`);
+  const [old, next] = [named(before), named(after)];
+  return [
+    ["authors", `list ${after.number}, ${countText(after.need, "signature")} needed`],
+    ...next.filter((one) => !old.includes(one)).map((one) => ["new key", one] as const),
+    ...old.filter((one) => !next.includes(one)).map((one) => ["no longer", one] as const),
+  ];
+}
+
+async function reach(session: Session, { live, draft }: Order): Promise<HeadingLine> {
+  const [before, after] = [new LivePolicy(live.policy, 0, ""), new LivePolicy(draft, 0, "")];
+  const hostnames = (await allEnvoys(session, "local")).map(({ hostname }) => hostname).filter(isHostname);
+  const changed = hostnames.filter((one) => before.fingerprintFor(one) !== after.fingerprintFor(one));
+  return ["machines that change", `${changed.length} of ${hostnames.length}`];
+}
+
+export async function sendFiles(
+  session: Session,
+  policy: Policy,
+  digests: readonly string[],
+  readFile: FileReader,
+): Promise<void> {
+  const wanted = new Set(digests);
+  for (const file of filesOf(policy).filter(({ digest }) => wanted.delete(digest))) {
+    const bytes = await readFile(file);
+    if (bytes === null) throw new Refused(sourceChanged(file.path));
+    await session.ask("config-upload", { bytes: hexOfBytes(bytes) });
+  }
+}
+
+/** Guards are commands, so a dry run on a machine takes as many signatures as a release (AU-11). */
+async function signedDryRun(
+  session: Session,
+  { live, draft, options: { on, key } }: Order,
+): Promise<{ on?: string; onSigning?: string }> {
+  if (on === undefined) return {};
+  const hostname = answerOf(await session.ask("where", { envoy: on }), "where").where.found?.hostname;
+  // The bolt says why it knows no such machine.
+  if (hostname === undefined) return { on };
+  if (!isHostname(hostname) || !`${hostname}.`.startsWith(`${on.toLowerCase()}.`))
+    throw badUsage("A dry run is signed for a hostname, so --on takes that.", on, "vigocli envoys list");
+  const { list, standing } = withAuthors(live);
+  const salt = newSalt();
+  const catalog = new LivePolicy(draft, 0, "").catalogFor(hostname)?.bytes ?? new Uint8Array(0);
+  const nowMs = session.host.nowMs();
+  // Each number is good once, also while that of the live release is ahead of this clock.
+  const number = nowMs > standing.number ? nowMs : standing.number + randomInt(1, 2 ** 20);
+  const lines = [{ match: hostname, hash: saltedHash(salt, sha256(catalog)) }];
+  const bytes = releaseBytes({ list: list.hash, number }, treeHash(newSalt(), draft), lines);
+  const duty: Duty = { text: { bytes, signatures: [] }, namespace: "vigo-dry-run", lists: [list] };
+  const signers = signersFor(session.host, key, [duty]);
+  if (lacking([duty], signers) > 0)
+    throw noAuthor(
+      [duty],
+      `A dry run on a machine runs its guards, and takes the keys of ${countText(list.need, "author")}`,
+    );
+  return {
+    on: hostname,
+    onSigning: hexOfBytes(encodeSigning({ lists: [], release: signDuty(session.host, duty, signers), salt })),
+  };
+}

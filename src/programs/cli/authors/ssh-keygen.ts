@@ -1,0 +1,114 @@
+/** The keys of an author, and signing with them. Only OpenSSH's own programs ever see a private key (AU-9). */
+import { spawnSync } from "node:child_process";
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
+import { loadText } from "../../../adapters/os/files.ts";
+import { Refused } from "../../../adapters/os/refused.ts";
+import type { Namespace } from "../../../core/authors/ssh-signature.ts";
+import { parseSshKey, signingKey } from "../../../core/authors/ssh-signature.ts";
+import type { CliHost } from "../host.ts";
+
+export interface OwnKey {
+  /** Type and base64. */
+  readonly key: string;
+  /** What ssh-keygen signs with; null: the ssh-agent has it. */
+  readonly file: string | null;
+}
+
+const keyBytesMax = 65_536;
+const makeOne = "ssh-keygen -t ed25519, or -t ed25519-sk for a security key";
+
+/** Those of --key, else that of VIGO_AUTHOR_KEY; none when neither names one. */
+export function namedKeys(host: CliHost, files: readonly string[]): OwnKey[] {
+  const named = files.length > 0 ? files : [host.environment["VIGO_AUTHOR_KEY"] ?? ""].filter((file) => file !== "");
+  return named.map((file) => ({ key: publicKeyIn(host, file), file: resolve(host.workingFolder, file) }));
+}
+
+/** Those of the ssh-agent, then those of ~/.ssh. */
+export function usualKeys(host: CliHost): OwnKey[] {
+  const listed = spawnSync("ssh-add", ["-L"], { env: host.environment, encoding: "utf8", timeout: 10_000 });
+  const files = ["id_ed25519_sk", "id_ed25519"]
+    .map((name) => join(host.homeFolder, ".ssh", name))
+    .filter((file) => existsSync(file));
+  return [
+    ...(listed.status === 0 ? listed.stdout.split("\n") : []).map((line) => ({ key: keyIn(line), file: null })),
+    ...files.map((file) => ({ key: keyIn(loadText(`${file}.pub`, keyBytesMax) ?? ""), file })),
+  ].filter(({ key }) => parseSshKey(key) !== null);
+}
+
+function keyIn(line: string): string {
+  return line.trim().split(/\s+/u).slice(0, 2).join(" ");
+}
+
+/** Of a .pub file, of a private key, or of the line of a .pub file itself. */
+export function publicKeyIn(host: CliHost, named: string): string {
+  const path = resolve(host.workingFolder, named);
+  const text = /^(ssh|sk|ecdsa)-\S+ AAAA/u.test(named) ? named : loadText(path, keyBytesMax);
+  if (text === undefined)
+    throw new Refused({ code: "FILE_MISSING", message: "There is no such key file.", value: path, next: makeOne });
+  const isPrivate = text.includes("PRIVATE KEY-----");
+  const line = isPrivate ? (loadText(`${path}.pub`, keyBytesMax) ?? sshKeygen(host, ["-y", "-f", path])) : text;
+  if (parseSshKey(keyIn(line)) !== null && !line.trim().includes("\n")) return keyIn(line);
+  const kind = /^(?:ssh-(rsa|dss)|(?:sk-)?(ecdsa))/u.exec(keyIn(line))?.slice(1).join("").toUpperCase();
+  const message = `Authors sign with Ed25519 keys, and this is ${kind === undefined ? "not one whole SSH key" : `a key of the type ${kind}`}.`;
+  throw new Refused({ code: "KEY_INVALID", message, value: named.slice(0, 200), next: makeOne });
+}
+
+export function noKey(): Refused {
+  const message = "Neither your ssh-agent nor ~/.ssh has an Ed25519 key.";
+  return new Refused({ code: "AUTHOR_NEEDED", message, next: `name one with --key FILE, or make one: ${makeOne}` });
+}
+
+/** ssh-keygen asks for its passphrase where there is a terminal. */
+export function makeKey(host: CliHost, path: string): string {
+  sshKeygen(host, ["-q", "-t", "ed25519", "-C", "vigo spare key", "-f", path, ...(host.canConfirm ? [] : ["-N", ""])]);
+  return publicKeyIn(host, `${path}.pub`);
+}
+
+/** The signature without its armor. */
+export function sign(host: CliHost, { key, file }: OwnKey, bytes: Uint8Array, namespace: Namespace): Uint8Array {
+  const folder = mkdtempSync(join(tmpdir(), "vigo-sign-"));
+  try {
+    const [text, held] = [join(folder, "text"), join(folder, "key.pub")];
+    writeFileSync(text, bytes);
+    writeFileSync(held, `${key}\n`, { mode: 0o600 });
+    if (key.startsWith("sk-")) host.err("Touch your key.\n");
+    sshKeygen(host, ["-q", "-Y", "sign", "-n", namespace, "-f", file ?? held, text]);
+    const signature = new Uint8Array(
+      Buffer.from(readFileSync(`${text}.sig`, "utf8").replace(/-----.*-----/gu, ""), "base64"),
+    );
+    if (signingKey(signature, bytes, namespace, [key]) !== null) return signature;
+    throw signingFailed("its signature is that of another key, or of a security key that was not touched");
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+/** As `ssh-keygen -Y verify` reads it. */
+export function armored(signature: Uint8Array): string {
+  const lines = Buffer.from(signature)
+    .toString("base64")
+    .replace(/.{1,70}/gu, "$&\n");
+  return `-----BEGIN SSH SIGNATURE-----\n${lines}-----END SSH SIGNATURE-----\n`;
+}
+
+function sshKeygen({ environment: env, canConfirm }: CliHost, args: readonly string[]): string {
+  const ended = spawnSync("ssh-keygen", args, {
+    env,
+    encoding: "utf8",
+    stdio: [canConfirm ? "inherit" : "ignore", "pipe", "pipe"],
+  });
+  if (ended.status === 0) return ended.stdout;
+  if (ended.error !== undefined) throw signingFailed("it cannot be started", "install openssh-client, 8.2 or newer");
+  throw signingFailed(ended.stderr.trim().split("\n").at(-1) ?? "");
+}
+
+function signingFailed(why: string, next = "ssh-add the key, or name its private file with --key"): Refused {
+  return new Refused({
+    code: "SIGNING_FAILED",
+    message: "ssh-keygen failed; nothing was published.",
+    value: why,
+    next,
+  });
+}

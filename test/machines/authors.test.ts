@@ -1,0 +1,165 @@
+/** Two servers, an agent and ssh-keygen, used as docs/AUTHORS.md says. Each test goes on from the one before. */
+import { execFileSync, spawn } from "node:child_process";
+import { chmodSync, cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import type { CliHost } from "../../src/programs/cli/host.ts";
+import { processHost } from "../../src/programs/cli/host.ts";
+import { json, run } from "../support/cli-world.ts";
+import { patienceMs } from "../support/patience.ts";
+import { programs } from "../support/run-program.ts";
+import { TrialAgent } from "../support/trial-agent.ts";
+import { sharedFleet } from "../support/trial-fleet.ts";
+
+const server = sharedFleet({ names: ["east", "west"], multicast: "off", checkin: "1s" });
+const home = (...path: string[]): string => join(server("east").folder, "laptop", ...path);
+const stacksOf = (name: string): string => join(server(name).dataDir, "stacks");
+const machine = (): TrialAgent => new TrialAgent("web1.west.example.com", home("machine"));
+const soon = <T>(look: () => T) => expect.poll(look, { timeout: patienceMs });
+const motd = (): string => readFileSync(home("machine", "motd"), "utf8");
+const environment = { PATH: process.env["PATH"], USER: "anna" };
+
+/** Exit code, stdout and stderr as one text. Questions are answered with yes. */
+async function cli(line: string, at = "east", changes: Partial<CliHost> = {}): Promise<string> {
+  const host = {
+    connect: processHost.connect,
+    nowMs: Date.now,
+    homeFolder: home(),
+    workingFolder: home(),
+    environment,
+  };
+  const asking = { canConfirm: !line.includes("--yes"), confirm: () => Promise.resolve(true) };
+  const { code, out, err } = await run(`${line} --config ${server(at).configFile}`, undefined, {
+    ...host,
+    ...asking,
+    ...changes,
+  });
+  if (process.env["SHOW"]) process.stderr.write(`$ ${line} -> ${code}\n${err}${out}`);
+  return `${code} ${out}${err}`;
+}
+
+function write(folder: string, says: string): void {
+  for (const inner of ["configcrates", "files"]) mkdirSync(join(folder, inner), { recursive: true });
+  writeFileSync(join(folder, "envoys.vgo"), '- {match: "*", crates: [motd]}\n');
+  writeFileSync(join(folder, "configcrates", "motd.vgo"), "resources: [{file: /motd, source: files/motd}]\n");
+  writeFileSync(join(folder, "files", "motd"), says);
+}
+
+const waitingIn = (text: string): string => /waits for .*vigocli (config publish \d+)/u.exec(text)?.[1] ?? text;
+const spread = () => soon(() => cli("config status")).toMatch(/east .* live\nwest .* live\n/u);
+
+test("PO-25 PO-26 PO-27 PO-28 PO-29 two admins publish what they have seen, and not over each other", async () => {
+  mkdirSync(home(".ssh"), { recursive: true });
+  write(stacksOf("east"), "zero");
+  const confirm = (): Promise<boolean> => Promise.resolve(write(stacksOf("east"), "one") ?? true);
+  expect(await cli("config publish", "east", { confirm })).toMatch(/^6 .*\+ zero.*PLAN_CHANGED/su);
+  expect(await cli("config publish")).toMatch(/^0 /u);
+  await spread();
+  write(stacksOf("west"), "mine");
+  expect(await cli("config publish --yes", "west")).toMatch(/^6 STACKS_BEHIND: Version 1 was published at east/u);
+  expect(await cli("config pull -o json", "west")).toMatch(/^0 .*files\/motd/su);
+  write(stacksOf("west"), "two");
+  expect(await cli("config publish", "west")).toMatch(/^0 .*- one.*\+ two/su);
+  await spread();
+  chmodSync(join(stacksOf("east"), "envoys.vgo"), 0o666);
+  expect(await cli("config publish --yes --force")).toMatch(/^4 STACKS_UNSAFE/u);
+  expect(await cli("doctor")).toMatch(/stacks +failed/u);
+});
+
+test("AU-9 AU-11 AU-12 AU-16 AU-19 authors are turned on, and publish, look and go back", async () => {
+  for (const name of [".ssh/id_ed25519", "bob", "new", "ecdsa"])
+    execFileSync("ssh-keygen", ["-q", "-t", name === "ecdsa" ? name : "ed25519", "-N", "", "-f", home(name)]);
+  expect(await cli("config pull --stacks stacks")).toMatch(/^0 /u);
+  expect(await cli("authors init")).toMatch(/^4 KEY_ON_SERVER/u);
+  expect(await cli("authors init --key-here --key ecdsa")).toMatch(/^2 .*type ECDSA.*ssh-keygen -t ed25519/u);
+  expect(await cli("authors init --key-here --dry-run")).toContain("would publish version 3");
+  expect(await cli("authors init --key-here --yes -o json")).toMatch(/^0 .*says the same.*Authors are on/su);
+  const agent = machine();
+  const [, token = "", pin = ""] =
+    /^0 (\S+).*--authors ([\w:]+)/su.exec(await cli(`envoys token create ${agent.hostname}`)) ?? [];
+  expect((await agent.enroll(token, "--authors", pin)).code).toBe(0);
+  agent.start();
+  await soon(motd).toBe("two");
+  await soon(() => cli("authors")).toContain("1 check signatures");
+  expect(await server("east").ask("config-publish", {})).toMatchObject({ refusal: { code: "AUTHOR_NEEDED" } });
+  write(home("stacks"), "three");
+  expect(await cli(`config publish --dry-run --on ${agent.hostname}`)).toMatch(/^0 .*1 would change/su);
+  expect(await cli("config publish --key bob")).toMatch(/^4 AUTHOR_NEEDED/u);
+  const before = await server("east").ask("config-export", {});
+  expect(await cli("config publish")).toMatch(/^0 .*- two.*\+ three/su);
+  await soon(motd).toBe("three");
+  expect(await cli("config publish")).toContain("live already");
+  expect(await cli("config rollback 1 --yes")).toMatch(/^2 .*not signed unread/su);
+  expect(await cli("config rollback 3 --yes")).toMatch(/^0 /u);
+  await soon(motd).toBe("two");
+  expect((await agent.vigo("run", "--dry-run", "--policy", "4")).out).toContain("1 would change");
+  const showing = (answer: typeof before): Promise<string> =>
+    cli("config publish --stacks stacks", "east", { connect: () => () => Promise.resolve(answer) });
+  expect(await showing(before)).toMatch(/^6 POLICY_BEHIND/u);
+  expect(await showing(json({ type: "policy-export", version: 0, bytes: null, unseen: null }))).toMatch(
+    /^6 AUTHORS_DIFFER/u,
+  );
+  expect(await cli(`authors trust ${pin}`)).toMatch(/^0 /u);
+  expect(await showing(before)).not.toContain("POLICY_BEHIND");
+  const verify = /ssh-keygen -Y.*/u.exec(await cli("authors list --out out -o json"))?.[0] ?? "false";
+  expect(execFileSync("sh", ["-c", verify], { cwd: home("out") }).toString()).toContain("Good");
+});
+
+test("AU-7 AU-9 AU-22 a second author signs from an ssh-agent, and the spare replaces a lost key", async () => {
+  const sshAgent = spawn("ssh-agent", ["-D", "-a", home("agent")], { stdio: "ignore" });
+  onTestFinished(() => void sshAgent.kill());
+  await soon(() => existsSync(home("agent"))).toBe(true);
+  const asBob = { environment: { ...environment, SSH_AUTH_SOCK: home("agent") }, homeFolder: home("bobs") };
+  execFileSync("ssh-add", ["-q", home("bob")], { env: asBob.environment });
+  machine().start();
+  for (const line of ["authors add bob bob.pub", "authors off -o json", "config propose"])
+    expect(await cli(`${line} --dry-run`)).toContain("would publish version 6");
+  expect(await cli("authors need 2")).toMatch(/^2 .*takes 3 authors/u);
+  expect(await cli("authors add bob bob.pub")).toMatch(/^0 /u);
+  expect(await cli(waitingIn(await cli("authors need 2")), "east", asBob)).toMatch(/^0 .*is published/su);
+  const overtaken = waitingIn(await cli("config propose"));
+  write(home("stacks"), "four");
+  const waiting = waitingIn(await cli("config publish"));
+  expect(await cli(waiting)).toMatch(/^4 .*can be signed by spare, bob/su);
+  expect(await cli(waiting, "east", asBob)).toMatch(/^0 .*signed by anna.*says the same.*\+ four/su);
+  await soon(motd).toBe("four");
+  expect(await cli(overtaken, "east", asBob)).toMatch(/^6 PLAN_CHANGED/u);
+  rmSync(home(".ssh"), { recursive: true });
+  for (const change of ["add anne new.pub", "remove anna", "need 1"])
+    expect(await cli(`authors ${change} --key vigo-spare-key --key bob`)).toMatch(/^0 .*is published/su);
+  await soon(() => machine().status().authors).toMatchObject({ list: { need: 1, names: ["spare", "bob", "anne"] } });
+});
+
+test("AU-18 lists that were changed on both sides of a split are merged", async () => {
+  const [east, west] = [server("east"), server("west")];
+  cpSync(home(".config"), home("bobs", ".config"), { recursive: true });
+  await west.end();
+  expect(await cli("authors remove anne --key bob")).toMatch(/^0 /u);
+  await east.end();
+  west.start([], programs.vigosrv);
+  await west.ready();
+  expect(await cli("authors need 1 --key bob", "west", { homeFolder: home("bobs") })).toMatch(/^0 /u);
+  machine().start();
+  await soon(() => machine().status().authors).toMatchObject({ list: { number: 7 } });
+  east.start([], programs.vigosrv);
+  await east.ready();
+  await soon(() => cli("authors")).toContain("vigocli authors merge");
+  expect(await cli("authors merge --key bob")).toMatch(/^0 /u);
+  await soon(() => machine().status().authors).toMatchObject({ list: { number: 8, names: ["spare", "bob"] } });
+});
+
+test("AU-17 AU-21 with all keys lost each bolt and machine is reset; then authors are turned off", async () => {
+  const pin = /pin: +(\S+)/u.exec(await cli("authors init --anew --key-here --key new --spare bob.pub"))?.[1] ?? "";
+  expect(await cli(`authors reset --authors ${pin}`, "west")).toMatch(/^0 /u);
+  write(home("stacks"), "five");
+  expect(await cli("config publish --key new")).toMatch(/^0 /u);
+  await spread();
+  expect([(await machine().vigo("run", "--once")).code, motd()]).toEqual([1, "four"]);
+  expect((await machine().vigo("authors", "reset", "--authors", pin)).code).toBe(0);
+  machine().start();
+  await soon(motd).toBe("five");
+  expect(await cli("authors off --key new")).toMatch(/^0 /u);
+  await spread();
+  expect(await cli("config publish --force", "west")).toMatch(/^0 /u);
+  await soon(motd).toBe("two");
+});
