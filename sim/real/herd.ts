@@ -119,6 +119,7 @@ export class Herd {
       const beganMs = performance.now();
       lines ??= new AgentConnections({
         tls,
+        proven: new Set([saved.receipt.message.placement.owner]),
         from: { localAddress },
         connectMs,
         onPush: ignore,

@@ -70,6 +70,7 @@ export function applyStep(run: ScenarioRun, step: Step): void {
       return rename(run, step, onAnswer);
     case "reassign":
     case "take-out":
+    case "admit-envoy":
     case "pin":
     case "takeover":
     case "return":

@@ -36,6 +36,7 @@ const own = z.strictObject({
   license_mode: settings.license_mode.optional(),
   nodes: settings.nodes.optional(),
   license_ends: settings.license_ends.optional(),
+  accept: z.array(z.string().max(63)).max(64).optional().describe("As policy.accept in server.yaml, by names."),
   standalone: z.boolean().default(false).describe("Starts as a standalone server; see grow."),
   segment: name("The multicast segment it is in.").optional(),
   clock: signedSpan.optional().describe("How far its wall clock is off at the beginning."),

@@ -7,7 +7,19 @@ import type { Step } from "./steps.ts";
 
 type Move = Extract<
   Step,
-  { do: "reassign" | "take-out" | "pin" | "takeover" | "return" | "rebalance" | "drain" | "drain-order" | "push" }
+  {
+    do:
+      | "reassign"
+      | "take-out"
+      | "admit-envoy"
+      | "pin"
+      | "takeover"
+      | "return"
+      | "rebalance"
+      | "drain"
+      | "drain-order"
+      | "push";
+  }
 >;
 
 const real = { dryRun: false } as const;
@@ -21,6 +33,8 @@ export function moveRequest(run: ScenarioRun, step: Move): AdminRequest {
     }
     case "take-out":
       return { type: "take-out", envoy: step.envoy, kind: step.replace ? "replace" : "remove", ...real };
+    case "admit-envoy":
+      return { type: "envoy-admit", envoy: step.envoy, ...real };
     case "pin": {
       const to = step.to === undefined ? null : run.bolt(step.to).id;
       return { type: "pin", hostname: step.hostname, to, ...real };

@@ -206,7 +206,7 @@ function configOf(scenario: Scenario, name: string, signatures: SignatureScheme)
     checkinUs: scenario.bolts.checkin,
     retentionUs: retention,
     fallbackAdmin: "local",
-    policyAccept: null,
+    policyAccept: own?.accept ?? null,
     staleAfterUs: own?.stale_after ?? bolts.stale_after ?? null,
     multicast: own?.multicast ?? bolts.multicast,
   };

@@ -87,6 +87,10 @@ export const stepForms = [
     envoy: z.string().max(300).describe("Its hostname."),
     replace: z.boolean().default(false).describe("Another key is to come in its place."),
   }),
+  form("admit-envoy", "An operator admits a machine that the last fleet of its removed bolt lacks.", {
+    on: name("The bolt that gets the request."),
+    envoy: z.string().max(300).describe("Its hostname."),
+  }),
   form("pin", "An operator says which bolt a hostname belongs to.", {
     on: name("The bolt that gets the request."),
     hostname: z.string().max(300).describe("The hostname."),

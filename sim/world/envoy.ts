@@ -25,6 +25,7 @@ import { appliedRun, SimMachine } from "./machine.ts";
 import type { SimProcess } from "./process.ts";
 import type { EnvoyContext } from "./context.ts";
 import { boltsMax } from "./link-conditions.ts";
+import { envoyUnconfirmed } from "../../src/core/fleet-model/agent.ts";
 
 const timeout = ofMs(10_000);
 /** The duration of a sync of its disk, µs. */
@@ -58,6 +59,8 @@ export class SimEnvoy implements AgentPorts {
   /** The index of the bolt beside it. */
   site: number;
   /** The id of the current request. */
+  /** It waits for an operator to admit it. */
+  #isUnconfirmed = false;
   #requestId = 0;
   /** Counts starts and crashes, so that events of an earlier process are ignored. */
   #life = 0;
@@ -123,7 +126,7 @@ export class SimEnvoy implements AgentPorts {
 
   /** Whether it runs and follows redirects. */
   isHealthy(): boolean {
-    return this.isUp() && !this.ignoresRedirects;
+    return this.isUp() && !this.ignoresRedirects && !this.#isUnconfirmed;
   }
 
   image(): AgentDisk {
@@ -360,6 +363,7 @@ export class SimEnvoy implements AgentPorts {
       this.spreadMs = reply.spreadMs;
     }
     this.refusal = "refusal" in reply ? reply.refusal.code : null;
+    this.#isUnconfirmed = this.refusal !== null && (this.#isUnconfirmed || this.refusal === envoyUnconfirmed);
     const isIgnored = this.ignoresRedirects && reply.type === "placed" && this.saved !== null;
     this.#answer(open, { ok: true, reply: isIgnored ? this.#ignoredRedirect() : reply });
   }

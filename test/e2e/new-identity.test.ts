@@ -76,7 +76,9 @@ test("CL-12 SY-14 PL-26 a removed server gets a new key, is unadmitted and joins
   await becomes(west, "member");
   const { status } = expectAnswer(await east.ask("status", {}), "status");
   expect(status.bolts.map(({ id, name }) => [name, id])).toContainEqual(["west", key]);
-  // A machine that was off all the while knocks where its bolt was, and another key answers there.
+  // A machine that was off since its enrollment is in no fleet, so it waits for an operator.
+  await agent.vigo("run", "--once");
+  expect((await cli(west, ["envoys", "admit", agent.hostname, "--yes"])).code).toBe(0);
   expect(await agent.vigo("run", "--once")).toMatchObject({ code: 0 });
   expect(agent.status()).toMatchObject({ owner: { bolt: await keyOf(east) }, placement: { fence: 1 } });
   await west.end();

@@ -73,7 +73,7 @@ export type PeerEvent =
   | { readonly type: "say"; readonly peer: BoltId; readonly frame: string }
   | { readonly type: "request"; readonly peer: BoltId; readonly frame: string; readonly patienceMs: number }
   | { readonly type: "shown"; readonly peer: BoltId; readonly row: RowId }
-  | { readonly type: "foreign"; readonly genesis: string }
+  | { readonly type: "foreign"; readonly tag: string }
   | { readonly type: "trouble"; readonly why: string };
 
 /** Makes the reply to a request; null for none. */
@@ -127,7 +127,7 @@ export class PeerEnd {
           if (given !== null) reply(given);
         },
         onShown: (peer, row) => events.add({ type: "shown", peer, row: row.message.id }),
-        onForeign: (met) => events.add({ type: "foreign", genesis: met }),
+        onForeign: (tag) => events.add({ type: "foreign", tag }),
         onTrouble: (_peer, why) => events.add({ type: "trouble", why }),
       },
     });

@@ -3,8 +3,7 @@ import { createServer } from "node:tls";
 import type { AddressInfo } from "node:net";
 import { once } from "node:events";
 import { expect, onTestFinished, test } from "vitest";
-import { boltIdOf } from "../../src/core/kernel/id.ts";
-import { toHex } from "../../src/core/kernel/hex.ts";
+import { boltIdOf, rowIdOf } from "../../src/core/kernel/id.ts";
 import { sha256 } from "../../src/core/kernel/digest.ts";
 import { drawProcess, makeHello, signHello } from "../../transports/grpc/hello.ts";
 import {
@@ -20,8 +19,9 @@ import {
 } from "../support/peer-ends.ts";
 import { dialRaw, listenRaw } from "../support/raw-peer.ts";
 import type { RawPeer } from "../support/raw-peer.ts";
+import { genesisTagOf } from "../../src/core/wire/datagram.ts";
 
-const otherGenesis = toHex(sha256(bytesOf("another genesis")));
+const otherGenesis = rowIdOf(sha256(bytesOf("another genesis")));
 
 test("TR-1 two bolts greet each other and talk both ways", async () => {
   const [east, west] = [await PeerEnd.open(), await PeerEnd.open()];
@@ -183,10 +183,19 @@ test("TR-3 a bolt of another spanner is refused; of the same name, both sides ar
   const [east, west, north] = [await PeerEnd.open(), await PeerEnd.open(), await PeerEnd.open({ spannerId: "other" })];
   east.keep([]);
   west.keep([east.address()], { genesis: otherGenesis });
-  await west.events.first((one) => one.type === "foreign" && one.genesis === genesis, "told");
-  await east.events.first((one) => one.type === "foreign" && one.genesis === otherGenesis, "told");
+  await west.events.first((one) => one.type === "foreign" && one.tag === genesisTagOf(genesis), "told");
+  await east.events.first((one) => one.type === "foreign" && one.tag === genesisTagOf(otherGenesis), "told");
   north.keep([east.address()], { genesis: otherGenesis });
   await north.events.first((one) => one.type === "trouble" && one.why.includes("WRONG_SPANNER"), "refused");
+});
+
+test("TR-30 T15 who knows the name of a spanner does not learn its genesis from a refusal", async () => {
+  const east = await PeerEnd.open();
+  east.keep([]);
+  const raw = await dialRaw(east.port);
+  raw.send({ case: "hello", value: makeHello(newSigner().id, otherGenesis, spannerId, drawProcess()) });
+  const { value } = await raw.wait("refused");
+  expect([value.code, JSON.stringify(value).includes(genesis.slice(0, 12))]).toEqual(["FOREIGN_SPANNER", false]);
 });
 
 test("TR-3 a server in no spanner refuses, and does not call", async () => {

@@ -191,13 +191,13 @@ test("TR-15 T21 one source has a budget that grows back, and others keep theirs"
     () => nowMs,
   );
   const { burst, perSecond } = intakeLimits;
-  for (let at = 0; at < burst + 50; at++) intake.take(bytesOf("flood"), "192.0.2.1", 5);
-  intake.take(bytesOf("beacon"), "192.0.2.1", 6);
+  for (let at = 0; at < burst + 50; at++) intake.take(bytesOf("flood"), "192.0.2.1");
+  intake.take(bytesOf("beacon"), "192.0.2.2");
   expect(intake.overBudget).toBe(50);
   await up.until(() => up.all.length === burst + 1, "handed up");
-  expect(up.all.at(-1)).toBe("192.0.2.1 beacon");
+  expect(up.all.at(-1)).toBe("192.0.2.2 beacon");
   nowMs = 1_000;
-  for (let at = 0; at < burst; at++) intake.take(bytesOf("later"), "192.0.2.1", 5);
+  for (let at = 0; at < burst; at++) intake.take(bytesOf("later"), "192.0.2.1");
   expect(intake.overBudget).toBe(50 + burst - perSecond);
 });
 
@@ -209,7 +209,7 @@ test("TR-15 T21 under a flood from made-up sources the newest are handed up, and
     () => 0,
   );
   const { waitingMax, perTurn } = intakeLimits;
-  for (let at = 0; at < waitingMax + 1_000; at++) intake.take(bytesOf(String(at)), `192.0.2.${at % 250}`, at);
+  for (let at = 0; at < waitingMax + 1_000; at++) intake.take(bytesOf(String(at)), `192.0.2.${at % 250}`);
   expect(intake.overrun).toBe(1_000);
   let between = 0;
   const other = (): void => {

@@ -1,9 +1,11 @@
 /**
- * An agent's connection to one bolt: unary calls, and one stream for check-ins, reports and pushes. The bolt's TLS key
- * is held against the pin before anything but the handshake is sent (TR-20); the agent shows its own key in it.
+ * An agent's connection to one bolt: unary calls, and one stream for check-ins, reports and pushes. The agent shows its
+ * own key in the handshake. A bolt is known by the pin of its TLS key (TR-20) until it has once proven its own key, and
+ * by that proof alone from then on (KE-1 to KE-3).
  *
- *   connecting --pinned--> up --error, too late, close--> down
+ *   connecting --pinned, or proven--> up --error, too late, close--> down
  */
+import type { IncomingHttpHeaders } from "node:http2";
 import { isIP } from "node:net";
 import type { BoltEndpoint } from "../../src/core/fleet-model/statement.ts";
 import { agentFrameOf, agentReplyBytesMax, encodePush } from "../../src/core/wire/agent-frames.ts";
@@ -15,6 +17,8 @@ import { GrpcClient } from "./client.ts";
 import type { ClientOptions } from "./client.ts";
 import { connectionLost, statusCodes } from "./client-call.ts";
 import type { CallStatus, ClientCall } from "./client-call.ts";
+import { isProofBy, proofHeader } from "./bolt-proof.ts";
+import type { ProvenBolts } from "../../src/core/agent/machine.ts";
 
 /** `busy`: the bolt names the time of the next attempt. */
 export type AgentCallOutcome =
@@ -29,6 +33,10 @@ export interface AgentConnectionOptions {
   readonly tls: ClientOptions["tls"];
   readonly connectMs: number;
   readonly from?: ClientOptions["from"];
+  /** Without them no proof is asked for. */
+  readonly proven?: ProvenBolts | undefined;
+  /** It begins with a check-in on its stream, which tells no secret: the proof may come with the answer. */
+  readonly isForCheckIn?: boolean;
   /** Its last stream was ended for another one with its key, which the bolt is told. */
   readonly wasReplaced?: boolean;
   /** It opens another stream when this one is lost, so its bolt may miss it if it does not. */
@@ -48,6 +56,12 @@ export interface ConnectionEnd {
 
 type Failed = Extract<AgentCallOutcome, { ok: false }>;
 
+interface Connected {
+  readonly client: GrpcClient;
+  /** The stream has to ask for the proof. */
+  readonly isProofDue: boolean;
+}
+
 const ping = { everyMs: 60_000, answerMs: 20_000 };
 
 export class AgentConnection {
@@ -57,19 +71,21 @@ export class AgentConnection {
   #stream: ClientCall | null = null;
   #pending: ((outcome: AgentCallOutcome) => void) | null = null;
   #isDown = false;
+  #isProofDue: boolean;
 
-  private constructor(options: AgentConnectionOptions, client: GrpcClient) {
+  private constructor(options: AgentConnectionOptions, { client, isProofDue }: Connected) {
+    this.#isProofDue = isProofDue;
     this.door = options.door;
     this.#options = options;
     this.#client = client;
   }
 
-  /** Connects to the first address of the door that shows the pinned key. */
+  /** Connects to the first address of the door at which its bolt answers. */
   static async connect(options: AgentConnectionOptions): Promise<AgentConnection | Failed> {
     let failed: Failed = { ok: false, why: "unreachable", detail: "it has no address" };
     for (const address of options.door.addresses) {
       const made = await connectTo(address, options);
-      if (made instanceof GrpcClient) return new AgentConnection(options, made);
+      if ("client" in made) return new AgentConnection(options, made);
       // A wrong identity at one address is worth reporting rather than no answer at another.
       if (failed.why !== "wrong-identity") failed = made;
     }
@@ -78,6 +94,11 @@ export class AgentConnection {
 
   get isDown(): boolean {
     return this.#isDown;
+  }
+
+  /** Whether the bolt is known to be at the other end. */
+  get isVerified(): boolean {
+    return !this.#isProofDue;
   }
 
   unary(method: AgentMethod, bytes: Uint8Array, timeoutMs: number): Promise<AgentCallOutcome> {
@@ -123,6 +144,12 @@ export class AgentConnection {
       metadata: {
         [staysHeader]: this.#options.stays === true ? "1" : "0",
         ...(this.#options.wasReplaced === true ? { [replacedHeader]: "1" } : {}),
+        ...(this.#isProofDue ? { [proofHeader]: "1" } : {}),
+      },
+      onHeaders: (headers) => {
+        if (!this.#isProofDue) return;
+        if (isBolt(this.#client, headers, this.#options)) this.#isProofDue = false;
+        else this.#over(unproven(this.door.addresses.join()));
       },
       bytesMax: agentReplyBytesMax,
       onMessage: (bytes) => this.#onMessage(bytes),
@@ -131,6 +158,7 @@ export class AgentConnection {
   }
 
   #onMessage(bytes: Uint8Array): void {
+    if (this.#isProofDue) return;
     const frame = agentFrameOf(bytes);
     if (frame?.type !== "push") return this.#pending?.({ ok: true, reply: bytes });
     this.#stream?.write(encodePush(frame.number));
@@ -147,14 +175,14 @@ export class AgentConnection {
   }
 }
 
-async function connectTo(address: string, options: AgentConnectionOptions): Promise<GrpcClient | Failed> {
+async function connectTo(address: string, options: AgentConnectionOptions): Promise<Connected | Failed> {
   let failed: Failed = { ok: false, why: "unreachable", detail: `${address} does not answer` };
   try {
     const { host, port } = split(address);
     const found = await addressesOf(host, options.connectMs);
     for (const one of found.slice(0, addressesMax)) {
       const made = await connectAt({ host, one, port }, options);
-      if (made instanceof GrpcClient) return made;
+      if ("client" in made) return made;
       failed = made;
     }
   } catch (caught) {
@@ -173,18 +201,57 @@ function whyNotFound(caught: unknown): string {
 
 async function connectAt(
   at: { readonly host: string; readonly one: string; readonly port: number },
-  { door, tls, connectMs, from }: AgentConnectionOptions,
-): Promise<GrpcClient | Failed> {
+  options: AgentConnectionOptions,
+): Promise<Connected | Failed> {
+  const { door, tls, connectMs, from, proven } = options;
+  const seen = { isPinned: false };
   const remote = at.one.includes(":") ? `[${at.one}]:${at.port}` : `${at.one}:${at.port}`;
   const made = await GrpcClient.connect({
     from,
     ...{ host: at.one, port: at.port, tls, connectMs, ping },
     servername: isIP(at.host) === 0 ? at.host : undefined,
-    accepts: (certificate) => pinOfDer(certificate) === door.tlsPin,
+    accepts: (certificate) => {
+      seen.isPinned = pinOfDer(certificate) === door.tlsPin;
+      return seen.isPinned || proven?.has(door.bolt) === true;
+    },
   });
-  if (made instanceof GrpcClient) return made;
+  if (made instanceof GrpcClient) {
+    const isProofDue = proven !== undefined && seen.isPinned && options.isForCheckIn === true;
+    const failed = proven === undefined || isProofDue ? null : await askProof(made, remote, options);
+    if (failed !== null) made.close();
+    return failed ?? { client: made, isProofDue };
+  }
   const fault = made === "wrong-identity" ? "shows another TLS key than the pinned one" : "does not answer";
   return { ok: false, why: made, detail: `${remote} ${fault}` };
+}
+
+/** Null when the bolt is there. */
+function askProof(client: GrpcClient, remote: string, options: AgentConnectionOptions): Promise<Failed | null> {
+  return new Promise((resolve) => {
+    const lost = (): void => resolve({ ok: false, why: "unreachable", detail: `${remote} does not answer` });
+    const call = client.call(agentPath("Prove"), {
+      timeoutMs: options.connectMs,
+      bytesMax: 0,
+      onHeaders: (headers) => resolve(isBolt(client, headers, options) ? null : unproven(remote)),
+      onMessage: () => undefined,
+      onEnd: lost,
+    });
+    if (call === null) lost();
+    else call.end(new Uint8Array(0));
+  });
+}
+
+/** Without a proof the pin counts, unless that bolt has given one before. */
+function isBolt(client: GrpcClient, headers: IncomingHttpHeaders, { door, proven }: AgentConnectionOptions): boolean {
+  const signature = Buffer.from(String(headers[proofHeader] ?? ""), "base64");
+  if (!isProofBy(door.bolt, client.proofBytes(), signature)) return proven?.has(door.bolt) !== true;
+  proven?.add(door.bolt);
+  return true;
+}
+
+function unproven(remote: string): Failed {
+  const detail = `BOLT_UNPROVEN: ${remote} does not prove the key of the bolt, so another server answers in its place`;
+  return { ok: false, why: "wrong-identity", detail };
 }
 
 function failureOf({ code, detail, retryMs }: CallStatus): Failed {

@@ -9,7 +9,7 @@ import type { AgentMethod } from "./agent-service.ts";
 
 export interface AgentConnectionsOptions extends Pick<
   AgentConnectionOptions,
-  "tls" | "from" | "stays" | "onPush" | "onDryRun"
+  "tls" | "from" | "stays" | "onPush" | "onDryRun" | "proven"
 > {
   /** To connect to one address, ms. */
   readonly connectMs: number;
@@ -47,9 +47,11 @@ export class AgentConnections {
       return this.#home.ask(bytes, timeoutMs);
     }
     const isPart = method === "GetFilePart";
-    if (isPart && this.#home?.door.bolt === endpoint.bolt) return this.#home.unary(method, bytes, timeoutMs);
+    if (isPart && this.#home?.door.bolt === endpoint.bolt && this.#home.isVerified)
+      return this.#home.unary(method, bytes, timeoutMs);
     if (isToOwner) this.#drop();
-    const options = { ...this.#options, door: endpoint, wasReplaced: this.#wasReplaced };
+    const isForCheckIn = isToOwner && method === "CheckIn";
+    const options = { ...this.#options, door: endpoint, isForCheckIn, wasReplaced: this.#wasReplaced };
     const onDown = (line: AgentConnection, end: ConnectionEnd): void => this.#onDown(line, end);
     const spare = isPart ? this.#takeSpare(endpoint) : null;
     const line = spare ?? (await AgentConnection.connect({ ...options, onDown }));

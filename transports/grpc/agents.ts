@@ -17,8 +17,12 @@ import type { GrpcPort } from "./port.ts";
 import { ReplacedStreams, plainAddress, sourceOf } from "./replaced-streams.ts";
 import { WorkQueue } from "./work-queue.ts";
 import { LostStreams, tickMs } from "./lost-streams.ts";
+import { proofBytes, proofHeader } from "./bolt-proof.ts";
+import type { Signer } from "../../src/core/wire/signatures.ts";
 
 export interface AgentsOptions {
+  /** The key of the bolt; without it nothing is proven to agents. */
+  readonly self?: Signer;
   /** Whether signatures under the key may be believed at all; asked where a key is new, because it costs a lot. */
   acceptsKey(key: EnvoyId): boolean;
   /** A request of an agent, as bytes; answered once, with the type of the reply. */
@@ -92,6 +96,10 @@ export class Agents {
       ReportRun: unary("ReportRun"),
       GetFilePart: unary("GetFilePart"),
       DryRun: unary("DryRun"),
+      Prove: (call: Unary, done: sendUnaryData<Buffer>) => {
+        this.#prove(call, call.getPeer());
+        done(null, Buffer.alloc(0));
+      },
       Stream: (call: ServerDuplexStream<Buffer, Buffer>) => this.#onStream(call),
     });
   }
@@ -147,6 +155,7 @@ export class Agents {
   #onStream(call: ServerDuplexStream<Buffer, Buffer>): void {
     const remote = call.getPeer();
     const envoy = this.#callerAt(remote);
+    if (call.metadata.get(proofHeader).length > 0) this.#prove(call, remote);
     if (envoy === null || this.#isClosed) {
       call.on("error", () => undefined);
       call.emit("error", envoy === null ? noKey : { code: status.UNAVAILABLE, details: "this bolt stops" });
@@ -184,6 +193,16 @@ export class Agents {
     this.#count("replaced");
     this.#options.onReplaced?.(envoy, older.remote, remote);
     older.end(status.ABORTED, "another stream of this agent stays");
+  }
+
+  #prove(call: Pick<Unary, "sendMetadata">, remote: string): void {
+    const { self } = this.#options;
+    const socket = this.#port.connections.takeUnproven(remote);
+    const bytes = socket === undefined ? null : proofBytes(socket);
+    if (self === undefined || bytes === null) return;
+    const metadata = new Metadata();
+    metadata.set(proofHeader, Buffer.from(self.sign(bytes)).toString("base64"));
+    call.sendMetadata(metadata);
   }
 
   #onQuestion(envoy: EnvoyId, bytes: Uint8Array, answer: Parameters<AgentsOptions["onRequest"]>[2]): void {

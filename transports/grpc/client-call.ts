@@ -28,6 +28,8 @@ export interface CallOptions {
   readonly timeoutMs: number | null;
   /** Of one message that comes; a longer one ends the call before it is allocated. */
   readonly bytesMax: number;
+  /** Called before the first message. */
+  readonly onHeaders?: (headers: IncomingHttpHeaders) => void;
   readonly onMessage: (bytes: Uint8Array) => void;
   /** Called once, after the last message. */
   readonly onEnd: (status: CallStatus) => void;
@@ -54,6 +56,7 @@ export class ClientCall {
     const late = (): void => this.#finish({ code: statusCodes.deadlineExceeded, detail: "no answer in time" });
     this.#timer = options.timeoutMs === null ? undefined : setTimeout(late, options.timeoutMs);
     stream.on("response", (headers) => {
+      options.onHeaders?.(headers);
       if (headers[":status"] === constants.HTTP_STATUS_OK) this.#status = statusIn(headers);
       else this.#fail(`it answers with HTTP status ${headers[":status"]}`);
     });

@@ -8,6 +8,7 @@ import { connect as connectTls, createSecureContext } from "node:tls";
 import type { SecureContext, TLSSocket } from "node:tls";
 import { ClientCall } from "./client-call.ts";
 import type { CallOptions } from "./client-call.ts";
+import { proofBytes } from "./bolt-proof.ts";
 
 interface PemTls {
   readonly cert: string;
@@ -88,6 +89,11 @@ export class GrpcClient {
         });
       });
     });
+  }
+
+  /** What the server has to sign to prove its key here. */
+  proofBytes(): Uint8Array | null {
+    return proofBytes(this.#socket);
   }
 
   /** Null when the connection takes no more calls. */

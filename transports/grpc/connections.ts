@@ -7,6 +7,7 @@
 import type { Socket } from "node:net";
 import type { ConnectionSlots } from "../../src/adapters/os/connection-slots.ts";
 import type { EnvoyId } from "../../src/core/kernel/id.ts";
+import type { TLSSocket } from "node:tls";
 
 interface Connection {
   readonly socket: Socket;
@@ -15,6 +16,8 @@ interface Connection {
   heardMs: number;
   hasSpoken: boolean;
   holds: number;
+  /** Of an agent, until the bolt has proven itself there. */
+  unproven?: TLSSocket | undefined;
 }
 
 export interface ConnectionTimes {
@@ -52,9 +55,19 @@ export class Connections {
     });
   }
 
-  identify(remote: string, envoy: EnvoyId): void {
+  identify(remote: string, envoy: EnvoyId, socket: TLSSocket): void {
     const found = this.#open.get(remote);
-    if (found !== undefined) found.envoy = envoy;
+    if (found === undefined) return;
+    found.envoy = envoy;
+    found.unproven = socket;
+  }
+
+  /** The socket of an agent, the first time only: no connection costs the bolt a second signature. */
+  takeUnproven(remote: string): TLSSocket | undefined {
+    const found = this.#open.get(remote);
+    const socket = found?.unproven;
+    if (found !== undefined) found.unproven = undefined;
+    return socket;
   }
 
   envoyAt(remote: string): EnvoyId | null {

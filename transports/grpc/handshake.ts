@@ -26,6 +26,7 @@ import { packRefusal, unpackRefusal } from "../../src/core/wire/replies.ts";
 import { boltOf, genesisOf, helloVersionMin, isHelloProven, makeHello, signHello, spannersOf } from "./hello.ts";
 import type { HelloPair } from "./hello.ts";
 import type { Pipe } from "./pipe.ts";
+import { genesisTagOf } from "../../src/core/wire/datagram.ts";
 
 export interface HandshakeContext {
   readonly self: Signer;
@@ -42,8 +43,8 @@ export type HandshakeResult =
       readonly why: string;
       /** Explains a removal. */
       readonly row: SignedRow | null;
-      /** Genesis of another spanner of our name that was met. */
-      readonly foreign: RowId | null;
+      /** The tag of another spanner of our name that was met. */
+      readonly foreign: string | null;
     };
 
 type Done = (result: HandshakeResult) => void;
@@ -145,7 +146,9 @@ function answerHello(
       return { dialler: theirs, acceptor: own };
     case "foreign": {
       const message = "This bolt belongs to another spanner of the same name.";
-      return { ...refuse(pipe, "FOREIGN_SPANNER", message, genesis), foreign: genesisOf(theirs) };
+      // The genesis itself is the key of the check on datagrams (TR-30).
+      const tag = genesisTagOf(genesis as RowId);
+      return { ...refuse(pipe, "FOREIGN_SPANNER", message, tag), foreign: genesisTagOf(genesisOf(theirs)) };
     }
     case "other":
       return refuse(pipe, "WRONG_SPANNER", "This bolt belongs to another spanner.");
@@ -205,12 +208,19 @@ export function refused(
   try {
     const { refusal, row } = unpackRefusal(value, verifier);
     const isForeign = refusal.code === "FOREIGN_SPANNER";
-    const foreign = isForeign ? (parseRowId(refusal.value ?? "") ?? null) : null;
+    const foreign = isForeign ? tagIn(refusal.value ?? "") : null;
     return { ok: false, why: `${refusal.code}: ${refusal.message}`, row, foreign };
   } catch (error) {
     if (error instanceof Malformed) return failed("it refused without a reason");
     throw error;
   }
+}
+
+/** Older releases tell their genesis. */
+function tagIn(value: string): string | null {
+  const genesis = parseRowId(value);
+  if (genesis !== undefined) return genesisTagOf(genesis);
+  return /^[0-9a-f]{8}$/u.test(value) ? value : null;
 }
 
 export function failed(why: string): Extract<HandshakeResult, { ok: false }> {

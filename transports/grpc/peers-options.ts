@@ -1,5 +1,5 @@
 /** Options, events and times of a bolt's streams with its peers. */
-import type { BoltId, RowId } from "../../src/core/kernel/id.ts";
+import type { BoltId } from "../../src/core/kernel/id.ts";
 import type { SignedRow } from "../../src/core/roster/row.ts";
 import { encodeFrame } from "../../src/core/wire/frames.ts";
 import type { Signer, Verifier } from "../../src/core/wire/signatures.ts";
@@ -30,7 +30,7 @@ export interface PeersEvents extends Pick<StreamEvents, "onMessage" | "onRequest
   /** A peer refused us and showed the row that explains it. */
   onShown(peer: BoltId, row: SignedRow): void;
   /** A bolt of another spanner of our name: its genesis, and where it was met. */
-  onForeign(genesis: RowId, remote: string): void;
+  onForeign(tag: string, remote: string): void;
   /** Each failed attempt to connect, from the third in a row on. */
   onTrouble(peer: BoltId, why: string): void;
 }

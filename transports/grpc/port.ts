@@ -158,7 +158,7 @@ export class GrpcPort {
     if (alias !== undefined) Object.defineProperty(socket, "remotePort", { value: alias });
     const certificate = socket.getPeerX509Certificate();
     const envoy = certificate === undefined ? undefined : envoyOf(certificate);
-    if (envoy !== undefined) this.connections.identify(remoteOf(socket), envoy);
+    if (envoy !== undefined) this.connections.identify(remoteOf(socket), envoy, socket);
     this.#injector.injectConnection(socket);
   }
 }

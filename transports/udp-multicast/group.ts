@@ -175,7 +175,7 @@ export class MulticastGroup {
   #heard(message: Buffer, from: RemoteInfo, { ownPort, own }: Joined): void {
     if (from.port === ownPort && own.has(from.address)) return;
     if (message.length > datagramBytesMax) this.#oversize++;
-    else this.#intake.take(message, from.address, from.port);
+    else this.#intake.take(message, from.address);
   }
 
   /** Memberships vanish with their interface and no one is told, so we look. */

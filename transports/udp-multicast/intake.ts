@@ -62,9 +62,9 @@ export class Intake {
     return this.#overrun;
   }
 
-  /** Takes one datagram; `host` and `port` are where it says it came from. */
-  take(message: Uint8Array, host: string, port: number): void {
-    if (!this.#mayPass(`${host}:${port}`)) {
+  /** Takes one datagram; `host` is where it says it came from. Its port does not count: a sender has any number. */
+  take(message: Uint8Array, host: string): void {
+    if (!this.#mayPass(host)) {
       this.#overBudget++;
       return;
     }

@@ -99,6 +99,13 @@ function requirePair(paths: TlsPaths, certPem: string, key: KeyObject): void {
   parsed(paths, "certFile", () => createSecureContext({ cert: certPem, key: keyPem(key) }));
 }
 
+/** Whether the server could make its certificate again. Throws `Refused` TLS_CORRUPT. */
+export function isIssuedHere(paths: TlsPaths): boolean {
+  const [leaf, ca] = [loadCertificate(paths, "certFile"), loadCertificate(paths, "caFile")];
+  const key = loadKey(paths, "caKeyFile");
+  return ca !== undefined && key !== undefined && (leaf?.verify(ca.publicKey) ?? true);
+}
+
 interface Authority {
   readonly pem: string;
   readonly certificate: X509Certificate;

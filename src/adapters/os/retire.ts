@@ -9,18 +9,18 @@
  *                              in place
  */
 import { existsSync, readdirSync, renameSync } from "node:fs";
-import { basename, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { loadText, makeFolder, openFileMode, removeFile, saveFile, secretFolderMode, syncFolder } from "./files.ts";
 import { quoted } from "../../core/kernel/text.ts";
 import { Refused, storageRefusal, systemCode } from "./refused.ts";
 
 /** The state of one key: the database and the key itself. */
-const parts = ["db", "bolt"] as const;
+const keyParts = ["db", "bolt"];
 
 /** The absolute path of the next retired folder. */
 export function nextRetired(dataDir: string): string {
-  const begun = begunFolder(dataDir);
-  if (begun !== null) return begun;
+  const begun = readNote(dataDir);
+  if (begun !== null) return begun.folder;
   const folder = join(dataDir, "retired");
   const numbers = existsSync(folder) ? readdirSync(folder).filter((name) => /^[1-9]\d{0,5}$/u.test(name)) : [];
   return join(folder, String(Math.max(0, ...numbers.map(Number)) + 1));
@@ -33,15 +33,17 @@ export function isRetiring(dataDir: string): boolean {
 
 /**
  * Sets key and roster aside and returns the folder they lie in; finishes one that was begun. The data directory must be
- * locked and its database closed. Throws `Refused` of storage; then both are where they were.
+ * locked and its database closed. Throws `Refused` of storage; then both are where they were. `others`: files
+ * that go with them, relative to the data directory.
  */
-export function retireState(dataDir: string): string {
+export function retireState(dataDir: string, others: readonly string[] = []): string {
   const begun = finishRetiring(dataDir);
   if (begun !== null) return begun;
   const folder = nextRetired(dataDir);
-  saveFile(notePath(dataDir), Buffer.from(`${basename(folder)}\n`), openFileMode);
+  const parts = [...keyParts, ...others];
+  saveFile(notePath(dataDir), Buffer.from(`${[basename(folder), ...others.map((part) => `./${part}`)].join("\n")}\n`), openFileMode);
   try {
-    moveParts(dataDir, folder);
+    moveParts(dataDir, { folder, parts });
   } catch (caught) {
     for (const part of parts) if (!existsSync(join(dataDir, part))) move(join(folder, part), join(dataDir, part));
     removeFile(notePath(dataDir));
@@ -69,26 +71,33 @@ function freshPath(dataDir: string): string {
 
 /** Finishes a setting aside that a crash interrupted; returns the folder, null when there was none. */
 export function finishRetiring(dataDir: string): string | null {
-  const folder = begunFolder(dataDir);
-  if (folder !== null) moveParts(dataDir, folder);
-  return folder;
+  const begun = readNote(dataDir);
+  if (begun !== null) moveParts(dataDir, begun);
+  return begun?.folder ?? null;
 }
 
-function moveParts(dataDir: string, folder: string): void {
-  makeFolder(folder, secretFolderMode);
+interface Note {
+  readonly folder: string;
+  readonly parts: readonly string[];
+}
+
+function moveParts(dataDir: string, { folder, parts }: Note): void {
+  const parents = new Set(parts.map((part) => dirname(part)));
+  for (const parent of parents) makeFolder(join(folder, parent), secretFolderMode);
   for (const part of parts) move(join(dataDir, part), join(folder, part));
-  // Both ends of both moves, before the note goes.
-  syncFolder(folder);
-  syncFolder(dataDir);
+  // Both ends of all moves, before the note goes.
+  for (const parent of parents) for (const end of [folder, dataDir]) syncFolder(join(end, parent));
   removeFile(notePath(dataDir));
 }
 
-/** The folder named in the note; null when there is no note. */
-function begunFolder(dataDir: string): string | null {
-  const note = loadText(notePath(dataDir), 64);
+/** The number of the folder, then the other files, a line each; null when there is no note. */
+function readNote(dataDir: string): Note | null {
+  const note = loadText(notePath(dataDir), 32_768);
   if (note === undefined) return null;
-  const number = /^([1-9]\d{0,5})\n$/u.exec(note)?.[1];
-  if (number !== undefined) return join(dataDir, "retired", number);
+  const [number = "", ...others] = note.split("\n");
+  const isWhole = others.pop() === "" && others.every((part) => part.startsWith("./") && !part.split("/").includes(".."));
+  if (isWhole && /^[1-9]\d{0,5}$/u.test(number))
+    return { folder: join(dataDir, "retired", number), parts: [...keyParts, ...others] };
   const message = "The note of a key that is being replaced cannot be read.";
   const next = `look into ${quoted(join(dataDir, "retired"))}, then rm ${quoted(notePath(dataDir))}`;
   throw new Refused({ code: "STATE_CORRUPT", message, value: notePath(dataDir), next });

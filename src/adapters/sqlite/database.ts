@@ -11,6 +11,7 @@ import { evidenceLimit } from "../store/stored-state.ts";
 import { forgetAtOnce, runsOfEnvoyMax } from "../store/stored-runs.ts";
 import type { Connection, Statement } from "./binding.ts";
 import { storeFailureOf } from "./failure.ts";
+import { putFleetCopy, readFleetCopies } from "./fleet-copies.ts";
 import type { StoredRecords, CommitFailure, PlainEvidence, PlainWrite } from "./messages.ts";
 import {
   envoyColumns,
@@ -63,6 +64,7 @@ export class Database {
       rows: all(queries.rows, readRow),
       profiles: all(queries.profiles, readProfile),
       marks: all(queries.marks, readMark),
+      fleetCopies: readFleetCopies(this.#connection),
       settings: all(queries.settings, readSetting),
       envoys: all(queries.envoys, readEnvoy),
       health: all(queries.health, readHealth),
@@ -144,7 +146,11 @@ export class Database {
         return void profile.run(...profileColumns(write));
       case "reset":
         dropRows.run();
+        this.#prepared.dropFleetCopies.run();
+        this.#prepared.dropLooseChunks.run();
         return void dropProfiles.run();
+      case "fleet-copy":
+        return putFleetCopy(this.#prepared, write);
       case "high-water":
         return void mark.run(...markColumns(write));
       case "setting":

@@ -6,7 +6,7 @@ import { accessSync, constants, rmSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import type { Refusal } from "../../core/kernel/refusal.ts";
 import type { StoreFailure } from "../../core/protocol/durable.ts";
-import { DamagedRecord } from "./records.ts";
+import { DamagedRecord } from "./columns.ts";
 
 /** Primary result codes, https://sqlite.org/rescode.html. */
 const sqlite = { busy: 5, locked: 6, readOnly: 8, ioError: 10, corrupt: 11, full: 13, cannotOpen: 14, notDatabase: 26 };

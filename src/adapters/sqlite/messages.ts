@@ -10,6 +10,7 @@ export type PlainWrite =
   | ({ readonly type: "row" } & PlainRow)
   | ({ readonly type: "profile" } & PlainProfile)
   | { readonly type: "reset" }
+  | PlainFleetCopyWrite
   | ({ readonly type: "high-water" } & PlainMark)
   | ({ readonly type: "setting" } & PlainSetting)
   | ({ readonly type: "envoy" } & PlainEnvoy)
@@ -34,6 +35,22 @@ export interface PlainProfile {
   readonly seq: number;
   readonly payload: Uint8Array;
   readonly signature: Uint8Array;
+}
+export interface PlainFleetHead {
+  readonly genesis: Uint8Array;
+  readonly seenMs: number;
+  readonly payload: Uint8Array;
+  readonly signature: Uint8Array;
+}
+export interface PlainFleetCopyWrite {
+  readonly type: "fleet-copy";
+  readonly author: Uint8Array;
+  readonly head: PlainFleetHead | null;
+  readonly added: readonly { readonly digest: Uint8Array; readonly payload: Uint8Array }[];
+  readonly dropped: readonly Uint8Array[];
+}
+export interface PlainFleetCopy extends PlainFleetHead {
+  readonly chunks: readonly Uint8Array[];
 }
 export interface PlainMark {
   readonly author: Uint8Array;
@@ -83,6 +100,7 @@ export interface StoredRecords {
   readonly rows: readonly PlainRow[];
   readonly profiles: readonly PlainProfile[];
   readonly marks: readonly PlainMark[];
+  readonly fleetCopies: readonly PlainFleetCopy[];
   readonly settings: readonly PlainSetting[];
   readonly envoys: readonly PlainEnvoy[];
   readonly health: readonly PlainHealth[];

@@ -1,8 +1,4 @@
-/**
- * Records of the database: durable values of the core as plain columns, the checksum each record carries (ST-8), and
- * reading columns back as what they must be.
- * The checksum is the first half of SHA-256 over the table's name and all columns, each with its length before it.
- */
+/** Records of the database: durable values of the core as plain columns, and back. */
 import { createHash } from "node:crypto";
 import { decodeHealth, encodeHealth, encodeRun, statuses } from "../../core/fleet-model/run-codec.ts";
 import { statusOfRun } from "../../core/fleet-model/run.ts";
@@ -31,11 +27,8 @@ import type {
   PlainWrite,
   StoredRecords,
 } from "./messages.ts";
-
-/** A record whose checksum or columns are wrong. */
-export class DamagedRecord extends Error {
-  override readonly name: string = "Damaged";
-}
+import { Columns, DamagedRecord, withChecksum } from "./columns.ts";
+import { plainFleetCopy, savedFleetCopy } from "./fleet-copies.ts";
 
 /** Columns to bind, in the order of the statement, the checksum last. */
 export function rowColumns(row: PlainRow): readonly Value[] {
@@ -179,56 +172,8 @@ export function readEvidence(found: unknown): PlainEvidence {
   return evidence;
 }
 
-/** The columns of one result row. */
-class Columns {
-  readonly #table: string;
-  readonly #found: Readonly<Record<string, unknown>>;
-
-  constructor(table: string, found: unknown) {
-    this.#table = table;
-    this.#found = found as Readonly<Record<string, unknown>>;
-  }
-
-  readonly bytes = (name: string): Uint8Array => {
-    const value = this.#found[name];
-    if (!(value instanceof Uint8Array)) throw this.#damaged();
-    return value;
-  };
-
-  readonly whole = (name: string): number => {
-    const value = this.#found[name];
-    if (typeof value !== "number" || !Number.isSafeInteger(value)) throw this.#damaged();
-    return value;
-  };
-
-  readonly text = (name: string): string => Buffer.from(this.bytes(name)).toString("utf8");
-
-  /** Checks the checksum of these columns, and a derived column if there is one. */
-  check(expected: readonly Value[], derived?: Uint8Array): void {
-    const isThere = (stored: Uint8Array): boolean =>
-      expected.some((value) => value instanceof Uint8Array && Buffer.from(value).equals(stored));
-    if (!isThere(this.bytes("checksum")) || (derived !== undefined && !isThere(derived))) throw this.#damaged();
-  }
-
-  #damaged(): DamagedRecord {
-    const [first] = Object.values(this.#found);
-    const key = first instanceof Uint8Array ? Buffer.from(first).toString("hex") : String(first);
-    return new DamagedRecord(`a record of ${this.#table} is not as it was written: ${key}`);
-  }
-}
-
 function utf8(text: string): Uint8Array {
   return new TextEncoder().encode(text);
-}
-
-function withChecksum(table: string, columns: readonly Value[]): readonly Value[] {
-  const hash = createHash("sha256").update(table);
-  for (const column of columns) {
-    const bytes = typeof column === "number" ? String(column) : column;
-    const length = typeof bytes === "string" ? Buffer.byteLength(bytes) : bytes.length;
-    hash.update(`|${length}|`).update(bytes);
-  }
-  return [...columns, new Uint8Array(hash.digest().subarray(0, 16))];
 }
 
 /** A write in columns. The signed bytes are stored as they are, so that a restarted server relays the same ones. */
@@ -251,6 +196,8 @@ export function plainOf(write: Write): PlainWrite {
     }
     case "reset":
       return { type: "reset" };
+    case "fleet-copy":
+      return plainFleetCopy(write);
     case "high-water": {
       const { author, incarnation, number } = write;
       return { type: "high-water", author: idBytes(author), incarnation: whole(incarnation), number: whole(number) };
@@ -302,6 +249,7 @@ export function savedOf(contents: StoredRecords, verifier: Verifier): SavedState
     })),
     settings: new Map(contents.settings.map(({ name, value }) => [name, value])),
     envoys: contents.envoys.map(envoyOf),
+    fleetCopies: contents.fleetCopies.map(savedFleetCopy),
     health: contents.health.map(healthOf),
     presence: contents.presence.map(({ key, seenMs, cadenceMs, marks }) => {
       const isOffline = (marks & offlineMark) !== 0;

@@ -6,7 +6,8 @@ import { runPageMax } from "../../core/protocol/durable.ts";
 import type { StoredRun, LoadPage, StoredRunQuery } from "../../core/protocol/durable.ts";
 import { runPage } from "../store/stored-runs.ts";
 import type { Connection, Value } from "./binding.ts";
-import { DamagedRecord, readRun } from "./records.ts";
+import { DamagedRecord } from "./columns.ts";
+import { readRun } from "./records.ts";
 
 /** A page of runs. Damaged records are left out (ST-15). */
 export function loadRuns(connection: Connection, query: StoredRunQuery): LoadPage {

@@ -1,5 +1,5 @@
 /**
- * The tables of vigo.db, version 4. Ids are BLOBs, tables are STRICT, every record carries a checksum of its columns.
+ * The tables of vigo.db, version 5. Ids are BLOBs, tables are STRICT, every record carries a checksum of its columns.
  * A change of any line here is a new version with a migration: a database whose tables read otherwise is refused.
  */
 
@@ -7,7 +7,7 @@
 export const applicationId = 0x5669_676f;
 
 /** The newest layout this program knows; it opens no newer one (ST-9). */
-export const schemaVersion = 4;
+export const schemaVersion = 5;
 
 const checksum = "checksum BLOB NOT NULL CHECK (length(checksum) = 16)";
 const id = (name: string): string => `${name} BLOB NOT NULL CHECK (length(${name}) = 32)`;
@@ -35,6 +35,10 @@ export const tables: readonly string[] = [
   "CREATE INDEX run_by_status ON run (status, started_ms, envoy, number)",
   `CREATE TABLE policy (position INTEGER PRIMARY KEY, ${id("digest")} UNIQUE, payload BLOB NOT NULL,
   ${checksum}) STRICT`,
+  `CREATE TABLE fleet_copy (${id("author")} PRIMARY KEY, ${id("genesis")}, seen_ms INTEGER NOT NULL,
+  payload BLOB NOT NULL, signature BLOB NOT NULL, ${checksum}) STRICT, WITHOUT ROWID`,
+  `CREATE TABLE fleet_chunk (position INTEGER PRIMARY KEY, ${id("author")}, digest BLOB NOT NULL,
+  payload BLOB NOT NULL, ${checksum}, UNIQUE (author, digest)) STRICT`,
 ];
 
 /** How many of them each older version has; opening such a database adds the others (ST-9). */
@@ -42,6 +46,7 @@ export const tablesOfLayout: ReadonlyMap<number, number> = new Map([
   [1, 5],
   [2, 6],
   [3, 11],
+  [4, 12],
 ]);
 
 /**
@@ -68,6 +73,13 @@ export const statements = {
     > (profile.term, profile.incarnation, profile.seq, profile.hash)`,
   dropRows: "DELETE FROM log_row",
   dropProfiles: "DELETE FROM profile",
+  fleetCopy: `INSERT OR REPLACE INTO fleet_copy (author, genesis, seen_ms, payload, signature, checksum)
+    VALUES (?, ?, ?, ?, ?, ?)`,
+  fleetChunk: "INSERT OR REPLACE INTO fleet_chunk (author, digest, payload, checksum) VALUES (?, ?, ?, ?)",
+  dropFleetChunk: "DELETE FROM fleet_chunk WHERE author = ? AND digest = ?",
+  dropFleetCopy: "DELETE FROM fleet_copy WHERE author = ?",
+  dropFleetCopies: "DELETE FROM fleet_copy",
+  dropLooseChunks: "DELETE FROM fleet_chunk WHERE author NOT IN (SELECT author FROM fleet_copy)",
   mark: `INSERT INTO high_water (author, incarnation, number, checksum) VALUES (?, ?, ?, ?)
     ON CONFLICT (author) DO UPDATE SET incarnation = excluded.incarnation, number = excluded.number,
     checksum = excluded.checksum
@@ -99,6 +111,8 @@ export const statements = {
 export const queries = {
   rows: "SELECT id, payload, signature, CAST(judged AS BLOB) AS judged, checksum FROM log_row ORDER BY position",
   profiles: "SELECT origin, genesis, term, incarnation, seq, hash, payload, signature, checksum FROM profile",
+  fleetCopies: "SELECT author, genesis, seen_ms, payload, signature, checksum FROM fleet_copy",
+  fleetChunks: "SELECT author, digest, payload, checksum FROM fleet_chunk WHERE author = ?",
   marks: "SELECT author, incarnation, number, checksum FROM high_water",
   settings: "SELECT CAST(name AS BLOB) AS name, CAST(value AS BLOB) AS value, checksum FROM setting",
   envoys: "SELECT key, payload, checksum FROM envoy",

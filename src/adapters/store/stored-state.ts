@@ -11,11 +11,14 @@ import type { SignedProfile } from "../../core/roster/profile.ts";
 import type { SignedRow } from "../../core/roster/row.ts";
 import { StoredRuns } from "./stored-runs.ts";
 import { StoredFiles } from "./stored-files.ts";
+import type { FleetRow } from "../../core/fleet-model/fleet-row.ts";
+import type { FleetCopyHead, FleetCopyWrite } from "../../core/protocol/fleet.ts";
 
 /** How many pieces of evidence are kept; the oldest go. */
 export const evidenceLimit = 1_000;
 
 type Evidence = Extract<LoadPage, { type: "evidence" }>["evidence"][number];
+type FleetCopy = FleetCopyHead & { readonly chunks: ReadonlyMap<string, readonly FleetRow[]> };
 type HighWater = SavedState["highWater"][number];
 
 export class StoredState {
@@ -26,6 +29,7 @@ export class StoredState {
   readonly #highWater = new Map<BoltId, HighWater>();
   readonly #settings = new Map<string, string>();
   readonly #envoys = new Map<EnvoyId, SavedState["envoys"][number]>();
+  readonly #fleetCopies = new Map<BoltId, FleetCopy>();
   readonly #health = new Map<EnvoyId, Health>();
   readonly #presence = new Map<EnvoyId, Presence>();
   readonly #policies = new Map<string, Uint8Array>();
@@ -40,6 +44,7 @@ export class StoredState {
     for (const [author, mark] of this.#highWater) copy.#highWater.set(author, mark);
     for (const [name, value] of this.#settings) copy.#settings.set(name, value);
     for (const [envoy, existing] of this.#envoys) copy.#envoys.set(envoy, existing);
+    for (const [author, fleet] of this.#fleetCopies) copy.#fleetCopies.set(author, fleet);
     for (const [envoy, health] of this.#health) copy.#health.set(envoy, health);
     for (const [envoy, presence] of this.#presence) copy.#presence.set(envoy, presence);
     for (const [digest, bytes] of this.#policies) copy.#policies.set(digest, bytes);
@@ -62,6 +67,7 @@ export class StoredState {
       highWater: [...this.#highWater.values()],
       settings: new Map(this.#settings),
       envoys: [...this.#envoys.values()],
+      fleetCopies: [...this.#fleetCopies.values()].map((one) => ({ ...one, chunks: [...one.chunks.values()] })),
       health: [...this.#health].map(([envoy, health]) => ({ envoy, health })),
       presence: [...this.#presence].map(([envoy, presence]) => ({ envoy, presence })),
       policies: [...this.#policies].map(([digest, bytes]) => ({ digest, bytes })),
@@ -91,7 +97,10 @@ export class StoredState {
       case "reset":
         this.#rows.clear();
         this.#profiles.clear();
+        this.#fleetCopies.clear();
         return;
+      case "fleet-copy":
+        return this.#changeFleetCopy(write);
       case "high-water":
         return this.#raiseHighWater({ author: write.author, incarnation: write.incarnation, number: write.number });
       case "setting":
@@ -118,6 +127,14 @@ export class StoredState {
       default:
         assertNever(write);
     }
+  }
+
+  #changeFleetCopy({ author, head, added, dropped }: FleetCopyWrite): void {
+    if (head === null) return void this.#fleetCopies.delete(author);
+    const chunks = new Map(this.#fleetCopies.get(author)?.chunks);
+    for (const digest of dropped) chunks.delete(digest);
+    for (const { digest, rows } of added) chunks.set(digest, rows);
+    this.#fleetCopies.set(author, { ...head, chunks });
   }
 
   #raiseProfile(profile: SignedProfile): void {

@@ -19,14 +19,14 @@ export const boltColumns: readonly Column<BoltJson>[] = [
   { name: "LAST SEEN", of: seenText, sortKey: ({ ageMs }) => ageMs, released: { name: "AGE", of: seenText } },
   { name: "ROWS", wide: true, of: ({ rowsAgeMs }) => ageText(rowsAgeMs), sortKey: ({ rowsAgeMs }) => rowsAgeMs },
   { name: "CONNECTION", of: connectionText, released: { name: "HEARD BY", of: connectionText } },
-  { name: "ENVOYS", of: ({ counters }) => String(counters.envoys), sortKey: ({ counters }) => counters.envoys },
-  { name: "CONVERGED", wide: true, of: ({ counters }) => String(counters.converged) },
-  { name: "DEGRADED", wide: true, of: ({ counters }) => String(counters.degraded) },
-  { name: "FAILED", wide: true, of: ({ counters }) => String(counters.failed) },
-  { name: "NO DATA", wide: true, of: ({ counters }) => String(counters.noData) },
-  { name: "CHANGED", wide: true, of: ({ counters }) => String(counters.changed) },
-  { name: "DIVERGED", wide: true, of: ({ counters }) => String(counters.diverged) },
-  { name: "OFFLINE", wide: true, of: ({ counters }) => String(counters.offline) },
+  { name: "ENVOYS", of: (bolt) => counterText(bolt, "envoys"), sortKey: ({ counters }) => counters.envoys },
+  { name: "CONVERGED", wide: true, of: (bolt) => counterText(bolt, "converged") },
+  { name: "DEGRADED", wide: true, of: (bolt) => counterText(bolt, "degraded") },
+  { name: "FAILED", wide: true, of: (bolt) => counterText(bolt, "failed") },
+  { name: "NO DATA", wide: true, of: (bolt) => counterText(bolt, "noData") },
+  { name: "CHANGED", wide: true, of: (bolt) => counterText(bolt, "changed") },
+  { name: "DIVERGED", wide: true, of: (bolt) => counterText(bolt, "diverged") },
+  { name: "OFFLINE", wide: true, of: (bolt) => counterText(bolt, "offline") },
   {
     name: "CLOCK SKEW",
     wide: true,
@@ -104,6 +104,11 @@ function releasedStatus({ marks, linkUp, ageMs }: SightingJson): string {
   return [...self, ...(others.length > 0 ? others : [isKnown ? "fresh" : "unknown"])].join(", ");
 }
 
+/** Of a bolt without a heartbeat and without a last known fleet no count is known (FT-11). */
+export function counterText({ ageMs, counters }: BoltJson, name: keyof Counters): string {
+  return ageMs === null ? "?" : String(counters[name]);
+}
+
 function seenText({ ageMs }: BoltJson): string {
   return ageText(ageMs);
 }
@@ -151,8 +156,9 @@ function headingOf(status: StatusJson, isWide: boolean): readonly HeadingLine[] 
   const dead = status.bolts.filter(isDead);
   const total = totalOf(status.bolts.filter((bolt) => !dead.includes(bolt)).map(({ counters }) => counters));
   if (total.envoys > 0) lines.push(["envoys", totalText(total)]);
-  for (const { name: of, counters } of dead) {
-    if (counters.envoys > 0)
+  for (const { name: of, counters, ageMs } of dead) {
+    if (ageMs === null) lines.push(["fenced", `${of} had ? envoys: no copy of its fleet is held`]);
+    else if (counters.envoys > 0)
       lines.push(["fenced", `${of} had ${countText(counters.envoys, "envoy")}; who is adopted counts above`]);
   }
   if (openInvites > 0) lines.push(["invites", `${openInvites} open`]);

@@ -4,6 +4,7 @@ import { ownSoftware } from "../fleet-model/agent.ts";
 import type { BoltEndpoint } from "../fleet-model/statement.ts";
 import type { SavedEnrollment } from "./machine.ts";
 import type { Work } from "./work.ts";
+import { ownersRank } from "./assignments.ts";
 
 /** A check-in with its owner that can be sent again as it is, while endpoint and disk stay the same. */
 export interface UsualCheckIn {
@@ -15,7 +16,7 @@ export interface UsualCheckIn {
 
 /** `push`: the number of the push in the last reply. */
 export function makeCheckIn(saved: SavedEnrollment, work: Work, push: number, withReceipt: boolean): CheckIn {
-  const { receipt, assignment, fallback } = saved;
+  const { receipt, assignment } = saved;
   const { hostname, placement } = receipt.message;
   return {
     type: "check-in",
@@ -26,7 +27,7 @@ export function makeCheckIn(saved: SavedEnrollment, work: Work, push: number, wi
     adoptionRequest: null,
     fingerprint: work.fingerprint(),
     reported: work.lastReported(),
-    fallback: fallback?.message.rank ?? 0,
+    fallback: ownersRank(saved),
     push,
     software: ownSoftware,
   };

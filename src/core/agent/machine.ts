@@ -2,7 +2,7 @@
  * The interface of an agent's core: a machine like a bolt, inputs in, effects out, as plain data. The host keeps the
  * private key, signs, and stores before it answers.
  */
-import type { EnvoyId } from "../kernel/id.ts";
+import type { BoltId, EnvoyId } from "../kernel/id.ts";
 import type { Micros } from "../kernel/time.ts";
 import type { AgentReply, AgentRequest } from "../fleet-model/agent.ts";
 import type { AppliedRun, Run, RunTrigger } from "../fleet-model/run.ts";
@@ -139,4 +139,10 @@ export interface AgentMachine {
   step(input: AgentInput, now: Micros): readonly AgentEffect[];
   /** The moment of the next `due`; undefined while it waits for outcomes alone. */
   deadline(): Micros | undefined;
+}
+
+/** The bolts that have proven their key to an agent, and must do so on every connection from then on (KE-2). */
+export interface ProvenBolts {
+  has(bolt: BoltId): boolean;
+  add(bolt: BoltId): void;
 }

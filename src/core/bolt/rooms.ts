@@ -17,7 +17,7 @@ import type { GossipState } from "../rooms/gossip/state.ts";
 import { PolicyPublishing } from "../rooms/policy/policy.ts";
 import type { PolicyState } from "../rooms/policy/state.ts";
 import { Licensing } from "../rooms/license/licensing.ts";
-import type { LicenseState } from "../rooms/license/licensing.ts";
+import type { LicenseState, PeerReports } from "../rooms/license/licensing.ts";
 import { Query } from "../rooms/query/query.ts";
 import type { QueryState } from "../rooms/query/state.ts";
 import type { FleetTree } from "../fleet-model/fleet-tree.ts";
@@ -65,7 +65,7 @@ export function initialStates(saved: SavedState, files: readonly string[]): Room
     gossip: Gossip.initial(saved.highWater, saved.settings),
     envoys: Envoys.initial(saved),
     policy: PolicyPublishing.initial(saved, files),
-    query: Query.initial(),
+    query: Query.initial(saved.fleetCopies),
     license: Licensing.initial(saved.settings),
   };
 }
@@ -117,7 +117,10 @@ export class Rooms {
     world.locationsFrom = (by, envoy): readonly EnvoyLocation[] => this.query.lastKnownLocations(by, envoy);
     world.standingOf = (key): AgentStanding => standingOf(this.envoys, key, world);
     world.oldAgents = (from): OldAgentsPage => this.envoys.served.old.page(from);
-    const license = new Licensing(states.license, this.gossip, this.query, this.envoys);
+    const peers: PeerReports = {
+      reports: (now) => this.gossip.reports(now).map((report) => this.query.withLastKnown(report, now)),
+    };
+    const license = new Licensing(states.license, peers, this.query, this.envoys);
     this.license = license;
     world.license = { report: () => license.report(world), refusal: () => license.refusal(world) };
     this.status = new Status(view);

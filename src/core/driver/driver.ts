@@ -25,11 +25,12 @@ import { packet } from "./codec.ts";
 import { drawKey, signerFromSecret } from "./keys.ts";
 import type { CarrierOutcome, Ports } from "./ports.ts";
 import type { SignatureScheme } from "./keys.ts";
-import { genesisTagOf, signBeacon } from "../wire/datagram.ts";
+import { signBeacon } from "../wire/datagram.ts";
 import type { Signer } from "../wire/signatures.ts";
 import { signJoin } from "../wire/join.ts";
 import { signProfile, signRow } from "../wire/rows.ts";
 import { signAssignment, signFallback, signEnrollmentToken } from "../wire/statements.ts";
+import { softwareLevel } from "../kernel/software-version.ts";
 
 /** Watches every step; for recordings and traces. */
 export interface Observer {
@@ -100,8 +101,8 @@ export class Driver {
   }
 
   /** A stream led to a bolt of another spanner of our name. */
-  onForeign(genesis: RowId, from: string): void {
-    this.#feed({ type: "foreign", tag: genesisTagOf(genesis), from });
+  onForeign(tag: string, from: string): void {
+    this.#feed({ type: "foreign", tag, from });
   }
 
   /** The stream of an agent that keeps one open has ended. */
@@ -278,7 +279,7 @@ export class Driver {
     const token = signerFromSecret(this.#parts.signatures, request.tokenSeed);
     const proof = signJoin(request.claim, this.#self(), token);
     const frame = packet<Frame>(
-      { type: "request", request: { type: "join", proof, page: request.page } },
+      { type: "request", request: { type: "join", proof, page: request.page, level: softwareLevel } },
       codec.encode,
     );
     if ("url" in to) ports.net.join(to, frame, timeout, done);

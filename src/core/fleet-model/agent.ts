@@ -32,6 +32,8 @@ export const notAMember = "NOT_A_MEMBER";
 
 /** Refusal: an operator took the envoy out of the fleet, so its agent asks no other bolt to adopt it (EV-14). */
 export const envoyTakenOut = "ENVOY_REMOVED";
+/** Only a bolt that is out of the spanner has placed the agent, and an operator has to admit it. */
+export const envoyUnconfirmed = "ENVOY_UNCONFIRMED";
 
 export type AgentRequest =
   | {

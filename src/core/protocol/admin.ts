@@ -13,9 +13,11 @@ import type { PolicyAnswer, PolicyRequest } from "./policy.ts";
 import type { PushAnswer, PushRequest } from "./push.ts";
 import type { RunsAnswer, RunsRequest } from "./runs.ts";
 import type { StatusAnswer, StatusRequest } from "./status.ts";
+import type { RecoveryAnswer, RecoveryRequest } from "./recovery.ts";
 
 export type AdminRequest =
   | MembershipRequest
+  | RecoveryRequest
   | StatusRequest
   | PolicyRequest
   | LicenseRequest
@@ -27,6 +29,7 @@ export type AdminRequest =
 
 export type AdminAnswer =
   | MembershipAnswer
+  | RecoveryAnswer
   | StatusAnswer
   | PolicyAnswer
   | LicenseAnswer

@@ -16,6 +16,7 @@ import type {
 } from "../fleet-model/statement.ts";
 import type { Profile, SignedProfile } from "../roster/profile.ts";
 import type { RowDraft, SignedRow } from "../roster/row.ts";
+import type { FleetCopyWrite, SavedFleetCopy } from "./fleet.ts";
 
 /**
  * One durable write, which replaces an earlier one of the same name. Profiles and high-water marks only rise: a lower
@@ -24,7 +25,7 @@ import type { RowDraft, SignedRow } from "../roster/row.ts";
 export type Write =
   | { readonly type: "row"; readonly row: SignedRow }
   | { readonly type: "profile"; readonly profile: SignedProfile }
-  /** Deletes all rows and profiles before the bolt joins another spanner. */
+  /** Deletes all rows, profiles and copies of fleets before the bolt joins another spanner. */
   | { readonly type: "reset" }
   /** The number of the newest beacon of a peer, against replays after a restart. */
   | { readonly type: "high-water"; readonly author: BoltId; readonly incarnation: number; readonly number: number }
@@ -46,6 +47,7 @@ export type Write =
     }
   /** The last check-in of an envoy, and whether a push waits for it. */
   | { readonly type: "presence"; readonly envoy: EnvoyId; readonly presence: Presence }
+  | FleetCopyWrite
   /** A policy by the digest of its bytes; null deletes it. */
   | { readonly type: "policy"; readonly digest: string; readonly bytes: Uint8Array | null }
   /** Evidence of a fault for the operator; only the newest 1,000 are kept. */
@@ -78,6 +80,7 @@ export interface SavedState {
   readonly highWater: readonly { readonly author: BoltId; readonly incarnation: number; readonly number: number }[];
   readonly settings: ReadonlyMap<string, string>;
   readonly envoys: readonly { readonly record: EnvoyRecord; readonly assignment: SignedAssignment | null }[];
+  readonly fleetCopies?: readonly SavedFleetCopy[];
   readonly health: readonly { readonly envoy: EnvoyId; readonly health: Health }[];
   readonly presence: readonly { readonly envoy: EnvoyId; readonly presence: Presence }[];
   readonly policies: readonly { readonly digest: string; readonly bytes: Uint8Array }[];

@@ -36,7 +36,8 @@ export interface UsedEnrollmentToken extends EnrollmentTokenReport {
 export interface ExpectedEnvoy {
   readonly envoy: EnvoyId;
   readonly hostname: Hostname;
-  readonly why: "enrolled" | "moved";
+  /** `unconfirmed`: only a bolt that is out of the spanner has placed it, and it waits for an operator. */
+  readonly why: "enrolled" | "moved" | "unconfirmed";
   readonly bolt: BoltId;
   readonly boltName: string;
 }
@@ -47,7 +48,29 @@ export type EnrollmentTokenTerms = Pick<EnrollmentTokenReport, "id" | "issuer" |
 /** A revoked token. */
 export type RevokedEnrollmentToken = EnrollmentTokenTerms & Pick<EnrollmentTokenReport, "issuerName">;
 
+/** Admits an unconfirmed envoy, by hostname, key or the beginning of a key; with `hostname` only under that one. */
+export interface AdmitEnvoy {
+  readonly type: "envoy-admit";
+  readonly envoy: string;
+  readonly hostname?: string | undefined;
+  readonly dryRun: boolean;
+}
+
+export interface AdmittedEnvoy extends Pick<ExpectedEnvoy, "envoy" | "hostname"> {
+  readonly type: "envoy-admitted";
+  readonly dryRun: boolean;
+}
+
+/** A page of the envoys that came by the token whose id begins so, with keys above `after`; a bolt says `located`. */
+export interface TokenEnvoys {
+  readonly type: "token-envoys";
+  readonly token: string;
+  readonly after: string;
+}
+
 export type EnrollmentTokenRequest =
+  | AdmitEnvoy
+  | TokenEnvoys
   /** Makes a token for agents with a matching hostname. */
   | {
       readonly type: "token-create";
@@ -71,6 +94,13 @@ export type EnrollmentTokenRequest =
     };
 
 export type EnrollmentTokenAnswer =
+  | AdmittedEnvoy
+  | {
+      readonly type: "token-envoys";
+      readonly envoys: readonly Omit<ExpectedEnvoy, "why">[];
+      readonly next: EnvoyId | null;
+      readonly missing: readonly string[];
+    }
   | {
       readonly type: "token-created";
       readonly token: SignedEnrollmentToken | null;

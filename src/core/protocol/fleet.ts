@@ -126,3 +126,25 @@ export interface Beacon {
 }
 
 export type SignedBeacon = Verified<Beacon>;
+
+/** The head of a stored copy of another bolt's fleet. */
+export interface FleetCopyHead {
+  /** The beacon with its root. */
+  readonly proof: SignedBeacon;
+  /** When it was last equal to the fleet of its author, by the wall clock of this bolt. */
+  readonly seenMs: number;
+}
+
+/** Changes a stored copy, whose chunks go by their digests. Without a head all of it is deleted. */
+export interface FleetCopyWrite {
+  readonly type: "fleet-copy";
+  readonly author: BoltId;
+  readonly head: FleetCopyHead | null;
+  readonly added: readonly { readonly digest: string; readonly rows: readonly FleetRow[] }[];
+  readonly dropped: readonly string[];
+}
+
+/** A stored copy, with its chunks in any order. */
+export interface SavedFleetCopy extends FleetCopyHead {
+  readonly chunks: readonly (readonly FleetRow[])[];
+}

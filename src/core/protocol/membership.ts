@@ -47,7 +47,8 @@ export interface InviteReport {
 
 export type MembershipRequest =
   | { readonly type: "identity" }
-  | { readonly type: "init"; readonly dryRun: boolean }
+  /** `recoveryKey`: the public half of one that the operator has made; without it the host draws one. */
+  | { readonly type: "init"; readonly recoveryKey?: BoltId; readonly dryRun: boolean }
   | {
       readonly type: "invite";
       readonly ttlMs: number;
@@ -78,7 +79,8 @@ export type MembershipRequest =
       readonly type: "remove";
       readonly bolt: string;
       readonly cut: readonly RowId[] | null;
-      readonly recovery: { readonly publicKey: BoltId; readonly seed: Secret } | null;
+      /** Without its seed the answer is a draft to sign. */
+      readonly recovery: { readonly publicKey: BoltId; readonly seed: Secret | null } | null;
       readonly dryRun: boolean;
     }
   | { readonly type: "repoint"; readonly bolt: string; readonly address: string; readonly dryRun: boolean }

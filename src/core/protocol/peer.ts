@@ -22,7 +22,7 @@ import type { DryRunPage, OldAgentsPage } from "./policy.ts";
 import type { PushSelection, PushReport } from "./push.ts";
 import type { RunQuery, PeerRun } from "./runs.ts";
 import type { PeerView } from "./status.ts";
-import type { IssuedEnrollmentToken } from "./enrollment-tokens.ts";
+import type { IssuedEnrollmentToken, TokenEnvoys } from "./enrollment-tokens.ts";
 import type { FilePart, FilePartRequest } from "./files.ts";
 import type { DuplicateNotice } from "./duplicates.ts";
 
@@ -81,8 +81,8 @@ export type PeerRequest =
   | { readonly type: "offer"; readonly rows: readonly SignedRow[]; readonly profiles: readonly SignedProfile[] }
   /** Relays the proof of a joining bolt to the minter of its invite; `page`: a page of the reply. */
   | { readonly type: "redeem"; readonly proof: JoinProof; readonly page: number }
-  /** From a joining bolt, over the join port. */
-  | { readonly type: "join"; readonly proof: JoinProof; readonly page: number }
+  /** From a joining bolt, over the join port. Older releases tell no level. */
+  | { readonly type: "join"; readonly proof: JoinProof; readonly page: number; readonly level?: number }
   | { readonly type: "newest-beacon"; readonly author: BoltId }
   | { readonly type: "heads"; readonly author: BoltId }
   /** Asks an elder to remove a younger bolt, for an operator. */
@@ -124,8 +124,13 @@ export type PeerRequest =
   | { readonly type: "enrollment-tokens"; readonly id: string }
   /** Requests the number of enrollments at the called bolt with each of these tokens. */
   | { readonly type: "enrollment-token-uses"; readonly ids: readonly string[] }
-  /** Requests the expected envoys of the called bolt; the reply is `located`. */
+  /** Requests the expected envoys of the called bolt; the reply is `located`, with unconfirmed ones as `held`. */
   | { readonly type: "expected" }
+  /** Finds envoys that wait at the called bolt to be admitted; the reply is `located`. */
+  | { readonly type: "unconfirmed"; readonly envoy: string }
+  /** Admits one of them, for an operator; the reply is `accepted`. */
+  | { readonly type: "admit-envoy"; readonly envoy: EnvoyId; readonly hostname: Hostname; readonly dryRun: boolean }
+  | TokenEnvoys
   /** Tells that two machines have the key of an envoy of the caller; the reply is `accepted`. */
   | ({ readonly type: "duplicate" } & DuplicateNotice)
   /** Revokes a token of the called bolt; the reply is `accepted`. */

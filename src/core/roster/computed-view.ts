@@ -8,9 +8,20 @@ import type { BoltId, RowId } from "../kernel/id.ts";
 import type { Hostname } from "../pattern/hostname.ts";
 import type { RowIndex } from "./row-index.ts";
 import type { Body, SignedRow } from "./row.ts";
-import type { Alarm, Member, Orphan, HostnamePin, PublishedPolicy, RosterView, Invite, UndoneRow } from "./view.ts";
-import { excludingRemove, isAuthorized, ownRowCounts, walk } from "./walk.ts";
+import type {
+  Alarm,
+  Member,
+  Orphan,
+  HostnamePin,
+  PublishedPolicy,
+  RecoveryKeys,
+  RosterView,
+  Invite,
+  UndoneRow,
+} from "./view.ts";
+import { excludingRemove, isAuthorized, ownRowCounts, recoveryRowCounts } from "./walk.ts";
 import type { WalkResult } from "./walk.ts";
+import { walk } from "./recovery-keys.ts";
 
 /** The number of rows above which an alarm says that the roster grows too large. */
 export const rowCountWarning = 100_000;
@@ -38,6 +49,7 @@ export class ComputedView implements RosterView {
   readonly spannerId: string;
   readonly founder: BoltId | null;
   readonly recoveryKey: BoltId | null;
+  readonly recoveryKeys: RecoveryKeys;
   readonly admitted: readonly Member[];
   readonly members: readonly Member[];
   readonly byId: ReadonlyMap<BoltId, Member>;
@@ -64,7 +76,8 @@ export class ComputedView implements RosterView {
     this.genesis = genesis?.id ?? null;
     this.spannerId = genesis?.body.kind === "genesis" ? genesis.body.spannerId : "";
     this.founder = result.founder;
-    this.recoveryKey = result.recoveryKey;
+    this.recoveryKeys = result.recoveryKeys;
+    this.recoveryKey = [...result.recoveryKeys.keys()].at(-1) ?? null;
     const previous = before !== undefined && before.#walk === result ? before : undefined;
     this.admitted = previous?.admitted ?? [...result.admitted.values()].map(({ member }) => member);
     this.members = previous?.members ?? this.admitted.filter(({ standing }) => standing.status === "member");
@@ -110,10 +123,12 @@ export class ComputedView implements RosterView {
   }
 
   counts(row: RowId): boolean {
-    const origin = this.#index.get(row)?.message.origin;
-    if (origin === undefined) return false;
-    const admitted = this.#walk.admitted.get(origin);
-    return admitted === undefined ? origin === this.recoveryKey : ownRowCounts(row, admitted, this.#index);
+    const held = this.#index.get(row);
+    if (held === undefined) return false;
+    const admitted = this.#walk.admitted.get(held.message.origin);
+    return admitted === undefined
+      ? recoveryRowCounts(held, this.recoveryKeys, this.#index)
+      : ownRowCounts(row, admitted, this.#index);
   }
 
   #countingHeads(): ReadonlyMap<BoltId, readonly RowId[]> {
@@ -127,9 +142,9 @@ export class ComputedView implements RosterView {
 
   #headsOf(author: BoltId): readonly RowId[] {
     const admitted = this.#walk.admitted.get(author);
-    if (admitted === undefined && author !== this.recoveryKey) return [];
+    if (admitted === undefined && !this.recoveryKeys.has(author)) return [];
     const all = this.#index.headIds(author);
-    if (admitted === undefined || (admitted.removes.length === 0 && admitted.leave === null)) return all;
+    if (admitted?.removes.length === 0 && admitted.leave === null) return all;
     const counting = this.#index.ofAuthor(author).filter(({ message }) => this.counts(message.id));
     const continued = new Set(counting.map(({ message }) => message.prev));
     return counting.map(({ message }) => message.id).filter((id) => !continued.has(id));
@@ -160,10 +175,10 @@ export class ComputedView implements RosterView {
   #findOrphans(): ReadonlyMap<BoltId, Orphan> {
     const orphans = new Map<BoltId, Orphan>();
     for (const id of this.#index.admitKeys()) {
-      if (!this.byId.has(id) && id !== this.recoveryKey) orphans.set(id, this.#orphan(id, this.#index.admitsOf(id)));
+      if (!this.byId.has(id) && !this.recoveryKeys.has(id)) orphans.set(id, this.#orphan(id, this.#index.admitsOf(id)));
     }
     for (const id of this.#index.successorKeys()) {
-      if (this.byId.has(id) || orphans.has(id) || id === this.recoveryKey) continue;
+      if (this.byId.has(id) || orphans.has(id) || this.recoveryKeys.has(id)) continue;
       orphans.set(id, this.#orphan(id, this.#index.successionsOf(id)));
     }
     return orphans;
@@ -190,6 +205,10 @@ export class ComputedView implements RosterView {
         const by = excludingRemove(message.id, removes, this.#index)?.message.id;
         if (by !== undefined) undone.push({ row: message.id, by });
       }
+    }
+    for (const [key, { replacedBy: by }] of this.recoveryKeys) {
+      for (const { message } of this.#index.ofAuthor(key))
+        if (by !== null && !this.counts(message.id)) undone.push({ row: message.id, by });
     }
     return undone;
   }

@@ -41,6 +41,7 @@ export function extendWalk(
       case "genesis":
       case "claim":
       case "remove":
+      case "recovery":
       case "leave":
         return undefined;
     }
@@ -55,7 +56,7 @@ function withAdmit(result: WalkResult, row: SignedRow, admit: Admit, index: RowI
   if (index.admitsByMint(admit.mint).length > 1) return undefined;
   const author = result.admitted.get(origin);
   if (author === undefined || !ownRowCounts(id, author, index) || !isAuthorized(row, admit, index)) return result;
-  if (result.admitted.has(admit.key) || admit.key === result.recoveryKey) return result;
+  if (result.admitted.has(admit.key) || result.recoveryKeys.has(admit.key)) return result;
   // Earlier rows by the key or against it need a whole walk.
   const isNew = index.ofAuthor(admit.key).length === 0 && index.removesOf(admit.key).length === 0;
   return isNew ? appendMember(result, row, admit) : undefined;

@@ -13,8 +13,8 @@ interface NamedWorld {
 }
 
 /** The name of a bolt, else the beginning of its key. The recovery key, which signs removals, has no name. */
-export function nameIn({ byId, recoveryKey }: RosterView, bolt: BoltId): string {
-  return byId.get(bolt)?.name ?? (bolt === recoveryKey ? "the recovery key" : bolt.slice(0, 12));
+export function nameIn({ byId, recoveryKeys }: RosterView, bolt: BoltId): string {
+  return byId.get(bolt)?.name ?? (recoveryKeys.has(bolt) ? "the recovery key" : bolt.slice(0, 12));
 }
 
 /** The same, from the current roster. */

@@ -16,7 +16,7 @@ import { Routing } from "./routing.ts";
 import { extendWalk } from "./extend-walk.ts";
 import { ComputedView } from "./computed-view.ts";
 import { RosterDigest } from "./roster-digest.ts";
-import { walk } from "./walk.ts";
+import { walk } from "./recovery-keys.ts";
 import type { WalkResult } from "./walk.ts";
 
 export interface MergeResult {
@@ -239,7 +239,7 @@ export class Roster {
     const view = this.view();
     const admittedBy = view.byId.get(origin)?.admittedBy ?? view.orphans.get(origin)?.admit;
     if (admittedBy !== undefined) return admittedBy;
-    return origin === view.recoveryKey ? (view.genesis ?? undefined) : undefined;
+    return view.recoveryKeys.get(origin)?.since;
   }
 
   /** Merges a row, the rows that waited for it, the rows that waited for those, and so on. */

@@ -1,5 +1,5 @@
 /**
- * The encoding of row bodies, by kind. Codes 11, 13 and up are for kinds of later versions. A body that this version
+ * The encoding of row bodies, by kind. Other codes are for kinds of later versions. A body that this version
  * cannot read is inert, with the reason (RO-5).
  */
 import { assertNever } from "../kernel/assert.ts";
@@ -9,7 +9,7 @@ import { fromHex, toHex } from "../kernel/hex.ts";
 import { boltIdOf, idBytes, rowIdOf } from "../kernel/id.ts";
 import { hostnameLimit, isHostname } from "../pattern/hostname.ts";
 import { rowLimits } from "./row.ts";
-import type { Addresses, Body, MemberDetails, Inert, Leave, Mint } from "./row.ts";
+import type { Addresses, Body, MemberDetails, Inert, Leave, Mint, ReplaceRecovery } from "./row.ts";
 
 type KnownBody = Exclude<Body, Inert>;
 
@@ -26,6 +26,7 @@ export const kindCodes: { readonly [K in KnownBody["kind"]]: number } = {
   return: 9,
   policy: 10,
   pin: 12,
+  recovery: 16,
 };
 
 const readers: ReadonlyMap<number, (reader: Reader) => KnownBody> = new Map([
@@ -40,6 +41,7 @@ const readers: ReadonlyMap<number, (reader: Reader) => KnownBody> = new Map([
   [kindCodes.return, readReturn],
   [kindCodes.policy, readPolicy],
   [kindCodes.pin, readPin],
+  [kindCodes.recovery, readRecovery],
 ]);
 
 /** The bytes of a body. */
@@ -100,6 +102,10 @@ function writeBody(writer: Writer, body: KnownBody): void {
       writer.fixed(idBytes(body.target));
       writer.list(body.cut, (to, id) => to.fixed(idBytes(id)));
       return;
+    case "recovery":
+      writeReplacement(writer, body).byte(body.consent === null ? 0 : 1);
+      if (body.consent !== null) writer.fixed(body.consent);
+      return;
     case "takeover":
       writer.fixed(idBytes(body.target));
       return;
@@ -126,6 +132,12 @@ function writeMint(writer: Writer, { tokenKey, expiresMs, bound }: Mint): void {
   if (bound === null) return;
   writer.fixed(idBytes(bound.key)).text(bound.name);
   writeTexts(writer, bound.patterns);
+}
+
+/** Writes the fields that the former recovery key consents to. */
+export function writeReplacement(writer: Writer, body: Pick<ReplaceRecovery, "former" | "key" | "cut">): Writer {
+  writer.fixed(idBytes(body.former)).fixed(idBytes(body.key));
+  return writer.list(body.cut, (to, id) => to.fixed(idBytes(id)));
 }
 
 function writeLeave(writer: Writer, { successor }: Leave): void {
@@ -188,6 +200,12 @@ function readLeave(reader: Reader): KnownBody {
 function readRemove(reader: Reader): KnownBody {
   const target = boltIdOf(reader.fixed(32));
   return { kind: "remove", target, cut: reader.list(rowLimits.cutHeads, (from) => rowIdOf(from.fixed(32))) };
+}
+
+function readRecovery(reader: Reader): KnownBody {
+  const [former, key] = [boltIdOf(reader.fixed(32)), boltIdOf(reader.fixed(32))];
+  const cut = reader.list(rowLimits.cutHeads, (from) => rowIdOf(from.fixed(32)));
+  return { kind: "recovery", former, key, cut, consent: readFlag(reader) ? reader.fixed(64) : null };
 }
 
 function readTakeover(reader: Reader): KnownBody {

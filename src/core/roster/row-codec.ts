@@ -10,9 +10,9 @@ import { decoding, Malformed, Reader, Writer } from "../kernel/bytes.ts";
 import { inDomain, sha256Hex } from "../kernel/digest.ts";
 import { boltIdOf, idBytes, rowIdOf } from "../kernel/id.ts";
 import type { BoltId, RowId } from "../kernel/id.ts";
-import { decodeBody, encodeBody, kindCodes, writeMemberDetails } from "./row-body.ts";
+import { decodeBody, encodeBody, kindCodes, writeMemberDetails, writeReplacement } from "./row-body.ts";
 import { rowLimits } from "./row.ts";
-import type { Admit, Body, Inert, Leave, Row, RowHeader } from "./row.ts";
+import type { Admit, Body, Inert, Leave, ReplaceRecovery, Row, RowHeader } from "./row.ts";
 
 /** The domain in which rows are signed and hashed. */
 export const rowDomain = "vigo.row.1";
@@ -20,6 +20,8 @@ export const rowDomain = "vigo.row.1";
 export const joinDomain = "vigo.join.1";
 /** The signature domain of a successor's consent. */
 export const successionDomain = "vigo.succeed.1";
+/** The signature domain of a recovery key's consent to its replacement. */
+export const replacementDomain = "vigo.recovery.1";
 
 const rowVersion = 1;
 
@@ -61,6 +63,7 @@ export function namedRows(body: Body): readonly RowId[] {
     case "admit":
     case "revoke":
       return [body.mint];
+    case "recovery":
     case "remove":
       return body.cut;
     case "return":
@@ -97,6 +100,15 @@ export function successionBytes(genesis: RowId, leaver: BoltId, successor: BoltI
   return new Writer().fixed(idBytes(genesis)).fixed(idBytes(leaver)).fixed(idBytes(successor)).finish();
 }
 
+/** The bytes a recovery key signs in `replacementDomain` to consent that this bolt replaces it. */
+export function replacementBytes(
+  genesis: RowId,
+  by: BoltId,
+  body: Pick<ReplaceRecovery, "former" | "key" | "cut">,
+): Uint8Array {
+  return writeReplacement(new Writer().fixed(idBytes(genesis)).fixed(idBytes(by)), body).finish();
+}
+
 /** The signatures and keys inside a body, without which it is inert; none in most kinds. */
 export function innerProofs(row: Row): readonly InnerProof[] {
   const { body } = row;
@@ -105,6 +117,13 @@ export function innerProofs(row: Row): readonly InnerProof[] {
       return [{ publicKey: idBytes(body.recoveryKey), domain: rowDomain, bytes: new Uint8Array(0), signature: null }];
     case "admit":
       return admitProofs(genesisOf(row), body);
+    case "recovery": {
+      const signed = { domain: replacementDomain, bytes: replacementBytes(genesisOf(row), row.origin, body) };
+      return [
+        { publicKey: idBytes(body.key), ...signed, signature: null },
+        { publicKey: idBytes(body.former), ...signed, signature: body.consent },
+      ];
+    }
     case "leave":
       return leaveProofs(genesisOf(row), row.origin, body);
     case "mint":

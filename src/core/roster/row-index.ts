@@ -72,6 +72,7 @@ export class RowIndex {
   readonly #admitsByMint = new Map<RowId, OrderedRows>();
   readonly #revokes = new Map<RowId, OrderedRows>();
   readonly #successions = new Map<BoltId, OrderedRows>();
+  readonly #replacements = new Map<BoltId, OrderedRows>();
   readonly #mints = new OrderedRows();
   readonly #takeovers = new OrderedRows();
   readonly #policies = new OrderedRows();
@@ -180,6 +181,11 @@ export class RowIndex {
     return this.#removes.get(target)?.list() ?? noRows;
   }
 
+  /** RECOVERY rows that would replace this key, in row order. */
+  replacementsOf(former: BoltId): readonly SignedRow[] {
+    return this.#replacements.get(former)?.list() ?? noRows;
+  }
+
   /** ADMIT rows of this key, in row order. */
   admitsOf(key: BoltId): readonly SignedRow[] {
     return this.#admits.get(key)?.list() ?? noRows;
@@ -272,6 +278,7 @@ export class RowIndex {
     else if (body.kind === "policy") this.#policies.add(row);
     else if (body.kind === "pin") this.#pins.add(row);
     else if (body.kind === "return") rowsUnder(this.#returns, row.message.origin).add(row);
+    else if (body.kind === "recovery") rowsUnder(this.#replacements, body.former).add(row);
     else if (body.kind === "revoke") rowsUnder(this.#revokes, body.mint).add(row);
     else if (body.kind === "remove") rowsUnder(this.#removes, body.target).add(row);
     else if (body.kind === "leave" && body.successor !== null)

@@ -44,6 +44,7 @@ function allowsFirstRow({ body }: Row, key: BoltId): boolean {
     case "genesis":
       return body.recoveryKey === key;
     case "admit":
+    case "recovery":
       return body.key === key;
     case "leave":
       return body.successor?.key === key;

@@ -109,6 +109,16 @@ export interface Pin {
   readonly hostname: Hostname;
   readonly bolt: BoltId | null;
 }
+/** Replaces the recovery key; `recovery-keys.ts` says when that has effect. */
+export interface ReplaceRecovery {
+  readonly kind: "recovery";
+  readonly former: BoltId;
+  readonly key: BoltId;
+  /** Heads of the former key's log that still count, with their ancestors. */
+  readonly cut: readonly RowId[];
+  /** The signature of the former key; null when that is lost. */
+  readonly consent: Uint8Array | null;
+}
 /** A body that this version cannot read or that is over a limit: the row is merged and relayed but has no effect. */
 export interface Inert {
   readonly kind: "inert";
@@ -117,7 +127,19 @@ export interface Inert {
 }
 
 export type Body =
-  Genesis | Mint | Revoke | Admit | Claim | Leave | Remove | Takeover | Return | PublishPolicy | Pin | Inert;
+  | Genesis
+  | Mint
+  | Revoke
+  | Admit
+  | Claim
+  | Leave
+  | Remove
+  | Takeover
+  | Return
+  | PublishPolicy
+  | Pin
+  | ReplaceRecovery
+  | Inert;
 
 export interface Row extends RowHeader {
   readonly id: RowId;

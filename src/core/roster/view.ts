@@ -117,12 +117,25 @@ export interface PublishedPolicy {
   readonly wallMs: number;
 }
 
+/** A key that is, or was, the recovery key. */
+export interface RecoveryKey {
+  /** GENESIS, or the RECOVERY that names it. */
+  readonly since: RowId;
+  /** Heads of its log that count; null: all of it does. */
+  readonly cut: readonly RowId[] | null;
+  readonly replacedBy: RowId | null;
+}
+/** The oldest first. */
+export type RecoveryKeys = ReadonlyMap<BoltId, RecoveryKey>;
+
 export interface RosterView {
   /** null while the set is empty. */
   readonly genesis: RowId | null;
   readonly spannerId: string;
   readonly founder: BoltId | null;
+  /** The last of `recoveryKeys`. */
   readonly recoveryKey: BoltId | null;
+  readonly recoveryKeys: RecoveryKeys;
   /** Every key ever admitted, oldest first, also those that left or were removed. */
   readonly admitted: readonly Member[];
   /** Those of `admitted` whose standing is member, oldest first. */

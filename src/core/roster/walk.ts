@@ -18,7 +18,7 @@ import { compareSignedRows } from "./row-index.ts";
 import type { RowIndex } from "./row-index.ts";
 import { memberLimit } from "./row.ts";
 import type { Addresses, Admit, MemberDetails, Remove, SignedRow } from "./row.ts";
-import type { Age, ClaimedPattern, Member, Standing } from "./view.ts";
+import type { Age, ClaimedPattern, Member, RecoveryKeys, Standing } from "./view.ts";
 
 /** A REMOVE that counts against a key. */
 export interface CountingRemove {
@@ -36,7 +36,7 @@ export interface AdmittedMember {
 
 export interface WalkResult {
   readonly founder: BoltId | null;
-  readonly recoveryKey: BoltId | null;
+  readonly recoveryKeys: RecoveryKeys;
   /** Oldest first. */
   readonly admitted: ReadonlyMap<BoltId, AdmittedMember>;
   /** Counting ADMITs whose bearer invite an earlier ADMIT had used, each with that earlier one. */
@@ -59,11 +59,10 @@ interface Admission {
  * Bob, with a cut before the ADMIT of Eve, while Bob removes Ann. Ann is older, so only her REMOVE counts: she is the
  * only member, Bob is removed, and Eve was never admitted.
  */
-export function walk(index: RowIndex): WalkResult {
+export function walkWith(index: RowIndex, recoveryKeys: RecoveryKeys): WalkResult {
   const genesis = index.genesis();
-  if (genesis === undefined)
-    return { founder: null, recoveryKey: null, admitted: new Map(), supersededAdmits: new Map() };
-  return new Walk(index, genesis).run();
+  if (genesis === undefined) return { founder: null, recoveryKeys, admitted: new Map(), supersededAdmits: new Map() };
+  return new Walk(index, genesis, recoveryKeys).run();
 }
 
 /** The result with one more key, admitted last by this ADMIT. There must be no rows by this key or against it yet. */
@@ -97,6 +96,12 @@ export function ownRowCounts(id: RowId, author: AdmittedMember, index: RowIndex)
   return author.leave === null || !index.isAncestorByPrev(author.leave.message.id, id);
 }
 
+/** Whether this is a row of a recovery key, from before that was replaced. */
+export function recoveryRowCounts({ message }: SignedRow, keys: RecoveryKeys, index: RowIndex): boolean {
+  const cut = keys.get(message.origin)?.cut;
+  return cut === null || (cut !== undefined && isWithinHeads(message.id, cut, index));
+}
+
 /** Whether the MINT of this ADMIT allows its author to write it. Whether the two rows count is another question. */
 export function isAuthorized({ message }: SignedRow, admit: Admit, index: RowIndex): boolean {
   const mint = index.get(admit.mint)?.message;
@@ -110,21 +115,17 @@ class Walk {
   readonly #index: RowIndex;
   readonly #genesis: SignedRow;
   readonly #founder: BoltId;
-  readonly #recoveryKey: BoltId;
+  readonly #recoveryKeys: RecoveryKeys;
   readonly #admitted = new Map<BoltId, AdmittedMember>();
   readonly #supersededAdmits = new Map<RowId, RowId>();
   readonly #candidates = new Candidates();
   #memberCount = 0;
 
-  constructor(index: RowIndex, genesis: SignedRow) {
+  constructor(index: RowIndex, genesis: SignedRow, recoveryKeys: RecoveryKeys) {
     this.#index = index;
     this.#genesis = genesis;
     this.#founder = genesis.message.origin;
-    const { body } = genesis.message;
-    this.#recoveryKey = required(
-      body.kind === "genesis" ? body.recoveryKey : undefined,
-      "the body of the GENESIS row is of another kind",
-    );
+    this.#recoveryKeys = recoveryKeys;
   }
 
   run(): WalkResult {
@@ -132,13 +133,13 @@ class Walk {
     if (body.kind === "genesis") this.#admitWithSuccessors(admissionOf(origin, id, origin, { rank: 0, id }, body));
     for (let row = this.#candidates.next(); row !== undefined; row = this.#candidates.next()) {
       const admit = row.message.body;
-      if (admit.kind !== "admit" || this.#admitted.has(admit.key) || admit.key === this.#recoveryKey) continue;
+      if (admit.kind !== "admit" || this.#admitted.has(admit.key) || this.#recoveryKeys.has(admit.key)) continue;
       const age = { rank: row.message.rank, id: row.message.id };
       this.#admitWithSuccessors(admissionOf(admit.key, row.message.id, row.message.origin, age, admit));
     }
     return {
       founder: this.#founder,
-      recoveryKey: this.#recoveryKey,
+      recoveryKeys: this.#recoveryKeys,
       admitted: this.#admitted,
       supersededAdmits: this.#supersededAdmits,
     };
@@ -182,7 +183,7 @@ class Walk {
       const { origin, id, body } = row.message;
       const author = this.#admitted.get(origin);
       const isOlder = author !== undefined && ownRowCounts(id, author, this.#index);
-      if (!isOlder && origin !== this.#recoveryKey) return [];
+      if (!isOlder && !recoveryRowCounts(row, this.#recoveryKeys, this.#index)) return [];
       return [{ row, heads: (body as Remove).cut }];
     });
   }
@@ -192,7 +193,7 @@ class Walk {
     const body = leave?.message.body;
     if (body?.kind !== "leave" || body.successor === null) return null;
     const { key } = body.successor;
-    return key === leaver || key === this.#recoveryKey || this.#admitted.has(key) ? null : key;
+    return key === leaver || this.#recoveryKeys.has(key) || this.#admitted.has(key) ? null : key;
   }
 
   #standingOf(removes: readonly CountingRemove[], leave: SignedRow | null, successor: BoltId | null): Standing {

@@ -22,7 +22,7 @@ export function packMembershipRequest(request: Request): PackedRequest {
     case "redeem":
       return { case: "redeem", value: packJoin(request.proof, request.page) };
     case "join":
-      return { case: "join", value: packJoin(request.proof, request.page) };
+      return { case: "join", value: { ...packJoin(request.proof, request.page), level: request.level ?? 0 } };
     case "remove": {
       const cut = request.cut === null ? {} : { cut: create(CutSchema, { rows: request.cut.map(idBytes) }) };
       return { case: "remove", value: create(RemoveSchema, { target: idBytes(request.target), ...cut }) };
@@ -38,8 +38,10 @@ export function unpackMembershipRequest(request: PackedRequest, verifier: Verifi
   switch (request.case) {
     case "redeem":
       return { type: "redeem", proof: unpackJoin(request.value, verifier), page: request.value.page };
-    case "join":
-      return { type: "join", proof: unpackJoin(request.value, verifier), page: request.value.page };
+    case "join": {
+      const { page, level } = request.value;
+      return { type: "join", proof: unpackJoin(request.value, verifier), page, ...(level === 0 ? {} : { level }) };
+    }
     case "remove": {
       const { target, cut } = request.value;
       const rows = cut === undefined ? null : part.listOf(cut.rows, part.unpackRowId, rowLimits.cutHeads);

@@ -16,6 +16,7 @@ import { packPlacementRequest, unpackPlacementRequest } from "./placements.ts";
 import { packPageRequest, packQueryRequest, unpackPageRequest, unpackQueryRequest } from "./queries.ts";
 import { packExchangeRequest, unpackExchangeRequest } from "./roster-exchange.ts";
 import { packFilePartRequest, unpackFilePartRequest } from "./file-parts.ts";
+import { packOriginRequest, unpackOriginRequest } from "./envoy-origins.ts";
 
 type Packed = Exclude<wire.Request["request"], { case: undefined }>;
 
@@ -43,6 +44,10 @@ function packed(request: PeerRequest): Packed {
     case "duplicate":
     case "reconcile-envoys":
       return packPlacementRequest(request);
+    case "unconfirmed":
+    case "admit-envoy":
+    case "token-envoys":
+      return packOriginRequest(request);
     case "peer-view":
       return { case: "sight", value: create(EmptySchema) };
     case "file-part":
@@ -95,6 +100,10 @@ export function unpackRequest({ request }: wire.Request, verifier: Verifier): Pe
     case "duplicate":
     case "taken":
       return unpackPlacementRequest(request, verifier);
+    case "unconfirmed":
+    case "admitEnvoy":
+    case "tokenEnvoys":
+      return unpackOriginRequest(request);
     case "sight":
       return { type: "peer-view" };
     case "filePart":

@@ -40,6 +40,7 @@ export const judgedTexts: Readonly<Record<Row["body"]["kind"], string>> = {
   return: "return",
   policy: "policy",
   pin: "pin",
+  recovery: "recovery",
   inert: "inert",
 };
 

@@ -38,9 +38,11 @@ import type {
   WhereJson,
 } from "./report-json.ts";
 import type { StacksAnswerJson } from "./stacks-json.ts";
+import type { KeyAnswerJson } from "./key-json.ts";
 
 /** An answer in JSON. `refused` comes with an HTTP status above 399, everything else with 200. */
 export type AnswerJson =
+  | KeyAnswerJson
   | {
       readonly answer: "identity";
       readonly key: string | null;
@@ -221,7 +223,7 @@ export type AnswerJson =
       readonly envoys: readonly {
         readonly envoy: string;
         readonly hostname: string;
-        readonly why: "enrolled" | "moved";
+        readonly why: "enrolled" | "moved" | "unconfirmed";
         readonly bolt: string;
         readonly boltName: string;
       }[];

@@ -19,12 +19,13 @@ import type { ParsedInput, VerbName } from "./verbs.ts";
 import type { WebVerb } from "./web-verbs.ts";
 import { stacksRequests } from "./stacks-verbs.ts";
 import type { FileVerb, StacksTools } from "./stacks-verbs.ts";
+import { keyRequests, weakRecoveryKey } from "./key-verbs.ts";
 
 /** Verbs that a bolt answers. */
 export type BoltVerb = Exclude<VerbName, FileVerb | WebVerb | AuthVerb>;
 
 export interface RequestTools extends StacksTools {
-  readonly signatures: Pick<SignatureScheme, "generate">;
+  readonly signatures: SignatureScheme;
 }
 
 type BuiltRequest = Outcome<AdminRequest>;
@@ -37,7 +38,10 @@ const requestBuilders: RequestBuilders = {
   status: () => done({ type: "status" }),
   views: () => done({ type: "all-views" }),
   verify: () => done({ type: "verify" }),
-  init: ({ dryRun }) => done({ type: "init", dryRun }),
+  init: ({ recoveryKey, dryRun }, { signatures }) => {
+    if (recoveryKey === undefined) return done({ type: "init", dryRun });
+    return weakRecoveryKey(recoveryKey, signatures) ?? done({ type: "init", recoveryKey, dryRun });
+  },
   "bolt-show": ({ bolt }) => done({ type: "bolt-show", bolt }),
   invite: ({ ttl, bound, dryRun }) => done({ type: "invite", ttlMs: toMs(ttl), bound, dryRun }),
   "invite-list": () => done({ type: "invite-list" }),
@@ -74,6 +78,7 @@ const requestBuilders: RequestBuilders = {
   ...envoyRequests,
   ...placementRequests,
   ...pushRequests,
+  ...keyRequests,
   ...configRequests,
   ...stacksRequests,
 };
@@ -99,7 +104,7 @@ function recoveryOf(
   seed: string,
   { signatures }: RequestTools,
 ): { readonly publicKey: BoltId; readonly seed: ReturnType<typeof boxSecret> } {
-  const { publicKey, secret } = drawKey(signatures as SignatureScheme, fromHex(seed), "recovery key");
+  const { publicKey, secret } = drawKey(signatures, fromHex(seed), "recovery key");
   return { publicKey, seed: secret };
 }
 

@@ -249,6 +249,13 @@ export type RowJson = {
       | { readonly kind: "claim"; readonly patterns: readonly string[] }
       | { readonly kind: "leave"; readonly successor: { readonly key: string; readonly consent: string } | null }
       | { readonly kind: "remove"; readonly target: string; readonly cut: readonly string[] }
+      | {
+          readonly kind: "recovery";
+          readonly former: string;
+          readonly key: string;
+          readonly cut: readonly string[];
+          readonly consent: string | null;
+        }
       | { readonly kind: "takeover"; readonly target: string }
       | { readonly kind: "return"; readonly takeovers: readonly string[] }
       | { readonly kind: "policy"; readonly version: number; readonly tree: string; readonly comment: string }

@@ -3,7 +3,6 @@
  * this table.
  */
 import { z } from "zod";
-import { parseBoltId, parseRowId } from "../../core/kernel/id.ts";
 import { duration } from "../../adapters/yaml/amounts.ts";
 import { enrollmentTokenLimits } from "../../core/protocol/enrollment-tokens.ts";
 import { authInputs, authVerbs } from "./auth-verbs.ts";
@@ -12,23 +11,12 @@ import { configInputs, configVerbs } from "./config-verbs.ts";
 import { placementInputs, placementVerbs } from "./placement-verbs.ts";
 import { pushInputs, pushVerbs } from "./push-verbs.ts";
 import { webInputs, webVerbs } from "./web-verbs.ts";
-import { bolt, dryRun } from "./words.ts";
+import { keyInputs, keyVerbs } from "./key-verbs.ts";
+import { bolt, cut, dryRun, hex, key, rowId } from "./words.ts";
 import type { Verb } from "./words.ts";
 import { stacksInputs, stacksVerbs } from "./stacks-verbs.ts";
 
 const invite = z.string().min(1).max(64).describe("An invite: its id or the beginning of it.");
-const rowId = z
-  .string()
-  .transform((text, context) => orIssue(parseRowId(text), "A row id has 64 hex digits.", context));
-const key = z.string().transform((text, context) => orIssue(parseBoltId(text), "A key has 64 hex digits.", context));
-const hex = (bytes: number): z.ZodString =>
-  z.string().regex(new RegExp(`^[0-9a-f]{${bytes * 2}}$`, "u"), `This has ${bytes * 2} hex digits.`);
-
-function orIssue<T>(value: T | undefined, message: string, context: z.RefinementCtx): T {
-  if (value !== undefined) return value;
-  context.addIssue({ code: "custom", message });
-  return z.NEVER;
-}
 
 /** Inputs by verb. Path parameters and body are one object. */
 export const inputs = {
@@ -36,7 +24,10 @@ export const inputs = {
   status: z.strictObject({}),
   views: z.strictObject({}),
   verify: z.strictObject({}),
-  init: z.strictObject({ dryRun }),
+  init: z.strictObject({
+    recoveryKey: key.optional().describe("Its public half; without it the server makes one."),
+    dryRun,
+  }),
   "bolt-show": z.strictObject({ bolt }),
   invite: z.strictObject({
     ttl: duration({ min: "1m", max: "30d" }).prefault("24h").describe("How long it may be used."),
@@ -70,8 +61,11 @@ export const inputs = {
   consent: z.strictObject({ genesis: rowId, leaver: key }),
   remove: z.strictObject({
     bolt,
-    cut: z.array(rowId).max(64).nullable().default(null).describe("Last rows of it that still count; null: all held."),
-    recoverySeed: hex(32).nullable().default(null).describe("The recovery key printed by init."),
+    cut,
+    recoverySeed: hex(32)
+      .nullable()
+      .default(null)
+      .describe("The recovery key itself; a draft of the removal spares sending it."),
     dryRun,
   }),
   repoint: z.strictObject({ bolt, address: z.string().max(300).describe("host:port of its gRPC port."), dryRun }),
@@ -108,6 +102,7 @@ export const inputs = {
   ...envoyInputs,
   ...placementInputs,
   ...pushInputs,
+  ...keyInputs,
   ...configInputs,
   ...stacksInputs,
   ...webInputs,
@@ -197,6 +192,7 @@ export const verbs: { readonly [Name in VerbName]: Verb } = {
   ...envoyVerbs,
   ...placementVerbs,
   ...pushVerbs,
+  ...keyVerbs,
   ...configVerbs,
   ...stacksVerbs,
   ...webVerbs,

@@ -23,6 +23,7 @@ const denials: ReadonlySet<string> = new Set([
   "IDENTITY_CONFLICT",
   "NO_OWNER",
   "BOLTS_BEHIND",
+  "BOLT_NOT_ACCEPTED",
   "HOSTNAME_ON_RECORD",
   "ENVOY_REMOVED",
 ]);

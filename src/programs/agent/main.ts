@@ -230,10 +230,11 @@ function openState(
 /** Imported on demand: help and status do not need it. */
 async function loadConnections(): Promise<(options: ConnectionOptions) => Connections> {
   const { AgentConnections } = await import("../../../transports/grpc/agent-connections.ts");
-  return ({ tls, stays, onPush, onDryRun, onLost }) =>
+  return ({ tls, proven, stays, onPush, onDryRun, onLost }) =>
     new AgentConnections({
       tls,
       stays,
+      proven,
       connectMs,
       onPush,
       onDryRun,

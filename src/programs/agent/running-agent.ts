@@ -5,7 +5,7 @@
 import { withFailure } from "../../core/fleet-model/run.ts";
 import type { AppliedRun } from "../../core/fleet-model/run.ts";
 import type { AgentReply } from "../../core/fleet-model/agent.ts";
-import type { AgentBoot, EnrollmentSettings, RefusedPolicy, SavedWork } from "../../core/agent/machine.ts";
+import type { AgentBoot, EnrollmentSettings, ProvenBolts, RefusedPolicy, SavedWork } from "../../core/agent/machine.ts";
 import { signerOf } from "../../core/driver/keys.ts";
 import type { KeyPair } from "../../core/driver/keys.ts";
 import type { EnvoyId } from "../../core/kernel/id.ts";
@@ -28,6 +28,7 @@ import { required } from "../../core/kernel/assert.ts";
 import type { DownloadOptions } from "./download.ts";
 import { duplicateAdvice } from "../../adapters/terminal/duplicate-text.ts";
 import { AuthorsGate } from "./authors/gate.ts";
+import { provenBoltsIn } from "./proven-bolts.ts";
 
 /** Connections to bolts. */
 export interface Connections {
@@ -46,6 +47,7 @@ export interface ConnectionOptions {
   readonly tls: EnvoyTls;
   /** Not for one run alone. */
   readonly stays?: boolean;
+  readonly proven: ProvenBolts;
   readonly onPush: () => void;
   readonly onDryRun?: (endpoint: BoltRequest["endpoint"], job: number) => void;
   readonly onLost: (lost: LostConnection) => void;
@@ -92,6 +94,7 @@ export function startAgent(options: AgentOptions): RunningAgent {
   const connections = options.openConnections({
     tls: envoyTlsOf(key),
     stays: !options.isOnce,
+    proven: provenBoltsIn(state),
     onPush: () => process.onPush(),
     onLost: ({ at, why, isReplaced }) => {
       // Two agents with one key would take the connection from each other without end.

@@ -6,7 +6,7 @@ import { wallText } from "../../core/kernel/time.ts";
 import type { BoltJson } from "../../adapters/terminal/status-json.ts";
 import { loadText } from "../../adapters/os/files.ts";
 import { Refused } from "../../adapters/os/refused.ts";
-import { requireSecretMode } from "../../adapters/os/secrets.ts";
+import { loadRecoveryKey, removeByRecoveryKey } from "./recovery-key.ts";
 import {
   asMutation,
   attach,
@@ -26,7 +26,7 @@ import { addBoltEnvoys } from "./envoy-commands.ts";
 import { openSecretOutput } from "./login.ts";
 import { answerOf, badUsage } from "./session.ts";
 import type { Session } from "./session.ts";
-import { boltColumns, skewText, statusText } from "../../adapters/terminal/status-listing.ts";
+import { boltColumns, counterText, skewText, statusText } from "../../adapters/terminal/status-listing.ts";
 import { askStatus } from "./status.ts";
 import type { CliHost } from "./host.ts";
 import { noteShortName } from "./short-name.ts";
@@ -76,7 +76,7 @@ function addShow(group: Command, host: CliHost): void {
 }
 
 function factsOf(bolt: BoltJson): readonly (readonly [string, string])[] {
-  const { counters, addresses } = bolt;
+  const { addresses } = bolt;
   return [
     ["name", bolt.name],
     ["key", bolt.id],
@@ -87,14 +87,14 @@ function factsOf(bolt: BoltJson): readonly (readonly [string, string])[] {
     ["link", bolt.linkUp === null ? "-" : bolt.linkUp ? "up" : "down"],
     ["clock skew", skewText(bolt.skewMs)],
     ["patterns", bolt.patterns.join(", ")],
-    ["envoys", String(counters.envoys)],
-    ["converged", String(counters.converged)],
-    ["degraded", String(counters.degraded)],
-    ["failed", String(counters.failed)],
-    ["no data", String(counters.noData)],
-    ["changed", String(counters.changed)],
-    ["diverged", String(counters.diverged)],
-    ["offline", String(counters.offline)],
+    ["envoys", counterText(bolt, "envoys")],
+    ["converged", counterText(bolt, "converged")],
+    ["degraded", counterText(bolt, "degraded")],
+    ["failed", counterText(bolt, "failed")],
+    ["no data", counterText(bolt, "noData")],
+    ["changed", counterText(bolt, "changed")],
+    ["diverged", counterText(bolt, "diverged")],
+    ["offline", counterText(bolt, "offline")],
     ["order", `${bolt.order}`],
     ["grpc", addresses.grpc.join(", ")],
     ["api", addresses.api.join(", ")],
@@ -273,7 +273,7 @@ function addRemove(group: Command, host: CliHost): void {
         collect,
         [],
       )
-      .option("--recovery-key-file <file>", "a file with the recovery key that init showed"),
+      .option("--recovery-key-file <file>", "a file with the recovery key, which signs here and is not sent"),
   );
   withExample(
     command,
@@ -282,14 +282,17 @@ function addRemove(group: Command, host: CliHost): void {
   );
   attach<RemoveOptions>(command, host, async (session, options, [bolt = ""]) => {
     const { cut, recoveryKeyFile, dryRun } = options;
-    const recoverySeed = recoveryKeyFile === undefined ? null : recoveryOf(recoveryKeyFile, host);
-    await session.confirm(`Remove ${bolt} for good? Its key can never come back.`, dryRun);
-    const input = { bolt, cut: cut.length === 0 ? null : [...cut], recoverySeed, dryRun };
-    const { answer: _answer, ...removed } = answerOf(await session.ask("remove", input), "removed");
+    const key = recoveryKeyFile === undefined ? null : loadRecoveryKey(recoveryKeyFile, host);
+    if (key === null) await session.confirm(`Remove ${bolt} for good? Its key can never come back.`, dryRun);
+    const input = { bolt, cut: cut.length === 0 ? null : [...cut], dryRun };
+    const { answer: _answer, ...removed } =
+      key === null
+        ? answerOf(await session.ask("remove", input), "removed")
+        : await removeByRecoveryKey(session, input, key);
     const facts = [
       ["bolt", removed.target],
       ["row", removed.row ?? "-"],
-      ["by", recoverySeed === null ? (removed.by ?? "-") : "the recovery key"],
+      ["by", key === null ? (removed.by ?? "-") : "the recovery key"],
       ["rows kept", removed.cut.map(shortId).join(", ")],
       ["not asked", removed.notAsked.join(", ")],
     ] as const;
@@ -300,14 +303,6 @@ function addRemove(group: Command, host: CliHost): void {
       ...{ facts, json: removed, name: removed.target },
     });
   });
-}
-
-function recoveryOf(file: string, host: CliHost): string {
-  requireSecretMode(resolve(host.workingFolder, file));
-  const seed = fileText(file, host, "name the file that vigocli spanner init --recovery-out made").trim().toLowerCase();
-  if (/^[0-9a-f]{64}$/u.test(seed)) return seed;
-  const message = "The file holds no recovery key, which has 64 hex digits.";
-  throw new Refused({ code: "RECOVERY_KEY_INVALID", message, value: file });
 }
 
 interface RepointOptions extends MutationOptions {

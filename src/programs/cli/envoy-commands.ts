@@ -21,6 +21,7 @@ import { answerOf, badUsage, refusalIn } from "./session.ts";
 import { duplicateAdvice, duplicateText } from "../../adapters/terminal/duplicate-text.ts";
 import { momentText } from "../../adapters/terminal/moments.ts";
 import { askByName, envoyNames } from "./envoy-names.ts";
+import { addEnvoyAdmit } from "./envoy-admit.ts";
 
 type EnvoysJson = Extract<AnswerJson, { answer: "envoys" }>;
 
@@ -48,6 +49,7 @@ export function addEnvoyCommands(root: Command, host: CliHost): void {
   addShow(group, host);
   addEnvoysExpected(group, host);
   addEnvoyOutCommands(group, host);
+  addEnvoyAdmit(group, host);
   addEnvoyTokenCommands(group, host);
   addEnvoysPush(root, group, host);
 }
@@ -239,13 +241,17 @@ export function addEnvoysExpected(envoys: Command, host: CliHost): void {
   const command = envoys
     .command("expected")
     .description(
-      "Machines that enrolled or are moving, and have not checked in yet. The license counts enrolled ones.",
+      "Machines that enrolled or are moving, and have not checked in yet. Unconfirmed ones need envoys admit.",
     );
   withExample(command, "vigocli envoys expected", "vigocli envoys remove web-1.east.example.com");
   attachList(command, host, async (session) => {
     const { envoys: rows, more, missing } = answerOf(await session.ask("expected", {}), "expected");
     session.show({ rows, columns, nameOf: ({ hostname }) => hostname, json: (shown) => shown });
     if (rows.length === 0) session.note("No envoys are expected.");
+    if (rows.some(({ why }) => why === "unconfirmed"))
+      session.note(
+        "Only a bolt that is out has placed the unconfirmed ones. If one is yours: vigocli envoys admit KEY",
+      );
     if (more) session.note("These are the first of each bolt; there are more.");
     if (missing.length > 0) throw unanswered(missing);
   });

@@ -1,4 +1,4 @@
-/** `envoys token`: create, list, revoke the tokens that agents enroll with. */
+/** `envoys token`: create, list, trace and revoke the tokens that agents enroll with. */
 import type { Command } from "commander";
 import { enrollmentTokenId } from "../../core/fleet-model/statement.ts";
 import { shortId } from "../../adapters/terminal/amount-text.ts";
@@ -28,6 +28,7 @@ import type { Session } from "./session.ts";
 import type { CliHost } from "./host.ts";
 import { noteShortName } from "./short-name.ts";
 import { authorsOption } from "./authors/live.ts";
+import { compareText } from "../../core/kernel/collections.ts";
 
 interface CreateOptions extends MutationOptions {
   readonly ttl: string;
@@ -60,6 +61,7 @@ export function addEnvoyTokenCommands(envoys: Command, host: CliHost): void {
   );
   attach<CreateOptions>(create, host, createToken);
   addList(group, host);
+  addUses(group, host);
   addRevoke(group, host);
 }
 
@@ -86,6 +88,37 @@ function addList(group: Command, host: CliHost): void {
     session.show({ rows: vouchers, columns, nameOf: ({ id }) => id, json: (rows) => rows });
     if (more) session.note("These are the newest; a bolt has made more.");
     if (missing.length > 0) throw unanswered(missing);
+  });
+}
+
+type Use = Extract<AnswerJson, { answer: "token-envoys" }>["envoys"][number];
+
+const useColumns: readonly Column<Use>[] = [
+  { name: "HOSTNAME", of: ({ hostname }) => hostname },
+  { name: "KEY", of: ({ envoy }) => shortId(envoy) },
+  { name: "ENROLLED AT", of: ({ boltName }) => boltName },
+];
+
+function addUses(group: Command, host: CliHost): void {
+  const uses = group
+    .command("uses")
+    .description("The envoys that came by a token, also a revoked or expired one; exit 3 when a bolt is missing.")
+    .argument("<token>", "its id or eight or more digits that begin it; or its text");
+  withExample(uses, "vigocli envoys token uses 4f2a61c0de");
+  attachList(uses, host, async (session, _options, [argument = ""]) => {
+    const token = isTokenText(argument) ? termsOf(argument).id : argument.toLowerCase();
+    const [rows, missing] = [[] as Use[], new Set<string>()];
+    let after: string | null = null;
+    do {
+      const input: VerbInput<"token-envoys"> = after === null ? { token } : { token, after };
+      const page = answerOf(await session.ask("token-envoys", input), "token-envoys");
+      rows.push(...page.envoys);
+      for (const name of page.missing) missing.add(name);
+      after = page.next;
+    } while (after !== null);
+    rows.sort((a, b) => compareText(a.hostname, b.hostname));
+    session.show({ rows, columns: useColumns, nameOf: ({ hostname }) => hostname, json: (shown) => shown });
+    if (missing.size > 0) throw unanswered([...missing]);
   });
 }
 

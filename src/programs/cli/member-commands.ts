@@ -1,4 +1,5 @@
 /** Commands about this server's own membership: init, identity, leave, consent. */
+import { Option } from "commander";
 import type { Command } from "commander";
 import { Refused } from "../../adapters/os/refused.ts";
 import { shortId } from "../../adapters/terminal/amount-text.ts";
@@ -16,12 +17,16 @@ import type { CliHost } from "./host.ts";
 import type { Session } from "./session.ts";
 import { answerOf, badUsage } from "./session.ts";
 import { askStatus } from "./status.ts";
+import { addRecoveryCommands } from "./recovery-commands.ts";
+import { makeRecoveryKey } from "./recovery-key.ts";
+import { keepable } from "./server-keys.ts";
 
 export function addMemberCommands(spanner: Command, host: CliHost): void {
   addInit(spanner, host);
   addIdentity(spanner, host);
   addLeave(spanner, host);
   addConsent(spanner, host);
+  addRecoveryCommands(spanner, host);
 }
 
 interface InitOptions extends MutationOptions {
@@ -41,15 +46,28 @@ function addInit(spanner: Command, host: CliHost): void {
 
 async function init(session: Session, { dryRun, recoveryOut }: InitOptions): Promise<void> {
   const file = recoveryOut === undefined || dryRun ? null : openSecretOutput(recoveryOut, session.host);
+  const made = dryRun ? null : makeRecoveryKey();
   let founded;
   try {
-    founded = answerOf(await session.ask("init", { dryRun }), "founded");
+    const answer = await session
+      .ask("init", { dryRun, ...(made && { recoveryKey: made.id }) })
+      .catch((caught: unknown) => {
+        if (!(caught instanceof Refused) || caught.refusal.code !== "REQUEST_INVALID") throw caught;
+        session.note("This server is of an older release, and makes the recovery key itself.");
+        return session.ask("init", { dryRun });
+      });
+    founded = answerOf(answer, "founded");
   } catch (caught) {
-    file?.discard();
-    if (!dryRun && caught instanceof ClientRefused && caught.isPerhapsDone) session.note(recoveryLost);
+    if (made !== null && caught instanceof ClientRefused && caught.isPerhapsDone) {
+      const where = file?.write(made.seed) === true ? `in ${file.path}` : made.seed;
+      session.note(
+        `If vigocli spanner recovery show now tells the public key ${made.id}, the recovery key is ${where}`,
+      );
+    } else file?.discard();
     throw caught;
   }
-  const { genesis, recoveryKey, recoverySeed } = founded;
+  const { genesis, recoveryKey } = founded;
+  const recoverySeed = founded.recoverySeed ?? made?.seed ?? null;
   const isKept = file !== null && recoverySeed !== null && file.write(recoverySeed);
   if (file !== null && !isKept)
     session.note(`The recovery key could not be written to ${file.path}; it is shown instead.`);
@@ -74,10 +92,6 @@ async function init(session: Session, { dryRun, recoveryOut }: InitOptions): Pro
   session.note("Next: vigocli spanner bolt invite > invite.txt");
 }
 
-const recoveryLost =
-  "Look at vigocli spanner status: if there is a spanner now, its recovery key got lost with the answer. Before " +
-  "anybody joins it: vigocli spanner leave, stop vigosrv, vigocli spanner identity --new, start it, and found another.";
-
 /** Ignores errors: the recovery key is shown only once, so nothing may prevent that. */
 async function spannerIdOf(session: Session): Promise<string | null> {
   try {
@@ -93,7 +107,17 @@ function addIdentity(spanner: Command, host: CliHost): void {
     spanner
       .command("identity")
       .description("This server's public key, name and pin, to hand over for an invite bound to it; or a new key.")
-      .option("--new", "give a stopped server, whose key is out of its spanner, a new one; the old one is kept", false)
+      .option(
+        "--new",
+        "give a stopped server, whose key is out of its spanner, a new key, TLS key and admin token",
+        false,
+      )
+      .option(
+        "--stolen",
+        "with --new: its CA too, which needs a new license; also for a member or a standalone server",
+        false,
+      )
+      .addOption(new Option("--keep <what...>", "with --new: what is not replaced").choices(keepable))
       .option("--lost", "with --new: also when its member list is lost or damaged, so that it cannot tell", false),
   );
   const plain = ["vigocli spanner identity", "vigocli spanner identity -o json | jq -r .key"];
@@ -102,9 +126,9 @@ function addIdentity(spanner: Command, host: CliHost): void {
     if (options.new && session.options.watch)
       throw badUsage("--watch is for commands that only read.", "--new", "vigocli spanner identity --help");
     if (options.new) return newIdentity(session, options);
-    if (options.lost || options.dryRun || options.yes) {
+    if (options.lost || options.stolen || options.keep !== undefined || options.dryRun || options.yes) {
       throw badUsage(
-        "--lost, --dry-run and --yes belong to --new.",
+        "--lost, --stolen, --keep, --dry-run and --yes belong to --new.",
         "spanner identity",
         "vigocli spanner identity --new",
       );

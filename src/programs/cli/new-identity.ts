@@ -1,5 +1,5 @@
 /**
- * `spanner identity --new`: another key for a machine whose key left, was removed or is orphaned (CL-12). It works on
+ * `spanner identity --new`: new keys for a machine whose key left, was removed or is orphaned (CL-12). It works on
  * the files of a stopped server under the server's own lock; the old key and roster are set aside, never deleted, and
  * the server comes up unadmitted.
  */
@@ -20,30 +20,41 @@ import { readKeyStatus } from "./key-status.ts";
 import type { KeyStatus } from "./key-status.ts";
 import { badUsage } from "./session.ts";
 import type { Session } from "./session.ts";
+import { openTls } from "../../adapters/crypto/tls.ts";
+import { openAdminToken } from "../../adapters/os/admin-token.ts";
+import { planKeys } from "./server-keys.ts";
+import type { Keepable, KeyPlan } from "./server-keys.ts";
 
 export interface NewIdentityOptions extends MutationOptions {
   readonly lost: boolean;
+  readonly stolen: boolean;
+  readonly keep?: readonly Keepable[];
   readonly yes: boolean;
 }
 
 const again = "vigocli spanner identity --new";
 
 /** Throws `Refused`; then key and roster are unchanged. */
-export async function newIdentity(session: Session, { dryRun, lost }: NewIdentityOptions): Promise<void> {
+export async function newIdentity(
+  session: Session,
+  { dryRun, lost, stolen, keep = [] }: NewIdentityOptions,
+): Promise<void> {
   const { options, host } = session;
   if (options.server !== undefined) {
     throw badUsage("--new works on a server's own files, so it is run on its host.", options.server, again);
   }
   const config = localConfig(options, host);
-  requireOwnDataDir(config);
+  requireOwnDataDir(config, stolen);
   const lock = lockStopped(config.dataDir);
   try {
     requireSecretModes(config.dataDir);
     const status = isRetiring(config.dataDir) ? unfinished : await readKeyStatus(config.dataDir);
-    requireRetiredKey(status, lost);
+    if (!stolen) requireRetiredKey(status, lost);
     const question = `Give this server a new key? Its old one is ${status.phase}: ${status.why}`;
     await session.confirm(question, dryRun);
-    replace(session, config.dataDir, status, dryRun);
+    // What an earlier run has set aside is made anew at the next start, as that run had decided.
+    const plan = status === unfinished ? null : planKeys(config, keep, stolen);
+    await replace(session, config, status, plan, dryRun);
   } finally {
     lock.release();
   }
@@ -56,22 +67,38 @@ const unfinished: KeyStatus = {
   why: "An earlier run of this command did not finish.",
 };
 
-function replace(session: Session, dataDir: string, { key: oldKey, phase, why }: KeyStatus, isDryRun: boolean): void {
-  const keptIn = isDryRun ? nextRetired(dataDir) : retireState(dataDir);
+async function replace(
+  session: Session,
+  config: ServerConfig,
+  { key: oldKey, phase, why }: KeyStatus,
+  plan: KeyPlan | null,
+  isDryRun: boolean,
+): Promise<void> {
+  const { dataDir, tls, hostname, tlsSans: sans, mode } = config;
+  const keptIn = isDryRun ? nextRetired(dataDir) : retireState(dataDir, plan?.files);
+  const isNewTls = !isDryRun && plan?.replaced.includes("tls") === true;
+  const pin = isNewTls ? (await openTls(tls, { hostname, sans, nowMs: session.host.nowMs() })).pin : null;
   const key = isDryRun ? null : freshKey(dataDir);
   const facts = [
     ["new key", key ?? "-"],
     ["old key", oldKey ?? "-"],
     ["phase", `${phase}: ${why}`],
     ["kept in", keptIn],
+    ["also", plan?.replaced.join(", ") ?? "-"],
+    ["new pin", pin ?? "-"],
   ] as const;
   showOutcome(session, {
     isDryRun,
     would: `give this server a new key, and keep the old one with its member list in ${keptIn}`,
     done: "This server has a new key and belongs to no spanner.",
-    ...{ facts, json: { key, oldKey, phase, keptIn }, name: key ?? "" },
+    ...{ facts, json: { key, oldKey, phase, keptIn, replaced: plan?.replaced ?? null, pin }, name: key ?? "" },
   });
+  for (const note of plan?.notes ?? []) session.note(note);
   if (key === null) return;
+  if (mode === "standalone")
+    return session.note("Next: start vigosrv, vigocli config publish, and vigo enroll --again on each machine.");
+  if (phase === "member")
+    session.note(`The old key counts until, at another bolt: vigocli spanner bolt remove ${oldKey}`);
   session.note(
     "Next: start vigosrv, then vigocli spanner bolt join --code-file FILE with a new invite. To bind one to it:",
   );
@@ -81,15 +108,20 @@ function replace(session: Session, dataDir: string, { key: oldKey, phase, why }:
 function freshKey(dataDir: string): string {
   // Otherwise the next start would warn about a missing database.
   markFresh(dataDir);
+  openAdminToken(dataDir);
   const { key } = openIdentity(dataDir, openMasterKey(dataDir).bytes, createEd25519());
   return toHex(key.publicKey);
 }
 
 /** Files of another user would keep the server from starting. */
-function requireOwnDataDir({ mode, dataDir }: ServerConfig): void {
-  if (mode === "standalone") {
+function requireOwnDataDir({ mode, dataDir }: ServerConfig, isStolen: boolean): void {
+  if (mode === "standalone" && !isStolen) {
     const message = "This server is standalone and keeps its key: its envoys know it by that key.";
-    throw new Refused({ code: "NOT_IN_SPANNER_MODE", message, next: "spanner.mode: spanner in server.yaml" });
+    throw new Refused({
+      code: "NOT_IN_SPANNER_MODE",
+      message,
+      next: "spanner.mode: spanner in server.yaml; after a theft, --stolen",
+    });
   }
   if (!existsSync(dataDir)) {
     const message = "No server has run here yet: there is no data directory.";

@@ -34,7 +34,12 @@ export interface VerbOutputs {
         readonly oldKey: string | null;
         readonly phase: string;
         readonly keptIn: string;
+        /** What is replaced beside the key; null when an interrupted run was finished. */
+        readonly replaced: readonly ("admin-token" | "tls" | "ca")[] | null;
+        readonly pin: string | null;
       } & DryRunFields);
+  readonly "spanner recovery show": AnswerFields<"recovery">;
+  readonly "spanner recovery replace": { readonly key: string | null; readonly row: string | null } & DryRunFields;
   readonly "spanner leave": MutationOutput<"left", "row">;
   readonly "spanner consent": Pick<Answer<"consent">, "key" | "consent">;
   readonly "spanner bolt list": Status["bolts"];
@@ -74,6 +79,8 @@ export interface VerbOutputs {
   readonly "envoys expected": Answer<"expected">["envoys"];
   readonly "envoys token create": MutationOutput<"voucher", "voucher" | "doors" | "token">;
   readonly "envoys token list": Answer<"vouchers">["vouchers"];
+  readonly "envoys token uses": Answer<"token-envoys">["envoys"];
+  readonly "envoys admit": MutationOutput<"envoy-admitted", "envoy" | "hostname">;
   readonly "envoys token revoke": MutationOutput<"voucher-revoked", "voucher">;
   readonly "envoys remove": (Omit<AnswerFields<"taken-out">, "dryRun"> & DryRunFields) | Removed;
   readonly "envoys replace": Omit<AnswerFields<"taken-out">, "dryRun"> & DryRunFields;

@@ -77,14 +77,14 @@ export async function openNet({ ctx, self, verifier, log, connectionsMax }: NetO
           peer,
           packet<Frame>({ type: "notification", message: { type: "row", row }, heldMs: 0 }, encodeFrame),
         ),
-      onForeign: (genesis, remote) => driver?.onForeign(genesis, hostIn(remote)),
+      onForeign: (tag, remote) => driver?.onForeign(tag, hostIn(remote)),
       onTrouble: (peer, why) => links.onTrouble(peer, why, performance.now()),
     },
   });
   // An open socket would keep a refused server running.
   opening.catch(() => group?.close());
   const { peers, port, grpc } = await opening;
-  const agents = agentsOn(grpc, { verifier, log }, () => driver);
+  const agents = agentsOn(grpc, { self, verifier, log }, () => driver);
   return {
     port: netPort(peers, group, agents),
     grpcPort: port,
@@ -102,14 +102,14 @@ export async function openNet({ ctx, self, verifier, log, connectionsMax }: NetO
 }
 
 /** The network of a standalone server: agents only. Throws `Refused` PORT_IN_USE. */
-export async function openAgentNet({ ctx, verifier, log, connectionsMax }: NetOptions): Promise<Net> {
+export async function openAgentNet({ ctx, self, verifier, log, connectionsMax }: NetOptions): Promise<Net> {
   const { config, tls } = ctx;
   let driver: Driver | null = null;
   const grpc = await GrpcPort.open(hostOf(config.grpcListen), config.grpcListen.port, serverTlsOf(tls), {
     connectionsMax,
   });
   grpc.addService(reflectionDefinition, reflectionService);
-  const agents = agentsOn(grpc, { verifier, log }, () => driver);
+  const agents = agentsOn(grpc, { self, verifier, log }, () => driver);
   return {
     port: standaloneNet(agents),
     grpcPort: grpc.port,
@@ -127,11 +127,12 @@ export async function openAgentNet({ ctx, verifier, log, connectionsMax }: NetOp
 
 function agentsOn(
   grpc: GrpcPort,
-  { verifier, log }: Pick<NetOptions, "verifier" | "log">,
+  { self, verifier, log }: Pick<NetOptions, "self" | "verifier" | "log">,
   driver: () => Driver | null,
 ): Agents {
   const next = `if one machine is a copy of the other, ${duplicateAdvice}`;
   return new Agents(grpc, {
+    self,
     onReplaced: (envoy, older, newer) =>
       log.warn("an agent connected while another connection with its key was open", { envoy, older, newer, next }),
     onDuplicate: (envoy, addresses) => driver()?.onDuplicate(envoy, addresses),

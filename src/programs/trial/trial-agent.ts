@@ -53,7 +53,8 @@ export class TrialMachine {
         isReenrollment: false,
       },
       state: new StateDir(this.state, (warning) => log.warn(warning)),
-      openConnections: ({ tls, onPush }) => new AgentConnections({ tls, connectMs, onPush, onLost: () => undefined }),
+      openConnections: ({ tls, proven, onPush }) =>
+        new AgentConnections({ tls, proven, connectMs, onPush, onLost: () => undefined }),
     });
   }
 

@@ -174,7 +174,7 @@ function Numbers(props: { counters: Counters | null; scale: number; at: string }
   const cell = (count: number | undefined, kind: string, filter: string | null): JSX.Element => {
     const [field = "", value = ""] = (filter ?? "").split("=");
     const to = filter === null ? at : linkOf(at, new URLSearchParams(), field, value);
-    if (count === undefined) return <td class={`num zero ${kind}`}>–</td>;
+    if (count === undefined) return <td class={`num zero ${kind}`}>?</td>;
     if (count === 0) return <td class={`num zero ${kind}`}>0</td>;
     return (
       <td class={`num ${kind} ${filter === "status=failed" ? "hot" : ""}`}>
@@ -186,7 +186,7 @@ function Numbers(props: { counters: Counters | null; scale: number; at: string }
     <>
       {cell(counters?.envoys, "", null)}
       <td class={`num gap ${off === 0 ? "zero" : ""}`}>
-        {counters === null ? "–" : off === 0 ? "0" : countOf(off)}
+        {counters === null ? "?" : off === 0 ? "0" : countOf(off)}
         {off > 0 && counters !== null && <span class="mid"> ({percentOff(counters).toFixed(1)}%)</span>}
       </td>
       <td class="wide">

@@ -104,7 +104,7 @@ function ByBolt({ license }: { license: Live<License> }): JSX.Element {
               <th scope="row">
                 <a href={boltPath({ id: bolt })}>{name}</a>
               </th>
-              <td class="num">{ageMs === null ? "–" : countOf(envoys)}</td>
+              <td class="num">{ageMs === null ? "?" : countOf(envoys)}</td>
               <td class="num">{countOf(weighed)}</td>
               <td class="num mid">{countOf(limit)}</td>
               <td class="num">

@@ -37,6 +37,10 @@ import { envoysLimits } from "./state.ts";
 import { restartReconciliation } from "./take-out.ts";
 import { servedRelease } from "../../authors/served-release.ts";
 import { lacksRelease, signedReply } from "./signed-reply.ts";
+import { whyNotAccepted } from "../accepted-bolts.ts";
+import { holdBack } from "./unconfirmed.ts";
+import { placementOf } from "../../fleet-model/record.ts";
+import { rateLimitWait, takeFromLimit } from "../../kernel/rate-limit.ts";
 
 /**
  * The span over which `envoys` agents connect anew (EV-13). A connection costs some milliseconds, thirty times a
@@ -58,7 +62,14 @@ export function checkIn(room: EnvoysRoom, call: CallId, envoy: EnvoyId, request:
   const wrong = whyInvalid(envoy, request, ctx.world);
   if (wrong !== null) return ctx.respond(call, { type: "refused", refusal: refusals.statementInvalid(wrong) });
   const decision = decideCheckIn(entry?.record, presented, placementContext(ctx.world));
-  const isNew = entry === undefined && "write" in decision && decision.write !== null;
+  const write = "write" in decision ? decision.write : null;
+  const heldBack = write === null ? null : holdBack(room, envoy, request, ctx);
+  if (heldBack !== null) return ctx.respond(call, heldBack);
+  // A record can follow what any member tells, so the agent may not be sent wherever it leads (KE-8).
+  const placed = decision.type === "placed" ? (write ?? entry?.record) : undefined;
+  const rejected = placed === undefined ? null : whyNotAccepted(placementOf(placed).owner, ctx.world);
+  if (rejected !== null) return ctx.respond(call, { type: "refused", refusal: rejected });
+  const isNew = entry === undefined && write !== null;
   if (isNew && isFull(room)) return ctx.respond(call, waitReply(refusals.tooManyEnvoys, 60_000));
   carryOut(room, call, decision, { ...presented, request }, ctx);
 }
@@ -224,6 +235,10 @@ function placementContext(world: World): PlacementContext {
 
 type Report = Extract<AgentRequest, { type: "report" }>;
 
+/** Twice the queue of an agent at once; then one in ten seconds, or two in a shorter check-in interval (KE-15). */
+const runPace = { burst: 40, every: 10_000_000, namesMax: 4_096 };
+const tooManyRuns: Refusal = { code: "RATE_LIMITED", message: "This agent reports more runs than one machine makes." };
+
 export function takeReport(room: EnvoysRoom, call: CallId, envoy: EnvoyId, report: Report, ctx: EnvoysContext): void {
   const served = room.served.get(envoy);
   if (!isServed(served, report, ctx.world)) {
@@ -237,6 +252,10 @@ export function takeReport(room: EnvoysRoom, call: CallId, envoy: EnvoyId, repor
   const isBusy = room.reporting.has(envoy) || room.writing.has(envoy);
   if (isBusy || room.reporting.size >= envoysLimits.reporting)
     return ctx.respond(call, waitReply(refusals.busy, 1_000));
+  const pace = { ...runPace, every: Math.min(runPace.every, ctx.world.config.checkinUs / 2) };
+  const waitUs = rateLimitWait(room.runPace, envoy, pace, ctx.world.now);
+  if (waitUs > 0) return ctx.respond(call, waitReply(tooManyRuns, Math.ceil(waitUs / 1_000)));
+  takeFromLimit(room.runPace, envoy, pace, ctx.world.now);
   room.reporting.add(envoy);
   const health = healthAfter(served.health, run);
   const { wallMs, config } = ctx.world;

@@ -24,6 +24,7 @@ import { offer } from "./hand-over.ts";
 import * as refusals from "./refusals.ts";
 import type { EnvoysRoom, EnvoysContext } from "./state.ts";
 import { envoysLimits, refuseHandOver } from "./state.ts";
+import { accepts, whyNotAccepted } from "../accepted-bolts.ts";
 
 export type DrainRequest = Exclude<MoveRequest, RebalanceRequest>;
 
@@ -51,10 +52,15 @@ export function whyNotDrain(room: EnvoysRoom, request: DrainRequest, world: Worl
     case "start": {
       const others = targets(world);
       if (request.to === world.self) return refusals.drainToItself;
-      if (request.to === null) return others.size === 0 ? refusals.lastBolt : null;
+      if (request.to === null) return others.size === 0 ? whyNoTargets(world) : null;
       return others.has(request.to) ? null : whyNotTarget(request.to, world);
     }
   }
+}
+
+function whyNoTargets(world: World): Refusal {
+  const rejected = world.roster.view().members.find(({ id }) => world.links.has(id) && !accepts(world, id));
+  return (rejected && whyNotAccepted(rejected.id, world)) ?? refusals.lastBolt;
 }
 
 /** Why a bolt cannot take envoys now. */
@@ -63,6 +69,8 @@ function whyNotTarget(target: BoltId, world: World): Refusal {
   const view = world.roster.view();
   if (view.byId.get(target)?.standing.status !== "member") return refusals.targetNotAMember(name);
   if (view.fenced.has(target)) return refusals.targetFenced(name);
+  const rejected = whyNotAccepted(target, world);
+  if (rejected !== null) return rejected;
   return world.links.has(target) ? refusals.targetDraining(name) : refusals.targetUnavailable(name);
 }
 
@@ -148,12 +156,13 @@ export interface MoveTarget {
 /** Bolts that may take envoys, each with the hash of its key, computed once for all envoys. */
 export type Targets = ReadonlyMap<BoltId, number>;
 
-/** Linked, active members that are not fenced. */
-export function targets({ roster, links, self }: World): Targets {
+/** Linked, active members that are not fenced, and whose policy is accepted here. */
+export function targets(world: World): Targets {
+  const { roster, links, self } = world;
   const { members, fenced } = roster.view();
   const others = members.filter(({ id }) => {
     const isActive = (roster.profile(id)?.message.state ?? "active") === "active" && !fenced.has(id);
-    return id !== self && links.has(id) && isActive;
+    return id !== self && links.has(id) && isActive && accepts(world, id);
   });
   return new Map(others.map(({ id }) => [id, hashText(id)] as const));
 }
@@ -177,10 +186,11 @@ export function drainTarget(
   return best === null ? null : { to: best, reason: "spread" };
 }
 
-/** The bolt where a served envoy belongs; null when that is this one. */
-export function homeTarget({ hostname, placedBy }: EnvoyRecord, { roster, self }: World): MoveTarget | null {
+/** The bolt where a served envoy belongs; null when that is this one, or one that is not accepted here. */
+export function homeTarget({ hostname, placedBy }: EnvoyRecord, world: World): MoveTarget | null {
+  const { roster, self } = world;
   const wrong = self === null ? null : misplaced(roster.routing(), { hostname, placedBy, at: self });
-  return wrong === null ? null : { to: wrong.to, reason: wrong.by };
+  return wrong === null || !accepts(world, wrong.to) ? null : { to: wrong.to, reason: wrong.by };
 }
 
 /** Envoys that could not be handed over, then those that were and have not arrived (DR-3). */

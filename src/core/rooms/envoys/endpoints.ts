@@ -5,6 +5,7 @@ import { required } from "../../kernel/assert.ts";
 import type { BoltId } from "../../kernel/id.ts";
 import { hashText, mix32 } from "../../kernel/random.ts";
 import type { World } from "../context.ts";
+import { accepts } from "../accepted-bolts.ts";
 
 /** With fewer endpoints than these even a fenced bolt is listed: it may be back when it is needed. */
 const enough = 3;
@@ -12,6 +13,7 @@ const enough = 3;
 /**
  * At most `most` endpoints: this bolt first, then members whose TLS pin is known. Each bolt chooses others, so that the
  * agents of a dead one do not all turn to the same few. Drained bolts come last: they hand on what they adopt (DR-9).
+ * An agent believes all of them, so none is named whose policy is not accepted here (KE-9).
  */
 export function endpointsOf(world: World, most: number): readonly BoltEndpoint[] {
   const self = required(world.self, "a bolt that enrolls agents has no key");
@@ -19,7 +21,7 @@ export function endpointsOf(world: World, most: number): readonly BoltEndpoint[]
   const own = hashText(self);
   const others: { readonly weight: number; readonly order: number; readonly endpoint: BoltEndpoint }[] = [];
   for (const { id } of members) {
-    const at = id === self ? undefined : endpointOf(id, world);
+    const at = id === self || !accepts(world, id) ? undefined : endpointOf(id, world);
     if (at === undefined || at.tlsPin === "") continue;
     const order = fenced.has(id) ? 2 : world.roster.profile(id)?.message.state === "active" ? 0 : 1;
     others.push({ weight: mix32(own, hashText(id), 0x51ed27), order, endpoint: { bolt: id, ...at } });

@@ -33,12 +33,12 @@ import { missingBolts } from "../gather.ts";
 import { whyNoWrites } from "../storage.ts";
 import { fallbackAbove, isRemembering, waitReply } from "./check-in.ts";
 import { isRevoked } from "./enrollment-tokens.ts";
-import type { Ledger } from "./ledger.ts";
 import { latestRecords, toLocated, withLastKnown, locateQuestion } from "./lookup.ts";
 import { enrolledRecord } from "./placement-transitions.ts";
 import { isFull, hasCurrentAssignment, mustWait, writeRecord } from "./record-writer.ts";
 import * as refusals from "./refusals.ts";
 import type { EnvoysRoom, EnvoysContext } from "./state.ts";
+import { unconfirmedHere } from "./unconfirmed.ts";
 
 export const relayTimeout: Micros = ofMs(8_000);
 
@@ -254,18 +254,19 @@ function aboveAnyKnown(last: Placement | null, { token }: EnrollmentRequest, { w
  * them, so they are in no list of the fleet, but those that enrolled count for the license (LI-18).
  */
 export function listExpected(room: EnvoysRoom, call: CallId, ctx: EnvoysContext): void {
-  const own = expectedReply(room.ledger, ctx.world);
+  const own = expectedReply(room, ctx.world);
   ctx.gather(call, { kind: "records", request: { type: "expected" }, own }, { type: "expected" });
 }
 
-/** The first of the expected envoys of this bolt: enrolled here, offered to it, or handed over by it. */
-export function expectedReply(ledger: Ledger, world: World): PeerReply {
-  const records = ledger.expected(expectedMax, (record) => isServed(record, world));
+/** The first of the expected envoys of this bolt: unconfirmed, enrolled here, offered to it, or handed over by it. */
+export function expectedReply(room: EnvoysRoom, world: World): PeerReply {
+  const waiting = unconfirmedHere(room, expectedMax, world);
+  const records = room.ledger.expected(expectedMax - waiting.length, (record) => isServed(record, world));
   const found = toLocated(records).map((one, at) => {
     const state = records[at]?.state;
     return state === undefined || isEnrolling(state) ? one : { ...one, state: "moved" as const };
   });
-  return { type: "located", found };
+  return { type: "located", found: [...waiting, ...found] };
 }
 
 /** Whether some bolt serves an offered envoy: by a placement above the offer, or the same one if it is linked. */
@@ -286,7 +287,10 @@ export function answerExpected(call: CallId, replies: readonly MemberReply[], ct
   // Source and target may both name an envoy.
   const each = new Map(lists.flatMap((found) => found.slice(0, expectedMax - 1).map((one) => [one.envoy, one])));
   const envoys = [...each.values()].map(({ envoy, hostname, state, placement }) => {
-    const [why, bolt] = [state === "moved" ? "moved" : "enrolled", placement.owner] as const;
+    const [why, bolt] = [
+      state === "held" ? "unconfirmed" : state === "moved" ? "moved" : "enrolled",
+      placement.owner,
+    ] as const;
     return { envoy, hostname, why, bolt, boltName: nameOf(ctx.world, bolt) };
   });
   const missing = missingBolts(replies, "located", ctx.world);

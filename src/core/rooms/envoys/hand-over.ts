@@ -27,6 +27,7 @@ import { isFull, mustWait, writeRecord, writeRecords } from "./record-writer.ts"
 import * as refusals from "./refusals.ts";
 import type { HandOverCaller, EnvoysRoom, EnvoysContext, OperatorCaller } from "./state.ts";
 import { envoysLimits, refuse, refuseHandOver } from "./state.ts";
+import { whyNotAccepted } from "../accepted-bolts.ts";
 
 const offerTimeout = ofMs(5_000);
 const relayTimeout = ofMs(10_000);
@@ -51,6 +52,15 @@ export function reassign(room: EnvoysRoom, call: CallId, request: Reassign, ctx:
     from: from.value.id,
     dryRun,
   });
+}
+
+/** False, and the call is refused, when this bolt does not accept the policy of the one that orders a move. */
+export function takesOrdersOf(from: BoltId, call: CallId, ctx: EnvoysContext): boolean {
+  const refusal = whyNotAccepted(from, ctx.world);
+  if (refusal === null) return true;
+  ctx.note({ what: "move-refused", about: from, detail: refusal.message });
+  ctx.refuse(call, refusal);
+  return false;
 }
 
 export function reassignForPeer(
@@ -127,6 +137,8 @@ function judge(
   if (to === world.self) return refused(refusals.targetIsSource(nameOf(world, to)));
   const member = world.roster.view().byId.get(to);
   if (member?.standing.status !== "member") return refused(refusals.targetNotAMember(nameOf(world, to)));
+  const rejected = whyNotAccepted(to, world);
+  if (rejected !== null) return refused(rejected);
   if (!world.links.has(to)) return refused(refusals.targetUnavailable(nameOf(world, to)));
   const noWrites = whyNoWrites(world);
   if (noWrites !== null) return refused(noWrites);

@@ -11,6 +11,8 @@ import * as refusals from "./refusals.ts";
 import { onRelayedRename, renameForPeer } from "./rename.ts";
 import type { EnvoysContext, EnvoysContinuations, EnvoysRoom } from "./state.ts";
 import { answerTaken, onTakeOutLookedUp, onTakeOutReply, onTaken, takeOut, takeOutHere } from "./take-out.ts";
+import { answerTokenEnvoys, listTokenEnvoys, tokenEnvoysReply } from "./token-envoys.ts";
+import * as unconfirmed from "./unconfirmed.ts";
 
 type Outcomes = OutcomeHandlers<EnvoysContinuations>;
 
@@ -26,6 +28,8 @@ export function requestHandlers(room: EnvoysRoom, ctx: EnvoysContext): RequestHa
       "take-out": (request, call) => takeOut(room, call, request, ctx),
       push: (request, call) => pushes.requestPush(room, call, request, ctx),
       "token-create": (request, call) => tokens.makeEnrollmentToken(room, call, request, ctx),
+      "envoy-admit": (request, call) => unconfirmed.admitEnvoy(room, call, request, ctx),
+      "token-envoys": (request, call) => listTokenEnvoys(room, call, request, ctx),
       "token-list": (_, call) => tokens.listEnrollmentTokens(room, call, ctx),
       "token-revoke": (request, call) => tokens.revokeEnrollmentToken(room, call, request, ctx),
       expected: (_, call) => enrollment.listExpected(room, call, ctx),
@@ -41,16 +45,25 @@ export function requestHandlers(room: EnvoysRoom, ctx: EnvoysContext): RequestHa
         keepDuplicate(room, request, world);
         ctx.respond(call, { type: "accepted" });
       },
-      reassign: (request, call) => handOver.reassignForPeer(room, call, request, ctx),
+      reassign: (request, call, from) => {
+        if (handOver.takesOrdersOf(from, call, ctx)) handOver.reassignForPeer(room, call, request, ctx);
+      },
       "take-out": ({ request }, call) => takeOutHere(room, { type: "peer", call }, request, ctx),
       push: (request, call) => pushes.push(room, { type: "peer", call }, request, ctx),
-      move: ({ request }, call) => moving.carryOutMove(room, { type: "peer", call }, request, ctx),
+      move: ({ request }, call, from) => {
+        const onlyAsks = request.type === "status" || request.type === "rebalance-status";
+        if (onlyAsks || handOver.takesOrdersOf(from, call, ctx))
+          moving.carryOutMove(room, { type: "peer", call }, request, ctx);
+      },
       "reconcile-envoys": ({ envoys }, call) => answerTaken(room, call, envoys, ctx),
+      unconfirmed: ({ envoy }, call) => ctx.respond(call, unconfirmed.unconfirmedReply(room, envoy, world)),
+      "admit-envoy": (request, call) => unconfirmed.admitHere(room, { type: "peer", call }, request, ctx),
+      "token-envoys": (request, call) => ctx.respond(call, tokenEnvoysReply(room, request)),
       locate: ({ envoy }, call) => ctx.respond(call, locatedReply(room.ledger, envoy)),
       "enrollment-tokens": ({ id }, call) => ctx.respond(call, tokens.issuedTokens(room, id, world)),
       "enrollment-token-uses": ({ ids }, call) => ctx.respond(call, tokens.tokenUses(room, ids)),
       "old-agents": ({ from }, call) => ctx.respond(call, { type: "old-agents", ...room.served.old.page(from) }),
-      expected: (_, call) => ctx.respond(call, enrollment.expectedReply(room.ledger, world)),
+      expected: (_, call) => ctx.respond(call, enrollment.expectedReply(room, world)),
       "revoke-enrollment-token": (request, call) =>
         tokens.revokeHere(room, { type: "peer", call }, request, request.dryRun, ctx),
     },
@@ -78,6 +91,12 @@ export function replyHandlers(room: EnvoysRoom, ctx: EnvoysContext): Outcomes["c
       where: ({ envoy }, call, replies) => answerWhere(call, envoy, replies, ctx),
       "take-out": ({ request }, call, replies) => onTakeOutLookedUp(room, call, request, replies, ctx),
       "enrollment-tokens": (_, call, replies) => tokens.countUses(room, call, replies, ctx),
+      "token-envoys": (_, call, replies) => answerTokenEnvoys(call, replies, ctx),
+      "envoy-admit": (request, call, replies) => unconfirmed.onUnconfirmedFound(room, call, request, replies, ctx),
+      "envoy-admitted": (answer, call, replies) => {
+        const refusal = unconfirmed.whyNoneAdmitted(replies, ctx.world);
+        ctx.respond(call, refusal === null ? answer : { type: "refused", refusal, row: null });
+      },
       uses: ({ list }, call, replies) => tokens.answerTokens(call, list, replies, ctx),
       revoke: (request, call, replies) => tokens.onEnrollmentTokenFound(room, call, request, replies, ctx),
       expected: (_, call, replies) => enrollment.answerExpected(call, replies, ctx),

@@ -23,6 +23,8 @@ import { findEnvoy, recordsOf } from "./ledger.ts";
 import * as refusals from "./refusals.ts";
 import type { EnvoysRoom, EnvoysContext } from "./state.ts";
 import { refuse } from "./state.ts";
+import type { Refusal } from "../../kernel/refusal.ts";
+import { hasDeparted } from "../../roster/view.ts";
 
 /** The question to all members for their records of an envoy. `text`: a hostname, a key or the beginning of one. */
 export function locateQuestion(ledger: Ledger, text: string): Question {
@@ -190,11 +192,15 @@ function rowOf({ ledger, served }: EnvoysRoom, envoy: EnvoyId, world: World): Fl
   });
 }
 
-/** Whether a fenced bolt had the removed envoy last, or still has a row of it, which the removal has to outweigh. */
+/** Whether a fenced bolt had the removed envoy last, or the last fleet of a lost bolt could bring it back. */
 function isFromDead(record: EnvoyRecord, { owner }: Placement, world: World): boolean {
-  const { fenced } = world.roster.view();
+  const view = world.roster.view();
+  const { fenced, admitted, members } = view;
+  const departed = admitted.length === members.length ? [] : admitted.filter(({ id }) => hasDeparted(view, id));
   const hasRow = (bolt: BoltId): boolean => world.locationsFrom(bolt, record).some(({ state }) => state !== "removed");
-  return (owner !== world.self && fenced.has(owner)) || [...fenced.keys()].some(hasRow);
+  return (
+    (owner !== world.self && fenced.has(owner)) || [...fenced.keys(), ...departed.map(({ id }) => id)].some(hasRow)
+  );
 }
 
 function removedRow({ envoy, hostname }: EnvoyRecord, { fence, generation }: Placement): FleetRow {
@@ -222,4 +228,13 @@ export function hostnameInFleet(ledger: Ledger, key: FleetKey, world: World): Ho
     placements.push(record.state.to);
   const isServed = placements.some((one) => removals.every((last) => comparePlacements(one, last) > 0));
   return isServed ? key.hostname : null;
+}
+
+/** Another bolt may serve the hostname from a time when routing led there (PL-15). */
+export function takenElsewhere({ envoy, hostname }: FleetKey, world: World): Refusal | null {
+  const { members, fenced } = world.roster.view();
+  const others = members.filter(({ id }) => id !== world.self && !fenced.has(id));
+  const named = others.flatMap(({ id }) => world.locationsFrom(id, hostname));
+  const isTaken = named.some((one) => one.hostname === hostname && one.envoy !== envoy && one.state !== "removed");
+  return isTaken ? refusals.identityConflict(hostname) : null;
 }

@@ -13,6 +13,7 @@ import * as refusals from "./refusals.ts";
 import type { EnvoysRoom, EnvoysContext, PendingAnswer } from "./state.ts";
 import { refuseHandOver } from "./state.ts";
 import { answerTakeOut } from "./take-out.ts";
+import { replyAdmitted } from "./unconfirmed.ts";
 
 /** Answers the caller of a write whose record is on disk. */
 export function answerStored(
@@ -36,6 +37,8 @@ export function answerStored(
       return;
     case "took":
       return ctx.respond(answer.call, { type: "accepted" });
+    case "admitted":
+      return replyAdmitted(answer.caller, null, ctx);
     case "taken-out":
       return answerTakeOut(room, answer.caller, null, ctx);
     case "reassigned":
@@ -71,6 +74,8 @@ export function answerNotStored(
       return ctx.respond(answer.call, refusedReply(answer.type, refusal));
     case "took":
       return ctx.respond(answer.call, { type: "refused", refusal, row: null });
+    case "admitted":
+      return replyAdmitted(answer.caller, refusal, ctx);
     case "taken-out":
       return answerTakeOut(room, answer.caller, refusal, ctx);
     case "reassigned":

@@ -34,6 +34,8 @@ import { mustWait, writeRecord, writeRecords } from "./record-writer.ts";
 import * as refusals from "./refusals.ts";
 import type { EnvoysContext, EnvoysContinuation, EnvoysRoom, Rename } from "./state.ts";
 import { envoysLimits } from "./state.ts";
+import { takenElsewhere } from "./lookup.ts";
+import { whyNotAccepted } from "../accepted-bolts.ts";
 
 type RenameRequest = Extract<AgentRequest, { type: "enroll" }> & { readonly renames: Placement };
 
@@ -63,6 +65,8 @@ export function renameAgent(
   const owner = routing.route(rename.hostname)?.owner.bolt;
   if (owner === undefined) return refuse(refusals.noOwner(rename.hostname, routing));
   if (owner === ctx.world.self) return grantName(room, call, rename, "enrolled", ctx);
+  const rejected = whyNotAccepted(owner, ctx.world);
+  if (rejected !== null) return refuse(rejected);
   room.offers.set(envoy, owner);
   const continuation = { type: "relayed-rename", call, owner, rename } as const;
   ctx.call({ bolt: owner }, { type: "enroll", ...rename, isRename: true }, relayTimeout, continuation);
@@ -104,15 +108,6 @@ function grantName(room: EnvoysRoom, call: CallId, rename: Rename, type: Enrollm
     self,
   );
   writeRecord(room, record, true, { type, call }, ctx);
-}
-
-/** Another bolt may serve the hostname from a time when routing led there (PL-15). */
-function takenElsewhere({ envoy, hostname }: Rename, world: World): Refusal | null {
-  const { members, fenced } = world.roster.view();
-  const others = members.filter(({ id }) => id !== world.self && !fenced.has(id));
-  const named = others.flatMap(({ id }) => world.locationsFrom(id, hostname));
-  const isTaken = named.some((one) => one.hostname === hostname && one.envoy !== envoy && one.state !== "removed");
-  return isTaken ? refusals.identityConflict(hostname) : null;
 }
 
 /** Lets the envoy go, and its old hostname, once the owner of the new one has it on disk. */

@@ -13,6 +13,9 @@ import type { Drain, MoveReason, Rebalance, TakeOut, TakeOutRequest } from "../.
 import type { EnrollmentRequest } from "../../protocol/peer.ts";
 import type { PushSelection, PushResult, PushedEnvoy } from "../../protocol/push.ts";
 import type {
+  AdmitEnvoy,
+  AdmittedEnvoy,
+  TokenEnvoys,
   IssuedEnrollmentToken,
   RevokedEnrollmentToken,
   EnrollmentTokenList,
@@ -24,6 +27,8 @@ import type { OwnFleet, OwnFleetState } from "./own-fleet.ts";
 import type { ServedEnvoys, ServedEnvoysState } from "./presence.ts";
 import type { Placement } from "../../fleet-model/placement.ts";
 import type { KnownDuplicate } from "../../protocol/duplicates.ts";
+import type { FleetKey } from "../../fleet-model/fleet-row.ts";
+import type { RateLimits } from "../../kernel/rate-limit.ts";
 
 /** A token that this bolt remembers until it expires: one it made, or revoked in place of its maker. */
 export interface KeptEnrollmentToken extends IssuedEnrollmentToken {
@@ -52,6 +57,7 @@ export type PendingAnswer =
   | { readonly type: "placed" | "elsewhere" | "enrolled"; readonly call: CallId }
   /** To a peer on behalf of an agent. */
   | { readonly type: "peer-enrolled"; readonly call: CallId }
+  | { readonly type: "admitted"; readonly caller: OperatorCaller }
   | { readonly type: "took"; readonly call: CallId }
   | { readonly type: "taken-out"; readonly caller: TakeOutCaller }
   /** `superseded`: the target has a receipt of a higher placement. */
@@ -93,6 +99,9 @@ export type FanOutPurpose =
   /** Counts the uses of the tokens in this list. */
   | { readonly type: "uses"; readonly list: EnrollmentTokenList }
   | { readonly type: "expected" }
+  | AdmitEnvoy
+  | AdmittedEnvoy
+  | TokenEnvoys
   | { readonly type: "push"; readonly dryRun: boolean }
   | {
       readonly type: "revoke";
@@ -170,6 +179,8 @@ export interface EnvoysState {
   readonly pushes: PushState;
   /** Envoys whose run is being stored, one at a time for each. */
   readonly reporting: ReadonlySet<EnvoyId>;
+  readonly runPace: RateLimits;
+  readonly unconfirmed: EnvoysRoom["unconfirmed"];
   /** When targets are asked next; null while no envoy is under way. */
   readonly arrivalCheckAt: Micros | null;
   readonly moves: Moves;
@@ -268,6 +279,9 @@ export interface EnvoysRoom {
   readonly served: ServedEnvoys;
   readonly pushes: PushState;
   readonly reporting: Set<EnvoyId>;
+  readonly runPace: RateLimits;
+  /** Agents that wait for an operator, the one that asked last at the end; see unconfirmed.ts. */
+  readonly unconfirmed: Map<EnvoyId, FleetKey & { readonly placement: Placement; readonly until: Micros }>;
   /** The reply to an agent that has nothing to do, made once for all of them. */
   unchangedReply: Extract<AgentReply, { type: "same" }>;
   arrivalCheckAt: Micros | null;

@@ -90,7 +90,7 @@ function isSuccessor(member: Member, world: World): boolean {
 /** The refusal of an invite that nobody can redeem any more. */
 function closedInviteRefusal(claim: JoinClaim, view: RosterView, invite: Invite, world: World): Refusal | null {
   if (claim.tokenKey !== invite.tokenKey) return refusals.bundleCorrupt(invite.mint);
-  if (claim.key === view.recoveryKey) return refusals.keyRejected(claim.key, "it is the recovery key");
+  if (view.recoveryKeys.has(claim.key)) return refusals.keyRejected(claim.key, "it is the recovery key");
   const spent = invite.admits[0];
   if (spent !== undefined)
     return refusals.inviteSpent(invite.mint, world.roster.get(spent.row)?.message.wallMs ?? null);

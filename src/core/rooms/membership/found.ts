@@ -1,7 +1,7 @@
 /**
- * Founding: a recovery key is generated, the GENESIS row that names it is signed and stored, and the secret half of the
- * key is handed out once and kept nowhere (AD-8). Also this bolt's PROFILE, written when it becomes a member and
- * whenever its contents change (AD-15).
+ * Founding: the GENESIS row, which names the recovery key, is signed and stored. Unless the operator brings that key,
+ * it is generated, handed out once and kept nowhere (AD-8). Also this bolt's PROFILE, written when it becomes a member
+ * and whenever its contents change (AD-15).
  *
  *   idle --init--> founding (key generated, GENESIS written) --stored--> idle, a member
  *                     `--disk failed--> idle, unadmitted, recovery key forgotten
@@ -31,6 +31,8 @@ type GenesisOrder = Extract<LogOrder, { type: "genesis" }>;
 export function onInit(call: CallId, request: InitRequest, room: MembershipRoom, ctx: MembershipContext): void {
   const refusal = foundingRefusal(room, ctx.world);
   if (refusal !== null) return ctx.respond(call, { type: "refused", refusal, row: null });
+  if (request.recoveryKey === ctx.world.self)
+    return ctx.refuse(call, refusals.keyRejected(request.recoveryKey, "it is the key of this server"));
   if (request.dryRun) {
     return ctx.respond(call, {
       type: "founded",
@@ -41,6 +43,7 @@ export function onInit(call: CallId, request: InitRequest, room: MembershipRoom,
     });
   }
   room.state.change = { phase: "founding", call };
+  if (request.recoveryKey !== undefined) return onRecoveryKey(call, request.recoveryKey, null, room);
   ctx.draw("recovery-key", { type: "recovery-key", call });
 }
 
@@ -54,7 +57,7 @@ function foundingRefusal(room: MembershipRoom, world: World): Refusal | null {
 }
 
 /** The recovery key is there: write the GENESIS row. */
-export function onRecoveryKey(call: CallId, publicKey: BoltId, secret: Secret, room: MembershipRoom): void {
+export function onRecoveryKey(call: CallId, publicKey: BoltId, secret: Secret | null, room: MembershipRoom): void {
   // The queue cannot be full: a server that is founding has written nothing yet.
   queueRow(room.state, { type: "genesis", call, recoveryKey: publicKey, recoverySeed: secret });
 }

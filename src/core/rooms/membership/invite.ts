@@ -76,7 +76,7 @@ function boundRefusal(bound: InviteBound, room: MembershipRoom, world: World): R
   const member = view.byId.get(bound.key);
   if (member?.standing.status === "removed") return refusals.removedKey(bound.key);
   if (member !== undefined) return refusals.alreadyMember(`The key is or was a member: ${member.name}.`);
-  if (bound.key === view.recoveryKey) return refusals.keyRejected(bound.key, "it is the recovery key");
+  if (view.recoveryKeys.has(bound.key)) return refusals.keyRejected(bound.key, "it is the recovery key");
   const claimed = { name: bound.name, patterns: bound.patterns, addresses: { grpc: [], api: [] } };
   return claimRefusal(claimed) ?? overlapRefusal(world, room.neighbors, bound.patterns, bound.key);
 }

@@ -57,7 +57,7 @@ function successorRefusal(key: BoltId, world: World): Refusal | null {
     return refusals.alreadyMember("A successor must never have been a member.", "vigocli spanner identity");
   if (view.orphans.has(key))
     return refusals.alreadyMember("A successor must never have been admitted, counting or not.");
-  return key === view.recoveryKey ? refusals.keyRejected(key, "it is the recovery key") : null;
+  return view.recoveryKeys.has(key) ? refusals.keyRejected(key, "it is the recovery key") : null;
 }
 
 /** The LEAVE to write. */

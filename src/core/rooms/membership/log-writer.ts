@@ -23,6 +23,7 @@ import { isMember } from "./standing.ts";
 import type { MembershipContext, MembershipRoom, LogOrder } from "./state.ts";
 import { finishRow, queueRow, startNextRow } from "./state.ts";
 import { draftReturn, draftTakeover, onFenced, onReturnSettled } from "./declare-dead.ts";
+import { draftRecovery, onRecoverySettled } from "./recovery-key.ts";
 
 /** Starts the next order that still holds; called after every input of the room. */
 export function writeNext(room: MembershipRoom, ctx: MembershipContext): void {
@@ -85,6 +86,8 @@ function draftOf(order: LogOrder, room: MembershipRoom, world: World): Outcome<R
       return withHead(draftReturn(world), world);
     case "pin":
       return withHead(draftPin(order, world), world);
+    case "recovery":
+      return withHead(draftRecovery(order, world), world);
     case "leave":
       return withHead(draftLeave(order, world), world);
     case "remove": {
@@ -139,6 +142,8 @@ function settle(order: LogOrder, outcome: Outcome<SignedRow>, room: MembershipRo
       return onReturnSettled(order, outcome, ctx);
     case "pin":
       return outcome.ok ? onPinned(order, outcome.value, ctx) : refuse(order.call, outcome.refusal, ctx);
+    case "recovery":
+      return onRecoverySettled(order, outcome, ctx);
     case "leave":
       return onLeaveSettled(order, outcome, room, ctx);
     case "remove":

@@ -42,6 +42,8 @@ import {
   onTakeover,
   onProbed,
 } from "./declare-dead.ts";
+import { noteRecoveryRows, onLevelsGathered, onReplaceRecovery, showRecovery, whyTooOld } from "./recovery-key.ts";
+import { answerSignedRemoval, onSignedRemoval } from "./remove-signed.ts";
 
 /** Neighbors of a bolt without gossip. */
 const noNeighbors: Neighbors = { hasHeard: () => true, incarnationOf: () => null, silenceOf: () => null };
@@ -109,10 +111,14 @@ export class Membership implements Room<MembershipContinuations, MembershipState
       followUp: { heads: (_, call, reply, round) => takeHeads(call, reply, round, ctx) },
       gathered: {
         heads: (removal, _, replies) => onHeadsGathered(removal, replies, room, ctx),
+        "recovery-replace": (request, call, replies) => onLevelsGathered(call, request, replies, room, ctx),
         probe: (probe, call, replies) => onProbed(call, probe, replies, room, ctx),
       },
       facts: {
-        merged: register,
+        merged: ({ rows }) => {
+          noteRecoveryRows(rows, ctx);
+          register();
+        },
         settings: register,
         service: register,
         revoked: register,
@@ -127,12 +133,20 @@ export class Membership implements Room<MembershipContinuations, MembershipState
   #onProof(
     call: CallId,
     from: PeerCaller,
-    request: { readonly type: "join" | "redeem"; readonly proof: JoinProof; readonly page: number },
+    request: {
+      readonly type: "join" | "redeem";
+      readonly proof: JoinProof;
+      readonly page: number;
+      readonly level?: number;
+    },
     timeout: Micros,
     ctx: MembershipContext,
   ): void {
     const source = from.type === "anonymous" ? from.source : null;
-    const refusal = source === null ? null : takeAttempt(this.#room.state.attempts, source, ctx.world.now);
+    const refusal =
+      source === null
+        ? null
+        : (takeAttempt(this.#room.state.attempts, source, ctx.world.now) ?? whyTooOld(request.level, ctx.world));
     if (refusal !== null) {
       ctx.note({ what: "join-refused", detail: refusal.code });
       return ctx.respond(call, { type: "refused", refusal, row: null });
@@ -178,6 +192,9 @@ function adminHandlers(room: MembershipRoom, ctx: MembershipContext): RequestHan
           tlsPin: ctx.world.config.tlsPin,
         });
       },
+      "recovery-show": (_, call) => showRecovery(call, ctx),
+      "recovery-replace": (request, call) => onReplaceRecovery(call, request, ctx),
+      "remove-signed": (request, call) => onSignedRemoval(call, request, ctx),
       "invite-list": (_, call) => onInviteList(call, room, ctx),
       init: (request, call) => onInit(call, request, room, ctx),
       invite: (request, call) => onInvite(call, request, room, ctx),
@@ -203,6 +220,7 @@ function storeHandlers(
     stored: {
       row: (_, signed) => onRowStored(signed, room, ctx),
       profile: () => onProfileWritten(room, ctx),
+      "signed-removal": ({ call, row }) => answerSignedRemoval(call, row, false, ctx),
       consent: ({ call }, signed) => onConsented(call, signed, ctx),
       relayed: ({ redemption, reply }) => onRelayed(redemption, reply, room, ctx),
       joined: (join) => onJoined(join, room, ctx),
@@ -214,6 +232,7 @@ function storeHandlers(
       profile: () => {
         room.state.isWritingProfile = false;
       },
+      "signed-removal": ({ call }, why) => ctx.refuse(call, failedWrite(why)),
       consent: ({ call }, why) => ctx.refuse(call, failedWrite(why)),
       relayed: ({ redemption }, why) => onRelayNotStored(redemption, why, room, ctx),
       joined: ({ attempt }, why) => onJoinNotStored(attempt, why, room, ctx),

@@ -148,7 +148,7 @@ export function notTheRecoveryKey(given: BoltId, wanted: BoltId | null): Refusal
     code: "KEY_REJECTED",
     message: `The key given is not the recovery key of this spanner, which is ${wanted ?? "unknown here"}.`,
     value: given,
-    next: "the key that vigocli spanner init showed when this spanner was founded",
+    next: "the key that vigocli spanner init showed, or the last spanner recovery replace made",
   };
 }
 

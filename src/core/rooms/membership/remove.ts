@@ -44,6 +44,9 @@ import type {
 } from "./state.ts";
 import { queueRow } from "./state.ts";
 import { answerRemoteOrder } from "./declare-dead.ts";
+import { encodeRow } from "../../roster/row-codec.ts";
+import { isWithinHeads } from "../../roster/ancestry.ts";
+import { formerKeys } from "./recovery-key.ts";
 
 type RemoveRequest = Extract<AdminRequest, { type: "remove" }>;
 type RemoveOrder = Extract<LogOrder, { type: "remove" }>;
@@ -76,7 +79,7 @@ function dryRunAnswer(target: Member, by: BoltId | null, cut: readonly RowId[]):
 
 function findTarget(request: RemoveRequest, world: World): Outcome<Member> {
   const { phase } = standingOf(world);
-  const mayAsk = phase === "member" || (phase === "orphaned" && request.recovery !== null);
+  const mayAsk = phase === "member" || ((phase === "orphaned" || phase === "removed") && request.recovery !== null);
   if (!mayAsk) return refused(refusals.notAMember(phase));
   const found = findBolt(world.roster.view(), request.bolt);
   if (!found.ok) return found;
@@ -101,20 +104,31 @@ function isOlder(world: World, bolt: BoltId | null, target: Member): boolean {
   return own !== undefined && own.standing.status === "member" && own.order < target.order;
 }
 
-function removeRefusal(
+export function removeRefusal(
   target: Member,
   cut: readonly RowId[] | null,
   recovery: Recovery | null,
   world: World,
 ): Refusal | null {
-  const { recoveryKey } = world.roster.view();
-  if (recovery !== null && recovery.publicKey !== recoveryKey) {
-    return refusals.notTheRecoveryKey(recovery.publicKey, recoveryKey);
-  }
+  const wrongKey = recovery === null ? null : recoveryRefusal(recovery.publicKey, target, cut, world);
+  if (wrongKey !== null) return wrongKey;
   if (recovery === null && !isOlder(world, world.self, target))
     return refusals.removeNeedsElder(target.id, target.name);
   const wrongCut = cut === null ? null : cutRefusal(world.roster, target, cut);
   return wrongCut ?? whyNoWrites(world);
+}
+
+/** A key that was replaced without its consent can do one thing: remove that bolt as of before (VI-25). */
+function recoveryRefusal(key: BoltId, target: Member, cut: readonly RowId[] | null, world: World): Refusal | null {
+  const { recoveryKey, recoveryKeys } = world.roster.view();
+  if (key === recoveryKey) return null;
+  const former = formerKeys(world).find((one) => one.key === key);
+  const row = recoveryKeys.get(key)?.replacedBy ?? null;
+  if (former === undefined || row === null) return refusals.notTheRecoveryKey(key, recoveryKey);
+  const undoes = former.by === target.id && cut !== null && !isWithinHeads(row, cut, world.roster.index);
+  if (undoes && former.undoCut !== null) return null;
+  const message = `${former.byName} has replaced this recovery key.`;
+  return { code: "KEY_REJECTED", message, value: key, next: "vigocli spanner recovery show" };
 }
 
 /** A removal relayed by another bolt for its operator. */
@@ -307,7 +321,17 @@ export function onHeadsGathered(
 }
 
 function queueRemoval(order: RemoveOrder, { state }: MembershipRoom, ctx: MembershipContext): void {
+  if (order.recovery?.seed === null) return answerDraft(order, order.recovery.publicKey, ctx);
   if (!queueRow(state, order)) refuse(order.requester, refusals.busy, ctx);
+}
+
+/** For a recovery key that signs elsewhere; remove-signed.ts takes it back. */
+function answerDraft(order: RemoveOrder, key: BoltId, ctx: MembershipContext): void {
+  const { roster, incarnation, wallMs } = ctx.world;
+  const body = draftRemove(order, ctx.world);
+  if (!body.ok) return refuse(order.requester, body.refusal, ctx);
+  const payload = encodeRow(roster.nextHeader(key, incarnation, wallMs), body.value);
+  ctx.respond(order.requester.call, { type: "removal-draft", payload, notAsked: order.notAsked });
 }
 
 /** Answers the newest rows of an author's log that fit a message, in row order. */

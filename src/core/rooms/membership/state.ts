@@ -19,6 +19,7 @@ import type { JoinProof, PeerReply } from "../../protocol/peer.ts";
 import type { Phase, Silence } from "../../protocol/status.ts";
 import type { SignedRow } from "../../roster/row.ts";
 import type { CallId, RoomContext, World } from "../context.ts";
+import type { RecoveryReplacement } from "../../protocol/recovery.ts";
 
 /** Bounds of the state; beyond them the answer is BUSY, or the oldest entry is forgotten. */
 export const membershipLimits = {
@@ -57,7 +58,12 @@ export type PendingAdmission =
 
 /** An order for a row, to be written as soon as the one before it is on disk. */
 export type LogOrder =
-  | { readonly type: "genesis"; readonly call: CallId; readonly recoveryKey: BoltId; readonly recoverySeed: Secret }
+  | {
+      readonly type: "genesis";
+      readonly call: CallId;
+      readonly recoveryKey: BoltId;
+      readonly recoverySeed: Secret | null;
+    }
   /** The GENESIS of a standalone server. */
   | { readonly type: "standalone" }
   | {
@@ -69,6 +75,13 @@ export type LogOrder =
       readonly tokenSeed: Secret;
     }
   | { readonly type: "revoke"; readonly call: CallId; readonly mint: RowId }
+  /** `asked`: the other members, all of which can follow it. */
+  | {
+      readonly type: "recovery";
+      readonly call: CallId;
+      readonly request: RecoveryReplacement;
+      readonly asked: readonly BoltId[];
+    }
   | { readonly type: "admit"; readonly mint: RowId }
   /** `call` and `settings` are null for the claim at a start. */
   | {
@@ -110,7 +123,8 @@ export interface Successor {
 }
 export interface Recovery {
   readonly publicKey: BoltId;
-  readonly seed: Secret;
+  /** Null: the operator signs. */
+  readonly seed: Secret | null;
 }
 
 /** The membership change under way; see found.ts, join.ts and leave.ts. */
@@ -212,6 +226,7 @@ export interface MembershipContinuations {
   readonly store:
     | { readonly type: "row" }
     | { readonly type: "profile" }
+    | { readonly type: "signed-removal"; readonly call: CallId; readonly row: SignedRow }
     | { readonly type: "consent"; readonly call: CallId }
     | { readonly type: "relayed"; readonly redemption: Redemption; readonly reply: PeerReply }
     | { readonly type: "joined"; readonly attempt: number; readonly admit: RowId; readonly sponsor: BoltId }
@@ -234,7 +249,7 @@ export interface MembershipContinuations {
         /** Elders to try next, oldest first. */
         readonly others: readonly BoltId[];
       };
-  readonly gather: LivenessProbe | Removal;
+  readonly gather: LivenessProbe | Removal | RecoveryReplacement;
 }
 export type MembershipContinuation = MembershipContinuations[keyof MembershipContinuations];
 

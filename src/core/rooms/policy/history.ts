@@ -3,7 +3,7 @@
  * row order is live (PO-7, PO-8).
  */
 import type { BoltId, RowId } from "../../kernel/id.ts";
-import type { RosterView } from "../../roster/view.ts";
+import { accepts } from "../accepted-bolts.ts";
 import type { World } from "../context.ts";
 
 /** Number of policies whose bytes are kept for a rollback. */
@@ -27,22 +27,10 @@ export function historyOf(world: World, standaloneHistory: readonly PolicyVersio
 
 /** The policies of this bolt and of the bolts in `policy.accept`. */
 export function acceptedOf<T extends Pick<PolicyVersion, "author">>(world: World, history: readonly T[]): readonly T[] {
-  const { policyAccept } = world.config;
-  if (policyAccept === null) return history;
-  const view = world.roster.view();
-  const accepted = new Set<BoltId | null>([null, world.self]);
-  for (const text of policyAccept) for (const bolt of boltsNamed(text, view)) accepted.add(bolt);
+  if (world.config.policyAccept === null) return history;
+  const authors = [...new Set(history.map(({ author }) => author))];
+  const accepted = new Set(authors.filter((author) => author === null || accepts(world, author)));
   return history.filter(({ author }) => accepted.has(author));
-}
-
-/** Bolts by whole name or key; a prefix would match bolts with similar names. A former member keeps its name. */
-function boltsNamed(text: string, { byId, members, admitted: taken }: RosterView): readonly BoltId[] {
-  const wanted = text.toLowerCase();
-  const byKey = byId.get(wanted as BoltId);
-  if (byKey !== undefined) return [byKey.id];
-  const among = members.some(({ name }) => name === wanted) ? members : taken;
-  const named = among.filter(({ name }) => name === wanted);
-  return named.length === 1 ? named.map(({ id }) => id) : [];
 }
 
 /** The digests of the policies to hold, newest first. */

@@ -28,12 +28,16 @@ import {
   newestBeaconOf,
   proofOf,
   beaconVersion,
+  versionZero,
 } from "./replicas.ts";
+import { storeReplicas } from "./stored-replicas.ts";
 import type { QueryRoom, OutdatedReplica, Pull, QueryContext } from "./state.ts";
 
 const timeout = ofMs(5_000);
 /** Peers asked in one interval. */
 const peersMax = 4;
+/** Peers asked for the last fleets of bolts that send no beacons (FT-10). */
+const witnessesMax = 8;
 /** Calls in one exchange: enough for 200,000 rows and their digests. */
 const callsMax = 2_048;
 /** Fleets in one request, which has to fit a message. */
@@ -64,13 +68,18 @@ function pullFromNextPeer(room: QueryRoom, askedPeers: readonly BoltId[], ctx: Q
   room.pull = null;
   finishRecovery(room, ctx);
   const behind = updateFromBeacons(room, ctx);
-  if (behind.length === 0 || askedPeers.length >= peersMax) return;
-  const mayAsk = (bolt: BoltId): boolean => links.has(bolt) && !askedPeers.includes(bolt);
+  storeReplicas(room, ctx);
+  const { silent, answered } = room.lastFleets;
+  const sought = answered.length < witnessesMax ? silent : [];
+  if (behind.length + sought.length === 0 || askedPeers.length >= peersMax) return;
+  const mayAsk = (bolt: BoltId): boolean =>
+    links.has(bolt) && !askedPeers.includes(bolt) && (behind.length > 0 || !answered.includes(bolt));
   const authors = behind.filter(mayAsk);
   const others = ctx.world.roster.view().members.flatMap(({ id }) => (mayAsk(id) ? [id] : []));
   const peer = ctx.random.pick(authors.length > 0 ? authors : others);
   if (peer === undefined) return;
-  const requests = behind.slice(0, requestsMax).flatMap((author) => fleetRequestFor(room, author, ctx));
+  const wanted = answered.includes(peer) ? behind : [...behind, ...sought];
+  const requests = wanted.slice(0, requestsMax).map((author) => fleetRequestFor(room, author, ctx));
   const pull: Pull = {
     number: room.nextPull++,
     peer,
@@ -85,10 +94,11 @@ function pullFromNextPeer(room: QueryRoom, askedPeers: readonly BoltId[], ctx: Q
   call(room, pull, { type: "fleet", requests }, ctx);
 }
 
-function fleetRequestFor(room: QueryRoom, author: BoltId, ctx: QueryContext): FleetRequest[] {
+/** Without a beacon, a version that nobody has: the peer then gives the newest that it can prove. */
+function fleetRequestFor(room: QueryRoom, author: BoltId, ctx: QueryContext): FleetRequest {
   const beacon = newestBeaconOf(room, author, ctx.world);
   const held = room.replicas.get(author)?.history.version ?? null;
-  return beacon === null ? [] : [{ author, held, requested: beaconVersion(beacon), after: null }];
+  return { author, held, requested: beacon === null ? versionZero : beaconVersion(beacon), after: null };
 }
 
 function call(room: QueryRoom, pull: Pull, request: PeerRequest, ctx: QueryContext): void {
@@ -147,10 +157,10 @@ function keepPage(
 ): boolean {
   const { author } = request;
   const version = partVersion(request, part);
-  const before = pull.partial ?? { author, version, rows: [], removed: [] };
+  const before = pull.partial ?? { author, version, proof: part.proof, rows: [], removed: [] };
   if (before.author !== author || compareFleetVersions(before.version, version) !== 0) return false;
   const rows = before.rows.concat(part.rows, patchedRows(room, request, part.patches));
-  pull.partial = { author, version, rows, removed: before.removed.concat(part.removed) };
+  pull.partial = { ...before, rows, removed: before.removed.concat(part.removed) };
   return true;
 }
 
@@ -168,7 +178,8 @@ function onPart(room: QueryRoom, pull: Pull, request: FleetRequest, part: FleetP
   }
   const { author } = request;
   const version = partVersion(request, part);
-  const proof = proofOf(room, author, version, part.proof, world);
+  // Only the first page comes with the proof.
+  const proof = proofOf(room, author, version, part.proof ?? pull.partial?.proof ?? null, world);
   const held = room.replicas.get(author);
   const isNewer = held === undefined || compareFleetVersions(version, held.history.version) > 0;
   if (part.type === "changes") {
@@ -197,7 +208,11 @@ function reportServedElsewhere(room: QueryRoom, owner: BoltId, rows: readonly Fl
 function fetchNextOutdated(room: QueryRoom, pull: Pull, ctx: QueryContext): void {
   const [next, ...others] = pull.outdated;
   pull.transfer = null;
-  if (next === undefined) return pullFromNextPeer(room, pull.askedPeers, ctx);
+  if (next === undefined) {
+    const { silent, answered } = room.lastFleets;
+    if (silent.length > 0 && !answered.includes(pull.peer)) room.lastFleets.answered = [...answered, pull.peer];
+    return pullFromNextPeer(room, pull.askedPeers, ctx);
+  }
   pull.outdated = others;
   pull.transfer = { ...next, size: 0, count: 0, digests: [], chunks: new Map() };
   askDigests(room, pull, next, 0, ctx);

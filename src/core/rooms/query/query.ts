@@ -1,6 +1,6 @@
 /**
  * The query room: answers operators about all envoys and peers about this bolt's, and holds replicas of all other
- * fleets in memory. Rules: docs/rules/QUERY.md and docs/rules/FLEET.md.
+ * fleets. Rules: docs/rules/QUERY.md and docs/rules/FLEET.md.
  */
 import { clonePlain } from "../../kernel/collections.ts";
 import { NextDeadline, toMs } from "../../kernel/time.ts";
@@ -23,6 +23,9 @@ import { countByBolt, takenOverFrom } from "./taken-over.ts";
 import * as refusals from "./refusals.ts";
 import { answerChunks, answerFleet } from "./serving.ts";
 import type { QueryRoom, PeerBeacons, OwnFleet, QueryState, QueryContext, QueryContinuations } from "./state.ts";
+import { lastFleetsOf, onReplicasWritten, restoreReplicas } from "./stored-replicas.ts";
+import type { SavedFleetCopy } from "../../protocol/fleet.ts";
+import type { BoltReport } from "../../protocol/status.ts";
 
 export class Query implements Room<QueryContinuations, QueryState> {
   readonly #room: QueryRoom;
@@ -43,16 +46,18 @@ export class Query implements Room<QueryContinuations, QueryState> {
       nextPull: state.nextPull,
       rejectedVersions: new Map(state.rejectedVersions),
       beforeRestore: state.beforeRestore,
+      lastFleets: clonePlain(state.lastFleets),
       fencedBolts: new Map(state.fencedBolts),
     };
   }
 
-  static initial(): QueryState {
+  static initial(saved: readonly SavedFleetCopy[] = []): QueryState {
     const none = {
       queries: new Map(),
       nextQuery: 1,
       replicas: new Map(),
       rejectedVersions: new Map(),
+      lastFleets: lastFleetsOf(saved),
     };
     return { ...none, nextPullAt: null, pull: null, nextPull: 1, beforeRestore: null, fencedBolts: new Map() };
   }
@@ -63,10 +68,17 @@ export class Query implements Room<QueryContinuations, QueryState> {
     return age === null ? null : Math.round(toMs(age));
   }
 
+  /** The report of a bolt; if it was not heard since this start, with the counts of its last known fleet (FT-11). */
+  withLastKnown<Report extends Omit<BoltReport, "rowsAgeMs">>(report: Report, world: World): Report {
+    const last = report.ageMs === null ? this.#room.replicas.get(report.id)?.proof.message : undefined;
+    if (last === undefined) return report;
+    const marks = ["stale", ...report.marks.filter((mark) => mark !== "never heard" && mark !== "stale")];
+    return { ...report, marks, counters: last.counters, ageMs: this.rowsAgeMs(report.id, world) };
+  }
+
   /** The number of envoys that other bolts took over from each of these, by new bolt; only in a turn. */
   takenOverFrom(silent: readonly BoltId[], world: World): ReadonlyMap<BoltId, ReadonlyMap<BoltId, number>> {
-    const bolts = [...this.#room.replicas.keys(), ...(world.self === null ? [] : [world.self])];
-    const held = bolts.map((bolt) => [bolt, null] as const);
+    const held = world.roster.view().members.map(({ id }) => [id, null] as const);
     const fleets = heldFleets(this.#room, held, world);
     return new Map([...takenOverFrom(silent, fleets)].map(([bolt, taken]) => [bolt, countByBolt(taken)] as const));
   }
@@ -93,7 +105,12 @@ export class Query implements Room<QueryContinuations, QueryState> {
     const room = this.#room;
     const { world } = ctx;
     return {
-      start: () => schedulePulls(room, hasFleet(world), ctx),
+      start: () => {
+        restoreReplicas(room, world);
+        schedulePulls(room, hasFleet(world), ctx);
+      },
+      stored: { replicas: () => onReplicasWritten(room, ctx) },
+      notStored: { replicas: () => onReplicasWritten(room, ctx) },
       due: () => {
         continueAll(room, ctx);
         onPullDue(room, ctx);
@@ -170,6 +187,7 @@ export class Query implements Room<QueryContinuations, QueryState> {
       rejectedVersions: new Map(rejectedVersions),
       beforeRestore,
       fencedBolts: new Map(fencedBolts),
+      lastFleets: clonePlain(this.#room.lastFleets),
     };
     return { queries: clonePlain(queries), nextQuery, replicas: new Map(images), ...pulls };
   }

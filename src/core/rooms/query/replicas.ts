@@ -1,6 +1,6 @@
 /**
- * Replicas of other bolts' fleets, in memory only. A replica is checked against the root in a beacon signed by the
- * author, so it does not matter which peer relayed the rows (FT-6).
+ * Replicas of other bolts' fleets. A replica is checked against the root in a beacon signed by the author,
+ * so it does not matter which peer relayed the rows (FT-6).
  */
 import type { FleetVersion } from "../../fleet-model/fleet-history.ts";
 import { FleetHistory, compareFleetVersions } from "../../fleet-model/fleet-history.ts";
@@ -10,7 +10,7 @@ import { FleetTree } from "../../fleet-model/fleet-tree.ts";
 import { required } from "../../kernel/assert.ts";
 import type { BoltId } from "../../kernel/id.ts";
 import type { Micros } from "../../kernel/time.ts";
-import { micros, toMs } from "../../kernel/time.ts";
+import { micros, ofMs, toMs } from "../../kernel/time.ts";
 import type { SignedBeacon } from "../../protocol/fleet.ts";
 import { noFleet } from "../../protocol/fleet.ts";
 import type { EnvoySource } from "../../protocol/envoys.ts";
@@ -48,24 +48,64 @@ export function updateFromBeacons(room: QueryRoom, ctx: QueryContext): BoltId[] 
   const { world } = ctx;
   const behind: BoltId[] = [];
   const { beforeRestore } = room;
+  const departed = lastDeparted(world);
+  const silent = [...departed];
   for (const author of [...room.replicas.keys()]) {
-    if (!isOther(author, world) && author !== beforeRestore?.message.author) room.replicas.delete(author);
+    if (isOther(author, world) || author === beforeRestore?.message.author) continue;
+    if (!departed.includes(author)) room.replicas.delete(author);
   }
   if (beforeRestore !== null) behind.push(beforeRestore.message.author);
   for (const { id } of world.roster.view().members) {
     const beacon = id === world.self ? null : room.beacons.newestOf(id);
-    if (beacon === null) continue;
+    if (beacon === null && id !== world.self && !world.links.has(id)) silent.push(id);
+    if (beacon === null || isBehindDisk(room, beacon, world)) continue;
     const replica = room.replicas.get(id);
     replica?.history.prune(world.now);
     if (replica !== undefined && isRejected(room, id, beacon, ctx)) continue;
     if (!confirmUnchanged(room, id, beacon, world)) behind.push(id);
   }
+  const known = room.lastFleets.silent;
+  if (silent.some((id) => !known.includes(id))) room.lastFleets.answered = [];
+  room.lastFleets.silent = silent;
   return behind;
 }
 
-/** Reports changes of the fenced bolts, and the first replica of the fleet of one. */
+/** Bolts that are out of the spanner, and whose last fleets are kept. */
+const departedMax = 32;
+
+/** The other bolts that left or were removed last. */
+function lastDeparted({ roster, self }: World): readonly BoltId[] {
+  const { admitted, members } = roster.view();
+  if (admitted.length === members.length) return [];
+  return admitted
+    .flatMap(({ id, standing }) =>
+      "row" in standing && id !== self ? [{ id, rank: roster.get(standing.row)?.message.rank ?? 0 }] : [],
+    )
+    .sort((a, b) => a.rank - b.rank)
+    .slice(-departedMax)
+    .map(({ id }) => id);
+}
+
+/**
+ * Whether a relay has brought a beacon that is older than the copy from disk. If the author itself is there, its disk
+ * was put back meanwhile, and the copy gives way.
+ */
+function isBehindDisk({ replicas, lastFleets }: QueryRoom, beacon: SignedBeacon, { links }: World): boolean {
+  const { author } = beacon.message;
+  const held = lastFleets.unconfirmed.has(author) ? replicas.get(author)?.history.version : undefined;
+  if (held === undefined || compareFleetVersions(beaconVersion(beacon), held) >= 0) return false;
+  if (links.has(author)) replicas.delete(author);
+  return !links.has(author);
+}
+
+/** The moment of a wall time, which is not after now. */
+export function momentOf(atMs: number, { now, wallMs }: World): Micros {
+  return micros(now - ofMs(Math.max(0, wallMs - atMs)));
+}
+
+/** Reports changes of the fenced and departed bolts, and the first replica of the fleet of one. */
 export function reportFencedBolts({ replicas, fencedBolts }: QueryRoom, ctx: QueryContext): void {
-  const { fenced } = ctx.world.roster.view();
+  const fenced = new Set([...ctx.world.roster.view().fenced.keys(), ...lastDeparted(ctx.world)]);
   let hasChanged = false;
   for (const bolt of [...fencedBolts.keys()]) if (!fenced.has(bolt)) hasChanged = fencedBolts.delete(bolt);
   for (const bolt of fenced.keys()) {
@@ -86,16 +126,12 @@ function confirmUnchanged(room: QueryRoom, author: BoltId, beacon: SignedBeacon,
   const { root } = beacon.message.fleet;
   const replica = room.replicas.get(author);
   const version = beaconVersion(beacon);
-  const age = room.beacons.ageOf(author, world.now) ?? micros(0);
-  const confirmedAt = micros(world.now - age);
   if (replica === undefined || replica.history.tree.root() !== root) {
     if (root !== noFleet.root) return false;
-    room.replicas.set(author, { history: FleetHistory.begin(version, FleetTree.empty), proof: beacon, confirmedAt });
-    return true;
+    return replaceReplica(room, author, version, FleetTree.empty, beacon, world);
   }
   if (compareFleetVersions(replica.history.version, version) !== 0) replica.history.advance(version, [], world.now);
-  replica.proof = beacon;
-  replica.confirmedAt = confirmedAt;
+  confirm(room, author, beacon, world);
   return true;
 }
 
@@ -167,8 +203,10 @@ export function replaceReplica(
 function confirm(room: QueryRoom, author: BoltId, proof: SignedBeacon, world: World): void {
   const replica = required(room.replicas.get(author), "the copy of a fleet is missing");
   replica.proof = proof;
-  const age = room.beacons.ageOf(author, world.now) ?? micros(0);
-  replica.confirmedAt = micros(world.now - age);
+  const age = room.beacons.ageOf(author, world.now);
+  replica.confirmedAt = age === null ? momentOf(proof.message.wallMs, world) : micros(world.now - age);
+  if (age === null) room.lastFleets.unconfirmed.add(author);
+  else room.lastFleets.unconfirmed.delete(author);
 }
 
 /** This bolt's own fleet or the replica of another; null without one. */
@@ -235,7 +273,7 @@ export function localScan(
 }
 
 /** Below the version in any beacon. */
-const versionZero = { incarnation: 0, version: 0 };
+export const versionZero: FleetVersion = { incarnation: 0, version: 0 };
 
 /**
  * Starts to fetch this bolt's own fleet from its peers after a restore from an old disk (T55). The current rows serve

@@ -165,7 +165,7 @@ function targetsOf(
 /** Whether the replica of a bolt's fleet is recent enough, so that the bolt need not be called. */
 function isRecentEnough(room: QueryRoom, bolt: BoltId, { maxAgeMs, fresh }: ReadPreference, world: World): boolean {
   const age: Micros | null = rowsAge(room, bolt, world);
-  // There is no replica yet after a join or a restart.
-  if (age === null) return false;
+  // After a join there is no replica yet, and after a restart it may be of any age.
+  if (age === null || (room.lastFleets.unconfirmed.has(bolt) && world.links.has(bolt))) return false;
   return !(maxAgeMs !== null && age > ofMs(maxAgeMs)) && !(fresh && age > room.beacons.staleAfterOf(bolt, world));
 }

@@ -6,7 +6,7 @@ import type { RunPosition } from "../../fleet-model/run.ts";
 import type { Placement } from "../../fleet-model/placement.ts";
 import type { BoltId, EnvoyId } from "../../kernel/id.ts";
 import type { Micros } from "../../kernel/time.ts";
-import type { FleetRequest, SignedBeacon } from "../../protocol/fleet.ts";
+import type { FleetRequest, SavedFleetCopy, SignedBeacon } from "../../protocol/fleet.ts";
 import type { EnvoyDetail, EnvoyFilter, EnvoyQuery, EnvoySource } from "../../protocol/envoys.ts";
 import type { FailingResource, RunQuery, PeerRun } from "../../protocol/runs.ts";
 import type { CallId, RoomContext, World } from "../context.ts";
@@ -154,6 +154,27 @@ export interface ReplicaImage {
   readonly confirmedAt: Micros;
 }
 
+/** What the disk has of a replica. */
+export interface StoredReplica {
+  readonly proof: SignedBeacon;
+  readonly chunks: ReadonlyMap<string, readonly FleetRow[]>;
+  /** When it was written; null: before this start. */
+  readonly at: Micros | null;
+}
+
+/** The last known fleets: on disk (stored-replicas.ts), and of bolts that send no beacons (pulling.ts). */
+export interface LastFleets {
+  /** What the disk had, until the start. */
+  saved: readonly SavedFleetCopy[];
+  readonly stored: Map<BoltId, StoredReplica>;
+  isStoring: boolean;
+  /** The replicas from a disk, here or at a peer, that no beacon has confirmed since. */
+  readonly unconfirmed: Set<BoltId>;
+  /** The bolts without beacons, and the peers that have answered about all of them. */
+  silent: readonly BoltId[];
+  answered: readonly BoltId[];
+}
+
 /** A replica that is too old for changes: the fleet has to be fetched by chunks. */
 export interface OutdatedReplica {
   readonly author: BoltId;
@@ -179,7 +200,8 @@ export interface Pull {
   requests: readonly FleetRequest[];
   outdated: readonly OutdatedReplica[];
   /** The pages received for the first of the requests. */
-  partial: ({ readonly author: BoltId; readonly version: FleetVersion } & Delta) | null;
+  partial:
+    ({ readonly author: BoltId; readonly version: FleetVersion; readonly proof: SignedBeacon | null } & Delta) | null;
   transfer: Transfer | null;
 }
 
@@ -193,11 +215,13 @@ export interface QueryState {
   readonly nextPull: number;
   readonly rejectedVersions: ReadonlyMap<BoltId, string>;
   readonly beforeRestore: SignedBeacon | null;
+  readonly lastFleets: LastFleets;
   readonly fencedBolts: ReadonlyMap<BoltId, boolean>;
 }
 
 /** The continuations of this room, by operation. */
 export interface QueryContinuations {
+  readonly store: { readonly type: "replicas" };
   readonly call: { readonly type: "pull"; readonly pull: number };
   readonly load:
     { readonly type: "own-runs"; readonly call: CallId } | { readonly type: "peer-runs"; readonly call: CallId };
@@ -213,6 +237,7 @@ export interface QueryRoom {
   readonly queries: Map<number, PendingQuery>;
   nextQuery: number;
   readonly replicas: Map<BoltId, Replica>;
+  readonly lastFleets: LastFleets;
   /** The time of the next pull; null while this bolt is in no spanner. */
   nextPullAt: Micros | null;
   pull: Pull | null;

@@ -136,6 +136,8 @@ function rowText({ message: { origin, body } }: SignedRow, view: RosterView): st
       return `leave of ${name(origin)}`;
     case "remove":
       return `removal of ${name(body.target)} by ${name(origin)}`;
+    case "recovery":
+      return `replacement of the recovery key by ${name(origin)}`;
     case "takeover":
       return `failover of ${name(body.target)} by ${name(origin)}`;
     case "return":

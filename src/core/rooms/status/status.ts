@@ -34,6 +34,7 @@ export interface GossipReports extends Neighbors {
 export interface ReplicaAges {
   /** Age of the rows of a bolt; null without any. */
   rowsAgeMs(bolt: BoltId, world: World): number | null;
+  withLastKnown(report: Omit<BoltReport, "rowsAgeMs">, world: World): Omit<BoltReport, "rowsAgeMs">;
 }
 
 /** Phases in which a server takes part in gossip. */
@@ -71,7 +72,12 @@ export class Status implements Pick<Room<StatusContinuations, never>, "handlers"
       rows: world.roster.size(),
       isolated: isInGossip && gossip.isolated(world),
       multicastWorks: isInGossip ? gossip.multicastWorks(world) : null,
-      bolts: gossip.reports(world).map((report) => ({ ...report, rowsAgeMs: replicas.rowsAgeMs(report.id, world) })),
+      bolts: gossip
+        .reports(world)
+        .map((report) => ({
+          ...replicas.withLastKnown(report, world),
+          rowsAgeMs: replicas.rowsAgeMs(report.id, world),
+        })),
       contested: world.roster.routing().contests(),
       alarms: view.alarms,
       undone: undoneReports(world),

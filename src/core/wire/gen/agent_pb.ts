@@ -15,7 +15,20 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file agent.proto.
  */
 export const file_agent: GenFile = /*@__PURE__*/
-  fileDesc("CgthZ2VudC5wcm90bxINdmlnby5hZ2VudC52MSKfAgoMQWdlbnRSZXF1ZXN0EiUKBWVucm9sGAEgASgLMhQudmlnby5hZ2VudC52MS5FbnJvbEgAEioKCGNoZWNrX2luGAIgASgLMhYudmlnby5hZ2VudC52MS5DaGVja0luSAASJwoGcmVwb3J0GAMgASgLMhUudmlnby5hZ2VudC52MS5SZXBvcnRIABIlCgZwdXNoZWQYGSABKAsyEy52aWdvLmFnZW50LnYxLlB1c2hIABIwCgdkcnlfcnVuGDcgASgLMh0udmlnby5hZ2VudC52MS5EcnlSdW5RdWVzdGlvbkgAEi8KCWZpbGVfcGFydBgoIAEoCzIaLnZpZ28uYWdlbnQudjEuR2V0RmlsZVBhcnRIAEIJCgdyZXF1ZXN0IicKBFB1c2gSDgoGbnVtYmVyGAEgASgNEg8KB2RyeV9ydW4YNyABKA0iuAIKDkRyeVJ1blF1ZXN0aW9uEjwKCXB1Ymxpc2hlZBgBIAEoCzInLnZpZ28uYWdlbnQudjEuRHJ5UnVuUXVlc3Rpb24uUHVibGlzaGVkSAASDQoDam9iGAIgASgNSAASNgoGcmVzdWx0GAMgASgLMiQudmlnby5hZ2VudC52MS5EcnlSdW5RdWVzdGlvbi5SZXN1bHRIABo/CglQdWJsaXNoZWQSEAoIaG9zdG5hbWUYASABKAkSFAoHdmVyc2lvbhgCIAEoCUgAiAEBQgoKCF92ZXJzaW9uGlQKBlJlc3VsdBILCgNqb2IYASABKA0SMgoGcmVwb3J0GAIgASgLMh0udmlnby5zcGFubmVyLnYxLkRyeVJ1blJlcG9ydEgAiAEBQgkKB19yZXBvcnRCCgoIcXVlc3Rpb24idgoNRHJ5UnVuQ2F0YWxvZxIQCghob3N0bmFtZRgBIAEoCRIPCgd2ZXJzaW9uGAIgASgEEg8KB2lzX2xpdmUYAyABKAgSFAoHY2F0YWxvZxgEIAEoDEgAiAEBEg8KB3NpZ25pbmcYVSABKAxCCgoIX2NhdGFsb2cikAEKBUVucm9sEhAKCGhvc3RuYW1lGAEgASgJEigKB3ZvdWNoZXIYAiABKAsyFy52aWdvLnNwYW5uZXIudjEuU2VhbGVkEg0KBWFnYWluGAMgASgIEjAKB3JlbmFtZXMYPCABKAsyGi52aWdvLnNwYW5uZXIudjEuUGxhY2VtZW50SACIAQFCCgoIX3JlbmFtZXMi7gIKB0NoZWNrSW4SEAoIaG9zdG5hbWUYASABKAkSKAoEaGVsZBgCIAEoCzIaLnZpZ28uc3Bhbm5lci52MS5QbGFjZW1lbnQSLQoHcmVjZWlwdBgDIAEoCzIXLnZpZ28uc3Bhbm5lci52MS5TZWFsZWRIAIgBARIqCgRwbGVhGAQgASgLMhcudmlnby5zcGFubmVyLnYxLlNlYWxlZEgBiAEBEhMKC2ZpbmdlcnByaW50GAUgASgMEhAKCHJlcG9ydGVkGAYgASgEEhAKCGZhbGxiYWNrGAcgASgEEjAKCmFzc2lnbm1lbnQYCCABKAsyFy52aWdvLnNwYW5uZXIudjEuU2VhbGVkSAKIAQESDAoEcHVzaBgJIAEoBBINCgVsZXZlbBgKIAEoDRIPCgd2ZXJzaW9uGAsgASgMEg8KB2F1dGhvcnMYVSABKAlCCgoIX3JlY2VpcHRCBwoFX3BsZWFCDQoLX2Fzc2lnbm1lbnQiXwoGUmVwb3J0EhAKCGhvc3RuYW1lGAEgASgJEigKBGhlbGQYAiABKAsyGi52aWdvLnNwYW5uZXIudjEuUGxhY2VtZW50EgsKA3J1bhgDIAEoDBIMCgRtb3JlGAQgASgMIksKC0dldEZpbGVQYXJ0EhAKCGhvc3RuYW1lGAEgASgJEioKBHBhcnQYAiABKAsyHC52aWdvLnNwYW5uZXIudjEuRmlsZVBhcnRBc2si2QMKCkFnZW50UmVwbHkSKwoIZW5yb2xsZWQYASABKAsyFy52aWdvLmFnZW50LnYxLkVucm9sbGVkSAASIwoEc2FtZRgCIAEoCzITLnZpZ28uYWdlbnQudjEuU2FtZUgAEikKBnBsYWNlZBgDIAEoCzIXLnZpZ28uc3Bhbm5lci52MS5TZWFsZWRIABImCgRzaG93GAQgASgLMhYudmlnby5zcGFubmVyLnYxLkVtcHR5SAASIwoEd2FpdBgFIAEoCzITLnZpZ28uYWdlbnQudjEuV2FpdEgAEisKB3JlZnVzZWQYBiABKAsyGC52aWdvLnNwYW5uZXIudjEuUmVmdXNhbEgAEicKBnBvbGljeRgHIAEoCzIVLnZpZ28uYWdlbnQudjEuUG9saWN5SAASJQoFbm90ZWQYCCABKAsyFC52aWdvLmFnZW50LnYxLk5vdGVkSAASIwoEcHVzaBgZIAEoCzITLnZpZ28uYWdlbnQudjEuUHVzaEgAEi8KB2RyeV9ydW4YNyABKAsyHC52aWdvLmFnZW50LnYxLkRyeVJ1bkNhdGFsb2dIABITCglmaWxlX3BhcnQYKCABKAxIABIRCglpc19wdXNoZWQYGiABKAhCBgoEc2F5cyJ0CghFbnJvbGxlZBIrCgphc3NpZ25tZW50GAEgASgLMhcudmlnby5zcGFubmVyLnYxLlNlYWxlZBIuCghmYWxsYmFjaxgCIAEoCzIXLnZpZ28uc3Bhbm5lci52MS5TZWFsZWRIAIgBAUILCglfZmFsbGJhY2siqAEKBFNhbWUSDwoHbmV4dF9tcxgBIAEoDRIuCghmYWxsYmFjaxgCIAEoCzIXLnZpZ28uc3Bhbm5lci52MS5TZWFsZWRIAIgBARIRCgl3YW50c19ydW4YAyABKAgSDAoEcHVzaBgUIAEoBBIRCglzcHJlYWRfbXMYFSABKA0SDQoFbGV2ZWwYFiABKA0SDwoHc2lnbmluZxhVIAEoDEILCglfZmFsbGJhY2si3QEKBlBvbGljeRIPCgduZXh0X21zGAEgASgNEi4KCGZhbGxiYWNrGAIgASgLMhcudmlnby5zcGFubmVyLnYxLlNlYWxlZEgAiAEBEhEKCXdhbnRzX3J1bhgDIAEoCBIPCgd2ZXJzaW9uGAQgASgEEhQKB2NhdGFsb2cYBSABKAxIAYgBARIMCgRwdXNoGBQgASgEEhEKCXNwcmVhZF9tcxgVIAEoDRINCgVsZXZlbBgWIAEoDRIPCgdzaWduaW5nGFUgASgMQgsKCV9mYWxsYmFja0IKCghfY2F0YWxvZyIVCgVOb3RlZBIMCgRsYXN0GAEgASgEIn4KBFdhaXQSEAoIcmV0cnlfbXMYASABKA0SKQoHcmVmdXNhbBgCIAEoCzIYLnZpZ28uc3Bhbm5lci52MS5SZWZ1c2FsEiwKCG93bmVyX2F0GAMgASgLMhUudmlnby5hZ2VudC52MS5Eb29yQXRIAIgBAUILCglfb3duZXJfYXQiLAoGRG9vckF0EhEKCWFkZHJlc3NlcxgBIAMoCRIPCgd0bHNfcGluGAIgASgJMqMDCglWaWdvQWdlbnQSPwoFRW5yb2wSGy52aWdvLmFnZW50LnYxLkFnZW50UmVxdWVzdBoZLnZpZ28uYWdlbnQudjEuQWdlbnRSZXBseRJBCgdDaGVja0luEhsudmlnby5hZ2VudC52MS5BZ2VudFJlcXVlc3QaGS52aWdvLmFnZW50LnYxLkFnZW50UmVwbHkSQwoJUmVwb3J0UnVuEhsudmlnby5hZ2VudC52MS5BZ2VudFJlcXVlc3QaGS52aWdvLmFnZW50LnYxLkFnZW50UmVwbHkSQAoGRHJ5UnVuEhsudmlnby5hZ2VudC52MS5BZ2VudFJlcXVlc3QaGS52aWdvLmFnZW50LnYxLkFnZW50UmVwbHkSRAoGU3RyZWFtEhsudmlnby5hZ2VudC52MS5BZ2VudFJlcXVlc3QaGS52aWdvLmFnZW50LnYxLkFnZW50UmVwbHkoATABEkUKC0dldEZpbGVQYXJ0Ehsudmlnby5hZ2VudC52MS5BZ2VudFJlcXVlc3QaGS52aWdvLmFnZW50LnYxLkFnZW50UmVwbHliBnByb3RvMw", [file_spanner]);
+  fileDesc("CgthZ2VudC5wcm90bxINdmlnby5hZ2VudC52MSILCglOb01lc3NhZ2UinwIKDEFnZW50UmVxdWVzdBIlCgVlbnJvbBgBIAEoCzIULnZpZ28uYWdlbnQudjEuRW5yb2xIABIqCghjaGVja19pbhgCIAEoCzIWLnZpZ28uYWdlbnQudjEuQ2hlY2tJbkgAEicKBnJlcG9ydBgDIAEoCzIVLnZpZ28uYWdlbnQudjEuUmVwb3J0SAASJQoGcHVzaGVkGBkgASgLMhMudmlnby5hZ2VudC52MS5QdXNoSAASMAoHZHJ5X3J1bhg3IAEoCzIdLnZpZ28uYWdlbnQudjEuRHJ5UnVuUXVlc3Rpb25IABIvCglmaWxlX3BhcnQYKCABKAsyGi52aWdvLmFnZW50LnYxLkdldEZpbGVQYXJ0SABCCQoHcmVxdWVzdCInCgRQdXNoEg4KBm51bWJlchgBIAEoDRIPCgdkcnlfcnVuGDcgASgNIrgCCg5EcnlSdW5RdWVzdGlvbhI8CglwdWJsaXNoZWQYASABKAsyJy52aWdvLmFnZW50LnYxLkRyeVJ1blF1ZXN0aW9uLlB1Ymxpc2hlZEgAEg0KA2pvYhgCIAEoDUgAEjYKBnJlc3VsdBgDIAEoCzIkLnZpZ28uYWdlbnQudjEuRHJ5UnVuUXVlc3Rpb24uUmVzdWx0SAAaPwoJUHVibGlzaGVkEhAKCGhvc3RuYW1lGAEgASgJEhQKB3ZlcnNpb24YAiABKAlIAIgBAUIKCghfdmVyc2lvbhpUCgZSZXN1bHQSCwoDam9iGAEgASgNEjIKBnJlcG9ydBgCIAEoCzIdLnZpZ28uc3Bhbm5lci52MS5EcnlSdW5SZXBvcnRIAIgBAUIJCgdfcmVwb3J0QgoKCHF1ZXN0aW9uInYKDURyeVJ1bkNhdGFsb2cSEAoIaG9zdG5hbWUYASABKAkSDwoHdmVyc2lvbhgCIAEoBBIPCgdpc19saXZlGAMgASgIEhQKB2NhdGFsb2cYBCABKAxIAIgBARIPCgdzaWduaW5nGFUgASgMQgoKCF9jYXRhbG9nIpABCgVFbnJvbBIQCghob3N0bmFtZRgBIAEoCRIoCgd2b3VjaGVyGAIgASgLMhcudmlnby5zcGFubmVyLnYxLlNlYWxlZBINCgVhZ2FpbhgDIAEoCBIwCgdyZW5hbWVzGDwgASgLMhoudmlnby5zcGFubmVyLnYxLlBsYWNlbWVudEgAiAEBQgoKCF9yZW5hbWVzIu4CCgdDaGVja0luEhAKCGhvc3RuYW1lGAEgASgJEigKBGhlbGQYAiABKAsyGi52aWdvLnNwYW5uZXIudjEuUGxhY2VtZW50Ei0KB3JlY2VpcHQYAyABKAsyFy52aWdvLnNwYW5uZXIudjEuU2VhbGVkSACIAQESKgoEcGxlYRgEIAEoCzIXLnZpZ28uc3Bhbm5lci52MS5TZWFsZWRIAYgBARITCgtmaW5nZXJwcmludBgFIAEoDBIQCghyZXBvcnRlZBgGIAEoBBIQCghmYWxsYmFjaxgHIAEoBBIwCgphc3NpZ25tZW50GAggASgLMhcudmlnby5zcGFubmVyLnYxLlNlYWxlZEgCiAEBEgwKBHB1c2gYCSABKAQSDQoFbGV2ZWwYCiABKA0SDwoHdmVyc2lvbhgLIAEoDBIPCgdhdXRob3JzGFUgASgJQgoKCF9yZWNlaXB0QgcKBV9wbGVhQg0KC19hc3NpZ25tZW50Il8KBlJlcG9ydBIQCghob3N0bmFtZRgBIAEoCRIoCgRoZWxkGAIgASgLMhoudmlnby5zcGFubmVyLnYxLlBsYWNlbWVudBILCgNydW4YAyABKAwSDAoEbW9yZRgEIAEoDCJLCgtHZXRGaWxlUGFydBIQCghob3N0bmFtZRgBIAEoCRIqCgRwYXJ0GAIgASgLMhwudmlnby5zcGFubmVyLnYxLkZpbGVQYXJ0QXNrItkDCgpBZ2VudFJlcGx5EisKCGVucm9sbGVkGAEgASgLMhcudmlnby5hZ2VudC52MS5FbnJvbGxlZEgAEiMKBHNhbWUYAiABKAsyEy52aWdvLmFnZW50LnYxLlNhbWVIABIpCgZwbGFjZWQYAyABKAsyFy52aWdvLnNwYW5uZXIudjEuU2VhbGVkSAASJgoEc2hvdxgEIAEoCzIWLnZpZ28uc3Bhbm5lci52MS5FbXB0eUgAEiMKBHdhaXQYBSABKAsyEy52aWdvLmFnZW50LnYxLldhaXRIABIrCgdyZWZ1c2VkGAYgASgLMhgudmlnby5zcGFubmVyLnYxLlJlZnVzYWxIABInCgZwb2xpY3kYByABKAsyFS52aWdvLmFnZW50LnYxLlBvbGljeUgAEiUKBW5vdGVkGAggASgLMhQudmlnby5hZ2VudC52MS5Ob3RlZEgAEiMKBHB1c2gYGSABKAsyEy52aWdvLmFnZW50LnYxLlB1c2hIABIvCgdkcnlfcnVuGDcgASgLMhwudmlnby5hZ2VudC52MS5EcnlSdW5DYXRhbG9nSAASEwoJZmlsZV9wYXJ0GCggASgMSAASEQoJaXNfcHVzaGVkGBogASgIQgYKBHNheXMidAoIRW5yb2xsZWQSKwoKYXNzaWdubWVudBgBIAEoCzIXLnZpZ28uc3Bhbm5lci52MS5TZWFsZWQSLgoIZmFsbGJhY2sYAiABKAsyFy52aWdvLnNwYW5uZXIudjEuU2VhbGVkSACIAQFCCwoJX2ZhbGxiYWNrIqgBCgRTYW1lEg8KB25leHRfbXMYASABKA0SLgoIZmFsbGJhY2sYAiABKAsyFy52aWdvLnNwYW5uZXIudjEuU2VhbGVkSACIAQESEQoJd2FudHNfcnVuGAMgASgIEgwKBHB1c2gYFCABKAQSEQoJc3ByZWFkX21zGBUgASgNEg0KBWxldmVsGBYgASgNEg8KB3NpZ25pbmcYVSABKAxCCwoJX2ZhbGxiYWNrIt0BCgZQb2xpY3kSDwoHbmV4dF9tcxgBIAEoDRIuCghmYWxsYmFjaxgCIAEoCzIXLnZpZ28uc3Bhbm5lci52MS5TZWFsZWRIAIgBARIRCgl3YW50c19ydW4YAyABKAgSDwoHdmVyc2lvbhgEIAEoBBIUCgdjYXRhbG9nGAUgASgMSAGIAQESDAoEcHVzaBgUIAEoBBIRCglzcHJlYWRfbXMYFSABKA0SDQoFbGV2ZWwYFiABKA0SDwoHc2lnbmluZxhVIAEoDEILCglfZmFsbGJhY2tCCgoIX2NhdGFsb2ciFQoFTm90ZWQSDAoEbGFzdBgBIAEoBCJ+CgRXYWl0EhAKCHJldHJ5X21zGAEgASgNEikKB3JlZnVzYWwYAiABKAsyGC52aWdvLnNwYW5uZXIudjEuUmVmdXNhbBIsCghvd25lcl9hdBgDIAEoCzIVLnZpZ28uYWdlbnQudjEuRG9vckF0SACIAQFCCwoJX293bmVyX2F0IiwKBkRvb3JBdBIRCglhZGRyZXNzZXMYASADKAkSDwoHdGxzX3BpbhgCIAEoCTLgAwoJVmlnb0FnZW50Ej8KBUVucm9sEhsudmlnby5hZ2VudC52MS5BZ2VudFJlcXVlc3QaGS52aWdvLmFnZW50LnYxLkFnZW50UmVwbHkSQQoHQ2hlY2tJbhIbLnZpZ28uYWdlbnQudjEuQWdlbnRSZXF1ZXN0Ghkudmlnby5hZ2VudC52MS5BZ2VudFJlcGx5EkMKCVJlcG9ydFJ1bhIbLnZpZ28uYWdlbnQudjEuQWdlbnRSZXF1ZXN0Ghkudmlnby5hZ2VudC52MS5BZ2VudFJlcGx5EkAKBkRyeVJ1bhIbLnZpZ28uYWdlbnQudjEuQWdlbnRSZXF1ZXN0Ghkudmlnby5hZ2VudC52MS5BZ2VudFJlcGx5EkQKBlN0cmVhbRIbLnZpZ28uYWdlbnQudjEuQWdlbnRSZXF1ZXN0Ghkudmlnby5hZ2VudC52MS5BZ2VudFJlcGx5KAEwARJFCgtHZXRGaWxlUGFydBIbLnZpZ28uYWdlbnQudjEuQWdlbnRSZXF1ZXN0Ghkudmlnby5hZ2VudC52MS5BZ2VudFJlcGx5EjsKBVByb3ZlEhgudmlnby5hZ2VudC52MS5Ob01lc3NhZ2UaGC52aWdvLmFnZW50LnYxLk5vTWVzc2FnZWIGcHJvdG8z", [file_spanner]);
+
+/**
+ * @generated from message vigo.agent.v1.NoMessage
+ */
+export type NoMessage = Message<"vigo.agent.v1.NoMessage"> & {
+};
+
+/**
+ * Describes the message vigo.agent.v1.NoMessage.
+ * Use `create(NoMessageSchema)` to create a new message.
+ */
+export const NoMessageSchema: GenMessage<NoMessage> = /*@__PURE__*/
+  messageDesc(file_agent, 0);
 
 /**
  * @generated from message vigo.agent.v1.AgentRequest
@@ -70,7 +83,7 @@ export type AgentRequest = Message<"vigo.agent.v1.AgentRequest"> & {
  * Use `create(AgentRequestSchema)` to create a new message.
  */
 export const AgentRequestSchema: GenMessage<AgentRequest> = /*@__PURE__*/
-  messageDesc(file_agent, 0);
+  messageDesc(file_agent, 1);
 
 /**
  * The agent is to check in now: an operator wants a run, or it is served elsewhere from now on; the answer tells.
@@ -96,7 +109,7 @@ export type Push = Message<"vigo.agent.v1.Push"> & {
  * Use `create(PushSchema)` to create a new message.
  */
 export const PushSchema: GenMessage<Push> = /*@__PURE__*/
-  messageDesc(file_agent, 1);
+  messageDesc(file_agent, 2);
 
 /**
  * Never on a stream, and no check-in.
@@ -135,7 +148,7 @@ export type DryRunQuestion = Message<"vigo.agent.v1.DryRunQuestion"> & {
  * Use `create(DryRunQuestionSchema)` to create a new message.
  */
 export const DryRunQuestionSchema: GenMessage<DryRunQuestion> = /*@__PURE__*/
-  messageDesc(file_agent, 2);
+  messageDesc(file_agent, 3);
 
 /**
  * @generated from message vigo.agent.v1.DryRunQuestion.Published
@@ -159,7 +172,7 @@ export type DryRunQuestion_Published = Message<"vigo.agent.v1.DryRunQuestion.Pub
  * Use `create(DryRunQuestion_PublishedSchema)` to create a new message.
  */
 export const DryRunQuestion_PublishedSchema: GenMessage<DryRunQuestion_Published> = /*@__PURE__*/
-  messageDesc(file_agent, 2, 0);
+  messageDesc(file_agent, 3, 0);
 
 /**
  * @generated from message vigo.agent.v1.DryRunQuestion.Result
@@ -183,7 +196,7 @@ export type DryRunQuestion_Result = Message<"vigo.agent.v1.DryRunQuestion.Result
  * Use `create(DryRunQuestion_ResultSchema)` to create a new message.
  */
 export const DryRunQuestion_ResultSchema: GenMessage<DryRunQuestion_Result> = /*@__PURE__*/
-  messageDesc(file_agent, 2, 1);
+  messageDesc(file_agent, 3, 1);
 
 /**
  * @generated from message vigo.agent.v1.DryRunCatalog
@@ -226,7 +239,7 @@ export type DryRunCatalog = Message<"vigo.agent.v1.DryRunCatalog"> & {
  * Use `create(DryRunCatalogSchema)` to create a new message.
  */
 export const DryRunCatalogSchema: GenMessage<DryRunCatalog> = /*@__PURE__*/
-  messageDesc(file_agent, 3);
+  messageDesc(file_agent, 4);
 
 /**
  * @generated from message vigo.agent.v1.Enrol
@@ -262,7 +275,7 @@ export type Enrol = Message<"vigo.agent.v1.Enrol"> & {
  * Use `create(EnrolSchema)` to create a new message.
  */
 export const EnrolSchema: GenMessage<Enrol> = /*@__PURE__*/
-  messageDesc(file_agent, 4);
+  messageDesc(file_agent, 5);
 
 /**
  * @generated from message vigo.agent.v1.CheckIn
@@ -350,7 +363,7 @@ export type CheckIn = Message<"vigo.agent.v1.CheckIn"> & {
  * Use `create(CheckInSchema)` to create a new message.
  */
 export const CheckInSchema: GenMessage<CheckIn> = /*@__PURE__*/
-  messageDesc(file_agent, 5);
+  messageDesc(file_agent, 6);
 
 /**
  * @generated from message vigo.agent.v1.Report
@@ -386,7 +399,7 @@ export type Report = Message<"vigo.agent.v1.Report"> & {
  * Use `create(ReportSchema)` to create a new message.
  */
 export const ReportSchema: GenMessage<Report> = /*@__PURE__*/
-  messageDesc(file_agent, 6);
+  messageDesc(file_agent, 7);
 
 /**
  * Of a file that the agent's catalog names. Any bolt may be asked.
@@ -410,7 +423,7 @@ export type GetFilePart = Message<"vigo.agent.v1.GetFilePart"> & {
  * Use `create(GetFilePartSchema)` to create a new message.
  */
 export const GetFilePartSchema: GenMessage<GetFilePart> = /*@__PURE__*/
-  messageDesc(file_agent, 7);
+  messageDesc(file_agent, 8);
 
 /**
  * @generated from message vigo.agent.v1.AgentReply
@@ -504,7 +517,7 @@ export type AgentReply = Message<"vigo.agent.v1.AgentReply"> & {
  * Use `create(AgentReplySchema)` to create a new message.
  */
 export const AgentReplySchema: GenMessage<AgentReply> = /*@__PURE__*/
-  messageDesc(file_agent, 8);
+  messageDesc(file_agent, 9);
 
 /**
  * @generated from message vigo.agent.v1.Enrolled
@@ -526,7 +539,7 @@ export type Enrolled = Message<"vigo.agent.v1.Enrolled"> & {
  * Use `create(EnrolledSchema)` to create a new message.
  */
 export const EnrolledSchema: GenMessage<Enrolled> = /*@__PURE__*/
-  messageDesc(file_agent, 9);
+  messageDesc(file_agent, 10);
 
 /**
  * @generated from message vigo.agent.v1.Same
@@ -581,7 +594,7 @@ export type Same = Message<"vigo.agent.v1.Same"> & {
  * Use `create(SameSchema)` to create a new message.
  */
 export const SameSchema: GenMessage<Same> = /*@__PURE__*/
-  messageDesc(file_agent, 10);
+  messageDesc(file_agent, 11);
 
 /**
  * @generated from message vigo.agent.v1.Policy
@@ -648,7 +661,7 @@ export type Policy = Message<"vigo.agent.v1.Policy"> & {
  * Use `create(PolicySchema)` to create a new message.
  */
 export const PolicySchema: GenMessage<Policy> = /*@__PURE__*/
-  messageDesc(file_agent, 11);
+  messageDesc(file_agent, 12);
 
 /**
  * @generated from message vigo.agent.v1.Noted
@@ -665,7 +678,7 @@ export type Noted = Message<"vigo.agent.v1.Noted"> & {
  * Use `create(NotedSchema)` to create a new message.
  */
 export const NotedSchema: GenMessage<Noted> = /*@__PURE__*/
-  messageDesc(file_agent, 12);
+  messageDesc(file_agent, 13);
 
 /**
  * @generated from message vigo.agent.v1.Wait
@@ -694,7 +707,7 @@ export type Wait = Message<"vigo.agent.v1.Wait"> & {
  * Use `create(WaitSchema)` to create a new message.
  */
 export const WaitSchema: GenMessage<Wait> = /*@__PURE__*/
-  messageDesc(file_agent, 13);
+  messageDesc(file_agent, 14);
 
 /**
  * @generated from message vigo.agent.v1.DoorAt
@@ -720,7 +733,7 @@ export type DoorAt = Message<"vigo.agent.v1.DoorAt"> & {
  * Use `create(DoorAtSchema)` to create a new message.
  */
 export const DoorAtSchema: GenMessage<DoorAt> = /*@__PURE__*/
-  messageDesc(file_agent, 14);
+  messageDesc(file_agent, 15);
 
 /**
  * Agents on grpc_listen, over mTLS. Each unary method takes its own kind of request. Stream carries the same requests
@@ -778,6 +791,16 @@ export const VigoAgent: GenService<{
     methodKind: "unary";
     input: typeof AgentRequestSchema;
     output: typeof AgentReplySchema;
+  },
+  /**
+   * Answered in the metadata "vigo-proof" with the bolt's signature over this connection, as a stream is that asks.
+   *
+   * @generated from rpc vigo.agent.v1.VigoAgent.Prove
+   */
+  prove: {
+    methodKind: "unary";
+    input: typeof NoMessageSchema;
+    output: typeof NoMessageSchema;
   },
 }> = /*@__PURE__*/
   serviceDesc(file_agent, 0);

@@ -8,7 +8,7 @@ import type { SavedEnrollment } from "../../../core/agent/machine.ts";
 import { endpointsOfOwner } from "../../../core/agent/owner-endpoints.ts";
 import type { AgentReply } from "../../../core/fleet-model/agent.ts";
 import type { DryRunCatalog, DryRunQuestion } from "../../../core/fleet-model/dry-run.ts";
-import type { BoltEndpoint } from "../../../core/fleet-model/statement.ts";
+import type { BoltEndpoint, Endpoint } from "../../../core/fleet-model/statement.ts";
 import { Malformed } from "../../../core/kernel/bytes.ts";
 import type { Outcome, Refusal } from "../../../core/kernel/refusal.ts";
 import { done, refused } from "../../../core/kernel/refusal.ts";
@@ -53,19 +53,27 @@ async function search(send: Send, place: SavedEnrollment, version: string | null
   const { hostname, placement } = place.receipt.message;
   const left = [...endpointsOfOwner(place, null), ...(place.fallback?.message.endpoints ?? [])];
   const tried = new Set<string>();
+  let { owner } = placement;
   let why: Refusal | null = null;
   for (let endpoint = left.shift(); endpoint !== undefined; endpoint = left.shift()) {
-    const name = `${endpoint.tlsPin} ${endpoint.addresses.join()}`;
+    const name = `${endpoint.bolt} ${endpoint.tlsPin} ${endpoint.addresses.join()}`;
     if (tried.has(name)) continue;
     tried.add(name);
     const reply = await askWhileBusy(send, endpoint, { type: "published", hostname, version });
     if (reply.type === "dry-run") return done(reply);
-    if (reply.type === "refused" && endpoint.bolt === placement.owner) return refused(reply.refusal);
+    if (reply.type === "refused" && endpoint.bolt === owner) return refused(reply.refusal);
     if (reply.type !== "wait") continue;
     if (reply.ownerAt === undefined) why ??= reply.refusal;
-    else left.unshift({ bolt: placement.owner, ...reply.ownerAt });
+    else left.unshift(ownerAt(reply.ownerAt, place));
+    if (reply.ownerAt !== undefined) owner = left[0]?.bolt ?? owner;
   }
   return refused(why ?? silence("no bolt serves it now"));
+}
+
+/** The machine may have been handed to a bolt of its fallback list, which proves another key. */
+function ownerAt(at: Endpoint, { receipt, fallback }: SavedEnrollment): BoltEndpoint {
+  const known = fallback?.message.endpoints.find(({ addresses }) => addresses.join() === at.addresses.join());
+  return { ...at, bolt: known?.bolt ?? receipt.message.placement.owner };
 }
 
 async function askWhileBusy(send: Send, endpoint: BoltEndpoint, question: DryRunQuestion): Promise<AgentReply> {

@@ -16,6 +16,7 @@ import type { RunOptions } from "../run.ts";
 import { fetchPublished } from "./ask-bolt.ts";
 import { lookAt } from "./report.ts";
 import { AuthorsGate } from "../authors/gate.ts";
+import { provenBoltsIn } from "../proven-bolts.ts";
 
 export interface DryRunOptions extends Pick<RunOptions, "state" | "root" | "write" | "openConnections"> {
   /** A number or the beginning of a row; null: the live one. */
@@ -30,7 +31,11 @@ export async function dryRun(options: DryRunOptions): Promise<ExitCode> {
   const place = placeIn(state);
   const machine = machineOf(options, place);
   const tls = envoyTlsOf(state.openKey(createEd25519()));
-  const connections = options.openConnections({ tls, onPush: () => undefined, onLost: () => undefined });
+  // Any bolt may give the catalog, whose guards are run: none is believed on less than the owner.
+  const known = provenBoltsIn(state);
+  const isOwnerProven = known.has(place.receipt.message.placement.owner);
+  const proven: typeof known = { has: (bolt) => isOwnerProven || known.has(bolt), add: () => undefined };
+  const connections = options.openConnections({ tls, proven, onPush: () => undefined, onLost: () => undefined });
   const given = await fetchPublished((request) => connections.send(request), place, version);
   connections.close();
   const gate = new AuthorsGate(state.folder);

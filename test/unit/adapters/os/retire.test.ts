@@ -104,3 +104,11 @@ test.skipIf(!canMount)("SY-14 when the key cannot be moved after the roster was,
   expect(isRetiring(dataDir)).toBe(false);
   expect(readdirSync(join(dataDir, "retired/1"))).toEqual([]);
 });
+
+test("SY-19 other secrets that the note names are set aside after a crash, too", () => {
+  const dataDir = dataDirOf("old");
+  writeFileSync(join(dataDir, "tls.key"), "old");
+  writeFileSync(join(dataDir, "retiring"), "1\n./tls.key\n");
+  finishRetiring(dataDir);
+  expect(["tls.key", "retired/1/tls.key"].map((file) => existsSync(join(dataDir, file)))).toEqual([false, true]);
+});

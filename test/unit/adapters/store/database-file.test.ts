@@ -14,6 +14,7 @@ import { signatures, settingWrite, someRows, unprovenAdmit } from "../../../supp
 import { openDatabaseAt } from "../../../support/store-disks.ts";
 import { startStoreProcess } from "../../../support/store-process.ts";
 import { canMount, smallDisk, tempFolder } from "../../../support/temp-folder.ts";
+import { schemaVersion } from "../../../../src/adapters/sqlite/schema.ts";
 
 const rows = someRows(200);
 const connect = await loadBinding();
@@ -91,21 +92,22 @@ test("ST-8 missing or other tables, and a journal without its file, are refused"
 
 test("ST-9 a newer layout is refused, and the program that knows it still opens it", async () => {
   const path = await madeDatabase();
-  await expectRefused("DATABASE_NEWER", path, () => withFile(path, "PRAGMA user_version = 5"));
-  withFile(path, "PRAGMA user_version = 4");
+  await expectRefused("DATABASE_NEWER", path, () => withFile(path, `PRAGMA user_version = ${schemaVersion + 1}`));
+  withFile(path, `PRAGMA user_version = ${schemaVersion}`);
   expect((await contentsOf(path)).rows).toEqual(rows);
 });
 
 test("ST-9 an older layout gets the tables it lacks, and keeps what it holds", async () => {
   const path = await madeDatabase();
-  const since = "DROP TABLE health; DROP TABLE presence; DROP TABLE run; DROP TABLE policy";
+  const later = "DROP TABLE fleet_copy; DROP TABLE fleet_chunk";
+  const since = `DROP TABLE health; DROP TABLE presence; DROP TABLE run; DROP TABLE policy; ${later}`;
   withFile(path, `DROP TABLE envoy; ${since}; PRAGMA user_version = 1`);
   const saved = await contentsOf(path);
   expect(saved.rows).toEqual(rows);
   expect([saved.envoys, saved.health, saved.presence]).toEqual([[], [], []]);
   withFile(path, `${since}; PRAGMA user_version = 2`);
   expect((await contentsOf(path)).rows).toEqual(rows);
-  withFile(path, "DROP TABLE policy; PRAGMA user_version = 3");
+  withFile(path, `DROP TABLE policy; ${later}; PRAGMA user_version = 3`);
   expect((await contentsOf(path)).policies).toEqual([]);
   withFile(path, `DROP TABLE envoy; ${since}; DROP TABLE setting; PRAGMA user_version = 1`);
   await expectRefused("DATABASE_DAMAGED", path, () => undefined);

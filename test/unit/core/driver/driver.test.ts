@@ -14,7 +14,7 @@ import type { Ports } from "../../../../src/core/driver/ports.ts";
 import type { Write } from "../../../../src/core/protocol/durable.ts";
 import { createStandInSignatures } from "../../../../src/adapters/crypto/stand-in.ts";
 import type { StatusReport } from "../../../../src/core/protocol/status.ts";
-import { datagramKeys } from "../../../../src/core/wire/datagram.ts";
+import { datagramKeys, genesisTagOf } from "../../../../src/core/wire/datagram.ts";
 import { encodeFrame } from "../../../../src/core/wire/frames.ts";
 import type { Verifier } from "../../../../src/core/wire/signatures.ts";
 import { signatures as rowSignatures, someRows } from "../../../support/durable-writes.ts";
@@ -119,7 +119,7 @@ const store = (ticket: number): Effect => ({
 test("HO-1 GS-24 another spanner that a stream leads to is fed as one heard in the group, with its tag", () => {
   const { driver, machine } = harness(() => []);
   const genesis = "1".repeat(64) as RowId;
-  driver.onForeign(genesis, "127.0.0.1");
+  driver.onForeign(genesisTagOf(genesis), "127.0.0.1");
   const { genesisTag } = datagramKeys(genesis, "any");
   expect(machine.inputs).toEqual([{ type: "foreign", tag: toHex(genesisTag), from: "127.0.0.1" }]);
 });

@@ -6,7 +6,7 @@ import { extendWalk } from "../../../../src/core/roster/extend-walk.ts";
 import { Roster } from "../../../../src/core/roster/roster.ts";
 import { compareSignedRows } from "../../../../src/core/roster/row-index.ts";
 import type { SignedRow } from "../../../../src/core/roster/row.ts";
-import { walk } from "../../../../src/core/roster/walk.ts";
+import { walk } from "../../../../src/core/roster/recovery-keys.ts";
 import type { WalkResult } from "../../../../src/core/roster/walk.ts";
 import { RosterScript } from "../../../support/roster-builder.ts";
 import { grownRosters } from "../../../support/roster-growth.ts";

@@ -35,6 +35,12 @@ const answers: Answers = (verb, input) => {
       return { answer: "founded", genesis: null, recoveryKey: null, recoverySeed: null, dryRun: true };
     case "identity":
       return json({ type: "identity", key: west, name: "west-1", patterns: [], tlsPin: "ab" });
+    case "recovery-show":
+      return json({ type: "recovery", genesis, key: west, cut: [], oldest: null, former: [] });
+    case "recovery-replace":
+      return json({ type: "recovery-replaced", key: west, row: null, dryRun: true });
+    case "envoy-admit":
+      return { answer: "envoy-admitted", envoy: "ab".repeat(32), hostname, dryRun: true };
     case "leave":
       return json({ type: "left", row: null, dryRun: true });
     case "remove":
@@ -134,6 +140,8 @@ function ofEnvoys(verb: VerbName): AnswerJson {
 /** Command lines by the command they run, and what each would do. */
 const lines: Readonly<Record<string, readonly [line: string, would: string]>> = {
   "spanner init": ["spanner init", "found a spanner with this server as its first bolt"],
+  "spanner recovery replace": ["spanner recovery replace --lost --recovery-out k", "replace the recovery key by .* k"],
+  "envoys admit": ["envoys admit web-1", "admit web-1.east.example.com, which .*"],
   "spanner leave": ["spanner leave", "make this server leave the spanner for good"],
   "spanner bolt invite": ["spanner bolt invite --ttl 2h", "mint an invite for whoever carries it, good for 2h"],
   "spanner bolt join": ["spanner bolt join --code x", "make this server join the spanner"],

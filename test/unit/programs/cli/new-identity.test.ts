@@ -1,5 +1,5 @@
 /** What `spanner identity --new` refuses before it looks into a roster, and what it does without one. */
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { toHex } from "../../../../src/core/kernel/hex.ts";
@@ -42,7 +42,7 @@ test("CL-12 a key that was never admitted is refused; with --lost it is replaced
   expect(key()).toBe(old);
   const file = readFileSync(identityPath(dataDir));
   const done = await type("spanner identity --new --lost --yes -o json");
-  expect(JSON.parse(done.out)).toEqual({
+  expect(JSON.parse(done.out)).toMatchObject({
     ...{ key: key(), oldKey: old, phase: "unadmitted", keptIn: join(dataDir, "retired", "1") },
     ...{ dryRun: false, would: null },
   });
@@ -50,6 +50,30 @@ test("CL-12 a key that was never admitted is refused; with --lost it is replaced
   expect(done.err).toContain(`--for ${key()}`);
   expect(readFileSync(join(dataDir, "retired/1/bolt/identity.wrapped"))).toEqual(file);
   lockDataDir(dataDir).release();
+});
+
+test.each([
+  ["--lost", "secrets/.master.key secrets/admin.token tls/key"],
+  ["--lost --keep tls admin-token", "secrets/.master.key"],
+  ["--stolen --keep ca", "secrets/.master.key secrets/admin.token tls/key"],
+  ["--stolen", "secrets/.master.key secrets/admin.token tls/key tls/ca_key"],
+  ["--stolen --dry-run", ""],
+])("SY-19 %s replaces: %s", async (options, expected) => {
+  const { dataDir, type } = await stopped();
+  const files = ["secrets/.master.key", "secrets/admin.token", "tls/key", "tls/ca_key"];
+  const read = (file: string): string => readFileSync(join(dataDir, file), "hex");
+  const before = new Map(files.map((file) => [file, read(file)]));
+  expect((await type(`spanner identity --new --yes ${options}`)).code).toBe(0);
+  const replaced = files.filter((file) => read(file) !== before.get(file));
+  expect(replaced.join(" ")).toBe(expected);
+  for (const file of replaced) expect(read(`retired/1/${file}`)).toBe(before.get(file));
+});
+
+test("SY-19 a certificate of the operator's stays, with a word about it", async () => {
+  const { dataDir, type } = await stopped();
+  rmSync(join(dataDir, "tls/ca_key"));
+  expect((await type("spanner identity --new --stolen --yes")).err).toContain("was not made here and stays");
+  expect(existsSync(join(dataDir, "retired/1/tls"))).toBe(false);
 });
 
 test("CL-12 a damaged key is replaced with --lost alone", async () => {

@@ -10,6 +10,7 @@ import type { EnvoyId } from "../../../../src/core/kernel/id.ts";
 import type { Hostname } from "../../../../src/core/pattern/hostname.ts";
 import type { Answers } from "../../../support/cli-world.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
+import { makeRecoveryKey } from "../../../../src/programs/cli/recovery-key.ts";
 
 const seed = "5e".repeat(32);
 
@@ -26,7 +27,7 @@ const founding: Answers = (verb, input) => {
 test("CL-5 init shows spanner, genesis and the recovery key once, with the advice on stderr", async () => {
   const { code, out, err, asked } = await runAt("spanner init", founding);
   expect(code).toBe(0);
-  expect(asked[0]).toEqual({ verb: "init", input: { dryRun: false } });
+  expect(asked[0]).toEqual({ verb: "init", input: { dryRun: false, recoveryKey: expect.any(String) as string } });
   expect(out).toContain("alexander4-prod");
   expect(out).toContain(genesis);
   expect(out.split(seed)).toHaveLength(2);
@@ -80,13 +81,13 @@ test("CL-5 an existing recovery file is refused before anything is asked, and a 
   expect(existsSync(join(folder, "new.key"))).toBe(false);
 });
 
-test("CL-5 an init whose answer is late tells that the recovery key may be lost, and how to begin again", async () => {
+test("CL-5 an init whose answer is late still shows the recovery key", async () => {
   const late: Answers = () => {
     throw new ClientRefused({ code: "TIMEOUT", message: "The server did not answer in time." }, true, true);
   };
   const { code, err } = await runAt("spanner init", late);
   expect(code).toBe(5);
-  expect(err).toContain("its recovery key got lost with the answer");
+  expect(err).toMatch(/the recovery key is [0-9a-f]{64}/u);
   expect((await runAt("spanner init --dry-run", late)).err).not.toContain("recovery key");
 });
 
@@ -128,7 +129,7 @@ test("CL-3 a dry run of a removal needs no confirmation", async () => {
     json({ type: "removed", target: west, row: null, by: east, cut: [], notAsked: ["north-1"], dryRun: true });
   const { code, asked, out, err } = await runAt("spanner bolt remove west-1 --dry-run", answers);
   expect(code).toBe(0);
-  expect(asked[0]?.input).toEqual({ bolt: "west-1", cut: null, recoverySeed: null, dryRun: true });
+  expect(asked[0]?.input).toEqual({ bolt: "west-1", cut: null, dryRun: true });
   expect(out).toContain("north-1");
   expect(err).toContain("Dry run");
 });
@@ -143,8 +144,8 @@ test("CL-3 a removal takes cuts and the recovery key from a file that only its o
   const open = await runAt(`${line} open.key`, answers, { workingFolder: folder });
   expect([open.code, open.asked]).toEqual([4, []]);
   expect(open.err).toContain("SECRET_MODE");
-  const { asked, out } = await runAt(`${line} r.key`, answers, { workingFolder: folder });
-  expect(asked[0]?.input).toEqual({ bolt: "west-1", cut: [genesis], recoverySeed: seed, dryRun: false });
+  const { asked, out } = await runAt(`${line} r.key --dry-run`, answers, { workingFolder: folder });
+  expect(asked[0]?.input).toEqual({ bolt: "west-1", cut: [genesis], recoveryKey: makeRecoveryKey(seed).id, dryRun: true });
   expect(out).toMatch(/by: +the recovery key\n/u);
 });
 

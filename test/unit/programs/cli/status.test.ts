@@ -232,3 +232,9 @@ test("CL-9 evidence is listed with its time and the bolt it is about, of all or 
   );
   expect([none.code, none.out, none.err]).toEqual([0, "", "No security events.\n"]);
 });
+
+test("FT-11 counts that are not known are no zeros", async () => {
+  const bolts = [boltReport({ ageMs: null, rowsAgeMs: null, marks: ["stale", "fenced"] })];
+  const { out } = await runAt("spanner status -o wide", () => statusAnswer({ bolts }));
+  expect(out).toMatch(/west-1 had \? envoys.*( +\?){8}/su);
+});

@@ -63,6 +63,10 @@ const answers: Answers = (verb) => {
         vector: "",
         bolts: [],
       });
+    case "recovery-show":
+      return { answer: "recovery", genesis: "9e", key: west, cut: [], oldest: null, former: [] };
+    case "token-envoys":
+      return json({ type: "token-envoys", envoys: [], next: null, missing: [] });
     case "where":
       return json({ type: "where", where: { found: null, missing: [] } });
     case "rebalance-status":
@@ -123,6 +127,8 @@ const looks: Readonly<Record<string, readonly string[]>> = {
   "envoys count": ["envoys count web-* --status failed"],
   "envoys show": ["envoys show web-1"],
   "envoys expected": ["envoys expected"],
+  "spanner recovery show": ["spanner recovery show"],
+  "envoys token uses": ["envoys token uses 4f2a61c0de"],
   "envoys token list": ["envoys token list"],
   "spanner bolt drain-status": ["spanner bolt drain-status west-1"],
   "config validate": ["config validate", "config validate bad.yaml"],
@@ -148,6 +154,8 @@ const deeds: Readonly<Record<string, string>> = {
   logout: "logout",
   "envoys token revoke": "envoys token revoke 4f2a --yes",
   "envoys remove": "envoys remove web-1 --yes",
+  "envoys admit": "envoys admit web-1 --yes",
+  "spanner recovery replace": "spanner recovery replace --lost --recovery-out k --yes",
   "envoys replace": "envoys replace web-1 --yes",
   "license update": "license update",
   "spanner init": "spanner init",

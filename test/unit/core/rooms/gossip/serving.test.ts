@@ -305,7 +305,7 @@ const spannerOf = (number: number): RowId => `${number}`.padStart(64, "0") as Ro
 
 test("GS-24 foreign spanners of the same name are remembered, the last sixteen, noted once, and forgotten", () => {
   const { bench, west } = pair();
-  const hear = (at: number): void => west.driver.onForeign(spannerOf(at), "10.0.0.1:5000");
+  const hear = (at: number): void => west.driver.onForeign(genesisTagOf(spannerOf(at)), "10.0.0.1:5000");
   for (let at = 0; at < 20; at++) hear(at);
   hear(19);
   expect(west.status().foreign).toHaveLength(16);

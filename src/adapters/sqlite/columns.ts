@@ -1,0 +1,59 @@
+/**
+ * The checksum that each record carries (ST-8), and reading columns back as what they must be. The checksum is the
+ * first half of SHA-256 over the table's name and all columns, each with its length before it.
+ */
+import { createHash } from "node:crypto";
+import type { Value } from "./binding.ts";
+
+/** A record whose checksum or columns are wrong. */
+export class DamagedRecord extends Error {
+  override readonly name: string = "Damaged";
+}
+
+/** The columns of one result row. */
+export class Columns {
+  readonly #table: string;
+  readonly #found: Readonly<Record<string, unknown>>;
+
+  constructor(table: string, found: unknown) {
+    this.#table = table;
+    this.#found = found as Readonly<Record<string, unknown>>;
+  }
+
+  readonly bytes = (name: string): Uint8Array => {
+    const value = this.#found[name];
+    if (!(value instanceof Uint8Array)) throw this.#damaged();
+    return value;
+  };
+
+  readonly whole = (name: string): number => {
+    const value = this.#found[name];
+    if (typeof value !== "number" || !Number.isSafeInteger(value)) throw this.#damaged();
+    return value;
+  };
+
+  readonly text = (name: string): string => Buffer.from(this.bytes(name)).toString("utf8");
+
+  /** Checks the checksum of these columns, and a derived column if there is one. */
+  check(expected: readonly Value[], derived?: Uint8Array): void {
+    const isThere = (stored: Uint8Array): boolean =>
+      expected.some((value) => value instanceof Uint8Array && Buffer.from(value).equals(stored));
+    if (!isThere(this.bytes("checksum")) || (derived !== undefined && !isThere(derived))) throw this.#damaged();
+  }
+
+  #damaged(): DamagedRecord {
+    const [first] = Object.values(this.#found);
+    const key = first instanceof Uint8Array ? Buffer.from(first).toString("hex") : String(first);
+    return new DamagedRecord(`a record of ${this.#table} is not as it was written: ${key}`);
+  }
+}
+
+export function withChecksum(table: string, columns: readonly Value[]): readonly Value[] {
+  const hash = createHash("sha256").update(table);
+  for (const column of columns) {
+    const bytes = typeof column === "number" ? String(column) : column;
+    const length = typeof bytes === "string" ? Buffer.byteLength(bytes) : bytes.length;
+    hash.update(`|${length}|`).update(bytes);
+  }
+  return [...columns, new Uint8Array(hash.digest().subarray(0, 16))];
+}

@@ -1,0 +1,42 @@
+/** Requests of operators about the recovery key, whose secret half stays on their own machine, and the answers. */
+import type { BoltId, RowId } from "../kernel/id.ts";
+import type { ReplaceRecovery, SignedRow } from "../roster/row.ts";
+
+/** A recovery key that was replaced. */
+export interface FormerRecoveryKey {
+  readonly key: BoltId;
+  readonly by: BoltId;
+  readonly byName: string;
+  readonly replacedMs: number;
+  /** The cut with which it can still remove that bolt, and so come back; null: it has consented, and is void. */
+  readonly undoCut: RowId | null;
+}
+
+export interface RecoveryReport {
+  readonly genesis: RowId;
+  readonly key: BoltId;
+  /** The heads of its log. */
+  readonly cut: readonly RowId[];
+  /** The bolt that may replace it; null without members. */
+  readonly oldest: { readonly bolt: BoltId; readonly name: string } | null;
+  readonly former: readonly FormerRecoveryKey[];
+}
+
+export interface RecoveryReplacement extends Omit<ReplaceRecovery, "kind"> {
+  readonly type: "recovery-replace";
+  /** The spanner and the bolt that the consent is for; the host has verified it. */
+  readonly genesis: RowId;
+  readonly by: BoltId;
+  readonly dryRun: boolean;
+}
+
+export type RecoveryRequest =
+  | { readonly type: "recovery-show" }
+  | RecoveryReplacement
+  | { readonly type: "remove-signed"; readonly row: SignedRow; readonly dryRun: boolean };
+
+export type RecoveryAnswer =
+  | ({ readonly type: "recovery" } & RecoveryReport)
+  | { readonly type: "recovery-replaced"; readonly key: BoltId; readonly row: RowId | null; readonly dryRun: boolean }
+  /** The bytes of a REMOVE for the recovery key to sign. */
+  | { readonly type: "removal-draft"; readonly payload: Uint8Array; readonly notAsked: readonly string[] };

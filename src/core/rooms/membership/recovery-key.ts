@@ -1,0 +1,147 @@
+/**
+ * Replacing the recovery key (KE-12, KE-13). Older releases would go on believing the former key, so every member has
+ * to say that it knows better, and no older one joins afterwards.
+ *
+ *   requested at the oldest bolt --all members tell their level--> RECOVERY queued --on disk--> answered
+ */
+import type { BoltId } from "../../kernel/id.ts";
+import type { Outcome, Refusal } from "../../kernel/refusal.ts";
+import { done, refused } from "../../kernel/refusal.ts";
+import type { FormerRecoveryKey, RecoveryReplacement } from "../../protocol/recovery.ts";
+import { nameOf } from "../../roster/names.ts";
+import { recoveryKeysMax } from "../../roster/recovery-keys.ts";
+import type { ReplaceRecovery, SignedRow } from "../../roster/row.ts";
+import { rowLimits } from "../../roster/row.ts";
+import type { CallId, World } from "../context.ts";
+import type { MemberReply } from "../gather.ts";
+import { missingBolts } from "../gather.ts";
+import { whyNoWrites } from "../storage.ts";
+import { sameTexts } from "./claim-check.ts";
+import * as refusals from "./refusals.ts";
+import { isMember } from "./standing.ts";
+import type { LogOrder, MembershipContext, MembershipRoom } from "./state.ts";
+import { queueRow } from "./state.ts";
+
+type RecoveryOrder = Extract<LogOrder, { type: "recovery" }>;
+
+/** From this level on a bolt knows RECOVERY rows. */
+const recoveryLevel = 4;
+
+const changed: Refusal = {
+  code: "RECOVERY_CHANGED",
+  message: "The members, the recovery key or its removals changed meanwhile; the key was not replaced.",
+  next: "vigocli spanner status, then the same command again",
+};
+
+/** `spanner recovery show`. */
+export function showRecovery(call: CallId, ctx: MembershipContext): void {
+  const { world } = ctx;
+  const { genesis, recoveryKey: key, members } = world.roster.view();
+  if (genesis === null || key === null || world.phase === "unadmitted")
+    return ctx.refuse(call, refusals.notAMember(world.phase));
+  const oldest = members[0] === undefined ? null : { bolt: members[0].id, name: members[0].name };
+  ctx.respond(call, { type: "recovery", genesis, key, cut: headsOf(key, world), oldest, former: formerKeys(world) });
+}
+
+function headsOf(key: BoltId, { roster }: World): ReplaceRecovery["cut"] {
+  return roster.index.headIds(key).slice(0, rowLimits.cutHeads);
+}
+
+export function formerKeys(world: World): FormerRecoveryKey[] {
+  return [...world.roster.view().recoveryKeys].flatMap(([key, { replacedBy }]) => {
+    const row = replacedBy === null ? undefined : world.roster.get(replacedBy)?.message;
+    if (row?.body.kind !== "recovery") return [];
+    const undoCut = row.body.consent === null ? row.prev : null;
+    return [{ key, by: row.origin, byName: nameOf(world, row.origin), replacedMs: row.wallMs, undoCut }];
+  });
+}
+
+/** `spanner recovery replace`. */
+export function onReplaceRecovery(call: CallId, request: RecoveryReplacement, ctx: MembershipContext): void {
+  const { roster, self } = ctx.world;
+  const refusal = whyNotReplace(request, ctx.world);
+  if (refusal !== null) return ctx.refuse(call, refusal);
+  const bolts = roster.view().members.flatMap(({ id }) => (id === self ? [] : [id]));
+  ctx.gather(call, { kind: "heads", bolts, request: { type: "peer-view" } }, request);
+}
+
+function whyNotReplace({ genesis, by, former, key, cut }: RecoveryReplacement, world: World): Refusal | null {
+  const view = world.roster.view();
+  const [oldest] = view.members;
+  if (!isMember(world) || oldest === undefined) return refusals.notAMember(world.phase);
+  if (oldest.id !== world.self) {
+    const message = `Only the oldest bolt replaces the recovery key, and that is ${oldest.name}.`;
+    return { code: "NOT_THE_OLDEST", message, next: `the same command for ${oldest.name}` };
+  }
+  if (former !== view.recoveryKey) return refusals.notTheRecoveryKey(former, view.recoveryKey);
+  if (genesis !== view.genesis || by !== oldest.id || !sameTexts(cut, headsOf(former, world))) return changed;
+  if (view.recoveryKeys.has(key) || world.roster.index.knowsKey(key))
+    return refusals.keyRejected(key, "it was used in this spanner before");
+  if (view.recoveryKeys.size >= recoveryKeysMax)
+    return refusals.keyRejected(key, `a spanner has at most ${recoveryKeysMax} recovery keys in its life`);
+  return whyNoWrites(world);
+}
+
+export function onLevelsGathered(
+  call: CallId,
+  request: RecoveryReplacement,
+  replies: readonly MemberReply[],
+  { state }: MembershipRoom,
+  ctx: MembershipContext,
+): void {
+  const refusal = whyNotAll(replies, ctx.world);
+  if (refusal !== null) return ctx.refuse(call, refusal);
+  if (request.dryRun)
+    return ctx.respond(call, { type: "recovery-replaced", key: request.key, row: null, dryRun: true });
+  const asked = replies.map(({ bolt }) => bolt);
+  if (!queueRow(state, { type: "recovery", call, request, asked })) ctx.refuse(call, refusals.busy);
+}
+
+function whyNotAll(replies: readonly MemberReply[], world: World): Refusal | null {
+  const older = replies.filter(({ reply }) => reply?.type === "peer-view" && reply.view.level < recoveryLevel);
+  if (older.length > 0) {
+    const message = "Bolts of an older release would go on believing the former recovery key; it was not replaced.";
+    const value = older.map(({ bolt }) => nameOf(world, bolt)).join(", ");
+    return { code: "BOLTS_BEHIND", message, value, next: "upgrade them, then the same command again" };
+  }
+  const missing = missingBolts(replies, "peer-view", world);
+  if (missing.length === 0) return null;
+  const message = "Every bolt has to answer that it can follow a new recovery key; it was not replaced.";
+  return { code: "NO_ANSWER", message, value: missing.join(", "), next: "start or remove them, then ask again" };
+}
+
+/** The RECOVERY to write, checked again. */
+export function draftRecovery({ request, asked }: RecoveryOrder, world: World): Outcome<ReplaceRecovery> {
+  const wereAllAsked = world.roster.view().members.every(({ id }) => id === world.self || asked.includes(id));
+  const refusal = whyNotReplace(request, world) ?? (wereAllAsked ? null : changed);
+  const { former, key, cut, consent } = request;
+  return refusal === null ? done({ kind: "recovery", former, key, cut, consent }) : refused(refusal);
+}
+
+export function onRecoverySettled(order: RecoveryOrder, outcome: Outcome<SignedRow>, ctx: MembershipContext): void {
+  const { key } = order.request;
+  if (!outcome.ok) return ctx.refuse(order.call, outcome.refusal);
+  if (ctx.world.roster.view().recoveryKey !== key) return ctx.refuse(order.call, changed);
+  ctx.respond(order.call, { type: "recovery-replaced", key, row: outcome.value.message.id, dryRun: false });
+}
+
+/** Every bolt notes what becomes of the recovery key, since the one that was asked may be in other hands. */
+export function noteRecoveryRows(rows: readonly SignedRow[], ctx: MembershipContext): void {
+  const { world } = ctx;
+  for (const { message } of rows) {
+    const { id, origin, body } = message;
+    if (body.kind === "recovery" && world.roster.view().recoveryKeys.get(body.key)?.since === id) {
+      const how = body.consent === null ? "without" : "with";
+      ctx.note({ what: "recovery-replaced", about: origin, detail: `${body.key}, ${how} the former key` });
+    } else if (body.kind === "remove" && world.roster.view().recoveryKeys.has(origin)) {
+      ctx.note({ what: "recovery-used", about: body.target, detail: id });
+    }
+  }
+}
+
+/** The refusal of a joiner of this level; older releases tell none. */
+export function whyTooOld(level: number | undefined, { roster }: World): Refusal | null {
+  if ((level ?? 0) >= recoveryLevel || roster.view().recoveryKeys.size <= 1) return null;
+  const message = "This spanner has replaced its recovery key, which the release of the joining server cannot follow.";
+  return { code: "BOLT_TOO_OLD", message, next: "upgrade it, then join with the same invite" };
+}

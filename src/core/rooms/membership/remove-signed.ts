@@ -1,0 +1,35 @@
+/** Takes a REMOVE that the recovery key has signed on the operator's machine, from a draft of remove.ts (KE-11). */
+import type { Refusal } from "../../kernel/refusal.ts";
+import type { RecoveryRequest } from "../../protocol/recovery.ts";
+import { rowError } from "../../roster/row-validation.ts";
+import type { Remove, Row, SignedRow } from "../../roster/row.ts";
+import type { CallId, World } from "../context.ts";
+import { removeRefusal } from "./remove.ts";
+import type { MembershipContext } from "./state.ts";
+
+export function onSignedRemoval(
+  call: CallId,
+  { row, dryRun }: Extract<RecoveryRequest, { type: "remove-signed" }>,
+  ctx: MembershipContext,
+): void {
+  const refusal = whyNot(row.message, ctx.world);
+  if (refusal !== null) return ctx.refuse(call, refusal);
+  if (dryRun) return answerSignedRemoval(call, row, true, ctx);
+  ctx.addRows([row], [], { type: "signed-removal", call, row }, ctx.world.self);
+}
+
+function whyNot(row: Row, world: World): Refusal | null {
+  const { body, origin } = row;
+  const target = body.kind === "remove" ? world.roster.view().byId.get(body.target) : undefined;
+  if (body.kind === "remove" && target !== undefined && rowError(row, world.roster.index) === null)
+    return removeRefusal(target, body.cut, { publicKey: origin, seed: null }, world);
+  const message = "This is no removal that follows from the member list held here.";
+  return { code: "REQUEST_INVALID", message, next: "vigocli spanner bolt remove B --recovery-key-file FILE" };
+}
+
+export function answerSignedRemoval(call: CallId, row: SignedRow, dryRun: boolean, ctx: MembershipContext): void {
+  const { id, origin: by, body } = row.message;
+  const { target, cut } = body as Remove;
+  if (!dryRun) ctx.note({ what: "removed", about: target, detail: id });
+  ctx.respond(call, { type: "removed", target, row: dryRun ? null : id, by, cut, notAsked: [], dryRun });
+}

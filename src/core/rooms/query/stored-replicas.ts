@@ -1,0 +1,98 @@
+/**
+ * Keeps the replicas of other fleets on disk (FT-9), chunk by chunk. Who is in a fleet is written as soon as it is
+ * known; many changes of status alone, which would rewrite most of a large fleet in each interval, once in tier 2.
+ */
+import { FleetHistory } from "../../fleet-model/fleet-history.ts";
+import { compareKeys } from "../../fleet-model/fleet-row.ts";
+import type { FleetRow } from "../../fleet-model/fleet-row.ts";
+import { Chunk, FleetTree } from "../../fleet-model/fleet-tree.ts";
+import type { BoltId } from "../../kernel/id.ts";
+import { toMs } from "../../kernel/time.ts";
+import type { FleetCopyWrite, SavedFleetCopy } from "../../protocol/fleet.ts";
+import type { World } from "../context.ts";
+import { beaconVersion, momentOf } from "./replicas.ts";
+import type { LastFleets, QueryContext, QueryRoom, Replica, StoredReplica } from "./state.ts";
+
+/** Changes of status in no more chunks than these do not wait. */
+const fewChunks = 16;
+/** After so many chunks in a commit, the other fleets wait for the next one. */
+const commitChunks = 256;
+
+export function lastFleetsOf(saved: readonly SavedFleetCopy[]): LastFleets {
+  return { saved, stored: new Map(), isStoring: false, unconfirmed: new Set(), silent: [], answered: [] };
+}
+
+/** Takes up the copies on disk; one that does not lead to its root is fetched anew. */
+export function restoreReplicas({ replicas, lastFleets }: QueryRoom, world: World): void {
+  for (const { proof, seenMs, chunks: saved } of lastFleets.saved) {
+    const { author, genesis, fleet } = proof.message;
+    const chunks = saved.map((rows) => new Chunk(rows)).sort((a, b) => compareKeys(a.first(), b.first()));
+    lastFleets.stored.set(author, { proof, chunks: byDigest(chunks), at: null });
+    const tree = FleetTree.ofChunks(chunks);
+    if (tree?.root() !== fleet.root || genesis !== world.roster.view().genesis) continue;
+    const history = FleetHistory.begin(beaconVersion(proof), tree);
+    replicas.set(author, { history, proof, confirmedAt: momentOf(seenMs, world) });
+    lastFleets.unconfirmed.add(author);
+  }
+  lastFleets.saved = [];
+}
+
+/** Writes what is due, one commit at a time. */
+export function storeReplicas({ replicas, lastFleets }: QueryRoom, ctx: QueryContext): void {
+  const { world } = ctx;
+  const { stored } = lastFleets;
+  if (lastFleets.isStoring || world.storeFailed !== null) return;
+  const writes: FleetCopyWrite[] = [];
+  for (const author of stored.keys()) {
+    if (replicas.has(author)) continue;
+    stored.delete(author);
+    writes.push({ type: "fleet-copy", author, head: null, added: [], dropped: [] });
+  }
+  let left = commitChunks;
+  for (const [author, replica] of replicas) {
+    const write = author === world.self ? null : dueWrite(author, replica, stored.get(author), world);
+    if (write === null) continue;
+    stored.set(author, { proof: replica.proof, chunks: byDigest(replica.history.tree.chunks), at: world.now });
+    writes.push(write);
+    if ((left -= write.added.length) <= 0) break;
+  }
+  if (writes.length === 0) return;
+  lastFleets.isStoring = true;
+  ctx.store(writes, [], { type: "replicas" });
+}
+
+/** After a failed commit nothing more is written, until the bolt begins anew from its disk. */
+export function onReplicasWritten(room: QueryRoom, ctx: QueryContext): void {
+  room.lastFleets.isStoring = false;
+  storeReplicas(room, ctx);
+}
+
+function dueWrite(
+  author: BoltId,
+  { history: { tree }, proof, confirmedAt }: Replica,
+  stored: StoredReplica | undefined,
+  { now, wallMs, config }: World,
+): FleetCopyWrite | null {
+  if (stored?.proof === proof) return null;
+  const isRecent = stored !== undefined && stored.at !== null && now - stored.at < config.tier2Us;
+  const isSame = stored?.proof.message.fleet.root === proof.message.fleet.root;
+  if (isSame && isRecent) return null;
+  const chunks = byDigest(tree.chunks);
+  const before = stored?.chunks ?? byDigest([]);
+  const added = [...chunks].filter(([digest]) => !before.has(digest)).map(([digest, rows]) => ({ digest, rows }));
+  const dropped = [...before.keys()].filter((digest) => !chunks.has(digest));
+  const mayWait = isRecent && added.length > fewChunks && added.length === dropped.length;
+  if (mayWait && added.every(({ rows }, at) => areSameEnvoys(rows, before.get(dropped[at] ?? "") ?? []))) return null;
+  const seenMs = Math.round(wallMs - toMs(now) + toMs(confirmedAt));
+  return { type: "fleet-copy", author, head: { proof, seenMs }, added, dropped };
+}
+
+function byDigest(chunks: readonly Chunk[]): StoredReplica["chunks"] {
+  return new Map(chunks.map((chunk) => [chunk.digest(), chunk.rows]));
+}
+
+function areSameEnvoys(rows: readonly FleetRow[], others: readonly FleetRow[]): boolean {
+  const isSame = ({ envoy, fence, generation }: FleetRow, other?: FleetRow): boolean =>
+    envoy === other?.envoy && fence === other.fence && generation === other.generation;
+  return rows.length === others.length && rows.every((row, at) => isSame(row, others[at]));
+}

@@ -1,0 +1,23 @@
+/** The bolts that have proven their key to this agent, one a line in the file `proven` of its state directory. */
+import { join } from "node:path";
+import { loadText, saveFile, secretFileMode } from "../../adapters/os/files.ts";
+import type { ProvenBolts } from "../../core/agent/machine.ts";
+import type { StateDir } from "./state-dir.ts";
+
+/** As many as a spanner has members. */
+const boltsMax = 1_024;
+const bytesMax = 131_072;
+
+/** Throws `Refused` when the file is there and cannot be read. A full disk delays only the write. */
+export function provenBoltsIn({ folder, unsaved }: StateDir): ProvenBolts {
+  const path = join(folder, "proven");
+  const bolts = new Set(loadText(path, bytesMax)?.match(/[0-9a-f]{64}/gu));
+  return {
+    has: (bolt) => bolts.has(bolt),
+    add: (bolt) => {
+      if (bolts.has(bolt)) return;
+      const text = `${[...bolts.add(bolt)].slice(-boltsMax).join("\n")}\n`;
+      unsaved.save("which bolts have proven their key", () => saveFile(path, Buffer.from(text), secretFileMode));
+    },
+  };
+}

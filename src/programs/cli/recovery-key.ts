@@ -1,0 +1,77 @@
+/** The recovery key on the operator's machine: it is made here and signs here, and no server is sent it (KE-11). */
+import { randomBytes } from "node:crypto";
+import { resolve } from "node:path";
+import { createEd25519 } from "../../adapters/crypto/ed25519.ts";
+import { loadText } from "../../adapters/os/files.ts";
+import { Refused } from "../../adapters/os/refused.ts";
+import { requireSecretMode } from "../../adapters/os/secrets.ts";
+import { signerOf } from "../../core/driver/keys.ts";
+import { Malformed } from "../../core/kernel/bytes.ts";
+import { inDomain } from "../../core/kernel/digest.ts";
+import { fromHex, toHex } from "../../core/kernel/hex.ts";
+import { decodeRow, rowDomain } from "../../core/roster/row-codec.ts";
+import type { Signer } from "../../core/wire/signatures.ts";
+import type { AnswerJson } from "../admin-api/answer-json.ts";
+import type { CliHost } from "./host.ts";
+import { answerOf } from "./session.ts";
+import type { Session } from "./session.ts";
+
+export interface RecoveryKey extends Signer {
+  /** The secret half, 64 hex digits. */
+  readonly seed: string;
+}
+
+export function makeRecoveryKey(seed: string = toHex(randomBytes(32))): RecoveryKey {
+  const signatures = createEd25519();
+  return { ...signerOf(signatures, signatures.generate(fromHex(seed))), seed };
+}
+
+export function loadRecoveryKey(file: string, { workingFolder }: CliHost): RecoveryKey {
+  const value = resolve(workingFolder, file);
+  const next = "name the file that vigocli spanner init or spanner recovery replace made";
+  requireSecretMode(value);
+  const seed = loadText(value, 65_536)?.trim().toLowerCase();
+  if (seed === undefined) throw new Refused({ code: "FILE_MISSING", message: "There is no such file.", value, next });
+  if (/^[0-9a-f]{64}$/u.test(seed)) return makeRecoveryKey(seed);
+  const message = "The file holds no recovery key, which has 64 hex digits.";
+  throw new Refused({ code: "RECOVERY_KEY_INVALID", message, value: file, next });
+}
+
+interface Removal {
+  readonly bolt: string;
+  readonly cut: string[] | null;
+  readonly dryRun: boolean;
+}
+
+/** The bolt drafts the REMOVE, and gets it back signed. */
+export async function removeByRecoveryKey(
+  session: Session,
+  removal: Removal,
+  key: RecoveryKey,
+): Promise<Extract<AnswerJson, { answer: "removed" }>> {
+  const drafted = await session.ask("remove-draft", { ...removal, recoveryKey: key.id }).catch(explainOldServer);
+  if (removal.dryRun) return answerOf(drafted, "removed");
+  const { payload, notAsked } = answerOf(drafted, "removal-draft");
+  const bytes = new Uint8Array(Buffer.from(payload, "hex"));
+  const target = targetIn(bytes, removal);
+  await session.confirm(`Remove ${removal.bolt} for good? Its key ${target} can never come back.`, false);
+  const signature = toHex(key.sign(inDomain(rowDomain, bytes)));
+  return { ...answerOf(await session.ask("remove-signed", { payload, signature }), "removed"), notAsked };
+}
+
+/** The bolt that a draft removes, if it is the removal that was asked for. For a name the server is believed. */
+function targetIn(draft: Uint8Array, { bolt, cut }: Removal): string {
+  const row = decodeRow(draft);
+  const body = row instanceof Malformed ? null : row.body;
+  const key = /^[0-9a-f]{16,64}$/iu.test(bolt) ? bolt.toLowerCase() : "";
+  if (body?.kind === "remove" && body.target.startsWith(key) && (cut ?? body.cut).join() === body.cut.join())
+    return body.target;
+  const message = "The server wants something else signed than this removal; nothing was signed.";
+  throw new Refused({ code: "ANSWER_INVALID", message, value: bolt, next: "ask another bolt, with --server" });
+}
+
+export function explainOldServer(caught: unknown): never {
+  if (!(caught instanceof Refused) || caught.refusal.code !== "NOT_FOUND") throw caught;
+  const message = "This server is of an older release, which has to be sent the recovery key and cannot replace it.";
+  throw new Refused({ code: "BOLT_TOO_OLD", message, next: "ask an upgraded bolt, or use the vigocli of that server" });
+}

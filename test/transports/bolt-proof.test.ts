@@ -1,0 +1,64 @@
+/** How a bolt proves its key to agents, over real TLS on loopback. */
+import { once } from "node:events";
+import type { AddressInfo } from "node:net";
+import { connect, createServer } from "node:tls";
+import { expect, onTestFinished, test } from "vitest";
+import type { BoltEndpoint } from "../../src/core/fleet-model/statement.ts";
+import type { BoltId } from "../../src/core/kernel/id.ts";
+import type { AgentCallOutcome } from "../../transports/grpc/agent-connection.ts";
+import { AgentConnections } from "../../transports/grpc/agent-connections.ts";
+import { AgentPort, TestAgent, checkIn, enrollment } from "../support/agent-port.ts";
+import { patienceMs } from "../support/patience.ts";
+import { newSigner, newTls } from "../support/peer-ends.ts";
+
+const self = newSigner();
+const { tls } = new TestAgent(1);
+const refused = { ok: false, why: "wrong-identity" };
+
+async function ask(at: BoltEndpoint, proven: Set<BoltId>, method: "CheckIn" | "Enrol"): Promise<AgentCallOutcome> {
+  const ignore = (): void => undefined;
+  const lines = new AgentConnections({ tls, proven, connectMs: patienceMs, onPush: ignore, onLost: ignore });
+  const [endpoint, isToOwner] = [{ ...at, bolt: self.id }, method === "CheckIn"];
+  const bytes = isToOwner ? checkIn() : enrollment();
+  return lines.send({ endpoint, method, bytes, timeoutMs: patienceMs, isToOwner }).finally(() => lines.close());
+}
+
+test.each(["CheckIn", "Enrol"] as const)("KE-1 KE-2 T61 %s: the pin counts until the first proof", async (method) => {
+  let signed = 0;
+  const sign = (bytes: Uint8Array): Uint8Array => {
+    signed++;
+    return self.sign(bytes);
+  };
+  const real = await AgentPort.open({ self: { ...self, sign } });
+  const others = [await AgentPort.open(), await AgentPort.open({ self: newSigner() })];
+  const renewed = { ...real.door, tlsPin: "ab".repeat(32) };
+  const proven = new Set<BoltId>();
+  for (const { door } of others) expect(await ask(door, proven, method)).toMatchObject({ ok: true });
+  expect([await ask(renewed, proven, method), proven.size]).toMatchObject([refused, 0]);
+  expect([await ask(real.door, proven, method), [...proven], signed]).toMatchObject([{ ok: true }, [self.id], 1]);
+  for (const { door } of others) expect(await ask(door, proven, method)).toMatchObject(refused);
+  expect(await ask(renewed, proven, method)).toMatchObject({ ok: true });
+});
+
+test("KE-3 T61 a server without the proof gets no token, and without the pin no check-in either", async () => {
+  const { door, requests } = await AgentPort.open();
+  const proven = new Set([self.id]);
+  expect(await ask(door, proven, "Enrol")).toMatchObject(refused);
+  expect(await ask({ ...door, tlsPin: "ab".repeat(32) }, proven, "CheckIn")).toMatchObject(refused);
+  expect(requests).toEqual([]);
+});
+
+test("KE-1 T61 a proxy with the pinned TLS key cannot pass the proof on", async () => {
+  const [real, { certPem, keyPem, pin }] = [await AgentPort.open({ self }), await newTls()];
+  const options = { ALPNProtocols: ["h2"], rejectUnauthorized: false };
+  const proxy = createServer({ ...options, cert: certPem, key: keyPem }, (near) => {
+    const far = connect({ ...options, ...tls, host: "127.0.0.1", port: real.port.port });
+    for (const end of [near, far]) end.on("error", () => undefined).on("close", () => far.destroy());
+    near.pipe(far).pipe(near);
+  });
+  await once(proxy.listen(0, "127.0.0.1"), "listening");
+  onTestFinished(() => void proxy.close());
+  const door = { ...real.door, tlsPin: pin, addresses: [`127.0.0.1:${(proxy.address() as AddressInfo).port}`] };
+  expect(await ask(door, new Set(), "CheckIn")).toMatchObject({ ok: true });
+  expect(await ask(door, new Set([self.id]), "CheckIn")).toMatchObject(refused);
+});

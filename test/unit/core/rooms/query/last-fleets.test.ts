@@ -1,0 +1,39 @@
+/** What survivors know of the fleet of a bolt that is gone. */
+import { expect, test } from "vitest";
+import { listOf } from "../../../../support/sim-fleet.ts";
+import { playLines } from "../../../../support/play-lines.ts";
+
+const lost = [
+  "name: a power cut costs a server",
+  "settle: 40s",
+  "bolts: {count: 4, tier1: 5s, checkin: 10s, license_mode: aggregate}",
+  "steps:",
+  "  - {at: 0s, do: found, on: b1}",
+  "  - {at: 1s, do: admit, bolts: [b2, b3], by: b1}",
+  '  - {at: 10s, do: enrol, on: b3, envoys: 3, hostname: "web{n}.b3.example.com"}',
+  "  - {at: 50s, fault: power-cut, bolt: b3}",
+  "  - {at: 50s, fault: power-cut, bolt: b1, until: 100s}",
+  "  - {at: 50s, fault: power-cut, bolt: b2, until: 100s}",
+  "  - {at: 130s, do: admit, bolts: b4, by: b1}",
+];
+
+test("FT-9 FT-10 FT-11 the envoys of a dead bolt outlive a restart of all others, and reach a new bolt", () => {
+  const verdict = playLines(lost, { inBytes: true });
+  for (const name of ["b1", "b2", "b4"]) {
+    const status = verdict.run.bolt(name).status();
+    const dead = status?.bolts.find((bolt) => bolt.name === "b3");
+    expect([name, dead?.counters.envoys, status?.licence.counted]).toEqual([name, 3, 3]);
+    expect(dead?.marks).toEqual(["stale", "link down"]);
+    expect(dead?.ageMs).toBeGreaterThan(115_000);
+    expect(listOf(verdict, name).envoys).toHaveLength(3);
+  }
+});
+
+test("FT-10 the last fleet of a removed bolt is kept, and is in no list", () => {
+  const removed = ['  - {at: 50s, fault: agent-crash, envoys: "*"}', "  - {at: 110s, do: remove, on: b1, bolt: b3}"];
+  const verdict = playLines([...lost, ...removed, "  - {at: 150s, fault: restart, bolt: b2}"]);
+  for (const name of ["b2", "b4"]) {
+    expect(verdict.run.bolt(name).bolt()?.replicaOf(verdict.run.bolt("b3").id)?.tree.size).toBe(3);
+    expect(listOf(verdict, name).envoys).toEqual([]);
+  }
+});

@@ -1,0 +1,33 @@
+/** What vigocli signs with the recovery key, and what it sends. */
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import type { AdminAnswer } from "../../../../src/core/protocol/admin.ts";
+import type { SignedRow } from "../../../../src/core/roster/row.ts";
+import { json, runAt } from "../../../support/cli-world.ts";
+import { RosterScript } from "../../../support/roster-builder.ts";
+import { tempFolder } from "../../../support/temp-folder.ts";
+import { keyOf } from "../../../support/toy-signatures.ts";
+
+const seed = "5e".repeat(32);
+const script = new RosterScript();
+script.found("a");
+const cut = [script.join("a", "b").message.id];
+const draftOf = ({ bytes }: SignedRow): AdminAnswer => ({ type: "removal-draft", payload: bytes, notAsked: [] });
+const unknown: AdminAnswer = { type: "refused", refusal: { code: "NOT_FOUND", message: "No route." }, row: null };
+
+test.each([
+  ["the removal", draftOf(script.recover("b", cut)), "is removed", 2],
+  ["another bolt", draftOf(script.recover("a", cut)), "ANSWER_INVALID", 1],
+  ["another cut", draftOf(script.recover("b", [script.genesis])), "ANSWER_INVALID", 1],
+  ["another kind", draftOf(script.write("recovery", { kind: "takeover", target: keyOf("b") })), "ANSWER_INVALID", 1],
+  ["no draft", unknown, "BOLT_TOO_OLD", 1],
+])("KE-11 T62 the server answers with %s", async (_, draft, says, requests) => {
+  const file = join(tempFolder(), "recovery.key");
+  writeFileSync(file, `${seed}\n`, { mode: 0o600 });
+  const removed = json({ type: "removed", target: keyOf("b"), row: null, by: null, cut, notAsked: [], dryRun: false });
+  const line = `spanner bolt remove ${keyOf("b")} --cut ${cut.join()} --recovery-key-file ${file} --yes`;
+  const { err, asked } = await runAt(line, (verb) => (verb === "remove-draft" ? json(draft) : removed));
+  expect(err).toContain(says);
+  expect([asked.length, JSON.stringify(asked).includes(seed)]).toEqual([requests, false]);
+});
