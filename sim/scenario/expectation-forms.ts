@@ -26,6 +26,7 @@ const mark = z.enum([
   "orphaned",
   "isolated",
   "never heard",
+  "disk failed",
   "fenced",
 ]);
 const counter = z.enum(["envoys", "converged", "degraded", "failed", "noData", "changed", "diverged", "offline"]);

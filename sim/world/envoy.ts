@@ -257,6 +257,10 @@ export class SimEnvoy implements AgentPorts {
   saveEnrollment(saved: SavedEnrollment): void {
     this.#later(syncUs, () => {
       this.#write(() => {
+        // Sent on by another bolt than its owner, which may learn of that only later (PL-27).
+        const [held, { issuer, placement }] = [this.placement(), saved.assignment.message];
+        const isRaised = held?.fence === placement.fence && held.generation < placement.generation;
+        if (isRaised && issuer !== held.owner) this.servedPlacement = null;
         this.saved = saved;
         if (this.askedNames.includes(saved.receipt.message.hostname)) {
           this.askedNames = noNames;

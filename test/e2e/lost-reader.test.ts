@@ -1,6 +1,6 @@
 /** The programs when whoever reads their output goes away. */
 import { afterEach, expect, test } from "vitest";
-import { spawn } from "node:child_process";
+import { spawn, spawnSync } from "node:child_process";
 import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
@@ -36,6 +36,13 @@ test("CN-9 commands end with 141 and without a word", async () => {
   expect(await left("sim/main.js", ["faults"], 0)).toEqual([141, ""]);
   expect(await left("src/programs/cli/main.js", ["--help"], 0)).toEqual([141, ""]);
   expect(await left("src/programs/vigolicense/main.js", ["--help"], 0)).toEqual([141, ""]);
+});
+
+test.each(["cli/main.js", "agent/main.js"])("CN-9 %s with its output on a full disk says so in one line", (main) => {
+  const command = [process.execPath, join(built, "src", "programs", main), "--help"];
+  const { status, stderr } = spawnSync("sh", ["-c", '"$@" > /dev/full', "sh", ...command], { encoding: "utf8" });
+  expect(stderr).toMatch(/^OUTPUT_FAILED: .*its disk is full.*\n$/u);
+  expect(status).toBe(1);
 });
 
 test("CN-9 a campaign ends with its reader and plays none of the runs that are left", async () => {

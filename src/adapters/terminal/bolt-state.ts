@@ -26,6 +26,7 @@ const states: Readonly<Record<Mark, readonly [word: string, shape: Shape]>> = {
   stopping: ["stopping", "gone"],
   draining: ["draining", "moves"],
   leaving: ["leaving", "moves"],
+  "disk failed": ["disk failed", "fail"],
   "never heard": ["never connected", "none"],
 };
 /** The worst first. */

@@ -6,21 +6,29 @@
 /** 128 + SIGPIPE, as shells report it. Not 0, because the command did not finish. */
 export const lostReaderCode = 141;
 
-/** Exits at once when stdout or stderr is closed. */
+/** Exits at once when stdout or stderr is closed, or takes nothing for another reason, such as a full disk. */
 export function exitOnClosedOutput(): void {
-  onLostReader(() => process.exit(lostReaderCode));
-}
-
-/** Ignores a closed stdout or stderr; further output is lost. */
-export function ignoreClosedOutput(): void {
-  onLostReader(() => undefined);
-}
-
-function onLostReader(react: () => void): void {
   for (const stream of [process.stdout, process.stderr]) {
     stream.on("error", (error: NodeJS.ErrnoException) => {
-      if (error.code !== "EPIPE") throw error;
-      react();
+      if (error.code === "EPIPE") process.exit(lostReaderCode);
+      reportLostOutput(error);
+      process.exit(1);
     });
   }
+}
+
+/** Goes on without a closed or full stdout or stderr. A result that could not be written fails the exit code. */
+export function ignoreClosedOutput(): void {
+  for (const stream of [process.stdout, process.stderr]) stream.on("error", () => undefined);
+  process.stdout.once("error", (error: NodeJS.ErrnoException) => {
+    if (error.code === "EPIPE") return;
+    reportLostOutput(error);
+    process.once("exit", (code) => (process.exitCode = code === 0 ? 1 : code));
+  });
+}
+
+function reportLostOutput({ code = "nothing more" }: NodeJS.ErrnoException): void {
+  const why = code === "ENOSPC" || code === "EDQUOT" ? "its disk is full" : `the system says ${code}`;
+  const next = "send it elsewhere; an order may have been carried out all the same";
+  process.stderr.write(`OUTPUT_FAILED: The output cannot be written: ${why}. Next: ${next}\n`);
 }

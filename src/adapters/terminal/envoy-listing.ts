@@ -24,6 +24,8 @@ export type EnvoyJson = {
   readonly lastRunMs: number;
   /** Left out unless two machines use its key. */
   readonly duplicate?: DuplicateJson;
+  /** Left out unless it is on its way to `bolt`. `sinceMs`: null when no running bolt remembers it. */
+  readonly moving?: { readonly from: string; readonly fromName: string; readonly sinceMs: number | null };
   readonly agent: {
     /** Null: it told none, or none that can be a version. */
     readonly version: string | null;
@@ -68,10 +70,23 @@ export const envoyColumns: readonly Column<EnvoyJson>[] = [
   { name: "LEVEL", wide: true, of: ({ agent }) => (agent ? String(agent.level) : notKnown) },
 ];
 
-function remarkOf({ misplaced, agent, duplicate }: EnvoyJson): string {
-  const remarks = [...(misplaced ? ["misplaced"] : []), ...(agent?.isTooOld === true ? ["agent too old"] : [])];
+function remarkOf({ misplaced, agent, duplicate, moving }: EnvoyJson): string {
+  const remarks = [
+    ...(moving ? ["moving"] : misplaced ? ["misplaced"] : []),
+    ...(agent?.isTooOld === true ? ["agent too old"] : []),
+  ];
   if (duplicate !== undefined) remarks.push(`duplicate (${duplicate.addresses.join(" and ")})`);
   return remarks.length === 0 ? "-" : remarks.join(", ");
+}
+
+/** The bolt of an envoy, or the two that it is between. */
+export function whereText(
+  { boltName, misplaced, moving }: Pick<EnvoyJson, "boltName" | "misplaced" | "moving">,
+  when: (ms: number) => string,
+): string {
+  if (moving === undefined) return `${boltName}${misplaced ? " (misplaced)" : ""}`;
+  const since = moving.sinceMs === null ? "" : ` since ${when(moving.sinceMs)}`;
+  return `moving from ${moving.fromName} to ${boltName}${since}`;
 }
 
 /** How a status is painted. */

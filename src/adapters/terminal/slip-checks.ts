@@ -28,6 +28,12 @@ export function slipFindings(status: StatusJson, { accept, policyLines = [] }: S
 }
 
 function acceptFindings({ phase, bolts }: StatusJson, accept: readonly string[]): Finding[] {
+  const shared = accept.find((text) => bolts.filter(({ name }) => name === text.toLowerCase()).length > 1);
+  if (shared !== undefined) {
+    const says = `several members are named ${shared}, so the policy of none of them is accepted`;
+    const next = "write the whole key in policy.accept (vigocli spanner bolt list -o json), and restart vigosrv";
+    return [{ check: "policy.accept", result: "warning", title: "policy.accept is ambiguous", says, next }];
+  }
   const known = new Set(bolts.flatMap(({ id, name }) => [id, name]));
   const strangers = phase === "member" ? accept.filter((text) => !known.has(text.toLowerCase())) : [];
   if (strangers.length === 0) return [];

@@ -99,6 +99,10 @@ function clockFindings(peers: readonly BoltJson[]): Finding[] {
 
 function peerFindings({ id, name, marks }: BoltJson, { troubles, awaited }: SpannerFacts): Finding[] {
   const about = { check: `peer ${name}`, bolt: id };
+  if (marks.includes("disk failed")) {
+    const [says, next] = ["its disk takes no writes, so its envoys get no new policy", `vigocli doctor on ${name}`];
+    return [{ ...about, result: "failed", title: `The disk of ${name} failed`, says, next }];
+  }
   const trouble = troubles?.get(id);
   if (trouble?.isStalling === true) {
     const says = `connections open and then hang (${trouble.why}): large packets are lost, or its process stands still`;

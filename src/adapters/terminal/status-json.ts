@@ -72,6 +72,8 @@ export type StatusJson = {
       readonly next?: string;
     } | null;
   };
+  /** Envoys between two bolts, which no bolt counts; left out without any. */
+  readonly moving?: number;
 };
 
 export type BoltJson = {
@@ -92,6 +94,7 @@ export type BoltJson = {
     | "orphaned"
     | "isolated"
     | "never heard"
+    | "disk failed"
     | "fenced"
   )[];
   readonly counters: {

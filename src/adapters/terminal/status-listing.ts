@@ -121,6 +121,7 @@ const badMarks: ReadonlySet<BoltJson["marks"][number]> = new Set([
   "orphaned",
   "isolated",
   "fenced",
+  "disk failed",
 ]);
 
 function toneOf({ marks }: BoltJson): Tone {
@@ -161,6 +162,8 @@ function headingOf(status: StatusJson, isWide: boolean): readonly HeadingLine[] 
     else if (counters.envoys > 0)
       lines.push(["fenced", `${of} had ${countText(counters.envoys, "envoy")}; who is adopted counts above`]);
   }
+  if (status.moving !== undefined)
+    lines.push(["moving", `${countText(status.moving, "envoy")} between two bolts, see vigocli envoys expected`]);
   if (openInvites > 0) lines.push(["invites", `${openInvites} open`]);
   if (status.storeFailed !== null) lines.push(["disk", diskText(status.storeFailed)]);
   if (isolated) lines.push(["isolated", "no other bolt is heard: what is shown here may be old"]);

@@ -15,7 +15,7 @@
 import type { Micros } from "../kernel/time.ts";
 import { ofMs, toMs } from "../kernel/time.ts";
 import { Random } from "../kernel/random.ts";
-import { boltGone, enrollmentUncertain, envoyTakenOut, notAMember } from "../fleet-model/agent.ts";
+import { boltGone, enrollmentUncertain, envoyTakenOut, notAMember, retryMsMax } from "../fleet-model/agent.ts";
 import type { AgentReply } from "../fleet-model/agent.ts";
 import type { BoltEndpoint, AdoptionRequest } from "../fleet-model/statement.ts";
 import { afterRequest, scheduleReconnect } from "./reconnect.ts";
@@ -156,7 +156,7 @@ export class Agent implements AgentMachine {
   }
 
   #reconnectLater(now: Micros): void {
-    const spread = { spreadMs: this.#spreadMs, spanMsMax: toMs(this.#interval) };
+    const spread = { spreadMs: this.#spreadMs, spanMsMax: retryMsMax(toMs(this.#interval), this.#spreadMs) };
     this.#reconnect = scheduleReconnect(this.#reconnect, spread, msUntil(now, 0), this.#random);
   }
 
@@ -376,7 +376,7 @@ export class Agent implements AgentMachine {
   #retryLater(now: Micros): readonly AgentEffect[] {
     const current = this.#enrollment;
     if (current.phase === "unenrolled") this.#enrollment = { ...current, tries: current.tries + 1 };
-    return this.#endContact(backoff(this.#failures, this.#interval), now);
+    return this.#endContact(backoff(this.#failures, ofMs(retryMsMax(toMs(this.#interval), this.#spreadMs))), now);
   }
 
   #waitFor(delay: Micros, now: Micros): readonly AgentEffect[] {

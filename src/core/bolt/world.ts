@@ -30,6 +30,7 @@ import type { Boot } from "./machine.ts";
 import type { WallImage } from "./wall-clock.ts";
 import { WallClock, wallAtStart } from "./wall-clock.ts";
 import type { DuplicateEnvoy } from "../protocol/duplicates.ts";
+import { noMoves } from "../protocol/moving.ts";
 
 /** The plain state behind a `SharedWorld`. */
 export interface WorldImage extends WallImage {
@@ -60,6 +61,7 @@ export class SharedWorld implements World {
   roster: Roster;
   /** Set by the bolt as soon as there are rooms, as the next three are. */
   fleetHead: () => FleetHead = () => ({ version: 0, root: "" });
+  moving: World["moving"] = noMoves;
   duplicates: () => readonly DuplicateEnvoy[] = () => [];
   locationsFrom: (by: BoltId, envoy: FleetKey | string) => readonly EnvoyLocation[] = () => [];
   standingOf: World["standingOf"] = () => {

@@ -11,11 +11,12 @@ import type { Micros } from "../kernel/time.ts";
 import type { PeerNotification } from "../protocol/peer.ts";
 import { decodeAgentRequest, encodeAgentReply } from "../wire/agent-frames.ts";
 import type { DatagramKeys, DropReason } from "../wire/datagram.ts";
-import { datagramKeys, datagramOf, foreignTag, genesisTagOf } from "../wire/datagram.ts";
+import { datagramKeys, datagramOf, foreignTag, frameDatagram, genesisTagOf } from "../wire/datagram.ts";
 import type { Frame } from "../wire/frame.ts";
 import { decodeFrame, encodeFrame } from "../wire/frames.ts";
 import { DatagramGate } from "../wire/gate.ts";
 import type { Verifier } from "../wire/signatures.ts";
+import { profilePart } from "../wire/profile-parts.ts";
 
 export type DatagramResult =
   | { readonly ok: true; readonly message: PeerNotification }
@@ -42,6 +43,7 @@ export class Codec {
   /** A datagram as bytes. The sender's keyring names the genesis, so keys are there by then. */
   readonly encodeDatagram = (message: DatagramMessage): Uint8Array => {
     const keys = required(this.#keys, "datagrams are sent by members only");
+    if (message.type === "profile") return frameDatagram("profile", profilePart(message.profile, message.part), keys);
     const fits = message.type === "row" || message.type === "beacon" ? datagramOf(message, keys) : undefined;
     return required(fits, `a ${message.type} does not go into a datagram`);
   };
@@ -109,6 +111,10 @@ export class Codec {
       if (say.row.message.genesis === keys.genesis || say.row.message.id === keys.genesis)
         return { ok: true, message: say };
       return this.#gate.drop("foreign");
+    }
+    if (say.type === "profile") {
+      if (say.profile.message.genesis !== keys.genesis) return this.#gate.drop("foreign");
+      return say.part === 0 ? { ok: true, message: say } : { ok: false };
     }
     if (say.type !== "beacon") return this.#gate.drop("malformed");
     const { genesis } = say.beacon.message;

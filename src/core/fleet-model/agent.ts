@@ -183,3 +183,11 @@ export function isSameSoftware(a: Software | undefined, b: Software | undefined)
 export function softwareKey({ level, version, authors = "" }: Software): string {
   return `${level} ${version ?? ""} ${authors}`;
 }
+
+/**
+ * The longest pause of an agent that does not reach its bolt: a minute, so that a site is whole soon after an outage,
+ * unless the bolt's agents are too many for that (PL-31).
+ */
+export function retryMsMax(intervalMs: number, spreadMs: number): number {
+  return Math.min(intervalMs, Math.max(60_000, 2 * spreadMs));
+}

@@ -23,7 +23,12 @@ export function canRise({ fence, generation }: Placement): boolean {
 
 /** Positive when `a` is higher, 0 when they are equal: by fence, then generation, then the owner's key. */
 export function comparePlacements(a: Placement, b: Placement): number {
-  return a.fence - b.fence || a.generation - b.generation || compareText(a.owner, b.owner);
+  return compareHeights(a, b) || compareText(a.owner, b.owner);
+}
+
+/** The order of placements whoever owns them. */
+export function compareHeights(a: Omit<Placement, "owner">, b: Omit<Placement, "owner">): number {
+  return a.fence - b.fence || a.generation - b.generation;
 }
 
 export function isSamePlacement(a: Placement, b: Placement): boolean {

@@ -10,6 +10,7 @@ import type { Software } from "../fleet-model/agent.ts";
 import type { BoltId, EnvoyId } from "../kernel/id.ts";
 import type { Hostname } from "../pattern/hostname.ts";
 import type { Duplicate } from "./duplicates.ts";
+import type { MovingReport } from "./moving.ts";
 
 /** A filter of envoys; null matches any value. */
 export interface EnvoyFilter {
@@ -88,6 +89,8 @@ export interface EnvoyReport {
   readonly lastRunMs: number;
   /** Two machines use its key; left out otherwise, and in answers at a vector. */
   readonly duplicate?: Duplicate;
+  /** It is on its way to `bolt`; left out otherwise. */
+  readonly moving?: MovingReport;
 }
 
 /**

@@ -25,6 +25,7 @@ import type { PeerView } from "./status.ts";
 import type { IssuedEnrollmentToken, TokenEnvoys } from "./enrollment-tokens.ts";
 import type { FilePart, FilePartRequest } from "./files.ts";
 import type { DuplicateNotice } from "./duplicates.ts";
+import type { MoveNotice } from "./moving.ts";
 
 /** The location of an envoy in the records of one bolt. */
 export interface EnvoyLocation {
@@ -33,6 +34,11 @@ export interface EnvoyLocation {
   readonly state: EnvoyState["type"];
   readonly placement: Placement;
   readonly placedBy: PlacedBy;
+}
+
+/** An envoy with its placement at the source. `base`: the last one that its agent is known to have taken. */
+export interface OfferedEnvoy extends Pick<EnvoyLocation, "envoy" | "hostname" | "placement"> {
+  readonly base: Placement;
 }
 
 /** Maximum number of locations in a reply. */
@@ -48,8 +54,10 @@ export type PeerNotification =
   /** The newest known beacon of the receiver, sent on connect and after a lower one. */
   | { readonly type: "newest"; readonly beacon: SignedBeacon }
   | { readonly type: "row"; readonly row: SignedRow }
+  /** By multicast alone, a datagram for each part; it is received once, when it is whole. */
+  | { readonly type: "profile"; readonly profile: SignedProfile; readonly part: number }
   /** Whether the sender receives multicast from the receiver, which then need not send unicast. */
-  | { readonly type: "hearing"; readonly multicast: boolean };
+  | { readonly type: "hearing"; readonly multicast: boolean; readonly isDiskFailed?: true };
 
 /** The request of a joining bolt; its key and the token key both sign `joinClaimBytes` of it. */
 export interface JoinClaim {
@@ -97,6 +105,15 @@ export type PeerRequest =
       readonly by: PlacedBy;
       readonly policy: PolicyReference | null;
     }
+  /** The same for an envoy that has not checked in at the caller, which therefore has no receipt. */
+  | {
+      readonly type: "offer-expected";
+      readonly expected: OfferedEnvoy;
+      readonly by: PlacedBy;
+      readonly policy: PolicyReference | null;
+    }
+  /** Tells of moves; the reply is `located`, with those of the envoys that the called bolt serves. */
+  | { readonly type: "moving"; readonly notices: readonly MoveNotice[] }
   /** Asks which of these envoys have arrived at the called bolt, with these placements or higher ones. */
   | { readonly type: "arrived"; readonly envoys: readonly { readonly envoy: EnvoyId; readonly to: Placement }[] }
   /** Forwards an enrollment to the owner of the hostname. */

@@ -39,6 +39,7 @@ export const allMarks = [
   "isolated",
   "never heard",
   "fenced",
+  "disk failed",
 ] as const;
 export type Mark = (typeof allMarks)[number];
 
@@ -117,6 +118,8 @@ export interface StatusReport {
   readonly foreign: readonly { readonly tag: string; readonly from: string }[];
   /** The first envoys of all bolts whose key two machines use; left out without any. */
   readonly duplicates?: readonly DuplicateEnvoy[];
+  /** Envoys between two bolts, which no bolt counts; left out without any. */
+  readonly moving?: number;
 }
 
 /** The state of one bolt in the view of another. */

@@ -25,6 +25,7 @@ import type { ReadSource } from "../protocol/envoys.ts";
 import type { LicenseView } from "../protocol/license.ts";
 import type { EnvoyLocation, JoinClaim, PeerReply, PeerRequest, PeerNotification } from "../protocol/peer.ts";
 import type { OldAgentsPage } from "../protocol/policy.ts";
+import type { MovingView } from "../protocol/moving.ts";
 import type { Phase } from "../protocol/status.ts";
 import type { FileOperation } from "../protocol/files.ts";
 import type { DuplicateEnvoy } from "../protocol/duplicates.ts";
@@ -101,6 +102,8 @@ export interface World {
   oldAgents(from: number): OldAgentsPage;
   /** The envoys of all bolts whose key two machines use. */
   duplicates(): readonly DuplicateEnvoy[];
+  /** The envoys of all bolts that are between two of them. */
+  readonly moving: MovingView;
   /** The peers with an open stream. */
   readonly links: ReadonlySet<BoltId>;
   /** Why the disk takes no writes; null while it does. */
@@ -176,6 +179,10 @@ export type Fact =
   | { readonly type: "jump"; readonly above: number }
   /** An agent has accepted this placement at this bolt, and is served from now on. */
   | { readonly type: "arrived"; readonly envoy: FleetKey; readonly placement: Placement }
+  /** An envoy has left this bolt or reached it by a hand-over. */
+  | { readonly type: "moved" }
+  /** A stream with this member has opened. */
+  | { readonly type: "linked"; readonly bolt: BoltId }
   /** The set of dead bolts changed, or whether a copy of their fleet is held. */
   | { readonly type: "dead-bolts" }
   /** Another bolt shows, by a higher placement, an envoy that this one serves. */

@@ -52,7 +52,14 @@ export const profileLimits = {
   licenseBytes: 8192,
   versionBytes: 64,
   revoked: 128,
+  /** In one datagram. */
+  partBytes: 1_024,
 } as const;
+
+/** The number of datagrams that a profile takes. */
+export function profileParts({ bytes }: SignedProfile): number {
+  return Math.ceil(bytes.length / profileLimits.partBytes);
+}
 
 /*
  * The signed bytes of a profile. One value has one encoding; anything else is refused, for a profile that is unreadable

@@ -1,6 +1,6 @@
 /**
- * Datagrams of the group: a beacon or one row, at most 1,200 bytes. Cheap checks come first; the MAC is keyed from the
- * genesis hash, so it keeps strangers' noise from costing signatures but proves nothing (T15).
+ * Datagrams of the group: a beacon, one row or a part of a profile, at most 1,200 bytes. Cheap checks come first; the
+ * MAC is keyed from the genesis hash, so it keeps strangers' noise from costing signatures but proves nothing (T15).
  *
  *   magic 4 | kind 1 | spanner tag 4 | genesis tag 4 | mac 8 | signature 64 | payload
  */
@@ -53,7 +53,9 @@ export function datagramKeys(genesis: RowId, spannerId: string): DatagramKeys {
   };
 }
 
-export type DatagramKind = "beacon" | "row";
+/** In the order of their codes, from 1. */
+const kinds = ["beacon", "row", "profile"] as const;
+export type DatagramKind = (typeof kinds)[number];
 
 /** A datagram whose frame is right; nothing is proved yet. */
 export interface Framed extends SignedBytes {
@@ -77,7 +79,7 @@ export type DropReason =
   | "put-off";
 
 export function frameDatagram(kind: DatagramKind, signed: SignedBytes, keys: DatagramKeys): Uint8Array {
-  const kindByte = Uint8Array.of(kind === "beacon" ? 1 : 2);
+  const kindByte = Uint8Array.of(kinds.indexOf(kind) + 1);
   const mac = macOf(kindByte, signed, keys);
   return concat(magic, kindByte, keys.spannerTag, keys.genesisTag, mac, signed.signature, signed.payload);
 }
@@ -89,7 +91,7 @@ export function unframeDatagram(bytes: Uint8Array, keys: DatagramKeys): Framed |
   if (!equalBytes(bytes.subarray(0, 4), magic)) return "magic";
   if (!equalBytes(bytes.subarray(5, 9), keys.spannerTag)) return "foreign";
   if (!equalBytes(bytes.subarray(9, 13), keys.genesisTag)) return "foreign-spanner";
-  const kind = bytes[4] === 1 ? "beacon" : bytes[4] === 2 ? "row" : undefined;
+  const kind = kinds[(bytes[4] ?? 0) - 1];
   if (kind === undefined) return "malformed";
   return {
     kind,
@@ -105,7 +107,7 @@ export function foreignTag(bytes: Uint8Array): string {
 }
 
 export function isMacRight(framed: Framed, keys: DatagramKeys): boolean {
-  const kindByte = Uint8Array.of(framed.kind === "beacon" ? 1 : 2);
+  const kindByte = Uint8Array.of(kinds.indexOf(framed.kind) + 1);
   return equalBytes(framed.mac, macOf(kindByte, framed, keys));
 }
 

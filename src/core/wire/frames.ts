@@ -3,7 +3,7 @@
  * signed parts become `Verified` only after their signatures were checked.
  */
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
-import { assertNever } from "../kernel/assert.ts";
+import { assertNever, Bug } from "../kernel/assert.ts";
 import { Malformed } from "../kernel/bytes.ts";
 import type { PeerNotification } from "../protocol/peer.ts";
 import type { Frame } from "./frame.ts";
@@ -98,7 +98,12 @@ function fillingFrom(bytes: Uint8Array, start: number, tag: number): number | un
 
 /** A one-way message; `heldMs` as in its frame. */
 function packNotification(message: PeerNotification, heldMs: number): wire.Say {
-  return create(SaySchema, { heldMs: BigInt(Math.max(0, Math.round(heldMs))), say: packedNotification(message) });
+  const diskFailed = message.type === "hearing" && message.isDiskFailed === true;
+  return create(SaySchema, {
+    diskFailed,
+    heldMs: BigInt(Math.max(0, Math.round(heldMs))),
+    say: packedNotification(message),
+  });
 }
 
 function packedNotification(message: PeerNotification): Exclude<wire.Say["say"], { case: undefined }> {
@@ -111,13 +116,17 @@ function packedNotification(message: PeerNotification): Exclude<wire.Say["say"],
       return { case: "row", value: packSigned(message.row) };
     case "hearing":
       return { case: "hearing", value: message.multicast };
+    case "profile":
+      throw new Bug("profiles go on streams by exchange");
     default:
       return assertNever(message);
   }
 }
 
-function unpackNotification({ say, heldMs }: wire.Say, verifier: Verifier): Omit<Notification, "type"> {
-  return { message: notificationOf(say, verifier), heldMs: part.unpackDurationMs(heldMs) };
+function unpackNotification({ say, heldMs, diskFailed }: wire.Say, verifier: Verifier): Omit<Notification, "type"> {
+  const said = notificationOf(say, verifier);
+  const message = said.type === "hearing" && diskFailed ? { ...said, isDiskFailed: diskFailed } : said;
+  return { message, heldMs: part.unpackDurationMs(heldMs) };
 }
 
 function notificationOf(packed: wire.Say["say"], verifier: Verifier): PeerNotification {

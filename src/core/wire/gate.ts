@@ -12,7 +12,8 @@ import type { PeerNotification } from "../protocol/peer.ts";
 import { checkBeacon, isMacRight, readStamp, unframeDatagram } from "./datagram.ts";
 import type { DatagramKeys, DropReason, Framed, Stamp } from "./datagram.ts";
 import type { Verifier } from "./signatures.ts";
-import { checkRow } from "./rows.ts";
+import { ProfileAssembly } from "./profile-parts.ts";
+import { checkProfile, checkRow } from "./rows.ts";
 
 /** The newest accepted beacon number of each author. */
 export type HighWater = ReadonlyMap<BoltId, { readonly incarnation: number; readonly number: number }>;
@@ -25,13 +26,15 @@ const burst = 40;
 const copiesRemembered = 2_048;
 
 export type Verdict =
-  { readonly ok: true; readonly message: PeerNotification } | { readonly ok: false; readonly why: DropReason };
+  | { readonly ok: true; readonly message: PeerNotification }
+  | { readonly ok: false; readonly why: DropReason | "incomplete" };
 
 export class DatagramGate {
   readonly #buckets = new Map<string, { tokens: number; at: Micros }>();
   readonly #drops = new Map<DropReason, number>();
   /** MACs of what passed last, oldest first. */
   readonly #passed = new Set<string>();
+  readonly #profiles = new ProfileAssembly();
 
   readDatagram(bytes: Uint8Array, keys: DatagramKeys, highWater: HighWater, verifier: Verifier, now: Micros): Verdict {
     try {
@@ -53,11 +56,22 @@ export class DatagramGate {
     if (unwanted !== undefined) return this.drop(unwanted);
     // Before the budget, or anyone who has seen one beacon could spend that of its author.
     if (!isMacRight(framed, keys)) return this.drop("mac");
+    if (framed.kind === "profile") return this.#judgeProfile(framed, verifier, now);
     if (!this.#spend(stamp?.author ?? "rows", now)) return this.drop("rate");
     const message = verifiedMessage(framed, keys, verifier);
     if (message === undefined) return this.drop("signature");
     this.#remember(mac);
     return { ok: true, message };
+  }
+
+  #judgeProfile(part: Framed, verifier: Verifier, now: Micros): Verdict {
+    const whole = this.#profiles.add(part);
+    if (whole === "incomplete") return { ok: false, why: whole };
+    if (whole === "malformed") return this.drop(whole);
+    if (!this.#spend("profiles", now)) return this.drop("rate");
+    const profile = checkProfile(whole, verifier);
+    if (profile instanceof Malformed) return this.drop("signature");
+    return { ok: true, message: { type: "profile", profile, part: 0 } };
   }
 
   /** The checks on a beacon's stamp alone; undefined passes. */

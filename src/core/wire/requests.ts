@@ -12,6 +12,7 @@ import { EmptySchema, RequestSchema } from "./gen/spanner_pb.ts";
 import type { Verifier } from "./signatures.ts";
 import { packMembershipRequest, unpackMembershipRequest } from "./membership.ts";
 import { unpackMove, unpackEnvoyRequest, packMove, packEnvoyRequest, packPush, unpackPush } from "./moves.ts";
+import { packMovingRequest, unpackMovingRequest } from "./moving.ts";
 import { packPlacementRequest, unpackPlacementRequest } from "./placements.ts";
 import { packPageRequest, packQueryRequest, unpackPageRequest, unpackQueryRequest } from "./queries.ts";
 import { packExchangeRequest, unpackExchangeRequest } from "./roster-exchange.ts";
@@ -48,6 +49,9 @@ function packed(request: PeerRequest): Packed {
     case "admit-envoy":
     case "token-envoys":
       return packOriginRequest(request);
+    case "moving":
+    case "offer-expected":
+      return packMovingRequest(request);
     case "peer-view":
       return { case: "sight", value: create(EmptySchema) };
     case "file-part":
@@ -104,6 +108,9 @@ export function unpackRequest({ request }: wire.Request, verifier: Verifier): Pe
     case "admitEnvoy":
     case "tokenEnvoys":
       return unpackOriginRequest(request);
+    case "moving":
+    case "takeExpected":
+      return unpackMovingRequest(request);
     case "sight":
       return { type: "peer-view" };
     case "filePart":

@@ -2,7 +2,7 @@
 import type { Command } from "commander";
 import { Option } from "commander";
 import { countText, shortId } from "../../adapters/terminal/amount-text.ts";
-import { countLine, envoyColumns, sourceLines } from "../../adapters/terminal/envoy-listing.ts";
+import { countLine, envoyColumns, sourceLines, whereText } from "../../adapters/terminal/envoy-listing.ts";
 import type { Column } from "../../adapters/terminal/listing.ts";
 import { wallText } from "../../core/kernel/time.ts";
 import type { AnswerJson } from "../admin-api/answer-json.ts";
@@ -24,6 +24,8 @@ import { askByName, envoyNames } from "./envoy-names.ts";
 import { addEnvoyAdmit } from "./envoy-admit.ts";
 
 type EnvoysJson = Extract<AnswerJson, { answer: "envoys" }>;
+
+type Listed = Pick<EnvoysJson, "envoys" | "next">;
 
 interface SourceOptions {
   readonly source?: "local" | "fanout";
@@ -60,7 +62,9 @@ export function addBoltEnvoys(group: Command, host: CliHost): void {
     group.command("envoys").description("The envoys that one bolt serves.").argument("<bolt>"),
   );
   withExample(command, "vigocli spanner bolt envoys east-1 --misplaced");
-  attachList<ListOptions>(command, host, (session, options, [bolt = ""]) => showList(session, { ...options, bolt }));
+  attachList<ListOptions>(command, host, async (session, options, [bolt = ""]) => {
+    await showList(session, { ...options, bolt });
+  });
 }
 
 function addList(group: Command, host: CliHost): void {
@@ -68,7 +72,7 @@ function addList(group: Command, host: CliHost): void {
     group
       .command("list")
       .description(
-        "Envoys that are served, a page at a time; exit 3 when a bolt is missing. Not yet seen: envoys expected.",
+        "Served and moving envoys, a page at a time; exit 3 when a bolt is missing. Not yet seen: envoys expected.",
       ),
   );
   command.option("--bolt <bolt>", "only envoys of this bolt");
@@ -79,10 +83,10 @@ function addList(group: Command, host: CliHost): void {
     "vigocli envoys list --misplaced -o name",
   );
   attachList<ListOptions>(command, host, async (session, options) => {
-    await showList(session, options);
+    const listed = await showList(session, options);
     const { format } = session;
     const isWhole = (format === "table" || format === "wide") && options.source !== "local";
-    if (isWhole && options.cursor === undefined && !isFiltered(options)) await noteExpected(session);
+    if (isWhole && options.cursor === undefined && !isFiltered(options)) await noteExpected(session, listed);
   });
 }
 
@@ -107,7 +111,7 @@ function sourceOptions(command: Command): Command {
     .addOption(new Option("--require <what>", "ask every bolt whose copy is stale").choices(["fresh"]));
 }
 
-async function showList(session: Session, options: ListOptions): Promise<void> {
+async function showList(session: Session, options: ListOptions): Promise<Listed> {
   const first = await askPage(session, options, options.cursor ?? null);
   const envoys = [...first.envoys];
   let { next } = first;
@@ -137,6 +141,7 @@ async function showList(session: Session, options: ListOptions): Promise<void> {
     session.note(`A duplicate is one key on two machines. Next, ${duplicateAdvice}`);
   if (next !== null) session.note("There are more: --all, or --cursor with the `next` of -o json.");
   if (!complete) throw unanswered([...missing]);
+  return { envoys, next };
 }
 
 async function askPage(session: Session, options: ListOptions, cursor: string | null): Promise<EnvoysJson> {
@@ -187,7 +192,7 @@ function factsOf(
   return [
     ["hostname", envoy.hostname],
     ["key", envoy.envoy],
-    ["bolt", `${envoy.boltName}${envoy.misplaced ? " (misplaced)" : ""}`],
+    ["bolt", whereText(envoy, when)],
     ...(envoy.duplicate === undefined
       ? []
       : ([
@@ -212,7 +217,7 @@ function agentText({ version, level, isTooOld }: NonNullable<EnvoysJson["envoys"
   return `${version ?? "-"}, level ${level}${isTooOld === true ? ", too old for its policy" : ""}`;
 }
 
-/* `envoys expected`: envoys that enrolled or were handed over and have not checked in. Other lists do not have them. */
+/* `envoys expected`: envoys that enrolled or were handed over and have not checked in. */
 
 type Expected = Extract<AnswerJson, { answer: "expected" }>["envoys"][number];
 
@@ -227,14 +232,21 @@ const columns: readonly Column<Expected>[] = [
  * Notes below a list of all envoys how many expected ones are not in it. Sends no request when notes are not shown. An
  * error here does not fail the command, because the list is complete.
  */
-export async function noteExpected(session: Session): Promise<void> {
+export async function noteExpected(session: Session, { envoys, next }: Listed): Promise<void> {
   if (session.options.quiet || session.options.watch) return;
   const answer = await session.ask("expected", {}).catch(refusalIn);
   if ("code" in answer)
     return session.note(`Whether others are on the way to a bolt was not answered: ${answer.code}.`);
-  if (answer.answer !== "expected" || answer.envoys.length === 0) return;
-  const count = `${countText(answer.envoys.length, "envoy")}${answer.more ? " or more" : ""}`;
-  session.note(`Not in this list: ${count} on the way to a bolt, see vigocli envoys expected.`);
+  if (answer.answer !== "expected") return;
+  const listed = new Set(envoys.map(({ envoy }) => envoy));
+  // A moving one may be on a later page.
+  const others = answer.envoys.filter(({ envoy, why }) => !listed.has(envoy) && (next === null || why !== "moved"));
+  if (others.length === 0) return;
+  const count = `${answer.more ? "At least " : ""}${countText(others.length, "more machine")}`;
+  const what = others.every(({ why }) => why === "enrolled") ? "enrolled" : "enrolled or moved";
+  session.note(
+    `${count} ${others.length === 1 ? "has" : "have"} ${what} but not checked in yet: vigocli envoys expected`,
+  );
 }
 
 export function addEnvoysExpected(envoys: Command, host: CliHost): void {

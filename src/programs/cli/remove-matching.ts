@@ -77,7 +77,8 @@ async function matching(
   for (let pages = 0; pages < pagesMax && (pages === 0 || cursor !== null); pages++) {
     const source = { source: "fanout", maxAge: null, require: null } as const;
     const page: EnvoysJson = answerOf(await session.ask("envoys", { ...input, ...source, cursor }), "envoys");
-    found.push(...page.envoys);
+    // One that moves is listed as offline, if only for a moment.
+    found.push(...page.envoys.filter(({ moving }) => moving === undefined));
     for (const name of missingIn(page)) missing.add(name);
     cursor = page.next;
   }

@@ -33,10 +33,18 @@ export function EnvoyPage({ id }: { id: string }): JSX.Element {
       </>
     );
   }
-  const { hostname, duplicate } = current.envoy;
+  const { hostname, duplicate, moving, boltName } = current.envoy;
   return (
     <>
       <Title of={current} about={envoy} />
+      {moving !== undefined && (
+        <section class="part">
+          <p>
+            <State shape="moves">Moving</State> from {moving.fromName} to {boltName}. It arrives when its agent next
+            reaches a bolt.
+          </p>
+        </section>
+      )}
       {duplicate !== undefined && (
         <section class="part">
           <p>

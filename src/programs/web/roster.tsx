@@ -380,8 +380,8 @@ const placedTexts: Readonly<Record<EnvoyJson["placedBy"], string>> = {
 
 /** The bolt, where it is not that of the page, and why the envoy is there when its hostname is not the reason. */
 function Notes({ of, withBolt }: { of: EnvoyJson; withBolt: boolean }): JSX.Element {
-  const { bolt, boltName, misplaced, placedBy } = of;
-  const why = misplaced ? "misplaced" : placedTexts[placedBy];
+  const { bolt, boltName, misplaced, placedBy, moving } = of;
+  const why = moving ? `moving from ${moving.fromName}` : misplaced ? "misplaced" : placedTexts[placedBy];
   return (
     <>
       {withBolt && <a href={`/spanner/bolts/${bolt}`}>{boltName}</a>}

@@ -4,7 +4,7 @@
  * By the record and the placement that the agent presents, a check-in is served, sent to another placement, or asked
  * for its receipt. Nearly always the agent presents the placement on record, and nothing is written.
  */
-import { levelOfAgent } from "../../fleet-model/agent.ts";
+import { levelOfAgent, retryMsMax } from "../../fleet-model/agent.ts";
 import type { AgentReply, AgentRequest, CheckIn, ServedReply } from "../../fleet-model/agent.ts";
 import { healthAfter, isNewestRun } from "../../fleet-model/run.ts";
 import type { FleetRow } from "../../fleet-model/fleet-row.ts";
@@ -12,27 +12,26 @@ import type { Placement } from "../../fleet-model/placement.ts";
 import { canRise, comparePlacements, isSamePlacement } from "../../fleet-model/placement.ts";
 import type { EnvoyRecord } from "../../fleet-model/record.ts";
 import type { Health } from "../../fleet-model/run.ts";
-import { statementLimits } from "../../fleet-model/statement.ts";
-import type { SignedAssignment, SignedFallback, SignedReceipt } from "../../fleet-model/statement.ts";
+import type { SignedAssignment, SignedReceipt } from "../../fleet-model/statement.ts";
 import { required } from "../../kernel/assert.ts";
-import { sha256Hex } from "../../kernel/digest.ts";
 import type { EnvoyId } from "../../kernel/id.ts";
 import type { Refusal } from "../../kernel/refusal.ts";
 import { after, micros, toMs } from "../../kernel/time.ts";
-import { encodeUtf8 } from "../../kernel/utf8.ts";
 import type { StoreFailure } from "../../protocol/durable.ts";
 import { nameOf } from "../../roster/names.ts";
 import { hasDeparted } from "../../roster/view.ts";
 import type { CallId, World } from "../context.ts";
 import { failedWrite, whyNoWrites } from "../storage.ts";
-import { endpointOf, endpointsOf } from "./endpoints.ts";
+import { endpointOf } from "./endpoints.ts";
+import { fallbackAbove } from "./fallback-list.ts";
 import type { PlacementContext, CheckInDecision, PresentedPlacement } from "./placement-transitions.ts";
 import { isOfThisSpanner, decideCheckIn, removedRecord } from "./placement-transitions.ts";
 import type { ServedEnvoy } from "./served-envoy.ts";
 import { hasPush } from "./push.ts";
 import { isFull, hasCurrentAssignment, mustWait, writeRecord } from "./record-writer.ts";
 import * as refusals from "./refusals.ts";
-import type { CheckInDetails, EnvoysContext, EnvoysRoom, FallbackList } from "./state.ts";
+import { sendOn } from "./send-on.ts";
+import type { CheckInDetails, EnvoysContext, EnvoysRoom } from "./state.ts";
 import { envoysLimits } from "./state.ts";
 import { restartReconciliation } from "./take-out.ts";
 import { servedRelease } from "../../authors/served-release.ts";
@@ -61,6 +60,7 @@ export function checkIn(room: EnvoysRoom, call: CallId, envoy: EnvoyId, request:
   const presented: PresentedPlacement = { envoy, ...request };
   const wrong = whyInvalid(envoy, request, ctx.world);
   if (wrong !== null) return ctx.respond(call, { type: "refused", refusal: refusals.statementInvalid(wrong) });
+  if (sendOn(room, call, presented, ctx)) return;
   const decision = decideCheckIn(entry?.record, presented, placementContext(ctx.world));
   const write = "write" in decision ? decision.write : null;
   const heldBack = write === null ? null : holdBack(room, envoy, request, ctx);
@@ -162,7 +162,8 @@ export function elsewhereReply(held: Placement, world: World): Extract<AgentRepl
   const refusal = hasDeparted(world.roster.view(), held.owner)
     ? refusals.ownerGone(owner)
     : refusals.ownerElsewhere(owner);
-  const answer = waitReply(refusal, Math.round(toMs(world.config.checkinUs)));
+  const intervalMs = Math.round(toMs(world.config.checkinUs));
+  const answer = waitReply(refusal, retryMsMax(intervalMs, spreadOf(world.fleetOf(held.owner)?.size ?? 0, intervalMs)));
   const ownerAt = endpointOf(held.owner, world);
   return ownerAt === undefined ? answer : { ...answer, ownerAt };
 }
@@ -300,62 +301,6 @@ function storeBatch(room: EnvoysRoom, ctx: EnvoysContext): void {
     return { type, envoy, presence: { ...presence, isPushed: hasPush(room, envoy) } } as const;
   });
   if (writes.length > 0 && storeFailed === null) ctx.store(writes, [], null);
-}
-
-/*
- * The fallback list: the bolts an agent may turn to when its owner is gone, signed by this one (PL-17). It is renewed
- * when endpoints have changed and an agent needs it; an agent keeps the one with the highest rank.
- *
- *   current --roster or profiles changed--> stale --an agent asks, endpoints differ--> signing --> current
- *                                           stale --an agent asks, endpoints are the same--> current
- */
-
-const settingName = "fallback";
-
-/** The state at a start: rank and digest of the last list, so that a new one never has a lower rank. */
-export function savedFallback(settings: ReadonlyMap<string, string>): FallbackList {
-  const [rank = "0", key = ""] = (settings.get(settingName) ?? "").split(" ");
-  return { list: null, rank: Number(rank), key, isStale: true, isSigning: false };
-}
-
-/** The fallback list, if its rank is above the one an agent holds. */
-export function fallbackAbove(room: EnvoysRoom, rank: number, ctx: EnvoysContext): SignedFallback | null {
-  const held = room.fallback;
-  if (held.isStale && !held.isSigning) renewFallback(held, ctx);
-  // A list that is being replaced may name endpoints that are gone.
-  if (held.isSigning || held.list === null) return null;
-  return held.list.message.rank > rank ? held.list : null;
-}
-
-/** Called when the roster or a profile has changed. */
-export function markFallbackStale(room: EnvoysRoom): void {
-  room.fallback.isStale = true;
-}
-
-/** Called when the list is signed and its rank on disk; null: that failed. */
-export function onFallbackSigned(room: EnvoysRoom, list: SignedFallback | null): void {
-  room.fallback.isSigning = false;
-  if (list !== null) room.fallback.list = list;
-}
-
-function renewFallback(held: FallbackList, ctx: EnvoysContext): void {
-  const { world } = ctx;
-  if (world.phase !== "member" || world.storeFailed !== null) return;
-  const endpoints = endpointsOf(world, statementLimits.endpoints);
-  // The digest is on disk, so these names must not change.
-  const named = endpoints.map(({ bolt, addresses, tlsPin }) => ({ bolt, addresses, tlsPin }));
-  const key = sha256Hex(encodeUtf8(JSON.stringify(named)));
-  held.isStale = false;
-  const isSame = key === held.key;
-  if (isSame && held.list !== null) return;
-  held.key = key;
-  if (!isSame) held.rank = Math.max(world.roster.headRank(), held.rank + 1);
-  held.isSigning = true;
-  const genesis = required(world.roster.view().genesis, "a member has no genesis");
-  const issuer = required(world.self, "a member has no key");
-  const fallback = { genesis, issuer, rank: held.rank, endpoints };
-  const kept = { type: "setting", name: settingName, value: `${held.rank} ${key}` } as const;
-  ctx.store([kept], [{ type: "fallback", fallback }], { type: "fallback" });
 }
 
 /*

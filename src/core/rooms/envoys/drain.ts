@@ -21,6 +21,7 @@ import { nameOf, ownName } from "../../roster/names.ts";
 import type { World } from "../context.ts";
 import { whyNoWrites } from "../storage.ts";
 import { offer } from "./hand-over.ts";
+import { isMovable } from "./known-moves.ts";
 import * as refusals from "./refusals.ts";
 import type { EnvoysRoom, EnvoysContext } from "./state.ts";
 import { envoysLimits, refuseHandOver } from "./state.ts";
@@ -47,7 +48,7 @@ export function whyNotDrain(room: EnvoysRoom, request: DrainRequest, world: Worl
     case "cancel": {
       const name = ownName(world);
       if (room.moves.drain === null) return refusals.notDraining(name);
-      return room.ledger.held() + room.ledger.underway() === 0 ? refusals.drainDone(name) : null;
+      return leftToDrain(room, world) + room.ledger.underway() === 0 ? refusals.drainDone(name) : null;
     }
     case "start": {
       const others = targets(world);
@@ -109,7 +110,7 @@ export function continueDrain(room: EnvoysRoom, ctx: EnvoysContext): void {
   moves.drainAt = after(now, moveInterval);
   if (ctx.world.storeFailed !== null) return;
   const others = targets(ctx.world);
-  if (moves.toDrain.length === 0) moves.toDrain = [...room.ledger.heldEnvoys()].reverse();
+  if (moves.toDrain.length === 0) moves.toDrain = [...room.ledger.awaitedEnvoys()].reverse();
   let begun = 0;
   for (let looks = 0; looks < movePageMax && begun < drain.perS && room.offers.size < envoysLimits.offers; looks++) {
     const envoy = moves.toDrain.pop();
@@ -121,19 +122,30 @@ export function continueDrain(room: EnvoysRoom, ctx: EnvoysContext): void {
 /** True when the envoy was offered, or no bolt may take it. */
 function handOverDrained(room: EnvoysRoom, envoy: EnvoyId, drain: Drain, others: Targets, ctx: EnvoysContext): boolean {
   const record = room.ledger.get(envoy)?.record;
-  if (record?.state.type !== "held" || room.offers.has(envoy) || room.writing.has(envoy)) return false;
+  if (!isMovable(room, record, ctx.world) || room.offers.has(envoy) || room.writing.has(envoy)) return false;
   if (isBackedOff(room, envoy, ctx.world.now)) return false;
   const choice = drainTarget(record, drain, others, ctx.world, room.moves.refused.get(envoy)?.times);
   if (choice === null) refuseHandOver(room, { type: "own" }, envoy, refusals.noTarget, ctx);
-  else offer(room, record.state.receipt, { to: choice.to, by: "drain", caller: { type: "own" } }, ctx);
+  else offer(room, record, { to: choice.to, by: "drain", caller: { type: "own" } }, ctx);
   return true;
 }
 
 export function drainReport(room: EnvoysRoom, drain: Drain | null, plan: MoveReport["plan"], world: World): MoveReport {
-  const left = room.ledger.held();
+  const left = leftToDrain(room, world);
   const underway = room.ledger.underway();
   const bolt = world.self ?? ("" as BoltId);
   return { bolt, state: stateOf(drain, left, underway), left, underway, plan, stragglers: stragglers(room) };
+}
+
+/** Served envoys, and expected ones unless their target is too old to take them (DR-10). */
+function leftToDrain(room: EnvoysRoom, world: World): number {
+  const isLeft = (envoy: EnvoyId): boolean =>
+    !isTargetTooOld(room, envoy) && isMovable(room, room.ledger.get(envoy)?.record, world);
+  return room.ledger.held() + [...room.ledger.expectedEnvoys()].filter(isLeft).length;
+}
+
+export function isTargetTooOld({ moves }: EnvoysRoom, envoy: EnvoyId): boolean {
+  return moves.refused.get(envoy)?.why === refusals.targetTooOldCode;
 }
 
 function stateOf(drain: Drain | null, left: number, underway: number): MoveReport["state"] {
@@ -199,7 +211,8 @@ export function stragglers(room: EnvoysRoom): MoveReport["stragglers"] {
   for (const [envoy, { why }] of room.moves.refused) {
     const record = room.ledger.get(envoy)?.record;
     if (named.length === drainLimits.stragglers) return named;
-    if (record?.state.type === "held") named.push({ envoy, hostname: record.hostname, why });
+    if (record?.state.type === "held" || record?.state.type === "granted")
+      named.push({ envoy, hostname: record.hostname, why });
   }
   for (const target of room.ledger.targets()) {
     for (const { envoy } of room.ledger.underwayTo(target, drainLimits.stragglers - named.length, () => 0)) {

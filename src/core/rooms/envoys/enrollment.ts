@@ -31,8 +31,9 @@ import type { CallId, CallOutcome, World } from "../context.ts";
 import type { MemberReply } from "../gather.ts";
 import { missingBolts } from "../gather.ts";
 import { whyNoWrites } from "../storage.ts";
-import { fallbackAbove, isRemembering, waitReply } from "./check-in.ts";
+import { isRemembering, waitReply } from "./check-in.ts";
 import { isRevoked } from "./enrollment-tokens.ts";
+import { fallbackAbove } from "./fallback-list.ts";
 import { latestRecords, toLocated, withLastKnown, locateQuestion } from "./lookup.ts";
 import { enrolledRecord } from "./placement-transitions.ts";
 import { isFull, hasCurrentAssignment, mustWait, writeRecord } from "./record-writer.ts";
@@ -251,7 +252,7 @@ function aboveAnyKnown(last: Placement | null, { token }: EnrollmentRequest, { w
 
 /**
  * `envoys expected`: envoys that enrolled or were handed over, and have not checked in at their bolt. No bolt serves
- * them, so they are in no list of the fleet, but those that enrolled count for the license (LI-18).
+ * them. Those that enrolled are in no list of the fleet, but count for the license (LI-18).
  */
 export function listExpected(room: EnvoysRoom, call: CallId, ctx: EnvoysContext): void {
   const own = expectedReply(room, ctx.world);
@@ -284,8 +285,11 @@ function isServed(record: EnvoyRecord, world: World): boolean {
 export function answerExpected(call: CallId, replies: readonly MemberReply[], ctx: EnvoysContext): void {
   const lists = replies.flatMap(({ reply }) => (reply?.type === "located" ? [reply.found] : []));
   const more = lists.some((found) => found.length === expectedMax);
-  // Source and target may both name an envoy.
-  const each = new Map(lists.flatMap((found) => found.slice(0, expectedMax - 1).map((one) => [one.envoy, one])));
+  // Source and target may both name an envoy, and it may have been handed on: the highest placement counts.
+  const named = lists.flatMap((found) => found.slice(0, expectedMax - 1));
+  const each = new Map(
+    named.sort((a, b) => comparePlacements(a.placement, b.placement)).map((one) => [one.envoy, one]),
+  );
   const envoys = [...each.values()].map(({ envoy, hostname, state, placement }) => {
     const [why, bolt] = [
       state === "held" ? "unconfirmed" : state === "moved" ? "moved" : "enrolled",

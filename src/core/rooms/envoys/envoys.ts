@@ -18,8 +18,11 @@ import { applyDrain, continueDrain } from "./drain.ts";
 import { endpointsOf } from "./endpoints.ts";
 import * as tokens from "./enrollment-tokens.ts";
 import { enrollAgent } from "./enrollment.ts";
+import { markFallbackStale, onFallbackSigned, savedFallback } from "./fallback-list.ts";
 import * as handOver from "./hand-over.ts";
 import { replyHandlers, requestHandlers } from "./handlers.ts";
+import { nothingMoving } from "./known-moves.ts";
+import * as notices from "./move-notices.ts";
 import type { LedgerEntry } from "./ledger.ts";
 import { Ledger, PendingRecords } from "./ledger.ts";
 import { OwnRows } from "./lookup.ts";
@@ -69,6 +72,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
       fallback: { ...state.fallback },
       tokens: state.tokens,
       ownFleet,
+      moving: clonePlain(state.moving),
       duplicates: new Map(state.duplicates),
     };
     this.rows = new OwnRows(this.#room);
@@ -90,9 +94,10 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
       runPace: new Map(),
       unconfirmed: new Map(),
       pushes: noPushes(),
+      moving: nothingMoving(),
       moves: moving.savedMoves(saved.settings),
       reconciliation: noReconciliation,
-      fallback: checkIns.savedFallback(saved.settings),
+      fallback: savedFallback(saved.settings),
       tokens: tokens.savedEnrollmentTokens(saved.settings),
       ownFleet: { history: null, dirty: new Set(entries.map(({ record }) => record.envoy)) },
     };
@@ -103,6 +108,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
     if (this.#room.ledger.targets().length > 0) handOver.expectArrival(this.#room, ctx);
     const { drain, rebalance } = this.#room.moves;
     followFence(this.#room, ctx);
+    notices.retellMoves(this.#room, null);
     tokens.offerRevoked(this.#room, ctx);
     if (drain !== null) applyDrain(this.#room, drain, ctx);
     if (rebalance !== null) moving.applyRebalance(this.#room, rebalance, ctx);
@@ -154,7 +160,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
     const room = this.#room;
     const followRoster = (): void => {
       followFence(room, ctx);
-      checkIns.markFallbackStale(room);
+      markFallbackStale(room);
     };
     return {
       ...requestHandlers(room, ctx),
@@ -169,6 +175,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
         renamed: (fact) => followRenames(room, fact, ctx),
         "dead-bolts": () => checkIns.tellRemoved(room),
         "served-elsewhere": () => reconcileOnce(room, ctx),
+        linked: ({ bolt }) => notices.retellMoves(room, bolt),
         merged: followRoster,
         "own-row": followRoster,
         phase: followRoster,
@@ -185,14 +192,14 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
         write: ({ record, answer }, [item]) => {
           const assignment = item?.type === "assignment" ? item.assignment : (this.#assignment(record.envoy) ?? null);
           const entry: LedgerEntry = { record: pushes.withLatePush(room, record), assignment };
-          this.#enter(entry, ctx.world);
+          this.#enter(entry, ctx);
           const { state } = entry.record;
           if (state.type === "moved" && state.agent !== "arrived") handOver.expectArrival(room, ctx);
           answerStored(room, answer, entry, ctx);
         },
         arrived: ({ records }) => {
           for (const record of records)
-            this.#enter({ record, assignment: this.#assignment(record.envoy) ?? null }, ctx.world);
+            this.#enter({ record, assignment: this.#assignment(record.envoy) ?? null }, ctx);
           handOver.checkArrivalsSooner(room, records.length, ctx);
         },
         run: ({ call, envoy, health }) => checkIns.onRunStored(room, call, envoy, health, ctx),
@@ -206,7 +213,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
         drain: (move) => moving.onMoveStored(room, move, ctx),
         rebalance: (move) => moving.onMoveStored(room, move, ctx),
         rebalanced: () => moving.onRebalanceEnded(room),
-        fallback: (_, [item]) => checkIns.onFallbackSigned(room, item?.type === "fallback" ? item.fallback : null),
+        fallback: (_, [item]) => onFallbackSigned(room, item?.type === "fallback" ? item.fallback : null),
       },
       notStored: {
         write: ({ record, answer }, why) => {
@@ -222,13 +229,14 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
         rebalance: (move, why) => moving.onMoveNotStored(room, move, why, ctx),
         // It stays on disk, and ends after the next start.
         rebalanced: () => undefined,
-        fallback: () => checkIns.onFallbackSigned(room, null),
+        fallback: () => onFallbackSigned(room, null),
       },
     };
   }
 
   #onDue(ctx: EnvoysContext): void {
     handOver.checkArrivals(this.#room, ctx);
+    notices.tellMoves(this.#room, ctx);
     continueDrain(this.#room, ctx);
     moving.continueRebalance(this.#room, ctx);
     moving.continueReport(this.#room, ctx);
@@ -246,6 +254,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
       .consider(served.batchAt(), "write when envoys were heard")
       .consider(arrivalCheckAt, "ask who has arrived")
       .consider(moves.reports.length > 0 ? (0 as Micros) : null, "plan")
+      .consider(notices.movesDueAt(this.#room), "tell of moves")
       .consider(moves.drainAt, "drain")
       .consider(moves.rebalanceAt, "rebalance")
       .consider(reconciliation.nextAt, "ask who was taken over")
@@ -269,6 +278,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
       reconciliation: clonePlain(room.reconciliation),
       fallback: { ...room.fallback },
       tokens: room.tokens,
+      moving: clonePlain(room.moving),
       ownFleet: room.ownFleet.image(),
       duplicates: new Map(room.duplicates),
       spreadMs: room.unchangedReply.spreadMs,
@@ -279,11 +289,12 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
     return this.#room.ledger.get(envoy)?.assignment;
   }
 
-  #enter(entry: LedgerEntry, world: World): void {
+  #enter(entry: LedgerEntry, ctx: EnvoysContext): void {
+    notices.noteMove(this.#room, entry.record, ctx);
     const { envoy, state } = entry.record;
     this.#room.writing.remove(envoy);
     this.#room.ledger.put(entry);
-    if (state.type === "held") this.#room.served.add(state.receipt.message, world.config.checkinUs);
+    if (state.type === "held") this.#room.served.add(state.receipt.message, ctx.world.config.checkinUs);
     else this.#room.served.remove(envoy);
     this.#room.ownFleet.markDirty(entry.record.envoy);
   }

@@ -15,17 +15,18 @@ import type { Outcome, Refusal } from "../../kernel/refusal.ts";
 import { done, refused } from "../../kernel/refusal.ts";
 import { after, ofMs } from "../../kernel/time.ts";
 import type { AdminRequest } from "../../protocol/admin.ts";
-import type { PeerReply, PeerRequest, PolicyReference } from "../../protocol/peer.ts";
+import type { OfferedEnvoy, PeerReply, PeerRequest, PolicyReference } from "../../protocol/peer.ts";
 import { findBolt, nameOf, ownName } from "../../roster/names.ts";
 import type { CallId, CallOutcome, World } from "../context.ts";
 import { whyNoWrites } from "../storage.ts";
+import { confirmPromise, isMovable, openMove } from "./known-moves.ts";
 import type { HandedOverEnvoy } from "./ledger.ts";
 import { findEnvoy } from "./ledger.ts";
-import { arrivedState, handedOverRecord, onOffer } from "./placement-transitions.ts";
+import { arrivedState, handedOverRecord, offeredIn, offerOf, onOffer } from "./placement-transitions.ts";
 import { hasPush } from "./push.ts";
 import { isFull, mustWait, writeRecord, writeRecords } from "./record-writer.ts";
 import * as refusals from "./refusals.ts";
-import type { HandOverCaller, EnvoysRoom, EnvoysContext, OperatorCaller } from "./state.ts";
+import type { HandOverCaller, EnvoysRoom, EnvoysContext, EnvoysContinuation, OperatorCaller } from "./state.ts";
 import { envoysLimits, refuse, refuseHandOver } from "./state.ts";
 import { whyNotAccepted } from "../accepted-bolts.ts";
 
@@ -98,42 +99,36 @@ function beginReassign(
 ): void {
   const judged = judge(room, text, to, ctx.world);
   if (!judged.ok) return refuse(caller, judged.refusal, ctx);
-  const { record, receipt } = judged.value;
+  const record = judged.value;
   if (dryRun)
     return answerReassigned(caller, { envoy: record.envoy, record: handedOverRecord(record, to, false), dryRun }, ctx);
-  offer(room, receipt, { to, by: "operator", caller }, ctx);
+  offer(room, record, { to, by: "operator", caller }, ctx);
 }
 
-/** Offers a served envoy to another bolt. */
+/** Offers a served or expected envoy to another bolt. */
 export function offer(
   room: EnvoysRoom,
-  receipt: SignedReceipt,
+  record: EnvoyRecord,
   { to, by, caller }: { readonly to: BoltId; readonly by: PlacedBy; readonly caller: HandOverCaller },
   ctx: EnvoysContext,
 ): void {
-  room.offers.set(receipt.message.envoy, to);
-  ctx.call({ bolt: to }, { type: "offer-envoy", receipt, by, policy: policyMark(ctx.world) }, offerTimeout, {
-    type: "offer",
-    receipt,
-    target: to,
-    caller,
-  });
+  room.offers.set(record.envoy, to);
+  const terms = { ...offerOf(record, by), policy: policyMark(ctx.world) };
+  const request: PeerRequest =
+    "receipt" in terms ? { type: "offer-envoy", ...terms } : { type: "offer-expected", ...terms };
+  ctx.call({ bolt: to }, request, offerTimeout, { type: "offer", offered: offeredIn(terms), by, target: to, caller });
 }
 
-/** The record to hand over, if this bolt serves the envoy and the target may take it. */
-function judge(
-  room: EnvoysRoom,
-  text: string,
-  to: BoltId,
-  world: World,
-): Outcome<{ readonly record: EnvoyRecord; readonly receipt: SignedReceipt }> {
+/** The record to hand over, if this bolt serves or expects the envoy and the target may take it. */
+function judge(room: EnvoysRoom, text: string, to: BoltId, world: World): Outcome<EnvoyRecord> {
   const found = findEnvoy(room.ledger, text);
   if (!found.ok) {
     const isElsewhere = found.refusal.code === "ENVOY_UNKNOWN";
     return isElsewhere ? refused(refusals.placementChanged(text, ownName(world))) : found;
   }
   const record = found.value;
-  if (record.state.type !== "held") return refused(refusals.placementChanged(text, ownName(world)));
+  const { envoy } = record;
+  if (!isMovable(room, record, world)) return refused(notHere(room, envoy, text, to, world));
   if (to === world.self) return refused(refusals.targetIsSource(nameOf(world, to)));
   const member = world.roster.view().byId.get(to);
   if (member?.standing.status !== "member") return refused(refusals.targetNotAMember(nameOf(world, to)));
@@ -146,7 +141,13 @@ function judge(
   if (isLeaving) return refused(refusals.alreadyMoving(record.hostname));
   if (room.writing.has(record.envoy)) return refused(refusals.underWay(record.hostname));
   if (room.offers.size >= envoysLimits.offers) return refused(refusals.busy);
-  return done({ record, receipt: record.state.receipt });
+  return done(record);
+}
+
+function notHere(room: EnvoysRoom, envoy: EnvoyId, text: string, wanted: BoltId, world: World): Refusal {
+  const move = openMove(room, envoy, world);
+  if (move === null || move.to === world.self) return refusals.placementChanged(text, ownName(world));
+  return refusals.movingTo(move.row.hostname, nameOf(world, move.to), nameOf(world, wanted));
 }
 
 /** Takes the offer of a peer: the envoy is granted a placement here, and served once its agent presents that. */
@@ -154,13 +155,14 @@ export function takeOffer(
   room: EnvoysRoom,
   call: CallId,
   from: BoltId,
-  { receipt, by, policy }: Omit<Extract<PeerRequest, { type: "offer-envoy" }>, "type">,
+  request: Extract<PeerRequest, { type: "offer-envoy" | "offer-expected" }>,
   ctx: EnvoysContext,
 ): void {
-  const refusal = whyNotTake(room, from, receipt, ctx.world) ?? policyBehind(policy, ctx.world);
+  const offered = offeredIn(request);
+  const refusal = whyNotTake(room, from, offered, ctx.world) ?? policyBehind(request.policy, ctx.world);
   if (refusal !== null) return ctx.respond(call, { type: "refused", refusal, row: null });
   const self = ctx.world.self ?? from;
-  const reaction = onOffer(room.ledger.get(receipt.message.envoy)?.record, { receipt, by }, self);
+  const reaction = onOffer(room.ledger.get(offered.envoy)?.record, request, self);
   if (reaction.type === "superseded") {
     return ctx.respond(call, { type: "superseded", by: reaction.by, receipt: reaction.receipt });
   }
@@ -184,9 +186,9 @@ function policyBehind(offered: PolicyReference | null, world: World): Refusal | 
   return refusals.policyBehind(ownName(world), offered.version, world.policy?.version ?? null, isChoosy);
 }
 
-function whyNotTake(room: EnvoysRoom, from: BoltId, receipt: SignedReceipt, world: World): Refusal | null {
+function whyNotTake(room: EnvoysRoom, from: BoltId, offered: OfferedEnvoy, world: World): Refusal | null {
   // The receipt may be of another spanner: that of an envoy that has not checked in since its bolt joined (GR-6).
-  const { placement, envoy, hostname } = receipt.message;
+  const { placement, envoy, hostname } = offered;
   if (placement.owner !== from) {
     return refusals.statementInvalid("the receipt does not name the bolt that offers");
   }
@@ -207,36 +209,36 @@ function whyNotTake(room: EnvoysRoom, from: BoltId, receipt: SignedReceipt, worl
 /** Goes on with an offer of this bolt once the target has replied, or has not. */
 export function onOffered(
   outcome: CallOutcome,
-  {
-    receipt,
-    target,
-    caller,
-  }: { readonly receipt: SignedReceipt; readonly target: BoltId; readonly caller: HandOverCaller },
+  { offered, by, target, caller }: Extract<EnvoysContinuation, { type: "offer" }>,
   room: EnvoysRoom,
   ctx: EnvoysContext,
 ): void {
-  const { envoy, hostname } = receipt.message;
+  const { envoy, hostname } = offered;
   room.offers.delete(envoy);
   const record = room.ledger.get(envoy)?.record;
   if (!outcome.ok)
     return refuseHandOver(room, caller, envoy, refusals.targetUnavailable(nameOf(ctx.world, target)), ctx);
   const { reply } = outcome;
-  if (reply.type === "refused") return refuseHandOver(room, caller, envoy, reply.refusal, ctx);
+  if (reply.type === "refused") {
+    const isTooOld = reply.refusal.code === "REQUEST_INVALID";
+    const refusal = isTooOld ? refusals.targetTooOld(nameOf(ctx.world, target)) : reply.refusal;
+    return refuseHandOver(room, caller, envoy, refusal, ctx);
+  }
   const isSame =
-    record?.state.type === "held" &&
-    isSamePlacement(placementOf(record), receipt.message.placement) &&
+    (record?.state.type === "held" || record?.state.type === "granted") &&
+    isSamePlacement(placementOf(record), offered.placement) &&
     !room.writing.has(envoy);
   if (!isSame) return refuseHandOver(room, caller, envoy, refusals.placementChanged(hostname, ownName(ctx.world)), ctx);
   if (reply.type === "accepted") {
     return writeRecord(
       room,
-      handedOverRecord(record, target, hasPush(room, envoy)),
+      handedOverRecord({ ...record, placedBy: by }, target, hasPush(room, envoy)),
       true,
       { type: "reassigned", caller },
       ctx,
     );
   }
-  if (reply.type === "superseded" && isBetter(reply, receipt)) {
+  if (reply.type === "superseded" && isBetter(reply, offered)) {
     const { message } = reply.receipt;
     const moved = { ...record, hostname: message.hostname, state: arrivedState(message.placement) };
     return writeRecord(room, moved, true, { type: "superseded", caller }, ctx);
@@ -247,10 +249,10 @@ export function onOffered(
 type Superseded = Extract<PeerReply, { type: "superseded" }>;
 
 /** Whether the reply holds the agent's own receipt of a higher placement. */
-function isBetter(reply: Superseded, ours: SignedReceipt): reply is Superseded & { readonly receipt: SignedReceipt } {
+function isBetter(reply: Superseded, ours: OfferedEnvoy): reply is Superseded & { readonly receipt: SignedReceipt } {
   const theirs = reply.receipt?.message;
-  if (theirs === undefined || theirs.envoy !== ours.message.envoy) return false;
-  return comparePlacements(theirs.placement, ours.message.placement) > 0;
+  if (theirs === undefined || theirs.envoy !== ours.envoy) return false;
+  return comparePlacements(theirs.placement, ours.placement) > 0;
 }
 
 /** Answers the caller of a hand-over that is on disk. */
@@ -298,6 +300,7 @@ export function answerArrivals(
   envoys: readonly HandedOverEnvoy[],
   ctx: EnvoysContext,
 ): void {
+  for (const asked of envoys) confirmPromise(room, asked, ctx.world);
   const arrived = envoys.filter(({ envoy, to }) => hasArrived(room.ledger.get(envoy)?.record, to));
   ctx.respond(call, { type: "arrived", envoys: arrived.map(({ envoy }) => envoy) });
 }

@@ -5,6 +5,7 @@ import * as tokens from "./enrollment-tokens.ts";
 import * as enrollment from "./enrollment.ts";
 import * as handOver from "./hand-over.ts";
 import { answerWhere, locatedReply, where } from "./lookup.ts";
+import { onMovesTold, takeNotices } from "./move-notices.ts";
 import * as pushes from "./push.ts";
 import * as moving from "./rebalance.ts";
 import * as refusals from "./refusals.ts";
@@ -36,6 +37,8 @@ export function requestHandlers(room: EnvoysRoom, ctx: EnvoysContext): RequestHa
     },
     member: {
       "offer-envoy": (request, call, from) => handOver.takeOffer(room, call, from, request, ctx),
+      "offer-expected": (request, call, from) => handOver.takeOffer(room, call, from, request, ctx),
+      moving: ({ notices }, call) => ctx.respond(call, takeNotices(room, notices, ctx)),
       arrived: ({ envoys }, call) => handOver.answerArrivals(room, call, envoys, ctx),
       enroll: (request, call, from) => {
         if (request.isRename !== true || request.last === null) enrollment.enrollForPeer(room, call, request, ctx);
@@ -83,6 +86,7 @@ export function replyHandlers(room: EnvoysRoom, ctx: EnvoysContext): Outcomes["c
       reconciliation: ({ bolt }, outcome) => onTaken(room, outcome, bolt, ctx),
       "taken-out": ({ job, bolt }, outcome) => onTakeOutReply(room, outcome, job, bolt, ctx),
       offer: (offer, outcome) => handOver.onOffered(outcome, offer, room, ctx),
+      "moves-told": (_, outcome) => onMovesTold(room, outcome, ctx),
       arrivals: ({ target }, outcome) => handOver.onArrivals(outcome, target, room, ctx),
       pushed: ({ job, envoy }, outcome) => pushes.onPushTried(room, job, envoy, outcome.ok, ctx),
     },

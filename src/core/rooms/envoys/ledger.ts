@@ -101,7 +101,18 @@ export class Ledger {
   /** Served envoys, then those that enrolled here or were offered and have not checked in. */
   *awaitedEnvoys(): Generator<EnvoyId, void, undefined> {
     yield* this.#held;
+    yield* this.expectedEnvoys();
+  }
+
+  /** Envoys that enrolled here or were offered, and have not checked in. */
+  *expectedEnvoys(): Generator<EnvoyId, void, undefined> {
     yield* this.#enrolling;
+    yield* this.#promised;
+  }
+
+  /** Envoys on their way from here, then those that were offered. */
+  *movingEnvoys(): Generator<EnvoyId, void, undefined> {
+    for (const envoys of this.#underway.values()) yield* envoys.keys();
     yield* this.#promised;
   }
 

@@ -25,6 +25,8 @@ import type { EnvoysRoom, EnvoysContext } from "./state.ts";
 import { refuse } from "./state.ts";
 import type { Refusal } from "../../kernel/refusal.ts";
 import { hasDeparted } from "../../roster/view.ts";
+import type { MovingView } from "../../protocol/moving.ts";
+import { movingView } from "./known-moves.ts";
 
 /** The question to all members for their records of an envoy. `text`: a hostname, a key or the beginning of one. */
 export function locateQuestion(ledger: Ledger, text: string): Question {
@@ -146,6 +148,11 @@ export class OwnRows {
   /** The rows as last read, for checkers; null before. */
   get last(): FleetHistory | null {
     return this.#room.ownFleet.last();
+  }
+
+  /** The envoys that are in no fleet because they move. */
+  moving(world: World): MovingView {
+    return movingView(this.#room, world);
   }
 
   /** Details of a served envoy that are not in its row. */

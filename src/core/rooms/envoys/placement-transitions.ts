@@ -21,7 +21,7 @@ import { earlierTokensMax, earlierTokensOf, placementOf } from "../../fleet-mode
 import type { Receipt, SignedAdoptionRequest, SignedReceipt } from "../../fleet-model/statement.ts";
 import type { BoltId, EnvoyId, RowId } from "../../kernel/id.ts";
 import type { Hostname } from "../../pattern/hostname.ts";
-import type { EnrollmentRequest } from "../../protocol/peer.ts";
+import type { EnrollmentRequest, OfferedEnvoy } from "../../protocol/peer.ts";
 import type { TakeOut } from "../../protocol/moves.ts";
 
 /** A placement that an agent presents; receipt and adoption request are for `held`, signed with its key. */
@@ -139,7 +139,7 @@ function hasLeftGrant(held: Placement, grant: Granted): boolean {
 
 /**
  * Answers an agent that does not know its grant yet. It is told of an enrollment, or when it holds a placement of this
- * bolt. After an offer the source tells it, and an adoption is decided again each time.
+ * bolt. After an offer the source tells it, else `sendOn`; an adoption is decided again each time.
  */
 function remindOfGrant(grant: Granted, presented: PresentedPlacement, context: PlacementContext): CheckInDecision {
   if (grant.how === "enrolled" || presented.held.owner === context.self) return placedOnRecord;
@@ -219,10 +219,23 @@ export function removedRecord(
   return { envoy, hostname, placedBy, token: kind === "replace" ? null : token, ...earlierTokensOf(record), state };
 }
 
-/** An offer by the source, which holds this receipt. */
-export interface Offer {
-  readonly receipt: SignedReceipt;
-  readonly by: PlacedBy;
+/** An offer by the source, which holds this receipt or expects the envoy. */
+export type Offer = { readonly by: PlacedBy } & (
+  { readonly receipt: SignedReceipt } | { readonly expected: OfferedEnvoy }
+);
+
+/** The offer of an envoy that is held or granted. */
+export function offerOf(record: EnvoyRecord, by: PlacedBy): Offer {
+  const { envoy, hostname, state } = record;
+  if (state.type === "held") return { receipt: state.receipt, by };
+  const placement = placementOf(record);
+  return { expected: { envoy, hostname, placement, base: acceptedOf(record) ?? placement }, by };
+}
+
+export function offeredIn(offer: Offer): OfferedEnvoy {
+  if ("expected" in offer) return offer.expected;
+  const { envoy, hostname, placement } = offer.receipt.message;
+  return { envoy, hostname, placement, base: placement };
 }
 
 export type OfferDecision =
@@ -230,15 +243,16 @@ export type OfferDecision =
   /** This bolt knows that the agent has taken a higher placement than the source has on record. */
   | { readonly type: "superseded"; readonly by: Placement; readonly receipt: SignedReceipt | null };
 
-export function onOffer(record: EnvoyRecord | undefined, { receipt, by }: Offer, self: BoltId): OfferDecision {
-  const { envoy, hostname, placement: base } = receipt.message;
+export function onOffer(record: EnvoyRecord | undefined, offer: Offer, self: BoltId): OfferDecision {
+  const { envoy, hostname, placement, base } = offeredIn(offer);
   const accepted = record === undefined ? null : acceptedOf(record);
   const least = record?.state.type === "removed" ? 0 : 1;
-  if (accepted !== null && comparePlacements(accepted, base) >= least) {
+  if (accepted !== null && comparePlacements(accepted, placement) >= least) {
     return { type: "superseded", by: accepted, receipt: record?.state.type === "held" ? record.state.receipt : null };
   }
-  const state: Granted = { type: "granted", how: "offered", placement: handedTo(base, self), base };
-  const promise = { envoy, hostname, placedBy: by, token: record?.token ?? null, ...earlierTokensOf(record), state };
+  const state: Granted = { type: "granted", how: "offered", placement: handedTo(placement, self), base };
+  const { by: placedBy } = offer;
+  const promise = { envoy, hostname, placedBy, token: record?.token ?? null, ...earlierTokensOf(record), state };
   return { type: "took", write: record !== undefined && isRepeat(record, promise) ? null : promise };
 }
 

@@ -27,6 +27,7 @@ import {
   drainReport,
   homeTarget,
   isBackedOff,
+  isTargetTooOld,
   movePageMax,
   stragglers,
   targets,
@@ -34,6 +35,7 @@ import {
   whyNotDrain,
 } from "./drain.ts";
 import { offer } from "./hand-over.ts";
+import { isMovable } from "./known-moves.ts";
 import * as refusals from "./refusals.ts";
 import type {
   EnvoysRoom,
@@ -68,7 +70,7 @@ export function rebalanceAfter(room: EnvoysRoom, request: RebalanceRequest): Reb
 /** Puts a stored rebalance into effect, from the first envoy on. */
 export function applyRebalance(room: EnvoysRoom, rebalance: Rebalance | null, ctx: EnvoysContext): void {
   room.moves.rebalance = rebalance;
-  room.moves.toRebalance = rebalance === null ? [] : [...room.ledger.heldEnvoys()];
+  room.moves.toRebalance = rebalance === null ? [] : [...room.ledger.awaitedEnvoys()];
   if (room.moves.drain === null) room.moves.refused.clear();
   // The next step stays due when it was, so that repeated requests do not hold it up.
   room.moves.rebalanceAt = rebalance === null ? null : (room.moves.rebalanceAt ?? after(ctx.world.now, moveInterval));
@@ -105,7 +107,7 @@ export function onRebalanceEnded(room: EnvoysRoom): void {
 /** True when the envoy was offered. One that cannot leave now is tried again at the end. */
 function bringHome(room: EnvoysRoom, envoy: EnvoyId, ctx: EnvoysContext): boolean {
   const record = room.ledger.get(envoy)?.record;
-  if (record?.state.type !== "held" || room.offers.has(envoy)) return false;
+  if (!isMovable(room, record, ctx.world) || room.offers.has(envoy)) return false;
   const choice = homeTarget(record, ctx.world);
   if (choice === null) {
     room.moves.refused.delete(envoy);
@@ -116,13 +118,13 @@ function bringHome(room: EnvoysRoom, envoy: EnvoyId, ctx: EnvoysContext): boolea
       room.moves.refused.set(envoy, { why: refusals.busy.code, until: ctx.world.now, times: 0 });
     return false;
   }
-  offer(room, record.state.receipt, { to: choice.to, by: "route", caller: { type: "own" } }, ctx);
+  offer(room, record, { to: choice.to, by: "route", caller: { type: "own" } }, ctx);
   return true;
 }
 
 function isMisplaced(room: EnvoysRoom, envoy: EnvoyId, world: World): boolean {
   const record = room.ledger.get(envoy)?.record;
-  return record?.state.type === "held" && homeTarget(record, world) !== null;
+  return isMovable(room, record, world) && !isTargetTooOld(room, envoy) && homeTarget(record, world) !== null;
 }
 
 export function rebalanceReport(
@@ -156,12 +158,12 @@ export function continueReport(room: EnvoysRoom, ctx: EnvoysContext): void {
   const [planning] = room.moves.reports;
   if (planning === undefined) return;
   const choose = targetChooser(room, planning.move, ctx.world);
-  planning.envoys ??= choose === null ? [] : [...room.ledger.heldEnvoys()];
+  planning.envoys ??= choose === null ? [] : [...room.ledger.awaitedEnvoys()];
   const page = planning.envoys.slice(planning.looked, planning.looked + pageMax);
   planning.looked += page.length;
   for (const envoy of page) {
     const record = room.ledger.get(envoy)?.record;
-    if (record?.state.type === "held") count(planning, choose?.(record) ?? null);
+    if (isMovable(room, record, ctx.world) && !isTargetTooOld(room, envoy)) count(planning, choose?.(record) ?? null);
   }
   if (planning.looked < planning.envoys.length) return;
   room.moves.reports.shift();

@@ -11,7 +11,7 @@ import { placementOf } from "../../fleet-model/record.ts";
 import type { Assignment } from "../../fleet-model/statement.ts";
 import { required } from "../../kernel/assert.ts";
 import type { BoltId, EnvoyId } from "../../kernel/id.ts";
-import type { World } from "../context.ts";
+import type { CallId, World } from "../context.ts";
 import type { LedgerEntry } from "./ledger.ts";
 import type { EnvoysRoom, EnvoysContext, PendingAnswer } from "./state.ts";
 import { envoysLimits } from "./state.ts";
@@ -27,10 +27,28 @@ export function writeRecord(
   room.writing.add(record);
   const continuation = { type: "write", record, answer } as const;
   if (isSigned) {
-    return ctx.store([], [{ type: "assignment", assignment: assignmentOf(record, ctx.world), record }], continuation);
+    const assignment = assignmentOf({ ...record, placement: placementOf(record) }, ctx.world);
+    return ctx.store([], [{ type: "assignment", assignment, record }], continuation);
   }
   const assignment = room.ledger.get(record.envoy)?.assignment ?? null;
   ctx.store([{ type: "envoy", record, assignment }], [], continuation);
+}
+
+/** Stores a record, and answers its agent with a placement that need not be the record's. */
+export function writeRedirect(
+  room: EnvoysRoom,
+  record: EnvoyRecord,
+  to: Pick<Assignment, "hostname" | "placement">,
+  call: CallId,
+  ctx: EnvoysContext,
+): void {
+  room.writing.add(record);
+  const assignment = assignmentOf({ envoy: record.envoy, ...to }, ctx.world);
+  ctx.store([], [{ type: "assignment", assignment, record }], {
+    type: "write",
+    record,
+    answer: { type: "placed", call },
+  });
 }
 
 /** Whether no record of this envoy can be written now: one is being stored, or too many others are (PL-5). */
@@ -61,15 +79,17 @@ export function hasCurrentAssignment({ record, assignment }: LedgerEntry, { self
   return placement.owner !== self || isHere;
 }
 
-function assignmentOf(record: EnvoyRecord, world: World): Assignment {
-  const placement = placementOf(record);
+function assignmentOf(
+  { envoy, hostname, placement }: Pick<Assignment, "envoy" | "hostname" | "placement">,
+  world: World,
+): Assignment {
   const profile = world.roster.profile(placement.owner)?.message;
   const member = world.roster.view().byId.get(placement.owner);
   return {
     genesis: required(world.roster.view().genesis, "a bolt that serves agents has no spanner"),
     issuer: required(world.self, "a bolt that serves agents has no key"),
-    envoy: record.envoy,
-    hostname: record.hostname,
+    envoy,
+    hostname,
     placement,
     addresses: addressesOf(placement, world.self, profile?.addresses.grpc ?? member?.addresses.grpc ?? [], world),
     tlsPin: placement.owner === world.self ? world.config.tlsPin : (profile?.tlsPin ?? ""),

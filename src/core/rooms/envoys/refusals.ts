@@ -52,6 +52,7 @@ export function ownerElsewhere(owner: string): Refusal {
   return {
     code: "OWNER_ELSEWHERE",
     message: `This envoy belongs to ${owner}, and no operator has said that ${owner} is dead.`,
+    next: `if this machine cannot reach it: vigocli spanner bolt reassign HOSTNAME --from ${owner} --to BOLT`,
     retryAfterS: 30,
   };
 }
@@ -235,6 +236,27 @@ export function alreadyMoving(hostname: Hostname): Refusal {
     message: "This envoy is being handed over by another order; this one changed nothing.",
     value: hostname,
     next: `vigocli spanner route explain ${hostname}`,
+  };
+}
+
+export function movingTo(hostname: Hostname, target: string, wanted: string): Refusal {
+  const onward = `vigocli spanner bolt reassign ${hostname} --from ${target} --to ${wanted}`;
+  return {
+    code: "PLACEMENT_CHANGED",
+    message: `${hostname} is moving to ${target} already and has not checked in there; nothing was changed.`,
+    value: hostname,
+    next: target === wanted ? `vigocli envoys show ${hostname}` : onward,
+  };
+}
+
+export const targetTooOldCode = "TARGET_TOO_OLD";
+
+export function targetTooOld(name: string): Refusal {
+  return {
+    code: targetTooOldCode,
+    message: `${name} runs an older release, which takes only envoys that have checked in; nothing was changed.`,
+    value: name,
+    next: `upgrade ${name}, or choose another target`,
   };
 }
 

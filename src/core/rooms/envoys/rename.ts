@@ -19,7 +19,7 @@ import { parseHostname } from "../../pattern/hostname.ts";
 import { nameOf } from "../../roster/names.ts";
 import type { CallId, CallOutcome, Fact, World } from "../context.ts";
 import { whyNoWrites } from "../storage.ts";
-import { fallbackAbove } from "./check-in.ts";
+import { fallbackAbove } from "./fallback-list.ts";
 import type { EnrollmentReply } from "./enrollment.ts";
 import {
   answerIfKnown,

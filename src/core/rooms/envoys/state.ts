@@ -4,13 +4,13 @@
 import type { AgentReply, Software } from "../../fleet-model/agent.ts";
 import type { EnvoyRecord } from "../../fleet-model/record.ts";
 import type { Health } from "../../fleet-model/run.ts";
-import type { SignedFallback, SignedReceipt } from "../../fleet-model/statement.ts";
+import type { SignedFallback } from "../../fleet-model/statement.ts";
 import type { BoltId, EnvoyId, RowId } from "../../kernel/id.ts";
 import type { Refusal } from "../../kernel/refusal.ts";
 import type { Micros } from "../../kernel/time.ts";
 import { after, ofMs } from "../../kernel/time.ts";
 import type { Drain, MoveReason, Rebalance, TakeOut, TakeOutRequest } from "../../protocol/moves.ts";
-import type { EnrollmentRequest } from "../../protocol/peer.ts";
+import type { EnrollmentRequest, OfferedEnvoy } from "../../protocol/peer.ts";
 import type { PushSelection, PushResult, PushedEnvoy } from "../../protocol/push.ts";
 import type {
   AdmitEnvoy,
@@ -22,6 +22,7 @@ import type {
   EnrollmentTokenTerms,
 } from "../../protocol/enrollment-tokens.ts";
 import type { CallId, RoomContext } from "../context.ts";
+import type { MovingState } from "./known-moves.ts";
 import type { LedgerEntry, Ledger, PendingRecords } from "./ledger.ts";
 import type { OwnFleet, OwnFleetState } from "./own-fleet.ts";
 import type { ServedEnvoys, ServedEnvoysState } from "./presence.ts";
@@ -150,10 +151,12 @@ export interface EnvoysContinuations {
     | { readonly type: "relayed-reassign"; readonly call: CallId; readonly from: BoltId; readonly dryRun: boolean }
     | {
         readonly type: "offer";
-        readonly receipt: SignedReceipt;
+        readonly offered: OfferedEnvoy;
+        readonly by: EnvoyRecord["placedBy"];
         readonly target: BoltId;
         readonly caller: HandOverCaller;
       }
+    | { readonly type: "moves-told" }
     | { readonly type: "arrivals"; readonly target: BoltId }
     | { readonly type: "taken-out"; readonly bolt: BoltId; readonly job: TakeOutJob }
     | { readonly type: "pushed"; readonly job: number; readonly envoy: EnvoyId };
@@ -189,11 +192,12 @@ export interface EnvoysState {
   /** Tokens that were open when one was last made or revoked. */
   readonly tokens: readonly KeptEnrollmentToken[];
   readonly ownFleet: OwnFleetState;
+  readonly moving: MovingState;
   /** Missing in recordings of older builds. */
   readonly duplicates?: ReadonlyMap<EnvoyId, KnownDuplicate>;
 }
 
-/** The latest fallback list of this bolt; see endpoints.ts. */
+/** The latest fallback list of this bolt; see fallback-list.ts. */
 export interface FallbackList {
   /** Null until this process has signed one. */
   list: SignedFallback | null;
@@ -290,6 +294,7 @@ export interface EnvoysRoom {
   readonly fallback: FallbackList;
   tokens: readonly KeptEnrollmentToken[];
   readonly ownFleet: OwnFleet;
+  readonly moving: MovingState;
   readonly duplicates: Map<EnvoyId, KnownDuplicate>;
 }
 

@@ -21,6 +21,7 @@ import { ageOf, markOf, sendsBeacons, staleAfter, writeMarks } from "./peer.ts";
 import { heldUs, onBeacon, onOwnBeacon } from "./received-beacons.ts";
 import { onExchangeNotStored, onExchangeReply, onExchangeStored, onExchangesDue } from "./exchange.ts";
 import { updatePeers, onAuditDue, onHearingReport, onLink, onMissingRows, ownDigest, planAudit } from "./links.ts";
+import { reportDisk } from "./links.ts";
 import { onCheckDue, onQueryReply, beaconInReply } from "./freshness.ts";
 import {
   startFarewell,
@@ -32,6 +33,7 @@ import {
   relayRows,
   pushOwn,
 } from "./hot-push.ts";
+import { onProfileMessage } from "./new-addresses.ts";
 import { onNotRepointed, onRepoint, onRepointed } from "./repoint.ts";
 import { isIsolated, multicastWorks, reportsOf } from "./report.ts";
 import type { PeerReport } from "./report.ts";
@@ -115,8 +117,10 @@ export class Gossip implements Room<GossipContinuations, GossipState> {
         return;
       case "row":
         return onRowMessage(room, message.row, via, ctx);
+      case "profile":
+        return onProfileMessage(room, message.profile, ctx);
       case "hearing":
-        if (from !== null) onHearingReport(room, from, message.multicast, ctx);
+        if (from !== null) onHearingReport(room, from, message, ctx);
         return;
       default:
         return assertNever(message);
@@ -266,6 +270,7 @@ export class Gossip implements Room<GossipContinuations, GossipState> {
           pushOwn(room, row, ctx);
           sendBeaconSoon(room, ctx);
         },
+        moved: () => sendBeaconSoon(room, ctx),
         phase: announce,
         jump: announce,
         settings: () => {
@@ -307,6 +312,7 @@ export class Gossip implements Room<GossipContinuations, GossipState> {
     const room = this.#room;
     if (room.state.phase !== "running") return;
     onBeaconDue(room, ctx);
+    reportDisk(room, ctx);
     onPushesDue(room, ctx);
     onCheckDue(room, ctx);
     onAuditDue(room, ctx);

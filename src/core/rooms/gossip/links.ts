@@ -22,6 +22,7 @@ import { sendBeaconSoon } from "./own-beacons.ts";
 import { intervalOf, isSeated, jittered, sendsBeacons } from "./peer.ts";
 import type { GossipRoom, Exchanges, GossipContext, HighWaterMark, Peer, PendingExchange } from "./state.ts";
 import { gossipLimits, gossipSpans } from "./state.ts";
+import type { PeerNotification } from "../../protocol/peer.ts";
 
 /** A stream has opened or closed; a closed one ends what was said on it. */
 export function onLink(room: GossipRoom, id: BoltId, up: boolean, ctx: GossipContext): void {
@@ -43,12 +44,20 @@ export function onPeerLinked(room: GossipRoom, id: BoltId, peer: Peer, ctx: Goss
   }
   sendBeaconSoon(room, ctx);
   planExchangeOnLink(room, id, peer, ctx);
+  ctx.offer({ type: "linked", bolt: id });
 }
 
 /** The peer says whether it hears us by multicast. If not, it gets our beacons on the stream from now on. */
-export function onHearingReport(room: GossipRoom, id: BoltId, hears: boolean, ctx: GossipContext): void {
+export function onHearingReport(
+  room: GossipRoom,
+  id: BoltId,
+  { multicast: hears, isDiskFailed }: Extract<PeerNotification, { type: "hearing" }>,
+  ctx: GossipContext,
+): void {
   const link = room.state.peers.get(id)?.link;
-  if (link === undefined || link === null || link.hearsUs === hears) return;
+  if (link === undefined || link === null) return;
+  if (isDiskFailed === true) link.isDiskFailed = true;
+  if (link.hearsUs === hears) return;
   link.hearsUs = hears;
   if (!hears) sendBeaconSoon(room, ctx);
 }
@@ -65,6 +74,16 @@ export function reportHearing(id: BoltId, peer: Peer, ctx: GossipContext): void 
   if (peer.link.saidHearing === multicast) return;
   peer.link.saidHearing = multicast;
   ctx.tell(id, { type: "hearing", multicast });
+}
+
+/** Tells each linked peer once that the disk here takes no writes (GS-29). */
+export function reportDisk({ state }: GossipRoom, ctx: GossipContext): void {
+  if (ctx.world.storeFailed === null) return;
+  for (const [id, { link }] of state.peers) {
+    if (link === null || link.saidDiskFailed === true) continue;
+    link.saidDiskFailed = true;
+    ctx.tell(id, { type: "hearing", multicast: link.saidHearing === true, isDiskFailed: true });
+  }
 }
 
 /** Repeats the report to a peer that still sends on the stream: the first one did not arrive. */

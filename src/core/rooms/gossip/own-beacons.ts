@@ -15,6 +15,7 @@ import type { World } from "../context.ts";
 import { jittered, sendsBeacons } from "./peer.ts";
 import type { GossipRoom, GossipContext, BeaconSender } from "./state.ts";
 import { gossipSpans } from "./state.ts";
+import { announceProfile } from "./new-addresses.ts";
 
 /** Starts or stops sending beacons, by the roster and the phase. */
 export function updateSender(room: GossipRoom, ctx: GossipContext): void {
@@ -88,7 +89,9 @@ function sendBeacon(room: GossipRoom, ctx: GossipContext): void {
   sender.soonAt = null;
   sender.dueAt = nextDue(ctx);
   const beacon = nextBeacon(room, ctx.world);
-  if (beacon !== null) ctx.beacon(beacon, true, streamReceivers(room, ctx.world));
+  if (beacon === null) return;
+  ctx.beacon(beacon, true, streamReceivers(room, ctx.world));
+  announceProfile(room, beacon, ctx);
 }
 
 function nextDue(ctx: GossipContext): ReturnType<typeof after> {

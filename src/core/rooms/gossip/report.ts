@@ -104,6 +104,7 @@ function peerReport(member: Member, peer: Peer, disputed: Disputed, world: World
   const everHeard = peer.mark.incarnation > 0;
   if (everHeard && !isFresh(peer, world)) marks.push("stale");
   if (!linkUp) marks.push("link down");
+  if (peer.link?.isDiskFailed === true) marks.push("disk failed");
   if (newest?.stopping === true) marks.push("stopping");
   if (disputed.contested.has(member.id)) marks.push("contested");
   if (disputed.forked.has(member.id)) marks.push("forked");

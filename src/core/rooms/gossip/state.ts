@@ -84,6 +84,9 @@ export interface Link {
   saidHearing: boolean | null;
   /** The peer reported that it hears us by multicast. */
   hearsUs: boolean;
+  /** This bolt reported that its disk takes no writes, and the peer did; both last until a restart ends the stream. */
+  saidDiskFailed?: true;
+  isDiskFailed?: true;
 }
 
 /** The query for a newer beacon of one peer (freshness.ts); a round is identified by when it began. */

@@ -114,9 +114,24 @@ function admissionRefusal(claim: JoinClaim, invite: Invite, world: World, neighb
     boundRefusal(claim, invite) ??
     claimRefusal(claim) ??
     overlapRefusal(world, neighbors, claim.patterns, claim.key) ??
+    nameRefusal(claim.name, members) ??
     (members.length >= memberLimit ? refusals.spannerFull(members.length) : null) ??
     whyNoWrites(world)
   );
+}
+
+/** Orders and `policy.accept` name bolts, so no two members have one name (AD-26). */
+function nameRefusal(name: string, members: readonly Member[]): Refusal | null {
+  const key = members.find((member) => member.name === name)?.id.slice(0, 12);
+  if (key === undefined) return null;
+  return {
+    code: "NAME_TAKEN",
+    message: `A member (${key}) is named ${name} already; the invite is still good.`,
+    value: name,
+    next:
+      "set another spanner.name in server.yaml, restart vigosrv and join again; " +
+      `if this server replaces that one: vigocli spanner bolt remove ${key}`,
+  };
 }
 
 function boundRefusal(claim: JoinClaim, invite: Invite): Refusal | null {

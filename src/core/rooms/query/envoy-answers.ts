@@ -28,15 +28,16 @@ export function answer(pending: PendingQuery, room: QueryRoom, ctx: QueryContext
   const complete = sources.every((source) => isAcceptable(source, caller, room, ctx.world));
   const answerSources = { complete, vector: vectorOf(sources), bolts: sources };
   const given = answerOf(pending, answerSources, ctx.world);
-  ctx.respond(caller.call, caller.isAtVersions ? given : withDuplicates(given, ctx.world));
+  ctx.respond(caller.call, caller.isAtVersions ? given : withRemarks(given, ctx.world));
 }
 
-/** Marks the envoys whose key two machines use (HN-6). */
-function withDuplicates(given: AdminAnswer, world: World): AdminAnswer {
+/** Marks the envoys whose key two machines use (HN-6), and those that move (QU-13). */
+function withRemarks(given: AdminAnswer, world: World): AdminAnswer {
   const known = new Map(world.duplicates().map(({ envoy, addresses, seenMs }) => [envoy, { addresses, seenMs }]));
   const marked = (report: EnvoyReport): EnvoyReport => {
     const duplicate = known.get(report.envoy);
-    return duplicate === undefined ? report : { ...report, duplicate };
+    const moving = world.moving.reportOf(report, report.bolt);
+    return { ...report, ...(duplicate && { duplicate }), ...(moving && { moving }) };
   };
   if (given.type === "envoys") return { ...given, envoys: given.envoys.map(marked) };
   return given.type === "envoy" ? { ...given, envoy: marked(given.envoy) } : given;

@@ -8,7 +8,7 @@
 import type { FleetVersion } from "../../fleet-model/fleet-history.ts";
 import type { FleetRow } from "../../fleet-model/fleet-row.ts";
 import { isServedRow } from "../../fleet-model/fleet-row.ts";
-import type { FleetTree } from "../../fleet-model/fleet-tree.ts";
+import type { FleetTree, RowChange } from "../../fleet-model/fleet-tree.ts";
 import { isKeyBeginning } from "../../fleet-model/record.ts";
 import type { Software } from "../../fleet-model/agent.ts";
 import { Bug } from "../../kernel/assert.ts";
@@ -167,7 +167,7 @@ function followStep(
 ): number {
   const { world } = ctx;
   const fleets = pending.parts.flatMap(({ source: { bolt, version }, counted }): Counted[] => {
-    const tree = version === null ? null : (heldFleet(room, bolt, world)?.treeAt(version) ?? null);
+    const tree = version === null ? null : scannedTree(room, bolt, version, counted?.moves ?? [], world);
     if (tree === null || counted === undefined) return [];
     const fleet = { bolt, takenOver: counted.takenOver };
     return [{ tree, counts: counted.counts, matches: matcherOf(request.query.filter, fleet, world).matches }];
@@ -176,10 +176,28 @@ function followStep(
   return startQuery(room, pending.caller, nextStep(request, fleets), targets, ctx, budget);
 }
 
+/** Made once for all steps of a scan. */
+const treesWithMoves = new WeakMap<readonly RowChange[], FleetTree>();
+
+/** A version of a fleet with these moves; null when it is no longer held. */
+function scannedTree(
+  room: QueryRoom,
+  bolt: BoltId,
+  version: FleetVersion,
+  moves: readonly RowChange[],
+  world: World,
+): FleetTree | null {
+  const tree = heldFleet(room, bolt, world)?.treeAt(version) ?? null;
+  if (tree === null || moves.length === 0) return tree;
+  const changed = treesWithMoves.get(moves) ?? tree.with(moves);
+  treesWithMoves.set(moves, changed);
+  return changed;
+}
+
 /** Continues one scan and returns its cost. */
 function scanFleet(room: QueryRoom, pending: PendingQuery, scan: LocalScan, budget: number, world: World): number {
   const { source, version } = scan;
-  const tree = heldFleet(room, source.bolt, world)?.treeAt(version) ?? null;
+  const tree = scannedTree(room, source.bolt, version, scan.moves, world);
   if (tree === null) {
     pending.scans.shift();
     const gone: EnvoySource = { ...source, source: "missing", ageMs: null, version: null, why: "it changed meanwhile" };
@@ -206,7 +224,7 @@ function scanFleet(room: QueryRoom, pending: PendingQuery, scan: LocalScan, budg
         source,
         page: noPage,
         found: [],
-        counted: { counts: scan.tally.counts, takenOver: scan.takenOver },
+        counted: { counts: scan.tally.counts, moves: scan.moves, takenOver: scan.takenOver },
       });
     }
     return 1 + cost;

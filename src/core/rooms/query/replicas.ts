@@ -266,6 +266,7 @@ export function localScan(
   return {
     source: { bolt, name, source, ageMs: age === null ? null : Math.round(toMs(age)), version, why },
     version,
+    moves: at === null ? world.moving.changesOf(bolt, held.tree) : [],
     progress: scanStart,
     tally: { chunk: 0, counts: new Map() },
     takenOver: null,

@@ -12,6 +12,7 @@ import type { FailingResource, RunQuery, PeerRun } from "../../protocol/runs.ts"
 import type { CallId, RoomContext, World } from "../context.ts";
 import type { Page, ScanProgress } from "./envoy-scan.ts";
 import type { Tally } from "./row-tally.ts";
+import type { RowChange } from "../../fleet-model/fleet-tree.ts";
 
 /** The part of gossip that this room reads. */
 export interface PeerBeacons {
@@ -79,6 +80,7 @@ export interface Part {
   /** Numbers of rows by their group, without those of envoys that others have taken over. */
   readonly counted?: {
     readonly counts: ReadonlyMap<number, number>;
+    readonly moves: readonly RowChange[];
     readonly takenOver: ReadonlyMap<EnvoyId, BoltId>;
   };
 }
@@ -87,6 +89,8 @@ export interface Part {
 export interface LocalScan {
   readonly source: EnvoySource;
   readonly version: FleetVersion;
+  /** What moves changed in that version when the scan was made (QU-13); nothing for a requested version. */
+  readonly moves: readonly RowChange[];
   progress: ScanProgress;
   readonly tally: Tally;
   /** The envoys of a fenced bolt that others have taken over; null until the scan starts. */

@@ -57,6 +57,7 @@ export class Status implements Pick<Room<StatusContinuations, never>, "handlers"
     const view = world.roster.view();
     const isSpanner = world.config.mode === "spanner";
     const genesis = isStandalone(view) ? null : view.genesis;
+    const moving = world.moving.count();
     const duplicates = world.duplicates().slice(0, duplicateLimits.named);
     const isInGossip = isSpanner && gossipPhases.has(phase.phase);
     return {
@@ -87,6 +88,7 @@ export class Status implements Pick<Room<StatusContinuations, never>, "handlers"
       storeFailed: world.storeFailed,
       foreign: gossip.foreign(world),
       ...(duplicates.length === 0 ? {} : { duplicates }),
+      ...(moving === 0 ? {} : { moving }),
     };
   }
 

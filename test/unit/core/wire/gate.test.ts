@@ -10,7 +10,8 @@ import { datagramBytesMax, datagramKeys, datagramOf, frameDatagram } from "../..
 import { pushedRowBytesMax, signedBytesOf, signBeacon } from "../../../../src/core/wire/datagram.ts";
 import { DatagramGate } from "../../../../src/core/wire/gate.ts";
 import type { Verifier } from "../../../../src/core/wire/signatures.ts";
-import { signRow } from "../../../../src/core/wire/rows.ts";
+import { profilePart } from "../../../../src/core/wire/profile-parts.ts";
+import { signProfile, signRow } from "../../../../src/core/wire/rows.ts";
 import { keyOf, signerOf, toySignatures } from "../../../support/toy-signatures.ts";
 
 const genesis = "1a".repeat(32) as RowId;
@@ -150,8 +151,22 @@ test("WI-1 T15 a kind nobody knows, and a beacon as a row or a row as a beacon, 
     const judged = new DatagramGate().readDatagram(bytes, keys, marks, toySignatures, ofMs(0));
     return judged.ok ? "taken" : judged.why;
   };
-  expect([why(sent), why(of(0, sent)), why(of(3, sent))]).toEqual(["taken", "malformed", "malformed"]);
+  expect([why(sent), why(of(0, sent)), why(of(4, sent))]).toEqual(["taken", "malformed", "malformed"]);
   // The kind is under the MAC.
   expect(why(of(2, sent))).toBe("mac");
   expect(why(frameDatagram("row", signedBytesOf(signBeacon(beacon(1), east)), keys))).toBe("signature");
+});
+
+test("GS-28 a profile passes with the last of its parts, in any order, and not with a changed one", () => {
+  const register = { genesis, origin: east.id, term: 0, incarnation: 1, seq: 1, state: "active" as const, revoked: [] };
+  const files = { caCertificate: new Uint8Array(500), license: new Uint8Array(2_000), softwareVersion: "1" };
+  const profile = signProfile({ ...register, ...files, addresses: { grpc: ["a:1"], api: [] }, tlsPin: "" }, east);
+  const judge = judging();
+  const send = (number: number, lastByte?: number): string => {
+    const part = profilePart(profile, number);
+    if (lastByte !== undefined) part.payload.fill(lastByte, -1);
+    return judge(frameDatagram("profile", part, keys));
+  };
+  expect([send(2), send(0), send(0), send(1)]).toEqual(["incomplete", "incomplete", "incomplete", "profile"]);
+  expect([send(0), send(1, 7), send(2), send(3)]).toEqual(["incomplete", "incomplete", "signature", "malformed"]);
 });

@@ -165,7 +165,7 @@ test("LI-18 a list of all envoys says that others enrolled and never came; a fil
   const one = envoyReport(3);
   const told = json({ type: "expected", envoys: [{ ...one, why: "enrolled" }], more: false, missing: [] });
   const answers: Answers = (verb) => (verb === "expected" ? told : envoys());
-  expect((await runAt("envoys list", answers)).err).toContain("1 envoy on the way to a bolt");
+  expect((await runAt("envoys list", answers)).err).toContain("1 more machine has enrolled");
   for (const words of ["--status failed", "-o json", "--source local", "--quiet"]) {
     expect((await runAt(`envoys list ${words}`, answers)).asked.map(({ verb }) => verb)).toEqual(["envoys"]);
   }
@@ -260,4 +260,15 @@ test("QU-7 QU-8 runs are rows, one run is its facts with what became of each res
   );
   expect(one.asked).toMatchObject([{ verb: "run-show", input: { envoy: "web-1", number: "4" } }]);
   expect(one.out).toMatch(/^failed: +file:\/etc\/motd: no space\\u001b/mu);
+});
+
+test("QU-13 a moving envoy has its remark, and is not told of a second time below the list", async () => {
+  const envoy = envoyReport(3, { moving: { from: west, fromName: "west-1", sinceMs: 1_000 } });
+  const told = json({ type: "expected", envoys: [{ ...envoy, why: "moved" }], more: false, missing: [] });
+  const listed = await runAt("envoys list", (verb) => (verb === "expected" ? told : envoys({ envoys: [envoy] })));
+  expect(listed.out).toMatch(/ moving$/mu);
+  expect(listed.err).not.toContain("more machine");
+  const shown = json({ type: "envoy", envoy, token: null, seenMs: null, complete: true, vector: "", bolts: [live] });
+  const { out } = await runAt(`envoys show ${envoy.hostname}`, () => shown);
+  expect(out).toContain("moving from west-1 to east-1 since ");
 });

@@ -8,6 +8,7 @@ import { createTlsKey, dayMs, keyPem } from "../../../../src/adapters/crypto/tls
 import { createLoggers } from "../../../../src/adapters/os/log.ts";
 import { checkName, problemsOf } from "../../../../src/adapters/terminal/finding.ts";
 import type { Finding } from "../../../../src/adapters/terminal/finding.ts";
+import { slipFindings } from "../../../../src/adapters/terminal/slip-checks.ts";
 import { noEnvoys } from "../../../../src/core/protocol/fleet.ts";
 import type { BoltReport, StatusReport } from "../../../../src/core/protocol/status.ts";
 import type { BoltId } from "../../../../src/core/kernel/id.ts";
@@ -205,4 +206,11 @@ test("CK-9 CK-10 refused patterns stay an error until claimed, and are found whi
   expect((await validate()).code).toBe(0);
   expect(problems(beside({ patterns: [] }))).toEqual(like(/no longer do/u));
   expect(problems({ bolts: [{ ...own, patterns: ["db*.west.example.com"] }] })).toEqual([]);
+});
+
+test("GS-29 AD-26 the failed disk of a peer, and an accepted name that two members have, are findings", async () => {
+  const { problems } = await server();
+  expect(problems(beside({ marks: ["disk failed"] }))).toEqual(like(/^peer \S+ failed: its disk takes no writes/u));
+  const twins = statusReport(beside({ name: "east-1" }));
+  expect(slipFindings(twins, { accept: ["East-1"] })).toMatchObject([{ title: "policy.accept is ambiguous" }]);
 });

@@ -104,6 +104,12 @@ test("AD-5 T7 overlapping patterns are refused before the token is spent, naming
   expect(codeOf(bench.bolt("one").execute(joinRequest(ticket, east)))).toBe("joined");
 });
 
+test("AD-26 the name of a member is refused before the token is spent", () => {
+  const { bench, east, ticket } = founderWithInvite();
+  expect(codeOf(bench.bolt("copy", { name: "east" }).execute(joinRequest(ticket, east)))).toBe("NAME_TAKEN");
+  expect(codeOf(bench.bolt("one").execute(joinRequest(ticket, east)))).toBe("joined");
+});
+
 test("AD-5 PATTERN_OVERLAP against a bolt admitted but never heard names it and prints the remove line", () => {
   const bench = new Bench();
   const east = found(bench, "east");

@@ -1,0 +1,42 @@
+/** Envoys between two bolts. They are in no fleet, so source and target tell all others of them (PL-30). */
+import type { FleetRow, ServedRow } from "../fleet-model/fleet-row.ts";
+import type { FleetTree, RowChange } from "../fleet-model/fleet-tree.ts";
+import type { BoltId } from "../kernel/id.ts";
+
+/**
+ * The stages of a move, in the order of their codes; a later one replaces an earlier one. `promised`: the target took
+ * the offer. `moving`: the source let the envoy go. `removed`: it was taken out of the fleet.
+ */
+export const moveStages = ["promised", "moving", "arrived", "removed"] as const;
+export type MoveStage = (typeof moveStages)[number];
+
+export interface MoveNotice {
+  readonly stage: MoveStage;
+  /** With the placement at the target, and the last run that the source knew. */
+  readonly row: ServedRow;
+  readonly from: BoltId;
+  readonly to: BoltId;
+  /** When the source let it go; 0: not known, as after a restart. */
+  readonly sinceMs: number;
+}
+
+/** A move in an answer to an operator; the envoy is listed at its target. */
+export interface MovingReport {
+  readonly from: BoltId;
+  readonly fromName: string;
+  readonly sinceMs: number | null;
+}
+
+/** The known moves, for lists and counts (QU-13). */
+export interface MovingView {
+  /** What the moves change in this fleet of a bolt. */
+  changesOf(bolt: BoltId, fleet: FleetTree): readonly RowChange[];
+  /** Undefined unless the envoy of this row is on its way to that bolt. */
+  reportOf(row: Pick<FleetRow, "envoy" | "fence" | "generation">, bolt: BoltId): MovingReport | undefined;
+  count(): number;
+}
+
+export const noMoves: MovingView = { changesOf: () => [], reportOf: () => undefined, count: () => 0 };
+
+/** `kept`: by a bolt, of all bolts together. `page`: in one message. */
+export const movingLimits = { kept: 10_000, page: 128 } as const;

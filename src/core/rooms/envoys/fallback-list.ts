@@ -1,0 +1,62 @@
+/**
+ * The fallback list: the bolts an agent may turn to when its owner is gone, signed by this one (PL-17). It is renewed
+ * when endpoints have changed and an agent needs it; an agent keeps the one with the highest rank.
+ *
+ *   current --roster or profiles changed--> stale --an agent asks, endpoints differ--> signing --> current
+ *                                           stale --an agent asks, endpoints are the same--> current
+ */
+import { statementLimits } from "../../fleet-model/statement.ts";
+import type { SignedFallback } from "../../fleet-model/statement.ts";
+import { required } from "../../kernel/assert.ts";
+import { sha256Hex } from "../../kernel/digest.ts";
+import { encodeUtf8 } from "../../kernel/utf8.ts";
+import { endpointsOf } from "./endpoints.ts";
+import type { EnvoysContext, EnvoysRoom, FallbackList } from "./state.ts";
+
+const settingName = "fallback";
+
+/** The state at a start: rank and digest of the last list, so that a new one never has a lower rank. */
+export function savedFallback(settings: ReadonlyMap<string, string>): FallbackList {
+  const [rank = "0", key = ""] = (settings.get(settingName) ?? "").split(" ");
+  return { list: null, rank: Number(rank), key, isStale: true, isSigning: false };
+}
+
+/** The fallback list, if its rank is above the one an agent holds. */
+export function fallbackAbove(room: EnvoysRoom, rank: number, ctx: EnvoysContext): SignedFallback | null {
+  const held = room.fallback;
+  if (held.isStale && !held.isSigning) renewFallback(held, ctx);
+  // A list that is being replaced may name endpoints that are gone.
+  if (held.isSigning || held.list === null) return null;
+  return held.list.message.rank > rank ? held.list : null;
+}
+
+/** Called when the roster or a profile has changed. */
+export function markFallbackStale(room: EnvoysRoom): void {
+  room.fallback.isStale = true;
+}
+
+/** Called when the list is signed and its rank on disk; null: that failed. */
+export function onFallbackSigned(room: EnvoysRoom, list: SignedFallback | null): void {
+  room.fallback.isSigning = false;
+  if (list !== null) room.fallback.list = list;
+}
+
+function renewFallback(held: FallbackList, ctx: EnvoysContext): void {
+  const { world } = ctx;
+  if (world.phase !== "member" || world.storeFailed !== null) return;
+  const endpoints = endpointsOf(world, statementLimits.endpoints);
+  // The digest is on disk, so these names must not change.
+  const named = endpoints.map(({ bolt, addresses, tlsPin }) => ({ bolt, addresses, tlsPin }));
+  const key = sha256Hex(encodeUtf8(JSON.stringify(named)));
+  held.isStale = false;
+  const isSame = key === held.key;
+  if (isSame && held.list !== null) return;
+  held.key = key;
+  if (!isSame) held.rank = Math.max(world.roster.headRank(), held.rank + 1);
+  held.isSigning = true;
+  const genesis = required(world.roster.view().genesis, "a member has no genesis");
+  const issuer = required(world.self, "a member has no key");
+  const fallback = { genesis, issuer, rank: held.rank, endpoints };
+  const kept = { type: "setting", name: settingName, value: `${held.rank} ${key}` } as const;
+  ctx.store([kept], [{ type: "fallback", fallback }], { type: "fallback" });
+}

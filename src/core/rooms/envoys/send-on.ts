@@ -1,0 +1,48 @@
+/**
+ * An agent that cannot reach its owner learns of its hand-over from the bolt that it asks instead: from the target
+ * (PL-27), or from any other that was told of the move (PL-28).
+ */
+import { compareHeights, isSamePlacement } from "../../fleet-model/placement.ts";
+import type { EnvoyRecord } from "../../fleet-model/record.ts";
+import { placementOf } from "../../fleet-model/record.ts";
+import type { BoltId } from "../../kernel/id.ts";
+import { hasDeparted } from "../../roster/view.ts";
+import { accepts } from "../accepted-bolts.ts";
+import type { CallId, World } from "../context.ts";
+import { openMove, targetOf } from "./known-moves.ts";
+import type { PresentedPlacement } from "./placement-transitions.ts";
+import { arrivedState } from "./placement-transitions.ts";
+import { isFull, writeRedirect } from "./record-writer.ts";
+import type { EnvoysContext, EnvoysRoom } from "./state.ts";
+
+/** Answers with the placement that the envoy is moving to; false when the record decides as usual. */
+export function sendOn(room: EnvoysRoom, call: CallId, presented: PresentedPlacement, ctx: EnvoysContext): boolean {
+  const { world } = ctx;
+  const { envoy, hostname, held, adoptionRequest } = presented;
+  if (adoptionRequest?.message.adopter !== world.self || held.owner === world.self) return false;
+  const move = openMove(room, envoy, world);
+  if (move?.row.hostname !== hostname || compareHeights(move.row, held) <= 0) return false;
+  const to = targetOf(move);
+  if (!accepts(world, to.owner)) return false;
+  // An adoption is better than a target that is not there, and so is a source that may never have let go.
+  const isThere = !isLost(to.owner, world) && (to.owner === world.self || world.links.has(to.owner));
+  if (!isThere && (isLost(held.owner, world) || move.stage === "promised")) return false;
+  // The source may be out of reach from here alone; whether its offer counts is for the target to say.
+  const isInDoubt = move.stage === "promised" && world.locationsFrom(move.from, presented).length > 0;
+  if (isInDoubt && to.owner !== world.self) return false;
+  const record = room.ledger.get(envoy)?.record;
+  if (record === undefined ? isFull(room) : decidesItself(record, to)) return false;
+  const seen: EnvoyRecord = { envoy, hostname, placedBy: move.row.placedBy, token: null, state: arrivedState(held) };
+  writeRedirect(room, record ?? seen, { hostname, placement: to }, call, ctx);
+  return true;
+}
+
+function isLost(bolt: BoltId, { roster }: World): boolean {
+  return roster.view().fenced.has(bolt) || hasDeparted(roster.view(), bolt);
+}
+
+function decidesItself(record: EnvoyRecord, to: PresentedPlacement["held"]): boolean {
+  const { type } = record.state;
+  if (type === "held" || type === "removed") return true;
+  return compareHeights(placementOf(record), to) > 0 || (type === "moved" && isSamePlacement(placementOf(record), to));
+}
