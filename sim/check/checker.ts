@@ -328,10 +328,10 @@ export class Checker {
   }
 }
 
-/** Whether it left or was removed, so that no bolt informs it of its former envoys. */
+/** Whether it left, was removed or lost its admission, so that no bolt informs it of its former envoys. */
 function isGone(process: SimProcess): boolean {
   const phase = process.status()?.phase;
-  return phase === "removed" || phase === "left";
+  return phase === "removed" || phase === "left" || phase === "orphaned";
 }
 
 /** The later rows of a removed bolt reach no other bolt, so only the removed one lists them. */

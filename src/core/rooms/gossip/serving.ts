@@ -97,8 +97,9 @@ function onPresent({ state }: GossipRoom, call: CallId, from: BoltId, request: P
   if (!isInChain(held.rows, from, ctx.world)) return refuse(call, notAMember, null, ctx);
   if (state.checkedAt !== null && now - state.checkedAt < checkGap) return refuse(call, busy, null, ctx);
   state.checkedAt = now;
-  if (!admits(held.rows, from, ctx.world)) return refuse(call, notAMember, null, ctx);
-  ctx.addRows(held.rows, [], { type: "presented", call }, from);
+  const roster = rosterWith(held.rows, ctx.world);
+  if (isSeated(roster.view(), from)) return ctx.addRows(held.rows, [], { type: "presented", call }, from);
+  refuse(call, notAMember, undoingRow(from, roster), ctx);
 }
 
 /**
@@ -117,13 +118,22 @@ function isInChain(rows: readonly SignedRow[], key: BoltId, { roster }: World): 
   return isKnown(key);
 }
 
-/** Whether these rows, with those on the roster, give the key a seat. */
-function admits(rows: readonly SignedRow[], key: BoltId, world: World): boolean {
-  const news = rows.filter(({ message }) => world.roster.get(message.id) === undefined);
-  if (news.length === 0 || world.roster.view().genesis === null) return false;
-  const { rows: held } = world.roster.image();
-  const scratch = Roster.restore({ rows: [...held, ...news], waiting: [], profiles: [] });
-  return isSeated(scratch.view(), key);
+/** The roster as it would be with these rows. */
+function rosterWith(rows: readonly SignedRow[], { roster }: World): Roster {
+  const news = rows.filter(({ message }) => roster.get(message.id) === undefined);
+  if (news.length === 0 || roster.view().genesis === null) return roster;
+  return Roster.restore({ rows: [...roster.index.all(), ...news], waiting: [], profiles: [] });
+}
+
+/** The row that undid the admission of the key, or that of its sponsor, and so on. */
+function undoingRow(key: BoltId, roster: Roster): SignedRow | null {
+  const { orphans } = roster.view();
+  let orphan = orphans.get(key);
+  for (let left = orphans.size; orphan !== undefined && left > 0; left--) {
+    if (orphan.why.row !== null) return roster.get(orphan.why.row) ?? null;
+    orphan = orphans.get(roster.get(orphan.admit)?.message.origin ?? key);
+  }
+  return null;
 }
 
 /** The REMOVE or LEAVE by which the key is out. */

@@ -10,7 +10,10 @@
  *   member --its ADMIT stops counting--> orphaned    orphaned --it counts again--> member
  */
 import { assertNever } from "../../kernel/assert.ts";
-import type { BoltId } from "../../kernel/id.ts";
+import type { BoltId, RowId } from "../../kernel/id.ts";
+import { isWithinHeads } from "../../roster/ancestry.ts";
+import type { Roster } from "../../roster/roster.ts";
+import type { Row } from "../../roster/row.ts";
 import { nameIn } from "../../roster/names.ts";
 import { isStandalone } from "../../roster/view.ts";
 import type { Member, RosterView } from "../../roster/view.ts";
@@ -34,22 +37,43 @@ export function standingOf(world: World): Standing {
 /**
  * The standing by a REMOVE or LEAVE of this server that waits in memory: it names rows that are missing here, and
  * members give none to a server that is out (AD-24). Once a stream is open those rows come, and the roster alone
- * decides.
+ * decides. The same holds for the REMOVE of a sponsor, but there streams stay open and bring nothing (GS-15).
  */
 function exitByWaitingRow({ self, roster, links }: World): Standing | undefined {
-  if (self === null || links.size > 0 || roster.waitingCount() === 0) return undefined;
+  if (self === null || roster.waitingCount() === 0) return undefined;
   const view = roster.view();
   const own = view.byId.get(self);
   if (own?.standing.status !== "member") return undefined;
-  const isElder = (key: BoltId): boolean =>
-    key === view.recoveryKey || (view.byId.get(key)?.order ?? Infinity) < own.order;
+  const cutOff = roster.waitingRows().find(({ message }) => cutsOff(message, own, roster));
+  if (cutOff !== undefined) return orphanedBy(cutOff.message.id);
+  if (links.size > 0) return undefined;
   for (const { message } of roster.waitingRows()) {
     const { id, origin, body } = message;
     if (body.kind === "leave" && origin === self) return { phase: "left", why: hasLeft };
-    if (body.kind !== "remove" || body.target !== self || !isElder(origin)) continue;
+    if (body.kind !== "remove" || body.target !== self || !isElder(view, origin, own)) continue;
     return { phase: "removed", why: `Removed by ${nameIn(view, origin)} (row ${id.slice(0, 12)}).` };
   }
   return undefined;
+}
+
+function isElder(view: RosterView, key: BoltId, { order }: Member): boolean {
+  return key === view.recoveryKey || (view.byId.get(key)?.order ?? Infinity) < order;
+}
+
+/** Whether the row removes the sponsor of this member, or a sponsor of that one, with a cut before the admission. */
+function cutsOff({ origin, body }: Row, member: Member, roster: Roster): boolean {
+  const view = roster.view();
+  if (body.kind !== "remove" || !(origin === view.recoveryKey || isMemberKey(view, origin))) return false;
+  if (!body.cut.every((id) => roster.index.has(id))) return false;
+  const seen = new Set<Member>();
+  for (let admitted = member; !seen.has(admitted);) {
+    seen.add(admitted);
+    const sponsor = view.byId.get(admitted.sponsor) ?? admitted;
+    if (sponsor !== admitted && sponsor.id === body.target)
+      return isElder(view, origin, sponsor) && !isWithinHeads(admitted.admittedBy, body.cut, roster.index);
+    admitted = sponsor;
+  }
+  return false;
 }
 
 /** The standing of a key by a roster. */
@@ -73,8 +97,11 @@ const unadmitted: Standing = {
 
 function withoutSeat(view: RosterView, self: BoltId): Standing {
   const orphan = view.orphans.get(self);
-  if (orphan === undefined) return unadmitted;
-  const by = orphan.why.row === null ? "" : ` (row ${orphan.why.row.slice(0, 12)})`;
+  return orphan === undefined ? unadmitted : orphanedBy(orphan.why.row);
+}
+
+function orphanedBy(row: RowId | null): Standing {
+  const by = row === null ? "" : ` (row ${row.slice(0, 12)})`;
   return { phase: "orphaned", why: `The admission of this server no longer counts${by}; ask for a key-bound invite.` };
 }
 
