@@ -21,7 +21,7 @@ async function openBolts(
   page.on("request", (request) => request.url().endsWith("/spanner/status") && asked.push(request.url()));
   await prepare(page);
   await page.goto(`https://127.0.0.1:${apiPort}/spanner`);
-  await page.getByLabel("Admin token for east").fill(readFileSync(`${dataDir}/secrets/admin.token`, "utf8"));
+  await page.getByLabel("Token for east").fill(readFileSync(`${dataDir}/secrets/admin.token`, "utf8"));
   await page.keyboard.press("Enter");
   await page.getByRole("link", { name: "east", exact: true }).first().waitFor();
   return { page, asked };
@@ -116,7 +116,7 @@ test("AM-14 a page that stays open while its server restarts leads to signing in
   await page.getByText("No connection to 127.0.0.1").first().waitFor();
   east.start([], programs.vigosrv);
   await east.ready();
-  await page.getByLabel("Admin token for east").fill(readFileSync(`${east.dataDir}/secrets/admin.token`, "utf8"));
+  await page.getByLabel("Token for east").fill(readFileSync(`${east.dataDir}/secrets/admin.token`, "utf8"));
   await page.keyboard.press("Enter");
   await page.getByText("No runs match.").waitFor();
   expect(new URL(page.url()).search).toBe("?status=failed");

@@ -72,7 +72,7 @@ const harm = `${markup}${rightToLeft}\u0000\u001b[2J${"W".repeat(300)}`;
 const told = new Set([
   ...["name", "hostname", "boltName", "authorName", "spannerId", "comment", "message", "why", "says", "detail"],
   ...["error", "missing", "version", "patterns", "witness", "winnerPattern", "loserPattern", "from", "tokenFile"],
-  ...["fingerprint", "trigger", "grpc"],
+  ...["fingerprint", "trigger", "grpc", "pattern", "issuerName", "browser", "createdBy"],
 ]);
 
 /** The same answer with harmful text wherever somebody's text may stand. */
@@ -97,7 +97,7 @@ test("PG-3 T41 no name or sentence of a server that lies gets out of its place o
   const paths = ["/", "/spanner", `/spanner/bolts/${key ?? ""}`, "/envoys", `/envoys/${envoys[0]?.envoy ?? ""}`];
   const wanted = encodeURIComponent(harm);
   const others = ["/runs", `/runs?bolt=${wanted}`, "/policy", "/license", "/sign-in", `/spanner/bolts/${wanted}`];
-  for (const path of [...paths, ...others]) {
+  for (const path of [...paths, ...others, "/enrollment", "/access", `/spanner/bolts/${key ?? ""}/drain`]) {
     await page.goto(`${east.url}${path}`);
     await page.getByText(markup.slice(0, 30)).first().waitFor({ state: "attached" });
     await expect.poll(() => page.locator(".waiting").count()).toBe(0);

@@ -45,11 +45,11 @@ test("AM-14 without a session every page leads to signing in, and back", async (
   const east = server("east");
   const { page } = await open({ viewport: { width: 390, height: 800 } });
   await page.goto(`https://127.0.0.1:${east.apiPort}/runs?status=failed`);
-  await page.getByLabel("Admin token for east").fill("wrong");
+  await page.getByLabel("Token for east").fill("wrong");
   await page.keyboard.press("Enter");
   await page.getByText("This is no valid token of this server.").waitFor();
   expect(await faultsOf(page)).toEqual([]);
-  await page.getByLabel("Admin token for east").fill(readFileSync(`${east.dataDir}/secrets/admin.token`, "utf8"));
+  await page.getByLabel("Token for east").fill(readFileSync(`${east.dataDir}/secrets/admin.token`, "utf8"));
   await page.getByRole("button", { name: "Sign in" }).click();
   await page.getByRole("heading", { name: "Runs", level: 1 }).waitFor();
   expect(new URL(page.url()).search).toBe("?status=failed");

@@ -1,4 +1,4 @@
-/** The files of a policy as they may be shown, in a diff or in `.live/`: without the values of secrets (SC-3). */
+/** The files of a policy as `.live/` shows them: without the values of secrets (SC-3). */
 import { isMap, isNode, isScalar, isSeq, parseDocument } from "yaml";
 import type { YAMLMap } from "yaml";
 import type { SourceFile } from "../../core/policy/policy.ts";
@@ -10,8 +10,6 @@ const copiedPiece = 24;
 
 /** A value below `secrets`, and where it stands in its file. */
 interface Written {
-  /** Its file, line and name. */
-  readonly key: string;
   readonly value: string;
   readonly from: number;
   readonly to: number;
@@ -21,54 +19,44 @@ interface ReadFile extends SourceFile {
   readonly secrets: readonly Written[];
 }
 
-/**
- * `before`: the files that these are compared with. A secret with another value than there says so, and a value that
- * is secret on one side only is hidden on both.
- */
-export function hideSecrets(
-  files: readonly SourceFile[],
-  before: readonly SourceFile[] = [],
-): { readonly files: readonly SourceFile[]; readonly before: readonly SourceFile[] } {
-  const [now, old] = [files.map(read), before.map(read)];
-  const oldValues = new Map(old.flatMap(({ secrets }) => secrets.map(({ key, value }) => [key, value] as const)));
-  const values = [...now, ...old].flatMap(({ secrets }) => secrets.map(({ value }) => value));
+export function hideSecrets(files: readonly SourceFile[]): readonly SourceFile[] {
+  const all = files.map(read);
+  const values = all.flatMap(({ secrets }) => secrets.map(({ value }) => value));
   const mask = maskOf(
     values.filter(({ length }) => length >= shortestCopy),
     copiedPiece,
   );
   const hide = ({ path, text, secrets }: ReadFile): SourceFile => {
     let [shown, end] = ["", 0];
-    for (const { key, value, from, to } of secrets) {
-      const isChanged = (oldValues.get(key) ?? value) !== value;
-      shown += `${mask(text.slice(end, from))}${hiddenText}${isChanged ? " (changed)" : ""}`;
+    for (const { from, to } of secrets) {
+      shown += `${mask(text.slice(end, from))}${hiddenText}`;
       end = to;
     }
     return { path, text: `${shown}${mask(text.slice(end))}` };
   };
-  return { files: now.map(hide), before: old.map(hide) };
+  return all.map(hide);
 }
 
 function read({ path, text }: SourceFile): ReadFile {
   // A key in quotes may be written with escapes.
-  if (!path.endsWith(".vgo") || !/secrets|\\[xuU]/u.test(text)) return { path, text, secrets: [] };
+  if (!/secrets|\\[xuU]/u.test(text)) return { path, text, secrets: [] };
   const lines = text.includes("\n") ? text : text.replaceAll("\r", "\n");
   const { contents, errors } = parseDocument(lines, { uniqueKeys: false, prettyErrors: false, logLevel: "silent" });
   // Where a secret ends is not known in a file that cannot be read.
   if (errors.length > 0) return { path, text: `${hiddenText}\n`, secrets: [] };
   const owners = isSeq(contents) ? contents.items : [contents];
-  return { path, text, secrets: owners.flatMap((owner) => (isMap(owner) ? secretsIn(owner, { path, text }) : [])) };
+  return { path, text, secrets: owners.flatMap((owner) => (isMap(owner) ? secretsIn(owner, text) : [])) };
 }
 
 /** `owner`: a crate, or a line. */
-function secretsIn(owner: YAMLMap, { path, text }: SourceFile): Written[] {
+function secretsIn(owner: YAMLMap, text: string): Written[] {
   const section = owner.get("secrets", true);
   if (!isMap(section)) return [];
-  return section.items.flatMap(({ key, value }) => {
+  return section.items.flatMap(({ value }) => {
     if (!isNode(value)) return [];
     const [from = 0, to = 0] = value.range ?? [];
     const written = text.slice(from, to).trimEnd();
     return {
-      key: JSON.stringify([path, owner.get("match"), key]),
       value: isScalar(value) && typeof value.value === "string" ? value.value : written,
       from,
       to: from + written.length,

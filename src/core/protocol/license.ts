@@ -55,4 +55,9 @@ export type LicenseRequest =
   /** The license and the count of each bolt. */
   { readonly type: "licence" };
 
-export type LicenseAnswer = { readonly type: "licence"; readonly licence: LicenseReport };
+export type LicenseAnswer = {
+  readonly type: "licence";
+  readonly licence: LicenseReport;
+  /** By the key of a bolt what its license allows, where that is known. */
+  readonly limits?: Readonly<Record<string, number>>;
+};

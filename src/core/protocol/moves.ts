@@ -28,6 +28,8 @@ export interface Drain {
   readonly to: BoltId | null;
   readonly perS: number;
   readonly isPaused: boolean;
+  /** The number of envoys that it began with; earlier releases did not keep it. */
+  readonly began?: number;
 }
 
 /** A rebalance as it is stored. */
@@ -45,6 +47,8 @@ export interface MoveReport {
   readonly left: number;
   /** Envoys that were handed over and have not arrived. */
   readonly underway: number;
+  /** As in the drain. */
+  readonly began?: number;
   /** The targets of the envoys that have yet to move, by reason. */
   readonly plan: readonly { readonly to: BoltId; readonly reason: MoveReason; readonly envoys: number }[];
   /** Envoys whose hand-over was refused, with the code, then those with `notArrived`; at most 100. */

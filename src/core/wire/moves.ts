@@ -93,6 +93,7 @@ export function packMoveReport(report: MoveReport): wire.MoveReply {
     state: states.indexOf(report.state),
     left: report.left,
     underway: report.underway,
+    began: report.began,
     plan: report.plan.map(({ to, reason, envoys }) => ({ to: idBytes(to), reason: reasons.indexOf(reason), envoys })),
     stragglers: report.stragglers.map(({ envoy, hostname: name, why }) => {
       return { envoy: idBytes(envoy), hostname: name, why };
@@ -100,12 +101,13 @@ export function packMoveReport(report: MoveReport): wire.MoveReply {
   });
 }
 
-export function unpackMoveReport({ bolt, state, left, underway, plan, stragglers }: wire.MoveReply): MoveReport {
+export function unpackMoveReport({ bolt, state, left, underway, began, plan, stragglers }: wire.MoveReply): MoveReport {
   return {
     bolt: unpackBoltId(bolt),
     state: oneOf(states, state),
     left,
     underway,
+    ...(began === undefined ? {} : { began }),
     plan: listOf(
       plan,
       (share) => ({ to: unpackBoltId(share.to), reason: oneOf(reasons, share.reason), envoys: share.envoys }),

@@ -165,7 +165,7 @@ export type AnswerJson =
       readonly bolts: readonly (Missing & { readonly serves: PolicyJson | null })[];
       readonly complete: boolean;
     }
-  | { readonly answer: "licence"; readonly licence: LicenseJson }
+  | { readonly answer: "licence"; readonly licence: LicenseJson; readonly limits?: Readonly<Record<string, number>> }
   | {
       readonly answer: "pushed";
       readonly report: {

@@ -21,10 +21,16 @@ export function bootstrapScript({ url, tlsPin, sha256 }: BootstrapFacts): string
   return `#!/bin/sh
 # Installs vigo, the agent of Vigo Spanner, from ${url} and enrolls this machine.
 #
-#   curl -fsSk --pinnedpubkey 'sha256//${pin}' ${url}/bootstrap | sh -s -- --token TEXT
+#   ${installCommand(url, tlsPin)} TEXT
 #
 # The pin is what makes this server known, so it is checked in both downloads; no certificate store is asked.
 ${head(url, pin, sha256)}${body}`;
+}
+
+/** The line for a new machine, up to its token. */
+export function installCommand(url: string, tlsPin: string): string {
+  const pin = Buffer.from(tlsPin, "hex").toString("base64");
+  return `curl -fsSk --pinnedpubkey 'sha256//${pin}' ${url}/bootstrap | sh -s -- --token`;
 }
 
 function head(url: string, pin: string, sha256: string): string {

@@ -8,6 +8,8 @@ export interface Caller {
   readonly expiresMs: number | null;
   /** Of a browser: how long ago it signed in. Null for all others. */
   readonly signInAgeMs: number | null;
+  /** That moment, by the clock of the sessions. */
+  readonly signedInAtMs?: number;
   /** Whether the credential still counts; what outlasts one moment asks again (AC-5). */
   readonly isValid: () => boolean;
 }

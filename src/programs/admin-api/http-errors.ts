@@ -81,6 +81,7 @@ const statuses: Readonly<Record<string, number>> = {
   NOT_SUPPORTED: 501,
   UNAUTHORISED: 401,
   FORBIDDEN: 403,
+  SIGN_IN_AGAIN: 403,
   LICENSE_REFUSED: 403,
   POLICY_NOT_ACCEPTED: 403,
   REMOVE_NEEDS_ELDER: 403,

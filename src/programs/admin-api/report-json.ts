@@ -92,6 +92,8 @@ export type MovesJson = {
   readonly left: number;
   /** Handed over, and not yet seen at their target. */
   readonly underway: number;
+  /** The number of envoys that a drain began with, where that is known. */
+  readonly began?: number;
   /** Where those that are left would go, by target and reason. */
   readonly plan: readonly {
     readonly to: string;

@@ -30,6 +30,9 @@ import type { LivePages } from "./web-live.ts";
 import { readQuestion } from "./question-address.ts";
 import { addSigns, addWebRoutes, admitSocket, WebHosts } from "./web-routes.ts";
 import type { WebOptions } from "./web-routes.ts";
+import { installCommand } from "./bootstrap-script.ts";
+import { isPageOrder, planHeader } from "./page-orders.ts";
+import { WebPlans } from "./web-plans.ts";
 
 /** The parts behind the routes. */
 export interface AdminServerOptions extends RequestTools {
@@ -58,6 +61,7 @@ interface Guarded extends AdminServerOptions {
   readonly guard: Guard;
   readonly hosts: WebHosts;
   readonly live: LivePages[];
+  readonly plans: WebPlans;
 }
 
 export interface AdminServer extends Listening {
@@ -79,13 +83,13 @@ export async function openAdminServer(options: AdminServerOptions): Promise<Admi
   const live: LivePages[] = [];
   const hosts = new WebHosts(options.tls.cert);
   const guard = new Guard({ ...options, sessions: options.web.sessions, hosts });
-  const guarded = { ...options, guard, hosts, live };
+  const guarded = { ...options, guard, hosts, live, plans: new WebPlans(() => options.web.sessions.nowMs()) };
   addJoin(app, options);
   addBootstrap(app, options.bootstrap, (reply, status, refusal) => reply.status(status).send(refusedJson(refusal)));
   const { place } = options.web;
   const opens = place.at === "api" ? "both" : "token";
   addOpen(app, guarded, opens);
-  for (const name of Object.keys(verbs) as VerbName[]) addVerb(app, name, guarded, opens);
+  for (const name of Object.keys(verbs) as VerbName[]) addVerb(app, name, guarded, isForPages(name) ? opens : "token");
   const pagesMax = Math.ceil(options.connectionsMax / 4);
   if (place.at === "api") addPages(app, guarded, place.files, pagesMax);
   else addSigns(app, options.web);
@@ -120,17 +124,22 @@ export async function openAdminServer(options: AdminServerOptions): Promise<Admi
 /** The pages at an address of their own, with the routes of the API that they ask, for sessions alone (AM-22). */
 async function openPages(options: Guarded, files: WebFiles, at: Parameters<typeof listen>[1]): Promise<Listening> {
   const app = createApp(options);
-  const questions = (Object.keys(verbs) as VerbName[]).filter((name) => verbs[name].method === "GET");
+  const questions = (Object.keys(verbs) as VerbName[]).filter(isForPages);
   for (const name of questions) addVerb(app, name, options, "session");
   // The other half is for loading pages: a browser whose connection is closed unread is told nothing.
   addPages(app, options, files, Math.ceil(at.connectionsMax / 2));
   return listen(app, at);
 }
 
+function isForPages(name: VerbName): boolean {
+  return verbs[name].method === "GET" || isPageOrder(name);
+}
+
 function addPages(app: FastifyInstance, options: Guarded, files: WebFiles, socketsMax: number): void {
   const { web, hosts, tokens, guard } = options;
   addWebRoutes(app, {
     ...{ ...web, hosts, files, tokens },
+    install: () => installCommand(options.bootstrap.url(), options.bootstrap.tlsPin()),
     holdBack: (request, reply) => guard.holdBack(request, reply),
   });
   const live = addLive(app.server, {
@@ -214,7 +223,11 @@ function addVerb(app: FastifyInstance, name: VerbName, options: Guarded, opens: 
       if (caller?.isValid() !== true) return sendJson(reply, refusedJson(unauthorized));
       const { params, query, body } = request;
       const input = { ...((method === "GET" ? query : body) as object), ...(params as object) };
-      const answer = await answerVerb(name, input, options, caller).finally(vouchFor(request.socket));
+      const ask = (verb: VerbName, given: object): Promise<AnswerJson> => answerVerb(verb, given, options, caller);
+      const plan = String(request.headers[planHeader]);
+      const isOfPage = caller.signInAgeMs !== null && isPageOrder(name);
+      const coming = isOfPage ? options.plans.answer({ name, input, plan, caller, ask }) : ask(name, input);
+      const answer = await coming.finally(vouchFor(request.socket));
       if (method !== "GET") options.live.forEach((one) => one.sweep());
       return sendJson(reply, answer);
     },

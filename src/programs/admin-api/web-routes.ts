@@ -1,6 +1,6 @@
 /**
  * The pages for browsers, and how one signs in: by a token, or by a link that `vigocli web` printed. A session
- * only reads: it opens the GET routes of the REST API and nothing else (AM-14 to AM-16).
+ * opens the GET routes of the REST API and the orders of pages (AM-14 to AM-16, OR-1).
  */
 import { X509Certificate } from "node:crypto";
 import type { IncomingHttpHeaders, IncomingMessage } from "node:http";
@@ -16,6 +16,9 @@ import { nothingHere } from "./http-errors.ts";
 import type { WebFile, WebFiles } from "./web-files.ts";
 import { webSessionLimits } from "./web-sessions.ts";
 import type { WebSessions } from "./web-sessions.ts";
+import { isPageOrder } from "./page-orders.ts";
+import type { PageSession } from "./page-orders.ts";
+import { verbs } from "./verbs.ts";
 
 /** Beside the REST API, at an address of their own, or nowhere. */
 export type WebPlace =
@@ -40,6 +43,7 @@ export interface WebOptions {
 interface Routes extends WebOptions {
   readonly files: WebFiles;
   readonly tokens: AccessTokens;
+  readonly install: () => string;
   /** Counts a wrong token or code of this source, and resolves when it may be answered (AM-12). */
   readonly holdBack: (request: FastifyRequest, reply: FastifyReply) => Promise<void>;
   readonly hosts: WebHosts;
@@ -47,7 +51,7 @@ interface Routes extends WebOptions {
 
 const pages = [
   ...["/", "/sign-in", "/spanner", "/spanner/bolts/:bolt", "/envoys", "/envoys/:envoy", "/runs", "/runs/:run"],
-  ...["/policy", "/license"],
+  ...["/policy", "/license", "/spanner/bolts/:bolt/drain", "/enrollment", "/access"],
 ];
 /** The browser keeps it for this host alone, sends it over TLS alone, and shows it to no script. */
 const cookieName = "__Host-vigo";
@@ -87,9 +91,11 @@ export class WebHosts {
   }
 }
 
-/** Who sends a request from a page of this server that holds a session; such a session only reads. */
+/** Who sends a request from a page of this server that holds a session. */
 export function callerOfPage(request: FastifyRequest, sessions: WebSessions, hosts: WebHosts): Caller | null {
-  if (request.method !== "GET" || originRefusal(request, hosts) !== null) return null;
+  // Browsers name the origin of all that is no GET.
+  const lacksOrigin = request.method !== "GET" && request.headers.origin === undefined;
+  if (lacksOrigin || originRefusal(request, hosts) !== null) return null;
   const secret = secretIn(request);
   return secret === null ? null : sessions.use(secret, request.ip);
 }
@@ -130,12 +136,16 @@ export const pagesOff: Refusal = {
   next: "remove server.web_listen: off from server.yaml, and restart the server",
 };
 
+const orderRoutes = Object.fromEntries(
+  Object.entries(verbs).flatMap(([name, { path, role }]) => (isPageOrder(name) ? [[name, { path, role }]] : [])),
+) as PageSession["orders"];
+
 const proof = z.union([
   z.strictObject({ token: z.string().min(1).max(4_096) }),
   z.strictObject({ code: z.string().min(1).max(256) }),
 ]);
 
-function addSessionRoutes(app: FastifyInstance, { sessions, hosts, tokens, holdBack }: Routes): void {
+function addSessionRoutes(app: FastifyInstance, { sessions, hosts, tokens, holdBack, install }: Routes): void {
   const path = "/api/v1/web/session";
   app.post<{ Body: z.infer<typeof proof> }>(path, { schema: { ...hidden, body: proof } }, async (request, reply) => {
     const refusal = originRefusal(request, hosts);
@@ -148,14 +158,17 @@ function addSessionRoutes(app: FastifyInstance, { sessions, hosts, tokens, holdB
     const forbidden = roleRefusal(caller.actor.role, "viewer");
     if (forbidden !== null) return reply.status(403).send(refusedJson(forbidden));
     const browser = String(request.headers["user-agent"] ?? "").slice(0, 200);
+    sessions.signOut(secretIn(request) ?? "");
     const secret = sessions.begin(caller, request.ip, browser);
     const longestS = webSessionLimits.longestMs / 1_000;
     void reply.header("set-cookie", `${cookieName}=${secret}; ${cookieTraits}; Max-Age=${longestS}`);
     return reply.send({ answer: "signed-in" });
   });
   app.get(path, { schema: hidden }, (request, reply) => {
-    const isOpen = callerOfPage(request, sessions, hosts) !== null;
-    return isOpen ? reply.send({ answer: "signed-in" }) : reply.status(401).send(refusedJson(tokenWrong));
+    const caller = callerOfPage(request, sessions, hosts);
+    if (caller === null) return reply.status(401).send(refusedJson(tokenWrong));
+    const session: PageSession = { ...caller.actor, orders: orderRoutes, install: install() };
+    return reply.send({ answer: "signed-in", ...session });
   });
   app.delete(path, { schema: hidden }, (request, reply) => {
     const refusal = originRefusal(request, hosts);

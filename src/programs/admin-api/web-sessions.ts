@@ -54,6 +54,10 @@ export class WebSessions {
     this.#now = now;
   }
 
+  nowMs(): number {
+    return this.#now();
+  }
+
   /** Begins a session; returns its secret, for the cookie. */
   begin(by: Caller, source: string, browser: string): string {
     this.#forget();
@@ -75,6 +79,7 @@ export class WebSessions {
     return {
       actor: { ...by.actor, address, credential: `session:${id}` },
       expiresMs: by.expiresMs,
+      signedInAtMs: beganMs,
       signInAgeMs: Math.floor(usedMs - beganMs),
       isValid: () => this.#sessions.has(hash) && this.#isOpen(session),
     };

@@ -64,7 +64,7 @@ export class LiveFolder {
     const folders = new Set([fresh]);
     await mkdir(fresh, { mode: folderMode });
     // Paths of a published policy were checked: they stay in the folder (PO-6).
-    for (const { path, text } of level < secretsLevel ? policy.sources : hideSecrets(policy.sources).files) {
+    for (const { path, text } of level < secretsLevel ? policy.sources : hideSecrets(policy.sources)) {
       const whole = join(fresh, path);
       if (!folders.has(dirname(whole))) await mkdir(dirname(whole), { mode: folderMode });
       folders.add(dirname(whole));

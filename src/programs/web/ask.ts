@@ -1,6 +1,8 @@
-/** Asks this bolt over the same REST API as vigocli, by the session of this browser. It only reads. */
+/** Asks this bolt over the same REST API as vigocli, by the session of this browser. */
 import type { AnswerJson } from "../admin-api/answer-json.ts";
 import { printable } from "./printable.ts";
+import { planHeader } from "../admin-api/page-orders.ts";
+import type { PageSession } from "../admin-api/page-orders.ts";
 
 export type Answer<Kind extends AnswerJson["answer"]> = Extract<AnswerJson, { readonly answer: Kind }>;
 export type Query = Readonly<Record<string, string | number | null>>;
@@ -48,12 +50,47 @@ export async function ask<Kind extends AnswerJson["answer"]>(
   const text = new URLSearchParams(given.map(([name, value]) => [name, String(value)])).toString();
   const address = `${path}${text === "" ? "" : `?${text}`}`;
   if (answerer !== null) return accepted(await answerer(address));
-  const response = await fetch(`/api/v1${address}`, { headers });
-  if (response.status === 401) return signInAgain();
+  return signedInAnswer(await fetch(`/api/v1${address}`, { headers }));
+}
+
+export async function askSession(): Promise<PageSession> {
+  const response = await fetch("/api/v1/web/session", { headers });
+  return (await signedInAnswer(response)) as unknown as PageSession;
+}
+
+/** The page sends an order again when it has no answer after this time. */
+const orderTimeoutMs = 30_000;
+
+/** An order or its dry run. Parts of the path in braces are taken from the input. Rejects as `ask` does. */
+export async function post<Kind extends AnswerJson["answer"]>(
+  path: string,
+  input: object,
+  plan: string,
+): Promise<Answer<Kind>> {
+  const fields = new Map<string, unknown>(Object.entries(input));
+  const address = path.replace(/\{(\w+)\}/gu, (_whole, name: string) => {
+    const part = encodeURIComponent(String(fields.get(name)));
+    fields.delete(name);
+    return part;
+  });
+  const response = await fetch(`/api/v1${address}`, {
+    method: "POST",
+    body: JSON.stringify(Object.fromEntries(fields)),
+    headers: { ...headers, "content-type": "application/json", [planHeader]: plan },
+    // With the policy of the page some browsers would hide the origin.
+    referrerPolicy: "origin",
+    signal: AbortSignal.timeout(orderTimeoutMs),
+  });
   return answerIn(response);
 }
 
-/** Signs in with the admin token, or with the code of a link. */
+/** An open dialog stays: it may show a token for the only time, or an order whose end is not known. */
+function signedInAnswer<Kind extends AnswerJson["answer"]>(response: Response): Promise<Answer<Kind>> {
+  const leaves = response.status === 401 && document.querySelector("dialog[open] .order") === null;
+  return leaves ? signInAgain() : answerIn(response);
+}
+
+/** Signs in with a token, or with the code of a link. */
 export async function signIn(proof: { readonly token: string } | { readonly code: string }): Promise<void> {
   const body = JSON.stringify(proof);
   await answerIn(

@@ -9,6 +9,8 @@ export interface Notice {
   readonly shape: Shape;
   readonly title: string;
   readonly text: string;
+  /** The key of the bolt that it is about. */
+  readonly bolt?: string | undefined;
   readonly link: { readonly to: string; readonly text: string } | null;
 }
 
@@ -46,5 +48,7 @@ const shapes: Readonly<Record<Finding["result"], Shape>> = { failed: "fail", war
 function findingNotice({ check, result, title, says, next, bolt }: Finding): readonly Notice[] {
   if (result === "ok" && title === undefined) return [];
   const link = bolt === undefined ? (links[check] ?? null) : { to: boltPath({ id: bolt }), text: "View bolt" };
-  return [{ shape: shapes[result], title: title ?? check, text: `${says.replace(/\.$/u, "")}. Next: ${next}`, link }];
+  return [
+    { shape: shapes[result], title: title ?? check, text: `${says.replace(/\.$/u, "")}. Next: ${next}`, link, bolt },
+  ];
 }

@@ -7,14 +7,17 @@ import { Loading } from "./loading.tsx";
 import { Age, Facts, Head, State } from "./parts.tsx";
 import { Roster } from "./roster.tsx";
 import { status } from "./shell.tsx";
+import { Drain } from "./drain.tsx";
+import { BoltActions } from "./orders/bolt-orders.tsx";
 
-export function Bolt({ id }: { id: string }): JSX.Element {
+export function Bolt({ id, isDrain }: { id: string; isDrain: boolean }): JSX.Element {
   const current = status.value.value;
   const cli = (key: string): string => commandFor("vigocli spanner bolt show", key);
   if (current === null) return <Loading title="Bolt" cli={cli(id)} columns={["Hostname"]} />;
   const found = current.bolts.filter((bolt) => bolt.id.startsWith(id) || bolt.name === id);
   const [bolt] = found;
   if (bolt === undefined || found.length > 1) return <Unknown id={id} />;
+  if (isDrain) return <Drain bolt={bolt} />;
   if (bolt.id !== id) location.replace(`/spanner/bolts/${bolt.id}${location.search}`);
   const { words, shape } = boltState(bolt);
   const isSelf = bolt.marks.includes("this bolt");
@@ -42,6 +45,7 @@ export function Bolt({ id }: { id: string }): JSX.Element {
         }
         cli={cli(bolt.name)}
         about={status}
+        acts={<BoltActions of={bolt} />}
       />
       <Facts
         of={[

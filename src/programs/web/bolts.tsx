@@ -12,6 +12,9 @@ import { Loading } from "./loading.tsx";
 import { Notices } from "./overview.tsx";
 import { Age, Cli, Definitions, Head, ShareBar, State, countOf } from "./parts.tsx";
 import { status } from "./shell.tsx";
+import { Action } from "./orders/action.tsx";
+import { addBolt } from "./orders/enrollment-orders.tsx";
+import { RebalanceActions } from "./orders/moves.tsx";
 
 const cli = "vigocli spanner status -o wide";
 
@@ -31,6 +34,12 @@ export function Bolts(): JSX.Element {
         }
         cli={cli}
         about={status}
+        acts={
+          <>
+            <Action order={addBolt} />
+            <RebalanceActions isAlone={current.bolts.length < 2} />
+          </>
+        }
       />
       {current.phase === "unadmitted" || current.phase === "left" || current.phase === "removed" ? (
         <Outside status={current} />

@@ -11,6 +11,7 @@ import type { Live } from "./live.ts";
 import { Age, Cli, Facts, Head, Mix, State, Trouble, Waiting, momentText } from "./parts.tsx";
 import { EnvoyState } from "./roster.tsx";
 import { duplicateText, newKeyCommand } from "../../adapters/terminal/duplicate-text.ts";
+import { EnvoyActions } from "./orders/envoy-orders.tsx";
 
 const historyRows = 20;
 
@@ -99,6 +100,7 @@ function Title({ of, about }: { of: Envoy; about: Live<Envoy> }): JSX.Element {
       }
       cli={commandFor("vigocli envoys show", hostname)}
       about={about}
+      acts={<EnvoyActions of={of.envoy} />}
     />
   );
 }
@@ -113,6 +115,7 @@ function LastRun({ of, keeper }: { of: Live<Answer<"run">>; keeper: string }): J
   if (current === null && of.trouble.value?.refusal?.code === "ANSWERS_MISSING") return <Unreachable keeper={keeper} />;
   return (
     <>
+      {current === null && <h2>Run</h2>}
       <Trouble about={of} />
       {current === null ? <Waiting columns={2} about={of} /> : <RunReport run={current.run} />}
     </>

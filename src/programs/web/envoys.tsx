@@ -4,9 +4,12 @@ import { Basis } from "./basis.tsx";
 import { sumOf } from "./counters.tsx";
 import { NoEnvoys } from "./overview.tsx";
 import { Head, countOf } from "./parts.tsx";
-import { Roster, listCommand } from "./roster.tsx";
+import { listCommand } from "./roster-filter.tsx";
+import { Roster } from "./roster.tsx";
 import { status } from "./shell.tsx";
 import { view } from "./view.ts";
+import { Action } from "./orders/action.tsx";
+import { addMachine } from "./orders/enrollment-orders.tsx";
 
 export function Envoys(): JSX.Element {
   const current = status.value.value;
@@ -24,6 +27,7 @@ export function Envoys(): JSX.Element {
         }
         cli={listCommand(view.value, null)}
         about={status}
+        acts={<Action order={addMachine} />}
       />
       {envoys === 0 ? <NoEnvoys /> : <Roster bolt={null} label="Envoys of all bolts" />}
     </>

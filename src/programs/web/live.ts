@@ -44,7 +44,14 @@ export function live<Value>(question: () => Promise<Value>, pauseMs: number | nu
   return new Asked(question, pauseMs);
 }
 
-function pause(ms: number): Promise<void> {
+const looked = new Set<Live<unknown>>();
+
+/** After an order. */
+export function askAllAgain(): void {
+  looked.forEach((one) => one.again());
+}
+
+export function pause(ms: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, ms));
 }
 
@@ -80,6 +87,7 @@ class Asked<Value> implements Live<Value> {
 
   readonly leave = (): void => {
     this.#state = "left";
+    looked.delete(this);
     this.#latest++;
     clearTimeout(this.#timer);
     this.#unwatch();
@@ -92,6 +100,7 @@ class Asked<Value> implements Live<Value> {
 
   #begin(): void {
     this.#state = "asked";
+    looked.add(this);
     if (this.#pauseMs === null) this.#unwatch = feed.watch(() => this.#ask());
     document.addEventListener("visibilitychange", this.#onVisible);
     feed.open();

@@ -15,9 +15,12 @@ import { RunLink, Runs } from "./runs.tsx";
 import { printable } from "./printable.ts";
 import { applyTheme, Shell, status } from "./shell.tsx";
 import { SignIn } from "./sign-in.tsx";
+import { Access } from "./access.tsx";
+import { Enrollment } from "./enrollment.tsx";
+import { OpenOrder } from "./orders/action.tsx";
 
 function Page(): JSX.Element {
-  const [first = "", second, third] = location.pathname
+  const [first = "", second, third, fourth] = location.pathname
     .split("/")
     .slice(1)
     .map((part) => printable(decodeURIComponent(part)));
@@ -28,13 +31,17 @@ function Page(): JSX.Element {
   });
   switch (first) {
     case "spanner":
-      return second === "bolts" && third !== undefined ? <Bolt id={third} /> : <Bolts />;
+      return second === "bolts" && third !== undefined ? <Bolt id={third} isDrain={fourth === "drain"} /> : <Bolts />;
     case "envoys":
       return second === undefined ? <Envoys /> : <EnvoyPage id={second} />;
     case "runs":
       return second === undefined ? <Runs /> : <RunLink run={second} />;
     case "policy":
       return <Policy />;
+    case "enrollment":
+      return <Enrollment />;
+    case "access":
+      return <Access />;
     case "license":
       return <LicensePage />;
     default:
@@ -51,6 +58,7 @@ const page = isSigningIn ? (
 ) : (
   <Shell>
     <Page />
+    <OpenOrder />
   </Shell>
 );
 render(page, document.body);

@@ -8,6 +8,7 @@ import { Loading } from "./loading.tsx";
 import { Head, State, countOf } from "./parts.tsx";
 import { status } from "./shell.tsx";
 import { Basis } from "./basis.tsx";
+import { FenceAction, isSilent } from "./orders/bolt-orders.tsx";
 
 export function Overview(): JSX.Element {
   const current = status.value.value;
@@ -44,13 +45,17 @@ export function Notices({ notices }: { notices: readonly Notice[] }): JSX.Elemen
 }
 
 function NoticeList({ notices }: { notices: readonly Notice[] }): JSX.Element {
+  const silent = status.value.value?.bolts.filter(isSilent) ?? [];
   return (
     <ul class="notices">
-      {notices.map(({ shape, title, text, link }) => (
+      {notices.map(({ shape, title, text, link, bolt }) => (
         <li key={title}>
           <State shape={shape}>{title}</State>
           <p>{text}</p>
-          <p class="acts">{link !== null && <a href={link.to}>{link.text}</a>}</p>
+          <p class="acts">
+            {silent.map((one) => one.id === bolt && <FenceAction key={one.id} of={one} />)}
+            {link !== null && <a href={link.to}>{link.text}</a>}
+          </p>
         </li>
       ))}
     </ul>
@@ -64,8 +69,8 @@ export function NoEnvoys(): JSX.Element {
         <b>No envoys yet.</b>
       </p>
       <p>
-        Create an enrollment token, then run the install command on each machine. Machines appear here after their first
-        check-in.
+        <a href="/enrollment">Create an enrollment token</a>, then run the install command on each machine. Machines
+        appear here after their first check-in.
       </p>
       <div class="cli">
         <code>vigocli envoys token create '*.example.com' --count 50 --ttl 7d</code>

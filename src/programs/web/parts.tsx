@@ -74,6 +74,7 @@ export function Head(props: {
   basis: ComponentChildren;
   cli: string;
   about: Live<unknown>;
+  acts?: ComponentChildren;
 }): JSX.Element {
   return (
     <div class="head">
@@ -82,6 +83,7 @@ export function Head(props: {
         {props.basis} <Trouble about={props.about} />
       </p>
       <Cli>{props.cli}</Cli>
+      {props.acts !== undefined && <div class="acts">{props.acts}</div>}
     </div>
   );
 }
@@ -92,6 +94,7 @@ export function Trouble({ about }: { about: Omit<Live<unknown>, "leave"> }): JSX
   if (trouble === null) return null;
   const waitS = Math.max(0, Math.ceil((trouble.retryAtMs - now.value) / 1_000));
   const { refusal } = trouble;
+  if (refusal?.code === "FORBIDDEN") return <span class="muted">{refusal.message}</span>;
   return (
     <span class="trouble">
       {refusal === null ? (

@@ -6,11 +6,13 @@ import type { Shape } from "../../adapters/terminal/bolt-state.ts";
 import { ask } from "./ask.ts";
 import type { Answer } from "./ask.ts";
 import { boltPath } from "./attention.ts";
-import { commandFor } from "./command.ts";
+import { commandFor, optionText } from "./command.ts";
 import { live } from "./live.ts";
 import type { Live } from "./live.ts";
-import { Cli, Head, State, Trouble, Waiting, momentText } from "./parts.tsx";
+import { Cli, Facts, Head, State, Trouble, Waiting, momentText } from "./parts.tsx";
 import { printable } from "./printable.ts";
+import { Action } from "./orders/action.tsx";
+import type { Order } from "./orders/use-order.ts";
 
 /** Asks all bolts, so not often. */
 const statusEveryMs = 10_000;
@@ -27,6 +29,7 @@ export function Policy(): JSX.Element {
   const current = serving.value.value;
   const versions = history.value.value?.versions ?? null;
   const chosen = printable(new URLSearchParams(location.search).get("version")) ?? chosenIn(versions ?? []);
+  const shown = versions?.find((one) => nameOf(one, versions) === chosen);
   return (
     <>
       <Head
@@ -34,6 +37,7 @@ export function Policy(): JSX.Element {
         basis={current === null ? "" : <Basis serving={current} />}
         cli="vigocli config status"
         about={serving}
+        acts={shown !== undefined && <Action order={rollBack(shown)} />}
       />
       {versions?.length === 0 ? (
         <Nothing />
@@ -154,17 +158,58 @@ function Chosen({ version }: { version: string }): JSX.Element {
         <Waiting columns={["Change", "Crate, line or file"]} about={changes} />
       )}
       <Cli>{commandFor("vigocli config diff", version)}</Cli>
-      {current !== null && !current.version.isLive && current.version.isHeld && (
-        <p>
-          To go back to it, run: <code>{commandFor("vigocli config rollback", version)}</code>
-        </p>
-      )}
     </section>
   );
 }
 
+function rollBack({ version: number, row, isLive, isHeld }: Version): Order<"config-rollback"> {
+  const version = row?.slice(0, 12) ?? String(number);
+  return {
+    verb: "config-rollback",
+    label: "Roll back",
+    subject: `version ${number}`,
+    off: isLive ? "Choose an older version" : isHeld ? null : "This version is not kept here",
+    fields: [{ name: "message", label: "Message", initial: `back to version ${number}` }],
+    input: (value) => ({ version, message: value("message") }),
+    command: (value) => commandFor(`vigocli config rollback${optionText("message", value("message"))}`, version),
+    preview: (answer) => <RollbackPreview of={answer} />,
+    done: (answer) => `Published as version ${answer.version}. Machines get it at their next check-in.`,
+  };
+}
+
+function RollbackPreview({ of }: { of: Answer<"published"> }): JSX.Element {
+  const [stays, behind] = [of.leaving?.stays.resources ?? [], of.behind?.machines ?? []];
+  return (
+    <>
+      <p>
+        <b>It will be published to all machines as version {of.version}.</b>
+      </p>
+      {of.unseen !== null && <State shape="warn">Version {of.unseen} has not arrived here, and is not compared.</State>}
+      <ChangeTable of={of} />
+      {of.preview?.texts
+        .filter(({ what, before, after }) => what !== "removed" && before !== after)
+        .map(({ name, before, after }) => (
+          <details key={name} class="texts">
+            <summary>Contents of {name}</summary>
+            <Facts
+              kind="stack"
+              of={[
+                ["Now", <code>{before}</code>],
+                ["Afterwards", <code>{after}</code>],
+              ]}
+            />
+          </details>
+        ))}
+      {stays.length > 0 && (
+        <p>No longer managed, and left on machines: {stays.map((one) => one.resource).join(", ")}.</p>
+      )}
+      {behind.length > 0 && <State shape="warn">Too old to read it: {behind.join(", ")}.</State>}
+    </>
+  );
+}
+
 /** Crate by crate, each with its resources; lines say which machines get what. */
-function ChangeTable({ of: { changes, more } }: { of: Changes }): JSX.Element {
+function ChangeTable({ of: { changes, more } }: { of: Pick<Changes, "changes" | "more"> }): JSX.Element {
   if (changes.length === 0) return <p>No line, crate or resource differs.</p>;
   const groups = changes.filter((change) => change.of !== "resource");
   const partsOf = (crate: string): Changes["changes"] =>

@@ -2,7 +2,7 @@
  * Envoys as one long list: their breakdown, whose parts are filters, and a table of which only the rows near those in
  * sight are asked for and in the document. Filters, order and text stand in the URL, so that a view can be sent.
  */
-import type { JSX, RefObject, TargetedEvent } from "preact";
+import type { JSX, RefObject } from "preact";
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import type { EnvoyJson } from "../../adapters/terminal/envoy-listing.ts";
 import type { Shape } from "../../adapters/terminal/bolt-state.ts";
@@ -15,30 +15,8 @@ import { order } from "./order.ts";
 import type { Ordered } from "./order.ts";
 import { Age, State, Trouble, Waiting, countOf, momentText } from "./parts.tsx";
 import { status as boltStatus } from "./shell.tsx";
-import { optionText } from "./command.ts";
-import { printable } from "./printable.ts";
-import { follow, show, view } from "./view.ts";
-
-/** The same envoys in a terminal. */
-export function listCommand(chosen: URLSearchParams, bolt: string | null): string {
-  const options = Object.entries(filterOf(chosen, bolt)).map(([name, value]) => {
-    const text = value === null || value === "" ? null : printable(String(value));
-    if (name === "misplaced") return text === "true" ? " --misplaced" : "";
-    return optionText(name, text);
-  });
-  return `vigocli envoys list${options.join("")}`;
-}
-
-/** Filters beside the text, named alike in URL and REST API. */
-const filters = ["status", "drift", "reachability", "misplaced", "policy", "bolt"] as const;
-
-/** The envoys that the URL asks for, as the REST API takes them; `bolt`: of the page, whatever the URL says. */
-function filterOf(chosen: URLSearchParams, bolt: string | null): Query {
-  const text = (chosen.get("q") ?? "").trim().toLowerCase();
-  const hostname = text === "" || /[*?]/u.test(text) ? text : `*${text}*`;
-  const others = Object.fromEntries(filters.map((name) => [name, chosen.get(name)]));
-  return { ...others, hostname, ...(bolt === null ? {} : { bolt }) };
-}
+import { follow, view } from "./view.ts";
+import { Empty, filterOf, Search } from "./roster-filter.tsx";
 
 /** `bolt`: of this one alone. */
 export function Roster({ bolt, label }: { bolt: string | null; label: string }): JSX.Element {
@@ -63,7 +41,7 @@ export function Roster({ bolt, label }: { bolt: string | null; label: string }):
     <>
       {current !== null && <Axes counts={current} at={location.pathname} />}
       <section class="part">
-        <Search total={total} chosen={chosen} />
+        <Search total={total} chosen={chosen} bolt={bolt} />
         <Trouble about={counts.trouble.value === null ? about : counts} />
         {total === null || (about.value.value === null && seen.size === 0) ? (
           <Waiting columns={5} />
@@ -74,65 +52,6 @@ export function Roster({ bolt, label }: { bolt: string | null; label: string }):
         )}
       </section>
     </>
-  );
-}
-
-function Search({ total, chosen }: { total: number | null; chosen: URLSearchParams }): JSX.Element {
-  const active = filters.filter((name) => chosen.has(name));
-  const type = ({ currentTarget }: TargetedEvent<HTMLInputElement>): void => {
-    const next = new URLSearchParams(chosen);
-    if (currentTarget.value === "") next.delete("q");
-    else next.set("q", currentTarget.value);
-    show(next);
-  };
-  return (
-    <div class="filters" role="search">
-      <input
-        type="search"
-        aria-label="Filter by hostname"
-        placeholder="Filter by hostname, e.g. web*"
-        value={chosen.get("q") ?? ""}
-        maxLength={253}
-        spellcheck={false}
-        autocomplete="off"
-        onInput={type}
-        onKeyDown={(event) => {
-          if (event.key === "Enter") document.querySelector<HTMLAnchorElement>(".roster tbody th a")?.focus();
-        }}
-      />
-      {active.map((name) => (
-        <a
-          key={name}
-          class="button chip"
-          href={linkOf(location.pathname, chosen, name, null)}
-          aria-label={`Remove filter ${name}: ${chosen.get(name) ?? ""}`}
-          onClick={follow}
-        >
-          {name}: {chosen.get(name)}
-        </a>
-      ))}
-      <span class="shown" role="status">
-        {total !== null && `${countOf(total)} ${total === 1 ? "envoy" : "envoys"}`}
-      </span>
-    </div>
-  );
-}
-
-function Empty({ chosen }: { chosen: URLSearchParams }): JSX.Element {
-  const isFiltered = chosen.has("q") || filters.some((name) => chosen.has(name));
-  return (
-    <div class="blank">
-      <p>
-        <b>{isFiltered ? "No envoys match." : "No envoys."}</b>
-      </p>
-      {isFiltered && (
-        <p>
-          <a href={location.pathname} onClick={follow}>
-            Clear all filters
-          </a>
-        </p>
-      )}
-    </div>
   );
 }
 

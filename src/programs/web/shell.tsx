@@ -7,6 +7,7 @@ import { keepChoice, readChoice } from "./choices.ts";
 import { Shortcuts, showShortcuts } from "./keys.tsx";
 import { live } from "./live.ts";
 import { State } from "./parts.tsx";
+import { session } from "./session.ts";
 
 const pages = [
   ["/", "Overview"],
@@ -14,7 +15,9 @@ const pages = [
   ["/envoys", "Envoys"],
   ["/runs", "Runs"],
   ["/policy", "Policy"],
+  ["/enrollment", "Enrollment"],
   ["/license", "License"],
+  ["/access", "Access"],
 ] as const;
 
 /** The status of this bolt, which nearly every page needs; asked once for all of them. */
@@ -65,7 +68,7 @@ interface Elsewhere {
  * This page on other bolts, those heard last at the end. Known is only where their API is, which leads to their pages;
  * a browser may have no way there, so links open apart from what is shown here.
  */
-function elsewhere(status: StatusJson): readonly Elsewhere[] {
+export function elsewhere(status: StatusJson): readonly Elsewhere[] {
   const found = status.bolts.flatMap(({ id, name, marks, addresses, ageMs }) => {
     const [url] = addresses.api;
     if (marks.includes("this bolt") || url === undefined || !url.startsWith("https://") || !URL.canParse(url))
@@ -75,7 +78,7 @@ function elsewhere(status: StatusJson): readonly Elsewhere[] {
   return found.sort((a, b) => (a.ageMs ?? Number.MAX_VALUE) - (b.ageMs ?? Number.MAX_VALUE));
 }
 
-const apart = { target: "_blank", rel: "noreferrer" } as const;
+export const apart = { target: "_blank", rel: "noreferrer" } as const;
 
 /** Opens the same page on another bolt. */
 function Servers({ status: current }: { status: StatusJson | null }): JSX.Element {
@@ -130,6 +133,7 @@ export function applyTheme(theme: Theme = storedTheme()): void {
 }
 
 function Account(): JSX.Element {
+  const me = session.value.value;
   const [theme, setTheme] = useState(storedTheme);
   const choose = (chosen: Theme): void => {
     keepChoice("theme", chosen);
@@ -138,6 +142,11 @@ function Account(): JSX.Element {
   };
   return (
     <Menu title="Account">
+      {me !== null && (
+        <p>
+          Signed in as <b>{me.name}</b>, with the role {me.role}.
+        </p>
+      )}
       <ul>
         {themes.map((one) => (
           <li key={one}>

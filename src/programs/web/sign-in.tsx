@@ -57,7 +57,7 @@ export function SignIn(): JSX.Element {
         </p>
       )}
       <form onSubmit={submit}>
-        <label for="token">Admin token{server === null ? "" : ` for ${server.name}`}</label>
+        <label for="token">Token{server === null ? "" : ` for ${server.name}`}</label>
         <input id="token" name="token" type="password" autocomplete="current-password" spellcheck={false} />
         <p role="alert">{wrong !== null && <State shape="fail">{wrong}</State>}</p>
         <button type="submit" class="main" disabled={isBusy || waitS > 0}>
@@ -82,8 +82,8 @@ function Identity({ server: { tlsPin, tokenFile } }: { server: Server }): JSX.El
     <details>
       <summary class="muted">Where is the token, and is this the right server?</summary>
       <p class="muted">
-        The token is in <code>{tokenFile}</code> on the server. The certificate's pin must be the one that{" "}
-        <code>vigocli spanner identity</code> prints there: <code>{tlsPin}</code>
+        An owner creates tokens on the page Access. The admin token is in <code>{tokenFile}</code> on the server. The
+        certificate's pin must be the one that <code>vigocli spanner identity</code> prints there: <code>{tlsPin}</code>
       </p>
     </details>
   );

@@ -79,7 +79,12 @@ function whyNotTarget(target: BoltId, world: World): Refusal {
 export function drainAfter(room: EnvoysRoom, request: DrainRequest): Drain | null {
   switch (request.type) {
     case "start":
-      return { to: request.to, perS: Math.min(Math.max(request.perS, 1), drainLimits.perS), isPaused: false };
+      return {
+        to: request.to,
+        perS: Math.min(Math.max(request.perS, 1), drainLimits.perS),
+        isPaused: false,
+        began: room.moves.drain?.began ?? room.ledger.held() + room.ledger.underway(),
+      };
     case "pause":
     case "resume":
       return room.moves.drain === null ? null : { ...room.moves.drain, isPaused: request.type === "pause" };
@@ -134,7 +139,8 @@ export function drainReport(room: EnvoysRoom, drain: Drain | null, plan: MoveRep
   const left = leftToDrain(room, world);
   const underway = room.ledger.underway();
   const bolt = world.self ?? ("" as BoltId);
-  return { bolt, state: stateOf(drain, left, underway), left, underway, plan, stragglers: stragglers(room) };
+  const began = drain?.began === undefined ? {} : { began: drain.began };
+  return { bolt, state: stateOf(drain, left, underway), left, underway, ...began, plan, stragglers: stragglers(room) };
 }
 
 /** Served envoys, and expected ones unless their target is too old to take them (DR-10). */

@@ -319,7 +319,12 @@ function missingCode(reply: PeerReply | null): string {
 
 /** Drain and rebalance as stored, a setting each: written out, so that renaming a field elsewhere changes nothing. */
 type SavedMoves = {
-  readonly drain: { readonly to: BoltId | null; readonly perS: number; readonly isPaused: boolean };
+  readonly drain: {
+    readonly to: BoltId | null;
+    readonly perS: number;
+    readonly isPaused: boolean;
+    readonly began?: number;
+  };
   readonly rebalance: { readonly perS: number };
 };
 

@@ -11,7 +11,7 @@ import type { BoltId } from "../../kernel/id.ts";
 import type { Refusal } from "../../kernel/refusal.ts";
 import { ownName } from "../../roster/names.ts";
 import type { SignedProfile } from "../../roster/profile.ts";
-import type { LicenseReport } from "../../protocol/license.ts";
+import type { LicenseAnswer, LicenseReport } from "../../protocol/license.ts";
 import type { BoltReport } from "../../protocol/status.ts";
 import type { RoomContext, World } from "../context.ts";
 import type { Room, Handlers } from "../room.ts";
@@ -101,7 +101,7 @@ export class Licensing implements Room<LicenseContinuations, LicenseState> {
         this.#readLimits(ctx.world.roster.profiles(), ctx);
       },
       due: () => this.#onDue(ctx),
-      admin: { licence: (_, call) => ctx.respond(call, { type: "licence", licence: this.report(ctx.world) }) },
+      admin: { licence: (_, call) => ctx.respond(call, this.#answer(ctx.world)) },
       verified: {
         limit: ({ bolt, hash, nodes }, isValid) => {
           if (isValid && this.#limits.get(bolt)?.hash === hash) this.#limits.set(bolt, { hash, nodes });
@@ -156,6 +156,13 @@ export class Licensing implements Room<LicenseContinuations, LicenseState> {
       nextCountAt,
       takenOver: this.#takenOver,
     };
+  }
+
+  #answer(world: World): LicenseAnswer {
+    const license = this.report(world);
+    const limits: Record<string, number> = world.self === null ? {} : { [world.self]: license.nodes };
+    for (const [bolt, { nodes }] of this.#limits) if (nodes !== null) limits[bolt] = nodes;
+    return { type: "licence", licence: license, limits };
   }
 
   #readLimits(profiles: readonly SignedProfile[], ctx: LicensingContext): void {

@@ -6,7 +6,7 @@ import { wrongTokenLimits } from "../../../../src/programs/admin-api/wrong-token
 import { accessTokens, webFiles } from "../../../support/web-options.ts";
 import { askerOf, cookieIn, own, serveWeb, token } from "../../../support/web-server.ts";
 
-test("AM-14 T39 a session reads and orders nothing, and its cookie alone opens nothing", async () => {
+test("AM-14 T39 a session reads, founds nothing, and its cookie alone opens nothing", async () => {
   const { ask, orders } = await serveWeb();
   const signedIn = await ask("POST", "/api/v1/web/session", own, { token });
   expect(signedIn.status).toBe(200);

@@ -84,14 +84,9 @@ test("SC-2 no slip makes a problem quote a secret", () => {
 test("SC-3 files are shown without secrets, however these are written", () => {
   const hidden = filesOf("(secret)", file, "secrets: {pw: (secret)}");
   for (const written of ["x", "0123", "'it''s'", '"a\\tb"', "|\n    one\n    two", "one\n    two"])
-    expect(hideSecrets(filesOf(written, file, "secrets: {pw: y}")).files).toEqual(hidden);
+    expect(hideSecrets(filesOf(written, file, "secrets: {pw: y}"))).toEqual(hidden);
   expect(problemsOf(hidden)).toContain("only stands for a secret");
-  expect(hideSecrets(filesOf("new"), filesOf("old"))).toEqual({
-    files: filesOf("(secret) (changed)"),
-    before: filesOf("(secret)"),
-  });
-  const open = [{ path: "configcrates/app.vgo", text: "variables: {pw: hunter22}" }];
-  expect(hideSecrets(filesOf("hunter22"), open).before[0]?.text).toBe("variables: {pw: (secret)}");
+  expect(hideSecrets(filesOf("hunter22 # hunter22"))).toEqual(filesOf("(secret) # (secret)"));
 });
 
 test("SC-3 a line that leaves the policy is named without its secret", () => {

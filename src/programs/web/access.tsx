@@ -1,0 +1,164 @@
+/** `/access`: who may give orders at this server, and who is signed in? */
+import type { JSX } from "preact";
+import { roles } from "../../core/protocol/access.ts";
+import type { Role } from "../../core/protocol/access.ts";
+import { ask } from "./ask.ts";
+import type { Answer } from "./ask.ts";
+import { commandFor, optionText } from "./command.ts";
+import { live } from "./live.ts";
+import { Action } from "./orders/action.tsx";
+import { ShownOnce, ttlField } from "./orders/shown-once.tsx";
+import type { Order } from "./orders/use-order.ts";
+import { Age, Facts, Head, momentText, State } from "./parts.tsx";
+import { session } from "./session.ts";
+import { status } from "./shell.tsx";
+import { Section, Table } from "./table.tsx";
+import type { Column } from "./table.tsx";
+
+type Token = Answer<"auth-tokens">["tokens"][number];
+type Browser = Answer<"web-sessions">["sessions"][number];
+
+const tokens = live(() => ask("auth-tokens", "/auth/tokens"));
+const browsers = live(() => ask("web-sessions", "/web/sessions"));
+
+const rights: Readonly<Record<Role, string>> = {
+  metrics: "Reads metrics, and nothing else.",
+  viewer: "Sees bolts, envoys and the outcome of runs.",
+  operator: "As viewer; reads runs in full, applies policy, reassigns, drains and rebalances.",
+  enroller: "As viewer; creates and revokes tokens for machines.",
+  publisher: "As operator; publishes and rolls back policy, which is root on every machine.",
+  owner: "Does everything, also adds and removes bolts and manages access.",
+};
+
+export function Access(): JSX.Element {
+  const [me, server] = [session.value.value, status.value.value?.name ?? "this server"];
+  return (
+    <>
+      <Head
+        title="Access"
+        basis={me !== null && `You are ${me.name}, with the role ${me.role}. These tokens open ${server} alone.`}
+        cli="vigocli auth token list"
+        about={status}
+        acts={<Action order={create} />}
+      />
+      <Section title="Access tokens" of={tokens}>
+        {(all) => <Table rows={all.tokens} columns={tokenColumns} />}
+      </Section>
+      <Section title="Browsers that are signed in" of={browsers}>
+        {({ sessions }) => <Table rows={sessions} columns={browserColumns} />}
+      </Section>
+      <h2>Roles</h2>
+      <Facts kind="stack" of={Object.entries(rights)} />
+    </>
+  );
+}
+
+const tokenColumns: readonly Column<Token>[] = [
+  [
+    "Name",
+    ({ name, role }) => (
+      <>
+        {name} <span class="tag">{role}</span>
+      </>
+    ),
+  ],
+  ["State", ({ state }) => <State shape={state === "active" ? "good" : "none"}>{state}</State>, "word"],
+  ["Expires (UTC)", ({ expiresMs }) => (expiresMs === null ? "never" : momentText(expiresMs)), "mid"],
+  ["Last used (UTC)", ({ lastUsedMs }) => momentText(lastUsedMs ?? 0), "mid"],
+  ["From", ({ lastUsedFrom }) => lastUsedFrom ?? "–", "mid"],
+  ["Created by", ({ createdBy }) => createdBy ?? "–", "mid"],
+  [
+    "Actions",
+    (token) =>
+      token.state !== "revoked" && (
+        <span class="acts">
+          <Action order={rotate(token)} />
+          <Action order={revoke(token)} />
+        </span>
+      ),
+    "end",
+  ],
+];
+
+const browserColumns: readonly Column<Browser>[] = [
+  [
+    "Name",
+    ({ id, name }) => (
+      <>
+        {name} {session.value.value?.credential === `session:${id}` && <span class="tag">this one</span>}
+      </>
+    ),
+  ],
+  ["From", ({ source }) => source],
+  ["Browser", ({ browser }) => browser, "mid muted"],
+  ["Signed in for", ({ ageMs }) => <Age ageMs={ageMs} atMs={browsers.atMs.value} />, "num mid"],
+  ["Actions", (browser) => <Action order={end(browser)} />, "end"],
+];
+
+function issued({ info, token }: Answer<"auth-token">): JSX.Element {
+  return (
+    <ShownOnce kind="text" text={token ?? ""}>
+      The token of <b>{info.name}</b>:
+    </ShownOnce>
+  );
+}
+
+const create: Order<"auth-token-create"> = {
+  verb: "auth-token-create",
+  label: "Create token",
+  fields: [
+    { name: "name", label: "Name", hint: "Who or what will use it." },
+    { name: "role", label: "Role", initial: "viewer", choices: roles.map((role) => [role, role]) },
+    ttlField("90d"),
+  ],
+  input: (value) => ({ name: value("name"), role: value("role") as Role, ttl: value("ttl") }),
+  command: (value) =>
+    commandFor(`vigocli auth token create --role ${value("role")}${optionText("ttl", value("ttl"))}`, value("name")),
+  preview: ({ info: { name, role, expiresMs } }) =>
+    `${name} will be ${role} until ${momentText(expiresMs ?? 0)} UTC. ${rights[role]}`,
+  done: issued,
+};
+
+function rotate({ id, name }: Token): Order<"auth-token-rotate"> {
+  return {
+    verb: "auth-token-rotate",
+    label: "Rotate",
+    subject: name,
+    fields: [{ name: "grace", label: "Keep the old text for", initial: "0s", hint: "Such as 0s or 1h." }],
+    // By its id, which is another once somebody else has rotated it.
+    input: (value) => ({ name: id, grace: value("grace") }),
+    command: (value) => commandFor(`vigocli auth token rotate${optionText("grace", value("grace"))}`, name),
+    preview: () => `${name} will get a new text. When the old one ends, its browsers are signed out.`,
+    done: issued,
+  };
+}
+
+function revoke({ name, createdMs }: Token): Order<"auth-token-revoke"> {
+  return {
+    verb: "auth-token-revoke",
+    label: "Revoke",
+    subject: name,
+    off: createdMs === null ? "Rotate it" : null,
+    input: () => ({ name }),
+    command: () => commandFor("vigocli auth token revoke", name),
+    preview: ({ created }) => (
+      <p>
+        {name} will open nothing any more, and its browsers will be signed out.
+        {created.length > 0 && <b> Tokens that it created go on: {created.join(", ")}.</b>}
+      </p>
+    ),
+    done: () => `${name} is revoked.`,
+  };
+}
+
+function end({ id, name = "", source }: Browser): Order<"web-sessions-end"> {
+  return {
+    verb: "web-sessions-end",
+    label: "End session",
+    subject: name,
+    input: () => ({ session: id }),
+    command: () => commandFor("vigocli web end", id),
+    preview: () => `The browser at ${source} will be signed out. Its token stays valid.`,
+    done: () => "The session has ended.",
+  };
+}

@@ -1,0 +1,143 @@
+/** `/enrollment?state=open`: who may still join? */
+import type { JSX } from "preact";
+import { shortId } from "../../adapters/terminal/amount-text.ts";
+import { ask } from "./ask.ts";
+import type { Answer } from "./ask.ts";
+import { commandFor } from "./command.ts";
+import { live } from "./live.ts";
+import { Action } from "./orders/action.tsx";
+import { addBolt, addMachine } from "./orders/enrollment-orders.tsx";
+import type { Order } from "./orders/use-order.ts";
+import { Head, momentText, State } from "./parts.tsx";
+import { apart, elsewhere, status } from "./shell.tsx";
+import { Section, Silent, Table } from "./table.tsx";
+import type { Column } from "./table.tsx";
+import { follow, view } from "./view.ts";
+
+type Invite = Answer<"invites">["invites"][number];
+type Token = Answer<"vouchers">["vouchers"][number];
+
+const invites = live(() => ask("invites", "/spanner/invites"));
+const tokens = live(() => ask("vouchers", "/envoys/tokens"));
+const expected = live(() => ask("expected", "/envoys/expected"));
+
+export function Enrollment(): JSX.Element {
+  const showsAll = view.value.get("state") !== "open";
+  const other = (
+    <a href={showsAll ? "?state=open" : "/enrollment"} onClick={follow}>
+      {showsAll ? "Show open ones only" : "Show all"}
+    </a>
+  );
+  return (
+    <>
+      <Head
+        title="Enrollment"
+        basis={<>Invites and tokens of all bolts. {other}</>}
+        cli="vigocli envoys token list"
+        about={status}
+        acts={
+          <>
+            <Action order={addMachine} />
+            <Action order={addBolt} />
+          </>
+        }
+      />
+      <Section title="Invites for bolts" of={invites}>
+        {(all) => (
+          <Table
+            rows={all.invites.filter(({ state }) => showsAll || state === "open")}
+            columns={inviteColumns}
+            empty="No invites."
+          />
+        )}
+      </Section>
+      <Section title="Tokens for machines" of={tokens}>
+        {({ vouchers, missing, more }) => (
+          <>
+            <Silent names={missing} />
+            <Table
+              rows={vouchers.filter(({ isRevoked }) => showsAll || !isRevoked)}
+              columns={tokenColumns}
+              empty="No tokens."
+            />
+            {more && <p class="muted">Only the newest are listed.</p>}
+          </>
+        )}
+      </Section>
+      <Section title="Machines that have not checked in" of={expected}>
+        {({ envoys, missing, more }) => (
+          <>
+            <Silent names={missing} />
+            <Table
+              rows={envoys}
+              columns={[
+                ["Hostname", (one) => one.hostname],
+                ["Expected at", (one) => one.boltName],
+                ["Why", ({ why }) => (why === "unconfirmed" ? "waits for vigocli envoys admit" : why)],
+              ]}
+              empty="None."
+            />
+            {more && <p class="muted">There are more.</p>}
+          </>
+        )}
+      </Section>
+    </>
+  );
+}
+
+const stateOf = (word: string): JSX.Element => <State shape={word === "open" ? "good" : "none"}>{word}</State>;
+const expires: Column<Invite | Token> = ["Expires (UTC)", ({ expiresMs }) => momentText(expiresMs), "mid"];
+const id: Column<Invite | Token> = ["ID", (one) => <code>{shortId(one.id)}</code>, "mid"];
+
+const inviteColumns: readonly Column<Invite>[] = [
+  ["For", ({ boundTo }) => boundTo?.name ?? "whoever has it"],
+  id,
+  ["State", ({ state }) => stateOf(state), "word"],
+  expires,
+  ["Created on", ({ minterName }) => minterName, "mid"],
+  ["Actions", (invite) => invite.state === "open" && <RevokeInvite of={invite} />, "end"],
+];
+
+const tokenColumns: readonly Column<Token>[] = [
+  ["Hostnames", ({ pattern }) => pattern],
+  id,
+  ["State", ({ isRevoked }) => stateOf(isRevoked ? "revoked" : "open"), "word"],
+  ["Used", ({ used, count }) => `${used ?? "–"} of ${count}`, "mid"],
+  expires,
+  ["Created on", ({ issuerName }) => issuerName, "mid"],
+  ["Actions", (token) => !token.isRevoked && <Action order={revokeToken(token)} />, "end"],
+];
+
+/** Only the bolt that created an invite revokes it. */
+function RevokeInvite({ of }: { of: Invite }): JSX.Element {
+  const current = status.value.value;
+  const minter = current === null ? undefined : elsewhere(current).find((bolt) => bolt.id === of.minter);
+  if (minter !== undefined)
+    return (
+      <a href={minter.url.href} {...apart}>
+        Revoke on {minter.name}
+      </a>
+    );
+  const order: Order<"invite-revoke"> = {
+    verb: "invite-revoke",
+    label: "Revoke",
+    subject: shortId(of.id),
+    input: () => ({ invite: of.id }),
+    command: () => commandFor("vigocli spanner invite revoke", shortId(of.id)),
+    preview: () => "No server will be able to join with this invite.",
+    done: () => "The invite is revoked.",
+  };
+  return <Action order={order} />;
+}
+
+function revokeToken({ id: token, pattern }: Token): Order<"token-revoke"> {
+  return {
+    verb: "token-revoke",
+    label: "Revoke",
+    subject: pattern,
+    input: () => ({ token }),
+    command: () => commandFor("vigocli envoys token revoke", shortId(token)),
+    preview: () => "No machine will be able to enroll with this token. Those that have enrolled stay.",
+    done: () => "The token is revoked, at each bolt as soon as it hears of it.",
+  };
+}

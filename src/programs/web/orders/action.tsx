@@ -1,0 +1,65 @@
+/** The button of an order, and the one dialog, which stays when the row of that button goes. */
+import { signal } from "@preact/signals";
+import type { JSX } from "preact";
+import { useId, useLayoutEffect, useRef } from "preact/hooks";
+import type { PageOrder } from "../../admin-api/page-orders.ts";
+import { whyForbidden } from "../session.ts";
+import { status } from "../shell.tsx";
+import { OrderForm } from "./order-form.tsx";
+import type { Order } from "./use-order.ts";
+import { askAllAgain } from "../live.ts";
+
+const opened = signal<JSX.Element | null>(null);
+
+// A page that the browser keeps for its back button keeps no token.
+addEventListener("pagehide", () => (opened.value = null));
+
+export function OpenOrder(): JSX.Element | null {
+  return opened.value;
+}
+
+export function Action<Verb extends PageOrder>({ order }: { order: Order<Verb> }): JSX.Element {
+  const { verb, label, off = null } = order;
+  return <ActionButton {...{ verb, label, off }} onClick={() => (opened.value = <Dialog order={order} />)} />;
+}
+
+/** What cannot be done stays in sight, with the reason (OR-6). */
+export function ActionButton(props: {
+  verb: PageOrder;
+  label: string;
+  off: string | null;
+  onClick: () => void;
+}): JSX.Element {
+  const { verb, label, off, onClick } = props;
+  const id = useId();
+  const why = whyForbidden(verb) ?? (status.trouble.value?.refusal === null ? "No connection" : off);
+  return (
+    <span class="act">
+      <button type="button" name={verb} disabled={why !== null} aria-describedby={id} onClick={onClick}>
+        {label}…
+      </button>
+      <small id={id} class="muted">
+        {why}
+      </small>
+    </span>
+  );
+}
+
+function onClose(): void {
+  opened.value = null;
+  askAllAgain();
+}
+
+function Dialog<Verb extends PageOrder>({ order }: { order: Order<Verb> }): JSX.Element {
+  const dialog = useRef<HTMLDialogElement>(null);
+  useLayoutEffect(() => dialog.current?.showModal(), []);
+  const stayWhileSending = (event: Event): void => {
+    if (dialog.current?.querySelector("form[aria-busy=true]") !== null) event.preventDefault();
+  };
+  return (
+    <dialog class="wider" ref={dialog} aria-labelledby="order-title" onCancel={stayWhileSending} onClose={onClose}>
+      <h2 id="order-title">{order.subject === undefined ? order.label : `${order.label}: ${order.subject}`}</h2>
+      <OrderForm order={order} onClose={() => dialog.current?.close()} />
+    </dialog>
+  );
+}

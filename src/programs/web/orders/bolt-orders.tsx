@@ -1,0 +1,111 @@
+/** Orders about one bolt: the steps of a drain, failing over, return, removal. */
+import type { JSX } from "preact";
+import { countText } from "../../../adapters/terminal/amount-text.ts";
+import type { BoltJson } from "../../../adapters/terminal/status-json.ts";
+import { boltPath } from "../attention.ts";
+import { commandFor } from "../command.ts";
+import { Silent } from "../table.tsx";
+import { Action, ActionButton } from "./action.tsx";
+import { otherBolts } from "./moves.tsx";
+import type { Order } from "./use-order.ts";
+
+export function BoltActions({ of }: { of: BoltJson }): JSX.Element {
+  const drainPath = `${boltPath(of)}/drain`;
+  const off = otherBolts(of.id).length === 0 ? "No other bolt" : null;
+  return (
+    <>
+      {of.marks.includes("draining") ? (
+        <>
+          <a class="button" href={drainPath}>
+            View drain
+          </a>
+          <Action order={drainStep(of, "activate")} />
+        </>
+      ) : (
+        <ActionButton verb="drain" label="Drain" off={off} onClick={() => location.assign(drainPath)} />
+      )}
+      <FenceAction of={of} />
+      <Action order={remove(of)} />
+    </>
+  );
+}
+
+export function FenceAction({ of }: { of: BoltJson }): JSX.Element {
+  return of.marks.includes("fenced") ? <Action order={lift(of)} /> : <Action order={failOver(of)} />;
+}
+
+function about({ id, name }: BoltJson, words: string) {
+  return {
+    subject: name,
+    input: () => ({ bolt: id }),
+    command: () => commandFor(`vigocli spanner bolt ${words}`, name),
+  };
+}
+
+const stays = "It will accept envoys again. Those that have moved stay there; rebalance to move them back.";
+const steps = {
+  "drain-pause": ["Pause", "Envoys that are moving will arrive, and no others will start.", "The drain is paused."],
+  "drain-resume": ["Resume", "The drain will go on.", "The drain goes on."],
+  "drain-cancel": ["Cancel drain", stays, "The drain is canceled."],
+  activate: ["Activate", stays, "It accepts envoys again."],
+} as const;
+
+export function drainStep(bolt: BoltJson, verb: keyof typeof steps): Order<keyof typeof steps> {
+  const [label, will, done] = steps[verb];
+  return {
+    ...about(bolt, verb),
+    verb,
+    label,
+    preview: ({ report }) => `${bolt.name} has ${countText(report.left, "envoy")}. ${will}`,
+    done: () => done,
+  };
+}
+
+export function isSilent({ marks }: BoltJson): boolean {
+  return marks.includes("stale") || marks.includes("never heard");
+}
+
+export const failOverText =
+  "Failing over declares it dead: other bolts adopt its envoys as their agents ask. Its runs stay with it.";
+
+function failOver(bolt: BoltJson): Order<"takeover"> {
+  return {
+    ...about(bolt, "drain --dead"),
+    verb: "takeover",
+    label: "Fail over",
+    off: isSilent(bolt) ? null : "It is not stale",
+    preview: () => `No bolt that was asked hears ${bolt.name}. ${failOverText}`,
+    done: () => `${bolt.name} is fenced. When it is back, choose Return on its page.`,
+  };
+}
+
+function lift(bolt: BoltJson): Order<"return"> {
+  return {
+    ...about(bolt, "return"),
+    verb: "return",
+    label: "Return",
+    preview: () => `The fence of ${bolt.name} will be lifted. ${stays}`,
+    done: () => `${bolt.name} accepts envoys again.`,
+  };
+}
+
+function remove(bolt: BoltJson): Order<"remove"> {
+  const { name, marks, counters } = bolt;
+  return {
+    ...about(bolt, "remove"),
+    verb: "remove",
+    label: "Remove",
+    off: marks.includes("this bolt") ? "Only on another bolt" : null,
+    preview: ({ notAsked }) => (
+      <>
+        <p>
+          <b>{name} will be removed for good;</b> its key can never come back.
+          {counters.envoys > 0 && ` Other bolts will take over its ${countText(counters.envoys, "envoy")}.`}
+        </p>
+        <Silent names={notAsked} />
+      </>
+    ),
+    done: () => `${name} is removed from the spanner.`,
+    leadsTo: "/spanner",
+  };
+}

@@ -1,0 +1,112 @@
+/** Adding a machine or a bolt: the line to copy, then the newcomer as it appears. */
+import type { JSX } from "preact";
+import { useRef } from "preact/hooks";
+import { countText } from "../../../adapters/terminal/amount-text.ts";
+import { quoted } from "../../../core/kernel/text.ts";
+import { ask } from "../ask.ts";
+import type { Answer } from "../ask.ts";
+import { boltPath } from "../attention.ts";
+import { commandFor, optionText } from "../command.ts";
+import { Cli, State, Trouble } from "../parts.tsx";
+import { session } from "../session.ts";
+import { useLive } from "../use-live.ts";
+import { boltName } from "./moves.tsx";
+import { ShownOnce, ttlField } from "./shown-once.tsx";
+import type { Order } from "./use-order.ts";
+
+export const addMachine: Order<"token-create"> = {
+  verb: "token-create",
+  label: "Add a machine",
+  fields: [
+    { name: "pattern", label: "Hostname", hint: "Or a pattern, such as *.east.example.com." },
+    { name: "count", label: "Machines", initial: "1", max: 100_000, hint: "How many may enroll with it at each bolt." },
+    ttlField("24h"),
+  ],
+  input: (value) => ({ pattern: value("pattern"), count: Number(value("count")), ttl: value("ttl") }),
+  command: (value) =>
+    commandFor(
+      `vigocli envoys token create --count ${value("count")}${optionText("ttl", value("ttl"))}`,
+      value("pattern"),
+    ),
+  preview: (_answer, value) =>
+    `A token will let ${countText(Number(value("count")), "machine")} enroll as ${value("pattern")}.`,
+  done: ({ token, voucher }) => (
+    <>
+      <ShownOnce text={`${session.value.value?.install ?? ""} ${quoted(token ?? "")}`}>
+        <b>On the new machine,</b> run as root:
+      </ShownOnce>
+      <details>
+        <summary>If vigo is installed there already</summary>
+        <Cli>{`vigo enroll${optionText("token", token)}`}</Cli>
+      </details>
+      {voucher !== null && <NewMachines token={voucher} />}
+    </>
+  ),
+};
+
+/** Of more envoys than these with matching names, the new ones are only counted. */
+const comparedMax = 200;
+
+function NewMachines({ token: { id, pattern } }: { token: NonNullable<Answer<"voucher">["voucher"]> }): JSX.Element {
+  const found = useLive(
+    () => ask("envoys", "/envoys", { hostname: pattern, limit: comparedMax, source: "fanout" }),
+    id,
+  );
+  const tokens = useLive(() => ask("vouchers", "/envoys/tokens"), id);
+  const before = useRef<ReadonlySet<string> | null>(null);
+  const envoys = found.value.value?.envoys;
+  if (envoys !== undefined) before.current ??= new Set(envoys.map(({ envoy }) => envoy));
+  const used = tokens.value.value?.vouchers.find((one) => one.id === id)?.used ?? 0;
+  const added =
+    used === 0
+      ? []
+      : (envoys ?? []).filter(({ envoy, hostname }) => hostname === pattern || before.current?.has(envoy) !== true);
+  return (
+    <>
+      <p>
+        <State shape={used === 0 ? "none" : "good"}>
+          {used === 0 ? "Waiting for the machine…" : `${countText(used, "machine")} enrolled.`}
+        </State>{" "}
+        <Trouble about={tokens} />
+      </p>
+      {added.map(({ envoy, hostname, boltName: at, status }) => (
+        <p key={envoy}>
+          <a href={`/envoys/${envoy}`}>{hostname}</a> checked in at {at}: {status.replace("-", " ")}.
+        </p>
+      ))}
+    </>
+  );
+}
+
+export const addBolt: Order<"invite"> = {
+  verb: "invite",
+  label: "Add a bolt",
+  fields: [ttlField("24h")],
+  input: (value) => ({ ttl: value("ttl") }),
+  command: (value) => `vigocli spanner bolt invite${optionText("ttl", value("ttl"))}`,
+  preview: () => (
+    <p>
+      An invite will let <b>one server of whoever has it</b> join the spanner and read its policy. A restart of this
+      server voids it. To bind it to one key, use the command with <code>--for</code>.
+    </p>
+  ),
+  done: ({ code, invite }) => (
+    <>
+      <ShownOnce text={`echo ${quoted(code ?? "")} | vigocli spanner bolt join --code-file -`}>
+        <b>On the new server,</b> run:
+      </ShownOnce>
+      {invite !== null && <NewBolt invite={invite.id} />}
+    </>
+  ),
+};
+
+function NewBolt({ invite }: { invite: string }): JSX.Element {
+  const found = useLive(() => ask("invites", `/spanner/invites/${invite}`), invite);
+  const id = found.value.value?.invites[0]?.admitted ?? null;
+  if (id === null) return <State shape="none">Waiting for the server…</State>;
+  return (
+    <State shape="good">
+      <a href={boltPath({ id })}>{boltName(id)}</a> has joined.
+    </State>
+  );
+}

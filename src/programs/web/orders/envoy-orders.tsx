@@ -1,0 +1,141 @@
+/** Orders about envoys: apply the policy now, reassign, replace, remove. */
+import type { JSX } from "preact";
+import { countText } from "../../../adapters/terminal/amount-text.ts";
+import type { EnvoyJson } from "../../../adapters/terminal/envoy-listing.ts";
+import { pushLimits } from "../../../core/protocol/push.ts";
+import { ask } from "../ask.ts";
+import type { Answer, Query } from "../ask.ts";
+import { commandFor, optionText } from "../command.ts";
+import { Silent } from "../table.tsx";
+import { Action } from "./action.tsx";
+import { boltName, otherBolts } from "./moves.tsx";
+import type { Order } from "./use-order.ts";
+
+const namedMax = 10;
+
+const pushing = {
+  label: "Apply policy",
+  preview: (answer: Answer<"pushed">) => <Pushed of={answer} />,
+  objection: (answer: Answer<"pushed">) => (totalOf(answer) === 0 ? "No envoy matches." : null),
+  done: (answer: Answer<"pushed">) => <Pushed of={answer} />,
+};
+
+function totalOf({ report: { counts } }: Answer<"pushed">): number {
+  return counts.delivered + counts.queued + counts.unreachable;
+}
+
+function Pushed({ of }: { of: Answer<"pushed"> }): JSX.Element {
+  const { counts, envoys } = of.report;
+  const [total, named] = [totalOf(of), envoys.slice(0, namedMax).map(({ hostname }) => hostname)];
+  return (
+    <>
+      <p>
+        <b>
+          {of.dryRun ? "Will ask" : "Asked"} {countText(total, "envoy")} to apply the policy now.
+        </b>{" "}
+        {!of.dryRun && `${counts.delivered} delivered, ${counts.queued} queued for the next check-in. `}
+        {counts.unreachable > 0 && `${counts.unreachable} cannot be reached.`}
+      </p>
+      <p class="muted">
+        {named.join(", ")}
+        {total > named.length && ` and ${total - named.length} more`}
+      </p>
+      <Silent names={of.missing.map(({ name }) => name)} />
+    </>
+  );
+}
+
+/** For the envoys that a list shows. `listCommand`: the same list in a terminal. */
+export function PushShown({
+  filter,
+  total,
+  listCommand,
+}: {
+  filter: Query;
+  total: number;
+  listCommand: string;
+}): JSX.Element {
+  const given = Object.entries(filter).filter(([, value]) => value !== null && value !== "");
+  const [name, value] = given.length > 1 ? [] : (given[0] ?? ["hostname", "*"]);
+  const [text, off] = [String(value), total === 0 ? "No envoys" : null];
+  if (name === "bolt") {
+    const command = (): string => commandFor("vigocli spanner bolt push", boltName(text));
+    return <Action order={{ ...pushing, verb: "bolt-push", off, input: () => ({ bolt: text }), command }} />;
+  }
+  if (name === "hostname") {
+    const command = (): string => `vigocli envoys push${optionText("pattern", text)}`;
+    return <Action order={{ ...pushing, verb: "envoys-push", off, input: () => ({ pattern: text }), command }} />;
+  }
+  const byNames: Order<"envoys-push"> = {
+    ...pushing,
+    verb: "envoys-push",
+    off: total > pushLimits.names ? `At most ${pushLimits.names} with these filters` : off,
+    input: async () => {
+      const { envoys } = await ask("envoys", "/envoys", { ...filter, limit: pushLimits.names });
+      return { names: envoys.map(({ envoy }) => envoy) };
+    },
+    command: () => `${listCommand} -o name | xargs vigocli envoys push`,
+  };
+  return <Action order={byNames} />;
+}
+
+export function EnvoyActions({ of }: { of: EnvoyJson }): JSX.Element {
+  const command = (): string => commandFor("vigocli envoys push", of.hostname);
+  return (
+    <>
+      <Action order={{ ...pushing, verb: "envoys-push", input: () => ({ names: [of.envoy] }), command }} />
+      <Action order={reassign(of)} />
+      <Action order={takeOut(of, "replace")} />
+      <Action order={takeOut(of, "remove")} />
+    </>
+  );
+}
+
+function reassign({ envoy, hostname, bolt, boltName: from }: EnvoyJson): Order<"reassign"> {
+  const choices = otherBolts(bolt);
+  return {
+    verb: "reassign",
+    label: "Reassign",
+    subject: hostname,
+    off: choices.length === 0 ? "No other bolt" : null,
+    fields: [{ name: "to", label: "Move to", choices }],
+    input: (value) => ({ envoy, from: bolt, to: value("to") }),
+    command: (value) =>
+      commandFor(
+        `vigocli spanner bolt reassign${optionText("from", from)}${optionText("to", boltName(value("to")))}`,
+        hostname,
+      ),
+    preview: ({ placement }) => `${hostname} will move from ${from} to ${boltName(placement.owner)}.`,
+    done: ({ placement }) =>
+      `${hostname} belongs to ${boltName(placement.owner)}. Its agent goes there now, or at its next check-in.`,
+  };
+}
+
+const takeOutWords = {
+  remove: ["Remove", "Its hostname and its seat become free.", "stop vigo and empty its state directory"],
+  replace: ["Replace", "The next machine that enrolls under its hostname takes its place.", "enroll again"],
+} as const;
+
+function takeOut(
+  { envoy, hostname }: Pick<EnvoyJson, "envoy" | "hostname">,
+  kind: "remove" | "replace",
+): Order<"envoy-remove" | "envoy-replace"> {
+  const [label, effect, next] = takeOutWords[kind];
+  return {
+    verb: `envoy-${kind}`,
+    label,
+    subject: hostname,
+    input: () => ({ envoy }),
+    command: () => commandFor(`vigocli envoys ${kind}`, hostname),
+    preview: ({ name, missing }) => (
+      <>
+        <p>
+          <b>The key of {hostname} will be refused for good,</b> by {name} and all other bolts. {effect}
+        </p>
+        <Silent names={missing} />
+      </>
+    ),
+    done: () => `${hostname} is out of the fleet. On the machine, ${next}.`,
+    leadsTo: "/envoys",
+  };
+}

@@ -1,0 +1,136 @@
+/** Envoys that move between bolts, as drains and rebalances show them; and the orders of a rebalance. */
+import type { JSX } from "preact";
+import { countText } from "../../../adapters/terminal/amount-text.ts";
+import { drainLimits } from "../../../core/protocol/moves.ts";
+import { ask } from "../ask.ts";
+import type { Answer } from "../ask.ts";
+import { countOf, Trouble } from "../parts.tsx";
+import { status } from "../shell.tsx";
+import { Silent, Table } from "../table.tsx";
+import { useLive } from "../use-live.ts";
+import { Action } from "./action.tsx";
+import type { Field, Order } from "./use-order.ts";
+
+export type Moves = Answer<"drain">["report"];
+
+export function boltName(id: string): string {
+  return status.value.value?.bolts.find((bolt) => bolt.id === id)?.name ?? id;
+}
+
+export function otherBolts(id: string): NonNullable<Field["choices"]> {
+  return (status.value.value?.bolts ?? []).filter((bolt) => bolt.id !== id).map((bolt) => [bolt.id, bolt.name]);
+}
+
+export const rateField: Field = {
+  name: "rate",
+  label: "Rate limit",
+  hint: "Envoys per second.",
+  initial: String(drainLimits.perSDefault),
+  max: drainLimits.perS,
+};
+
+export const reasons: Readonly<Record<Moves["plan"][number]["reason"], string>> = {
+  ordered: "as chosen",
+  pattern: "by its pattern",
+  spread: "spread evenly",
+  pin: "pinned",
+};
+
+export function Remaining({ of }: { of: readonly Moves[] }): JSX.Element {
+  return (
+    <Table
+      rows={of.flatMap(({ bolt, plan }) => plan.map((share) => ({ ...share, bolt })))}
+      columns={[
+        ["From", ({ bolt }) => boltName(bolt)],
+        ["To", ({ to }) => boltName(to)],
+        ["Reason", ({ reason }) => reasons[reason]],
+        ["Envoys", ({ envoys }) => countOf(envoys), "num"],
+      ]}
+    />
+  );
+}
+
+const delays: ReadonlyMap<string, string> = new Map([
+  ["NOT_ARRIVED", "Its agent has not checked in at its new bolt. Start the machine, or remove it if it is gone."],
+  ["POLICY_BEHIND", "The target has an older policy. It moves when that bolt is up to date."],
+  ["TARGET_DRAINING", "The target is draining too. Activate it, or choose another."],
+  ["TARGET_UNAVAILABLE", "The target does not respond. Check that vigosrv is running there."],
+]);
+
+export function Delayed({ of }: { of: readonly Moves[] }): JSX.Element {
+  return (
+    <Table
+      rows={of.flatMap(({ stragglers }) => stragglers)}
+      columns={[
+        ["Delayed envoy", ({ envoy, hostname }) => <a href={`/envoys/${envoy}`}>{hostname}</a>],
+        [
+          "Reason",
+          ({ why }) => (
+            <>
+              <b>{why}</b> {delays.get(why) ?? "It stays where it is, and is retried."}
+            </>
+          ),
+        ],
+      ]}
+    />
+  );
+}
+
+function leftOf({ bolts }: Answer<"rebalance">, count: "left" | "underway" = "left"): number {
+  return bolts.reduce((sum, { report }) => sum + (report?.[count] ?? 0), 0);
+}
+
+function Misplaced({ of }: { of: Answer<"rebalance"> }): JSX.Element {
+  const reports = of.bolts.flatMap(({ report }) => report ?? []);
+  return (
+    <>
+      <p>
+        <b>{countText(leftOf(of), "misplaced envoy")} to move,</b> {countOf(leftOf(of, "underway"))} moving.
+      </p>
+      <Remaining of={reports} />
+      <Delayed of={reports} />
+      <Silent names={of.bolts.filter(({ missing }) => missing !== null).map(({ name }) => name)} />
+    </>
+  );
+}
+
+function RebalanceProgress(): JSX.Element {
+  const progress = useLive(() => ask("rebalance", "/spanner/rebalance"), "");
+  const current = progress.value.value;
+  return (
+    <>
+      <p>The rebalance has started. It continues if you close this.</p>
+      <Trouble about={progress} />
+      {current !== null && <Misplaced of={current} />}
+    </>
+  );
+}
+
+const rebalance: Order<"rebalance"> = {
+  verb: "rebalance",
+  label: "Rebalance",
+  fields: [rateField],
+  input: (value) => ({ rate: Number(value("rate")) }),
+  command: (value) => `vigocli spanner rebalance --rate ${value("rate")}/s`,
+  preview: (answer) => <Misplaced of={answer} />,
+  objection: (answer) => (leftOf(answer) === 0 ? "There is nothing to move." : null),
+  done: () => <RebalanceProgress />,
+};
+
+const stop: Order<"rebalance-stop"> = {
+  verb: "rebalance-stop",
+  label: "Stop rebalance",
+  input: () => ({}),
+  command: () => "vigocli spanner rebalance --stop",
+  preview: (answer) => `No more moves will start, and ${countText(leftOf(answer), "envoy")} will stay misplaced.`,
+  done: () => "The rebalance is stopped. Envoys that have moved stay there.",
+};
+
+export function RebalanceActions({ isAlone }: { isAlone: boolean }): JSX.Element {
+  return (
+    <>
+      <Action order={{ ...rebalance, off: isAlone ? "No other bolt" : null }} />
+      {!isAlone && <Action order={stop} />}
+    </>
+  );
+}

@@ -1,0 +1,184 @@
+/** An order as a form: its fields, the preview, what confirms it, and how it ended. */
+import type { JSX, TargetedSubmitEvent } from "preact";
+import { useEffect, useId, useRef, useState } from "preact/hooks";
+import { pageOrders } from "../../admin-api/page-orders.ts";
+import type { PageOrder } from "../../admin-api/page-orders.ts";
+import { Cli, State } from "../parts.tsx";
+import { printable } from "../printable.ts";
+import { whyForbidden } from "../session.ts";
+import { usePreview, useSending } from "./use-order.ts";
+import type { Failure, Field, Order, Stage } from "./use-order.ts";
+
+interface FormProps<Verb extends PageOrder> {
+  readonly order: Order<Verb>;
+  readonly onClose: () => void;
+}
+
+export function OrderForm<Verb extends PageOrder>({ order, onClose }: FormProps<Verb>): JSX.Element {
+  const { verb, label, subject = "", fields = [] } = order;
+  const [values, setValues] = useState<Readonly<Record<string, string>>>(() =>
+    Object.fromEntries(fields.map(({ name, initial, choices }) => [name, initial ?? choices?.[0]?.[0] ?? ""])),
+  );
+  const value = (name: string): string => values[name]?.trim() ?? "";
+  const set = (name: string, text: string): void => setValues((old) => ({ ...old, [name]: text }));
+  const [round, setRound] = useState(0);
+  const again = (): void => setRound((old) => old + 1);
+  const waits = whyForbidden(verb) ?? incomplete(fields, value);
+  const key = JSON.stringify([round, fields.map(({ name }) => value(name))]);
+  const { preview, failure } = usePreview(order, value, waits === null ? key : null);
+  const [stage, confirm] = useSending(verb, again);
+  if (stage.is === "done" || stage.is === "unknown") return <Ended {...{ order, stage, onClose }} />;
+  const isEditing = stage.is === "editing";
+  const isFinal = pageOrders[verb].signIn === "new";
+  const wantsProof = isEditing && (isFinal || stage.wantsSignIn === true);
+  const objection = preview === undefined ? null : (order.objection?.(preview.answer) ?? null);
+  const isConfirmed = (!isFinal || value("typed") === subject) && (!wantsProof || value("proof") !== "");
+  const isReady = isEditing && preview !== undefined && objection === null && isConfirmed;
+  const submit = (event: TargetedSubmitEvent<HTMLFormElement>): void => {
+    event.preventDefault();
+    if (!isReady) return;
+    set("proof", "");
+    void confirm(preview, value("proof"));
+  };
+  const input = (field: Field): JSX.Element => (
+    <Input key={field.name} {...{ field, set }} text={values[field.name] ?? ""} isOff={!isEditing} />
+  );
+  return (
+    <form class="order" onSubmit={submit} aria-busy={stage.is === "sending"}>
+      {fields.map(input)}
+      <div class="preview" aria-live="polite">
+        {preview !== undefined && order.preview(preview.answer, value)}
+        {failure !== undefined && <Failed failure={failure} retry={again} />}
+        {(preview ?? failure) === undefined && <p class="muted">{waits ?? "Asking for a preview…"}</p>}
+      </div>
+      {objection !== null && <State shape="warn">{objection}</State>}
+      {incomplete(fields, value) === null && <Cli>{printable(order.command(value))}</Cli>}
+      {isFinal && preview !== undefined && input({ name: "typed", label: `Type ${subject} to confirm` })}
+      {wantsProof && preview !== undefined && input(proofField)}
+      {isEditing && stage.failure !== undefined && failure === undefined && <Failed failure={stage.failure} />}
+      {stage.is === "lost" && (
+        <p role="alert" class="state gone">
+          {lostText}
+        </p>
+      )}
+      <div class="foot">
+        <button type="submit" class={isFinal ? "main danger" : "main"} disabled={!isReady}>
+          {isEditing ? label : "Sending…"}
+        </button>
+        <button type="button" onClick={onClose} disabled={stage.is === "sending"}>
+          Close
+        </button>
+      </div>
+    </form>
+  );
+}
+
+const proofField: Field = { name: "proof", label: "Sign in again", hint: "Your token, or a new link of vigocli web." };
+const lostText =
+  "The connection was lost, and the order may have been carried out. This page keeps asking; it is not done twice.";
+
+/** What is missing for a preview. */
+function incomplete(fields: readonly Field[], value: (name: string) => string): string | null {
+  for (const { name, label, isOptional, max } of fields) {
+    const text = value(name);
+    if (text === "" && isOptional !== true) return `Fill in "${label}" to see the preview.`;
+    if (max !== undefined && (!/^[1-9]\d*$/u.test(text) || Number(text) > max))
+      return `"${label}" is a whole number from 1 to ${max}.`;
+  }
+  return null;
+}
+
+function Input(props: {
+  field: Field;
+  text: string;
+  isOff: boolean;
+  set: (name: string, text: string) => void;
+}): JSX.Element {
+  const { field, text, isOff, set } = props;
+  const { name, label, hint, choices, max } = field;
+  const id = useId();
+  const common = {
+    ...{ id, value: text, disabled: isOff, "aria-describedby": `${id}-hint` },
+    onInput: ({ currentTarget }: { currentTarget: { value: string } }) => set(name, currentTarget.value),
+  };
+  return (
+    <div class="field">
+      <label for={id}>{label}</label>
+      {choices !== undefined ? (
+        <select {...common}>
+          {choices.map(([value, words]) => (
+            <option key={value} value={value}>
+              {words}
+            </option>
+          ))}
+        </select>
+      ) : field === proofField ? (
+        <input {...common} type="password" autocomplete="current-password" />
+      ) : (
+        <input
+          {...common}
+          inputMode={max === undefined ? "text" : "numeric"}
+          autocomplete="off"
+          autocapitalize="off"
+          spellcheck={false}
+        />
+      )}
+      <small id={`${id}-hint`} class="muted">
+        {hint}
+      </small>
+    </div>
+  );
+}
+
+function Failed({ failure, retry }: { failure: Failure; retry?: () => void }): JSX.Element {
+  if (failure !== "unreachable" && failure.code === "AUTHOR_NEEDED")
+    return <p role="alert">Authors sign this policy, and a page cannot sign. On the machine of an author, run:</p>;
+  return (
+    <p role="alert">
+      {failure === "unreachable" ? (
+        <State shape="gone">The server cannot be reached.</State>
+      ) : (
+        <>
+          <State shape="fail">{failure.code}</State> {failure.message}
+          {failure.next !== undefined && ` Next: ${failure.next}.`}
+        </>
+      )}{" "}
+      {retry !== undefined && (
+        <button type="button" class="plain" onClick={retry}>
+          Retry
+        </button>
+      )}
+    </p>
+  );
+}
+
+function Ended<Verb extends PageOrder>({
+  order,
+  stage,
+  onClose,
+}: FormProps<Verb> & { stage: Stage<Verb> }): JSX.Element {
+  const result = useRef<HTMLDivElement>(null);
+  useEffect(() => {
+    result.current?.focus();
+    return () => void (order.leadsTo !== undefined && location.assign(order.leadsTo));
+  }, []);
+  return (
+    <div class="order">
+      <div class="preview" role="status" tabIndex={-1} ref={result}>
+        {stage.is === "done" ? (
+          order.done(stage.answer)
+        ) : (
+          <p>
+            <State shape="warn">It is not known whether the order was carried out:</State> the server restarted, or the
+            session ended. Look into the <a href="/audit">audit log</a> before you give it again.
+          </p>
+        )}
+      </div>
+      <div class="foot">
+        <button type="button" onClick={onClose}>
+          Close
+        </button>
+      </div>
+    </div>
+  );
+}

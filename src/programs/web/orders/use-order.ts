@@ -1,0 +1,143 @@
+/**
+ * The course of one order: its preview is the bolt's dry run, and the server carries each preview out once.
+ *
+ *   editing --confirmed--> sending --answer--> done      --refused--> editing, with a new preview
+ *                             '--no answer--> lost --sends the same again, until there is one
+ */
+import type { ComponentChildren } from "preact";
+import { useEffect, useRef, useState } from "preact/hooks";
+import type { PageOrder, pageOrders } from "../../admin-api/page-orders.ts";
+import type { VerbInput } from "../../admin-api/verbs.ts";
+import { post, RefusedByServer, signIn } from "../ask.ts";
+import type { Answer } from "../ask.ts";
+import { askAllAgain, pause } from "../live.ts";
+import { session } from "../session.ts";
+
+export type AnswerTo<Verb extends PageOrder> = Answer<(typeof pageOrders)[Verb]["answer"]>;
+/** What stands in the field of this name. */
+export type Values = (name: string) => string;
+
+export interface Field {
+  readonly name: string;
+  readonly label: string;
+  readonly initial?: string;
+  readonly hint?: string;
+  readonly isOptional?: true;
+  /** Of a whole number from 1. */
+  readonly max?: number;
+  /** The first is chosen unless there is an initial one. */
+  readonly choices?: readonly (readonly [value: string, text: string])[];
+}
+
+export interface Order<Verb extends PageOrder> {
+  readonly verb: Verb;
+  /** On its buttons. */
+  readonly label: string;
+  /** What it is about; typed by whoever confirms what cannot be undone. */
+  readonly subject?: string;
+  /** Why it cannot be given now. */
+  readonly off?: string | null;
+  readonly fields?: readonly Field[];
+  readonly input: (value: Values) => VerbInput<Verb> | Promise<VerbInput<Verb>>;
+  readonly command: (value: Values) => string;
+  readonly preview: (answer: AnswerTo<Verb>, value: Values) => ComponentChildren;
+  /** Why this preview cannot be confirmed. */
+  readonly objection?: (answer: AnswerTo<Verb>) => string | null;
+  readonly done: (answer: AnswerTo<Verb>) => ComponentChildren;
+  /** Where to go afterwards, when the subject of this page is gone. */
+  readonly leadsTo?: string;
+}
+
+export interface Preview<Verb extends PageOrder> {
+  readonly plan: string;
+  readonly input: object;
+  readonly answer: AnswerTo<Verb>;
+}
+
+/** A refusal, or no answer. */
+export type Failure = RefusedByServer | "unreachable";
+
+export type Stage<Verb extends PageOrder> =
+  | { readonly is: "editing"; readonly failure?: Failure; readonly wantsSignIn?: boolean }
+  | { readonly is: "sending" | "lost" }
+  /** The server that was asked again does not know the order any more. */
+  | { readonly is: "unknown" }
+  | { readonly is: "done"; readonly answer: AnswerTo<Verb> };
+
+const typingMs = 250;
+const retryMs = 2_000;
+
+function send<Verb extends PageOrder>(verb: Verb, input: object, plan: string): Promise<AnswerTo<Verb>> {
+  return post(session.value.value?.orders[verb].path ?? "", input, plan);
+}
+
+function failureOf(caught: unknown): Failure {
+  return caught instanceof RefusedByServer ? caught : "unreachable";
+}
+
+/** Asks anew when `key` changes, and not while it is null. What was asked under another key is not returned. */
+export function usePreview<Verb extends PageOrder>(
+  order: Order<Verb>,
+  value: Values,
+  key: string | null,
+): { readonly preview?: Preview<Verb>; readonly failure?: Failure } {
+  const [last, setLast] = useState<{ key: string; preview?: Preview<Verb>; failure?: Failure } | null>(null);
+  useEffect(() => {
+    if (key === null) return undefined;
+    let isCurrent = true;
+    const look = async (): Promise<void> => {
+      try {
+        const [plan, input] = [crypto.randomUUID(), await order.input(value)];
+        const answer = await send(order.verb, { ...input, dryRun: true }, plan);
+        if (isCurrent) setLast({ key, preview: { plan, input, answer } });
+      } catch (caught) {
+        if (isCurrent) setLast({ key, failure: failureOf(caught) });
+      }
+    };
+    const timer = setTimeout(() => void look(), last === null ? 0 : typingMs);
+    return () => {
+      isCurrent = false;
+      clearTimeout(timer);
+    };
+  }, [key]);
+  return last?.key === key ? last : {};
+}
+
+/** `proof`: a token or a link to sign in with first. `onSpent`: the preview is of no more use. */
+export function useSending<Verb extends PageOrder>(
+  verb: Verb,
+  onSpent: () => void,
+): readonly [Stage<Verb>, (preview: Preview<Verb>, proof: string) => Promise<void>] {
+  const [stage, setStage] = useState<Stage<Verb>>({ is: "editing" });
+  const isShown = useRef(true);
+  useEffect(() => () => void (isShown.current = false), []);
+  const deliver = async ({ input, plan }: Preview<Verb>): Promise<Stage<Verb>> => {
+    for (let wasLost = false; isShown.current; wasLost = true) {
+      try {
+        return { is: "done", answer: await send(verb, input, plan) };
+      } catch (failure) {
+        if (failure instanceof RefusedByServer) {
+          if (wasLost && ["UNAUTHORISED", "PLAN_UNKNOWN"].includes(failure.code)) break;
+          const wantsSignIn = ["UNAUTHORISED", "SIGN_IN_AGAIN"].includes(failure.code);
+          if (!wantsSignIn) onSpent();
+          return { is: "editing", failure, wantsSignIn };
+        }
+        setStage({ is: "lost" });
+        await pause(retryMs);
+      }
+    }
+    return { is: "unknown" };
+  };
+  const confirm = async (preview: Preview<Verb>, proof: string): Promise<void> => {
+    setStage({ is: "sending" });
+    const [, code] = proof.split("/sign-in#");
+    try {
+      if (proof !== "") await signIn(code === undefined ? { token: proof } : { code });
+    } catch (caught) {
+      return setStage({ is: "editing", failure: failureOf(caught), wantsSignIn: true });
+    }
+    setStage(await deliver(preview));
+    askAllAgain();
+  };
+  return [stage, confirm];
+}

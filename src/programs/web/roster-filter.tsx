@@ -1,0 +1,93 @@
+/** Which envoys a list shows: the filters of its URL, as a question, a command, and the bar above the rows. */
+import type { JSX, TargetedEvent } from "preact";
+import type { Query } from "./ask.ts";
+import { optionText } from "./command.ts";
+import { linkOf } from "./counters.tsx";
+import { PushShown } from "./orders/envoy-orders.tsx";
+import { countOf } from "./parts.tsx";
+import { printable } from "./printable.ts";
+import { follow, show } from "./view.ts";
+
+/** The same envoys in a terminal. */
+export function listCommand(chosen: URLSearchParams, bolt: string | null): string {
+  const options = Object.entries(filterOf(chosen, bolt)).map(([name, value]) => {
+    const text = value === null || value === "" ? null : printable(String(value));
+    if (name === "misplaced") return text === "true" ? " --misplaced" : "";
+    return optionText(name, text);
+  });
+  return `vigocli envoys list${options.join("")}`;
+}
+
+/** Filters beside the text, named alike in URL and REST API. */
+const filters = ["status", "drift", "reachability", "misplaced", "policy", "bolt"] as const;
+
+/** The envoys that the URL asks for, as the REST API takes them; `bolt`: of the page, whatever the URL says. */
+export function filterOf(chosen: URLSearchParams, bolt: string | null): Query {
+  const text = (chosen.get("q") ?? "").trim().toLowerCase();
+  const hostname = text === "" || /[*?]/u.test(text) ? text : `*${text}*`;
+  const others = Object.fromEntries(filters.map((name) => [name, chosen.get(name)]));
+  return { ...others, hostname, ...(bolt === null ? {} : { bolt }) };
+}
+
+export function Search(props: { total: number | null; chosen: URLSearchParams; bolt: string | null }): JSX.Element {
+  const { total, chosen, bolt } = props;
+  const active = filters.filter((name) => chosen.has(name));
+  const type = ({ currentTarget }: TargetedEvent<HTMLInputElement>): void => {
+    const next = new URLSearchParams(chosen);
+    if (currentTarget.value === "") next.delete("q");
+    else next.set("q", currentTarget.value);
+    show(next);
+  };
+  return (
+    <div class="filters" role="search">
+      <input
+        type="search"
+        aria-label="Filter by hostname"
+        placeholder="Filter by hostname, e.g. web*"
+        value={chosen.get("q") ?? ""}
+        maxLength={253}
+        spellcheck={false}
+        autocomplete="off"
+        onInput={type}
+        onKeyDown={(event) => {
+          if (event.key === "Enter") document.querySelector<HTMLAnchorElement>(".roster tbody th a")?.focus();
+        }}
+      />
+      {active.map((name) => (
+        <a
+          key={name}
+          class="button chip"
+          href={linkOf(location.pathname, chosen, name, null)}
+          aria-label={`Remove filter ${name}: ${chosen.get(name) ?? ""}`}
+          onClick={follow}
+        >
+          {name}: {chosen.get(name)}
+        </a>
+      ))}
+      <span class="shown" role="status">
+        {total !== null && `${countOf(total)} ${total === 1 ? "envoy" : "envoys"}`}
+      </span>
+      {total !== null && (
+        <PushShown filter={filterOf(chosen, bolt)} total={total} listCommand={listCommand(chosen, bolt)} />
+      )}
+    </div>
+  );
+}
+
+export function Empty({ chosen }: { chosen: URLSearchParams }): JSX.Element {
+  const isFiltered = chosen.has("q") || filters.some((name) => chosen.has(name));
+  return (
+    <div class="blank">
+      <p>
+        <b>{isFiltered ? "No envoys match." : "No envoys."}</b>
+      </p>
+      {isFiltered && (
+        <p>
+          <a href={location.pathname} onClick={follow}>
+            Clear all filters
+          </a>
+        </p>
+      )}
+    </div>
+  );
+}

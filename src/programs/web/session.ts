@@ -1,0 +1,16 @@
+/** Who is signed in, and which orders that allows. */
+import { allows } from "../../core/protocol/access.ts";
+import type { PageOrder } from "../admin-api/page-orders.ts";
+import { askSession } from "./ask.ts";
+import { live } from "./live.ts";
+
+/** It changes only with a new sign-in, perhaps in another tab. */
+export const session = live(askSession, 60_000);
+
+/** Why this user may not give an order; null when they may, empty while that is not known. */
+export function whyForbidden(verb: PageOrder): string | null {
+  const current = session.value.value;
+  if (current === null) return "";
+  const { role } = current.orders[verb];
+  return allows(current.role, role) ? null : `Needs the role ${role}`;
+}

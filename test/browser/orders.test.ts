@@ -1,0 +1,277 @@
+/** Each order from a page, with three real servers and an agent; vigocli and the agent show its effect. */
+import { execFileSync } from "node:child_process";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { allows } from "../../src/core/protocol/access.ts";
+import { verbs } from "../../src/programs/admin-api/verbs.ts";
+import type { VerbName } from "../../src/programs/admin-api/verbs.ts";
+import { TrialMachine } from "../../src/programs/trial/trial-agent.ts";
+import { expectAnswer, foundTrial } from "../../src/programs/trial/trial.ts";
+import { sharedBrowser } from "../support/browser.ts";
+import { PageAdmin } from "../support/page-admin.ts";
+import { patienceMs } from "../support/patience.ts";
+import { cli, programs } from "../support/run-program.ts";
+import { sharedFleet, TrialFleet } from "../support/trial-fleet.ts";
+
+const hostname = "web1.west.example.com";
+const envoyPage = `/envoys/${hostname}`;
+const server = sharedFleet({ names: ["east", "west", "north"], interval: "1s" }, async (order) => {
+  const fleet = await TrialFleet.prepare(order);
+  await fleet.start();
+  return fleet;
+});
+const { open } = sharedBrowser();
+/** At east on a desk, and at west on a phone. */
+let ann: PageAdmin;
+let bob: PageAdmin;
+let agent: TrialMachine;
+
+beforeAll(async () => {
+  await foundTrial([server("east"), server("west")]);
+  agent = new TrialMachine(hostname, join(server("east").folder, "machine"));
+  ann = await PageAdmin.signIn(await open(), server("east"), "ann", "owner");
+  const phone = await open({ viewport: { width: 390, height: 800 }, colorScheme: "dark" });
+  bob = await PageAdmin.signIn(phone, server("west"), "bob", "owner");
+});
+afterAll(async () => void (await agent.end("SIGKILL")));
+
+async function said(line: string): Promise<string> {
+  const { out, err } = await cli(server("east"), line.split(" "));
+  return `${out}${err}`;
+}
+
+const expectSaid = (line: string, text: string | RegExp): Promise<void> =>
+  expect.poll(() => said(line), { interval: 300 }).toMatch(text);
+const expectServedBy = (bolt: string): Promise<void> =>
+  expectSaid(`spanner route explain ${hostname}`, `served by ${bolt}`);
+const shownOnce = (): Promise<string> => ann.form.locator(".once code").innerText();
+const motd = (): string => readFileSync(join(agent.root, "motd"), "utf8");
+
+async function pageOf(bolt: string): Promise<string> {
+  return `/spanner/bolts/${expectAnswer(await server("east").ask("bolt-show", { bolt }), "bolt").bolt}`;
+}
+
+async function publish(content: string): Promise<void> {
+  const stacks = join(server("east").dataDir, "stacks");
+  mkdirSync(join(stacks, "configcrates"), { recursive: true });
+  writeFileSync(join(stacks, "envoys.vgo"), '- {match: "*", crates: [motd]}\n');
+  writeFileSync(join(stacks, "configcrates", "motd.vgo"), `resources: [{file: /motd, content: ${content}}]\n`);
+  expectAnswer(await server("east").ask("config-publish", {}), "published");
+}
+
+test("OR-7 a bolt and a machine are added by the lines that the page shows once", async () => {
+  await ann.visit("/enrollment");
+  await ann.begin("Add a bolt");
+  await ann.confirm("On the new server");
+  const [, code = "", , , ...command] = (await shownOnce()).split(" ");
+  expect(await cli(server("north"), command, code)).toMatchObject({ code: 0 });
+  await ann.sees("north has joined");
+  await ann.close();
+  await ann.begin("Add a machine", { Hostname: hostname, "Valid for": "soon" });
+  await ann.sees("REQUEST_INVALID");
+  await ann.form.getByLabel("Valid for").fill("1h");
+  await ann.confirm("Waiting for the machine");
+  const [install = "", token = ""] = (await shownOnce()).split(" --token ");
+  expect(await server("east").client().get("/bootstrap")).toContain(install);
+  await agent.enrollHere(token, patienceMs);
+  agent.start(["run"], programs.vigo);
+  await ann.sees(`${hostname} checked in at west`);
+  await ann.expectSound();
+  await ann.close();
+  await ann.form.waitFor({ state: "detached" });
+  const kept = await ann.page.evaluate<string>(
+    "JSON.stringify([location, history.state, localStorage, sessionStorage])",
+  );
+  expect(`${kept}${await ann.page.content()}`).not.toContain(token);
+});
+
+test("OR-3 a rollback shows its changes anew when somebody has published meanwhile", async () => {
+  for (const content of ["one", "two"]) await publish(content);
+  await ann.visit("/policy?version=1");
+  await ann.begin("Roll back");
+  await ann.sees("as version 3");
+  await publish("three");
+  await expect.poll(motd).toBe("three");
+  await ann.confirm("PLAN_CHANGED");
+  await ann.sees("as version 4");
+  await ann.expectSound();
+  await ann.confirm("Published as version 4");
+  await expect.poll(motd).toBe("one");
+  await expectSaid("config history", "back to version 1");
+});
+
+test("OR-2 the policy is applied to one envoy, to those of a bolt, and to those of a filter", async () => {
+  for (const path of [envoyPage, await pageOf("west"), "/envoys?q=web", "/envoys?q=web&reachability=online"]) {
+    await bob.visit(path);
+    await bob.order("Apply policy", "Asked 1 envoy");
+  }
+  await expect.poll(() => agent.log()).toContain('"trigger":"push"');
+});
+
+test("OR-6 each role sees every action, and those that it may not take are off with the reason", async () => {
+  const west = await pageOf("west");
+  const pages = { "/spanner": 3, [west]: 4, [envoyPage]: 4, "/policy?version=2": 1, "/envoys": 2, "/access": 1 };
+  const opened = await open();
+  for (const role of ["viewer", "operator", "enroller", "publisher"] as const) {
+    const user = await PageAdmin.signIn(opened, server("east"), role, role);
+    for (const [path, count] of Object.entries(pages)) {
+      await user.visit(path);
+      const wrong = async (): Promise<unknown> => {
+        const found = await user.page.evaluate<[VerbName, boolean, string][]>(
+          `[...document.querySelectorAll(":is(.head, .filters) .act button")].map((one) =>
+            [one.name, one.disabled, one.nextSibling.textContent])`,
+        );
+        return [
+          found.length,
+          found.filter(([verb, isOff, why]) => {
+            const needed = verbs[verb].role;
+            return allows(role, needed) ? isOff : !isOff || why !== `Needs the role ${needed}`;
+          }),
+        ];
+      };
+      await expect.poll(wrong).toEqual([count, []]);
+      if (role === "viewer" && path === envoyPage) await user.expectSound();
+    }
+  }
+  await opened.page.close();
+});
+
+test("OR-8 a drain is planned, paused, resumed, followed by another admin, and undone by a rebalance", async () => {
+  const west = await pageOf("west");
+  await bob.visit(`${west}/drain`);
+  await ann.visit(west);
+  await ann.begin("Drain");
+  await ann.form.getByLabel("Move envoys to").selectOption({ label: "north" });
+  await ann.sees("1 as chosen");
+  await ann.sees("1,000");
+  await ann.expectSound();
+  agent.signal("SIGSTOP");
+  await ann.confirm("NOT_ARRIVED");
+  await bob.order("Pause", "The drain is paused");
+  await expectSaid("spanner bolt drain-status west", "paused");
+  await bob.expectSound();
+  await ann.order("Resume", "The drain goes on");
+  await ann.order("Cancel drain", "The drain is canceled");
+  await ann.sees("What to expect");
+  await ann.confirm("0 moved");
+  agent.signal("SIGCONT");
+  await Promise.all([ann.sees("1 moved"), bob.sees("1 moved"), expectServedBy("north")]);
+  await ann.order("Activate", "It accepts envoys again");
+  await expectSaid("spanner rebalance-status", /north +west +1/u);
+  await ann.visit("/spanner");
+  await ann.order("Stop rebalance", "The rebalance is stopped");
+  await ann.order("Rebalance", "0 misplaced envoys");
+  await expectServedBy("west");
+});
+
+test("OR-3 of two admins who move one envoy at once, one is refused", async () => {
+  const both = [
+    [ann, "east"],
+    [bob, "north"],
+  ] as const;
+  for (const [admin, label] of both) {
+    await admin.visit(envoyPage);
+    await admin.sees("Managed by west");
+    await admin.begin("Reassign");
+    await admin.form.getByLabel("Move to").selectOption({ label });
+    await admin.sees(`from west to ${label}`);
+  }
+  await Promise.all(both.map(([admin]) => admin.confirm(/belongs to|^[A-Z]+_[A-Z_]+$|^BUSY$/u)));
+  const texts = await Promise.all(both.map(([admin]) => admin.form.innerText()));
+  const winners = texts.flatMap((text) => /belongs to (\w+)\. Its agent/u.exec(text)?.[1] ?? []);
+  expect(winners).toHaveLength(1);
+  await expectServedBy(winners.join());
+});
+
+/** The server gets the next order, and the page no answer until the function that is returned is called. */
+async function loseAnswers({ page }: PageAdmin): Promise<() => Promise<void>> {
+  let isFirst = true;
+  await page.route("**/envoys/tokens", async (route) => {
+    const body = route.request().postData();
+    if (body === null || body.includes("dryRun")) return route.continue();
+    if (isFirst) await route.fetch();
+    isFirst = false;
+    return route.abort("connectionreset");
+  });
+  return () => page.unrouteAll({ behavior: "wait" });
+}
+
+test("OR-5 an order whose answer is lost is carried out once, and its answer comes later", async () => {
+  await ann.visit("/enrollment");
+  const mend = await loseAnswers(ann);
+  await ann.begin("Add a machine", { Hostname: "lost.east.example.com" });
+  await ann.confirm("may have been carried out");
+  await expectSaid("envoys token list", "lost.east");
+  await mend();
+  await ann.sees("On the new machine");
+  expect((await said("envoys token list")).match(/lost\.east/gu)).toHaveLength(1);
+  await ann.close();
+});
+
+test("OR-4 tokens, invites and sessions are ended", async () => {
+  await ann.order("Revoke", "The token is revoked", { name: "lost.east.example.com", row: "lost.east" });
+  await expectSaid("envoys token list", /revoked +lost/u);
+  const id = expectAnswer(await server("east").ask("invite", {}), "invited").invite?.id.slice(0, 10) ?? "";
+  await ann.order("Revoke", "The invite is revoked", { name: id, row: id });
+  await expectSaid(`spanner invite show ${id}`, "revoked");
+  await ann.visit("/access");
+  await ann.begin("Create token", { Name: "carol" });
+  await ann.confirm("The token of carol");
+  await ann.close();
+  await ann.order("Rotate", "The token of carol", { name: "carol", row: "carol" });
+  await ann.order("Revoke", "carol is revoked", { name: "carol", row: "carol" });
+  await expectSaid("auth token list", /carol.*revoked/u);
+  await ann.order("End session", "The session has ended", { row: "publisher" });
+  expect(await said("web sessions")).not.toContain("publisher");
+  await ann.expectSound();
+});
+
+test("OR-4 an envoy is replaced, and the next one removed", async () => {
+  await bob.visit(envoyPage);
+  await bob.begin("Replace");
+  await bob.sees("refused for good");
+  await bob.expectSound();
+  await bob.confirm("is out of the fleet", hostname);
+  await expect.poll(() => agent.log()).toContain("ENVOY_REMOVED");
+  await agent.end("SIGKILL");
+  agent = new TrialMachine(hostname, `${agent.root}2`);
+  await agent.enrollHere((await said(`envoys token create ${hostname}`)).split("\n")[0] ?? "", patienceMs);
+  agent.start(["run"], programs.vigo);
+  await expectServedBy("west");
+  await bob.visit(envoyPage);
+  await bob.order("Remove", "is out of the fleet", { name: hostname });
+  await bob.page.waitForURL("**/envoys");
+  await expect.poll(() => agent.log()).toContain("ENVOY_REMOVED");
+});
+
+test("OR-4 OR-5 a bolt dies in an order, is failed over, and returns; another is removed", async () => {
+  const mend = await loseAnswers(bob);
+  await bob.begin("Add a machine", { Hostname: "cut.west.example.com" });
+  await bob.confirm("may have been carried out");
+  await server("west").end("SIGKILL");
+  await mend();
+  await ann.visit(await pageOf("west"));
+  await expectSaid("spanner bolt drain west --dead --dry-run", "would");
+  await ann.order("Fail over", "west is fenced", { name: "west" });
+  await expectSaid("spanner status", "fenced");
+  server("west").start([], programs.vigosrv);
+  await bob.sees("It is not known whether");
+  await expectSaid("spanner bolt return west --dry-run", "would");
+  await ann.order("Return", "west accepts envoys again");
+  await ann.visit(await pageOf("north"));
+  await ann.order("Remove", "north is removed", { name: "north" });
+  await ann.page.waitForURL("**/spanner");
+  expect(await said("spanner status -o name")).not.toContain("north");
+});
+
+test("OR-10 with authors, a rollback names the command to run", async () => {
+  const key = join(server("east").folder, "author");
+  for (const file of [key, `${key}2`]) execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", file]);
+  expect(await said(`authors init --name ann --key-here --key ${key} --spare ${key}2.pub --yes`)).toContain("are on");
+  await ann.visit("/policy?version=2");
+  await ann.begin("Roll back");
+  await ann.sees("a page cannot sign");
+  await ann.sees("vigocli config rollback");
+  expect(await ann.form.locator("[type=submit]").isDisabled()).toBe(true);
+});
