@@ -103,7 +103,8 @@ function requirePair(paths: TlsPaths, certPem: string, key: KeyObject): void {
 export function isIssuedHere(paths: TlsPaths): boolean {
   const [leaf, ca] = [loadCertificate(paths, "certFile"), loadCertificate(paths, "caFile")];
   const key = loadKey(paths, "caKeyFile");
-  return ca !== undefined && key !== undefined && (leaf?.verify(ca.publicKey) ?? true);
+  if (ca === undefined || key === undefined || signingAlgorithmOf(key) === undefined) return false;
+  return leaf?.verify(ca.publicKey) ?? true;
 }
 
 interface Authority {

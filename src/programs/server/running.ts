@@ -379,9 +379,11 @@ export class RunningServer {
     else if (what === "policy-refused") log.warn("what was published cannot be served", fields);
     else if (what === "file-unavailable") log.warn("a file of the policy cannot be had", fields);
     else if (what === "file-damaged") log.warn("a stored file is lost or damaged; it is fetched anew", fields);
-    else log.info(noteTexts[what], fields);
+    else log[signsOfTheft.has(what) ? "warn" : "info"](noteTexts[what], fields);
   }
 }
+
+const signsOfTheft = new Set<Note["what"]>(["recovery-used", "recovery-replaced", "envoy-unconfirmed", "move-refused"]);
 
 async function openPorts({ ctx, signatures, verifier, log, connections }: ServerOptions): Promise<Net> {
   const open = ctx.config.mode === "standalone" ? openAgentNet : openNet;
