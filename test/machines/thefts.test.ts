@@ -162,8 +162,9 @@ test("KE-10 KE-4 T11 of a backup nothing opens anything once the bolt is removed
 
 test("KE-10 the authority's key makes licenses until servers have another authority", async () => {
   const tools = { signatures, nowMs: Date.now() };
+  const fingerprint = (await type("license fingerprint -o name", "west")).trim();
   const install = (authority: string): string => {
-    const terms = { customer: "trial", tier: "commercial", nodes: "500", expires: "90d", fingerprint: "any" };
+    const terms = { customer: "trial", tier: "commercial", nodes: "500", expires: "90d", fingerprint };
     writeFileSync(file("made.lic"), issueLicense({ authority: file(authority), ...terms }, tools).license.file);
     return `license install ${file("made.lic")}`;
   };
