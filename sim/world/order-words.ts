@@ -3,9 +3,13 @@
  * The length of an answer's word goes into the fingerprint of a run.
  */
 import type { AdminAnswer, AdminRequest } from "../../src/core/protocol/admin.ts";
+import type { Order } from "../../src/core/protocol/journal.ts";
 
 export const answerWords: Readonly<Record<AdminAnswer["type"], string>> = {
   identity: "identity",
+  "journal-entries": "journal-entries",
+  "journal-verified": "journal-verified",
+  "journal-recorded": "journal-recorded",
   founded: "founded",
   status: "status",
   "all-views": "all-views",
@@ -60,6 +64,9 @@ export const answerWords: Readonly<Record<AdminAnswer["type"], string>> = {
 
 export const orderWords: Readonly<Record<AdminRequest["type"], string>> = {
   identity: "identity",
+  "journal-list": "journal-list",
+  "journal-verify": "journal-verify",
+  "journal-record": "journal-record",
   init: "init",
   status: "status",
   "all-views": "all-views",
@@ -113,3 +120,11 @@ export const orderWords: Readonly<Record<AdminRequest["type"], string>> = {
   "run-failures": "run-failures",
   "run-show": "run-show",
 };
+
+/** What the journal says of a simulated operator's request; nothing of a question or a dry run. */
+export function simulatedOrder(request: AdminRequest): Order | undefined {
+  const inner = "request" in request ? request.request : request;
+  if (!("dryRun" in inner) || inner.dryRun) return undefined;
+  const actor = { name: "operator", role: "owner", address: "local", credential: "socket" } as const;
+  return { verb: orderWords[request.type], actor, input: [] };
+}

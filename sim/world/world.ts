@@ -27,7 +27,7 @@ import { Catalogs } from "./machine.ts";
 import { answerJoin } from "./join-port.ts";
 import { events, marks, nobody } from "./kinds.ts";
 import { Multicast } from "./multicast.ts";
-import { answerWords } from "./order-words.ts";
+import { answerWords, simulatedOrder } from "./order-words.ts";
 import { SimProcess } from "./process.ts";
 import { Streams } from "./streams.ts";
 import type { Directory } from "./streams.ts";
@@ -185,10 +185,11 @@ export class SimWorld {
   /** Sends an operator's request. The answer comes once, or never when the process dies. */
   ask(process: SimProcess, request: AdminRequest, answer: (answer: AdminAnswer) => void): void {
     process.run((driver) => {
-      driver.onAdmin("operator", request, (given) => {
+      const answered = (given: AdminAnswer): void => {
         this.loop.mark(marks.answered, process.index, nobody, answerWords[given.type].length);
         answer(given);
-      });
+      };
+      driver.onAdmin("operator", request, answered, simulatedOrder(request));
     });
   }
 

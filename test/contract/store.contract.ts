@@ -15,6 +15,9 @@ import type {
   Write,
 } from "../../src/core/protocol/durable.ts";
 import { StoredState } from "../../src/adapters/store/stored-state.ts";
+import { chainEntry, entriesAfter, fieldText } from "../../src/core/protocol/journal-chain.ts";
+import { emptyHead } from "../../src/core/protocol/journal.ts";
+import type { JournalQuery, JournalRecord } from "../../src/core/protocol/journal.ts";
 import { envoyIdOfName, evidenceIn, policyWrite, presenceWrite, runOf, runWrite } from "../support/durable-writes.ts";
 import { envoyWrites, evidenceWrite, genesisOf, idOf, markWrite, profileOf } from "../support/durable-writes.ts";
 import { rowWrite, settingWrite, someRows, unprovenAdmit } from "../support/durable-writes.ts";
@@ -184,6 +187,24 @@ export function storeContract(name: string, createDisk: () => StoreDisk, faults:
     expect(sortedByText(presence)).toEqual(
       sortedByText(seen.map((write) => ({ envoy: write.envoy, presence: write.presence }))),
     );
+  });
+
+  test(`ST-21 ${name}: the journal forgets its oldest entries, and is read both ways in pages`, async () => {
+    const opened = await openOn(createDisk());
+    const all: JournalRecord[] = [];
+    for (let at = 1; at <= 40; at++) {
+      const draft = { kind: "event", verb: at % 2 === 0 ? "even" : "odd", detail: `\0${"€".repeat(900)}` } as const;
+      all.push(chainEntry(all.at(-1) ?? emptyHead, draft, at));
+    }
+    commitAll(
+      opened.store,
+      all.map((record) => ({ type: "journal", record, forgetUpTo: record.seq - 38 })),
+    );
+    const page = (over: Partial<JournalQuery>): Promise<unknown> => load(opened, { ...entriesAfter(0), ...over });
+    expect(await page({})).toMatchObject({ records: all.slice(2, 21), more: true });
+    expect(await page({ isForward: false, after: 9, limit: 2 })).toMatchObject({ records: [all[7], all[6]] });
+    const filter = { sinceMs: 6, beforeMs: 10, containing: [fieldText("verb", "even")] };
+    expect(await page(filter)).toMatchObject({ records: [all[5], all[7]], more: false });
   });
 
   test(`ST-17 ${name}: policies are kept by digest until they are dropped, and read in parts`, async () => {

@@ -56,6 +56,7 @@ export async function serveWeb(
     ...{ host: "127.0.0.1", port: 0, tokens, version: "test", connectionsMax },
     tls: { cert: tls.certPem, key: tls.keyPem },
     ask: (_user, asked) => {
+      if (asked.type === "journal-record") return Promise.resolve({ type: "journal-recorded" });
       orders.push(asked.type);
       return Promise.resolve(bolt(asked));
     },

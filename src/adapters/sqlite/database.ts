@@ -7,11 +7,13 @@
 import { assertNever } from "../../core/kernel/assert.ts";
 import { fromHex } from "../../core/kernel/hex.ts";
 import type { LoadPage, StoredPolicyQuery, StoredRunQuery } from "../../core/protocol/durable.ts";
+import type { JournalQuery } from "../../core/protocol/journal.ts";
 import { evidenceLimit } from "../store/stored-state.ts";
 import { forgetAtOnce, runsOfEnvoyMax } from "../store/stored-runs.ts";
 import type { Connection, Statement } from "./binding.ts";
 import { storeFailureOf } from "./failure.ts";
 import { putFleetCopy, readFleetCopies } from "./fleet-copies.ts";
+import { loadJournal } from "./journal.ts";
 import type { StoredRecords, CommitFailure, PlainEvidence, PlainWrite } from "./messages.ts";
 import {
   envoyColumns,
@@ -90,7 +92,7 @@ export class Database {
 
   /**
    * Why the database could not be opened again and written now; null when it could. Rewrites a page without a change
-   * and checkpoints the whole journal, because a failed sync may have damaged it (ST-20).
+   * and checkpoints the whole WAL, because a failed sync may have damaged it (ST-20).
    */
   checkRecovery(): string | null {
     try {
@@ -120,6 +122,10 @@ export class Database {
     return found.map(readEvidence).reverse();
   }
 
+  journal(query: JournalQuery): LoadPage {
+    return loadJournal(this.#connection, query);
+  }
+
   runs(query: StoredRunQuery): LoadPage {
     return loadRuns(this.#connection, query);
   }
@@ -131,7 +137,7 @@ export class Database {
     return { type: "policy", bytes: part?.bytes ?? null, length: part?.length ?? 0 };
   }
 
-  /** Checkpoints the journal and closes the file. */
+  /** Checkpoints the WAL and closes the file. */
   close(): void {
     this.#connection.close();
   }
@@ -153,6 +159,11 @@ export class Database {
         return putFleetCopy(this.#prepared, write);
       case "high-water":
         return void mark.run(...markColumns(write));
+      case "journal": {
+        const { seq, wallMs, text, hash } = write.record;
+        this.#prepared.journal.run(seq, wallMs, text, fromHex(hash));
+        return void this.#prepared.forgetJournal.run(write.forgetUpTo);
+      }
       case "setting":
         return void setting.run(...settingColumns(write));
       case "envoy":

@@ -3,7 +3,8 @@
  * copied between threads. Responses come in the order of the requests.
  */
 import type { Refusal } from "../../core/kernel/refusal.ts";
-import type { LoadPage, StoredPolicyQuery, StoredRunQuery, StoreFailure } from "../../core/protocol/durable.ts";
+import type { LoadPage, StoredPolicyQuery, StoredRunQuery, StoreFailure, Write } from "../../core/protocol/durable.ts";
+import type { JournalQuery } from "../../core/protocol/journal.ts";
 
 /** One write in columns. Ids are bytes. */
 export type PlainWrite =
@@ -11,6 +12,7 @@ export type PlainWrite =
   | ({ readonly type: "profile" } & PlainProfile)
   | { readonly type: "reset" }
   | PlainFleetCopyWrite
+  | Extract<Write, { type: "journal" }>
   | ({ readonly type: "high-water" } & PlainMark)
   | ({ readonly type: "setting" } & PlainSetting)
   | ({ readonly type: "envoy" } & PlainEnvoy)
@@ -124,6 +126,7 @@ export interface WorkerOptions {
 export type StoreRequest =
   | { readonly type: "commit"; readonly batch: readonly PlainWrite[] }
   | { readonly type: "evidence"; readonly about: Uint8Array | null; readonly limit: number }
+  | JournalQuery
   | { readonly type: "runs"; readonly query: StoredRunQuery }
   | { readonly type: "policy"; readonly query: StoredPolicyQuery }
   /** Whether the database could be opened again now. */

@@ -195,7 +195,8 @@ export function plainOf(write: Write): PlainWrite {
       };
     }
     case "reset":
-      return { type: "reset" };
+    case "journal":
+      return write;
     case "fleet-copy":
       return plainFleetCopy(write);
     case "high-water": {

@@ -1,5 +1,5 @@
 /**
- * The tables of vigo.db, version 5. Ids are BLOBs, tables are STRICT, every record carries a checksum of its columns.
+ * The tables of vigo.db, version 6. Ids are BLOBs, tables are STRICT, every record carries a checksum or a hash.
  * A change of any line here is a new version with a migration: a database whose tables read otherwise is refused.
  */
 
@@ -7,7 +7,7 @@
 export const applicationId = 0x5669_676f;
 
 /** The newest layout this program knows; it opens no newer one (ST-9). */
-export const schemaVersion = 5;
+export const schemaVersion = 6;
 
 const checksum = "checksum BLOB NOT NULL CHECK (length(checksum) = 16)";
 const id = (name: string): string => `${name} BLOB NOT NULL CHECK (length(${name}) = 32)`;
@@ -39,6 +39,7 @@ export const tables: readonly string[] = [
   payload BLOB NOT NULL, signature BLOB NOT NULL, ${checksum}) STRICT, WITHOUT ROWID`,
   `CREATE TABLE fleet_chunk (position INTEGER PRIMARY KEY, ${id("author")}, digest BLOB NOT NULL,
   payload BLOB NOT NULL, ${checksum}, UNIQUE (author, digest)) STRICT`,
+  `CREATE TABLE journal (seq INTEGER PRIMARY KEY, wall_ms INTEGER NOT NULL, text TEXT NOT NULL, ${id("hash")}) STRICT`,
 ];
 
 /** How many of them each older version has; opening such a database adds the others (ST-9). */
@@ -47,6 +48,7 @@ export const tablesOfLayout: ReadonlyMap<number, number> = new Map([
   [2, 6],
   [3, 11],
   [4, 12],
+  [5, 14],
 ]);
 
 /**
@@ -71,6 +73,8 @@ export const statements = {
     signature = excluded.signature, checksum = excluded.checksum
     WHERE excluded.genesis <> profile.genesis OR (excluded.term, excluded.incarnation, excluded.seq, excluded.hash)
     > (profile.term, profile.incarnation, profile.seq, profile.hash)`,
+  journal: "INSERT OR REPLACE INTO journal (seq, wall_ms, text, hash) VALUES (?, ?, ?, ?)",
+  forgetJournal: "DELETE FROM journal WHERE seq <= ?",
   dropRows: "DELETE FROM log_row",
   dropProfiles: "DELETE FROM profile",
   fleetCopy: `INSERT OR REPLACE INTO fleet_copy (author, genesis, seen_ms, payload, signature, checksum)

@@ -161,6 +161,7 @@ class ThreadStore implements StorePort {
   }
 
   load(query: LoadQuery, done: (page: LoadPage) => void): void {
+    if (query.type === "journal") return this.#request(query, { type: "load", query, done });
     if (query.type === "runs") return this.#request({ type: "runs", query }, { type: "load", query, done });
     if (query.type === "policy") return this.#request({ type: "policy", query }, { type: "load", query, done });
     const { about, limit } = query;
@@ -277,6 +278,8 @@ class ThreadStore implements StorePort {
 /** The answer of a closed store. */
 function emptyPage({ type: load }: LoadQuery): LoadPage {
   switch (load) {
+    case "journal":
+      return { type: "journal", records: [], more: false };
     case "runs":
       return { type: "runs", runs: [], more: false };
     case "policy":

@@ -50,6 +50,10 @@ function serve(database: Database, first: StoreRequest): void {
         commit();
         send({ type: "evidence", evidence: database.evidence(request.about, request.limit) });
         break;
+      case "journal":
+        commit();
+        send({ type: "page", page: database.journal(request) });
+        break;
       case "runs":
         commit();
         send({ type: "page", page: database.runs(request.query) });

@@ -6,9 +6,11 @@ import { assertNever } from "../../core/kernel/assert.ts";
 import type { BoltId, EnvoyId, RowId } from "../../core/kernel/id.ts";
 import type { Health, Presence } from "../../core/fleet-model/run.ts";
 import type { LoadPage, LoadQuery, SavedState, Write } from "../../core/protocol/durable.ts";
+import type { JournalRecord } from "../../core/protocol/journal.ts";
 import { compareProfiles } from "../../core/roster/profile.ts";
 import type { SignedProfile } from "../../core/roster/profile.ts";
 import type { SignedRow } from "../../core/roster/row.ts";
+import { selectJournal } from "./stored-journal.ts";
 import { StoredRuns } from "./stored-runs.ts";
 import { StoredFiles } from "./stored-files.ts";
 import type { FleetRow } from "../../core/fleet-model/fleet-row.ts";
@@ -34,6 +36,7 @@ export class StoredState {
   readonly #presence = new Map<EnvoyId, Presence>();
   readonly #policies = new Map<string, Uint8Array>();
   readonly #evidence: Evidence[] = [];
+  readonly #journal = new Map<number, JournalRecord>();
   #runs = new StoredRuns();
 
   /** An independent copy; the records themselves are shared. */
@@ -50,6 +53,7 @@ export class StoredState {
     for (const [digest, bytes] of this.#policies) copy.#policies.set(digest, bytes);
     for (const [digest, bytes] of this.files.held) copy.files.held.set(digest, bytes);
     copy.#evidence.push(...this.#evidence);
+    for (const [seq, record] of this.#journal) copy.#journal.set(seq, record);
     copy.#runs = this.#runs.copy();
     return copy;
   }
@@ -76,6 +80,7 @@ export class StoredState {
 
   /** The newest evidence asked for, oldest first; a page of runs, the newest first; or a part of a policy. */
   load(query: LoadQuery): LoadPage {
+    if (query.type === "journal") return selectJournal(this.#journal.values(), query);
     if (query.type === "runs") return this.#runs.load(query);
     if (query.type === "policy") {
       const bytes = this.#policies.get(query.digest);
@@ -103,6 +108,13 @@ export class StoredState {
         return this.#changeFleetCopy(write);
       case "high-water":
         return this.#raiseHighWater({ author: write.author, incarnation: write.incarnation, number: write.number });
+      case "journal":
+        this.#journal.set(write.record.seq, write.record);
+        for (const seq of this.#journal.keys()) {
+          if (seq > write.forgetUpTo) break;
+          this.#journal.delete(seq);
+        }
+        return;
       case "setting":
         this.#settings.set(write.name, write.value);
         return;

@@ -8,7 +8,7 @@
  * Carries BO-1 to BO-9 (docs/rules/BOLT.md).
  */
 import { assertNever, Bug, required } from "../kernel/assert.ts";
-import { after, sooner, wallText } from "../kernel/time.ts";
+import { after, sooner, wallText, isDue } from "../kernel/time.ts";
 import type { Deadline, Micros } from "../kernel/time.ts";
 import type { BoltId } from "../kernel/id.ts";
 import { Random } from "../kernel/random.ts";
@@ -24,6 +24,8 @@ import type { InviteReport } from "../protocol/membership.ts";
 import type { StatusReport } from "../protocol/status.ts";
 import { drawIncarnation } from "../rooms/incarnation.ts";
 import type { Fact } from "../rooms/context.ts";
+import { JournalWriter } from "./journal-writer.ts";
+import type { JournalWriterImage } from "./journal-writer.ts";
 import { refusedAnswer } from "./room-context.ts";
 import { SharedWorld, bootWorld } from "./world.ts";
 import { Outbox, PendingOperations, nothingPending } from "./pending.ts";
@@ -41,6 +43,7 @@ import type { VersionReport } from "../protocol/policy.ts";
 export interface BoltImage {
   readonly world: WorldImage;
   readonly pending: PendingOperationsImage;
+  readonly journal: JournalWriterImage;
   readonly rooms: RoomStates;
   readonly contexts: ContextImages;
   readonly stoppingBy: Micros | null;
@@ -50,6 +53,7 @@ export interface BoltImage {
 export class Bolt implements Machine<BoltImage> {
   readonly #world: SharedWorld;
   readonly #pending: PendingOperations;
+  readonly #journal: JournalWriter;
   readonly #rooms: Rooms;
   readonly #keyring: KeyringCache;
   readonly #outbox: Outbox = new Outbox();
@@ -60,17 +64,19 @@ export class Bolt implements Machine<BoltImage> {
   private constructor(image: BoltImage) {
     this.#world = new SharedWorld(image.world);
     this.#pending = new PendingOperations(image.pending);
+    this.#journal = new JournalWriter(image.journal, this.#world, this.#pending, this.#outbox);
     this.#rooms = new Rooms(image.rooms, image.contexts, {
       world: this.#world,
       pending: this.#pending,
       outbox: this.#outbox,
+      journal: this.#journal,
       view: () => this.view(this.#world.now),
     });
     this.#world.counters = this.#rooms.envoys.counters();
     this.#stoppingBy = image.stoppingBy;
     this.#stopped = image.stopped;
     this.#keyring = new KeyringCache();
-    this.#intake = new Intake(this.#world, this.#pending, this.#outbox);
+    this.#intake = new Intake(this.#world, this.#pending, this.#outbox, this.#journal);
   }
 
   /** A bolt that waits for its `start`. */
@@ -80,6 +86,7 @@ export class Bolt implements Machine<BoltImage> {
     return new Bolt({
       world,
       pending: nothingPending,
+      journal: JournalWriter.initial(boot.saved.settings),
       rooms: initialStates(boot.saved, boot.files ?? []),
       contexts: initialContexts(root),
       stoppingBy: null,
@@ -103,7 +110,7 @@ export class Bolt implements Machine<BoltImage> {
 
   deadline(): Deadline | undefined {
     if (this.#stopped) return undefined;
-    const rooms = this.#rooms.deadline();
+    const rooms = sooner(this.#rooms.deadline(), this.#journal.deadline());
     return this.#stoppingBy === null ? rooms : sooner(rooms, { at: this.#stoppingBy, why: "end of grace" });
   }
 
@@ -130,6 +137,7 @@ export class Bolt implements Machine<BoltImage> {
     return {
       world: this.#world.image(),
       pending: this.#pending.image(),
+      journal: this.#journal.image(),
       rooms: this.#rooms.image(),
       contexts: this.#rooms.contextImages(),
       stoppingBy: this.#stoppingBy,
@@ -206,6 +214,7 @@ export class Bolt implements Machine<BoltImage> {
       case "wall":
         return this.#wall(input.wallMs, input.isTrusted === true);
       case "due":
+        if (isDue(this.#journal.deadline(), this.#world.now)) this.#journal.writeCounts();
         return this.#rooms.onDue();
       case "link":
         return this.#link(input.peer, input.up, input.why);
@@ -222,8 +231,10 @@ export class Bolt implements Machine<BoltImage> {
       case "reply":
         return this.#rooms.onReply(this.#pending.endCall(input.call), input.outcome);
       case "stored":
+        this.#journal.settle(input.ticket, true);
         return this.#stored(this.#pending.endTicket(input.ticket), input.signed);
       case "store-failed":
+        this.#journal.settle(input.ticket, false);
         return this.#storeFailed(this.#pending.endTicket(input.ticket), input.why);
       case "loaded":
         return this.#rooms.resume(this.#endTicket(input), (to) => to.loaded, input.page);
@@ -247,16 +258,16 @@ export class Bolt implements Machine<BoltImage> {
   #stop(grace: Micros): void {
     this.#stoppingBy = after(this.#world.now, grace);
     this.#rooms.stop();
+    this.#journal.writeCounts();
   }
 
   #wall(wallMs: number, isTrusted: boolean): void {
-    if (isTrusted) {
-      const before = wallText(this.#world.wallMs);
-      const detail = `${wallText(wallMs)} counts from now on, by an operator's order; ${before} did`;
-      this.#outbox.effect({ type: "note", note: { what: "clock-trusted", detail } });
-    }
+    const beforeMs = this.#world.wallMs;
     this.#world.setWall(wallMs, isTrusted);
     this.#writeFloor();
+    if (!isTrusted) return;
+    const detail = `${wallText(wallMs)} counts from now on, by an operator's order; ${wallText(beforeMs)} did`;
+    this.#journal.note({ what: "clock-trusted", detail });
   }
 
   #writeFloor(): void {
@@ -273,24 +284,23 @@ export class Bolt implements Machine<BoltImage> {
   }
 
   #request(input: Extract<Input, { type: "request" }>): void {
-    if (!this.#pending.open(input.call) || this.#stoppingBy !== null) {
+    const { call, request, from } = input;
+    if ("admin" in request && request.admin.type === "journal-record") {
+      return this.#journal.record(request.admin.draft, { type: "respond", call, answer: { type: "journal-recorded" } });
+    }
+    const forbidden = this.#journal.begin(input);
+    if (this.#stoppingBy !== null || !this.#pending.open(call)) {
       const message = this.#stoppingBy === null ? "Too much is under way here." : "This server is stopping.";
-      const refusal = { code: "BUSY", message, retryAfterS: 5 };
-      this.#pending.answered(input.call);
-      this.#outbox.effect({
-        type: "respond",
-        call: input.call,
-        answer: refusedAnswer("agent" in input.request, refusal),
-      });
-      return;
+      const answer = refusedAnswer("agent" in request, { code: "BUSY", message, retryAfterS: 5 });
+      return this.#journal.respond({ type: "respond", call, answer });
     }
-    if ("agent" in input.request) {
-      const envoy = required(input.from.type === "envoy" ? input.from.envoy : null, "an agent has no certificate");
-      return this.#rooms.onAgent(input.call, envoy, input.request.agent);
+    if ("agent" in request) {
+      const envoy = required(from.type === "envoy" ? from.envoy : null, "an agent has no certificate");
+      return this.#rooms.onAgent(call, envoy, request.agent);
     }
-    if (this.#rooms.onRequest(input)) return;
-    const refusal = { code: "NOT_SUPPORTED", message: "This server does not know that request." };
-    this.#rooms.contexts.status.refuse(input.call, refusal);
+    if (forbidden === null && this.#rooms.onRequest(input)) return;
+    const unknown = { code: "NOT_SUPPORTED", message: "This server does not know that request." };
+    this.#rooms.contexts.status.refuse(call, forbidden ?? unknown);
   }
 
   #endTicket({ ticket }: { readonly ticket: Ticket }): Operation | null {

@@ -15,6 +15,7 @@ import type { SignedProfile } from "../roster/profile.ts";
 import type { MergeResult, Roster } from "../roster/roster.ts";
 import { compareSignedRows } from "../roster/row-index.ts";
 import type { SignedRow } from "../roster/row.ts";
+import type { JournalWriter } from "./journal-writer.ts";
 import type { NewRows, Outbox, PendingOperations } from "./pending.ts";
 import type { SharedWorld } from "./world.ts";
 
@@ -28,11 +29,13 @@ export class Intake {
   readonly #world: SharedWorld;
   readonly #pending: PendingOperations;
   readonly #outbox: Outbox;
+  readonly #journal: JournalWriter;
 
-  constructor(world: SharedWorld, pending: PendingOperations, outbox: Outbox) {
+  constructor(world: SharedWorld, pending: PendingOperations, outbox: Outbox, journal: JournalWriter) {
     this.#world = world;
     this.#pending = pending;
     this.#outbox = outbox;
+    this.#journal = journal;
   }
 
   /**
@@ -49,16 +52,16 @@ export class Intake {
     if (early.length > 0) this.#keepWaiting(early);
     const isUnderWay = isAwaited && incoming.rows.some(({ message }) => underWay.has(message.id));
     if (ready.length + profiles.length === 0 && !isUnderWay) return false;
-    const ticket = this.#pending.ticket({
+    const waiting = {
       type: "rows",
       operation: incoming.operation,
       resetsRoster: false,
       rows: ready,
       profiles,
-    });
+    } as const;
     const rowWrites = ready.map((row) => ({ type: "row", row }) as const);
     const profileWrites = profiles.map((profile) => ({ type: "profile", profile }) as const);
-    this.#outbox.effect({ type: "store", ticket, writes: [...rowWrites, ...profileWrites], drafts: [] });
+    this.#journal.commit(waiting, [...rowWrites, ...profileWrites], []);
     return true;
   }
 
@@ -103,7 +106,7 @@ export class Intake {
 
   #noteRefused(refused: MergeResult["refused"]): void {
     for (const { row, why } of refused) {
-      this.#outbox.effect({ type: "note", note: { what: "row-refused", detail: `${row} ${why}` } });
+      this.#journal.note({ what: "row-refused", detail: `${row} ${why}` });
     }
   }
 }

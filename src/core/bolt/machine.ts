@@ -7,6 +7,7 @@ import type { Deadline, Micros } from "../kernel/time.ts";
 import type { Secret } from "../kernel/verified.ts";
 import type { Draft, LoadPage, LoadQuery, SavedState, Signed, StoreFailure, Write } from "../protocol/durable.ts";
 import type { AgentCaller, AgentReply, AgentRequest } from "../fleet-model/agent.ts";
+import type { Order } from "../protocol/journal.ts";
 import type { SignedRow } from "../roster/row.ts";
 import type { AdminAnswer, AdminRequest } from "../protocol/admin.ts";
 import type { Beacon } from "../protocol/fleet.ts";
@@ -39,7 +40,8 @@ export type Caller =
   | { readonly type: "bolt"; readonly bolt: BoltId }
   | { readonly type: "anonymous"; readonly source: string }
   | AgentCaller
-  | { readonly type: "admin"; readonly user: string };
+  /** `order`: what the journal is to say of the request; none of a question. */
+  | { readonly type: "admin"; readonly user: string; readonly order?: Order };
 
 export type AnyRequest =
   { readonly peer: PeerRequest } | { readonly agent: AgentRequest } | { readonly admin: AdminRequest };

@@ -11,7 +11,7 @@ import type { SignedProfile } from "../roster/profile.ts";
 import type { SignedRow } from "../roster/row.ts";
 import type { Effect, Ticket } from "./machine.ts";
 
-export type RoomName = "membership" | "gossip" | "envoys" | "policy" | "query" | "license" | "status";
+export type RoomName = "membership" | "gossip" | "envoys" | "policy" | "query" | "license" | "journal" | "status";
 
 /** A continuation as its room gave it; only that room reads it again. */
 export interface Operation {
@@ -51,8 +51,8 @@ export interface PendingOperationsImage {
 
 /**
  * Limits of operations under way; reaching one is a bug of a room, for rooms have smaller bounds of their own. Calls at
- * 1,024 bolts: about 80,000 of questions to several (`gatherLimits`), 16 pushes of 1,000 agents, three a bolt of
- * gossip, 256 each of relays and hand-overs, one an open request: about 105,000.
+ * 1,024 bolts: about 88,000 of questions to several (`gatherLimits`), 16 pushes of 1,000 agents, three a bolt of
+ * gossip, 256 each of relays and hand-overs, one an open request: about 113,000.
  */
 export const pendingLimits = { tickets: 65_536, calls: 131_072, open: 4_096 } as const;
 

@@ -34,6 +34,7 @@ import { handlerOf, resume } from "./dispatch.ts";
 import type { GatheringsImage } from "./gatherings.ts";
 import { Gatherings } from "./gatherings.ts";
 import type { FileOperation } from "../protocol/files.ts";
+import type { JournalWriter } from "./journal-writer.ts";
 import type { Operation, Outbox, PendingOperations, RoomName } from "./pending.ts";
 
 /** The plain state of a context. */
@@ -47,6 +48,7 @@ export interface ContextDependencies {
   readonly world: World;
   readonly pending: PendingOperations;
   readonly outbox: Outbox;
+  readonly journal: JournalWriter;
 }
 
 const busy: Refusal = { code: "BUSY", message: "Too much of this kind is under way here.", retryAfterS: 5 };
@@ -59,22 +61,24 @@ export class BoltRoomContext implements RoomContext<Required<Continuations>> {
   readonly #room: RoomName;
   readonly #pending: PendingOperations;
   readonly #outbox: Outbox;
+  readonly #journal: JournalWriter;
 
   constructor(
     name: RoomName,
     room: { handlers(ctx: BoltRoomContext): RequestHandlers & EventHandlers },
     image: ContextImage,
-    { world, pending, outbox }: ContextDependencies,
+    { world, pending, outbox, journal }: ContextDependencies,
   ) {
     this.#room = name;
     this.world = world;
     this.random = new Random(image.random);
     this.#pending = pending;
     this.#outbox = outbox;
+    this.#journal = journal;
     this.gatherings = new Gatherings(image.gatherings, {
       ask: (gathering, bolt, request, timeout) => {
         const call = pending.call({ room: name, gathering, bolt });
-        outbox.effect({ type: "call", call, to: { bolt }, request, timeout });
+        outbox.effect({ type: "call", call, to: { bolt }, request: journal.withActor(request, gathering), timeout });
       },
       followUp: (continuation, ...rest) =>
         handlerOf(this.handlers.followUp, continuation)?.(continuation, ...rest) ?? false,
@@ -89,12 +93,7 @@ export class BoltRoomContext implements RoomContext<Required<Continuations>> {
 
   store(writes: readonly Write[], drafts: readonly Draft[], continuation: Tagged | null): void {
     const resetsRoster = writes.some(({ type: put }) => put === "reset");
-    const ticket = this.#pending.ticket({
-      type: "store",
-      operation: this.#operation(continuation),
-      resetsRoster,
-    });
-    this.#outbox.effect({ type: "store", ticket, writes, drafts });
+    this.#journal.commit({ type: "store", operation: this.#operation(continuation), resetsRoster }, writes, drafts);
   }
 
   draw(what: KeyKind, continuation: Tagged): void {
@@ -119,7 +118,8 @@ export class BoltRoomContext implements RoomContext<Required<Continuations>> {
 
   call(to: CallTarget, request: PeerRequest | JoinOrder, timeout: Micros, continuation: Tagged | null): void {
     const call = this.#pending.call(this.#operation(continuation));
-    this.#outbox.effect({ type: "call", call, to, request, timeout });
+    const sent = request.type === "join-order" ? request : this.#journal.withActor(request, continuation?.forCall);
+    this.#outbox.effect({ type: "call", call, to, request: sent, timeout });
   }
 
   push(to: EnvoyId, timeout: Micros, continuation: Tagged | null, dryRun?: number): void {
@@ -128,7 +128,7 @@ export class BoltRoomContext implements RoomContext<Required<Continuations>> {
   }
 
   respond(call: CallId, answer: PeerReply | AgentReply | AdminAnswer): void {
-    if (this.#pending.answered(call)) this.#outbox.effect({ type: "respond", call, answer });
+    if (this.#pending.answered(call)) this.#journal.respond({ type: "respond", call, answer });
   }
 
   refuse(call: CallId, refusal: Refusal): void {
@@ -176,9 +176,9 @@ export class BoltRoomContext implements RoomContext<Required<Continuations>> {
     // Rows without their ancestors would wait for ever in an empty roster: they are not stored (BO-5).
     const complete = Roster.create().merge(rows).merged;
     const operation = { room: this.#room, continuation };
-    const ticket = this.#pending.ticket({ type: "rows", operation, resetsRoster: true, rows: complete, profiles: [] });
+    const waiting = { type: "rows", operation, resetsRoster: true, rows: complete, profiles: [] } as const;
     const writes = complete.map((row) => ({ type: "row", row }) as const);
-    this.#outbox.effect({ type: "store", ticket, writes: [{ type: "reset" }, ...writes], drafts: [] });
+    this.#journal.commit(waiting, [{ type: "reset" }, ...writes], []);
   }
 
   offer(fact: Fact): void {
@@ -186,7 +186,7 @@ export class BoltRoomContext implements RoomContext<Required<Continuations>> {
   }
 
   note(note: Note): void {
-    this.#outbox.effect({ type: "note", note });
+    this.#journal.note(note);
   }
 
   #operation(continuation: Tagged | null): Operation | null {

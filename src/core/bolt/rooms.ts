@@ -6,6 +6,8 @@ import { isDue, sooner } from "../kernel/time.ts";
 import type { Deadline } from "../kernel/time.ts";
 import type { Random } from "../kernel/random.ts";
 import { noAnswerText } from "../rooms/context.ts";
+import { Journal } from "../rooms/journal/journal.ts";
+import type { JournalState } from "../rooms/journal/state.ts";
 import { Membership } from "../rooms/membership/membership.ts";
 import type { MembershipState } from "../rooms/membership/state.ts";
 import { Envoys } from "../rooms/envoys/envoys.ts";
@@ -49,10 +51,11 @@ export interface RoomStates {
   readonly policy: PolicyState;
   readonly query: QueryState;
   readonly license: LicenseState;
+  readonly journal: JournalState;
 }
 export type ContextImages = Readonly<Record<RoomName, ContextImage>>;
 
-const roomNames = ["membership", "gossip", "envoys", "policy", "query", "license", "status"] as const;
+const roomNames = ["membership", "gossip", "envoys", "policy", "query", "license", "journal", "status"] as const;
 
 function byRoom<Value>(make: (name: RoomName) => Value): Record<RoomName, Value> {
   return Object.fromEntries(roomNames.map((name) => [name, make(name)])) as Record<RoomName, Value>;
@@ -67,6 +70,7 @@ export function initialStates(saved: SavedState, files: readonly string[]): Room
     policy: PolicyPublishing.initial(saved, files),
     query: Query.initial(saved.fleetCopies),
     license: Licensing.initial(saved.settings),
+    journal: Journal.initial(saved.settings),
   };
 }
 
@@ -99,6 +103,7 @@ export class Rooms {
   readonly policy: PolicyPublishing;
   readonly query: Query;
   readonly license: Licensing;
+  readonly journal: Journal;
   readonly status: Status;
   readonly contexts: Readonly<Record<RoomName, BoltRoomContext>>;
   readonly #inOrder: readonly { readonly room: Timed; readonly ctx: BoltRoomContext }[];
@@ -125,6 +130,7 @@ export class Rooms {
     this.license = license;
     world.license = { report: () => license.report(world), refusal: () => license.refusal(world) };
     this.status = new Status(view);
+    this.journal = new Journal(states.journal, () => dependencies.journal.head());
     this.contexts = byRoom((name) => new BoltRoomContext(name, this[name], contexts[name], dependencies));
     this.#inOrder = roomNames.map((name) => ({ room: this[name], ctx: this.contexts[name] }));
   }
@@ -199,6 +205,7 @@ export class Rooms {
       policy: this.policy.image(),
       query: this.query.image(),
       license: this.license.image(),
+      journal: this.journal.image(),
     };
   }
 

@@ -14,6 +14,7 @@ import type { Refusal } from "../kernel/refusal.ts";
 import type { Micros } from "../kernel/time.ts";
 import type { Boot, Caller, Effect, Input, Machine } from "../bolt/machine.ts";
 import type { Draft, Signed, Write } from "../protocol/durable.ts";
+import type { Order } from "../protocol/journal.ts";
 import { successionBytes, successionDomain } from "../roster/row-codec.ts";
 import type { AgentReply, AgentRequest } from "../fleet-model/agent.ts";
 import type { AdminAnswer, AdminRequest } from "../protocol/admin.ts";
@@ -165,8 +166,9 @@ export class Driver {
   }
 
   /** A request of an operator whose role the host has checked. */
-  onAdmin(user: string, request: AdminRequest, answer: (answer: AdminAnswer) => void): void {
-    this.#ask<AdminAnswer>({ type: "admin", user }, { admin: request }, ofMs(30_000), answer);
+  onAdmin(user: string, request: AdminRequest, answer: (answer: AdminAnswer) => void, order?: Order): void {
+    const from: Caller = { type: "admin", user, ...(order === undefined ? {} : { order }) };
+    this.#ask<AdminAnswer>(from, { admin: request }, ofMs(30_000), answer);
   }
 
   #ask<Kind extends Answer>(

@@ -6,6 +6,7 @@ import type { Refusal } from "../kernel/refusal.ts";
 import type { SignedRow } from "../roster/row.ts";
 import type { EnrollmentTokenAnswer, EnrollmentTokenRequest } from "./enrollment-tokens.ts";
 import type { EnvoysAnswer, EnvoysRequest } from "./envoys.ts";
+import type { JournalAnswer, JournalRequest } from "./journal.ts";
 import type { LicenseAnswer, LicenseRequest } from "./license.ts";
 import type { MembershipAnswer, MembershipRequest } from "./membership.ts";
 import type { PlacementAnswer, PlacementRequest } from "./moves.ts";
@@ -20,6 +21,7 @@ export type AdminRequest =
   | RecoveryRequest
   | StatusRequest
   | PolicyRequest
+  | JournalRequest
   | LicenseRequest
   | EnrollmentTokenRequest
   | PushRequest
@@ -32,6 +34,7 @@ export type AdminAnswer =
   | RecoveryAnswer
   | StatusAnswer
   | PolicyAnswer
+  | JournalAnswer
   | LicenseAnswer
   | EnrollmentTokenAnswer
   | PushAnswer

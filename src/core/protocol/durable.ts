@@ -17,6 +17,7 @@ import type {
 import type { Profile, SignedProfile } from "../roster/profile.ts";
 import type { RowDraft, SignedRow } from "../roster/row.ts";
 import type { FleetCopyWrite, SavedFleetCopy } from "./fleet.ts";
+import type { JournalPage, JournalQuery, JournalRecord } from "./journal.ts";
 
 /**
  * One durable write, which replaces an earlier one of the same name. Profiles and high-water marks only rise: a lower
@@ -29,6 +30,8 @@ export type Write =
   | { readonly type: "reset" }
   /** The number of the newest beacon of a peer, against replays after a restart. */
   | { readonly type: "high-water"; readonly author: BoltId; readonly incarnation: number; readonly number: number }
+  /** An entry of the journal; the write also deletes those up to the number `forgetUpTo`. */
+  | { readonly type: "journal"; readonly record: JournalRecord; readonly forgetUpTo: number }
   /** Small state of one room as JSON text. */
   | { readonly type: "setting"; readonly name: string; readonly value: string }
   /** The record of an envoy with its last assignment. */
@@ -89,6 +92,7 @@ export interface SavedState {
 /** Queries of durable state that is not in memory; answered in pages. */
 export type LoadQuery =
   | { readonly type: "evidence"; readonly about: BoltId | null; readonly limit: number }
+  | JournalQuery
   | StoredPolicyQuery
   | StoredRunQuery;
 
@@ -127,6 +131,7 @@ export interface StoredRun {
 
 /** At most `runPageMax` runs and `runPageBytes` of them as bytes, but at least one when any is left. */
 export type LoadPage =
+  | JournalPage
   | {
       readonly type: "evidence";
       readonly evidence: readonly { readonly about: BoltId; readonly wallMs: number; readonly text: string }[];

@@ -15,8 +15,10 @@ import type { Verified } from "../kernel/verified.ts";
 import type { FetchRequest, FetchReply, ReconcileRequest, ReconcileReply } from "../roster/exchange.ts";
 import type { SignedProfile } from "../roster/profile.ts";
 import type { Addresses, SignedRow } from "../roster/row.ts";
+import type { Actor } from "./access.ts";
 import type { Beacon, ChunksPart, ChunksRequest, FleetPart, FleetRequest, SignedBeacon } from "./fleet.ts";
 import type { PageAgents, EnvoyDetail, EnvoyQuery } from "./envoys.ts";
+import type { JournalPeerReply, JournalPeerRequest } from "./journal.ts";
 import type { MoveRequest, MoveReport, TakeOut } from "./moves.ts";
 import type { DryRunPage, OldAgentsPage } from "./policy.ts";
 import type { PushSelection, PushReport } from "./push.ts";
@@ -83,7 +85,11 @@ export interface EnrollmentRequest {
   readonly isRename?: true;
 }
 
-export type PeerRequest =
+/** `actor`: who gave the order that it relays; older bolts do not tell. */
+export type PeerRequest = BareRequest & { readonly actor?: Actor };
+
+type BareRequest =
+  | JournalPeerRequest
   | ({ readonly type: "reconcile" } & ReconcileRequest)
   | ({ readonly type: "fetch" } & FetchRequest)
   | { readonly type: "offer"; readonly rows: readonly SignedRow[]; readonly profiles: readonly SignedProfile[] }
@@ -171,6 +177,7 @@ export interface PolicyReference {
 }
 
 export type PeerReply =
+  | JournalPeerReply
   | ({ readonly type: "reconcile" } & ReconcileReply)
   | ({ readonly type: "fetch" } & FetchReply)
   | { readonly type: "accepted" }

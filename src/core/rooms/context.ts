@@ -148,6 +148,8 @@ export type Fact =
   | { readonly type: "own-row"; readonly row: SignedRow }
   /** An accepted `reconfigure`: the bolt applies the settings. */
   | { readonly type: "settings"; readonly settings: LiveSettings }
+  /** An entry of the journal is on disk. */
+  | { readonly type: "journaled" }
   /** The new state of service. */
   | { readonly type: "service"; readonly state: ServiceState }
   /** The new list of revoked tokens. */
@@ -230,6 +232,8 @@ export const noteTexts = {
   "dry-run": "dry-run",
   "fleet-rollback": "fleet-rollback",
   "foreign-spanner": "foreign-spanner",
+  "journal-broken": "journal-broken",
+  "not-journaled": "not-journaled",
   "row-refused": "row-refused",
   "store-failed": "store-failed",
   "clock-trusted": "clock-trusted",
@@ -247,6 +251,8 @@ export type KeyKind = "token-key" | "recovery-key";
 
 export interface Tagged {
   readonly type: string;
+  /** The order that this commit carries out, or this call relays: its journal entry, or its actor, goes along. */
+  readonly forCall?: CallId | null;
 }
 
 /** The continuations of a room: a union for each operation that it uses. */
@@ -256,7 +262,8 @@ export type Continuations = Partial<
 export type ContinuationOf<Own extends Continuations, Operation extends keyof Continuations> = Extract<
   Own[Operation],
   Tagged
->;
+> &
+  Pick<Tagged, "forCall">;
 
 /** The outcome of an operation goes to the room's table that is named here; with the continuation null, nowhere. */
 export interface RoomContext<Own extends Continuations> {

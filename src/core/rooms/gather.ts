@@ -15,7 +15,8 @@ export interface GatherLimits {
   readonly asksTwice?: true;
 }
 
-export type GatherKind = "views" | "records" | "push" | "envoys" | "runs" | "failures" | "publish" | "heads" | "probe";
+export type GatherKind =
+  "views" | "records" | "push" | "envoys" | "runs" | "failures" | "publish" | "heads" | "probe" | "journal" | "chains";
 
 /** Each kind has bounds of its own, so that many questions of one keep out none of another. */
 export const gatherLimits: Readonly<Record<GatherKind, GatherLimits>> = {
@@ -28,6 +29,8 @@ export const gatherLimits: Readonly<Record<GatherKind, GatherLimits>> = {
   failures: { questions: 16, replies: 16_384, timeoutMs: 3_000 },
   publish: { questions: 8, replies: 8_192, timeoutMs: 3_000 },
   heads: { questions: 16, replies: 16_384, timeoutMs: 3_000, linkedOnly: true },
+  journal: { questions: 64, replies: 4_096, timeoutMs: 3_000 },
+  chains: { questions: 4, replies: 4_096, timeoutMs: 10_000 },
   probe: { questions: 16, replies: 48, timeoutMs: 3_000 },
 };
 

@@ -11,6 +11,7 @@ import { packDryRunReport, unpackDryRunReport } from "./dry-runs.ts";
 import { packEnrollmentTokens } from "./enrollment-tokens.ts";
 import type * as wire from "./gen/spanner_pb.ts";
 import { EmptySchema, RefusalSchema, ReplySchema, VoucherUsesReplySchema } from "./gen/spanner_pb.ts";
+import { packJournalReply, unpackJournalReply } from "./journal.ts";
 import type { Verifier } from "./signatures.ts";
 import { packMembershipReply, unpackMembershipReply } from "./membership.ts";
 import { unpackEnvoyReply, packLocations, packMoveReport, packOldAgents, packPushReport } from "./moves.ts";
@@ -88,6 +89,9 @@ function packed(reply: PeerReply): Packed {
     case "chunks":
     case "runs":
       return packQueryReply(reply);
+    case "journal":
+    case "testimonies":
+      return packJournalReply(reply);
     default:
       return assertNever(reply);
   }
@@ -135,6 +139,9 @@ export function unpackReply({ reply }: wire.Reply, verifier: Verifier): PeerRepl
     case "chunks":
     case "runs":
       return unpackQueryReply(reply, verifier);
+    case "journal":
+    case "testimonies":
+      return unpackJournalReply(reply);
     case undefined:
       throw new Malformed("a reply of an unknown kind");
     default:

@@ -9,6 +9,7 @@ import type { PeerRequest } from "../protocol/peer.ts";
 import { packDryRunPage, unpackDryRunPage } from "./dry-runs.ts";
 import type * as wire from "./gen/spanner_pb.ts";
 import { EmptySchema, RequestSchema } from "./gen/spanner_pb.ts";
+import { packJournalRequest, unpackActor, unpackJournalRequest } from "./journal.ts";
 import type { Verifier } from "./signatures.ts";
 import { packMembershipRequest, unpackMembershipRequest } from "./membership.ts";
 import { unpackMove, unpackEnvoyRequest, packMove, packEnvoyRequest, packPush, unpackPush } from "./moves.ts";
@@ -22,7 +23,8 @@ import { packOriginRequest, unpackOriginRequest } from "./envoy-origins.ts";
 type Packed = Exclude<wire.Request["request"], { case: undefined }>;
 
 export function packRequest(request: PeerRequest): wire.Request {
-  return create(RequestSchema, { request: packed(request) });
+  const { actor } = request;
+  return create(RequestSchema, { request: packed(request), ...(actor === undefined ? {} : { actor }) });
 }
 
 function packed(request: PeerRequest): Packed {
@@ -52,6 +54,10 @@ function packed(request: PeerRequest): Packed {
     case "moving":
     case "offer-expected":
       return packMovingRequest(request);
+    case "journal":
+    case "journal-head":
+    case "testimonies":
+      return packJournalRequest(request);
     case "peer-view":
       return { case: "sight", value: create(EmptySchema) };
     case "file-part":
@@ -84,7 +90,12 @@ function packed(request: PeerRequest): Packed {
   }
 }
 
-export function unpackRequest({ request }: wire.Request, verifier: Verifier): PeerRequest {
+export function unpackRequest({ request, actor }: wire.Request, verifier: Verifier): PeerRequest {
+  const bare = unpacked(request, verifier);
+  return actor === undefined ? bare : { ...bare, actor: unpackActor(actor) };
+}
+
+function unpacked(request: wire.Request["request"], verifier: Verifier): PeerRequest {
   switch (request.case) {
     case "reconcile":
     case "fetch":
@@ -111,6 +122,10 @@ export function unpackRequest({ request }: wire.Request, verifier: Verifier): Pe
     case "moving":
     case "takeExpected":
       return unpackMovingRequest(request);
+    case "journal":
+    case "journalHead":
+    case "testimonies":
+      return unpackJournalRequest(request);
     case "sight":
       return { type: "peer-view" };
     case "filePart":

@@ -8,16 +8,17 @@
 import { toHex } from "../../core/kernel/hex.ts";
 import type { Refusal } from "../../core/kernel/refusal.ts";
 import { openSecret } from "../../core/driver/keys.ts";
-import type { EnvoyJson, SourceJson } from "../../adapters/terminal/envoy-listing.ts";
+import type { EnvoyJson } from "../../adapters/terminal/envoy-listing.ts";
 import type { PolicyJson, SightJson, StatusJson } from "../../adapters/terminal/status-json.ts";
 import type { AdminAnswer } from "../../core/protocol/admin.ts";
 import type { PeerViewResult } from "../../core/protocol/status.ts";
-import type { EnvoySource } from "../../core/protocol/envoys.ts";
 import type { WhereReport } from "../../core/protocol/moves.ts";
 import { enrollmentTokenId } from "../../core/fleet-model/statement.ts";
 import { encodeBundle } from "../../core/wire/bundle.ts";
 import { encodeToken } from "../../core/wire/token-text.ts";
 import type { AccessAnswerJson } from "./access-json.ts";
+import { journalJson, isJournalAnswer } from "./journal-json.ts";
+import type { JournalJson } from "./journal-json.ts";
 import type {
   BundleJson,
   ChangeJson,
@@ -37,12 +38,14 @@ import type {
   VoucherJson,
   WhereJson,
 } from "./report-json.ts";
+import { sourceJson } from "./report-json.ts";
 import type { StacksAnswerJson } from "./stacks-json.ts";
 import type { KeyAnswerJson } from "./key-json.ts";
 
 /** An answer in JSON. `refused` comes with an HTTP status above 399, everything else with 200. */
 export type AnswerJson =
   | KeyAnswerJson
+  | JournalJson
   | {
       readonly answer: "identity";
       readonly key: string | null;
@@ -291,6 +294,7 @@ type Missing = { readonly bolt: string; readonly name: string; readonly missing:
 type PartialList = { readonly more: boolean; readonly missing: readonly string[] };
 
 export function answerJson(answer: AdminAnswer): AnswerJson {
+  if (isJournalAnswer(answer)) return journalJson(answer);
   switch (answer.type) {
     case "founded": {
       const seed = answer.recoverySeed;
@@ -342,10 +346,6 @@ type Named<Answer> = Answer extends { readonly type: infer Kind }
 
 function named<Answer extends AdminAnswer>({ type, ...rest }: Answer): Named<Answer> {
   return { answer: type, ...rest } as unknown as Named<Answer>;
-}
-
-function sourceJson({ bolt, name, source, ageMs, version, why }: EnvoySource): SourceJson {
-  return { bolt, name, source, ageMs, stand: version, why };
 }
 
 function peerViewJson({ bolt, name, view, missing }: PeerViewResult): Missing & { readonly sight: SightJson | null } {

@@ -1,7 +1,7 @@
 /** Answers one verb: the same for a REST request and for a question that a page follows. */
+import type { Refusal } from "../../core/kernel/refusal.ts";
 import { allows, roleRefusal } from "../../core/protocol/access.ts";
 import type { Role } from "../../core/protocol/access.ts";
-import type { AdminAnswer, AdminRequest } from "../../core/protocol/admin.ts";
 import type { AccessTokens } from "./access-tokens.ts";
 import { answerJson, refusedJson } from "./answer-json.ts";
 import type { AnswerJson } from "./answer-json.ts";
@@ -9,6 +9,8 @@ import { answerAuthVerb, isAuthVerb } from "./auth-verbs.ts";
 import type { RequestTools } from "./build-request.ts";
 import { buildRequest } from "./build-request.ts";
 import type { Caller } from "./caller.ts";
+import type { AskBolt } from "./journaling.ts";
+import { eventsOnly, isJournaled, orderOf, recordOrder } from "./journaling.ts";
 import { verbs } from "./verbs.ts";
 import type { VerbName } from "./verbs.ts";
 import { answerWebVerb, isWebVerb } from "./web-verbs.ts";
@@ -16,12 +18,12 @@ import type { WebParts } from "./web-verbs.ts";
 import { answerFileVerb, isFileVerb } from "./stacks-verbs.ts";
 
 export interface Answerer extends RequestTools {
-  readonly ask: (user: string, request: AdminRequest) => Promise<AdminAnswer>;
+  readonly ask: AskBolt;
   readonly tokens: AccessTokens;
   readonly web: WebParts;
 }
 
-/** `input`: as the schema of the verb gives it; empty when the role is not enough, as it is not read then. */
+/** `input`: as the schema of the verb gives it; only what the path holds when the role is not enough. */
 export async function answerVerb(
   name: VerbName,
   input: object,
@@ -29,14 +31,27 @@ export async function answerVerb(
   caller: Caller,
 ): Promise<AnswerJson> {
   const { actor } = caller;
-  const refusal = roleRefusal(actor.role, verbs[name].role);
-  if (refusal !== null) return refusedJson(refusal);
-  if (isAuthVerb(name)) return answerAuthVerb(name, input, answerer.tokens, caller);
-  if (isFileVerb(name)) return answerFileVerb(name, input, answerer);
-  if (isWebVerb(name)) return answerWebVerb(name, input, answerer.web, caller);
-  const built = await buildRequest(name, input, answerer);
-  if (!built.ok) return refusedJson(built.refusal);
-  return visibleTo(actor.role, answerJson(await answerer.ask(actor.name, built.value)));
+  const forbidden = roleRefusal(actor.role, verbs[name].role);
+  const order = forbidden !== null || isJournaled(name, input) ? orderOf(name, input, actor) : undefined;
+  const recorded = async (answer: AnswerJson): Promise<AnswerJson> => {
+    if (order !== undefined) await recordOrder(answerer.ask, order, outcomeOf(answer));
+    return answer;
+  };
+  if (forbidden !== null) return recorded(refusedJson(forbidden));
+  if (isAuthVerb(name)) return recorded(answerAuthVerb(name, input, answerer.tokens, caller));
+  if (isFileVerb(name)) return recorded(await answerFileVerb(name, input, answerer));
+  if (isWebVerb(name)) return recorded(answerWebVerb(name, input, answerer.web, caller));
+  const ordersHidden = name === "events" ? roleRefusal(actor.role, verbs["audit-log"].role) : null;
+  if (ordersHidden !== null && "kind" in input && input.kind === "order") return refusedJson(ordersHidden);
+  const built = await buildRequest(name, ordersHidden === null ? input : { ...input, kind: "event" }, answerer);
+  if (!built.ok) return recorded(refusedJson(built.refusal));
+  const answer = visibleTo(actor.role, answerJson(await answerer.ask(actor.name, built.value, order)));
+  return ordersHidden !== null && answer.answer === "journal" ? eventsOnly(answer) : answer;
+}
+
+function outcomeOf(answer: AnswerJson): Pick<Refusal, "code" | "message"> | string {
+  if (answer.answer === "refused") return answer.refusal;
+  return answer.answer === "auth-token" || answer.answer === "auth-token-revoked" ? `token:${answer.info.id}` : "";
 }
 
 /** Lists that every viewer gets quote what machines and policies say; that is for those who may read runs (AC-2). */

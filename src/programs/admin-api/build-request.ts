@@ -13,6 +13,7 @@ import type { AuthVerb } from "./auth-verbs.ts";
 import { rangeRefusal } from "../../core/pattern/number-range.ts";
 import { configRequests } from "./config-verbs.ts";
 import { envoyRequests } from "./envoy-verbs.ts";
+import { journalRequests } from "./journal-verbs.ts";
 import { placementRequests } from "./placement-verbs.ts";
 import { pushRequests } from "./push-verbs.ts";
 import type { ParsedInput, VerbName } from "./verbs.ts";
@@ -77,6 +78,7 @@ const requestBuilders: RequestBuilders = {
   evidence: ({ bolt, limit }) => done({ type: "evidence", bolt, limit }),
   ...envoyRequests,
   ...placementRequests,
+  ...journalRequests,
   ...pushRequests,
   ...keyRequests,
   ...configRequests,

@@ -55,7 +55,13 @@ export const keyVerbs: { readonly [Name in KeyVerb]: Verb } = {
     role: "viewer",
     about: "The public recovery key, and former ones.",
   },
-  "recovery-replace": { method: "POST", path: "/spanner/recovery", role: "owner", about: "Replaces the recovery key." },
+  "recovery-replace": {
+    method: "POST",
+    path: "/spanner/recovery",
+    role: "owner",
+    secretInputs: ["consent"],
+    about: "Replaces the recovery key.",
+  },
   "remove-draft": {
     method: "POST",
     path: "/spanner/bolts/{bolt}/remove/draft",
@@ -65,6 +71,7 @@ export const keyVerbs: { readonly [Name in KeyVerb]: Verb } = {
   "remove-signed": {
     method: "POST",
     path: "/spanner/removals",
+    secretInputs: ["payload", "signature"],
     role: "owner",
     about: "Removes a bolt by a draft that the recovery key has signed.",
   },

@@ -1,5 +1,6 @@
 /** Invites, routes, runs and other parts of answers, written out by hand for the reasons in answer-json.ts. */
 import type { SourceJson } from "../../adapters/terminal/envoy-listing.ts";
+import type { EnvoySource } from "../../core/protocol/envoys.ts";
 import type { PreviewJson, SignaturesJson } from "./stacks-json.ts";
 
 export type InviteJson = {
@@ -367,4 +368,8 @@ export interface MachineDryRunJson {
   readonly more: number;
   /** Why not all resources were looked at. */
   readonly error: string | null;
+}
+
+export function sourceJson({ bolt, name, source, ageMs, version, why }: EnvoySource): SourceJson {
+  return { bolt, name, source, ageMs, stand: version, why };
 }

@@ -5,7 +5,6 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
 import { allows, roleRefusal } from "../../core/protocol/access.ts";
 import type { Role } from "../../core/protocol/access.ts";
-import type { AdminAnswer, AdminRequest } from "../../core/protocol/admin.ts";
 import { frameBytesMax } from "../../core/wire/frame.ts";
 import type { AccessTokens } from "./access-tokens.ts";
 import { refusedJson } from "./answer-json.ts";
@@ -16,6 +15,8 @@ import type { RequestTools } from "./build-request.ts";
 import type { Caller } from "./caller.ts";
 import { Guard, unauthorized } from "./guard.ts";
 import type { Credentials } from "./guard.ts";
+import type { AskBolt } from "./journaling.ts";
+import { orderOf, recordOrder } from "./journaling.ts";
 import { listenLocally } from "./local-socket.ts";
 import { createApp, listen, vouchFor } from "./https-app.ts";
 import type { Listening, TlsPair } from "./https-app.ts";
@@ -41,7 +42,7 @@ export interface AdminServerOptions extends RequestTools {
   readonly port: number;
   readonly tls: TlsPair;
   readonly tokens: AccessTokens;
-  readonly ask: (user: string, request: AdminRequest) => Promise<AdminAnswer>;
+  readonly ask: AskBolt;
   /** Answers a frame of a bolt that wants to join; rejects when the server is stopping. */
   readonly join: (frame: Uint8Array, source: string) => Promise<Uint8Array>;
   readonly ready: () => { readonly ready: boolean; readonly why: string };
@@ -140,6 +141,7 @@ function addPages(app: FastifyInstance, options: Guarded, files: WebFiles, socke
   addWebRoutes(app, {
     ...{ ...web, hosts, files, tokens },
     install: () => installCommand(options.bootstrap.url(), options.bootstrap.tlsPin()),
+    record: (order, outcome) => recordOrder(options.ask, order, outcome),
     holdBack: (request, reply) => guard.holdBack(request, reply),
   });
   const live = addLive(app.server, {
@@ -215,7 +217,13 @@ function addVerb(app: FastifyInstance, name: VerbName, options: Guarded, opens: 
       const caller = await options.guard.identify(request, reply, opens);
       if (caller === null) await sendJson(reply, refusedJson(unauthorized));
       else if (allows(caller.actor.role, role)) callers.set(request, caller);
-      else await sendJson(reply, await answerVerb(name, {}, options, caller));
+      else await sendJson(reply, await answerVerb(name, request.params as object, options, caller));
+    },
+    // The body is left out: nothing says which part of one that does not fit is a secret.
+    onError: async (request, _reply, { statusCode = 500 }) => {
+      const actor = method === "GET" ? undefined : callers.get(request)?.actor;
+      const refusal = statusCode < 500 ? { code: "REQUEST_INVALID", message: "The input was not valid." } : broken;
+      if (actor !== undefined) await recordOrder(options.ask, orderOf(name, request.params as object, actor), refusal);
     },
     handler: async (request, reply) => {
       const caller = callers.get(request);

@@ -8,6 +8,7 @@ import { enrollmentTokenLimits } from "../../core/protocol/enrollment-tokens.ts"
 import { authInputs, authVerbs } from "./auth-verbs.ts";
 import { envoyInputs, envoyVerbs } from "./envoy-verbs.ts";
 import { configInputs, configVerbs } from "./config-verbs.ts";
+import { journalInputs, journalVerbs } from "./journal-verbs.ts";
 import { placementInputs, placementVerbs } from "./placement-verbs.ts";
 import { pushInputs, pushVerbs } from "./push-verbs.ts";
 import { webInputs, webVerbs } from "./web-verbs.ts";
@@ -101,6 +102,7 @@ export const inputs = {
   ...authInputs,
   ...envoyInputs,
   ...placementInputs,
+  ...journalInputs,
   ...pushInputs,
   ...keyInputs,
   ...configInputs,
@@ -141,10 +143,22 @@ export const verbs: { readonly [Name in VerbName]: Verb } = {
     role: "owner",
     about: "Withdraws an invite.",
   },
-  join: { method: "POST", path: "/spanner/join", role: "owner", about: "Joins a spanner with an invite." },
+  join: {
+    method: "POST",
+    path: "/spanner/join",
+    secretInputs: ["code"],
+    role: "owner",
+    about: "Joins a spanner with an invite.",
+  },
   leave: { method: "POST", path: "/spanner/leave", role: "owner", about: "Leaves the spanner for good." },
   consent: { method: "POST", path: "/spanner/consent", role: "owner", about: "Consents to succeed a leaver." },
-  remove: { method: "POST", path: "/spanner/bolts/{bolt}/remove", role: "owner", about: "Removes a bolt for good." },
+  remove: {
+    method: "POST",
+    path: "/spanner/bolts/{bolt}/remove",
+    secretInputs: ["recoverySeed"],
+    role: "owner",
+    about: "Removes a bolt for good.",
+  },
   repoint: {
     method: "POST",
     path: "/spanner/bolts/{bolt}/repoint",
@@ -191,6 +205,7 @@ export const verbs: { readonly [Name in VerbName]: Verb } = {
   ...authVerbs,
   ...envoyVerbs,
   ...placementVerbs,
+  ...journalVerbs,
   ...pushVerbs,
   ...keyVerbs,
   ...configVerbs,

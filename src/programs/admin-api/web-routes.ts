@@ -9,6 +9,7 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
 import { z } from "zod";
 import type { Refusal } from "../../core/kernel/refusal.ts";
 import { roleRefusal } from "../../core/protocol/access.ts";
+import type { Order } from "../../core/protocol/journal.ts";
 import type { AccessTokens } from "./access-tokens.ts";
 import { refusedJson } from "./answer-json.ts";
 import type { Caller } from "./caller.ts";
@@ -47,6 +48,7 @@ interface Routes extends WebOptions {
   /** Counts a wrong token or code of this source, and resolves when it may be answered (AM-12). */
   readonly holdBack: (request: FastifyRequest, reply: FastifyReply) => Promise<void>;
   readonly hosts: WebHosts;
+  readonly record: (order: Order, outcome: Refusal | string) => Promise<void>;
 }
 
 const pages = [
@@ -145,7 +147,7 @@ const proof = z.union([
   z.strictObject({ code: z.string().min(1).max(256) }),
 ]);
 
-function addSessionRoutes(app: FastifyInstance, { sessions, hosts, tokens, holdBack, install }: Routes): void {
+function addSessionRoutes(app: FastifyInstance, { sessions, hosts, tokens, record, holdBack, install }: Routes): void {
   const path = "/api/v1/web/session";
   app.post<{ Body: z.infer<typeof proof> }>(path, { schema: { ...hidden, body: proof } }, async (request, reply) => {
     const refusal = originRefusal(request, hosts);
@@ -156,10 +158,14 @@ function addSessionRoutes(app: FastifyInstance, { sessions, hosts, tokens, holdB
     if (caller === null) await holdBack(request, reply);
     if (caller === null) return reply.status(401).send(refusedJson(isCode ? codeSpent : tokenWrong));
     const forbidden = roleRefusal(caller.actor.role, "viewer");
+    if (forbidden !== null) await record({ verb: "sign-in", actor: caller.actor, input: [] }, forbidden);
     if (forbidden !== null) return reply.status(403).send(refusedJson(forbidden));
     const browser = String(request.headers["user-agent"] ?? "").slice(0, 200);
     sessions.signOut(secretIn(request) ?? "");
     const secret = sessions.begin(caller, request.ip, browser);
+    const { actor } = sessions.use(secret, request.ip) ?? caller;
+    const by = `by ${isCode ? "a link of " : ""}${caller.actor.credential}`;
+    await record({ verb: "sign-in", actor, input: [] }, by);
     const longestS = webSessionLimits.longestMs / 1_000;
     void reply.header("set-cookie", `${cookieName}=${secret}; ${cookieTraits}; Max-Age=${longestS}`);
     return reply.send({ answer: "signed-in" });
@@ -170,11 +176,13 @@ function addSessionRoutes(app: FastifyInstance, { sessions, hosts, tokens, holdB
     const session: PageSession = { ...caller.actor, orders: orderRoutes, install: install() };
     return reply.send({ answer: "signed-in", ...session });
   });
-  app.delete(path, { schema: hidden }, (request, reply) => {
+  app.delete(path, { schema: hidden }, async (request, reply) => {
     const refusal = originRefusal(request, hosts);
     if (refusal !== null) return reply.status(403).send(refusedJson(refusal));
     const secret = secretIn(request);
+    const caller = secret === null ? null : sessions.use(secret, request.ip);
     if (secret !== null) sessions.signOut(secret);
+    if (caller !== null) await record({ verb: "sign-out", actor: caller.actor, input: [] }, "");
     return reply.header("set-cookie", `${cookieName}=; ${cookieTraits}; Max-Age=0`).send({ answer: "signed-out" });
   });
 }

@@ -234,7 +234,7 @@ async function frameOf(session: Session, read: () => Promise<void> | void, isFir
 }
 
 /** Whether the same request may succeed later. */
-function isTemporary(code: string): boolean {
+export function isTemporary(code: string): boolean {
   const exit = exitCodeOf(code);
   return exit === exitCodes.failed || exit === exitCodes.partial || exit === exitCodes.timedOut;
 }

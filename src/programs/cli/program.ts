@@ -23,6 +23,7 @@ import { addConfigCommands } from "./config-commands.ts";
 import { addDoctor } from "./doctor.ts";
 import { addEnvoyCommands } from "./envoy-commands.ts";
 import { addEvidence } from "./evidence.ts";
+import { addJournalCommands } from "./journal-commands.ts";
 import { addInviteCommands, addMemberCommands } from "./member-commands.ts";
 import { addLicenseCommands } from "./license-commands.ts";
 import { addLoginCommands } from "./login-commands.ts";
@@ -63,6 +64,7 @@ export function buildProgram(host: CliHost): Command {
   addEvidence(spanner, host);
   addEnvoyCommands(root, host);
   addRunCommands(root, host);
+  addJournalCommands(root, host);
   addConfigCommands(root, host);
   addAuthorsCommands(root, host);
   addLicenseCommands(root, host);

@@ -79,9 +79,10 @@ export class Session {
     this.#sink = sink;
   }
 
-  /** Prints rows in the output format. */
-  show<Row>(listing: Listing<Row>): void {
-    const { sortBy, filter, headers } = this.options;
+  /** Prints rows in the output format; those that continue earlier ones have no headers. */
+  show<Row>(listing: Listing<Row>, hasHeaders = true): void {
+    const { sortBy, filter } = this.options;
+    const headers = hasHeaders && this.options.headers;
     const selected = select(listing, { sortBy, filters: filter });
     if (!selected.ok) throw new Refused(selected.refusal);
     const { json, rows, changeKey } = selected.value;

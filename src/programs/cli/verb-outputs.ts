@@ -38,6 +38,11 @@ export interface VerbOutputs {
         readonly replaced: readonly ("admin-token" | "tls" | "ca")[] | null;
         readonly pin: string | null;
       } & DryRunFields);
+  readonly events: AnswerFields<"journal">;
+  readonly "audit log": AnswerFields<"journal">;
+  readonly "audit verify": AnswerFields<"journal-verified">;
+  /** Each line. */
+  readonly "audit export": Answer<"journal">["entries"][number];
   readonly "spanner recovery show": AnswerFields<"recovery">;
   readonly "spanner recovery replace": { readonly key: string | null; readonly row: string | null } & DryRunFields;
   readonly "spanner leave": MutationOutput<"left", "row">;

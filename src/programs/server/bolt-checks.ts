@@ -1,11 +1,11 @@
 /** Puts the monitor of a server to its bolt, and holds up the start of one whose patterns are refused (CK-9). */
 import { setTimeout } from "node:timers/promises";
 import { monotonicUs, wallMs } from "../../adapters/os/clock.ts";
-import type { Log } from "../../adapters/os/log.ts";
 import { Refused } from "../../adapters/os/refused.ts";
 import type { Bolt } from "../../core/bolt/bolt.ts";
 import { hasInheritedPatterns } from "../../core/rooms/membership/claim.ts";
 import { Monitor } from "./monitor.ts";
+import type { MonitorOptions } from "./monitor.ts";
 import type { PeerLinks } from "./peer-links.ts";
 import type { ServerContext } from "./server-context.ts";
 import type { BoltId } from "../../core/kernel/id.ts";
@@ -16,9 +16,17 @@ const offlineNamed = 3;
 const catchUpMs = 3_000;
 const catchUpStepMs = 100;
 
-export function monitorOf(bolt: Bolt, links: PeerLinks, { config, tls }: ServerContext, log: Log): Monitor {
+export function monitorOf(
+  bolt: Bolt,
+  links: PeerLinks,
+  { config, tls }: ServerContext,
+  outlets: Pick<MonitorOptions, "log" | "onEvent">,
+): Monitor {
   return new Monitor({
-    ...{ config, tls, log, clockMs: wallMs },
+    ...outlets,
+    config,
+    tls,
+    clockMs: wallMs,
     facts: (status) => ({
       ...links.facts(status, performance.now()),
       ...bolt.checkFacts(),

@@ -14,11 +14,16 @@ interface Problem {
 const growthEveryMs = 10_000;
 const dayMs = 86_400_000;
 
+/** Gets each line as an event for the journal. */
+export type OnEvent = (verb: string, detail: string) => void;
+
 export class FindingLog {
   readonly #log: Log;
+  readonly #onEvent: OnEvent | undefined;
   readonly #open = new Map<string, Problem>();
 
-  constructor(log: Log) {
+  constructor(log: Log, onEvent?: OnEvent) {
+    this.#onEvent = onEvent;
     this.#log = log;
   }
 
@@ -29,6 +34,7 @@ export class FindingLog {
       if (problems.has(key)) continue;
       this.#open.delete(key);
       const { check } = finding;
+      this.#onEvent?.("check-ok", `${check} is ok again`);
       this.#log.info(`${checkName(check)} is ok again`, { check, after: ageText(nowMs - sinceMs) });
     }
     for (const [key, finding] of problems) {
@@ -42,6 +48,7 @@ export class FindingLog {
 
   /** A server that does not run as its server.yaml says is an error; all else befalls it. */
   #write({ check, result, title = check, says, next }: Finding): void {
+    this.#onEvent?.(`check-${result}`, `${title}: ${says}`);
     this.#log[check === "patterns" ? "error" : "warn"](`${title}: ${says}`, { check, result, next });
   }
 }

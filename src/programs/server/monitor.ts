@@ -17,11 +17,13 @@ import type { Finding } from "../../adapters/terminal/finding.ts";
 import type { StatusJson } from "../../adapters/terminal/status-json.ts";
 import type { Refusal } from "../../core/kernel/refusal.ts";
 import { FindingLog } from "./finding-log.ts";
+import type { OnEvent } from "./finding-log.ts";
 
 export interface MonitorOptions {
   readonly config: Pick<ServerConfig, "dataDir" | "tls" | "patterns">;
   readonly tls: Certificates;
   readonly log: Log;
+  readonly onEvent?: OnEvent;
   readonly clockMs: () => number;
   /** What bolt and network know beside the status. */
   readonly facts: (status: StatusJson) => CheckFacts;
@@ -46,7 +48,7 @@ export class Monitor {
 
   constructor(options: MonitorOptions) {
     this.#options = options;
-    this.#log = new FindingLog(options.log);
+    this.#log = new FindingLog(options.log, options.onEvent);
     this.#seen = loadLastSeen(options.config.dataDir);
     this.#tls = options.tls;
     this.#patterns = options.config.patterns;

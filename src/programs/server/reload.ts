@@ -6,6 +6,7 @@ import { keysNeedingRestart } from "../../adapters/config/reload.ts";
 import type { ServerConfig } from "../../adapters/config/server-config.ts";
 import type { SignatureScheme } from "../../core/driver/keys.ts";
 import type { Refusal } from "../../core/kernel/refusal.ts";
+import type { Order } from "../../core/protocol/journal.ts";
 import type { LicenseInForce } from "../../core/rooms/license/license-checks.ts";
 import type { InstalledLicenses } from "../../adapters/license/license-files.ts";
 import type { Log, Loggers } from "../../adapters/os/log.ts";
@@ -18,6 +19,7 @@ import type { RunningServer } from "./running.ts";
 import type { Monitor } from "./monitor.ts";
 import { inspectTls, timeFault } from "../../adapters/crypto/tls.ts";
 import { X509Certificate } from "node:crypto";
+import { recordEvent, recordRefusedReload, reloadOrder } from "./server-entries.ts";
 
 export interface ReloadOptions {
   readonly running: Pick<RunningServer, "ask" | "setTls" | "wallMs" | "applyClockTrust">;
@@ -64,22 +66,27 @@ export async function reload(
   const config = readConfig();
   if (config === null) {
     log.error("server.yaml has problems; nothing was changed");
-    monitor.onReloaded(null, {
+    const refusal = {
       code: "CONFIG_INVALID",
       message: "server.yaml has problems.",
       next: "vigocli config validate",
-    });
+    };
+    recordRefusedReload(running, refusal);
+    monitor.onReloaded(null, refusal);
     return active;
   }
   const waiting = keysNeedingRestart(ctx.config, config);
   if (waiting.length > 0) log.warn("some changes wait for a restart", { keys: waiting });
   logs.setLevel(config.logLevel);
+  // From then on the bolt writes the entry of the journal.
+  let hasReachedBolt = false;
   const change = async (): Promise<ActiveSettings> => {
     const tls = await openConfiguredTls({ ...ctx.config, tlsSans: config.tlsSans });
     for (const text of tls.notes) log.info(text);
     const { inForce, isAwaited } = installed(options, tls);
     if (!inForce.ok) throw new Refused(inForce.refusal);
-    await reconfigure(options, config, tls, inForce.value);
+    hasReachedBolt = true;
+    await reconfigure(options, config, tls, inForce.value, reloadOrder);
     // Only now: peers and agents get the new pin with the accepted settings.
     running.setTls(tls);
     log.info("reloaded");
@@ -90,7 +97,10 @@ export async function reload(
     log,
     active,
     () => monitor.whileChanging(change),
-    (refusal) => monitor.onReloaded(config.patterns, refusal),
+    (refusal) => {
+      if (!hasReachedBolt) recordRefusedReload(running, refusal);
+      monitor.onReloaded(config.patterns, refusal);
+    },
   );
 }
 
@@ -140,6 +150,7 @@ export async function followLicense(options: ReloadOptions, active: ActiveSettin
     const patterns = options.monitor.standingPatterns() ?? config.patterns;
     await reconfigure(options, { ...config, patterns }, tls, inForce.value);
     log.info(hasExpired ? "the license has ended, and another one is in force" : "another license is in force", { id });
+    recordEvent(options.running, "license-switched", id ?? "the free tier");
     const switchedMs = hasExpired ? nowMs : null;
     return { ...active, license: { ...activeLicenseOf(inForce.value, isAwaited), switchedMs } };
   });
@@ -151,9 +162,10 @@ async function reconfigure(
   config: ServerConfig,
   tls: TlsMaterial,
   { license }: LicenseInForce,
+  order?: Order,
 ): Promise<void> {
   const settings = liveSettingsOf(config, tls, license?.file ?? new Uint8Array(0));
-  const answer = await running.ask("SIGHUP", { type: "reconfigure", settings, dryRun: false });
+  const answer = await running.ask("SIGHUP", { type: "reconfigure", settings, dryRun: false }, order);
   if (answer.type === "refused") throw new Refused(answer.refusal);
 }
 

@@ -12,6 +12,8 @@ import { Codec } from "../../core/driver/codec.ts";
 import { Driver } from "../../core/driver/driver.ts";
 import { signerOf } from "../../core/driver/keys.ts";
 import type { NetPort, Ports as HostPorts } from "../../core/driver/ports.ts";
+import type { Order } from "../../core/protocol/journal.ts";
+import { NoteLog } from "./note-log.ts";
 import { readinessOf } from "./readiness.ts";
 import type { Readiness } from "./readiness.ts";
 import type { Recorder } from "../../core/driver/recorder.ts";
@@ -30,13 +32,11 @@ import type { AdminServer } from "../admin-api/server.ts";
 import type { TlsMaterial } from "../../adapters/crypto/tls.ts";
 import type { ConnectionShares } from "../../adapters/os/descriptors.ts";
 import { consumeClockTrust } from "../../adapters/os/clock-trust.ts";
-import { LogRateLimit } from "../../adapters/os/log-rate-limit.ts";
 import { Refused } from "../../adapters/os/refused.ts";
 import { monotonicUs, wallMs } from "../../adapters/os/clock.ts";
 import type { Log } from "../../adapters/os/log.ts";
 import type { StatusReport } from "../../core/protocol/status.ts";
 import type { AdminAnswer, AdminRequest } from "../../core/protocol/admin.ts";
-import { noteTexts } from "../../core/rooms/context.ts";
 import type { Note } from "../../core/rooms/context.ts";
 import type { BootstrapOptions } from "../admin-api/bootstrap-routes.ts";
 import { makeAgentPackage } from "./agent-package.ts";
@@ -51,6 +51,7 @@ import { openAgentNet, openNet } from "./net.ts";
 import { fingerprintOf } from "./server-context.ts";
 import type { ServerContext } from "./server-context.ts";
 import { openRecorder } from "./recording.ts";
+import { recordEvent, recordWrongToken } from "./server-entries.ts";
 import { webPlaceOf } from "./web-place.ts";
 import { readOwnStacks } from "./stacks.ts";
 import { awaitFreePatterns, isUseless, monitorOf, withFindings } from "./bolt-checks.ts";
@@ -93,7 +94,7 @@ export class RunningServer {
   #wallTimer: NodeJS.Timeout | null = null;
   #isStopping = false;
   #tlsPin: string;
-  readonly #logRate = new LogRateLimit();
+  readonly #notes: NoteLog;
   readonly #live: LiveFolder;
   readonly monitor: Monitor;
   #checkTimer: NodeJS.Timeout | undefined;
@@ -101,6 +102,7 @@ export class RunningServer {
   private constructor(options: ServerOptions, net: Net, boot: Boot, recorder: Recorder | null) {
     const { ctx, signatures } = options;
     this.#options = options;
+    this.#notes = new NoteLog(options);
     this.#net = net;
     this.#tlsPin = ctx.tls.pin;
     this.#live = new LiveFolder(ctx.config.dataDir, (why) => options.log.error(".live could not be written", { why }));
@@ -115,7 +117,10 @@ export class RunningServer {
       codec: this.#codec,
       observer: recorder,
     });
-    this.monitor = monitorOf(this.#bolt, net.links, ctx, options.log);
+    this.monitor = monitorOf(this.#bolt, net.links, ctx, {
+      log: options.log,
+      onEvent: (verb, detail) => recordEvent(this, verb, detail),
+    });
     net.attach(this.#driver);
   }
 
@@ -204,8 +209,8 @@ export class RunningServer {
     return drops;
   }
 
-  ask(user: string, request: AdminRequest): Promise<AdminAnswer> {
-    return new Promise((resolve) => this.#driver.onAdmin(user, request, resolve));
+  ask(user: string, request: AdminRequest, order?: Order): Promise<AdminAnswer> {
+    return new Promise((resolve) => this.#driver.onAdmin(user, request, resolve, order));
   }
 
   /** New connections at both ports get this certificate; open ones stay. */
@@ -222,6 +227,7 @@ export class RunningServer {
     this.#isStopping = true;
     clearInterval(this.#checkTimer);
     this.monitor.remember(this.#bolt.view(monotonicUs()));
+    recordEvent(this, "stopping", "");
     this.#driver.stop(ofMs(graceMs));
     await this.#stopped;
     this.#wake(undefined);
@@ -233,6 +239,7 @@ export class RunningServer {
     this.#options.metrics.observe(this);
     this.#wallTimer = setInterval(() => this.#driver.onWall(), wallEveryMs);
     this.#driver.start(boot);
+    recordEvent(this, "started", `vigosrv ${softwareVersion}`);
     this.applyClockTrust();
     this.#live.follow(this.#bolt.policy);
   }
@@ -260,7 +267,7 @@ export class RunningServer {
       port: apiListen.port,
       tls: { cert: tls.certPem, key: tls.keyPem },
       tokens: new AccessTokens({ dataDir: config.dataDir, server, adminToken, nowMs: () => this.wallMs() }),
-      ask: async (user, request) => withFindings(await this.ask(user, request), this.monitor),
+      ask: async (user, request, order) => withFindings(await this.ask(user, request, order), this.monitor),
       join: (frame, source) => this.#join(frame, source),
       ready: () => this.#ready(),
       metrics: () => metrics.text(),
@@ -353,37 +360,17 @@ export class RunningServer {
   }
 
   #onWrongToken(source: string): void {
-    const what = "wrong-token";
-    this.#options.metrics.noted(what);
-    const { isWritten, suppressed } = this.#logRate.take(what, toMs(monotonicUs()));
-    if (isWritten)
-      this.#options.log.warn("a wrong admin token, or code of a link", {
-        source,
-        ...(suppressed === 0 ? {} : { notWritten: suppressed }),
-      });
+    recordWrongToken(this, source);
+    this.#notes.wrongToken(source);
   }
 
-  #note({ what, about, detail }: Note): void {
-    const { log, metrics, ctx } = this.#options;
-    metrics.noted(noteTexts[what]);
-    if (what === "policy-live" || what === "file-fetched") this.#live.follow(this.#bolt.policy);
-    const { isWritten, suppressed } = this.#logRate.take(what, toMs(monotonicUs()));
-    if (!isWritten) return;
-    const fields = {
-      ...(about === undefined ? {} : { about }),
-      ...(detail === undefined ? {} : { detail }),
-      ...(suppressed === 0 ? {} : { notWritten: suppressed }),
-    };
-    if (what === "store-failed")
-      log.error("the disk takes no more writes", { ...fields, why: ctx.database.stats().why });
-    else if (what === "policy-refused") log.warn("what was published cannot be served", fields);
-    else if (what === "file-unavailable") log.warn("a file of the policy cannot be had", fields);
-    else if (what === "file-damaged") log.warn("a stored file is lost or damaged; it is fetched anew", fields);
-    else log[signsOfTheft.has(what) ? "warn" : "info"](noteTexts[what], fields);
+  #note(note: Note): void {
+    if (note.what === "policy-live" || note.what === "file-fetched") this.#live.follow(this.#bolt.policy);
+    this.#notes.note(note);
   }
 }
 
-const signsOfTheft = new Set<Note["what"]>(["recovery-used", "recovery-replaced", "envoy-unconfirmed", "move-refused"]);
+
 
 async function openPorts({ ctx, signatures, verifier, log, connections }: ServerOptions): Promise<Net> {
   const open = ctx.config.mode === "standalone" ? openAgentNet : openNet;

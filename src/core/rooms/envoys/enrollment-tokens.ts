@@ -97,7 +97,11 @@ export function makeEnrollmentToken(
   const terms = { id, genesis, pattern: token.pattern, count, madeMs: world.wallMs, expiresMs };
   // In memory at once, so that of two made together the second write holds both.
   room.tokens = [...rememberedTokens(room, world), { ...terms, isRevoked: false }];
-  ctx.store([tokensSetting(room)], [{ type: "enrollment-token", token }], { type: "enrollment-token", call });
+  ctx.store([tokensSetting(room)], [{ type: "enrollment-token", token }], {
+    type: "enrollment-token",
+    forCall: call,
+    call,
+  });
 }
 
 /** `envoys token list`: all bolts tell their tokens, and then the uses of each token there. */
@@ -244,7 +248,7 @@ export function onEnrollmentTokenFound(
   }
   if (token.issuer === ctx.world.self) return revokeHere(room, caller, token, dryRun, ctx);
   const request = { type: "revoke-enrollment-token", id: token.id, dryRun } as const;
-  ctx.call({ bolt: token.issuer }, request, timeout, { type: "relayed-revoke", call, token, dryRun });
+  ctx.call({ bolt: token.issuer }, request, timeout, { type: "relayed-revoke", forCall: call, call, token, dryRun });
 }
 
 export function onRelayedRevoke(
@@ -305,7 +309,7 @@ function storeRevoked(
   const held = rememberedTokens(room, world);
   const isKnown = held.some(({ id }) => id === token.id);
   room.tokens = isKnown ? held.map((one) => (one.id === token.id ? revoked : one)) : [...held, revoked];
-  ctx.store([tokensSetting(room)], [], { type: "revoked", caller, token: answer });
+  ctx.store([tokensSetting(room)], [], { type: "revoked", forCall: caller.call, caller, token: answer });
 }
 
 function whyNotRevoke({ id }: KeptEnrollmentToken, open: readonly KeptEnrollmentToken[], world: World): Refusal | null {

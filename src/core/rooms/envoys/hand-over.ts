@@ -49,6 +49,7 @@ export function reassign(room: EnvoysRoom, call: CallId, request: Reassign, ctx:
   const relayed = { type: "reassign", envoy, to: to.value.id, dryRun } as const;
   ctx.call({ bolt: from.value.id }, relayed, relayTimeout, {
     type: "relayed-reassign",
+    forCall: call,
     call,
     from: from.value.id,
     dryRun,

@@ -132,7 +132,7 @@ function storeNextPage(room: EnvoysRoom, number: number, job: PushJob, ctx: Envo
     return { type: "presence", envoy, presence: { ...presence, isPushed: true } } as const;
   });
   for (const envoy of envoys) room.pushes.storing.add(envoy);
-  ctx.store(writes, [], { type: "push-stored", job: number, envoys });
+  ctx.store(writes, [], { type: "push-stored", forCall: job.caller.call, job: number, envoys });
 }
 
 /** Whether a push waits for this envoy, or is being stored. */

@@ -213,7 +213,7 @@ export function drain(
   if (target?.ok === false) return refuse(caller, target.refusal, ctx);
   const request: DrainRequest = isStart ? { ...unresolved, to: target?.value.id ?? null } : unresolved;
   if (bolt.value.id === ctx.world.self) return carryOutMove(room, caller, request, ctx);
-  const continuation = { type: "relayed-drain", call, bolt: bolt.value.id, isStart } as const;
+  const continuation = { type: "relayed-drain", forCall: call, call, bolt: bolt.value.id, isStart } as const;
   ctx.call({ bolt: bolt.value.id }, { type: "move", request }, relayTimeout, continuation);
 }
 
@@ -249,13 +249,13 @@ export function carryOutMove(room: EnvoysRoom, caller: MoveCaller, request: Move
   const isDry = request.type === "status" || request.type === "rebalance-status" || request.dryRun;
   if (isRebalance(request)) {
     const after = rebalanceAfter(room, request);
-    const move = { type: "rebalance", rebalance: after, caller } as const;
+    const move = { type: "rebalance", forCall: caller.call, rebalance: after, caller } as const;
     if (isDry) return reportMoves(room, move, ctx);
     room.moves.rebalanceRequests++;
     return ctx.store([moveSetting("rebalance", after)], [], move);
   }
   const after = drainAfter(room, request);
-  const move = { type: "drain", drain: after, caller } as const;
+  const move = { type: "drain", forCall: caller.call, drain: after, caller } as const;
   if (isDry) reportMoves(room, move, ctx);
   else ctx.store([moveSetting("drain", after)], [], move);
 }

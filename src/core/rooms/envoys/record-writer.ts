@@ -25,7 +25,7 @@ export function writeRecord(
   ctx: EnvoysContext,
 ): void {
   room.writing.add(record);
-  const continuation = { type: "write", record, answer } as const;
+  const continuation = { type: "write", forCall: orderOf(answer), record, answer } as const;
   if (isSigned) {
     const assignment = assignmentOf({ ...record, placement: placementOf(record) }, ctx.world);
     return ctx.store([], [{ type: "assignment", assignment, record }], continuation);
@@ -49,6 +49,14 @@ export function writeRedirect(
     record,
     answer: { type: "placed", call },
   });
+}
+
+/** The call of the operator's order that a record carries out. */
+function orderOf(answer: PendingAnswer): CallId | null {
+  if (!("caller" in answer) || answer.type === "superseded") return null;
+  const { caller } = answer;
+  if (caller.type === "job") return caller.job.call;
+  return caller.type === "own" ? null : caller.call;
 }
 
 /** Whether no record of this envoy can be written now: one is being stored, or too many others are (PL-5). */

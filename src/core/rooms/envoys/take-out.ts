@@ -84,7 +84,7 @@ function continueTakeOut(room: EnvoysRoom, { left: [bolt, ...left], ...rest }: T
     return ctx.respond(call, { type: "taken-out", envoy, hostname, bolt: last.owner, name, kind, missing, dryRun });
   }
   if (bolt === ctx.world.self) return takeOutHere(room, { type: "job", job }, request, ctx);
-  ctx.call({ bolt }, { type: "take-out", request }, timeout, { type: "taken-out", bolt, job });
+  ctx.call({ bolt }, { type: "take-out", request }, timeout, { type: "taken-out", forCall: job.call, bolt, job });
 }
 
 /** Goes on with the next bolt after one has removed the envoy (null), or refused. */

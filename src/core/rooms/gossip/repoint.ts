@@ -24,7 +24,7 @@ export function onRepoint(call: CallId, request: Repoint, ctx: GossipContext): v
   if (!checked.ok) return ctx.respond(call, { type: "refused", refusal: checked.refusal, row: null });
   const { bolt, address } = checked.value;
   if (request.dryRun) return ctx.respond(call, { type: "repointed", bolt, address, dryRun: true });
-  const continuation = { type: "repoint", call, bolt, address } as const;
+  const continuation = { type: "repoint", forCall: call, call, bolt, address } as const;
   ctx.store([{ type: "setting", name: `${repointSetting}${bolt}`, value: address }], [], continuation);
 }
 

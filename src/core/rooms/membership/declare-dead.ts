@@ -163,7 +163,13 @@ export function onReturn(
   if (!found.ok) return ctx.refuse(requester.call, found.refusal);
   const { id } = found.value;
   if (id === world.self) return beginReturn(requester, dryRun, room, ctx);
-  ctx.call({ bolt: id }, { type: "return", dryRun }, relayTimeout, { type: "return", call, bolt: id, dryRun });
+  ctx.call({ bolt: id }, { type: "return", dryRun }, relayTimeout, {
+    type: "return",
+    forCall: call,
+    call,
+    bolt: id,
+    dryRun,
+  });
 }
 
 /** A return ordered by an operator at another bolt. */

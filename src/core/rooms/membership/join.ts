@@ -205,7 +205,7 @@ function onPage(reply: Admitted, join: PendingJoin, room: MembershipRoom, ctx: M
     return failJoin(refusals.alreadyMember("Somebody joined this server while it asked."), null, join, room, ctx);
   }
   room.state.change = { phase: "taking", call, attempt, bundle };
-  const continuation = { type: "joined", attempt, admit, sponsor: verified.value } as const;
+  const continuation = { type: "joined", forCall: call, attempt, admit, sponsor: verified.value } as const;
   if (isMove) ctx.switchSpanner(all, continuation);
   else ctx.addRows(all, [], continuation, self);
 }

@@ -89,7 +89,7 @@ export function onConsent(
   const refusal = consentRefusal(request.leaver, room, ctx.world);
   if (refusal !== null) return ctx.respond(call, { type: "refused", refusal, row: null });
   const draft = { type: "consent", genesis: request.genesis, leaver: request.leaver } as const;
-  ctx.store([], [draft], { type: "consent", call });
+  ctx.store([], [draft], { type: "consent", forCall: call, call });
 }
 
 function consentRefusal(leaver: BoltId, room: MembershipRoom, world: World): Refusal | null {

@@ -37,11 +37,16 @@ export function writeNext(room: MembershipRoom, ctx: MembershipContext): void {
       // Before its founding a server has at most the roster of a standalone one, which ends here.
       const startsOver = order.type === "genesis" && ctx.world.roster.size() > 0;
       const writes = [...(startsOver ? [{ type: "reset" } as const] : []), ...writesOf(order)];
-      return ctx.store(writes, [{ type: "row", draft: drafted.value, as }], { type: "row" });
+      return ctx.store(writes, [{ type: "row", draft: drafted.value, as }], { type: "row", forCall: callOf(order) });
     }
     finishRow(room.state);
     settle(order, drafted, room, ctx);
   }
+}
+
+function callOf(order: LogOrder): CallId | null {
+  if ("requester" in order) return order.requester.call;
+  return "call" in order ? order.call : null;
 }
 
 /** The row under way is on disk and in the roster. */

@@ -15,7 +15,7 @@ export function onSignedRemoval(
   const refusal = whyNot(row.message, ctx.world);
   if (refusal !== null) return ctx.refuse(call, refusal);
   if (dryRun) return answerSignedRemoval(call, row, true, ctx);
-  ctx.addRows([row], [], { type: "signed-removal", call, row }, ctx.world.self);
+  ctx.addRows([row], [], { type: "signed-removal", forCall: call, call, row }, ctx.world.self);
 }
 
 function whyNot(row: Row, world: World): Refusal | null {

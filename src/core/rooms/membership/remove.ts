@@ -220,8 +220,8 @@ function askElder(
 }
 
 function callElder(continuation: ElderContinuation, ctx: MembershipContext): void {
-  const { target, cut } = continuation;
-  ctx.call({ bolt: continuation.elder }, { type: "remove", target, cut }, elderTimeout, continuation);
+  const { call, elder, target, cut } = continuation;
+  ctx.call({ bolt: elder }, { type: "remove", target, cut }, elderTimeout, { ...continuation, forCall: call });
 }
 
 /** Refusals that another elder may not repeat. */

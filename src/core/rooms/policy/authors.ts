@@ -92,7 +92,7 @@ export function resetAuthors(
   if (authors.held?.isOn !== true) return ctx.respond(call, { type: "refused", refusal: authorsOff, row: null });
   if (dryRun) return tellAuthors(authors, call, ctx);
   const held = pinned(pin);
-  ctx.store([standingWrite(held)], [], { type: "authors-reset", call, held });
+  ctx.store([standingWrite(held)], [], { type: "authors-reset", forCall: call, call, held });
 }
 
 /** Whether the authors of this bolt let it serve a version that it holds. */

@@ -63,7 +63,11 @@ function nextPage(order: DryRunOrder, most: number): DryRunPage {
 function sendPage(call: CallId, order: DryRunOrder, ctx: PolicyContext): void {
   const page = nextPage(order, dryRunLimits.pageBytes);
   const timeout = ofMs(order.sent < page.length ? stepMs : dryRunLimits.machineMs + 3 * stepMs);
-  ctx.call({ bolt: order.on.bolt }, { type: "dry-run", ...page }, timeout, { type: "dry-run-page", call });
+  ctx.call({ bolt: order.on.bolt }, { type: "dry-run", ...page }, timeout, {
+    type: "dry-run-page",
+    forCall: call,
+    call,
+  });
 }
 
 export function onPageReply(runs: DryRuns, call: CallId, outcome: CallOutcome, ctx: PolicyContext): void {

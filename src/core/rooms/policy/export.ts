@@ -50,5 +50,5 @@ export function notePull(
   if (wantsLive && !isLive) return refuse(call, planChanged("another version came during the pull"), ctx);
   if (!isLive || report.dryRun) return ctx.respond(call, answer);
   const base = baseOf(policy.policy, ctx.world);
-  ctx.store([baseWrite(base)], [], { type: "pulled", call, base, answer });
+  ctx.store([baseWrite(base)], [], { type: "pulled", forCall: call, call, base, answer });
 }

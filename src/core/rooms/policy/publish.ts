@@ -191,7 +191,7 @@ function publishStandalone(
   const version: PolicyVersion = { row: null, author: null, version: number, tree, comment, wallMs: ctx.world.wallMs };
   const history = [...room.standaloneHistory, version].slice(-keptPolicies);
   const writes = [{ type: "policy", digest: tree, bytes }, historyWrite(history)] as const;
-  ctx.store(writes, [], { type: "standalone", call, version });
+  ctx.store(writes, [], { type: "standalone", forCall: call, call, version });
 }
 
 /** The setting with the history of a standalone server. */

@@ -99,7 +99,7 @@ test("ST-9 a newer layout is refused, and the program that knows it still opens 
 
 test("ST-9 an older layout gets the tables it lacks, and keeps what it holds", async () => {
   const path = await madeDatabase();
-  const later = "DROP TABLE fleet_copy; DROP TABLE fleet_chunk";
+  const later = "DROP TABLE fleet_copy; DROP TABLE fleet_chunk; DROP TABLE journal";
   const since = `DROP TABLE health; DROP TABLE presence; DROP TABLE run; DROP TABLE policy; ${later}`;
   withFile(path, `DROP TABLE envoy; ${since}; PRAGMA user_version = 1`);
   const saved = await contentsOf(path);

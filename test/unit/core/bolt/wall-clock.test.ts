@@ -161,8 +161,9 @@ test("BO-15 an operator's word that the clock is right is on disk at once, and n
   const writes = [{ type: "setting", name: "wall-floor", value: "2000000" }];
   const detail = "1970-01-01T00:33:20Z counts from now on, by an operator's order; 1970-01-01T01:23:20Z did";
   expect(effects).toMatchObject([
-    { type: "note", note: { what: "clock-trusted", detail } },
     { type: "store", writes },
+    { type: "note", note: { what: "clock-trusted", detail } },
+    { type: "store", writes: [{ type: "journal" }, { type: "setting" }] },
   ]);
 });
 

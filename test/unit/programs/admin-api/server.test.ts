@@ -63,6 +63,7 @@ async function serve(answer: (request: AdminRequest) => AdminAnswer, connections
     tls: { cert: tls.certPem, key: tls.keyPem },
     tokens: accessTokens(token),
     ask: (_user, given) => {
+      if (given.type === "journal-record") return Promise.resolve({ type: "journal-recorded" });
       asked.push(given);
       return Promise.resolve(answer(given));
     },

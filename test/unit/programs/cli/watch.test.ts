@@ -34,6 +34,11 @@ const version: VersionReport = {
 
 const answers: Answers = (verb) => {
   switch (verb) {
+    case "events":
+    case "audit-log":
+      return { answer: "journal", entries: [], next: null, follow: "f", complete: true, bolts: [], withoutJournal: [] };
+    case "audit-verify":
+      return json({ type: "journal-verified", intact: true, complete: true, journals: [] });
     case "views":
       return json({ type: "all-views", views: [], names: {}, complete: true });
     case "verify":
@@ -141,6 +146,9 @@ const looks: Readonly<Record<string, readonly string[]>> = {
   "auth whoami": ["auth whoami"],
   "auth token list": ["auth token list"],
   logins: ["logins"],
+  events: ["events"],
+  "audit log": ["audit log"],
+  "audit verify": ["audit verify"],
   doctor: ["doctor"],
   "web sessions": ["web sessions"],
 };
@@ -151,6 +159,7 @@ const deeds: Readonly<Record<string, string>> = {
   "auth token create": "auth token create alice --role viewer",
   "auth token revoke": "auth token revoke alice --yes",
   "auth token rotate": "auth token rotate alice --yes",
+  "audit export": "audit export",
   logout: "logout",
   "envoys token revoke": "envoys token revoke 4f2a --yes",
   "envoys remove": "envoys remove web-1 --yes",

@@ -1,0 +1,34 @@
+/**
+ * Loads pages of the journal. Its records have a hash in place of a checksum, and are given as they are, within bounds:
+ * one that was changed is for `audit verify` to name, and keeps no server from starting (ST-21).
+ */
+import { toHex } from "../../core/kernel/hex.ts";
+import { isMoment } from "../../core/protocol/journal-chain.ts";
+import type { JournalPage, JournalQuery, JournalRecord } from "../../core/protocol/journal.ts";
+import { journalLimits } from "../../core/protocol/journal.ts";
+import { journalPage } from "../store/stored-journal.ts";
+import type { Connection } from "./binding.ts";
+
+/** What the table's types and checks leave of a row. */
+interface Found {
+  readonly seq: number;
+  readonly wallMs: number;
+  readonly text: string;
+  readonly hash: Uint8Array;
+}
+
+export function loadJournal(connection: Connection, query: JournalQuery): JournalPage {
+  const { isForward, after, sinceMs, beforeMs, containing, limit } = query;
+  const end = Number.MAX_SAFE_INTEGER;
+  const sql = `SELECT seq, wall_ms AS wallMs, substr(text, 1, ${journalLimits.text}) AS text, hash FROM journal
+    WHERE seq > ? AND seq < ? AND wall_ms >= ? AND wall_ms < ? ${"AND instr(text, ?) > 0 ".repeat(containing.length)}
+    ORDER BY seq ${isForward ? "ASC" : "DESC"} LIMIT ?`;
+  const range = isForward ? [after ?? 0, end] : [0, after ?? end];
+  const most = Math.min(limit, journalLimits.page) + 1;
+  const found = connection.prepare(sql).all(...range, sinceMs ?? 0, beforeMs ?? end, ...containing, most);
+  return journalPage((found as Found[]).map(recordOf), query);
+}
+
+function recordOf({ seq, wallMs, text, hash }: Found): JournalRecord {
+  return { seq, wallMs: isMoment(wallMs) ? wallMs : 0, text: text.slice(0, journalLimits.text), hash: toHex(hash) };
+}

@@ -1,0 +1,34 @@
+/** Pages of the journal, cut alike by every store, and their selection from records in memory (ST-21). */
+import { encodeUtf8 } from "../../core/kernel/utf8.ts";
+import type { JournalPage, JournalQuery, JournalRecord } from "../../core/protocol/journal.ts";
+import { journalLimits } from "../../core/protocol/journal.ts";
+
+/** Bytes of a record in a message besides its text. */
+const overheadBytes = 64;
+
+/** The first of the records that fit a query, as many as its limit and a message allow. */
+export function journalPage(fitting: readonly JournalRecord[], { limit }: JournalQuery): JournalPage {
+  const records: JournalRecord[] = [];
+  let bytes = 0;
+  for (const record of fitting.slice(0, Math.min(limit, journalLimits.page))) {
+    bytes += encodeUtf8(record.text).length + overheadBytes;
+    if (bytes > journalLimits.pageBytes) break;
+    records.push(record);
+  }
+  return { type: "journal", records, more: records.length < fitting.length };
+}
+
+export function selectJournal(all: Iterable<JournalRecord>, query: JournalQuery): JournalPage {
+  const { after, sinceMs, beforeMs, containing } = query;
+  const sign = query.isForward ? 1 : -1;
+  const fitting = [...all].filter(({ seq, wallMs, text }) => {
+    const isInTime = wallMs >= (sinceMs ?? 0) && wallMs < (beforeMs ?? Infinity);
+    return (
+      isInTime && (after === null || sign * (seq - after) > 0) && containing.every((piece) => text.includes(piece))
+    );
+  });
+  return journalPage(
+    fitting.sort((a, b) => sign * (a.seq - b.seq)),
+    query,
+  );
+}

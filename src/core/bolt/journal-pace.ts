@@ -1,0 +1,66 @@
+/**
+ * The pace of entries that anybody can cause (JO-5): refusals, events, and what viewers do. The rest are counted,
+ * and one entry tells the counts, so that a flood neither fills the disk nor pushes orders out of the journal.
+ */
+import type { RateLimit, RateLimits } from "../kernel/rate-limit.ts";
+import { rateLimitWait, takeFromLimit } from "../kernel/rate-limit.ts";
+import type { Micros } from "../kernel/time.ts";
+import { after, ofMs, secondUs } from "../kernel/time.ts";
+import type { EntryDraft } from "../protocol/journal.ts";
+
+/** For one source and verb, and for all sources of a group: strangers, known callers, events. */
+export const sourcePace: RateLimit = { burst: 20, every: 300 * secondUs, namesMax: 1_024 };
+const groupPace: RateLimit = { burst: 500, every: 60 * secondUs, namesMax: 3 };
+const countedFor = ofMs(60_000);
+const countedSourcesMax = 8;
+
+export interface JournalPace {
+  readonly sources: RateLimits;
+  readonly groups: RateLimits;
+  readonly skipped: Map<string, number>;
+  /** When the counts are written; null without any. */
+  countsAt: Micros | null;
+}
+
+export function freshPace(): JournalPace {
+  return { sources: new Map(), groups: new Map(), skipped: new Map(), countsAt: null };
+}
+
+/** Whether the entry may be written; otherwise it is counted. `isStalled`: the disk is far behind. */
+export function admitEntry(pace: JournalPace, draft: EntryDraft, now: Micros, isStalled: boolean): boolean {
+  const { group, source } = sourceOf(draft);
+  if (!isStalled && isAlwaysWritten(draft)) return true;
+  const wait = rateLimitWait(pace.sources, source, sourcePace, now) + rateLimitWait(pace.groups, group, groupPace, now);
+  if (!isStalled && wait === 0) {
+    takeFromLimit(pace.sources, source, sourcePace, now);
+    takeFromLimit(pace.groups, group, groupPace, now);
+    return true;
+  }
+  const name = pace.skipped.has(source) || pace.skipped.size < countedSourcesMax ? source : "others";
+  pace.skipped.set(name, (pace.skipped.get(name) ?? 0) + 1);
+  pace.countsAt ??= after(now, countedFor);
+  return false;
+}
+
+/** The entry with the counts, which begin anew; null without any. */
+export function takeCounts(pace: JournalPace): EntryDraft | null {
+  if (pace.countsAt === null) return null;
+  const detail = [...pace.skipped].map(([source, count]) => `${count} x ${source}`).join("; ");
+  pace.skipped.clear();
+  pace.countsAt = null;
+  return { kind: "event", verb: "entries-skipped", detail };
+}
+
+/** Changes of members cost a row each, and rows have a pace of their own. */
+function isAlwaysWritten(draft: EntryDraft): boolean {
+  if (draft.kind === "event") return /^(?:admitted|removed|recovery-)/u.test(draft.verb);
+  return (draft.result === "done" || draft.result === "partial") && draft.actor?.role !== "viewer";
+}
+
+function sourceOf(draft: EntryDraft): { readonly group: string; readonly source: string } {
+  if (draft.kind === "event") return { group: "events", source: draft.verb };
+  const caller = draft.actor?.name ?? draft.via?.slice(0, 12);
+  const address = draft.input.find(([name]) => name === "address")?.[1];
+  const source = `${draft.verb} ${draft.result} of ${caller ?? address ?? "a stranger"}`;
+  return { group: caller === undefined ? "strangers" : "callers", source };
+}

@@ -1,0 +1,211 @@
+/**
+ * Writes the journal of a bolt (JO-1 to JO-5). Commits and answers pass through here, so no room can forget an entry.
+ *
+ *   order --a commit whose continuation has `forCall`--> its entry is in that commit --> answered
+ *         --answered without one, or refused after it--> the answer waits for an entry of its own
+ */
+import { encodeEnrollmentToken } from "../fleet-model/statement.ts";
+import { clonePlain } from "../kernel/collections.ts";
+import { sha256Hex } from "../kernel/digest.ts";
+import type { Refusal } from "../kernel/refusal.ts";
+import type { Deadline } from "../kernel/time.ts";
+import { roleRefusal } from "../protocol/access.ts";
+import type { Draft, Write } from "../protocol/durable.ts";
+import { chainEntry } from "../protocol/journal-chain.ts";
+import type { EntryDraft, JournalHead, JournalRecord, Order } from "../protocol/journal.ts";
+import { emptyHead, journalLimits } from "../protocol/journal.ts";
+import type { PeerRequest } from "../protocol/peer.ts";
+import { relayedOrderOf, roleFor } from "../protocol/relayed-orders.ts";
+import type { CallId, Note, World } from "../rooms/context.ts";
+import { noteTexts } from "../rooms/context.ts";
+import { encodeRow, rowIdOfPayload } from "../roster/row-codec.ts";
+import type { JournalPace } from "./journal-pace.ts";
+import { admitEntry, freshPace, takeCounts } from "./journal-pace.ts";
+import type { Effect, Input, Ticket } from "./machine.ts";
+import type { Outbox, PendingOperations, PendingTicket } from "./pending.ts";
+
+type Response = Extract<Effect, { type: "respond" }>;
+
+export interface JournalWriterImage {
+  /** The newest entry, and the newest one on disk. */
+  head: JournalHead;
+  stored: JournalHead;
+  readonly orders: Map<CallId, { readonly order: Order; isWritten: boolean }>;
+  /** Entries on their way to disk. `response` waits for it; `isAlone`: the commit holds nothing else. */
+  readonly storing: Map<
+    Ticket,
+    { readonly record: JournalRecord; readonly response: Response | null; readonly isAlone: boolean }
+  >;
+  readonly pace: JournalPace;
+}
+
+const headSetting = "journal-head";
+const storingMax = 8_192;
+
+/** Notes that only repeat the entry of an order, come with each file, or are about the disk itself. */
+const unwritten: ReadonlySet<Note["what"]> = new Set([
+  "invited",
+  "revoked",
+  "pinned",
+  "removal-relayed",
+  "file-fetched",
+  "store-failed",
+]);
+
+export class JournalWriter {
+  readonly #state: JournalWriterImage;
+  readonly #world: World;
+  readonly #pending: PendingOperations;
+  readonly #outbox: Outbox;
+
+  constructor(image: JournalWriterImage, world: World, pending: PendingOperations, outbox: Outbox) {
+    this.#state = clonePlain(image);
+    this.#world = world;
+    this.#pending = pending;
+    this.#outbox = outbox;
+  }
+
+  static initial(settings: ReadonlyMap<string, string>): JournalWriterImage {
+    const [seq = "0", hash = emptyHead.hash] = settings.get(headSetting)?.split(" ") ?? [];
+    const head = { seq: Number(seq), hash };
+    return { head, stored: head, orders: new Map(), storing: new Map(), pace: freshPace() };
+  }
+
+  /** The newest entry on disk. */
+  head(): JournalHead {
+    return this.#state.stored;
+  }
+
+  /** Remembers a request that is an order. Returns the refusal of a relayed one whose role is not enough. */
+  begin({ call, from, request }: Extract<Input, { type: "request" }>): Refusal | null {
+    const { orders } = this.#state;
+    if (from.type === "admin" && from.order !== undefined) orders.set(call, { order: from.order, isWritten: false });
+    if (from.type !== "bolt" || !("peer" in request)) return null;
+    const relayed = relayedOrderOf(request.peer);
+    if (relayed === null) return null;
+    const actor = request.peer.actor ?? null;
+    const refusal = actor === null ? null : roleRefusal(actor.role, roleFor(relayed));
+    const order = { verb: relayed.verb, input: relayed.input, actor, via: from.bolt };
+    if (!relayed.isDryRun || refusal !== null) orders.set(call, { order, isWritten: false });
+    return refusal;
+  }
+
+  /** The request with the actor of the call that it is made for, if it relays an order. */
+  withActor(request: PeerRequest, call: CallId | null = null): PeerRequest {
+    const actor = call === null ? null : (this.#state.orders.get(call)?.order.actor ?? null);
+    return actor === null || relayedOrderOf(request) === null ? request : { ...request, actor };
+  }
+
+  /** Asks for a commit; the first one that carries out an order gets its entry. */
+  commit(waiting: PendingTicket, writes: readonly Write[], drafts: readonly Draft[]): void {
+    const ticket = this.#pending.ticket(waiting);
+    const call = waiting.operation?.continuation.forCall ?? null;
+    const open = call === null ? undefined : this.#state.orders.get(call);
+    if (open === undefined || open.isWritten) return this.#outbox.effect({ type: "store", ticket, writes, drafts });
+    open.isWritten = true;
+    const record = this.#append({ ...open.order, kind: "order", result: "done", ...effectOf(writes, drafts) });
+    this.#state.storing.set(ticket, { record, response: null, isAlone: false });
+    this.#outbox.effect({ type: "store", ticket, writes: [...writes, ...writesOf(record)], drafts });
+  }
+
+  /** Answers a call; an order once its entry is on disk. */
+  respond(response: Response): void {
+    const { orders } = this.#state;
+    const open = orders.size === 0 ? undefined : orders.get(response.call);
+    if (open === undefined) return this.#outbox.effect(response);
+    orders.delete(response.call);
+    if (open.isWritten && response.answer.type !== "refused") return this.#outbox.effect(response);
+    this.record({ ...open.order, kind: "order", ...outcomeOf(response.answer) }, response);
+  }
+
+  note(note: Note): void {
+    this.#outbox.effect({ type: "note", note });
+    const { what, about = null, detail = "" } = note;
+    if (!unwritten.has(what)) this.record({ kind: "event", verb: noteTexts[what], about, detail }, null);
+  }
+
+  /** Writes an entry by itself, within its pace, and then gives the response. */
+  record(draft: EntryDraft, response: Response | null): void {
+    const { pace, storing } = this.#state;
+    if (admitEntry(pace, draft, this.#world.now, storing.size >= storingMax)) this.#store(draft, response);
+    else if (response !== null) this.#outbox.effect(response);
+  }
+
+  /** A commit has ended. */
+  settle(ticket: Ticket, isStored: boolean): void {
+    const entry = this.#state.storing.get(ticket);
+    if (entry === undefined) return;
+    this.#state.storing.delete(ticket);
+    const { record, response, isAlone } = entry;
+    if (!isStored) return isAlone ? this.#logInstead(record, response) : undefined;
+    this.#state.stored = { seq: record.seq, hash: record.hash };
+    this.#outbox.fact({ type: "journaled" });
+    if (response !== null) this.#outbox.effect(response);
+  }
+
+  deadline(): Deadline | undefined {
+    const at = this.#state.pace.countsAt;
+    return at === null ? undefined : { at, why: "count skipped entries" };
+  }
+
+  /** Writes how many entries were skipped, if any were. */
+  writeCounts(): void {
+    const counts = takeCounts(this.#state.pace);
+    if (counts !== null) this.#store(counts, null);
+  }
+
+  image(): JournalWriterImage {
+    return clonePlain(this.#state);
+  }
+
+  #append(draft: EntryDraft): JournalRecord {
+    const record = chainEntry(this.#state.head, draft, this.#world.wallMs);
+    this.#state.head = { seq: record.seq, hash: record.hash };
+    return record;
+  }
+
+  #store(draft: EntryDraft, response: Response | null): void {
+    const record = this.#append(draft);
+    if (this.#world.storeFailed !== null) return this.#logInstead(record, response);
+    const ticket = this.#pending.ticket({ type: "store", operation: null, resetsRoster: false });
+    this.#state.storing.set(ticket, { record, response, isAlone: true });
+    this.#outbox.effect({ type: "store", ticket, writes: writesOf(record), drafts: [] });
+  }
+
+  /** A failed disk must not keep an operator from revoking a token, or from draining another bolt. */
+  #logInstead({ text }: JournalRecord, response: Response | null): void {
+    if (response === null) return;
+    this.#outbox.effect({ type: "note", note: { what: "not-journaled", detail: text } });
+    this.#outbox.effect(response);
+  }
+}
+
+function writesOf(record: JournalRecord): readonly Write[] {
+  return [
+    { type: "journal", record, forgetUpTo: record.seq - journalLimits.kept },
+    { type: "setting", name: headSetting, value: `${record.seq} ${record.hash}` },
+  ];
+}
+
+/** What a commit makes, by the ids that other commands show. */
+function effectOf(writes: readonly Write[], [draft]: readonly Draft[]): { row?: string; detail?: string } {
+  if (draft?.type === "row") {
+    const { header, body } = draft.draft;
+    const row = rowIdOfPayload(encodeRow(header, body));
+    return body.kind === "policy" ? { row, detail: `version ${body.version}, tree ${body.tree}` } : { row };
+  }
+  if (draft?.type === "enrollment-token") return { detail: `token ${sha256Hex(encodeEnrollmentToken(draft.token))}` };
+  const last = draft ?? writes.findLast(({ type }) => type !== "setting");
+  if (last?.type === "envoy" || last?.type === "assignment") return { detail: last.record.hostname };
+  if (last?.type === "policy") return { detail: `tree ${last.digest}` };
+  if (last?.type !== "row") return {};
+  const { id, body } = last.row.message;
+  return body.kind === "remove" ? { row: id, detail: `bolt ${body.target}` } : { row: id };
+}
+
+function outcomeOf(answer: Response["answer"]): { result: string; row?: string | null; detail?: string } {
+  if (answer.type === "refused") return { result: answer.refusal.code, detail: answer.refusal.message };
+  const isPartial = ("missing" in answer && answer.missing.length > 0) || ("complete" in answer && !answer.complete);
+  const row = "row" in answer && typeof answer.row === "string" ? answer.row : null;
+  return { result: isPartial ? "partial" : "done", row };
+}

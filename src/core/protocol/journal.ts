@@ -1,0 +1,181 @@
+/** The journal of a bolt as data: entries, their stored form, and the questions of operators and peers about them. */
+import type { BoltId } from "../kernel/id.ts";
+import type { Actor } from "./access.ts";
+import type { EnvoySource } from "./envoys.ts";
+
+export const journalLimits = {
+  /** Entries that a bolt keeps; each further one deletes the oldest. */
+  kept: 100_000,
+  /** Entries and bytes of a page. */
+  page: 200,
+  pageBytes: 57_344,
+  /** Characters of an entry's text; three bytes for each still fit a page. */
+  text: 16_384,
+  /** Journals that one bolt is a witness of. */
+  witnessed: 256,
+} as const;
+
+/** Names and values, without secrets. */
+export type OrderInput = readonly (readonly [name: string, value: string])[];
+
+export interface Order {
+  /** The name of its REST verb, or `sign-in`, `sign-out`, `authenticate`, `reload`. */
+  readonly verb: string;
+  /** Null: a stranger, or relayed by a bolt that does not tell. */
+  readonly actor: Actor | null;
+  readonly input: OrderInput;
+  /** The bolt that relayed it. */
+  readonly via?: string | null;
+}
+
+/** An entry before it has its place in a journal. */
+export type EntryDraft =
+  /** `result`: `done`, `partial` when bolts did not answer, or the code of a refusal. */
+  | (Order & {
+      readonly kind: "order";
+      readonly result: string;
+      readonly row?: string | null;
+      readonly detail?: string;
+    })
+  | { readonly kind: "event"; readonly verb: string; readonly about?: string | null; readonly detail: string };
+
+/** The JSON of an entry. These names are on disk and under its hash. */
+export interface JournalEntry {
+  /** From 1, without gaps. */
+  readonly seq: number;
+  readonly wallMs: number;
+  /** `event`: the bolt noticed it by itself. */
+  readonly kind: "order" | "event";
+  readonly verb: string;
+  readonly actor: Actor | null;
+  readonly via: string | null;
+  readonly input: OrderInput;
+  readonly result: string | null;
+  readonly row: string | null;
+  /** The bolt that an event is about. */
+  readonly about: string | null;
+  readonly detail: string;
+  /** The hash of the entry before it. */
+  readonly previous: string;
+}
+
+export interface JournalHead {
+  readonly seq: number;
+  readonly hash: string;
+}
+
+export const emptyHead: JournalHead = { seq: 0, hash: "0".repeat(64) };
+
+/** An entry as it is stored and sent: `hash` is the SHA-256 of `text`, its JSON. */
+export interface JournalRecord extends JournalHead {
+  readonly wallMs: number;
+  readonly text: string;
+}
+
+export interface JournalQuery {
+  readonly type: "journal";
+  /** The oldest first; otherwise the newest. */
+  readonly isForward: boolean;
+  /** Only entries beyond this number, in that direction. */
+  readonly after: number | null;
+  /** Inclusive, and exclusive. */
+  readonly sinceMs: number | null;
+  readonly beforeMs: number | null;
+  /** Pieces that the text has to contain. */
+  readonly containing: readonly string[];
+  readonly limit: number;
+}
+
+export interface JournalPage {
+  readonly type: "journal";
+  readonly records: readonly JournalRecord[];
+  readonly more: boolean;
+}
+
+export const journalFaults = ["shortened", "rewritten", "gap", "damaged"] as const;
+
+/** `wallMs`: when a witness noticed it, or the time of the next entry that is sound. */
+export interface JournalBreak {
+  readonly fault: (typeof journalFaults)[number];
+  readonly seq: number;
+  readonly wallMs: number;
+}
+
+/** What a bolt knows of another's journal: how far it has followed the chain, and the last break that it saw. */
+export interface Testimony {
+  readonly bolt: BoltId;
+  readonly head: JournalHead;
+  readonly broken: JournalBreak | null;
+}
+
+export type JournalPeerRequest =
+  | JournalQuery
+  /** Tells a witness the head of the caller's journal; the reply is `accepted`. */
+  | { readonly type: "journal-head"; readonly head: JournalHead }
+  | { readonly type: "testimonies" };
+
+export type JournalPeerReply =
+  | (JournalPage & { readonly head: JournalHead })
+  | { readonly type: "testimonies"; readonly testimonies: readonly Testimony[] };
+
+export interface JournalListRequest extends Pick<JournalQuery, "isForward" | "sinceMs" | "beforeMs" | "limit"> {
+  readonly type: "journal-list";
+  readonly bolt: string | null;
+  readonly kind: JournalEntry["kind"] | null;
+  readonly actor: string | null;
+  readonly verb: string | null;
+  readonly result: string | null;
+  readonly cursor: string | null;
+}
+
+export type JournalRequest =
+  | JournalListRequest
+  | { readonly type: "journal-verify"; readonly bolt: string | null; readonly sinceMs: number | null }
+  /** An entry about something that the host did or saw by itself; answered when it is on disk. */
+  | { readonly type: "journal-record"; readonly draft: EntryDraft };
+
+export interface EntryReport extends JournalEntry {
+  readonly bolt: BoltId;
+  readonly boltName: string;
+  readonly viaName: string | null;
+  readonly aboutName: string | null;
+  readonly hash: string;
+  readonly text: string;
+}
+
+export interface JournalVerdict {
+  readonly bolt: BoltId;
+  readonly name: string;
+  /** `none`: its release keeps no journal. `missing`: it did not answer to the end, for the reason `why`. */
+  readonly state: "intact" | "broken" | "none" | "missing";
+  readonly why: string | null;
+  /** The number of entries that were read. */
+  readonly entries: number;
+  readonly head: JournalHead | null;
+  /** The bolts that hold a head which is in this chain. */
+  readonly witnesses: readonly { readonly name: string; readonly seq: number }[];
+  /** `witness`: the bolt that says so; null when the chain itself shows it. */
+  readonly breaks: readonly (JournalBreak & { readonly witness: string | null })[];
+}
+
+export type JournalAnswer =
+  | {
+      readonly type: "journal-entries";
+      readonly entries: readonly EntryReport[];
+      /** The cursor of the next page; null after the last. */
+      readonly next: string | null;
+      /** The cursor for reading forward what comes after this answer. */
+      readonly follow: string;
+      /** All bolts answered, but for those that keep no journal. */
+      readonly complete: boolean;
+      readonly bolts: readonly EnvoySource[];
+      /** Names of the bolts of older releases. */
+      readonly withoutJournal: readonly string[];
+    }
+  | {
+      readonly type: "journal-verified";
+      readonly intact: boolean;
+      readonly complete: boolean;
+      readonly journals: readonly JournalVerdict[];
+    }
+  | { readonly type: "journal-recorded" };

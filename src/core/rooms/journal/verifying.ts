@@ -1,0 +1,166 @@
+/**
+ * `audit verify` (JO-9). The asked bolt computes every hash itself, and takes no bolt's word for its own journal.
+ *
+ *   all members tell the heads that they hold --> each journal is read, page by page, against them --> verdicts
+ */
+import { required } from "../../kernel/assert.ts";
+import { compareText } from "../../kernel/collections.ts";
+import type { BoltId } from "../../kernel/id.ts";
+import { entriesAfter, faultAfter } from "../../protocol/journal-chain.ts";
+import type { JournalHead, JournalRecord, JournalRequest, JournalVerdict } from "../../protocol/journal.ts";
+import { emptyHead, journalLimits } from "../../protocol/journal.ts";
+import type { PeerReply } from "../../protocol/peer.ts";
+import type { CallId } from "../context.ts";
+import type { MemberReply } from "../gather.ts";
+import { whyMissing } from "../gather.ts";
+import type { ChainCheck, JournalContext, Verification } from "./state.ts";
+import { askForPages, boltName, chosenBolts, keepsNoJournal } from "./state.ts";
+
+/** Told of one journal. */
+const breaksMax = 10;
+
+/** The check of one chain, with the time from which breaks count and the present one. */
+interface Checking {
+  readonly check: ChainCheck;
+  readonly sinceMs: number;
+  readonly nowMs: number;
+}
+
+export function verifyJournals(
+  call: CallId,
+  { bolt, sinceMs }: Extract<JournalRequest, { type: "journal-verify" }>,
+  own: PeerReply,
+  ctx: JournalContext,
+): void {
+  const bolts = chosenBolts(bolt, ctx.world);
+  if (!bolts.ok) return ctx.refuse(call, bolts.refusal);
+  const asked = { type: "testimonies", bolts: bolts.value, sinceMs: sinceMs ?? 0 } as const;
+  ctx.gather(call, { kind: "chains", request: { type: "testimonies" }, own }, asked);
+}
+
+export function readChains(
+  call: CallId,
+  { bolts, sinceMs }: { readonly bolts: readonly BoltId[]; readonly sinceMs: number },
+  replies: readonly MemberReply[],
+  ctx: JournalContext,
+): void {
+  const all = replies.flatMap(({ bolt, reply }) => {
+    const others = reply?.type === "testimonies" ? reply.testimonies.filter((one) => one.bolt !== bolt) : [];
+    return others.map((one) => ({ ...one, witness: boltName(ctx.world, bolt) }));
+  });
+  const checkOf = (bolt: BoltId): ChainCheck => {
+    const testimonies = all.filter((one) => one.bolt === bolt).sort((a, b) => compareText(a.witness, b.witness));
+    const seen = testimonies.flatMap(({ broken, witness }) => (broken === null ? [] : [{ ...broken, witness }]));
+    const breaks = seen.filter(({ wallMs }) => wallMs >= sinceMs).slice(0, breaksMax);
+    return { head: null, last: emptyHead, entries: 0, testimonies, witnesses: [], breaks, undated: null };
+  };
+  const checks = new Map(bolts.map((bolt) => [bolt, checkOf(bolt)]));
+  const hasAllTestimonies = replies.every(({ reply }) => reply?.type === "testimonies" || keepsNoJournal(reply));
+  askForPages(
+    call,
+    { bolts, request: () => entriesAfter(0) },
+    { type: "chains", sinceMs, hasAllTestimonies, checks },
+    ctx,
+  );
+}
+
+/** Checks one page of a journal; true when the next is asked for. */
+export function checkPage(
+  call: CallId,
+  { checks, sinceMs }: Verification,
+  { bolt, reply }: MemberReply,
+  ctx: JournalContext,
+): boolean {
+  const check = checks.get(bolt);
+  if (check === undefined || reply?.type !== "journal") return false;
+  const checking = { check, sinceMs, nowMs: ctx.world.wallMs };
+  const head = check.head ?? begin(checking, reply.head);
+  const before = check.last.seq;
+  for (const record of reply.records) if (record.seq > check.last.seq && record.seq <= head.seq) take(checking, record);
+  // Each round moves on, among no more numbers than a journal keeps.
+  if (!reply.more || check.last.seq === before || check.last.seq === head.seq) {
+    end(checking, head);
+    return false;
+  }
+  if (bolt === ctx.world.self) ctx.load(entriesAfter(check.last.seq), { type: "own", call });
+  else ctx.askAgain(call, bolt, entriesAfter(check.last.seq));
+  return true;
+}
+
+function begin(checking: Checking, head: JournalHead): JournalHead {
+  const { check, nowMs } = checking;
+  check.head = head;
+  if (head.seq > journalLimits.kept) check.last = { seq: head.seq - journalLimits.kept, hash: null };
+  for (const {
+    head: { seq },
+    witness,
+  } of check.testimonies) {
+    if (seq > head.seq) addBreak(checking, { fault: "shortened", seq, wallMs: nowMs, witness });
+  }
+  return head;
+}
+
+function take(checking: Checking, record: JournalRecord): void {
+  const { check, nowMs } = checking;
+  const { seq, hash, wallMs } = record;
+  const fault = faultAfter(check.last, record);
+  if (fault === null) dateFault(checking, wallMs);
+  else check.undated ??= fault;
+  for (const { head, witness } of check.testimonies) {
+    if (head.seq !== seq) continue;
+    if (head.hash === hash) check.witnesses.push({ name: witness, seq });
+    else addBreak(checking, { fault: "rewritten", seq, wallMs: nowMs, witness });
+  }
+  check.last = { seq, hash };
+  check.entries++;
+}
+
+function end(checking: Checking, { seq, hash }: JournalHead): void {
+  const { check, nowMs } = checking;
+  if (check.last.hash !== hash) check.undated ??= { fault: check.last.seq < seq ? "shortened" : "rewritten", seq };
+  dateFault(checking, nowMs);
+}
+
+function dateFault(checking: Checking, wallMs: number): void {
+  const { undated } = checking.check;
+  if (undated !== null) addBreak(checking, { ...undated, wallMs, witness: null });
+  checking.check.undated = null;
+}
+
+function addBreak({ check, sinceMs }: Checking, found: ChainCheck["breaks"][number]): void {
+  if (found.wallMs >= sinceMs && check.breaks.length < breaksMax) check.breaks.push(found);
+}
+
+export function answerVerdicts(
+  call: CallId,
+  verification: Verification,
+  replies: readonly MemberReply[],
+  ctx: JournalContext,
+): void {
+  const journals = replies.map((one): JournalVerdict => {
+    const { bolt, reply } = one;
+    const check = required(verification.checks.get(bolt), "a journal was read that nobody asked for");
+    const checking = { check, sinceMs: verification.sinceMs, nowMs: ctx.world.wallMs };
+    const hasNone = keepsNoJournal(reply);
+    // A bolt that had a journal does not get rid of it by playing an older release.
+    if (hasNone) begin(checking, emptyHead);
+    dateFault(checking, checking.nowMs);
+    const { head, entries, witnesses, breaks } = check;
+    const why = reply?.type === "journal" || hasNone ? null : whyMissing(one);
+    const state = breaks.length > 0 ? "broken" : hasNone ? "none" : why === null ? "intact" : "missing";
+    return {
+      bolt,
+      name: boltName(ctx.world, bolt),
+      state,
+      why,
+      entries,
+      head: hasNone ? null : head,
+      witnesses,
+      breaks,
+    };
+  });
+  journals.sort((a, b) => compareText(a.name, b.name));
+  const intact = journals.every(({ state }) => state !== "broken");
+  const complete = verification.hasAllTestimonies && journals.every(({ why }) => why === null);
+  ctx.respond(call, { type: "journal-verified", intact, complete, journals });
+}

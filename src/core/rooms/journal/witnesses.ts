@@ -1,0 +1,135 @@
+/**
+ * Witnesses (JO-7). A bolt tells the head of its journal to the next few linked members of the roster. Each keeps it on
+ * disk, and moves on to a later one only along the chain, so a journal that was rewritten and has grown is found.
+ *
+ *   head told --the first one--> kept
+ *             --another one--> the entries after the kept one are read --they follow it--> kept
+ *                                                                      --they do not--> the break is kept, and noted
+ */
+import type { BoltId } from "../../kernel/id.ts";
+import { after, ofMs } from "../../kernel/time.ts";
+import { entriesAfter, faultAfter } from "../../protocol/journal-chain.ts";
+import type { JournalBreak, JournalHead, JournalRecord, Testimony } from "../../protocol/journal.ts";
+import { journalLimits } from "../../protocol/journal.ts";
+import type { PeerReply } from "../../protocol/peer.ts";
+import type { CallOutcome, World } from "../context.ts";
+import type { JournalContext, JournalState } from "./state.ts";
+import { keepsNoJournal } from "./state.ts";
+
+const witnessCount = 3;
+/** Entries that come together are told together. */
+const tellDelay = ofMs(200);
+const retryDelay = ofMs(30_000);
+const timeout = ofMs(5_000);
+const settingPrefix = "journal-of:";
+
+/** A testimony as stored: by position, so that renaming a field changes nothing. */
+type SavedTestimony = readonly [
+  seq: number,
+  hash: string,
+  broken: readonly [JournalBreak["fault"], number, number] | null,
+];
+
+export function savedTestimonies(settings: ReadonlyMap<string, string>): Map<BoltId, Testimony> {
+  const testimonies = new Map<BoltId, Testimony>();
+  for (const [name, value] of settings) {
+    if (!name.startsWith(settingPrefix)) continue;
+    const bolt = name.slice(settingPrefix.length) as BoltId;
+    const [seq, hash, saved] = JSON.parse(value) as SavedTestimony;
+    const broken = saved === null ? null : { fault: saved[0], seq: saved[1], wallMs: saved[2] };
+    testimonies.set(bolt, { bolt, head: { seq, hash }, broken });
+  }
+  return testimonies;
+}
+
+/** Those that changed last, as many as fit a message. */
+export function testimoniesReply({ testimonies }: JournalState): PeerReply {
+  return { type: "testimonies", testimonies: [...testimonies.values()].slice(-journalLimits.witnessed) };
+}
+
+export function tellSoon(state: JournalState, { now, links }: World): void {
+  const at = after(now, tellDelay);
+  if (links.size > 0 && (state.tellAt === null || at < state.tellAt)) state.tellAt = at;
+}
+
+export function tellHead(state: JournalState, head: JournalHead, ctx: JournalContext): void {
+  state.tellAt = null;
+  const { roster, self, links } = ctx.world;
+  const { members } = roster.view();
+  const own = members.findIndex(({ id }) => id === self);
+  if (own < 0 || head.seq === 0) return;
+  const ring = [...members.slice(own + 1), ...members.slice(0, own)];
+  const witnesses = ring.filter(({ id }) => links.has(id) && state.told.get(id) !== null).slice(0, witnessCount);
+  for (const { id: bolt } of witnesses) {
+    if (state.told.get(bolt) === head.seq) continue;
+    state.told.set(bolt, head.seq);
+    ctx.call({ bolt }, { type: "journal-head", head }, timeout, { type: "told", bolt });
+  }
+}
+
+export function onTold(state: JournalState, bolt: BoltId, outcome: CallOutcome, world: World): void {
+  if (outcome.ok && outcome.reply.type === "accepted") return;
+  if (outcome.ok && keepsNoJournal(outcome.reply)) {
+    state.told.set(bolt, null);
+    return tellSoon(state, world);
+  }
+  state.told.delete(bolt);
+  state.tellAt ??= after(world.now, retryDelay);
+}
+
+/** A told head may be outdated when it arrives, so only what is read afterwards can show a break. */
+export function onHead(state: JournalState, bolt: BoltId, head: JournalHead, ctx: JournalContext): void {
+  const held = state.testimonies.get(bolt)?.head;
+  if (held === undefined) keep(state, { bolt, head, broken: null }, ctx);
+  else if (state.following.has(bolt)) state.following.set(bolt, true);
+  else if (held.hash !== head.hash) follow(state, bolt, held, ctx);
+}
+
+function follow(state: JournalState, bolt: BoltId, held: JournalHead, ctx: JournalContext): void {
+  state.following.set(bolt, false);
+  ctx.call({ bolt }, entriesAfter(held.seq), timeout, { type: "followed", bolt });
+}
+
+export function onFollowed(state: JournalState, bolt: BoltId, outcome: CallOutcome, ctx: JournalContext): void {
+  const wasToldMore = state.following.get(bolt) === true;
+  state.following.delete(bolt);
+  const held = state.testimonies.get(bolt);
+  if (held === undefined || !outcome.ok || outcome.reply.type !== "journal") return;
+  const { head, fault } = walk(held.head, outcome.reply);
+  if (fault !== null) ctx.note({ what: "journal-broken", about: bolt, detail: `${fault.fault} at entry ${fault.seq}` });
+  const broken = fault === null ? held.broken : { ...fault, wallMs: ctx.world.wallMs };
+  const hasMoved = head.hash !== held.head.hash;
+  if (hasMoved || fault !== null) keep(state, { bolt, head, broken }, ctx);
+  if (wasToldMore || (hasMoved && head.seq < outcome.reply.head.seq)) follow(state, bolt, head, ctx);
+}
+
+/** Where these records lead from the held head. After a fault the journal is followed as it is now. */
+function walk(
+  held: JournalHead,
+  { head, records }: { readonly head: JournalHead; readonly records: readonly JournalRecord[] },
+): { readonly head: JournalHead; readonly fault: Omit<JournalBreak, "wallMs"> | null } {
+  if (head.seq < held.seq) return { head, fault: { fault: "shortened", seq: held.seq } };
+  if (head.seq === held.seq && head.hash !== held.hash) return { head, fault: { fault: "rewritten", seq: held.seq } };
+  // The entry after the held one is too old to be kept.
+  if (head.seq - held.seq > journalLimits.kept) return { head, fault: null };
+  let last = held;
+  for (const record of records) {
+    const fault = faultAfter(last, record);
+    if (fault !== null) return { head, fault };
+    last = { seq: record.seq, hash: record.hash };
+  }
+  return { head: last, fault: null };
+}
+
+function keep({ testimonies }: JournalState, testimony: Testimony, ctx: JournalContext): void {
+  const { bolt, head, broken } = testimony;
+  testimonies.delete(bolt);
+  testimonies.set(bolt, testimony);
+  if (ctx.world.storeFailed !== null) return;
+  const saved: SavedTestimony = [
+    head.seq,
+    head.hash,
+    broken === null ? null : [broken.fault, broken.seq, broken.wallMs],
+  ];
+  ctx.store([{ type: "setting", name: `${settingPrefix}${bolt}`, value: JSON.stringify(saved) }], [], null);
+}

@@ -1,0 +1,58 @@
+/** Notes of the bolt, and wrong tokens, as counters and as lines of the log at a bounded rate. */
+import { monotonicUs } from "../../adapters/os/clock.ts";
+import { LogRateLimit } from "../../adapters/os/log-rate-limit.ts";
+import type { Log } from "../../adapters/os/log.ts";
+import { toMs } from "../../core/kernel/time.ts";
+import type { Note } from "../../core/rooms/context.ts";
+import { noteTexts } from "../../core/rooms/context.ts";
+import type { Metrics } from "./metrics.ts";
+import type { ServerContext } from "./server-context.ts";
+
+interface NoteLogOptions {
+  readonly ctx: Pick<ServerContext, "database">;
+  readonly log: Log;
+  readonly metrics: Metrics;
+}
+
+const signsOfTheft = new Set<Note["what"]>(["recovery-used", "recovery-replaced", "envoy-unconfirmed", "move-refused"]);
+
+export class NoteLog {
+  readonly #options: NoteLogOptions;
+  readonly #logRate = new LogRateLimit();
+
+  constructor(options: NoteLogOptions) {
+    this.#options = options;
+  }
+
+  wrongToken(source: string): void {
+    const what = "wrong-token";
+    this.#options.metrics.noted(what);
+    const { isWritten, suppressed } = this.#logRate.take(what, toMs(monotonicUs()));
+    if (isWritten)
+      this.#options.log.warn("a wrong admin token, or code of a link", {
+        source,
+        ...(suppressed === 0 ? {} : { notWritten: suppressed }),
+      });
+  }
+
+  note({ what, about, detail }: Note): void {
+    const { log, metrics, ctx } = this.#options;
+    metrics.noted(noteTexts[what]);
+    // Entries have their own pace, and this line is all that is left of one.
+    if (what === "not-journaled") return log.warn(noteTexts[what], { entry: detail });
+    const { isWritten, suppressed } = this.#logRate.take(what, toMs(monotonicUs()));
+    if (!isWritten) return;
+    const fields = {
+      ...(about === undefined ? {} : { about }),
+      ...(detail === undefined ? {} : { detail }),
+      ...(suppressed === 0 ? {} : { notWritten: suppressed }),
+    };
+    if (what === "store-failed")
+      log.error("the disk takes no more writes", { ...fields, why: ctx.database.stats().why });
+    else if (what === "policy-refused") log.warn("what was published cannot be served", fields);
+    else if (what === "file-unavailable") log.warn("a file of the policy cannot be had", fields);
+    else if (what === "file-damaged") log.warn("a stored file is lost or damaged; it is fetched anew", fields);
+    else if (what === "journal-broken") log.warn("the journal of another bolt was shortened or rewritten", fields);
+    else log[signsOfTheft.has(what) ? "warn" : "info"](noteTexts[what], fields);
+  }
+}

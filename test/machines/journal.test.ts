@@ -1,0 +1,100 @@
+/** The audit log of two real servers beside one of the first release, from the orders to a changed database. */
+import { createHash } from "node:crypto";
+import { appendFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { loadBinding } from "../../src/adapters/sqlite/binding.ts";
+import type { EntryJson } from "../../src/programs/admin-api/journal-json.ts";
+import type { TrialServer } from "../../src/programs/trial/trial.ts";
+import { expectAnswer, foundTrial } from "../../src/programs/trial/trial.ts";
+import { Workshop } from "../released/spanner.ts";
+import { patienceMs } from "../support/patience.ts";
+import { cli } from "../support/run-program.ts";
+import { TrialFleet } from "../support/trial-fleet.ts";
+import { askerOf, own } from "../support/web-server.ts";
+
+const patiently = { timeout: patienceMs, interval: 300 };
+
+/** Orders that the bolt never sees; returns the token that was made for them. */
+async function actAsAlice(server: TrialServer): Promise<string> {
+  const made = expectAnswer(await server.ask("auth-token-create", { name: "alice", role: "operator" }), "auth-token");
+  const token = made.token ?? "";
+  const ask = askerOf(server.apiPort);
+  const bearer = { authorization: `Bearer ${token}` };
+  await ask("POST", "/api/v1/spanner/bolts/west/drain", bearer, {});
+  await ask("POST", "/api/v1/spanner/bolts/old/push", bearer, {});
+  await ask("POST", "/api/v1/spanner/bolts/west/activate", bearer, { dryRun: true });
+  await ask("POST", "/api/v1/spanner/bolts/west/remove", bearer, {});
+  await ask("POST", "/api/v1/spanner/rebalance", bearer, { [token]: 1 });
+  await ask("GET", "/api/v1/audit", { authorization: "Bearer wrong" });
+  const { headers } = await ask("POST", "/api/v1/web/session", own, { token });
+  await ask("DELETE", "/api/v1/web/session", { ...own, cookie: headers["set-cookie"]?.[0]?.split(";")[0] ?? "" });
+  const { body } = await ask("GET", "/api/v1/events", bearer);
+  expect([body.includes("started"), body.includes("alice")]).toEqual([true, false]);
+  return token;
+}
+
+test("JO-3 JO-4 JO-8 JO-9 every order leaves a trace beside an older bolt, and a deleted entry is found", async () => {
+  using workshop = new Workshop();
+  const fleet = await TrialFleet.prepare({ names: ["east", "west", "old"], multicast: "off" });
+  onTestFinished(() => fleet.end());
+  const [east, west, old] = [fleet.server("east"), fleet.server("west"), fleet.server("old")];
+  old.start([], workshop.releasedPrograms().vigosrv);
+  await Promise.all([fleet.start("east", "west"), old.ready()]);
+  await foundTrial(fleet.servers);
+  const verified = async (at: TrialServer): Promise<string> => (await cli(at, ["audit", "verify"])).out;
+  for (const at of [east, west])
+    await expect.poll(() => verified(at), patiently).toMatch(/east +intact.*\nold +none.*\nwest +intact.*east to/u);
+  const token = await actAsAlice(east);
+  expectAnswer(await old.ask("activate", { bolt: "west" }), "drain");
+  for (const [text, result] of [
+    ["", "done"],
+    ["nonsense: 1\n", "CONFIG_INVALID"],
+  ] as const) {
+    appendFileSync(east.configFile, text);
+    east.signal("SIGHUP");
+    await expect
+      .poll(async () => (await cli(west, ["audit", "log", "--verb", "reload", "-o", "json"])).out, patiently)
+      .toContain(result);
+  }
+  const { code, out, err } = await cli(west, ["audit", "export", "--kind", "order"]);
+  expect([code, err, out.includes(token), out.includes("vigo1-")]).toEqual([
+    0,
+    expect.stringContaining(": old."),
+    false,
+    false,
+  ]);
+  const entries = out
+    .trimEnd()
+    .split("\n")
+    .map((line) => JSON.parse(line) as EntryJson);
+  for (const { text, hash } of entries) expect(createHash("sha256").update(text).digest("hex")).toBe(hash);
+  const toldBy = (bolt: string): string[] =>
+    entries
+      .filter(({ boltName }) => boltName === bolt)
+      .map((one) => `${one.actor?.name ?? one.viaName ?? "?"} ${one.verb} ${one.result}`);
+  expect(toldBy("west")).toEqual(["admin join done", "alice drain done", "old activate done"]);
+  expect(toldBy("east").slice(3)).toEqual([
+    "admin auth-token-create done",
+    "alice drain done",
+    "alice bolt-push done",
+    "alice remove FORBIDDEN",
+    "alice rebalance REQUEST_INVALID",
+    "? authenticate UNAUTHORISED",
+    "alice sign-in done",
+    "alice sign-out done",
+    "SIGHUP reload done",
+    "SIGHUP reload CONFIG_INVALID",
+  ]);
+  await west.end();
+  const database = (await loadBinding())(join(west.folder, "data", "db", "vigo.db"));
+  database.exec("DELETE FROM journal WHERE text LIKE '%alice%'");
+  database.close();
+  await fleet.start("west");
+  const broken = await cli(west, ["audit", "verify", "--bolt", "west"]);
+  expect([broken.code, broken.out, broken.err]).toEqual([
+    1,
+    expect.stringContaining("entries are missing"),
+    expect.stringMatching(/^JOURNAL_BROKEN/u),
+  ]);
+});

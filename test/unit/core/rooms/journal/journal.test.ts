@@ -1,0 +1,245 @@
+/** Journals of real bolts on the bench: what is written when, and what witnesses and `verify` find. */
+import { expect, test } from "vitest";
+import { sourcePace } from "../../../../../src/core/bolt/journal-pace.ts";
+import { required } from "../../../../../src/core/kernel/assert.ts";
+import type { Actor } from "../../../../../src/core/protocol/access.ts";
+import type { AdminAnswer, AdminRequest } from "../../../../../src/core/protocol/admin.ts";
+import { chainEntry, entriesAfter, entryOf } from "../../../../../src/core/protocol/journal-chain.ts";
+import { emptyHead, journalLimits } from "../../../../../src/core/protocol/journal.ts";
+import type {
+  JournalHead,
+  JournalListRequest,
+  JournalRecord,
+  JournalVerdict,
+} from "../../../../../src/core/protocol/journal.ts";
+import { relayedRoles } from "../../../../../src/core/protocol/relayed-orders.ts";
+import { orderOf } from "../../../../../src/programs/admin-api/journaling.ts";
+import { verbs } from "../../../../../src/programs/admin-api/verbs.ts";
+import { checkIn, hostOf } from "../../../../support/bench-agents.ts";
+import type { BenchBolt } from "../../../../support/bench-bolt.ts";
+import { codeOf } from "../../../../support/bench-membership.ts";
+import { Bench } from "../../../../support/bench.ts";
+
+const alice: Actor = { name: "alice", role: "owner", address: "192.0.2.7", credential: "token:1" };
+const start = { type: "start", to: null, perS: 1, dryRun: false } as const;
+const drain = { type: "drain", bolt: "west", to: null, request: start } as const;
+const pin = { type: "pin", hostname: "web9", to: "east", dryRun: false } as const;
+
+/** Two bolts; west serves web1. */
+function pair(): { bench: Bench; east: BenchBolt; west: BenchBolt } {
+  const bench = new Bench("east", "west");
+  const [east, west] = [bench.bolt("east"), bench.bolt("west")];
+  bench.link();
+  bench.run(1_000);
+  checkIn(west, "web1");
+  return { bench, east, west };
+}
+
+function order(bolt: BenchBolt, request: AdminRequest, actor = alice): { answer: AdminAnswer | null } {
+  const box: { answer: AdminAnswer | null } = { answer: null };
+  bolt.driver.onAdmin(actor.name, request, (answer) => (box.answer = answer), { verb: request.type, actor, input: [] });
+  return box;
+}
+
+function note(bolt: BenchBolt, count: number): void {
+  const draft = { kind: "order", verb: "test", actor: alice, input: [], result: "done" } as const;
+  for (let at = 0; at < count; at++) bolt.execute({ type: "journal-record", draft });
+}
+
+function list(
+  bolt: BenchBolt,
+  over: Partial<JournalListRequest> = {},
+): Extract<AdminAnswer, { type: "journal-entries" }> {
+  const any = { bolt: null, actor: null, verb: null, result: null, cursor: null, sinceMs: null, beforeMs: null };
+  const answer = bolt.execute({ type: "journal-list", ...any, kind: "order", isForward: true, limit: 200, ...over });
+  if (answer.type !== "journal-entries") throw new Error(codeOf(answer));
+  return answer;
+}
+
+function verdictOnWest(east: BenchBolt, sinceMs: number | null = null): JournalVerdict | undefined {
+  const answer = east.execute({ type: "journal-verify", bolt: "west", sinceMs });
+  return answer.type === "journal-verified" ? answer.journals[0] : undefined;
+}
+
+function recordsOf(bolt: BenchBolt): readonly JournalRecord[] {
+  const page = bolt.disk.image().load(entriesAfter(0));
+  return page.type === "journal" ? page.records : [];
+}
+
+/** Restarts the bolt with a sound chain of so many entries in place of its own. */
+function rewrite(bolt: BenchBolt, count: number): void {
+  bolt.crash();
+  let head: JournalHead = emptyHead;
+  while (head.seq < count) {
+    const record = chainEntry(head, { kind: "event", verb: "harmless", detail: "" }, 1);
+    bolt.write([{ type: "journal", record, forgetUpTo: 0 }]);
+    head = record;
+  }
+  bolt.write([{ type: "setting", name: "journal-head", value: `${head.seq} ${head.hash}` }]);
+  bolt.boot();
+}
+
+const forWest: readonly (readonly [verb: string, request: AdminRequest])[] = [
+  ["drain", drain],
+  ["rebalance", { type: "rebalance", request: { type: "rebalance", perS: 1, dryRun: false } }],
+  ["bolt-push", { type: "push", bolt: "west", choice: { type: "all" }, dryRun: false }],
+  ["reassign", { type: "reassign", envoy: hostOf("web1"), from: "west", to: "east", dryRun: false }],
+  ["envoy-remove", { type: "take-out", envoy: hostOf("web1"), kind: "remove", dryRun: false }],
+];
+
+test.each([
+  ...forWest,
+  ["pin", pin],
+  ["invite", { type: "invite", ttlMs: 3_600_000, bound: null, dryRun: false }],
+  ["token-create", { type: "token-create", pattern: "*", count: 1, ttlMs: 60_000, dryRun: false }],
+  ["repoint", { type: "repoint", bolt: "east", address: "east.example.com:1530", dryRun: false }],
+] as const)("JO-1 the first commit of %s holds its entry, and nobody is answered before it", (_, request) => {
+  for (const survivors of [0, 1]) {
+    const { bench, west } = pair();
+    const asked = order(west, request);
+    bench.until((next) => next.type === "sync" && next.bolt === west);
+    expect(asked.answer).toBeNull();
+    west.crash(survivors);
+    const entries = recordsOf(west)
+      .map(entryOf)
+      .filter((entry) => entry?.kind === "order");
+    expect(entries).toMatchObject(survivors === 0 ? [] : [{ actor: alice, result: "done" }]);
+    if (request === pin && survivors === 1) expect(entries[0]?.row).toBe(west.rows().at(-1)?.message.id);
+  }
+});
+
+test("JO-1 a refusal waits for its entry, and a failed disk sends entries to the log", () => {
+  const { bench, east } = pair();
+  const refused = order(east, { ...drain, bolt: "nowhere" });
+  expect(refused.answer).toBeNull();
+  bench.settle();
+  expect(list(east).entries).toMatchObject([{ result: "BOLT_UNKNOWN" }]);
+  east.breakDisk("full");
+  const asked = [order(east, pin), order(east, drain)];
+  bench.settle();
+  expect(asked.map(({ answer }) => codeOf(answer))).toEqual(["STORAGE_READONLY", "drain"]);
+  expect(east.notes.filter(({ what }) => what === "not-journaled")).toHaveLength(2);
+  expect(east.execute({ type: "journal-verify", bolt: null, sinceMs: null })).toMatchObject({ intact: true });
+});
+
+test("JO-2 secrets stay out of an entry wherever they were given, and no input makes it too long", () => {
+  const given = { code: "anything", from: ["https://me:hunter2@east"], message: `see vigo_${"ab".repeat(32)}` };
+  const shown = { code: "(secret)", from: "https://(secret)@east", message: "see (secret)" };
+  expect(Object.fromEntries(orderOf("join", given, alice).input)).toEqual(shown);
+  expect(orderOf("remove", { recoverySeed: "ab".repeat(32) }, alice).input).toEqual([["recoverySeed", "(secret)"]]);
+  for (const long of ["\0", "x", "😀", "\ud800"].map((one) => one.repeat(20_000))) {
+    const input = Array.from({ length: 50 }, () => [long, long] as const);
+    const actor = { ...alice, name: long, address: long, credential: long };
+    const record = chainEntry(emptyHead, { kind: "order", verb: long, actor, input, result: "done", detail: long }, 1);
+    expect(record.text.length).toBeLessThan(journalLimits.text);
+    expect(entryOf(record)).not.toBeNull();
+  }
+});
+
+test.each(forWest)("JO-4 a relayed %s is judged and written where it is carried out", (verb, request) => {
+  const { bench, east } = pair();
+  for (const role of ["viewer", "owner"] as const) {
+    order(east, request, { ...alice, role });
+    bench.settle();
+  }
+  expect(list(east, { bolt: "west" }).entries).toMatchObject([
+    { verb, actor: { role: "viewer" }, viaName: "east", result: "FORBIDDEN" },
+    { verb, actor: alice, viaName: "east", result: "done" },
+  ]);
+});
+
+test("JO-4 relayed orders need the roles of their verbs, and one of an older bolt is written without a name", () => {
+  for (const [verb, role] of Object.entries(relayedRoles)) expect(verbs).toHaveProperty([verb, "role"], role);
+  const { east, west } = pair();
+  expect(west.askAsPeer({ type: "bolt", bolt: east.id }, { type: "move", request: start }).type).toBe("moves");
+  expect(list(east).entries).toMatchObject([{ verb: "drain", actor: null, viaName: "east" }]);
+});
+
+test("JO-5 a flood of refusals is counted, and keeps out neither orders nor the refusals of others", () => {
+  const { bench, east } = pair();
+  for (let at = 0; at < 100; at++) order(east, { ...drain, bolt: "nowhere" });
+  order(east, { ...drain, bolt: "nowhere" }, { ...alice, name: "bob" });
+  note(east, 30);
+  bench.run(60_000);
+  expect(list(east, { actor: "alice" }).entries).toHaveLength(sourcePace.burst + 30);
+  expect(list(east, { actor: "bob" }).entries).toHaveLength(1);
+  expect(list(east, { kind: "event", verb: "entries-skipped" }).entries).toMatchObject([
+    { detail: "80 x drain BOLT_UNKNOWN of alice" },
+  ]);
+});
+
+test("JO-6 JO-7 a chain of several pages goes on after a restart, and its witness follows it", () => {
+  const { bench, east, west } = pair();
+  note(west, 1);
+  bench.run(1_000);
+  note(west, 300);
+  west.restart();
+  note(west, 1);
+  bench.link();
+  bench.run(1_000);
+  const verdict = verdictOnWest(east);
+  expect(verdict).toMatchObject({ state: "intact", witnesses: [{ name: "east", seq: verdict?.entries }] });
+});
+
+test.each([
+  ["shortened", -2],
+  ["rewritten", 0],
+  ["rewritten", 3],
+])("JO-7 JO-9 a journal that was %s (%i entries more) is found, also after it has grown", (fault, more) => {
+  const { bench, east, west } = pair();
+  note(west, 5);
+  bench.run(1_000);
+  rewrite(west, recordsOf(west).length + more);
+  bench.link();
+  const broken = { state: "broken", breaks: [{ fault, witness: "east" }] };
+  expect(verdictOnWest(east)).toMatchObject(broken);
+  bench.run(1_000);
+  note(west, 10);
+  east.restart();
+  bench.link();
+  bench.run(1_000);
+  expect(verdictOnWest(east)).toMatchObject(broken);
+  expect(list(west, { kind: "event", verb: "journal-broken" }).entries).toMatchObject([{ aboutName: "west" }]);
+  expect(verdictOnWest(east, bench.wallMs)?.state).toBe("intact");
+});
+
+test.each([
+  ["damaged", { text: "{" }, 0],
+  ["damaged", { wallMs: 7 }, 0],
+  ["gap", {}, 1],
+])("JO-9 %s: an entry that was changed or taken out is found by the chain alone", (fault, change, forgetUpTo) => {
+  const { east, west } = pair();
+  note(west, 5);
+  west.write([{ type: "journal", record: { ...required(recordsOf(west)[2], "no entry"), ...change }, forgetUpTo }]);
+  expect(verdictOnWest(east)?.breaks).toMatchObject([{ fault, witness: null }]);
+});
+
+test.each([true, false])("JO-8 pages give each entry once although a clock went back (forward: %s)", (isForward) => {
+  const { bench, east, west } = pair();
+  for (const aheadMs of [5_000, -9_000, 1_000]) {
+    bench.setClocks(aheadMs);
+    note(east, 3);
+    note(west, 4);
+  }
+  let page = list(east, { isForward, limit: 2 });
+  const seen = [...page.entries];
+  while (page.next !== null) {
+    page = list(west, { isForward, limit: 2, cursor: page.next });
+    seen.push(...page.entries);
+  }
+  expect([seen.length, new Set(seen.map(({ bolt, seq }) => `${bolt} ${seq}`)).size]).toEqual([21, 21]);
+  note(west, 1);
+  expect(list(east, { cursor: page.follow }).entries).toHaveLength(1);
+  expect(() => list(east, { cursor: "f.nonsense" })).toThrow("CURSOR_INVALID");
+});
+
+test("JO-8 a bolt of an older release has no journal, and a silent one is missing", () => {
+  const bench = new Bench("east", "west");
+  const [east, west] = [bench.bolt("east"), bench.bolt("west")];
+  expect(list(east)).toMatchObject({ complete: false, bolts: [{ source: "live" }, { source: "missing" }] });
+  expect(verdictOnWest(east)?.state).toBe("missing");
+  const refusal = { code: "REQUEST_INVALID", message: "The request cannot be read." };
+  bench.responders.set(west.id, ({ end }) => end({ ok: true, reply: { type: "refused", refusal, row: null } }));
+  expect(list(east)).toMatchObject({ complete: true, withoutJournal: ["west"] });
+  expect(verdictOnWest(east)?.state).toBe("none");
+});

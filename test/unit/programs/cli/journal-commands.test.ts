@@ -1,0 +1,33 @@
+/** Following and exporting journals. */
+import { expect, test } from "vitest";
+import { required } from "../../../../src/core/kernel/assert.ts";
+import { chainEntry, entryOf } from "../../../../src/core/protocol/journal-chain.ts";
+import { emptyHead } from "../../../../src/core/protocol/journal.ts";
+import type { AnswerJson } from "../../../../src/programs/admin-api/answer-json.ts";
+import { ClientRefused } from "../../../../src/programs/admin-api/client.ts";
+import { east, json, runAt } from "../../../support/cli-world.ts";
+
+function page(numbers: readonly number[], follow: string, next: string | null = null): AnswerJson {
+  const entries = numbers.map((seq) => {
+    const record = chainEntry({ ...emptyHead, seq: seq - 1 }, { kind: "event", verb: "seen", detail: '=1,"\n' }, seq);
+    const names = { bolt: east, boltName: "east-1", viaName: null, aboutName: null };
+    return { ...required(entryOf(record), "no entry"), ...record, ...names };
+  });
+  return json({ type: "journal-entries", entries, next, follow, complete: true, bolts: [], withoutJournal: [] });
+}
+
+test("JO-10 --watch prints each entry once, and goes on where it was after the server was away", async () => {
+  const pages = [page([2, 1], "a"), null, null, page([3], "b"), page([], "b")];
+  const away = new ClientRefused({ code: "UNREACHABLE", message: "It is down." });
+  const host = { pause: async () => pages.length > 0 };
+  const { out, err, asked } = await runAt("events --watch -o name", () => pages.shift() ?? Promise.reject(away), host);
+  expect([out.match(/\d$/gmu), err]).toEqual([["1", "2", "3"], "UNREACHABLE: It is down.\n"]);
+  expect(asked).toMatchObject([null, "a", "a", "a", "b"].map((cursor) => ({ input: { cursor } })));
+});
+
+test("JO-11 an export reads all pages, and text stays text in CSV", async () => {
+  const pages = [page([1, 2], "a", "a")];
+  const { out } = await runAt("audit export --format csv", () => pages.shift() ?? page([3], "b"));
+  const [, ...lines] = out.trimEnd().split("\n");
+  expect(lines.map((line) => line.includes(String.raw`,"'=1,""\u000a",`))).toEqual([true, true, true]);
+});
