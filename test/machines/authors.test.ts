@@ -34,7 +34,6 @@ async function cli(line: string, at = "east", changes: Partial<CliHost> = {}): P
     ...asking,
     ...changes,
   });
-  if (process.env["SHOW"]) process.stderr.write(`$ ${line} -> ${code}\n${err}${out}`);
   return `${code} ${out}${err}`;
 }
 

@@ -15,6 +15,9 @@ import { keyOf, toySignatures } from "../support/toy-signatures.ts";
 import { tokenOf, TrialAgent } from "../support/trial-agent.ts";
 import { TrialFleet } from "../support/trial-fleet.ts";
 import { Workshop } from "./spanner.ts";
+import { hexOfBytes } from "../../src/programs/admin-api/stacks-verbs.ts";
+import { encodePolicy } from "../../src/core/policy/codec.ts";
+import { motd as someFile, released } from "../support/authors.ts";
 
 const waitMs = 60_000;
 
@@ -63,15 +66,21 @@ test("SK-8 a bolt of a release reads a run with later fields, and has the neares
   expect(decodeAgentRequest(bytes, toySignatures)).toEqual(request);
 });
 
-test("HN-1 HN-5 an upgraded agent is renamed to a bolt of a release, and by that once it is upgraded", async () => {
-  using workshop = new Workshop();
-  const then = workshop.releasedPrograms();
+/** east runs this build, west that program. */
+async function mixedSpanner(old: string): Promise<readonly [TrialServer, TrialServer]> {
   fleet = await TrialFleet.prepare({ names: ["east", "west"], checkin: "1s" });
   const [east, west] = [fleet.server("east"), fleet.server("west")];
   east.start([], programs.vigosrv);
-  west.start([], then.vigosrv);
+  west.start([], old);
   await fleet.ready();
   await foundTrial(fleet.servers);
+  return [east, west];
+}
+
+test("HN-1 HN-5 an upgraded agent is renamed to a bolt of a release, and by that once it is upgraded", async () => {
+  using workshop = new Workshop();
+  const then = workshop.releasedPrograms();
+  const [east, west] = await mixedSpanner(then.vigosrv);
   writeTrialStacks(east.dataDir);
   expectAnswer(await east.ask("config-publish", {}), "published");
   const machine = await enrolled(east, "web.east.example.com", then.vigo);
@@ -89,7 +98,7 @@ test("HN-1 HN-5 an upgraded agent is renamed to a bolt of a release, and by that
   expect((await machine.vigo("rename", "db.east.example.com", "--token", token)).err).toContain("BOLTS_BEHIND");
   await servedAs("db.west.example.com");
   await west.end();
-  await fleet.start("west");
+  await fleet?.start("west");
   expect(await machine.vigo("rename", "app.west.example.com", "--token", token)).toMatchObject({ code: 0 });
   await servedAs("app.west.example.com");
   const oldest = async (): Promise<unknown> =>
@@ -157,12 +166,7 @@ test("SK-4 SK-6 SK-7 SK-9 DY-7 DY-9 old bolts and agents keep their policy, are 
 test("PO-21 old agents apply merged and split stacks, and an old bolt follows after a large policy", async () => {
   using workshop = new Workshop();
   const then = workshop.releasedPrograms();
-  fleet = await TrialFleet.prepare({ names: ["east", "west"], checkin: "1s" });
-  const [east, west] = [fleet.server("east"), fleet.server("west")];
-  east.start([], programs.vigosrv);
-  west.start([], then.vigosrv);
-  await fleet.ready();
-  await foundTrial(fleet.servers);
+  const [east, west] = await mixedSpanner(then.vigosrv);
   const stacks = writeTrialStacks(east.dataDir);
   const write = (path: string, text: string): void => writeFileSync(join(stacks, path), text);
   const publish = async (): Promise<unknown> =>
@@ -190,4 +194,32 @@ test("PO-21 old agents apply merged and split stacks, and an old bolt follows af
   write("envoys.vgo", '- {match: "*", crates: [welcome], variables: {greeting: Again}}');
   expect(await publish()).toBeUndefined();
   await greet([machine, await enrolled(west, "old.west.example.com", then.vigo)], "Again Again");
+});
+
+test("AU-15 SK-6 authors wait for old bolts, and an old agent follows signed policies unchecked", async () => {
+  using workshop = new Workshop();
+  const then = workshop.releasedPrograms();
+  const [east, west] = await mixedSpanner(then.vigosrv);
+  const resources = [{ ...someFile, path: join("/", managedFile), content: "This is signed" }];
+  const stacks = {
+    lines: [{ match: "*", crates: ["a"], variables: [] }],
+    crates: [{ name: "a", variables: [], resources }],
+    sources: [],
+  };
+  const policy = hexOfBytes(encodePolicy(released(1, { policy: stacks })));
+  const init = (): Promise<unknown> => east.ask("authors-init", { policy });
+  const machine = await enrolled(east, "old.east.example.com", then.vigo);
+  mkdirSync(dirname(join(machine.root, managedFile)), { recursive: true });
+  expect(await init()).toMatchObject({ refusal: { code: "BOLTS_BEHIND" } });
+  await west.end();
+  expect(await init()).toMatchObject({ answer: "published" });
+  await greet([machine], "This");
+  west.start([], then.vigosrv);
+  await west.ready();
+  await expect
+    .poll(async () => JSON.stringify(await west.ask("config-history", {})), { timeout: waitMs })
+    .toContain("needs a newer vigosrv");
+  await machine.end();
+  start(machine, programs.vigo);
+  await expect.poll(() => machine.status().authors, { timeout: waitMs }).toMatchObject({ release: { number: 1 } });
 });

@@ -45,7 +45,9 @@ export function changedTexts(
       const size = texts.before.length + texts.after.length;
       if (size > left) return { ...change, before: "", after: "(too much to show)\n" };
       left -= size;
-      return { ...change, before: mask(texts.before), after: mask(texts.after) };
+      const [from, to] = [mask(texts.before), mask(texts.after)];
+      const isHidden = from === to && texts.before !== texts.after;
+      return { ...change, before: from, after: isHidden ? `${to}(what is hidden here has changed)\n` : to };
     });
 }
 

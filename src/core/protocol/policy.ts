@@ -234,7 +234,7 @@ export function planChanged(why: string): Refusal {
 export function stacksBehind({ version, bolt, comment }: Elsewhere): Refusal {
   return {
     code: "STACKS_BEHIND",
-    message: `Version ${version} was published at ${bolt} since this server's last publish or pull, and would be undone.`,
+    message: `Version ${version} was published at ${bolt} since the last publish or pull here, and would be undone.`,
     ...(comment === "" ? {} : { value: comment }),
     next: "vigocli config pull, then make your change again; or the same command with --force",
   };

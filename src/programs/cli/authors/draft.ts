@@ -38,7 +38,7 @@ export function draftOf(policy: Policy, all: readonly AuthorList[], number: numb
   if (last.need === 0) return { ...policy, signing: { lists, release: null, salt: new Uint8Array(0) } };
   const size = policy.lines.reduce((sum, { match }) => sum + match.length + 66, 200);
   if (size > signingLimits.releaseBytes) {
-    const message = `The ${policy.lines.length} lines make a release of ${size} bytes, and at most ${signingLimits.releaseBytes} are signed.`;
+    const message = `These lines make a release of ${size} bytes; at most ${signingLimits.releaseBytes} are signed.`;
     throw new Refused({ code: "CONFIG_INVALID", message, next: "let one pattern stand for machines that are alike" });
   }
   const salt = newSalt();

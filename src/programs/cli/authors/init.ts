@@ -75,7 +75,7 @@ export async function init(session: Session, options: InitOptions): Promise<void
   showSigned(session, await send(signed, false), signed, listChanges(undefined, list));
   session.note(
     isOn
-      ? "Next: vigocli authors reset --authors PIN at each other bolt, vigo authors reset --authors PIN on each machine."
+      ? "Next: vigocli authors reset --authors PIN at each other bolt, and the same with vigo on each machine."
       : "Authors are on. Machines take the list with their next check-in: vigocli authors",
   );
 }
@@ -144,7 +144,7 @@ async function noteReach(
   const { tooOld, unknown } = await countMachines(session, null);
   const silent = behind?.unknown ?? [];
   session.note(
-    `All bolts can carry signed policies${silent.length === 0 ? "" : `, but ${silent.join(", ")} did not answer`}.`,
+    `All bolts carry signed policies${silent.length === 0 ? "" : `, but ${silent.join(", ")} did not answer`}.`,
   );
   session.note(`Machines: ${groupText(tooOld, "too old to check them")}, ${groupText(unknown, "not heard yet")}.`);
 }

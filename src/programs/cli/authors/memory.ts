@@ -94,12 +94,12 @@ export function believe(session: Session, shown: Standing | null, mayBeBeside: b
   const toOwn = own?.isOn !== true ? "newer" : shown === null ? "foreign" : relationOf(shown, own);
   if (shown !== null && relations.has("older")) {
     const message = "This bolt shows an older release than vigocli has seen here before.";
-    const next = `ask again, or another bolt; if the newer one is lost with its bolt: vigocli authors trust ${pinText(shown)}`;
+    const next = `ask again, or another bolt; if the newer one is lost: vigocli authors trust ${pinText(shown)}`;
     throw new Refused({ code: "POLICY_BEHIND", message, next });
   }
   if (toOwn === "foreign" || toOwn === "beside") {
-    const message = `This bolt shows ${shown === null ? "no" : "other"} authors, and those seen there before have not signed that.`;
-    const next = `ask another bolt; if they were replaced: vigocli authors trust PIN; for a new server: rm ${quoted(path)}`;
+    const message = "This bolt shows other authors, or none, and those seen there before have not signed that.";
+    const next = `ask another bolt; for new authors: vigocli authors trust PIN; for a new server: rm ${quoted(path)}`;
     throw new Refused({ code: "AUTHORS_DIFFER", message, next });
   }
   if (relations.has("beside") && !mayBeBeside) {

@@ -8,6 +8,7 @@ import { Refused } from "../../../adapters/os/refused.ts";
 import type { Namespace } from "../../../core/authors/ssh-signature.ts";
 import { parseSshKey, signingKey } from "../../../core/authors/ssh-signature.ts";
 import type { CliHost } from "../host.ts";
+import { sanitizeForTerminal } from "../../../core/kernel/text.ts";
 
 export interface OwnKey {
   /** Type and base64. */
@@ -51,7 +52,8 @@ export function publicKeyIn(host: CliHost, named: string): string {
   const line = isPrivate ? (loadText(`${path}.pub`, keyBytesMax) ?? sshKeygen(host, ["-y", "-f", path])) : text;
   if (parseSshKey(keyIn(line)) !== null && !line.trim().includes("\n")) return keyIn(line);
   const kind = /^(?:ssh-(rsa|dss)|(?:sk-)?(ecdsa))/u.exec(keyIn(line))?.slice(1).join("").toUpperCase();
-  const message = `Authors sign with Ed25519 keys, and this is ${kind === undefined ? "not one whole SSH key" : `a key of the type ${kind}`}.`;
+  const what = kind === undefined ? "not one whole SSH key" : `a key of the type ${kind}`;
+  const message = `Authors sign with Ed25519 keys, and this is ${what}.`;
   throw new Refused({ code: "KEY_INVALID", message, value: named.slice(0, 200), next: makeOne });
 }
 
@@ -73,6 +75,8 @@ export function sign(host: CliHost, { key, file }: OwnKey, bytes: Uint8Array, na
     const [text, held] = [join(folder, "text"), join(folder, "key.pub")];
     writeFileSync(text, bytes);
     writeFileSync(held, `${key}\n`, { mode: 0o600 });
+    // ssh-keygen asks for a passphrase without saying of what.
+    if (host.canConfirm && file !== null) host.err(`Signing ${namespace} with ${sanitizeForTerminal(file)}.\n`);
     if (key.startsWith("sk-")) host.err("Touch your key.\n");
     sshKeygen(host, ["-q", "-Y", "sign", "-n", namespace, "-f", file ?? held, text]);
     const signature = new Uint8Array(

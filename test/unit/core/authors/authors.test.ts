@@ -68,7 +68,7 @@ test("AU-8 names count, a key stands once, and one author may be lost", () => {
     expect(parseList({ bytes: concat(firstList.bytes, encodeUtf8(more)), signatures: [] })).toBeNull();
 });
 
-test("AU-5 PO-1 with any byte changed a release gives nothing, and a signed policy is refused or is those bytes", () => {
+test("AU-5 PO-1 with any byte changed a release gives nothing, and a signed policy has one encoding", () => {
   const policy = released(1);
   const { signing, catalog } = offerOf(policy);
   const [offer, whole] = [encodeSigning({ ...signing, lists: [] }), encodePolicy(policy)];

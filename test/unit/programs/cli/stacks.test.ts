@@ -29,8 +29,10 @@ const sourced = "resources: [{file: /a, source: files/a}]";
 test("PO-26 changed contents, commands, variables and sources are shown, whole and harmless", async () => {
   const version = (word: string): string =>
     stacksWith(
-      `variables: {v: ${word}}\nresources:\n- {file: /a, source: files/a}\n- {file: /key, source: files/key, mode: "0600"}\n` +
-        `- {file: /b, content: "{{ v }}\\n${word}\\e[2J\\n"}\n- {command: c, creates: /c, run: "${"x".repeat(3_000)} ${word}"}`,
+      `variables: {v: ${word}}\nresources:\n- {file: /a, source: files/a}\n` +
+        `- {file: /key, source: files/key, mode: "0600"}\n` +
+        `- {file: /b, content: "{{ v }}\\n${word}\\e[2J\\n"}\n` +
+        `- {command: c, creates: /c, run: "${"x".repeat(3_000)} ${word}"}`,
       { "files/a": `source ${word}\n`, "files/key": `private ${word}\n` },
     );
   const text = await diffOf(version("old"), version("new"));

@@ -127,7 +127,7 @@ test("PO-25 a publish of other files, or over another version, than were shown i
   );
 });
 
-test("PO-27 what was published elsewhere is undone only by force, also after a restart, but not after an upgrade", () => {
+test("PO-27 what was published elsewhere is undone only by force, also after a restart; an upgrade passes", () => {
   const spanner = new Spanner();
   const publish = (says: string, stacks: "checked" | "forced" = "checked"): string =>
     spanner.publish(policySaying(says), { stacks });
