@@ -8,7 +8,7 @@ import { processHost } from "../../src/programs/cli/host.ts";
 import { json, run } from "../support/cli-world.ts";
 import { patienceMs } from "../support/patience.ts";
 import { programs } from "../support/run-program.ts";
-import { TrialAgent } from "../support/trial-agent.ts";
+import { TrialAgent, tokenOf } from "../support/trial-agent.ts";
 import { sharedFleet } from "../support/trial-fleet.ts";
 
 const server = sharedFleet({ names: ["east", "west"], multicast: "off", checkin: "1s" });
@@ -161,4 +161,25 @@ test("AU-17 AU-21 with all keys lost each bolt and machine is reset; then author
   await spread();
   expect(await cli("config publish --force", "west")).toMatch(/^0 /u);
   await soon(motd).toBe("two");
+});
+
+test("AU-23 a server that has lost its database gets its authors back, and machines go on with theirs", async () => {
+  const east = server("east");
+  await spread();
+  expect(await cli("authors init --key-here --key new --spare bob.pub")).toMatch(/^0 /u);
+  await spread();
+  expect((await machine().vigo("run", "--once")).code).toBe(0);
+  expect(await cli("authors restore --key new")).toMatch(/^6 AUTHORS_ON/u);
+  await Promise.all([east.end(), server("west").end()]);
+  rmSync(join(east.dataDir, "db"), { recursive: true });
+  writeFileSync(east.configFile, readFileSync(east.configFile, "utf8").replace("*.east", "*.west"));
+  east.start([], programs.vigosrv);
+  await east.ready();
+  await east.ask("init", {});
+  expect(await cli("config publish")).toMatch(/^6 AUTHORS_DIFFER.*authors restore/u);
+  expect(await cli("authors restore --dry-run")).toContain("would publish version 1");
+  expect(await cli("authors restore --key new -o json")).toMatch(/^0 /u);
+  expect((await machine().vigo("enroll", "--again", "--token", await tokenOf(east, "*"))).code).toBe(0);
+  expect([(await machine().vigo("run", "--once")).code, motd()]).toEqual([0, "five"]);
+  expect(machine().status().authors).toMatchObject({ list: { number: 3 } });
 });

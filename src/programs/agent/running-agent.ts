@@ -96,15 +96,7 @@ export function startAgent(options: AgentOptions): RunningAgent {
     stays: !options.isOnce,
     proven: provenBoltsIn(state),
     onPush: () => process.onPush(),
-    onLost: ({ at, why, isReplaced }) => {
-      // Two agents with one key would take the connection from each other without end.
-      if (isReplaced) {
-        const next = duplicateAdvice;
-        return log.warn("another agent uses this key and took over the connection to the bolt", { at, next });
-      }
-      log.info("the connection to the bolt is lost; reconnecting soon", { at, why });
-      process.onLost();
-    },
+    onLost: (lost) => onLost(lost, process, log),
   });
   const process: AgentProcess = new AgentProcess({
     boot: { seed: jitterSeedOf(key), envoy, isNew, saved, askedNames, ...bootOf(options, cadence, gate) },
@@ -148,6 +140,16 @@ export function startAgent(options: AgentOptions): RunningAgent {
       connections.close();
     },
   };
+}
+
+function onLost({ at, why, isReplaced }: LostConnection, agent: AgentProcess, log: Log): void {
+  // Two agents with one key would take the connection from each other without end.
+  if (isReplaced) {
+    const next = duplicateAdvice;
+    return log.warn("another agent uses this key and took over the connection to the bolt", { at, next });
+  }
+  log.info("the connection to the bolt is lost; reconnecting soon", { at, why });
+  agent.onLost();
 }
 
 /** Without a catalog no run comes that would drop the copies of sources. */

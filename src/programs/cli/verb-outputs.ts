@@ -129,6 +129,7 @@ export interface VerbOutputs {
   readonly "authors remove": Published;
   readonly "authors need": Published;
   readonly "authors merge": Published;
+  readonly "authors restore": Published;
   readonly "authors off": Published;
   readonly "authors trust": Pinned;
   readonly "authors reset": Pinned;

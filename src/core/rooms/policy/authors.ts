@@ -89,7 +89,6 @@ export function resetAuthors(
   { pin, dryRun }: { readonly pin: Pin; readonly dryRun: boolean },
   ctx: PolicyContext,
 ): void {
-  if (authors.held?.isOn !== true) return ctx.respond(call, { type: "refused", refusal: authorsOff, row: null });
   if (dryRun) return tellAuthors(authors, call, ctx);
   const held = pinned(pin);
   ctx.store([standingWrite(held)], [], { type: "authors-reset", forCall: call, call, held });

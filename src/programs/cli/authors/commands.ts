@@ -53,6 +53,13 @@ export function addAuthorsCommands(root: Command, host: CliHost): void {
     withExample(command, `vigocli authors ${example}`);
     attach<PublishOptions>(command, host, async (...given) => (await import("./list-changes.ts"))[name](...given));
   }
+  const restore = asSigning(group.command("restore"))
+    .description("Give a server that has lost its data the authors that vigocli knows, and publish your stacks/.")
+    .option("--stacks <dir>", "the folder on this machine; ./stacks unless given");
+  withExample(restore, "vigocli authors restore");
+  attach<PublishOptions>(restore, host, async (session, options) =>
+    (await import("./restore.ts")).restore(session, options),
+  );
   addPinCommands(group, host);
 }
 

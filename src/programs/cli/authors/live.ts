@@ -63,12 +63,17 @@ export async function fetchVersion(session: Session, named?: string): Promise<Fe
 
 export async function fetchLive(session: Session, mayBeBeside = false): Promise<Fetched> {
   const live = await fetchVersion(session);
-  believeLive(session, live.standing, mayBeBeside);
+  believeLive(session, live.standing, live.lists, mayBeBeside);
   return live;
 }
 
-function believeLive(session: Session, standing: VersionStanding | null, mayBeBeside: boolean): void {
-  if (standing === null || standing.missing === 0) return believe(session, standing, mayBeBeside);
+function believeLive(
+  session: Session,
+  standing: VersionStanding | null,
+  lists: Signing["lists"],
+  mayBeBeside: boolean,
+): void {
+  if (standing === null || standing.missing === 0) return believe(session, standing, lists, mayBeBeside);
   const message = "This bolt shows a policy as live that its authors have not signed.";
   throw new Refused({ code: "POLICY_NOT_SIGNED", message, next: "ask another bolt, and find out who has this one" });
 }
@@ -91,7 +96,7 @@ export async function askAuthors(session: Session): Promise<LiveAuthors> {
   const read = hex === null ? null : decodeSigning(bytesOfHex(hex));
   const signing = read instanceof Malformed ? null : read;
   const standing = signing === null ? null : standingOf(signing);
-  believeLive(session, standing, true);
+  believeLive(session, standing, signing?.lists ?? [], true);
   return { isOn: isOn || standing?.isOn === true, signing, standing };
 }
 

@@ -5,7 +5,14 @@
 import { existsSync, readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { z } from "zod";
-import { loadText, makeFolder, saveFile, secretFileMode, secretFolderMode } from "../../../adapters/os/files.ts";
+import {
+  loadText,
+  makeFolder,
+  saveFile,
+  secretFileMode,
+  secretFolderMode,
+  loadFile,
+} from "../../../adapters/os/files.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { pinText } from "../../../core/authors/release.ts";
 import type { Standing } from "../../../core/authors/standing.ts";
@@ -18,6 +25,12 @@ import type { Session } from "../session.ts";
 import { refusalIn } from "../session.ts";
 import { targetOf } from "../target.ts";
 import type { Pin } from "../../../core/authors/release.ts";
+import type { SignedText } from "../../../core/policy/signing.ts";
+import { signingLimits } from "../../../core/policy/signing.ts";
+import { decodeSigning, encodeSigning } from "../../../core/policy/codec.ts";
+import { Malformed } from "../../../core/kernel/bytes.ts";
+import { parseLists } from "../../../core/authors/list.ts";
+import type { AuthorList } from "../../../core/authors/list.ts";
 
 const saved = z.object({
   list: z.string(),
@@ -67,6 +80,13 @@ function pathsBeside(path: string): string[] {
     .map((name) => join(folder, name));
 }
 
+/** The newest that any server has shown of this server's authors. */
+export function newestKnown(session: Session): Standing | null {
+  const all = pathsBeside(pathOf(session)).flatMap((path) => load(path) ?? []);
+  const own = remembered(session);
+  return own === null ? null : all.reduce((best, one) => (relationOf(one, best) === "newer" ? one : best), own);
+}
+
 /** The user's word replaces what was seen of these authors, at any server. */
 export function trustPin(session: Session, pin: Pin): void {
   store(pathOf(session), pinned(pin));
@@ -74,17 +94,36 @@ export function trustPin(session: Session, pin: Pin): void {
     if (load(path)?.lists.includes(pin.list) === true) store(path, pinned(pin));
 }
 
+function listsPath({ host }: Session, hash: string): string {
+  return join(configPath(host, "authors"), `${hash}.lists`);
+}
+
+/** The list of this hash, after those that lead to it; none when it was never seen here. */
+export function rememberedLists(session: Session, hash: string): readonly AuthorList[] {
+  const read = decodeSigning(loadFile(listsPath(session, hash), signingLimits.bytes) ?? new Uint8Array(0));
+  const lists = read instanceof Malformed ? [] : parseLists(read.lists);
+  return lists.at(-1)?.hash === hash ? lists : [];
+}
+
 /** A user without a home goes on, and is told. */
-export function remember(session: Session, standing: Standing): void {
+export function remember(session: Session, standing: Standing, lists: readonly SignedText[] = []): void {
   try {
     store(pathOf(session), standing);
+    const path = listsPath(session, standing.list);
+    if (lists.length > 0 && !existsSync(path))
+      saveFile(path, encodeSigning({ lists, release: null, salt: new Uint8Array(0) }), secretFileMode);
   } catch (caught) {
     session.note(`The list of authors cannot be noted for the next time: ${refusalIn(caught).message}`);
   }
 }
 
 /** Takes what a bolt shows as live, or throws. `mayBeBeside`: lists seen at other bolts may have branched off. */
-export function believe(session: Session, shown: Standing | null, mayBeBeside: boolean): void {
+export function believe(
+  session: Session,
+  shown: Standing | null,
+  lists: readonly SignedText[],
+  mayBeBeside: boolean,
+): void {
   const path = pathOf(session);
   const own = load(path);
   const all = pathsBeside(path)
@@ -92,14 +131,15 @@ export function believe(session: Session, shown: Standing | null, mayBeBeside: b
     .filter(({ isOn }) => isOn);
   const relations = new Set(shown === null ? [] : all.map((one) => relationOf(shown, one)));
   const toOwn = own?.isOn !== true ? "newer" : shown === null ? "foreign" : relationOf(shown, own);
-  if (shown !== null && relations.has("older")) {
+  if (relations.has("older")) {
     const message = "This bolt shows an older release than vigocli has seen here before.";
-    const next = `ask again, or another bolt; if the newer one is lost: vigocli authors trust ${pinText(shown)}`;
+    const next = "ask again, or another bolt; if the newer one is lost for good: vigocli authors restore";
     throw new Refused({ code: "POLICY_BEHIND", message, next });
   }
   if (toOwn === "foreign" || toOwn === "beside") {
     const message = "This bolt shows other authors, or none, and those seen there before have not signed that.";
-    const next = `ask another bolt; for new authors: vigocli authors trust PIN; for a new server: rm ${quoted(path)}`;
+    const others = `for new authors: vigocli authors trust PIN; for another fleet: rm ${quoted(path)}`;
+    const next = `if it has lost its data: vigocli authors restore; ${others}`;
     throw new Refused({ code: "AUTHORS_DIFFER", message, next });
   }
   if (relations.has("beside") && !mayBeBeside) {
@@ -109,5 +149,5 @@ export function believe(session: Session, shown: Standing | null, mayBeBeside: b
   if (shown === null || toOwn === "same") return;
   if (shown.isOn && !relations.has("same") && !relations.has("newer"))
     session.note(`These authors are new to this machine; compare the pin with an author's: ${pinText(shown)}`);
-  remember(session, shown);
+  remember(session, shown, lists);
 }

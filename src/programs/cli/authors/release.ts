@@ -102,7 +102,7 @@ export function showSigned(
 ): void {
   const standing = required(standingOf(signing) ?? undefined, "what was signed cannot be read");
   const { signers: by, missing, isOn } = standing;
-  if (missing === 0) remember(session, standing);
+  if (missing === 0) remember(session, standing, signing.lists);
   showPublished(session, published, facts, { by, missing, pin: missing === 0 && isOn ? pinText(standing) : null });
 }
 

@@ -95,18 +95,6 @@ function ofEnvoys(verb: VerbName): AnswerJson {
     case "pin":
     case "unpin":
       return json({ type: "pinned", hostname, bolt: verb === "pin" ? west : null, row: null, dryRun: true });
-    case "authors":
-      return json({ type: "authors", isOn: false, signing: null });
-    case "config-pull": {
-      const changes = { folder: "/stacks", written: ["envoys.vgo"], removed: [], keptIn: null, dryRun: true };
-      return json({ type: "pulled", version: 4, tree: "ab".repeat(32), isLive: true, ...changes });
-    }
-    case "config-publish":
-    case "config-rollback": {
-      const change = { what: "changed", of: "crate", name: "motd" } as const;
-      const told = { version: 4, row: null, tree: "ab".repeat(32), isNew: true, unseen: null, dryRun: true } as const;
-      return json({ type: "published", ...told, changes: [change], more: 0 });
-    }
     case "reassign": {
       const placement = { fence: 0, generation: 2, owner: west };
       return json({ type: "reassigned", envoy: west as string as EnvoyId, hostname, placement, dryRun: true });
@@ -131,6 +119,25 @@ function ofEnvoys(verb: VerbName): AnswerJson {
         missing: [],
       } as const;
       return json({ type: "taken-out", ...was, dryRun: true });
+    }
+    default:
+      return ofPolicy(verb);
+  }
+}
+
+function ofPolicy(verb: VerbName): AnswerJson {
+  switch (verb) {
+    case "authors":
+      return json({ type: "authors", isOn: false, signing: null });
+    case "config-pull": {
+      const changes = { folder: "/stacks", written: ["envoys.vgo"], removed: [], keptIn: null, dryRun: true };
+      return json({ type: "pulled", version: 4, tree: "ab".repeat(32), isLive: true, ...changes });
+    }
+    case "config-publish":
+    case "config-rollback": {
+      const change = { what: "changed", of: "crate", name: "motd" } as const;
+      const told = { version: 4, row: null, tree: "ab".repeat(32), isNew: true, unseen: null, dryRun: true } as const;
+      return json({ type: "published", ...told, changes: [change], more: 0 });
     }
     default:
       return statusAnswer();
@@ -207,7 +214,7 @@ test("CL-11 CL-3 every command that has a dry run is here", () => {
     command.options.some(({ long }) => long === "--dry-run") ? [path] : [],
   );
   // These need keys, and have the output of config publish: test/machines/authors.test.ts.
-  const signing = ["init", "add", "remove", "need", "merge", "off"].map((name) => `authors ${name}`);
+  const signing = ["init", "add", "remove", "need", "merge", "off", "restore"].map((name) => `authors ${name}`);
   expect(paths.sort()).toEqual([...Object.keys(lines), "config propose", ...signing].sort());
 });
 

@@ -86,14 +86,6 @@ const answers: Answers = (verb) => {
       return json({ type: "run-failures", failures: [], failing: 0, more: false, complete: true, bolts: [] });
     case "run-show":
       return json({ type: "run", run: runReport(1), complete: true, bolts: [] });
-    case "config-status":
-      return json({ type: "policy-status", live: null, bolts: [], complete: true });
-    case "authors":
-      return json({ type: "authors", isOn: false, signing: null });
-    case "config-history":
-      return json({ type: "policy-history", versions: [], older: 0 });
-    case "config-diff":
-      return json({ type: "policy-changes", version, before: null, changes: [], more: 0 });
     case "token-list":
       return json({ type: "token-list", tokens: [], more: false, missing: [] });
     case "expected":
@@ -107,9 +99,24 @@ const answers: Answers = (verb) => {
     case "web-sessions":
       return { answer: "web-sessions", sessions: [] };
     default:
-      return statusAnswer();
+      return ofPolicy(verb);
   }
 };
+
+function ofPolicy(verb: string): ReturnType<Answers> {
+  switch (verb) {
+    case "config-status":
+      return json({ type: "policy-status", live: null, bolts: [], complete: true });
+    case "authors":
+      return json({ type: "authors", isOn: false, signing: null });
+    case "config-history":
+      return json({ type: "policy-history", versions: [], older: 0 });
+    case "config-diff":
+      return json({ type: "policy-changes", version, before: null, changes: [], more: 0 });
+    default:
+      return statusAnswer();
+  }
+}
 
 /** What only looks, by command. */
 const looks: Readonly<Record<string, readonly string[]>> = {
@@ -194,6 +201,7 @@ const deeds: Readonly<Record<string, string>> = {
   "authors remove": "authors remove bob",
   "authors need": "authors need 2",
   "authors merge": "authors merge",
+  "authors restore": "authors restore",
   "authors off": "authors off",
   "authors trust": "authors trust x",
   "authors reset": "authors reset --authors x",

@@ -21,6 +21,7 @@ import {
 } from "../../../../support/authors.ts";
 import { Bench } from "../../../../support/bench.ts";
 import { keyOf } from "../../../../support/toy-signatures.ts";
+import { codeOf, found, invite, joinRequest } from "../../../../support/bench-membership.ts";
 
 /** Bolt b; the test plays a, which checks nothing. */
 class Spanner {
@@ -139,4 +140,18 @@ test("PO-27 what was published elsewhere is undone only by force, also after a r
   spanner.hear(policySaying("theirs, from the other side of a split"));
   expect(publish("d")).toBe("STACKS_BEHIND");
   expect(savedBase({ ...spanner.bolt.disk.saved(), settings: new Map() })).toBeNull();
+});
+
+test("AU-17 a server with authors joins no other spanner, and keeps them in one that it founds", () => {
+  const bench = new Bench();
+  const [east, west] = [bench.bolt("east", { mode: "standalone" }), found(bench, "west")];
+  bench.settle();
+  const order = { type: "config-publish", comment: "", dryRun: false } as const;
+  east.execute({ ...order, policy: encodePolicy(released(1)), sent: "first" });
+  east.config = { ...east.config, mode: "spanner" };
+  east.restart();
+  expect(codeOf(east.execute(joinRequest(invite(west), west)))).toBe("AUTHORS_ON");
+  east.execute({ type: "init", dryRun: false });
+  expect(east.roster.view().policies).toMatchObject([{ tree: east.machine.policy?.digest }]);
+  expect(codeOf(east.execute({ ...order, policy: encodePolicy(policySaying("plain")) }))).toBe("AUTHOR_NEEDED");
 });

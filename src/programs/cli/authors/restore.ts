@@ -1,0 +1,45 @@
+/** `authors restore`: a server that has lost its lists gets them back from an author; machines need nothing (AU-23). */
+import { stacksReader } from "../../../adapters/config/stacks-pull.ts";
+import { Refused } from "../../../adapters/os/refused.ts";
+import { pinText } from "../../../core/authors/release.ts";
+import { relationOf } from "../../../core/authors/standing.ts";
+import { encodePolicy } from "../../../core/policy/codec.ts";
+import { hexOfBytes } from "../../admin-api/stacks-verbs.ts";
+import type { PublishOptions } from "../publish-output.ts";
+import { reaches, showPublished } from "../publish-output.ts";
+import type { Session } from "../session.ts";
+import { answerOf } from "../session.ts";
+import { draftOf, dutiesOf, lacking, noAuthor, signersFor } from "./draft.ts";
+import { fetchVersion, ownStacks, readOwnStacks } from "./live.ts";
+import { newestKnown, rememberedLists } from "./memory.ts";
+import { release } from "./release.ts";
+
+export async function restore(session: Session, options: PublishOptions): Promise<void> {
+  const known = newestKnown(session);
+  const lists = known?.isOn === true ? rememberedLists(session, known.list) : [];
+  if (known === null || lists.length === 0) {
+    const next = "run it where an author has worked; for a server with a new address first vigocli authors trust PIN";
+    throw new Refused({ code: "AUTHORS_OFF", message: "vigocli holds no list of authors for this server.", next });
+  }
+  const live = await fetchVersion(session);
+  const relation = live.standing === null ? "foreign" : relationOf(live.standing, known);
+  if (relation !== "foreign" && relation !== "older") {
+    const message = "This bolt has not lost the authors that vigocli knows.";
+    throw new Refused({ code: "AUTHORS_ON", message, next: "vigocli authors" });
+  }
+  const { folder } = ownStacks(session, options.stacks);
+  const draft = draftOf(readOwnStacks(folder), lists, Math.max(session.host.nowMs(), known.number + 1));
+  if (options.dryRun) {
+    const planned = await session.ask("authors-init", { policy: hexOfBytes(encodePolicy(draft)), dryRun: true });
+    return showPublished(session, answerOf(planned, "published"));
+  }
+  const duties = dutiesOf(draft.signing);
+  if (lacking(duties, signersFor(session.host, options.key, duties)) > 0)
+    throw noAuthor(duties, "A restore takes all its signatures at once");
+  if (relation === "foreign" || live.standing?.isOn !== true) {
+    await session.confirm("Make this bolt follow the authors that vigocli knows?", false, reaches);
+    await session.ask("authors-reset", { pin: pinText(known) });
+  }
+  const message = options.message || "authors: restore";
+  await release(session, { live, draft, options: { ...options, message, force: true }, folder: stacksReader(folder) });
+}
