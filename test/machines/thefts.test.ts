@@ -155,6 +155,7 @@ test("KE-10 KE-4 T11 of a backup nothing opens anything once the bolt is removed
   stateOf(thief).savePlace({ ...place, assignment, receipt });
   expect(await troubleOf(thief)).toContain("ENVOY_UNCONFIRMED");
   expect([existsSync(join(thief.root, "password")), await troubleOf(own)]).toEqual([false, null]);
+  expect((await cli(server("east"), ["doctor"])).out).toMatch(/^unconfirmed +warning .*vault/mu);
   expect(await type("envoys expected")).toMatch(/vault.west.example.com .*unconfirmed/u);
   expect(await vigocli(west, ["spanner", "identity", "--new", "--stolen", "--yes"])).toMatchObject({ code: 0 });
   expect(secrets().filter((secret) => before.includes(secret))).toEqual([]);

@@ -41,7 +41,11 @@ export function retireState(dataDir: string, others: readonly string[] = []): st
   if (begun !== null) return begun;
   const folder = nextRetired(dataDir);
   const parts = [...keyParts, ...others];
-  saveFile(notePath(dataDir), Buffer.from(`${[basename(folder), ...others.map((part) => `./${part}`)].join("\n")}\n`), openFileMode);
+  saveFile(
+    notePath(dataDir),
+    Buffer.from(`${[basename(folder), ...others.map((part) => `./${part}`)].join("\n")}\n`),
+    openFileMode,
+  );
   try {
     moveParts(dataDir, { folder, parts });
   } catch (caught) {
@@ -95,7 +99,8 @@ function readNote(dataDir: string): Note | null {
   const note = loadText(notePath(dataDir), 32_768);
   if (note === undefined) return null;
   const [number = "", ...others] = note.split("\n");
-  const isWhole = others.pop() === "" && others.every((part) => part.startsWith("./") && !part.split("/").includes(".."));
+  const isWhole =
+    others.pop() === "" && others.every((part) => part.startsWith("./") && !part.split("/").includes(".."));
   if (isWhole && /^[1-9]\d{0,5}$/u.test(number))
     return { folder: join(dataDir, "retired", number), parts: [...keyParts, ...others] };
   const message = "The note of a key that is being replaced cannot be read.";

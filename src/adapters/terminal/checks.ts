@@ -40,6 +40,7 @@ export function runChecks(status: StatusJson, facts: CheckFacts): Finding[] {
     ...slipFindings(status, facts),
     ...timeFindings(facts),
     ...duplicateFindings(status),
+    ...unconfirmedFindings(status),
     phaseFinding(status),
     ...nameFindings(status),
     ...(status.mode === "spanner" ? spannerFindings(status, facts) : []),
@@ -105,6 +106,13 @@ function duplicateFindings({ duplicates = [] }: StatusJson): Finding[] {
     const [title, says] = [`Two machines are ${one.hostname}`, `duplicate: ${duplicateText(one)}`];
     return { check: `envoy ${one.hostname}`, result: "warning", title, says, next: duplicateAdvice };
   });
+}
+
+function unconfirmedFindings({ unconfirmed }: StatusJson): Finding[] {
+  if (unconfirmed === undefined) return [];
+  const says = `machines such as ${unconfirmed.toSorted().join(", ")} were placed only by a bolt that is out`;
+  const next = "vigocli envoys expected; vigocli envoys admit KEY for those that are yours";
+  return [{ check: "unconfirmed", result: "warning", title: "Machines wait to be admitted", says, next }];
 }
 
 function phaseFinding({ name, phase, phaseWhy }: StatusJson): Finding {

@@ -60,6 +60,8 @@ export type StatusJson = {
   readonly foreign: readonly { readonly tag: string; readonly from: string }[];
   /** The first envoys of all bolts whose key two machines use; left out without any. */
   readonly duplicates?: readonly ({ readonly envoy: string; readonly hostname: string } & DuplicateJson)[];
+  /** The first hostnames of the machines that wait at this bolt to be admitted; left out without any. */
+  readonly unconfirmed?: readonly string[];
   /** The results of its checks; left out by earlier releases and by the simulator. */
   readonly findings?: readonly Finding[];
   /** How often the server has read its files again since its start, and why it refused them the last time. */

@@ -118,6 +118,8 @@ export interface StatusReport {
   readonly foreign: readonly { readonly tag: string; readonly from: string }[];
   /** The first envoys of all bolts whose key two machines use; left out without any. */
   readonly duplicates?: readonly DuplicateEnvoy[];
+  /** The first hostnames of the machines that wait at this bolt to be admitted; left out without any. */
+  readonly unconfirmed?: readonly string[];
   /** Envoys between two bolts, which no bolt counts; left out without any. */
   readonly moving?: number;
 }

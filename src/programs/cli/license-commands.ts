@@ -243,7 +243,11 @@ function requireUsable(license: License, config: ServerConfig, host: CliHost): v
 
 const countColumns: readonly Column<LicenseJson["bolts"][number]>[] = [
   { name: "BOLT", of: ({ name }) => name },
-  { name: "ENVOYS", of: ({ envoys, ageMs }) => (ageMs === null ? "?" : String(envoys)), sortKey: ({ envoys }) => envoys },
+  {
+    name: "ENVOYS",
+    of: ({ envoys, ageMs }) => (ageMs === null ? "?" : String(envoys)),
+    sortKey: ({ envoys }) => envoys,
+  },
   { name: "WEIGHED", of: ({ weighed }) => String(weighed), sortKey: ({ weighed }) => weighed },
   { name: "LIMIT", of: ({ limit }) => String(limit), sortKey: ({ limit }) => limit },
   { name: "AGE", of: ({ ageMs }) => (ageMs === null ? "-" : ageText(ageMs)), sortKey: ({ ageMs }) => ageMs },

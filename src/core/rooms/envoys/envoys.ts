@@ -37,6 +37,9 @@ import { noPushes } from "./state.ts";
 import { followFence, noReconciliation, continueReconciliation, reconcileOnce } from "./take-out.ts";
 import { Duplicates } from "./duplicates.ts";
 import { followRenames, renameAgent } from "./rename.ts";
+import { unconfirmedHere } from "./unconfirmed.ts";
+
+const unconfirmedNamed = 3;
 
 export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
   /** The envoys served here, for other rooms. */
@@ -117,6 +120,11 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
   /** Numbers for beacons; the same object until one changes. */
   counters(): Counters {
     return this.#room.served.counters();
+  }
+
+  /** Hostnames of the first agents that wait here for an operator. */
+  unconfirmed(world: World): readonly string[] {
+    return unconfirmedHere(this.#room, unconfirmedNamed, world).map(({ hostname }) => hostname);
   }
 
   /** Number of envoys that enrolled here and have not checked in. */

@@ -145,7 +145,12 @@ test("CL-3 a removal takes cuts and the recovery key from a file that only its o
   expect([open.code, open.asked]).toEqual([4, []]);
   expect(open.err).toContain("SECRET_MODE");
   const { asked, out } = await runAt(`${line} r.key --dry-run`, answers, { workingFolder: folder });
-  expect(asked[0]?.input).toEqual({ bolt: "west-1", cut: [genesis], recoveryKey: makeRecoveryKey(seed).id, dryRun: true });
+  expect(asked[0]?.input).toEqual({
+    bolt: "west-1",
+    cut: [genesis],
+    recoveryKey: makeRecoveryKey(seed).id,
+    dryRun: true,
+  });
   expect(out).toMatch(/by: +the recovery key\n/u);
 });
 

@@ -66,6 +66,7 @@ test.each(["removed", "left"])("KE-4 KE-5 T11 %s: only its last fleet is taken o
 test("KE-6 an operator sees who waits and admits one key, at any bolt", () => {
   const { north, east } = spanner();
   for (const key of ["late", "thief"]) ask(north, key, "late");
+  expect([north.status().unconfirmed?.length, east.status().unconfirmed]).toEqual([2, undefined]);
   const waiting = { hostname: hostOf("late"), why: "unconfirmed", boltName: "west" };
   expect(east.execute({ type: "expected" })).toMatchObject({ envoys: [waiting, waiting] });
   expect([admit(east, hostOf("late")), admit(east, hostOf("db"))]).toEqual(["ENVOY_AMBIGUOUS", "ENVOY_UNKNOWN"]);
