@@ -11,9 +11,11 @@ import type { BoltId, EnvoyId } from "../../src/core/kernel/id.ts";
 import type { Micros } from "../../src/core/kernel/time.ts";
 import type { Note } from "../../src/core/rooms/context.ts";
 import type { Loop } from "../loop/loop.ts";
+import { randomStreams } from "./sim-random.ts";
 import type { SimRandom } from "./sim-random.ts";
 import type { Catalogs } from "./machine.ts";
 import type { Streams } from "./streams.ts";
+import { boltsMax } from "./link-conditions.ts";
 import type { LinkConditions } from "./link-conditions.ts";
 
 /** A call to a join port. */
@@ -63,4 +65,11 @@ export interface EnvoyContext<Envoy, Process> {
   onServed(envoy: Envoy, by: Process): void;
   /** Called when the agent has saved a placement. */
   onPlaceSaved(envoy: Envoy): void;
+}
+
+/** The delay of a message between an agent's site and a bolt, µs; null when it is lost. */
+export function agentDelayUs(context: EnvoyContext<never, unknown>, from: number, to: number): number | null {
+  const link = context.conditions.link(from, to);
+  if (link.cutsStreams && from !== to) return null;
+  return link.minUs + context.random.below(randomStreams.delay, from * boltsMax + to, link.spanUs + 1);
 }

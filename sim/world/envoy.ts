@@ -24,7 +24,7 @@ import { events, nobody } from "./kinds.ts";
 import { appliedRun, SimMachine } from "./machine.ts";
 import type { SimProcess } from "./process.ts";
 import type { EnvoyContext } from "./context.ts";
-import { boltsMax } from "./link-conditions.ts";
+import { agentDelayUs } from "./context.ts";
 import { envoyUnconfirmed } from "../../src/core/fleet-model/agent.ts";
 
 const timeout = ofMs(10_000);
@@ -58,9 +58,9 @@ export class SimEnvoy implements AgentPorts {
   #armedMs: number | null = null;
   /** The index of the bolt beside it. */
   site: number;
-  /** The id of the current request. */
   /** It waits for an operator to admit it. */
   #isUnconfirmed = false;
+  /** The id of the current request. */
   #requestId = 0;
   /** Counts starts and crashes, so that events of an earlier process are ignored. */
   #life = 0;
@@ -191,7 +191,7 @@ export class SimEnvoy implements AgentPorts {
   /** Delivers a push of a bolt on the open stream. */
   push(from: SimProcess, timeout: Micros, done: (isDelivered: boolean) => void): void {
     const { loop } = this.#context;
-    const way = this.#delayUs(from.index, this.site);
+    const way = agentDelayUs(this.#context, from.index, this.site);
     // The acknowledgement takes the shortest delay, so that no later message on the stream overtakes it.
     const { cutsStreams, minUs } = this.#context.conditions.link(this.site, from.index);
     const back = cutsStreams && from.index !== this.site ? null : minUs;
@@ -202,8 +202,7 @@ export class SimEnvoy implements AgentPorts {
       done(isDelivered);
     };
     const isOpen = this.servedBy !== null && this.servedBy === from.bolt();
-    const endsUs = isOpen ? timeout : 1;
-    loop.schedule(loop.nowUs + endsUs, events.envoy, from.index, this.site, () => end(false));
+    loop.schedule(loop.nowUs + (isOpen ? timeout : 1), events.envoy, from.index, this.site, () => end(false));
     if (!isOpen || way === null) return;
     const life = this.#life;
     loop.schedule(loop.nowUs + way, events.envoy, this.site, from.index, () => {
@@ -216,7 +215,7 @@ export class SimEnvoy implements AgentPorts {
   /** Follows the exit of a bolt's process. After a power cut nothing closes the connection: an unanswered ping does. */
   onBoltExit(bolt: Bolt, from: SimProcess, withPower: boolean): void {
     if (this.servedBy !== bolt || this.#driver === null) return;
-    const way = withPower ? null : this.#delayUs(from.index, this.site);
+    const way = withPower ? null : agentDelayUs(this.#context, from.index, this.site);
     this.#later(way ?? silenceUs, () => {
       if (this.servedBy !== bolt) return;
       this.servedBy = null;
@@ -310,7 +309,7 @@ export class SimEnvoy implements AgentPorts {
     if (endpoint.tlsPin !== "" && endpoint.tlsPin !== target.config.tlsPin) {
       return this.#later(1_000, () => this.#answer(open, { ok: false, why: "wrong-identity" }));
     }
-    const delayUs = this.#delayUs(this.site, target.index);
+    const delayUs = agentDelayUs(this.#context, this.site, target.index);
     if (delayUs === null) return this.#timeOut(open);
     const arrival: Received<AgentRequest> = inBytes ? { bytes: encodeAgentRequest(request) } : { message: request };
     const there = target;
@@ -346,7 +345,7 @@ export class SimEnvoy implements AgentPorts {
       this.servedPlacement = open.held;
       this.servedSaved = this.saved;
     }
-    const delayUs = says === this.lostAnswerType ? null : this.#delayUs(target.index, this.site);
+    const delayUs = says === this.lostAnswerType ? null : agentDelayUs(this.#context, target.index, this.site);
     if (delayUs === null || loop.nowUs + delayUs > open.lateUs) return this.#timeOut(open);
     const given = inBytes ? decodeAgentReply(reply.bytes(), signatures) : reply.message;
     loop.schedule(loop.nowUs + delayUs, events.envoy, this.site, target.index, () => this.#onReply(open, given));
@@ -396,13 +395,5 @@ export class SimEnvoy implements AgentPorts {
     loop.schedule(loop.nowUs + delayUs, events.envoy, this.site, 0, () => {
       if (life === this.#life) action();
     });
-  }
-
-  /** The delay of a message, µs; null when it is lost. */
-  #delayUs(from: number, to: number): number | null {
-    const { conditions, random } = this.#context;
-    const link = conditions.link(from, to);
-    if (link.cutsStreams && from !== to) return null;
-    return link.minUs + random.below(randomStreams.delay, from * boltsMax + to, link.spanUs + 1);
   }
 }
