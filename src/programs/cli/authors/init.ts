@@ -139,7 +139,7 @@ async function noteReach(
     session.note(`${signed}; your own stacks/ says the same.`);
   else
     session.complain(
-      `${signed}, unlike your stacks/:\n${await diffText(changedTexts(own.policy, live.policy), serverReader(session))}`,
+      `${signed}, unlike yours:\n${await diffText(changedTexts(own.policy, live.policy), serverReader(session))}`,
     );
   const { tooOld, unknown } = await countMachines(session, null);
   const silent = behind?.unknown ?? [];
