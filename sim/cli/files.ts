@@ -46,7 +46,7 @@ export function openScenarios(paths: readonly string[]): OpenedScenarios {
     const { text, badLine } = decodeText(readFileSync(file));
     const loaded = loadScenario(text, file);
     // In a comment such bytes do no harm.
-    const isGarbled = badLine !== null && (!loaded.ok || JSON.stringify(loaded.scenario).includes(undecoded));
+    const isGarbled = badLine !== null && JSON.stringify(loaded).includes(undecoded);
     if (isGarbled) refused(file, notUtf8, problems, badLine);
     else if (loaded.ok) files.push({ file, scenario: loaded.scenario });
     else problems.push(...loaded.problems);

@@ -90,9 +90,11 @@ test("SV-12 T4 a bearer bundle does not survive its minter's restart or restorin
   await expectUntouched(east, west, ["expired", "void"]);
 });
 
-test("SV-12 T5 text that is no whole bundle is BUNDLE_CORRUPT", async () => {
+test("SV-12 T5 a closed port is named, and text that is no whole bundle is BUNDLE_CORRUPT", async () => {
   const [east, west] = [server("east"), server("west")];
   const code = await invite(east);
+  const closed = await joinWith(west, code, "--from", "127.0.0.1:1");
+  expect(closed.err).toMatch(/Cannot reach https:\/\/127.0.0.1:1 \(connection refused.*still good/u);
   const middle = Math.floor(code.length / 2);
   const other = code[middle] === "A" ? "B" : "A";
   const corrupt = {

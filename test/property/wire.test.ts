@@ -167,8 +167,8 @@ test("WI-8 T5 a bundle survives white space, and a changed text is the same bund
       const after = code.slice(how === 1 ? at : at + 1);
       const text = code.slice(0, at) + (how === 2 ? "" : one) + after;
       const read = decodeBundle(text);
-      if (text === code || read.ok) return expect(read).toEqual(decodeBundle(code));
-      expect(read).toMatchObject({ ok: false, refusal: { code: "BUNDLE_CORRUPT" } });
+      if (text === code || read.ok) expect(read).toEqual(decodeBundle(code));
+      else expect(read).toMatchObject({ ok: false, refusal: { code: "BUNDLE_CORRUPT" } });
     }),
     { numRuns: 5_000 },
   );

@@ -143,7 +143,7 @@ test("TR-12 timeout ends: before anything was sent it was not done, after it per
 test("TR-12 a name that nobody can look up fails that call and nothing else", async () => {
   const url = "https://no-such-host.invalid:1530";
   const outcome = await callJoinPort({ url, pin: null, linkLocal: false, frame, timeout: ofMs(20_000) });
-  expect(outcome).toEqual({ ok: false, why: "unreachable", perhapsDone: false, cause: expect.any(String) });
+  expect(outcome).toEqual({ ok: false, why: "unreachable", perhapsDone: false, cause: expect.any(String) as unknown });
 });
 
 test("TR-12 nobody there: nothing was done", async () => {
@@ -158,5 +158,5 @@ test("TR-12 nobody there: nothing was done", async () => {
     frame,
     timeout,
   });
-  expect(outcome).toEqual({ ok: false, why: "unreachable", perhapsDone: false, cause: expect.any(String) });
+  expect(outcome).toEqual({ ok: false, why: "unreachable", perhapsDone: false, cause: expect.any(String) as unknown });
 });

@@ -44,7 +44,7 @@ export function retiredComplaints(value: unknown): PathComplaint[] {
 
 function visit(value: unknown, path: Path, found: PathComplaint[]): void {
   if (typeof value !== "object" || value === null || Array.isArray(value)) return;
-  for (const [key, inner] of Object.entries(value)) {
+  for (const [key, inner] of Object.entries(value) as [string, unknown][]) {
     const here = [...path, key];
     if (key === "peers" && path.length === 0 && typeof inner === "object" && Object.keys(inner ?? {}).length > 0) {
       found.push({ path: here, isKey: true, message: noStandby });

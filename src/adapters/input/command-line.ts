@@ -22,7 +22,7 @@ type Reader = (text: string, place: Place) => string;
 const readers: ReadonlyMap<string, Reader> = new Map([
   ...["file", "dir", "folder", "path", "recording"].map((word) => [word, readPath] as const),
   ...["url", "address"].map((word) => [word, readAddress] as const),
-  ...["key", "row", "hex", "id", "bolt", "envoy", "invite", "token"].map((word) => [word, unquoted] as const),
+  ...["key", "row", "hex", "pin", "id", "bolt", "envoy", "invite", "token"].map((word) => [word, unquoted] as const),
   ["sha256", readPin],
 ]);
 

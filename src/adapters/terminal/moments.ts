@@ -18,7 +18,7 @@ export function momentText(ms: number, nowMs: number): string {
 
 /** A column of when something ends: `in 5 h`, `3 min ago`. Null: never. */
 export function endColumn<Row>(name: string, msOf: (row: Row) => number | null): Column<Row> {
-  return momentColumn(name, msOf, distanceText);
+  return momentColumn(name, msOf, distanceText, "never");
 }
 
 /** A column of when something happened: `3 min`. Null: never. */
@@ -26,10 +26,15 @@ export function ageColumn<Row>(name: string, msOf: (row: Row) => number | null):
   return momentColumn(name, msOf, (ms, nowMs) => distanceText(ms, nowMs).replace(/ ago$/u, ""));
 }
 
-function momentColumn<Row>(name: string, msOf: (row: Row) => number | null, brief: typeof distanceText): Column<Row> {
+function momentColumn<Row>(
+  name: string,
+  msOf: (row: Row) => number | null,
+  brief: typeof distanceText,
+  none = "-",
+): Column<Row> {
   const cell = (row: Row, text: (ms: number) => string): string => {
     const ms = msOf(row);
-    return ms === null ? "-" : text(ms);
+    return ms === null ? none : text(ms);
   };
   return {
     name,

@@ -160,7 +160,10 @@ function headingOf(status: StatusJson, isWide: boolean): readonly HeadingLine[] 
   for (const { name: of, counters, ageMs } of dead) {
     if (ageMs === null) lines.push(["fenced", `${of} had ? envoys: no copy of its fleet is held`]);
     else if (counters.envoys > 0)
-      lines.push(["fenced", `${of} had ${countText(counters.envoys, "envoy")}; who is adopted counts above`]);
+      lines.push(
+        ["fenced", `${of} is out and had ${countText(counters.envoys, "envoy")}; those that moved count above`],
+        ["next", `vigocli spanner bolt envoys ${of} lists those that have not been heard since`],
+      );
   }
   if (status.moving !== undefined)
     lines.push(["moving", `${countText(status.moving, "envoy")} between two bolts, see vigocli envoys expected`]);

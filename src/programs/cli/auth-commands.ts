@@ -2,7 +2,6 @@
 import { Option } from "commander";
 import type { Command } from "commander";
 import { Refused } from "../../adapters/os/refused.ts";
-import { ageText } from "../../adapters/terminal/amount-text.ts";
 import type { Column } from "../../adapters/terminal/listing.ts";
 import { wallText } from "../../core/kernel/time.ts";
 import { roles } from "../../core/protocol/access.ts";
@@ -10,6 +9,7 @@ import type { Role } from "../../core/protocol/access.ts";
 import type { AccessTokenJson } from "../admin-api/access-json.ts";
 import type { AnswerJson } from "../admin-api/answer-json.ts";
 import { tokenLifetime, tokenName } from "../admin-api/auth-verbs.ts";
+import { ageColumn, endColumn } from "../../adapters/terminal/moments.ts";
 import type { MutationOptions } from "./actions.ts";
 import { asMutation, attach, attachList, attachShow, dryRunFields, showOutcome, withExample } from "./actions.ts";
 import type { CliHost } from "./host.ts";
@@ -30,7 +30,7 @@ const rolesHelp = `
 Roles:
   metrics    reads /metrics and nothing else
   viewer     reads status and lists, without details of runs or contents of the policy
-  operator   a viewer who reads runs, pushes, moves envoys and drains
+  operator   a viewer who reads runs, applies policy, moves envoys and drains
   enroller   a viewer who makes and revokes envoy tokens
   publisher  an operator who reads and publishes the policy
   owner      everything: also bolts, invites, removals and these tokens`;
@@ -50,26 +50,23 @@ export function addAuthCommands(root: Command, host: CliHost): void {
   const list = group.command("list").description("The tokens of this server, without their text.");
   attachList(withExample(list, "vigocli auth token list --filter state=active"), host, async (session) => {
     const { tokens } = answerOf(await session.ask("auth-token-list", {}), "auth-tokens");
-    session.show({ rows: tokens, columns: columnsAt(host.nowMs()), nameOf: ({ name }) => name, json: (rows) => rows });
+    session.show({ rows: tokens, columns, nameOf: ({ name }) => name, json: (rows) => rows });
   });
   addRevoke(group, host);
   addRotate(group, host);
 }
 
-function columnsAt(nowMs: number): readonly Column<AccessTokenJson>[] {
-  const ago = (ms: number | null): string => (ms === null ? "-" : `${ageText(Math.max(0, nowMs - ms))} ago`);
-  return [
-    { name: "NAME", of: ({ name }) => name },
-    { name: "ROLE", of: ({ role }) => role },
-    { name: "STATE", of: ({ state }) => state, tone: ({ state }) => (state === "active" ? "good" : "quiet") },
-    { name: "EXPIRES", of: ({ expiresMs }) => endText(expiresMs), sortKey: ({ expiresMs }) => expiresMs },
-    { name: "LAST USED", of: ({ lastUsedMs }) => ago(lastUsedMs), sortKey: ({ lastUsedMs }) => lastUsedMs },
-    { name: "FROM", of: ({ lastUsedFrom }) => lastUsedFrom ?? "-" },
-    { name: "CREATED BY", of: ({ createdBy }) => createdBy ?? "-" },
-    { name: "CREATED", wide: true, of: ({ createdMs }) => ago(createdMs), sortKey: ({ createdMs }) => createdMs },
-    { name: "ID", wide: true, of: ({ id }) => id },
-  ];
-}
+const columns: readonly Column<AccessTokenJson>[] = [
+  { name: "NAME", of: ({ name }) => name },
+  { name: "ROLE", of: ({ role }) => role },
+  { name: "STATE", of: ({ state }) => state, tone: ({ state }) => (state === "active" ? "good" : "quiet") },
+  endColumn("EXPIRES", ({ expiresMs }) => expiresMs),
+  ageColumn("LAST USED", ({ lastUsedMs }) => lastUsedMs),
+  { name: "FROM", of: ({ lastUsedFrom }) => lastUsedFrom ?? "-" },
+  { name: "CREATED BY", of: ({ createdBy }) => createdBy ?? "-" },
+  { ...ageColumn<AccessTokenJson>("CREATED", ({ createdMs }) => createdMs), wide: true },
+  { name: "ID", wide: true, of: ({ id }) => id },
+];
 
 function addCreate(group: Command, host: CliHost): void {
   const create = asMutation(

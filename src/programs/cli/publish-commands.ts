@@ -13,6 +13,7 @@ import type { PublishOptions } from "./publish-output.ts";
 import { asSigning, confirmPublish, reaches, showDryRun, showPublished } from "./publish-output.ts";
 import type { Session } from "./session.ts";
 import { answerOf, badUsage, refusalIn } from "./session.ts";
+import { nameForOrder } from "./envoy-names.ts";
 
 type AskPublish = (input: Omit<VerbInput<"config-rollback">, "version">) => Promise<AnswerJson>;
 
@@ -32,8 +33,8 @@ export function addPublishCommands(group: Command, host: CliHost): void {
     "vigocli config publish --dry-run --on web1.example.com",
     'vigocli config publish --message "motd for web"',
   );
-  attach<PublishOptions>(publish, host, async (session, options, [version]) => {
-    await prepare(session, options);
+  attach<PublishOptions>(publish, host, async (session, typed, [version]) => {
+    const options = await prepare(session, typed);
     if (version !== undefined) return (await signing()).publishProposal(session, options, version);
     const ask: AskPublish = (input) => session.ask("config-publish", { ...input, force: options.force });
     if (!(await publishUnsigned(session, options, ask))) await (await signing()).publishFolder(session, options, false);
@@ -42,16 +43,16 @@ export function addPublishCommands(group: Command, host: CliHost): void {
     .description("With authors: put your stacks/ up for another author to sign. No machine gets it before that.")
     .option("--force", overOthers);
   withExample(propose, 'vigocli config propose --message "tls 1.3 only"');
-  attach<PublishOptions>(propose, host, async (session, options) => {
-    await prepare(session, options);
+  attach<PublishOptions>(propose, host, async (session, typed) => {
+    const options = await prepare(session, typed);
     await (await signing()).publishFolder(session, options, true);
   });
   const rollback = asPublish(group.command("rollback"))
     .description("Publish an old version again, as a new one.")
     .argument("<version>", "its number, or the beginning of its row");
   withExample(rollback, "vigocli config rollback 3 --dry-run");
-  attach<PublishOptions>(rollback, host, async (session, options, [version = ""]) => {
-    await prepare(session, options);
+  attach<PublishOptions>(rollback, host, async (session, typed, [version = ""]) => {
+    const options = await prepare(session, typed);
     const ask: AskPublish = (input) => session.ask("config-rollback", { version, ...input });
     if (!(await publishUnsigned(session, options, ask))) await (await signing()).rollBack(session, options, version);
   });
@@ -61,20 +62,21 @@ function asPublish(command: Command): Command {
   return asSigning(command)
     .option("--stacks <dir>", "with authors: the folder on this machine; ./stacks unless given")
     .option("--tree <hex>", "only if it is the policy whose tree a dry run showed")
-    .option("--on <host>", "with --dry-run: ask the agent of this machine what it would change there")
+    .option("--on <envoy>", "with --dry-run: ask the agent of this machine what it would change there")
     .option("--leave-behind", "publish although bolts are too old to read it; they keep the policy before", false);
 }
 
 /** What a server may take to check large stacks. */
 const checkingMs = 180_000;
 
-async function prepare(session: Session, options: PublishOptions): Promise<void> {
+async function prepare(session: Session, options: PublishOptions): Promise<PublishOptions> {
   const { tree, dryRun } = options;
   if (tree !== undefined && !/^[0-9a-f]{8,64}$/u.test(tree))
     throw badUsage("--tree takes 8 to 64 hex digits.", tree, "the same command with --dry-run shows them");
   prepareOn(session, options);
   if (!session.hasTimeout) session.timeoutMs += checkingMs;
   if (!session.host.canConfirm) await session.confirm("", dryRun, reaches);
+  return options.on === undefined ? options : { ...options, on: await nameForOrder(session, options.on) };
 }
 
 /** False when it is for authors to sign. Servers of earlier releases are asked nothing that they do not know. */

@@ -12,6 +12,7 @@ import { fromHex, toHex } from "../../core/kernel/hex.ts";
 import { decodeRow, rowDomain } from "../../core/roster/row-codec.ts";
 import type { Signer } from "../../core/wire/signatures.ts";
 import type { AnswerJson } from "../admin-api/answer-json.ts";
+import { digitsAfter, unquoted } from "../../core/kernel/pasted-text.ts";
 import type { CliHost } from "./host.ts";
 import { answerOf } from "./session.ts";
 import type { Session } from "./session.ts";
@@ -30,8 +31,10 @@ export function loadRecoveryKey(file: string, { workingFolder }: CliHost): Recov
   const value = resolve(workingFolder, file);
   const next = "name the file that vigocli spanner init or spanner recovery replace made";
   requireSecretMode(value);
-  const seed = loadText(value, 65_536)?.trim().toLowerCase();
-  if (seed === undefined) throw new Refused({ code: "FILE_MISSING", message: "There is no such file.", value, next });
+  const text = loadText(value, 65_536)?.toLowerCase();
+  if (text === undefined) throw new Refused({ code: "FILE_MISSING", message: "There is no such file.", value, next });
+  // What `spanner init` printed holds other keys too, so there the label decides.
+  const seed = digitsAfter("recovery key:", 64, text) ?? unquoted(text);
   if (/^[0-9a-f]{64}$/u.test(seed)) return makeRecoveryKey(seed);
   const message = "The file holds no recovery key, which has 64 hex digits.";
   throw new Refused({ code: "RECOVERY_KEY_INVALID", message, value: file, next });

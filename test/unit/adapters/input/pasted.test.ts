@@ -10,6 +10,8 @@ import { licenseFile } from "../../../../src/core/rooms/license/terms.ts";
 import { fromCheckedText, toCheckedText } from "../../../../src/core/wire/checked-text.ts";
 import { run } from "../../../support/cli-world.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
+import { loadRecoveryKey, makeRecoveryKey } from "../../../../src/programs/cli/recovery-key.ts";
+import type { CliHost } from "../../../../src/programs/cli/host.ts";
 
 const wrapped = (text: string, end = "\n"): string => text.replace(/.{60}/gu, `$&${end}`);
 const ways = Object.entries<(text: string) => string>({
@@ -55,4 +57,12 @@ test("IN-7 a login takes the pin as curl does, and a token in quotes and UTF-16"
   const pin = `'sha256//${Buffer.from(key).toString("base64")}'`;
   const { targets } = await run(`login HTTPS://bolt.test:8443 --pin ${pin} --token-file ${tokenFile}`);
   expect(targets[0]).toMatchObject({ server: "https://bolt.test:8443", trust: { pin: toHex(key) }, token: "secret" });
+});
+
+test("IN-7 a recovery key is read in quotes, and from what init printed", () => {
+  const workingFolder = tempFolder();
+  for (const text of [`"${toHex(key)}" \r\n`, `genesis:      ${"ab".repeat(32)}\nrecovery key: ${toHex(key)}\n`]) {
+    writeFileSync(join(workingFolder, "key"), text, { mode: 0o600 });
+    expect(loadRecoveryKey("key", { workingFolder } as CliHost).id).toBe(makeRecoveryKey(toHex(key)).id);
+  }
 });

@@ -44,7 +44,7 @@ test("IN-2 a path that no shell expanded is refused before anything is asked, un
     "~/x",
     "~bob/x",
     "$HOME/x",
-    "/srv/${USER}",
+    `/srv/\${USER}`,
     "“/x”",
     "/x\u00a0",
     "file:///x",
@@ -109,7 +109,7 @@ test.each([
   ["policy: {accept: [all]}", "accept: all", { acceptPolicyOf: ["all"] }],
   ['policy: {accept: ["a, b.example.com"]}', "[a, b]", { acceptPolicyOf: ["a, b.example.com"] }],
 ])("IN-9 %s keeps its meaning for a server, and does not validate", async (text, cause, config) => {
-  const slips = [{ message: expect.stringContaining(cause) }];
+  const slips = [{ message: expect.stringContaining(cause) as unknown }];
   expect(readServerConfig(text, "server.yaml", { hostname: "a", folder: "/etc" })).toMatchObject({ config, slips });
   expect(await validate(text)).toContain(cause);
 });
@@ -117,9 +117,9 @@ test.each([
 test("IN-9 the checks warn of ranges that are in use, and of names that no member has", () => {
   const facts = { accept: ["WEST-1", "wset-1"], policyLines: [{ match: "*" }, { match: "db[01-12]" }] };
   expect(problemsOf(runChecks(statusReport({ bolts: [boltReport({ patterns: ["n[1-20]"] })] }), facts))).toMatchObject([
-    { check: "policy.accept", says: expect.stringMatching(/key wset-1$/u) },
-    { check: "patterns of west-1", says: expect.stringContaining("n1[0-9]") },
-    { check: "policy patterns", says: expect.stringContaining("db0[1-9]") },
+    { check: "policy.accept", says: expect.stringMatching(/key wset-1$/u) as unknown },
+    { check: "patterns of west-1", says: expect.stringContaining("n1[0-9]") as unknown },
+    { check: "policy patterns", says: expect.stringContaining("db0[1-9]") as unknown },
   ]);
 });
 

@@ -47,6 +47,8 @@ test("CL-29 an order takes whole labels, and none while envoys are unknown", asy
   expect(await removed("web1")).toMatchObject({ envoy: "web1.east.test" });
   expect(await removed("db1.w")).toMatchObject({ envoy: "db1.w" });
   expect(await removed("mail")).toMatchObject({ envoy: "mail" });
+  const { asked } = await runAt("config publish --dry-run --on web1", fleet());
+  expect(asked.find(({ verb }) => verb === "config-publish")?.input).toMatchObject({ on: "web1.east.test" });
   expect(await removed("db1")).toBeUndefined();
   expect(await removed("web1", fleet("missing"))).toBeUndefined();
 });

@@ -67,7 +67,7 @@ test("CL-9 status says what is off: marks, isolation, contests, alarms, multicas
 test("CL-9 the envoys of a dead bolt, which others adopt, are told apart and not counted twice", async () => {
   const dead = boltReport({ marks: ["stale", "link down", "fenced"] });
   const { out } = await runAt("spanner status", () => statusAnswer({ bolts: [boltReport({ id: east }), dead] }));
-  expect(out).toMatch(/^envoys: +12: 11 converged, 1 failed\nfenced: +west-1 had 12 envoys; /mu);
+  expect(out).toMatch(/^envoys: +12: 11 converged, 1 failed\nfenced: +west-1 is out and had 12 envoys; /mu);
   const back = boltReport({ marks: ["fenced"] });
   expect((await runAt("spanner status", () => statusAnswer({ bolts: [back] }))).out).toMatch(/^envoys: +12: /mu);
 });
