@@ -62,7 +62,7 @@ async function kill(child: ChildProcess | null): Promise<void> {
   if (child?.kill("SIGKILL") === true) await once(child, "exit");
 }
 
-test("PL-31 after a power cut of the whole site all is as before, and no hand is needed", async () => {
+test("PL-31 TR-16 after a power cut of the whole site all is as before, and no hand is needed", async () => {
   const network = new Network(4);
   const folder = tempFolder();
   const siteOf = (name: string, at: number): Site =>
@@ -96,6 +96,7 @@ test("PL-31 after a power cut of the whole site all is as before, and no hand is
       if (part !== order[0]) await sleep(gapMs);
       parts[part]();
     }
+    for (const site of sites) expect(site.process?.exitCode, site.log()).toBeNull();
     const backMs = performance.now();
     await untilWhole(sites);
     const seconds = Math.round((performance.now() - backMs) / 1_000);

@@ -7,7 +7,7 @@ import { MulticastGroup } from "../../transports/udp-multicast/group.ts";
 import type { GroupOptions } from "../../transports/udp-multicast/group.ts";
 import { Intake, intakeLimits } from "../../transports/udp-multicast/intake.ts";
 import type { OwnAddress } from "../../transports/udp-multicast/interface-address.ts";
-import { candidates, interfaceAddress } from "../../transports/udp-multicast/interface-address.ts";
+import { candidates, hasInterface, interfaceAddress } from "../../transports/udp-multicast/interface-address.ts";
 import { EventRecorder, bytesOf, textOf } from "../support/peer-ends.ts";
 
 type Seen = { readonly text: string; readonly source: string } | { readonly isJoined: boolean; readonly code: string };
@@ -177,6 +177,8 @@ test("TR-13 interfaces are named, given by address, or left to the machine, and 
   expect(interfaceAddress("eth0", all)).toEqual({ ok: true, value: "192.0.2.2" });
   expect(interfaceAddress("192.0.2.2", all)).toEqual({ ok: true, value: "192.0.2.2" });
   expect(interfaceAddress("127.0.0.9", all)).toEqual({ ok: true, value: "127.0.0.9" });
+  expect(["lo", "127.0.0.1", "eth99", "127.0.0.0"].map(hasInterface)).toEqual([true, true, false, false]);
+  expect([candidates("eth0", all), candidates("eth9", all)]).toEqual([["192.0.2.2"], []]);
   expect(interfaceAddress("eth9", all)).toMatchObject({ ok: false, refusal: { code: "INTERFACE_UNKNOWN" } });
   expect(candidates("192.0.2.2", all)).toEqual(["192.0.2.2"]);
   expect(candidates(undefined, all)).toEqual([undefined, "192.0.2.2", "127.0.0.1"]);

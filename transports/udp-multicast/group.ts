@@ -17,7 +17,7 @@ import type { OwnAddress } from "./interface-address.ts";
 export interface GroupOptions {
   readonly group: string;
   readonly port: number;
-  /** An IPv4 address of this machine; undefined lets the system choose. */
+  /** The name or an IPv4 address of an interface; undefined lets the system choose. */
   readonly interface: string | undefined;
   /** Called for one datagram after the other, never from within `send`. */
   readonly onDatagram: DatagramHandler;
@@ -128,7 +128,7 @@ export class MulticastGroup {
 
   async #join(): Promise<void> {
     const all = this.#addresses() ?? [];
-    let last: unknown = null;
+    let last: unknown = new Error("its interface has no carrier or no IPv4 address");
     for (const address of candidates(this.#options.interface, all)) {
       if (this.#isClosed) return;
       const receiver = createSocket({ type: "udp4", reuseAddr: true });

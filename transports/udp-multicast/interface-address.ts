@@ -1,4 +1,6 @@
 /** Network interfaces as server.yaml names them, and those that a group may be joined on. */
+import { readFileSync } from "node:fs";
+import { isIPv4 } from "node:net";
 import { networkInterfaces } from "node:os";
 import type { Outcome } from "../../src/core/kernel/refusal.ts";
 import { done, refused } from "../../src/core/kernel/refusal.ts";
@@ -44,12 +46,27 @@ export function interfaceAddress(
   });
 }
 
+/** Whether Linux has an interface of this name or address. Node lists none that lacks carrier, as after a power cut. */
+export function hasInterface(wanted: string): boolean {
+  try {
+    const isAddress = isIPv4(wanted);
+    const table = readFileSync(isAddress ? "/proc/net/fib_trie" : "/proc/net/dev", "utf8");
+    const found = table.matchAll(isAddress ? /(\S+)\n\s*\/32 host LOCAL/gu : /^\s*(\S+?):/gmu);
+    return [...found].some(([, text]) => text === wanted);
+  } catch {
+    return false;
+  }
+}
+
 /**
  * Where to try to join, in order: what was named; else what the system chooses, which is the interface of the default
  * route; and on a machine without one, each of its own, loopback last.
  */
 export function candidates(named: string | undefined, all: readonly OwnAddress[]): (string | undefined)[] {
-  if (named !== undefined) return [named];
+  if (named !== undefined) {
+    const address = isIPv4(named) ? named : all.find(({ name }) => name === named)?.address;
+    return address === undefined ? [] : [address];
+  }
   const outside = all.filter(({ isLoopback }) => !isLoopback).map(({ address }) => address);
   return [undefined, ...outside, "127.0.0.1"];
 }

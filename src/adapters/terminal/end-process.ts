@@ -3,5 +3,6 @@
  * packets would keep it for two minutes, although nobody waits for the outcome.
  */
 export function endProcess(): void {
-  process.stdout.write("", () => process.stderr.write("", () => process.exit()));
+  // The error of a write is emitted after its callback.
+  process.stdout.write("", () => process.stderr.write("", () => setImmediate(() => process.exit())));
 }

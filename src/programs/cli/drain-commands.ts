@@ -203,7 +203,8 @@ async function follow(session: Session, drained: { readonly bolt: string; readon
     },
     { isShown: session.options.watch, isOver: () => last !== undefined && last.state !== "draining" },
   );
-  if (last?.state === "drained") return session.note(`${name} is drained: all envoys have arrived.`);
+  const except = last?.stragglers.length === 0 ? "" : ", except the stragglers above, which it only expects";
+  if (last?.state === "drained") return session.note(`${name} is drained: all envoys have arrived${except}.`);
   throw unfinished(ended, name, last);
 }
 

@@ -19,7 +19,7 @@ import type { ServerTls } from "../../../transports/grpc/port.ts";
 import { reflectionDefinition, reflectionService } from "../../../transports/grpc/reflection.ts";
 import { callJoinPort } from "../../../transports/join/join-call.ts";
 import { MulticastGroup } from "../../../transports/udp-multicast/group.ts";
-import { interfaceAddress } from "../../../transports/udp-multicast/interface-address.ts";
+import { hasInterface, interfaceAddress } from "../../../transports/udp-multicast/interface-address.ts";
 import { hostOf } from "./listening.ts";
 import type { DropLabel } from "./metrics.ts";
 import type { ServerContext } from "./server-context.ts";
@@ -170,7 +170,7 @@ function openGroup(
   const { use, group, port, interface: wanted } = config.multicast;
   if (use === "off") return null;
   const address = interfaceAddress(wanted);
-  if (!address.ok) throw new Refused(address.refusal);
+  if (!address.ok && !hasInterface(wanted)) throw new Refused(address.refusal);
   let wasJoined: boolean | null = null;
   const onState = (isJoined: boolean, why: string): void => {
     if (isJoined === wasJoined) return;
@@ -178,7 +178,7 @@ function openGroup(
     if (isJoined) log.info("multicast group joined", { group, port });
     else log.warn("multicast does not work; heartbeats go over streams", { group, port, why });
   };
-  return new MulticastGroup({ group, port, interface: address.value, onDatagram, onState });
+  return new MulticastGroup({ group, port, interface: wanted === "auto" ? undefined : wanted, onDatagram, onState });
 }
 
 function netPort(peers: Peers, group: MulticastGroup | null, agents: Agents): NetPort {
