@@ -245,12 +245,28 @@ test("OR-4 an envoy is replaced, and the next one removed", async () => {
   await expect.poll(() => agent.log()).toContain("ENVOY_REMOVED");
 });
 
+test("OR-9 the audit log tells who gave each order, at whichever bolt", async () => {
+  await ann.visit("/audit?since=1h");
+  await ann.sees("Entries from 3 of 3 bolts");
+  await ann.sees("envoy-remove");
+  await ann.expectSound();
+  await bob.visit("/audit?actor=ann");
+  await bob.page.getByLabel("Order").fill("config-rollback");
+  await expect
+    .poll(() => bob.page.locator("tbody tr").allTextContents())
+    .toEqual([expect.stringMatching(/ann.*east.*done/u), expect.stringMatching(/ann.*PLAN_CHANGED/u)]);
+  await bob.expectSound();
+});
+
 test("OR-4 OR-5 a bolt dies in an order, is failed over, and returns; another is removed", async () => {
+  await bob.visit("/enrollment");
   const mend = await loseAnswers(bob);
   await bob.begin("Add a machine", { Hostname: "cut.west.example.com" });
   await bob.confirm("may have been carried out");
   await server("west").end("SIGKILL");
   await mend();
+  await ann.visit("/audit");
+  await ann.sees("west did not respond");
   await ann.visit(await pageOf("west"));
   await expectSaid("spanner bolt drain west --dead --dry-run", "would");
   await ann.order("Fail over", "west is fenced", { name: "west" });

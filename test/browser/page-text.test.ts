@@ -97,7 +97,7 @@ test("PG-3 T41 no name or sentence of a server that lies gets out of its place o
   const paths = ["/", "/spanner", `/spanner/bolts/${key ?? ""}`, "/envoys", `/envoys/${envoys[0]?.envoy ?? ""}`];
   const wanted = encodeURIComponent(harm);
   const others = ["/runs", `/runs?bolt=${wanted}`, "/policy", "/license", "/sign-in", `/spanner/bolts/${wanted}`];
-  for (const path of [...paths, ...others, "/enrollment", "/access", `/spanner/bolts/${key ?? ""}/drain`]) {
+  for (const path of [...paths, ...others, "/enrollment", "/access", "/audit", `/spanner/bolts/${key ?? ""}/drain`]) {
     await page.goto(`${east.url}${path}`);
     await page.getByText(markup.slice(0, 30)).first().waitFor({ state: "attached" });
     await expect.poll(() => page.locator(".waiting").count()).toBe(0);

@@ -34,6 +34,7 @@ import type { WebOptions } from "./web-routes.ts";
 import { installCommand } from "./bootstrap-script.ts";
 import { isPageOrder, planHeader } from "./page-orders.ts";
 import { WebPlans } from "./web-plans.ts";
+import type { PageRequest } from "./web-plans.ts";
 
 /** The parts behind the routes. */
 export interface AdminServerOptions extends RequestTools {
@@ -233,8 +234,10 @@ function addVerb(app: FastifyInstance, name: VerbName, options: Guarded, opens: 
       const input = { ...((method === "GET" ? query : body) as object), ...(params as object) };
       const ask = (verb: VerbName, given: object): Promise<AnswerJson> => answerVerb(verb, given, options, caller);
       const plan = String(request.headers[planHeader]);
+      const record: PageRequest["record"] = (refusal) =>
+        recordOrder(options.ask, orderOf(name, input, caller.actor), refusal);
       const isOfPage = caller.signInAgeMs !== null && isPageOrder(name);
-      const coming = isOfPage ? options.plans.answer({ name, input, plan, caller, ask }) : ask(name, input);
+      const coming = isOfPage ? options.plans.answer({ name, input, plan, caller, ask, record }) : ask(name, input);
       const answer = await coming.finally(vouchFor(request.socket));
       if (method !== "GET") options.live.forEach((one) => one.sweep());
       return sendJson(reply, answer);

@@ -6,7 +6,7 @@
  */
 import type { Refusal } from "../../core/kernel/refusal.ts";
 import { refusedJson } from "./answer-json.ts";
-import type { AnswerJson } from "./answer-json.ts";
+import type { AnswerJson, RefusalJson } from "./answer-json.ts";
 import { hashOf } from "./caller.ts";
 import type { Caller } from "./caller.ts";
 import { unauthorized } from "./guard.ts";
@@ -24,6 +24,8 @@ export interface PageRequest {
   readonly plan: string;
   readonly caller: Caller;
   readonly ask: (name: VerbName, input: object) => Promise<AnswerJson>;
+  /** Writes into the journal that the order was refused here. */
+  readonly record: (refusal: RefusalJson) => Promise<void>;
 }
 
 interface Plan {
@@ -58,10 +60,10 @@ export class WebPlans {
       return answer;
     }
     const plan = this.#plans.get(id);
-    if (plan?.order !== order) return refusedJson(noPlan);
+    if (plan?.order !== order) return refuse(request, noPlan);
     if (plan.answer !== undefined) return plan.user === user ? plan.answer : refusedJson(noPlan);
     const ageMax = { any: Infinity, recent: recentSignInMs, new: Math.min(recentSignInMs, atMs - plan.atMs) };
-    if (atMs - (caller.signedInAtMs ?? 0) >= ageMax[pageOrders[name].signIn]) return refusedJson(signInAgain);
+    if (atMs - (caller.signedInAtMs ?? 0) >= ageMax[pageOrders[name].signIn]) return refuse(request, signInAgain);
     const carry = (): Promise<AnswerJson> => carryOut(request, plan);
     const answer = (this.#turns.get(name) ?? Promise.resolve()).then(carry, carry);
     this.#turns.set(name, answer);
@@ -79,9 +81,14 @@ export class WebPlans {
 
 async function carryOut(request: PageRequest, plan: Plan): Promise<AnswerJson> {
   const { answer, effect } = await preview(request);
-  if (answer.answer === "refused") return answer;
-  if (effect !== plan.effect) return refusedJson(planChanged);
+  if (answer.answer === "refused") return refuse(request, answer.refusal);
+  if (effect !== plan.effect) return refuse(request, planChanged);
   return request.caller.isValid() ? request.ask(request.name, request.input) : refusedJson(unauthorized);
+}
+
+async function refuse({ record }: PageRequest, refusal: RefusalJson): Promise<AnswerJson> {
+  await record(refusal);
+  return { answer: "refused", refusal, row: null };
 }
 
 async function preview({ name, input, ask }: PageRequest): Promise<{ answer: AnswerJson; effect: string }> {

@@ -53,7 +53,7 @@ interface Routes extends WebOptions {
 
 const pages = [
   ...["/", "/sign-in", "/spanner", "/spanner/bolts/:bolt", "/envoys", "/envoys/:envoy", "/runs", "/runs/:run"],
-  ...["/policy", "/license", "/spanner/bolts/:bolt/drain", "/enrollment", "/access"],
+  ...["/policy", "/license", "/spanner/bolts/:bolt/drain", "/enrollment", "/access", "/audit"],
 ];
 /** The browser keeps it for this host alone, sends it over TLS alone, and shows it to no script. */
 const cookieName = "__Host-vigo";

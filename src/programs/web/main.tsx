@@ -18,6 +18,7 @@ import { SignIn } from "./sign-in.tsx";
 import { Access } from "./access.tsx";
 import { Enrollment } from "./enrollment.tsx";
 import { OpenOrder } from "./orders/action.tsx";
+import { Audit } from "./audit.tsx";
 
 function Page(): JSX.Element {
   const [first = "", second, third, fourth] = location.pathname
@@ -40,6 +41,8 @@ function Page(): JSX.Element {
       return <Policy />;
     case "enrollment":
       return <Enrollment />;
+    case "audit":
+      return <Audit />;
     case "access":
       return <Access />;
     case "license":

@@ -18,6 +18,7 @@ const pages = [
   ["/enrollment", "Enrollment"],
   ["/license", "License"],
   ["/access", "Access"],
+  ["/audit", "Audit"],
 ] as const;
 
 /** The status of this bolt, which nearly every page needs; asked once for all of them. */
