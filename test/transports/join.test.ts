@@ -131,11 +131,16 @@ test("TR-12 timeout ends: before anything was sent it was not done, after it per
   const silent = createTcp((socket) => void socket.on("error", () => undefined));
   const port = await listening(silent);
   onTestFinished(() => void silent.close());
-  const short = { pin: null, linkLocal: false, frame, timeout: ofMs(50) };
+  const short = { pin: null, linkLocal: false, frame, timeout: ofMs(1_000) };
   const first = await callJoinPort({ url: `https://127.0.0.1:${port}`, ...short });
-  expect(first).toEqual({ ok: false, why: "late", perhapsDone: false });
+  expect(first).toEqual({
+    ok: false,
+    why: "late",
+    perhapsDone: false,
+    cause: expect.stringContaining("MTU") as string,
+  });
   const slow = await joinPort(() => undefined);
-  const second = await callJoinPort({ ...short, url: slow.url, timeout: ofMs(1_000) });
+  const second = await callJoinPort({ ...short, url: slow.url });
   expect(second).toEqual({ ok: false, why: "late", perhapsDone: true });
   expect(slow.got.all).toHaveLength(1);
 });

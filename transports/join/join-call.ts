@@ -28,6 +28,7 @@ export interface JoinCall extends JoinAddress {
   readonly timeout: Micros;
 }
 
+const handshakeHangs = "it takes the connection, then TLS hangs, as when large packets are lost: look at the MTU";
 const headerBytesMax = 16_384;
 const timeoutMsMax = 300_000;
 
@@ -40,8 +41,10 @@ export async function callJoinPort(call: JoinCall): Promise<CarrierOutcome> {
   const timer = setTimeout(() => deadline.abort(), timeoutMs);
   try {
     const socket = await connected(url, call.linkLocal, deadline.signal);
-    if (typeof socket === "string")
-      return deadline.signal.aborted ? notSent("late") : { ...notSent("unreachable"), cause: socket };
+    if (typeof socket === "string") {
+      if (!deadline.signal.aborted) return { ...notSent("unreachable"), cause: socket };
+      return socket === handshakeHangs ? { ...notSent("late"), cause: socket } : notSent("late");
+    }
     if (call.pin !== null && pinOf(socket) !== call.pin) {
       socket.destroy();
       return notSent("wrong-identity");
@@ -76,8 +79,8 @@ function connected(url: URL, allowsLinkLocal: boolean, deadline: AbortSignal): P
       ...(isIP(host) === 0 ? { servername: host } : {}),
     });
     const fail = (error: unknown): void => {
+      resolve(deadline.aborted && !socket.connecting ? handshakeHangs : connectionErrorText(error));
       socket.destroy();
-      resolve(connectionErrorText(error));
     };
     deadline.addEventListener("abort", fail, { once: true });
     socket.on("error", fail);

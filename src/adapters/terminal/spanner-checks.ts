@@ -51,7 +51,7 @@ export function spannerFindings(status: StatusJson, facts: SpannerFacts): Findin
 function reachFinding(status: StatusJson, peers: readonly BoltJson[], facts: SpannerFacts): Finding {
   const { name, isolated, multicastWorks } = status;
   if (isolated && peers.every(({ id }) => facts.awaited?.has(id) !== true)) {
-    const says = "isolated: no other bolt is heard; its own envoys are served, what it shows of others may be old";
+    const says = "no other bolt is heard; while isolated it serves its own envoys, and what it shows of others is old";
     const next = "check the network of this server (ip link, ip route), and that the other bolts run";
     return { check: "isolation", result: "failed", title: `${name} is isolated`, says, next };
   }

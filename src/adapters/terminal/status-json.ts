@@ -58,6 +58,8 @@ export type StatusJson = {
   readonly storeFailed: "full" | "read-only" | "fsync" | "stopped" | null;
   /** Bolts of the same spanner_id but another genesis that were heard: the genesis tag, and where from. */
   readonly foreign: readonly { readonly tag: string; readonly from: string }[];
+  /** By the key of each dead bolt, how many of its envoys others serve by now; left out without any. */
+  readonly adopted?: Readonly<Record<string, number>>;
   /** The first envoys of all bolts whose key two machines use; left out without any. */
   readonly duplicates?: readonly ({ readonly envoy: string; readonly hostname: string } & DuplicateJson)[];
   /** The first hostnames of the machines that wait at this bolt to be admitted; left out without any. */

@@ -157,11 +157,11 @@ function headingOf(status: StatusJson, isWide: boolean): readonly HeadingLine[] 
   const dead = status.bolts.filter(isDead);
   const total = totalOf(status.bolts.filter((bolt) => !dead.includes(bolt)).map(({ counters }) => counters));
   if (total.envoys > 0) lines.push(["envoys", totalText(total)]);
-  for (const { name: of, counters, ageMs } of dead) {
+  for (const { id, name: of, counters, ageMs } of dead) {
     if (ageMs === null) lines.push(["fenced", `${of} had ? envoys: no copy of its fleet is held`]);
     else if (counters.envoys > 0)
       lines.push(
-        ["fenced", `${of} is out and had ${countText(counters.envoys, "envoy")}; those that moved count above`],
+        ["fenced", fencedText(of, counters.envoys, status.adopted?.[id])],
         ["next", `vigocli spanner bolt envoys ${of} lists those that have not been heard since`],
       );
   }
@@ -180,6 +180,12 @@ function headingOf(status: StatusJson, isWide: boolean): readonly HeadingLine[] 
     lines.push(["or", "vigocli spanner bolt join --code-file invite.txt   joins one"]);
   }
   return [...lines, ...problemLines(status, isWide)];
+}
+
+function fencedText(name: string, envoys: number, adopted: number | undefined): string {
+  const had = `${name} is out and had ${countText(envoys, "envoy")}`;
+  if (adopted === undefined) return `${had}; those that moved count above`;
+  return `${had}; ${adopted} moved to other bolts, ${Math.max(0, envoys - adopted)} not heard since`;
 }
 
 type Counters = BoltJson["counters"];

@@ -116,6 +116,8 @@ export interface StatusReport {
   readonly storeFailed: StoreFailure | null;
   /** Bolts with the same spanner_id but another genesis: the tag of the genesis, and the source address. */
   readonly foreign: readonly { readonly tag: string; readonly from: string }[];
+  /** By the key of each dead bolt, how many of its envoys others serve by now; left out without any. */
+  readonly adopted?: Readonly<Record<string, number>>;
   /** The first envoys of all bolts whose key two machines use; left out without any. */
   readonly duplicates?: readonly DuplicateEnvoy[];
   /** The first hostnames of the machines that wait at this bolt to be admitted; left out without any. */

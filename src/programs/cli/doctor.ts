@@ -89,7 +89,9 @@ async function allFindings(session: Session): Promise<Finding[]> {
   );
   const rest = told.filter(({ check }) => local.every((one) => one.check !== check));
   const at = rest.findIndex(({ check }) => check === "roster") + 1;
-  return [...merged, ok("server", `${status.name} answers`), ...rest.toSpliced(at, 0, ...clocks, ...ports)];
+  const all = [...merged, ok("server", `${status.name} answers`), ...rest.toSpliced(at, 0, ...clocks, ...ports)];
+  // The checks of the first release keep their places in JSON (RL-2).
+  return all.sort((a, b) => Number(a.check === "stacks") - Number(b.check === "stacks"));
 }
 
 /** A server of an earlier release makes no findings itself. */

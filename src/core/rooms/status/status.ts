@@ -17,6 +17,8 @@ import type { ViewsContinuations } from "./all-views.ts";
 import { peerViewOf, askForViews, onViews, verifyAnswer } from "./all-views.ts";
 import { pinReports, routeReport, undoneReports } from "./reports.ts";
 import { duplicateLimits } from "../../protocol/duplicates.ts";
+import { FleetTree } from "../../fleet-model/fleet-tree.ts";
+import { takenOverFrom } from "../query/taken-over.ts";
 
 interface StatusContinuations extends ViewsContinuations {
   readonly load: { readonly type: "evidence"; readonly call: CallId };
@@ -94,7 +96,7 @@ export class Status implements Pick<Room<StatusContinuations, never>, "handlers"
     const { world } = ctx;
     return {
       admin: {
-        status: (_, call) => ctx.respond(call, { type: "status", status: this.#view() }),
+        status: (_, call) => ctx.respond(call, { type: "status", status: withAdopted(this.#view(), world) }),
         "bolt-show": ({ bolt }, call) => ctx.respond(call, answerOf(this.#bolt(bolt, world))),
         "route-explain": ({ hostname }, call) => ctx.respond(call, answerOf(routeReport(world, hostname))),
         pins: (_, call) => ctx.respond(call, { type: "pins", pins: pinReports(world) }),
@@ -130,6 +132,17 @@ export class Status implements Pick<Room<StatusContinuations, never>, "handlers"
     const query = { type: "evidence", about: about.value?.id ?? null, limit: request.limit } as const;
     ctx.load(query, { type: "evidence", call });
   }
+}
+
+/** Compares fleets, which only a turn may do, and only while a bolt is dead. */
+function withAdopted(status: StatusReport, world: World): StatusReport {
+  const dead = status.bolts.flatMap(({ id, marks }) =>
+    marks.includes("fenced") && marks.includes("stale") ? [id] : [],
+  );
+  if (dead.length === 0) return status;
+  const fleets = new Map(status.bolts.map(({ id }) => [id, world.fleetOf(id) ?? FleetTree.empty]));
+  const taken = [...takenOverFrom(dead, fleets)].filter(([id]) => world.fleetOf(id) !== null);
+  return { ...status, adopted: Object.fromEntries(taken.map(([id, { size }]) => [id, size])) };
 }
 
 function servedPolicy(policy: World["policy"]): ServedPolicy | null {
