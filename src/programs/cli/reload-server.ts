@@ -8,14 +8,16 @@ import { askStatus } from "./status.ts";
 
 const lookEveryMs = 100;
 const waitMs = 20_000;
+const untold = "It has not said what came of it; its log does.";
 
 /** A sentence. Throws `Refused` RELOAD_REFUSED. An older server, or one that starts, tells only its log. */
 export async function reloadServer(session: Session, pid: number): Promise<string> {
   const { host } = session;
   const before = await reloadsOf(session);
   process.kill(pid, "SIGHUP");
+  if (before === undefined) return untold;
   const untilMs = performance.now() + waitMs;
-  while (before !== undefined && performance.now() < untilMs && (await host.pause(lookEveryMs))) {
+  while (performance.now() < untilMs && (await host.pause(lookEveryMs))) {
     const { count, refusal } = (await reloadsOf(session)) ?? before;
     if (count === before.count) continue;
     if (refusal !== null) {
@@ -26,7 +28,7 @@ export async function reloadServer(session: Session, pid: number): Promise<strin
     const inForce = `${id === null ? "The free tier" : `License ${id}`} is in force: ${countText(nodes, "node")}.`;
     return stage === "within" ? inForce : `${inForce} ${why}`;
   }
-  return "It has not said what came of it; its log does.";
+  return untold;
 }
 
 async function reloadsOf(session: Session): Promise<StatusJson["reloads"]> {
