@@ -91,7 +91,7 @@ function replayWith(lines: readonly string[], keyFile: string): ReplayResult | n
   if (!isSealed || replayed.type !== "unreadable") return replayed;
   process.stderr.write(
     `RECORDING_SEALED: Line ${replayed.line} holds a policy, and its key is not in this file. Value: ` +
-      `"${sanitizeForTerminal(keyFile, 300)}". Next: replay on the server, or give its secrets/recording.key to --key\n`,
+      `"${sanitizeForTerminal(keyFile, 300)}". Next: replay on the server, or give secrets/recording.key to --key\n`,
   );
   process.exitCode = 2;
   return null;

@@ -96,6 +96,8 @@ test("SC-8 SC-7 T60 no secret is in what the programs write, and their recording
   const code = expectAnswer(await east.ask("invite", {}), "invited").code ?? "";
   expectAnswer(await west.ask("join", { code }), "joined");
   const token = await tokenOf(east, "*.example.com", 5);
+  const access = expectAnswer(await east.ask("auth-token-create", { name: "ann", role: "owner" }), "auth-token").token;
+  const link = new URL(expectAnswer(await east.ask("web-link", {}), "web-link").url).hash.slice(1);
   const agent = new TrialAgent(hostname, join(folder, "machine"));
   await agent.enrollHere(token, 120_000);
   agent.start();
@@ -109,7 +111,7 @@ test("SC-8 SC-7 T60 no secret is in what the programs write, and their recording
   await east.end();
 
   const adminToken = readFileSync(join(east.dataDir, "secrets", "admin.token"), "utf8").trim();
-  const secrets = [...planted, recoverySeed ?? "", code, token, adminToken].flatMap(spellingsOf);
+  const secrets = [...planted, recoverySeed ?? "", code, token, adminToken, access ?? "", link].flatMap(spellingsOf);
   const written = new Map([...filesBelow(folder), ["printed", JSON.stringify([printed, agent.log()])]]);
   for (const [path, text] of written) expect([path, secrets.filter((one) => text.includes(one))]).toEqual([path, []]);
   const recorded = [...written].flatMap(([path, text]) => (path.endsWith(".rec") ? text : [])).join("");

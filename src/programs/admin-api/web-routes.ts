@@ -20,18 +20,9 @@ import type { WebSessions } from "./web-sessions.ts";
 import { isPageOrder } from "./page-orders.ts";
 import type { PageSession } from "./page-orders.ts";
 import { verbs } from "./verbs.ts";
+import type { WebParts } from "./web-verbs.ts";
 
-/** Beside the REST API, at an address of their own, or nowhere. */
-export type WebPlace =
-  { readonly at: "api" | "apart"; readonly files: WebFiles } | { readonly at: "off"; readonly why: Refusal };
-
-export interface WebOptions {
-  readonly place: WebPlace;
-  /** Where browsers find them, unless they are off. */
-  readonly url: () => string;
-  readonly sessions: WebSessions;
-  /** What licenses for this machine are bound to; null without a machine id. */
-  readonly fingerprint: () => string | null;
+export interface WebOptions extends WebParts {
   /** What the sign-in page says of this server. */
   readonly server: () => {
     readonly name: string;

@@ -6,7 +6,9 @@ import { z } from "zod";
 import { refusedJson } from "./answer-json.ts";
 import type { AnswerJson } from "./answer-json.ts";
 import type { Caller } from "./caller.ts";
-import type { WebOptions } from "./web-routes.ts";
+import type { Refusal } from "../../core/kernel/refusal.ts";
+import type { WebFiles } from "./web-files.ts";
+import type { WebSessions } from "./web-sessions.ts";
 import { webSessionLimits } from "./web-sessions.ts";
 import { dryRun } from "./words.ts";
 import type { Verb } from "./words.ts";
@@ -44,7 +46,18 @@ export function isWebVerb(name: string): name is WebVerb {
   return name in webInputs;
 }
 
-export type WebParts = Pick<WebOptions, "sessions" | "fingerprint" | "place" | "url">;
+/** Beside the REST API, at an address of their own, or nowhere. */
+export type WebPlace =
+  { readonly at: "api" | "apart"; readonly files: WebFiles } | { readonly at: "off"; readonly why: Refusal };
+
+export interface WebParts {
+  readonly place: WebPlace;
+  /** Where browsers find them, unless they are off. */
+  readonly url: () => string;
+  readonly sessions: WebSessions;
+  /** What licenses for this machine are bound to; null without a machine id. */
+  readonly fingerprint: () => string | null;
+}
 
 /** With a link a session could outlive its end, and pass for a new sign-in. */
 const noLinkForPages = { code: "FORBIDDEN", message: "A browser cannot sign another one in.", next: "vigocli web" };

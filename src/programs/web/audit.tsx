@@ -94,7 +94,15 @@ function Basis({ of: { bolts, withoutJournal } }: { of: Answer<"journal"> }): JS
 }
 
 const columns: readonly Column<Entry>[] = [
-  ["Time (UTC)", ({ wallMs }) => <time>{momentText(wallMs, "seconds")}</time>],
+  [
+    "Time (UTC)",
+    ({ wallMs, actor }) => (
+      <>
+        <time>{momentText(wallMs, "seconds")}</time>
+        <small class="narrow">{actor?.name}</small>
+      </>
+    ),
+  ],
   [
     "Who",
     ({ actor }) =>
@@ -102,10 +110,10 @@ const columns: readonly Column<Entry>[] = [
         <span class="muted">the bolt</span>
       ) : (
         <>
-          {actor.name} <span class="tag mid">{actor.role}</span>
+          {actor.name} <span class="tag">{actor.role}</span>
         </>
       ),
-    "name",
+    "mid name",
   ],
   ["From", ({ actor }) => actor?.address ?? "–", "mid name"],
   ["On", ({ boltName: on, viaName }) => (viaName === null ? on : `${on} via ${viaName}`), "mid name"],
@@ -120,17 +128,15 @@ function resultOf({ result }: Entry): JSX.Element | null {
 }
 
 function What({ of }: { of: Entry }): JSX.Element {
-  const input = Object.entries(of.input).map(
-    ([name, text]) => `${printable(name)}: ${text.replace(/[\da-f]{64}/gu, nameOf)}`,
-  );
+  const input = Object.entries(of.input).map(([name, text]) => `${printable(name)}: ${withShortKeys(text)}`);
   return (
     <>
-      <b>{of.verb}</b> {of.aboutName} {input.join(", ")} <span class="muted">{of.detail}</span>
+      <b>{of.verb}</b> {of.aboutName} {input.join(", ")} <span class="muted">{withShortKeys(of.detail)}</span>
       <small class="narrow">{resultOf(of)}</small>
     </>
   );
 }
 
-function nameOf(key: string): string {
-  return boltName(key) === key ? shortId(key) : boltName(key);
+function withShortKeys(text: string): string {
+  return text.replace(/[\da-f]{64}/gu, (key) => (boltName(key) === key ? shortId(key) : boltName(key)));
 }
