@@ -37,7 +37,7 @@ export function sampleLines(): readonly { readonly path: string; readonly line: 
     const words = [
       ...registeredArguments.filter(({ required }) => required).map(valueOf),
       ...options.filter(({ mandatory }) => mandatory).map((one) => `--${one.name()} ${valueOf(one)}`),
-      ...(options.some(({ long }) => long === "--dry-run") ? ["--dry-run"] : []),
+      ...(options.some(({ long }) => long === "--dry-run") && path !== "spanner identity" ? ["--dry-run"] : []),
     ];
     return { path, line: [path, ...words, extras[path] ?? ""].join(" ") };
   });
