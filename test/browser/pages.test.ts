@@ -56,19 +56,6 @@ test("AM-14 without a session every page leads to signing in, and back", async (
   expect(await faultsOf(page)).toEqual([]);
 });
 
-test("AC-2 AC-5 a viewer's page says which role a part needs, and is signed out with its token", async () => {
-  const east = server("east");
-  const { token } = expectAnswer(await east.ask("auth-token-create", { name: "eve", role: "viewer" }), "auth-token");
-  const { page } = await open();
-  await page.goto(`${east.url}/policy?version=1`);
-  await page.getByLabel("token for east").fill(token ?? "");
-  await page.keyboard.press("Enter");
-  await page.getByText("This needs the role publisher, and yours is viewer.").first().waitFor();
-  expect(await page.getByText("Retrying").count()).toBe(0);
-  await east.ask("auth-token-revoke", { name: "eve" });
-  await page.getByRole("button", { name: "Sign in" }).waitFor();
-});
-
 /** The numbers of the breakdown, by state. */
 async function shownCounts(page: Page): Promise<Record<string, number>> {
   const parts = await page.locator(".axes .parts a").allTextContents();
@@ -105,4 +92,17 @@ test("PG-1 what happens on a machine is told by page, REST and vigocli of each b
   writeFileSync(join(stacks, "configcrates", "motd.vgo"), "resources: [{file: /motd/hello, content: hello}]\n");
   expect(await cli(east, ["config", "publish", "--yes"])).toMatchObject({ code: 0 });
   await expectEverywhere({ failed: 1, converged: 0 });
+});
+
+test("AC-2 AC-5 a viewer's page says which role a part needs, and is signed out with its token", async () => {
+  const east = server("east");
+  const { token } = expectAnswer(await east.ask("auth-token-create", { name: "eve", role: "viewer" }), "auth-token");
+  const { page } = await open();
+  await page.goto(`${east.url}/policy?version=1`);
+  await page.getByLabel("token for east").fill(token ?? "");
+  await page.keyboard.press("Enter");
+  await page.getByText("This needs the role publisher, and yours is viewer.").first().waitFor();
+  expect(await page.getByText("Retrying").count()).toBe(0);
+  await east.ask("auth-token-revoke", { name: "eve" });
+  await page.getByRole("button", { name: "Sign in" }).waitFor();
 });

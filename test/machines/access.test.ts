@@ -54,7 +54,7 @@ test("AC-1 without a login no command asks anything", async () => {
   }
 });
 
-test("AC-4 AC-7 AC-8 who rotates the token of a login stays logged in, and the socket needs no admin token", async () => {
+test("AC-4 AC-7 AC-8 who rotates the token of a login stays logged in, and the socket needs none", async () => {
   const [east, host] = [server("east"), await userWith("owner", "alice")];
   const before = east.client();
   for (const name of ["alice", "admin"]) {
@@ -65,7 +65,7 @@ test("AC-4 AC-7 AC-8 who rotates the token of a login stays logged in, and the s
   expect((await cli(east, ["auth", "whoami", "-o", "json"])).out).toContain('"credential": "socket"');
 });
 
-test("AC-6 T44 a token revoked at one bolt opens nothing at another, during a split, after it and after a crash", async () => {
+test("AC-6 T44 a token revoked at one bolt opens nothing at another, also after a split and a crash", async () => {
   const [east, west] = [server("east"), server("west")];
   const token = (await cli(east, ["auth", "token", "create", "bob", "--role", "owner"])).out.trim();
   const opens = async (at: TrialServer): Promise<boolean> => {

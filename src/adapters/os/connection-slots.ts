@@ -116,7 +116,7 @@ function oldestSilent(source: Source | undefined): Connection | undefined {
   return undefined;
 }
 
-/** An IPv4 address, or the first 64 bits of an IPv6 one: a host may choose the others. `address`: as sockets tell it. */
+/** An IPv4 address, or the first 64 bits of an IPv6 one: a host chooses the others. `address`: as sockets tell it. */
 export function sourceOfAddress(address: string): string {
   const plain = address.replace(/^::ffff:(?=\d+\.)/u, "");
   if (plain === "127.0.0.1" || plain === "::1") return localhost;

@@ -63,6 +63,12 @@ function visibleTo(role: Role, answer: AnswerJson): AnswerJson {
     const runs = answer.runs.map((run) => ({ ...run, outcomes: [], error: run.error === null ? null : hidden }));
     return { ...answer, runs };
   }
+  if ((answer.answer === "status" || answer.answer === "bolt") && answer.status.findings !== undefined) {
+    const findings = answer.status.findings.map((one) =>
+      one.check === "policy" && one.result === "failed" ? { ...one, says: `${one.title ?? "Failed"}: ${hidden}` } : one,
+    );
+    return { ...answer, status: { ...answer.status, findings } };
+  }
   if (answer.answer !== "policy-history") return answer;
   const versions = answer.versions.map(({ lacks, ...version }) => ({
     ...version,

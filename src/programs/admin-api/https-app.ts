@@ -109,8 +109,8 @@ export function vouchFor(socket: Socket): () => void {
 }
 
 /**
- * Begins TLS only for connections that get a slot. Returns them all, also those without finished TLS: HTTP does not know
- * them, and `close` would wait for them.
+ * Begins TLS only for connections that get a slot. Returns them all, also those without finished TLS: HTTP does not
+ * know them, and `close` would wait for them.
  */
 function admitSockets(server: FastifyInstance["server"], slots: ConnectionSlots): ReadonlyMap<string, Socket> {
   const sockets = new Map<string, Socket>();

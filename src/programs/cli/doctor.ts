@@ -14,10 +14,12 @@ import type { BoltJson, StatusJson } from "../../adapters/terminal/status-json.t
 import { loadLastSeen, overlapsOf } from "../../adapters/config/last-seen.ts";
 import type { ServerConfig } from "../../adapters/config/server-config.ts";
 import { tlsFindings } from "../../adapters/crypto/tls-findings.ts";
+import { loadAdminToken } from "../../adapters/os/admin-token.ts";
 import { Refused } from "../../adapters/os/refused.ts";
 import { inspectSecrets } from "../../adapters/os/secrets.ts";
 import { loadServerConfig } from "../../adapters/config/find-config.ts";
 import { warningText } from "../../adapters/yaml/problem.ts";
+import { loadTokenFile } from "../admin-api/token-file.ts";
 import { attachList, withExample } from "./actions.ts";
 import { readLicenses } from "./license-commands.ts";
 import { localConfig, localPin, configSources } from "./local-server.ts";
@@ -106,6 +108,17 @@ function patternFindings({ dataDir, patterns }: ServerConfig): Finding[] {
   return claims === null ? [] : overlapsOf(patterns, claims).map((refusal) => failedBy("patterns", refusal));
 }
 
+/** The local socket works without these files, so nothing else shows that the next start would refuse them. */
+function tokenFileFindings(dataDir: string): Finding[] {
+  try {
+    loadAdminToken(dataDir);
+    loadTokenFile(dataDir, "");
+    return [];
+  } catch (caught) {
+    return [failedBy("tokens", refusalIn(caught))];
+  }
+}
+
 function configSlips({ options, host }: Session): Finding[] {
   const read = loadServerConfig(configSources(options, host));
   const next = "correct server.yaml; vigocli config validate";
@@ -145,6 +158,7 @@ function localFindings(session: Session): { readonly findings: Finding[]; readon
     const next = [first, ...others].flatMap((refusal) => refusal.next ?? []).join(" && ");
     throw new Refused({ ...first, next });
   });
+  findings.push(...tokenFileFindings(found.dataDir));
   const certificates = tlsFindings(found.tls, null, host.nowMs());
   findings.push(...certificates);
   if (certificates.length === 0) look("certificate", () => `pin ${localPin(found)}`);

@@ -7,7 +7,7 @@ import { allows, roles } from "../../../../src/core/protocol/access.ts";
 import type { Role } from "../../../../src/core/protocol/access.ts";
 import { verbs } from "../../../../src/programs/admin-api/verbs.ts";
 import { webSessionLimits } from "../../../../src/programs/admin-api/web-sessions.ts";
-import { runReport } from "../../../support/cli-world.ts";
+import { runReport, statusReport } from "../../../support/cli-world.ts";
 import { askerOf, cookieIn, own, serveWeb, signedIn, tokenFor } from "../../../support/web-server.ts";
 import type { WebServer } from "../../../support/web-server.ts";
 
@@ -96,6 +96,14 @@ test("AC-2 a viewer's list of runs quotes nothing that a machine said", async ()
     (await server.ask("GET", "/api/v1/runs", bearer(server, role))).body;
   expect(await told("viewer")).toContain('"error":"(shown to the role operator)","outcomes":[]');
   expect(await told("operator")).toContain("hunter2");
+});
+
+test("AC-2 a viewer's status says that the policy fails, and quotes nothing of it", async () => {
+  const findings = [{ check: "policy", result: "failed", title: "Not served", says: "hunter2", next: "" }];
+  const status = { ...statusReport(), findings };
+  const server = await serveWeb(() => ({ type: "status", status }));
+  const { body } = await server.ask("GET", "/api/v1/spanner/status", bearer(server, "viewer"));
+  expect(body).toContain('"says":"Not served: (shown to the role operator)"');
 });
 
 test("AC-5 an order whose token is revoked while its body comes is refused", async () => {

@@ -237,6 +237,12 @@ test("CL-10 doctor looks at everything and passes when all is well", async () =>
   expect(out).toMatch(/^peer west-1 +ok/mu);
 });
 
+test("CL-10 AC-3 doctor finds a damaged file of tokens before the next start does", async () => {
+  const { folder } = await serverFolder();
+  writeFileSync(join(folder, "data/secrets/tokens.json"), "{", { mode: 0o600 });
+  expect((await run("doctor", doctored(), { workingFolder: folder })).out).toMatch(/^tokens +failed +AUTH_TOKENS_C/mu);
+});
+
 test("CL-10 doctor names what fails and what to do: modes, peers, clocks, a server that is down", async () => {
   const { folder } = await serverFolder();
   execFileSync("chmod", ["644", join(folder, "data/secrets/admin.token")]);
