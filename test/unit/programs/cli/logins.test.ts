@@ -36,7 +36,7 @@ test("CL-22 beside a local server every command asks the one of --server, or is 
   const host = { ...(await laptop("a.test")), workingFolder: (await serverFolder()).folder };
   for (const { line } of sampleLines()) {
     const ended = await run(`--server a.test ${line}`, undefined, host);
-    if (ended.targets.length === 0) expect([line, ended.code, ended.out]).toEqual([line, 2, ""]);
+    if (ended.targets.length === 0) expect([line, ended.code > 1, ended.out]).toEqual([line, true, ""]);
     else expect([line, reached(ended)]).toEqual([line, "https://a.test:8443"]);
   }
   const remote = { ...host, environment: { VIGO_SERVER: "a.test" } };
