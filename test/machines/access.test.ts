@@ -41,7 +41,7 @@ test.each(roles)("AC-1 every command is forbidden to the role %s exactly when it
     asked.length = 0;
     const { code, out, err } = await run(line, undefined, host);
     const isForbidden = asked.some((verb) => !allows(role, verbs[verb].role));
-    expect([line, (out + err).includes("FORBIDDEN")]).toEqual([line, isForbidden]);
+    expect([line, (path === "doctor" ? out : err).includes("FORBIDDEN")]).toEqual([line, isForbidden]);
     if (isForbidden) expect([line, code]).toEqual([line, path === "doctor" ? 1 : 4]);
   }
 });
