@@ -28,7 +28,10 @@ async function actAsAlice(server: TrialServer): Promise<string> {
   await ask("POST", "/api/v1/spanner/rebalance", bearer, { [token]: 1 });
   await ask("GET", "/api/v1/audit", { authorization: "Bearer wrong" });
   const { headers } = await ask("POST", "/api/v1/web/session", own, { token });
-  await ask("DELETE", "/api/v1/web/session", { ...own, cookie: headers["set-cookie"]?.[0]?.split(";")[0] ?? "" });
+  const cookie = headers["set-cookie"]?.[0]?.split(";")[0] ?? "";
+  const page = { ...own, cookie, origin: `https://127.0.0.1:${server.apiPort}` };
+  await ask("POST", "/api/v1/spanner/bolts/west/activate", page, {});
+  await ask("DELETE", "/api/v1/web/session", page);
   const { body } = await ask("GET", "/api/v1/events", bearer);
   expect([body.includes("started"), body.includes("alice")]).toEqual([true, false]);
   return token;
@@ -82,6 +85,7 @@ test("JO-3 JO-4 JO-8 JO-9 every order leaves a trace beside an older bolt, and a
     "alice rebalance REQUEST_INVALID",
     "? authenticate UNAUTHORISED",
     "alice sign-in done",
+    "alice activate PLAN_UNKNOWN",
     "alice sign-out done",
     "SIGHUP reload done",
     "SIGHUP reload CONFIG_INVALID",
