@@ -5,7 +5,6 @@
  *                                                                    '--else--> PLAN_CHANGED
  */
 import type { Refusal } from "../../core/kernel/refusal.ts";
-import { refusedJson } from "./answer-json.ts";
 import type { AnswerJson, RefusalJson } from "./answer-json.ts";
 import { hashOf } from "./caller.ts";
 import type { Caller } from "./caller.ts";
@@ -51,7 +50,7 @@ export class WebPlans {
   async answer(request: PageRequest): Promise<AnswerJson> {
     const { name, input, plan: id, caller } = request;
     const [user, atMs] = [caller.actor.name, this.#now()];
-    if (!/^[\w-]{16,64}$/u.test(id)) return refusedJson(noPlan);
+    if (!/^[\w-]{16,64}$/u.test(id)) return refuse(request, noPlan);
     for (const [key, plan] of this.#plans) if (atMs - plan.atMs > planLimits.keptMs) this.#plans.delete(key);
     const order = hashOf(JSON.stringify([name, { ...input, dryRun: false }]));
     if (input.dryRun === true) {
@@ -61,7 +60,7 @@ export class WebPlans {
     }
     const plan = this.#plans.get(id);
     if (plan?.order !== order) return refuse(request, noPlan);
-    if (plan.answer !== undefined) return plan.user === user ? plan.answer : refusedJson(noPlan);
+    if (plan.answer !== undefined) return plan.user === user ? plan.answer : refuse(request, noPlan);
     const ageMax = { any: Infinity, recent: recentSignInMs, new: Math.min(recentSignInMs, atMs - plan.atMs) };
     if (atMs - (caller.signedInAtMs ?? 0) >= ageMax[pageOrders[name].signIn]) return refuse(request, signInAgain);
     const carry = (): Promise<AnswerJson> => carryOut(request, plan);
@@ -83,11 +82,11 @@ async function carryOut(request: PageRequest, plan: Plan): Promise<AnswerJson> {
   const { answer, effect } = await preview(request);
   if (answer.answer === "refused") return refuse(request, answer.refusal);
   if (effect !== plan.effect) return refuse(request, planChanged);
-  return request.caller.isValid() ? request.ask(request.name, request.input) : refusedJson(unauthorized);
+  return request.caller.isValid() ? request.ask(request.name, request.input) : refuse(request, unauthorized);
 }
 
-async function refuse({ record }: PageRequest, refusal: RefusalJson): Promise<AnswerJson> {
-  await record(refusal);
+async function refuse({ input, record }: PageRequest, refusal: RefusalJson): Promise<AnswerJson> {
+  if (input.dryRun !== true) await record(refusal);
   return { answer: "refused", refusal, row: null };
 }
 
