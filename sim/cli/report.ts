@@ -64,7 +64,8 @@ export function linesOf(run: RunReport, repeat: string): string {
     return `      ${oracle} at ${spanText(at_ms)}${bolt === "" ? "" : ` on ${bolt}`}: ${text}`;
   });
   const refusals = run.refusals.map(({ at_ms, bolt, text }) => {
-    return `      refused ${bolt === "" ? "until" : "at"} ${spanText(at_ms)}${bolt === "" ? "" : ` on ${bolt}`}: ${text}`;
+    const when = bolt === "" ? `until ${spanText(at_ms)}` : `at ${spanText(at_ms)} on ${bolt}`;
+    return `      refused ${when}: ${text}`;
   });
   if (run.refusals_total > refusals.length) refusals.push(`      and ${run.refusals_total - refusals.length} more`);
   const next = run.ok ? [] : [`      again: ${repeat}`, "      --report FILE.html tells the whole story"];

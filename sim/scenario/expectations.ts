@@ -88,7 +88,8 @@ function unservedText(run: ScenarioRun): string {
   if (run.envoys.size === 0) return "; no agent was started";
   const unserved = [...run.envoys.keys()].filter((hostname) => servedBy(run, hostname) === "nobody");
   if (unserved.length === 0) return "; fewer than two members are up";
-  return `; nobody serves ${unserved.slice(0, 3).join(", ")}${unserved.length > 3 ? ` and ${unserved.length - 3} more` : ""}`;
+  const more = unserved.length > 3 ? ` and ${unserved.length - 3} more` : "";
+  return `; nobody serves ${unserved.slice(0, 3).join(", ")}${more}`;
 }
 
 /** Whether further checks cannot change the result. */

@@ -122,7 +122,8 @@ interface Choice {
   readonly known: readonly string[];
 }
 
-const answers = [...Object.values(answerWords), "no process", "partial", "equal", "alone", "differ"];
+/** The empty word stands for no answer yet. */
+const answers = [...Object.values(answerWords), "", "no process", "partial", "equal", "alone", "differ"];
 
 function choiceIn(state: State, bolts: readonly string[], policies: readonly string[]): Choice | null {
   const bolt = { kind: "bolt", known: [...bolts, "nobody"] };
