@@ -72,6 +72,9 @@ test("PL-26 AD-16 a removed server that runs on tells its agents so, and the oth
   }
   const servedBy = (server: TrialServer): Promise<number> => metricOf(server, 'vigo_nodes_total{state="all"}');
   await expect.poll(() => servedBy(west), timeout).toBe(2);
+  // Only the machines in its last known fleet are taken over.
+  for (const other of [east, north])
+    await expect.poll(() => other.ask("envoy-counts", {}), timeout).toMatchObject({ total: 2 });
   expect(await cli(east, ["spanner", "bolt", "remove", "west", "--yes"])).toMatchObject({ code: 0 });
   await expect.poll(async () => (await servedBy(east)) + (await servedBy(north)), timeout).toBe(2);
   expect(agents.map((agent) => placeOf(agent)?.fence)).toEqual([1, 1]);

@@ -13,7 +13,7 @@ const all = ["b1", "b2", "b3"];
 function site(...steps: string[]): Verdict {
   const lines = [
     "name: site",
-    "bolts: {count: 3, tier1: 30s}",
+    "bolts: {count: 3, also: [new], tier1: 30s}",
     "steps:",
     "  - {at: 0s, do: found, on: b1}",
     "  - {at: 1s, do: admit, bolts: [b2, b3], by: b1}",
@@ -114,4 +114,17 @@ test("PL-27 an offer whose answer came too late moves nobody while its source is
   expect(ownersOf(verdict)).toEqual(["b1", "b1"]);
   expectListed(verdict, all, "b1");
   expect(reassign(verdict, "b2", "b3")).toMatchObject({ refusal: { code: "PLACEMENT_CHANGED" } });
+});
+
+test("PL-28 DR-10 a drain hands a moving envoy on, and a third bolt sends its agent to a target it never knew", () => {
+  const verdict = site(
+    off,
+    "  - {at: 110s, do: admit, bolts: [new], by: b1}",
+    `  - {at: 120s, do: reassign, on: b1, envoy: ${hostname}, from: b1, to: b2}`,
+    "  - {at: 130s, do: drain, on: b2, bolt: b2, to: new}",
+  );
+  for (const name of ["b1", "b2"]) verdict.run.bolt(name).crash(false);
+  verdict.run.envoys.get(hostname)?.start();
+  advance(verdict, 120);
+  expect(ownersOf(verdict)[0]).toBe("new");
 });
