@@ -7,28 +7,14 @@
 import { z } from "zod";
 import { parseDuration } from "../../src/adapters/yaml/units.ts";
 import type { Micros } from "../../src/core/kernel/time.ts";
+import { allMarks } from "../../src/core/protocol/status.ts";
 import { noteTexts } from "../../src/core/rooms/context.ts";
 import { moment, name, names } from "./fields.ts";
 
 const on = name("The bolt whose view is checked.");
 const bolt = name("The bolt.");
 
-const mark = z.enum([
-  "this bolt",
-  "stale",
-  "link down",
-  "stopping",
-  "contested",
-  "forked",
-  "duplicate",
-  "draining",
-  "leaving",
-  "orphaned",
-  "isolated",
-  "never heard",
-  "disk failed",
-  "fenced",
-]);
+const mark = z.enum(allMarks);
 const counter = z.enum(["envoys", "converged", "degraded", "failed", "noData", "changed", "diverged", "offline"]);
 
 /** States of the whole spanner. */

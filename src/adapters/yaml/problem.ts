@@ -52,7 +52,7 @@ export function createProblem(code: string, file: string, place: Position, path:
     path: pathText(path),
     message: sanitizeForTerminal(message, 600),
     ...(value === undefined ? {} : { value: valueText(value) }),
-    ...(allowed === undefined ? {} : { allowed: sanitizeForTerminal(allowed, 400) }),
+    ...(allowed === undefined ? {} : { allowed: sanitizeForTerminal(allowed, 800) }),
     ...(suggestion === undefined ? {} : { suggestion: sanitizeForTerminal(suggestion, 80) }),
   };
 }

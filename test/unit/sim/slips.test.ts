@@ -99,6 +99,7 @@ test("SM-6 a failed expectation says what was there instead, and the run what wa
     "  - {at: 10s, do: invite, on: b1, as: ticket}",
     "  - {at: 20s, fault: isolate, bolts: b1, until: 60s}",
     "  - {at: 30s, id: early, do: join, bolt: b3, with: ticket, via: b2}",
+    "  - {at: 50s, do: enrol, on: b3, hostname: web1.b2.example.com}",
     "expect:",
     "  - {at: 40s, expect: {answer: early, is: [joined]}}",
     "  - {at: 40s, expect: {bolt: b3, is: member}}",
@@ -114,7 +115,10 @@ test("SM-6 a failed expectation says what was there instead, and the run what wa
     "does not hold then: bolt b3, is member; it was unadmitted",
     "does not hold at the end: envoy web1.b2.example.com, served by b2; it was nobody",
   ]);
-  expect(reportOf("x.yaml", verdict, 1).refusals).toMatchObject([{ bolt: "b3", text: "join: TOKEN_UNVERIFIABLE" }]);
+  expect(reportOf("x.yaml", verdict, 1).refusals).toMatchObject([
+    { bolt: "b3", text: "join: TOKEN_UNVERIFIABLE" },
+    { text: "voucher: NOT_A_MEMBER" },
+  ]);
 });
 
 test("SM-6 who is a member instead is told as each of them sees it", () => {

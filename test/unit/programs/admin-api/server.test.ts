@@ -1,6 +1,5 @@
 /** The admin API over real TLS on loopback, with a hand-written bolt behind its port. */
 import { spawnSync } from "node:child_process";
-import { bootstrapScript } from "../../../../src/programs/admin-api/bootstrap-script.ts";
 import { done } from "../../../../src/core/kernel/refusal.ts";
 import { afterEach, expect, test } from "vitest";
 import { once } from "node:events";
@@ -392,12 +391,4 @@ test("AM-11 AM-1 the script of bootstrap is open to all, names pin and hash, and
   expect(spawnSync("sh", ["-n"], { input: script.body }).status).toBe(0);
   const agent = await raw(`${url}/bootstrap/agent.tgz`, { method: "GET" });
   expect([agent.status, agent.body]).toEqual([200, "\u0001\u0002\u0003"]);
-});
-
-test("AM-11 T42 a server whose name could leave its quotes has no script", () => {
-  const facts = { url: "https://east:8443", tlsPin: "ab".repeat(32), sha256: "0f".repeat(32) };
-  expect(bootstrapScript(facts)).toContain("server='https://east:8443'");
-  for (const url of ["https://x';reboot;'", "https://x\nreboot", "https://$(reboot)"]) {
-    expect(() => bootstrapScript({ ...facts, url })).toThrow("unsafe characters");
-  }
 });

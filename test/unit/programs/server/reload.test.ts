@@ -66,6 +66,7 @@ class Bench {
   }
 
   #take(request: AdminRequest): ReturnType<ReloadOptions["running"]["ask"]> {
+    if (request.type === "journal-record") return Promise.resolve({ type: "journal-recorded" });
     if (request.type !== "reconfigure") throw new Error("only settings are changed");
     const license = parseLicense(request.settings.license);
     this.#tookIds.push(license.ok ? license.value.id : "free");

@@ -186,7 +186,7 @@ test("CV-8 the wheel gives everyone back when the time has come, and nobody twic
 
 test.each([
   { checkin: "60s", checkinMs: 4_000, silentS: 15, reachability: "offline" },
-  { checkin: "4s", checkinMs: 60_000, silentS: 100, reachability: "online" },
+  { checkin: "4s", checkinMs: 60_000, silentS: 15, reachability: "online" },
 ])("CO-9 CV-8 a reload from $checkin to $checkinMs ms: envoys are judged by what they are told", (one) => {
   const verdict = playLines([
     "name: reload",

@@ -24,7 +24,8 @@ const heldAt = ({ run }: Verdict, bolt: string): number | undefined => run.bolt(
 test("PL-19 PL-6 an envoy is taken out at a third bolt, and its agent's receipt does not bring it back", () => {
   const restart = "  - {at: 80s, fault: restart, bolt: b1}";
   const again = [out("90s", "b3", "again"), `  - {at: 91s, do: take-out, on: b3, envoy: nobody.example.com, id: none}`];
-  const verdict = playLines([...three, out("60s", "b3", "out"), restart, ...again, "settle: 60s"]);
+  const unknown = "expect: [{finally: {answer: none, is: [ENVOY_UNKNOWN]}}]";
+  const verdict = playLines([...three, out("60s", "b3", "out"), restart, ...again, unknown, "settle: 60s"]);
   expect(verdict.violations).toEqual([]);
   expect(codes(verdict, "out", "again", "none")).toEqual(["taken-out", "ENVOY_REMOVED", "ENVOY_UNKNOWN"]);
   expect(ownersOf(verdict)).toEqual([""]);
