@@ -148,7 +148,8 @@ test("AU-18 lists that were changed on both sides of a split are merged", async 
 });
 
 test("AU-17 AU-21 with all keys lost each bolt and machine is reset; then authors are turned off", async () => {
-  const pin = /pin: +(\S+)/u.exec(await cli("authors init --anew --key-here --key new --spare bob.pub"))?.[1] ?? "";
+  const pin =
+    /pin: +(\S+)/u.exec(await cli("authors init --anew --yes --key-here --key new --spare bob.pub"))?.[1] ?? "";
   expect(await cli(`authors reset --authors ${pin}`, "west")).toMatch(/^0 /u);
   write(home("stacks"), "five");
   expect(await cli("config publish --key new")).toMatch(/^0 /u);

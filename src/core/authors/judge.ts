@@ -33,6 +33,13 @@ export function followLists(held: Trust | null, offered: readonly SignedText[]):
   return shortfall(last, "vigo-authors", last) === 0 ? under(last) : trust;
 }
 
+/** Whether the list held, or one after it, turns authors off. Anybody can sign the next one then. */
+export function passesOff(held: Trust, offered: readonly SignedText[]): boolean {
+  const lists = parseLists(offered);
+  const from = held.terms ?? lists.find(({ hash }) => hash === held.list);
+  return !isOn(held) || lists.some(({ need, number }) => need === 0 && number >= (from?.number ?? 0));
+}
+
 export interface Offered {
   readonly signing: Signing | undefined;
   /** Null: the bolt says that no line is for this machine. */

@@ -4,8 +4,7 @@
  */
 import { Refused } from "../../../adapters/os/refused.ts";
 import type { HeldPolicy, SavedWork } from "../../../core/agent/machine.ts";
-import type { Trust } from "../../../core/authors/judge.ts";
-import { followLists, isOn, judgeCatalog } from "../../../core/authors/judge.ts";
+import { followLists, isOn, judgeCatalog, passesOff } from "../../../core/authors/judge.ts";
 import { parseHead, pinText } from "../../../core/authors/release.ts";
 import { ownSoftware } from "../../../core/fleet-model/agent.ts";
 import type { CheckIn, Served } from "../../../core/fleet-model/agent.ts";
@@ -15,6 +14,7 @@ import type { Refusal } from "../../../core/kernel/refusal.ts";
 import type { Hostname } from "../../../core/pattern/hostname.ts";
 import { decodeCatalog } from "../../../core/policy/codec.ts";
 import { catalogFingerprint } from "../../../core/policy/live.ts";
+import type { SignedText } from "../../../core/policy/signing.ts";
 import { refusalLine } from "../resources/resource-refusal.ts";
 import type { SavedAuthors } from "./saved.ts";
 import { dryRunsKept, isSavedWhole, loadAuthors, saveAuthors } from "./saved.ts";
@@ -84,7 +84,7 @@ export class AuthorsGate {
   #take(reply: Served, hostname: Hostname, held: HeldPolicy | null): Refusal | "pass" | "behind" {
     if (this.#saved === "lost") return authorsLost;
     const { signing } = reply;
-    const saved = this.#keepList(followLists(this.#saved?.trust ?? null, signing?.lists ?? []));
+    const saved = this.#keepList(signing?.lists ?? []);
     const release = signing?.release ?? null;
     if (saved === null || !this.isOn() || (reply.type === "same" && release === null)) return "pass";
     const { trust, policy } = saved;
@@ -107,11 +107,13 @@ export class AuthorsGate {
     return "pass";
   }
 
-  #keepList(trust: Trust | null): SavedAuthors | null {
+  #keepList(lists: readonly SignedText[]): SavedAuthors | null {
     const saved = this.#sound();
+    const trust = followLists(saved?.trust ?? null, lists);
     if (trust === null || trust === saved?.trust) return saved;
-    const kept = isOn(trust) && saved !== null ? saved : { isPinned: false, policy: null };
-    return this.#keep({ ...kept, trust, dryRuns: [] });
+    const policy = isOn(trust) ? (saved?.policy ?? null) : null;
+    const isPinned = saved?.isPinned === true && !passesOff(saved.trust, lists);
+    return this.#keep({ isPinned, policy, trust, dryRuns: [] });
   }
 
   #keep(saved: SavedAuthors): SavedAuthors {

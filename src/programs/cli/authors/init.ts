@@ -5,6 +5,7 @@ import { readStacksFolder } from "../../../adapters/config/stacks-folder.ts";
 import { keyFingerprint } from "../../../adapters/os/authorized-key.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { sshFields } from "../../../core/authors/ssh-signature.ts";
+import { relationOf } from "../../../core/authors/standing.ts";
 import { quoted } from "../../../core/kernel/text.ts";
 import { changedTexts } from "../../../core/policy/changed-texts.ts";
 import { encodePolicy } from "../../../core/policy/codec.ts";
@@ -24,7 +25,7 @@ import { countMachines, groupText } from "./machines.ts";
 import { bodyDigest, listChanges, showSigned } from "./release.ts";
 import { makeKey, namedKeys, noKey, publicKeyIn, usualKeys } from "./ssh-keygen.ts";
 import { isLoopback } from "../local-server.ts";
-import { remoteServer } from "./memory.ts";
+import { newestKnown, remoteServer } from "./memory.ts";
 
 export interface InitOptions extends PublishOptions {
   readonly name?: string;
@@ -80,11 +81,12 @@ export async function init(session: Session, options: InitOptions): Promise<void
   );
 }
 
-async function startingPoint(
-  session: Session,
-  { keyHere, anew }: InitOptions,
-): Promise<{ live: Fetched; isOn: boolean }> {
-  const { isOn } = answerOf(await session.ask("authors", {}), "authors");
+async function startingPoint(session: Session, options: InitOptions): Promise<{ live: Fetched; isOn: boolean }> {
+  const { keyHere, anew, dryRun } = options;
+  const told = answerOf(await session.ask("authors", {}), "authors");
+  const live = await (anew === true || told.isOn ? fetchVersion(session) : fetchLive(session));
+  // Machines would follow a first list that a bolt had got signed as the successor of theirs.
+  const isOn = told.isOn || (live.lists.at(-1)?.need ?? 0) > 0;
   if (isOn && anew !== true) {
     const next = "vigocli authors add NAME KEY.pub; if all keys are lost: vigocli authors init --anew";
     throw new Refused({ code: "AUTHORS_ON", message: "Authors are on already.", next });
@@ -96,9 +98,25 @@ async function startingPoint(
       "vigocli login on your own machine and run it there; or --key-here, which still helps against a stolen TLS key";
     throw new Refused({ code: "KEY_ON_SERVER", message, next });
   }
-  const live = await (anew === true ? fetchVersion(session) : fetchLive(session));
   if (live.unseen !== null && anew !== true) throw new Refused(versionNotHere(live.unseen));
+  if (anew === true && !dryRun && session.options.yes === true) requireVouched(session, live, options);
   return { live, isOn };
+}
+
+/** New authors sign unread only what the former ones signed, or what their own stacks/ says (AU-19). */
+function requireVouched(session: Session, { policy, standing }: Fetched, { stacks }: InitOptions): void {
+  const known = newestKnown(session);
+  const isSigned =
+    standing?.isOn === true &&
+    standing.missing === 0 &&
+    known?.isOn === true &&
+    ["same", "newer"].includes(relationOf(standing, known));
+  if (isSigned || policy.lines.length === 0) return;
+  const own = readStacksFolder(ownStacks(session, stacks).folder);
+  if (own.ok && bodyDigest(own.policy) === bodyDigest(policy)) return;
+  const message = "Only the bolt says that this is the live policy, so it is not signed unread.";
+  const next = "the same command on a terminal without --yes, or beside a stacks/ that says the same";
+  throw new Refused({ code: "CONFIRMATION_NEEDED", message, next });
 }
 
 /** Key null: it is to be made. */

@@ -9,6 +9,7 @@ import { sha256Hex } from "../../../../src/core/kernel/digest.ts";
 import { decodeAgentRequest, encodeAgentReply } from "../../../../src/core/wire/agent-frames.ts";
 import { AuthorsGate } from "../../../../src/programs/agent/authors/gate.ts";
 import { pinAtEnrollment, savePin } from "../../../../src/programs/agent/authors/pin.ts";
+import { loadAuthors } from "../../../../src/programs/agent/authors/saved.ts";
 import { dryRun } from "../../../../src/programs/agent/dry-run/command.ts";
 import { DryRunJobs } from "../../../../src/programs/agent/dry-run/jobs.ts";
 import { machineOf, placeIn, run } from "../../../../src/programs/agent/run.ts";
@@ -19,6 +20,7 @@ import type { Offer } from "../../../support/authors.ts";
 import {
   bob,
   db1,
+  eve,
   firstList,
   listOf,
   motd,
@@ -107,6 +109,17 @@ test("AU-7 AU-17 after 40 changes of the list one check-in makes a machine curre
   lists.push(listOf(lists.slice(-1), [], [bob], 0));
   expect(await machine.after(served(offerOf(released(4, { lists }))))).toBe("web 4");
   expect(await machine.after(unsigned)).toBe("web 7");
+});
+
+test("AU-16 AU-17 a list that came after authors were off does not count as pinned", async () => {
+  const machine = new Machine();
+  savePin(machine.state, { list: firstList.hash, number: 0 });
+  await machine.after(served(offerOf(held)));
+  expect(loadAuthors(machine.state.folder)).toMatchObject({ isPinned: true });
+  const off = listOf([secondList], [], [bob], 0);
+  const lists = [...today.lists, off, listOf([off], [eve, spare], [eve])];
+  expect(await machine.after(served(offerOf(released(1, { lists, by: [eve] }))))).toBe("web 1");
+  expect(loadAuthors(machine.state.folder)).toMatchObject({ isPinned: false });
 });
 
 test("AU-12 other bytes for a signed source are not written", async () => {
