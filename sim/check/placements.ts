@@ -6,6 +6,7 @@ import { comparePlacements, isSamePlacement } from "../../src/core/fleet-model/p
 import type { Placement } from "../../src/core/fleet-model/placement.ts";
 import { placementOf } from "../../src/core/fleet-model/record.ts";
 import type { BoltId, EnvoyId } from "../../src/core/kernel/id.ts";
+import { hasDeparted } from "../../src/core/roster/view.ts";
 import type { SimEnvoy } from "../world/envoy.ts";
 import type { SimProcess } from "../world/process.ts";
 import type { Finding } from "./roster-checks.ts";
@@ -94,7 +95,7 @@ export class Placements {
     return envoys.flatMap((envoy) => {
       const handOver = this.#handOvers.get(envoy.id);
       const held = envoy.placement();
-      if (handOver === undefined || held === null || !envoy.isHealthy() || isTakenOut(envoy, healthy)) return [];
+      if (handOver === undefined || held === null || isExcused(envoy, envoys, healthy)) return [];
       // A restored source may have handed it to another bolt instead, which is as good.
       if (comparePlacements({ ...held, owner: handOver.placement.owner }, handOver.placement) >= 0) return [];
       // The current owner has forgotten the acknowledged hand-over.
@@ -107,7 +108,7 @@ export class Placements {
   static atEnd(envoys: readonly SimEnvoy[], healthy: readonly SimProcess[], nowUs: number, quietUs: number): Finding[] {
     return envoys.flatMap((envoy): Finding[] => {
       // An agent that never enrolled has no placement.
-      if (!envoy.isHealthy() || envoy.saved === null || isTakenOut(envoy, healthy)) return [];
+      if (envoy.saved === null || isExcused(envoy, envoys, healthy)) return [];
       const by = servingBolts(envoy, healthy);
       const names = by.map(({ name }) => name).join(", ");
       if (by.length !== 1) return [["I1", `${envoy.hostname} is served by ${names === "" ? "nobody" : names}`]];
@@ -121,6 +122,35 @@ export class Placements {
       return [["I1", `${envoy.hostname} belongs to ${names} and has not been served for three intervals`]];
     });
   }
+}
+
+/** Whether no bolt has to serve it. */
+function isExcused(envoy: SimEnvoy, envoys: readonly SimEnvoy[], healthy: readonly SimProcess[]): boolean {
+  return !envoy.isHealthy() || isTakenOut(envoy, healthy) || waitsByRule(envoy, envoys, healthy);
+}
+
+/**
+ * Whether it was told to wait for an operator, and rightly (KE-4, KE-5): the bolt that placed it is out, and either no
+ * bolt that it asks knows it, or another key has its hostname.
+ */
+function waitsByRule(
+  { isUnconfirmed, saved }: SimEnvoy,
+  envoys: readonly SimEnvoy[],
+  healthy: readonly SimProcess[],
+): boolean {
+  if (!isUnconfirmed || saved === null) return false;
+  const { issuer, envoy, hostname, placement } = saved.assignment.message;
+  const asked = new Set([placement.owner, ...(saved.fallback?.message.endpoints ?? []).map(({ bolt }) => bolt)]);
+  const isNameShared = envoys.some((other) => other.id !== envoy && other.saved?.receipt.message.hostname === hostname);
+  return healthy.every((process) => {
+    const bolt = process.bolt();
+    if (bolt === null || !asked.has(process.id)) return true;
+    const [view, record] = [bolt.roster.view(), bolt.ledger.get(envoy)?.record];
+    const rows = view.admitted.flatMap(({ id }) => bolt.replicaOf(id)?.tree.get({ envoy, hostname }) ?? []);
+    const isInFleet = rows.length > 0 && rows.every(({ placedBy }) => placedBy !== "nobody");
+    const isKnown = record === undefined ? isInFleet : record.hostname === hostname && record.state.type !== "removed";
+    return hasDeparted(view, issuer) && (isNameShared || !isKnown);
+  });
 }
 
 /** Whether it was taken out of the fleet with its current placement, by an acknowledgement or by a bolt's record. */

@@ -58,8 +58,8 @@ export class SimEnvoy implements AgentPorts {
   #armedMs: number | null = null;
   /** The index of the bolt beside it. */
   site: number;
-  /** It waits for an operator to admit it. */
-  #isUnconfirmed = false;
+  /** It was told to wait for an operator, and has got only refusals since. */
+  isUnconfirmed = false;
   /** The id of the current request. */
   #requestId = 0;
   /** Counts starts and crashes, so that events of an earlier process are ignored. */
@@ -126,7 +126,7 @@ export class SimEnvoy implements AgentPorts {
 
   /** Whether it runs and follows redirects. */
   isHealthy(): boolean {
-    return this.isUp() && !this.ignoresRedirects && !this.#isUnconfirmed;
+    return this.isUp() && !this.ignoresRedirects;
   }
 
   image(): AgentDisk {
@@ -366,7 +366,7 @@ export class SimEnvoy implements AgentPorts {
       this.spreadMs = reply.spreadMs;
     }
     this.refusal = "refusal" in reply ? reply.refusal.code : null;
-    this.#isUnconfirmed = this.refusal !== null && (this.#isUnconfirmed || this.refusal === envoyUnconfirmed);
+    this.isUnconfirmed = this.refusal !== null && (this.isUnconfirmed || this.refusal === envoyUnconfirmed);
     const isIgnored = this.ignoresRedirects && reply.type === "placed" && this.saved !== null;
     this.#answer(open, { ok: true, reply: isIgnored ? this.#ignoredRedirect() : reply });
   }

@@ -1,5 +1,6 @@
 /** Agents that show an assignment of a bolt which is out of the spanner. */
 import { expect, test } from "vitest";
+import { Placements } from "../../../../../sim/check/placements.ts";
 import { firstPlacement } from "../../../../../src/core/fleet-model/placement.ts";
 import type { Placement } from "../../../../../src/core/fleet-model/placement.ts";
 import { required } from "../../../../../src/core/kernel/assert.ts";
@@ -107,6 +108,26 @@ test("KE-6 a machine that came in its bolt's last moments is served once it is a
   ];
   const verdict = playLines(lines, { inBytes: true });
   expect([verdict.violations, ownersOf(verdict)]).toEqual([[], [expect.stringMatching(/^b[12]$/u), ""]]);
+});
+
+test.each([
+  ["its bolt is a member", "fault: isolate, bolts: b2"],
+  ["it is in the last fleet", "do: remove, on: b1, bolt: b2"],
+])("KE-4 I1 excuses no agent that is told to wait although %s", (_, step) => {
+  const { run } = playLines([
+    "name: wronged",
+    "settle: 5s",
+    "bolts: {count: 2, tier1: 5s, checkin: 5m}",
+    "steps:",
+    "  - {at: 0s, do: found, on: b1}",
+    "  - {at: 1s, do: admit, bolts: b2, by: b1}",
+    "  - {at: 15s, do: enrol, on: b2, hostname: web.b2.example.com}",
+    "  - {at: 39s, fault: pause, bolt: b2}",
+    `  - {at: 40s, ${step}}`,
+  ]);
+  const { envoys } = run.world;
+  for (const envoy of envoys) envoy.isUnconfirmed = true;
+  expect(Placements.atEnd(envoys, [run.bolt("b1")], 0, 0)).toEqual([["I1", "web.b2.example.com is served by nobody"]]);
 });
 
 test("KE-15 the runs of one agent have a pace, which holds up no other", () => {
