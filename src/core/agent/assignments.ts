@@ -78,14 +78,14 @@ export function enrollmentAfterCheckIn(saved: SavedEnrollment, list: SignedFallb
   if (list === null && !saved.isRemoved) return null;
   const { genesis, placement } = saved.receipt.message;
   const isTrusted = list?.message.genesis === genesis && list.message.issuer === placement.owner;
-  const isNewer = isTrusted && list.message.rank > ownersRank(saved);
+  const isNewer = isTrusted && (hasForeignList(saved) || list.message.rank > (saved.fallback?.message.rank ?? 0));
   if (!isNewer && !saved.isRemoved) return null;
   return { assignment: saved.assignment, fallback: isNewer ? list : saved.fallback, isRemoved: false };
 }
 
-/** The rank of its fallback list; 0 for that of another bolt, which may name bolts that the owner would not (KE-9). */
-export function ownersRank({ fallback, receipt }: SavedEnrollment): number {
-  return fallback?.message.issuer === receipt.message.placement.owner ? fallback.message.rank : 0;
+/** Whether its fallback list is that of another bolt, which may name bolts that the owner would not (KE-9). */
+export function hasForeignList({ fallback, receipt }: SavedEnrollment): boolean {
+  return fallback !== null && fallback.message.issuer !== receipt.message.placement.owner;
 }
 
 /** Whether both have the same placement in the same spanner. */

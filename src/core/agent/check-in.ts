@@ -4,7 +4,7 @@ import { ownSoftware } from "../fleet-model/agent.ts";
 import type { BoltEndpoint } from "../fleet-model/statement.ts";
 import type { SavedEnrollment } from "./machine.ts";
 import type { Work } from "./work.ts";
-import { ownersRank } from "./assignments.ts";
+import { hasForeignList } from "./assignments.ts";
 
 /** A check-in with its owner that can be sent again as it is, while endpoint and disk stay the same. */
 export interface UsualCheckIn {
@@ -16,9 +16,9 @@ export interface UsualCheckIn {
 
 /** `push`: the number of the push in the last reply. */
 export function makeCheckIn(saved: SavedEnrollment, work: Work, push: number, withReceipt: boolean): CheckIn {
-  const { receipt, assignment } = saved;
+  const { receipt, assignment, fallback } = saved;
   const { hostname, placement } = receipt.message;
-  return {
+  const request: CheckIn = {
     type: "check-in",
     hostname,
     held: placement,
@@ -27,10 +27,11 @@ export function makeCheckIn(saved: SavedEnrollment, work: Work, push: number, wi
     adoptionRequest: null,
     fingerprint: work.fingerprint(),
     reported: work.lastReported(),
-    fallback: ownersRank(saved),
+    fallback: fallback?.message.rank ?? 0,
     push,
     software: ownSoftware,
   };
+  return hasForeignList(saved) ? { ...request, hasForeignList: true } : request;
 }
 
 /** Whether a new check-in would be the same, given that the disk holds the same. */

@@ -61,6 +61,8 @@ export type AgentRequest =
       readonly reported: number;
       /** Rank of the fallback list it holds; 0 without one. */
       readonly fallback: number;
+      /** That list is signed by another bolt than its owner. */
+      readonly hasForeignList?: true;
       /** Number of the push in the last reply, which acknowledges it; 0 without one. */
       readonly push: number;
       /** Missing only in recordings of older builds. */

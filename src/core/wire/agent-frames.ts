@@ -126,6 +126,7 @@ function packedRequest(request: AgentRequest): Exclude<wire.AgentRequest["reques
         fingerprint: bytesOf(fingerprint),
         reported: BigInt(reported),
         fallback: BigInt(fallback),
+        foreignList: request.hasForeignList === true,
         push: BigInt(push),
         level: software?.level ?? 0,
         version: encodeUtf8(software?.version ?? ""),
@@ -177,7 +178,7 @@ function unpackedRequest({ request }: wire.AgentRequest, verifier: Verifier, onR
       return { type: "dry-run", question: unpackDryRunQuestion(request.value) };
     case "checkIn": {
       const { hostname, held, receipt, assignment, plea, fingerprint, reported, fallback, push } = request.value;
-      const { level, version, authors } = request.value;
+      const { level, version, authors, foreignList } = request.value;
       return {
         type: "check-in",
         hostname: envoys.unpackHostname(hostname),
@@ -188,6 +189,7 @@ function unpackedRequest({ request }: wire.AgentRequest, verifier: Verifier, onR
         fingerprint: fingerprint.length === 0 ? "" : hexOf(fingerprint, fingerprintBytes),
         reported: unpackCount(reported),
         fallback: unpackCount(fallback),
+        ...(foreignList ? { hasForeignList: true } : {}),
         push: unpackCount(push),
         software: parseSoftware(level, version.length > versionBytesMax ? "" : (decodeUtf8(version) ?? ""), authors),
       };

@@ -87,8 +87,8 @@ function carryOut(
     case "removed":
       return ctx.respond(call, { type: "refused", refusal: refusals.envoyRemoved(presented.hostname) });
     case "serve": {
-      const { fingerprint, reported, fallback, push, software } = presented.request;
-      const details = { fingerprint, reported, fallback, push, software };
+      const { fingerprint, reported, fallback, hasForeignList, push, software } = presented.request;
+      const details = { fingerprint, reported, fallback, hasForeignList, push, software };
       const record = required(decision.write, "a changed placement has no record to write");
       return writeRecord(room, record, false, { type: "serve", call, details }, ctx);
     }
@@ -115,7 +115,7 @@ export function serve(
   room: EnvoysRoom,
   call: CallId,
   envoy: EnvoyId,
-  { fingerprint, reported, fallback: rank, push: received, software }: CheckInDetails,
+  { fingerprint, reported, fallback: rank, hasForeignList, push: received, software }: CheckInDetails,
   ctx: EnvoysContext,
 ): void {
   const { now, wallMs, config, policy } = ctx.world;
@@ -127,7 +127,8 @@ export function serve(
   const push = seen.isPushed ? room.served.nextPush(envoy, received, now, wallMs) : 0;
   const isSame =
     policy === null || seen.fingerprint === fingerprint || policy.levelFor(seen.hostname) > levelOfAgent(software);
-  const fallback = fallbackAbove(room, rank, ctx);
+  // The list of another bolt is as good as its own, unless this one accepts only some bolts (KE-9).
+  const fallback = fallbackAbove(room, config.policyAccept !== null && hasForeignList === true ? 0 : rank, ctx);
   const nextMs = Math.round(toMs(config.checkinUs));
   const spreadMs = spreadOf(room.ledger.held(), nextMs);
   const unchanged = unchangedReply(room, nextMs, spreadMs);

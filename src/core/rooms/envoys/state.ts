@@ -47,6 +47,7 @@ export interface CheckInDetails {
   readonly reported: number;
   /** Rank of the fallback list it holds. */
   readonly fallback: number;
+  readonly hasForeignList?: true | undefined;
   /** Number of the last push it received. */
   readonly push: number;
   readonly software?: Software | undefined;

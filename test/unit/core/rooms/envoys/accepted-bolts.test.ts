@@ -11,7 +11,7 @@ const web = "web1.b2.example.com";
 /** The owners at the end. A step with `id: no` has to be refused. */
 function ownersAfter(...steps: string[]): string[] {
   const isRefused = steps.some((step) => step.includes("id: no"));
-  const verdict = playLines([
+  const lines = [
     "name: choosy",
     "settle: 75s",
     "bolts: {count: 3, tier1: 5s, checkin: 5s, each: {b2: {accept: [b1]}}}",
@@ -21,7 +21,8 @@ function ownersAfter(...steps: string[]): string[] {
     "  - {at: 15s, do: enrol, on: b3, envoys: 4, hostname: 'web{n}.b2.example.com'}",
     ...steps.map((step, at) => `  - {at: ${40 + 20 * at}s, ${step}}`),
     ...(isRefused ? ["expect: [{finally: {answer: no, is: [BOLT_NOT_ACCEPTED]}}]"] : []),
-  ]);
+  ];
+  const verdict = playLines(lines, { inBytes: true });
   expect(verdict.violations).toEqual([]);
   const lists = verdict.run.world.envoys.flatMap(({ saved }) => saved?.fallback?.message ?? []);
   const owners = [...new Set(ownersOf(verdict))];

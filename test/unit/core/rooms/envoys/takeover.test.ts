@@ -197,8 +197,7 @@ test("AD-23 PL-26 PL-18 a bolt whose removal is undone hears of it, and counts t
     "  - {at: 60s, do: remove, on: b2, bolt: b3}",
     "  - {at: 120s, do: remove, on: b1, bolt: b2, cut: honest}",
   ];
-  // Some come to b1 by way of b2, after b3 has asked; it asks again in a tier-2 interval.
-  const verdict = playLines([...story, "settle: 5m"]);
+  const verdict = playLines([...story, "settle: 60s"]);
   expect(verdict.violations).toEqual([]);
   expect(verdict.run.bolt("b3").status()?.phase).toBe("member");
   expect([heldAt(verdict, "b1"), heldAt(verdict, "b3")]).toEqual([9, 1]);
