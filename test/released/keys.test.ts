@@ -34,7 +34,11 @@ test("KE-2 KE-11 KE-13 a released bolt serves by its pin, follows a signed remov
   const replace = `spanner recovery replace --recovery-key-file ${key} --recovery-out ${key}.new --yes`;
   await expect.poll(() => type(ours, replace)).toContain("BOLTS_BEHIND");
   const remove = `spanner bolt remove old --recovery-key-file ${key} --yes`;
-  expect(await type(old, remove)).toContain("BOLT_TOO_OLD");
+  expect(await type(old, `${remove} --sign-here`)).toContain("BOLT_TOO_OLD");
+  expect(await type(old, `spanner bolt remove new --recovery-key-file ${key} --dry-run`)).toMatch(
+    /by: +the recovery key/u,
+  );
+  expect(await type(old, "config publish --force --yes")).not.toContain("REQUEST_INVALID");
   await type(ours, remove);
   await expect.poll(() => old.ask("status", {})).toMatchObject({ status: { phase: "removed" } });
   expect(await type(ours, replace)).toContain("public key");

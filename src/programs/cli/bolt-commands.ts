@@ -258,6 +258,7 @@ function fileText(file: string, host: CliHost, next: string): string {
 interface RemoveOptions extends MutationOptions {
   readonly cut: readonly string[];
   readonly recoveryKeyFile?: string;
+  readonly signHere: boolean;
 }
 
 function addRemove(group: Command, host: CliHost): void {
@@ -273,7 +274,11 @@ function addRemove(group: Command, host: CliHost): void {
         collect,
         [],
       )
-      .option("--recovery-key-file <file>", "a file with the recovery key, which signs here and is not sent"),
+      .option(
+        "--recovery-key-file <file>",
+        "a file with the recovery key, which only servers of older releases are sent",
+      )
+      .option("--sign-here", "never send the recovery key, whatever the server says of its release", false),
   );
   withExample(
     command,
@@ -281,14 +286,14 @@ function addRemove(group: Command, host: CliHost): void {
     "vigocli spanner bolt remove west-1 --recovery-key-file /media/usb/recovery.key --yes",
   );
   attach<RemoveOptions>(command, host, async (session, options, [bolt = ""]) => {
-    const { cut, recoveryKeyFile, dryRun } = options;
+    const { cut, recoveryKeyFile, signHere, dryRun } = options;
     const key = recoveryKeyFile === undefined ? null : loadRecoveryKey(recoveryKeyFile, host);
     if (key === null) await session.confirm(`Remove ${bolt} for good? Its key can never come back.`, dryRun);
     const input = { bolt, cut: cut.length === 0 ? null : [...cut], dryRun };
     const { answer: _answer, ...removed } =
       key === null
         ? answerOf(await session.ask("remove", input), "removed")
-        : await removeByRecoveryKey(session, input, key);
+        : await removeByRecoveryKey(session, input, key, !signHere);
     const facts = [
       ["bolt", removed.target],
       ["row", removed.row ?? "-"],

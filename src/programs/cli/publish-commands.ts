@@ -36,7 +36,12 @@ export function addPublishCommands(group: Command, host: CliHost): void {
   attach<PublishOptions>(publish, host, async (session, typed, [version]) => {
     const options = await prepare(session, typed);
     if (version !== undefined) return (await signing()).publishProposal(session, options, version);
-    const ask: AskPublish = (input) => session.ask("config-publish", { ...input, force: options.force });
+    const ask: AskPublish = (input) =>
+      session.ask("config-publish", { ...input, force: options.force }).catch((caught: unknown) => {
+        // A server of an earlier release knows no force, and needs none.
+        if (options.force !== true || refusalIn(caught).code !== "REQUEST_INVALID") throw caught;
+        return session.ask("config-publish", input);
+      });
     if (!(await publishUnsigned(session, options, ask))) await (await signing()).publishFolder(session, options, false);
   });
   const propose = asPublish(group.command("propose"))

@@ -1,4 +1,4 @@
-/** The recovery key on the operator's machine: it is made here and signs here, and no server is sent it (KE-11). */
+/** The recovery key on the operator's machine: it is made here and signs here (KE-11). */
 import { randomBytes } from "node:crypto";
 import { resolve } from "node:path";
 import { createEd25519 } from "../../adapters/crypto/ed25519.ts";
@@ -46,13 +46,19 @@ interface Removal {
   readonly dryRun: boolean;
 }
 
-/** The bolt drafts the REMOVE, and gets it back signed. */
+type Removed = Extract<AnswerJson, { answer: "removed" }>;
+
+/** The bolt drafts the REMOVE, and gets it back signed. `maySend`: one that makes no drafts gets the key instead. */
 export async function removeByRecoveryKey(
   session: Session,
   removal: Removal,
   key: RecoveryKey,
-): Promise<Extract<AnswerJson, { answer: "removed" }>> {
-  const drafted = await session.ask("remove-draft", { ...removal, recoveryKey: key.id }).catch(explainOldServer);
+  maySend: boolean,
+): Promise<Removed> {
+  const drafted = await session
+    .ask("remove-draft", { ...removal, recoveryKey: key.id })
+    .catch((caught: unknown) => (maySend && isOldServer(caught) ? null : explainOldServer(caught)));
+  if (drafted === null) return removeAtOldServer(session, removal, key);
   if (removal.dryRun) return answerOf(drafted, "removed");
   const { payload, notAsked } = answerOf(drafted, "removal-draft");
   const bytes = new Uint8Array(Buffer.from(payload, "hex"));
@@ -60,6 +66,16 @@ export async function removeByRecoveryKey(
   await session.confirm(`Remove ${removal.bolt} for good? Its key ${target} can never come back.`, false);
   const signature = toHex(key.sign(inDomain(rowDomain, bytes)));
   return { ...answerOf(await session.ask("remove-signed", { payload, signature }), "removed"), notAsked };
+}
+
+/** Its dry run takes the key too, so on a terminal that is confirmed as well. */
+async function removeAtOldServer(session: Session, removal: Removal, { seed }: RecoveryKey): Promise<Removed> {
+  const { bolt, dryRun } = removal;
+  session.note("This server answers like one of an older release, which has to be sent the recovery key itself.");
+  session.note("Once all bolts are upgraded, replace a key that was sent: vigocli spanner recovery replace");
+  const question = dryRun ? "Send it for a dry run?" : `Send it, and remove ${bolt} for good?`;
+  await session.confirm(question, dryRun && !session.host.canConfirm);
+  return answerOf(await session.ask("remove", { ...removal, recoverySeed: seed }), "removed");
 }
 
 /** The bolt that a draft removes, if it is the removal that was asked for. For a name the server is believed. */
@@ -73,8 +89,12 @@ function targetIn(draft: Uint8Array, { bolt, cut }: Removal): string {
   throw new Refused({ code: "ANSWER_INVALID", message, value: bolt, next: "ask another bolt, with --server" });
 }
 
+function isOldServer(caught: unknown): boolean {
+  return caught instanceof Refused && caught.refusal.code === "NOT_FOUND";
+}
+
 export function explainOldServer(caught: unknown): never {
-  if (!(caught instanceof Refused) || caught.refusal.code !== "NOT_FOUND") throw caught;
+  if (!isOldServer(caught)) throw caught;
   const message = "This server is of an older release, which has to be sent the recovery key and cannot replace it.";
-  throw new Refused({ code: "BOLT_TOO_OLD", message, next: "ask an upgraded bolt, or use the vigocli of that server" });
+  throw new Refused({ code: "BOLT_TOO_OLD", message, next: "ask an upgraded bolt, with --server" });
 }

@@ -16,18 +16,36 @@ const cut = [script.join("a", "b").message.id];
 const draftOf = ({ bytes }: SignedRow): AdminAnswer => ({ type: "removal-draft", payload: bytes, notAsked: [] });
 const unknown: AdminAnswer = { type: "refused", refusal: { code: "NOT_FOUND", message: "No route." }, row: null };
 
+async function remove(draft: AdminAnswer, options: string, canConfirm = false) {
+  const file = join(tempFolder(), "recovery.key");
+  writeFileSync(file, `${seed}\n`, { mode: 0o600 });
+  const removed = json({ type: "removed", target: keyOf("b"), row: null, by: null, cut, notAsked: [], dryRun: false });
+  const line = `spanner bolt remove ${keyOf("b")} --cut ${cut.join()} --recovery-key-file ${file} ${options}`.trim();
+  const declining = { canConfirm, confirm: () => Promise.resolve(false) };
+  const { err, asked } = await runAt(line, (verb) => (verb === "remove-draft" ? json(draft) : removed), declining);
+  return { err, requests: asked.length, isSent: JSON.stringify(asked).includes(seed) };
+}
+
 test.each([
   ["the removal", draftOf(script.recover("b", cut)), "is removed", 2],
   ["another bolt", draftOf(script.recover("a", cut)), "ANSWER_INVALID", 1],
   ["another cut", draftOf(script.recover("b", [script.genesis])), "ANSWER_INVALID", 1],
   ["another kind", draftOf(script.write("recovery", { kind: "takeover", target: keyOf("b") })), "ANSWER_INVALID", 1],
-  ["no draft", unknown, "BOLT_TOO_OLD", 1],
 ])("KE-11 T62 the server answers with %s", async (_, draft, says, requests) => {
-  const file = join(tempFolder(), "recovery.key");
-  writeFileSync(file, `${seed}\n`, { mode: 0o600 });
-  const removed = json({ type: "removed", target: keyOf("b"), row: null, by: null, cut, notAsked: [], dryRun: false });
-  const line = `spanner bolt remove ${keyOf("b")} --cut ${cut.join()} --recovery-key-file ${file} --yes`;
-  const { err, asked } = await runAt(line, (verb) => (verb === "remove-draft" ? json(draft) : removed));
+  const { err, ...sent } = await remove(draft, "--yes");
   expect(err).toContain(says);
-  expect([asked.length, JSON.stringify(asked).includes(seed)]).toEqual([requests, false]);
+  expect(sent).toEqual({ requests, isSent: false });
+});
+
+test.each([
+  ["--yes", false, "is removed", true],
+  ["--dry-run", false, "has to be sent", true],
+  ["--dry-run", true, "CONFIRMATION_NEEDED", false],
+  ["", true, "CONFIRMATION_NEEDED", false],
+  ["", false, "CONFIRMATION_NEEDED", false],
+  ["--yes --sign-here", false, "BOLT_TOO_OLD", false],
+])("KE-11 at an older server, with '%s'; a terminal says no: %s", async (options, canConfirm, says, isSent) => {
+  const outcome = await remove(unknown, options, canConfirm);
+  expect(outcome.err).toContain(says);
+  expect(outcome.isSent).toBe(isSent);
 });
