@@ -9,6 +9,7 @@ import { openTls } from "../../src/adapters/crypto/tls.ts";
 import { done } from "../../src/core/kernel/refusal.ts";
 import type { Role } from "../../src/core/protocol/access.ts";
 import type { AdminAnswer, AdminRequest } from "../../src/core/protocol/admin.ts";
+import type { EntryDraft } from "../../src/core/protocol/journal.ts";
 import type { AccessTokens } from "../../src/programs/admin-api/access-tokens.ts";
 import { openAdminServer } from "../../src/programs/admin-api/server.ts";
 import type { WebOptions } from "../../src/programs/admin-api/web-routes.ts";
@@ -35,6 +36,8 @@ export interface WebServer {
   readonly tokens: AccessTokens;
   /** What the bolt was asked. */
   readonly orders: readonly string[];
+  /** What the server had written to the journal by itself. */
+  readonly entries: readonly EntryDraft[];
   readonly openPages: () => Promise<number>;
   readonly openLocal: (path: string) => Promise<void>;
   readonly close: () => Promise<void>;
@@ -51,12 +54,16 @@ export async function serveWeb(
   const paths = { certFile: path("cert"), keyFile: path("key"), caFile: path("ca"), caKeyFile: path("ca_key") };
   const tls = await openTls(paths, { hostname: "127.0.0.1", sans: ["east.example.com"], nowMs: Date.now() });
   const orders: string[] = [];
+  const entries: EntryDraft[] = [];
   const tokens = accessTokens(token);
   const open = await openAdminServer({
     ...{ host: "127.0.0.1", port: 0, tokens, version: "test", connectionsMax },
     tls: { cert: tls.certPem, key: tls.keyPem },
     ask: (_user, asked) => {
-      if (asked.type === "journal-record") return Promise.resolve({ type: "journal-recorded" });
+      if (asked.type === "journal-record") {
+        entries.push(asked.draft);
+        return Promise.resolve({ type: "journal-recorded" });
+      }
       orders.push(asked.type);
       return Promise.resolve(bolt(asked));
     },
@@ -79,6 +86,7 @@ export async function serveWeb(
     pin: tls.pin,
     tokens,
     orders,
+    entries,
     openPages,
     openLocal: (at) => open.openLocal(at),
     close: () => open.close(),

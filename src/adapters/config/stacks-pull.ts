@@ -20,6 +20,7 @@ import { dirname, join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { sha256Hex } from "../../core/kernel/digest.ts";
 import { quoted } from "../../core/kernel/text.ts";
+import { hasSecrets } from "../../core/policy/codec.ts";
 import { fileLimits, filesOf, isSourcePath } from "../../core/policy/file-source.ts";
 import type { Policy } from "../../core/policy/policy.ts";
 import type { FileSource } from "../../core/policy/resource.ts";
@@ -79,7 +80,9 @@ export async function fillStacks(
     if (dryRun || fresh.length + removed.length === 0) return changes;
     const work = await makeWorkFolder(folder);
     try {
-      for (const file of fresh) await stage(folder, work, file.path, texts.get(file.path) ?? (await readFile(file)));
+      const widestMode = hasSecrets(policy) ? 0o770 : 0o775;
+      for (const file of fresh)
+        await stage(folder, work, file.path, texts.get(file.path) ?? (await readFile(file)), widestMode);
       return { ...changes, keptIn: turnOver(work, changes) ? work : null };
     } finally {
       rmSync(join(work, "new"), { recursive: true, force: true });
@@ -121,7 +124,13 @@ async function makeWorkFolder(folder: string): Promise<string> {
   return mkdtempSync(join(pulls, `${new Date().toISOString().slice(0, 19).replaceAll(":", "")}-`));
 }
 
-async function stage(folder: string, work: string, path: string, bytes: Uint8Array | null): Promise<void> {
+async function stage(
+  folder: string,
+  work: string,
+  path: string,
+  bytes: Uint8Array | null,
+  widestMode: number,
+): Promise<void> {
   if (bytes === null) {
     const message = "This bolt lacks a file of that version; nothing was changed.";
     throw new Refused({ code: "VERSION_GONE", message, value: path, next: "pull at another bolt, or another version" });
@@ -129,7 +138,7 @@ async function stage(folder: string, work: string, path: string, bytes: Uint8Arr
   const [staged, old] = [join(work, "new", path), statusOf(join(folder, path))];
   mkdirSync(dirname(staged), { recursive: true });
   await writeFile(staged, bytes, { flag: "wx", flush: true, mode: fileMode });
-  if (old?.isFile() === true) await chmod(staged, old.mode & 0o775);
+  if (old?.isFile() === true) await chmod(staged, old.mode & widestMode);
 }
 
 /** True when files gave way. */

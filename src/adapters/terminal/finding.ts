@@ -36,6 +36,11 @@ export function problemsOf(findings: readonly Finding[]): Finding[] {
   return problems.sort((a, b) => results.indexOf(b.result) - results.indexOf(a.result));
 }
 
+/** Whether it may name crates and paths, which viewers are not told (AC-2). */
+export function quotesPolicy({ check, result }: Pick<Finding, "check" | "result">): boolean {
+  return check === "policy" && result === "failed";
+}
+
 /** A check as people read it; JSON and metrics keep the names that were released. */
 export function checkName(check: string): string {
   return check === "licence" ? "license" : check === "roster" ? "member list" : check;

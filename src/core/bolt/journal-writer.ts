@@ -2,7 +2,7 @@
  * Writes the journal of a bolt (JO-1 to JO-5). Commits and answers pass through here, so no room can forget an entry.
  *
  *   order --a commit whose continuation has `forCall`--> its entry is in that commit --> answered
- *         --answered without one, or refused after it--> the answer waits for an entry of its own
+ *         --answered without one, or not done after it--> the answer waits for an entry of its own
  */
 import { encodeEnrollmentToken } from "../fleet-model/statement.ts";
 import { clonePlain } from "../kernel/collections.ts";
@@ -114,8 +114,9 @@ export class JournalWriter {
     const open = orders.size === 0 ? undefined : orders.get(response.call);
     if (open === undefined) return this.#outbox.effect(response);
     orders.delete(response.call);
-    if (open.isWritten && response.answer.type !== "refused") return this.#outbox.effect(response);
-    this.record({ ...open.order, kind: "order", ...outcomeOf(response.answer) }, response);
+    const outcome = outcomeOf(response.answer);
+    if (open.isWritten && outcome.result === "done") return this.#outbox.effect(response);
+    this.record({ ...open.order, kind: "order", ...outcome }, response);
   }
 
   note(note: Note): void {

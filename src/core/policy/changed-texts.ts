@@ -1,5 +1,5 @@
 /** What changed lines, crates and resources say before and after, as texts to compare, without secrets (PO-26). */
-import { policyLevel, unsigned } from "./codec.ts";
+import { hasSecrets } from "./codec.ts";
 import type { PolicyChange } from "./difference.ts";
 import { allChanges } from "./difference.ts";
 import { filesOf } from "./file-source.ts";
@@ -7,7 +7,7 @@ import { fillAll, namesIn, unescapeBraces } from "./fill.ts";
 import type { Policy, Variables } from "./policy.ts";
 import type { Resource } from "./resource.ts";
 import { resourceId } from "./resource.ts";
-import { hiddenText, maskOf, secretsLevel, secretsOf } from "./secrets.ts";
+import { hiddenText, maskOf, secretsOf } from "./secrets.ts";
 
 /** Empty where there is none. Of a file the texts are its digest and size, with a space between. */
 export interface ChangedText extends PolicyChange {
@@ -105,7 +105,7 @@ function secrecyOf(policies: readonly Policy[]): {
   readonly mask: (text: string) => string;
 } {
   const [names, values] = [new Set<string>(), [] as string[]];
-  for (const { lines, crates } of policies.filter((one) => policyLevel(unsigned(one)) >= secretsLevel)) {
+  for (const { lines, crates } of policies.filter(hasSecrets)) {
     const resources = crates.flatMap((crate) => crate.resources);
     const marked = new Set(resources.flatMap(secretsOf).flatMap(namesIn));
     const used = new Set<string>();

@@ -13,6 +13,7 @@ import type { Resource } from "./resource.ts";
 import { resourceLimits } from "./resource.ts";
 import type { Signing } from "./signing.ts";
 import { signedLevel, signingCodec, signingLimits } from "./signing.ts";
+import { secretsLevel } from "./secrets.ts";
 
 const { textBytes } = resourceLimits;
 const text = textOf(textBytes);
@@ -44,6 +45,11 @@ export function policyLevel({
 }: Pick<Policy, "crates" | "minLevel" | "signing">): number {
   const least = signing === undefined ? minLevel : Math.max(minLevel, signedLevel);
   return crates.reduce((highest, one) => Math.max(highest, levelOf(one.resources)), least);
+}
+
+/** Only its level tells of a secret that no resource uses. */
+export function hasSecrets(value: Policy): boolean {
+  return policyLevel(unsigned(value)) >= secretsLevel;
 }
 
 /** The policy, marked so that no bolt below this level serves it. */

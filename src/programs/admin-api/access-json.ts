@@ -49,7 +49,7 @@ export type AccessAnswerJson =
       readonly dryRun: boolean;
     }
   | { readonly answer: "auth-tokens"; readonly tokens: readonly AccessTokenJson[] }
-  /** `created`: names of active tokens that were created or rotated with it; they go on. */
+  /** `created`: names of active tokens that were created or rotated with it, also through others; they go on. */
   | {
       readonly answer: "auth-token-revoked";
       readonly info: AccessTokenJson;

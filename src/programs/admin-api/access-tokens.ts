@@ -88,6 +88,20 @@ export class AccessTokens {
     return { actor, expiresMs: null, signInAgeMs: null, isValid: () => hash === this.#adminHash };
   }
 
+  /** Whether the admin token is in this text. Unlike the others it looks like any key or digest. */
+  hasAdminToken(text: string): boolean {
+    return [text, ...(text.match(/[\da-f]{64}/gu) ?? [])].some((part) => hashOf(part) === this.#adminHash);
+  }
+
+  /** Names of the active tokens that were made or rotated with this one, or with one that was. */
+  madeWith(name: string): readonly string[] {
+    const { tokens } = this.#file;
+    const makers = new Set([name]);
+    for (const maker of makers) for (const one of tokens) if (one.createdBy === maker) makers.add(one.name);
+    makers.delete(name);
+    return tokens.filter((one) => makers.has(one.name) && this.#stateOf(one) === "active").map((one) => one.name);
+  }
+
   /** The admin token first, then the oldest first. */
   list(): readonly AccessTokenJson[] {
     return [this.#adminInfo(), ...this.#file.tokens.map((one) => this.#infoOf(one))];
@@ -96,6 +110,7 @@ export class AccessTokens {
   /** `ttlMs` null: it never expires. */
   create(change: Change & { readonly role: Role; readonly ttlMs: number | null }): Issued {
     const { name, role, ttlMs } = change;
+    if (/^[\da-f]{10}$/u.test(name)) throw new Refused(nameLikeId(name));
     const active = this.list().filter(({ state }) => state === "active");
     if (name === localName || active.some((one) => one.name === name)) throw new Refused(nameTaken(name));
     if (active.length > accessTokensMax) throw new Refused(tooMany);
@@ -109,11 +124,12 @@ export class AccessTokens {
       if (graceMs > 0 || typeof ttlMs === "number") throw new Refused(adminRefusal("has no end and no grace period"));
       return this.#rotateAdmin(dryRun);
     }
-    const { name, role, hash, createdMs, expiresMs, revokedMs } = this.#find(change.name);
+    const { name, role, hash, createdMs, createdBy, expiresMs, revokedMs } = this.#find(change.name);
     if (revokedMs !== null) throw new Refused(revokedAlready(name, role));
     const previous = graceMs === 0 ? null : { hash, untilMs: Math.min(this.#now() + graceMs, expiresMs ?? Infinity) };
     const lifetimeMs = expiresMs === null ? null : expiresMs - createdMs;
-    return this.#issue({ ...change, name }, { role, previous }, ttlMs === undefined ? lifetimeMs : ttlMs);
+    const by = change.by === name ? createdBy : change.by;
+    return this.#issue({ ...change, name, by }, { role, previous }, ttlMs === undefined ? lifetimeMs : ttlMs);
   }
 
   /** A disk that fails does not keep a stolen token alive: it is refused from now on, and written when that works. */
@@ -222,6 +238,12 @@ function nameTaken(value: string): Refusal {
   const next =
     value === localName ? "choose another name" : `choose another name, or vigocli auth token rotate ${value}`;
   return { code: "AUTH_TOKEN_EXISTS", message: "This name is in use at this server.", value, next };
+}
+
+/** It would take the revocation that is meant for the token of that id, or pass for the admin token. */
+function nameLikeId(value: string): Refusal {
+  const message = "Ten hex digits are the id of a token, so they cannot be a name.";
+  return { code: "REQUEST_INVALID", message, value, next: "choose another name" };
 }
 
 function revokedAlready(value: string, role: Role): Refusal {

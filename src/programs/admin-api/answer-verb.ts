@@ -1,4 +1,5 @@
 /** Answers one verb: the same for a REST request and for a question that a page follows. */
+import { quotesPolicy } from "../../adapters/terminal/finding.ts";
 import type { Refusal } from "../../core/kernel/refusal.ts";
 import { allows, roleRefusal } from "../../core/protocol/access.ts";
 import type { Role } from "../../core/protocol/access.ts";
@@ -10,7 +11,7 @@ import type { RequestTools } from "./build-request.ts";
 import { buildRequest } from "./build-request.ts";
 import type { Caller } from "./caller.ts";
 import type { AskBolt } from "./journaling.ts";
-import { eventsOnly, isJournaled, orderOf, recordOrder } from "./journaling.ts";
+import { eventsOnly, isJournaled, orderOf, pastedSecretRefusal, recordOrder } from "./journaling.ts";
 import { verbs } from "./verbs.ts";
 import type { VerbName } from "./verbs.ts";
 import { answerWebVerb, isWebVerb } from "./web-verbs.ts";
@@ -32,12 +33,14 @@ export async function answerVerb(
 ): Promise<AnswerJson> {
   const { actor } = caller;
   const forbidden = roleRefusal(actor.role, verbs[name].role);
-  const order = forbidden !== null || isJournaled(name, input) ? orderOf(name, input, actor) : undefined;
+  const order =
+    forbidden !== null || isJournaled(name, input) ? orderOf(name, input, actor, answerer.tokens) : undefined;
   const recorded = async (answer: AnswerJson): Promise<AnswerJson> => {
     if (order !== undefined) await recordOrder(answerer.ask, order, outcomeOf(answer));
     return answer;
   };
-  if (forbidden !== null) return recorded(refusedJson(forbidden));
+  const refusal = forbidden ?? pastedSecretRefusal(name, input, answerer.tokens);
+  if (refusal !== null) return recorded(refusedJson(refusal));
   if (isAuthVerb(name)) return recorded(answerAuthVerb(name, input, answerer.tokens, caller));
   if (isFileVerb(name)) return recorded(await answerFileVerb(name, input, answerer));
   if (isWebVerb(name)) return recorded(answerWebVerb(name, input, answerer.web, caller));
@@ -65,7 +68,7 @@ function visibleTo(role: Role, answer: AnswerJson): AnswerJson {
   }
   if ((answer.answer === "status" || answer.answer === "bolt") && answer.status.findings !== undefined) {
     const findings = answer.status.findings.map((one) =>
-      one.check === "policy" && one.result === "failed" ? { ...one, says: `${one.title ?? "Failed"}: ${hidden}` } : one,
+      quotesPolicy(one) ? { ...one, says: `${one.title ?? "Failed"}: ${hidden}` } : one,
     );
     return { ...answer, status: { ...answer.status, findings } };
   }

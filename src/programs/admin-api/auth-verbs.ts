@@ -86,9 +86,7 @@ const answers: { readonly [Name in AuthVerb]: Answering<z.output<(typeof authInp
   "auth-token-list": (_input, tokens) => ({ answer: "auth-tokens", tokens: tokens.list() }),
   "auth-token-revoke": (input, tokens) => {
     const info = tokens.revoke(input);
-    const others = tokens.list().filter((one) => one.state === "active" && one.name !== info.name);
-    const created = others.filter((one) => one.createdBy === info.name).map((one) => one.name);
-    return { answer: "auth-token-revoked", info, created, dryRun: input.dryRun };
+    return { answer: "auth-token-revoked", info, created: tokens.madeWith(info.name), dryRun: input.dryRun };
   },
   "auth-token-rotate": (input, tokens, { actor }) => {
     const ttlMs = input.ttl === null || input.ttl === undefined ? input.ttl : wholeMs(input.ttl);

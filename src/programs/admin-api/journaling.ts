@@ -1,10 +1,12 @@
 /** What the API has written to the journal, without secrets, and what of a journal a role sees (JO-2, JO-3). */
 import type { Refusal } from "../../core/kernel/refusal.ts";
 import { secondUs } from "../../core/kernel/time.ts";
+import { hiddenText } from "../../core/policy/secrets.ts";
 import type { Actor } from "../../core/protocol/access.ts";
 import type { AdminAnswer, AdminRequest } from "../../core/protocol/admin.ts";
 import type { Order } from "../../core/protocol/journal.ts";
 import { orderInput } from "../../core/protocol/relayed-orders.ts";
+import type { AccessTokens } from "./access-tokens.ts";
 import type { EntriesJson } from "./journal-json.ts";
 import { verbs } from "./verbs.ts";
 import type { VerbName } from "./verbs.ts";
@@ -16,19 +18,30 @@ export type AskBolt = (user: string, request: AdminRequest, order?: Order) => Pr
 const spans: ReadonlySet<string> = new Set(["ttl", "grace"]);
 /** Tokens and invites, wherever they were pasted. */
 const secretText = /vigo[a-z_]{0,16}\d*[-_](?=[\w-]*(?:[A-Z]|[\da-f]{32}))[\w-]{32,}/gu;
-const hidden = "(secret)";
+/** Whole ones; no label of a hostname is so long. */
+const wholeSecret = /vigo(?:_|t?1-)[\w-]{64}/u;
 
-export function orderOf(name: VerbName, input: object, actor: Actor): Order {
+export function orderOf(name: VerbName, input: object, actor: Actor, tokens: AccessTokens): Order {
   const { secretInputs = [] } = verbs[name];
   const shown = orderInput(input).map(([field, text]) => {
-    if (secretInputs.includes(field)) return [field, hidden] as const;
+    if (secretInputs.includes(field) || tokens.hasAdminToken(text)) return [field, hiddenText] as const;
     return [field, spans.has(field) ? `${Number(text) / secondUs}s` : withoutSecrets(text)] as const;
   });
   return { verb: name, actor, input: shown };
 }
 
+/** The bolt would record a token that was pasted into the wrong field, quote it, or put it into a row (SC-9). */
+export function pastedSecretRefusal(name: VerbName, input: object, tokens: AccessTokens): Refusal | null {
+  const { secretInputs = [] } = verbs[name];
+  const open = orderInput(input).filter(([field]) => !secretInputs.includes(field));
+  const [field] = open.find(([, text]) => wholeSecret.test(text) || tokens.hasAdminToken(text)) ?? [];
+  if (field === undefined) return null;
+  const message = `${field}: This holds the text of a token or an invite, which others could read from here.`;
+  return { code: "REQUEST_INVALID", message, next: "the same request without it; lists show the ids of tokens" };
+}
+
 function withoutSecrets(text: string): string {
-  return text.replace(secretText, hidden).replace(/\/\/[^/@]{1,300}@/gu, `//${hidden}@`);
+  return text.replace(secretText, hiddenText).replace(/\/\/[^/@]{1,300}@/gu, `//${hiddenText}@`);
 }
 
 /** Questions and dry runs change nothing, but for a dry run on a machine, which runs checks there. */

@@ -224,7 +224,8 @@ function addVerb(app: FastifyInstance, name: VerbName, options: Guarded, opens: 
     onError: async (request, _reply, { statusCode = 500 }) => {
       const actor = method === "GET" ? undefined : callers.get(request)?.actor;
       const refusal = statusCode < 500 ? { code: "REQUEST_INVALID", message: "The input was not valid." } : broken;
-      if (actor !== undefined) await recordOrder(options.ask, orderOf(name, request.params as object, actor), refusal);
+      if (actor === undefined) return;
+      await recordOrder(options.ask, orderOf(name, request.params as object, actor, options.tokens), refusal);
     },
     handler: async (request, reply) => {
       const caller = callers.get(request);
@@ -235,7 +236,7 @@ function addVerb(app: FastifyInstance, name: VerbName, options: Guarded, opens: 
       const ask = (verb: VerbName, given: object): Promise<AnswerJson> => answerVerb(verb, given, options, caller);
       const plan = String(request.headers[planHeader]);
       const record: PageRequest["record"] = (refusal) =>
-        recordOrder(options.ask, orderOf(name, input, caller.actor), refusal);
+        recordOrder(options.ask, orderOf(name, input, caller.actor, options.tokens), refusal);
       const isOfPage = caller.signInAgeMs !== null && isPageOrder(name);
       const coming = isOfPage ? options.plans.answer({ name, input, plan, caller, ask, record }) : ask(name, input);
       const answer = await coming.finally(vouchFor(request.socket));
@@ -249,6 +250,9 @@ function addVerb(app: FastifyInstance, name: VerbName, options: Guarded, opens: 
 async function answerQuestion(address: string, options: AdminServerOptions, caller: Caller): Promise<AnswerJson> {
   const question = readQuestion(address);
   if (!question.ok) return refusedJson(question.refusal);
+  // Not for the journal: the server repeats it every second, in the name of any page of that role.
+  const forbidden = roleRefusal(caller.actor.role, verbs[question.value.name].role);
+  if (forbidden !== null) return refusedJson(forbidden);
   try {
     return await answerVerb(question.value.name, question.value.input, options, caller);
   } catch (caught) {

@@ -82,7 +82,10 @@ async function carryOut(request: PageRequest, plan: Plan): Promise<AnswerJson> {
   const { answer, effect } = await preview(request);
   if (answer.answer === "refused") return refuse(request, answer.refusal);
   if (effect !== plan.effect) return refuse(request, planChanged);
-  return request.caller.isValid() ? request.ask(request.name, request.input) : refuse(request, unauthorized);
+  if (!request.caller.isValid()) return refuse(request, unauthorized);
+  // A publish of vigocli or of another bolt does not wait for its turn here.
+  const shown = answer.answer === "published" ? { tree: answer.tree, after: answer.preview?.after } : {};
+  return request.ask(request.name, { ...request.input, ...shown });
 }
 
 async function refuse({ input, record }: PageRequest, refusal: RefusalJson): Promise<AnswerJson> {

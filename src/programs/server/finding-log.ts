@@ -1,7 +1,7 @@
 /** Findings in the log: one line when a problem begins or changes, also at a start, and one when it ends (CK-2). */
 import type { Log } from "../../adapters/os/log.ts";
 import { ageText } from "../../adapters/terminal/amount-text.ts";
-import { problemsOf, checkName } from "../../adapters/terminal/finding.ts";
+import { problemsOf, checkName, quotesPolicy } from "../../adapters/terminal/finding.ts";
 import type { Finding } from "../../adapters/terminal/finding.ts";
 
 interface Problem {
@@ -48,7 +48,7 @@ export class FindingLog {
 
   /** A server that does not run as its server.yaml says is an error; all else befalls it. */
   #write({ check, result, title = check, says, next }: Finding): void {
-    this.#onEvent?.(`check-${result}`, `${title}: ${says}`);
+    this.#onEvent?.(`check-${result}`, quotesPolicy({ check, result }) ? title : `${title}: ${says}`);
     this.#log[check === "patterns" ? "error" : "warn"](`${title}: ${says}`, { check, result, next });
   }
 }

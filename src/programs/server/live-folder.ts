@@ -12,7 +12,7 @@ import { filesOf } from "../../core/policy/file-source.ts";
 import { hasRoomFor } from "../../adapters/os/files.ts";
 import { digestAt, fileStoreFolder, spareBytes, syncPath } from "./file-store.ts";
 import { hideSecrets } from "../../adapters/config/hide-secrets.ts";
-import { secretsLevel } from "../../core/policy/secrets.ts";
+import { hasSecrets } from "../../core/policy/codec.ts";
 
 const linkName = ".live";
 const folderForm = /^\.live-[0-9a-f]{16}(\.new)?$/u;
@@ -53,7 +53,7 @@ export class LiveFolder {
     }
   }
 
-  async #write({ digest, policy, level }: LivePolicy): Promise<void> {
+  async #write({ digest, policy }: LivePolicy): Promise<void> {
     const name = `.live-${digest.slice(0, 16)}`;
     const [folder, fresh] = [join(this.#dataDir, name), join(this.#dataDir, `${name}.new`)];
     if ((await linkedTo(join(this.#dataDir, linkName))) === name) {
@@ -64,7 +64,7 @@ export class LiveFolder {
     const folders = new Set([fresh]);
     await mkdir(fresh, { mode: folderMode });
     // Paths of a published policy were checked: they stay in the folder (PO-6).
-    for (const { path, text } of level < secretsLevel ? policy.sources : hideSecrets(policy.sources)) {
+    for (const { path, text } of hasSecrets(policy) ? hideSecrets(policy.sources) : policy.sources) {
       const whole = join(fresh, path);
       if (!folders.has(dirname(whole))) await mkdir(dirname(whole), { mode: folderMode });
       folders.add(dirname(whole));

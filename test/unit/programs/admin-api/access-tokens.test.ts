@@ -103,3 +103,18 @@ test("AC-7 the admin token is an owner's, and is replaced in its file but never 
   expect(loadAdminToken(dataDir)).toBe(token);
   expect([old?.isValid(), local.isValid(), tokens.use(token ?? "", "a")?.isValid()]).toEqual([false, false, true]);
 });
+
+test("AC-3 no token is named as the id of another, which would take its revocation", () => {
+  const { tokens } = withAlice();
+  for (const { id } of tokens.list()) expect(() => tokens.create({ ...alice, name: id })).toThrow("REQUEST_INVALID");
+});
+
+test("AC-4 a token that came from another is found through a revoked one, and after rotating itself", () => {
+  const { tokens } = withAlice();
+  tokens.create({ ...alice, name: "bob", by: "alice" });
+  tokens.create({ ...alice, name: "carol", by: "bob" });
+  tokens.create({ ...alice, name: "dave" });
+  tokens.rotate({ ...alice, name: "carol", by: "carol" });
+  tokens.revoke({ name: "bob", dryRun: false });
+  expect(tokens.madeWith("alice")).toEqual(["carol"]);
+});

@@ -242,7 +242,7 @@ test("AM-20 a page that takes nothing for a while is brought up to date in one s
   expect(status.rows).toBeGreaterThan(3);
 });
 
-test("AC-2 AC-5 T44 a page is not told the answer of another role, and its socket ends with its token", async () => {
+test("AC-2 AC-5 JO-3 T44 a page is not told the answer of another role, and its socket ends with its token", async () => {
   const server = await serveWeb();
   const cookie = await signedIn(server, tokenFor(server, "viewer"));
   const [owner, viewer] = [await open(server, { cookie: await signedIn(server) }), await open(server, { cookie })];
@@ -254,6 +254,7 @@ test("AC-2 AC-5 T44 a page is not told the answer of another role, and its socke
     { answer: "status" },
     { refusal: { code: "FORBIDDEN" } },
   ]);
+  expect(server.entries.map(({ verb }) => verb)).toEqual(["sign-in", "sign-in"]);
   await server.ask("POST", "/api/v1/auth/tokens/viewer/revoke", { authorization: `Bearer ${token}` }, {});
   expect(await viewer.closed).toBe(4_401);
   expect((await server.ask("GET", "/api/v1/spanner/status", { ...own, cookie })).status).toBe(401);

@@ -2,6 +2,7 @@
 import { randomUUID } from "node:crypto";
 import { expect, test } from "vitest";
 import { allows, roles } from "../../../../src/core/protocol/access.ts";
+import type { AdminRequest } from "../../../../src/core/protocol/admin.ts";
 import { emptyPushReport } from "../../../../src/core/protocol/push.ts";
 import type { AnswerJson } from "../../../../src/programs/admin-api/answer-json.ts";
 import { isPageOrder, recentSignInMs } from "../../../../src/programs/admin-api/page-orders.ts";
@@ -103,4 +104,19 @@ test("OR-5 the same order again gets the first answer, and only for who gave it"
   expect([await post(push), world.done]).toEqual(["ok", 1]);
   await signIn(tokenFor(server, "owner"));
   expect(await post(push)).toBe("PLAN_UNKNOWN");
+});
+
+test("OR-3 a rollback names the policies that were compared, so the bolt refuses it after another publish", async () => {
+  const asked: AdminRequest[] = [];
+  const preview = { after: "live", texts: [], elsewhere: null, lacking: [] };
+  const version = { version: 3, row: null, tree: "old", isNew: true, unseen: null };
+  const server = await serveWeb((request) => {
+    asked.push(request);
+    return { type: "published", ...version, changes: [], more: 0, preview, ...dry };
+  });
+  const [cookie, origin] = [await signedIn(server), `https://127.0.0.1:${server.port}`];
+  const headers = { ...own, cookie, origin, "vigo-plan": randomUUID() };
+  for (const dryRun of [true, false])
+    await server.ask("POST", "/api/v1/config/rollback", headers, { version: "1", dryRun });
+  expect(asked.at(-1)).toMatchObject({ dryRun: false, tree: "old", after: "live" });
 });

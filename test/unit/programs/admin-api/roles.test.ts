@@ -129,3 +129,23 @@ test("AC-5 a viewer who signs in again and again signs nobody else out", async (
   for (let at = 0; at < webSessionLimits.open; at++) await signedIn({ ...server, ask }, viewer);
   expect((await ask("GET", "/api/v1/auth/whoami", { ...own, cookie })).status).toBe(200);
 });
+
+test("SC-9 JO-2 a token in the wrong field reaches neither the bolt nor the journal", async () => {
+  const server = await serveWeb();
+  const [ask, owner, viewer] = [quickAsker(server), bearer(server, "owner"), bearer(server, "viewer")];
+  const admin = server.tokens.rotate({ name: "admin", by: "owner", ttlMs: null, graceMs: 0, dryRun: false }).token;
+  for (const text of [admin ?? "", tokenFor(server, "operator"), `vigot1-${"Ab".repeat(60)}`]) {
+    const replies = [
+      await ask("GET", `/api/v1/envoys/${text}`, owner),
+      await ask("POST", "/api/v1/config/publish", owner, { message: `with ${text}` }),
+      await ask("POST", "/api/v1/envoys/push", owner, { names: ["web1", text] }),
+      await ask("POST", `/api/v1/auth/tokens/${text}/revoke`, viewer, {}),
+    ];
+    await ask("POST", `/api/v1/auth/tokens/${text}/revoke`, owner, {});
+    expect(replies.map(({ status }) => status)).toEqual([400, 400, 400, 403]);
+    expect(JSON.stringify([replies, server.entries])).not.toContain(text);
+  }
+  for (const name of ["ab".repeat(32), `vigo1-${"a".repeat(57)}.example.com`])
+    await ask("GET", `/api/v1/envoys/${name}`, owner);
+  expect(server.orders).toEqual(["envoy-show", "envoy-show"]);
+});

@@ -77,3 +77,11 @@ test.each(["", "configcrates", "configcrates/a.vgo", "files/a"])(
     expect(unsafeStacks(folder, statSync(folder))).toMatchObject({ code: "STACKS_UNSAFE", value: join(folder, path) });
   },
 );
+
+test("PO-28 a pull puts no secret into a file that all users can read", async () => {
+  const [theirs, ours] = [stacksWith("secrets: {pw: hunter2}\nresources: []"), stacksWith("mine")];
+  const crate = join(ours, "configcrates/a.vgo");
+  chmodSync(crate, 0o664);
+  await fillStacks(ours, readOwnStacks(theirs), stacksReader(theirs), false);
+  expect(statSync(crate).mode & 0o777).toBe(0o660);
+});

@@ -214,3 +214,11 @@ test("GS-29 AD-26 the failed disk of a peer, and an accepted name that two membe
   const twins = statusReport(beside({ name: "east-1" }));
   expect(slipFindings(twins, { accept: ["East-1"] })).toMatchObject([{ title: "policy.accept is ambiguous" }]);
 });
+
+test("AC-2 the event of a failed check, which viewers read, does not quote the policy", async () => {
+  const { logs, lines } = await server();
+  const details: string[] = [];
+  const log = new FindingLog(logs.of("bolt"), (_verb, detail) => details.push(detail));
+  log.follow([{ check: "policy", result: "failed", title: "A file is missing", says: "files/payroll", next: "" }], 0);
+  expect([details, lines]).toEqual([["A file is missing"], like(/payroll/u)]);
+});

@@ -19,6 +19,7 @@ import { checkIn, hostOf } from "../../../../support/bench-agents.ts";
 import type { BenchBolt } from "../../../../support/bench-bolt.ts";
 import { codeOf } from "../../../../support/bench-membership.ts";
 import { Bench } from "../../../../support/bench.ts";
+import { accessTokens } from "../../../../support/web-options.ts";
 
 const alice: Actor = { name: "alice", role: "owner", address: "192.0.2.7", credential: "token:1" };
 const start = { type: "start", to: null, perS: 1, dryRun: false } as const;
@@ -122,11 +123,24 @@ test("JO-1 a refusal waits for its entry, and a failed disk sends entries to the
   expect(east.execute({ type: "journal-verify", bolt: null, sinceMs: null })).toMatchObject({ intact: true });
 });
 
+test("JO-1 an order that was stored here and missed another bolt ends as partial", () => {
+  const { bench, east, west } = pair();
+  east.crash();
+  order(west, { type: "push", bolt: null, choice: { type: "pattern", pattern: "*" }, dryRun: false });
+  bench.settle();
+  for (const { end } of west.pushes) end(true);
+  bench.run(30_000);
+  expect(list(west, { bolt: "west" }).entries.map(({ result }) => result)).toEqual(["done", "partial"]);
+});
+
 test("JO-2 secrets stay out of an entry wherever they were given, and no input makes it too long", () => {
+  const tokens = accessTokens("break-glass");
   const given = { code: "anything", from: ["https://me:hunter2@east"], message: `see vigo_${"ab".repeat(32)}` };
   const shown = { code: "(secret)", from: "https://(secret)@east", message: "see (secret)" };
-  expect(Object.fromEntries(orderOf("join", given, alice).input)).toEqual(shown);
-  expect(orderOf("remove", { recoverySeed: "ab".repeat(32) }, alice).input).toEqual([["recoverySeed", "(secret)"]]);
+  expect(Object.fromEntries(orderOf("join", given, alice, tokens).input)).toEqual(shown);
+  expect(orderOf("remove", { recoverySeed: "ab".repeat(32) }, alice, tokens).input).toEqual([
+    ["recoverySeed", "(secret)"],
+  ]);
   for (const long of ["\0", "x", "😀", "\ud800"].map((one) => one.repeat(20_000))) {
     const input = Array.from({ length: 50 }, () => [long, long] as const);
     const actor = { ...alice, name: long, address: long, credential: long };
