@@ -1,6 +1,6 @@
 /** Real agents against real servers: enrollment, check-ins, restarts and crashes of either side. */
 import { randomBytes } from "node:crypto";
-import { cpSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { cpSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { expectAnswer } from "../../src/programs/trial/trial.ts";
@@ -39,7 +39,7 @@ test("AG-3 AG-14 EN-1 PL-3 an agent enrolls at one bolt and is served by the one
   await streams(west, 0);
   expect(await agent.vigo("run", "--once")).toMatchObject({ code: 0 });
   // The fallback list grows as the owner hears of its peers; all else stays.
-  const served = { sinceMs: expect.any(Number) as unknown, trouble: null };
+  const served = { sinceMs: expect.any(Number) as unknown, sinceAt: expect.any(String) as unknown, trouble: null };
   expect(agent.status()).toEqual({ ...status, contact: served, fallback: expect.any(Array) as unknown });
 });
 
@@ -76,21 +76,24 @@ test("AG-16 EV-11 an agent learns its server's new TLS key, one that was off by 
   writeFileSync(east.configFile, text.replace("mode: spanner", "mode: standalone"));
   await fleet.start("east");
   const agent = await enrolled(east, "db1.anywhere.example.org");
-  const renewTls = (): void => {
-    for (const name of ["cert", "key"]) rmSync(join(east.dataDir, "tls", name));
-    east.signal("SIGHUP");
-  };
+  const dropTls = (): void => ["cert", "key"].forEach((name) => rmSync(join(east.dataDir, "tls", name)));
   agent.start();
   await streams(east, 1);
   const pin = agent.status().owner?.tlsPin;
-  renewTls();
+  dropTls();
+  east.signal("SIGHUP");
   await expect.poll(() => agent.status().owner?.tlsPin).not.toBe(pin);
   await east.end();
   await fleet.start("east");
   await streams(east, 1);
   await agent.end();
-  renewTls();
-  await expect.poll(async () => (await agent.vigo("run", "--once")).code).toBe(5);
+  await east.end();
+  dropTls();
+  await fleet.start("east");
+  // As if its bolt had never proven its own key, so that the pin counts (KE-2).
+  for (const name of readdirSync(join(agent.root, ".vigo")))
+    if (name.startsWith("proven")) rmSync(join(agent.root, ".vigo", name));
+  expect(await agent.vigo("run", "--once")).toMatchObject({ code: 5 });
   const envoy = agent.status().envoy;
   const token = await tokenOf(east, agent.hostname);
   expectRefused(await agent.enroll(token), "ALREADY_ENROLLED", 6);
