@@ -96,7 +96,8 @@ async function firstAnswering(
 
 function trustOf({ pin, caFile }: LoginOptions, host: CliHost): Trust {
   if ((pin === undefined) === (caFile === undefined)) {
-    throw badUsage("A login needs --pin or --ca-file, and not both.", pin ?? "login", example);
+    const next = `vigocli spanner identity on that server shows the pin; then ${example}`;
+    throw badUsage("A login needs --pin or --ca-file, and not both.", pin ?? "login", next);
   }
   if (caFile !== undefined) return { caPem: fileText(caFile, host) };
   // As curl takes it, and the line of bootstrap shows it.

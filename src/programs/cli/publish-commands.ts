@@ -5,7 +5,7 @@ import type { AnswerJson } from "../admin-api/answer-json.ts";
 import type { VerbInput } from "../admin-api/verbs.ts";
 import { attach, withExample } from "./actions.ts";
 import { askAuthors } from "./authors/live.ts";
-import { remembered } from "./authors/memory.ts";
+import { remembered, remoteServer } from "./authors/memory.ts";
 import type { CliHost } from "./host.ts";
 import { prepareOn } from "./machine-dry-run.ts";
 import { serverReader } from "./policy-diff.ts";
@@ -43,6 +43,8 @@ export function addPublishCommands(group: Command, host: CliHost): void {
         return session.ask("config-publish", input);
       });
     if (!(await publishUnsigned(session, options, ask))) await (await signing()).publishFolder(session, options, false);
+    else if (remoteServer(session) !== null)
+      session.note("Authors are off, so the server's own stacks/ was read, not a folder on this machine.");
   });
   const propose = asPublish(group.command("propose"))
     .description("With authors: put your stacks/ up for another author to sign. No machine gets it before that.")

@@ -93,7 +93,8 @@ async function startingPoint(session: Session, options: InitOptions): Promise<{ 
   }
   const server = remoteServer(session);
   if ((server === null || isLoopback(server)) && keyHere !== true) {
-    const message = "Whoever takes over this server could use a key that is on it, or in an ssh-agent forwarded to it.";
+    const message =
+      "This seems to be the server itself: whoever takes it over could use a key that is on it, or in an ssh-agent forwarded to it.";
     const next =
       "vigocli login on your own machine and run it there; or --key-here, which still helps against a stolen TLS key";
     throw new Refused({ code: "KEY_ON_SERVER", message, next });

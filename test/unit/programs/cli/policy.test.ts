@@ -8,6 +8,7 @@ import type { AdminAnswer } from "../../../../src/core/protocol/admin.ts";
 import type { Hostname } from "../../../../src/core/pattern/hostname.ts";
 import type { RowId } from "../../../../src/core/kernel/id.ts";
 import type { LeavingGroup } from "../../../../src/core/policy/leaving.ts";
+import { serverFolder } from "../../../support/server-folder.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
 
 const row = "9a".repeat(32) as RowId;
@@ -146,4 +147,11 @@ test("PO-22 what stays and what goes is shown in a dry run, before the question 
     expect(out + err).toContain("file /a on 3 machines; to take it away: - {file: /a, ensure: absent}");
     expect(out + err).toContain("1 cron job on 3 machines");
   }
+});
+
+test("PO-27 an unsigned publish through a login says whose stacks/ it read", async () => {
+  expect((await runAt("config publish --yes", published())).err).toContain("the server's own stacks/");
+  const local = await run("config publish --yes", published(), { workingFolder: (await serverFolder()).folder });
+  expect(local.err).toContain("Version 4 is published");
+  expect(local.err).not.toContain("stacks/");
 });
