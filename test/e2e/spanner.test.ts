@@ -38,9 +38,8 @@ test("SV-3 SV-4 SV-6 found, join, kill -9, stale, back with the same key, orderl
   fleet = await TrialFleet.founded({ names: ["east", "west", "north"] });
   const [east, north] = [fleet.server("east"), fleet.server("north")];
   await fresh(fleet.servers);
+  await expect.poll(() => seen(east, "north")).toMatchObject({ heardBy: "multicast", linkUp: true });
   const before = await seen(east, "north");
-  expect(before.heardBy).toBe("multicast");
-  expect(before.linkUp).toBe(true);
 
   expect(await north.end("SIGKILL")).toBe("SIGKILL");
   await eventually(

@@ -97,7 +97,7 @@ export class Feed {
   }
 
   #send(message: object): void {
-    if (this.#state === "open") this.#socket?.send(JSON.stringify(message));
+    if (this.#socket?.readyState === WebSocket.OPEN) this.#socket.send(JSON.stringify(message));
   }
 
   #take(news: News): void {
