@@ -17,6 +17,16 @@ const machines = [
   "test/unit/programs/agent/{package-sources,package-removal,service-systemd,system-files,users}.test.ts",
 ];
 const setupFiles = [fileURLToPath(new URL("./test/support/property-seeds.ts", import.meta.url))];
+const withProcesses = {
+  ...shared,
+  setupFiles,
+  globalSetup: [".ci/ready-to-test.mjs"],
+  // More than there are cores: each waits half of its time for what its processes do.
+  maxWorkers: 3,
+  sequence: { groupOrder: 1 },
+};
+/** Those for which the ten minutes of `npm test` have no room. */
+const long = ["test/e2e/{bad-*,completion,fuzz,placement,ready,vigosim,vigosim-jobs}.test.ts"];
 
 export default defineConfig({
   test: {
@@ -32,18 +42,8 @@ export default defineConfig({
           sequence: { groupOrder: 0 },
         },
       },
-      {
-        test: {
-          ...shared,
-          setupFiles,
-          name: "e2e",
-          globalSetup: [".ci/ready-to-test.mjs"],
-          // More than there are cores: each waits half of its time for what its processes do.
-          maxWorkers: 3,
-          include: ["test/e2e/**/*.test.ts"],
-          sequence: { groupOrder: 1 },
-        },
-      },
+      { test: { ...withProcesses, name: "e2e", include: ["test/e2e/**/*.test.ts"], exclude: long } },
+      { test: { ...withProcesses, name: "long", include: long } },
       { test: { ...shared, setupFiles, name: "machines", include: machines, sequence: { groupOrder: 2 } } },
       {
         test: {

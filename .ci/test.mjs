@@ -1,7 +1,8 @@
 /**
  * Runs the tests and ends with one plain line, `N passed, N failed`, counted from vitest's own report.
- * Arguments are handed on to vitest; without any it is everything but what is held against a release, and what needs a
- * browser or real apt and systemd; those have commands of their own. A test file that does not load counts as one failure.
+ * Arguments are handed on to vitest; without any it is everything but what takes long, is held against a release, or
+ * needs a browser or real apt and systemd; those have commands of their own.
+ * A test file that does not load counts as one failure.
  */
 import { spawnSync } from "node:child_process";
 import { mkdirSync, readFileSync, rmSync } from "node:fs";
