@@ -31,6 +31,8 @@ import { usageOf } from "./loaded-server.ts";
 
 /** Small herds have short pauses for garbage, which would count as the server's. */
 const herdMax = 10_000;
+/** They collect it seldom, for that takes processors from the server. */
+const herdFlags = ["--min-semi-space-size=16", "--heap-growing-percent=400"];
 const timeoutMs = 10_000;
 const batch = 1_000;
 /** Of the connections that the server takes; the rest is for those who hang up. */
@@ -143,7 +145,7 @@ async function bench(count: number): Promise<readonly Figure[]> {
   const server = required(servers[0], "no server was prepared");
   const program = new URL("./herd-process.js", import.meta.url);
   const herds = Array.from({ length: Math.max(2, Math.ceil(count / herdMax)) }, () =>
-    fork(program, { serialization: "advanced", execArgv: ["--min-semi-space-size=16"] }),
+    fork(program, { serialization: "advanced", execArgv: herdFlags }),
   );
   try {
     return await measure(server, herds, count);
