@@ -9,6 +9,7 @@ import { placementOf } from "../../src/core/fleet-model/record.ts";
 import type { BoltId, EnvoyId } from "../../src/core/kernel/id.ts";
 import type { SimEnvoy } from "../world/envoy.ts";
 import type { SimProcess } from "../world/process.ts";
+import { waitsByRule } from "./placements.ts";
 import type { Finding } from "./roster-checks.ts";
 
 /** An envoy by the disks of its agents. */
@@ -43,6 +44,7 @@ export class Counts {
   /** Compares the counts of settled bolts with the agents' disks. */
   static atEnd(envoys: readonly SimEnvoy[], healthy: readonly SimProcess[]): (readonly [SimProcess, Finding])[] {
     const placed = placedOf(envoys);
+    const waiting = new Set(envoys.filter((envoy) => waitsByRule(envoy, envoys, healthy)).map(({ id }) => id));
     const owned = new Map<BoltId, number>();
     for (const { placement } of placed.values()) owned.set(placement.owner, (owned.get(placement.owner) ?? 0) + 1);
     return healthy.flatMap((process) => {
@@ -58,7 +60,8 @@ export class Counts {
       const told = bolt.counters().envoys;
       if (told !== counted) odd.push(`tells ${told} envoys and has ${counted}`);
       // Equal numbers without a wrong entry mean that no envoy is missing.
-      if (odd.length > 0 || counted !== (owned.get(process.id) ?? 0)) odd.push(...missingFindings(process, placed));
+      if (odd.length > 0 || counted !== (owned.get(process.id) ?? 0))
+        odd.push(...missingFindings(process, placed, waiting));
       return odd.map((text) => [process, ["I8", text]] as const);
     });
   }
@@ -76,11 +79,15 @@ export function placedOf(envoys: readonly SimEnvoy[]): ReadonlyMap<EnvoyId, Plac
   return placed;
 }
 
-/** Findings about agents of this bolt that it does not count. */
-function missingFindings(process: SimProcess, placed: ReadonlyMap<EnvoyId, Placed>): string[] {
+/** Findings about agents of this bolt that it does not count, but for those `waiting` for an operator. */
+function missingFindings(
+  process: SimProcess,
+  placed: ReadonlyMap<EnvoyId, Placed>,
+  waiting: ReadonlySet<EnvoyId>,
+): string[] {
   const ledger = process.bolt()?.ledger;
   return [...placed].flatMap(([envoy, { hostname, placement, isHealthy }]) => {
-    if (placement.owner !== process.id) return [];
+    if (placement.owner !== process.id || waiting.has(envoy)) return [];
     const state = ledger?.get(envoy)?.record.state.type;
     // An agent that is off or ignores redirects may not know of its move yet; the bolt has a record of that.
     const isNamed = state === "held" || state === "removed" || (state !== undefined && !isHealthy);

@@ -133,7 +133,7 @@ function isExcused(envoy: SimEnvoy, envoys: readonly SimEnvoy[], healthy: readon
  * Whether it was told to wait for an operator, and rightly (KE-4, KE-5): the bolt that placed it is out, and either no
  * bolt that it asks knows it, or another key has its hostname.
  */
-function waitsByRule(
+export function waitsByRule(
   { isUnconfirmed, saved }: SimEnvoy,
   envoys: readonly SimEnvoy[],
   healthy: readonly SimProcess[],
@@ -161,6 +161,15 @@ function isTakenOut(envoy: SimEnvoy, processes: readonly SimProcess[]): boolean 
   return processes.some((process) => {
     const state = process.bolt()?.ledger.get(envoy.id)?.record.state;
     return state?.type === "removed" && comparePlacements(state.last, held) >= 0;
+  });
+}
+
+/** Whether its agent was told that it is out, by a bolt that is off now and has that on its disk. */
+export function wasToldOut({ id, saved }: SimEnvoy, processes: readonly SimProcess[]): boolean {
+  if (saved?.isRemoved !== true) return false;
+  return processes.some((process) => {
+    if (process.isUp() || process.id !== saved.receipt.message.placement.owner) return false;
+    return process.disk.saved().envoys.some(({ record }) => record.envoy === id && record.state.type === "removed");
   });
 }
 
