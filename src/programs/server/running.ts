@@ -370,8 +370,6 @@ export class RunningServer {
   }
 }
 
-
-
 async function openPorts({ ctx, signatures, verifier, log, connections }: ServerOptions): Promise<Net> {
   const open = ctx.config.mode === "standalone" ? openAgentNet : openNet;
   try {

@@ -94,7 +94,7 @@ async function startingPoint(session: Session, options: InitOptions): Promise<{ 
   const server = remoteServer(session);
   if ((server === null || isLoopback(server)) && keyHere !== true) {
     const message =
-      "This seems to be the server itself: whoever takes it over could use a key that is on it, or in an ssh-agent forwarded to it.";
+      "This seems to be the server itself: whoever takes it over could use its keys, or a forwarded ssh-agent.";
     const next =
       "vigocli login on your own machine and run it there; or --key-here, which still helps against a stolen TLS key";
     throw new Refused({ code: "KEY_ON_SERVER", message, next });

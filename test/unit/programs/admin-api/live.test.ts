@@ -242,7 +242,7 @@ test("AM-20 a page that takes nothing for a while is brought up to date in one s
   expect(status.rows).toBeGreaterThan(3);
 });
 
-test("AC-2 AC-5 JO-3 T44 a page is not told the answer of another role, and its socket ends with its token", async () => {
+test("AC-2 AC-5 JO-3 T44 a page is not told the answer of another role; its socket ends with its token", async () => {
   const server = await serveWeb();
   const cookie = await signedIn(server, tokenFor(server, "viewer"));
   const [owner, viewer] = [await open(server, { cookie: await signedIn(server) }), await open(server, { cookie })];

@@ -106,7 +106,7 @@ test("OR-5 the same order again gets the first answer, and only for who gave it"
   expect(await post(push)).toBe("PLAN_UNKNOWN");
 });
 
-test("OR-3 a rollback names the policies that were compared, so the bolt refuses it after another publish", async () => {
+test("OR-3 a rollback names the compared policies, so the bolt refuses it after another publish", async () => {
   const asked: AdminRequest[] = [];
   const preview = { after: "live", texts: [], elsewhere: null, lacking: [] };
   const version = { version: 3, row: null, tree: "old", isNew: true, unseen: null };
