@@ -1,5 +1,5 @@
 /**
- * Writes what is generated and committed: the JSON Schemas of docs/schemas from the schemas and types of the source, and
+ * Writes what is generated and committed: docs/schemas and docs/reference from the schemas and types of the source, and
  * src/core/wire/gen from src/core/wire/*.proto (Debian's protoc with the generator of node_modules).
  * With --check it writes nothing and fails when something committed differs from what it would write.
  */
@@ -26,6 +26,8 @@ const isCheck = process.argv.includes("--check");
 const protos = existsSync(protoDir) ? readdirSync(protoDir).filter((name) => name.endsWith(".proto")) : [];
 
 for (const schema of schemas) await putSchema(schema);
+const { referencePages } = await tsImport("./reference.mjs", import.meta.url);
+for (const [file, text] of Object.entries(referencePages())) putDoc("reference", file, text);
 if (protos.length > 0) {
   const fresh = mkdtempSync(join(tmpdir(), "vigo-proto-"));
   try {
@@ -67,15 +69,18 @@ function compare(fresh) {
 
 async function putSchema({ file, module, make }) {
   const made = (await tsImport(module, import.meta.url))[make]();
-  const text = `${JSON.stringify(made, null, 2)}\n`;
-  const path = join(root, "docs", "schemas", file);
+  putDoc("schemas", file, `${JSON.stringify(made, null, 2)}\n`);
+}
+
+function putDoc(folder, file, text) {
+  const path = join(root, "docs", folder, file);
   if (read(path) === text) return;
   if (!isCheck) {
-    mkdirSync(join(root, "docs", "schemas"), { recursive: true });
+    mkdirSync(join(root, "docs", folder), { recursive: true });
     writeFileSync(path, text);
     return;
   }
-  process.stderr.write(`generate: docs/schemas/${file} is not what the source gives.\n`);
+  process.stderr.write(`generate: docs/${folder}/${file} is not what the source gives.\n`);
   process.stderr.write("generate: run `npm run generate` and commit the result.\n");
   process.exitCode = 1;
 }

@@ -23,6 +23,9 @@ const bootOnly: readonly (readonly [keyof ServerConfig, string])[] = [
   ["logFormat", "log.format"],
 ];
 
+/** The keys and sections of server.yaml that a reload leaves as they are. */
+export const keysReadAtStart: readonly string[] = bootOnly.map(([, key]) => key);
+
 /** Keys that differ and take effect only after a restart; license, TLS, log level, intervals and patterns never do. */
 export function keysNeedingRestart(before: ServerConfig, after: ServerConfig): string[] {
   const differ = bootOnly.filter(([setting]) => JSON.stringify(before[setting]) !== JSON.stringify(after[setting]));

@@ -1,0 +1,52 @@
+/** The manual stays short, its links lead somewhere, and the codes that it names exist. */
+import { existsSync, readFileSync } from "node:fs";
+import { expect, test } from "vitest";
+import { loadSources, resolve, type Source } from "./source.ts";
+
+const top = new URL("../../", import.meta.url);
+const readme = { path: "README.md", text: readFileSync(new URL("README.md", top), "utf8") };
+const pages = [readme, ...loadSources(["docs"], [".md"])];
+const textOf = (path: string): string => pages.find((page) => page.path === path)?.text ?? "";
+const withoutBlocks = (text: string): string => text.replaceAll(/^```.*?^```/gmsu, "");
+
+function linksOf({ path, text }: Source): { file: string; anchor: string | undefined }[] {
+  const prose = withoutBlocks(text).replaceAll(/`[^`\n]*`/gu, "");
+  return [...prose.matchAll(/\]\((?!https?:)([^)#\s]*)(?:#([^)]+))?\)/gu)].map(([, file = "", anchor]) => ({
+    file: file === "" ? path : resolve(path, file),
+    anchor,
+  }));
+}
+
+function anchorsOf(text: string): string[] {
+  const headings =
+    withoutBlocks(text)
+      .toLowerCase()
+      .match(/(?<=^#+ ).*/gmu) ?? [];
+  return headings.map((heading) => heading.replaceAll(/[^\w -]/gu, "").replaceAll(" ", "-"));
+}
+
+test("TI-25 every link leads to a file, and to a heading in it", () => {
+  const broken = pages.flatMap((page) =>
+    linksOf(page)
+      .filter(({ file, anchor }) =>
+        anchor === undefined ? !existsSync(new URL(file, top)) : !anchorsOf(textOf(file)).includes(anchor),
+      )
+      .map(({ file, anchor = "" }) => `${page.path}: ${file}#${anchor}`),
+  );
+  expect(broken).toEqual([]);
+});
+
+test.each([
+  ["OPERATING", 3_500],
+  ["SCENARIOS", 1_800],
+  ["TROUBLESHOOTING", 1_500],
+])("TI-26 %s has at most %i words", (name, budget) => {
+  expect(textOf(`docs/${name}.md`).match(/\S*\w\S*/gu)?.length).toBeLessThanOrEqual(budget);
+});
+
+test("TI-27 the reference has the codes that TROUBLESHOOTING names, with the words of the source", () => {
+  const reference = textOf("docs/reference/codes.md");
+  const named = textOf("docs/TROUBLESHOOTING.md").match(/`[A-Z]+(?:_[A-Z]+)+`/gu) ?? [];
+  expect(named.filter((code) => !reference.includes(`| ${code} |`))).toEqual([]);
+  expect(reference).toMatch(/`TOKEN_SPENT` \| 6 \| This invite was used.*Next:.* vigocli spanner bolt invite/u);
+});
