@@ -64,7 +64,7 @@ async function homeWithServer(): Promise<Home & { readonly server: string }> {
     join: (frame) => Promise.resolve(frame),
     ready: () => ({ ready: true, why: "" }),
     metrics: () => Promise.resolve(""),
-    bootstrap: { url: () => "", tlsPin: () => "", agent: () => Promise.reject(new Error("nobody asks")) },
+    bootstrap: { url: () => "", tlsPin: () => "", agents: () => Promise.reject(new Error("nobody asks")) },
     web: webOptions(),
     onBroken: (error) => expect.fail(String(error)),
     onWrongToken: (source) => expect.fail(source),

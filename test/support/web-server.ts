@@ -70,7 +70,7 @@ export async function serveWeb(
     join: (frame) => Promise.resolve(frame),
     ready: () => ({ ready: true, why: "" }),
     metrics: () => Promise.resolve(""),
-    bootstrap: { url: () => "https://east:8443", tlsPin: () => "", agent: () => Promise.reject(new Error("unused")) },
+    bootstrap: { url: () => "https://east:8443", tlsPin: () => "", agents: () => Promise.reject(new Error("unused")) },
     web: { ...webOptions(), ...web },
     onBroken: (error) => expect.fail(String(error)),
     onWrongToken: () => undefined,

@@ -1,10 +1,14 @@
 /**
- * `/bootstrap` and the agent's package. Both are public, because a new machine has no credentials yet. They are equal
- * for all machines and built once; the number of parallel downloads is limited (AM-11).
+ * `/bootstrap` and the files of the agent. They are public, because a new machine has no credentials yet, and equal for
+ * all machines (AM-11, PK-2).
  */
 import type { FastifyInstance, FastifyReply } from "fastify";
 import type { Refusal } from "../../core/kernel/refusal.ts";
+import { softwareVersion } from "../../core/kernel/software-version.ts";
+import { agentFileName, agentKinds, routeOf } from "./agent-files.ts";
+import type { AgentFile, AgentKind, AgentManifest } from "./agent-files.ts";
 import { bootstrapScript } from "./bootstrap-script.ts";
+import { Downloads, rangeOf } from "./downloads.ts";
 import { isIpv4 } from "../../adapters/yaml/ip-address.ts";
 
 /** The parts for machines without an agent. */
@@ -12,40 +16,67 @@ export interface BootstrapOptions {
   /** The public https://HOST:PORT of this server. */
   readonly url: () => string;
   readonly tlsPin: () => string;
-  /** The agent's package, built on the first request. */
-  readonly agent: () => Promise<{ readonly bytes: Uint8Array; readonly sha256: string }>;
+  readonly agents: () => Promise<readonly AgentFile[]>;
 }
+
+type Refuse = (reply: FastifyReply, status: number, refusal: Refusal) => FastifyReply;
 
 /** A name or address with an optional port, as curl sends it. */
 const hostForm = /^(?:\[[0-9A-Fa-f:.]{2,45}\]|[A-Za-z0-9._-]{1,253})(?::\d{1,5})?$/u;
-const downloadsMax = 16;
 const retryAfterS = 10;
 
 export function addBootstrap(
   app: FastifyInstance,
   options: BootstrapOptions,
-  refuse: (reply: FastifyReply, status: number, refusal: Refusal) => FastifyReply,
+  refuse: Refuse,
+  downloads: Downloads = new Downloads(),
 ): void {
-  let downloads = 0;
-  const open = { security: [] };
-  const script = { schema: { ...open, summary: "A script for sh that installs the agent and enrolls the machine." } };
+  const open = (summary: string): { schema: object } => ({ schema: { security: [], summary } });
+  const manifest = async (): Promise<AgentManifest> => ({
+    version: softwareVersion,
+    files: (await options.agents()).map(({ kind, sha256, size }) => ({ kind, path: routeOf(kind), sha256, size })),
+  });
+  const script = open("A script for sh that installs the agent and enrolls the machine.");
   app.get("/bootstrap", script, async (request, reply) => {
-    const { sha256 } = await options.agent();
     const url = urlAskedAt(request.headers.host) ?? options.url();
-    const text = bootstrapScript({ url, tlsPin: options.tlsPin(), sha256 });
+    const text = bootstrapScript({ url, tlsPin: options.tlsPin(), ...(await manifest()) });
     return reply.type("text/x-shellscript; charset=utf-8").send(text);
   });
-  const tarball = { schema: { ...open, summary: "The agent, as a gzipped tar." } };
-  app.get("/bootstrap/agent.tgz", tarball, async (_request, reply) => {
-    if (downloads >= downloadsMax) {
-      const message = "Too many machines fetch the agent here at once.";
-      return refuse(reply.header("retry-after", String(retryAfterS)), 503, { code: "BUSY", message, retryAfterS });
-    }
-    downloads++;
-    reply.raw.once("close", () => downloads--);
-    const { bytes } = await options.agent();
-    return reply.type("application/gzip").send(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength));
-  });
+  app.get("/bootstrap/manifest.json", open("The files of the agent that this server has."), manifest);
+  for (const kind of agentKinds) {
+    app.route({
+      ...open(`The agent${kind === "script" ? "" : ` for ${kind}`}, as a gzipped tar.`),
+      ...{ method: ["GET", "HEAD"], url: routeOf(kind) },
+      handler: async (_request, reply) => {
+        const file = (await options.agents()).find((one) => one.kind === kind);
+        return file === undefined ? refuse(reply, 404, missing(kind)) : sendFile(reply, file, downloads, refuse);
+      },
+    });
+  }
+}
+
+function sendFile(reply: FastifyReply, file: AgentFile, downloads: Downloads, refuse: Refuse): FastifyReply {
+  const { headers, method } = reply.request;
+  const etag = `"${file.sha256}"`;
+  const asked = (headers["if-range"] ?? etag) === etag ? rangeOf(headers.range, file.size) : null;
+  const { start, end } = asked ?? { start: 0, end: file.size };
+  if (asked !== null && start >= end) {
+    const refusal = { code: "BAD_USAGE", message: "The file has no such range.", next: "ask without Range" };
+    return refuse(reply.header("content-range", `bytes */${file.size}`), 416, refusal);
+  }
+  const body = method === "HEAD" ? undefined : downloads.open(file, { start, end });
+  if (body === null) {
+    const message = "Too many machines fetch the agent here at once.";
+    return refuse(reply.header("retry-after", String(retryAfterS)), 503, { code: "BUSY", message, retryAfterS });
+  }
+  if (asked !== null) void reply.status(206).header("content-range", `bytes ${start}-${end - 1}/${file.size}`);
+  void reply.headers({ etag, "accept-ranges": "bytes", "content-length": end - start });
+  return reply.type("application/gzip").send(body);
+}
+
+function missing(kind: AgentKind): Refusal {
+  const next = `copy ${agentFileName(softwareVersion, kind)} of the release into agents/ of the server's data_dir`;
+  return { code: "FILE_MISSING", message: "This server has no agent for that processor.", value: kind, next };
 }
 
 /** Where a machine has just reached this server; null at loopback, where an operator looks the line up for others. */

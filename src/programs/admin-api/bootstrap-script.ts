@@ -2,20 +2,22 @@
  * The script of `/bootstrap`, for POSIX sh: it installs the agent of this server and enrolls the machine. It is equal
  * for all machines and has no secret; the token is an argument (AM-11).
  */
+import type { AgentManifest } from "./agent-files.ts";
+import { agentUnit } from "./agent-unit.ts";
+import { installFunctions } from "./bootstrap-install.ts";
 
-export interface BootstrapFacts {
+export interface BootstrapFacts extends AgentManifest {
   /** https://HOST:PORT of this server. */
   readonly url: string;
   /** SHA-256 of its TLS key, hex. */
   readonly tlsPin: string;
-  /** SHA-256 of the agent's package, hex. */
-  readonly sha256: string;
 }
 
 /** Throws when a value has characters that could end its quotes. */
-export function bootstrapScript({ url, tlsPin, sha256 }: BootstrapFacts): string {
-  for (const fact of [url, tlsPin, sha256]) {
-    if (!/^[A-Za-z0-9:/._[\]-]+$/u.test(fact)) throw new Error("a value of the bootstrap script has unsafe characters");
+export function bootstrapScript({ url, tlsPin, version, files }: BootstrapFacts): string {
+  for (const fact of [url, tlsPin, version, ...files.map(({ sha256 }) => sha256)]) {
+    if (!/^[A-Za-z0-9:/._+[\]-]+$/u.test(fact))
+      throw new Error("a value of the bootstrap script has unsafe characters");
   }
   const pin = Buffer.from(tlsPin, "hex").toString("base64");
   return `#!/bin/sh
@@ -24,21 +26,27 @@ export function bootstrapScript({ url, tlsPin, sha256 }: BootstrapFacts): string
 #   ${installCommand(url, tlsPin)} TEXT
 #
 # The pin is what makes this server known, so it is checked in both downloads; no certificate store is asked.
-${head(url, pin, sha256)}${body}`;
+set -eu
+server='${url}'
+pin='sha256//${pin}'
+version='${version}'
+# Sets path, size and hash for a kind of agent, if the server has it.
+offers() {
+case "$1" in
+${files.map(({ kind, path, size, sha256 }) => `${kind}) path=${path} size=${size}\nsha256='${sha256}' ;;`).join("\n")}
+*) return 1 ;;
+esac
+}
+# In braces, nothing runs of a script that arrives in part.
+{
+${body}}
+`;
 }
 
 /** The line for a new machine, up to its token. */
 export function installCommand(url: string, tlsPin: string): string {
   const pin = Buffer.from(tlsPin, "hex").toString("base64");
   return `curl -fsSk --pinnedpubkey 'sha256//${pin}' ${url}/bootstrap | sh -s -- --token`;
-}
-
-function head(url: string, pin: string, sha256: string): string {
-  return `set -eu
-server='${url}'
-pin='sha256//${pin}'
-sha256='${sha256}'
-`;
 }
 
 const body = `prefix=
@@ -49,6 +57,7 @@ authors=
 root=
 state=
 service=yes
+runtime=auto
 
 usage() {
   cat <<'END'
@@ -58,6 +67,7 @@ usage: sh -s -- --token TEXT | --token-file FILE  [options]
   --prefix DIR      where to install (default /opt/vigo, with --root below that)
   --root DIR        for trials: DIR stands for /, no service is installed
   --state DIR       where key, place and work are kept
+  --runtime WHICH   node: this machine's; bundled: one file with its own; default auto
   --no-service      install no systemd unit
 END
 }
@@ -121,7 +131,7 @@ absolute() {
 need() {
   [ "$1" -ge 2 ] || fail "$2 needs a value" 2
 }
-while [ $# -gt 0 ]; do
+${installFunctions}while [ $# -gt 0 ]; do
   case "$1" in
     --token) need $# "$1"; token=$2; shift 2 ;;
     --token-file) need $# "$1"; token_file=$2; shift 2 ;;
@@ -130,11 +140,13 @@ while [ $# -gt 0 ]; do
     --prefix) need $# "$1"; prefix=$2; shift 2 ;;
     --root) need $# "$1"; root=$2; service=no; shift 2 ;;
     --state) need $# "$1"; state=$2; shift 2 ;;
+    --runtime) need $# "$1"; runtime=$2; shift 2 ;;
     --no-service) service=no; shift ;;
     -h | --help) usage; exit 0 ;;
     *) usage >&2; fail "unknown option: $1" 2 ;;
   esac
 done
+case "$runtime" in auto | node | bundled) ;; *) fail "--runtime is auto, node or bundled" 2 ;; esac
 # What is made here is code and a unit, for all to read and none but its owner to change.
 umask 022
 if [ -z "$prefix" ]; then
@@ -143,57 +155,23 @@ if [ -z "$prefix" ]; then
   prefix="$top/opt/vigo"
 fi
 case "$prefix" in /*) ;; *) fail "--prefix is an absolute path" 2 ;; esac
-[ ! -e "$prefix/package.json" ] || fail "a server is installed in $prefix; give the agent another place with --prefix" 2
-
-for tool in curl tar node; do
-  found=$(command -v "$tool") || fail "$tool is needed and not in PATH (node: version 20.19 or newer)"
-  package=$tool
-  [ "$tool" != node ] || package="nodejs, version 20.19 or newer,"
-  install="install the package $package and have its folder first in PATH"
-  hold "$(absolute "$found")" "$install"
-done
-node -e 'const [a, b] = process.versions.node.split(".").map(Number)
-process.exit(a > 20 || (a === 20 && b >= 19) ? 0 : 1)' ||
-  fail "node 20.19 or newer is needed; this is $(node --version)"
-node=$(absolute "$found")
-# What is found may be a script that starts another one.
-hold "$(node -p process.execPath)" "$install"
-hold "$prefix/bin/vigo" "name a folder of root's with --prefix"
-hold "$prefix/releases/$sha256/app/src/agent/main.js" "name a folder of root's with --prefix"
 if [ -n "$state" ]; then
   state=$(absolute "$state")
   hold "$state" "name a folder of root's with --state"
 fi
 
-release="$prefix/releases/$sha256"
-if [ ! -d "$release" ]; then
-  mkdir -p "$prefix/releases"
-  work=$(mktemp -d "$prefix/releases/.new.XXXXXX")
-  trap 'rm -rf "$work"' EXIT
-  curl -fsSk --max-time 300 --max-filesize 67108864 --pinnedpubkey "$pin" \\
-    -o "$work/agent.tgz" "$server/bootstrap/agent.tgz" ||
-    fail "the agent cannot be fetched from $server"
-  got=$(node -e 'const bytes = require("fs").readFileSync(process.argv[1])
-console.log(require("crypto").createHash("sha256").update(bytes).digest("hex"))' "$work/agent.tgz")
-  [ "$got" = "$sha256" ] || fail "the agent that was fetched is not the one announced; try again"
-  mkdir "$work/release"
-  tar -xzf "$work/agent.tgz" -C "$work/release"
-  mv "$work/release" "$release"
-  rm -rf "$work"
-  trap - EXIT
+# Never two agents: that of the Debian package is enrolled and started instead.
+packaged=no
+if [ -z "$root" ] && [ -x /usr/bin/vigo ] && [ -f /usr/lib/systemd/system/vigo.service ]; then
+  [ -z "$state" ] || [ "$service" = no ] || systemctl cat vigo.service | grep -qF -- "$state" ||
+    fail "the unit of the package vigo has another state; leave --state out, or: systemctl edit --full vigo" 2
+  packaged=yes
+  prefix=/usr
+  echo "The package vigo is installed, so nothing is fetched; apt upgrades it."
+else
+  install_agent
 fi
-ln -sfn "releases/$sha256" "$prefix/current"
-mkdir -p "$prefix/bin"
-cat >"$prefix/bin/vigo.new" <<END
-#!/bin/sh
-exec "$node" "$prefix/current/app/src/agent/main.js" "\\$@"
-END
-chmod 755 "$prefix/bin/vigo.new"
-mv "$prefix/bin/vigo.new" "$prefix/bin/vigo"
 vigo="$prefix/bin/vigo"
-# In PATH too, where that may be and nothing else has the name; in a trial that is a folder below its root.
-link="$root/usr/local/bin/vigo"
-if [ -w "\${link%/*}" ] && [ ! -e "$link" ] && [ ! -L "$link" ]; then ln -s "$vigo" "$link"; fi
 
 set --
 [ -z "$root" ] || set -- "$@" --root "$root"
@@ -211,22 +189,8 @@ else
 fi
 
 if [ "$service" = yes ] && [ -d /run/systemd/system ] && [ "$(id -u)" = 0 ]; then
-  cat >/etc/systemd/system/vigo.service <<END
-[Unit]
-Description=vigo, the agent of Vigo Spanner
-After=network-online.target
-Wants=network-online.target
-
-[Service]
-ExecStart="$vigo" run --log-format json\${state:+ --state "$state"}
-Restart=always
-RestartSec=10
-TimeoutStopSec=35
-KillMode=process
-
-[Install]
-WantedBy=multi-user.target
-END
+  [ "$packaged" = yes ] || cat >/etc/systemd/system/vigo.service <<END
+${agentUnit('"$vigo" run --log-format json${state:+ --state "$state"}')}END
   systemctl daemon-reload
   systemctl enable vigo.service
   systemctl restart vigo.service

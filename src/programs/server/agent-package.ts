@@ -18,13 +18,14 @@ export interface AgentPackage {
   readonly sha256: string;
 }
 
-const top = join(dirname(fileURLToPath(import.meta.url)), "..", "..", "..");
+/** The folder of the built programs. */
+export const installation: string = join(dirname(fileURLToPath(import.meta.url)), "..", "..", "..");
 /** Where launchers on machines look for main.js; it never changes, wherever the source moves. */
 const launched = "app/src/agent";
 const compress = promisify(gzip);
 
 /** Rejects with the system's error when a file of the installation is missing. */
-export async function makeAgentPackage(): Promise<AgentPackage> {
+export async function makeAgentPackage(top: string = installation): Promise<AgentPackage> {
   const files = new Map<string, TarFile>();
   for (const file of ["main.js", "program.cjs"]) {
     const name = `${launched}/${file}`;

@@ -39,8 +39,7 @@ import type { StatusReport } from "../../core/protocol/status.ts";
 import type { AdminAnswer, AdminRequest } from "../../core/protocol/admin.ts";
 import type { Note } from "../../core/rooms/context.ts";
 import type { BootstrapOptions } from "../admin-api/bootstrap-routes.ts";
-import { makeAgentPackage } from "./agent-package.ts";
-import type { AgentPackage } from "./agent-package.ts";
+import { AgentFiles } from "./agent-files.ts";
 import { apiUrlOf, boltConfigOf, liveSettingsOf, webUrlOf } from "./bolt-config.ts";
 import { bindRefused, hostOf } from "./listening.ts";
 import { LiveFolder } from "./live-folder.ts";
@@ -313,19 +312,10 @@ export class RunningServer {
     });
   }
 
-  /** The package is built once; after a failure the next request tries again. */
   #bootstrap(): BootstrapOptions {
-    let made: Promise<AgentPackage> | null = null;
     const { config } = this.#options.ctx;
-    return {
-      url: () => apiUrlOf(config, this.apiPort),
-      tlsPin: () => this.#tlsPin,
-      agent: () => {
-        made ??= makeAgentPackage();
-        made.catch(() => (made = null));
-        return made;
-      },
-    };
+    const files = new AgentFiles(config.dataDir);
+    return { url: () => apiUrlOf(config, this.apiPort), tlsPin: () => this.#tlsPin, agents: () => files.list() };
   }
 
   #ready(): Readiness {

@@ -5,10 +5,9 @@ import { addBootstrap } from "../../../../src/programs/admin-api/bootstrap-route
 
 test("AM-11 T42 the script fetches from where it was asked, and at loopback from where others are to ask", async () => {
   const app = fastify();
-  const agent = (): Promise<{ bytes: Uint8Array; sha256: string }> =>
-    Promise.resolve({ bytes: Uint8Array.of(1), sha256: "0f".repeat(32) });
+  const agents = (): Promise<[]> => Promise.resolve([]);
   const told = "https://east.example.com:8443";
-  addBootstrap(app, { url: () => told, tlsPin: () => "ab".repeat(32), agent }, () => expect.fail("it was refused"));
+  addBootstrap(app, { url: () => told, tlsPin: () => "ab".repeat(32), agents }, () => expect.fail("it was refused"));
   const serverAt = async (host: string): Promise<string | undefined> => {
     const { body } = await app.inject({ method: "GET", url: "/bootstrap", headers: { host } });
     return /^server='(.*)'$/mu.exec(body)?.[1];

@@ -25,7 +25,8 @@ function machine(): string {
 
 /** What the script says on stderr. */
 function bootstrap(folder: string, options: readonly string[], user?: number): Promise<string> {
-  const script = bootstrapScript({ url: "https://127.0.0.1:1", tlsPin: "ab".repeat(32), sha256: "cd".repeat(32) });
+  const files = [{ kind: "script", path: "/bootstrap/agent.tgz", size: 1, sha256: "cd".repeat(32) }] as const;
+  const script = bootstrapScript({ url: "https://127.0.0.1:1", tlsPin: "ab".repeat(32), version: "1", files });
   writeFileSync(join(folder, "bootstrap.sh"), script);
   const words = [join(folder, "bootstrap.sh"), "--token", "x", "--root", join(folder, "root"), ...options];
   const env = { PATH: `${join(folder, "bin")}:/usr/bin:/bin` };
@@ -118,7 +119,7 @@ test.skipIf(!isRoot)("AG-17 an ordinary user runs any node, for it is no other's
 });
 
 test("AM-11 T42 a server whose name could leave its quotes has no script", () => {
-  const facts = { url: "https://east:8443", tlsPin: "ab".repeat(32), sha256: "0f".repeat(32) };
+  const facts = { url: "https://east:8443", tlsPin: "ab".repeat(32), version: "1", files: [] };
   expect(bootstrapScript(facts)).toContain("server='https://east:8443'");
   for (const url of ["https://x';reboot;'", "https://x\nreboot", "https://$(reboot)"]) {
     expect(() => bootstrapScript({ ...facts, url })).toThrow("unsafe characters");

@@ -2,6 +2,7 @@
 import { spawnSync } from "node:child_process";
 import { done } from "../../../../src/core/kernel/refusal.ts";
 import { afterEach, expect, test } from "vitest";
+import { agentFileOf } from "../../../../src/programs/admin-api/agent-files.ts";
 import { once } from "node:events";
 import { request } from "node:https";
 import { connect as connectPlain } from "node:net";
@@ -46,7 +47,7 @@ interface Served {
   readonly client: (given?: { readonly token?: string; readonly pin?: string }) => AdminClient;
 }
 
-const agentPackage = { bytes: new Uint8Array([1, 2, 3]), sha256: "0f".repeat(32) };
+const agentFile = agentFileOf("script", { bytes: new Uint8Array([1, 2, 3]), sha256: "0f".repeat(32) });
 
 async function serve(answer: (request: AdminRequest) => AdminAnswer, connectionsMax = 100): Promise<Served> {
   const folder = tempFolder();
@@ -69,7 +70,7 @@ async function serve(answer: (request: AdminRequest) => AdminAnswer, connections
     join: (frame) => Promise.resolve(new Uint8Array([...frame].reverse())),
     ready: () => ({ ready: false, why: "the disk failed" }),
     metrics: () => Promise.resolve("vigo_test 1\n"),
-    bootstrap: { url: () => "https://east:8443", tlsPin: () => tls.pin, agent: () => Promise.resolve(agentPackage) },
+    bootstrap: { url: () => "https://east:8443", tlsPin: () => tls.pin, agents: () => Promise.resolve([agentFile]) },
     web: webOptions(),
     onBroken: (error) => broken.push(error),
     onWrongToken: (source) => wrong.push(source),
@@ -386,7 +387,7 @@ test("AM-11 AM-1 the script of bootstrap is open to all, names pin and hash, and
   const script = await raw(`${url}/bootstrap`, { method: "GET" });
   expect(script.status).toBe(200);
   expect(script.body).toContain("https://east:8443/bootstrap | sh -s -- --token TEXT");
-  expect(script.body).toContain(agentPackage.sha256);
+  expect(script.body).toContain(agentFile.sha256);
   expect(script.body).not.toContain(token);
   expect(spawnSync("sh", ["-n"], { input: script.body }).status).toBe(0);
   const agent = await raw(`${url}/bootstrap/agent.tgz`, { method: "GET" });

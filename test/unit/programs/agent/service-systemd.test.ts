@@ -104,7 +104,7 @@ test.skipIf(!canRunSystemd)(
   "RS-14 what a command left in the background outlives a restart of the agent",
   async () => {
     const machine = await SystemdMachine.start();
-    const script = bootstrapScript({ url: "https://east:8443", tlsPin: "ab", sha256: "cd" });
+    const script = bootstrapScript({ url: "https://east:8443", tlsPin: "ab", version: "1", files: [] });
     const killMode = required(/^KillMode=.*$/mu.exec(script)?.[0], "the unit of the agent says it");
     const begin = "test -e /run/begun || { touch /run/begun; setsid sleep 4242 & }; exec sleep 1000";
     const agent = a("file", { path: unitPath("agent"), content: unit(`/bin/sh -c '${begin}'`, `${killMode}\n`) });

@@ -1,0 +1,136 @@
+/** The functions with which the script of `/bootstrap` chooses, fetches and installs an agent (PK-4 to PK-6). */
+
+const choosing = `# Prints the path of a Node that the agent can run on, or fails with the reason.
+find_node() {
+  advice="install the package nodejs, version 20.19 or newer, and have its folder first in PATH"
+  found=$(command -v node) || fail "node is not in PATH; $advice"
+  hold "$(absolute "$found")" "$advice"
+  node -e 'const [a, b] = process.versions.node.split(".").map(Number)
+process.exit(a > 20 || (a === 20 && b >= 19) ? 0 : 1)' 2>/dev/null ||
+    fail "node 20.19 or newer is needed; this is $(node --version)"
+  # What is found may be a script that starts another one.
+  hold "$(node -p process.execPath 2>/dev/null)" "$advice"
+  absolute "$found"
+}
+# Sets $node, empty for an agent that carries its own, and $main, the file that is started.
+choose_agent() {
+  case "$(uname -sm)" in
+    "Linux x86_64") kind=linux-x64 ;;
+    "Linux aarch64" | "Linux arm64") kind=linux-arm64 ;;
+    *) kind= ;;
+  esac
+  # An agent that needed no Node does not come to depend on one.
+  if [ "$runtime" = auto ] && [ -f "$prefix/current/vigo" ] && offers "$kind"; then runtime=bundled; fi
+  node=
+  if [ "$runtime" != bundled ] && node=$(find_node 2>&1); then
+    offers script
+    main=app/src/agent/main.js
+  elif [ "$runtime" != node ] && offers "$kind"; then
+    node=
+    main=vigo
+  else
+    [ -z "$node" ] || echo "$node" >&2
+    [ "$runtime" != node ] || exit 1
+    [ -n "$kind" ] || fail "on $(uname -sm) the agent needs Node: only Linux on x86-64 and arm64 does without"
+    advice="copy vigo-$version-$kind.tgz of the release into agents/ of its data_dir"
+    fail "the server has no agent for machines without Node; $advice"
+  fi
+}
+`;
+
+const fetching = `fetched() {
+  if [ -f "$part" ]; then echo $(($(wc -c <"$part"))); else echo 0; fi
+}
+# Completes $part. A busy server is asked again for an hour, one that broke off ten times in a row.
+download() {
+  waited=0
+  tries=0
+  while had=$(fetched) && [ "$had" -lt "$size" ]; do
+    code=0
+    said=$(curl -fsSk --connect-timeout 10 --speed-limit 1 --speed-time 60 --max-filesize "$size" \\
+      --pinnedpubkey "$pin" -C - -D - -o "$part" "$server$path" 2>&1) || code=$?
+    why=$(printf '%s\\n' "$said" | sed -n 's/^curl: ([0-9]*) //p')
+    pause=$(printf '%s\\n' "$said" | sed -n 's/^retry-after: \\([1-9][0-9]*\\).*/\\1/p')
+    [ "$code" != 0 ] || break
+    [ "$code" != 23 ] || fail "the agent cannot be written; see: df -h $prefix"
+    if [ -n "$pause" ]; then
+      [ "$waited" -lt 3600 ] || fail "$server has been busy for an hour; try again, or ask another server"
+      # Those who were turned away together do not come back together.
+      pause=$((pause + $(od -An -N1 -tu1 /dev/urandom) % pause))
+      waited=$((waited + pause))
+      tries=10
+      why="the server is busy"
+    else
+      [ "$(fetched)" = "$had" ] || tries=10
+      # A server whose port is full closes connections unread.
+      case "$code:$tries:$waited" in 35:0:0 | 52:0:0 | 56:0:0) tries=10 ;; 22:* | 63:* | 90:*) tries=0 ;; esac
+      [ "$tries" -gt 0 ] || fail "the agent cannot be fetched from $server: $why; the same line goes on from here"
+      tries=$((tries - 1))
+      pause=$((10 - tries))
+      waited=$((waited + pause))
+    fi
+    echo "bootstrap: $why; going on in $pause s" >&2
+    sleep "$pause"
+  done
+}
+is_announced() {
+  if [ -n "$node" ]; then
+    got=$("$node" -p 'crypto.createHash("sha256").update(fs.readFileSync(0)).digest("hex")' <"$part")
+  else
+    got=$(sha256sum <"$part")
+  fi
+  [ "\${got%% *}" = "$sha256" ] || { rm -f "$part"; return 1; }
+}
+# Makes $release, once the agent in it has been seen to start.
+fetch_release() {
+  part="$prefix/releases/.$sha256.part"
+  hold "$part" "name a folder of root's with --prefix"
+  left=$(fetched)
+  download
+  # What an earlier run left may be damaged, as by a power cut.
+  is_announced || { [ "$left" != 0 ] && download && is_announced; } ||
+    fail "the agent that was fetched is not the one announced; try again"
+  work=$(mktemp -d "$prefix/releases/.new.XXXXXX")
+  trap 'rm -rf "$work"' EXIT
+  mkdir "$work/release"
+  tar -xzf "$part" -C "$work/release" || fail "the agent cannot be unpacked; see: df -h $prefix"
+  advice="without Node (--runtime node) it needs glibc 2.28, libstdc++ and a --prefix that is not mounted noexec"
+  \${node:+"$node"} "$work/release/$main" --version >/dev/null || fail "the agent does not start here; $advice"
+  find "$work/release" -type f -exec sync {} +
+  mv "$work/release" "$release"
+  rm -rf "$prefix"/releases/.new.* "$prefix"/releases/.*.part
+  trap - EXIT
+}
+`;
+
+export const installFunctions = `${choosing}${fetching}need_tool() {
+  found=$(command -v "$1") || fail "$1 is needed and not in PATH; install the package $2"
+  hold "$(absolute "$found")" "install the package $2 and have its folder first in PATH"
+}
+install_agent() {
+  [ ! -e "$prefix/package.json" ] ||
+    fail "a server is installed in $prefix; give the agent another place with --prefix" 2
+  for tool in curl tar; do need_tool "$tool" "$tool"; done
+  choose_agent
+  [ -n "$node" ] || need_tool sha256sum coreutils
+  release="$prefix/releases/$sha256"
+  for file in "$prefix/bin/vigo" "$release/$main"; do hold "$file" "name a folder of root's with --prefix"; done
+  mkdir -p "$prefix/releases" "$prefix/bin" && [ -w "$prefix/releases" ] ||
+    fail "$prefix cannot be written; run this as root, or name another folder with --prefix"
+  if command -v flock >/dev/null; then
+    (umask 077 && : >>"$prefix/.lock")
+    exec 9>>"$prefix/.lock"
+    flock -n 9 || fail "this script runs already for $prefix; wait for its end"
+  fi
+  [ -d "$release" ] || fetch_release
+  start="\\"$prefix/current/$main\\""
+  [ -z "$node" ] || start="\\"$node\\" $start"
+  printf '#!/bin/sh\\nexec %s "$@"\\n' "$start" >"$prefix/bin/vigo.new"
+  chmod 755 "$prefix/bin/vigo.new"
+  ln -sfn "releases/$sha256" "$prefix/current"
+  mv "$prefix/bin/vigo.new" "$prefix/bin/vigo"
+  # In PATH too, where that may be and nothing else has the name; in a trial that is a folder below its root.
+  link="$root/usr/local/bin/vigo"
+  if [ -w "\${link%/*}" ] && [ ! -e "$link" ] && [ ! -L "$link" ]; then ln -s "$prefix/bin/vigo" "$link"; fi
+}
+`;

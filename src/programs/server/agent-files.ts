@@ -1,0 +1,73 @@
+/**
+ * Finds the agents that this server hands out: files of its own version in `agents/` of the installation or of the data
+ * directory. The script is built when no file has it (PK-1).
+ */
+import { createHash } from "node:crypto";
+import { createReadStream } from "node:fs";
+import { open, stat } from "node:fs/promises";
+import { join } from "node:path";
+import { systemCode } from "../../adapters/os/refused.ts";
+import { softwareVersion } from "../../core/kernel/software-version.ts";
+import { agentFileName, agentFileOf, agentKinds } from "../admin-api/agent-files.ts";
+import type { AgentFile, AgentKind } from "../admin-api/agent-files.ts";
+import { installation, makeAgentPackage } from "./agent-package.ts";
+
+export class AgentFiles {
+  readonly #folders: readonly string[];
+  readonly #known = new Map<AgentKind, { readonly stamp: string; readonly file: Promise<AgentFile> }>();
+  #listing: Promise<readonly AgentFile[]> | null = null;
+
+  constructor(dataDir: string) {
+    this.#folders = [installation, dataDir].map((top) => join(top, "agents"));
+  }
+
+  /** Those who ask at once share one look at the disk. Rejects when the installation is incomplete. */
+  list(): Promise<readonly AgentFile[]> {
+    this.#listing ??= Promise.all(agentKinds.map((kind) => this.#find(kind)))
+      .then((files) => files.filter((file) => file !== null))
+      .finally(() => (this.#listing = null));
+    return this.#listing;
+  }
+
+  async #find(kind: AgentKind): Promise<AgentFile | null> {
+    for (const folder of this.#folders) {
+      const path = join(folder, agentFileName(softwareVersion, kind));
+      try {
+        const status = await stat(path);
+        const stamp = [path, status.ino, status.size, status.ctimeMs].join();
+        if (status.isFile()) return await this.#once(kind, stamp, () => fileAt(kind, path));
+      } catch (caught) {
+        if (systemCode(caught) === undefined) throw caught;
+      }
+    }
+    return kind === "script" ? this.#once(kind, "", async () => agentFileOf(kind, await makeAgentPackage())) : null;
+  }
+
+  /** After a failure the next request tries again. */
+  #once(kind: AgentKind, stamp: string, make: () => Promise<AgentFile>): Promise<AgentFile> {
+    const known = this.#known.get(kind);
+    if (known?.stamp === stamp) return known.file;
+    const file = make();
+    this.#known.set(kind, { stamp, file });
+    file.catch(() => this.#known.delete(kind));
+    return file;
+  }
+}
+
+async function fileAt(kind: AgentKind, path: string): Promise<AgentFile> {
+  const hash = createHash("sha256");
+  const stream = createReadStream(path);
+  for await (const part of stream as AsyncIterable<Buffer>) hash.update(part);
+  return { kind, sha256: hash.digest("hex"), size: stream.bytesRead, read: (at, length) => partOf(path, at, length) };
+}
+
+/** Opened for each part: a download then holds no descriptor but that of its connection. */
+async function partOf(path: string, at: number, length: number): Promise<Uint8Array> {
+  const file = await open(path);
+  try {
+    const { buffer, bytesRead } = await file.read(Buffer.allocUnsafe(length), 0, length, at);
+    return buffer.subarray(0, bytesRead);
+  } finally {
+    await file.close();
+  }
+}

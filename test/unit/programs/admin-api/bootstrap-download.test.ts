@@ -1,0 +1,165 @@
+/** The script of /bootstrap with real sh and curl, against its routes in this process. The agents are shell scripts. */
+import { execFile, execFileSync } from "node:child_process";
+import { createHash, randomBytes } from "node:crypto";
+import { existsSync, mkdirSync, readdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { openTls } from "../../../../src/adapters/crypto/tls.ts";
+import { required } from "../../../../src/core/kernel/assert.ts";
+import { softwareVersion } from "../../../../src/core/kernel/software-version.ts";
+import { agentFileName, agentFileOf, agentKinds } from "../../../../src/programs/admin-api/agent-files.ts";
+import type { AgentFile, AgentKind } from "../../../../src/programs/admin-api/agent-files.ts";
+import { addBootstrap } from "../../../../src/programs/admin-api/bootstrap-routes.ts";
+import { Downloads } from "../../../../src/programs/admin-api/downloads.ts";
+import { createApp, listen } from "../../../../src/programs/admin-api/https-app.ts";
+import { AgentFiles } from "../../../../src/programs/server/agent-files.ts";
+import { tempFolder } from "../../../support/temp-folder.ts";
+
+const tools = "cat chmod curl cut find flock getent grep gzip id ln ls mkdir mktemp mv od rm sed sha256sum sync tar wc";
+const whole = { start: 0, end: 600_000 };
+
+function agentOf(kind: AgentKind, main = `echo ${kind} "$1"`): AgentFile {
+  const folder = tempFolder();
+  mkdirSync(join(folder, "app/src/agent"), { recursive: true });
+  if (kind === "script") writeFileSync(join(folder, "app/src/agent/main.js"), "console.log('script', process.argv[2])");
+  else writeFileSync(join(folder, "vigo"), `#!/bin/sh\n${main}\n`, { mode: 0o755 });
+  writeFileSync(join(folder, "LICENSES"), randomBytes(whole.end));
+  const bytes = execFileSync("tar", ["-cz", "-C", folder, "."]);
+  return agentFileOf(kind, { bytes, sha256: createHash("sha256").update(bytes).digest("hex") });
+}
+
+/** A server with these files, and a machine for x86-64 that has no Node and whose `sleep` takes no time. */
+async function site(files: AgentFile[], downloads = new Downloads(), onRefused = (): unknown => null) {
+  const folder = tempFolder();
+  const at = (name: string): string => join(folder, name);
+  const paths = { certFile: at("cert"), keyFile: at("key"), caFile: at("ca"), caKeyFile: at("ca_key") };
+  const { certPem: cert, keyPem: key, pin } = await openTls(paths, { hostname: "east", sans: [], nowMs: Date.now() });
+  const app = createApp({ tls: { cert, key }, onBroken: () => undefined });
+  const url = (): string => `https://127.0.0.1:${server.port}`;
+  const refuse: Parameters<typeof addBootstrap>[2] = (reply, status, refusal) => {
+    onRefused();
+    return reply.status(status).send(refusal);
+  };
+  addBootstrap(app, { url, tlsPin: () => pin, agents: () => Promise.resolve(files) }, refuse, downloads);
+  const server = await listen(app, { host: "127.0.0.1", port: 0, connectionsMax: 100 });
+  onTestFinished(() => server.close());
+  mkdirSync(at("bin"));
+  for (const tool of tools.split(" ")) symlinkSync(`/usr/bin/${tool}`, at(`bin/${tool}`));
+  const give = (name: string, text: string): void =>
+    void execFileSync("sh", ["-c", 'cat >"$0"; chmod 755 "$0"', at(`bin/${name}`)], { input: `#!/bin/sh\n${text}` });
+  give("uname", "echo Linux x86_64");
+  give("sleep", "");
+  const run = async (options: string[] = [], end?: number): Promise<string> => {
+    const words = ["-c", (await app.inject("/bootstrap")).body.slice(0, end), "sh", "--root", folder, ...options];
+    return new Promise((resolve) => {
+      const env = { PATH: at("bin") };
+      execFile("/bin/sh", [...words, "--token-file", "t"], { env }, (_error, out, err) => resolve(out + err));
+    });
+  };
+  return { app, at, give, run };
+}
+
+test("PK-1 a server hands out the files of its own version as they are now", async () => {
+  const folder = tempFolder();
+  mkdirSync(join(folder, "agents"));
+  const put = (version: string, kind: AgentKind, text: string): void =>
+    writeFileSync(join(folder, "agents", agentFileName(version, kind)), text);
+  put(softwareVersion, "script", "s");
+  put("0.0.1", "linux-x64", "old");
+  const files = new AgentFiles(folder);
+  expect(await files.list()).toMatchObject([{ kind: "script" }]);
+  for (const text of ["half", "half and half"]) {
+    put(softwareVersion, "linux-arm64", text);
+    const [, file] = await files.list();
+    expect(file).toMatchObject({ size: text.length, sha256: createHash("sha256").update(text).digest("hex") });
+    expect(await file?.read(2, 100)).toEqual(Buffer.from(text.slice(2)));
+  }
+});
+
+test("PK-2 a file is sent whole or from where it is asked for", async () => {
+  const { app } = await site([agentFileOf("script", { bytes: Buffer.from("abcdef"), sha256: "0f" })]);
+  const url = "/bootstrap/agent.tgz";
+  const manifest = { version: softwareVersion, files: [{ kind: "script", path: url, sha256: "0f", size: 6 }] };
+  expect((await app.inject("/bootstrap/manifest.json")).json()).toEqual(manifest);
+  const parts = { "2-": "cdef", "1-2": "bc", "-2": "ef", "4-99": "ef", "0-1,3-4": "abcdef", x: "abcdef" };
+  for (const [range, body] of Object.entries(parts)) {
+    const reply = await app.inject({ url, headers: { range: `bytes=${range}` } });
+    expect([reply.statusCode, reply.body]).toEqual([body.length === 6 ? 200 : 206, body]);
+  }
+  expect((await app.inject({ url, headers: { range: "bytes=6-" } })).statusCode).toBe(416);
+  expect((await app.inject({ url, headers: { range: "bytes=2-", "if-range": '"ab"' } })).body).toBe("abcdef");
+  expect(String((await app.inject({ url, method: "HEAD" })).headers["content-length"])).toBe("6");
+  expect((await app.inject("/bootstrap/vigo-linux-x64.tgz")).json()).toMatchObject({ code: "FILE_MISSING" });
+});
+
+test("PK-3 200 downloads share one part in a turn, and one that stalls loses its place", async () => {
+  const agent = agentOf("script");
+  let [inTurn, most] = [0, 0];
+  const read: AgentFile["read"] = (at, length) => {
+    most = Math.max(most, ++inTurn);
+    setImmediate(() => inTurn--);
+    return agent.read(at, length);
+  };
+  const downloads = new Downloads();
+  const streams = Array.from({ length: 200 }, () => required(downloads.open({ ...agent, read }, whole), "no place"));
+  expect(downloads.open(agent, whole)).toBeNull();
+  await Promise.all(streams.map((stream) => stream.toArray()));
+  expect(most).toBe(1);
+  const narrow = new Downloads({ atOnce: 1, stallMs: 1 });
+  narrow.open(agent, whole);
+  await expect.poll(() => narrow.open(agent, whole)).not.toBeNull();
+});
+
+test("PK-4 a machine gets the script if its Node will do, else the file for its processor", async () => {
+  const files = agentKinds.map((kind) => agentOf(kind));
+  const { at, give, run } = await site(files);
+  expect(await run()).toContain("linux-x64 enrol");
+  symlinkSync(process.execPath, at("bin/node"));
+  expect(await run()).toContain("linux-x64 enrol");
+  rmSync(at("opt"), { recursive: true });
+  expect(await run()).toContain("script enrol");
+  rmSync(at("bin/node"));
+  give("node", '[ "$1" = --version ] && echo v18.0.0');
+  give("uname", "echo Linux aarch64");
+  expect(await run(["--runtime", "node"])).toBe("bootstrap: node 20.19 or newer is needed; this is v18.0.0\n");
+  expect(await run()).toContain("linux-arm64 enrol");
+  files.pop();
+  expect(await run()).toContain(`copy ${agentFileName(softwareVersion, "linux-arm64")} of the release`);
+  give("uname", "echo Linux riscv64");
+  expect(await run()).toContain("on Linux riscv64 the agent needs Node");
+});
+
+test("PK-5 the script comes back when it is told to, and goes on where a download broke off", async () => {
+  const agent = agentOf("linux-x64");
+  const asked: number[] = [];
+  const read: AgentFile["read"] = (at, length) =>
+    asked.push(at) === 2 ? Promise.reject(new Error("cut")) : agent.read(at, length);
+  const downloads = new Downloads({ atOnce: 1, stallMs: 600_000 });
+  const other = downloads.open(agent, whole);
+  const { run } = await site([{ ...agent, read }], downloads, () => other?.destroy());
+  expect(await run()).toMatch(/linux-x64 enrol.*busy; going on in 1\d s.*going on in 1 s/su);
+  expect(asked.lastIndexOf(0)).toBe(0);
+});
+
+test("PK-5 what an earlier run left is completed, or fetched anew when it is damaged", async () => {
+  const agent = agentOf("linux-x64");
+  const { at, run } = await site([agent]);
+  for (const left of [await agent.read(0, 100), await agent.read(0, agent.size), Buffer.alloc(100)]) {
+    mkdirSync(at("opt/vigo/releases"), { recursive: true });
+    writeFileSync(at(`opt/vigo/releases/.${agent.sha256}.part`), left);
+    expect(await run()).toContain("linux-x64 enrol");
+    expect(readdirSync(at("opt/vigo/releases"))).toEqual([agent.sha256]);
+    rmSync(at("opt"), { recursive: true });
+  }
+});
+
+test("PK-6 half a script does nothing, and an agent that does not start replaces none", async () => {
+  const files = [agentOf("linux-x64")];
+  const { at, run } = await site(files);
+  await run([], -100);
+  expect(existsSync(at("opt"))).toBe(false);
+  await run();
+  files[0] = agentOf("linux-x64", "exit 127");
+  expect(await run()).toContain("the agent does not start here");
+  expect(execFileSync(at("opt/vigo/bin/vigo"), ["run"], { encoding: "utf8" })).toBe("linux-x64 run\n");
+});
