@@ -45,8 +45,8 @@ interface Relayed {
 export class Ages {
   /** By author, the newest last. */
   readonly #signed = new Map<BoltId, Signed[]>();
-  /** By receiver in its current life, and author. */
-  readonly #held = new Map<SimProcess, { readonly epoch: number; readonly byAuthor: Map<BoltId, Held> }>();
+  /** By the index of the receiver in its current life, and by author. */
+  readonly #held: { readonly epoch: number; readonly byAuthor: Map<BoltId, Held> }[] = [];
 
   watch(process: SimProcess, nowUs: number, input: Input, effects: readonly Effect[]): void {
     for (const effect of effects) {
@@ -88,10 +88,10 @@ export class Ages {
   /** A restarted process holds none yet. */
   #heldBy(process: SimProcess): Map<BoltId, Held> {
     const epoch = process.epoch();
-    const known = this.#held.get(process);
+    const known = this.#held[process.index];
     if (known?.epoch === epoch) return known.byAuthor;
     const byAuthor = new Map<BoltId, Held>();
-    this.#held.set(process, { epoch, byAuthor });
+    this.#held[process.index] = { epoch, byAuthor };
     return byAuthor;
   }
 

@@ -30,26 +30,24 @@ export function stateFindings(bolt: Bolt): Finding[] {
   const { entries: envoys, ...fleet } = rooms.envoys;
   const found: Finding[] = envoys.length > 200_000 ? [["I9", `${envoys.length} envoys on record`]] : [];
   for (const [room, state] of Object.entries({ desk, ...rooms, fleet })) {
-    found.push(...sizesIn(state, room));
+    addOversized(state, [room], found);
   }
   return found;
 }
 
-function sizesIn(value: object, path: string): Finding[] {
-  const found: Finding[] = [];
-  const isList = value instanceof Map || value instanceof Set || Array.isArray(value);
+function addOversized(value: object, path: unknown[], found: Finding[]): void {
   let size = 0;
-  for (const [name, child] of childrenOf(value)) {
+  const visit = (child: unknown, name: unknown): void => {
     size++;
-    if (mayGrow(child)) found.push(...sizesIn(child, `${path}.${String(name)}`));
-  }
-  if (isList && size > entries) found.push(["I9", `${path} has ${size} entries`]);
-  return found;
-}
-
-function childrenOf(value: object): Iterable<readonly [unknown, unknown]> {
-  if (value instanceof Map) return value as ReadonlyMap<unknown, unknown>;
-  return value instanceof Set || Array.isArray(value) ? (value as readonly unknown[]).entries() : Object.entries(value);
+    if (!mayGrow(child)) return;
+    path.push(name);
+    addOversized(child, path, found);
+    path.pop();
+  };
+  if (Array.isArray(value) || value instanceof Map || value instanceof Set) {
+    value.forEach(visit);
+    if (size > entries) found.push(["I9", `${path.map(String).join(".")} has ${size} entries`]);
+  } else for (const name of Object.keys(value)) visit((value as Record<string, unknown>)[name], name);
 }
 
 /** Frozen values, such as the rows of fleets, cannot grow; there may be millions of them. */

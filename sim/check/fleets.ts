@@ -21,16 +21,15 @@ export class Fleets {
   /** Roots by author, incarnation and version. */
   readonly #roots = new Map<string, string>();
   readonly #current = new Map<SimProcess, FleetRoot>();
-  /** What was compared last, by holder and author. */
-  readonly #compared = new Map<SimProcess, Map<BoltId, Fleet>>();
+  /** What was compared last, by the index of the holder and by author. */
+  readonly #compared: Map<BoltId, Fleet>[] = [];
 
   /** Records the bolt's own fleet, and compares its copies of other fleets. */
   check(process: SimProcess, nowUs: number): Finding[] {
     const bolt = process.bolt();
     if (bolt === null) return [];
     const found: Finding[] = [];
-    const compared = this.#compared.get(process) ?? new Map<BoltId, Fleet>();
-    this.#compared.set(process, compared);
+    const compared = (this.#compared[process.index] ??= new Map());
     const own = bolt.fleetRows;
     if (own !== null && isNew(compared, process.id, own)) {
       const root = own.tree.root();

@@ -14,7 +14,7 @@ export class Logs {
 
   /** Checks the rows that the bolt signed and stored. */
   watch(process: SimProcess, input: Input): Finding[] {
-    if (input.type !== "stored") return [];
+    if (input.type !== "stored" || input.signed.length === 0) return [];
     return input.signed.flatMap((item): Finding[] => {
       if (item.type !== "row" || item.row.message.origin !== process.id) return [];
       return this.#row(process, item.row.message);

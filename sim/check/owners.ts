@@ -2,6 +2,7 @@
  * I7: equal rosters give equal owners of many hostnames, the same as a plain scan of all claims. The probed hostnames
  * come from the patterns of the roster, so that every claim is covered, and from similar names.
  */
+import { memoizedByText } from "../../src/core/kernel/collections.ts";
 import { matches, parsePattern } from "../../src/core/pattern/glob.ts";
 import type { Pattern } from "../../src/core/pattern/glob.ts";
 import { isHostname } from "../../src/core/pattern/hostname.ts";
@@ -21,17 +22,23 @@ interface Claim {
 /** Names made of each pattern: after these, `?` has been every letter. */
 const rounds = 26;
 
+/** For each round a name that the pattern matches, and two that are nearly the same. */
+const namesByRound = memoizedByText(256, (pattern) =>
+  Array.from({ length: rounds }, (_, round) => {
+    const match = filled(pattern, round);
+    return [match, `${match}x`, `a.${match}`].filter(isHostname);
+  }),
+);
+
 /** Hostnames to probe, at most `most`. */
 export function probesOf(roster: Roster, most: number): Hostname[] {
   const pinned = roster.index.pins().flatMap(({ message: { body } }) => (body.kind === "pin" ? [body.hostname] : []));
   const texts = roster.view().admitted.flatMap(({ patterns }) => patterns.map(({ pattern }) => pattern));
   const probes = new Set<Hostname>(pinned.slice(0, Math.ceil(most / 2)));
+  const names = texts.slice(0, most).map(namesByRound);
   for (let round = 0; probes.size < most && round < rounds; round++) {
-    for (const text of texts) {
-      const match = filled(text, round);
-      for (const name of [match, `${match}x`, `a.${match}`]) {
-        if (isHostname(name) && probes.size < most) probes.add(name);
-      }
+    for (const ofPattern of names) {
+      for (const name of ofPattern[round] ?? []) if (probes.size < most) probes.add(name);
     }
   }
   return [...probes];
@@ -51,12 +58,14 @@ export function scanFindings(
 ): Finding[] {
   const claims = claimsOf(roster);
   const pins = pinsOf(roster);
-  return probes.flatMap((name, at): Finding[] => {
+  const found: Finding[] = [];
+  probes.forEach((name, at) => {
     const owner = owners[at];
     const scanned = pins.get(name) ?? claims.find(({ pattern }) => matches(pattern, name))?.bolt;
-    if (owner === scanned) return [];
-    return [["I7", `says that ${name} belongs to ${owner ?? "nobody"}, a scan says ${scanned ?? "nobody"}`]];
+    if (owner === scanned) return;
+    found.push(["I7", `says that ${name} belongs to ${owner ?? "nobody"}, a scan says ${scanned ?? "nobody"}`]);
   });
+  return found;
 }
 
 /** The hostnames pinned to an active bolt, by the last counting PIN of each. */

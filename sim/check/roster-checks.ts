@@ -3,8 +3,12 @@
  * REMOVE or LEAVE (I4), equal sets have equal digests and sets only grow (I6). Uses the roster's rows and view, never
  * reports; other tests compare the view with a slow reference (VI rules).
  */
+import { memoized } from "../../src/core/kernel/collections.ts";
 import { hashText, mix32 } from "../../src/core/kernel/random.ts";
 import type { Roster } from "../../src/core/roster/roster.ts";
+import { profileHash } from "../../src/core/roster/profile.ts";
+import type { SignedProfile } from "../../src/core/roster/profile.ts";
+import type { Row } from "../../src/core/roster/row.ts";
 import type { RosterView } from "../../src/core/roster/view.ts";
 
 /** A finding of a check: the oracle and a sentence. */
@@ -39,18 +43,20 @@ export function memberFindings(roster: Roster): Finding[] {
   return found;
 }
 
+const wordOfRow = memoized(({ id }: Row) => hashText(id));
+const wordOfProfile = memoized((profile: SignedProfile) => hashText(profileHash(profile)));
+
 /** A name for the set of rows and profiles a roster holds. */
 export function setName(roster: Roster): string {
   let low = 0;
   let high = 0;
   for (const { message } of roster.index.all()) {
-    // Row ids are hashes already.
-    const word = parseInt(message.id.slice(0, 8), 16);
+    const word = wordOfRow(message);
     low = (low + word) | 0;
     high ^= mix32(word, 0x2545f491, 0x6c8e9cf5);
   }
-  for (const { message } of roster.profiles()) {
-    const word = hashText(`${message.origin} ${roster.profileHash(message.origin) ?? ""}`);
+  for (const profile of roster.profiles()) {
+    const word = wordOfProfile(profile);
     low = (low + word) | 0;
     high ^= mix32(word, 0x2545f491, 0x6c8e9cf5);
   }

@@ -97,13 +97,13 @@ export class SimMachine {
 
 /** The run as reported to the agent. */
 export function appliedRun(
-  result: ApplyResult,
-  catalog: Catalog,
+  { counts, outcomes, error }: ApplyResult,
+  { fingerprint }: Catalog,
   version: number,
   trigger: RunTrigger,
-  when: Pick<Run, "startedMs" | "tookMs">,
+  { startedMs, tookMs }: Pick<Run, "startedMs" | "tookMs">,
 ): AppliedRun {
-  return { ...result, ...when, fingerprint: catalog.fingerprint, policyVersion: version, trigger };
+  return { counts, outcomes, error, startedMs, tookMs, fingerprint, policyVersion: version, trigger };
 }
 
 const nothing = { ok: 0, changed: 0, failed: 0, skipped: 0 };

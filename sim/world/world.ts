@@ -103,14 +103,12 @@ export class SimWorld {
     this.streams = new Streams({ loop, random, conditions, inBytes: options.inBytes }, this.#directory());
     this.#processContext = this.#makeContext();
     this.#envoyContext = {
-      ...{
-        loop,
-        random,
-        conditions,
-        signatures: options.signatures,
-        inBytes: options.inBytes,
-        catalogs: new Catalogs(),
-      },
+      loop,
+      random,
+      conditions,
+      signatures: options.signatures,
+      inBytes: options.inBytes,
+      catalogs: new Catalogs(),
       byAddress: (address) => this.#byAddress(address),
       onServed: (served, by) => this.onServed?.(served, by),
       onPlaceSaved: (kept) => this.onPlaceSaved?.(kept),
@@ -223,11 +221,11 @@ export class SimWorld {
 
   #configOf(name: string, config: SimConfig): BoltConfig {
     return {
-      ...config,
       addresses: addressesOf(name),
       tlsPin: pinOf(name),
       caCertificate: new Uint8Array(0),
       softwareVersion: "simulated",
+      ...config,
     };
   }
 

@@ -146,7 +146,7 @@ export class StoredState {
     const chunks = new Map(this.#fleetCopies.get(author)?.chunks);
     for (const digest of dropped) chunks.delete(digest);
     for (const { digest, rows } of added) chunks.set(digest, rows);
-    this.#fleetCopies.set(author, { ...head, chunks });
+    this.#fleetCopies.set(author, { proof: head.proof, seenMs: head.seenMs, chunks });
   }
 
   #raiseProfile(profile: SignedProfile): void {

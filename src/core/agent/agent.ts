@@ -232,7 +232,7 @@ export class Agent implements AgentMachine {
   /** With its receipt; with a fallback bolt also with an adoption request. */
   #checkIn(saved: SavedEnrollment, endpoint: BoltEndpoint, isFallback: boolean): AgentEffect[] {
     const { message } = saved.receipt;
-    const adoptionRequest: AdoptionRequest | null = isFallback ? { ...message, adopter: endpoint.bolt } : null;
+    const adoptionRequest: AdoptionRequest | null = isFallback ? { adopter: endpoint.bolt, ...message } : null;
     this.#contact = { phase: "requesting", endpoint, isFallback };
     return [{ type: "send", endpoint, request: makeCheckIn(saved, this.#work, this.#lastPush, true), adoptionRequest }];
   }

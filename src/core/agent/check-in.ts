@@ -1,4 +1,5 @@
 /** The check-in request of an agent. Nearly always it is the same as the last one, and then that object is reused. */
+import { extended } from "../kernel/collections.ts";
 import type { CheckIn } from "../fleet-model/agent.ts";
 import { ownSoftware } from "../fleet-model/agent.ts";
 import type { BoltEndpoint } from "../fleet-model/statement.ts";
@@ -31,7 +32,7 @@ export function makeCheckIn(saved: SavedEnrollment, work: Work, push: number, wi
     push,
     software: ownSoftware,
   };
-  return hasForeignList(saved) ? { ...request, hasForeignList: true } : request;
+  return hasForeignList(saved) ? extended(request, { hasForeignList: true }) : request;
 }
 
 /** Whether a new check-in would be the same, given that the disk holds the same. */

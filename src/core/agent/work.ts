@@ -7,6 +7,7 @@
  *   held --its bolt has answered--> idle              after each start (EV-17)
  *        --no answer in time--> idle                  unless the start follows an unfinished run (EV-15)
  */
+import { extended } from "../kernel/collections.ts";
 import type { Micros } from "../kernel/time.ts";
 import { after, ofMs } from "../kernel/time.ts";
 import { Malformed } from "../kernel/bytes.ts";
@@ -170,7 +171,7 @@ export class Work {
     this.#unfinished = 0;
     this.#endedAt = now;
     if (!isWorthReporting(applied, this.#queue.at(-1) ?? this.#last)) return [];
-    const run: Run = { ...applied, number: this.#highest() + 1 };
+    const run: Run = extended(applied, { number: this.#highest() + 1 });
     this.#queue = [...this.#queue, run].slice(-queueMax);
     return [this.#keep()];
   }
@@ -228,10 +229,12 @@ function withRefusal(applied: AppliedRun, { why, version }: RefusedPolicy): Appl
 function isWorthReporting(applied: AppliedRun, before: Run | null): boolean {
   if (before === null || applied.counts.changed > 0 || before.counts.changed > 0) return true;
   // The operator behind a push wants to know why it fails now.
-  return (applied.trigger === "push" && applied.counts.failed > 0) || resultOf(applied) !== resultOf(before);
+  return (applied.trigger === "push" && applied.counts.failed > 0) || !isSameResult(applied, before);
 }
 
-function resultOf({ fingerprint, error, counts, outcomes, refusedPolicy }: AppliedRun): string {
-  const ids = outcomes.map(({ id, result }) => `${result} ${id}`);
-  return JSON.stringify([fingerprint, error, counts.failed, counts.skipped, ids, refusedPolicy]);
+function isSameResult(a: AppliedRun, b: AppliedRun): boolean {
+  if (a.fingerprint !== b.fingerprint || a.error !== b.error || a.refusedPolicy !== b.refusedPolicy) return false;
+  if (a.counts.failed !== b.counts.failed || a.counts.skipped !== b.counts.skipped) return false;
+  if (a.outcomes.length !== b.outcomes.length) return false;
+  return a.outcomes.every(({ id, result }, at) => id === b.outcomes[at]?.id && result === b.outcomes[at].result);
 }

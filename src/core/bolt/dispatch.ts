@@ -6,7 +6,33 @@ import type { Handlers } from "../rooms/room.ts";
 import type { Input } from "./machine.ts";
 
 /** The tables of any room. A continuation goes back to the room that gave it, so its handler there fits it. */
-export type AnyHandlers = Partial<Handlers<Required<Continuations>>>;
+export type AnyHandlers = { readonly [Name in keyof Required<AllHandlers>]: AllHandlers[Name] | undefined };
+type AllHandlers = Handlers<Required<Continuations>>;
+
+/** Every input looks into the tables of several rooms, which is quick only if all have the same fields. */
+export function inOneShape(own: Partial<AllHandlers>): AnyHandlers {
+  return {
+    admin: own.admin,
+    adminRefusal: own.adminRefusal,
+    member: own.member,
+    strangerRefusal: own.strangerRefusal,
+    peer: own.peer,
+    start: own.start,
+    stop: own.stop,
+    due: own.due,
+    facts: own.facts,
+    afterEach: own.afterEach,
+    stored: own.stored,
+    notStored: own.notStored,
+    replied: own.replied,
+    loaded: own.loaded,
+    drawn: own.drawn,
+    verified: own.verified,
+    fileDone: own.fileDone,
+    gathered: own.gathered,
+    followUp: own.followUp,
+  };
+}
 
 type AnyTable<Rest extends unknown[], Result> = Readonly<
   Record<string, ((value: never, ...rest: Rest) => Result) | undefined>

@@ -80,8 +80,8 @@ export class Intake {
 
   /** Own drafts are on disk. */
   ownStored(signed: readonly Signed[]): void {
-    const rows = signed.flatMap((item) => (item.type === "row" ? [item.row] : []));
-    const profiles = signed.flatMap((item) => (item.type === "profile" ? [item.profile] : []));
+    const rows = signed.filter((item) => item.type === "row").map(({ row }) => row);
+    const profiles = signed.filter((item) => item.type === "profile").map(({ profile }) => profile);
     if (rows.length + profiles.length > 0) this.stored(rows, profiles);
     for (const row of rows) {
       if (row.message.origin === this.#world.self) this.#outbox.fact({ type: "own-row", row });

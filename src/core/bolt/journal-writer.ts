@@ -5,7 +5,7 @@
  *         --answered without one, or not done after it--> the answer waits for an entry of its own
  */
 import { encodeEnrollmentToken } from "../fleet-model/statement.ts";
-import { clonePlain } from "../kernel/collections.ts";
+import { clonePlain, extended } from "../kernel/collections.ts";
 import { sha256Hex } from "../kernel/digest.ts";
 import type { Refusal } from "../kernel/refusal.ts";
 import type { Deadline } from "../kernel/time.ts";
@@ -93,7 +93,7 @@ export class JournalWriter {
   /** The request with the actor of the call that it is made for, if it relays an order. */
   withActor(request: PeerRequest, call: CallId | null = null): PeerRequest {
     const actor = call === null ? null : (this.#state.orders.get(call)?.order.actor ?? null);
-    return actor === null || relayedOrderOf(request) === null ? request : { ...request, actor };
+    return actor === null || relayedOrderOf(request) === null ? request : extended(request, { actor });
   }
 
   /** Asks for a commit; the first one that carries out an order gets its entry. */
@@ -103,7 +103,7 @@ export class JournalWriter {
     const open = call === null ? undefined : this.#state.orders.get(call);
     if (open === undefined || open.isWritten) return this.#outbox.effect({ type: "store", ticket, writes, drafts });
     open.isWritten = true;
-    const record = this.#append({ ...open.order, kind: "order", result: "done", ...effectOf(writes, drafts) });
+    const record = this.#append(extended(open.order, { kind: "order", result: "done", ...effectOf(writes, drafts) }));
     this.#state.storing.set(ticket, { record, response: null, isAlone: false });
     this.#outbox.effect({ type: "store", ticket, writes: [...writes, ...writesOf(record)], drafts });
   }
@@ -116,7 +116,7 @@ export class JournalWriter {
     orders.delete(response.call);
     const outcome = outcomeOf(response.answer);
     if (open.isWritten && outcome.result === "done") return this.#outbox.effect(response);
-    this.record({ ...open.order, kind: "order", ...outcome }, response);
+    this.record(extended(open.order, { kind: "order", ...outcome }), response);
   }
 
   note(note: Note): void {

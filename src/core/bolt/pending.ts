@@ -193,14 +193,14 @@ export class Outbox {
   /** The next task, in the order of their arrival. */
   nextTask(): Task | undefined {
     invariant(this.#next < tasksMax, "the rooms of a bolt offer each other facts without end");
-    return this.#tasks[this.#next++];
+    return this.#next < this.#tasks.length ? this.#tasks[this.#next++] : undefined;
   }
 
   /** Ends the step and gives its effects. */
   drain(): readonly Effect[] {
     const effects = this.#effects;
     this.#effects = [];
-    this.#tasks = [];
+    if (this.#tasks.length > 0) this.#tasks = [];
     this.#next = 0;
     return effects;
   }

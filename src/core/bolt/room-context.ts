@@ -30,7 +30,7 @@ import type { SignedProfile } from "../roster/profile.ts";
 import { Roster } from "../roster/roster.ts";
 import type { SignedRow } from "../roster/row.ts";
 import type { AnyHandlers } from "./dispatch.ts";
-import { handlerOf, resume } from "./dispatch.ts";
+import { handlerOf, resume, inOneShape } from "./dispatch.ts";
 import type { GatheringsImage } from "./gatherings.ts";
 import { Gatherings } from "./gatherings.ts";
 import type { FileOperation } from "../protocol/files.ts";
@@ -84,7 +84,7 @@ export class BoltRoomContext implements RoomContext<Required<Continuations>> {
         handlerOf(this.handlers.followUp, continuation)?.(continuation, ...rest) ?? false,
       gathered: (continuation, call, replies) => resume(this.handlers.gathered, continuation, call, replies),
     });
-    this.handlers = room.handlers(this);
+    this.handlers = inOneShape(room.handlers(this));
   }
 
   image(): ContextImage {

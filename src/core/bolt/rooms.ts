@@ -27,7 +27,7 @@ import type { FleetHead } from "../protocol/fleet.ts";
 import type { OldAgentsPage } from "../protocol/policy.ts";
 import type { EnvoyLocation } from "../protocol/peer.ts";
 import type { SavedState } from "../protocol/durable.ts";
-import type { Room, Table } from "../rooms/room.ts";
+import type { Table } from "../rooms/room.ts";
 import type { AgentStanding, CallId, Fact, CallOutcome, Tagged } from "../rooms/context.ts";
 import type { StatusReport } from "../protocol/status.ts";
 import { offerFact, offerRequest, resume } from "./dispatch.ts";
@@ -94,8 +94,6 @@ export interface RoomDependencies extends ContextDependencies {
   readonly view: () => StatusReport;
 }
 
-type Timed = object & Pick<Room<never, never>, "deadline">;
-
 export class Rooms {
   readonly membership: Membership;
   readonly gossip: Gossip;
@@ -106,7 +104,7 @@ export class Rooms {
   readonly journal: Journal;
   readonly status: Status;
   readonly contexts: Readonly<Record<RoomName, BoltRoomContext>>;
-  readonly #inOrder: readonly { readonly room: Timed; readonly ctx: BoltRoomContext }[];
+  readonly #inOrder: readonly BoltRoomContext[];
 
   constructor(states: RoomStates, contexts: ContextImages, dependencies: RoomDependencies) {
     const { world, view } = dependencies;
@@ -132,24 +130,24 @@ export class Rooms {
     this.status = new Status(view);
     this.journal = new Journal(states.journal, () => dependencies.journal.head());
     this.contexts = byRoom((name) => new BoltRoomContext(name, this[name], contexts[name], dependencies));
-    this.#inOrder = roomNames.map((name) => ({ room: this[name], ctx: this.contexts[name] }));
+    this.#inOrder = roomNames.map((name) => this.contexts[name]);
   }
 
   start(): void {
     // Gossip is first: it has to run before membership writes a row.
     const { gossip } = this.contexts;
     gossip.handlers.start?.();
-    for (const { ctx } of this.#inOrder) if (ctx !== gossip) ctx.handlers.start?.();
+    for (const ctx of this.#inOrder) if (ctx !== gossip) ctx.handlers.start?.();
   }
 
   stop(): void {
-    for (const { ctx } of this.#inOrder) ctx.handlers.stop?.();
+    for (const ctx of this.#inOrder) ctx.handlers.stop?.();
   }
 
   /** False when no room handles this request of an operator or a peer. */
   onRequest(input: Extract<Input, { type: "request" }>): boolean {
-    const found = this.#inOrder.find(({ ctx }) => offerRequest(ctx.handlers, input, ctx));
-    found?.ctx.handlers.afterEach?.();
+    const found = this.#inOrder.find((ctx) => offerRequest(ctx.handlers, input, ctx));
+    found?.handlers.afterEach?.();
     return found !== undefined;
   }
 
@@ -182,19 +180,27 @@ export class Rooms {
   }
 
   offer(fact: Fact): void {
-    for (const { ctx } of this.#inOrder) offerFact(ctx.handlers, fact);
+    for (const ctx of this.#inOrder) offerFact(ctx.handlers, fact);
   }
 
   onDue(): void {
-    for (const { room, ctx } of this.#inOrder) {
-      if (isDue(room.deadline?.(), ctx.world.now)) ctx.handlers.due?.();
-    }
+    const { gossip, envoys, policy, query, license, journal } = this.contexts;
+    const { now } = gossip.world;
+    if (isDue(this.gossip.deadline(), now)) gossip.handlers.due?.();
+    if (isDue(this.envoys.deadline(), now)) envoys.handlers.due?.();
+    if (isDue(this.policy.deadline(), now)) policy.handlers.due?.();
+    if (isDue(this.query.deadline(), now)) query.handlers.due?.();
+    if (isDue(this.license.deadline(), now)) license.handlers.due?.();
+    if (isDue(this.journal.deadline(), now)) journal.handlers.due?.();
   }
 
+  /** Read after every input. Each room with deadlines is named here and in `onDue`: a loop inlines none. */
   deadline(): Deadline | undefined {
-    let soonest: Deadline | undefined;
-    for (const { room } of this.#inOrder) soonest = sooner(soonest, room.deadline?.());
-    return soonest;
+    let soonest = sooner(this.gossip.deadline(), this.envoys.deadline());
+    soonest = sooner(soonest, this.policy.deadline());
+    soonest = sooner(soonest, this.query.deadline());
+    soonest = sooner(soonest, this.license.deadline());
+    return sooner(soonest, this.journal.deadline());
   }
 
   image(): RoomStates {

@@ -101,7 +101,7 @@ export class WallClock {
       // A small correction turns no time back, so that successive events keep their order.
       this.#wallAtMs = Math.max(readMs, readMs < wallMs - clockSlackMs ? floorMs : wallMs);
       const lead = leadAfter(this.#clock.lead, this.#wallAtMs - floorMs, this.#sinceMs(now));
-      this.#clock = { ...this.#clock, readMs, ...raised(floorMs, this.#wallAtMs, lead) };
+      this.#clock = { readMs, leadWritten: this.#clock.leadWritten, ...raised(floorMs, this.#wallAtMs, lead) };
     } else this.#wallAtMs = Math.max(readMs, wallMs);
     this.#wallAtUs = now;
   }

@@ -301,7 +301,7 @@ export class Driver {
 
   #store({ ticket, writes, drafts }: Extract<Effect, { type: "store" }>): void {
     const signed = drafts.map((draft) => this.#sign(draft));
-    const all: Write[] = [...writes, ...signed.flatMap(writeOf)];
+    const all = signed.length === 0 ? writes : [...writes, ...signed.flatMap(writeOf)];
     this.#parts.ports.store.commit(all, (failure) => {
       if (failure === null) this.#feed({ type: "stored", ticket, signed });
       else this.#feed({ type: "store-failed", ticket, why: failure });

@@ -22,15 +22,15 @@ export interface RowPatch {
 /** The patch from one row to another. */
 export function diffRows(at: number, before: FleetRow, row: FleetRow): RowPatch {
   const { placedBy, status, drift, reachability, lastRun, lastRunMs, policyVersion, fingerprint } = row;
-  const isSame = (...fields: readonly (keyof FleetRowFields)[]): boolean => {
-    return fields.every((field) => before[field] === row[field]);
-  };
-  const changes = {
-    ...(isSame("placedBy", "status", "drift", "reachability") ? {} : { placedBy, status, drift, reachability }),
-    ...(isSame("lastRun", "lastRunMs") ? {} : { lastRun, lastRunMs }),
-    ...(isSame("policyVersion", "fingerprint") ? {} : { policyVersion, fingerprint }),
-    ...(isSame("fence", "generation") ? {} : { fence: row.fence, generation: row.generation }),
-  };
+  const { fence, generation } = row;
+  const changes: Partial<FleetRowFields> = {};
+  const isSameHealth = before.status === status && before.drift === drift;
+  if (!isSameHealth || before.placedBy !== placedBy || before.reachability !== reachability)
+    Object.assign(changes, { placedBy, status, drift, reachability });
+  if (before.lastRun !== lastRun || before.lastRunMs !== lastRunMs) Object.assign(changes, { lastRun, lastRunMs });
+  if (before.policyVersion !== policyVersion || before.fingerprint !== fingerprint)
+    Object.assign(changes, { policyVersion, fingerprint });
+  if (before.fence !== fence || before.generation !== generation) Object.assign(changes, { fence, generation });
   return { at, changes, row };
 }
 

@@ -6,7 +6,7 @@
 import { decoding, Malformed, Reader, Writer } from "../kernel/bytes.ts";
 import { sha256Hex } from "../kernel/digest.ts";
 import { fromHex, toHex } from "../kernel/hex.ts";
-import { envoyIdOf, idBytes } from "../kernel/id.ts";
+import { envoyIdOf } from "../kernel/id.ts";
 import type { EnvoyId } from "../kernel/id.ts";
 import { compareText } from "../kernel/collections.ts";
 import { encodeUtf8 } from "../kernel/utf8.ts";
@@ -64,7 +64,7 @@ const domain = encodeUtf8("vigo.fleet-row.1\0");
 
 /** Makes a row of its fields. */
 export function fleetRow(fields: FleetRowFields): FleetRow {
-  return rowWith(fields, writeFields(new Writer().fixed(domain), fields).finish());
+  return writeFields(new Writer().fixed(domain), fields).lend((bytes) => rowWith(fields, bytes));
 }
 
 function rowWith(fields: FleetRowFields, hashed: Uint8Array): FleetRow {
@@ -138,7 +138,7 @@ export function rowSize({ hostname, fingerprint }: FleetRow): number {
 
 function writeFields(writer: Writer, fields: FleetRowFields): Writer {
   const { envoy, hostname, fence, generation, placedBy, status, drift, reachability } = fields;
-  writer.fixed(idBytes(envoy)).text(hostname).varint(fence).varint(generation);
+  writer.hex(envoy).text(hostname).varint(fence).varint(generation);
   writer.byte(rowPlacedByAll.indexOf(placedBy)).byte(statuses.indexOf(status));
   writer.byte(drifts.indexOf(drift)).byte(reachabilities.indexOf(reachability));
   writer.varint(fields.policyVersion).blob(fromHex(fields.fingerprint));

@@ -8,8 +8,7 @@
  */
 import { required } from "../kernel/assert.ts";
 import { Writer } from "../kernel/bytes.ts";
-import { sha256Hex } from "../kernel/digest.ts";
-import { fromHex } from "../kernel/hex.ts";
+import { shortDigest } from "../kernel/digest.ts";
 import { sorted } from "../kernel/collections.ts";
 import { encodeUtf8 } from "../kernel/utf8.ts";
 import { compareKeys, isMoved, isServedRow } from "./fleet-row.ts";
@@ -101,15 +100,15 @@ function countStates(rows: readonly FleetRow[]): readonly StateCount[] {
 /** Digest of a chunk with these rows. */
 export function chunkDigest(rows: readonly FleetRow[]): string {
   const writer = new Writer().fixed(chunkDomain);
-  for (const { digest } of rows) writer.fixed(fromHex(digest));
-  return sha256Hex(writer.finish(), 32);
+  for (const { digest } of rows) writer.hex(digest);
+  return shortDigest(writer);
 }
 
 /** The root, 32 hex digits, of a fleet with `size` rows in chunks of these digests. */
 export function rootOf(size: number, digests: readonly string[]): string {
   const writer = new Writer().fixed(rootDomain).varint(size);
-  for (const digest of digests) writer.fixed(fromHex(digest));
-  return sha256Hex(writer.finish(), 32);
+  for (const digest of digests) writer.hex(digest);
+  return shortDigest(writer);
 }
 
 export class FleetTree {
@@ -222,7 +221,7 @@ export class FleetTree {
       builder.keep(this.chunks.slice(at, from));
       const bound = this.chunks[to]?.first();
       const end = bound === undefined ? ordered.length : endBefore(ordered, next, bound);
-      const rows = this.chunks.slice(from, to).flatMap((chunk) => chunk.rows);
+      const rows = rowsOf(this.chunks.slice(from, to));
       for (const row of merged(rows, ordered.slice(next, end))) builder.push(row);
       [next, at] = [end, to];
     }
@@ -268,6 +267,12 @@ export class FleetTree {
       at++;
     return Math.min(at, this.chunks.length);
   }
+}
+
+function rowsOf(chunks: readonly Chunk[]): FleetRow[] {
+  const rows: FleetRow[] = [];
+  for (const chunk of chunks) rows.push(...chunk.rows);
+  return rows;
 }
 
 /** Whether a segment begins with this row: for three keys in 256, so that segments have 85 rows on average. */
@@ -326,7 +331,7 @@ class Builder {
       this.#open = [row];
       return;
     }
-    this.#open ??= this.#chunks.splice(this.#segment).flatMap(({ rows }) => rows);
+    this.#open ??= rowsOf(this.#chunks.splice(this.#segment));
     this.#open.push(row);
   }
 

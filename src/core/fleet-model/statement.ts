@@ -8,7 +8,7 @@ import type { Reader } from "../kernel/bytes.ts";
 import { Malformed, Writer, decodeWhole } from "../kernel/bytes.ts";
 import { sha256Hex } from "../kernel/digest.ts";
 import type { BoltId, EnvoyId, RowId } from "../kernel/id.ts";
-import { boltIdOf, envoyIdOf, idBytes, rowIdOf } from "../kernel/id.ts";
+import { boltIdOf, envoyIdOf, rowIdOf } from "../kernel/id.ts";
 import type { Verified } from "../kernel/verified.ts";
 import type { Hostname } from "../pattern/hostname.ts";
 import { hostnameLimit, isHostname } from "../pattern/hostname.ts";
@@ -102,10 +102,7 @@ export const statementDomains = {
 const nonceBytes = 16;
 
 export function encodeAssignment(assignment: Assignment): Uint8Array {
-  const writer = new Writer()
-    .fixed(idBytes(assignment.genesis))
-    .fixed(idBytes(assignment.issuer))
-    .fixed(idBytes(assignment.envoy));
+  const writer = new Writer().hex(assignment.genesis).hex(assignment.issuer).hex(assignment.envoy);
   writePlacement(writer.text(assignment.hostname), assignment.placement);
   return writeAddresses(writer, assignment.addresses).text(assignment.tlsPin).finish();
 }
@@ -131,7 +128,7 @@ export function decodeReceipt(payload: Uint8Array): Receipt | Malformed {
 }
 
 export function encodeAdoptionRequest(request: AdoptionRequest): Uint8Array {
-  return writeReceipt(request).fixed(idBytes(request.adopter)).finish();
+  return writeReceipt(request).hex(request.adopter).finish();
 }
 
 export function decodeAdoptionRequest(payload: Uint8Array): AdoptionRequest | Malformed {
@@ -139,7 +136,7 @@ export function decodeAdoptionRequest(payload: Uint8Array): AdoptionRequest | Ma
 }
 
 export function encodeEnrollmentToken(token: EnrollmentToken): Uint8Array {
-  const writer = new Writer().fixed(idBytes(token.genesis)).fixed(idBytes(token.issuer)).fixed(token.nonce);
+  const writer = new Writer().hex(token.genesis).hex(token.issuer).fixed(token.nonce);
   return writer.text(token.pattern).varint(token.count).varint(token.expiresMs).finish();
 }
 
@@ -159,10 +156,10 @@ export function decodeEnrollmentToken(payload: Uint8Array): EnrollmentToken | Ma
 }
 
 export function encodeFallback(fallback: Fallback): Uint8Array {
-  const writer = new Writer().fixed(idBytes(fallback.genesis)).fixed(idBytes(fallback.issuer)).varint(fallback.rank);
+  const writer = new Writer().hex(fallback.genesis).hex(fallback.issuer).varint(fallback.rank);
   return writer
     .list(fallback.endpoints, (to, endpoint) => {
-      writeAddresses(to.fixed(idBytes(endpoint.bolt)), endpoint.addresses).text(endpoint.tlsPin);
+      writeAddresses(to.hex(endpoint.bolt), endpoint.addresses).text(endpoint.tlsPin);
     })
     .finish();
 }
@@ -186,7 +183,7 @@ export function enrollmentTokenId(token: SignedEnrollmentToken): string {
 }
 
 function writeReceipt(receipt: Receipt): Writer {
-  const writer = new Writer().fixed(idBytes(receipt.genesis)).fixed(idBytes(receipt.envoy)).text(receipt.hostname);
+  const writer = new Writer().hex(receipt.genesis).hex(receipt.envoy).text(receipt.hostname);
   return writePlacement(writer, receipt.placement);
 }
 
@@ -200,7 +197,7 @@ function readReceipt(reader: Reader): Receipt {
 }
 
 export function writePlacement(writer: Writer, { fence, generation, owner }: Placement): Writer {
-  return writer.varint(fence).varint(generation).fixed(idBytes(owner));
+  return writer.varint(fence).varint(generation).hex(owner);
 }
 
 export function readPlacement(reader: Reader): Placement {

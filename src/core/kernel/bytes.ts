@@ -3,6 +3,7 @@
  * and blobs. Signed data is written in it; a reader accepts only what the writer would have written.
  */
 import { Bug } from "./assert.ts";
+import { putHex } from "./hex.ts";
 import { decodeUtf8, encodeUtf8 } from "./utf8.ts";
 
 /** The reason why bytes are unreadable. Thrown by `Reader`, turned into a refusal by the caller of the decoder. */
@@ -25,10 +26,19 @@ export function readOrThrow<T>(read: T | Malformed): T {
   return read;
 }
 
-/** Appends values; `finish` gives the bytes. */
+const bufferBytes = 1_024;
+const noBytes = new Uint8Array(0);
+/** The buffer of the writer that ended last: making one takes longer than filling it. */
+let spareBuffer: Uint8Array | null = null;
+
+/** Appends values; `finish` or `lend` gives the bytes and leaves the writer empty. */
 export class Writer {
-  #bytes: Uint8Array = new Uint8Array(256);
+  #bytes: Uint8Array = spareBuffer ?? new Uint8Array(bufferBytes);
   #length = 0;
+
+  constructor() {
+    spareBuffer = null;
+  }
 
   /** One byte. */
   byte(value: number): this {
@@ -45,12 +55,20 @@ export class Writer {
     return this;
   }
 
+  /** The bytes behind hex digits, such as an id; the reader must know how many. */
+  hex(digits: string): this {
+    this.#room(digits.length >> 1);
+    putHex(digits, this.#bytes, this.#length);
+    this.#length += digits.length >> 1;
+    return this;
+  }
+
   /** A whole number from 0 to 2^53-1, seven bits a byte, lowest first. */
   varint(value: number): this {
     if (!Number.isSafeInteger(value) || value < 0) throw new Bug(`not a varint: ${value}`);
     let rest = value;
     while (rest >= 0x80) {
-      this.byte((rest % 0x80) | 0x80);
+      this.byte((rest & 0x7f) | 0x80);
       rest = Math.floor(rest / 0x80);
     }
     return this.byte(rest);
@@ -75,11 +93,29 @@ export class Writer {
 
   /** A copy of what was written. */
   finish(): Uint8Array {
-    return this.#bytes.slice(0, this.#length);
+    const bytes = this.#bytes.slice(0, this.#length);
+    this.#release();
+    return bytes;
+  }
+
+  /** What `use` makes of the bytes, such as a hash. They are no copy, so it must not keep them. */
+  lend<T>(use: (bytes: Uint8Array) => T): T {
+    const result = use(this.#bytes.subarray(0, this.#length));
+    this.#release();
+    return result;
+  }
+
+  #release(): void {
+    if (this.#bytes.length === bufferBytes) spareBuffer = this.#bytes;
+    this.#bytes = noBytes;
+    this.#length = 0;
   }
 
   #room(more: number): void {
-    if (this.#length + more <= this.#bytes.length) return;
+    if (this.#length + more > this.#bytes.length) this.#grow(more);
+  }
+
+  #grow(more: number): void {
     const larger = new Uint8Array(Math.max(this.#bytes.length * 2, this.#length + more));
     larger.set(this.#bytes.subarray(0, this.#length));
     this.#bytes = larger;

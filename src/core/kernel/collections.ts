@@ -13,7 +13,38 @@ export function compareText(a: string, b: string): number {
 
 /** A sorted copy. */
 export function sorted<T>(items: Iterable<T>, compare: Compare<T>): T[] {
-  return [...items].sort(compare);
+  const list = [...items];
+  return list.length < 2 ? list : list.sort(compare);
+}
+
+/**
+ * `{ ...base, ...more }` for objects that are read often. Node 20 gives each object that begins with a spread and gains
+ * fields a hidden class of its own, which slows down all code that reads it.
+ */
+export function extended<Base extends object, const More extends object>(base: Base, more: More): Base & More {
+  return Object.assign({}, base, more);
+}
+
+/** A pure function that keeps the result for each object as long as that lives; the objects must not change. */
+export function memoized<Key extends object, Value>(compute: (key: Key) => Value): (key: Key) => Value {
+  const results = new WeakMap<Key, Value>();
+  return (key) => results.get(key) ?? remember(results, key, compute(key));
+}
+
+/** A pure function of a text that keeps at most `limit` results. */
+export function memoizedByText<Value>(limit: number, compute: (text: string) => Value): (text: string) => Value {
+  const results = new Map<string, Value>();
+  return (text) => {
+    const known = results.get(text);
+    if (known !== undefined) return known;
+    if (results.size === limit) results.clear();
+    return remember(results, text, compute(text));
+  };
+}
+
+function remember<Key, Value>(results: { set(key: Key, value: Value): unknown }, key: Key, value: Value): Value {
+  results.set(key, value);
+  return value;
 }
 
 /**
@@ -31,7 +62,9 @@ function copy(value: unknown): unknown {
   if (value instanceof Set) return new Set([...value].map(copy));
   if (value instanceof Uint8Array) return value.slice();
   if (Object.getPrototypeOf(value) !== Object.prototype) return value;
-  return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, copy(item)] as const));
+  const fields = Object.entries(value);
+  for (const field of fields) field[1] = copy(field[1]);
+  return Object.fromEntries(fields);
 }
 
 /**
@@ -52,7 +85,7 @@ export class InFlightMap<Key, Value> {
   /** Removes an entry and returns it; undefined when there is none. */
   take(key: Key): Value | undefined {
     if (this.#newest?.[0] === key) {
-      const [, value] = this.#newest;
+      const value = this.#newest[1];
       this.#newest = null;
       return value;
     }

@@ -5,6 +5,7 @@
 import { sha256 as nobleSha256 } from "@noble/hashes/sha2.js";
 import { hmac } from "@noble/hashes/hmac.js";
 import { concat } from "./bytes.ts";
+import type { Writer } from "./bytes.ts";
 import { toHex } from "./hex.ts";
 import { encodeUtf8 } from "./utf8.ts";
 
@@ -35,6 +36,11 @@ export function sha256(bytes: Uint8Array): Uint8Array {
 export function sha256Hex(bytes: Uint8Array, digits = 64): string {
   const hex = implementation.hex(bytes);
   return digits === 64 ? hex : hex.slice(0, digits);
+}
+
+/** The first 32 hex digits of the hash of what was written. */
+export function shortDigest(written: Writer): string {
+  return written.lend(implementation.hex).slice(0, 32);
 }
 
 /** HMAC-SHA-256 (RFC 2104), 32 bytes. */

@@ -2,6 +2,9 @@
 import { Bug } from "./assert.ts";
 
 const digitCodes: readonly number[] = Array.from("0123456789abcdef", (digit) => digit.charCodeAt(0));
+/** By character code; -1 for what is no digit. Comparisons would branch at random on the digits of a hash. */
+const digitValues = new Int8Array(128).fill(-1);
+for (const one of "0123456789abcdefABCDEF") digitValues[one.charCodeAt(0)] = parseInt(one, 16);
 /** An id has that many bytes. */
 const partBytes = 32;
 /** Where the digits of one part are put together: a text made of all at once is thirty times as cheap as one joined. */
@@ -26,17 +29,21 @@ function partHex(bytes: Uint8Array, from: number): string {
 
 /** The bytes of lower- or upper-case hex. Throws `Bug` on anything else: check outside input first. */
 export function fromHex(text: string): Uint8Array {
-  if (text.length % 2 !== 0) throw new Bug(`hex text of odd length ${text.length}`);
-  const bytes = new Uint8Array(text.length / 2);
-  for (let at = 0; at < bytes.length; at++) {
-    bytes[at] = (digit(text.charCodeAt(at * 2)) << 4) | digit(text.charCodeAt(at * 2 + 1));
-  }
+  const bytes = new Uint8Array(text.length >> 1);
+  putHex(text, bytes, 0);
   return bytes;
 }
 
+/** The same into bytes that have room for them from `start` on. */
+export function putHex(text: string, bytes: Uint8Array, start: number): void {
+  if (text.length % 2 !== 0) throw new Bug(`hex text of odd length ${text.length}`);
+  for (let at = 0; at < text.length; at += 2) {
+    bytes[start + (at >> 1)] = (digit(text.charCodeAt(at)) << 4) | digit(text.charCodeAt(at + 1));
+  }
+}
+
 function digit(code: number): number {
-  if (code >= 48 && code <= 57) return code - 48;
-  if (code >= 97 && code <= 102) return code - 87;
-  if (code >= 65 && code <= 70) return code - 55;
-  throw new Bug(`not a hex digit: character ${code}`);
+  const value = digitValues[code] ?? -1;
+  if (value < 0) throw new Bug(`not a hex digit: character ${code}`);
+  return value;
 }

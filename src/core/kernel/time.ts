@@ -84,7 +84,8 @@ export class NextDeadline {
 
   /** The earliest moment considered since the last call; the first in a tie. */
   take(): Deadline | undefined {
-    const [at, why] = [this.#at as Micros, this.#why];
+    const at = this.#at as Micros;
+    const why = this.#why;
     this.#at = Infinity;
     if (at === Infinity) this.#last = undefined;
     else if (this.#last?.at !== at || this.#last.why !== why) this.#last = { at, why };

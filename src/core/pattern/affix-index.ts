@@ -9,6 +9,7 @@ import type { Pattern } from "./glob.ts";
 /** Positions by text, with the texts sorted, so that those with a common beginning stand together. */
 class PrefixIndex {
   readonly #positions = new Map<string, number[]>();
+  readonly #lengths: readonly number[];
   readonly #texts: readonly string[];
   /** How many positions the texts before each one hold. */
   readonly #before: readonly number[];
@@ -20,6 +21,7 @@ class PrefixIndex {
       else same.push(position);
     }
     this.#texts = [...this.#positions.keys()].sort(compareText);
+    this.#lengths = [...new Set(this.#texts.map(({ length }) => length))];
     const before = [0];
     for (const text of this.#texts) before.push((before.at(-1) ?? 0) + (this.#positions.get(text)?.length ?? 0));
     this.#before = before;
@@ -29,7 +31,7 @@ class PrefixIndex {
   countRelated(text: string): number {
     const { from, to } = this.#extensions(text);
     let count = (this.#before[to] ?? 0) - (this.#before[from] ?? 0);
-    for (let length = 0; length < text.length; length++) count += this.#at(text.slice(0, length)).length;
+    for (const length of this.#lengths) if (length < text.length) count += this.#at(text.slice(0, length)).length;
     return count;
   }
 
@@ -37,7 +39,7 @@ class PrefixIndex {
   related(text: string): number[] {
     const { from, to } = this.#extensions(text);
     const positions = this.#texts.slice(from, to).flatMap((longer) => this.#at(longer));
-    for (let length = 0; length < text.length; length++) positions.push(...this.#at(text.slice(0, length)));
+    for (const length of this.#lengths) if (length < text.length) positions.push(...this.#at(text.slice(0, length)));
     return positions;
   }
 

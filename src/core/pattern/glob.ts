@@ -2,6 +2,7 @@
  * Patterns: globs over hostnames, parsed once and then matched. A pattern that no hostname can match is refused like
  * a misspelt one, because it would sit in the roster and own nothing. Carries PA-3, PA-4 and PA-5.
  */
+import { memoizedByText } from "../kernel/collections.ts";
 import type { Outcome, Refusal } from "../kernel/refusal.ts";
 import { done, refused } from "../kernel/refusal.ts";
 import { alphabet, firstAlphanumeric, hasCharacter, onlyCharacter, placeOf } from "./alphabet.ts";
@@ -42,6 +43,13 @@ export function parsePattern(text: string): Outcome<Pattern> {
   if (text.length > patternLimit) {
     return refused(invalid(text, `A pattern has at most ${patternLimit} characters; this one has ${text.length}.`));
   }
+  return parseOnce(text);
+}
+
+/** Every change of a roster reads all its patterns anew. */
+const parseOnce = memoizedByText(256, parseSteps);
+
+function parseSteps(text: string): Outcome<Pattern> {
   const tokens = tokenize(text);
   if ("why" in tokens) return refused(invalid(text, `At character ${tokens.position}: ${tokens.why}.`));
   if (!isHostname(simplestText(tokens.steps)) && shortestHostname(tokens.steps, anyName) === undefined) {

@@ -38,6 +38,8 @@ function boundedActor({ name, role, address, credential }: Actor): Actor {
 }
 
 function cut(text: string, width: number = widths.name): string {
+  // An escape has at most six characters.
+  if (6 * text.length <= width) return text;
   let kept = text.slice(0, width);
   while (JSON.stringify(kept).length - 2 > width) kept = kept.slice(0, kept.length / 2);
   return kept === text ? text : `${kept}... (${text.length} characters)`;

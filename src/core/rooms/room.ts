@@ -85,6 +85,7 @@ export type Handlers<Own extends Continuations> = RequestHandlers &
 export interface Room<Own extends Continuations, State> {
   /** Called once, with the context that is the room's for as long as the bolt lives. */
   handlers(ctx: RoomContext<Own>): Handlers<Own>;
+  /** A room that has one is named in `Rooms.deadline` and `Rooms.onDue`. */
   deadline?(): Deadline | undefined;
   image(): State;
 }

@@ -120,7 +120,7 @@ export function profileBytes(profile: SignedProfile): number {
 export function answerReconcile(roster: Roster, request: ReconcileRequest, limitBytes: number): ReconcileReply {
   const { vector, digest } = request;
   const { after, upTo } = vector;
-  if (digest === roster.digest()) return { ...emptyReply, after, upTo: null };
+  if (digest === roster.digest()) return { after, upTo: null, ...emptyReply };
   const { view, index } = { view: roster.view(), index: roster.index };
   const compared = compareHeads(roster, vector);
   const stamps = compareProfileStamps(roster, vector);
@@ -218,7 +218,7 @@ function compareHeads(roster: Roster, vector: VersionVector): HeadsComparison {
     if (missing.length > 0) compared.ahead.push(own);
     compared.starts.push(...missing);
   }
-  return { ...compared, known: { heads: known, others: [] } };
+  return { known: { heads: known, others: [] }, ...compared };
 }
 
 interface ProfileComparison {
@@ -273,6 +273,7 @@ function latestHeads(roster: Roster, author: BoltId): readonly RowId[] {
 
 /** Own rows after the heads of the responder, in logs where it is behind. */
 function rowsToOffer(roster: Roster, reply: ReconcileReply): readonly SignedRow[] {
+  if (reply.behind.length === 0) return [];
   const { index } = roster;
   const view = roster.view();
   const heads = new Map<BoltId, readonly RowId[]>();

@@ -6,10 +6,10 @@ import { assertNever, invariant } from "../kernel/assert.ts";
 import type { Reader } from "../kernel/bytes.ts";
 import { Malformed, Writer, decodeWhole } from "../kernel/bytes.ts";
 import { sha256Hex } from "../kernel/digest.ts";
-import { fromHex, toHex } from "../kernel/hex.ts";
+import { toHex } from "../kernel/hex.ts";
 import type { BoltId, RowId } from "../kernel/id.ts";
-import { boltIdOf, idBytes, rowIdOf } from "../kernel/id.ts";
-import { compareText } from "../kernel/collections.ts";
+import { boltIdOf, rowIdOf } from "../kernel/id.ts";
+import { compareText, memoized } from "../kernel/collections.ts";
 import type { Verified } from "../kernel/verified.ts";
 import { readAddresses, writeTexts } from "./row-body.ts";
 import type { Addresses } from "./row.ts";
@@ -75,14 +75,14 @@ const states: readonly ServiceState[] = ["active", "draining", "leaving"];
 
 /** The payload of a profile. Throws `Bug` over the frame limit, so callers check their input first. */
 export function encodeProfile(profile: Profile): Uint8Array {
-  const writer = new Writer().byte(profileVersion).fixed(idBytes(profile.genesis)).fixed(idBytes(profile.origin));
+  const writer = new Writer().byte(profileVersion).hex(profile.genesis).hex(profile.origin);
   writer.varint(profile.term).varint(profile.incarnation).varint(profile.seq);
   writeTexts(writer, profile.addresses.grpc);
   writeTexts(writer, profile.addresses.api);
   writer.text(profile.tlsPin).blob(profile.caCertificate).text(profile.softwareVersion);
   writer.byte(codeOf(profile.state)).blob(profile.license);
   // Left out when empty, so that older builds, which do not know the field, read most profiles.
-  if (profile.revoked.length > 0) writer.list(profile.revoked, (to, id) => to.fixed(fromHex(id)));
+  if (profile.revoked.length > 0) writer.list(profile.revoked, (to, id) => to.hex(id));
   const payload = writer.finish();
   invariant(payload.length <= profileLimits.bytes, `a profile of ${payload.length} bytes is over the limit`);
   return payload;
@@ -95,9 +95,7 @@ export function decodeProfile(payload: Uint8Array): Profile | Malformed {
 }
 
 /** SHA-256 of the signed bytes, 64 hex digits: the identity of one state of a profile. */
-export function profileHash(profile: SignedProfile): string {
-  return sha256Hex(profile.bytes);
-}
+export const profileHash: (profile: SignedProfile) => string = memoized(({ bytes }) => sha256Hex(bytes));
 
 /** Positive when `a` wins over `b`, a profile of the same origin; 0 when they are equal. */
 export function compareProfiles(a: SignedProfile, b: SignedProfile): number {

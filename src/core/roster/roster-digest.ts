@@ -2,10 +2,8 @@
  * The digest by which two bolts see that their rosters agree: a hash of the counting heads of each author and the
  * profile of each bolt that was not removed. Most merges change the heads of one author, so other parts are cached.
  */
-import { concat, Writer } from "../kernel/bytes.ts";
+import { Writer } from "../kernel/bytes.ts";
 import { sha256Hex } from "../kernel/digest.ts";
-import { fromHex } from "../kernel/hex.ts";
-import { idBytes } from "../kernel/id.ts";
 import type { BoltId, RowId } from "../kernel/id.ts";
 import { compareText, sorted } from "../kernel/collections.ts";
 import type { Member, RosterView } from "./view.ts";
@@ -22,17 +20,19 @@ export class RosterDigest {
 
   /** The digest, 64 hex digits. `hashOf`: the hash of the profile of a bolt, 64 hex digits. */
   of({ countingHeads, admitted: admitted }: RosterView, hashOf: (bolt: BoltId) => string | undefined): string {
-    const parts = Array.from(countingHeads, ([author, heads]) => this.#headPart(author, heads));
+    const parts = [...countingHeads].map(([author, heads]) => this.#headPart(author, heads));
     if (this.#profilePart?.of !== admitted) this.#profilePart = { of: admitted, bytes: profilePart(admitted, hashOf) };
-    return sha256Hex(concat(...parts, this.#profilePart.bytes));
+    const writer = new Writer();
+    for (const part of parts) writer.fixed(part);
+    return writer.fixed(this.#profilePart.bytes).lend(sha256Hex);
   }
 
   #headPart(author: BoltId, heads: readonly RowId[]): Uint8Array {
     const cached = this.#headParts.get(heads);
     if (cached !== undefined) return cached;
     const bytes = new Writer()
-      .fixed(idBytes(author))
-      .list(sorted(heads, compareText), (to, id) => to.fixed(idBytes(id)))
+      .hex(author)
+      .list(sorted(heads, compareText), (to, id) => to.hex(id))
       .finish();
     this.#headParts.set(heads, bytes);
     return bytes;
@@ -44,7 +44,7 @@ function profilePart(admitted: readonly Member[], hashOf: (bolt: BoltId) => stri
   const notRemoved = admitted.filter(({ standing }) => standing.status !== "removed");
   for (const { id } of sorted(notRemoved, (a, b) => compareText(a.id, b.id))) {
     const hash = hashOf(id);
-    if (hash !== undefined) writer.fixed(idBytes(id)).fixed(fromHex(hash));
+    if (hash !== undefined) writer.hex(id).hex(hash);
   }
   return writer.finish();
 }

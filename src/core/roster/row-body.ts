@@ -5,8 +5,8 @@
 import { assertNever } from "../kernel/assert.ts";
 import { decodeWhole, Malformed, Writer } from "../kernel/bytes.ts";
 import type { Reader } from "../kernel/bytes.ts";
-import { fromHex, toHex } from "../kernel/hex.ts";
-import { boltIdOf, idBytes, rowIdOf } from "../kernel/id.ts";
+import { toHex } from "../kernel/hex.ts";
+import { boltIdOf, rowIdOf } from "../kernel/id.ts";
 import { hostnameLimit, isHostname } from "../pattern/hostname.ts";
 import { rowLimits } from "./row.ts";
 import type { Addresses, Body, MemberDetails, Inert, Leave, Mint, ReplaceRecovery } from "./row.ts";
@@ -82,15 +82,15 @@ function writeBody(writer: Writer, body: KnownBody): void {
     case "genesis":
       writer.text(body.spannerId);
       writeMemberDetails(writer, body);
-      writer.fixed(idBytes(body.recoveryKey));
+      writer.hex(body.recoveryKey);
       return;
     case "mint":
       return writeMint(writer, body);
     case "revoke":
-      writer.fixed(idBytes(body.mint));
+      writer.hex(body.mint);
       return;
     case "admit":
-      writer.fixed(idBytes(body.mint)).fixed(idBytes(body.tokenKey)).fixed(idBytes(body.key));
+      writer.hex(body.mint).hex(body.tokenKey).hex(body.key);
       writeMemberDetails(writer, body);
       writer.fixed(body.keyProof).fixed(body.tokenProof);
       return;
@@ -99,25 +99,25 @@ function writeBody(writer: Writer, body: KnownBody): void {
     case "leave":
       return writeLeave(writer, body);
     case "remove":
-      writer.fixed(idBytes(body.target));
-      writer.list(body.cut, (to, id) => to.fixed(idBytes(id)));
+      writer.hex(body.target);
+      writer.list(body.cut, (to, id) => to.hex(id));
       return;
     case "recovery":
       writeReplacement(writer, body).byte(body.consent === null ? 0 : 1);
       if (body.consent !== null) writer.fixed(body.consent);
       return;
     case "takeover":
-      writer.fixed(idBytes(body.target));
+      writer.hex(body.target);
       return;
     case "return":
-      writer.list(body.takeovers, (to, id) => to.fixed(idBytes(id)));
+      writer.list(body.takeovers, (to, id) => to.hex(id));
       return;
     case "policy":
-      writer.varint(body.version).fixed(fromHex(body.tree)).text(body.comment);
+      writer.varint(body.version).hex(body.tree).text(body.comment);
       return;
     case "pin":
       writer.text(body.hostname).byte(body.bolt === null ? 0 : 1);
-      if (body.bolt !== null) writer.fixed(idBytes(body.bolt));
+      if (body.bolt !== null) writer.hex(body.bolt);
       return;
     default:
       return assertNever(body);
@@ -126,23 +126,23 @@ function writeBody(writer: Writer, body: KnownBody): void {
 
 function writeMint(writer: Writer, { tokenKey, expiresMs, bound }: Mint): void {
   writer
-    .fixed(idBytes(tokenKey))
+    .hex(tokenKey)
     .varint(expiresMs)
     .byte(bound === null ? 0 : 1);
   if (bound === null) return;
-  writer.fixed(idBytes(bound.key)).text(bound.name);
+  writer.hex(bound.key).text(bound.name);
   writeTexts(writer, bound.patterns);
 }
 
 /** Writes the fields that the former recovery key consents to. */
 export function writeReplacement(writer: Writer, body: Pick<ReplaceRecovery, "former" | "key" | "cut">): Writer {
-  writer.fixed(idBytes(body.former)).fixed(idBytes(body.key));
-  return writer.list(body.cut, (to, id) => to.fixed(idBytes(id)));
+  writer.hex(body.former).hex(body.key);
+  return writer.list(body.cut, (to, id) => to.hex(id));
 }
 
 function writeLeave(writer: Writer, { successor }: Leave): void {
   writer.byte(successor === null ? 0 : 1);
-  if (successor !== null) writer.fixed(idBytes(successor.key)).fixed(successor.consent);
+  if (successor !== null) writer.hex(successor.key).fixed(successor.consent);
 }
 
 function readFlag(reader: Reader): boolean {

@@ -37,7 +37,7 @@ export interface InnerProof {
 export function encodeRow(head: RowHeader, body: Exclude<Body, Inert>): Uint8Array {
   const writer = new Writer().byte(rowVersion);
   writeOptionalId(writer, head.genesis);
-  writer.fixed(idBytes(head.origin)).varint(head.incarnation).varint(head.seq);
+  writer.hex(head.origin).varint(head.incarnation).varint(head.seq);
   writeOptionalId(writer, head.prev);
   writeOptionalId(writer, head.seen);
   writer.varint(head.rank).varint(head.wallMs).varint(kindCodes[body.kind]).blob(encodeBody(body));
@@ -89,15 +89,15 @@ export type JoinClaimFields = Pick<Admit, "mint" | "tokenKey" | "key" | "name" |
 
 /** The bytes of a join claim, to be signed in `joinDomain`. */
 export function joinClaimBytes(claim: JoinClaimFields): Uint8Array {
-  const writer = new Writer().fixed(idBytes(claim.genesis)).fixed(idBytes(claim.mint));
-  writer.fixed(idBytes(claim.tokenKey)).fixed(idBytes(claim.key));
+  const writer = new Writer().hex(claim.genesis).hex(claim.mint);
+  writer.hex(claim.tokenKey).hex(claim.key);
   writeMemberDetails(writer, claim);
   return writer.finish();
 }
 
 /** The bytes a successor signs in `successionDomain` to consent that it takes over from the leaver. */
 export function successionBytes(genesis: RowId, leaver: BoltId, successor: BoltId): Uint8Array {
-  return new Writer().fixed(idBytes(genesis)).fixed(idBytes(leaver)).fixed(idBytes(successor)).finish();
+  return new Writer().hex(genesis).hex(leaver).hex(successor).finish();
 }
 
 /** The bytes a recovery key signs in `replacementDomain` to consent that this bolt replaces it. */
@@ -106,7 +106,7 @@ export function replacementBytes(
   by: BoltId,
   body: Pick<ReplaceRecovery, "former" | "key" | "cut">,
 ): Uint8Array {
-  return writeReplacement(new Writer().fixed(idBytes(genesis)).fixed(idBytes(by)), body).finish();
+  return writeReplacement(new Writer().hex(genesis).hex(by), body).finish();
 }
 
 /** The signatures and keys inside a body, without which it is inert; none in most kinds. */
@@ -161,7 +161,7 @@ function leaveProofs(genesis: RowId, leaver: BoltId, { successor }: Leave): read
 
 function writeOptionalId(writer: Writer, id: RowId | null): void {
   if (id === null) writer.byte(0);
-  else writer.byte(1).fixed(idBytes(id));
+  else writer.byte(1).hex(id);
 }
 
 function readOptionalId(reader: Reader): RowId | null {
@@ -187,7 +187,7 @@ function readRow(payload: Uint8Array): Row {
   const body = reader.blob(rowLimits.rowBytes);
   reader.end();
   checkHeader(head, code === kindCodes.genesis);
-  return { ...head, id: rowIdOfPayload(payload), body: decodeBody(code, body) };
+  return { id: rowIdOfPayload(payload), body: decodeBody(code, body), ...head };
 }
 
 /** GENESIS stands alone at the beginning; every other row has a genesis, a `prev` and a `seen`. */

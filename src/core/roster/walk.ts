@@ -70,7 +70,7 @@ export function appendMember(result: WalkResult, { message }: SignedRow, admit: 
   const age = { rank: message.rank, id: message.id };
   const admission = admissionOf(admit.key, message.id, message.origin, age, admit);
   const count = [...result.admitted.values()].filter(({ member }) => countsTowardLimit(member.standing)).length;
-  const member = { ...memberOf(admission, result.admitted.size), standing: standingAfter(count) };
+  const member = memberOf(admission, result.admitted.size, standingAfter(count));
   return { ...result, admitted: new Map(result.admitted).set(admit.key, { member, removes: [], leave: null }) };
 }
 
@@ -156,7 +156,7 @@ class Walk {
       const successor = this.#successorIn(leave, admission.key);
       const standing = this.#standingOf(removes, leave, successor);
       const unclaimed: AdmittedMember = {
-        member: { ...memberOf(admission, this.#admitted.size), standing },
+        member: memberOf(admission, this.#admitted.size, standing),
         removes,
         leave,
       };
@@ -263,9 +263,9 @@ function admissionOf(key: BoltId, admittedBy: RowId, sponsor: BoltId, age: Age, 
   return { key, admittedBy, sponsor, age, name: claimed.name, patterns, addresses: claimed.addresses };
 }
 
-function memberOf(admission: Admission, order: number): Omit<Member, "standing"> {
+function memberOf(admission: Admission, order: number, standing: Member["standing"]): Member {
   const { key, admittedBy, sponsor, age, name, patterns, addresses } = admission;
-  return { id: key, order, name, admittedBy, sponsor, age, patterns, addresses };
+  return { id: key, order, name, admittedBy, sponsor, age, patterns, addresses, standing };
 }
 
 /** The patterns after these CLAIMs: a pattern kept from before keeps its age, a new one is as old as its CLAIM. */

@@ -6,7 +6,7 @@
  */
 import { concat, decoding, equalBytes, Malformed, Reader, Writer } from "../kernel/bytes.ts";
 import { hmacSha256, inDomain, sha256 } from "../kernel/digest.ts";
-import { fromHex, toHex } from "../kernel/hex.ts";
+import { toHex } from "../kernel/hex.ts";
 import { boltIdOf, idBytes, rowIdOf } from "../kernel/id.ts";
 import type { BoltId, RowId } from "../kernel/id.ts";
 import { encodeUtf8 } from "../kernel/utf8.ts";
@@ -22,6 +22,7 @@ const magic = Uint8Array.of(0x56, 0x47, 0x53, 0x31);
 const headBytes = 4 + 1 + 4 + 4 + 8 + 64;
 const beaconVersion = 1;
 export const beaconDomain = "vigo.beacon.1";
+const beaconPrefix = inDomain(beaconDomain, new Uint8Array(0));
 
 /** The largest payload of a row that is pushed by datagram. */
 export const pushedRowBytesMax: number = datagramBytesMax - headBytes;
@@ -134,17 +135,17 @@ function macOf(kindByte: Uint8Array, signed: SignedBytes, keys: DatagramKeys): U
 export function encodeBeacon(beacon: Beacon): Uint8Array {
   const writer = new Writer()
     .byte(beaconVersion)
-    .fixed(idBytes(beacon.author))
+    .hex(beacon.author)
     .varint(beacon.incarnation)
     .varint(beacon.number)
     .varint(beacon.intervalMs)
     .varint(beacon.wallMs)
-    .fixed(fromHex(beacon.digest))
+    .hex(beacon.digest)
     .byte(beacon.head === null ? 0 : 1);
-  if (beacon.head !== null) writer.fixed(idBytes(beacon.head));
+  if (beacon.head !== null) writer.hex(beacon.head);
   writer.varint(beacon.rank);
   for (const name of counterNames) writer.varint(beacon.counters[name]);
-  writer.varint(beacon.fleet.version).fixed(fromHex(beacon.fleet.root));
+  writer.varint(beacon.fleet.version).hex(beacon.fleet.root);
   return writer.byte(beacon.stopping ? 1 : 0).finish();
 }
 
@@ -183,13 +184,14 @@ function readFlag(reader: Reader): boolean {
 }
 
 /** The signed bytes of a beacon; they include the genesis, which does not travel. */
-function signedPart(genesis: RowId, payload: Uint8Array): Uint8Array {
-  return inDomain(beaconDomain, concat(idBytes(genesis), payload));
+function signedPart(genesis: RowId, payload: Uint8Array): Writer {
+  return new Writer().fixed(beaconPrefix).hex(genesis).fixed(payload);
 }
 
 export function signBeacon(beacon: Beacon, signer: Signer): SignedBeacon {
   const payload = encodeBeacon(beacon);
-  return asVerified(beacon, signer.id, payload, signer.sign(signedPart(beacon.genesis, payload)));
+  const signature = signedPart(beacon.genesis, payload).lend((bytes) => signer.sign(bytes));
+  return asVerified(beacon, signer.id, payload, signature);
 }
 
 export function checkBeacon(signed: SignedBytes, genesis: RowId, verifier: Verifier): SignedBeacon | Malformed {
@@ -199,7 +201,7 @@ export function checkBeacon(signed: SignedBytes, genesis: RowId, verifier: Verif
   const holds =
     signed.signature.length === 64 &&
     verifier.acceptsKey(publicKey) &&
-    verifier.verify(publicKey, signedPart(genesis, signed.payload), signed.signature);
+    verifier.verify(publicKey, signedPart(genesis, signed.payload).finish(), signed.signature);
   if (!holds) return new Malformed("beacon signature does not hold");
   return asVerified(beacon, beacon.author, signed.payload, signed.signature);
 }

@@ -99,11 +99,11 @@ export class DatagramGate {
   }
 
   #spend(name: string, now: Micros): boolean {
-    const bucket = this.#buckets.get(name) ?? { tokens: burst, at: now };
+    let bucket = this.#buckets.get(name);
+    if (bucket === undefined) this.#buckets.set(name, (bucket = { tokens: burst, at: now }));
     const refill = ((now - bucket.at) / secondUs) * perSecond;
     bucket.tokens = Math.min(burst, bucket.tokens + refill);
     bucket.at = now;
-    this.#buckets.set(name, bucket);
     if (bucket.tokens < 1) return false;
     bucket.tokens -= 1;
     return true;

@@ -71,7 +71,7 @@ export function checkIn(room: EnvoysRoom, call: CallId, envoy: EnvoyId, request:
   if (rejected !== null) return ctx.respond(call, { type: "refused", refusal: rejected });
   const isNew = entry === undefined && write !== null;
   if (isNew && isFull(room)) return ctx.respond(call, waitReply(refusals.tooManyEnvoys, 60_000));
-  carryOut(room, call, decision, { ...presented, request }, ctx);
+  carryOut(room, call, decision, { request, ...presented }, ctx);
 }
 
 function carryOut(
@@ -166,7 +166,7 @@ export function elsewhereReply(held: Placement, world: World): Extract<AgentRepl
   const intervalMs = Math.round(toMs(world.config.checkinUs));
   const answer = waitReply(refusal, retryMsMax(intervalMs, spreadOf(world.fleetOf(held.owner)?.size ?? 0, intervalMs)));
   const ownerAt = endpointOf(held.owner, world);
-  return ownerAt === undefined ? answer : { ...answer, ownerAt };
+  return ownerAt === undefined ? answer : { ownerAt, ...answer };
 }
 
 export function waitReply(refusal: Refusal, retryMs: number): Extract<AgentReply, { type: "wait" }> {

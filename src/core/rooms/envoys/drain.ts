@@ -114,8 +114,9 @@ export function continueDrain(room: EnvoysRoom, ctx: EnvoysContext): void {
   if (drain === null || drainAt === null || drainAt > now) return;
   moves.drainAt = after(now, moveInterval);
   if (ctx.world.storeFailed !== null) return;
-  const others = targets(ctx.world);
   if (moves.toDrain.length === 0) moves.toDrain = [...room.ledger.awaitedEnvoys()].reverse();
+  if (moves.toDrain.length === 0) return;
+  const others = targets(ctx.world);
   let begun = 0;
   for (let looks = 0; looks < movePageMax && begun < drain.perS && room.offers.size < envoysLimits.offers; looks++) {
     const envoy = moves.toDrain.pop();

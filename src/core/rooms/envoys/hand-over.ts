@@ -6,6 +6,7 @@
  *   held --offer--> (target: granted) --took--> moved --agent checks in there--> (target: held) --arrived--> done
  *                                     --refused, late--> held
  */
+import { extended } from "../../kernel/collections.ts";
 import { canRise, comparePlacements, isSamePlacement } from "../../fleet-model/placement.ts";
 import type { EnvoyRecord, PlacedBy } from "../../fleet-model/record.ts";
 import { placementOf } from "../../fleet-model/record.ts";
@@ -114,7 +115,7 @@ export function offer(
   ctx: EnvoysContext,
 ): void {
   room.offers.set(record.envoy, to);
-  const terms = { ...offerOf(record, by), policy: policyMark(ctx.world) };
+  const terms = extended(offerOf(record, by), { policy: policyMark(ctx.world) });
   const request: PeerRequest =
     "receipt" in terms ? { type: "offer-envoy", ...terms } : { type: "offer-expected", ...terms };
   ctx.call({ bolt: to }, request, offerTimeout, { type: "offer", offered: offeredIn(terms), by, target: to, caller });

@@ -11,7 +11,7 @@ import type { EnvoyRecord } from "../../fleet-model/record.ts";
 import { isEnrolling, placementOf } from "../../fleet-model/record.ts";
 import type { Health } from "../../fleet-model/run.ts";
 import { noHealth } from "../../fleet-model/run.ts";
-import { compareText } from "../../kernel/collections.ts";
+import { compareText, extended } from "../../kernel/collections.ts";
 import type { BoltId, EnvoyId } from "../../kernel/id.ts";
 import type { Micros } from "../../kernel/time.ts";
 import { after, micros, ofMs } from "../../kernel/time.ts";
@@ -58,7 +58,7 @@ export function noticeOf(record: EnvoyRecord, self: BoltId, health: Health = noH
   const stage = stageOf(record);
   if (stage === null) return null;
   const { fence, generation, owner: to } = placementOf(record);
-  const fields = { ...health, lastRun: health.lastNumber, envoy, hostname, fence, generation, placedBy };
+  const fields = { lastRun: health.lastNumber, envoy, hostname, fence, generation, placedBy, ...health };
   const from = state.type === "granted" ? (state.base?.owner ?? self) : self;
   return { stage, row: rowAt(stage, fields), from, to, sinceMs: 0 };
 }
@@ -71,7 +71,7 @@ function stageOf({ state }: EnvoyRecord): MoveStage | null {
 
 /** No bolt has a connection to a machine on its way. */
 function rowAt(stage: MoveStage, fields: Omit<ServedRow, "digest" | "reachability">): ServedRow {
-  return fleetRow({ ...fields, reachability: stage === "arrived" ? "online" : "offline" }) as ServedRow;
+  return fleetRow(extended(fields, { reachability: stage === "arrived" ? "online" : "offline" })) as ServedRow;
 }
 
 export function isPending({ stage }: MoveNotice): boolean {
@@ -103,7 +103,7 @@ export function keepMove({ moving }: Room, notice: MoveNotice, { now, config }: 
   const row = rowAt(notice.stage, { ...run, hostname, fence, generation, placedBy });
   const sources = [...new Set([notice.from, ...(before?.sources ?? [])])].filter((bolt) => bolt !== notice.to);
   const sinceMs = isSame && notice.sinceMs === 0 ? before.sinceMs : notice.sinceMs;
-  moving.known.set(envoy, { ...notice, row, sinceMs, sources: sources.slice(0, sourcesMax), until });
+  moving.known.set(envoy, extended(notice, { row, sinceMs, sources: sources.slice(0, sourcesMax), until }));
   return true;
 }
 

@@ -192,11 +192,8 @@ function rowOf({ ledger, served }: EnvoysRoom, envoy: EnvoyId, world: World): Fl
   const envoyState = served.get(envoy);
   const { status, drift, policyVersion, fingerprint, lastNumber: lastRun, lastRunMs } = envoyState?.health ?? noHealth;
   const run = { policyVersion, fingerprint, lastRun, lastRunMs };
-  return fleetRow({
-    ...{ envoy, hostname, fence, generation, placedBy, status, drift },
-    reachability: envoyState?.isOffline === true ? "offline" : "online",
-    ...run,
-  });
+  const reachability = envoyState?.isOffline === true ? "offline" : "online";
+  return fleetRow({ envoy, hostname, fence, generation, placedBy, status, drift, reachability, ...run });
 }
 
 /** Whether a fenced bolt had the removed envoy last, or the last fleet of a lost bolt could bring it back. */

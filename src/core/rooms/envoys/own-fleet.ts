@@ -71,6 +71,7 @@ export class OwnFleet {
   }
 
   #takeChanges({ rowOf }: OwnFleetSource): readonly RowChange[] {
+    if (this.#dirty.size === 0) return [];
     const changes: RowChange[] = [];
     for (const envoy of this.#dirty) {
       const before = this.#rows.get(envoy) ?? null;

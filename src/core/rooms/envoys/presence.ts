@@ -160,7 +160,8 @@ export class ServedEnvoys {
   ): CheckedInEnvoy | undefined {
     const entry = this.#served.get(envoy);
     if (entry === undefined) return undefined;
-    const [nowMs, intervalMs] = [wholeMs(now), wholeMs(interval)];
+    const nowMs = wholeMs(now);
+    const intervalMs = wholeMs(interval);
     const gap = nowMs - entry.seenAt;
     if (entry.seenAt !== never && gap * 2 >= intervalMs) {
       const counted = Math.min(gap, entry.cadence * timeout);
@@ -240,7 +241,8 @@ export class ServedEnvoys {
 
   /** Marks envoys as offline that have been silent for too long. */
   findSilent(now: Micros): void {
-    const [due, nowMs] = [this.#wheel.due(), wholeMs(now)];
+    const due = this.#wheel.due();
+    const nowMs = wholeMs(now);
     if (due === undefined || due > nowMs) return;
     if (nowMs - due > stallMs) {
       this.#listensSince = nowMs;

@@ -75,6 +75,7 @@ export function continuePushes(room: EnvoysRoom, ctx: EnvoysContext): void {
 
 /** Whether any job has a page to store. */
 export function isPushDue({ pushes }: EnvoysRoom): boolean {
+  if (pushes.jobs.size === 0) return false;
   for (const job of pushes.jobs.values()) if (isReady(job)) return true;
   return false;
 }

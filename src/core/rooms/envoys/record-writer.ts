@@ -4,6 +4,7 @@
  *
  *   free --record--> being stored --stored--> in the ledger, answered        --failed--> as before, refused
  */
+import { extended } from "../../kernel/collections.ts";
 import type { Placement } from "../../fleet-model/placement.ts";
 import { isSamePlacement } from "../../fleet-model/placement.ts";
 import type { EnvoyRecord } from "../../fleet-model/record.ts";
@@ -27,7 +28,7 @@ export function writeRecord(
   room.writing.add(record);
   const continuation = { type: "write", forCall: orderOf(answer), record, answer } as const;
   if (isSigned) {
-    const assignment = assignmentOf({ ...record, placement: placementOf(record) }, ctx.world);
+    const assignment = assignmentOf(extended(record, { placement: placementOf(record) }), ctx.world);
     return ctx.store([], [{ type: "assignment", assignment, record }], continuation);
   }
   const assignment = room.ledger.get(record.envoy)?.assignment ?? null;

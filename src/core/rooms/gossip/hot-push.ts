@@ -80,6 +80,7 @@ function hasLeft(view: RosterView, author: BoltId): boolean {
 export function onPushesDue({ state }: GossipRoom, ctx: GossipContext): void {
   const { pushes } = state;
   const { now } = ctx.world;
+  if (pushes.queue.length === 0) return;
   if (!sendsBeacons(ctx.world)) pushes.queue = [];
   for (const push of pushes.queue) {
     if (push.at > now) continue;

@@ -127,7 +127,7 @@ export function nextBeacon({ state }: GossipRoom, world: World): Beacon | null {
     intervalMs: Math.round(toMs(world.config.tier1Us)),
     wallMs: world.clockMs,
     digest: world.roster.digest().slice(0, 32),
-    head: world.roster.index.heads(world.self).at(-1)?.message.id ?? null,
+    head: world.roster.index.headIds(world.self).at(-1) ?? null,
     rank: world.roster.headRank(),
     counters: world.counters,
     fleet: world.fleetHead(),

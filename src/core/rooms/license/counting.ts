@@ -42,17 +42,25 @@ export interface ReportedCount extends Pick<CountedBolt, "bolt" | "name" | "envo
 /** The count of a bolt for the sum: never above the limit of its own license, whatever it claims (T57). */
 export function countBolt({ bolt, name, envoys, ageMs, isSelf, limit, takenOver }: ReportedCount): CountedBolt {
   const most = limit ?? freeNodes;
-  const known = { bolt, name, envoys, ageMs, limit: most };
-  if (isSelf) return { ...known, weighed: envoys, why: "its own count" };
-  if (ageMs === null) return { ...known, weighed: 0, why: "never heard" };
+  const counted = (weighed: number, why: string): CountedBolt => ({
+    bolt,
+    name,
+    envoys,
+    ageMs,
+    limit: most,
+    weighed,
+    why,
+  });
+  if (isSelf) return counted(envoys, "its own count");
+  if (ageMs === null) return counted(0, "never heard");
   const says =
     limit === null ? `no license of it is known, so it weighs ${most} at most` : `its license is for ${most}`;
   if (takenOver > 0) {
     const weighed = Math.min(most, Math.max(0, envoys - takenOver));
-    return { ...known, weighed, why: `silent; ${takenOver} of its envoys are with other bolts by now` };
+    return counted(weighed, `silent; ${takenOver} of its envoys are with other bolts by now`);
   }
-  if (envoys > most) return { ...known, weighed: most, why: `claims ${envoys}; ${says}` };
-  return { ...known, weighed: envoys, why: "its newest count known here" };
+  if (envoys > most) return counted(most, `claims ${envoys}; ${says}`);
+  return counted(envoys, "its newest count known here");
 }
 
 /** The input of the counting rule. `fullSinceMs`: the time at which the limit was reached; null below it. */

@@ -4,6 +4,7 @@
  *
  *   PROFILE with a license of our authority --verify--> its limit        another or none --> the free tier
  */
+import { memoized } from "../../kernel/collections.ts";
 import { NextDeadline, after, ofMs } from "../../kernel/time.ts";
 import type { Deadline, Micros } from "../../kernel/time.ts";
 import { fromHex } from "../../kernel/hex.ts";
@@ -63,6 +64,7 @@ const settingName = "licence-full-since";
 const countInterval = ofMs(60_000);
 /** The interval while a bolt is silent: envoys that others take over count twice until the next count. */
 const silentCountInterval = ofMs(10_000);
+const parseOnce = memoized(parseLicense);
 
 export class Licensing implements Room<LicenseContinuations, LicenseState> {
   readonly #limits: Map<BoltId, { readonly hash: string; readonly nodes: number | null }>;
@@ -74,7 +76,6 @@ export class Licensing implements Room<LicenseContinuations, LicenseState> {
   readonly #replicas: TakenOverCounts;
   readonly #envoys: ExpectedEnvoys;
   readonly #soonest = new NextDeadline();
-  #own: { readonly file: Uint8Array; readonly license: License | null } | null = null;
 
   constructor(state: LicenseState, peers: PeerReports, replicas: TakenOverCounts, envoys: ExpectedEnvoys) {
     this.#limits = new Map(state.limits);
@@ -172,7 +173,7 @@ export class Licensing implements Room<LicenseContinuations, LicenseState> {
       const hash = ctx.world.roster.profileHash(bolt) ?? "";
       if (bolt === ctx.world.self || this.#limits.get(bolt)?.hash === hash) continue;
       this.#limits.set(bolt, { hash, nodes: null });
-      const parsed = parseLicense(file);
+      const parsed = parseOnce(file);
       if (!parsed.ok || parsed.value.authority !== authority) continue;
       const { nodes, signedBytes, signature } = parsed.value;
       ctx.verify(fromHex(authority), signedBytes, signature, { type: "limit", bolt, hash, nodes });
@@ -187,7 +188,7 @@ export class Licensing implements Room<LicenseContinuations, LicenseState> {
     const allowance = allowanceOf(this.#license(world));
     const others = reports.filter(({ id }) => id !== world.self);
     const bolts = [
-      countBolt({ ...own, isSelf: true, limit: allowance.nodes, takenOver: 0 }),
+      countBolt({ isSelf: true, limit: allowance.nodes, takenOver: 0, ...own }),
       ...others.map(({ id, name, counters, ageMs }) => {
         const limit = this.#limits.get(id)?.nodes ?? null;
         const takenOver = this.#takenOverFrom(id, world);
@@ -196,8 +197,7 @@ export class Licensing implements Room<LicenseContinuations, LicenseState> {
     ];
     const nowMs = Math.max(wallMs, clockMs + this.#aheadMs);
     const expected = this.#envoys.expected();
-    const counted = { allowance, bolts, expected, fullSinceMs: this.#fullSinceMs };
-    return { mode: config.licenseMode, ...counted, nowMs, clockMs };
+    return { mode: config.licenseMode, allowance, bolts, expected, fullSinceMs: this.#fullSinceMs, nowMs, clockMs };
   }
 
   /**
@@ -213,11 +213,8 @@ export class Licensing implements Room<LicenseContinuations, LicenseState> {
 
   /** The license of this bolt, which was checked at the start. */
   #license({ config }: World): License | null {
-    if (this.#own?.file !== config.license) {
-      const parsed = config.license.length === 0 ? null : parseLicense(config.license);
-      this.#own = { file: config.license, license: parsed?.ok === true ? parsed.value : null };
-    }
-    return this.#own.license;
+    const parsed = parseOnce(config.license);
+    return parsed.ok ? parsed.value : null;
   }
 }
 
@@ -227,9 +224,8 @@ function idsOf(reports: readonly Pick<BoltReport, "id">[]): BoltId[] {
 
 /** The lead of most other clocks over this one: a clock that was set back does not revive a license (T56). */
 function aheadMs(others: readonly Pick<BoltReport, "skewMs" | "ageMs" | "staleAfterMs">[]): number {
-  const skews = others.flatMap(({ ageMs, staleAfterMs, skewMs }) => {
-    return skewMs !== null && ageMs !== null && ageMs < staleAfterMs ? [skewMs] : [];
-  });
+  const fresh = others.filter(({ ageMs, staleAfterMs }) => ageMs !== null && ageMs < staleAfterMs);
+  const skews = fresh.map(({ skewMs }) => skewMs).filter((skewMs) => skewMs !== null);
   if (skews.length < 2) return 0;
   const middle = [...skews, 0].sort((a, b) => a - b)[Math.floor(skews.length / 2)] ?? 0;
   return Math.max(0, middle);

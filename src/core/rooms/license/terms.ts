@@ -146,7 +146,7 @@ function parseValues(values: readonly string[], file: Uint8Array, text: string):
   const head = headText(terms, authority);
   if (`${head}signature: ${signature}\n` !== text) return corrupt("it is not in the form that licenses are written in");
   const signedBytes = inDomain(domain, encodeUtf8(head));
-  return done({ ...terms, authority, signature: fromHex(signature), signedBytes, file: file.slice() });
+  return done({ authority, signature: fromHex(signature), signedBytes, file: file.slice(), ...terms });
 }
 
 function headText(terms: LicenseTerms, authority: string): string {

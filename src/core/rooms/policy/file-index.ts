@@ -30,7 +30,9 @@ export function savedIndex(settings: ReadonlyMap<string, string>): ReadonlyMap<s
 
 /** Writes it anew when a large policy has come. One that this build cannot read is left for a later build. */
 export function saveIndex({ held, files }: PolicyRoom, ctx: PolicyContext): void {
-  const trees = [...held].flatMap(([tree, size]) => (size >= largeBytes && files.named.get(tree) !== null ? tree : []));
+  const trees = [...held]
+    .filter(([tree, size]) => size >= largeBytes && files.named.get(tree) !== null)
+    .map(([tree]) => tree);
   if (ctx.world.storeFailed !== null || trees.every((tree) => files.indexed.includes(tree))) return;
   files.indexed = trees;
   const index: SavedIndex = { files: [], trees: [] };

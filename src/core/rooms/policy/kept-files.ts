@@ -20,9 +20,9 @@ export function initialFiles(
 ): FilesState {
   const index = savedIndex(settings);
   const files: FilesState = {
+    indexed: [...index.keys()],
     ...{ named: new Map(), held: new Set(held), importing: new Map(), wanted: new Map(), wantedFor: null },
     ...{ fetch: null, queue: [], silent: new Set(), unavailable: new Map(), retryAt: null, rounds: 0, reads: 0 },
-    indexed: [...index.keys()],
   };
   for (const { digest, bytes } of policies) {
     const named = index.get(digest);

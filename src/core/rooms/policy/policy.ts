@@ -62,8 +62,8 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
 
   constructor(state: PolicyState) {
     this.#room = {
-      ...state,
       cache: new PolicyCache(),
+      ...state,
       held: new Map(state.held),
       unservable: new Map(state.unservable),
       publishing: new Map(clonePlain(state.publishing)),

@@ -140,7 +140,20 @@ function reportOf({ row, bolt }: SourcedRow, world: World): EnvoyReport {
   const misplaced = isMisplaced(row, bolt, world.roster.routing());
   const boltName = nameOf(world, bolt);
   return {
-    ...{ envoy, hostname, bolt, boltName, status, drift, reachability, misplaced },
-    ...{ placedBy, fence, generation, policyVersion, fingerprint, lastRun, lastRunMs },
+    envoy,
+    hostname,
+    bolt,
+    boltName,
+    status,
+    drift,
+    reachability,
+    misplaced,
+    placedBy,
+    fence,
+    generation,
+    policyVersion,
+    fingerprint,
+    lastRun,
+    lastRunMs,
   };
 }

@@ -75,6 +75,7 @@ export function startQuery(
 
 /** Continues the scans of all queries when they are due. */
 export function continueAll(room: QueryRoom, ctx: QueryContext): void {
+  if (room.queries.size === 0) return;
   let budget: number = queryLimits.budget;
   for (const [number, pending] of [...room.queries]) {
     if (pending.scans.length > 0) budget = continueQuery(room, number, pending, budget, ctx);
@@ -84,6 +85,7 @@ export function continueAll(room: QueryRoom, ctx: QueryContext): void {
 
 /** Whether any scan is unfinished. */
 export function hasScans({ queries }: QueryRoom): boolean {
+  if (queries.size === 0) return false;
   for (const { scans } of queries.values()) if (scans.length > 0) return true;
   return false;
 }

@@ -6,6 +6,7 @@
  *   requested --some too old for changes--> digests of one, page by page --> its missing chunks --> the next of them
  *   nothing left --> another peer, or idle            any --no answer, or rows that miss the root--> another peer
  */
+import { extended } from "../../kernel/collections.ts";
 import type { BoltId } from "../../kernel/id.ts";
 import { after, micros, ofMs } from "../../kernel/time.ts";
 import type { Micros } from "../../kernel/time.ts";
@@ -75,8 +76,8 @@ function pullFromNextPeer(room: QueryRoom, askedPeers: readonly BoltId[], ctx: Q
   const mayAsk = (bolt: BoltId): boolean =>
     links.has(bolt) && !askedPeers.includes(bolt) && (behind.length > 0 || !answered.includes(bolt));
   const authors = behind.filter(mayAsk);
-  const others = ctx.world.roster.view().members.flatMap(({ id }) => (mayAsk(id) ? [id] : []));
-  const peer = ctx.random.pick(authors.length > 0 ? authors : others);
+  const members = ctx.world.roster.view().members.map(({ id }) => id);
+  const peer = ctx.random.pick(authors.length > 0 ? authors : members.filter(mayAsk));
   if (peer === undefined) return;
   const wanted = answered.includes(peer) ? behind : [...behind, ...sought];
   const requests = wanted.slice(0, requestsMax).map((author) => fleetRequestFor(room, author, ctx));
@@ -167,7 +168,7 @@ function keepPage(
 /** The patched rows. A patch without its row is left out, which the root then reveals. */
 function patchedRows(room: QueryRoom, { author, held }: FleetRequest, patches: readonly RowPatch[]): FleetRow[] {
   const tree = held === null || patches.length === 0 ? null : room.replicas.get(author)?.history.treeAt(held);
-  return patches.flatMap((patch) => (tree ? (applyPatch(tree, patch) ?? []) : []));
+  return tree ? patches.map((patch) => applyPatch(tree, patch)).filter((row) => row !== null) : [];
 }
 
 function onPart(room: QueryRoom, pull: Pull, request: FleetRequest, part: FleetPart, ctx: QueryContext): void {
@@ -196,7 +197,8 @@ function onPart(room: QueryRoom, pull: Pull, request: FleetRequest, part: FleetP
 
 /** A bolt restored from an old disk learns here that others serve some of its envoys (PL-18); any, of renames. */
 function reportServedElsewhere(room: QueryRoom, owner: BoltId, rows: readonly FleetRow[], ctx: QueryContext): void {
-  const isOurs = (row: FleetRow): boolean => isMoved(row) && room.ownFleet.servesBelow(row.envoy, { ...row, owner });
+  const isOurs = ({ envoy, fence, generation }: FleetRow): boolean =>
+    isMoved({ fence, generation }) && room.ownFleet.servesBelow(envoy, { fence, generation, owner });
   if (rows.some(isOurs)) ctx.offer({ type: "served-elsewhere" });
   const envoys = rows
     .filter((row) => isMoved(row) && (room.ownFleet.hostnameOf(row.envoy) ?? row.hostname) !== row.hostname)
@@ -214,7 +216,7 @@ function fetchNextOutdated(room: QueryRoom, pull: Pull, ctx: QueryContext): void
     return pullFromNextPeer(room, pull.askedPeers, ctx);
   }
   pull.outdated = others;
-  pull.transfer = { ...next, size: 0, count: 0, digests: [], chunks: new Map() };
+  pull.transfer = extended(next, { size: 0, count: 0, digests: [], chunks: new Map() });
   askDigests(room, pull, next, 0, ctx);
 }
 

@@ -2,6 +2,7 @@
  * Replicas of other bolts' fleets. A replica is checked against the root in a beacon signed by the author,
  * so it does not matter which peer relayed the rows (FT-6).
  */
+import { sorted } from "../../kernel/collections.ts";
 import type { FleetVersion } from "../../fleet-model/fleet-history.ts";
 import { FleetHistory, compareFleetVersions } from "../../fleet-model/fleet-history.ts";
 import type { FleetKey, FleetRow } from "../../fleet-model/fleet-row.ts";
@@ -50,7 +51,7 @@ export function updateFromBeacons(room: QueryRoom, ctx: QueryContext): BoltId[] 
   const { beforeRestore } = room;
   const departed = lastDeparted(world);
   const silent = [...departed];
-  for (const author of [...room.replicas.keys()]) {
+  for (const author of room.replicas.keys()) {
     if (isOther(author, world) || author === beforeRestore?.message.author) continue;
     if (!departed.includes(author)) room.replicas.delete(author);
   }
@@ -77,11 +78,11 @@ const departedMax = 32;
 function lastDeparted({ roster, self }: World): readonly BoltId[] {
   const { admitted, members } = roster.view();
   if (admitted.length === members.length) return [];
-  return admitted
-    .flatMap(({ id, standing }) =>
-      "row" in standing && id !== self ? [{ id, rank: roster.get(standing.row)?.message.rank ?? 0 }] : [],
-    )
-    .sort((a, b) => a.rank - b.rank)
+  const departed: { readonly id: BoltId; readonly rank: number }[] = [];
+  for (const { id, standing } of admitted) {
+    if ("row" in standing && id !== self) departed.push({ id, rank: roster.get(standing.row)?.message.rank ?? 0 });
+  }
+  return sorted(departed, (a, b) => a.rank - b.rank)
     .slice(-departedMax)
     .map(({ id }) => id);
 }

@@ -105,9 +105,9 @@ function pageOf({ rows, removed }: Delta, base: FleetTree | null, after: FleetKe
   const last = taken.at(-1)?.key;
   const isWhole = last === undefined || taken.length === ordered.length;
   const page = {
-    rows: taken.flatMap((item) => (item.type === "row" ? [item.row] : [])),
-    patches: taken.flatMap((item) => (item.type === "patch" ? [item.patch] : [])),
-    removed: taken.flatMap((item) => (item.type === "removed" ? [keyOf(item)] : [])),
+    rows: taken.filter((item) => item.type === "row").map(({ row }) => row),
+    patches: taken.filter((item) => item.type === "patch").map(({ patch }) => patch),
+    removed: taken.filter((item) => item.type === "removed").map(keyOf),
     next: isWhole ? null : keyOf({ key: last }),
   };
   return { page, bytes };

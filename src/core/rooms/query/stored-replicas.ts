@@ -88,7 +88,9 @@ function dueWrite(
 }
 
 function byDigest(chunks: readonly Chunk[]): StoredReplica["chunks"] {
-  return new Map(chunks.map((chunk) => [chunk.digest(), chunk.rows]));
+  const rows = new Map<string, readonly FleetRow[]>();
+  for (const chunk of chunks) rows.set(chunk.digest(), chunk.rows);
+  return rows;
 }
 
 function areSameEnvoys(rows: readonly FleetRow[], others: readonly FleetRow[]): boolean {

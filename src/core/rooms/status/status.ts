@@ -2,6 +2,7 @@
  * The status room: read-only reports about the bolt, its spanner, routes and evidence, and the fan-outs of
  * `--all-views` and `--verify`. Only this room reads the reports of the others.
  */
+import { extended } from "../../kernel/collections.ts";
 import type { BoltId } from "../../kernel/id.ts";
 import type { Outcome } from "../../kernel/refusal.ts";
 import { done } from "../../kernel/refusal.ts";
@@ -75,10 +76,11 @@ export class Status implements Pick<Room<StatusContinuations, never>, "handlers"
       rows: world.roster.size(),
       isolated: isInGossip && gossip.isolated(world),
       multicastWorks: isInGossip ? gossip.multicastWorks(world) : null,
-      bolts: gossip.reports(world).map((report) => ({
-        ...replicas.withLastKnown(report, world),
-        rowsAgeMs: replicas.rowsAgeMs(report.id, world),
-      })),
+      bolts: gossip
+        .reports(world)
+        .map((report) =>
+          extended(replicas.withLastKnown(report, world), { rowsAgeMs: replicas.rowsAgeMs(report.id, world) }),
+        ),
       contested: world.roster.routing().contests(),
       alarms: view.alarms,
       undone: undoneReports(world),
