@@ -1,8 +1,8 @@
 name: restart herd
 about: >-
-  A power cut ends 600 agents, and all of them start in one moment. They ask within the ten seconds that their bolt has
-  named, not at once, and their usual check-ins stay spread over an interval.
-rules: [EV-2, EV-17]
+  A power cut ends 600 agents, and all of them start in one moment. They come back spread over an interval, not at once: no
+  second sees many more of them than any other.
+rules: [EV-2]
 bolts: {count: 1, tier1: 10s, checkin: 60s}
 steps:
   - {at: 0s, do: found, on: b1}
@@ -11,7 +11,6 @@ steps:
   - {at: 50s, do: enrol, on: b1, envoys: 200, hostname: "c{n}.b1.example.com"}
   - {at: 300s, fault: agent-restart, envoys: "*.b1.example.com"}
 expect:
-  - always: {on: b1, busiest_second: 95, since: 299s}
-  - always: {on: b1, busiest_second: 25, since: 312s}
+  - always: {on: b1, busiest_second: 25, since: 299s}
   - finally: {on: b1, counts: {envoys: 600, offline: 0}}
 settle: 5m

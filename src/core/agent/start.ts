@@ -36,6 +36,8 @@ export function planStart(boot: AgentBoot, interval: Micros, nowMs: number, rand
   }
   if (isAtOnce) return { dueMs: nowMs, reconnect: null, heldUntilMs: nowMs + answerMs };
   const usualMs = nowMs + random.below(intervalMs);
+  // The usual times fill such a span already: a question before them would double the load.
+  if (boot.spreadMs === intervalMs) return { dueMs: usualMs, reconnect: null, heldUntilMs: usualMs + answerMs };
   const spread = { spreadMs: boot.spreadMs ?? tenthMs, spanMsMax: 2 * intervalMs };
   const { atMs, spanMs } = scheduleReconnect(null, spread, nowMs, random);
   // Nobody asks before its moment in the span, or up to twice as many would connect at first as the bolt has planned.

@@ -44,12 +44,14 @@ import { rateLimitWait, takeFromLimit } from "../../kernel/rate-limit.ts";
 /**
  * The span over which `envoys` agents connect anew (EV-13). A connection costs some milliseconds, thirty times a
  * check-in, so at most 100 are opened in a second. Past ten thousand it is 40, which leaves time to collect the garbage
- * of a heap that holds them all. Everybody is back within two intervals.
+ * of a heap that holds them all. Agents that check in every minute or more often are soon back anyway, so there it is
+ * 10 while that fits into an interval. Everybody is back within two intervals.
  */
 export function spreadOf(envoys: number, intervalMs: number): number {
   const thousands = Math.ceil(envoys / 1_000);
   const forLargeFleets = Math.min(Math.floor(0.9 * intervalMs), 15_000 * Math.max(0, thousands - 10));
-  return Math.min(intervalMs, 10_000 * thousands) + forLargeFleets;
+  const groups = intervalMs <= 60_000 ? Math.ceil(envoys / 100) : thousands;
+  return Math.min(intervalMs, 10_000 * groups) + forLargeFleets;
 }
 
 export function checkIn(room: EnvoysRoom, call: CallId, envoy: EnvoyId, request: CheckIn, ctx: EnvoysContext): void {
