@@ -10,7 +10,7 @@ import { build, stop } from "esbuild";
 
 /** Where processes and threads begin. */
 const programs = [
-  ...["src/programs/cli/main.js", "sim/main.js"],
+  "sim/main.js",
   ...["src/programs/server/main.js", "src/programs/trial/main.js", "src/programs/vigolicense/main.js"],
   ...[
     "src/programs/server/stacks-worker.js",
@@ -23,7 +23,8 @@ const programs = [
   ...["sim/real/power-cut-bench.js", "sim/real/herd-process.js"],
 ];
 
-const agentFolder = "src/programs/agent";
+/** Programs that have to start quickly. */
+const scriptFolders = ["src/programs/agent", "src/programs/cli"];
 
 /** Has native code, which cannot be joined. */
 const apart = ["@photostructure/sqlite"];
@@ -50,20 +51,20 @@ export async function bundle(root) {
     ...{ entryPoints, outbase: buildDir, outdir, chunkNames: "shared/[hash]", splitting: true, format: "esm" },
     ...{ external: apart, banner: { js: banner }, plugins: [keepPlaces(buildDir)] },
   };
-  const builds = [together, ...agentBuilds(buildDir, outdir)].map((options) => build({ ...common, ...options }));
+  const scripts = scriptFolders.flatMap((folder) => scriptBuilds(join(buildDir, folder), join(outdir, folder)));
+  const builds = [together, ...scripts].map((options) => build({ ...common, ...options }));
   // Its helper takes hundreds of MiB, and this process may become a server.
   const built = await Promise.all(builds).finally(() => void stop());
-  keepToAscii(join(outdir, agentFolder, "program.cjs"));
+  for (const folder of scriptFolders) keepToAscii(join(outdir, folder, "program.cjs"));
   const inputs = built.flatMap(({ metafile }) => Object.keys(metafile.inputs));
   writeFileSync(join(outdir, "LICENSES"), licensesOf(root, inputs));
 }
 
 /**
- * The agent shares nothing, so that it loads only what it uses. It is one script, a function of `require`, because
+ * Such a program shares nothing, so it loads only what it uses. It is one script, a function of `require`, because
  * Node 20 keeps compiled code of scripts and not of modules; its launcher takes the place of main.js.
  */
-function agentBuilds(buildDir, outdir) {
-  const [from, to] = [buildDir, outdir].map((top) => join(top, agentFolder));
+function scriptBuilds(from, to) {
   if (!existsSync(from)) return [];
   const script = {
     ...{ format: "cjs", banner: { js: '(function (require) {"use strict";' }, footer: { js: "})" } },

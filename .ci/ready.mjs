@@ -26,7 +26,7 @@ import {
   statSync,
   writeFileSync,
 } from "node:fs";
-import { dirname, extname, join, relative } from "node:path";
+import { dirname, extname, join, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 
 /** The top of the checkout. */
@@ -40,6 +40,7 @@ const assetExtensions = new Set([".html", ".css", ".svg", ".js", ".sql", ".proto
 const pagesScript = join(root, ".ci", "pages.mjs");
 const buildDir = join(root, ".build");
 const buildStamp = join(buildDir, ".stamp");
+const commitStamp = join(buildDir, ".commit");
 const compiledDir = join(buildDir, "compiled");
 const modulesDir = join(root, "node_modules");
 const modulesStamp = join(modulesDir, ".stamp");
@@ -60,14 +61,17 @@ export async function ready({ modulesOnly = false } = {}) {
       const wanted = `${oldestNode.major}.${oldestNode.minor}`;
       throw new NotReady(`Node ${wanted} or newer is needed; this is ${process.versions.node}.`);
     }
-    if (isModulesReady() && (modulesOnly || isBuildReady())) return;
+    if (isModulesReady() && (modulesOnly || (isBuildReady() && isVersionReady()))) return;
     await locked(async () => {
       if (!isModulesReady()) await install();
       if (!modulesOnly && !isBuildReady()) await compile();
+      if (!modulesOnly && !isVersionReady()) await nameVersion();
     });
   } catch (error) {
     const isForbidden = ["EACCES", "EPERM", "EROFS"].includes(error.code);
     if (!(error instanceof NotReady) && !isForbidden) throw error;
+    // The programs are those of the sources, and only named after an earlier commit.
+    if (isForbidden && isBuildReady() && read(commitStamp) !== null && error.path.startsWith(lockDir)) return;
     const owner = "run node .ci/ready.mjs as the user to whom the checkout belongs, then start again";
     say(isForbidden ? `not up to date, and this user cannot write ${error.path}; ${owner}.` : error.message);
     process.exit(1);
@@ -223,6 +227,7 @@ async function compile() {
   const started = Date.now();
   const signature = sourceSignature();
   say("compiling into .build");
+  rmSync(commitStamp, { force: true });
   const compiler = join(modulesDir, "typescript-native", "bin", "tsc");
   const done = spawnSync(process.execPath, [compiler, "-b", project], { cwd: root, stdio: ["ignore", 2, 2] });
   const despite = process.env.READY_DESPITE_TYPE_ERRORS === "1";
@@ -274,6 +279,28 @@ function dropOrphans(sources) {
 
 function seconds(startedMs) {
   return `${((Date.now() - startedMs) / 1000).toFixed(1)} s`;
+}
+
+// ---- the version
+
+function isVersionReady() {
+  return read(commitStamp) === commitSignature();
+}
+
+/** Changes with the commit; starting git would take longer than most commands do. */
+function commitSignature() {
+  const own = resolve(root, /^gitdir: (.+)/.exec(read(join(root, ".git")) ?? "")?.[1] ?? ".git");
+  const shared = resolve(own, read(join(own, "commondir"))?.trim() ?? ".");
+  const head = read(join(own, "HEAD")) ?? "";
+  const places = [head.replace("ref:", "").trim(), "packed-refs", "reftable/tables.list"];
+  return head + places.map((place) => read(join(shared, place))).join();
+}
+
+async function nameVersion() {
+  const signature = commitSignature();
+  const { stampVersion } = await import("./version.mjs");
+  stampVersion(root, [...sourceFolders, "package-lock.json"]);
+  writeFileSync(commitStamp, signature);
 }
 
 // ---- the lock

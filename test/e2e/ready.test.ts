@@ -38,7 +38,7 @@ let started = "";
 
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), "vigo-ready-"));
-  for (const path of [".ci/ready.mjs", ".ci/bundle.mjs", "tsconfig.base.json", "src/programs/bin/run.mjs"])
+  for (const path of [".ci/ready.mjs", ".ci/bundle.mjs", ".ci/version.mjs", "tsconfig.base.json", "src/programs/bin/run.mjs"])
     cpSync(join(top, path), join(folder, path));
   put("package.json", '{"name":"tiny","version":"1.0.0","type":"module"}');
   putLock("1.0.0");
@@ -46,8 +46,8 @@ beforeEach(() => {
     "src/tsconfig.json",
     '{"extends":"../tsconfig.base.json","compilerOptions":{"types":["node"]},"include":["**/*"]}',
   );
-  put("src/programs/cli/main.ts", program);
-  put(".ci/tiny.mjs", 'import { run } from "../src/programs/bin/run.mjs";\nawait run("src/programs/cli/main.js");\n');
+  put("src/programs/server/main.ts", program);
+  put(".ci/tiny.mjs", 'import { run } from "../src/programs/bin/run.mjs";\nawait run("src/programs/server/main.js");\n');
   put(
     "bin/npm",
     `#!${process.execPath}
@@ -84,6 +84,24 @@ async function startedBefore(): Promise<void> {
 
 afterAll(() => {
   if (started !== "") rmSync(started, { recursive: true, force: true });
+});
+
+test("UP-1 a build names its commit and whether sources differ from it, and a commit compiles nothing", async () => {
+  await startedBefore();
+  const env = { ...process.env, GIT_COMMITTER_DATE: "2027-01-02T03:04:05Z" };
+  const git = (words: string): string =>
+    execFileSync("git", `-c user.name=a -c user.email=a@b ${words}`.split(" "), { cwd: folder, env, encoding: "utf8" });
+  const commit = (): string => {
+    for (const words of ["add src package-lock.json", "commit -qm more"]) git(words);
+    return `1.0.0+20270102030405.g${git("rev-parse HEAD").slice(0, 8)}`;
+  };
+  expect(readFileSync(join(folder, ".build/run/VERSION"), "utf8")).toBe("1.0.0+0.unknown\n");
+  git("init -q -b main");
+  const first = commit();
+  put("src/programs/server/main.ts", 'export const softwareVersion = "none";\nconsole.log(softwareVersion);\n');
+  expect((await start()).out).toBe(`${first}.dirty\n`);
+  const second = commit();
+  expect(await start()).toEqual({ code: 0, out: `${second}\n`, err: "" });
 });
 
 function put(path: string, text: string): void {
@@ -151,7 +169,7 @@ test("TI-19 two started at once in a bare checkout install once and both run", a
 
 test("TI-19 the lock of a dead process is broken, that of a living one with another start too", async () => {
   await startedBefore();
-  put("src/programs/cli/main.ts", `${program}// another\n`);
+  put("src/programs/server/main.ts", `${program}// another\n`);
   const dead = begin(".ci/tiny.mjs");
   dead.kill();
   await dead.ended;
@@ -159,13 +177,13 @@ test("TI-19 the lock of a dead process is broken, that of a living one with anot
   expect((await start()).code).toBe(0);
   expect(lockText()).toBe("free");
   put(".ready/lock.200", `${process.pid} 1`);
-  put("src/programs/cli/main.ts", `${program}// changed\n`);
+  put("src/programs/server/main.ts", `${program}// changed\n`);
   expect((await start()).code).toBe(0);
 });
 
 test("TI-19 who may not write a checkout that changed is told who makes it ready", async () => {
   await startedBefore();
-  put("src/programs/cli/main.ts", `${program}// changed\n`);
+  put("src/programs/server/main.ts", `${program}// changed\n`);
   chmodSync(folder, 0o755);
   chmodSync(join(folder, ".ready"), 0o555);
   // Root may write everything.
@@ -211,7 +229,7 @@ test("TI-19 a changed source is compiled, what a removed one left is taken away"
   await start();
   expect(existsSync(join(folder, ".build/src/gone.js"))).toBe(true);
   rmSync(join(folder, "src/gone.ts"));
-  put("src/programs/cli/main.ts", 'console.log("another");\n');
+  put("src/programs/server/main.ts", 'console.log("another");\n');
   expect((await start()).out).toBe("another\n");
   expect(existsSync(join(folder, ".build/src/gone.js"))).toBe(false);
   expect(existsSync(join(folder, ".build/src/gone.d.ts"))).toBe(false);
@@ -219,7 +237,7 @@ test("TI-19 a changed source is compiled, what a removed one left is taken away"
 
 test("TI-19 sources whose types do not fit are not run, not the second time either", async () => {
   await startedBefore();
-  put("src/programs/cli/main.ts", 'const n: number = "x";\nconsole.log(n);\n');
+  put("src/programs/server/main.ts", 'const n: number = "x";\nconsole.log(n);\n');
   for (let time = 0; time < 2; time += 1) {
     const ended = await start();
     expect(ended).toMatchObject({ code: 1, out: "" });
@@ -233,8 +251,8 @@ test("TI-19 the program is the process that was started, so a signal reaches it"
   await startedBefore();
   const quick = begin(".ci/tiny.mjs");
   expect((await quick.ended).out).toBe(`program ${quick.pid}\n`);
-  put("src/programs/cli/main.ts", stubbornProgram);
-  appendFileSync(join(folder, "src/programs/cli/main.ts"), "export {};\n");
+  put("src/programs/server/main.ts", stubbornProgram);
+  appendFileSync(join(folder, "src/programs/server/main.ts"), "export {};\n");
   const ended = await start();
   expect(ended).toMatchObject({ code: 7, out: "up\nasked to stop\n" });
 });
@@ -248,7 +266,7 @@ console.log(children() === "" ? "alone" : "has a child");
 
 test("TI-19 the program that had itself compiled keeps nothing of what compiled it", async () => {
   await startedBefore();
-  put("src/programs/cli/main.ts", lonelyProgram);
+  put("src/programs/server/main.ts", lonelyProgram);
   const ended = await start();
   expect(ended.err).toContain("compiling");
   expect(ended.out).toBe("alone\n");
@@ -256,7 +274,7 @@ test("TI-19 the program that had itself compiled keeps nothing of what compiled 
 
 test("TI-19 a program started by npx stops when npx, and with it the shell between them, is ended", async () => {
   await startedBefore();
-  put("src/programs/cli/main.ts", `${stubbornProgram}export {};\n`);
+  put("src/programs/server/main.ts", `${stubbornProgram}export {};\n`);
   await start(".ci/ready.mjs");
   const shell = spawn("sh", ["-c", `"${process.execPath}" .ci/tiny.mjs; true`], {
     cwd: folder,

@@ -19,10 +19,12 @@ test.each(["vigosrv", "vigocli", "vigo", "vigosim", "vigolicense"] as const)(
   },
 );
 
-test("CN-11 every program tells its version, which is that of the package", async () => {
+test("CN-11 every program tells its version, which begins with that of the package", async () => {
   const { version } = JSON.parse(readFileSync("package.json", "utf8")) as { readonly version: string };
+  const built = readFileSync(".build/run/VERSION", "utf8");
+  expect(built.split("+")).toEqual([version, expect.stringMatching(/^\d+\.\w+/u)]);
   for (const program of ["vigosrv", "vigocli", "vigo", "vigosim", "vigolicense"] as const) {
-    expect(await runProgram(program, ["--version"])).toMatchObject({ code: 0, out: `${version}\n`, err: "" });
+    expect(await runProgram(program, ["--version"])).toMatchObject({ code: 0, out: built, err: "" });
   }
 });
 

@@ -8,7 +8,6 @@ import { tempFolder } from "../support/temp-folder.ts";
 const top = join(import.meta.dirname, "..", "..");
 
 interface Package {
-  readonly version: string;
   readonly bin: Readonly<Record<string, string>>;
   readonly dependencies?: Readonly<Record<string, string>>;
 }
@@ -38,11 +37,12 @@ function installed(): string {
 
 test("RL-6 an installation outside of a checkout runs all programs, scenarios and the trial", () => {
   const folder = installed();
-  const { bin, version } = packageAt(folder);
+  const { bin } = packageAt(folder);
+  const version = readFileSync(join(top, ".build/run/VERSION"), "utf8");
   const run = (name: string, ...args: string[]): string =>
     execFileSync(join(folder, bin[name] ?? ""), args, { cwd: folder, encoding: "utf8" });
   expect(Object.keys(bin).sort()).toEqual(["vigo", "vigocli", "vigolicense", "vigosim", "vigosrv"]);
-  for (const name of Object.keys(bin)) expect(run(name, "--version")).toBe(`${version}\n`);
+  for (const name of Object.keys(bin)) expect(run(name, "--version")).toBe(version);
   expect(run("vigosim", "run", "scenarios/admission/found-and-join.yaml")).toMatch(/^pass /u);
   expect(run("vigosrv", "trial", "--once")).toMatch(/web1\.east\.example\.com +east +converged/u);
 });

@@ -9,6 +9,7 @@ export const mains: readonly string[] = [
   "src/programs/trial/main.ts",
   "src/programs/vigolicense/main.ts",
   "src/programs/cli/main.ts",
+  "src/programs/cli/launcher.ts",
   "src/programs/agent/main.ts",
   "src/programs/agent/launcher.ts",
   "src/programs/web/main.tsx",

@@ -10,6 +10,8 @@ export type StatusJson = {
   readonly phase:
     "standalone" | "unadmitted" | "founding" | "joining" | "member" | "orphaned" | "leaving" | "left" | "removed";
   readonly phaseWhy: string;
+  /** Of the server that answers; left out by older and by simulated ones. */
+  readonly version?: string;
   readonly self: string | null;
   readonly name: string;
   readonly spannerId: string;

@@ -150,6 +150,7 @@ function headingOf(status: StatusJson, isWide: boolean): readonly HeadingLine[] 
     ["phase", phaseWhy === "" || phaseWhy === phase ? phase : `${phase}: ${phaseWhy}`],
   ];
   lines.push(["license", licenseText(status.licence)]);
+  if (status.version !== undefined) lines.push(["version", status.version]);
   if (mode === "standalone") return [...lines, ...problemLines(status, isWide)];
   lines.push(["spanner", `${spannerId}${genesis === null ? "" : ` (genesis ${shortId(genesis)})`}`]);
   if (digest !== null) lines.push(["members", `${countText(rows, "row")}, digest ${digest}`]);

@@ -4,7 +4,7 @@
  */
 import type { EnvoyId } from "../kernel/id.ts";
 import type { Refusal } from "../kernel/refusal.ts";
-import { softwareLevel, softwareVersion } from "../kernel/software-version.ts";
+import { plainVersion, softwareLevel } from "../kernel/software-version.ts";
 import type { Hostname } from "../pattern/hostname.ts";
 import type { Catalog } from "../policy/live.ts";
 import type { DryRunCatalog, DryRunQuestion } from "./dry-run.ts";
@@ -152,8 +152,8 @@ export interface Software {
   readonly authors?: string;
 }
 
-/** The software of this build. */
-export const ownSoftware: Software = Object.freeze({ version: softwareVersion, level: softwareLevel });
+/** The software of this build, to which the host of a real agent gives its version. */
+export const ownSoftware: Software = Object.freeze({ version: plainVersion, level: softwareLevel });
 
 /** Level of agents that send none. */
 const defaultLevel = 1;

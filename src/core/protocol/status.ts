@@ -93,6 +93,8 @@ export interface StatusReport {
   readonly mode: "standalone" | "spanner";
   readonly phase: Phase;
   readonly phaseWhy: string;
+  /** Of the server that answers; left out by older and by simulated ones. */
+  readonly version?: string;
   readonly self: BoltId | null;
   readonly name: string;
   readonly spannerId: string;

@@ -6,12 +6,13 @@
 import { Malformed } from "../../core/kernel/bytes.ts";
 import type { Micros } from "../../core/kernel/time.ts";
 import { toMs } from "../../core/kernel/time.ts";
-import { replyTexts } from "../../core/fleet-model/agent.ts";
-import type { AgentReply, AgentRequest } from "../../core/fleet-model/agent.ts";
+import { ownSoftware, replyTexts } from "../../core/fleet-model/agent.ts";
+import type { AgentReply, AgentRequest, CheckIn } from "../../core/fleet-model/agent.ts";
 import type { AppliedRun } from "../../core/fleet-model/run.ts";
 import type { BoltEndpoint } from "../../core/fleet-model/statement.ts";
 import type { AgentBoot, AgentOutcome, RefusedPolicy, SavedEnrollment, SavedWork } from "../../core/agent/machine.ts";
 import { AgentDriver } from "../../core/driver/agent-driver.ts";
+import { softwareVersion } from "../../core/kernel/software-version.ts";
 import type { AgentPorts, ApplyRequest } from "../../core/driver/agent-driver.ts";
 import type { Log } from "../../adapters/os/log.ts";
 import { Refused } from "../../adapters/os/refused.ts";
@@ -65,6 +66,8 @@ export interface AgentProcessOptions {
   readonly verifier: Verifier;
   /** Null for the agents of a bench, which have no disk and apply nothing. */
   readonly gate: AuthorsGate | null;
+  /** What it tells its bolt instead of its own version. */
+  readonly version?: string | undefined;
   /** Called after each input, with the reply if it was one. */
   readonly onStep: (reply: AgentReply | null) => void;
   /** Called before `onStep`, once the result of the run is on disk. */
@@ -215,10 +218,15 @@ export class AgentProcess {
     this.#hasSent = true;
     const method = methods[request.type];
     const isHome = request.type === "report" || (request.type === "check-in" && request.adoptionRequest === null);
-    const told = request.type === "check-in" ? (this.#options.gate?.tell(request) ?? request) : request;
+    const told = request.type === "check-in" ? this.#withSoftware(request) : request;
     void this.#options.host
       .send({ endpoint, method, bytes: encodeAgentRequest(told), timeoutMs, isToOwner: isHome })
       .then((response) => this.#onResponse(response, endpoint, request));
+  }
+
+  #withSoftware(request: CheckIn): CheckIn {
+    const { gate, version = softwareVersion } = this.#options;
+    return { ...request, software: { ...(gate?.tell(request).software ?? ownSoftware), version } };
   }
 
   #onResponse(response: BoltResponse, endpoint: BoltEndpoint, request: AgentRequest): void {

@@ -3,7 +3,7 @@
  * has joined into one script.
  */
 import { createRequire } from "node:module";
-import { CachedScript } from "./cached-script.ts";
+import { CachedScript } from "../../adapters/os/cached-script.ts";
 
 /** Optimizing takes more time than a run gets back. Both it and a growing young generation keep their memory. */
 const flags = "--no-opt --no-maglev --semi-space-growth-factor=1 --expose-gc";

@@ -1,4 +1,5 @@
 /** The bolts that have proven their key to this agent, one a line in the file `proven` of its state directory. */
+import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { loadText, saveFile, secretFileMode } from "../../adapters/os/files.ts";
 import type { ProvenBolts } from "../../core/agent/machine.ts";
@@ -12,12 +13,21 @@ const bytesMax = 131_072;
 export function provenBoltsIn({ folder, unsaved }: StateDir): ProvenBolts {
   const path = join(folder, "proven");
   const bolts = new Set(loadText(path, bytesMax)?.match(/[0-9a-f]{64}/gu));
+  let isOnDisk = bolts.size > 0;
   return {
-    has: (bolt) => bolts.has(bolt),
+    has: (bolt) => {
+      // Root has removed the file, by hand or by a policy (UP-10).
+      if (isOnDisk && !existsSync(path)) bolts.clear();
+      return bolts.has(bolt);
+    },
     add: (bolt) => {
       if (bolts.has(bolt)) return;
       const text = `${[...bolts.add(bolt)].slice(-boltsMax).join("\n")}\n`;
-      unsaved.save("which bolts have proven their key", () => saveFile(path, Buffer.from(text), secretFileMode));
+      isOnDisk = false;
+      unsaved.save("which bolts have proven their key", () => {
+        saveFile(path, Buffer.from(text), secretFileMode);
+        isOnDisk = true;
+      });
     },
   };
 }

@@ -12,6 +12,7 @@ import type { Log } from "../../adapters/os/log.ts";
 import { Refused } from "../../adapters/os/refused.ts";
 import { startAgent } from "./running-agent.ts";
 import type { RunningAgent, AgentOptions } from "./running-agent.ts";
+import { softwareVersion } from "../../core/kernel/software-version.ts";
 import { runCatalog } from "./catalog-run.ts";
 import type { Machine } from "./catalog-run.ts";
 import { ContactRecorder, observeConnections } from "./contact.ts";
@@ -99,7 +100,7 @@ async function runUntilStopped(options: RunOptions, atStart: Machine, log: Log):
       else if (options.once) end(null);
     },
   });
-  log.info("running", { envoy: agent.envoy, hostname: machine.hostname });
+  log.info("running", { envoy: agent.envoy, hostname: machine.hostname, version: softwareVersion });
   const failed = await Promise.race([over, options.stopRequested.then(() => null)]);
   shutdown.abort();
   const graceTimer = setTimeout(() => cancel.abort(), graceMs);

@@ -5,6 +5,7 @@ import { sanitizeForTerminal } from "../../core/kernel/text.ts";
 import { envoyIdOf } from "../../core/kernel/id.ts";
 import { wallText } from "../../core/kernel/time.ts";
 import { createEd25519 } from "../../adapters/crypto/ed25519.ts";
+import { softwareVersion } from "../../core/kernel/software-version.ts";
 import { badUsage } from "./options.ts";
 import type { Contact, StateDir } from "./state-dir.ts";
 import { AuthorsGate } from "./authors/gate.ts";
@@ -42,6 +43,8 @@ export function statusText(state: StateDir, format: StatusFormat): string {
 export interface AgentStatus {
   readonly state: "enrolled" | "not enrolled";
   readonly folder: string;
+  /** Of the program that was asked. */
+  readonly version: string;
   /** The id of the process that uses the folder. */
   readonly process: number | null;
   readonly contact: {
@@ -83,6 +86,7 @@ function statusOf(state: StateDir): AgentStatus {
   return {
     state: place === null ? "not enrolled" : "enrolled",
     folder: state.folder,
+    version: softwareVersion,
     process: state.lockHolder(),
     contact: state.loadContact(),
     envoy: key === null ? null : envoyIdOf(key.publicKey),
@@ -116,6 +120,7 @@ function tableOf(status: AgentStatus, isWide: boolean): string {
     ...(refused === null ? [] : [["refused", refused.why] as const]),
     ["runs waiting", String(status.runsWaiting)],
     ["last run", lastRun === null ? "-" : runText(lastRun)],
+    ["version", status.version],
   ];
   return factsText(facts.filter(([label]) => isWide || label !== "placement"));
 }

@@ -5,6 +5,7 @@ import { Refused } from "../../adapters/os/refused.ts";
 import type { Bolt } from "../../core/bolt/bolt.ts";
 import { hasInheritedPatterns } from "../../core/rooms/membership/claim.ts";
 import { Monitor } from "./monitor.ts";
+import { softwareVersion } from "../../core/kernel/software-version.ts";
 import type { MonitorOptions } from "./monitor.ts";
 import type { PeerLinks } from "./peer-links.ts";
 import type { ServerContext } from "./server-context.ts";
@@ -64,6 +65,6 @@ export async function awaitFreePatterns(bolt: Bolt, monitor: Monitor): Promise<v
 /** A status leaves the server with its findings. */
 export function withFindings(answer: AdminAnswer, monitor: Monitor): AdminAnswer {
   return answer.type === "status"
-    ? { ...answer, status: { ...answer.status, ...monitor.check(answer.status) } }
+    ? { ...answer, status: { ...answer.status, ...monitor.check(answer.status), version: softwareVersion } }
     : answer;
 }

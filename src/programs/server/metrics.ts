@@ -5,6 +5,7 @@ import { noEnvoys } from "../../core/protocol/fleet.ts";
 import { replyTexts } from "../../core/fleet-model/agent.ts";
 import type { AgentReply } from "../../core/fleet-model/agent.ts";
 import type { BoltJson, StatusJson } from "../../adapters/terminal/status-json.ts";
+import { softwareVersion } from "../../core/kernel/software-version.ts";
 import type { AgentsStats } from "../../../transports/grpc/agents.ts";
 import { results } from "../../adapters/terminal/finding.ts";
 import type { Finding } from "../../adapters/terminal/finding.ts";
@@ -70,6 +71,8 @@ export class Metrics {
       labelNames: ["what"],
       registers,
     });
+    const build = { name: "vigo_build_info", help: "Always 1; the label is the version of this server." };
+    new Gauge({ ...build, labelNames: ["version"], registers }).set({ version: softwareVersion }, 1);
     this.#addGauges(registers);
     this.#addPages(registers);
     this.#addFleet(registers);

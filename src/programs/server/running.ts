@@ -152,7 +152,7 @@ export class RunningServer {
     if (isUseless(running.#bolt, running.monitor)) await running.#claimOrStop();
     running.#checkTimer = setInterval(() => running.status(), checkEveryMs);
     running.status();
-    log.info("ready", { mode: config.mode, grpc: net.grpcPort, api: running.apiPort });
+    log.info("ready", { mode: config.mode, grpc: net.grpcPort, api: running.apiPort, version: softwareVersion });
     return running;
   }
 

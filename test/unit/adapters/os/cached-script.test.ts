@@ -2,7 +2,7 @@
 import { chmodSync, mkdirSync, readFileSync, renameSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { CachedScript } from "../../../../src/programs/agent/cached-script.ts";
+import { CachedScript } from "../../../../src/adapters/os/cached-script.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
 
 function install(text: string, path = join(tempFolder(), "program.cjs")): string {
