@@ -51,7 +51,7 @@ export async function bundle(root) {
     ...{ entryPoints, outbase: buildDir, outdir, chunkNames: "shared/[hash]", splitting: true, format: "esm" },
     ...{ external: apart, banner: { js: banner }, plugins: [keepPlaces(buildDir)] },
   };
-  const scripts = scriptFolders.flatMap((folder) => scriptBuilds(join(buildDir, folder), join(outdir, folder)));
+  const scripts = scriptFolders.flatMap((folder) => scriptBuilds(buildDir, outdir, folder));
   const builds = [together, ...scripts].map((options) => build({ ...common, ...options }));
   // Its helper takes hundreds of MiB, and this process may become a server.
   const built = await Promise.all(builds).finally(() => void stop());
@@ -61,14 +61,16 @@ export async function bundle(root) {
 }
 
 /**
- * Such a program shares nothing, so it loads only what it uses. It is one script, a function of `require`, because
- * Node 20 keeps compiled code of scripts and not of modules; its launcher takes the place of main.js.
+ * Such a program shares nothing, so it loads only what it uses. It is one script, because Node 20 keeps compiled code
+ * of scripts and not of modules: a function of `require` and the URL of its launcher, which takes the place of main.js.
  */
-function scriptBuilds(from, to) {
+function scriptBuilds(buildDir, outdir, folder) {
+  const [from, to] = [buildDir, outdir].map((top) => join(top, folder));
   if (!existsSync(from)) return [];
   const script = {
-    ...{ format: "cjs", banner: { js: '(function (require) {"use strict";' }, footer: { js: "})" } },
+    ...{ format: "cjs", banner: { js: '(function (require, launcherUrl) {"use strict";' }, footer: { js: "})" } },
     ...{ supported: { "dynamic-import": false }, logOverride: { "empty-import-meta": "error" } },
+    ...{ define: { "import.meta.url": "launcherUrl" }, plugins: [keepPlaces(buildDir)] },
   };
   return [
     { entryPoints: [join(from, "launcher.js")], outfile: join(to, "main.js"), format: "esm" },
@@ -83,13 +85,24 @@ function keepToAscii(path) {
   writeFileSync(path, readFileSync(path, "utf8").replace(/[\u0080-\uffff]/g, escaped));
 }
 
+/**
+ * Lets esbuild drop what a program does not use and would build at every start: zod's messages in fifty languages, and
+ * the schemas of the verbs, of which clients need only the routes.
+ */
+function droppable(text) {
+  return text
+    .replace('import { z } from "zod"', 'import * as z from "zod"')
+    .replace(/^(export const \w*[iI]nputs = )(\{\n(?: .*\n)+\});$/gm, "$1/* @__PURE__ */ (() => ($2))();")
+    .replace(/^((?:export )?const \w+ = )(z\b.*(?:\n {4}\..*)*\));$/gm, "$1/* @__PURE__ */ (() => ($2))();");
+}
+
 /** A source that looks for a file beside itself finds it in .build/run where it would have been in .build. */
 function keepPlaces(buildDir) {
   return {
     name: "keep-places",
     setup({ onLoad }) {
       onLoad({ filter: /[\\/]\.build[\\/](src|sim|transports)[\\/].*\.js$/ }, async ({ path }) => {
-        const text = await readFile(path, "utf8");
+        const text = droppable(await readFile(path, "utf8"));
         const place = JSON.stringify(`$1${relative(buildDir, path)}`);
         return { contents: text.replaceAll("import.meta.url", `import.meta.url.replace(/(.*\\/run\\/).*/, ${place})`) };
       });

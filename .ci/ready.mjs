@@ -11,23 +11,17 @@
  *
  * READY_DESPITE_TYPE_ERRORS=1 runs what the compiler emitted although types do not fit; for work in progress only.
  */
-import { spawn, spawnSync } from "node:child_process";
-import { createHash } from "node:crypto";
-import {
-  copyFileSync,
-  existsSync,
-  linkSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  realpathSync,
-  renameSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from "node:fs";
+import { createRequire } from "node:module";
 import { dirname, extname, join, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
+
+// An import would load all that these modules otherwise load on demand, at the start of every program.
+const load = createRequire(import.meta.url);
+const { createHash } = load("node:crypto");
+const { copyFileSync, existsSync, linkSync, mkdirSync, readdirSync, readFileSync } = load("node:fs");
+const { realpathSync, renameSync, rmSync, statSync, writeFileSync } = load("node:fs");
+const spawn = (...given) => load("node:child_process").spawn(...given);
+const spawnSync = (...given) => load("node:child_process").spawnSync(...given);
 
 /** The top of the checkout. */
 export const root = dirname(dirname(realpathSync(fileURLToPath(import.meta.url))));
@@ -202,7 +196,7 @@ function isBuildReady() {
 function sourceSignature() {
   const lines = [read(modulesStamp) ?? ""];
   for (const path of ["tsconfig.base.json", ".ci/bundle.mjs", ...sourceFiles()]) {
-    const { mtimeMs, size } = statSync(join(root, path));
+    const { mtimeMs, size } = statSync(`${root}/${path}`);
     lines.push(`${path} ${mtimeMs} ${size}`);
   }
   return createHash("sha256").update(lines.join("\n")).digest("hex");

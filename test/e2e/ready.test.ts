@@ -38,7 +38,13 @@ let started = "";
 
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), "vigo-ready-"));
-  for (const path of [".ci/ready.mjs", ".ci/bundle.mjs", ".ci/version.mjs", "tsconfig.base.json", "src/programs/bin/run.mjs"])
+  for (const path of [
+    ".ci/ready.mjs",
+    ".ci/bundle.mjs",
+    ".ci/version.mjs",
+    "tsconfig.base.json",
+    "src/programs/bin/run.mjs",
+  ])
     cpSync(join(top, path), join(folder, path));
   put("package.json", '{"name":"tiny","version":"1.0.0","type":"module"}');
   putLock("1.0.0");
@@ -47,7 +53,10 @@ beforeEach(() => {
     '{"extends":"../tsconfig.base.json","compilerOptions":{"types":["node"]},"include":["**/*"]}',
   );
   put("src/programs/server/main.ts", program);
-  put(".ci/tiny.mjs", 'import { run } from "../src/programs/bin/run.mjs";\nawait run("src/programs/server/main.js");\n');
+  put(
+    ".ci/tiny.mjs",
+    'import { run } from "../src/programs/bin/run.mjs";\nawait run("src/programs/server/main.js");\n',
+  );
   put(
     "bin/npm",
     `#!${process.execPath}

@@ -1,8 +1,9 @@
 /** What each program says to a command line that it does not understand. */
 import { spawnSync } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { execFileSync } from "node:child_process";
+import { existsSync, readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { expectRefusalLine, expectRefused, programs, runProgram } from "../support/run-program.ts";
+import { expectRefusalLine, expectRefused, programs, programs, runProgram } from "../support/run-program.ts";
 import { tempFolder } from "../support/temp-folder.ts";
 
 test.each(["vigosrv", "vigocli", "vigo", "vigosim", "vigolicense"] as const)(
@@ -49,4 +50,11 @@ test("SM-5 T42 a scenario or recording that the disk does not give is refused", 
       expectRefused(await runProgram("vigosim", [command, path]), "FILE_UNREADABLE", 2);
     }
   }
+});
+
+test("CL-34 vigocli keeps its compiled code, and starts without the modules that few commands use", () => {
+  const report = 'data:text/javascript,process.on("exit", () => console.log(process.moduleLoadList.join("\\n")))';
+  const loaded = execFileSync(process.execPath, ["--import", report, programs.vigocli, "logins"], { encoding: "utf8" });
+  expect(loaded.match(/^NativeModule (https?|tls|worker_threads)$/gmu)).toEqual(["NativeModule http"]);
+  expect(existsSync(programs.vigocli.replace("main.js", "program.cjs.cache"))).toBe(true);
 });

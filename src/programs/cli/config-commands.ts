@@ -3,7 +3,6 @@ import type { Command } from "commander";
 import { existsSync, statSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { findServerConfig, loadServerConfig } from "../../adapters/config/find-config.ts";
-import { readStacksFolder } from "../../adapters/config/stacks-folder.ts";
 import { Refused } from "../../adapters/os/refused.ts";
 import { countText } from "../../adapters/terminal/amount-text.ts";
 import type { Problem } from "../../adapters/yaml/problem.ts";
@@ -37,11 +36,12 @@ export function addConfigCommands(root: Command, host: CliHost): void {
     // Files that are named belong to no server, so a default one is not in the way.
     if (path === undefined || session.namedServer !== undefined) requireLocalServer(session.options, host);
     const stacks = path === undefined ? null : stacksAt(path, host);
-    if (stacks !== null) return showValidation(session, [validateStacks(resolve(host.workingFolder, stacks), stacks)]);
+    if (stacks !== null)
+      return showValidation(session, [await validateStacks(resolve(host.workingFolder, stacks), stacks)]);
     const server = await validateServerConfig(path, session, host);
     const folder = server.stacks;
     const isThere = path === undefined && folder !== null && existsSync(folder);
-    showValidation(session, isThere ? [server, validateStacks(folder)] : [server]);
+    showValidation(session, isThere ? [server, await validateStacks(folder)] : [server]);
   });
   addPolicyCommands(group, host);
 }
@@ -91,7 +91,8 @@ function isTrustedConfig(session: Session, host: CliHost): boolean {
   }
 }
 
-function validateStacks(folder: string, shown: string = folder): Validation {
+async function validateStacks(folder: string, shown: string = folder): Promise<Validation> {
+  const { readStacksFolder } = await import("../../adapters/config/stacks-folder.ts");
   const answer = readStacksFolder(folder, shown);
   if (!answer.ok) return { shown, says: "", problems: answer.problems };
   const { lines, crates } = answer.policy;

@@ -27,7 +27,6 @@ import { answerOf, badUsage } from "./session.ts";
 import type { Session } from "./session.ts";
 import type { CliHost } from "./host.ts";
 import { noteShortName } from "./short-name.ts";
-import { authorsOption } from "./authors/live.ts";
 import { compareText } from "../../core/kernel/collections.ts";
 
 interface CreateOptions extends MutationOptions {
@@ -192,5 +191,6 @@ async function createToken(session: Session, options: CreateOptions, [pattern = 
   session.note(`Token ${shortId(voucher.id)} for ${pattern}: ${uses}, until ${wallText(voucher.expiresMs)}.`);
   session.note(isKept ? `It is in ${file.path}.` : "Hand it over like a password.");
   noteShortName(session, doors[0]?.addresses);
+  const { authorsOption } = await import("./authors/live.ts");
   session.note(`Next, on the machine: vigo enroll --token TEXT${await authorsOption(session)}, then vigo run`);
 }

@@ -2,6 +2,17 @@
 import { CachedScript } from "../../adapters/os/cached-script.ts";
 
 const load = process.getBuiltinModule("node:module").createRequire(import.meta.url);
+/** Modules of Node that few commands use: they are loaded when something of them is first read. */
+const rare = /^(?:node:)?(?:child_process|fs\/promises|https|tls|worker_threads|zlib)$/u;
+
+function loadLate(name: string): unknown {
+  if (!rare.test(name)) return load(name);
+  const loaded = (): object => load(name) as object;
+  return new Proxy({}, { get: (_, key): unknown => Reflect.get(loaded(), key), ownKeys: () => Object.keys(loaded()) });
+}
+
 const script = new CachedScript(load.resolve("./program.cjs"));
 process.once("exit", (code) => code === 0 && script.save());
-(script.run() as (require: NodeJS.Require) => void)(load);
+// Spares taking the heap apart.
+process.once("beforeExit", () => process.exit());
+(script.run() as (require: typeof loadLate, url: string) => void)(loadLate, import.meta.url);

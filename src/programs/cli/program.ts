@@ -37,8 +37,8 @@ import type { CliHost } from "./host.ts";
 import { commandIn, helpLayout, writtenOut } from "./help.ts";
 import { addAuthorsCommands } from "./authors/commands.ts";
 
-/** The whole tree. */
-export function buildProgram(host: CliHost): Command {
+/** The whole tree. Completion reads all of it, and is left out where `typed` names another command. */
+export function buildProgram(host: CliHost, typed: readonly string[] = []): Command {
   const root = new Command("vigocli")
     .description(
       "Administers Vigo Spanner through the REST API of any bolt: the local one, unless --server names another.",
@@ -73,7 +73,7 @@ export function buildProgram(host: CliHost): Command {
   addLogin(root, host);
   addLoginCommands(root, host);
   addWebCommands(root, host);
-  addCompletion(root, host);
+  if (commandIn(writtenOut(typed, root), root).command === root) addCompletion(root, host);
   return root;
 }
 
@@ -105,7 +105,7 @@ function addGlobalOptions(root: Command): void {
 
 /** Runs one command line (without program name). Rejects only for bugs. */
 export async function runCli(typed: readonly string[], host: CliHost): Promise<ExitCode> {
-  const program = buildProgram(host);
+  const program = buildProgram(host, typed);
   const args = writtenOut(typed, program);
   try {
     await program.parseAsync([...args], { from: "user" });

@@ -4,7 +4,6 @@ import { authorNeeded } from "../../core/protocol/policy.ts";
 import type { AnswerJson } from "../admin-api/answer-json.ts";
 import type { VerbInput } from "../admin-api/verbs.ts";
 import { attach, withExample } from "./actions.ts";
-import { askAuthors } from "./authors/live.ts";
 import { remembered, remoteServer } from "./authors/memory.ts";
 import type { CliHost } from "./host.ts";
 import { prepareOn } from "./machine-dry-run.ts";
@@ -89,6 +88,7 @@ async function prepare(session: Session, options: PublishOptions): Promise<Publi
 /** False when it is for authors to sign. Servers of earlier releases are asked nothing that they do not know. */
 async function publishUnsigned(session: Session, options: PublishOptions, ask: AskPublish): Promise<boolean> {
   if (options.stacks !== undefined || options.key.length > 0) return false;
+  const { askAuthors } = await import("./authors/live.ts");
   if (remembered(session)?.isOn === true && (await askAuthors(session)).isOn) return false;
   try {
     await publishWithPreview(session, options, ask);

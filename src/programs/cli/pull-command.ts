@@ -5,7 +5,6 @@ import { nothingPublished, versionNotHere } from "../../core/protocol/policy.ts"
 import type { AnswerJson } from "../admin-api/answer-json.ts";
 import type { MutationOptions } from "./actions.ts";
 import { asMutation, attach, showOutcome, withExample } from "./actions.ts";
-import { askAuthors, fetchLive, fetchVersion, ownStacks } from "./authors/live.ts";
 import type { CliHost } from "./host.ts";
 import { serverReader } from "./policy-diff.ts";
 import type { Session } from "./session.ts";
@@ -23,6 +22,7 @@ export function addPull(group: Command, host: CliHost): void {
     .option("--stacks <dir>", "a folder on this machine; else the server's stacks/, with authors ./stacks");
   withExample(command, "vigocli config pull", "vigocli config pull 3 --stacks /tmp/version-3");
   attach<PullOptions>(command, host, async (session, { stacks, dryRun }, [version]) => {
+    const { askAuthors, ownStacks } = await import("./authors/live.ts");
     const { isOn } = await askAuthors(session);
     const own = isOn || stacks !== undefined ? ownStacks(session, stacks) : null;
     if (own !== null && !own.isServers) return show(session, await pullHere(session, own.folder, version, dryRun));
@@ -32,6 +32,7 @@ export function addPull(group: Command, host: CliHost): void {
 }
 
 async function pullHere(session: Session, folder: string, named: string | undefined, dryRun: boolean): Promise<Pulled> {
+  const { fetchLive, fetchVersion } = await import("./authors/live.ts");
   const { fillStacks } = await import("../../adapters/config/stacks-pull.ts");
   const live = await fetchLive(session);
   const { version, tree, policy, unseen } = named === undefined ? live : await fetchVersion(session, named);
