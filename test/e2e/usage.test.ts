@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { expectRefusalLine, expectRefused, programs, programs, runProgram } from "../support/run-program.ts";
+import { expectRefusalLine, expectRefused, programs, runProgram } from "../support/run-program.ts";
 import { tempFolder } from "../support/temp-folder.ts";
 
 test.each(["vigosrv", "vigocli", "vigo", "vigosim", "vigolicense"] as const)(
