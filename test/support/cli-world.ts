@@ -142,6 +142,15 @@ export function statusAnswer(changes: Partial<StatusReport> = {}): AnswerJson {
   return json({ type: "status", status: statusReport(changes) });
 }
 
+/** Of east-1 as the standby of west-1. */
+export const standingBy: Required<Pick<StatusReport, "pair" | "standbys">> = {
+  standbys: { [west]: east },
+  pair: {
+    ...{ standby: null, sending: null, sync: "none", informed: 0, conflicts: [] },
+    primaries: [{ name: "west-1", bolt: west, state: "paired", asking: 0, copy: null }],
+  },
+};
+
 export function inviteReport(changes: Partial<InviteReport> = {}): InviteReport {
   return {
     id: genesis,

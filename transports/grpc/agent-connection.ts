@@ -63,6 +63,7 @@ interface Connected {
 }
 
 const ping = { everyMs: 60_000, answerMs: 20_000 };
+const watchMsMin = 10_000;
 
 export class AgentConnection {
   readonly door: BoltEndpoint;
@@ -132,6 +133,12 @@ export class AgentConnection {
       if (this.#stream === null) this.#over(failureOf(connectionLost));
       else this.#stream.write(bytes);
     });
+  }
+
+  /** Pings this often, within bounds, so that a bolt without power is missed sooner; null: as usual. */
+  watch(everyMs: number | null): void {
+    const within = (most: number): number => Math.min(most, Math.max(watchMsMin, everyMs ?? most));
+    this.#client.setPing({ everyMs: within(ping.everyMs), answerMs: within(ping.answerMs) });
   }
 
   close(): void {

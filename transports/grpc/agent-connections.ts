@@ -82,6 +82,10 @@ export class AgentConnections {
     return null;
   }
 
+  watch(everyMs: number | null): void {
+    this.#home?.watch(everyMs);
+  }
+
   close(): void {
     this.#isClosed = true;
     this.#takeSpare(null);

@@ -51,13 +51,15 @@ export class GrpcClient {
   readonly #socket: TLSSocket;
   readonly #session: ClientHttp2Session;
   #timer: NodeJS.Timeout | undefined;
+  #ping: ClientOptions["ping"];
 
   private constructor(socket: TLSSocket, session: ClientHttp2Session, ping: ClientOptions["ping"]) {
     this.#socket = socket;
     this.#session = session;
     session.setLocalWindowSize(windowBytes);
     session.once("close", () => this.close());
-    this.#pingLater(ping);
+    this.#ping = ping;
+    this.#pingLater();
   }
 
   /** Resolves once the server has spoken HTTP/2; a failed attempt leaves no socket behind. */
@@ -111,12 +113,20 @@ export class GrpcClient {
     this.#socket.destroy();
   }
 
-  #pingLater(times: ClientOptions["ping"]): void {
+  /** Other times from now on. */
+  setPing(times: ClientOptions["ping"]): void {
+    if (times.everyMs === this.#ping.everyMs) return;
+    this.#ping = times;
+    this.#pingLater();
+  }
+
+  #pingLater(): void {
+    const times = this.#ping;
     clearTimeout(this.#timer);
     this.#timer = setTimeout(() => {
       if (this.#session.destroyed) return this.close();
       this.#timer = setTimeout(() => this.close(), times.answerMs).unref();
-      this.#session.ping((error) => (error === null ? this.#pingLater(times) : this.close()));
+      this.#session.ping((error) => (error === null ? this.#pingLater() : this.close()));
     }, times.everyMs).unref();
   }
 }

@@ -8,8 +8,6 @@ const equals = "All bolts are equals now: set spanner.mode to spanner on each of
 const joining =
   "There is no hub: start each server, then join it once with: vigocli spanner bolt join --code-file FILE";
 
-export const noStandby = "peers (standby servers) is not built yet; take the key out.";
-
 /** Retired keys, wherever they stand, in one spelling: lower case without separators. */
 const retiredKeys: ReadonlyMap<string, string> = new Map([
   ["role", `The key role was retired. ${equals}`],
@@ -46,10 +44,6 @@ function visit(value: unknown, path: Path, found: PathComplaint[]): void {
   if (typeof value !== "object" || value === null || Array.isArray(value)) return;
   for (const [key, inner] of Object.entries(value) as [string, unknown][]) {
     const here = [...path, key];
-    if (key === "peers" && path.length === 0 && typeof inner === "object" && Object.keys(inner ?? {}).length > 0) {
-      found.push({ path: here, isKey: true, message: noStandby });
-      continue;
-    }
     const message = retiredKeys.get(plain(key));
     const mode = key === "mode" && typeof inner === "string" ? retiredModes.get(plain(inner)) : undefined;
     if (message !== undefined) found.push({ path: here, isKey: true, message });

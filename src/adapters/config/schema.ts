@@ -8,6 +8,7 @@ import { rowLimits } from "../../core/roster/row.ts";
 import { filePath, textMatching, boltNameForm, hostAddress, listenAddress } from "./value-types.ts";
 import { multicastGroup, networkInterface, pattern } from "./value-types.ts";
 import { advertisedAddress } from "./advertise.ts";
+import { peersSection } from "./peers.ts";
 
 const interval = (max: string): ReturnType<typeof duration> => duration({ min: "200ms", max });
 
@@ -98,7 +99,7 @@ export const serverFile = z.strictObject({
       mode: z.enum(["local", "aggregate"]).default("local").describe("Count own envoys, or the whole fleet's."),
     })
     .prefault({}),
-  peers: z.strictObject({}).optional().describe("Standby servers of this bolt; not built yet."),
+  peers: peersSection.prefault({}).describe("A standby for this server; both sides name each other."),
   checkin: z
     .strictObject({ interval: interval("24h").prefault("5m").describe("How often agents check in.") })
     .prefault({}),

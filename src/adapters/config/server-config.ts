@@ -11,12 +11,14 @@ import { readYaml } from "../yaml/read-yaml.ts";
 import type { ListenAddress } from "./listen.ts";
 import { isIpv4, isIpv6 } from "../yaml/ip-address.ts";
 import { collide, listenText } from "./listen.ts";
-import { retiredComplaints, noStandby } from "./retired.ts";
+import { retiredComplaints } from "./retired.ts";
 import type { ServerFile } from "./schema.ts";
 import { serverFile } from "./schema.ts";
 import { boltNameForm } from "./value-types.ts";
 import { slipsIn } from "./server-slips.ts";
 import type { Advertised } from "./advertise.ts";
+import { peerSettingsOf, peersProblems } from "./peers.ts";
+import type { PeerSettings } from "../../core/protocol/pair.ts";
 
 /** All paths are absolute, all spans in microseconds. */
 export interface ServerConfig {
@@ -59,6 +61,7 @@ export interface ServerConfig {
   readonly fallbackAdmin: "local" | "fanout";
   readonly acceptPolicyOf: "all" | readonly string[];
   readonly licenseMode: "local" | "aggregate";
+  readonly peers: PeerSettings;
   readonly checkinUs: Micros;
   readonly databaseDriver: "sqlite";
   readonly retentionUs: Micros;
@@ -82,8 +85,6 @@ export type ConfigResult =
       readonly config: ServerConfig;
       /** Values that count as written, though they cannot be meant so. */
       readonly slips: readonly Problem[];
-      /** Keys without any effect. */
-      readonly unused: readonly Problem[];
     }
   | { readonly ok: false; readonly problems: readonly Problem[] };
 
@@ -97,11 +98,11 @@ export function readServerConfig(text: string, file: string | null, machine: Mac
   if (!read.ok) return read;
   const hostname = resolveHostname(read.value, machine);
   const problems = [...wholeProblems(read), ...hostProblems(read, hostname)];
+  if (hostname !== undefined) problems.push(...peersProblems(read, nameOf(read.value, hostname, machine)));
   const slips = slipsIn(read, machine.folder);
   if (problems.length > 0 || hostname === undefined)
     return { ok: false, problems: [...problems, ...slips].sort((a, b) => a.line - b.line) };
-  const unused = read.value.peers === undefined ? [] : [read.problemAt(["peers"], { message: noStandby })];
-  return { ok: true, config: deepFreeze(resolve(read.value, file, hostname, machine)), slips, unused };
+  return { ok: true, config: deepFreeze(resolve(read.value, file, hostname, machine)), slips };
 }
 
 /** Problems between several keys. */
@@ -223,6 +224,7 @@ function resolve(file: ServerFile, path: string | null, hostname: string, machin
     fallbackAdmin: spanner.fallback_admin,
     acceptPolicyOf: file.policy.accept,
     licenseMode: file.license.mode,
+    peers: peerSettingsOf(file.peers),
     checkinUs: file.checkin.interval,
     databaseDriver: file.database.driver,
     retentionUs: file.database.retention,

@@ -9,13 +9,14 @@ import { duplicateAdvice, duplicateText } from "./duplicate-text.ts";
 import { ok } from "./finding.ts";
 import type { Finding } from "./finding.ts";
 import { timeAdvice, timeWarning } from "./license-time.ts";
-import { spannerFindings } from "./spanner-checks.ts";
+import { clockFindings, spannerFindings } from "./spanner-checks.ts";
 import type { SpannerFacts } from "./spanner-checks.ts";
 import type { StatusJson } from "./status-json.ts";
 import { diskText, isDead, lackText, refusedAbove, shortNameWarning } from "./trouble-text.ts";
 import type { VersionState } from "./trouble-text.ts";
 import { slipFindings } from "./slip-checks.ts";
 import type { SlipFacts } from "./slip-checks.ts";
+import { pairFindings } from "./pair-checks.ts";
 
 /** What a status does not hold. A check whose facts are missing says less, or nothing. */
 export interface CheckFacts extends SpannerFacts, SlipFacts {
@@ -43,7 +44,8 @@ export function runChecks(status: StatusJson, facts: CheckFacts): Finding[] {
     ...unconfirmedFindings(status),
     phaseFinding(status),
     ...nameFindings(status),
-    ...(status.mode === "spanner" ? spannerFindings(status, facts) : []),
+    ...(status.mode === "spanner" ? spannerFindings(status, facts) : clockFindings(status.bolts)),
+    ...pairFindings(status, facts),
     ...fleetFindings(status, facts),
   ];
 }
@@ -115,11 +117,12 @@ function unconfirmedFindings({ unconfirmed }: StatusJson): Finding[] {
   return [{ check: "unconfirmed", result: "warning", title: "Machines wait to be admitted", says, next }];
 }
 
-function phaseFinding({ name, phase, phaseWhy }: StatusJson): Finding {
-  if (phase === "standalone") return ok("phase", "standalone: no spanner to check");
+function phaseFinding({ name, mode, phase, phaseWhy, pair }: StatusJson): Finding {
+  if (phase === "standalone") return ok("phase", pair !== undefined ? phase : "standalone: no spanner to check");
   if (phase === "member") return ok("phase", phase);
   const isOut = phase === "left" || phase === "removed";
-  const out = "to join again: stop vigosrv, then vigocli spanner identity --new";
+  const anew = mode === "spanner" ? "vigocli spanner identity --new" : "start it on an empty data directory";
+  const out = `to join again: stop vigosrv, then ${anew}`;
   const first = "vigocli spanner init, or vigocli spanner bolt join";
   const next = isOut ? out : phase === "unadmitted" ? first : "vigocli spanner status";
   const title = `${name} is ${phase === "orphaned" || phase === "leaving" ? phase : "in no spanner"}`;

@@ -75,7 +75,7 @@ function rosterFinding(status: StatusJson): Finding {
 }
 
 /** Where most clocks agree with each other and not with this one, this one is named, and they are not. */
-function clockFindings(peers: readonly BoltJson[]): Finding[] {
+export function clockFindings(peers: readonly BoltJson[]): Finding[] {
   const heard = peers.flatMap(({ id, name, skewMs, marks }) =>
     skewMs === null || marks.includes("stale") ? [] : [{ id, name, skewMs }],
   );

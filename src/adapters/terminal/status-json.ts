@@ -4,6 +4,7 @@
  */
 import type { DuplicateJson } from "./duplicate-text.ts";
 import type { Finding } from "./finding.ts";
+import type { PairJson } from "./pair-json.ts";
 
 export type StatusJson = {
   readonly mode: "standalone" | "spanner";
@@ -60,6 +61,10 @@ export type StatusJson = {
   readonly storeFailed: "full" | "read-only" | "fsync" | "stopped" | null;
   /** Bolts of the same spanner_id but another genesis that were heard: the genesis tag, and where from. */
   readonly foreign: readonly { readonly tag: string; readonly from: string }[];
+  /** Left out unless server.yaml names a standby or a primary. */
+  readonly pair?: PairJson;
+  /** By the key of each bolt that has one, its standby; left out without any. */
+  readonly standbys?: Readonly<Record<string, string>>;
   /** By the key of each dead bolt, how many of its envoys others serve by now; left out without any. */
   readonly adopted?: Readonly<Record<string, number>>;
   /** The first envoys of all bolts whose key two machines use; left out without any. */

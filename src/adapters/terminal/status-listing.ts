@@ -7,7 +7,7 @@ import type { Tone } from "./colors.ts";
 import type { Column, HeadingLine, Listing } from "./listing.ts";
 import { findingsOf } from "./checks.ts";
 import { problemsOf, checkName } from "./finding.ts";
-import { diskText, isDead, rosterTroubles } from "./trouble-text.ts";
+import { diskText, isDead, rosterTroubles, nameOf } from "./trouble-text.ts";
 import { noEnvoys } from "../../core/protocol/fleet.ts";
 import type { BoltJson, SightingJson, StatusJson } from "./status-json.ts";
 
@@ -151,6 +151,10 @@ function headingOf(status: StatusJson, isWide: boolean): readonly HeadingLine[] 
   ];
   lines.push(["license", licenseText(status.licence)]);
   if (status.version !== undefined) lines.push(["version", status.version]);
+  for (const [primary, standby] of Object.entries(status.standbys ?? {})) {
+    if (status.bolts.some(({ id }) => id === primary))
+      lines.push(["standby", `${nameOf(status, standby)} for ${nameOf(status, primary)}`]);
+  }
   if (mode === "standalone") return [...lines, ...problemLines(status, isWide)];
   lines.push(["spanner", `${spannerId}${genesis === null ? "" : ` (genesis ${shortId(genesis)})`}`]);
   if (digest !== null) lines.push(["members", `${countText(rows, "row")}, digest ${digest}`]);

@@ -27,7 +27,7 @@ import { enrollmentAtStart, idle } from "./contact.ts";
 import type { Contact, Enrollment, Requesting } from "./contact.ts";
 import type { AgentBoot, AgentEffect, AgentInput, AgentMachine, AgentOutcome } from "./machine.ts";
 import type { EnrollmentSettings, SavedEnrollment } from "./machine.ts";
-import { backoff, delayMin, intervalDefault, jittered, msUntil } from "./delays.ts";
+import { backoff, delayMin, intervalDefault, jittered, msUntil, offlineSpan } from "./delays.ts";
 import type { Delay } from "./delays.ts";
 import { enrollmentAfterCheckIn, enrollmentAfterMove, enrollmentFrom, isSameEnrollment } from "./assignments.ts";
 import type { NewEnrollment } from "./assignments.ts";
@@ -64,6 +64,8 @@ export class Agent implements AgentMachine {
   #isPushed = false;
   /** Whether any contact has come to an end since the start. */
   #hasTried = false;
+  /** Then the first request without a reply is enough to ask that one (SB-31). */
+  #hasStandby = false;
   #failures = 0;
   #redirects = 0;
   /** The number of the push in the last reply, to be acknowledged; 0 without one. */
@@ -99,7 +101,7 @@ export class Agent implements AgentMachine {
   deadline(): Micros | undefined {
     const dueMs = this.#reconnect === null ? this.#dueMs : Math.min(this.#dueMs, this.#reconnect.atMs);
     const contact = this.#contact.phase === "idle" ? ofMs(dueMs) : undefined;
-    const work = this.#enrollment.phase === "enrolled" ? this.#work.dueAt(this.#offlineRunInterval()) : undefined;
+    const work = this.#enrollment.phase === "enrolled" ? this.#work.dueAt(offlineSpan(this.#interval)) : undefined;
     if (contact === undefined || work === undefined) return contact ?? work;
     return contact < work ? contact : work;
   }
@@ -112,7 +114,7 @@ export class Agent implements AgentMachine {
           const isDue = this.#reconnect === null ? !this.#isEarly(now) : ofMs(this.#reconnect.atMs) <= now;
           if (isDue) return this.#startContact();
         }
-        return this.#enrollment.phase === "enrolled" ? this.#work.applyIfDue(now, this.#offlineRunInterval()) : [];
+        return this.#enrollment.phase === "enrolled" ? this.#work.applyIfDue(now, offlineSpan(this.#interval)) : [];
       case "reply":
         if (this.#contact.phase === "reporting") return this.#onReportOutcome(input.outcome, now);
         return this.#contact.phase === "requesting" ? this.#onOutcome(input.outcome, this.#contact, now) : [];
@@ -168,16 +170,11 @@ export class Agent implements AgentMachine {
     return [];
   }
 
-  /** Without contact the next run waits a little longer than with it, so that runs follow check-ins. */
-  #offlineRunInterval(): Micros {
-    return Math.floor((this.#interval * 5) / 4) as Micros;
-  }
-
   /** A run is reported at once while its owner replies; then the next run begins, if a push asked for it. */
   #afterRun(now: Micros): readonly AgentEffect[] {
     const mayReport = this.#contact.phase === "idle" && this.#isServed && this.#failures === 0;
     if (mayReport && this.#work.nextReport() !== undefined) return this.#report(now);
-    return this.#work.applyIfDue(now, this.#offlineRunInterval());
+    return this.#work.applyIfDue(now, offlineSpan(this.#interval));
   }
 
   /** Reports the next run in the queue to the owner; without one the contact has ended. */
@@ -245,7 +242,7 @@ export class Agent implements AgentMachine {
 
   /** No reply. Once the owner counts as gone, a fallback bolt is asked at once; with `--once` all of them are. */
   #onFailure(now: Micros): readonly AgentEffect[] {
-    if (this.#isEarly(now) && this.#hasTried) {
+    if (this.#isEarly(now) && this.#hasTried && !this.#hasStandby) {
       // The failure of an additional request proves nothing, unless it is the first since the start.
       this.#reconnectLater(now);
       return this.#waitFor(this.#interval, now);
@@ -262,7 +259,8 @@ export class Agent implements AgentMachine {
 
   /** Unless its owner may be back any moment. */
   #tryFallback(saved: SavedEnrollment, now: Micros): readonly AgentEffect[] {
-    const isGone = this.#boot.isOnce || this.#failures >= failuresMax;
+    if (this.#hasStandby && this.#failures === 1) this.#endpoints.rewind();
+    const isGone = this.#boot.isOnce || this.#hasStandby || this.#failures >= failuresMax;
     const other = isGone && !saved.isRemoved ? this.#endpoints.nextFallback(saved, this.#boot.isOnce) : undefined;
     return other === undefined ? this.#retryLater(now) : this.#checkIn(saved, other, true);
   }
@@ -328,6 +326,7 @@ export class Agent implements AgentMachine {
     this.#isServed = true;
     this.#interval = ofMs(reply.nextMs);
     this.#spreadMs = reply.spreadMs;
+    this.#hasStandby = reply.hasStandby === true;
     this.#work.onAnswer(now);
     this.#lastPush = reply.push;
     if (reply.push > 0) this.#work.requestRun("push");

@@ -39,3 +39,8 @@ function withJitter(delayUs: number, share: number): Delay {
 export function msUntil(now: Micros, delayUs: number): number {
   return Math.ceil((now + delayUs) / millisecondUs);
 }
+
+/** Without contact the next run waits a little longer than with it, so that runs follow check-ins. */
+export function offlineSpan(interval: Micros): Micros {
+  return Math.floor((interval * 5) / 4) as Micros;
+}

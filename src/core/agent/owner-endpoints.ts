@@ -48,6 +48,11 @@ export class OwnerEndpoints {
     return others[this.#next++ % others.length];
   }
 
+  /** The first bolt of the fallback list is next. */
+  rewind(): void {
+    this.#next = 0;
+  }
+
   /** The owner did not reply at its current endpoint. */
   markUnreachable(): void {
     this.#failures++;

@@ -120,9 +120,9 @@ export class Bolt implements Machine<BoltImage> {
     this.#world.now = now;
     const { membership, gossip, query, status } = this.#rooms;
     const report = status.status(this.#world, membership.phase(), gossip, query);
-    const unconfirmed = this.#rooms.envoys.unconfirmed(this.#world);
+    const whole = this.#rooms.envoys.complete(report, this.#world);
     this.#world.now = last;
-    return unconfirmed.length === 0 ? report : { ...report, unconfirmed };
+    return whole;
   }
 
   /** The wall time that counts here, at a moment not before its last step. */

@@ -9,6 +9,7 @@ import type { Member } from "../roster/view.ts";
 import type { Phase } from "../protocol/status.ts";
 import type { Keyring, PeerAddress } from "./machine.ts";
 import type { SharedWorld } from "./world.ts";
+import { hasPeers } from "../roster/pairs.ts";
 
 /** The part of the keyring that comes from gossip. */
 export interface KeyringSource {
@@ -50,7 +51,7 @@ export class KeyringCache {
       if (member.standing.status !== "removed" && member.standing.status !== "left") continue;
       out.set(member.id, required(world.roster.get(member.standing.row), "a counting row is missing from the roster"));
     }
-    const listens = (world.config.mode === "spanner" && holdsStreams(world.phase)) || this.#lingers;
+    const listens = (hasPeers(world) && holdsStreams(world.phase)) || this.#lingers;
     return {
       self: world.self,
       genesis: listens ? view.genesis : null,

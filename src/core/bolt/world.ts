@@ -144,6 +144,7 @@ export class SharedWorld implements World {
       tlsPin: settings.tlsPin,
       caCertificate: settings.caCertificate,
       license: settings.license,
+      ...(settings.peers === undefined ? {} : { peers: settings.peers }),
     };
   }
 

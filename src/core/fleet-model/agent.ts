@@ -124,6 +124,8 @@ export interface ServedReply {
   /** After a restart of this bolt, agents spread their reconnects over this time. */
   readonly spreadMs: number;
   readonly fallback: SignedFallback | null;
+  /** The first other bolt of its fallback list can take over at any time, so the agent watches this one (SB-31). */
+  readonly hasStandby?: true;
   /** The bolt does not have the last reported run. */
   readonly wantsRun: boolean;
   /** Above 0: an operator wants a run now. The next check-in returns the number. */

@@ -1,6 +1,7 @@
 /** Requests of operators about the members of a spanner, and the answers. */
 import type { BoltId, RowId } from "../kernel/id.ts";
 import type { Secret } from "../kernel/verified.ts";
+import type { PeerSettings, Promote, Promoted } from "./pair.ts";
 
 /** The content of an invite, without its secret. */
 export interface Bundle {
@@ -29,6 +30,8 @@ export interface LiveSettings {
   readonly tlsPin: string;
   readonly caCertificate: Uint8Array;
   readonly license: Uint8Array;
+  /** Unchanged unless given. */
+  readonly peers?: PeerSettings;
 }
 
 export type InviteState = "open" | "spent" | "revoked" | "expired" | "void";
@@ -46,6 +49,7 @@ export interface InviteReport {
 }
 
 export type MembershipRequest =
+  | Promote
   | { readonly type: "identity" }
   /** `recoveryKey`: the public half of one that the operator has made; without it the host draws one. */
   | { readonly type: "init"; readonly recoveryKey?: BoltId; readonly dryRun: boolean }
@@ -91,6 +95,7 @@ export type MembershipRequest =
   | { readonly type: "reconfigure"; readonly settings: LiveSettings; readonly dryRun: boolean };
 
 export type MembershipAnswer =
+  | Promoted
   | {
       readonly type: "identity";
       readonly key: BoltId | null;

@@ -9,6 +9,7 @@ import type { StoreFailure } from "./durable.ts";
 import type { Alarm, Contest } from "../roster/view.ts";
 import type { Counters } from "./fleet.ts";
 import type { DuplicateEnvoy } from "./duplicates.ts";
+import type { PairReport } from "./pair.ts";
 
 /** The phases of a server in its spanner. New ones go to the end: messages have their numbers. */
 export const allPhases = [
@@ -118,6 +119,10 @@ export interface StatusReport {
   readonly storeFailed: StoreFailure | null;
   /** Bolts with the same spanner_id but another genesis: the tag of the genesis, and the source address. */
   readonly foreign: readonly { readonly tag: string; readonly from: string }[];
+  /** Left out unless server.yaml names a standby or a primary. */
+  readonly pair?: PairReport;
+  /** By the key of each bolt that has one, its standby; left out without any. */
+  readonly standbys?: Readonly<Record<string, BoltId>>;
   /** By the key of each dead bolt, how many of its envoys others serve by now; left out without any. */
   readonly adopted?: Readonly<Record<string, number>>;
   /** The first envoys of all bolts whose key two machines use; left out without any. */

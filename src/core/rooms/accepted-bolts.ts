@@ -1,22 +1,12 @@
 /** The bolts that `policy.accept` trusts with the machines of this one: with their policy, and with serving them. */
 import type { BoltId } from "../kernel/id.ts";
 import type { Refusal } from "../kernel/refusal.ts";
-import { nameOf, ownName } from "../roster/names.ts";
-import type { RosterView } from "../roster/view.ts";
+import { boltNamed, nameOf, ownName } from "../roster/names.ts";
 import type { World } from "./context.ts";
 
 export function accepts({ config: { policyAccept }, self, roster }: World, bolt: BoltId): boolean {
   if (policyAccept === null || bolt === self) return true;
   return policyAccept.some((text) => boltNamed(text, roster.view()) === bolt);
-}
-
-/** By whole name or key; a prefix would match bolts with similar names. A former member keeps its name. */
-function boltNamed(text: string, { byId, members, admitted }: RosterView): BoltId | undefined {
-  const wanted = text.toLowerCase();
-  if (byId.has(wanted as BoltId)) return wanted as BoltId;
-  const among = members.some(({ name }) => name === wanted) ? members : admitted;
-  const [first, second] = among.filter(({ name }) => name === wanted);
-  return second === undefined ? first?.id : undefined;
 }
 
 /** Why no envoy goes to this bolt, or at its order (KE-8); null when it is accepted. */

@@ -30,6 +30,8 @@ import type { Phase } from "../protocol/status.ts";
 import type { FileOperation } from "../protocol/files.ts";
 import type { DuplicateEnvoy } from "../protocol/duplicates.ts";
 import type { Question } from "./gather.ts";
+import type { PeerSettings } from "../protocol/pair.ts";
+import type { CopyStatus } from "../protocol/copy.ts";
 
 /** The number of one call, ours or another's, until it is answered. */
 export type CallId = number;
@@ -60,6 +62,8 @@ export interface BoltConfig {
   readonly license: Uint8Array;
   /** Whether the license counts the envoys of this bolt or those of all bolts. */
   readonly licenseMode: "local" | "aggregate";
+  /** `noPeers` unless given. */
+  readonly peers?: PeerSettings;
 }
 
 /** An envoy of this bolt, with its software once it has checked in; of any other what its agent is to be told. */
@@ -108,6 +112,7 @@ export interface World {
   readonly links: ReadonlySet<BoltId>;
   /** Why the disk takes no writes; null while it does. */
   readonly storeFailed: StoreFailure | null;
+  readonly copy?: CopyStatus | null;
 }
 
 /** Why a call of ours ended without a reply. `perhapsDone`: the request may have arrived. */
@@ -209,6 +214,8 @@ export const noteTexts = {
   "join-answer-disbelieved": "join-answer-disbelieved",
   claimed: "claimed",
   pinned: "pinned",
+  "standby-named": "standby-named",
+  promoted: "promoted",
   fenced: "fenced",
   returned: "returned",
   "claim-refused": "claim-refused",

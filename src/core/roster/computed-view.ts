@@ -7,7 +7,7 @@ import { required } from "../kernel/assert.ts";
 import type { BoltId, RowId } from "../kernel/id.ts";
 import type { Hostname } from "../pattern/hostname.ts";
 import type { RowIndex } from "./row-index.ts";
-import type { Body, SignedRow } from "./row.ts";
+import type { Body, NameStandby, SignedRow } from "./row.ts";
 import type {
   Alarm,
   Member,
@@ -22,6 +22,7 @@ import type {
 import { excludingRemove, isAuthorized, ownRowCounts, recoveryRowCounts } from "./walk.ts";
 import type { WalkResult } from "./walk.ts";
 import { walk } from "./recovery-keys.ts";
+import { agreedStandbys } from "./pairs.ts";
 
 /** The number of rows above which an alarm says that the roster grows too large. */
 export const rowCountWarning = 100_000;
@@ -53,6 +54,8 @@ export class ComputedView implements RosterView {
   readonly admitted: readonly Member[];
   readonly members: readonly Member[];
   readonly byId: ReadonlyMap<BoltId, Member>;
+  readonly namings: ReadonlyMap<BoltId, NameStandby>;
+  readonly standbys: ReadonlyMap<BoltId, BoltId>;
   readonly #index: RowIndex;
   readonly #walk: WalkResult;
   readonly #size: number;
@@ -66,6 +69,7 @@ export class ComputedView implements RosterView {
   #policies: readonly PublishedPolicy[] | undefined;
   #pins: ReadonlyMap<Hostname, HostnamePin> | undefined;
   readonly #pinRows: number;
+  readonly #namingRows: number;
 
   /** Reuses the lists of `before` when the result of its walk is the same. */
   constructor(index: RowIndex, result: WalkResult, before?: ComputedView) {
@@ -84,6 +88,10 @@ export class ComputedView implements RosterView {
     this.#pinRows = index.pins().length;
     if (previous !== undefined && previous.#pinRows === this.#pinRows) this.#pins = previous.#pins;
     this.byId = previous?.byId ?? new Map(this.admitted.map((member) => [member.id, member]));
+    this.#namingRows = index.namings().length;
+    const paired = previous !== undefined && previous.#namingRows === this.#namingRows ? previous : undefined;
+    this.namings = paired?.namings ?? this.#findNamings();
+    this.standbys = paired?.standbys ?? agreedStandbys(this.namings, this.byId);
   }
 
   get countingHeads(): ReadonlyMap<BoltId, readonly RowId[]> {
@@ -243,6 +251,15 @@ export class ComputedView implements RosterView {
       if (body.bolt !== null) pins.set(body.hostname, { bolt: body.bolt, row: id });
     }
     return pins;
+  }
+
+  #findNamings(): ReadonlyMap<BoltId, NameStandby> {
+    const namings = new Map<BoltId, NameStandby>();
+    for (const { message } of this.#index.namings()) {
+      const { body, id, origin } = message;
+      if (body.kind === "standby" && this.byId.has(origin) && this.counts(id)) namings.set(origin, body);
+    }
+    return namings;
   }
 
   #isLifted(target: BoltId, takeover: RowId): boolean {

@@ -28,6 +28,7 @@ export function extendWalk(
       case "return":
       case "policy":
       case "pin":
+      case "standby":
       case "inert":
         // None of these admits or removes a key, and an ADMIT by a new MINT can only come after it.
         continue;

@@ -57,6 +57,15 @@ export function findBolt(view: RosterView, text: string): Outcome<Member> {
   });
 }
 
+/** By whole name or key; a prefix would match bolts with similar names. A former member keeps its name. */
+export function boltNamed(text: string, { byId, members, admitted }: RosterView): BoltId | undefined {
+  const wanted = text.toLowerCase();
+  if (byId.has(wanted as BoltId)) return wanted as BoltId;
+  const among = members.some(({ name }) => name === wanted) ? members : admitted;
+  const [first, second] = among.filter(({ name }) => name === wanted);
+  return second === undefined ? first?.id : undefined;
+}
+
 /** Members whose name or key begins so; former ones only when there is no other. */
 function membersWithPrefix(view: RosterView, wanted: string): readonly Member[] {
   const members = view.members.filter((member) => hasPrefix(member, wanted));

@@ -179,13 +179,13 @@ export class Roster {
     return view;
   }
 
-  /** The routing of hostnames to bolts. The same object until members, fences, pins or a profile change. */
+  /** The routing of hostnames to bolts. The same object until members, fences, pins, pairs or a profile change. */
   routing(): Routing {
-    const { members, byId, fenced, pins } = this.view();
+    const { members, byId, fenced, pins, standbys } = this.view();
     const previous = this.#routing?.input;
     const isSame = previous?.members === members && previous.pins === pins && equalKeys(previous.fenced, fenced);
-    if (isSame && this.#routing !== undefined) return this.#routing;
-    const basis = { members, byId, fenced, pins };
+    if (isSame && previous.standbys === standbys && this.#routing !== undefined) return this.#routing;
+    const basis = { members, byId, fenced, pins, standbys };
     this.#routing = new Routing(basis, (bolt) => this.profile(bolt)?.message.state ?? "active");
     return this.#routing;
   }

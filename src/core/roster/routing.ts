@@ -1,6 +1,7 @@
 /**
  * The routing of hostnames to bolts: by the pin of a hostname, else by the oldest matching pattern of an active bolt
  * (VI-15 to VI-18, VI-22, VI-23). The state of a bolt comes from its PROFILE; draining and leaving ones get no more.
+ * What belongs to a bolt that is not active goes to its standby meanwhile (SB-14).
  */
 import type { BoltId } from "../kernel/id.ts";
 import type { Pattern } from "../pattern/glob.ts";
@@ -25,6 +26,8 @@ export interface PatternOwner {
 export interface Route {
   readonly owner: Pick<PatternOwner, "bolt" | "name">;
   readonly pattern: Pattern | null;
+  /** The bolt of that pin or pattern, where the owner is its standby. */
+  readonly inPlaceOf?: PinStatus;
 }
 
 /** The bolt that a hostname is pinned to. Patterns decide while it is not active; `out`: it is no member. */
@@ -48,6 +51,7 @@ export interface RoutingInput {
   readonly byId: ReadonlyMap<BoltId, Member>;
   readonly fenced: ReadonlyMap<BoltId, unknown>;
   readonly pins: ReadonlyMap<Hostname, HostnamePin>;
+  readonly standbys: ReadonlyMap<BoltId, BoltId>;
 }
 
 /** Immutable. Pins come first, then the claims of members: older before newer, then in the order of their bolt. */
@@ -76,8 +80,23 @@ export class Routing {
   /** The route of a hostname: its pin, else the oldest claim of an active bolt other than `except`. */
   route(hostname: Hostname, except: BoltId | null = null): Route | undefined {
     const pin = this.pin(hostname);
-    if (pin?.state === "active" && pin.bolt !== except) return { owner: pin, pattern: null };
-    return this.#table.find(hostname, (owner) => isActive(owner) && owner.bolt !== except);
+    const pinned = pin && this.#served({ owner: pin, pattern: null }, except);
+    if (pinned !== undefined) return pinned;
+    const found = this.#table.find(hostname, (owner) => this.#serving(owner, except) !== undefined);
+    return found && this.#served(found, except);
+  }
+
+  #served(claim: Route & { readonly owner: PinStatus }, except: BoltId | null): Route | undefined {
+    const owner = this.#serving(claim.owner, except);
+    return owner === claim.owner ? claim : owner && { owner, pattern: claim.pattern, inPlaceOf: claim.owner };
+  }
+
+  /** The bolt itself while it takes envoys, else its standby if that does. */
+  #serving(owner: PinStatus, except: BoltId | null): Route["owner"] | undefined {
+    if (owner.state === "active" && owner.bolt !== except) return owner;
+    const bolt = owner.state === "out" ? undefined : this.input.standbys.get(owner.bolt);
+    if (bolt === undefined || bolt === except || this.#states.get(bolt) !== "active") return undefined;
+    return { bolt, name: this.input.byId.get(bolt)?.name ?? "" };
   }
 
   /** The pin of a hostname. The successor of a bolt takes over its pins along with its patterns. */

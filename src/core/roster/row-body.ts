@@ -27,6 +27,7 @@ export const kindCodes: { readonly [K in KnownBody["kind"]]: number } = {
   policy: 10,
   pin: 12,
   recovery: 16,
+  standby: 17,
 };
 
 const readers: ReadonlyMap<number, (reader: Reader) => KnownBody> = new Map([
@@ -42,6 +43,7 @@ const readers: ReadonlyMap<number, (reader: Reader) => KnownBody> = new Map([
   [kindCodes.policy, readPolicy],
   [kindCodes.pin, readPin],
   [kindCodes.recovery, readRecovery],
+  [kindCodes.standby, readStandby],
 ]);
 
 /** The bytes of a body. */
@@ -118,6 +120,12 @@ function writeBody(writer: Writer, body: KnownBody): void {
     case "pin":
       writer.text(body.hostname).byte(body.bolt === null ? 0 : 1);
       if (body.bolt !== null) writer.hex(body.bolt);
+      return;
+    case "standby":
+      writer.byte(body.standby === null ? 0 : 1);
+      if (body.standby !== null) writer.hex(body.standby);
+      writer.list(body.primaries, (to, id) => to.hex(id));
+      writer.byte(body.isStandalone ? 1 : 0);
       return;
     default:
       return assertNever(body);
@@ -226,4 +234,10 @@ function readPin(reader: Reader): KnownBody {
   const hostname = reader.text(hostnameLimit);
   if (!isHostname(hostname)) throw new Malformed("not a hostname");
   return { kind: "pin", hostname, bolt: readFlag(reader) ? boltIdOf(reader.fixed(32)) : null };
+}
+
+function readStandby(reader: Reader): KnownBody {
+  const standby = readFlag(reader) ? boltIdOf(reader.fixed(32)) : null;
+  const primaries = reader.list(rowLimits.primaries, (from) => boltIdOf(from.fixed(32)));
+  return { kind: "standby", standby, primaries, isStandalone: readFlag(reader) };
 }

@@ -75,6 +75,7 @@ export function namedRows(body: Body): readonly RowId[] {
     case "takeover":
     case "policy":
     case "pin":
+    case "standby":
     case "inert":
       return [];
     default:
@@ -132,6 +133,7 @@ export function innerProofs(row: Row): readonly InnerProof[] {
     case "remove":
     case "takeover":
     case "pin":
+    case "standby":
     case "return":
     case "policy":
     case "inert":

@@ -77,6 +77,7 @@ export class RowIndex {
   readonly #takeovers = new OrderedRows();
   readonly #policies = new OrderedRows();
   readonly #pins = new OrderedRows();
+  readonly #namings = new OrderedRows();
   readonly #returns = new Map<BoltId, OrderedRows>();
   #authors: readonly BoltId[] | null = null;
   #genesis: SignedRow | undefined;
@@ -236,6 +237,11 @@ export class RowIndex {
     return this.#pins.list();
   }
 
+  /** STANDBY rows, in row order. */
+  namings(): readonly SignedRow[] {
+    return this.#namings.list();
+  }
+
   /** RETURN rows of this author, in row order. */
   returnsOf(author: BoltId): readonly SignedRow[] {
     return this.#returns.get(author)?.list() ?? noRows;
@@ -277,6 +283,7 @@ export class RowIndex {
     else if (body.kind === "takeover") this.#takeovers.add(row);
     else if (body.kind === "policy") this.#policies.add(row);
     else if (body.kind === "pin") this.#pins.add(row);
+    else if (body.kind === "standby") this.#namings.add(row);
     else if (body.kind === "return") rowsUnder(this.#returns, row.message.origin).add(row);
     else if (body.kind === "recovery") rowsUnder(this.#replacements, body.former).add(row);
     else if (body.kind === "revoke") rowsUnder(this.#revokes, body.mint).add(row);

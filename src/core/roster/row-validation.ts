@@ -54,6 +54,7 @@ function allowsFirstRow({ body }: Row, key: BoltId): boolean {
     case "remove":
     case "takeover":
     case "pin":
+    case "standby":
     case "return":
     case "policy":
     case "inert":

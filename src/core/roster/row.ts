@@ -119,6 +119,17 @@ export interface ReplaceRecovery {
   /** The signature of the former key; null when that is lost. */
   readonly consent: Uint8Array | null;
 }
+/** The standby of a bolt, and the bolts that it stands by for. */
+export interface Pairing {
+  readonly standby: BoltId | null;
+  readonly primaries: readonly BoltId[];
+}
+/** Its author's side of its pairs; the last one counts. */
+export interface NameStandby extends Pairing {
+  readonly kind: "standby";
+  /** The author runs in standalone mode, so there is no room for a third member. */
+  readonly isStandalone: boolean;
+}
 /** A body that this version cannot read or that is over a limit: the row is merged and relayed but has no effect. */
 export interface Inert {
   readonly kind: "inert";
@@ -139,6 +150,7 @@ export type Body =
   | PublishPolicy
   | Pin
   | ReplaceRecovery
+  | NameStandby
   | Inert;
 
 export interface Row extends RowHeader {
@@ -166,6 +178,7 @@ export const rowLimits = {
   addressBytes: 300,
   cutHeads: 64,
   takeovers: 64,
+  primaries: 16,
   commentBytes: 200,
 } as const;
 

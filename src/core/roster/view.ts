@@ -4,7 +4,7 @@
  */
 import type { BoltId, RowId } from "../kernel/id.ts";
 import type { Hostname } from "../pattern/hostname.ts";
-import type { Addresses } from "./row.ts";
+import type { Addresses, NameStandby } from "./row.ts";
 
 /** A position in row order, which is that of (rank, row id). The lower one is older. */
 export interface Age {
@@ -106,6 +106,11 @@ export function hasDeparted({ byId }: Pick<RosterView, "byId">, bolt: BoltId): b
   return standing === "removed" || standing === "left";
 }
 
+/** Whether this bolt counts as dead, has left or was removed. */
+export function isLost(view: Pick<RosterView, "byId" | "fenced">, bolt: BoltId): boolean {
+  return view.fenced.has(bolt) || hasDeparted(view, bolt);
+}
+
 /** A policy published by a counting POLICY row. */
 export interface PublishedPolicy {
   readonly row: RowId;
@@ -152,6 +157,10 @@ export interface RosterView {
   readonly policies: readonly PublishedPolicy[];
   /** Pinned hostnames, by the last counting PIN of each. */
   readonly pins: ReadonlyMap<Hostname, HostnamePin>;
+  /** The last counting STANDBY row of each bolt. */
+  readonly namings: ReadonlyMap<BoltId, NameStandby>;
+  /** The standby of each bolt, where both name each other. */
+  readonly standbys: ReadonlyMap<BoltId, BoltId>;
   /** Counting heads of each author; authors in id order, heads in row order. */
   readonly countingHeads: ReadonlyMap<BoltId, readonly RowId[]>;
   counts(row: RowId): boolean;

@@ -334,7 +334,7 @@ export function encodePush(number: number, dryRun = 0): Uint8Array {
   return new BinaryWriter().tag(pushField, WireType.LengthDelimited).bytes(toBinary(PushSchema, push)).finish();
 }
 
-function servedOf({ nextMs, spreadMs, fallback, wantsRun, push, signing }: ServedReply): {
+function servedOf({ nextMs, spreadMs, fallback, wantsRun, push, signing, hasStandby }: ServedReply): {
   readonly nextMs: number;
   readonly spreadMs: number;
   readonly wantsRun: boolean;
@@ -342,18 +342,18 @@ function servedOf({ nextMs, spreadMs, fallback, wantsRun, push, signing }: Serve
   readonly level: number;
   readonly fallback?: ReturnType<typeof packSigned>;
 } {
-  const level = softwareLevel;
-  return { nextMs, spreadMs, wantsRun, push: BigInt(push), level, ...withFallback(fallback), ...packSigning(signing) };
+  const more = { ...withFallback(fallback), ...packSigning(signing), ...(hasStandby && { hasStandby }) };
+  return { nextMs, spreadMs, wantsRun, push: BigInt(push), level: softwareLevel, ...more };
 }
 
 function unpackServed(
-  { nextMs, spreadMs, fallback, wantsRun, push, signing }: wire.Same | wire.Policy,
+  { nextMs, spreadMs, fallback, wantsRun, push, signing, hasStandby }: wire.Same | wire.Policy,
   verifier: Verifier,
 ): ServedReply {
   const list = envoys.optionalStatement(fallback, checkFallback, verifier);
   const spread = waitOf(spreadMs === 0 ? nextMs : spreadMs);
-  const signed = unpackSigning(signing);
-  return { nextMs: waitOf(nextMs), spreadMs: spread, fallback: list, wantsRun, push: unpackCount(push), ...signed };
+  const more = { ...unpackSigning(signing), ...(hasStandby && { hasStandby }) };
+  return { nextMs: waitOf(nextMs), spreadMs: spread, fallback: list, wantsRun, push: unpackCount(push), ...more };
 }
 
 function unpackCount(value: bigint): number {

@@ -39,6 +39,7 @@ export const judgedTexts: Readonly<Record<Row["body"]["kind"], string>> = {
   takeover: "takeover",
   return: "return",
   policy: "policy",
+  standby: "standby",
   pin: "pin",
   recovery: "recovery",
   inert: "inert",

@@ -120,6 +120,7 @@ export type AnswerJson =
       readonly dryRun: boolean;
     }
   | { readonly answer: "fenced"; readonly target: string; readonly row: string | null; readonly dryRun: boolean }
+  | { readonly answer: "promoted"; readonly target: string; readonly row: string | null; readonly dryRun: boolean }
   | {
       readonly answer: "returned";
       readonly bolt: string;

@@ -35,6 +35,7 @@ export const pageOrders = {
   "envoy-remove": { answer: "taken-out", signIn: "new" },
   "envoy-replace": { answer: "taken-out", signIn: "new" },
   takeover: { answer: "fenced", signIn: "new" },
+  promote: { answer: "promoted", signIn: "new" },
   remove: { answer: "removed", signIn: "new" },
 } as const satisfies { readonly [Name in VerbName]?: { answer: AnswerJson["answer"]; signIn: SignIn } };
 

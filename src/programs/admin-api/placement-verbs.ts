@@ -36,6 +36,11 @@ export const placementInputs = {
   "drain-cancel": ordered,
   activate: ordered,
   takeover: ordered,
+  promote: z.strictObject({
+    bolt: target.describe("The primary; null: the only one."),
+    withoutCopy: z.boolean().default(false).describe("Also without a whole copy of its database."),
+    dryRun,
+  }),
   return: ordered,
   pin: z.strictObject({ hostname, to: bolt.describe("The bolt it belongs to from now on."), dryRun }),
   unpin: z.strictObject({ hostname, dryRun }),
@@ -137,6 +142,7 @@ export const placementVerbs: { readonly [Name in PlacementVerb]: Verb } = {
     role: "owner",
     about: "Fences a bolt that is dead.",
   },
+  promote: { method: "POST", path: "/peer/promote", role: "owner", about: "Takes over from a dead primary." },
   return: {
     method: "POST",
     path: "/spanner/bolts/{bolt}/return",
@@ -167,6 +173,7 @@ export const placementRequests: RequestBuilders = {
   activate: (input) => ordering("activate", input),
   pin: ({ hostname: name, to, dryRun: isDry }) => done({ type: "pin", hostname: name, to, dryRun: isDry }),
   unpin: ({ hostname: name, dryRun: isDry }) => done({ type: "pin", hostname: name, to: null, dryRun: isDry }),
+  promote: (input) => done({ type: "promote", ...input }),
   pins: () => done({ type: "pins" }),
   takeover: ({ bolt: which, dryRun: isDry }) => done({ type: "takeover", bolt: which, dryRun: isDry }),
   return: ({ bolt: which, dryRun: isDry }) => done({ type: "return", bolt: which, dryRun: isDry }),

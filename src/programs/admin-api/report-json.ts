@@ -263,6 +263,7 @@ export type RowJson = {
       | { readonly kind: "return"; readonly takeovers: readonly string[] }
       | { readonly kind: "policy"; readonly version: number; readonly tree: string; readonly comment: string }
       | { readonly kind: "pin"; readonly hostname: string; readonly bolt: string | null }
+      | { readonly kind: "standby"; readonly standby: string | null; readonly primaries: readonly string[] }
       | { readonly kind: "inert"; readonly code: number; readonly why: string };
   };
   readonly signer: string;

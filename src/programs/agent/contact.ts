@@ -20,6 +20,7 @@ export function observeConnections(
       if (!response.ok) onNoAnswer(request, response.detail);
       return response;
     },
+    watch: (everyMs) => connections.watch?.(everyMs),
     close: () => connections.close(),
   };
 }

@@ -33,6 +33,8 @@ import { provenBoltsIn } from "./proven-bolts.ts";
 /** Connections to bolts. */
 export interface Connections {
   send(request: BoltRequest): Promise<BoltResponse>;
+  /** How often the connection to its owner is probed; null: as usual. */
+  watch?(everyMs: number | null): void;
   close(): void;
 }
 
@@ -122,6 +124,7 @@ export function startAgent(options: AgentOptions): RunningAgent {
         const told = { intervalMs: reply.nextMs, spreadMs: reply.spreadMs };
         if (!isSameCadence(cadence, told)) unsaved.save("the check-in interval", () => state.saveCadence(told));
         cadence = told;
+        connections.watch?.(reply.hasStandby === true ? reply.spreadMs : null);
       }
       options.onStep(reply);
     },

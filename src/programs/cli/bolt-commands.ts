@@ -31,6 +31,9 @@ import { askStatus } from "./status.ts";
 import type { CliHost } from "./host.ts";
 import { noteShortName } from "./short-name.ts";
 import { nameOf } from "../../adapters/terminal/trouble-text.ts";
+import type { InviteJson } from "../admin-api/report-json.ts";
+import type { VerbInput } from "../admin-api/verbs.ts";
+import type { Removed } from "./recovery-key.ts";
 
 export function addBoltCommands(spanner: Command, host: CliHost): void {
   const group = spanner
@@ -103,7 +106,7 @@ function factsOf(bolt: BoltJson): readonly (readonly [string, string])[] {
   ];
 }
 
-interface InviteOptions extends MutationOptions {
+export interface InviteOptions extends MutationOptions {
   readonly ttl: string;
   readonly for?: string;
   readonly name?: string;
@@ -136,10 +139,15 @@ function addInvite(group: Command, host: CliHost): void {
     "vigocli spanner bolt invite --ttl 2h > invite.txt",
     "vigocli spanner bolt invite --for KEY --name west-1 --patterns '*.west.example.com'",
   );
-  attach<InviteOptions>(command, host, invite);
+  attach<InviteOptions>(command, host, (session, options) => invite(session, options, noteJoin));
 }
 
-async function invite(session: Session, options: InviteOptions): Promise<void> {
+function noteJoin(session: Session, { mode, minterName }: InviteJson): void {
+  if (mode === "bearer") session.note(`A restart of ${minterName} makes it void; one made with --for outlasts that.`);
+  session.note("Next, on the joining server: vigocli spanner bolt join --code-file FILE");
+}
+
+export async function invite(session: Session, options: InviteOptions, noteNext: typeof noteJoin): Promise<void> {
   const { ttl, dryRun } = options;
   const bound = boundOf(options);
   const who = bound === null ? "for whoever carries it" : `for ${bound.name} alone`;
@@ -165,10 +173,8 @@ async function invite(session: Session, options: InviteOptions): Promise<void> {
   if (dryRun || minted === null) return session.note(dryRunNote(would));
   session.note(`Invite ${shortId(minted.id)}, ${who}, until ${wallText(minted.expiresMs)}.`);
   session.note(isKept ? `It is in ${file.path}.` : "Hand it over like a password.");
-  if (bound === null)
-    session.note(`A restart of ${minted.minterName} makes it void; one made with --for outlasts that.`);
   noteShortName(session, invited.bundle?.addresses);
-  session.note("Next, on the joining server: vigocli spanner bolt join --code-file FILE");
+  noteNext(session, minted);
 }
 
 function boundOf(options: InviteOptions): { key: string; name: string; patterns: string[] } | null {
@@ -186,23 +192,33 @@ function boundOf(options: InviteOptions): { key: string; name: string; patterns:
   return { key: key.toLowerCase(), name, patterns: [...patterns] };
 }
 
-interface JoinOptions extends MutationOptions {
+export interface JoinOptions extends MutationOptions {
   readonly from: readonly string[];
   readonly allowAddress: boolean;
   readonly code?: string;
   readonly codeFile?: string;
 }
 
-function addJoin(group: Command, host: CliHost): void {
+export function withJoinOptions(command: Command): Command {
   const collect = (value: string, before: readonly string[]): readonly string[] => [...before, value];
-  const command = asMutation(
-    group
-      .command("join")
-      .description("Join a spanner with an invite. Run it for the server that joins.")
+  return asMutation(
+    command
       .option("--from <url>", "a member to ask instead of those in the invite; may be repeated", collect, [])
       .option("--allow-address", "ask also link-local addresses, where clouds answer with a machine's secrets", false)
       .option("--code <text>", "the invite")
       .option("--code-file <file>", "a file with the invite, - for stdin"),
+  );
+}
+
+/** `words`: the command, for refusals. */
+export async function joinInput(session: Session, options: JoinOptions, words: string): Promise<VerbInput<"join">> {
+  const { from, allowAddress, dryRun } = options;
+  return { code: await codeOf(session, options, words), from: from.map(memberUrl), allowAddress, dryRun };
+}
+
+function addJoin(group: Command, host: CliHost): void {
+  const command = withJoinOptions(
+    group.command("join").description("Join a spanner with an invite. Run it for the server that joins."),
   );
   withExample(
     command,
@@ -210,9 +226,8 @@ function addJoin(group: Command, host: CliHost): void {
     "ssh east-1 vigocli spanner bolt invite | vigocli spanner bolt join --code-file -",
   );
   attach<JoinOptions>(command, host, async (session, options) => {
-    const { allowAddress, dryRun } = options;
-    const code = await codeOf(session, options);
-    const input = { code, from: options.from.map(memberUrl), allowAddress, dryRun };
+    const { dryRun } = options;
+    const input = await joinInput(session, options, "spanner bolt join");
     const joined = answerOf(await session.ask("join", input), "joined");
     const { bolt, sponsor, admit } = joined;
     const facts = [
@@ -237,10 +252,10 @@ function memberUrl(text: string): string {
 
 const codeLimitBytes = 64 * 1_024;
 
-async function codeOf({ host }: Session, { code, codeFile }: JoinOptions): Promise<string> {
-  const next = "vigocli spanner bolt join --code-file FILE";
+async function codeOf({ host }: Session, { code, codeFile }: JoinOptions, words: string): Promise<string> {
+  const next = `vigocli ${words} --code-file FILE`;
   if ((code === undefined) === (codeFile === undefined)) {
-    throw badUsage("A join takes its invite from --code or from --code-file.", "spanner bolt join", next);
+    throw badUsage("A join takes its invite from --code or from --code-file.", words, next);
   }
   if (code !== undefined) return code.trim();
   if (codeFile === "-") return (await boundedInput(host.input, codeLimitBytes)).trim();
@@ -286,18 +301,12 @@ function addRemove(group: Command, host: CliHost): void {
     "vigocli spanner bolt remove west-1 --recovery-key-file /media/usb/recovery.key --yes",
   );
   attach<RemoveOptions>(command, host, async (session, options, [bolt = ""]) => {
-    const { cut, recoveryKeyFile, signHere, dryRun } = options;
-    const key = recoveryKeyFile === undefined ? null : loadRecoveryKey(recoveryKeyFile, host);
-    if (key === null) await session.confirm(`Remove ${bolt} for good? Its key can never come back.`, dryRun);
-    const input = { bolt, cut: cut.length === 0 ? null : [...cut], dryRun };
-    const { answer: _answer, ...removed } =
-      key === null
-        ? answerOf(await session.ask("remove", input), "removed")
-        : await removeByRecoveryKey(session, input, key, !signHere);
+    const { recoveryKeyFile, dryRun } = options;
+    const { answer: _answer, ...removed } = await removeBolt(session, bolt, options);
     const facts = [
       ["bolt", removed.target],
       ["row", removed.row ?? "-"],
-      ["by", key === null ? (removed.by ?? "-") : "the recovery key"],
+      ["by", recoveryKeyFile === undefined ? (removed.by ?? "-") : "the recovery key"],
       ["rows kept", removed.cut.map(shortId).join(", ")],
       ["not asked", removed.notAsked.join(", ")],
     ] as const;
@@ -308,6 +317,16 @@ function addRemove(group: Command, host: CliHost): void {
       ...{ facts, json: removed, name: removed.target },
     });
   });
+}
+
+export async function removeBolt(session: Session, bolt: string, options: RemoveOptions): Promise<Removed> {
+  const { cut, recoveryKeyFile, signHere, dryRun } = options;
+  const key = recoveryKeyFile === undefined ? null : loadRecoveryKey(recoveryKeyFile, session.host);
+  if (key === null) await session.confirm(`Remove ${bolt} for good? Its key can never come back.`, dryRun);
+  const input = { bolt, cut: cut.length === 0 ? null : [...cut], dryRun };
+  return key === null
+    ? answerOf(await session.ask("remove", input), "removed")
+    : await removeByRecoveryKey(session, input, key, !signHere);
 }
 
 interface RepointOptions extends MutationOptions {

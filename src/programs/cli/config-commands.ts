@@ -70,7 +70,6 @@ async function validateServerConfig(
   const shown = findServerConfig(sources).shown;
   const answer = loadServerConfig(sources);
   if (!answer.ok) return { shown, says: "", problems: answer.problems, stacks: null };
-  for (const key of answer.unused) session.note(`Warning: ${warningText(key)}`);
   const isIgnored = path === undefined && !isTrustedConfig(session, host);
   const says =
     answer.config.file === null

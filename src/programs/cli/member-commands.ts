@@ -29,7 +29,7 @@ export function addMemberCommands(spanner: Command, host: CliHost): void {
   addRecoveryCommands(spanner, host);
 }
 
-interface InitOptions extends MutationOptions {
+export interface InitOptions extends MutationOptions {
   readonly recoveryOut?: string;
 }
 
@@ -44,7 +44,16 @@ function addInit(spanner: Command, host: CliHost): void {
   attach<InitOptions>(command, host, init);
 }
 
-async function init(session: Session, { dryRun, recoveryOut }: InitOptions): Promise<void> {
+interface Founding {
+  readonly genesis: string | null;
+  readonly recoveryKey: string | null;
+  /** Null when it is in a file. */
+  readonly recoverySeed: string | null;
+  /** For people: the key itself, or its file. */
+  readonly key: string;
+}
+
+export async function foundSpanner(session: Session, { dryRun, recoveryOut }: InitOptions): Promise<Founding> {
   const file = recoveryOut === undefined || dryRun ? null : openSecretOutput(recoveryOut, session.host);
   const made = dryRun ? null : makeRecoveryKey();
   let founded;
@@ -71,9 +80,15 @@ async function init(session: Session, { dryRun, recoveryOut }: InitOptions): Pro
   const isKept = file !== null && recoverySeed !== null && file.write(recoverySeed);
   if (file !== null && !isKept)
     session.note(`The recovery key could not be written to ${file.path}; it is shown instead.`);
-  const spannerId = await spannerIdOf(session);
-  const json = { spannerId, genesis, recoveryKey, recoverySeed: isKept ? null : recoverySeed };
   const key = isKept ? `in ${file.path}` : (recoverySeed ?? "-");
+  return { genesis, recoveryKey, recoverySeed: isKept ? null : recoverySeed, key };
+}
+
+async function init(session: Session, options: InitOptions): Promise<void> {
+  const { key, ...founding } = await foundSpanner(session, options);
+  const [{ dryRun }, { genesis }] = [options, founding];
+  const spannerId = await spannerIdOf(session);
+  const json = { spannerId, ...founding };
   const unknown = dryRun ? "-" : "founded, but the server did not answer the next request";
   const facts = [
     ["spanner", spannerId ?? unknown],

@@ -29,6 +29,7 @@ import { addLicenseCommands } from "./license-commands.ts";
 import { addLoginCommands } from "./login-commands.ts";
 import { addLogin } from "./login.ts";
 import { addPinCommands, addRouteCommands } from "./placement-commands.ts";
+import { addPeerCommands } from "./peer-commands.ts";
 import { addRebalance } from "./rebalance-command.ts";
 import { addRunCommands } from "./run-commands.ts";
 import { addStatus } from "./status.ts";
@@ -62,6 +63,7 @@ export function buildProgram(host: CliHost, typed: readonly string[] = []): Comm
   addPinCommands(spanner, host);
   addRebalance(spanner, host);
   addEvidence(spanner, host);
+  addPeerCommands(root, host);
   addEnvoyCommands(root, host);
   addRunCommands(root, host);
   addJournalCommands(root, host);

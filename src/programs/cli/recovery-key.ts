@@ -46,7 +46,7 @@ interface Removal {
   readonly dryRun: boolean;
 }
 
-type Removed = Extract<AnswerJson, { answer: "removed" }>;
+export type Removed = Extract<AnswerJson, { answer: "removed" }>;
 
 /** The bolt drafts the REMOVE, and gets it back signed. `maySend`: one that makes no drafts gets the key instead. */
 export async function removeByRecoveryKey(

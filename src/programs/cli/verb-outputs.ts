@@ -6,6 +6,7 @@ import type { AnswerJson } from "../admin-api/answer-json.ts";
 import type { Finding } from "../../adapters/terminal/finding.ts";
 import type { AuthorsOutput } from "./authors/listing.ts";
 import type { Signatures } from "./publish-output.ts";
+import type { PairJson, PrimaryJson } from "../../adapters/terminal/pair-json.ts";
 
 type Answer<Kind extends AnswerJson["answer"]> = Extract<AnswerJson, { readonly answer: Kind }>;
 /** An answer without its `answer` field. */
@@ -78,6 +79,13 @@ export interface VerbOutputs {
   readonly "spanner rebalance": Pick<Answer<"rebalance">, "bolts" | "complete"> & Partial<DryRunFields>;
   readonly "spanner rebalance-status": Pick<Answer<"rebalance">, "bolts" | "complete">;
   readonly "spanner evidence": readonly (Answer<"evidence">["evidence"][number] & { readonly name: string })[];
+  readonly "peer status": PairJson & { readonly name: string; readonly problems: readonly Finding[] };
+  readonly "peer invite": MutationOutput<"invited", "invite" | "bundle" | "code">;
+  readonly "peer join": MutationOutput<"joined", "bolt" | "sponsor" | "admit">;
+  readonly "peer switchover": { readonly bolt: string } & DryRunFields;
+  readonly "peer return": { readonly bolt: string } & DryRunFields;
+  readonly "peer remove": MutationOutput<"removed", "target" | "row">;
+  readonly "server promote": MutationOutput<"promoted", "target" | "row"> & { readonly primary: PrimaryJson | null };
   readonly "envoys list": AnswerFields<"envoys">;
   readonly "envoys count": AnswerFields<"envoy-counts">;
   readonly "envoys show": AnswerFields<"envoy">;

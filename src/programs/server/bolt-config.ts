@@ -31,11 +31,12 @@ export function boltConfigOf(ctx: ServerContext, ports: Ports): BoltConfig {
     tier2Us: config.tier2Us,
     staleAfterUs: config.staleAfterUs,
     fallbackAdmin: config.fallbackAdmin,
-    multicast: config.multicast.use !== "off",
+    multicast: config.mode === "spanner" && config.multicast.use !== "off",
     ...certificateOf(tls),
     softwareVersion,
     license: ctx.licenseFile,
     licenseMode: config.licenseMode,
+    peers: config.peers,
   };
 }
 
@@ -49,6 +50,7 @@ export function liveSettingsOf(config: ServerConfig, tls: TlsMaterial, license: 
     staleAfterMs: config.staleAfterUs === null ? null : toMs(config.staleAfterUs),
     ...certificateOf(tls),
     license,
+    peers: config.peers,
   };
 }
 

@@ -8,6 +8,8 @@ import type { BoltId } from "../../core/kernel/id.ts";
 import type { Refusal } from "../../core/kernel/refusal.ts";
 import { isStandaloneGenesis } from "../../core/roster/view.ts";
 import type { SavedState } from "../../core/protocol/durable.ts";
+import { pairId } from "../../core/roster/pairs.ts";
+import { Roster } from "../../core/roster/roster.ts";
 
 export function dataDirRefusal(
   config: ServerConfig,
@@ -25,6 +27,7 @@ export function dataDirRefusal(
   const founding = rows.find(({ message }) => message.body.kind === "genesis")?.message;
   if (founding?.body.kind !== "genesis" || isStandaloneGenesis(founding.origin, founding.body.recoveryKey)) return null;
   const { spannerId } = founding.body;
+  if (spannerId === pairId && (config.mode === "spanner" || isStillPair(rows, self))) return null;
   const value = { code: "SPANNER_CHANGED", value: spannerId };
   if (config.mode === "standalone") {
     const message = "This data directory belongs to a bolt of a spanner, and server.yaml says standalone.";
@@ -33,4 +36,12 @@ export function dataDirRefusal(
   if (config.spannerId === spannerId) return null;
   const message = `This data directory belongs to a bolt of another spanner than "${config.spannerId}".`;
   return { ...value, message, next: `spanner_id: ${spannerId} in server.yaml, or another data_dir` };
+}
+
+/** A pair grows into a spanner of any name. Once it has a third member there is no way back (SB-22). */
+function isStillPair(rows: SavedState["rows"], self: BoltId): boolean {
+  const roster = Roster.create();
+  roster.merge(rows);
+  const { members, fenced, namings } = roster.view();
+  return namings.get(self)?.isStandalone === true || members.filter(({ id }) => !fenced.has(id)).length <= 2;
 }

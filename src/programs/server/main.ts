@@ -179,7 +179,7 @@ function readConfig(options: Options, warn: (text: string) => void): ServerConfi
   try {
     const read = loadServerConfig(sources);
     if (read.ok) {
-      for (const problem of [...read.slips, ...read.unused]) warn(warningText(problem));
+      for (const problem of read.slips) warn(warningText(problem));
       return read.config;
     }
     for (const problem of read.problems) process.stderr.write(`${problemText(problem)}\n`);

@@ -10,6 +10,7 @@ import type { AgentsStats } from "../../../transports/grpc/agents.ts";
 import { results } from "../../adapters/terminal/finding.ts";
 import type { Finding } from "../../adapters/terminal/finding.ts";
 import type { Monitor } from "./monitor.ts";
+import { addPairGauges } from "./pair-metrics.ts";
 
 // Labels are written out here, or where a status is: words of the program may change, and these stay.
 type AgentRefusals = ReadonlyMap<"no-key" | "bad-key" | "malformed" | "busy" | "attempts" | "replaced", number>;
@@ -79,6 +80,7 @@ export class Metrics {
     this.#addLicense(registers);
     this.#addChecks(registers);
     this.#addAgentGauges(registers);
+    addPairGauges(registers, () => this.#status?.pair);
   }
 
   /** Makes the gauges read this server. */

@@ -14,9 +14,7 @@ import type { TlsMaterial } from "../../adapters/crypto/tls.ts";
 import { Agents } from "../../../transports/grpc/agents.ts";
 import type { AgentsStats } from "../../../transports/grpc/agents.ts";
 import { Peers } from "../../../transports/grpc/peers.ts";
-import { GrpcPort } from "../../../transports/grpc/port.ts";
-import type { ServerTls } from "../../../transports/grpc/port.ts";
-import { reflectionDefinition, reflectionService } from "../../../transports/grpc/reflection.ts";
+import type { GrpcPort, ServerTls } from "../../../transports/grpc/port.ts";
 import { callJoinPort } from "../../../transports/join/join-call.ts";
 import { MulticastGroup } from "../../../transports/udp-multicast/group.ts";
 import { hasInterface, interfaceAddress } from "../../../transports/udp-multicast/interface-address.ts";
@@ -101,30 +99,6 @@ export async function openNet({ ctx, self, verifier, log, connectionsMax }: NetO
   };
 }
 
-/** The network of a standalone server: agents only. Throws `Refused` PORT_IN_USE. */
-export async function openAgentNet({ ctx, self, verifier, log, connectionsMax }: NetOptions): Promise<Net> {
-  const { config, tls } = ctx;
-  let driver: Driver | null = null;
-  const grpc = await GrpcPort.open(hostOf(config.grpcListen), config.grpcListen.port, serverTlsOf(tls), {
-    connectionsMax,
-  });
-  grpc.addService(reflectionDefinition, reflectionService);
-  const agents = agentsOn(grpc, { self, verifier, log }, () => driver);
-  return {
-    port: standaloneNet(agents),
-    grpcPort: grpc.port,
-    links: new PeerLinks(),
-    attach: (attached) => void (driver = attached),
-    drops: () => new Map(),
-    agents: () => agents.stats(),
-    setTls: (next) => grpc.swapTls(serverTlsOf(next)),
-    close: async () => {
-      agents.close();
-      await grpc.close();
-    },
-  };
-}
-
 function agentsOn(
   grpc: GrpcPort,
   { self, verifier, log }: Pick<NetOptions, "self" | "verifier" | "log">,
@@ -168,7 +142,7 @@ function openGroup(
   onDatagram: (bytes: Uint8Array, source: string) => void,
 ): MulticastGroup | null {
   const { use, group, port, interface: wanted } = config.multicast;
-  if (use === "off") return null;
+  if (use === "off" || config.mode === "standalone") return null;
   const address = interfaceAddress(wanted);
   if (!address.ok && !hasInterface(wanted)) throw new Refused(address.refusal);
   let wasJoined: boolean | null = null;
@@ -191,18 +165,5 @@ function netPort(peers: Peers, group: MulticastGroup | null, agents: Agents): Ne
     },
     push: (to, timeout, done, dryRun) => agents.push(to, toMs(timeout), done, dryRun),
     followKeyring: (keyring) => peers.keep(keyring),
-  };
-}
-
-/** A standalone server has no peers. */
-function standaloneNet(agents: Agents): NetPort {
-  const unreachable = { ok: false, why: "unreachable", perhapsDone: false } as const;
-  return {
-    multicast: () => undefined,
-    send: () => undefined,
-    call: (_to, _frame, _timeout, done) => setImmediate(() => done(unreachable)),
-    join: (_to, _frame, _timeout, done) => setImmediate(() => done(unreachable)),
-    push: (to, timeout, done, dryRun) => agents.push(to, toMs(timeout), done, dryRun),
-    followKeyring: () => undefined,
   };
 }

@@ -46,7 +46,7 @@ import { LiveFolder } from "./live-folder.ts";
 import type { DropLabel, Metrics } from "./metrics.ts";
 import type { AgentsStats } from "../../../transports/grpc/agents.ts";
 import type { Net } from "./net.ts";
-import { openAgentNet, openNet } from "./net.ts";
+import { openNet } from "./net.ts";
 import { fingerprintOf } from "./server-context.ts";
 import type { ServerContext } from "./server-context.ts";
 import { openRecorder } from "./recording.ts";
@@ -361,9 +361,8 @@ export class RunningServer {
 }
 
 async function openPorts({ ctx, signatures, verifier, log, connections }: ServerOptions): Promise<Net> {
-  const open = ctx.config.mode === "standalone" ? openAgentNet : openNet;
   try {
-    return await open({
+    return await openNet({
       ctx,
       self: signerOf(signatures, ctx.identity.key),
       verifier,

@@ -15,6 +15,7 @@ import { status } from "./shell.tsx";
 import { Action } from "./orders/action.tsx";
 import { addBolt } from "./orders/enrollment-orders.tsx";
 import { RebalanceActions } from "./orders/moves.tsx";
+import { Pair } from "./pair.tsx";
 
 const cli = "vigocli spanner status -o wide";
 
@@ -47,8 +48,9 @@ export function Bolts(): JSX.Element {
         <>
           <Notices notices={noticesOf(current)} />
           <Table bolts={current.bolts} />
+          <Pair status={current} />
           {current.bolts.length > 1 && <Connectivity />}
-          {current.mode === "standalone" && <Alone />}
+          {current.mode === "standalone" && current.genesis === null && <Alone />}
         </>
       )}
     </>
@@ -78,7 +80,8 @@ function Alone(): JSX.Element {
   return (
     <p class="muted">
       This server works alone. To share its fleet with another server, set <code>spanner.mode: spanner</code> in
-      server.yaml, restart it, and invite the other one.
+      server.yaml, restart it, and invite the other one. For a standby, name it under <code>peers</code> and run{" "}
+      <code>vigocli peer invite</code>.
     </p>
   );
 }
@@ -162,11 +165,14 @@ function Row({ bolt, scale }: { bolt: BoltJson; scale: number }): JSX.Element {
   const { name, marks, ageMs, counters } = bolt;
   const { words, shape } = boltState(bolt);
   const isSelf = marks.includes("this bolt");
+  const { standbys = {}, bolts = [] } = status.value.value ?? {};
+  const primaries = bolts.flatMap((one) => (standbys[one.id] === bolt.id ? [one.name] : []));
   const shown = <State shape={shape}>{words.join(", ")}</State>;
   return (
     <tr class={marks.includes("stale") ? "old" : ""}>
       <th scope="row">
         <a href={boltPath(bolt)}>{name}</a> {isSelf && <span class="tag">this bolt</span>}
+        {primaries.length > 0 && <span class="tag">standby of {primaries.join(", ")}</span>}
         <small class="narrow">{shown}</small>
       </th>
       <td class="mid">{shown}</td>

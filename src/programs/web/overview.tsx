@@ -9,6 +9,7 @@ import { Head, State, countOf } from "./parts.tsx";
 import { status } from "./shell.tsx";
 import { Basis } from "./basis.tsx";
 import { FenceAction, isSilent } from "./orders/bolt-orders.tsx";
+import { Pair } from "./pair.tsx";
 
 export function Overview(): JSX.Element {
   const current = status.value.value;
@@ -29,6 +30,7 @@ export function Overview(): JSX.Element {
       <Notices notices={noticesOf(current, envoyNotices(total))} />
       {total.failed + total.degraded > 0 && <Failures />}
       {total.envoys === 0 ? <NoEnvoys /> : <Axes counts={countsOf(total)} at="/envoys" />}
+      <Pair status={current} />
     </>
   );
 }

@@ -162,8 +162,8 @@ export function Waiting(props: { columns: number | readonly string[]; about?: Li
 export function Facts({ of, kind = "" }: { of: readonly (readonly [string, ComponentChildren])[]; kind?: string }) {
   return (
     <dl class={`facts ${kind}`}>
-      {of.map(([name, value]) => (
-        <div key={name}>
+      {of.map(([name, value], at) => (
+        <div key={`${name} ${at}`}>
           <dt>{name}</dt>
           <dd>{value}</dd>
         </div>

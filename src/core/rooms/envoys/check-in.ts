@@ -19,18 +19,18 @@ import type { Refusal } from "../../kernel/refusal.ts";
 import { after, micros, toMs } from "../../kernel/time.ts";
 import type { StoreFailure } from "../../protocol/durable.ts";
 import { nameOf } from "../../roster/names.ts";
-import { hasDeparted } from "../../roster/view.ts";
+import { hasDeparted, isLost } from "../../roster/view.ts";
 import type { CallId, World } from "../context.ts";
 import { failedWrite, whyNoWrites } from "../storage.ts";
 import { endpointOf } from "./endpoints.ts";
-import { fallbackAbove } from "./fallback-list.ts";
+import { fallbackFor } from "./fallback-list.ts";
 import type { PlacementContext, CheckInDecision, PresentedPlacement } from "./placement-transitions.ts";
 import { isOfThisSpanner, decideCheckIn, removedRecord } from "./placement-transitions.ts";
 import type { ServedEnvoy } from "./served-envoy.ts";
 import { hasPush } from "./push.ts";
 import { isFull, hasCurrentAssignment, mustWait, writeRecord } from "./record-writer.ts";
 import * as refusals from "./refusals.ts";
-import { sendOn } from "./send-on.ts";
+import { sendOn, sendToStandby } from "./send-on.ts";
 import type { CheckInDetails, EnvoysContext, EnvoysRoom } from "./state.ts";
 import { envoysLimits } from "./state.ts";
 import { restartReconciliation } from "./take-out.ts";
@@ -40,6 +40,7 @@ import { whyNotAccepted } from "../accepted-bolts.ts";
 import { holdBack } from "./unconfirmed.ts";
 import { placementOf } from "../../fleet-model/record.ts";
 import { rateLimitWait, takeFromLimit } from "../../kernel/rate-limit.ts";
+import { noteAsking } from "./pair-duties.ts";
 
 /**
  * The span over which `envoys` agents connect anew (EV-13). A connection costs some milliseconds, thirty times a
@@ -62,6 +63,7 @@ export function checkIn(room: EnvoysRoom, call: CallId, envoy: EnvoyId, request:
   const presented: PresentedPlacement = { envoy, ...request };
   const wrong = whyInvalid(envoy, request, ctx.world);
   if (wrong !== null) return ctx.respond(call, { type: "refused", refusal: refusals.statementInvalid(wrong) });
+  if (request.adoptionRequest !== null) noteAsking(room, envoy, request.held.owner, ctx.world);
   if (sendOn(room, call, presented, ctx)) return;
   const decision = decideCheckIn(entry?.record, presented, placementContext(ctx.world));
   const write = "write" in decision ? decision.write : null;
@@ -73,6 +75,7 @@ export function checkIn(room: EnvoysRoom, call: CallId, envoy: EnvoyId, request:
   if (rejected !== null) return ctx.respond(call, { type: "refused", refusal: rejected });
   const isNew = entry === undefined && write !== null;
   if (isNew && isFull(room)) return ctx.respond(call, waitReply(refusals.tooManyEnvoys, 60_000));
+  if (placed !== undefined && sendToStandby(room, call, placed, ctx)) return;
   carryOut(room, call, decision, { request, ...presented }, ctx);
 }
 
@@ -117,9 +120,10 @@ export function serve(
   room: EnvoysRoom,
   call: CallId,
   envoy: EnvoyId,
-  { fingerprint, reported, fallback: rank, hasForeignList, push: received, software }: CheckInDetails,
+  details: CheckInDetails,
   ctx: EnvoysContext,
 ): void {
+  const { fingerprint, reported, push: received, software } = details;
   const { now, wallMs, config, policy } = ctx.world;
   const seen = required(
     room.served.checkIn(envoy, now, config.checkinUs, policy, software),
@@ -129,15 +133,14 @@ export function serve(
   const push = seen.isPushed ? room.served.nextPush(envoy, received, now, wallMs) : 0;
   const isSame =
     policy === null || seen.fingerprint === fingerprint || policy.levelFor(seen.hostname) > levelOfAgent(software);
-  // The list of another bolt is as good as its own, unless this one accepts only some bolts (KE-9).
-  const fallback = fallbackAbove(room, config.policyAccept !== null && hasForeignList === true ? 0 : rank, ctx);
+  const fallback = fallbackFor(room, envoy, details, ctx);
   const nextMs = Math.round(toMs(config.checkinUs));
   const spreadMs = spreadOf(room.ledger.held(), nextMs);
   const unchanged = unchangedReply(room, nextMs, spreadMs);
   const release = servedRelease(policy);
   const isCurrent = isSame && (release === null || !lacksRelease(release, software));
   if (isCurrent && !wantsRun && push === 0 && fallback === null) return ctx.respond(call, unchanged);
-  const served: ServedReply = { nextMs, spreadMs, fallback, wantsRun, push };
+  const served: ServedReply = { nextMs, spreadMs, fallback, wantsRun, push, ...standbyMark(room) };
   const { hostname } = seen;
   if (policy !== null && release !== null)
     return ctx.respond(call, signedReply(policy, release, { hostname, software, isSame }, served, ctx));
@@ -147,8 +150,14 @@ export function serve(
 
 function unchangedReply(room: EnvoysRoom, nextMs: number, spreadMs: number): AgentReply {
   const before = room.unchangedReply;
-  if (before.nextMs !== nextMs || before.spreadMs !== spreadMs) room.unchangedReply = { ...before, nextMs, spreadMs };
-  return room.unchangedReply;
+  const isSame = before.nextMs === nextMs && before.spreadMs === spreadMs;
+  if (isSame && (before.hasStandby === true) === (room.pair.listed !== null)) return before;
+  const nothing = { fallback: null, wantsRun: false, push: 0 };
+  return (room.unchangedReply = { type: "same", nextMs, spreadMs, ...nothing, ...standbyMark(room) });
+}
+
+function standbyMark({ pair }: EnvoysRoom): Pick<ServedReply, "hasStandby"> {
+  return pair.listed === null ? {} : { hasStandby: true };
 }
 
 /** The placement an agent is to take, and whether a push waited for it when it was handed over. */
@@ -166,7 +175,10 @@ export function elsewhereReply(held: Placement, world: World): Extract<AgentRepl
     ? refusals.ownerGone(owner)
     : refusals.ownerElsewhere(owner);
   const intervalMs = Math.round(toMs(world.config.checkinUs));
-  const answer = waitReply(refusal, retryMsMax(intervalMs, spreadOf(world.fleetOf(held.owner)?.size ?? 0, intervalMs)));
+  const spreadMs = spreadOf(Math.max(1, world.fleetOf(held.owner)?.size ?? 0), intervalMs);
+  // Its standby may be promoted any moment (SB-31).
+  const isSoon = world.roster.view().standbys.has(held.owner);
+  const answer = waitReply(refusal, isSoon ? Math.min(spreadMs, intervalMs) : retryMsMax(intervalMs, spreadMs));
   const ownerAt = endpointOf(held.owner, world);
   return ownerAt === undefined ? answer : { ownerAt, ...answer };
 }
@@ -219,7 +231,7 @@ function placementContext(world: World): PlacementContext {
   return {
     self: world.self ?? ("" as NonNullable<World["self"]>),
     genesis: view.genesis,
-    mayAdopt: (owner) => isAdopting(world) && (view.fenced.has(owner) || hasDeparted(view, owner)),
+    mayAdopt: (owner) => isAdopting(world) && isLost(view, owner),
     higherPlacement: (key, held) => {
       const above = view.members
         .flatMap(({ id }) => world.locationsFrom(id, key))

@@ -11,19 +11,21 @@ import { accepts } from "../accepted-bolts.ts";
 const enough = 3;
 
 /**
- * At most `most` endpoints: this bolt first, then members whose TLS pin is known. Each bolt chooses others, so that the
- * agents of a dead one do not all turn to the same few. Drained bolts come last: they hand on what they adopt (DR-9).
+ * At most `most` endpoints: this bolt, its standby (SB-18), then members whose TLS pin is known. Each bolt chooses
+ * others, so that the agents of a dead one do not all turn to the same few. Drained bolts come last: they hand on what
+ * they adopt (DR-9).
  * An agent believes all of them, so none is named whose policy is not accepted here (KE-9).
  */
 export function endpointsOf(world: World, most: number): readonly BoltEndpoint[] {
   const self = required(world.self, "a bolt that enrolls agents has no key");
-  const { members, fenced } = world.roster.view();
+  const { members, fenced, standbys } = world.roster.view();
   const own = hashText(self);
   const others: { readonly weight: number; readonly order: number; readonly endpoint: BoltEndpoint }[] = [];
   for (const { id } of members) {
     const at = id === self || !accepts(world, id) ? undefined : endpointOf(id, world);
     if (at === undefined || at.tlsPin === "") continue;
-    const order = fenced.has(id) ? 2 : world.roster.profile(id)?.message.state === "active" ? 0 : 1;
+    const isActive = world.roster.profile(id)?.message.state === "active";
+    const order = id === standbys.get(self) ? -1 : fenced.has(id) ? 2 : isActive ? 0 : 1;
     others.push({ weight: mix32(own, hashText(id), 0x51ed27), order, endpoint: { bolt: id, ...at } });
   }
   const sorted = others.sort((a, b) => a.order - b.order || a.weight - b.weight);

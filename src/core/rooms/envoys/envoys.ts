@@ -38,6 +38,9 @@ import { followFence, noReconciliation, continueReconciliation, reconcileOnce } 
 import { Duplicates } from "./duplicates.ts";
 import { followRenames, renameAgent } from "./rename.ts";
 import { unconfirmedHere } from "./unconfirmed.ts";
+import { followPairs, onPairDue } from "./pair-duties.ts";
+import { pairReport, unpaired } from "./pair-state.ts";
+import type { StatusReport } from "../../protocol/status.ts";
 
 const unconfirmedNamed = 3;
 
@@ -75,6 +78,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
       fallback: { ...state.fallback },
       tokens: state.tokens,
       ownFleet,
+      pair: clonePlain(state.pair),
       moving: clonePlain(state.moving),
       duplicates: new Map(state.duplicates),
     };
@@ -98,6 +102,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
       unconfirmed: new Map(),
       pushes: noPushes(),
       moving: nothingMoving(),
+      pair: unpaired(),
       moves: moving.savedMoves(saved.settings),
       reconciliation: noReconciliation,
       fallback: savedFallback(saved.settings),
@@ -111,6 +116,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
     if (this.#room.ledger.targets().length > 0) handOver.expectArrival(this.#room, ctx);
     const { drain, rebalance } = this.#room.moves;
     followFence(this.#room, ctx);
+    followPairs(this.#room, ctx.world);
     notices.retellMoves(this.#room, null);
     tokens.offerRevoked(this.#room, ctx);
     if (drain !== null) applyDrain(this.#room, drain, ctx);
@@ -122,9 +128,12 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
     return this.#room.served.counters();
   }
 
-  /** Hostnames of the first agents that wait here for an operator. */
-  unconfirmed(world: World): readonly string[] {
-    return unconfirmedHere(this.#room, unconfirmedNamed, world).map(({ hostname }) => hostname);
+  /** The status with this bolt's pair, and the first agents that wait here for an operator. */
+  complete(status: StatusReport, world: World): StatusReport {
+    const unconfirmed = unconfirmedHere(this.#room, unconfirmedNamed, world).map(({ hostname }) => hostname);
+    const pair = pairReport(this.#room.pair, world);
+    const paired = pair === null ? status : { ...status, pair };
+    return unconfirmed.length === 0 ? paired : { ...paired, unconfirmed };
   }
 
   /** Number of envoys that enrolled here and have not checked in. */
@@ -169,6 +178,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
     const followRoster = (): void => {
       followFence(room, ctx);
       markFallbackStale(room);
+      followPairs(room, ctx.world);
     };
     return {
       ...requestHandlers(room, ctx),
@@ -183,7 +193,10 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
         renamed: (fact) => followRenames(room, fact, ctx),
         "dead-bolts": () => checkIns.tellRemoved(room),
         "served-elsewhere": () => reconcileOnce(room, ctx),
-        linked: ({ bolt }) => notices.retellMoves(room, bolt),
+        linked: ({ bolt }) => {
+          room.pair.asking.delete(bolt);
+          notices.retellMoves(room, bolt);
+        },
         merged: followRoster,
         "own-row": followRoster,
         phase: followRoster,
@@ -252,6 +265,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
     this.#room.served.findSilent(ctx.world.now);
     pushes.continuePushes(this.#room, ctx);
     checkIns.storePresence(this.#room, ctx);
+    onPairDue(this.#room, ctx);
   }
 
   deadline(): Deadline | undefined {
@@ -266,6 +280,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
       .consider(moves.drainAt, "drain")
       .consider(moves.rebalanceAt, "rebalance")
       .consider(reconciliation.nextAt, "ask who was taken over")
+      .consider(this.#room.pair.dueAt, "look after the pair")
       .take();
   }
 
@@ -288,6 +303,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
       tokens: room.tokens,
       moving: clonePlain(room.moving),
       ownFleet: room.ownFleet.image(),
+      pair: clonePlain(room.pair),
       duplicates: new Map(room.duplicates),
       spreadMs: room.unchangedReply.spreadMs,
     };
@@ -302,6 +318,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
     const { envoy, state } = entry.record;
     this.#room.writing.remove(envoy);
     this.#room.ledger.put(entry);
+    this.#room.pair.informed.delete(envoy);
     if (state.type === "held") this.#room.served.add(state.receipt.message, ctx.world.config.checkinUs);
     else this.#room.served.remove(envoy);
     this.#room.ownFleet.markDirty(entry.record.envoy);

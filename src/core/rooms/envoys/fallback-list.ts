@@ -6,12 +6,14 @@
  *                                           stale --an agent asks, endpoints are the same--> current
  */
 import { statementLimits } from "../../fleet-model/statement.ts";
-import type { SignedFallback } from "../../fleet-model/statement.ts";
+import type { BoltEndpoint, SignedFallback } from "../../fleet-model/statement.ts";
 import { required } from "../../kernel/assert.ts";
 import { sha256Hex } from "../../kernel/digest.ts";
 import { encodeUtf8 } from "../../kernel/utf8.ts";
 import { endpointsOf } from "./endpoints.ts";
-import type { EnvoysContext, EnvoysRoom, FallbackList } from "./state.ts";
+import type { CheckInDetails, EnvoysContext, EnvoysRoom, FallbackList } from "./state.ts";
+import type { EnvoyId } from "../../kernel/id.ts";
+import type { World } from "../context.ts";
 
 const settingName = "fallback";
 
@@ -24,10 +26,34 @@ export function savedFallback(settings: ReadonlyMap<string, string>): FallbackLi
 /** The fallback list, if its rank is above the one an agent holds. */
 export function fallbackAbove(room: EnvoysRoom, rank: number, ctx: EnvoysContext): SignedFallback | null {
   const held = room.fallback;
-  if (held.isStale && !held.isSigning) renewFallback(held, ctx);
+  if (held.isStale && !held.isSigning) renewFallback(room, ctx);
   // A list that is being replaced may name endpoints that are gone.
   if (held.isSigning || held.list === null) return null;
   return held.list.message.rank > rank ? held.list : null;
+}
+
+/** The list for a served agent, unless the one it holds will do. */
+export function fallbackFor(
+  room: EnvoysRoom,
+  envoy: EnvoyId,
+  { fallback, hasForeignList }: CheckInDetails,
+  ctx: EnvoysContext,
+): SignedFallback | null {
+  const { pair } = room;
+  // The list of another bolt is as good as its own, unless this one accepts only some bolts (KE-9) or has a standby.
+  const rank =
+    hasForeignList === true && (ctx.world.config.policyAccept !== null || pair.listed !== null) ? 0 : fallback;
+  const list = fallbackAbove(room, rank, ctx);
+  if (pair.listed !== null && (list !== null || rank >= room.fallback.rank)) pair.informed.add(envoy);
+  return list;
+}
+
+function noteStandby({ pair, ledger }: EnvoysRoom, [own, next]: readonly BoltEndpoint[], { roster }: World): void {
+  const listed = own !== undefined && next?.bolt === roster.view().standbys.get(own.bolt) ? (next?.bolt ?? null) : null;
+  if (listed === pair.listed) return;
+  pair.listed = listed;
+  pair.informed.clear();
+  pair.toInform = listed === null ? [] : [...ledger.heldEnvoys()];
 }
 
 /** Called when the roster or a profile has changed. */
@@ -41,10 +67,11 @@ export function onFallbackSigned(room: EnvoysRoom, list: SignedFallback | null):
   if (list !== null) room.fallback.list = list;
 }
 
-function renewFallback(held: FallbackList, ctx: EnvoysContext): void {
-  const { world } = ctx;
+function renewFallback(room: EnvoysRoom, ctx: EnvoysContext): void {
+  const [{ world }, held] = [ctx, room.fallback];
   if (world.phase !== "member" || world.storeFailed !== null) return;
   const endpoints = endpointsOf(world, statementLimits.endpoints);
+  noteStandby(room, endpoints, world);
   // The digest is on disk, so these names must not change.
   const named = endpoints.map(({ bolt, addresses, tlsPin }) => ({ bolt, addresses, tlsPin }));
   const key = sha256Hex(encodeUtf8(JSON.stringify(named)));

@@ -30,6 +30,7 @@ import type { Placement } from "../../fleet-model/placement.ts";
 import type { KnownDuplicate } from "../../protocol/duplicates.ts";
 import type { FleetKey } from "../../fleet-model/fleet-row.ts";
 import type { RateLimits } from "../../kernel/rate-limit.ts";
+import type { PairState } from "./pair-state.ts";
 
 /** A token that this bolt remembers until it expires: one it made, or revoked in place of its maker. */
 export interface KeptEnrollmentToken extends IssuedEnrollmentToken {
@@ -193,6 +194,7 @@ export interface EnvoysState {
   /** Tokens that were open when one was last made or revoked. */
   readonly tokens: readonly KeptEnrollmentToken[];
   readonly ownFleet: OwnFleetState;
+  readonly pair: PairState;
   readonly moving: MovingState;
   /** Missing in recordings of older builds. */
   readonly duplicates?: ReadonlyMap<EnvoyId, KnownDuplicate>;
@@ -295,6 +297,7 @@ export interface EnvoysRoom {
   readonly fallback: FallbackList;
   tokens: readonly KeptEnrollmentToken[];
   readonly ownFleet: OwnFleet;
+  readonly pair: PairState;
   readonly moving: MovingState;
   readonly duplicates: Map<EnvoyId, KnownDuplicate>;
 }

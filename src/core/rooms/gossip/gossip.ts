@@ -55,6 +55,7 @@ import {
   sendLastBeacon,
   sendBeaconSoon,
 } from "./own-beacons.ts";
+import { hasPeers } from "../../roster/pairs.ts";
 
 /** A received message; `from` is the bolt at the other end of a stream. */
 export interface ReceivedMessage {
@@ -216,8 +217,7 @@ export class Gossip implements Room<GossipContinuations, GossipState> {
     const room = this.#room;
     return {
       ...peerHandlers(room, ctx),
-      // The mode does not change while a bolt runs, and a standalone one never starts this room.
-      ...(ctx.world.config.mode === "spanner" ? this.#eventHandlers(ctx) : {}),
+      ...this.#eventHandlers(ctx),
       admin: { repoint: (request, call) => onRepoint(call, request, ctx) },
       stored: {
         reserve: ({ incarnation }) => onReserved(room, incarnation, ctx),
@@ -267,6 +267,7 @@ export class Gossip implements Room<GossipContinuations, GossipState> {
       facts: {
         merged: (fact) => this.#onMerged(fact, ctx),
         "own-row": ({ row }) => {
+          if (!hasPeers(ctx.world)) return;
           pushOwn(room, row, ctx);
           sendBeaconSoon(room, ctx);
         },

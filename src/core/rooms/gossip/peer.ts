@@ -13,6 +13,7 @@ import type { RosterView } from "../../roster/view.ts";
 import type { World } from "../context.ts";
 import type { GossipRoom, GossipContext, HighWaterMark, Peer } from "./state.ts";
 import { gossipSpans } from "./state.ts";
+import { hasPeers } from "../../roster/pairs.ts";
 
 /** Negative, zero or positive as `a` is older than, the same as or newer than `b`. */
 export function compareMarks(
@@ -105,5 +106,5 @@ export function isSeated(view: RosterView, bolt: BoltId): boolean {
 export function sendsBeacons(world: World): boolean {
   const { phase, self } = world;
   const isIn = phase === "member" || phase === "leaving" || phase === "orphaned";
-  return isIn && self !== null && isSeated(world.roster.view(), self);
+  return isIn && hasPeers(world) && self !== null && isSeated(world.roster.view(), self);
 }

@@ -14,6 +14,7 @@ import { ageOf, clampInterval, intervalOf, isFresh, isSeated, staleAfter } from 
 import { isDuplicate } from "./received-beacons.ts";
 import { hearsByMulticast } from "./links.ts";
 import type { GossipRoom, Peer } from "./state.ts";
+import { hasPeers } from "../../roster/pairs.ts";
 
 /** The report of a bolt without the age of its rows, which the query room knows. */
 export type PeerReport = Omit<BoltReport, "rowsAgeMs">;
@@ -160,6 +161,6 @@ function described(member: Member, world: World): Described {
   const profile = world.roster.profile(member.id)?.message;
   const patterns = member.patterns.map(({ pattern }) => pattern);
   // A standalone server writes no PROFILE, so its roster has the address of its first start.
-  if (world.config.mode === "standalone") return { profile, patterns, addresses: world.config.addresses };
+  if (!hasPeers(world)) return { profile, patterns, addresses: world.config.addresses };
   return { profile, patterns, addresses: profile?.addresses ?? member.addresses };
 }

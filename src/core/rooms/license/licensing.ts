@@ -182,7 +182,7 @@ export class Licensing implements Room<LicenseContinuations, LicenseState> {
 
   #count(world: World): Count {
     const { config, wallMs, clockMs } = world;
-    const reports = config.licenseMode === "aggregate" ? this.#peers.reports(world) : [];
+    const reports = config.licenseMode === "aggregate" ? this.#peers.reports(world) : this.#partners(world);
     const self = world.self ?? ("" as BoltId);
     const own = { bolt: self, name: ownName(world), envoys: world.counters.envoys, ageMs: 0 };
     const allowance = allowanceOf(this.#license(world));
@@ -198,6 +198,12 @@ export class Licensing implements Room<LicenseContinuations, LicenseState> {
     const nowMs = Math.max(wallMs, clockMs + this.#aheadMs);
     const expected = this.#envoys.expected();
     return { mode: config.licenseMode, allowance, bolts, expected, fullSinceMs: this.#fullSinceMs, nowMs, clockMs };
+  }
+
+  /** A standalone pair has one fleet, so handing envoys to the other server makes no room (SB-22). */
+  #partners(world: World): ReturnType<PeerReports["reports"]> {
+    if (world.config.mode === "spanner" || world.links.size === 0) return [];
+    return this.#peers.reports(world).filter(({ linkUp, marks }) => linkUp === true && !marks.includes("fenced"));
   }
 
   /**

@@ -95,7 +95,7 @@ export function returnAttempt(attempts: RateLimits, source: string): void {
  */
 export const statementPace: RateLimit = { burst: 2_048, every: 2 * secondUs, namesMax: 1 };
 
-const canWait: ReadonlySet<LogOrder["type"]> = new Set(["mint", "revoke", "pin", "claim", "policy"]);
+const canWait: ReadonlySet<LogOrder["type"]> = new Set(["mint", "revoke", "pin", "claim", "policy", "standby"]);
 const own = "own";
 
 /** The refusal of an order above the pace; null when it may be written. */

@@ -18,6 +18,7 @@ import * as refusals from "./refusals.ts";
 import { claimInvalid } from "./refusals.ts";
 import { isMember } from "./standing.ts";
 import type { Neighbors } from "./state.ts";
+import { whyPairFull, whyUnexpected } from "./pairing.ts";
 
 export type Verdict =
   /** The key has its seat by this row, which is the answer. */
@@ -113,6 +114,8 @@ function admissionRefusal(claim: JoinClaim, invite: Invite, world: World, neighb
   return (
     boundRefusal(claim, invite) ??
     claimRefusal(claim) ??
+    whyPairFull(world) ??
+    whyUnexpected(claim, world) ??
     overlapRefusal(world, neighbors, claim.patterns, claim.key) ??
     nameRefusal(claim.name, members) ??
     (members.length >= memberLimit ? refusals.spannerFull(members.length) : null) ??

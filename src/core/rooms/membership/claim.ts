@@ -29,12 +29,17 @@ type ClaimOrder = Extract<LogOrder, { type: "claim" }>;
 /** Claims the patterns of server.yaml when they differ from the roster; an overlap leaves the old claim standing. */
 export function claimConfigured(room: MembershipRoom, ctx: MembershipContext): void {
   const { world } = ctx;
-  if (!isMember(world) || !isNewClaim(world.config.patterns, world)) return;
+  if (!claimsPatterns(world) || !isNewClaim(world.config.patterns, world)) return;
   if (hasInheritedPatterns(world)) {
     const detail = `${ownPatterns(world).join(" ")}, although server.yaml says ${world.config.patterns.join(" ")}`;
     return ctx.note({ what: "patterns-inherited", detail });
   }
   queueRow(room.state, { type: "claim", call: null, patterns: world.config.patterns, settings: null });
+}
+
+/** Patterns in server.yaml mean nothing to a standalone server, also in a pair. */
+function claimsPatterns(world: World): boolean {
+  return world.config.mode === "spanner" && isMember(world);
 }
 
 /** Name and patterns that count: among others those of the roster, else those of server.yaml, which a join claims. */
@@ -52,7 +57,7 @@ export function onReconfigure(
   ctx: MembershipContext,
 ): void {
   const { settings, dryRun } = request;
-  const isClaim = isMember(ctx.world) && (isClaimPending(room.state) || needsClaim(settings, ctx.world));
+  const isClaim = claimsPatterns(ctx.world) && (isClaimPending(room.state) || needsClaim(settings, ctx.world));
   const refusal =
     patternsRefusal(settings.patterns) ?? (isClaim ? newClaimRefusal(settings.patterns, room, ctx.world) : null);
   if (refusal !== null) return ctx.respond(call, { type: "refused", refusal, row: null });

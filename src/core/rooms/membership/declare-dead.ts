@@ -42,6 +42,7 @@ import type {
   LivenessProbe,
 } from "./state.ts";
 import { queueRow } from "./state.ts";
+import { whyPairFull } from "./pairing.ts";
 
 type TakeoverOrder = Extract<LogOrder, { type: "takeover" }>;
 type ReturnOrder = Extract<LogOrder, { type: "return" }>;
@@ -97,12 +98,18 @@ function aliveRefusal({ id, name }: Member, room: MembershipRoom, world: World):
   );
 }
 
-/** Calls the target, and two others for its newest beacon. */
-function startProbe(call: CallId, target: Member, dryRun: boolean, ctx: MembershipContext): void {
-  const others = [...ctx.world.links].filter((id) => id !== target.id && isSeat(id, ctx.world));
-  const probed: BoltId[] = [target.id];
+/** The target, and two others that are linked. */
+export function boltsToProbe(target: BoltId, ctx: MembershipContext): readonly BoltId[] {
+  const others = [...ctx.world.links].filter((id) => id !== target && isSeat(id, ctx.world));
+  const probed: BoltId[] = [target];
   while (probed.length <= othersProbed && others.length > 0)
     probed.push(...others.splice(ctx.random.below(others.length), 1));
+  return probed;
+}
+
+/** Calls the target, and two others for its newest beacon. */
+function startProbe(call: CallId, target: Member, dryRun: boolean, ctx: MembershipContext): void {
+  const probed = boltsToProbe(target.id, ctx);
   const request = { type: "newest-beacon", author: target.id } as const;
   ctx.gather(call, { kind: "probe", bolts: probed, request }, { type: "probe", target: target.id, dryRun });
 }
@@ -193,6 +200,8 @@ function returnBody(world: World): Outcome<Return> {
   const view = world.roster.view();
   const takeovers = view.fenced.get(self) ?? [];
   if (takeovers.length === 0) return refused(refusals.notFenced(nameOf(world, self)));
+  const full = whyPairFull(world);
+  if (full !== null) return refused(full);
   return done({ kind: "return", takeovers: takeovers.slice(0, rowLimits.takeovers) });
 }
 

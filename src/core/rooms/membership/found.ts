@@ -23,6 +23,8 @@ import * as refusals from "./refusals.ts";
 import { isMember, standingOf } from "./standing.ts";
 import type { MembershipContext, MembershipRoom, LogOrder } from "./state.ts";
 import { queueRow } from "./state.ts";
+import { hasPeers } from "../../roster/pairs.ts";
+import { ownSpannerId } from "./pairing.ts";
 
 type InitRequest = Extract<AdminRequest, { type: "init" }>;
 type GenesisOrder = Extract<LogOrder, { type: "genesis" }>;
@@ -52,7 +54,8 @@ function foundingRefusal(room: MembershipRoom, world: World): Refusal | null {
   if (change.phase !== "idle") return refusals.changeUnderWay(change.phase);
   const { phase } = standingOf(world);
   if (phase === "removed") return refusals.removedKey(required(world.self, "a removed bolt has no key"));
-  if (phase !== "unadmitted") return refusals.alreadyMember(`This server belongs to a spanner already (${phase}).`);
+  if (phase !== "unadmitted" && hasPeers(world))
+    return refusals.alreadyMember(`This server belongs to a spanner already (${phase}).`);
   return claimRefusal(world.config) ?? whyNoWrites(world);
 }
 
@@ -64,7 +67,8 @@ export function onRecoveryKey(call: CallId, publicKey: BoltId, secret: Secret | 
 
 /** The GENESIS row to write. */
 export function draftGenesis(order: GenesisOrder, world: World): Genesis {
-  const { spannerId, name, patterns, addresses } = world.config;
+  const { mode, name, addresses } = world.config;
+  const [spannerId, patterns] = [ownSpannerId(world), mode === "standalone" ? ["*"] : world.config.patterns];
   return { kind: "genesis", spannerId, recoveryKey: order.recoveryKey, name, patterns, addresses };
 }
 

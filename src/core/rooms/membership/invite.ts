@@ -23,6 +23,7 @@ import * as refusals from "./refusals.ts";
 import { isMember } from "./standing.ts";
 import type { MembershipContext, InviteBound, Neighbors, MembershipRoom, LogOrder } from "./state.ts";
 import { membershipLimits, queueRow } from "./state.ts";
+import { ownSpannerId, whyPairFull } from "./pairing.ts";
 
 type MintOrder = Extract<LogOrder, { type: "mint" }>;
 type RevokeOrder = Extract<LogOrder, { type: "revoke" }>;
@@ -58,8 +59,8 @@ function ttlRefusal(ttlMs: number): Refusal | null {
 
 function mintRefusal(bound: InviteBound | null, room: MembershipRoom, world: World): Refusal | null {
   if (!isMember(world)) return refusals.notAMember(world.phase);
-  const noWrites = whyNoWrites(world);
-  if (noWrites !== null) return noWrites;
+  const refusal = whyPairFull(world) ?? whyNoWrites(world);
+  if (refusal !== null) return refusal;
   if (countOwnOpenInvites(world) >= membershipLimits.openInvites) {
     return {
       code: "TOO_MANY_INVITES",
@@ -126,7 +127,7 @@ export function onMinted(order: MintOrder, row: SignedRow, room: MembershipRoom,
     invite: inviteReport(invite, world, room.neighbors),
     bundle: {
       genesis: required(view.genesis, "a member has no genesis"),
-      spannerId: view.spannerId,
+      spannerId: ownSpannerId(world),
       mint,
       minter: invite.minter,
       tokenKey: invite.tokenKey,

@@ -32,6 +32,8 @@ import { isAlone, standingOf } from "./standing.ts";
 import type { MembershipContext, PendingJoin, JoinFailure, MembershipRoom } from "./state.ts";
 import { membershipLimits } from "./state.ts";
 import { servedRelease } from "../../authors/served-release.ts";
+import { ownSpannerId } from "./pairing.ts";
+import { hasPeers } from "../../roster/pairs.ts";
 
 const joinTimeout = ofMs(10_000);
 /** Refusals that another member may not repeat, besides those that leave the invite undecided. */
@@ -80,7 +82,7 @@ function joinRefusal(bundle: Bundle, from: readonly string[], room: MembershipRo
   if (phase !== "unadmitted" && phase !== "orphaned" && !maySwitchSpanner(bundle, room, world)) {
     return refusals.alreadyMember(`This server is ${phase} of a spanner.`);
   }
-  if (bundle.spannerId !== world.config.spannerId) {
+  if (bundle.spannerId !== ownSpannerId(world)) {
     return refusals.wrongSpanner(
       `The invite is for spanner "${bundle.spannerId}", this server for another.`,
       world.config.spannerId,
@@ -127,7 +129,7 @@ function requestPage(join: PendingJoin, room: MembershipRoom, ctx: MembershipCon
     tokenKey: bundle.tokenKey,
     key: required(self, "a server in spanner mode has no key"),
     name: config.name,
-    patterns: config.patterns,
+    patterns: config.mode === "standalone" ? [] : config.patterns,
     addresses: config.addresses,
   };
   const pin = bundle.addresses.includes(url) ? bundle.pin : null;
@@ -308,7 +310,7 @@ export function verifyAdmission(
   const scratch = isOfOurs ? Roster.restore(world.roster.image()) : Roster.create();
   scratch.merge(rows);
   const view = scratch.view();
-  if (view.genesis !== bundle.genesis) {
+  if (view.genesis !== bundle.genesis || !hasPeers({ config: world.config, roster: scratch })) {
     return refused(
       refusals.wrongSpanner("The answer does not reach the founding statement that the invite names.", bundle.genesis),
     );

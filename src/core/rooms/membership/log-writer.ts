@@ -24,6 +24,8 @@ import type { MembershipContext, MembershipRoom, LogOrder } from "./state.ts";
 import { finishRow, queueRow, startNextRow } from "./state.ts";
 import { draftReturn, draftTakeover, onFenced, onReturnSettled } from "./declare-dead.ts";
 import { draftRecovery, onRecoverySettled } from "./recovery-key.ts";
+import { draftStandby, onStandbyNamed } from "./pairing.ts";
+import { draftPromotion, onPromoted } from "./promote.ts";
 
 /** Starts the next order that still holds; called after every input of the room. */
 export function writeNext(room: MembershipRoom, ctx: MembershipContext): void {
@@ -87,6 +89,10 @@ function draftOf(order: LogOrder, room: MembershipRoom, world: World): Outcome<R
       return withHead(draftPolicy(order, world), world);
     case "takeover":
       return withHead(draftTakeover(order, room, world), world);
+    case "promote":
+      return withHead(draftPromotion(order, room, world), world);
+    case "standby":
+      return withHead(isMember(world) ? done(draftStandby(world)) : refused(withdrawn), world);
     case "return":
       return withHead(draftReturn(world), world);
     case "pin":
@@ -143,6 +149,10 @@ function settle(order: LogOrder, outcome: Outcome<SignedRow>, room: MembershipRo
       return onPolicySettled(order, outcome, ctx);
     case "takeover":
       return outcome.ok ? onFenced(order, outcome.value, ctx) : refuse(order.call, outcome.refusal, ctx);
+    case "promote":
+      return outcome.ok ? onPromoted(order, outcome.value, ctx) : refuse(order.call, outcome.refusal, ctx);
+    case "standby":
+      return outcome.ok ? onStandbyNamed(outcome.value, ctx) : undefined;
     case "return":
       return onReturnSettled(order, outcome, ctx);
     case "pin":

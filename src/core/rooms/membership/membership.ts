@@ -20,7 +20,6 @@ import { onJoin, onJoinNotStored, onJoinReply, onJoined } from "./join.ts";
 import { onConsent, onConsented, onLeave } from "./leave.ts";
 import { onPublish, onRowFailed, onRowStored, writeNext } from "./log-writer.ts";
 import { onRelayNotStored, onRelayReply, onRelayed, redeem } from "./redeem.ts";
-import { notInSpannerMode } from "./refusals.ts";
 import { onElderReply, onHeadsOf, onHeadsTaken, onPeerRemove, onRemove, onHeadsGathered, takeHeads } from "./remove.ts";
 import type { Standing } from "./standing.ts";
 import { phaseOf, standingOf } from "./standing.ts";
@@ -44,6 +43,8 @@ import {
 } from "./declare-dead.ts";
 import { noteRecoveryRows, onLevelsGathered, onReplaceRecovery, showRecovery, whyTooOld } from "./recovery-key.ts";
 import { answerSignedRemoval, onSignedRemoval } from "./remove-signed.ts";
+import { followPeers, whyNotStandalone } from "./pairing.ts";
+import { onPrimaryProbed, onPromote } from "./promote.ts";
 
 /** Neighbors of a bolt without gossip. */
 const noNeighbors: Neighbors = { hasHeard: () => true, incarnationOf: () => null, silenceOf: () => null };
@@ -82,7 +83,10 @@ export class Membership implements Room<MembershipContinuations, MembershipState
 
   handlers(ctx: MembershipContext): Handlers<MembershipContinuations> {
     const room = this.#room;
-    const register = (): void => registerProfile(room, ctx);
+    const register = (): void => {
+      registerProfile(room, ctx);
+      followPeers(room, ctx.world);
+    };
     return {
       ...adminHandlers(room, ctx),
       ...storeHandlers(room, ctx),
@@ -112,6 +116,7 @@ export class Membership implements Room<MembershipContinuations, MembershipState
       gathered: {
         heads: (removal, _, replies) => onHeadsGathered(removal, replies, room, ctx),
         "recovery-replace": (request, call, replies) => onLevelsGathered(call, request, replies, room, ctx),
+        promote: (probe, call, replies) => onPrimaryProbed(call, probe, replies, room, ctx),
         probe: (probe, call, replies) => onProbed(call, probe, replies, room, ctx),
       },
       facts: {
@@ -123,6 +128,7 @@ export class Membership implements Room<MembershipContinuations, MembershipState
         service: register,
         revoked: register,
         jump: register,
+        linked: () => (ctx.world.config.mode === "standalone" ? register() : undefined),
         publish: (fact) => onPublish(fact, room, ctx),
         "missing-rows": () => this.#conclude(ctx),
       },
@@ -173,16 +179,14 @@ export class Membership implements Room<MembershipContinuations, MembershipState
   #introduce(ctx: MembershipContext): void {
     claimConfigured(this.#room, ctx);
     registerProfile(this.#room, ctx);
+    followPeers(this.#room, ctx.world);
   }
 }
 
 function adminHandlers(room: MembershipRoom, ctx: MembershipContext): RequestHandlers {
   const { world } = ctx;
   return {
-    adminRefusal: ({ type }) => {
-      const isStandalone = world.config.mode === "standalone" || world.self === null;
-      return isStandalone && type !== "identity" && type !== "reconfigure" ? notInSpannerMode : null;
-    },
+    adminRefusal: ({ type }) => whyNotStandalone(type, world),
     admin: {
       identity: (_, call) => {
         ctx.respond(call, {
@@ -204,6 +208,7 @@ function adminHandlers(room: MembershipRoom, ctx: MembershipContext): RequestHan
       leave: (request, call) => onLeave(call, request, room, ctx),
       consent: (request, call) => onConsent(call, request, room, ctx),
       remove: (request, call) => onRemove(call, request, room, ctx),
+      promote: (request, call) => onPromote(call, request, ctx),
       takeover: (request, call) => onTakeover(call, request, room, ctx),
       return: (request, call) => onReturn(call, request, room, ctx),
       pin: (request, call) => onPin(call, request, room, ctx),

@@ -20,6 +20,7 @@ import type { Member, RosterView } from "../../roster/view.ts";
 import type { Phase } from "../../protocol/status.ts";
 import type { World } from "../context.ts";
 import type { MembershipChange } from "./state.ts";
+import { hasPeers } from "../../roster/pairs.ts";
 
 /** A phase and one sentence for people. */
 export interface Standing {
@@ -30,7 +31,7 @@ export interface Standing {
 /** The standing of this server. */
 export function standingOf(world: World): Standing {
   const view = world.roster.view();
-  if (world.config.mode === "standalone") return isStandalone(view) ? { ...standalone, phase: "member" } : standalone;
+  if (!hasPeers(world)) return isStandalone(view) ? { ...standalone, phase: "member" } : standalone;
   return world.self === null ? unadmitted : (exitByWaitingRow(world) ?? standingIn(view, world.self));
 }
 

@@ -20,6 +20,7 @@ import type { Phase, Silence } from "../../protocol/status.ts";
 import type { SignedRow } from "../../roster/row.ts";
 import type { CallId, RoomContext, World } from "../context.ts";
 import type { RecoveryReplacement } from "../../protocol/recovery.ts";
+import type { Promote } from "../../protocol/pair.ts";
 
 /** Bounds of the state; beyond them the answer is BUSY, or the oldest entry is forgotten. */
 export const membershipLimits = {
@@ -99,6 +100,8 @@ export type LogOrder =
       readonly above: number;
     }
   | { readonly type: "takeover"; readonly call: CallId; readonly target: BoltId }
+  | { readonly type: "promote"; readonly call: CallId; readonly target: BoltId }
+  | { readonly type: "standby" }
   | { readonly type: "return"; readonly requester: Requester }
   | { readonly type: "pin"; readonly call: CallId; readonly hostname: Hostname; readonly bolt: BoltId | null }
   | { readonly type: "leave"; readonly call: CallId; readonly successor: Successor | null }
@@ -166,6 +169,8 @@ export interface LivenessProbe {
   readonly target: BoltId;
   readonly dryRun: boolean;
 }
+
+export type PromotionProbe = Promote & { readonly target: BoltId };
 
 /** A removal that still gathers the target's rows from other members. */
 export interface Removal {
@@ -249,7 +254,7 @@ export interface MembershipContinuations {
         /** Elders to try next, oldest first. */
         readonly others: readonly BoltId[];
       };
-  readonly gather: LivenessProbe | Removal | RecoveryReplacement;
+  readonly gather: LivenessProbe | PromotionProbe | Removal | RecoveryReplacement;
 }
 export type MembershipContinuation = MembershipContinuations[keyof MembershipContinuations];
 

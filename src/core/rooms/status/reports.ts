@@ -61,7 +61,7 @@ function explain(routing: Routing, hostname: Hostname): RouteReport {
     because: reason(owned, pin, others.length),
     others: others.map((claim) => ({ ...shown(claim), why: whyNot(claim, owned) })),
     nearest: nearest.map(shown),
-    wouldChange: possibleChanges(owned, others, hostname),
+    wouldChange: standbyChange(routing, hostname) ?? possibleChanges(owned, others, hostname),
   };
 }
 
@@ -70,6 +70,10 @@ function shown({ owner, pattern }: Entry<PatternOwner>): RouteReport["nearest"][
 }
 
 function reason(owned: Route | undefined, pin: PinStatus | undefined, others: number): string {
+  if (owned?.inPlaceOf !== undefined) {
+    const { name, state } = owned.inPlaceOf;
+    return `It belongs to ${name}, which is ${state}; ${owned.owner.name} is its standby.`;
+  }
   if (owned !== undefined && owned.pattern === null) return `It is pinned to ${owned.owner.name}.`;
   const passed = pin === undefined ? "" : ` It is pinned to ${pin.name}, which is ${stateText(pin.state)}.`;
   return `${byPattern(owned, others)}${passed}`;
@@ -90,6 +94,14 @@ function stateText(state: PinStatus["state"]): string {
 function whyNot({ owner }: Entry<PatternOwner>, owned: Route | undefined): string {
   if (owner.state !== "active") return `the bolt is ${owner.state}`;
   return owned?.pattern === null ? "the pin goes first" : "a younger claim";
+}
+
+function standbyChange(routing: Routing, hostname: Hostname): readonly string[] | undefined {
+  const owned = routing.route(hostname);
+  if (owned?.inPlaceOf !== undefined) return [`With vigocli peer return ${owned.inPlaceOf.name}: that bolt again.`];
+  const next = owned && routing.route(hostname, owned.owner.bolt);
+  if (next?.inPlaceOf === undefined || next.inPlaceOf.bolt !== owned?.owner.bolt) return undefined;
+  return [`While ${next.inPlaceOf.name} drains or is fenced: its standby ${next.owner.name}.`];
 }
 
 function possibleChanges(
@@ -148,6 +160,8 @@ function rowText({ message: { origin, body } }: SignedRow, view: RosterView): st
       return body.bolt === null
         ? `unpinning of ${body.hostname} by ${name(origin)}`
         : `pin of ${body.hostname} to ${name(body.bolt)} by ${name(origin)}`;
+    case "standby":
+      return `choice of standby and primaries by ${name(origin)}`;
     case "inert":
       return `statement of ${name(origin)} of a kind that this build does not know`;
     default:

@@ -20,6 +20,7 @@ import { pinReports, routeReport, undoneReports } from "./reports.ts";
 import { duplicateLimits } from "../../protocol/duplicates.ts";
 import { FleetTree } from "../../fleet-model/fleet-tree.ts";
 import { takenOverFrom } from "../query/taken-over.ts";
+import type { Standing } from "../membership/standing.ts";
 
 interface StatusContinuations extends ViewsContinuations {
   readonly load: { readonly type: "evidence"; readonly call: CallId };
@@ -59,14 +60,15 @@ export class Status implements Pick<Room<StatusContinuations, never>, "handlers"
   ): StatusReport {
     const view = world.roster.view();
     const isSpanner = world.config.mode === "spanner";
+    const shown = isSpanner ? phase : standalonePhase(phase, view.members.length);
     const genesis = isStandalone(view) ? null : view.genesis;
     const moving = world.moving.count();
     const duplicates = world.duplicates().slice(0, duplicateLimits.named);
     const isInGossip = isSpanner && gossipPhases.has(phase.phase);
     return {
       mode: world.config.mode,
-      phase: isSpanner ? phase.phase : "standalone",
-      phaseWhy: isSpanner ? phase.why : "This server shares its fleet with nobody.",
+      phase: shown.phase,
+      phaseWhy: shown.why,
       self: world.self,
       // A member keeps the name of its admission, and a successor that of its predecessor.
       name: ownName(world),
@@ -90,6 +92,7 @@ export class Status implements Pick<Room<StatusContinuations, never>, "handlers"
       storeFailed: world.storeFailed,
       foreign: gossip.foreign(world),
       ...(duplicates.length === 0 ? {} : { duplicates }),
+      ...(view.standbys.size === 0 ? {} : { standbys: Object.fromEntries(view.standbys) }),
       ...(moving === 0 ? {} : { moving }),
     };
   }
@@ -134,6 +137,14 @@ export class Status implements Pick<Room<StatusContinuations, never>, "handlers"
     const query = { type: "evidence", about: about.value?.id ?? null, limit: request.limit } as const;
     ctx.load(query, { type: "evidence", call });
   }
+}
+
+function standalonePhase(standing: Standing, members: number): Standing {
+  if (standing.phase === "removed" || standing.phase === "left") return standing;
+  return {
+    phase: "standalone",
+    why: `This server ${members > 1 ? "is one of a pair" : "shares its fleet with nobody"}.`,
+  };
 }
 
 /** Compares fleets, which only a turn may do, and only while a bolt is dead. */

@@ -4,6 +4,7 @@ import { keysNeedingRestart, withoutRestart } from "../../../../src/adapters/con
 import type { MachineFacts, ServerConfig } from "../../../../src/adapters/config/server-config.ts";
 import { readServerConfig } from "../../../../src/adapters/config/server-config.ts";
 import { problemText } from "../../../../src/adapters/yaml/problem.ts";
+import { noPeers } from "../../../../src/core/protocol/pair.ts";
 
 const machine = { hostname: "East-1.example.com", folder: "/etc/vigo" };
 
@@ -107,7 +108,6 @@ test.each([
   ["spanner: {transport: {multicast_port: 0}}", "This must be at least 1."],
   ["spanner: {transport: {multicast: yes}}", "Allowed: auto, on, off."],
   ["database: {driver: postgres}", "Allowed: sqlite."],
-  ["peers: {primary: x}", "peers (standby servers) is not built yet; take the key out."],
 ])("CO-4 %j is refused and says what is allowed", (text, sentence) => {
   expect(problemsOf(text)).toEqual([expect.stringContaining(sentence)]);
 });
@@ -217,4 +217,20 @@ test("CO-9 a reload names the keys that need a restart, and only those", () => {
   ]);
   expect(withoutRestart(before, configOf(boot))).toEqual(before);
   expect(withoutRestart(before, configOf(live))).toEqual(configOf(live));
+});
+
+test("CO-46 peers has defaults, needs no restart, and names neither this server nor any twice", () => {
+  const paired = configOf("peers: {standby: east-2, standby_of: [east-2], sync: one, journal: 1MiB}");
+  expect(paired.peers).toEqual({ standby: "east-2", standbyOf: ["east-2"], sync: "one", journalBytes: 2 ** 20 });
+  expect(configOf("peers: {}").peers).toEqual(noPeers);
+  expect(keysNeedingRestart(configOf("peers: {}"), paired)).toEqual([]);
+  for (const [peers, says] of [
+    ["standby: east-1", "this server itself"],
+    ["standby: east-2.example.com", "has no domain"],
+    ["standby_of: [a, a]", "twice"],
+    ["standby_of: [a], sync: one", "names no standby"],
+    ["standby: a, sync: all", "none, one"],
+    ["standby: a, journal: 1KiB", "too small"],
+  ] as const)
+    expect(problemsOf(`peers: {${peers}}`)).toEqual([expect.stringContaining(says)]);
 });

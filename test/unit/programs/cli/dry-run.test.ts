@@ -11,7 +11,17 @@ import { lockDataDir } from "../../../../src/adapters/os/lockfile.ts";
 import { authorityText } from "../../../../src/core/rooms/license/authority.ts";
 import { gatherFingerprint } from "../../../../src/adapters/license/fingerprint.ts";
 import { commandsOf } from "../../../support/command-tree.ts";
-import { east, genesis, inviteReport, json, run, runAt, statusAnswer, west } from "../../../support/cli-world.ts";
+import {
+  east,
+  genesis,
+  inviteReport,
+  json,
+  run,
+  runAt,
+  standingBy,
+  statusAnswer,
+  west,
+} from "../../../support/cli-world.ts";
 import type { AnswerJson } from "../../../../src/programs/admin-api/answer-json.ts";
 import { answerAuthVerb, authInputs, isAuthVerb } from "../../../../src/programs/admin-api/auth-verbs.ts";
 import type { VerbName } from "../../../../src/programs/admin-api/verbs.ts";
@@ -41,6 +51,10 @@ const answers: Answers = (verb, input) => {
       return json({ type: "recovery-replaced", key: west, row: null, dryRun: true });
     case "envoy-admit":
       return { answer: "envoy-admitted", envoy: "ab".repeat(32), hostname, dryRun: true };
+    case "promote":
+      return json({ type: "promoted", target: west, row: null, dryRun: true });
+    case "verify":
+      return json({ type: "verify", equal: true, complete: true, digests: [], firstDifference: null });
     case "leave":
       return json({ type: "left", row: null, dryRun: true });
     case "remove":
@@ -140,7 +154,7 @@ function ofPolicy(verb: VerbName): AnswerJson {
       return json({ type: "published", ...told, changes: [change], more: 0 });
     }
     default:
-      return statusAnswer();
+      return statusAnswer(standingBy);
   }
 }
 
@@ -160,6 +174,12 @@ const lines: Readonly<Record<string, readonly [line: string, would: string]>> = 
     "move 2 misplaced envoys to where they belong, each bolt 5 a second",
   ],
   "spanner bolt return": ["spanner bolt return west-1", "lift the fence of west-1"],
+  "peer invite": ["peer invite --ttl 2h", "mint an invite for whoever carries it, good for 2h"],
+  "peer join": ["peer join --code x", "make east-1 join the server that invited it"],
+  "peer switchover": ["peer switchover", "hand 2 machines from west-1 to east-1"],
+  "peer return": ["peer return", "let west-1 take machines again, .*"],
+  "peer remove": ["peer remove west-1", "remove west-1 for good"],
+  "server promote": ["server promote", "take over from west-1"],
   "spanner pin": ["spanner pin web-1.east.example.com --to west-1", "pin web-1.east.example.com to west-1"],
   "spanner unpin": ["spanner unpin web-1.east.example.com", "let patterns decide where web-1.east.example.com belongs"],
   "spanner bolt reassign": [

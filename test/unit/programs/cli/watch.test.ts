@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import { ClientRefused } from "../../../../src/programs/admin-api/client.ts";
 import { commandsOf } from "../../../support/command-tree.ts";
 import { boltReport, east, envoyReport, runReport, genesis, inviteReport } from "../../../support/cli-world.ts";
-import { json, run, runAt, statusAnswer, statusReport, west } from "../../../support/cli-world.ts";
+import { json, run, runAt, standingBy, statusAnswer, statusReport, west } from "../../../support/cli-world.ts";
 import { envoyCounts } from "../../../support/cli-world.ts";
 import type { Answers } from "../../../support/cli-world.ts";
 import type { MoveReport } from "../../../../src/core/protocol/moves.ts";
@@ -114,7 +114,7 @@ function ofPolicy(verb: string): ReturnType<Answers> {
     case "config-diff":
       return json({ type: "policy-changes", version, before: null, changes: [], more: 0 });
     default:
-      return statusAnswer();
+      return statusAnswer(standingBy);
   }
 }
 
@@ -132,6 +132,7 @@ const looks: Readonly<Record<string, readonly string[]>> = {
   "spanner evidence": ["spanner evidence west-1"],
   "spanner bolt envoys": ["spanner bolt envoys west-1"],
   "spanner bolt runs": ["spanner bolt runs west-1"],
+  "peer status": ["peer status"],
   "runs list": ["runs list --status failed"],
   "runs failures": ["runs failures"],
   "runs show": ["runs show web-1 4"],
@@ -174,6 +175,12 @@ const deeds: Readonly<Record<string, string>> = {
   "spanner recovery replace": "spanner recovery replace --lost --recovery-out k --yes",
   "envoys replace": "envoys replace web-1 --yes",
   "license update": "license update",
+  "peer invite": "peer invite",
+  "peer join": "peer join --code x",
+  "peer switchover": "peer switchover",
+  "peer return": "peer return",
+  "peer remove": "peer remove west-1",
+  "server promote": "server promote",
   "spanner init": "spanner init",
   "spanner leave": "spanner leave --yes",
   "spanner consent": `spanner consent --genesis ${genesis} --leaver ${east}`,

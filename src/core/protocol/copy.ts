@@ -1,0 +1,157 @@
+/** The copy that a standby keeps of its primary's database: positions, status, lookups, and an operator's requests. */
+import type { EnvoyRecord } from "../fleet-model/record.ts";
+import type { BoltId, EnvoyId } from "../kernel/id.ts";
+import type { Refusal } from "../kernel/refusal.ts";
+import type { Hostname } from "../pattern/hostname.ts";
+
+/** A place in a history of commits (SB-3). */
+export interface Position {
+  readonly number: number;
+  /** Of this commit and all before it. */
+  readonly digest: string;
+  /** Drawn by the process that wrote the commit. */
+  readonly timeline: string;
+  readonly wallMs: number;
+}
+
+/** A commit in the replication log. */
+export interface LogEntry {
+  readonly position: Position;
+  /** The size of all entries before it. */
+  readonly offset: number;
+  /** Its writes; empty where only a seed leads to this position. */
+  readonly bytes: Uint8Array;
+}
+
+/** The room that an entry takes in the log. */
+export function loggedBytes({ bytes }: LogEntry): number {
+  return bytes.length + 80;
+}
+
+/** The entries with these numbers, as far as the log has them and a page holds them. */
+export interface LogQuery {
+  readonly type: "log";
+  readonly from: number;
+  readonly to: number;
+}
+
+/** The entries of a page begin within so many bytes. */
+export const logPageBytes = 49_152;
+
+export function logPage(entries: readonly LogEntry[]): readonly LogEntry[] {
+  const end = entries.findIndex(({ offset }) => offset >= (entries[0]?.offset ?? 0) + logPageBytes);
+  return end < 0 ? entries : entries.slice(0, end);
+}
+
+/** What a copy holds, in the order of a seed. Copies of other fleets are left out: gossip brings them. */
+export const copiedTables = [
+  "evidence",
+  "rows",
+  "profiles",
+  "high-water",
+  "settings",
+  "envoys",
+  "health",
+  "presence",
+  "policies",
+  "journal",
+  "runs",
+] as const;
+export type CopiedTable = (typeof copiedTables)[number];
+
+/** A place in a walk through all tables. `after`: the key of the last record; empty at the start of a table. */
+export interface ScanCursor {
+  readonly table: CopiedTable;
+  readonly after: string;
+}
+
+/** Records in the order of their keys; all evidence whatever the limit, and no runs received before `heldSinceMs`. */
+export interface ScanQuery extends ScanCursor {
+  readonly type: "scan";
+  readonly limit: number;
+  readonly heldSinceMs: number;
+}
+
+export const scanRecordsMax = 512;
+
+/** The primary's end. */
+export interface SendingStatus {
+  /** Null while `peers.standby` names no member. */
+  readonly standby: BoltId | null;
+  readonly isLinked: boolean;
+  /** `unknown`: the standby has not answered on this stream. `stopped`: see `problem`. */
+  readonly state: "unknown" | "seeding" | "following" | "restoring" | "stopped";
+  readonly problem: Refusal | null;
+  /** Whether commits wait for the standby: with `sync: one`, from its first answer on. */
+  readonly isSynchronous: boolean;
+  /** When a reload ended that; null if none did. */
+  readonly asynchronousSinceMs: number | null;
+  /** The number of the newest commit here, and of the newest in the whole copy; null: not known, or no copy. */
+  readonly position: number;
+  readonly acknowledged: number | null;
+  /** Since when the copy lacks something or cannot be reached; see `lagMs`. */
+  readonly behindSinceMs: number | null;
+  readonly waitingWrites: number;
+  /** Since when commits wait, once that is five seconds ago: new ones are then refused (SB-6). */
+  readonly stalledSinceMs: number | null;
+}
+
+/** The standby's end, for one primary. */
+export interface KeptStatus {
+  readonly primary: BoltId;
+  /** Null without a whole copy. `upToMs`: when it was last known to lack nothing. `sync`: the primary's then. */
+  readonly whole: { readonly position: number; readonly upToMs: number; readonly sync: "none" | "one" } | null;
+  readonly isSeeding: boolean;
+  readonly bytes: number;
+  readonly problem: Refusal | null;
+}
+
+export interface CopyStatus {
+  /** Null without `peers.standby`. */
+  readonly sending: SendingStatus | null;
+  readonly kept: readonly KeptStatus[];
+}
+
+/** The age of the oldest write that the standby has not acknowledged; null, never 0, when that is unknown (SB-19). */
+export function lagMs({ acknowledged, behindSinceMs }: SendingStatus, wallMs: number): number | null {
+  if (acknowledged === null) return null;
+  return behindSinceMs === null ? 0 : Math.max(1, wallMs - behindSinceMs);
+}
+
+/** The records, in all copies kept here, with one of these keys or with this hostname. */
+export interface CopiedEnvoysQuery {
+  readonly type: "copied-envoys";
+  readonly envoys: readonly EnvoyId[];
+  readonly hostname: Hostname | null;
+}
+
+export interface CopiedEnvoysPage {
+  readonly type: "copied-envoys";
+  readonly found: readonly { readonly primary: BoltId; readonly record: EnvoyRecord }[];
+}
+
+export type CopyRequest =
+  /** Compares some pages, from the start or from the `next` of the last answer. */
+  | { readonly type: "peer-check"; readonly from: ScanCursor | null }
+  | { readonly type: "peer-reseed"; readonly dryRun: boolean };
+
+export interface CheckedTable {
+  readonly table: CopiedTable;
+  readonly records: number;
+  readonly isEqual: boolean;
+}
+
+export type CopyAnswer =
+  | {
+      readonly type: "peer-checked";
+      readonly position: number;
+      readonly tables: readonly CheckedTable[];
+      readonly next: ScanCursor | null;
+    }
+  /** `replaces`: the position of the copy that is set aside; null without one. */
+  | {
+      readonly type: "peer-reseeding";
+      readonly position: number;
+      readonly replaces: number | null;
+      readonly dryRun: boolean;
+    };

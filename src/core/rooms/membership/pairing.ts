@@ -1,0 +1,102 @@
+/**
+ * This bolt's side of its pairs: the STANDBY row follows server.yaml (SB-13). Two standalone servers are a spanner of
+ * two underneath, in which the primary claims every hostname and there is no third seat (SB-22).
+ */
+import type { BoltId } from "../../kernel/id.ts";
+import type { Refusal } from "../../kernel/refusal.ts";
+import type { AdminRequest } from "../../protocol/admin.ts";
+import { noPeers } from "../../protocol/pair.ts";
+import type { JoinClaim } from "../../protocol/peer.ts";
+import { nameOf, ownName } from "../../roster/names.ts";
+import { hasPeers, namedPeers, pairId } from "../../roster/pairs.ts";
+import type { NameStandby, SignedRow } from "../../roster/row.ts";
+import { accepts } from "../accepted-bolts.ts";
+import type { World } from "../context.ts";
+import { notInSpannerMode } from "./refusals.ts";
+import { isMember } from "./standing.ts";
+import type { LogOrder, MembershipContext, MembershipRoom } from "./state.ts";
+import { queueRow } from "./state.ts";
+
+/** Queues the next row that server.yaml calls for; that row brings this bolt here again. */
+export function followPeers({ state }: MembershipRoom, world: World): void {
+  const { writing, queue } = state.logWriter;
+  if (!isMember(world) || world.storeFailed !== null || state.change.phase === "taking") return;
+  const isPending = (type: LogOrder["type"]): boolean => [writing, ...queue].some((order) => order?.type === type);
+  if (isNewNaming(world) && !isPending("standby")) queueRow(state, { type: "standby" });
+  const patterns = world.config.mode === "standalone" ? newPatterns(world) : null;
+  if (patterns !== null && !isPending("claim"))
+    queueRow(state, { type: "claim", call: null, patterns, settings: null });
+}
+
+/** A standby that `policy.accept` leaves out gets neither copy nor envoys (KE-9). */
+export function draftStandby(world: World): NameStandby {
+  const { standby, primaries } = namedPeers(world.config.peers ?? noPeers, world.roster.view(), world.self);
+  const accepted = standby !== null && accepts(world, standby) ? standby : null;
+  return { kind: "standby", standby: accepted, primaries, isStandalone: world.config.mode === "standalone" };
+}
+
+function isNewNaming(world: World): boolean {
+  const held = world.self === null ? undefined : world.roster.view().namings.get(world.self);
+  const { standby, primaries, isStandalone } = draftStandby(world);
+  const isSame = standby === (held?.standby ?? null) && primaries.join() === (held?.primaries ?? []).join();
+  return !isSame || isStandalone !== (held?.isStandalone ?? false);
+}
+
+export function onStandbyNamed({ message: { body } }: SignedRow, ctx: MembershipContext): void {
+  if (body.kind !== "standby") return;
+  const names = (bolts: readonly BoltId[]): string => bolts.map((bolt) => nameOf(ctx.world, bolt)).join(", ") || "none";
+  const detail = `standby: ${names(body.standby === null ? [] : [body.standby])}; standby of: ${names(body.primaries)}`;
+  ctx.note({ what: "standby-named", detail });
+}
+
+/** The claim that a standalone server has to write; it gives the hostnames up only to one that is there. */
+function newPatterns({ roster, self, links }: World): readonly string[] | null {
+  const { members, standbys, fenced } = roster.view();
+  const candidates = members.filter(({ id }) => standbys.has(id));
+  const among = candidates.length > 0 ? candidates : members.filter(({ id }) => !fenced.has(id));
+  const owner = among.find(({ patterns }) => patterns.length > 0) ?? among[0];
+  if (owner === undefined) return null;
+  if (owner.id === self)
+    return owner.patterns.length === 0 && roster.routing().overlapping(["*"], self) === undefined ? ["*"] : null;
+  return links.has(owner.id) && members.some(({ id, patterns }) => id === self && patterns.length > 0) ? [] : null;
+}
+
+/** Why a standalone server that is in no pair takes no such order. */
+export function whyNotStandalone(type: AdminRequest["type"], world: World): Refusal | null {
+  if (type === "identity" || type === "reconfigure" || type === "promote") return null;
+  const { standby, standbyOf } = world.config.peers ?? noPeers;
+  const isPairing = (type === "init" || type === "join") && (standby !== null || standbyOf.length > 0);
+  return world.self !== null && (hasPeers(world) || isPairing) ? null : notInSpannerMode;
+}
+
+/** The spanner_id in the invites that this server makes and takes. */
+export function ownSpannerId({ config }: World): string {
+  return config.mode === "standalone" ? pairId : config.spannerId;
+}
+
+/** The refusal of one more bolt beside two of which one is standalone. One that counts as dead takes no seat. */
+export function whyPairFull({ roster, config, self }: World): Refusal | null {
+  const { members, fenced, namings } = roster.view();
+  const seated = members.filter(({ id }) => !fenced.has(id));
+  const isOtherStandalone = seated.some(({ id }) => id !== self && namings.get(id)?.isStandalone === true);
+  if (seated.length < 2 || !(config.mode === "standalone" || isOtherStandalone)) return null;
+  return {
+    code: "PAIR_FULL",
+    message: `${seated.map(({ name }) => name).join(" and ")} are a pair already, and a pair has no third server.`,
+    next: "to replace one: vigocli peer remove NAME; more need spanner.mode: spanner and a commercial license on all",
+  };
+}
+
+/** A standalone server admits only the one that its server.yaml names. */
+export function whyUnexpected({ key, name }: JoinClaim, world: World): Refusal | null {
+  const { standby, standbyOf } = world.config.peers ?? noPeers;
+  const named = standby === null ? standbyOf : [standby, ...standbyOf];
+  if (world.config.mode === "spanner" || named.includes(name) || named.includes(key)) return null;
+  const own = ownName(world);
+  return {
+    code: "PEER_UNEXPECTED",
+    message: `This server is named ${name}, and ${own} expects ${named[0] ?? "nobody"}; the invite is still good.`,
+    value: name,
+    next: `put ${name} under peers in server.yaml of ${own}, reload it, and join again`,
+  };
+}

@@ -1,0 +1,104 @@
+/**
+ * `server promote`: a standby writes the TAKEOVER of its primary (SB-30). A wrong one loses nothing, so it does not
+ * wait until the primary is stale: it is enough that no stream to it is open, here or at two other bolts.
+ *
+ *   requested --> the primary and two others are asked --no sign of life, a whole copy--> TAKEOVER
+ */
+import type { BoltId } from "../../kernel/id.ts";
+import type { Outcome, Refusal } from "../../kernel/refusal.ts";
+import { done, refused } from "../../kernel/refusal.ts";
+import { ofMs } from "../../kernel/time.ts";
+import type { Promote } from "../../protocol/pair.ts";
+import { findBolt, nameOf, ownName } from "../../roster/names.ts";
+import { pairingOf } from "../../roster/pairs.ts";
+import type { SignedRow, Takeover } from "../../roster/row.ts";
+import { hasDeparted } from "../../roster/view.ts";
+import type { CallId, World } from "../context.ts";
+import type { MemberReply } from "../gather.ts";
+import { whyNoWrites } from "../storage.ts";
+import { boltsToProbe } from "./declare-dead.ts";
+import * as refusals from "./refusals.ts";
+import { isMember } from "./standing.ts";
+import type { LogOrder, MembershipContext, MembershipRoom, PromotionProbe } from "./state.ts";
+import { queueRow } from "./state.ts";
+
+type PromoteOrder = Extract<LogOrder, { type: "promote" }>;
+
+/** After its own start a standby needs this long to open a stream. */
+const dialingUs = ofMs(3_000);
+
+export function onPromote(call: CallId, request: Promote, ctx: MembershipContext): void {
+  const { world } = ctx;
+  const found = primaryOf(request.bolt, world);
+  if (!found.ok) return ctx.refuse(call, found.refusal);
+  const target = found.value;
+  const [row] = world.roster.view().fenced.get(target) ?? [];
+  if (row !== undefined) return ctx.respond(call, { type: "promoted", target, row, dryRun: request.dryRun });
+  const question = { kind: "probe", bolts: boltsToProbe(target, ctx), request: { type: "peer-view" } } as const;
+  ctx.gather(call, question, { ...request, target });
+}
+
+function primaryOf(text: string | null, world: World): Outcome<BoltId> {
+  const view = world.roster.view();
+  const primaries = pairingOf(view, world.self).primaries.filter((bolt) => !hasDeparted(view, bolt));
+  const [own, names] = [ownName(world), primaries.map((bolt) => nameOf(world, bolt)).join(", ")];
+  if (text === null && primaries.length > 1) {
+    const message = `${own} stands by for several servers: ${names}.`;
+    return refused({ code: "BOLT_AMBIGUOUS", message, next: "vigocli server promote PRIMARY" });
+  }
+  const found = text === null ? null : findBolt(view, text);
+  const target = primaries.find((bolt) => found === null || (found.ok && found.value.id === bolt));
+  if (target === undefined) {
+    const message = `${own} stands by for ${names === "" ? "no server" : `${names} alone`}; nothing was changed.`;
+    const next = "run it on the standby, with the name of the primary; vigocli peer status";
+    return refused({ code: "NOT_STANDBY", message, ...(text === null ? {} : { value: text }), next });
+  }
+  if (world.self === null || !view.fenced.has(world.self)) return done(target);
+  const message = `${own} counts as dead itself, so it would take no machines; nothing was changed.`;
+  return refused({ code: "TARGET_FENCED", message, next: `vigocli peer return ${own}, then promote it` });
+}
+
+export function onPrimaryProbed(
+  call: CallId,
+  probe: PromotionProbe,
+  replies: readonly MemberReply[],
+  room: MembershipRoom,
+  ctx: MembershipContext,
+): void {
+  const { target, dryRun } = probe;
+  const refusal = whyAlive(target, replies, room, ctx.world) ?? whyNoWrites(ctx.world);
+  if (refusal !== null) return ctx.refuse(call, refusal);
+  if (dryRun) return ctx.respond(call, { type: "promoted", target, row: null, dryRun });
+  if (!queueRow(room.state, { type: "promote", call, target })) ctx.refuse(call, refusals.busy);
+}
+
+function whyAlive(
+  target: BoltId,
+  replies: readonly MemberReply[],
+  { neighbors }: MembershipRoom,
+  world: World,
+): Refusal | null {
+  const name = nameOf(world, target);
+  const next = `for a planned change: vigocli peer switchover ${name}; else stop it first`;
+  const alive = (what: string, againS: number | null): Refusal => ({ ...refusals.notDead(name, what, againS), next });
+  if (replies.some(({ bolt, reply }) => bolt === target && reply !== null)) return alive("it answers", null);
+  // Streams to a machine without power end within seconds.
+  if (world.links.has(target)) return alive("a stream to it is open", 1);
+  const witness = replies.find(
+    ({ reply }) => reply?.type === "peer-view" && reply.view.bolts.some(({ id, linkUp }) => id === target && linkUp),
+  );
+  if (witness !== undefined) return alive(`${nameOf(world, witness.bolt)} has a stream to it`, 1);
+  const silence = neighbors.silenceOf(target, world);
+  return silence?.isHeard === false && silence.silentUs < dialingUs ? alive("this server has just started", 1) : null;
+}
+
+/** The primary may have come back while the row waited. */
+export function draftPromotion({ target }: PromoteOrder, room: MembershipRoom, world: World): Outcome<Takeover> {
+  const refusal = isMember(world) ? whyAlive(target, [], room, world) : refusals.notAMember(world.phase);
+  return refusal === null ? done({ kind: "takeover", target }) : refused(refusal);
+}
+
+export function onPromoted({ call, target }: PromoteOrder, { message }: SignedRow, ctx: MembershipContext): void {
+  ctx.note({ what: "promoted", about: target, detail: `takes over from ${nameOf(ctx.world, target)}` });
+  ctx.respond(call, { type: "promoted", target, row: message.id, dryRun: false });
+}

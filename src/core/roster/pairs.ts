@@ -1,0 +1,47 @@
+/** Which bolt stands by for which: two members whose last STANDBY rows name each other (SB-13). */
+import type { BoltId } from "../kernel/id.ts";
+import { boltNamed } from "./names.ts";
+import type { Pairing } from "./row.ts";
+import type { RosterView } from "./view.ts";
+
+/** The spanner_id in the GENESIS of two standalone servers. */
+export const pairId = "pair";
+
+/** The standby of each bolt. A bolt that is out keeps its standby, which has the copy that its envoys are judged by. */
+export function agreedStandbys(
+  namings: ReadonlyMap<BoltId, Pairing>,
+  byId: RosterView["byId"],
+): ReadonlyMap<BoltId, BoltId> {
+  const standbys = new Map<BoltId, BoltId>();
+  for (const [primary, { standby }] of namings) {
+    if (standby === null || standby === primary || byId.get(standby)?.standing.status !== "member") continue;
+    if (namings.get(standby)?.primaries.includes(primary) === true) standbys.set(primary, standby);
+  }
+  return standbys;
+}
+
+/** The keys that server.yaml names, whether or not those agree. Names that fit no other bolt are left out. */
+export function namedPeers(
+  peers: { readonly standby: string | null; readonly standbyOf: readonly string[] },
+  view: RosterView,
+  self: BoltId | null,
+): Pairing {
+  const keys = (texts: readonly string[]): BoltId[] => [
+    ...new Set(texts.flatMap((text) => boltNamed(text, view) ?? []).filter((bolt) => bolt !== self)),
+  ];
+  return { standby: keys(peers.standby === null ? [] : [peers.standby])[0] ?? null, primaries: keys(peers.standbyOf) };
+}
+
+/** The standby and the primaries that have agreed with this bolt. */
+export function pairingOf({ standbys }: Pick<RosterView, "standbys">, bolt: BoltId | null): Pairing {
+  const primaries = [...standbys].flatMap(([primary, standby]) => (standby === bolt ? [primary] : []));
+  return { standby: (bolt === null ? null : standbys.get(bolt)) ?? null, primaries };
+}
+
+/** Whether this server speaks to others: in spanner mode, or as one of a standalone pair (SB-22). */
+export function hasPeers(world: {
+  readonly config: { readonly mode: "standalone" | "spanner" };
+  readonly roster: { view(): RosterView };
+}): boolean {
+  return world.config.mode === "spanner" || world.roster.view().spannerId === pairId;
+}

@@ -1,0 +1,83 @@
+/** Real pairs by the manual: with default times, replacing a server, and beside a bolt of the first release. */
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
+import { expect, test } from "vitest";
+import { expectAnswer } from "../../src/programs/trial/trial.ts";
+import type { TrialServer } from "../../src/programs/trial/trial.ts";
+import { Workshop } from "../released/spanner.ts";
+import { order, Pair, statusOf, until } from "../support/pair.ts";
+import { patienceMs } from "../support/patience.ts";
+import { cli, expectRefused } from "../support/run-program.ts";
+import { metricOf, tokenOf, TrialAgent } from "../support/trial-agent.ts";
+
+test("SB-31 SB-18 with default times a real agent is served within a minute of a power cut", async () => {
+  const pair = await Pair.prepare();
+  const { primary, standby } = pair;
+  for (const { configFile } of [primary, standby])
+    writeFileSync(configFile, readFileSync(configFile, "utf8").replaceAll(/^ *(snapshot|checkin):.*\n/gmu, ""));
+  await pair.fleet.start();
+  const agent = new TrialAgent("web.example.com");
+  await agent.enrollHere(await tokenOf(primary, agent.hostname), patienceMs);
+  agent.start();
+  await until("it is connected", async () => (await metricOf(primary, "vigo_agent_streams")) === 1);
+  await pair.join(standby, primary);
+  await pair.copied();
+  await until("it knows the standby", async () => (await statusOf(primary)).pair?.informed === 1);
+  // Like a power cut, this closes no connection.
+  primary.signal("SIGSTOP");
+  const cutMs = performance.now();
+  await pair.promote();
+  await until("it is served", async () => (await metricOf(standby, 'vigo_nodes{state="all"}')) === 1);
+  expect(performance.now() - cutMs).toBeLessThan(60_000);
+});
+
+test("SB-32 a fleet is switched over and back, and a lost primary replaced, with no word of spanners", async () => {
+  const pair = await Pair.start({ agents: 3, sync: "one" });
+  const { primary, standby } = pair;
+  const said: string[] = [];
+  const refuse = async (at: TrialServer, line: string, code: string): Promise<void> => {
+    const ended = await cli(at, line.split(" "));
+    expectRefused(ended, code);
+    said.push(ended.err);
+  };
+  await refuse(standby, "server promote --dry-run", "NOT_DEAD");
+  await refuse(primary, "server promote --yes", "NOT_STANDBY");
+  said.push(await order(primary, "peer switchover"));
+  await pair.servedBy(standby);
+  said.push(await order(primary, "peer status"), await order(primary, "peer return"));
+  await pair.servedBy(primary);
+  await pair.kill(primary);
+  rmSync(primary.dataDir, { recursive: true });
+  await refuse(standby, "server promote", "CONFIRMATION_NEEDED");
+  said.push(await pair.promote(), (await cli(standby, ["doctor"])).out);
+  await pair.servedBy(standby);
+  await refuse(standby, "peer return", "NO_ANSWER");
+  await refuse(standby, "peer remove one --yes", "REMOVE_NEEDS_ELDER");
+  said.push(await order(standby, `peer remove one --recovery-key-file ${pair.recoveryFile} --yes`));
+  await pair.enroll(1, standby);
+  await pair.fleet.start("one");
+  said.push(await pair.join(primary, standby), await order(primary, "peer return"));
+  await pair.servedBy(primary);
+  await pair.copied();
+  said.push(await order(standby, "peer status"), await order(primary, "doctor"));
+  expect(said.join()).not.toMatch(/spanner/iu);
+  expect(await order(standby, "events")).toContain("promoted");
+});
+
+test("SB-33 a pair stands and fails over beside a bolt of the first release", async () => {
+  using workshop = new Workshop();
+  const pair = await Pair.prepare({ mode: "spanner", agents: 3, others: ["old"] });
+  const old = pair.fleet.server("old");
+  old.start([], workshop.releasedPrograms().vigosrv);
+  await Promise.all([pair.form(), old.ready()]);
+  const { code } = expectAnswer(await pair.primary.ask("invite", {}), "invited");
+  expectAnswer(await old.ask("join", { code: code ?? "" }), "joined");
+  await until(
+    "their lists are equal",
+    async () => (await statusOf(old)).digest === (await statusOf(pair.standby)).digest,
+  );
+  await pair.kill(pair.primary);
+  await pair.promote();
+  await pair.servedBy(pair.standby, await pair.enroll(1, pair.standby));
+  const living = [(await statusOf(old)).self, (await statusOf(pair.standby)).self];
+  await until("all are served", () => pair.agents.every(({ server = "" }) => living.includes(server)));
+});

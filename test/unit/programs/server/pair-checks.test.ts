@@ -1,0 +1,56 @@
+/** What checks and metrics make of the status of a pair. */
+import { Registry } from "prom-client";
+import { expect, test } from "vitest";
+import { problemsOf } from "../../../../src/adapters/terminal/finding.ts";
+import { pairFindings } from "../../../../src/adapters/terminal/pair-checks.ts";
+import type { PairJson, PartnerJson, SendingJson } from "../../../../src/adapters/terminal/pair-json.ts";
+import type { StatusJson } from "../../../../src/adapters/terminal/status-json.ts";
+import { noEnvoys } from "../../../../src/core/protocol/fleet.ts";
+import { addPairGauges } from "../../../../src/programs/server/pair-metrics.ts";
+import { boltReport, standingBy, statusReport, west } from "../../../support/cli-world.ts";
+
+const following: SendingJson = {
+  ...{ standby: west, isLinked: true, state: "following", problem: null, isSynchronous: true },
+  ...{ asynchronousSinceMs: null, position: 9, acknowledged: 9, behindSinceMs: null, lagMs: 0 },
+  ...{ waitingWrites: 0, stalledSinceMs: null },
+};
+
+function primary(sending: Partial<SendingJson>, state: PartnerJson["state"] = "paired"): PairJson {
+  const standby = { name: "west-1", bolt: west, state };
+  return { ...standingBy.pair, primaries: [], standby, sending: { ...following, ...sending } };
+}
+
+function problems(pair: PairJson, over: Partial<StatusJson> = {}): string {
+  const found = problemsOf(pairFindings({ ...statusReport(), pair, ...over }, {}));
+  return found.map(({ check, result, next }) => `${check} ${result}: ${next}`).join("\n");
+}
+
+test("CK-17 each problem of a pair is found, with its next step", () => {
+  expect(problems(primary({}))).toBe("");
+  expect(problems(primary({}, "one-sided"))).toContain("warning: put peers: {standby_of: [east-1]} into");
+  for (const lagMs of [null, 60_000]) expect(problems(primary({ lagMs }))).toMatch(/^copy warning/u);
+  expect(problems(primary({ stalledSinceMs: 1 }))).toMatch(/^copy failed.*sync: none/u);
+  expect(problems(standingBy.pair, { bolts: [boltReport({ linkUp: false })] })).toMatch(
+    /^primary west-1 failed.*server promote west-1\ncopy of west-1 warning/u,
+  );
+  expect(problems(standingBy.pair, { bolts: [boltReport({ marks: ["fenced"] })] })).toContain("peer return west-1");
+});
+
+test("SB-21 a standby warns while its license has no room for the machines of its primary", () => {
+  const withEnvoys = (envoys: number): string =>
+    problems(standingBy.pair, { bolts: [boltReport({ counters: { ...noEnvoys, envoys } })] });
+  expect(withEnvoys(5_000)).not.toContain("license");
+  expect(withEnvoys(5_001)).toContain("license for west-1 warning");
+});
+
+test("SB-34 a lag or an age that is not known has no series", async () => {
+  const seriesOf = async (pair: PairJson | undefined): Promise<string[]> => {
+    const registry = new Registry();
+    addPairGauges([registry], () => pair);
+    return (await registry.metrics()).split("\n").filter((line) => line.startsWith("vigo_"));
+  };
+  expect(await seriesOf(undefined)).toEqual([]);
+  expect(await seriesOf(primary({ lagMs: 1_500 }))).toContain("vigo_standby_lag_seconds 1.5");
+  expect((await seriesOf(primary({ lagMs: null }))).join()).not.toContain("lag");
+  expect(await seriesOf(standingBy.pair)).toEqual(['vigo_copy_whole{bolt="west-1"} 0']);
+});
