@@ -7,6 +7,8 @@ import type { Order } from "../../src/core/protocol/journal.ts";
 
 export const answerWords: Readonly<Record<AdminAnswer["type"], string>> = {
   identity: "identity",
+  "peer-checked": "peer-checked",
+  "peer-reseeding": "peer-reseeding",
   "journal-entries": "journal-entries",
   "journal-verified": "journal-verified",
   "journal-recorded": "journal-recorded",
@@ -65,6 +67,8 @@ export const answerWords: Readonly<Record<AdminAnswer["type"], string>> = {
 
 export const orderWords: Readonly<Record<AdminRequest["type"], string>> = {
   identity: "identity",
+  "peer-check": "peer-check",
+  "peer-reseed": "peer-reseed",
   "journal-list": "journal-list",
   "journal-verify": "journal-verify",
   "journal-record": "journal-record",

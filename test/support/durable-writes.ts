@@ -188,3 +188,15 @@ export function policyWrite(number: number, lengthBytes: number): Extract<Write,
     bytes: new Uint8Array(lengthBytes).fill(number),
   };
 }
+
+/** Writes of every kind that reaches a standby, some records of each table. */
+export function writesOfAllKinds(): readonly Write[] {
+  const ofEach = ["a", "b", "c", "d", "e"].flatMap((name, at): Write[] => [
+    ...[markWrite(name, 1, at), settingWrite(name, `ä\0${at}`), evidenceWrite(name, at), presenceWrite(name, at)],
+    ...[runWrite(name, runOf(1), at), runWrite(name, runOf(2), at), policyWrite(at, 10)],
+    { type: "profile", profile: profileOf(name) },
+    { type: "journal", record: { seq: at + 1, wallMs: at, text: name, hash: "ab".repeat(32) }, forgetUpTo: at - 3 },
+  ]);
+  const dropped = { ...policyWrite(0, 0), bytes: null };
+  return [{ type: "reset" }, ...someRows(5).map(rowWrite), ...envoyWrites(), ...ofEach, dropped];
+}

@@ -34,6 +34,8 @@ export class MemoryAgent {
   readonly asked: Set<string> = new Set();
   /** Codes with which it was refused, or told to wait. */
   readonly refusals: string[] = [];
+  /** Sends its last request once more, past the agent: load for a bench. */
+  repeat: () => Promise<{ readonly ok: boolean }> = () => Promise.resolve({ ok: false });
   readonly #key = signatures.generate(new Uint8Array(randomBytes(32)));
   readonly #enrollment: EnrollmentSettings;
   #saved: SavedEnrollment | null = null;
@@ -71,6 +73,7 @@ export class MemoryAgent {
       saveWork: (work) => void (this.#work = work),
       send: (request) => {
         this.asked.add((by = request.endpoint.bolt));
+        this.repeat = () => lines.send(request);
         return lines.send(request);
       },
     };

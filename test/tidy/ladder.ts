@@ -21,6 +21,7 @@ export const ladder: readonly (readonly string[])[] = [
   ["src/core/rooms/status"],
   ["src/core/bolt"],
   ["src/core/wire"],
+  ["src/core/copy"],
   ["src/core/driver"],
   ["src/adapters/input"],
   ["src/adapters/os", "src/adapters/store", "src/adapters/template", "src/adapters/terminal", "src/adapters/yaml"],

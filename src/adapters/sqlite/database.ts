@@ -12,9 +12,12 @@ import { evidenceLimit } from "../store/stored-state.ts";
 import { forgetAtOnce, runsOfEnvoyMax } from "../store/stored-runs.ts";
 import type { Connection, Statement } from "./binding.ts";
 import { storeFailureOf } from "./failure.ts";
+import type { LogQuery, ScanQuery } from "../../core/protocol/copy.ts";
+import { loadLog, LogWriter, readLogHead } from "./replication-log.ts";
+import { scanRecords } from "./scan.ts";
 import { putFleetCopy, readFleetCopies } from "./fleet-copies.ts";
 import { loadJournal } from "./journal.ts";
-import type { StoredRecords, CommitFailure, PlainEvidence, PlainWrite } from "./messages.ts";
+import type { StoredRecords, CommitFailure, PlainEvidence, PlainWrite, StoreResponse } from "./messages.ts";
 import {
   envoyColumns,
   evidenceColumns,
@@ -37,9 +40,9 @@ import {
   runColumns,
   settingColumns,
 } from "./records.ts";
-import { faultIn } from "./open.ts";
+import { faultIn, layoutOf } from "./open.ts";
 import { loadRuns } from "./runs.ts";
-import { queries, schemaVersion, statements } from "./schema.ts";
+import { queries, statements } from "./schema.ts";
 
 type Name = keyof typeof statements;
 
@@ -47,6 +50,7 @@ export class Database {
   readonly #connection: Connection;
   readonly #path: string;
   readonly #prepared: Readonly<Record<Name, Statement>>;
+  #log: LogWriter | null = null;
   #failed: CommitFailure | null = null;
 
   /** Takes over a connection that `openDatabase` gave. */
@@ -63,6 +67,7 @@ export class Database {
     const all = <T>(query: string, read: (found: unknown) => T): T[] => this.#connection.prepare(query).all().map(read);
     this.evidence(null, evidenceLimit);
     return {
+      ...readLogHead(this.#connection),
       rows: all(queries.rows, readRow),
       profiles: all(queries.profiles, readProfile),
       marks: all(queries.marks, readMark),
@@ -81,6 +86,7 @@ export class Database {
     try {
       this.#connection.exec("BEGIN IMMEDIATE");
       for (const batch of batches) for (const write of batch) this.#put(write);
+      this.#log?.forget();
       this.#connection.exec("COMMIT");
     } catch (caught) {
       const why = caught instanceof Error ? caught.message : String(caught);
@@ -98,7 +104,7 @@ export class Database {
     try {
       this.#rollBack();
       this.#connection.exec("BEGIN IMMEDIATE");
-      this.#connection.exec(`PRAGMA user_version = ${schemaVersion}`);
+      this.#connection.exec(`PRAGMA user_version = ${layoutOf(this.#connection)}`);
       this.#connection.exec("COMMIT");
       this.#connection.exec("PRAGMA wal_checkpoint(TRUNCATE)");
       // Empties the cache, so that the following reads come from the file.
@@ -124,6 +130,16 @@ export class Database {
 
   journal(query: JournalQuery): LoadPage {
     return loadJournal(this.#connection, query);
+  }
+
+  /** What a standby is sent. Damage stops the copy, and not the server. */
+  forCopy(query: LogQuery | ScanQuery): StoreResponse {
+    try {
+      if (query.type === "scan") return { type: "scanned", records: scanRecords(this.#connection, query) };
+      return { type: "page", page: { type: "log", entries: loadLog(this.#connection, query) } };
+    } catch {
+      return { type: "page", page: { type: "unreadable" } };
+    }
   }
 
   runs(query: StoredRunQuery): LoadPage {
@@ -170,6 +186,14 @@ export class Database {
         return void envoy.run(...envoyColumns(write));
       case "run":
         return this.#putRun(write);
+      case "past-run":
+        this.#prepared.run.run(...runColumns(write.run));
+        return void this.#prepared.dropRuns.run(write.run.envoy, write.run.envoy, runsOfEnvoyMax);
+      case "health":
+        return void this.#prepared.health.run(...healthColumns(write));
+      case "log":
+        this.#log ??= new LogWriter(this.#connection);
+        return this.#log.put(write);
       case "presence":
         return void presence.run(...presenceColumns(write));
       case "policy":

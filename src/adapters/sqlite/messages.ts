@@ -3,7 +3,16 @@
  * copied between threads. Responses come in the order of the requests.
  */
 import type { Refusal } from "../../core/kernel/refusal.ts";
-import type { LoadPage, StoredPolicyQuery, StoredRunQuery, StoreFailure, Write } from "../../core/protocol/durable.ts";
+import type {
+  CopiedWrite,
+  LoadPage,
+  SavedState,
+  StoredPolicyQuery,
+  StoredRunQuery,
+  StoreFailure,
+  Write,
+} from "../../core/protocol/durable.ts";
+import type { LogQuery, ScanQuery } from "../../core/protocol/copy.ts";
 import type { JournalQuery } from "../../core/protocol/journal.ts";
 
 /** One write in columns. Ids are bytes. */
@@ -12,7 +21,9 @@ export type PlainWrite =
   | ({ readonly type: "profile" } & PlainProfile)
   | { readonly type: "reset" }
   | PlainFleetCopyWrite
-  | Extract<Write, { type: "journal" }>
+  | Extract<Write, { type: "journal" | "log" }>
+  | { readonly type: "past-run"; readonly run: PlainRun }
+  | ({ readonly type: "health" } & PlainHealth)
   | ({ readonly type: "high-water" } & PlainMark)
   | ({ readonly type: "setting" } & PlainSetting)
   | ({ readonly type: "envoy" } & PlainEnvoy)
@@ -98,7 +109,7 @@ export interface PlainEvidence {
 }
 
 /** Everything a start loads. */
-export interface StoredRecords {
+export interface StoredRecords extends Pick<SavedState, "log"> {
   readonly rows: readonly PlainRow[];
   readonly profiles: readonly PlainProfile[];
   readonly marks: readonly PlainMark[];
@@ -108,6 +119,13 @@ export interface StoredRecords {
   readonly health: readonly PlainHealth[];
   readonly presence: readonly PlainPresence[];
   readonly policies: readonly PlainPolicy[];
+}
+
+/** A page of a table: as writes, or as records of which the server's thread makes them. */
+export interface ScannedRecords {
+  readonly writes?: readonly CopiedWrite[];
+  readonly saved?: Partial<StoredRecords>;
+  readonly next: string | null;
 }
 
 /** Why commits fail: for the core, and in words for the log. */
@@ -127,6 +145,8 @@ export type StoreRequest =
   | { readonly type: "commit"; readonly batch: readonly PlainWrite[] }
   | { readonly type: "evidence"; readonly about: Uint8Array | null; readonly limit: number }
   | JournalQuery
+  | LogQuery
+  | ScanQuery
   | { readonly type: "runs"; readonly query: StoredRunQuery }
   | { readonly type: "policy"; readonly query: StoredPolicyQuery }
   /** Whether the database could be opened again now. */
@@ -139,5 +159,6 @@ export type StoreResponse =
   /** The next `batches` commits went to the disk in one transaction, or failed together. */
   | { readonly type: "committed"; readonly batches: number; readonly failed: CommitFailure | null }
   | { readonly type: "evidence"; readonly evidence: readonly PlainEvidence[] }
+  | { readonly type: "scanned"; readonly records: ScannedRecords }
   | { readonly type: "page"; readonly page: LoadPage }
   | { readonly type: "check-recovery"; readonly why: string | null };

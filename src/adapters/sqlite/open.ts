@@ -11,7 +11,7 @@ import type { Outcome } from "../../core/kernel/refusal.ts";
 import { done, refused } from "../../core/kernel/refusal.ts";
 import type { Connect, Connection } from "./binding.ts";
 import { damagedRefusal, foreignRefusal, newerRefusal, openRefusal } from "./failure.ts";
-import { applicationId, schemaVersion, tables, tablesOfLayout } from "./schema.ts";
+import { applicationId, loggedVersion, logTable, schemaVersion, tables, tablesOfLayout } from "./schema.ts";
 
 const ownerOnly = 0o600;
 /** SQLite would treat a shorter file as new. */
@@ -52,8 +52,8 @@ function check(connection: Connection, path: string): Outcome<Connection> {
     return refused(isEmpty ? damagedRefusal(path, "it holds no tables") : foreignRefusal(path));
   }
   const version = number(connection, "user_version");
-  if (version > schemaVersion) return refused(newerRefusal(path, version, schemaVersion));
-  const older = version === schemaVersion ? tables.length : tablesOfLayout.get(version);
+  if (version > loggedVersion) return refused(newerRefusal(path, version, loggedVersion));
+  const older = version >= schemaVersion ? tables.length + version - schemaVersion : tablesOfLayout.get(version);
   if (older === undefined) return refused(damagedRefusal(path, `there is no layout ${version}`));
   // Commits are on disk when they return (FULL); a checkpoint never lets the journal grow past what it needs.
   const mode = firstColumn(connection.prepare("PRAGMA journal_mode = WAL").all()[0]);
@@ -64,12 +64,12 @@ function check(connection: Connection, path: string): Outcome<Connection> {
   const fault = faultIn(connection);
   if (fault !== null) return refused(damagedRefusal(path, fault));
   const found = connection.prepare("SELECT sql FROM sqlite_schema WHERE sql IS NOT NULL ORDER BY rowid").all();
-  if (found.map(firstColumn).join(";") !== tables.slice(0, older).join(";")) {
+  if (found.map(firstColumn).join(";") !== [...tables, logTable].slice(0, older).join(";")) {
     return refused(damagedRefusal(path, "its tables are not those of its layout"));
   }
   // Takes the lock for writing now, so that a second process is refused here and not at its first commit.
   connection.exec("BEGIN IMMEDIATE");
-  if (version !== schemaVersion) migrate(connection, older);
+  if (version < schemaVersion) migrate(connection, older);
   connection.exec("COMMIT");
   return done(connection);
 }
@@ -150,6 +150,10 @@ function closeQuietly(connection: Connection | undefined): void {
   } catch {
     // The first error is reported already.
   }
+}
+
+export function layoutOf(connection: Connection): number {
+  return number(connection, "user_version");
 }
 
 function number(connection: Connection, pragma: string): number {

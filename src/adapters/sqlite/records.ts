@@ -6,7 +6,7 @@ import { assertNever, invariant } from "../../core/kernel/assert.ts";
 import { Malformed } from "../../core/kernel/bytes.ts";
 import { fromHex, toHex } from "../../core/kernel/hex.ts";
 import { boltIdOf, envoyIdOf, idBytes } from "../../core/kernel/id.ts";
-import type { LoadPage, SavedState, Write } from "../../core/protocol/durable.ts";
+import type { LoadPage, SavedState, StoredRun, Write } from "../../core/protocol/durable.ts";
 import type { SignedProfile } from "../../core/roster/profile.ts";
 import type { SignedRow } from "../../core/roster/row.ts";
 import { decodeEnvoy, encodeEnvoy } from "../../core/wire/envoy-record.ts";
@@ -196,6 +196,7 @@ export function plainOf(write: Write): PlainWrite {
     }
     case "reset":
     case "journal":
+    case "log":
       return write;
     case "fleet-copy":
       return plainFleetCopy(write);
@@ -208,7 +209,11 @@ export function plainOf(write: Write): PlainWrite {
     case "envoy":
       return { type: "envoy", key: idBytes(write.record.envoy), payload: encodeEnvoy(write) };
     case "run":
-      return plainRun(write);
+      return { type: "run", run: plainRun(write), health: encodeHealth(write.health), forgetMs: whole(write.forgetMs) };
+    case "past-run":
+      return { type: "past-run", run: plainRun(write) };
+    case "health":
+      return { type: "health", key: idBytes(write.envoy), payload: encodeHealth(write.health) };
     case "presence": {
       const { seenMs, cadenceMs, isOffline, isPushed } = write.presence;
       const marks = (isOffline ? offlineMark : 0) + (isPushed ? pushedMark : 0);
@@ -230,17 +235,17 @@ export function plainOf(write: Write): PlainWrite {
 const offlineMark = 1;
 const pushedMark = 2;
 
-function plainRun({ envoy, run, health, heldMs, forgetMs }: Extract<Write, { type: "run" }>): PlainWrite {
+function plainRun({ envoy, run, heldMs }: StoredRun): PlainRun {
   const { number, startedMs } = run;
   const when = { startedMs: whole(startedMs), heldMs: whole(heldMs) };
   const columns = { status: statuses.indexOf(statusOfRun(run)), payload: encodeRun(run) };
-  const plain = { envoy: idBytes(envoy), number: whole(number), ...when, ...columns };
-  return { type: "run", run: plain, health: encodeHealth(health), forgetMs: whole(forgetMs) };
+  return { envoy: idBytes(envoy), number: whole(number), ...when, ...columns };
 }
 
 /** The state that a start loads. Throws `DamagedRecord` when a record does not match its key. */
 export function savedOf(contents: StoredRecords, verifier: Verifier): SavedState {
   return {
+    ...(contents.log === undefined ? {} : { log: contents.log }),
     rows: contents.rows.map((row) => rowOf(row, verifier)),
     profiles: contents.profiles.map(profileOf),
     highWater: contents.marks.map(({ author, incarnation, number }) => ({
@@ -262,7 +267,7 @@ export function savedOf(contents: StoredRecords, verifier: Verifier): SavedState
 }
 
 /** A page of evidence. */
-export function pageOf(evidence: readonly PlainEvidence[]): LoadPage {
+export function pageOf(evidence: readonly PlainEvidence[]): Extract<LoadPage, { type: "evidence" }> {
   return {
     type: "evidence",
     evidence: evidence.map(({ about, wallMs, text }) => ({ about: boltIdOf(about), wallMs, text })),

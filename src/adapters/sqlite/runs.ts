@@ -19,7 +19,8 @@ export function loadRuns(connection: Connection, query: StoredRunQuery): LoadPag
   );
 }
 
-function heldRun(columns: unknown): StoredRun[] {
+/** Nothing for a damaged record. */
+export function heldRun(columns: unknown): StoredRun[] {
   try {
     const { envoy, payload, heldMs } = readRun(columns);
     const run = decodeRun(payload);

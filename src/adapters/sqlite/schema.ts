@@ -6,8 +6,10 @@
 /** "Vigo" in the header of the file: tells our databases from other programs'. */
 export const applicationId = 0x5669_676f;
 
-/** The newest layout this program knows; it opens no newer one (ST-9). */
+/** The layout of a new database. */
 export const schemaVersion = 6;
+/** With `logTable`, which comes with its first entry (ST-25). This program opens no newer layout (ST-9). */
+export const loggedVersion = 7;
 
 const checksum = "checksum BLOB NOT NULL CHECK (length(checksum) = 16)";
 const id = (name: string): string => `${name} BLOB NOT NULL CHECK (length(${name}) = 32)`;
@@ -41,6 +43,9 @@ export const tables: readonly string[] = [
   payload BLOB NOT NULL, ${checksum}, UNIQUE (author, digest)) STRICT`,
   `CREATE TABLE journal (seq INTEGER PRIMARY KEY, wall_ms INTEGER NOT NULL, text TEXT NOT NULL, ${id("hash")}) STRICT`,
 ];
+
+export const logTable = `CREATE TABLE replication_log (number INTEGER PRIMARY KEY, digest TEXT NOT NULL,
+  timeline TEXT NOT NULL, wall_ms INTEGER NOT NULL, start INTEGER NOT NULL, payload BLOB NOT NULL) STRICT`;
 
 /** How many of them each older version has; opening such a database adds the others (ST-9). */
 export const tablesOfLayout: ReadonlyMap<number, number> = new Map([

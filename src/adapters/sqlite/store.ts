@@ -12,6 +12,7 @@ import { idBytes } from "../../core/kernel/id.ts";
 import type { Refusal } from "../../core/kernel/refusal.ts";
 import type { StorePort } from "../../core/driver/ports.ts";
 import type { LoadPage, LoadQuery, SavedState, StoreFailure, Write } from "../../core/protocol/durable.ts";
+import { scanPage } from "./scan.ts";
 import type { Verifier } from "../../core/wire/signatures.ts";
 import { hasBuiltIn } from "./binding.ts";
 import { openRefusal } from "./failure.ts";
@@ -78,7 +79,7 @@ export async function openSqliteStore(path: string, options: SqliteOptions): Pro
   const startThread = options.startThread ?? startCompiled;
   const thread = startThread(threadUrl(), start);
   const contents = await opening(thread);
-  const store = new ThreadStore(thread, options.onCommitted);
+  const store = new ThreadStore(thread, options);
   try {
     return {
       store,
@@ -135,6 +136,7 @@ type Entry =
 class ThreadStore implements StorePort {
   readonly #thread: Worker;
   readonly #onCommitted: SqliteOptions["onCommitted"];
+  readonly #verifier: Verifier;
   readonly #ended: Promise<void>;
   /** Requests to the thread without a response yet, oldest first. */
   readonly #pending: Entry[] = [];
@@ -146,7 +148,8 @@ class ThreadStore implements StorePort {
   #writes = 0;
   #transactions = 0;
 
-  constructor(thread: Worker, onCommitted: SqliteOptions["onCommitted"]) {
+  constructor(thread: Worker, { onCommitted, verifier }: SqliteOptions) {
+    this.#verifier = verifier;
     this.#thread = thread;
     this.#onCommitted = onCommitted;
     thread.on("message", (response: StoreResponse) => this.#onResponse(response));
@@ -161,7 +164,8 @@ class ThreadStore implements StorePort {
   }
 
   load(query: LoadQuery, done: (page: LoadPage) => void): void {
-    if (query.type === "journal") return this.#request(query, { type: "load", query, done });
+    if (query.type === "journal" || query.type === "log" || query.type === "scan")
+      return this.#request(query, { type: "load", query, done });
     if (query.type === "runs") return this.#request({ type: "runs", query }, { type: "load", query, done });
     if (query.type === "policy") return this.#request({ type: "policy", query }, { type: "load", query, done });
     const { about, limit } = query;
@@ -213,6 +217,8 @@ class ThreadStore implements StorePort {
         return this.#onCommit(response.batches, response.failed);
       case "evidence":
         return this.#settle(this.#next(), null, pageOf(response.evidence));
+      case "scanned":
+        return this.#settle(this.#next(), null, scanPage(response.records, this.#verifier));
       case "page":
         return this.#settle(this.#next(), null, response.page);
       case "check-recovery": {
@@ -278,6 +284,9 @@ class ThreadStore implements StorePort {
 /** The answer of a closed store. */
 function emptyPage({ type: load }: LoadQuery): LoadPage {
   switch (load) {
+    case "log":
+    case "scan":
+      return { type: "unreadable" };
     case "journal":
       return { type: "journal", records: [], more: false };
     case "runs":

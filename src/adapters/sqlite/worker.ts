@@ -54,6 +54,11 @@ function serve(database: Database, first: StoreRequest): void {
         commit();
         send({ type: "page", page: database.journal(request) });
         break;
+      case "log":
+      case "scan":
+        commit();
+        send(database.forCopy(request));
+        break;
       case "runs":
         commit();
         send({ type: "page", page: database.runs(request.query) });

@@ -7,8 +7,10 @@ import { required } from "../../core/kernel/assert.ts";
 import type { EnvoyId } from "../../core/kernel/id.ts";
 import { compareRunPositions, statusOfRun } from "../../core/fleet-model/run.ts";
 import { encodeRun } from "../../core/fleet-model/run-codec.ts";
+import type { KeyedWrites } from "./stored-scan.ts";
+import { numberKey } from "./stored-scan.ts";
 import { runPageBytes, runPageMax } from "../../core/protocol/durable.ts";
-import type { StoredRun, LoadPage, StoredRunQuery, Write } from "../../core/protocol/durable.ts";
+import type { StoredRun, LoadPage, StoredRunQuery } from "../../core/protocol/durable.ts";
 
 /** Runs of one envoy that are kept. */
 export const runsOfEnvoyMax = 100;
@@ -28,7 +30,7 @@ export class StoredRuns {
     return copy;
   }
 
-  put({ envoy, run, heldMs, forgetMs }: Extract<Write, { type: "run" }>): void {
+  put({ envoy, run, heldMs, forgetMs }: StoredRun & { readonly forgetMs: number }): void {
     const name = nameOf(envoy, run.number);
     if (!this.#runs.has(name)) this.#enter(envoy, run.number);
     this.#runs.set(name, { envoy, heldMs, run });
@@ -45,6 +47,15 @@ export class StoredRuns {
     const found = this.#candidates(query).filter((stored) => fits(stored, query));
     found.sort((a, b) => compareRunPositions(cursorOf(a), cursorOf(b)));
     return runPage(found, query);
+  }
+
+  heldSince(sinceMs: number): KeyedWrites {
+    return [...this.#runs.values()]
+      .filter(({ heldMs }) => heldMs >= sinceMs)
+      .map((one) => [
+        `${numberKey(one.run.startedMs)} ${one.envoy} ${numberKey(one.run.number)}`,
+        { type: "past-run", ...one },
+      ]);
   }
 
   #candidates({ envoy }: StoredRunQuery): StoredRun[] {

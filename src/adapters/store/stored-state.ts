@@ -9,6 +9,10 @@ import type { LoadPage, LoadQuery, SavedState, Write } from "../../core/protocol
 import type { JournalRecord } from "../../core/protocol/journal.ts";
 import { compareProfiles } from "../../core/roster/profile.ts";
 import type { SignedProfile } from "../../core/roster/profile.ts";
+import type { LogEntry, ScanQuery } from "../../core/protocol/copy.ts";
+import { loggedBytes, logPage } from "../../core/protocol/copy.ts";
+import type { KeyedWrites } from "./stored-scan.ts";
+import { numberKey, savedWrites, selectScan } from "./stored-scan.ts";
 import type { SignedRow } from "../../core/roster/row.ts";
 import { selectJournal } from "./stored-journal.ts";
 import { StoredRuns } from "./stored-runs.ts";
@@ -38,6 +42,7 @@ export class StoredState {
   readonly #evidence: Evidence[] = [];
   readonly #journal = new Map<number, JournalRecord>();
   #runs = new StoredRuns();
+  #log: LogEntry[] = [];
 
   /** An independent copy; the records themselves are shared. */
   copy(): StoredState {
@@ -55,6 +60,7 @@ export class StoredState {
     copy.#evidence.push(...this.#evidence);
     for (const [seq, record] of this.#journal) copy.#journal.set(seq, record);
     copy.#runs = this.#runs.copy();
+    copy.#log = [...this.#log];
     return copy;
   }
 
@@ -65,7 +71,9 @@ export class StoredState {
 
   /** The state that a start loads; rows in the order in which they were first written. */
   saved(): SavedState {
+    const last = this.#log.at(-1);
     return {
+      ...(last === undefined ? {} : { log: { position: last.position, end: last.offset + loggedBytes(last) } }),
       rows: [...this.#rows.values()],
       profiles: [...this.#profiles.values()],
       highWater: [...this.#highWater.values()],
@@ -82,6 +90,11 @@ export class StoredState {
   load(query: LoadQuery): LoadPage {
     if (query.type === "journal") return selectJournal(this.#journal.values(), query);
     if (query.type === "runs") return this.#runs.load(query);
+    if (query.type === "scan") return this.#scan(query);
+    if (query.type === "log") {
+      const entries = this.#log.filter(({ position: { number } }) => number >= query.from && number <= query.to);
+      return { type: "log", entries: logPage(entries) };
+    }
     if (query.type === "policy") {
       const bytes = this.#policies.get(query.digest);
       if (bytes === undefined) return { type: "policy", bytes: null, length: 0 };
@@ -92,8 +105,35 @@ export class StoredState {
     return { type: "evidence", evidence: limit < 1 ? [] : wanted.slice(-limit) };
   }
 
+  #scan(query: ScanQuery): LoadPage {
+    const { table } = query;
+    if (table === "evidence")
+      return { type: "scan", writes: this.#evidence.map((one) => ({ type: table, ...one })), next: null };
+    if (table === "runs") return selectScan(this.#runs.heldSince(query.heldSinceMs), query);
+    if (table !== "journal") return selectScan(savedWrites(this.saved())[table], query);
+    const all: KeyedWrites = [...this.#journal].map(([seq, record]) => [
+      numberKey(seq),
+      { type: table, record, forgetUpTo: 0 },
+    ]);
+    return selectScan(all, query);
+  }
+
+  #append({ entry, keepFrom }: Extract<Write, { type: "log" }>): void {
+    this.#log.push(entry);
+    const first = this.#log.findIndex(
+      ({ position, offset }) => position.number >= keepFrom.number && offset >= keepFrom.offset,
+    );
+    this.#log.splice(0, first);
+  }
+
   #put(write: Write): void {
     switch (write.type) {
+      case "log":
+        return this.#append(write);
+      case "past-run":
+        return this.#runs.put({ ...write, forgetMs: 0 });
+      case "health":
+        return void this.#health.set(write.envoy, write.health);
       case "row":
         this.#rows.set(write.row.message.id, write.row);
         return;

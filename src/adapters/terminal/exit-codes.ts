@@ -32,6 +32,7 @@ const byCode: Readonly<Record<string, ExitCode>> = {
   NO_LOGIN: badUsage,
   VERSION_GONE: failed,
   VERSION_IS_LIVE: conflict,
+  COPY_DIVERGED: conflict,
   PLAN_CHANGED: conflict,
   STACKS_BEHIND: conflict,
   STACKS_UNSAFE: refused,

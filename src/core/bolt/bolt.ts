@@ -23,6 +23,7 @@ import type { Roster } from "../roster/roster.ts";
 import type { InviteReport } from "../protocol/membership.ts";
 import type { StatusReport } from "../protocol/status.ts";
 import { drawIncarnation } from "../rooms/incarnation.ts";
+import { followCopy, whyNoRows } from "./copy-status.ts";
 import type { Fact } from "../rooms/context.ts";
 import { JournalWriter } from "./journal-writer.ts";
 import type { JournalWriterImage } from "./journal-writer.ts";
@@ -31,8 +32,8 @@ import { SharedWorld, bootWorld } from "./world.ts";
 import { Outbox, PendingOperations, nothingPending } from "./pending.ts";
 import type { NewRows, Operation, PendingOperationsImage, PendingTicket } from "./pending.ts";
 import { Intake } from "./intake.ts";
-import { KeyringCache } from "./keyring.ts";
-import type { Boot, Effect, Input, Keyring, Machine, Ticket } from "./machine.ts";
+import { changesKeyring, copyPlanOf, KeyringCache } from "./keyring.ts";
+import type { Boot, CopyPlan, Effect, Input, Keyring, Machine, Ticket } from "./machine.ts";
 import { initialContexts, initialStates, Rooms } from "./rooms.ts";
 import type { ContextImages, RoomStates } from "./rooms.ts";
 import type { WorldImage } from "./world.ts";
@@ -134,6 +135,14 @@ export class Bolt implements Machine<BoltImage> {
     return this.#keyring.read(this.#world, this.#rooms.gossip);
   }
 
+  copyPlan(): CopyPlan {
+    return copyPlanOf(this.#world, this.#rooms.gossip);
+  }
+
+  awaits(ticket: Ticket): boolean {
+    return this.#pending.hasSequel(ticket) || this.#journal.isStoring(ticket);
+  }
+
   image(): BoltImage {
     return {
       world: this.#world.image(),
@@ -217,6 +226,8 @@ export class Bolt implements Machine<BoltImage> {
       case "due":
         if (isDue(this.#journal.deadline(), this.#world.now)) this.#journal.writeCounts();
         return this.#rooms.onDue();
+      case "copy":
+        return followCopy(input.status, this.#world, this.#journal);
       case "link":
         return this.#link(input.peer, input.up, input.why);
       case "message":
@@ -252,6 +263,7 @@ export class Bolt implements Machine<BoltImage> {
 
   #start(): void {
     this.#world.phase = this.#rooms.membership.resume(this.#world);
+    this.#keyring.invalidate();
     this.#rooms.start();
     this.#writeFloor();
   }
@@ -289,7 +301,7 @@ export class Bolt implements Machine<BoltImage> {
     if ("admin" in request && request.admin.type === "journal-record") {
       return this.#journal.record(request.admin.draft, { type: "respond", call, answer: { type: "journal-recorded" } });
     }
-    const forbidden = this.#journal.begin(input);
+    const forbidden = this.#journal.begin(input) ?? whyNoRows(request, this.#world);
     if (this.#stoppingBy !== null || !this.#pending.open(call)) {
       const message = this.#stoppingBy === null ? "Too much is under way here." : "This server is stopping.";
       const answer = refusedAnswer("agent" in request, { code: "BUSY", message, retryAfterS: 5 });
@@ -375,7 +387,7 @@ export class Bolt implements Machine<BoltImage> {
     if (fact.type === "revoked") this.#world.revoked = fact.tokens;
     if (fact.type === "policy") this.#world.policy = fact.live;
     if (fact.type === "settings") this.#world.applySettings(fact.settings);
-    if (fact.type === "phase" || (fact.type === "merged" && fact.profiles.length > 0)) this.#keyring.invalidate();
+    if (changesKeyring(fact)) this.#keyring.invalidate();
     this.#rooms.offer(fact);
   }
 

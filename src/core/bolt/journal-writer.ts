@@ -14,6 +14,7 @@ import type { Draft, Write } from "../protocol/durable.ts";
 import { chainEntry } from "../protocol/journal-chain.ts";
 import type { EntryDraft, JournalHead, JournalRecord, Order } from "../protocol/journal.ts";
 import { emptyHead, journalLimits } from "../protocol/journal.ts";
+import { whyStandbyAwaited } from "../rooms/storage.ts";
 import type { PeerRequest } from "../protocol/peer.ts";
 import { relayedOrderOf, roleFor } from "../protocol/relayed-orders.ts";
 import type { CallId, Note, World } from "../rooms/context.ts";
@@ -132,6 +133,20 @@ export class JournalWriter {
     else if (response !== null) this.#outbox.effect(response);
   }
 
+  isStoring(ticket: Ticket): boolean {
+    return this.#state.storing.has(ticket);
+  }
+
+  /** Commits wait for the standby. Answers that only wait for their entry, such as refusals, do not (SB-6). */
+  releaseResponses(): void {
+    const { storing } = this.#state;
+    for (const [ticket, entry] of storing) {
+      if (entry.response === null) continue;
+      storing.set(ticket, { ...entry, response: null });
+      this.#outbox.effect(entry.response);
+    }
+  }
+
   /** A commit has ended. */
   settle(ticket: Ticket, isStored: boolean): void {
     const entry = this.#state.storing.get(ticket);
@@ -171,6 +186,7 @@ export class JournalWriter {
     const ticket = this.#pending.ticket({ type: "store", operation: null, resetsRoster: false });
     this.#state.storing.set(ticket, { record, response, isAlone: true });
     this.#outbox.effect({ type: "store", ticket, writes: writesOf(record), drafts: [] });
+    if (response !== null && whyStandbyAwaited(this.#world) !== null) this.releaseResponses();
   }
 
   /** A failed disk must not keep an operator from revoking a token, or from draining another bolt. */

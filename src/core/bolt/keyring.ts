@@ -7,9 +7,12 @@ import { required } from "../kernel/assert.ts";
 import type { SignedRow } from "../roster/row.ts";
 import type { Member } from "../roster/view.ts";
 import type { Phase } from "../protocol/status.ts";
-import type { Keyring, PeerAddress } from "./machine.ts";
+import { hasDeparted } from "../roster/view.ts";
+import type { Fact } from "../rooms/context.ts";
+import { noPeers } from "../protocol/pair.ts";
+import type { CopyPlan, Keyring, PeerAddress } from "./machine.ts";
 import type { SharedWorld } from "./world.ts";
-import { hasPeers } from "../roster/pairs.ts";
+import { hasPeers, namedPeers } from "../roster/pairs.ts";
 
 /** The part of the keyring that comes from gossip. */
 export interface KeyringSource {
@@ -41,37 +44,55 @@ export class KeyringCache {
 
   #build(world: SharedWorld, source: KeyringSource): Keyring {
     this.#version++;
-    const view = world.roster.view();
-    this.#admitted = view.admitted;
-    const repointed = source.repointed();
-    this.#repointed = repointed;
+    this.#admitted = world.roster.view().admitted;
+    this.#repointed = source.repointed();
     this.#lingers = source.isLeavePending();
-    const out = new Map<BoltId, SignedRow>();
-    for (const member of view.admitted) {
-      if (member.standing.status !== "removed" && member.standing.status !== "left") continue;
-      out.set(member.id, required(world.roster.get(member.standing.row), "a counting row is missing from the roster"));
-    }
     const listens = (hasPeers(world) && holdsStreams(world.phase)) || this.#lingers;
-    return {
-      self: world.self,
-      genesis: listens ? view.genesis : null,
-      authors: source.highWater(),
-      peers: listens ? view.members.filter((member) => member.id !== world.self).map((member) => address(member)) : [],
-      departed: out,
-      version: this.#version,
-    };
+    return keyringOf(world, source, listens, this.#version);
+  }
+}
 
-    function address(member: Member): PeerAddress {
-      const profile = world.roster.profile(member.id)?.message;
-      const own = profile?.addresses.grpc ?? member.addresses.grpc;
-      const local = repointed.get(member.id);
-      return {
-        bolt: member.id,
-        grpc: local === undefined ? own : [local, ...own],
-        tlsPin: profile?.tlsPin ?? null,
-        caCertificate: profile?.caCertificate ?? new Uint8Array(0),
-      };
-    }
+/** Or the plan of copies, which the driver reads with it. */
+export function changesKeyring(fact: Fact): boolean {
+  return fact.type === "phase" || fact.type === "settings" || (fact.type === "merged" && fact.profiles.length > 0);
+}
+
+export function copyPlanOf(world: SharedWorld, source: KeyringSource): CopyPlan {
+  const { peers = noPeers, retentionUs } = world.config;
+  const { self, links } = world;
+  const view = world.roster.view();
+  const { standby, primaries } = namedPeers(peers, view, self);
+  const isGone = (bolt: BoltId): boolean => view.fenced.has(bolt) || hasDeparted(view, bolt);
+  const former = [...view.namings].flatMap(([bolt, named]) => (named.standby === self && isGone(bolt) ? [bolt] : []));
+  return { peers, standby, primaries, former, links, retentionUs, keyring: () => keyringOf(world, source, true, 0) };
+}
+
+function keyringOf(world: SharedWorld, source: KeyringSource, listens: boolean, version: number): Keyring {
+  const [view, repointed] = [world.roster.view(), source.repointed()];
+  const out = new Map<BoltId, SignedRow>();
+  for (const member of view.admitted) {
+    if (member.standing.status !== "removed" && member.standing.status !== "left") continue;
+    out.set(member.id, required(world.roster.get(member.standing.row), "a counting row is missing from the roster"));
+  }
+  return {
+    self: world.self,
+    genesis: listens ? view.genesis : null,
+    authors: source.highWater(),
+    peers: listens ? view.members.filter((member) => member.id !== world.self).map((member) => address(member)) : [],
+    departed: out,
+    version,
+  };
+
+  function address(member: Member): PeerAddress {
+    const profile = world.roster.profile(member.id)?.message;
+    const own = profile?.addresses.grpc ?? member.addresses.grpc;
+    const local = repointed.get(member.id);
+    return {
+      bolt: member.id,
+      grpc: local === undefined ? own : [local, ...own],
+      tlsPin: profile?.tlsPin ?? null,
+      caCertificate: profile?.caCertificate ?? new Uint8Array(0),
+    };
   }
 }
 

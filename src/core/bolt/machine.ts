@@ -5,11 +5,13 @@
 import type { BoltId, EnvoyId } from "../kernel/id.ts";
 import type { Deadline, Micros } from "../kernel/time.ts";
 import type { Secret } from "../kernel/verified.ts";
-import type { Draft, LoadPage, LoadQuery, SavedState, Signed, StoreFailure, Write } from "../protocol/durable.ts";
+import type { Draft, LoadPage, BoltQuery, SavedState, Signed, StoreFailure, Write } from "../protocol/durable.ts";
 import type { AgentCaller, AgentReply, AgentRequest } from "../fleet-model/agent.ts";
 import type { Order } from "../protocol/journal.ts";
 import type { SignedRow } from "../roster/row.ts";
 import type { AdminAnswer, AdminRequest } from "../protocol/admin.ts";
+import type { CopyStatus } from "../protocol/copy.ts";
+import type { PeerSettings } from "../protocol/pair.ts";
 import type { Beacon } from "../protocol/fleet.ts";
 import type { PeerReply, PeerRequest, PeerNotification } from "../protocol/peer.ts";
 import type { StatusReport } from "../protocol/status.ts";
@@ -53,6 +55,7 @@ export type Input =
   /** `isTrusted`: an operator confirms this time, although the bolt has seen a later one. */
   | { readonly type: "wall"; readonly wallMs: number; readonly isTrusted?: true }
   | { readonly type: "due" }
+  | { readonly type: "copy"; readonly status: CopyStatus }
   | { readonly type: "link"; readonly peer: BoltId; readonly up: boolean; readonly why: string }
   /** `from` is the bolt at the other end of the stream; null for a datagram. `heldMs`: how long the sender held it. */
   | {
@@ -110,7 +113,7 @@ export type Effect =
       readonly writes: readonly Write[];
       readonly drafts: readonly Draft[];
     }
-  | { readonly type: "load"; readonly ticket: Ticket; readonly query: LoadQuery }
+  | { readonly type: "load"; readonly ticket: Ticket; readonly query: BoltQuery }
   | {
       readonly type: "verify";
       readonly ticket: Ticket;
@@ -147,6 +150,20 @@ export interface Keyring {
   readonly version: number;
 }
 
+/** What the driver needs to copy the database, and to keep copies. It changes only when the keyring does. */
+export interface CopyPlan {
+  readonly peers: PeerSettings;
+  /** The keys of the bolts that `peers` names. */
+  readonly standby: BoltId | null;
+  readonly primaries: readonly BoltId[];
+  /** Bolts that are gone and had this one as their standby: their copies are still read. */
+  readonly former: readonly BoltId[];
+  readonly links: ReadonlySet<BoltId>;
+  readonly retentionUs: Micros;
+  /** The keyring of a member with this roster, also before the start. */
+  keyring(): Keyring;
+}
+
 /** A deterministic state machine: `step` is the only way in, its return value the only way out. */
 export interface Machine<Image> {
   step(input: Input, now: Micros): readonly Effect[];
@@ -154,6 +171,9 @@ export interface Machine<Image> {
   /** The status report at a moment not before the last step; ages count until then. */
   view(now: Micros): StatusReport;
   keyring(): Keyring;
+  copyPlan?(): CopyPlan;
+  /** Whether anything follows from the outcome of this commit. */
+  awaits?(ticket: Ticket): boolean;
   /** Receipts that were checked when they were stored. */
   readonly ledger?: { receiptOf(envoy: EnvoyId): SignedReceipt | undefined };
   /** Plain state; a machine restored from it has the same future. */

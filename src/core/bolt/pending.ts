@@ -102,6 +102,11 @@ export class PendingOperations {
     return waiting;
   }
 
+  hasSequel(ticket: Ticket): boolean {
+    const waiting = this.#tickets.get(ticket);
+    return waiting?.type !== "store" || waiting.operation !== null;
+  }
+
   /** Rows of others on their way to disk; each is in one ticket. */
   rowsUnderWay(): ReadonlyMap<RowId, SignedRow> {
     return this.#rowsUnderWay;

@@ -9,7 +9,7 @@ import type { RandomState } from "../kernel/random.ts";
 import type { Refusal } from "../kernel/refusal.ts";
 import type { Micros } from "../kernel/time.ts";
 import type { AdminAnswer } from "../protocol/admin.ts";
-import type { Draft, LoadQuery, Write } from "../protocol/durable.ts";
+import type { Draft, BoltQuery, Write } from "../protocol/durable.ts";
 import type { Beacon } from "../protocol/fleet.ts";
 import type { PeerNotification, PeerReply, PeerRequest } from "../protocol/peer.ts";
 import type {
@@ -106,7 +106,7 @@ export class BoltRoomContext implements RoomContext<Required<Continuations>> {
     this.#outbox.effect({ type: "verify", ticket, key, bytes, signature });
   }
 
-  load(query: LoadQuery, continuation: Tagged): void {
+  load(query: BoltQuery, continuation: Tagged): void {
     const ticket = this.#pending.ticket({ type: "load", operation: { room: this.#room, continuation } });
     this.#outbox.effect({ type: "load", ticket, query });
   }

@@ -16,6 +16,7 @@ import type { Counters, FleetHead } from "../protocol/fleet.ts";
 import { noEnvoys } from "../protocol/fleet.ts";
 import type { StoreFailure, Write } from "../protocol/durable.ts";
 import type { LicenseView } from "../protocol/license.ts";
+import type { CopyStatus } from "../protocol/copy.ts";
 import type { EnvoyLocation } from "../protocol/peer.ts";
 import type { Phase } from "../protocol/status.ts";
 import type { BoltConfig, World } from "../rooms/context.ts";
@@ -42,6 +43,7 @@ export interface WorldImage extends WallImage {
   readonly phase: Phase;
   readonly links: readonly BoltId[];
   readonly storeFailed: StoreFailure | null;
+  readonly copy?: CopyStatus;
   readonly service: ServiceState;
   readonly revoked: readonly string[];
   readonly policy: PolicyImage | null;
@@ -54,6 +56,7 @@ export class SharedWorld implements World {
   config: BoltConfig;
   phase: Phase;
   storeFailed: StoreFailure | null;
+  copy: CopyStatus | null;
   service: ServiceState;
   revoked: readonly string[];
   policy: LivePolicy | null;
@@ -87,6 +90,7 @@ export class SharedWorld implements World {
     this.config = image.config;
     this.phase = image.phase;
     this.storeFailed = image.storeFailed;
+    this.copy = image.copy ?? null;
     this.service = image.service;
     this.revoked = image.revoked;
     this.policy = image.policy === null ? null : LivePolicy.restore(image.policy);
@@ -159,6 +163,7 @@ export class SharedWorld implements World {
       phase: this.phase,
       links: [...this.links],
       storeFailed: this.storeFailed,
+      ...(this.copy === null ? {} : { copy: this.copy }),
       service: this.service,
       revoked: this.revoked,
       policy: this.policy?.image() ?? null,

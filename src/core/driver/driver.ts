@@ -6,19 +6,22 @@
  */
 import { assertNever, required } from "../kernel/assert.ts";
 import { Malformed, VerificationDeferred } from "../kernel/bytes.ts";
-import { inDomain } from "../kernel/digest.ts";
 import type { BoltId, EnvoyId, RowId } from "../kernel/id.ts";
 import { InFlightMap } from "../kernel/collections.ts";
-import { ofMs } from "../kernel/time.ts";
+import { earliest, ofMs } from "../kernel/time.ts";
 import type { Refusal } from "../kernel/refusal.ts";
 import type { Micros } from "../kernel/time.ts";
-import type { Boot, Caller, Effect, Input, Machine } from "../bolt/machine.ts";
-import type { Draft, Signed, Write } from "../protocol/durable.ts";
+import type { Boot, Caller, Effect, Input, Keyring, Machine } from "../bolt/machine.ts";
+import type { LoadPage, StoreFailure } from "../protocol/durable.ts";
 import type { Order } from "../protocol/journal.ts";
-import { successionBytes, successionDomain } from "../roster/row-codec.ts";
 import type { AgentReply, AgentRequest } from "../fleet-model/agent.ts";
 import type { AdminAnswer, AdminRequest } from "../protocol/admin.ts";
 import type { PeerReply, PeerNotification } from "../protocol/peer.ts";
+import { signDraft, writeOf } from "./drafts.ts";
+import { askReplication, needsReplication, Replication } from "./replication.ts";
+import type { KeptCopies } from "./kept-copies.ts";
+import { notNamed } from "../copy/refusals.ts";
+import type { CopyStatus } from "../protocol/copy.ts";
 import type { CallId, CallOutcome } from "../rooms/context.ts";
 import type { Codec, DatagramMessage, Packet, Received } from "./codec.ts";
 import type { Frame } from "../wire/frame.ts";
@@ -29,8 +32,6 @@ import type { SignatureScheme } from "./keys.ts";
 import { signBeacon } from "../wire/datagram.ts";
 import type { Signer } from "../wire/signatures.ts";
 import { signJoin } from "../wire/join.ts";
-import { signProfile, signRow } from "../wire/rows.ts";
-import { signAssignment, signFallback, signEnrollmentToken } from "../wire/statements.ts";
 import { softwareLevel } from "../kernel/software-version.ts";
 
 /** Watches every step; for recordings and traces. */
@@ -61,13 +62,35 @@ export class Driver {
   #nextCall = 1;
   #isFeeding = false;
   #keyringVersion = -1;
+  /** Null until the bolt has `peers`. */
+  #replication: Replication | null = null;
 
   constructor(parts: DriverParts) {
     this.#parts = parts;
   }
 
   start(boot: Boot): void {
-    this.#feed({ type: "start", boot });
+    this.#followPlan(boot);
+    if (this.#replication === null) return this.#feed({ type: "start", boot });
+    this.#work();
+    if (!this.isStarted()) this.#parts.ports.net.followKeyring(this.keyring());
+  }
+
+  /** False while the start waits for the standby (SB-7). */
+  isStarted(): boolean {
+    return this.#replication?.startKeyring() === undefined;
+  }
+
+  keyring(): Keyring {
+    return this.#replication?.startKeyring() ?? this.#parts.machine.keyring();
+  }
+
+  copyStatus(): CopyStatus | null {
+    return this.#replication?.status() ?? null;
+  }
+
+  get replication(): Pick<Replication, "whyNotStarted" | "isWaiting" | "stopWaiting"> | null {
+    return this.#replication;
   }
 
   stop(grace: Micros): void {
@@ -137,6 +160,10 @@ export class Driver {
       answer(packet<Frame>({ type: "reply", reply: this.#signReply(reply) }, codec.encode));
     if (frame instanceof VerificationDeferred)
       return respond({ type: "refused", refusal: verificationDeferred, row: null });
+    if (!(frame instanceof Malformed) && frame.type === "copy" && from.type === "bolt") {
+      const isKept = this.#replication?.onPart(from.bolt, frame, (part) => answer(packet<Frame>(part, codec.encode)));
+      return isKept === true ? undefined : respond({ type: "refused", refusal: notNamed, row: null });
+    }
     if (frame instanceof Malformed || frame.type !== "request") {
       const why = frame instanceof Malformed ? frame.message : "not a request";
       const refusal = { code: "REQUEST_INVALID", message: `The request cannot be read: ${why}.` };
@@ -167,6 +194,14 @@ export class Driver {
 
   /** A request of an operator whose role the host has checked. */
   onAdmin(user: string, request: AdminRequest, answer: (answer: AdminAnswer) => void, order?: Order): void {
+    if (request.type === "peer-check" || request.type === "peer-reseed") {
+      // The machine only writes the entry of such an order.
+      return askReplication(this.#replication, request, (given) => {
+        if (order === undefined) return answer(given);
+        const result = given.type === "refused" ? given.refusal.code : "done";
+        this.onAdmin(user, { type: "journal-record", draft: { ...order, kind: "order", result } }, () => answer(given));
+      });
+    }
     const from: Caller = { type: "admin", user, ...(order === undefined ? {} : { order }) };
     this.#ask<AdminAnswer>(from, { admin: request }, ofMs(30_000), answer);
   }
@@ -183,15 +218,24 @@ export class Driver {
   }
 
   #feed(input: Input): void {
-    this.#waiting.push(input);
+    if (this.#replication?.admits(input) !== false) this.#waiting.push(input);
+    this.#work();
+  }
+
+  #work(): void {
     if (this.#isFeeding) return;
     this.#isFeeding = true;
     try {
-      for (let next = this.#waiting.shift(); next !== undefined; next = this.#waiting.shift()) this.#step(next);
+      do {
+        for (let next = this.#waiting.shift(); next !== undefined; next = this.#waiting.shift()) this.#step(next);
+        this.#replication?.goOn();
+      } while (this.#waiting.length > 0);
     } finally {
       this.#isFeeding = false;
     }
-    this.#parts.ports.wake(this.#parts.machine.deadline()?.at);
+    const { ports, machine } = this.#parts;
+    if (this.#replication === null) return ports.wake(machine.deadline()?.at);
+    ports.wake(earliest(this.#replication.deadline(), this.isStarted() ? machine.deadline()?.at : undefined));
   }
 
   #step(input: Input): void {
@@ -211,7 +255,21 @@ export class Driver {
     if (keyring.version === this.#keyringVersion) return;
     this.#keyringVersion = keyring.version;
     codec.follow(keyring.genesis as RowId | null);
+    this.#followPlan(null);
     ports.net.followKeyring(keyring);
+  }
+
+  #followPlan(boot: Boot | null): void {
+    const { machine, ports, signatures, self } = this.#parts;
+    const { copies } = ports;
+    if (copies === undefined || self === null || machine.copyPlan === undefined) return;
+    const plan = machine.copyPlan();
+    if (this.#replication !== null) return this.#replication.follow(plan);
+    if (!needsReplication(plan, boot)) return;
+    const ctx = { self: self.id, ports, copies, verifier: signatures, onChange: () => this.#work() };
+    const feed = (input: Input): void => void this.#waiting.push(input);
+    this.#replication = new Replication({ ...ctx, feed, respond: this.#respond.bind(this) }, plan, boot);
+    for (const input of this.#waiting) if (input.type === "link") this.#replication.admits(input);
   }
 
   #perform(effect: Effect): void {
@@ -238,7 +296,7 @@ export class Driver {
       case "store":
         return this.#store(effect);
       case "load":
-        return ports.store.load(effect.query, (page) => this.#feed({ type: "loaded", ticket: effect.ticket, page }));
+        return this.#load(effect);
       case "file":
         return ports.files.perform(effect.operation, (outcome) =>
           this.#feed({ type: "file-done", ticket: effect.ticket, outcome }),
@@ -254,6 +312,7 @@ export class Driver {
       case "note":
         return ports.note(effect.note);
       case "stopped":
+        this.#replication?.stop();
         return ports.stopped();
       default:
         return assertNever(effect);
@@ -296,43 +355,29 @@ export class Driver {
   }
 
   #respond(call: CallId, answer: Answer): void {
+    this.#replication?.agentCalls.delete(call);
     this.#answers.take(call)?.(answer);
   }
 
   #store({ ticket, writes, drafts }: Extract<Effect, { type: "store" }>): void {
-    const signed = drafts.map((draft) => this.#sign(draft));
+    const signed = drafts.map((draft) => signDraft(draft, this.#self(), this.#parts.signatures));
     const all = signed.length === 0 ? writes : [...writes, ...signed.flatMap(writeOf)];
-    this.#parts.ports.store.commit(all, (failure) => {
+    const done = (failure: StoreFailure | null): void => {
       if (failure === null) this.#feed({ type: "stored", ticket, signed });
       else this.#feed({ type: "store-failed", ticket, why: failure });
-    });
+    };
+    if (this.#replication === null) return this.#parts.ports.store.commit(all, done);
+    // Commits without a sequel would pile up for as long as the standby is away.
+    const isAwaited = !this.#replication.isStalled() || drafts.length > 0 || this.#parts.machine.awaits?.(ticket);
+    this.#replication.store.commit(all, done, isAwaited);
   }
 
-  #sign(draft: Draft): Signed {
-    const { signatures } = this.#parts;
-    switch (draft.type) {
-      case "row": {
-        const signer = draft.as === null ? this.#self() : signerFromSecret(signatures, draft.as);
-        return { type: "row", row: signRow(draft.draft, signer, signatures) };
-      }
-      case "profile":
-        return { type: "profile", profile: signProfile(draft.profile, this.#self()) };
-      case "assignment": {
-        const { assignment, record } = draft;
-        return { type: "assignment", assignment: signAssignment(assignment, this.#self()), record };
-      }
-      case "enrollment-token":
-        return { type: "enrollment-token", token: signEnrollmentToken(draft.token, this.#self()) };
-      case "fallback":
-        return { type: "fallback", fallback: signFallback(draft.fallback, this.#self()) };
-      case "consent": {
-        const self = this.#self();
-        const bytes = successionBytes(draft.genesis, draft.leaver, self.id);
-        return { type: "consent", signature: self.sign(inDomain(successionDomain, bytes)) };
-      }
-      default:
-        return assertNever(draft);
-    }
+  #load({ ticket, query }: Extract<Effect, { type: "load" }>): void {
+    const done = (page: LoadPage): void => this.#feed({ type: "loaded", ticket, page });
+    const kept = (): KeptCopies => required(this.#replication, "a bolt without peers asked a copy").kept;
+    if (query.type === "copied-envoys") kept().lookUp(query, done);
+    else if ("copyOf" in query) kept().load(query.copyOf, query, done);
+    else this.#parts.ports.store.load(query, done);
   }
 
   /** A fresh beacon in a reply is signed on its way out. */
@@ -353,20 +398,3 @@ const verificationDeferred: Refusal = {
   message: "Too many keys and signatures are to be judged here.",
   retryAfterS: 1,
 };
-
-function writeOf(signed: Signed): Write[] {
-  switch (signed.type) {
-    case "row":
-      return [{ type: "row", row: signed.row }];
-    case "profile":
-      return [{ type: "profile", profile: signed.profile }];
-    case "assignment":
-      return [{ type: "envoy", record: signed.record, assignment: signed.assignment }];
-    case "enrollment-token":
-    case "fallback":
-    case "consent":
-      return [];
-    default:
-      return assertNever(signed);
-  }
-}

@@ -4,8 +4,8 @@
  */
 import type { BoltId, EnvoyId } from "../kernel/id.ts";
 import type { Micros } from "../kernel/time.ts";
-import type { LoadPage, LoadQuery, StoreFailure, Write } from "../protocol/durable.ts";
-import type { Keyring } from "../bolt/machine.ts";
+import type { CopyOperation, CopyOutcome, LoadPage, LoadQuery, StoreFailure, Write } from "../protocol/durable.ts";
+import type { Keyring, PeerAddress } from "../bolt/machine.ts";
 import type { CallFailure, JoinAddress, Note } from "../rooms/context.ts";
 import type { Frame } from "../wire/frame.ts";
 import type { DatagramMessage, Packet, Received } from "./codec.ts";
@@ -26,6 +26,25 @@ export interface StorePort {
 /** The files that policies name. A failure is that of one operation alone. */
 export interface FilePort {
   perform(operation: FileOperation, done: (outcome: FileOutcome) => void): void;
+}
+
+/** How a server that has lost its database finds its standby. */
+export interface StandbyContact {
+  readonly genesis: string;
+  readonly standby: PeerAddress;
+}
+
+/** The copies of other bolts' databases. The operations on one bolt's end in order. */
+export interface CopiesPort {
+  /** A seed finished under the bolt's own key is its database from the next start on. */
+  perform(bolt: BoltId, operation: CopyOperation, done: (outcome: CopyOutcome) => void): void;
+  /** Ends the bolt, and starts it anew from the disk. */
+  restart(): void;
+  /** Kept beside the key, not in the database. */
+  contact(): StandbyContact | null;
+  remember(contact: StandbyContact | null): void;
+  /** Records in a page of a seed, for small worlds. */
+  readonly pageRecords?: number;
 }
 
 export type CarrierOutcome =
@@ -53,6 +72,8 @@ export interface Ports {
   readonly clock: ClockPort;
   readonly store: StorePort;
   readonly files: FilePort;
+  /** Without it nothing is copied, whatever `peers` says. */
+  readonly copies?: CopiesPort;
   readonly net: NetPort;
   readonly randomBytes: RandomPort;
   /** Calls `Driver.onDue` at that moment, replacing what was asked before; undefined: not until asked again. */

@@ -9,6 +9,7 @@ import type { EnvoysAnswer, EnvoysRequest } from "./envoys.ts";
 import type { JournalAnswer, JournalRequest } from "./journal.ts";
 import type { LicenseAnswer, LicenseRequest } from "./license.ts";
 import type { MembershipAnswer, MembershipRequest } from "./membership.ts";
+import type { CopyAnswer, CopyRequest } from "./copy.ts";
 import type { PlacementAnswer, PlacementRequest } from "./moves.ts";
 import type { PolicyAnswer, PolicyRequest } from "./policy.ts";
 import type { PushAnswer, PushRequest } from "./push.ts";
@@ -22,6 +23,7 @@ export type AdminRequest =
   | StatusRequest
   | PolicyRequest
   | JournalRequest
+  | CopyRequest
   | LicenseRequest
   | EnrollmentTokenRequest
   | PushRequest
@@ -35,6 +37,7 @@ export type AdminAnswer =
   | StatusAnswer
   | PolicyAnswer
   | JournalAnswer
+  | CopyAnswer
   | LicenseAnswer
   | EnrollmentTokenAnswer
   | PushAnswer

@@ -68,6 +68,8 @@ export interface ScanCursor {
 /** Records in the order of their keys; all evidence whatever the limit, and no runs received before `heldSinceMs`. */
 export interface ScanQuery extends ScanCursor {
   readonly type: "scan";
+  /** From the copy of this bolt's database. */
+  readonly copyOf?: BoltId;
   readonly limit: number;
   readonly heldSinceMs: number;
 }

@@ -14,6 +14,8 @@ import type {
   SignedEnrollmentToken,
   EnrollmentToken,
 } from "../fleet-model/statement.ts";
+import type { Hostname } from "../pattern/hostname.ts";
+import type { CopiedEnvoysPage, CopiedEnvoysQuery, LogEntry, LogQuery, Position, ScanQuery } from "./copy.ts";
 import type { Profile, SignedProfile } from "../roster/profile.ts";
 import type { RowDraft, SignedRow } from "../roster/row.ts";
 import type { FleetCopyWrite, SavedFleetCopy } from "./fleet.ts";
@@ -48,6 +50,15 @@ export type Write =
       readonly heldMs: number;
       readonly forgetMs: number;
     }
+  /** The halves of a `run` as a seed brings them; nothing is deleted for its age. */
+  | ({ readonly type: "past-run" } & StoredRun)
+  | { readonly type: "health"; readonly envoy: EnvoyId; readonly health: Health }
+  /** An entry of the replication log. Deletes those before the first one that reaches both bounds, as it must itself. */
+  | {
+      readonly type: "log";
+      readonly entry: LogEntry;
+      readonly keepFrom: { readonly number: number; readonly offset: number };
+    }
   /** The last check-in of an envoy, and whether a push waits for it. */
   | { readonly type: "presence"; readonly envoy: EnvoyId; readonly presence: Presence }
   | FleetCopyWrite
@@ -55,6 +66,13 @@ export type Write =
   | { readonly type: "policy"; readonly digest: string; readonly bytes: Uint8Array | null }
   /** Evidence of a fault for the operator; only the newest 1,000 are kept. */
   | { readonly type: "evidence"; readonly about: BoltId; readonly wallMs: number; readonly text: string };
+
+/** The writes that reach a standby. */
+export type CopiedWrite = Exclude<Write, { type: "log" | "fleet-copy" }>;
+
+export function isCopied(write: Write): write is CopiedWrite {
+  return write.type !== "log" && write.type !== "fleet-copy";
+}
 
 /** A value that the host signs and stores; `stored` returns the signed ones in the order of the drafts. */
 export type Draft =
@@ -87,14 +105,21 @@ export interface SavedState {
   readonly health: readonly { readonly envoy: EnvoyId; readonly health: Health }[];
   readonly presence: readonly { readonly envoy: EnvoyId; readonly presence: Presence }[];
   readonly policies: readonly { readonly digest: string; readonly bytes: Uint8Array }[];
+  /** The newest entry of the replication log, and the offset after it; absent if it never had one. */
+  readonly log?: { readonly position: Position; readonly end: number };
 }
 
 /** Queries of durable state that is not in memory; answered in pages. */
 export type LoadQuery =
   | { readonly type: "evidence"; readonly about: BoltId | null; readonly limit: number }
   | JournalQuery
+  | LogQuery
+  | ScanQuery
   | StoredPolicyQuery
   | StoredRunQuery;
+
+/** What a bolt may load: from its store, or from the copies that it keeps. */
+export type BoltQuery = LoadQuery | CopiedEnvoysQuery;
 
 /** A range of the bytes of a policy. */
 export interface StoredPolicyQuery {
@@ -107,6 +132,8 @@ export interface StoredPolicyQuery {
 /** Runs, the newest first: by start, then envoy, then number. */
 export interface StoredRunQuery {
   readonly type: "runs";
+  /** From the copy of this bolt's database. */
+  readonly copyOf?: BoltId;
   readonly envoy: EnvoyId | null;
   /** Only the run with this number; null: any. */
   readonly number: number | null;
@@ -132,16 +159,46 @@ export interface StoredRun {
 /** At most `runPageMax` runs and `runPageBytes` of them as bytes, but at least one when any is left. */
 export type LoadPage =
   | JournalPage
+  | CopiedEnvoysPage
+  | { readonly type: "log"; readonly entries: readonly LogEntry[] }
+  /** `next`: the `after` of the following page; null at the end of the table. */
+  | { readonly type: "scan"; readonly writes: readonly CopiedWrite[]; readonly next: string | null }
+  /** In place of those two from a closed or damaged store: an empty page would be taken for the truth. */
+  | { readonly type: "unreadable" }
   | {
       readonly type: "evidence";
       readonly evidence: readonly { readonly about: BoltId; readonly wallMs: number; readonly text: string }[];
     }
   /** Null: it is not held here. `length`: of the whole policy. */
   | { readonly type: "policy"; readonly bytes: Uint8Array | null; readonly length: number }
-  /** `more`: whether others follow the last of these. */
-  | { readonly type: "runs"; readonly runs: readonly StoredRun[]; readonly more: boolean };
+  /** `more`: whether others follow the last of these. `hostnames`: only from a copy. */
+  | {
+      readonly type: "runs";
+      readonly runs: readonly StoredRun[];
+      readonly more: boolean;
+      readonly hostnames?: ReadonlyMap<EnvoyId, Hostname>;
+    };
 
 export const runPageMax = 200;
 export const runPageBytes = 61_440;
 
 export type StoreFailure = "full" | "read-only" | "fsync" | "stopped";
+
+/** On the copy of one bolt's database, or on the seed beside it. */
+export type CopyOperation =
+  /** Also drops a seed. The outcome is `opened`. */
+  | { readonly type: "open" }
+  | { readonly type: "close" }
+  | { readonly type: "begin-seed" }
+  | { readonly type: "commit"; readonly to: "copy" | "seed"; readonly writes: readonly Write[] }
+  /** After these last writes the seed replaces the copy in one step. The outcome is `opened`. */
+  | { readonly type: "finish-seed"; readonly writes: readonly Write[]; readonly keepsPrevious: boolean }
+  | { readonly type: "load"; readonly query: LoadQuery };
+
+/** `bytes`: of copy and seed on disk. */
+export type CopyOutcome =
+  | { readonly type: "opened"; readonly saved: SavedState | null; readonly bytes: number }
+  | { readonly type: "done"; readonly bytes: number }
+  | { readonly type: "loaded"; readonly page: LoadPage }
+  /** `full`: nothing was tried, for want of room. After any other failure the copy has to be opened again. */
+  | { readonly type: "failed"; readonly why: string };

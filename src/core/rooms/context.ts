@@ -13,7 +13,7 @@ import type { Random } from "../kernel/random.ts";
 import type { Outcome, Refusal } from "../kernel/refusal.ts";
 import type { Micros } from "../kernel/time.ts";
 import type { Secret } from "../kernel/verified.ts";
-import type { Draft, LoadQuery, StoreFailure, Write } from "../protocol/durable.ts";
+import type { Draft, BoltQuery, StoreFailure, Write } from "../protocol/durable.ts";
 import type { Hostname } from "../pattern/hostname.ts";
 import type { LivePolicy } from "../policy/live.ts";
 import type { ServiceState, SignedProfile } from "../roster/profile.ts";
@@ -112,7 +112,8 @@ export interface World {
   readonly links: ReadonlySet<BoltId>;
   /** Why the disk takes no writes; null while it does. */
   readonly storeFailed: StoreFailure | null;
-  readonly copy?: CopyStatus | null;
+  /** Of the copy at its standby and of those kept here; null if it never had `peers`. */
+  readonly copy: CopyStatus | null;
 }
 
 /** Why a call of ours ended without a reply. `perhapsDone`: the request may have arrived. */
@@ -243,6 +244,8 @@ export const noteTexts = {
   "not-journaled": "not-journaled",
   "row-refused": "row-refused",
   "store-failed": "store-failed",
+  "copy-changed": "copy-changed",
+  "copy-stopped": "copy-stopped",
   "clock-trusted": "clock-trusted",
 } as const;
 
@@ -283,7 +286,7 @@ export interface RoomContext<Own extends Continuations> {
   /** Checks a signature over these bytes; `verified` follows. */
   verify(key: Uint8Array, bytes: Uint8Array, signature: Uint8Array, continuation: ContinuationOf<Own, "verify">): void;
   /** `loaded` follows. */
-  load(query: LoadQuery, continuation: ContinuationOf<Own, "load">): void;
+  load(query: BoltQuery, continuation: ContinuationOf<Own, "load">): void;
   /** For the policy room; `fileDone` follows. */
   file(operation: FileOperation, continuation: ContinuationOf<Own, "file">): void;
   /** `replied` always follows, at the latest after `timeout`. */

@@ -1,11 +1,24 @@
-/** Refusals because of a failed disk, the same for every room. */
+/** Refusals because of a failed disk or an absent standby, the same for every room. */
 import type { Refusal } from "../kernel/refusal.ts";
 import type { StoreFailure } from "../protocol/durable.ts";
+import { wallText } from "../kernel/time.ts";
 import type { World } from "./context.ts";
 
 /** The refusal of every write now; null while the disk is well. */
-export function whyNoWrites({ storeFailed }: World): Refusal | null {
-  return storeFailed === null ? null : storageRefusal(storeFailed);
+export function whyNoWrites(world: World): Refusal | null {
+  return world.storeFailed === null ? whyStandbyAwaited(world) : storageRefusal(world.storeFailed);
+}
+
+/** The refusal of new writes while earlier ones wait for the standby (SB-6). */
+export function whyStandbyAwaited({ copy }: Pick<World, "copy">): Refusal | null {
+  const sinceMs = copy?.sending?.stalledSinceMs ?? null;
+  if (sinceMs === null) return null;
+  return {
+    code: "STANDBY_AWAITED",
+    message: `Nothing new is written: with sync: one, writes have waited for the standby since ${wallText(sinceMs)}.`,
+    next: "vigocli peer status; to go on without the standby, set peers.sync to none in server.yaml and reload vigosrv",
+    retryAfterS: 5,
+  };
 }
 
 /** The refusal of an order that was not begun. */

@@ -101,11 +101,11 @@ function readSigned(reader: Reader): SignedBytes {
   return { payload: reader.blob(payloadBytes), signature: reader.fixed(signatureBytes) };
 }
 
-function writeOptional<T>(writer: Writer, value: T | null, write: (writer: Writer, value: T) => unknown): void {
+export function writeOptional<T>(writer: Writer, value: T | null, write: (writer: Writer, value: T) => unknown): void {
   if (value === null) writer.byte(0);
   else write(writer.byte(1), value);
 }
 
-function readOptional<T>(reader: Reader, read: (reader: Reader) => T): T | null {
+export function readOptional<T>(reader: Reader, read: (reader: Reader) => T): T | null {
   return reader.oneOf([false, true]) ? read(reader) : null;
 }

@@ -5,7 +5,16 @@ export type Frame =
   /** `heldMs`: how long the sender held what it relays. */
   | { readonly type: "notification"; readonly message: PeerNotification; readonly heldMs: number }
   | { readonly type: "request"; readonly request: PeerRequest }
-  | { readonly type: "reply"; readonly reply: PeerReply };
+  | { readonly type: "reply"; readonly reply: PeerReply }
+  | CopyPart;
+
+/** A part of a message about a copy, in a call or in its reply. `total`: the length of the whole. */
+export interface CopyPart {
+  readonly type: "copy";
+  readonly from: number;
+  readonly total: number;
+  readonly bytes: Uint8Array;
+}
 
 /** A frame has at most so many bytes: 64 KiB of content and a little head. */
 export const frameBytesMax = 66_560;

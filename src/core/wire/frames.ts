@@ -9,7 +9,7 @@ import type { PeerNotification } from "../protocol/peer.ts";
 import type { Frame } from "./frame.ts";
 import { frameBytesMax } from "./frame.ts";
 import type * as wire from "./gen/spanner_pb.ts";
-import { FrameSchema, SaySchema } from "./gen/spanner_pb.ts";
+import { CopyPartSchema, FrameSchema, SaySchema } from "./gen/spanner_pb.ts";
 import type { Verifier } from "./signatures.ts";
 import { packBeacon, packSigned } from "./parts.ts";
 import * as part from "./parts.ts";
@@ -38,6 +38,8 @@ function packed(frame: Frame): Packed {
       return { case: "request", value: packRequest(frame.request) };
     case "reply":
       return { case: "reply", value: packReply(frame.reply) };
+    case "copy":
+      return { case: "copy", value: create(CopyPartSchema, frame) };
     default:
       return assertNever(frame);
   }
@@ -63,6 +65,8 @@ function unpacked(bytes: Uint8Array, verifier: Verifier): Frame {
       return { type: "request", request: unpackRequest(frame.value, verifier) };
     case "reply":
       return { type: "reply", reply: unpackReply(frame.value, verifier) };
+    case "copy":
+      return { type: "copy", from: frame.value.from, total: frame.value.total, bytes: frame.value.bytes };
     case undefined:
       throw new Malformed("a frame of an unknown kind");
     default:

@@ -15,6 +15,8 @@ import type { PeerViewResult } from "../../core/protocol/status.ts";
 import type { WhereReport } from "../../core/protocol/moves.ts";
 import { enrollmentTokenId } from "../../core/fleet-model/statement.ts";
 import { encodeBundle } from "../../core/wire/bundle.ts";
+import { plain } from "./plain-json.ts";
+import type { CopyJson } from "./copy-json.ts";
 import { encodeToken } from "../../core/wire/token-text.ts";
 import type { AccessAnswerJson } from "./access-json.ts";
 import { journalJson, isJournalAnswer } from "./journal-json.ts";
@@ -46,6 +48,7 @@ import type { KeyAnswerJson } from "./key-json.ts";
 export type AnswerJson =
   | KeyAnswerJson
   | JournalJson
+  | CopyJson
   | {
       readonly answer: "identity";
       readonly key: string | null;
@@ -375,26 +378,4 @@ function enrollmentTokenJson(answer: Extract<AdminAnswer, { type: "token-created
   const { pattern, count, expiresMs } = token.message;
   const voucher = { id: enrollmentTokenId(token), pattern, count, expiresMs };
   return { answer: "voucher", doors, dryRun, voucher, token: encodeToken({ token, endpoints: doors }) };
-}
-
-/** Branded text and numbers are objects to the compiler, so they are taken out first. */
-type Plain<T> = T extends string | number
-  ? T
-  : T extends Uint8Array
-    ? string
-    : T extends readonly (infer Item)[]
-      ? readonly Plain<Item>[]
-      : T extends object
-        ? { readonly [Key in keyof T]: Plain<T[Key]> }
-        : T;
-
-function plain<T>(value: T): Plain<T> {
-  return plainOf(value) as Plain<T>;
-}
-
-function plainOf(value: unknown): unknown {
-  if (typeof value !== "object" || value === null) return value;
-  if (value instanceof Uint8Array) return toHex(value);
-  if (Array.isArray(value)) return value.map(plainOf);
-  return Object.fromEntries(Object.entries(value).map(([name, item]) => [name, plainOf(item)]));
 }

@@ -11,6 +11,7 @@ import type { AdminRequest } from "../../core/protocol/admin.ts";
 import { decodeBundle } from "../../core/wire/bundle.ts";
 import type { AuthVerb } from "./auth-verbs.ts";
 import { rangeRefusal } from "../../core/pattern/number-range.ts";
+import { copyRequests } from "./copy-verbs.ts";
 import { configRequests } from "./config-verbs.ts";
 import { envoyRequests } from "./envoy-verbs.ts";
 import { journalRequests } from "./journal-verbs.ts";
@@ -79,6 +80,7 @@ const requestBuilders: RequestBuilders = {
   ...envoyRequests,
   ...placementRequests,
   ...journalRequests,
+  ...copyRequests,
   ...pushRequests,
   ...keyRequests,
   ...configRequests,

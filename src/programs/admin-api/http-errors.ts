@@ -75,6 +75,7 @@ export function refuseSocket(socket: Socket, status: string, refusal: Refusal): 
 /** The HTTP status of a refusal, by its code. */
 const statuses: Readonly<Record<string, number>> = {
   BUSY: 503,
+  STANDBY_AWAITED: 503,
   RATE_LIMITED: 429,
   STORAGE_READONLY: 507,
   STORAGE_UNCERTAIN: 507,

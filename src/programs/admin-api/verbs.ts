@@ -10,6 +10,7 @@ import { envoyInputs, envoyVerbs } from "./envoy-verbs.ts";
 import { configInputs, configVerbs } from "./config-verbs.ts";
 import { journalInputs, journalVerbs } from "./journal-verbs.ts";
 import { placementInputs, placementVerbs } from "./placement-verbs.ts";
+import { copyInputs, copyVerbs } from "./copy-verbs.ts";
 import { pushInputs, pushVerbs } from "./push-verbs.ts";
 import { webInputs, webVerbs } from "./web-verbs.ts";
 import { keyInputs, keyVerbs } from "./key-verbs.ts";
@@ -103,6 +104,7 @@ export const inputs = {
   ...envoyInputs,
   ...placementInputs,
   ...journalInputs,
+  ...copyInputs,
   ...pushInputs,
   ...keyInputs,
   ...configInputs,
@@ -206,6 +208,7 @@ export const verbs: { readonly [Name in VerbName]: Verb } = {
   ...envoyVerbs,
   ...placementVerbs,
   ...journalVerbs,
+  ...copyVerbs,
   ...pushVerbs,
   ...keyVerbs,
   ...configVerbs,

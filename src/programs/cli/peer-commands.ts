@@ -9,6 +9,7 @@ import { asMutation, attach, attachShow, showOutcome, withExample } from "./acti
 import type { Action, MutationOptions } from "./actions.ts";
 import { invite, joinInput, removeBolt, withJoinOptions } from "./bolt-commands.ts";
 import type { InviteOptions, JoinOptions } from "./bolt-commands.ts";
+import { addCopyCommands } from "./copy-commands.ts";
 import { addFailoverCommands } from "./failover-commands.ts";
 import type { CliHost } from "./host.ts";
 import { openSecretOutput } from "./login.ts";
@@ -29,6 +30,7 @@ export function addPeerCommands(root: Command, host: CliHost): void {
   addStatus(peer, host);
   addInvite(peer, host);
   addJoin(peer, host);
+  addCopyCommands(peer, host);
   addFailoverCommands(root, peer, host);
   addRemove(peer, host);
 }

@@ -40,6 +40,8 @@ export interface VerbOutputs {
         readonly pin: string | null;
       } & DryRunFields);
   readonly events: AnswerFields<"journal">;
+  readonly "peer check": Pick<Answer<"peer-checked">, "position" | "tables"> & { readonly isEqual: boolean };
+  readonly "peer reseed": MutationOutput<"peer-reseeding", "position" | "replaces">;
   readonly "audit log": AnswerFields<"journal">;
   readonly "audit verify": AnswerFields<"journal-verified">;
   /** Each line. */

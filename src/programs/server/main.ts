@@ -2,6 +2,7 @@
  * vigosrv: a server, alone or as one bolt of a spanner. Exit codes: 0 stopped in order, 1 failed, 2 a bad config or
  * command line, 4 refused by license.
  */
+import { once } from "node:events";
 import { hostname } from "node:os";
 import { extname } from "node:path";
 import { Command, CommanderError } from "commander";
@@ -128,7 +129,10 @@ async function runOnce(config: ServerConfig, shared: SharedContext, isRestart: b
   const onCommitted = (tookMs: number, failure: string | null): void => metrics.committed(tookMs, failure !== null);
   const ctx = await openServer({ config, signatures, log, machine, onCommitted });
   const recordingFolder = options.record ?? null;
+  const restored = new AbortController();
+  const ends = Promise.race([signals.stop, once(restored.signal, "abort").then(() => undefined)]);
   const running = await startOrClose({
+    onRestored: () => restored.abort(),
     ...{ ctx, signatures, verifier, metrics, recordingFolder },
     log: logs.of("bolt"),
     connections: connectionShares(),
@@ -138,17 +142,23 @@ async function runOnce(config: ServerConfig, shared: SharedContext, isRestart: b
   // In sequence: of two signals, the later one has read the newer file.
   const license = activeLicenseOf(ctx.license, ctx.isLicenseAwaited);
   let active: Promise<ActiveSettings> = Promise.resolve({ config, tls: ctx.tls, license });
-  signals.onReload(() => void (active = active.then((before) => reload(reloadOptions, before, readAgain))));
+  signals.onReload(() => {
+    // Out of turn: an earlier reload may itself wait for the standby.
+    const peers = running.replication?.isWaiting() === true ? readConfig(options, () => undefined)?.peers : undefined;
+    if (peers !== undefined) running.replication?.stopWaiting(peers);
+    active = active.then((before) => reload(reloadOptions, before, readAgain));
+  });
   const licenses = setInterval(() => {
     active = active.then((before) => followLicense(reloadOptions, before));
     active = active.then((before) => renewTls(reloadOptions, before, wallMs()));
   }, licenseEveryMs);
-  const hasRecovered = await waitForRecovery(ctx, signals.stop, isRestart);
+  const hasRecovered = await waitForRecovery(ctx, ends, isRestart);
   clearInterval(licenses);
   signals.onReload(null);
   // No operator chose this restart, so settings that need one keep waiting: another data_dir may be empty.
-  const next = hasRecovered ? withoutRestart(ctx.config, (await active).config) : null;
-  log.info(hasRecovered ? "the disk takes writes again; restarting with the state on it" : "stopping");
+  const next = hasRecovered || restored.signal.aborted ? withoutRestart(ctx.config, (await active).config) : null;
+  if (restored.signal.aborted) log.info("the standby had more than this disk; restarting with its copy");
+  else log.info(hasRecovered ? "the disk takes writes again; restarting with the state on it" : "stopping");
   await running.stop();
   await ctx.close();
   if (next === null) log.info("stopped");

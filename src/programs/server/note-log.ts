@@ -50,6 +50,7 @@ export class NoteLog {
     if (what === "store-failed")
       log.error("the disk takes no more writes", { ...fields, why: ctx.database.stats().why });
     else if (what === "policy-refused") log.warn("what was published cannot be served", fields);
+    else if (what === "copy-stopped") log.warn("a copy does not go on", fields);
     else if (what === "file-unavailable") log.warn("a file of the policy cannot be had", fields);
     else if (what === "file-damaged") log.warn("a stored file is lost or damaged; it is fetched anew", fields);
     else if (what === "journal-broken") log.warn("the journal of another bolt was shortened or rewritten", fields);

@@ -1,6 +1,8 @@
 /** Whether a server is ready for requests, for /readyz. */
 import type { StoreFailure } from "../../core/protocol/durable.ts";
 import type { StatusReport } from "../../core/protocol/status.ts";
+import type { Log } from "../../adapters/os/log.ts";
+import type { Driver } from "../../core/driver/driver.ts";
 
 export interface Readiness {
   readonly ready: boolean;
@@ -17,4 +19,21 @@ export function readinessOf(
   // A standalone server is the only member of a spanner of its own, which its first start founds (GR-1).
   if (mode === "standalone" && rows === 0) return { ready: false, why: "first start is not finished" };
   return { ready: true, why: "serving" };
+}
+
+const lookEveryMs = 50;
+
+/** Calls back once the bolt has started; until then the log says what it waits for (SB-7). Returns its timer. */
+export function whenStarted(driver: Driver, log: Log, onStarted: () => void): NodeJS.Timeout | undefined {
+  if (driver.isStarted()) return void onStarted();
+  let logged = "";
+  const timer = setInterval(() => {
+    const why = driver.replication?.whyNotStarted() ?? null;
+    if (why === null) {
+      clearInterval(timer);
+      return onStarted();
+    }
+    if (why.message !== logged) log.info((logged = why.message), { code: why.code, next: why.next });
+  }, lookEveryMs);
+  return timer;
 }

@@ -14,14 +14,13 @@ import { signerOf } from "../../core/driver/keys.ts";
 import type { NetPort, Ports as HostPorts } from "../../core/driver/ports.ts";
 import type { Order } from "../../core/protocol/journal.ts";
 import { NoteLog } from "./note-log.ts";
-import { readinessOf } from "./readiness.ts";
+import { readinessOf, whenStarted } from "./readiness.ts";
 import type { Readiness } from "./readiness.ts";
 import type { Recorder } from "../../core/driver/recorder.ts";
 import type { SignatureScheme } from "../../core/driver/keys.ts";
 import type { SignatureCounts } from "../../adapters/crypto/ed25519.ts";
 import type { BoundedVerifier } from "../../adapters/crypto/bounded-verifier.ts";
-import { ofMs, toMs } from "../../core/kernel/time.ts";
-import type { Micros } from "../../core/kernel/time.ts";
+import { ofMs } from "../../core/kernel/time.ts";
 import { AccessTokens } from "../admin-api/access-tokens.ts";
 import { localSocketPath } from "../admin-api/local-socket.ts";
 import { openAdminServer } from "../admin-api/server.ts";
@@ -30,6 +29,8 @@ import { WebSessions } from "../admin-api/web-sessions.ts";
 import { adminTokenPath } from "../../adapters/os/admin-token.ts";
 import type { AdminServer } from "../admin-api/server.ts";
 import type { TlsMaterial } from "../../adapters/crypto/tls.ts";
+import { copiesPortOf } from "./copies-port.ts";
+import { WakeTimer } from "./wake-timer.ts";
 import type { ConnectionShares } from "../../adapters/os/descriptors.ts";
 import { consumeClockTrust } from "../../adapters/os/clock-trust.ts";
 import { Refused } from "../../adapters/os/refused.ts";
@@ -63,8 +64,6 @@ const checkEveryMs = 2_000;
 const graceMs = 5_000;
 /** Time services correct clocks by up to this much. */
 const correctedMs = 60_000;
-/** The longest wait a Node timer takes. */
-const timerMaxMs = 2_147_483_647;
 
 export interface ServerOptions {
   readonly ctx: ServerContext;
@@ -76,6 +75,8 @@ export interface ServerOptions {
   /** Folder for a recording; null records nothing. */
   readonly recordingFolder: string | null;
   readonly connections: ConnectionShares;
+  /** The database was taken back from the standby: the server has to start anew. */
+  readonly onRestored?: () => void;
 }
 
 export class RunningServer {
@@ -88,8 +89,7 @@ export class RunningServer {
   #onStopped: () => void = () => undefined;
   #admin: AdminServer | null = null;
   #webPort = 0;
-  #timer: NodeJS.Timeout | null = null;
-  #immediate: NodeJS.Immediate | null = null;
+  readonly #timer = new WakeTimer(() => this.#driver.onDue());
   #wallTimer: NodeJS.Timeout | null = null;
   #isStopping = false;
   #tlsPin: string;
@@ -97,6 +97,7 @@ export class RunningServer {
   readonly #live: LiveFolder;
   readonly monitor: Monitor;
   #checkTimer: NodeJS.Timeout | undefined;
+  #startTimer: NodeJS.Timeout | undefined;
 
   private constructor(options: ServerOptions, net: Net, boot: Boot, recorder: Recorder | null) {
     const { ctx, signatures } = options;
@@ -149,11 +150,18 @@ export class RunningServer {
       throw caught;
     }
     running.#begin(boot);
-    if (isUseless(running.#bolt, running.monitor)) await running.#claimOrStop();
-    running.#checkTimer = setInterval(() => running.status(), checkEveryMs);
-    running.status();
-    log.info("ready", { mode: config.mode, grpc: net.grpcPort, api: running.apiPort, version: softwareVersion });
+    if (running.#driver.isStarted() && isUseless(running.#bolt, running.monitor)) await running.#claimOrStop();
+    running.#startTimer = whenStarted(running.#driver, log, () => {
+      running.#checkTimer = setInterval(() => running.status(), checkEveryMs);
+      running.status();
+      running.#live.follow(running.#bolt.policy);
+      log.info("ready", { mode: config.mode, grpc: net.grpcPort, api: running.apiPort, version: softwareVersion });
+    });
     return running;
+  }
+
+  get replication(): Driver["replication"] {
+    return this.#driver.replication;
   }
 
   get apiPort(): number {
@@ -225,11 +233,12 @@ export class RunningServer {
     if (this.#isStopping) return this.#stopped;
     this.#isStopping = true;
     clearInterval(this.#checkTimer);
-    this.monitor.remember(this.#bolt.view(monotonicUs()));
+    clearInterval(this.#startTimer);
+    if (this.#driver.isStarted()) this.monitor.remember(this.#bolt.view(monotonicUs()));
     recordEvent(this, "stopping", "");
     this.#driver.stop(ofMs(graceMs));
     await this.#stopped;
-    this.#wake(undefined);
+    this.#timer.set(undefined);
     if (this.#wallTimer !== null) clearInterval(this.#wallTimer);
     await Promise.all([this.#admin?.close(), this.#net.close(), this.#live.settled()]);
   }
@@ -240,7 +249,6 @@ export class RunningServer {
     this.#driver.start(boot);
     recordEvent(this, "started", `vigosrv ${softwareVersion}`);
     this.applyClockTrust();
-    this.#live.follow(this.#bolt.policy);
   }
 
   async #claimOrStop(): Promise<void> {
@@ -320,33 +328,24 @@ export class RunningServer {
 
   #ready(): Readiness {
     if (this.#isStopping) return { ready: false, why: "stopping" };
-    if (this.#checkTimer === undefined) return { ready: false, why: "starting" };
+    if (this.#checkTimer === undefined)
+      return { ready: false, why: this.replication?.whyNotStarted()?.message ?? "starting" };
     return readinessOf(this.#options.ctx.database.stats().failure, this.#bolt.view(monotonicUs()));
   }
 
   #ports(net: NetPort): HostPorts {
-    const { ctx } = this.#options;
+    const { ctx, log, onRestored } = this.#options;
     return {
       clock: { now: monotonicUs, wallMs },
       store: ctx.database.store,
       files: ctx.files,
+      copies: copiesPortOf(ctx, log, () => onRestored?.()),
       net,
       randomBytes: (lengthBytes) => new Uint8Array(randomBytes(lengthBytes)),
-      wake: (at) => this.#wake(at),
+      wake: (at) => this.#timer.set(at),
       note: (note) => this.#note(note),
       stopped: () => this.#onStopped(),
     };
-  }
-
-  #wake(at: Micros | undefined): void {
-    if (this.#timer !== null) clearTimeout(this.#timer);
-    if (this.#immediate !== null) clearImmediate(this.#immediate);
-    this.#timer = this.#immediate = null;
-    if (at === undefined) return;
-    const waitMs = Math.min(timerMaxMs, Math.max(0, Math.ceil(toMs(at) - toMs(monotonicUs()))));
-    // Work in many steps lets sockets be read between them, but does not wait the millisecond of the shortest timer.
-    if (at === 0) this.#immediate = setImmediate(() => this.#driver.onDue());
-    else this.#timer = setTimeout(() => this.#driver.onDue(), waitMs);
   }
 
   #onWrongToken(source: string): void {

@@ -20,6 +20,7 @@ import { openAdminToken } from "../../adapters/os/admin-token.ts";
 import { makeFolder, secretFolderMode } from "../../adapters/os/files.ts";
 import { gatherFingerprint } from "../../adapters/license/fingerprint.ts";
 import type { KnownMachine } from "../../adapters/license/fingerprint.ts";
+import { SqliteCopies, adoptRestored } from "../../adapters/sqlite/copies.ts";
 import { openIdentity } from "../../adapters/crypto/identity.ts";
 import type { Identity } from "../../adapters/crypto/identity.ts";
 import { openLicenses } from "../../adapters/license/license-files.ts";
@@ -49,6 +50,7 @@ export interface ServerContext {
   readonly identity: Identity;
   readonly database: SqliteStore;
   readonly files: FileStore;
+  readonly copies: SqliteCopies;
   /** The root-only token of local admins. */
   readonly adminToken: string;
   /** Whether the database had failed and could be opened again now. */
@@ -99,6 +101,8 @@ async function openLocked(options: OpenServerOptions, lock: DataDirLock): Promis
   const identity = openOwnIdentity(dataDir, signatures, log);
   const databaseFile = join(dataDir, "db", "vigo.db");
   makeFolder(join(dataDir, "db"), secretFolderMode);
+  if (adoptRestored(databaseFile))
+    log.warn("the database was taken back from the standby; any older one is vigo.db.previous");
   const isFresh = identity.wasMade || consumeFreshMark(dataDir);
   if (!isFresh && !existsSync(databaseFile)) log.warn(noDatabase, { key: toHex(identity.key.publicKey) });
   const onCommitted = (tookMs: number, failure: StoreFailure | null): void => {
@@ -107,7 +111,10 @@ async function openLocked(options: OpenServerOptions, lock: DataDirLock): Promis
   };
   const files = new FileStore(dataDir);
   const database = await openSqliteStore(databaseFile, { verifier: signatures, onCommitted });
+  const self = boltIdOf(identity.key.publicKey);
+  const copies = new SqliteCopies({ folder: join(dataDir, "copies"), self, databaseFile, verifier: signatures });
   const close = async (): Promise<void> => {
+    await copies.close();
     await files.settled();
     await database.close();
     lock.release();
@@ -117,13 +124,13 @@ async function openLocked(options: OpenServerOptions, lock: DataDirLock): Promis
     if (failure === null || (failure === "full" && !hasRoom(reserve))) return false;
     return (await database.checkRecovery()) === null;
   };
-  const refusal = dataDirRefusal(config, boltIdOf(identity.key.publicKey), database.saved);
+  const refusal = dataDirRefusal(config, self, database.saved);
   if (refusal !== null) {
     await database.close();
     throw new Refused(refusal);
   }
   const licensed = { license, licenseFile, isLicenseAwaited, machine };
-  return { config, tls, ...licensed, identity, database, files, adminToken, hasRecovered, close };
+  return { config, tls, ...licensed, identity, database, files, copies, adminToken, hasRecovered, close };
 }
 
 /** Space that is set aside for a full disk (T52); a server without it runs all the same. */

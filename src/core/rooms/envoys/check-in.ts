@@ -264,7 +264,7 @@ export function takeReport(room: EnvoysRoom, call: CallId, envoy: EnvoyId, repor
   const isKnown = run.number < served.health.lastNumber || isNewestRun(served.health, run);
   if (isKnown) return ctx.respond(call, { type: "noted", last: served.health.lastNumber });
   const noWrites = whyNoWrites(ctx.world);
-  if (noWrites !== null) return ctx.respond(call, waitReply(noWrites, 30_000));
+  if (noWrites !== null) return ctx.respond(call, waitReply(noWrites, (noWrites.retryAfterS ?? 30) * 1_000));
   const isBusy = room.reporting.has(envoy) || room.writing.has(envoy);
   if (isBusy || room.reporting.size >= envoysLimits.reporting)
     return ctx.respond(call, waitReply(refusals.busy, 1_000));

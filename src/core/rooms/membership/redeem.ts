@@ -168,6 +168,7 @@ const undecided: ReadonlySet<string> = new Set([
   "BUSY",
   "RATE_LIMITED",
   "STORAGE_READONLY",
+  "STANDBY_AWAITED",
   "NOT_A_MEMBER",
   "NOT_SUPPORTED",
   "TOKEN_UNVERIFIABLE",

@@ -225,7 +225,13 @@ function callElder(continuation: ElderContinuation, ctx: MembershipContext): voi
 }
 
 /** Refusals that another elder may not repeat. */
-const temporary: ReadonlySet<string> = new Set(["BUSY", "RATE_LIMITED", "STORAGE_READONLY", "NOT_SUPPORTED"]);
+const temporary: ReadonlySet<string> = new Set([
+  "BUSY",
+  "RATE_LIMITED",
+  "STORAGE_READONLY",
+  "STANDBY_AWAITED",
+  "NOT_SUPPORTED",
+]);
 
 /**
  * The elder removed the target, refused, or did not answer. The next one is tried unless this one may have removed it.

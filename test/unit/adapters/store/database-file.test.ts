@@ -14,7 +14,7 @@ import { signatures, settingWrite, someRows, unprovenAdmit } from "../../../supp
 import { openDatabaseAt } from "../../../support/store-disks.ts";
 import { startStoreProcess } from "../../../support/store-process.ts";
 import { canMount, smallDisk, tempFolder } from "../../../support/temp-folder.ts";
-import { schemaVersion } from "../../../../src/adapters/sqlite/schema.ts";
+import { loggedVersion, schemaVersion } from "../../../../src/adapters/sqlite/schema.ts";
 
 const rows = someRows(200);
 const connect = await loadBinding();
@@ -92,7 +92,7 @@ test("ST-8 missing or other tables, and a journal without its file, are refused"
 
 test("ST-9 a newer layout is refused, and the program that knows it still opens it", async () => {
   const path = await madeDatabase();
-  await expectRefused("DATABASE_NEWER", path, () => withFile(path, `PRAGMA user_version = ${schemaVersion + 1}`));
+  await expectRefused("DATABASE_NEWER", path, () => withFile(path, `PRAGMA user_version = ${loggedVersion + 1}`));
   withFile(path, `PRAGMA user_version = ${schemaVersion}`);
   expect((await contentsOf(path)).rows).toEqual(rows);
 });

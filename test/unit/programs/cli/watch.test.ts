@@ -35,6 +35,13 @@ const version: VersionReport = {
 const answers: Answers = (verb) => {
   switch (verb) {
     case "events":
+    case "peer-check":
+      return json({
+        type: "peer-checked",
+        position: 1,
+        tables: [{ table: "runs", records: 1, isEqual: true }],
+        next: null,
+      });
     case "audit-log":
       return { answer: "journal", entries: [], next: null, follow: "f", complete: true, bolts: [], withoutJournal: [] };
     case "audit-verify":
@@ -155,6 +162,7 @@ const looks: Readonly<Record<string, readonly string[]>> = {
   "auth token list": ["auth token list"],
   logins: ["logins"],
   events: ["events"],
+  "peer check": ["peer check"],
   "audit log": ["audit log"],
   "audit verify": ["audit verify"],
   doctor: ["doctor"],
@@ -167,6 +175,7 @@ const deeds: Readonly<Record<string, string>> = {
   "auth token create": "auth token create alice --role viewer",
   "auth token revoke": "auth token revoke alice --yes",
   "auth token rotate": "auth token rotate alice --yes",
+  "peer reseed": "peer reseed",
   "audit export": "audit export",
   logout: "logout",
   "envoys token revoke": "envoys token revoke 4f2a --yes",

@@ -1,0 +1,197 @@
+/**
+ * A standby's copies: `copies/KEY.db`, each a database like the server's own, with a thread of its own.
+ *
+ *   KEY.db.seed --whole, closed, one rename--> KEY.db --`peer reseed`--> KEY.db.previous
+ *   of the server's own database: vigo.db.restored.seed --> vigo.db.restored --at the next start--> vigo.db
+ */
+import { existsSync, linkSync, renameSync, rmSync, statfsSync, statSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { assertNever } from "../../core/kernel/assert.ts";
+import type { BoltId } from "../../core/kernel/id.ts";
+import type { CopyOperation, CopyOutcome, LoadPage, Write } from "../../core/protocol/durable.ts";
+import { hasRoomFor, makeFolder, secretFolderMode, syncFolder } from "../os/files.ts";
+import { storageRefusal } from "../os/refused.ts";
+import { reserveBytesFor } from "../os/reserve.ts";
+import type { SqliteOptions, SqliteStore } from "./store.ts";
+import { openSqliteStore, StoreRefused } from "./store.ts";
+
+export interface CopiesOptions extends SqliteOptions {
+  /** Made with the first seed. */
+  readonly folder: string;
+  readonly self: BoltId;
+  readonly databaseFile: string;
+}
+
+export class SqliteCopies {
+  readonly #options: CopiesOptions;
+  readonly #copies = new Map<BoltId, Copy>();
+  #isClosed = false;
+
+  constructor(options: CopiesOptions) {
+    this.#options = options;
+  }
+
+  perform(bolt: BoltId, operation: CopyOperation, done: (outcome: CopyOutcome) => void): void {
+    if (this.#isClosed) return queueMicrotask(() => done({ type: "failed", why: "the server stops" }));
+    const { folder, self, databaseFile } = this.#options;
+    const path = bolt === self ? `${databaseFile}.restored` : join(folder, `${bolt}.db`);
+    const copy = this.#copies.get(bolt) ?? new Copy(path, this.#options);
+    this.#copies.set(bolt, copy);
+    void copy.inTurn(operation).then(done);
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    await Promise.all([...this.#copies.values()].map((copy) => copy.inTurn({ type: "close" })));
+  }
+}
+
+/** Puts a database that was taken back in place; a crash leaves it to the next start. Throws `Refused` of storage. */
+export function adoptRestored(databaseFile: string): boolean {
+  const restored = `${databaseFile}.restored`;
+  if (!existsSync(restored)) return false;
+  try {
+    setAside(databaseFile, "previous");
+    renameSync(restored, databaseFile);
+    // It was only read since it was whole.
+    removeDatabase(restored);
+    syncFolder(dirname(databaseFile));
+    return true;
+  } catch (caught) {
+    throw storageRefusal(databaseFile, caught);
+  }
+}
+
+const full: CopyOutcome = { type: "failed", why: "full" };
+
+class Copy {
+  readonly #path: string;
+  readonly #seedPath: string;
+  readonly #options: SqliteOptions;
+  readonly #open: Record<"copy" | "seed", SqliteStore | null> = { copy: null, seed: null };
+  #last: Promise<unknown> = Promise.resolve();
+
+  constructor(path: string, options: SqliteOptions) {
+    this.#path = path;
+    this.#seedPath = `${path}.seed`;
+    this.#options = options;
+  }
+
+  inTurn(operation: CopyOperation): Promise<CopyOutcome> {
+    const outcome = this.#last
+      .then(() => this.#perform(operation))
+      .catch((caught: unknown): CopyOutcome => ({
+        type: "failed",
+        why: caught instanceof Error ? caught.message : String(caught),
+      }));
+    this.#last = outcome;
+    return outcome;
+  }
+
+  async #perform(operation: CopyOperation): Promise<CopyOutcome> {
+    switch (operation.type) {
+      case "open":
+        return this.#reopen();
+      case "close":
+        await this.#close("copy");
+        await this.#dropSeed();
+        break;
+      case "begin-seed":
+        makeFolder(dirname(this.#path), secretFolderMode);
+        // Before an unfinished seed is dropped, or one that does not fit would be tried without end.
+        if (!this.#hasRoom()) return full;
+        syncFolder(dirname(dirname(this.#path)));
+        await this.#dropSeed();
+        this.#open.seed = await openSqliteStore(this.#seedPath, this.#options);
+        break;
+      case "commit":
+        if (!this.#hasRoom()) return full;
+        await this.#commit(operation.to, operation.writes);
+        break;
+      case "finish-seed":
+        await this.#commit("seed", operation.writes);
+        await this.#replace(operation.keepsPrevious);
+        return this.#reopen();
+      case "load": {
+        const { store } = this.#opened("copy");
+        return { type: "loaded", page: await new Promise<LoadPage>((done) => store.load(operation.query, done)) };
+      }
+      default:
+        return assertNever(operation);
+    }
+    return { type: "done", bytes: this.#bytes() };
+  }
+
+  /** SB-11: the server's own database comes first. */
+  #hasRoom(): boolean {
+    const folder = dirname(this.#path);
+    const { blocks, bsize } = statfsSync(folder);
+    return hasRoomFor(folder, 2 * reserveBytesFor(blocks * bsize));
+  }
+
+  async #reopen(): Promise<CopyOutcome> {
+    await this.#perform({ type: "close" });
+    try {
+      if (existsSync(this.#path)) this.#open.copy = await openSqliteStore(this.#path, this.#options);
+    } catch (caught) {
+      if (!(caught instanceof StoreRefused) || caught.refusal.code !== "DATABASE_DAMAGED") throw caught;
+      setAside(this.#path, "damaged");
+    }
+    return { type: "opened", saved: this.#open.copy?.saved ?? null, bytes: this.#bytes() };
+  }
+
+  async #replace(keepsPrevious: boolean): Promise<void> {
+    await this.#close("seed");
+    await this.#close("copy");
+    const isThere = existsSync(this.#path);
+    if (!isThere) removeDatabase(this.#path);
+    // Closing folds a WAL into its file. One that is left would be lost, or be applied to the other file.
+    if ([this.#path, this.#seedPath].some((path) => existsSync(`${path}-wal`))) throw new Error("a WAL is left over");
+    if (keepsPrevious && isThere) {
+      removeDatabase(`${this.#path}.previous`);
+      linkSync(this.#path, `${this.#path}.previous`);
+    }
+    syncFolder(dirname(this.#path));
+    renameSync(this.#seedPath, this.#path);
+    syncFolder(dirname(this.#path));
+  }
+
+  async #commit(to: "copy" | "seed", writes: readonly Write[]): Promise<void> {
+    const { store, stats } = this.#opened(to);
+    const failure = await new Promise((done) => store.commit(writes, done));
+    if (failure !== null) throw new Error(stats().why ?? "a write failed");
+    // SQLite goes on writing into a file that was deleted.
+    if (to === "copy" && !existsSync(this.#path)) throw new Error("the copy was deleted");
+  }
+
+  #opened(which: "copy" | "seed"): SqliteStore {
+    const opened = this.#open[which];
+    if (opened === null) throw new Error(`no ${which} is open`);
+    return opened;
+  }
+
+  async #close(which: "copy" | "seed"): Promise<void> {
+    await this.#open[which]?.close();
+    this.#open[which] = null;
+  }
+
+  async #dropSeed(): Promise<void> {
+    await this.#close("seed");
+    removeDatabase(this.#seedPath);
+  }
+
+  #bytes(): number {
+    const files = [this.#path, this.#seedPath].flatMap((path) => [path, `${path}-wal`]);
+    return files.reduce((sum, path) => sum + (statSync(path, { throwIfNoEntry: false })?.size ?? 0), 0);
+  }
+}
+
+function removeDatabase(path: string): void {
+  for (const file of [`${path}-wal`, path]) if (existsSync(file)) rmSync(file);
+}
+
+function setAside(path: string, suffix: string): void {
+  if (existsSync(path)) removeDatabase(`${path}.${suffix}`);
+  for (const end of ["", "-wal"]) if (existsSync(path + end)) renameSync(path + end, `${path}.${suffix}${end}`);
+  syncFolder(dirname(path));
+}

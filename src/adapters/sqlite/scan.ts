@@ -1,0 +1,79 @@
+/** A table page by page in the order of its keys (ST-26): read as records in the store's thread, then made writes. */
+import type { CopiedTable, ScanQuery } from "../../core/protocol/copy.ts";
+import type { LoadPage } from "../../core/protocol/durable.ts";
+import type { Verifier } from "../../core/wire/signatures.ts";
+import { savedWrites } from "../store/stored-scan.ts";
+import { evidenceLimit } from "../store/stored-state.ts";
+import type { Connection } from "./binding.ts";
+import { DamagedRecord } from "./columns.ts";
+import { loadJournal } from "./journal.ts";
+import type { ScannedRecords, StoredRecords } from "./messages.ts";
+import * as records from "./records.ts";
+import { heldRun } from "./runs.ts";
+import { queries } from "./schema.ts";
+
+type Keyed = Exclude<CopiedTable, "evidence" | "journal" | "runs">;
+
+/** Of the tables that a start loads: their name there, their key, and how a record is read. */
+const keyed = {
+  rows: ["rows", "id", records.readRow],
+  profiles: ["profiles", "origin", records.readProfile],
+  "high-water": ["marks", "author", records.readMark],
+  settings: ["settings", "name", records.readSetting],
+  envoys: ["envoys", "key", records.readEnvoy],
+  health: ["health", "key", records.readHealth],
+  presence: ["presence", "key", records.readPresence],
+  policies: ["policies", "digest", records.readPolicy],
+} as const satisfies Record<Keyed, readonly [keyof StoredRecords, string, unknown]>;
+
+const nothing: StoredRecords = {
+  ...{ rows: [], profiles: [], marks: [], fleetCopies: [], settings: [] },
+  ...{ envoys: [], health: [], presence: [], policies: [] },
+};
+
+/** Throws `DamagedRecord`, and SQLite's errors. */
+export function scanRecords(connection: Connection, query: ScanQuery): ScannedRecords {
+  const { table, after, limit } = query;
+  if (table === "runs") return scanRuns(connection, query);
+  if (table === "evidence") {
+    const found = connection.prepare(queries.evidence).all(evidenceLimit).map(records.readEvidence).reverse();
+    return { writes: records.pageOf(found).evidence.map((one) => ({ type: "evidence", ...one })), next: null };
+  }
+  if (table === "journal") {
+    const all = { type: "journal", isForward: true, sinceMs: null, beforeMs: null, containing: [] } as const;
+    const page = loadJournal(connection, { ...all, after: Number(after), limit });
+    const writes = page.records.map((record) => ({ type: "journal", record, forgetUpTo: 0 }) as const);
+    return { writes, next: page.more ? String(page.records.at(-1)?.seq) : null };
+  }
+  const [name, key, read] = keyed[table];
+  const sql = `SELECT * FROM (${queries[name]}) WHERE ${key} > coalesce(?, x'') ORDER BY ${key} LIMIT ?`;
+  const found = connection.prepare(sql).all(Buffer.from(after, "hex"), limit) as Record<string, Uint8Array>[];
+  const last = found[limit - 1]?.[key];
+  return { saved: { [name]: found.map((one) => read(one)) }, next: last === undefined ? null : hex(last) };
+}
+
+/** By their start, so that a copy deletes old ones in about the order of its primary. */
+function scanRuns(connection: Connection, { after, limit, heldSinceMs }: ScanQuery): ScannedRecords {
+  const [startedMs, envoy = "", number] = (after || "-1 00 0").split(" ");
+  const sql = `SELECT envoy, number, started_ms, held_ms, status, payload, checksum FROM run
+    WHERE (started_ms, envoy, number) > (?, ?, ?) AND held_ms >= ? ORDER BY started_ms, envoy, number LIMIT ?`;
+  const values = [Number(startedMs), Buffer.from(envoy, "hex"), Number(number), heldSinceMs, limit];
+  const found = connection.prepare(sql).all(...values) as { started_ms: number; envoy: Uint8Array; number: number }[];
+  const last = found[limit - 1];
+  const next = last === undefined ? null : `${last.started_ms} ${hex(last.envoy)} ${last.number}`;
+  return { writes: found.flatMap(heldRun).map((stored) => ({ type: "past-run", ...stored })), next };
+}
+
+function hex(bytes: Uint8Array): string {
+  return Buffer.from(bytes).toString("hex");
+}
+
+export function scanPage({ writes = [], saved, next }: ScannedRecords, verifier: Verifier): LoadPage {
+  try {
+    const tables = Object.values(savedWrites(records.savedOf({ ...nothing, ...saved }, verifier)));
+    return { type: "scan", writes: [...writes, ...tables.flat().map(([, write]) => write)], next };
+  } catch (caught) {
+    if (caught instanceof DamagedRecord) return { type: "unreadable" };
+    throw caught;
+  }
+}

@@ -1,0 +1,168 @@
+/**
+ * The standby's end of one copy, as a state machine. A message leads to a reply, or to one operation on the disk whose
+ * outcome leads to the reply.
+ *
+ *   closed --opened--> no copy, or a whole one --append--> whole, further        a failed operation --> closed
+ *   beside it: begin-seed --> seeding --finish-seed--> whole
+ */
+import type { EnvoyRecord } from "../fleet-model/record.ts";
+import { assertNever } from "../kernel/assert.ts";
+import { concat, Malformed } from "../kernel/bytes.ts";
+import type { BoltId, EnvoyId } from "../kernel/id.ts";
+import type { Refusal } from "../kernel/refusal.ts";
+import type { Hostname } from "../pattern/hostname.ts";
+import type { CopiedEnvoysQuery, KeptStatus } from "../protocol/copy.ts";
+import type { CopyOperation, CopyOutcome, SavedState, Write } from "../protocol/durable.ts";
+import type { CopyHead, CopyMessage } from "../wire/copy-messages.ts";
+import type { Verifier } from "../wire/signatures.ts";
+import { decodeWrites, encodeWrites } from "../wire/writes.ts";
+import { historySetting, parseHistory, positionAfter, positionWrite } from "./history.ts";
+import { copyNewer, copyPaused, outOfStep } from "./refusals.ts";
+
+export interface Keeper {
+  isOpen: boolean;
+  head: CopyHead | null;
+  upToMs: number;
+  isSeeding: boolean;
+  bytes: number;
+  problem: Refusal | null;
+  /** Those of the whole copy. They are looked up, and never enter the standby's own ledger (SB-1). */
+  readonly records: Map<EnvoyId, EnvoyRecord>;
+  /** Who has or had each hostname. */
+  readonly holders: Map<Hostname, readonly EnvoyId[]>;
+}
+
+export type KeeperAction = { readonly reply: CopyMessage } | { readonly operation: CopyOperation };
+
+const synced = { type: "synced" } as const;
+
+export function newKeeper(): Keeper {
+  const nothing = { head: null, upToMs: 0, bytes: 0, records: new Map(), holders: new Map() };
+  return { ...nothing, isOpen: false, isSeeding: false, problem: null };
+}
+
+/** The keeper must be open. */
+export function onCopyMessage(
+  keeper: Keeper,
+  message: CopyMessage | Malformed,
+  verifier: Verifier,
+  wallMs: number,
+): KeeperAction {
+  if (message instanceof Malformed) return refuse(keeper, copyNewer(message.message));
+  switch (message.type) {
+    case "hello":
+      keeper.isSeeding = false;
+      return { reply: { type: "head", copy: keeper.head } };
+    case "append":
+      return append(keeper, message, verifier, wallMs);
+    case "begin-seed":
+      return { operation: message };
+    case "seed":
+      if (!keeper.isSeeding) return refuse(keeper, outOfStep);
+      // SB-9: a seed is built beside the old copy.
+      return commit(keeper, "seed", decodeWrites(message.bytes, verifier), []);
+    case "finish-seed": {
+      if (!keeper.isSeeding) return refuse(keeper, outOfStep);
+      const { type, position, keepsPrevious } = message;
+      return { operation: { type, writes: [positionWrite(position)], keepsPrevious } };
+    }
+    case "read":
+      if (message.at.digest !== keeper.head?.position.digest) return refuse(keeper, outOfStep);
+      return { operation: { type: "load", query: message.query } };
+    case "head":
+    case "page":
+    case "synced":
+    case "refused":
+      return refuse(keeper, outOfStep);
+    default:
+      return assertNever(message);
+  }
+}
+
+function append(
+  keeper: Keeper,
+  { after, entries }: Extract<CopyMessage, { type: "append" }>,
+  verifier: Verifier,
+  wallMs: number,
+): KeeperAction {
+  if (after.digest !== keeper.head?.position.digest) return refuse(keeper, outOfStep);
+  if (entries.length === 0) {
+    [keeper.upToMs, keeper.problem] = [wallMs, null];
+    return { reply: synced };
+  }
+  let last = keeper.head.position;
+  for (const { position, bytes } of entries) {
+    last = positionAfter(last, bytes, position.timeline, position.wallMs);
+    if (last.digest !== position.digest) return refuse(keeper, outOfStep);
+  }
+  const writes = decodeWrites(concat(...entries.map(({ bytes }) => bytes)), verifier);
+  return commit(keeper, "copy", writes, [positionWrite(last)]);
+}
+
+function commit(keeper: Keeper, to: "copy" | "seed", writes: Write[] | Malformed, last: Write[]): KeeperAction {
+  // SB-12: nothing is skipped.
+  if (writes instanceof Malformed) return refuse(keeper, copyNewer(writes.message));
+  return { operation: { type: "commit", to, writes: [...writes, ...last] } };
+}
+
+function refuse(keeper: Keeper, refusal: Refusal): { readonly reply: CopyMessage } {
+  [keeper.problem, keeper.isSeeding] = [refusal, false];
+  return { reply: { type: "refused", refusal } };
+}
+
+/** Returns the reply to the message that led to the operation. */
+export function onCopyOutcome(keeper: Keeper, operation: CopyOperation, outcome: CopyOutcome): CopyMessage {
+  if (outcome.type === "failed") {
+    keeper.isOpen &&= outcome.why === "full";
+    return refuse(keeper, copyPaused("standby", outcome.why)).reply;
+  }
+  if (outcome.type === "loaded") {
+    const { page } = outcome;
+    if (page.type === "scan") return { type: "page", bytes: encodeWrites(page.writes), next: page.next };
+    keeper.isOpen = false;
+    return refuse(keeper, copyPaused("standby", "the copy cannot be read")).reply;
+  }
+  [keeper.bytes, keeper.problem] = [outcome.bytes, null];
+  if (outcome.type === "opened") onOpened(keeper, outcome.saved);
+  else if (operation.type === "begin-seed") keeper.isSeeding = true;
+  else if (operation.type === "commit" && operation.to === "copy") onAppended(keeper, operation.writes);
+  return synced;
+}
+
+function onOpened(keeper: Keeper, saved: SavedState | null): void {
+  [keeper.isOpen, keeper.isSeeding, keeper.head] = [true, false, null];
+  keeper.records.clear();
+  keeper.holders.clear();
+  if (saved?.log === undefined) return;
+  keeper.head = { position: saved.log.position, history: saved.settings.get(historySetting) ?? "" };
+  keeper.upToMs = saved.log.position.wallMs;
+  for (const { record } of saved.envoys) index(keeper, record);
+}
+
+function onAppended(keeper: Keeper, writes: readonly Write[]): void {
+  let history = keeper.head?.history ?? "";
+  for (const write of writes) {
+    if (write.type === "envoy") index(keeper, write.record);
+    else if (write.type === "setting" && write.name === historySetting) history = write.value;
+    else if (write.type === "log") keeper.head = { position: write.entry.position, history };
+  }
+  keeper.upToMs = keeper.head?.position.wallMs ?? 0;
+}
+
+function index({ records, holders }: Keeper, record: EnvoyRecord): void {
+  const known = holders.get(record.hostname) ?? [];
+  if (!known.includes(record.envoy)) holders.set(record.hostname, [...known, record.envoy]);
+  records.set(record.envoy, record);
+}
+
+export function copiedRecords({ records, holders }: Keeper, { envoys, hostname }: CopiedEnvoysQuery): EnvoyRecord[] {
+  const named = (hostname === null ? undefined : holders.get(hostname)) ?? [];
+  const keys = new Set([...envoys, ...named.filter((envoy) => records.get(envoy)?.hostname === hostname)]);
+  return [...keys].flatMap((envoy) => records.get(envoy) ?? []);
+}
+
+export function keptStatus(primary: BoltId, { head, upToMs, isSeeding, bytes, problem }: Keeper): KeptStatus {
+  const whole =
+    head === null ? null : { position: head.position.number, upToMs, sync: parseHistory(head.history).sync };
+  return { primary, whole, isSeeding, bytes, problem };
+}

@@ -1,0 +1,64 @@
+/** Why a copy does not go on, and why an order about it is refused. */
+import type { Refusal } from "../kernel/refusal.ts";
+import { wallText } from "../kernel/time.ts";
+import type { Position } from "../protocol/copy.ts";
+
+export const notNamed: Refusal = {
+  code: "COPY_REFUSED",
+  message: "The standby does not name this server in peers.standby_of.",
+  next: "add it to server.yaml on the standby, and reload vigosrv there",
+};
+
+export function copyNewer(why: string): Refusal {
+  return {
+    code: "COPY_NEWER",
+    message: `The copy was written by a newer version than the one that is to read it (${why}).`,
+    next: "upgrade the older server, usually the standby; the copy then goes on by itself",
+  };
+}
+
+export function copyPaused(where: "primary" | "standby", why: string): Refusal {
+  const cause = why === "full" ? "is nearly full" : `failed (${why.slice(0, 200)})`;
+  return {
+    code: "COPY_PAUSED",
+    message: `The copy is paused: the disk of the ${where} ${cause}.`,
+    next: `df -h and vigocli doctor on the ${where}; once its disk is well, the copy goes on by itself`,
+  };
+}
+
+export function copyDiverged({ number, wallMs }: Position): Refusal {
+  return {
+    code: "COPY_DIVERGED",
+    message: `The standby's copy, at position ${number} of ${wallText(wallMs)}, has writes that this server lacks.`,
+    next: "to keep this server's data: vigocli peer reseed; to take the copy: stop vigosrv, move db/ aside, start it",
+  };
+}
+
+export const outOfStep: Refusal = {
+  code: "COPY_OUT_OF_STEP",
+  message: "What the primary sent does not continue the copy, so it is seeded anew.",
+  next: "vigocli peer status",
+};
+
+export const noStandby: Refusal = {
+  code: "NO_STANDBY",
+  message: "This server names no standby in peers.standby.",
+  next: "run this on the primary; vigocli peer status names it",
+};
+
+export function notReady(why: string): Refusal {
+  return { code: "COPY_NOT_READY", message: `The copy cannot be used now: ${why}.`, next: "vigocli peer status" };
+}
+
+/** For everybody who asks a server that has not opened its doors (SB-7). */
+export function startAwaits(standby: string, problem: Refusal | null, hasDatabase: boolean): Refusal {
+  const alone = hasDatabase ? "set peers.sync to none" : "remove peers.standby";
+  const what = hasDatabase ? "to compare their data" : "to get its database back";
+  const cause = problem === null ? "" : ` ${problem.code}: ${problem.message}`;
+  return {
+    code: "STANDBY_AWAITED",
+    message: `This server is starting and waits for its standby ${standby} ${what}.${cause}`,
+    next: problem?.next ?? `start the standby; to go on without it, ${alone} in server.yaml and reload vigosrv`,
+    retryAfterS: 2,
+  };
+}

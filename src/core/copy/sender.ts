@@ -1,0 +1,203 @@
+/**
+ * The primary's end of a copy, as a state machine: `nextAction` says what to do, and the outcome moves it on.
+ *
+ *   greeting --> comparing --the copy is behind or equal--> following --the log has a gap--.
+ *      |             |--it is ahead, and the bolt has not started--> restoring --> restart  |
+ *      |             '--it has other writes--> COPY_DIVERGED                                |
+ *      '--no copy, or `peer reseed`--> scanning --> replaying --> following     scanning <--'
+ *
+ * Every failure, and every new stream, leads back to greeting.
+ */
+import { assertNever, required } from "../kernel/assert.ts";
+import { concat, equalBytes, Malformed } from "../kernel/bytes.ts";
+import type { Refusal } from "../kernel/refusal.ts";
+import type { Micros } from "../kernel/time.ts";
+import { after, micros, ofMs } from "../kernel/time.ts";
+import type { LogEntry, Position, ScanQuery } from "../protocol/copy.ts";
+import type { LoadPage, LoadQuery } from "../protocol/durable.ts";
+import type { CopyHead, CopyMessage } from "../wire/copy-messages.ts";
+import { decodeWrites, encodeWrites } from "../wire/writes.ts";
+import { leadsTo, parseHistory, positionWrite } from "./history.ts";
+import { copyDiverged, copyNewer, copyPaused, outOfStep } from "./refusals.ts";
+import type { Sender, SenderAction, SenderView } from "./sender-state.ts";
+import { cursorAfter, firstCursor, scanAt } from "./sender-state.ts";
+
+const heartbeatEvery = ofMs(10_000);
+/** Commits that nobody waits for go out together. */
+const gatherFor = ofMs(50);
+/** A seed rests so many times as long as a full page took to load. */
+const restFactor = 15;
+const restMax = ofMs(250);
+
+type ScanPage = Extract<LoadPage, { type: "scan" }>;
+type Page = Extract<CopyMessage, { type: "page" }>;
+
+/** What to do now, or when to look again. */
+export function nextAction(sender: Sender, view: SenderView): SenderAction | Micros {
+  if (view.now < sender.retryAt) return sender.retryAt;
+  const queued = sender.queue.shift();
+  if (queued !== undefined) return queued;
+  if (view.now < sender.restUntil && !view.isAwaited && sender.check === null) return sender.restUntil;
+  const { phase } = sender;
+  switch (phase.type) {
+    case "greeting":
+      return ask({ type: "hello" });
+    case "comparing":
+      return loadLog(phase.copy.position.number, phase.copy.position);
+    case "scanning":
+      return { type: "load", query: scanAt(phase.cursor, view) };
+    case "replaying":
+      // SB-9: pages are of different moments, so the seed is whole only where the scan ended.
+      if (phase.at.number < phase.end.number) return loadLog(phase.at.number + 1, phase.end);
+      return ask({ type: "finish-seed", position: phase.at, keepsPrevious: sender.reseed === "ordered" });
+    case "following":
+      return follow(sender, view);
+    case "restoring":
+      return ask({ type: "read", at: phase.at, query: scanAt(phase.cursor, view) });
+    default:
+      return assertNever(phase);
+  }
+}
+
+function follow(sender: Sender, view: SenderView): SenderAction | Micros {
+  const { check } = sender;
+  const at = required(sender.acknowledged, "a copy follows from nowhere");
+  if (check?.page === null && check.cursor !== null)
+    return { type: "load", query: scanAt(check.cursor, view, view.retainedSinceMs) };
+  const goal = check?.page?.at ?? view.head ?? at;
+  if (at.number < goal.number) return loadLog(at.number + 1, goal);
+  if (check !== null && check.page !== null) return ask({ type: "read", at, query: check.page.query });
+  return view.now < sender.heartbeatAt ? sender.heartbeatAt : ask({ type: "append", after: at, entries: [] });
+}
+
+function ask(message: CopyMessage): SenderAction {
+  return { type: "ask", message };
+}
+
+function loadLog(from: number, to: Position): SenderAction {
+  return { type: "load", query: { type: "log", from, to: to.number } };
+}
+
+/** Begins anew at once. */
+export function greet(sender: Sender): void {
+  [sender.phase, sender.queue] = [{ type: "greeting" }, []];
+  sender.retryAt = sender.restUntil = sender.heartbeatAt = micros(0);
+}
+
+/** Begins anew in a while. Without a problem the standby gave no answer. */
+export function onFailure(sender: Sender, problem: Refusal | null, now: Micros): void {
+  greet(sender);
+  sender.problem = problem ?? sender.problem;
+  sender.isHeard &&= problem !== null;
+  sender.retryAt = after(now, ofMs(250 << Math.min(4, sender.failures++)));
+}
+
+export function onReply(sender: Sender, asked: CopyMessage, reply: CopyMessage | Malformed, view: SenderView): void {
+  if (reply instanceof Malformed) return onFailure(sender, copyNewer(reply.message), view.now);
+  if (reply.type === "refused") {
+    if (reply.refusal.code === outOfStep.code) sender.reseed ??= "out-of-step";
+    return onFailure(sender, reply.refusal, view.now);
+  }
+  if (asked.type === "hello" && reply.type === "head") return onHead(sender, reply.copy);
+  if (asked.type === "read" && reply.type === "page") return onPage(sender, reply, view);
+  if (reply.type !== "synced" || asked.type === "hello" || asked.type === "read")
+    return onFailure(sender, null, view.now);
+  if (asked.type === "append") onAcknowledged(sender, asked.entries.at(-1)?.position ?? asked.after, view);
+  else if (asked.type === "finish-seed") onAcknowledged(sender, asked.position, view);
+  else if (sender.problem?.code !== "COPY_NEWER") sender.problem = null;
+}
+
+function onAcknowledged(sender: Sender, position: Position, { now, head }: SenderView): void {
+  [sender.phase, sender.acknowledged, sender.copyAt] = [{ type: "following" }, position, position.number];
+  [sender.problem, sender.reseed, sender.failures] = [null, null, 0];
+  sender.heartbeatAt = after(now, heartbeatEvery);
+  if (position.number === head?.number) sender.restUntil = after(now, gatherFor);
+}
+
+function onHead(sender: Sender, copy: CopyHead | null): void {
+  sender.copyAt = copy?.position.number ?? null;
+  if (copy !== null) return void (sender.phase = { type: "comparing", copy });
+  [sender.acknowledged, sender.isHeard] = [null, true];
+  beginSeed(sender);
+}
+
+function compare(sender: Sender, copy: CopyHead, logged: Position | undefined, view: SenderView): void {
+  const isBehind = view.head !== null && leadsTo(copy.position, view.head, view.history, logged);
+  [sender.acknowledged, sender.isHeard] = [isBehind ? copy.position : null, true];
+  if (sender.reseed === "ordered" || (isBehind && sender.reseed !== null)) return beginSeed(sender);
+  if (isBehind) {
+    [sender.phase, sender.queue] = [{ type: "following" }, [{ type: "pair" }]];
+    return;
+  }
+  // SB-7: a server that starts takes back what its own disk lacks.
+  if (mayTakeBack(copy, view)) {
+    sender.phase = { type: "restoring", at: copy.position, cursor: firstCursor };
+    return void sender.queue.push({ type: "restore", operation: { type: "begin-seed" } });
+  }
+  // SB-10: only an operator gives up what the copy alone has.
+  onFailure(sender, copyDiverged(copy.position), view.now);
+}
+
+/** A database without a position is empty or from before the pair, unless it was in use after the copy's last write. */
+function mayTakeBack({ position, history }: CopyHead, { starting, head }: SenderView): boolean {
+  if (starting === null) return false;
+  return head === null ? starting.seenMs <= position.wallMs : leadsTo(head, position, parseHistory(history));
+}
+
+function beginSeed(sender: Sender): void {
+  sender.phase = { type: "scanning", cursor: firstCursor, base: null };
+  sender.queue = [{ type: "pair" }, ask({ type: "begin-seed" })];
+}
+
+/** Loads and commits end in order, so the page is of the position `view.head`. */
+export function onLoaded(sender: Sender, query: LoadQuery, page: LoadPage, took: Micros, view: SenderView): void {
+  if (page.type === "log" && query.type === "log") return onEntries(sender, query.from, page.entries, view);
+  if (page.type !== "scan" || query.type !== "scan")
+    return onFailure(sender, copyPaused("primary", "its database cannot be read"), view.now);
+  onScanned(sender, query, page, required(view.head, "a scan began before the first commit"));
+  if (page.next !== null) sender.restUntil = after(view.now, micros(Math.min(restMax, restFactor * took)));
+}
+
+function onEntries(sender: Sender, from: number, entries: readonly LogEntry[], view: SenderView): void {
+  const { phase } = sender;
+  const last = entries.at(-1)?.position;
+  if (phase.type === "comparing") return compare(sender, phase.copy, last, view);
+  const hasGap = entries.some(({ position, bytes }, at) => position.number !== from + at || bytes.length === 0);
+  // SB-8: what the log has dropped only a seed can bring.
+  if (last === undefined || hasGap) return beginSeed(sender);
+  if (phase.type === "replaying") {
+    sender.phase = { ...phase, at: last };
+    sender.queue.push(ask({ type: "seed", bytes: concat(...entries.map(({ bytes }) => bytes)) }));
+  } else {
+    sender.queue.push(ask({ type: "append", after: required(sender.acknowledged, "no copy follows"), entries }));
+  }
+}
+
+function onScanned(sender: Sender, query: ScanQuery, { writes, next }: ScanPage, head: Position): void {
+  const { phase, check } = sender;
+  const bytes = encodeWrites(writes);
+  if (phase.type === "scanning") {
+    // A replay would repeat evidence, which has no key: all of it is in the first page.
+    const [base, cursor] = [phase.base ?? head, cursorAfter(query, next)];
+    sender.phase = cursor === null ? { type: "replaying", at: base, end: head } : { type: "scanning", cursor, base };
+    if (writes.length > 0) sender.queue.push(ask({ type: "seed", bytes }));
+  } else if (check !== null) check.page = { at: head, query, bytes, records: writes.length, next };
+}
+
+function onPage(sender: Sender, theirs: Page, view: SenderView): void {
+  const { phase, check } = sender;
+  if (phase.type === "restoring") {
+    const writes = decodeWrites(theirs.bytes, view.verifier);
+    if (writes instanceof Malformed) return onFailure(sender, copyNewer(writes.message), view.now);
+    sender.queue.push({ type: "restore", operation: { type: "commit", to: "seed", writes } });
+    const cursor = cursorAfter(phase.cursor, theirs.next);
+    if (cursor !== null) return void (sender.phase = { ...phase, cursor });
+    const operation = { type: "finish-seed", writes: [positionWrite(phase.at)], keepsPrevious: false } as const;
+    sender.queue.push({ type: "restore", operation }, { type: "restart" });
+  } else if (check !== null && check.page !== null) {
+    const { query, records, bytes, next } = check.page;
+    check.tables.push({ table: query.table, records, isEqual: equalBytes(bytes, theirs.bytes) });
+    [check.cursor, check.page] = [cursorAfter(query, next), null];
+    check.pagesLeft = check.cursor === null ? 0 : check.pagesLeft - 1;
+  }
+}

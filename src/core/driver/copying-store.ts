@@ -1,0 +1,156 @@
+/**
+ * The commits of a primary: each gets its entry in the replication log, in the same transaction (SB-8), and with
+ * `sync: one` its outcome waits for the standby (SB-6).
+ *
+ *   commit --> on this disk --acknowledged, or nothing has to be--> done, in order
+ */
+import type { History } from "../copy/history.ts";
+import {
+  historySetting,
+  historyText,
+  parseHistory,
+  positionAfter,
+  positionWrite,
+  timelinesMax,
+} from "../copy/history.ts";
+import { toHex } from "../kernel/hex.ts";
+import type { Micros } from "../kernel/time.ts";
+import type { LogEntry, LogQuery, Position } from "../protocol/copy.ts";
+import { logPage, loggedBytes } from "../protocol/copy.ts";
+import type { SavedState, StoreFailure, Write } from "../protocol/durable.ts";
+import { isCopied } from "../protocol/durable.ts";
+import type { PeerSettings } from "../protocol/pair.ts";
+import { encodeWrites } from "../wire/writes.ts";
+import type { Ports } from "./ports.ts";
+
+type Done = (failure: StoreFailure | null) => void;
+type StorePorts = Pick<Ports, "store" | "clock" | "randomBytes">;
+
+/** A commit that has its outcome on this disk. */
+interface Waiting {
+  readonly number: number;
+  readonly since: Micros;
+  readonly failure: StoreFailure | null;
+  readonly done: Done;
+}
+
+/** The newest entries stay in memory up to this size, so that a standby that keeps up costs no reads. */
+const recentBytesMax = 1_048_576;
+
+export class CopyingStore {
+  peers: PeerSettings;
+  /** The newest commit on this disk, and the history up to the newest one on its way there. */
+  head: Position | null;
+  history: History;
+  failure: StoreFailure | null = null;
+  readonly #ports: StorePorts;
+  readonly #onDurable: () => void;
+  readonly #waiting: Waiting[] = [];
+  readonly #recent: LogEntry[] = [];
+  #newest: Position | null;
+  #offset: number;
+  #acknowledged = 0;
+  #timeline: string | null = null;
+  #isPaired: boolean;
+  /** Whether this process has marked that its commits are not logged. */
+  #hasGap = false;
+
+  /** `onDurable` is called after each outcome of this disk, and has to lead to `release`. */
+  constructor(ports: StorePorts, saved: SavedState | undefined, peers: PeerSettings, onDurable: () => void) {
+    this.#ports = ports;
+    this.#onDurable = onDurable;
+    this.peers = peers;
+    this.head = this.#newest = saved?.log?.position ?? null;
+    this.#offset = saved?.log?.end ?? 0;
+    this.history = parseHistory(saved?.settings.get(historySetting));
+    this.#isPaired = this.history.isPaired;
+  }
+
+  /** `isAwaited` false: its outcome waits neither for the standby nor for earlier ones. */
+  commit(writes: readonly Write[], done: Done, isAwaited = true): void {
+    const all = this.peers.standby === null ? this.#unlogged(writes) : this.#logged(writes);
+    const last = all.at(-1);
+    const entry = last?.type === "log" ? last.entry : null;
+    this.#ports.store.commit(all, (failure) => {
+      this.failure ??= failure;
+      // SB-4: only now may it be sent.
+      if (failure === null && entry !== null) this.#offer(entry);
+      if (isAwaited)
+        this.#waiting.push({ number: this.head?.number ?? 0, since: this.#ports.clock.now(), failure, done });
+      else done(failure);
+      this.#onDurable();
+    });
+  }
+
+  /** Notes on disk that a standby has answered. */
+  pair(done: Done): void {
+    this.#isPaired = true;
+    this.commit([], done, false);
+  }
+
+  /** Gives the outcomes of the commits up to this number, or of all unless they have to be acknowledged. */
+  release(acknowledged: number, isSynchronous: boolean): void {
+    this.#acknowledged = acknowledged;
+    while ((this.#recent[0]?.position.number ?? Infinity) <= acknowledged) this.#recent.shift();
+    // SB-6: `stored` comes when both disks have the write.
+    const held = isSynchronous ? this.#waiting.findIndex(({ number }) => number > acknowledged) : -1;
+    for (const { done, failure } of this.#waiting.splice(0, held < 0 ? Infinity : held)) done(failure);
+  }
+
+  waitingCount(): number {
+    return this.#waiting.length;
+  }
+
+  waitingSince(): Micros | undefined {
+    return this.#waiting[0]?.since;
+  }
+
+  /** A page of the log from memory; null when it has to be loaded. */
+  recent({ from, to }: Omit<LogQuery, "type">): readonly LogEntry[] | null {
+    return this.#recent[0]?.position.number === from ? logPage(this.#recent.slice(0, to - from + 1)) : null;
+  }
+
+  #offer(entry: LogEntry): void {
+    this.head = entry.position;
+    if (entry.offset - (this.#recent[0]?.offset ?? 0) > Math.min(recentBytesMax, this.peers.journalBytes))
+      this.#recent.length = 0;
+    this.#recent.push(entry);
+  }
+
+  #logged(writes: readonly Write[]): readonly Write[] {
+    const { sync, isPaired } = this.history;
+    const isNew = this.#timeline === null && writes.length > 0;
+    const all = isNew || sync !== this.peers.sync || isPaired !== this.#isPaired ? this.#withHistory(writes) : writes;
+    const bytes = encodeWrites(all.filter(isCopied));
+    if (bytes.length === 0) return all;
+    const entry = { position: this.#advance(bytes), offset: this.#offset, bytes };
+    this.#offset += loggedBytes(entry);
+    this.#hasGap = false;
+    // SB-8: the log keeps what is not acknowledged, up to its bound.
+    const offset = Math.min(entry.offset, this.#offset - this.peers.journalBytes);
+    return [...all, { type: "log", entry, keepFrom: { number: this.#acknowledged, offset } }];
+  }
+
+  /** A database that changes without a log must not keep the position of a copy (SB-23). */
+  #unlogged(writes: readonly Write[]): readonly Write[] {
+    if (this.#newest === null || this.#hasGap) return writes;
+    [this.#hasGap, this.#isPaired] = [true, false];
+    return [...this.#withHistory(writes), positionWrite(this.#advance(new Uint8Array(0)))];
+  }
+
+  #withHistory(writes: readonly Write[]): readonly Write[] {
+    let { timelines } = this.history;
+    if (this.#timeline === null) {
+      this.#timeline = toHex(this.#ports.randomBytes(8));
+      timelines = [...timelines, { id: this.#timeline, from: (this.#newest?.number ?? 0) + 1 }].slice(-timelinesMax);
+    }
+    this.history = { sync: this.peers.sync, isPaired: this.#isPaired, timelines };
+    return [...writes, { type: "setting", name: historySetting, value: historyText(this.history) }];
+  }
+
+  #advance(bytes: Uint8Array): Position {
+    const wallMs = Math.max(0, Math.floor(this.#ports.clock.wallMs()));
+    this.#newest = positionAfter(this.#newest, bytes, this.#timeline ?? "", wallMs);
+    return this.#newest;
+  }
+}

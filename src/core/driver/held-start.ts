@@ -1,0 +1,53 @@
+/** The start of a bolt that waits for its standby (SB-7): whom it connects to, and the inputs that it gets later. */
+import type { Boot, Input, Keyring, CopyPlan } from "../bolt/machine.ts";
+import { wallFloorOf } from "../bolt/wall-clock.ts";
+import type { BoltId } from "../kernel/id.ts";
+import type { Micros } from "../kernel/time.ts";
+import { after, ofMs } from "../kernel/time.ts";
+import type { StandbyContact } from "./ports.ts";
+
+const patience = ofMs(10_000);
+const heldMax = 64;
+
+export class HeldStart {
+  readonly hasDatabase: boolean;
+  readonly seenMs: number;
+  /** When a server with `sync: none` starts without its standby. */
+  readonly until: Micros;
+  readonly standby: BoltId | null;
+  readonly keyring: Keyring;
+  readonly #own: Input[];
+  readonly #ofPeers = new Map<BoltId, Input[]>();
+
+  constructor(boot: Boot, plan: CopyPlan, contact: StandbyContact | null, now: Micros) {
+    this.#own = [{ type: "start", boot }];
+    this.hasDatabase = boot.saved.rows.length > 0;
+    this.seenMs = wallFloorOf(boot.saved.settings);
+    this.until = after(now, patience);
+    const keyring = plan.keyring();
+    const knows = (bolt: BoltId): boolean =>
+      keyring.departed.has(bolt) || keyring.peers.some((one) => one.bolt === bolt);
+    // A database that is lost, or older than the pair, does not know the standby (SB-24).
+    const isLacking = contact !== null && !knows(contact.standby.bolt);
+    this.standby = isLacking ? contact.standby.bolt : plan.standby;
+    this.keyring = isLacking ? { ...keyring, genesis: contact.genesis, peers: [contact.standby] } : keyring;
+  }
+
+  /** Keeps an input for the bolt, unless gossip repeats it anyway. */
+  hold(input: Input): void {
+    if (input.type === "link") {
+      if (input.up) this.#ofPeers.set(input.peer, [input]);
+      else this.#ofPeers.delete(input.peer);
+    } else if (input.type === "message") {
+      const held = input.from === null ? undefined : this.#ofPeers.get(input.from);
+      if (held !== undefined && held.length < heldMax && input.message.type !== "beacon") held.push(input);
+    } else if (input.type === "wall" && input.isTrusted === true) this.#own.push(input);
+    else if (input.type === "request" && "admin" in input.request) {
+      if (input.request.admin.type === "reconfigure" || this.#own.length < heldMax) this.#own.push(input);
+    }
+  }
+
+  inputs(): readonly Input[] {
+    return [...this.#own, ...[...this.#ofPeers.values()].flat()];
+  }
+}

@@ -1,0 +1,79 @@
+/** Drives the keeper of one copy: joins the parts of a message, and performs one operation on the disk at a time. */
+import type { Keeper } from "../copy/keeper.ts";
+import { newKeeper, onCopyMessage, onCopyOutcome } from "../copy/keeper.ts";
+import { joinPart, noPart, partsOf } from "../copy/parts.ts";
+import { Malformed } from "../kernel/bytes.ts";
+import type { BoltId } from "../kernel/id.ts";
+import type { CopyOperation } from "../protocol/durable.ts";
+import type { CopyMessage } from "../wire/copy-messages.ts";
+import { decodeCopyMessage, encodeCopyMessage } from "../wire/copy-messages.ts";
+import type { CopyPart } from "../wire/frame.ts";
+import type { Verifier } from "../wire/signatures.ts";
+import type { CopiesPort, NetPort, Ports } from "./ports.ts";
+
+/** What the drivers of both ends are given. */
+export interface CopyContext {
+  readonly self: BoltId;
+  readonly ports: Pick<Ports, "clock" | "store" | "randomBytes" | "stopped"> & { readonly net: Pick<NetPort, "call"> };
+  readonly copies: CopiesPort;
+  readonly verifier: Verifier;
+  /** To be called after each outcome. */
+  onChange(): void;
+}
+
+export class KeeperDriver {
+  readonly state: Keeper = newKeeper();
+  readonly #primary: BoltId;
+  readonly #ctx: CopyContext;
+  readonly #arrived: Uint8Array[] = [];
+  #replyParts: CopyPart[] = [];
+  /** A primary asks one thing at a time, so it has given up on any earlier message that still waits. */
+  #waiting: { readonly message: CopyMessage | Malformed; readonly answer: (part: CopyPart) => void } | null = null;
+  #isBusy = false;
+
+  constructor(primary: BoltId, ctx: CopyContext) {
+    this.#primary = primary;
+    this.#ctx = ctx;
+    this.#perform({ type: "open" }, () => undefined);
+  }
+
+  onPart(part: CopyPart, answer: (part: CopyPart) => void): void {
+    if (part.total === 0) return answer(this.#replyParts.shift() ?? noPart);
+    const bytes = joinPart(this.#arrived, part);
+    if (bytes === null || bytes instanceof Malformed) return answer(noPart);
+    this.#waiting = { message: decodeCopyMessage(bytes, this.#ctx.verifier), answer };
+    this.#goOn();
+  }
+
+  /** The copy stays on disk. */
+  close(): void {
+    this.#waiting = null;
+    this.#ctx.copies.perform(this.#primary, { type: "close" }, () => undefined);
+  }
+
+  #goOn(): void {
+    const waiting = this.#waiting;
+    if (this.#isBusy || waiting === null) return;
+    const reply = (message: CopyMessage): void => {
+      if (this.#waiting !== waiting) return;
+      [this.#waiting, this.#replyParts] = [null, partsOf(encodeCopyMessage(message))];
+      waiting.answer(this.#replyParts.shift() ?? noPart);
+    };
+    if (!this.state.isOpen)
+      return this.#perform({ type: "open" }, (why) => (this.state.isOpen ? undefined : reply(why)));
+    const action = onCopyMessage(this.state, waiting.message, this.#ctx.verifier, this.#ctx.ports.clock.wallMs());
+    if ("reply" in action) return reply(action.reply);
+    // SB-5: the reply waits for the disk.
+    this.#perform(action.operation, reply);
+  }
+
+  #perform(operation: CopyOperation, then: (reply: CopyMessage) => void): void {
+    this.#isBusy = true;
+    this.#ctx.copies.perform(this.#primary, operation, (outcome) => {
+      this.#isBusy = false;
+      then(onCopyOutcome(this.state, operation, outcome));
+      this.#goOn();
+      this.#ctx.onChange();
+    });
+  }
+}

@@ -1,0 +1,69 @@
+/** All copies that a standby keeps: whose they are, and what its bolt looks up in them. */
+import { copiedRecords, keptStatus } from "../copy/keeper.ts";
+import type { BoltId } from "../kernel/id.ts";
+import type { CopiedEnvoysQuery, KeptStatus, ScanQuery } from "../protocol/copy.ts";
+import type { LoadPage, StoredRunQuery } from "../protocol/durable.ts";
+import type { CopyContext } from "./keeper-driver.ts";
+import { KeeperDriver } from "./keeper-driver.ts";
+
+export class KeptCopies {
+  readonly keepers: Map<BoltId, KeeperDriver> = new Map();
+  readonly #ctx: CopyContext;
+  readonly #lookups: { readonly query: CopiedEnvoysQuery; readonly done: (page: LoadPage) => void }[] = [];
+
+  constructor(ctx: CopyContext) {
+    this.#ctx = ctx;
+  }
+
+  follow(primaries: readonly BoltId[]): void {
+    for (const [primary, keeper] of this.keepers) {
+      if (primaries.includes(primary)) continue;
+      keeper.close();
+      this.keepers.delete(primary);
+    }
+    for (const primary of primaries)
+      if (!this.keepers.has(primary)) this.keepers.set(primary, new KeeperDriver(primary, this.#ctx));
+  }
+
+  lookUp(query: CopiedEnvoysQuery, done: (page: LoadPage) => void): void {
+    this.#lookups.push({ query, done });
+    this.answerLookups();
+  }
+
+  /** Lookups wait until each copy was opened, or could not be. */
+  answerLookups(): void {
+    if (this.#lookups.length === 0) return;
+    const keepers = [...this.keepers];
+    if (keepers.some(([, { state }]) => !state.isOpen && state.problem === null)) return;
+    for (const { query, done } of this.#lookups.splice(0)) {
+      const found = keepers.flatMap(([primary, { state }]) =>
+        copiedRecords(state, query).map((record) => ({ primary, record })),
+      );
+      done({ type: "copied-envoys", found });
+    }
+  }
+
+  load(primary: BoltId, query: StoredRunQuery | ScanQuery, done: (page: LoadPage) => void): void {
+    const records = this.keepers.get(primary)?.state.records;
+    const none: LoadPage = query.type === "runs" ? { type: "runs", runs: [], more: false } : { type: "unreadable" };
+    if (records === undefined) return done(none);
+    this.#ctx.copies.perform(primary, { type: "load", query }, (outcome) => {
+      if (outcome.type !== "loaded") return done(none);
+      if (outcome.page.type !== "runs") return done(outcome.page);
+      const known = outcome.page.runs.flatMap(({ envoy }) => records.get(envoy) ?? []);
+      done({ ...outcome.page, hostnames: new Map(known.map(({ envoy, hostname }) => [envoy, hostname])) });
+    });
+  }
+
+  status(): KeptStatus[] {
+    return [...this.keepers].map(([primary, { state }]) => keptStatus(primary, state));
+  }
+
+  /** Changes with the status, but not with each commit. */
+  summary(): string {
+    let text = "";
+    for (const [primary, { state }] of this.keepers)
+      text += `${primary} ${state.head === null} ${state.isSeeding} ${state.problem?.code} `;
+    return text;
+  }
+}

@@ -1,0 +1,123 @@
+/**
+ * Writes as bytes, for the replication log and for seeds. Two encodings joined are the encoding of both. A kind never
+ * changes: what is new gets the next code, and an older standby stops at it (SB-12).
+ */
+import { decodeHealth, decodeRun, encodeHealth, encodeRun } from "../fleet-model/run-codec.ts";
+import { assertNever } from "../kernel/assert.ts";
+import { decodeWhole, readOrThrow, Writer } from "../kernel/bytes.ts";
+import type { Malformed, Reader } from "../kernel/bytes.ts";
+import { fromHex, toHex } from "../kernel/hex.ts";
+import { boltIdOf, envoyIdOf, idBytes } from "../kernel/id.ts";
+import type { CopiedWrite, StoredRun } from "../protocol/durable.ts";
+import { decodeEnvoy, encodeEnvoy, readOptional, writeOptional } from "./envoy-record.ts";
+import { checkProfile, checkRow } from "./rows.ts";
+import type { Verifier } from "./signatures.ts";
+
+/** In the order of their codes. */
+const kinds = [
+  ...["row", "profile", "reset", "high-water", "journal", "setting", "envoy", "run", "presence", "policy"],
+  ...["evidence", "past-run", "health"],
+] as const;
+
+export function encodeWrites(writes: readonly CopiedWrite[]): Uint8Array {
+  const writer = new Writer();
+  for (const write of writes) put(writer.byte(kinds.indexOf(write.type)), write);
+  return writer.finish();
+}
+
+/** Rows and profiles are checked: a primary takes them back from another machine. Never throws. */
+export function decodeWrites(bytes: Uint8Array, verifier: Verifier): CopiedWrite[] | Malformed {
+  return decodeWhole(bytes, (reader) => {
+    const writes: CopiedWrite[] = [];
+    while (reader.left() > 0) writes.push(take(reader, verifier));
+    return writes;
+  });
+}
+
+function put(to: Writer, write: CopiedWrite): unknown {
+  switch (write.type) {
+    case "row":
+      return to.blob(write.row.bytes).blob(write.row.signature);
+    case "profile":
+      return to.blob(write.profile.bytes).blob(write.profile.signature);
+    case "reset":
+      return to;
+    case "high-water":
+      return to.fixed(idBytes(write.author)).varint(write.incarnation).varint(write.number);
+    case "journal": {
+      const { seq, wallMs, text, hash } = write.record;
+      return to.varint(seq).varint(wallMs).text(text).fixed(fromHex(hash)).varint(Math.max(0, write.forgetUpTo));
+    }
+    case "setting":
+      return to.text(write.name).text(write.value);
+    case "envoy":
+      return to.blob(encodeEnvoy(write));
+    case "run":
+      return putRun(to, write).blob(encodeHealth(write.health)).varint(write.forgetMs);
+    case "past-run":
+      return putRun(to, write);
+    case "health":
+      return to.fixed(idBytes(write.envoy)).blob(encodeHealth(write.health));
+    case "presence": {
+      const { seenMs, cadenceMs, isOffline, isPushed } = write.presence;
+      to.fixed(idBytes(write.envoy)).varint(seenMs).varint(cadenceMs);
+      return to.byte(Number(isOffline)).byte(Number(isPushed));
+    }
+    case "policy":
+      return writeOptional(to.fixed(fromHex(write.digest)), write.bytes, (_, bytes) => to.blob(bytes));
+    case "evidence":
+      return to.fixed(idBytes(write.about)).varint(write.wallMs).text(write.text);
+    default:
+      return assertNever(write);
+  }
+}
+
+function putRun(to: Writer, { envoy, run, heldMs }: StoredRun): Writer {
+  return to.fixed(idBytes(envoy)).blob(encodeRun(run)).varint(heldMs);
+}
+
+function take(from: Reader, verifier: Verifier): CopiedWrite {
+  const type = from.oneOf(kinds);
+  const blob = (): Uint8Array => from.blob(from.left());
+  const text = (): string => from.text(from.left());
+  switch (type) {
+    case "row":
+      return { type, row: readOrThrow(checkRow({ payload: blob(), signature: blob() }, verifier)) };
+    case "profile":
+      return { type, profile: readOrThrow(checkProfile({ payload: blob(), signature: blob() }, verifier)) };
+    case "reset":
+      return { type };
+    case "high-water":
+      return { type, author: boltIdOf(from.fixed(32)), incarnation: from.varint(), number: from.varint() };
+    case "journal": {
+      const record = { seq: from.varint(), wallMs: from.varint(), text: text(), hash: toHex(from.fixed(32)) };
+      return { type, record, forgetUpTo: from.varint() };
+    }
+    case "setting":
+      return { type, name: text(), value: text() };
+    case "envoy":
+      return { type, ...readOrThrow(decodeEnvoy(blob())) };
+    case "run":
+      return { type, ...takeRun(from), health: readOrThrow(decodeHealth(blob())), forgetMs: from.varint() };
+    case "past-run":
+      return { type, ...takeRun(from) };
+    case "health":
+      return { type, envoy: envoyIdOf(from.fixed(32)), health: readOrThrow(decodeHealth(blob())) };
+    case "presence": {
+      const [envoy, seenMs, cadenceMs] = [envoyIdOf(from.fixed(32)), from.varint(), from.varint()];
+      const [isOffline, isPushed] = [from.oneOf([false, true]), from.oneOf([false, true])];
+      return { type, envoy, presence: { seenMs, cadenceMs, isOffline, isPushed } };
+    }
+    case "policy":
+      return { type, digest: toHex(from.fixed(32)), bytes: readOptional(from, blob) };
+    case "evidence":
+      return { type, about: boltIdOf(from.fixed(32)), wallMs: from.varint(), text: text() };
+    default:
+      return assertNever(type);
+  }
+}
+
+function takeRun(from: Reader): StoredRun {
+  const envoy = envoyIdOf(from.fixed(32));
+  return { envoy, run: readOrThrow(decodeRun(from.blob(from.left()))), heldMs: from.varint() };
+}
