@@ -23,6 +23,7 @@ import { monotonicUs, wallMs } from "../../adapters/os/clock.ts";
 import { StoreRefused } from "../../adapters/sqlite/store.ts";
 import { loadText } from "../../adapters/os/files.ts";
 import { connectionShares } from "../../adapters/os/descriptors.ts";
+import { collectForManyConnections } from "../../adapters/os/garbage-collector.ts";
 import { KnownMachine } from "../../adapters/license/fingerprint.ts";
 import { createLoggers } from "../../adapters/os/log.ts";
 import type { Loggers } from "../../adapters/os/log.ts";
@@ -76,6 +77,7 @@ program
   });
 
 ignoreClosedOutput();
+collectForManyConnections();
 readTypedValues(program);
 try {
   await program.parseAsync(process.argv);

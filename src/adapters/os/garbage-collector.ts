@@ -1,0 +1,15 @@
+/** V8's garbage collector in a process that holds many connections. */
+import { setFlagsFromString } from "node:v8";
+
+/** The releases of V8, those of Node 24 to 26, that are known to have the flag; others complain of it on stderr. */
+const [firstV8, lastV8] = [13, 14];
+
+/**
+ * TLS and HTTP/2 keep about 140 KB of each connection outside the heap. For each 64 MB of that V8 marks the whole heap
+ * in the main thread: with 15,000 agents half a second, every 450 connections. Counted with the heap, that memory
+ * starts collections seldom, and they run beside the main thread.
+ */
+export function collectForManyConnections(): void {
+  const v8 = Number.parseInt(process.versions.v8, 10);
+  if (v8 >= firstV8 && v8 <= lastV8) setFlagsFromString("--external-memory-accounted-in-global-limit");
+}
