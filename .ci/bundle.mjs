@@ -16,6 +16,7 @@ const programs = [
     "src/programs/server/stacks-worker.js",
     "src/adapters/sqlite/worker.js",
     "sim/cli/play-worker.js",
+    "sim/cli/campaign-worker.js",
     "sim/cli/bench-worker.js",
   ],
   ...["sim/real/admission-bench.js", "sim/real/agents-bench.js", "sim/real/soak-bench.js"],

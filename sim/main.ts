@@ -9,6 +9,8 @@ import { sanitizeForTerminal } from "../src/core/kernel/text.ts";
 import { softwareVersion } from "../src/core/kernel/software-version.ts";
 import { readTypedValues } from "../src/adapters/input/command-line.ts";
 import { addBench } from "./cli/bench-command.ts";
+import { addCampaign } from "./cli/campaign-command.ts";
+import { addMerge } from "./cli/merge-command.ts";
 import { addFuzz } from "./cli/fuzz-command.ts";
 import { addImport } from "./cli/import-command.ts";
 import { inlineMore } from "./cli/inlining.ts";
@@ -32,6 +34,8 @@ A first round:
   );
 addRun(root);
 addFuzz(root);
+addCampaign(root);
+addMerge(root);
 addAuthoring(root);
 addReplay(root);
 addBench(root);

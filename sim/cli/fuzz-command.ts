@@ -15,12 +15,14 @@ import { play } from "../scenario/play.ts";
 import { junitOf } from "./junit.ts";
 import { format, interval, whole, workers } from "./option-values.ts";
 import type { Interval, OutputFormat } from "./option-values.ts";
-import { unwrittenText, whyNoFolder, whyUnwritable, writePieces } from "./out-file.ts";
+import { canWrite, unwrittenText, writePieces } from "./out-file.ts";
 import { playInThreads } from "./play-all.ts";
 import type { PlayOrder } from "./play-order.ts";
 import { withProgress } from "./progress.ts";
 import { repeatCommand, linesOf, reportOf, summaryOf } from "./report.ts";
 import type { RunReport } from "./report.ts";
+import { watchSignals } from "./signals.ts";
+import type { StopRequest } from "./signals.ts";
 
 interface FuzzOptions {
   readonly about: Topic;
@@ -97,32 +99,6 @@ async function fuzz(options: FuzzOptions): Promise<void> {
   if (why !== null) process.stderr.write(unwrittenText(why));
   if (why !== null || runs.some(({ ok }) => !ok)) process.exitCode = 1;
   if (stop.signal !== null) process.kill(process.pid, stop.signal);
-}
-
-/** The signal that asked for an end; null before it. */
-interface StopRequest {
-  signal: NodeJS.Signals | null;
-}
-
-/** The first signal requests an orderly end; the next one kills the process. */
-function watchSignals(): StopRequest {
-  const stop: StopRequest = { signal: null };
-  const signals = ["SIGINT", "SIGTERM"] as const;
-  const end = (signal: NodeJS.Signals): void => {
-    stop.signal = signal;
-    for (const one of signals) process.off(one, end);
-  };
-  for (const one of signals) process.on(one, end);
-  return stop;
-}
-
-/** Creates and tests the output folder before hours of work. */
-function canWrite({ out, junit }: FuzzOptions): boolean {
-  const why = whyNoFolder(out) ?? (junit === undefined ? null : whyUnwritable(junit));
-  if (why === null) return true;
-  process.stderr.write(unwrittenText(why));
-  process.exitCode = 2;
-  return false;
 }
 
 /** The whole scenario of each seed; after a stop request no further run starts. */

@@ -8,11 +8,20 @@ export function whyUnwritable(path: string): string | null {
 }
 
 /** Why no file can be created in the folder, or null. Creates a missing folder. */
-export function whyNoFolder(path: string): string | null {
+function whyNoFolder(path: string): string | null {
   return whyNot(() => {
     mkdirSync(path, { recursive: true });
     accessSync(path, constants.W_OK | constants.X_OK);
   });
+}
+
+/** Creates and tests the output folder before hours of work. */
+export function canWrite({ out, junit }: { readonly out: string; readonly junit?: string }): boolean {
+  const why = whyNoFolder(out) ?? (junit === undefined ? null : whyUnwritable(junit));
+  if (why === null) return true;
+  process.stderr.write(unwrittenText(why));
+  process.exitCode = 2;
+  return false;
 }
 
 /** Replaces the file, piece by piece. Returns why it failed, or null. */
@@ -42,7 +51,8 @@ export function notWrittenText(file: string, error: unknown, next: string): stri
   return `FILE_NOT_WRITTEN: ${why} Value: ${value}. Next: ${next}\n`;
 }
 
-function whyNot(write: () => void): string | null {
+/** Why the action failed, or null. */
+export function whyNot(write: () => void): string | null {
   try {
     write();
     return null;

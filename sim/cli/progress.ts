@@ -1,9 +1,13 @@
-/** A progress bar on stderr for many runs, when stderr is a terminal and stdout is not. */
+/** A progress bar on stderr for many runs, when stderr is a terminal that shows no line for each run. */
 import { Presets, SingleBar } from "cli-progress";
 
-/** Passes the items on, and counts them. */
-export async function* withProgress<Item>(items: AsyncIterable<Item>, count: number): AsyncGenerator<Item> {
-  const isWatched = process.stderr.isTTY && !process.stdout.isTTY && count > 1;
+/** Passes the items on, and counts them. `isSilent`: the caller prints no line for each. */
+export async function* withProgress<Item>(
+  items: AsyncIterable<Item>,
+  count: number,
+  isSilent = false,
+): AsyncGenerator<Item> {
+  const isWatched = process.stderr.isTTY && (isSilent || !process.stdout.isTTY) && count > 1;
   if (!isWatched) {
     yield* items;
     return;

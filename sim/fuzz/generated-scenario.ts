@@ -33,6 +33,10 @@ export interface GeneratedScenario {
   readonly servers: number;
   readonly members: number;
   readonly eventGroups: readonly EventGroup[];
+  /** The time for faults: after the admissions, and before the repairs. */
+  readonly faultsMs: readonly [begin: number, end: number];
+  /** A campaign has added a fault. */
+  readonly isAimed?: true;
 }
 
 const beginMs = 60_000;
@@ -52,7 +56,14 @@ export function generateScenario(about: Topic, seed: number): GeneratedScenario 
     const events = random.pick(random.pick(kinds))({ random, actors, nowMs, faultsEndMs });
     if (events !== null) groups.push(events);
   }
-  return { about, seed, servers: actors.servers.length, members, eventGroups: groups };
+  return {
+    about,
+    seed,
+    servers: actors.servers.length,
+    members,
+    eventGroups: groups,
+    faultsMs: [beginMs, faultsEndMs],
+  };
 }
 
 /** Some envoys for each member. */
@@ -109,6 +120,7 @@ export function scenarioText(generated: GeneratedScenario): string {
   const { about, seed } = generated;
   const document = new Document(fileContent(generated));
   document.commentBefore = ` Made by: vigosim fuzz --about ${about} --seed ${seed}`;
+  if (generated.isAimed === true) document.commentBefore += ", with one more fault by vigosim campaign";
   // Each step has a line of its own, as in files written by hand.
   visit(document, {
     Map: (_key, node, path) => {

@@ -1,4 +1,5 @@
 /** Plays one scenario with one seed, from the first boot to the verdict. */
+import type { AnyRequest } from "../../src/core/bolt/machine.ts";
 import type { Observer } from "../../src/core/driver/driver.ts";
 import { ofMs, toMs } from "../../src/core/kernel/time.ts";
 import { noteTexts } from "../../src/core/rooms/context.ts";
@@ -33,6 +34,8 @@ export interface PlayOptions {
   readonly keepRecords: number;
   /** Makes the recorder of a bolt, at each of its starts; none unless given. */
   readonly recorderOf?: (bolt: string) => Observer;
+  /** Called for each request that a bolt has taken. */
+  readonly onRequest?: (bolt: string, request: AnyRequest, atUs: number) => void;
   /** Called with the simulated time, µs, after each check of the oracles. */
   readonly onCheck?: (atUs: number) => void;
 }
@@ -124,6 +127,7 @@ function createRun(scenario: Scenario, options: PlayOptions): ScenarioRun {
     ...(options.recorderOf === undefined ? {} : { recorderOf: options.recorderOf }),
     watch: (process, input, now, effects) => {
       checker.watch(process, input, now, effects);
+      if (input.type === "request") options.onRequest?.(process.name, input.request, world.loop.nowUs);
       for (const effect of effects) {
         if (effect.type !== "store") continue;
         const odd = effect.writes.filter((write) => write.type === "evidence").length;

@@ -6,6 +6,7 @@ import { spawn } from "node:child_process";
 import { cpSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { plantViolation } from "../support/planted-violation.ts";
 import { tempFolder } from "../support/temp-folder.ts";
 
 const top = join(import.meta.dirname, "..", "..");
@@ -67,18 +68,6 @@ test(${JSON.stringify(title)}, () => {
   fc.assert(fc.property(fc.nat(), fc.string(), (number) => number < 1_000));
 });
 `;
-
-/** From now on every scenario breaks I9. */
-function plantViolation(folder: string): void {
-  const shared = join(folder, ".build", "run", "shared");
-  const found = readdirSync(shared).filter((name) => {
-    const text = readFileSync(join(shared, name), "utf8");
-    const broken = text.replace("waiting > rowsWaiting", "waiting >= 0");
-    if (broken !== text) writeFileSync(join(shared, name), broken);
-    return broken !== text;
-  });
-  expect(found).toHaveLength(1);
-}
 
 /** What the lines that have a failure again say, each run as it stands. */
 async function again(folder: string, out: string): Promise<readonly Ended[]> {

@@ -1,0 +1,36 @@
+# Set the image, and make the claim vigosim-results with ReadWriteMany.
+# Afterwards, where that volume is mounted: vigosim merge /results
+apiVersion: batch/v1
+kind: Job
+metadata: { name: vigosim-campaign }
+spec:
+  completionMode: Indexed
+  completions: 4
+  parallelism: 4
+  backoffLimitPerIndex: 5
+  podFailurePolicy:
+    rules:
+      - action: Ignore
+        onPodConditions: [{ type: DisruptionTarget, status: "True" }]
+      # Another try would find the same.
+      - action: FailIndex
+        onExitCodes: { operator: In, values: [1, 2] }
+  template:
+    spec:
+      restartPolicy: Never
+      securityContext: { runAsUser: 1000, runAsNonRoot: true, fsGroup: 1000 }
+      containers:
+        - name: vigosim
+          image: vigo-server
+          workingDir: /results
+          env: [{ name: SEEDS, value: 1..200000 }]
+          command:
+            - sh
+            - -c
+            - exec vigosim campaign --seeds "$SEEDS" --shard "$((JOB_COMPLETION_INDEX + 1))/4" --jobs 2
+          resources:
+            requests: { cpu: "2", memory: 2Gi }
+          volumeMounts: [{ name: results, mountPath: /results }]
+      volumes:
+        - name: results
+          persistentVolumeClaim: { claimName: vigosim-results }

@@ -1,0 +1,85 @@
+/**
+ * Adds one short fault to a scenario that was played, where the table of coverage is thinnest (CP-6). Up to that fault
+ * the second run repeats the first, so it strikes in the very phase that it was aimed at.
+ */
+import { momentText } from "../fuzz/event-group.ts";
+import type { EventInput } from "../fuzz/event-group.ts";
+import type { GeneratedScenario } from "../fuzz/generated-scenario.ts";
+import { ScenarioRandom } from "../fuzz/scenario-random.ts";
+import type { Scenario } from "../scenario/grammar.ts";
+import { cellOf, endOf } from "./coverage.ts";
+import type { Coverage } from "./coverage.ts";
+import { phases } from "./phases.ts";
+import type { Moment } from "./phases.ts";
+
+const lastsMs = 6_000;
+
+/** Null when the scenario has no room for another fault. */
+export function aim(
+  generated: GeneratedScenario,
+  scenario: Scenario,
+  moments: readonly Moment[],
+  coverage: Coverage,
+): GeneratedScenario | null {
+  const random = new ScenarioRandom(generated.seed + 1);
+  const free = freeMoments(generated, scenario, moments);
+  const servers = Array.from({ length: generated.servers }, (_, at) => `b${at + 1}`);
+  const choices = phases.flatMap((phase) => {
+    const moment = random.pickAny(free.filter((one) => one.phase === phase));
+    if (moment === undefined) return [];
+    const atMs = Math.floor(moment.atUs / 1_000) + random.between(1, 3);
+    const others = servers.filter((name) => name !== moment.bolt);
+    return shortFaults(moment.bolt, others, momentText(atMs + lastsMs), random).map((event) => {
+      return { timed: { atMs, event }, runs: coverage[cellOf(event.fault, phase)] ?? 0 };
+    });
+  });
+  const least = Math.min(...choices.map(({ runs }) => runs));
+  const choice = random.pickAny(choices.filter(({ runs }) => runs === least));
+  if (choice === undefined) return null;
+  return { ...generated, eventGroups: [...generated.eventGroups, [choice.timed]], isAimed: true };
+}
+
+/** The scenario stays fair (SM-23): the fault is over before the repairs, and overlaps no other of its machine. */
+function freeMoments({ faultsMs }: GeneratedScenario, { steps }: Scenario, moments: readonly Moment[]): Moment[] {
+  const ofMachines = steps.filter((event) => "fault" in event && "bolt" in event);
+  return moments.filter(({ bolt, atUs }) => {
+    const endUs = atUs + (lastsMs + 10) * 1_000;
+    if (atUs < faultsMs[0] * 1_000 || endUs > faultsMs[1] * 1_000) return false;
+    return !ofMachines.some((fault) => fault.bolt === bolt && fault.at <= endUs && endOf(fault) >= atUs);
+  });
+}
+
+/** Faults that need no operator afterwards. */
+function shortFaults(
+  bolt: string,
+  others: string[],
+  until: string,
+  random: ScenarioRandom,
+): Extract<EventInput, { fault: string }>[] {
+  const groups = [[bolt], others];
+  const links = { until, ...(random.percent(50) ? { from: bolt, to: others } : { from: others, to: bolt }) };
+  const outages = ["crash", "power-cut", "stop", "pause", "disk-full", "disk-read-only", "disk-fsync"] as const;
+  return [
+    ...outages.map((fault) => ({ fault, bolt, until })),
+    ...(["one-way", "multicast-cut", "stream-cut"] as const).map((fault) => ({ fault, ...links })),
+    ...(["loss", "duplicate", "corrupt"] as const).map((fault) => ({ fault, share: "50%", ...links })),
+    ...(["agent-crash", "agent-deaf"] as const).map((fault) => ({ fault, envoys: "*", until })),
+    { fault: "agent-restart", envoys: "*" },
+    { fault: "agent-crash-loop", envoys: "*", every: "1s", until },
+    { fault: "partition", groups, until },
+    { fault: "flapping", groups, every: "1s", until },
+    { fault: "isolate", bolts: bolt, until },
+    { fault: "swizzle", bolts: [bolt, ...others], until },
+    { fault: "delay", by: "200ms..2s", ...links },
+    { fault: "reorder", share: "50%", by: "500ms", ...links },
+    { fault: "mtu", bytes: 200, ...links },
+    { fault: "noise", to: bolt, count: 20, bytes: 300 },
+    { fault: "restart", bolt },
+    { fault: "crash-loop", bolt, every: "1s", until },
+    { fault: "crash-at-effect", bolt, number: random.between(0, 5), until },
+    { fault: "crash-at-write", bolt, moment: random.pick(["before-write", "before-sync", "after-sync"]), until },
+    { fault: "disk-slow", bolt, by: "1s", until },
+    { fault: "clock-jump", bolt, by: random.pick(["10m", "-10m"]) },
+    { fault: "clock-freeze", bolt, until },
+  ];
+}

@@ -1,0 +1,49 @@
+/** The table of fault kind by protocol phase: in how many runs the two met (CP-5). */
+import { faultForms } from "../scenario/fault-forms.ts";
+import type { Fault } from "../scenario/fault-forms.ts";
+import type { Scenario } from "../scenario/grammar.ts";
+import type { Moment, Phase } from "./phases.ts";
+
+/** Runs by cell; a cell that no run met is left out. */
+export type Coverage = Record<string, number>;
+
+/** These only prepare or end other faults. */
+const harmless: ReadonlySet<string> = new Set(["keep-image", "agent-keep-image", "capture", "heal"]);
+export const faultKinds = faultForms.map(({ shape }) => shape.fault.value).filter((kind) => !harmless.has(kind));
+
+/** A request is at work for about so long: a few writes, and a call or two. */
+const atWorkUs = 20_000;
+
+export function cellOf(kind: string, phase: Phase): string {
+  return `${kind}/${phase}`;
+}
+
+/** The cells that a run has met, by its faults and its moments. */
+export function cellsMet({ steps }: Pick<Scenario, "steps">, moments: readonly Moment[]): string[] {
+  const cells = new Set<string>();
+  for (const event of steps) {
+    if (!("fault" in event) || harmless.has(event.fault)) continue;
+    const [fromUs, toUs, struck] = [event.at - atWorkUs, endOf(event), boltsOf(event)];
+    for (const { phase, bolt, atUs } of moments) {
+      if (atUs >= fromUs && atUs < toUs && struck?.includes(bolt) !== false) cells.add(cellOf(event.fault, phase));
+    }
+  }
+  return [...cells];
+}
+
+export function addCoverage(to: Coverage, cells: Iterable<readonly [cell: string, runs: number]>): void {
+  for (const [cell, runs] of cells) to[cell] = (to[cell] ?? 0) + runs;
+}
+
+export function endOf(fault: Fault): number {
+  return ("until" in fault ? fault.until : undefined) ?? fault.at;
+}
+
+/** Null for a fault that any bolt may feel. */
+function boltsOf(fault: Fault): readonly string[] | null {
+  if ("bolt" in fault) return [fault.bolt];
+  if ("bolts" in fault) return fault.bolts;
+  if ("groups" in fault) return fault.groups.flat();
+  if (fault.fault === "noise") return fault.to;
+  return "from" in fault && fault.from !== undefined && fault.to !== undefined ? [...fault.from, ...fault.to] : null;
+}

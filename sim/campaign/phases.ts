@@ -1,0 +1,40 @@
+/** The phases of the protocol, each known by the requests that begin it or carry it on. */
+import type { AnyRequest } from "../../src/core/bolt/machine.ts";
+import type { AgentRequest } from "../../src/core/fleet-model/agent.ts";
+import type { AdminRequest } from "../../src/core/protocol/admin.ts";
+import type { PeerRequest } from "../../src/core/protocol/peer.ts";
+
+type RequestType = (AdminRequest | AgentRequest | PeerRequest)["type"];
+
+const requestsByPhase = {
+  admit: ["invite", "join", "redeem"],
+  depart: ["leave", "remove"],
+  exchange: ["reconcile", "fetch", "offer"],
+  enroll: ["enroll"],
+  "check-in": ["check-in"],
+  report: ["report"],
+  "hand-over": ["reassign", "offer-envoy", "offer-expected", "arrived"],
+  drain: ["drain", "rebalance"],
+  takeover: ["takeover", "return"],
+  publish: ["config-publish", "config-rollback", "policy-page"],
+  pull: ["fleet", "chunks"],
+} as const satisfies Readonly<Record<string, readonly RequestType[]>>;
+
+export type Phase = keyof typeof requestsByPhase;
+export const phases = Object.keys(requestsByPhase) as Phase[];
+
+const phaseByRequest = new Map<RequestType, Phase>(
+  phases.flatMap((phase) => requestsByPhase[phase].map((type) => [type, phase] as const)),
+);
+
+/** A bolt takes a request of a phase. */
+export interface Moment {
+  readonly phase: Phase;
+  readonly bolt: string;
+  readonly atUs: number;
+}
+
+export function phaseOf(request: AnyRequest): Phase | undefined {
+  if ("agent" in request) return phaseByRequest.get(request.agent.type);
+  return phaseByRequest.get("peer" in request ? request.peer.type : request.admin.type);
+}

@@ -1,0 +1,61 @@
+/** A shard of a campaign: its seeds, and all that it has found so far, as it is kept in a file. */
+import { z } from "zod";
+import { required } from "../../src/core/kernel/assert.ts";
+import { topics } from "../fuzz/generated-scenario.ts";
+import type { Topic } from "../fuzz/generated-scenario.ts";
+import { causeSchema } from "./causes.ts";
+
+export const shardsMax = 10_000;
+const count = z.int().min(0);
+
+/** What all shards of a campaign have in common. */
+const planSchema = z.object({
+  seeds: z.tuple([count, count]),
+  topics: z.array(z.enum(topics)).min(1),
+  shards: count.min(1).max(shardsMax),
+  aim_every: count,
+  bytes: z.boolean(),
+});
+export type Plan = z.infer<typeof planSchema>;
+
+export const shardSchema = z.object({
+  format: z.literal(1),
+  plan: planSchema,
+  /** From 1. */
+  shard: count.min(1),
+  /** So many of its seeds are done, from the first on. */
+  played: count,
+  aimed: count,
+  wall_ms: z.number().min(0),
+  /** Of the builds that played them. */
+  versions: z.array(z.string()),
+  coverage: z.record(z.string(), count),
+  causes: z.array(causeSchema),
+});
+export type Shard = z.infer<typeof shardSchema>;
+
+export function newShard(plan: Plan, shard: number): Shard {
+  return { format: 1, plan, shard, played: 0, aimed: 0, wall_ms: 0, versions: [], coverage: {}, causes: [] };
+}
+
+/** The seeds of a shard, from `first` and before `end` (CP-1). */
+export function seedsOf({ plan, shard }: Pick<Shard, "plan" | "shard">): { first: number; end: number } {
+  const [first, last] = plan.seeds;
+  const after = (shards: number): number => first + Math.floor((shards * (last - first + 1)) / plan.shards);
+  return { first: after(shard - 1), end: after(shard) };
+}
+
+export function topicOf(plan: Plan, seed: number): Topic {
+  return required(plan.topics[seed % plan.topics.length], "a campaign has no topic");
+}
+
+/** Counted in rounds of topics, so that each topic has its share. */
+export function isAimed(plan: Plan, seed: number): boolean {
+  return plan.aim_every > 0 && Math.floor(seed / plan.topics.length) % plan.aim_every === 0;
+}
+
+/** The options of `vigosim campaign` that make this shard. */
+export function optionsOf({ plan, shard }: Pick<Shard, "plan" | "shard">): string {
+  const which = `--seeds ${plan.seeds.join("..")} --shard ${shard}/${plan.shards} --about ${plan.topics.join(",")}`;
+  return `${which} --aim-every ${plan.aim_every}${plan.bytes ? " --bytes" : ""}`;
+}

@@ -1,0 +1,147 @@
+/** `vigosim campaign`: plays one shard of many random scenarios, and goes on where it ended. */
+import { existsSync } from "node:fs";
+import { availableParallelism } from "node:os";
+import { join } from "node:path";
+import { performance } from "node:perf_hooks";
+import { InvalidArgumentError, Option } from "commander";
+import type { Command } from "commander";
+import type { Refusal } from "../../src/core/kernel/refusal.ts";
+import { softwareVersion } from "../../src/core/kernel/software-version.ts";
+import { quoted } from "../../src/core/kernel/text.ts";
+import { findCause, mergeCauses } from "../campaign/causes.ts";
+import { addCoverage } from "../campaign/coverage.ts";
+import type { SeedOrder, SeedResult } from "../campaign/play-seed.ts";
+import { isAimed, newShard, optionsOf, seedsOf, shardsMax, topicOf } from "../campaign/shard.ts";
+import type { Shard } from "../campaign/shard.ts";
+import { topics } from "../fuzz/generated-scenario.ts";
+import type { Topic } from "../fuzz/generated-scenario.ts";
+import { causeText } from "./campaign-text.ts";
+import { refuse, reportShards, withReportOptions } from "./merge-command.ts";
+import type { ReportOptions } from "./merge-command.ts";
+import { interval, workers } from "./option-values.ts";
+import type { Interval } from "./option-values.ts";
+import { canWrite, unwrittenText, writePieces } from "./out-file.ts";
+import { withProgress } from "./progress.ts";
+import { readShard, shardPath, writeShard } from "./shard-files.ts";
+import { watchSignals } from "./signals.ts";
+import { inThreads } from "./threads.ts";
+
+interface CampaignOptions extends ReportOptions {
+  readonly seeds: Interval;
+  readonly shard: readonly [number, number];
+  readonly about: Topic[];
+  readonly aimEvery: number;
+  readonly bytes: boolean;
+  readonly minutes?: number;
+  readonly jobs: number;
+}
+
+const saveEveryMs = 2_000;
+
+export function addCampaign(root: Command): void {
+  const command = root
+    .command("campaign")
+    .description("Play a shard of many random scenarios; the same command goes on where it ended.")
+    .requiredOption("--seeds <a..b>", "the seeds of the whole campaign", interval)
+    .addOption(new Option("--shard <i/n>", "play the i-th of n parts").argParser(shardOf).default([1, 1], "1/1"))
+    .addOption(
+      new Option("--about <topics>", "topics that take turns").argParser(topicsOf).default(topics, topics.join(",")),
+    )
+    .option("--aim-every <n>", "play every n-th seed again with a fault that runs seldom met; 0: none", everyOf, 10)
+    .option("--bytes", "encode, verify and decode on every hop", false)
+    .option("--minutes <m>", "begin no seed after so long", minutesOf)
+    .addOption(
+      new Option("--jobs <n>", "play so many at once").argParser(workers).default(availableParallelism(), "all cores"),
+    );
+  withReportOptions(command).action((options: CampaignOptions) => campaign(options));
+}
+
+async function campaign(options: CampaignOptions): Promise<void> {
+  if (!canWrite(options)) return;
+  const shard = openShard(options);
+  if ("code" in shard) return refuse(shard);
+  const stop = watchSignals();
+  const endMs = performance.now() + (options.minutes ?? Infinity) * 60_000;
+  const why = await playShard(shard, options, () => stop.signal !== null || performance.now() >= endMs);
+  reportShards([shard], options);
+  if (why !== null) {
+    process.stderr.write(unwrittenText(why));
+    process.exitCode = 2;
+  }
+  if (stop.signal !== null) process.kill(process.pid, stop.signal);
+}
+
+function openShard({ seeds, shard, about, aimEvery, bytes, out }: CampaignOptions): Shard | Refusal {
+  const asked = newShard({ seeds: [...seeds], topics: about, shards: shard[1], aim_every: aimEvery, bytes }, shard[0]);
+  const path = shardPath(out, asked);
+  const saved = existsSync(path) ? readShard(path) : asked;
+  if ("code" in saved || optionsOf(saved) === optionsOf(asked)) return saved;
+  const next = `name another --out, or go on with: vigosim campaign ${optionsOf(saved)} --out ${quoted(out)}`;
+  return { code: "CAMPAIGN_DIFFERS", message: "The folder holds a campaign with other options.", value: path, next };
+}
+
+/** Returns why the shard could not be saved, or null. */
+async function playShard(shard: Shard, { out, jobs }: CampaignOptions, isOver: () => boolean): Promise<string | null> {
+  const { first, end } = seedsOf(shard);
+  const program = new URL("./campaign-worker.js", import.meta.url);
+  const results = inThreads<SeedResult>(program, null, orders(shard, isOver), jobs);
+  let [countedMs, savedMs] = [performance.now(), performance.now()];
+  for await (const result of withProgress(results, end - first - shard.played, true)) {
+    const nowMs = performance.now();
+    shard.wall_ms += nowMs - countedMs;
+    countedMs = nowMs;
+    enter(shard, result, out);
+    if (nowMs - savedMs < saveEveryMs) continue;
+    savedMs = nowMs;
+    if (writeShard(out, shard) !== null) break;
+  }
+  return writeShard(out, shard);
+}
+
+function* orders(shard: Shard, isOver: () => boolean): Generator<SeedOrder> {
+  const [{ plan }, { first, end }] = [shard, seedsOf(shard)];
+  for (let seed = first + shard.played; seed < end && !isOver(); seed++) {
+    const aimBy = isAimed(plan, seed) ? shard.coverage : null;
+    yield { topic: topicOf(plan, seed), seed, inBytes: plan.bytes, aimBy, known: shard.causes };
+  }
+}
+
+function enter(shard: Shard, { cells, wasAimed, failure }: SeedResult, out: string): void {
+  shard.played++;
+  if (wasAimed) shard.aimed++;
+  if (!shard.versions.includes(softwareVersion)) shard.versions.push(softwareVersion);
+  addCoverage(
+    shard.coverage,
+    cells.map((cell) => [cell, 1]),
+  );
+  if (failure === null) return;
+  // Told at once, for the end may be hours away.
+  if (findCause(shard.causes, failure.key, failure.needs) === undefined) {
+    const why = writePieces(join(out, failure.file), [failure.scenario]);
+    process.stderr.write(why === null ? causeText(failure, out, shard.plan.bytes) : unwrittenText(why));
+  }
+  shard.causes = mergeCauses([...shard.causes, failure]);
+}
+
+function shardOf(text: string): [number, number] {
+  const [, shard = 0, shards = 0] = /^(\d+)\/(\d+)$/u.exec(text)?.map(Number) ?? [];
+  if (shard >= 1 && shard <= shards && shards <= shardsMax) return [shard, shards];
+  throw new InvalidArgumentError(`A shard is I/N, such as 1/4: I counts from 1 to N, and N is at most ${shardsMax}.`);
+}
+
+function topicsOf(text: string): Topic[] {
+  const named = new Set(text.split(",").map((name) => name.trim()));
+  const known = topics.filter((topic) => named.has(topic));
+  if (known.length === named.size) return known;
+  throw new InvalidArgumentError(`Topics are ${topics.join(", ")}; several with commas between them.`);
+}
+
+function everyOf(text: string): number {
+  if (/^\d{1,7}$/u.test(text)) return Number(text);
+  throw new InvalidArgumentError("It takes a whole number, such as 10, or 0 for no aimed runs.");
+}
+
+function minutesOf(text: string): number {
+  if (/^\d{1,6}(?:\.\d+)?$/u.test(text) && Number(text) > 0) return Number(text);
+  throw new InvalidArgumentError("Minutes are a number above 0, such as 30 or 0.5.");
+}

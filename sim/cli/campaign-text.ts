@@ -1,0 +1,66 @@
+/** What a campaign has found, for people and as a JUnit report. */
+import { join } from "node:path";
+import { quoted, sanitizeForTerminal } from "../../src/core/kernel/text.ts";
+import type { Cause } from "../campaign/causes.ts";
+import { cellOf, faultKinds } from "../campaign/coverage.ts";
+import type { Coverage } from "../campaign/coverage.ts";
+import { phases } from "../campaign/phases.ts";
+import type { Summary } from "../campaign/summary.ts";
+import { escaped } from "./junit.ts";
+import { spanText } from "./report.ts";
+
+const unfinishedMax = 10;
+
+export function causeText({ message, count, seeds, needs, file }: Cause, folder: string, inBytes: boolean): string {
+  return textOf([
+    `FAIL  ${message}`,
+    `      seeds: ${seeds.join(", ")}${count > seeds.length ? ` and ${count - seeds.length} more` : ""}`,
+    `      needs: ${needs.join(", ") || "no step or fault"}`,
+    `      again: vigosim run ${quoted(join(folder, file))}${inBytes ? " --bytes" : ""} --report failure.html`,
+  ]);
+}
+
+export function summaryText({ seeds, aimed, failed, wall_ms, causes, unfinished, coverage }: Summary): string {
+  const met = faultKinds.flatMap((kind) => phases.filter((phase) => cellOf(kind, phase) in coverage)).length;
+  const why = causes.length === 0 ? "" : `, ${causes.length} ${causes.length === 1 ? "cause" : "causes"}`;
+  return textOf([
+    ...unfinished
+      .slice(0, unfinishedMax)
+      .map(({ options, seeds_left }) => `unfinished, ${seeds_left} seeds left: vigosim campaign ${options}`),
+    ...(unfinished.length > unfinishedMax ? [`and ${unfinished.length - unfinishedMax} more shards`] : []),
+    `${met} of ${faultKinds.length * phases.length} pairs of fault and phase were met`,
+    `${seeds} seeds and ${aimed} aimed runs in ${spanText(wall_ms)}: ${failed} failed${why}`,
+  ]);
+}
+
+/** Runs by fault kind and phase; a dash for never. */
+export function coverageText(coverage: Coverage): string {
+  const width = Math.max(...faultKinds.map((kind) => kind.length));
+  const row = (head: string, cell: (phase: (typeof phases)[number]) => string): string =>
+    [head.padEnd(width), ...phases.map((phase) => cell(phase).padStart(Math.max(phase.length, 6)))].join(" ");
+  return textOf([
+    row("FAULT", (phase) => phase.toUpperCase()),
+    ...faultKinds.map((kind) => row(kind, (phase) => String(coverage[cellOf(kind, phase)] ?? "-"))),
+  ]);
+}
+
+/** One case for each cause, and one that all seeds were played. */
+export function campaignJunit(summary: Summary): string {
+  const { causes, unfinished } = summary;
+  const failure = (message: string, text: string): string =>
+    `<failure message="${escaped(message)}">${escaped(text)}</failure>`;
+  const testcase = (name: string, body: string): string =>
+    `  <testcase classname="campaign" name="${escaped(name)}">${body}</testcase>`;
+  const failures = causes.length + Math.min(unfinished.length, 1);
+  return [
+    '<?xml version="1.0" encoding="UTF-8"?>',
+    `<testsuite name="vigosim campaign" tests="${causes.length + 1}" failures="${failures}">`,
+    testcase("all seeds are played", unfinished.length === 0 ? "" : failure("unfinished", summaryText(summary))),
+    ...causes.map(({ file, message, scenario }) => testcase(file, failure(message, scenario))),
+    "</testsuite>\n",
+  ].join("\n");
+}
+
+function textOf(lines: readonly string[]): string {
+  return lines.map((line) => `${sanitizeForTerminal(line)}\n`).join("");
+}

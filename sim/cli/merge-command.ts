@@ -1,0 +1,87 @@
+/** `vigosim merge`: one report of many shards. A shard by itself ends with the same report. */
+import { join } from "node:path";
+import type { Command } from "commander";
+import { jsonLine, jsonText } from "../../src/adapters/terminal/output-formats.ts";
+import { refusalText } from "../../src/adapters/terminal/refusal-text.ts";
+import type { Refusal } from "../../src/core/kernel/refusal.ts";
+import type { Shard } from "../campaign/shard.ts";
+import { allShards, summaryOf } from "../campaign/summary.ts";
+import { campaignJunit, causeText, coverageText, summaryText } from "./campaign-text.ts";
+import { format } from "./option-values.ts";
+import type { OutputFormat } from "./option-values.ts";
+import { canWrite, unwrittenText, writePieces } from "./out-file.ts";
+import { readShard, shardPaths } from "./shard-files.ts";
+
+export interface ReportOptions {
+  readonly out: string;
+  readonly junit?: string;
+  readonly coverage: boolean;
+  readonly output: OutputFormat;
+}
+
+export function addMerge(root: Command): void {
+  const command = root
+    .command("merge")
+    .description("Add up shards of campaigns: each cause of failure once, and what is not played yet.")
+    .argument("<paths...>", "files of shards, or folders with such files below them");
+  withReportOptions(command).action((paths: string[], options: ReportOptions) => merge(paths, options));
+}
+
+export function withReportOptions(command: Command): Command {
+  return command
+    .option("--out <folder>", "where results are written", "campaign")
+    .option("--junit <file>", "write a JUnit report")
+    .option("--coverage", "print the table of fault kind by protocol phase", false)
+    .option("-o, --output <format>", "text, json or jsonl", format, "text")
+    .addHelpText(
+      "after",
+      `
+Exit codes: 0 all seeds passed, 1 some failed, 2 bad usage or files, 3 none failed, but seeds are left.
+
+Examples:
+  vigosim campaign --seeds 1..20000 --minutes 30          and again, until it is done
+  vigosim campaign --seeds 1..200000 --shard 3/8          on the third of eight machines
+  vigosim merge campaign --coverage --junit campaign.xml`,
+    );
+}
+
+function merge(paths: readonly string[], options: ReportOptions): void {
+  const shards: Shard[] = [];
+  for (const path of paths) {
+    const found = shardPaths(path).map(readShard);
+    if (found.length === 0) {
+      const next = "name the folder that vigosim campaign had as --out";
+      return refuse({ code: "SHARD_MISSING", message: "There is no shard below this folder.", value: path, next });
+    }
+    for (const shard of found) {
+      if ("code" in shard) return refuse(shard);
+      shards.push(shard);
+    }
+  }
+  if (canWrite(options)) reportShards(allShards(shards), options);
+}
+
+/** Prints the sum, writes a scenario for each cause, and sets the exit code. */
+export function reportShards(shards: readonly Shard[], { out, junit, coverage, output }: ReportOptions): void {
+  const summary = summaryOf(shards);
+  const { causes, unfinished } = summary;
+  if (output === "text") {
+    const inBytes = shards.some(({ plan }) => plan.bytes);
+    if (coverage) process.stdout.write(coverageText(summary.coverage));
+    process.stdout.write(causes.map((cause) => causeText(cause, out, inBytes)).join("") + summaryText(summary));
+  } else process.stdout.write(output === "json" ? jsonText(summary) : jsonLine(summary));
+  const why = [
+    ...causes.map(({ file, scenario }) => writePieces(join(out, file), [scenario])),
+    junit === undefined ? null : writePieces(junit, [campaignJunit(summary)]),
+  ].find((one) => one !== null);
+  if (unfinished.length > 0) process.exitCode = 3;
+  if (causes.length > 0) process.exitCode = 1;
+  if (why === undefined) return;
+  process.stderr.write(unwrittenText(why));
+  process.exitCode = 2;
+}
+
+export function refuse(refusal: Refusal): void {
+  process.stderr.write(refusalText(refusal));
+  process.exitCode = 2;
+}

@@ -1,0 +1,62 @@
+/** Shards on disk: one file each, replaced whole, so that a process may die at any moment (CP-2). */
+import { readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { randomUUID } from "node:crypto";
+import { basename, join } from "node:path";
+import type { Refusal } from "../../src/core/kernel/refusal.ts";
+import { quoted } from "../../src/core/kernel/text.ts";
+import { seedsOf, shardSchema } from "../campaign/shard.ts";
+import type { Shard } from "../campaign/shard.ts";
+import { whyNot } from "./out-file.ts";
+
+const bytesMax = 64 * 1_048_576;
+
+export function shardPath(folder: string, { plan, shard }: Shard): string {
+  return join(folder, `shard-${shard}-of-${plan.shards}.json`);
+}
+
+/** A file that is named, or those of shards below a folder. */
+export function shardPaths(path: string): string[] {
+  if (!statSync(path).isDirectory()) return [path];
+  return readdirSync(path, { recursive: true, encoding: "utf8" })
+    .filter((name) => /^shard-\d+-of-\d+\.json$/u.test(basename(name)))
+    .map((name) => join(path, name))
+    .sort();
+}
+
+export function readShard(path: string): Shard | Refusal {
+  const status = statSync(path);
+  const { data } = shardSchema.safeParse(status.isFile() && status.size <= bytesMax ? jsonOf(path) : null);
+  if (data !== undefined) {
+    const { first, end } = seedsOf(data);
+    if (data.shard <= data.plan.shards && data.played <= end - first) return data;
+  }
+  const message = "This is not the file of a shard, or it is damaged, or a newer vigosim wrote it.";
+  return {
+    code: "SHARD_UNREADABLE",
+    message,
+    value: path,
+    next: `move ${quoted(path)} away and play that shard again`,
+  };
+}
+
+/** Returns why it failed, or null. */
+export function writeShard(folder: string, shard: Shard): string | null {
+  const aside = join(folder, `.${randomUUID()}`);
+  return whyNot(() => {
+    try {
+      writeFileSync(aside, `${JSON.stringify(shard)}\n`, { flush: true });
+      renameSync(aside, shardPath(folder, shard));
+    } finally {
+      rmSync(aside, { force: true });
+    }
+  });
+}
+
+function jsonOf(path: string): unknown {
+  const text = readFileSync(path, "utf8");
+  try {
+    return JSON.parse(text.trim());
+  } catch {
+    return null;
+  }
+}

@@ -1,0 +1,84 @@
+/** `vigosim campaign` and `merge` as processes. */
+import { spawn, spawnSync } from "node:child_process";
+import { once } from "node:events";
+import { cpSync, existsSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { parse } from "yaml";
+import type { Shard } from "../../sim/campaign/shard.ts";
+import type { Summary } from "../../sim/campaign/summary.ts";
+import { plantViolation } from "../support/planted-violation.ts";
+import { tempFolder } from "../support/temp-folder.ts";
+
+const root = join(import.meta.dirname, "..", "..");
+const programIn = (folder: string): string => join(folder, ".build", "run", "sim", "main.js");
+const shipped = (name: string): unknown => parse(readFileSync(join(root, "docs", "campaign", name), "utf8"));
+
+function vigosim(cwd: string, args: string, top = root): { status: number | null; stdout: string; stderr: string } {
+  return spawnSync(process.execPath, [programIn(top), ...args.split(" ")], { cwd, encoding: "utf8" });
+}
+
+test("CP-2 a killed shard goes on where it was saved, and ends as if it had never stopped", async () => {
+  const cwd = tempFolder();
+  const file = join(cwd, "campaign", "shard-1-of-1.json");
+  const saved = (): Shard => JSON.parse(readFileSync(file, "utf8")) as Shard;
+  const common = "campaign --about membership --aim-every 0 --jobs 1";
+  const child = spawn(process.execPath, [programIn(root), ...`${common} --seeds 1..9999`.split(" ")], { cwd });
+  await expect.poll(() => existsSync(file)).toBe(true);
+  child.kill("SIGKILL");
+  await once(child, "exit");
+  const before = saved().played;
+  expect(vigosim(cwd, `${common} --seeds 1..9999 --minutes 0.01`).status).toBe(3);
+  const { played, coverage } = saved();
+  expect(played).toBeGreaterThan(before);
+  const whole = vigosim(cwd, `${common} --seeds 1..${played} --out whole -o json`);
+  expect([whole.status, (JSON.parse(whole.stdout) as Summary).coverage]).toEqual([0, coverage]);
+
+  expect(vigosim(cwd, `${common} --seeds 1..5`).stderr).toMatch(/^CAMPAIGN_DIFFERS: .* --seeds 1\.\.9999 /u);
+  expect(saved().played).toBe(played);
+  writeFileSync(file, "{");
+  for (const args of [`${common} --seeds 1..9999`, "merge campaign"]) {
+    const { status, stderr } = vigosim(cwd, args);
+    expect([status, stderr.split(":")[0], readFileSync(file, "utf8")]).toEqual([2, "SHARD_UNREADABLE", "{"]);
+  }
+});
+
+test("CP-3 CP-4 one bug in two shards is one cause, with a file that fails", () => {
+  const cwd = tempFolder();
+  for (const name of [".build/run", "package.json"]) cpSync(join(root, name), join(cwd, name), { recursive: true });
+  plantViolation(cwd);
+  for (const shard of [1, 2])
+    expect(vigosim(cwd, `campaign --seeds 1..6 --about membership --jobs 1 --shard ${shard}/3`, cwd).status).toBe(1);
+  const { status, stdout } = vigosim(cwd, "merge campaign --out merged --junit merged.xml");
+  expect([status, stdout.match(/^FAIL {2}I9/gmu)?.length]).toEqual([1, 1]);
+  expect(stdout).toMatch(/^unfinished, 2 seeds left: .* --shard 3\/3 [^]* 4 failed, 1 cause$/mu);
+  expect(readFileSync(join(cwd, "merged.xml"), "utf8").match(/<failure /gu)).toHaveLength(2);
+  expect(vigosim(cwd, /again: vigosim (.*)/u.exec(stdout)?.[1] ?? "", cwd).stdout).toMatch(/^ +I9 /mu);
+});
+
+/** Runs a shipped line once for each value of a variable, and merges. */
+function seedsPlayedBy(line: string, variable: string, values: readonly number[]): [number | null, number] {
+  const cwd = tempFolder();
+  const here = line.replace(/(?:npx )?vigosim/u, `"${process.execPath}" "${programIn(root)}"`);
+  for (const value of values)
+    spawnSync("/bin/sh", ["-c", here], { cwd, env: { SEEDS: "7..8", [variable]: `${value}` } });
+  const { status, stdout } = vigosim(cwd, "merge . -o json");
+  return [status, (JSON.parse(stdout) as Summary).seeds];
+}
+
+test("CP-7 the pods of the Job play one whole campaign", () => {
+  const { spec } = shipped("kubernetes-job.yaml") as {
+    spec: { completions: number; template: { spec: { containers: { command: string[] }[] } } };
+  };
+  const line = spec?.template.spec?.containers[0]?.command?.at(-1) ?? "";
+  const indexes = Array.from({ length: spec?.completions ?? 0 }, (_, index) => index);
+  expect(seedsPlayedBy(line, "JOB_COMPLETION_INDEX", indexes)).toEqual([0, 2]);
+});
+
+test("CP-7 the jobs of the workflow play one whole campaign", () => {
+  const { jobs } = shipped("github-actions.yaml") as {
+    jobs: { shard: { strategy: { matrix: { shard: number[] } }; steps: { run?: string }[] } };
+  };
+  const line = jobs.shard.steps.findLast(({ run }) => run !== undefined)?.run ?? "";
+  expect(seedsPlayedBy(line, "SHARD", jobs.shard.strategy.matrix.shard)).toEqual([0, 2]);
+});

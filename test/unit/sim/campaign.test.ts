@@ -1,0 +1,77 @@
+/** Shards, causes and coverage of campaigns. */
+import { expect, test } from "vitest";
+import { mergeCauses } from "../../../sim/campaign/causes.ts";
+import { cellOf, cellsMet, faultKinds } from "../../../sim/campaign/coverage.ts";
+import { phases } from "../../../sim/campaign/phases.ts";
+import { playSeed } from "../../../sim/campaign/play-seed.ts";
+import { isAimed, newShard, seedsOf, topicOf } from "../../../sim/campaign/shard.ts";
+import type { Plan } from "../../../sim/campaign/shard.ts";
+import { allShards, summaryOf } from "../../../sim/campaign/summary.ts";
+import { eventSchema } from "../../../sim/scenario/grammar.ts";
+
+const plan: Plan = { seeds: [100, 139], topics: ["fleet", "policy"], shards: 4, aim_every: 10, bytes: false };
+const between = (first: number, end: number): number[] => Array.from({ length: end - first }, (_, at) => first + at);
+
+test.each([1, 3, 7, 40, 55])("CP-1 %i shards have each seed once", (shards) => {
+  const parts = between(1, shards + 1).map((shard) => seedsOf({ plan: { ...plan, shards }, shard }));
+  expect(parts.flatMap(({ first, end }) => between(first, end))).toEqual(between(100, 140));
+});
+
+test("CP-1 topics take turns, in aimed runs too", () => {
+  const aimed = between(100, 140).filter((seed) => isAimed(plan, seed));
+  expect(aimed.map((seed) => topicOf(plan, seed))).toEqual(["fleet", "policy", "fleet", "policy"]);
+});
+
+test("CP-3 the same words are two causes when each needs what the other lacks", () => {
+  const found = [
+    ["I1", "wipe", "leave", "crash"],
+    ["I1", "wipe", "leave"],
+    ["I1", "drain"],
+    ["I8", "drain"],
+  ] as const;
+  const causes = found.map(([key, ...needs], seed) => {
+    return { key, needs, message: key, file: `${seed}.yaml`, scenario: "", count: 1, seeds: [seed] };
+  });
+  expect(mergeCauses(causes)).toMatchObject([
+    { file: "1.yaml", count: 2, seeds: [1, 0] },
+    { file: "2.yaml", count: 1 },
+    { file: "3.yaml", count: 1 },
+  ]);
+});
+
+test("CP-4 the furthest copy of a shard counts, a missing one is named, and no seed counts twice", () => {
+  const found = [
+    [1, 10],
+    [1, 4],
+    [2, 10],
+    [4, 3],
+  ] as const;
+  const shards = found.map(([shard, played]) => ({ ...newShard(plan, shard), played }));
+  const overlapping = { ...newShard({ ...plan, seeds: [115, 121], shards: 1 }, 1), played: 7 };
+  const { seeds, unfinished } = summaryOf(allShards([...shards, overlapping]));
+  expect(seeds).toBe(25);
+  expect(unfinished).toEqual([
+    { options: "--seeds 100..139 --shard 3/4 --about fleet,policy --aim-every 10", seeds_left: 10 },
+    { options: "--seeds 100..139 --shard 4/4 --about fleet,policy --aim-every 10", seeds_left: 7 },
+  ]);
+});
+
+test("CP-5 a fault meets what its own bolt is doing at the time", () => {
+  const steps = [eventSchema.parse({ at: "10s", fault: "disk-full", bolt: "b1", until: "20s" })];
+  const cells = cellsMet({ steps }, [
+    { phase: "admit", bolt: "b1", atUs: 9_000_000 },
+    { phase: "drain", bolt: "b1", atUs: 9_990_000 },
+    { phase: "enroll", bolt: "b1", atUs: 15_000_000 },
+    { phase: "publish", bolt: "b2", atUs: 15_000_000 },
+    { phase: "pull", bolt: "b1", atUs: 21_000_000 },
+  ]);
+  expect(cells).toEqual(["disk-full/drain", "disk-full/enroll"]);
+});
+
+test.each(["crash-loop/hand-over", "mtu/pull"])("CP-6 the second run meets %s when no run has", async (cell) => {
+  const all = faultKinds.flatMap((kind) => phases.map((phase) => cellOf(kind, phase)));
+  const aimBy = Object.fromEntries(all.filter((other) => other !== cell).map((other) => [other, 1]));
+  const order = { topic: "fleet", seed: 3, inBytes: false, known: [] } as const;
+  expect((await playSeed({ ...order, aimBy: null })).cells).not.toContain(cell);
+  expect((await playSeed({ ...order, aimBy })).cells).toContain(cell);
+});
