@@ -44,7 +44,7 @@ import { noteAsking } from "./pair-duties.ts";
 
 /**
  * The span over which `envoys` agents connect anew (EV-13). A connection costs some milliseconds, thirty times a
- * check-in, so at most 100 are opened in a second. Past ten thousand it is 40, which leaves time to collect the garbage
+ * check-in, so at most 100 are opened in a second. With 30,000 it is about 50, which leaves time to collect the garbage
  * of a heap that holds them all. Agents that check in every minute or more often are soon back anyway, so there it is
  * 10 while that fits into an interval. Everybody is back within two intervals.
  */
