@@ -9,7 +9,8 @@ import type { TrialServer } from "../../src/programs/trial/trial.ts";
 import { TrialMachine } from "../../src/programs/trial/trial-agent.ts";
 import { managedFile, writeTrialStacks } from "../../src/programs/trial/trial-policy.ts";
 import { lost } from "./keeps.ts";
-import { released, Workshop } from "./spanner.ts";
+import { releases } from "./releases.ts";
+import { Workshop } from "./spanner.ts";
 import type { Answer } from "./spanner.ts";
 import { story } from "./story.mjs";
 import { commandsOf } from "../support/command-tree.ts";
@@ -25,12 +26,12 @@ afterEach(async () => {
   fleet = null;
 });
 
-function read(name: string): string {
-  return readFileSync(join(released, name), "utf8");
+function read(commit: string, name: string): string {
+  return readFileSync(join(import.meta.dirname, commit, name), "utf8");
 }
 
 test("RL-1 every command and option of a release is still taken", async () => {
-  const lines = read("commands.txt").trimEnd().split("\n");
+  const lines = releases.flatMap((commit) => read(commit, "commands.txt").trimEnd().split("\n"));
   const taken = new Set<string>();
   for (const { command, path } of commandsOf()) {
     const names = [command.name(), ...command.aliases()].map((name) =>
@@ -54,22 +55,25 @@ test("RL-1 every command and option of a release is still taken", async () => {
 });
 
 test("RL-2 RL-3 what a release stored opens whole, and every answer keeps what it gave", () => {
-  const then = JSON.parse(read("answers.json")) as readonly Answer[];
-  expect(then).toHaveLength(story.length);
   using workshop = new Workshop();
   const now = workshop.play(programs);
-  const changed = story.flatMap((step, at) => {
+  for (const commit of releases) expect(changedSince(commit, now), commit).toEqual([]);
+});
+
+function changedSince(commit: string, now: readonly Answer[]): string[] {
+  const then = JSON.parse(read(commit, "answers.json")) as readonly Answer[];
+  expect(then).toHaveLength(story.length);
+  return story.flatMap((step, at) => {
     const [before, after] = [then[at] as Answer, now[at] as Answer];
     const places = step.path?.endsWith("/openapi.json")
       ? lostRequests(before.json as Api, after.json as Api)
       : [...lost({ ...before, series: null }, { ...after, series: null }), ...lostSeries(before, after)];
     return places.map((place) => `${step.words?.join(" ") ?? `${step.method} ${step.path}`}: ${place}`);
   });
-  expect(changed).toEqual([]);
-});
+}
 
-/** Which kinds of garbage a process has collected so far is no promise. */
-const garbage = /_gc_duration_seconds.*kind=/u;
+/** Which kinds of garbage a process has collected so far is no promise, nor is the version of a build. */
+const garbage = /_gc_duration_seconds.*kind=|^vigo_build_info/u;
 
 function lostSeries({ series = [] }: Answer, now: Answer): string[] {
   const promised = series.filter((one) => !garbage.test(one));

@@ -13,7 +13,7 @@ const here = import.meta.dirname;
 const root = join(here, "..", "..");
 const maxBuffer = 1 << 26;
 
-/** The folder that holds what a release gave. */
+/** The folder that holds what the first release gave. */
 export const released: string = join(here, "91571c5");
 
 /** The file of each program. */

@@ -188,6 +188,10 @@ export function envoyReport(number: number, over: Partial<EnvoyReport> = {}): En
 }
 
 /** Counts of three envoys, one of which failed. */
+export function envoysAnswer(envoys: readonly EnvoyReport[]): AnswerJson {
+  return json({ type: "envoys", envoys, next: null, complete: true, vector: "", bolts: [] });
+}
+
 export const envoyCounts = {
   total: 3,
   status: { "no-data": 0, converged: 2, degraded: 0, failed: 1 },

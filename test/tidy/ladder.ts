@@ -17,6 +17,7 @@ export const ladder: readonly (readonly string[])[] = [
   [
     ...["src/core/rooms/membership", "src/core/rooms/gossip", "src/core/rooms/envoys", "src/core/rooms/policy"],
     ...["src/core/rooms/query", "src/core/rooms/license", "src/core/rooms/journal", "src/core/agent"],
+    "src/core/rooms/upgrades",
   ],
   ["src/core/rooms/status"],
   ["src/core/bolt"],

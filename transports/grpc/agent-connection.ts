@@ -257,9 +257,7 @@ function isBolt(client: GrpcClient, headers: IncomingHttpHeaders, { door, proven
 }
 
 function unproven(remote: string): Failed {
-  const detail =
-    `BOLT_UNPROVEN: ${remote} does not prove the key of the bolt, so another server answers in its place, ` +
-    "or the bolt went back to a release without proofs";
+  const detail = `BOLT_UNPROVEN: ${remote} does not prove the key of the bolt: it is another server, or was downgraded`;
   return { ok: false, why: "wrong-identity", detail };
 }
 

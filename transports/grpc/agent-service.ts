@@ -4,7 +4,7 @@
  */
 import type { ServiceDefinition } from "@grpc/grpc-js";
 
-export type AgentMethod = "Enrol" | "CheckIn" | "ReportRun" | "DryRun" | "GetFilePart";
+export type AgentMethod = "Enrol" | "CheckIn" | "ReportRun" | "DryRun" | "GetFilePart" | "Upgrade";
 
 export function agentPath(method: AgentMethod | "Stream" | "Prove"): string {
   return `/vigo.agent.v1.VigoAgent/${method}`;
@@ -15,6 +15,7 @@ export const agentServiceDefinition: ServiceDefinition = {
   CheckIn: { path: agentPath("CheckIn"), ...rawMethod(false) },
   ReportRun: { path: agentPath("ReportRun"), ...rawMethod(false) },
   DryRun: { path: agentPath("DryRun"), ...rawMethod(false) },
+  Upgrade: { path: agentPath("Upgrade"), ...rawMethod(false) },
   Prove: { path: agentPath("Prove"), ...rawMethod(false) },
   Stream: { path: agentPath("Stream"), ...rawMethod(true) },
   GetFilePart: { path: agentPath("GetFilePart"), ...rawMethod(false) },

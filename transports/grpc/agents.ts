@@ -57,6 +57,7 @@ const methods: Record<AgentMethod, AgentRequest["type"]> = {
   CheckIn: "check-in",
   ReportRun: "report",
   DryRun: "dry-run",
+  Upgrade: "upgrade",
   GetFilePart: "file-part",
 };
 /** Wait after a refusal for lack of room, ms, and up to as much again, so that agents come back spread. */
@@ -96,6 +97,7 @@ export class Agents {
       ReportRun: unary("ReportRun"),
       GetFilePart: unary("GetFilePart"),
       DryRun: unary("DryRun"),
+      Upgrade: unary("Upgrade"),
       Prove: (call: Unary, done: sendUnaryData<Buffer>) => {
         this.#prove(call, call.getPeer());
         done(null, Buffer.alloc(0));
@@ -326,6 +328,7 @@ export class AgentStream {
       frame.type === "other" ||
       frame.type === "enroll" ||
       frame.type === "dry-run" ||
+      frame.type === "upgrade" ||
       frame.type === "file-part"
     ) {
       return this.end(status.INVALID_ARGUMENT, "a stream carries check-ins, reports and answers to pushes");

@@ -34,6 +34,9 @@ export class StoredFiles {
         const bytes = this.held.get(operation.digest)?.slice(operation.from, operation.from + fileLimits.partBytes);
         return bytes === undefined ? missing : { type: "done", bytes };
       }
+      case "find-program":
+      case "read-program":
+        return missing;
       case "remove":
         for (const digest of operation.digests) this.held.delete(digest);
         return done;

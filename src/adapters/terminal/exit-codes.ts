@@ -57,6 +57,7 @@ const byCode: Readonly<Record<string, ExitCode>> = {
   // The server's mistake, not the caller's.
   ANSWER_INVALID: failed,
   ANSWERS_MISSING: partial,
+  UPGRADE_INCOMPLETE: partial,
   UNAUTHORISED: refused,
   FORBIDDEN: refused,
   AUTH_TOKEN_EXISTS: conflict,

@@ -9,7 +9,7 @@ import { decodeUtf8, encodeUtf8 } from "../kernel/utf8.ts";
 
 hashes.sha512 = sha512;
 
-export type Namespace = "vigo-authors" | "vigo-release" | "vigo-dry-run";
+export type Namespace = "vigo-authors" | "vigo-release" | "vigo-dry-run" | "vigo-upgrade";
 
 export interface SshKey {
   /** Type and base64, as in a .pub file without its comment. */

@@ -11,7 +11,8 @@ import type { SignedProfile } from "../roster/profile.ts";
 import type { SignedRow } from "../roster/row.ts";
 import type { Effect, Ticket } from "./machine.ts";
 
-export type RoomName = "membership" | "gossip" | "envoys" | "policy" | "query" | "license" | "journal" | "status";
+export type RoomName =
+  "membership" | "gossip" | "envoys" | "policy" | "query" | "license" | "journal" | "status" | "upgrades";
 
 /** A continuation as its room gave it; only that room reads it again. */
 export interface Operation {

@@ -23,6 +23,8 @@ import type { LicenseState, PeerReports } from "../rooms/license/licensing.ts";
 import { Query } from "../rooms/query/query.ts";
 import type { QueryState } from "../rooms/query/state.ts";
 import type { FleetTree } from "../fleet-model/fleet-tree.ts";
+import { Upgrades } from "../rooms/upgrades/upgrades.ts";
+import type { UpgradesState } from "../rooms/upgrades/upgrades.ts";
 import type { FleetHead } from "../protocol/fleet.ts";
 import type { OldAgentsPage } from "../protocol/policy.ts";
 import type { EnvoyLocation } from "../protocol/peer.ts";
@@ -51,11 +53,22 @@ export interface RoomStates {
   readonly policy: PolicyState;
   readonly query: QueryState;
   readonly license: LicenseState;
+  readonly upgrades: UpgradesState;
   readonly journal: JournalState;
 }
 export type ContextImages = Readonly<Record<RoomName, ContextImage>>;
 
-const roomNames = ["membership", "gossip", "envoys", "policy", "query", "license", "journal", "status"] as const;
+const roomNames = [
+  "membership",
+  "gossip",
+  "envoys",
+  "policy",
+  "query",
+  "license",
+  "journal",
+  "status",
+  "upgrades",
+] as const;
 
 function byRoom<Value>(make: (name: RoomName) => Value): Record<RoomName, Value> {
   return Object.fromEntries(roomNames.map((name) => [name, make(name)])) as Record<RoomName, Value>;
@@ -70,6 +83,7 @@ export function initialStates(saved: SavedState, files: readonly string[]): Room
     policy: PolicyPublishing.initial(saved, files),
     query: Query.initial(saved.fleetCopies),
     license: Licensing.initial(saved.settings),
+    upgrades: new Map(),
     journal: Journal.initial(saved.settings),
   };
 }
@@ -101,6 +115,7 @@ export class Rooms {
   readonly policy: PolicyPublishing;
   readonly query: Query;
   readonly license: Licensing;
+  readonly upgrades: Upgrades;
   readonly journal: Journal;
   readonly status: Status;
   readonly contexts: Readonly<Record<RoomName, BoltRoomContext>>;
@@ -112,6 +127,7 @@ export class Rooms {
     this.membership = new Membership(states.membership, this.gossip);
     this.envoys = new Envoys(states.envoys);
     this.policy = new PolicyPublishing(states.policy);
+    this.upgrades = new Upgrades(states.upgrades);
     this.query = new Query(states.query, this.gossip, this.envoys.rows);
     world.fleetHead = (): FleetHead => headOf(this.envoys.rows.upToDate(world));
     world.fleetOf = (bolt): FleetTree | null =>
@@ -173,7 +189,9 @@ export class Rooms {
 
   onAgent(call: CallId, envoy: EnvoyId, request: AgentRequest): void {
     if (request.type === "dry-run") return this.policy.onDryRun(call, envoy, request.question, this.contexts.policy);
+    if (request.type === "upgrade") return this.upgrades.onProgress(call, envoy, request, this.contexts.upgrades);
     if (request.type !== "file-part") return this.envoys.onAgent(call, envoy, request, this.contexts.envoys);
+    if (this.upgrades.givePart(call, envoy, request, this.contexts.upgrades)) return;
     const ctx = this.contexts.policy;
     const hostname = hostnameInFleet(this.envoys.ledger, { envoy, hostname: request.hostname }, ctx.world);
     this.policy.onAgentFile(call, hostname, request, ctx);
@@ -211,6 +229,7 @@ export class Rooms {
       policy: this.policy.image(),
       query: this.query.image(),
       license: this.license.image(),
+      upgrades: this.upgrades.image(),
       journal: this.journal.image(),
     };
   }

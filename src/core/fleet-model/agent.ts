@@ -8,6 +8,7 @@ import { plainVersion, softwareLevel } from "../kernel/software-version.ts";
 import type { Hostname } from "../pattern/hostname.ts";
 import type { Catalog } from "../policy/live.ts";
 import type { DryRunCatalog, DryRunQuestion } from "./dry-run.ts";
+import type { UpgradeOffer, UpgradeProgress } from "./upgrade.ts";
 import type { Placement } from "./placement.ts";
 import type { Run } from "./run.ts";
 import type {
@@ -71,11 +72,12 @@ export type AgentRequest =
   /** A part of a file that its catalog names, from any bolt. */
   | { readonly type: "file-part"; readonly hostname: Hostname; readonly digest: string; readonly from: number }
   | { readonly type: "dry-run"; readonly question: DryRunQuestion }
+  | ({ readonly type: "upgrade" } & UpgradeProgress)
   /** A run, reported to the bolt that owns the envoy. */
   | { readonly type: "report"; readonly hostname: Hostname; readonly held: Placement; readonly run: Run };
 
-/** What the core of an agent asks; files are fetched by its runs, and dry runs pass it by. */
-export type ContactRequest = Exclude<AgentRequest, { type: "file-part" | "dry-run" }>;
+/** What the core of an agent asks; files are fetched by its runs, and dry runs and upgrades pass it by. */
+export type ContactRequest = Exclude<AgentRequest, { type: "file-part" | "dry-run" | "upgrade" }>;
 
 export type CheckIn = Extract<AgentRequest, { type: "check-in" }>;
 
@@ -96,6 +98,7 @@ export type AgentReply =
   /** The agent is to take this placement. `isPushed`: and to run now, for an operator. */
   | { readonly type: "placed"; readonly assignment: SignedAssignment; readonly isPushed: boolean }
   | ({ readonly type: "dry-run" } & DryRunCatalog)
+  | ({ readonly type: "upgrade" } & UpgradeOffer)
   /** The agent is to check in again with its receipt. */
   | { readonly type: "show" }
   /** Not now; the placement stays. `ownerAt`: the endpoint of the owner, when that is another bolt. */
@@ -114,6 +117,7 @@ export const replyTexts: Readonly<Record<AgentReply["type"], string>> = {
   placed: "placed",
   show: "show",
   "dry-run": "dry-run",
+  upgrade: "upgrade",
   wait: "wait",
   refused: "refused",
 };

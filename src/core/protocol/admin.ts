@@ -10,6 +10,7 @@ import type { JournalAnswer, JournalRequest } from "./journal.ts";
 import type { LicenseAnswer, LicenseRequest } from "./license.ts";
 import type { MembershipAnswer, MembershipRequest } from "./membership.ts";
 import type { CopyAnswer, CopyRequest } from "./copy.ts";
+import type { UpgradeAnswer, UpgradeRequest } from "./upgrades.ts";
 import type { PlacementAnswer, PlacementRequest } from "./moves.ts";
 import type { PolicyAnswer, PolicyRequest } from "./policy.ts";
 import type { PushAnswer, PushRequest } from "./push.ts";
@@ -27,6 +28,7 @@ export type AdminRequest =
   | LicenseRequest
   | EnrollmentTokenRequest
   | PushRequest
+  | UpgradeRequest
   | PlacementRequest
   | EnvoysRequest
   | RunsRequest;
@@ -41,6 +43,7 @@ export type AdminAnswer =
   | LicenseAnswer
   | EnrollmentTokenAnswer
   | PushAnswer
+  | UpgradeAnswer
   | PlacementAnswer
   | EnvoysAnswer
   | RunsAnswer

@@ -3,6 +3,7 @@
  * lies beside the database, so large files delay no commit, and one that does not fit fails nothing else.
  */
 import type { FileSource } from "../policy/resource.ts";
+import type { AgentProgram } from "../fleet-model/upgrade.ts";
 
 /** Asks for `fileLimits.partBytes` of a file from this byte on, or for the rest. */
 export interface FilePartRequest {
@@ -25,11 +26,14 @@ export type FileOperation =
   /** Drops the parts of the file that was arriving. */
   | { readonly type: "discard" }
   | { readonly type: "read"; readonly digest: string; readonly from: number }
+  /** The agents that the server was installed with are not in the store, and are only read. */
+  | { readonly type: "find-program"; readonly kind: string }
+  | { readonly type: "read-program"; readonly digest: string; readonly from: number }
   | { readonly type: "remove"; readonly digests: readonly string[] };
 
 export type FileOutcome =
-  /** `bytes`: of a read. */
-  | { readonly type: "done"; readonly bytes?: Uint8Array }
+  /** `bytes`: of a read. `program`: the one that was found. */
+  | { readonly type: "done"; readonly bytes?: Uint8Array; readonly program?: AgentProgram }
   /** The file is not there, or has not its digest. `path`: which one of an import. */
   | { readonly type: "missing"; readonly path?: string }
   /** `why`: what the disk said. */

@@ -16,6 +16,7 @@ import type { FetchRequest, FetchReply, ReconcileRequest, ReconcileReply } from 
 import type { SignedProfile } from "../roster/profile.ts";
 import type { Addresses, SignedRow } from "../roster/row.ts";
 import type { Actor } from "./access.ts";
+import type { UpgradeAnswer, UpgradeCall } from "./upgrades.ts";
 import type { Beacon, ChunksPart, ChunksRequest, FleetPart, FleetRequest, SignedBeacon } from "./fleet.ts";
 import type { PageAgents, EnvoyDetail, EnvoyQuery } from "./envoys.ts";
 import type { JournalPeerReply, JournalPeerRequest } from "./journal.ts";
@@ -133,6 +134,7 @@ type BareRequest =
   | { readonly type: "move"; readonly request: MoveRequest }
   /** The reply is `accepted`, and to the last page what the agent found. */
   | ({ readonly type: "dry-run" } & DryRunPage)
+  | UpgradeCall
   /** Asks a fenced bolt to write a RETURN row. */
   | { readonly type: "return"; readonly dryRun: boolean }
   /** Asks which of these envoys of the caller the called bolt has adopted or taken over. */
@@ -207,6 +209,7 @@ export type PeerReply =
   | { readonly type: "arrived"; readonly envoys: readonly EnvoyId[] }
   | { readonly type: "pushed"; readonly report: PushReport }
   | { readonly type: "dry-run"; readonly report: DryRunReport }
+  | UpgradeAnswer
   | { readonly type: "moves"; readonly report: MoveReport }
   /** `row`: the RETURN row; null for a dry run. */
   | { readonly type: "returned"; readonly row: RowId | null; readonly takeovers: readonly RowId[] }

@@ -21,6 +21,7 @@ export const relayedRoles = {
   "envoy-remove": "owner",
   "envoy-replace": "owner",
   "config-publish": "publisher",
+  "envoy-upgrade": "publisher",
   "token-revoke": "enroller",
   "envoy-admit": "enroller",
   reassign: "operator",
@@ -72,6 +73,10 @@ export function relayedOrderOf(request: PeerRequest): RelayedOrder | null {
     case "push": {
       const { type, ...choice } = request.choice;
       return orderOf(type === "all" ? "bolt-push" : "envoys-push", { ...choice, dryRun: request.dryRun });
+    }
+    case "upgrades": {
+      const { order } = request;
+      return order && orderOf("envoy-upgrade", { envoy: order.hostname, key: order.envoy, dryRun: order.dryRun });
     }
     case "move": {
       const { type, ...fields } = request.request;

@@ -287,7 +287,7 @@ export interface RoomContext<Own extends Continuations> {
   verify(key: Uint8Array, bytes: Uint8Array, signature: Uint8Array, continuation: ContinuationOf<Own, "verify">): void;
   /** `loaded` follows. */
   load(query: BoltQuery, continuation: ContinuationOf<Own, "load">): void;
-  /** For the policy room; `fileDone` follows. */
+  /** `fileDone` follows. */
   file(operation: FileOperation, continuation: ContinuationOf<Own, "file">): void;
   /** `replied` always follows, at the latest after `timeout`. */
   call(

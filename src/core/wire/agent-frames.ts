@@ -16,6 +16,7 @@ import { statementLimits } from "../fleet-model/statement.ts";
 import type { Endpoint, SignedFallback, SignedReceipt } from "../fleet-model/statement.ts";
 import { catalogFingerprint } from "../policy/live.ts";
 import { policyLimits } from "../policy/policy.ts";
+import { packUpgradeOffer, packUpgradeProgress, unpackUpgradeOffer, unpackUpgradeProgress } from "./upgrades.ts";
 import { packDryRunCatalog, packDryRunQuestion, unpackDryRunCatalog, unpackDryRunQuestion } from "./dry-runs.ts";
 import * as envoys from "./envoys.ts";
 import { packPlacement } from "./envoys.ts";
@@ -102,6 +103,8 @@ function packedRequest(request: AgentRequest): Exclude<wire.AgentRequest["reques
     }
     case "dry-run":
       return { case: "dryRun", value: packDryRunQuestion(request.question) };
+    case "upgrade":
+      return { case: "upgrade", value: packUpgradeProgress(request) };
     case "check-in": {
       const {
         hostname,
@@ -176,6 +179,8 @@ function unpackedRequest({ request }: wire.AgentRequest, verifier: Verifier, onR
     }
     case "dryRun":
       return { type: "dry-run", question: unpackDryRunQuestion(request.value) };
+    case "upgrade":
+      return { type: "upgrade", ...unpackUpgradeProgress(request.value) };
     case "checkIn": {
       const { hostname, held, receipt, assignment, plea, fingerprint, reported, fallback, push } = request.value;
       const { level, version, authors, foreignList } = request.value;
@@ -233,6 +238,8 @@ function packedReply(reply: AgentReply): Exclude<wire.AgentReply["says"], { case
       return { case: "placed", value: packSigned(reply.assignment) };
     case "dry-run":
       return { case: "dryRun", value: packDryRunCatalog(reply) };
+    case "upgrade":
+      return { case: "upgrade", value: packUpgradeOffer(reply) };
     case "show":
       return { case: "show", value: create(EmptySchema) };
     case "wait": {
@@ -272,6 +279,8 @@ function unpackedReply({ says, isPushed }: wire.AgentReply, verifier: Verifier):
       return { type: "placed", assignment: envoys.requiredStatement(says.value, checkAssignment, verifier), isPushed };
     case "dryRun":
       return { type: "dry-run", ...unpackDryRunCatalog(says.value) };
+    case "upgrade":
+      return { type: "upgrade", ...unpackUpgradeOffer(says.value) };
     case "show":
       return { type: "show" };
     case "wait": {
@@ -307,6 +316,7 @@ const frames = new Map<number, AgentRequest["type"]>([
   [3, "report"],
   [55, "dry-run"],
   [40, "file-part"],
+  [210, "upgrade"],
 ]);
 
 /**

@@ -12,6 +12,7 @@ import { packEnrollmentTokens } from "./enrollment-tokens.ts";
 import type * as wire from "./gen/spanner_pb.ts";
 import { EmptySchema, RefusalSchema, ReplySchema, VoucherUsesReplySchema } from "./gen/spanner_pb.ts";
 import { packJournalReply, unpackJournalReply } from "./journal.ts";
+import { packUpgradeReply, unpackUpgradeReply } from "./upgrades.ts";
 import type { Verifier } from "./signatures.ts";
 import { packMembershipReply, unpackMembershipReply } from "./membership.ts";
 import { unpackEnvoyReply, packLocations, packMoveReport, packOldAgents, packPushReport } from "./moves.ts";
@@ -58,6 +59,8 @@ function packed(reply: PeerReply): Packed {
       return packPlacementReply(reply);
     case "dry-run":
       return { case: "dryRun", value: packDryRunReport(reply.report) };
+    case "upgrades":
+      return { case: "upgrades", value: packUpgradeReply(reply) };
     case "accepted":
       return { case: "took", value: create(EmptySchema) };
     case "refused":
@@ -116,6 +119,8 @@ export function unpackReply({ reply }: wire.Reply, verifier: Verifier): PeerRepl
       return unpackPlacementReply(reply, verifier);
     case "dryRun":
       return { type: "dry-run", report: unpackDryRunReport(reply.value) };
+    case "upgrades":
+      return unpackUpgradeReply(reply.value);
     case "took":
       return { type: "accepted" };
     case "refused":

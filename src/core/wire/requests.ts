@@ -11,6 +11,7 @@ import type * as wire from "./gen/spanner_pb.ts";
 import { EmptySchema, RequestSchema } from "./gen/spanner_pb.ts";
 import { packJournalRequest, unpackActor, unpackJournalRequest } from "./journal.ts";
 import type { Verifier } from "./signatures.ts";
+import { packUpgradeCall, unpackUpgradeCall } from "./upgrades.ts";
 import { packMembershipRequest, unpackMembershipRequest } from "./membership.ts";
 import { unpackMove, unpackEnvoyRequest, packMove, packEnvoyRequest, packPush, unpackPush } from "./moves.ts";
 import { packMovingRequest, unpackMovingRequest } from "./moving.ts";
@@ -68,6 +69,8 @@ function packed(request: PeerRequest): Packed {
       return { case: "push", value: packPush(request) };
     case "dry-run":
       return { case: "dryRun", value: packDryRunPage(request) };
+    case "upgrades":
+      return { case: "upgrades", value: packUpgradeCall(request) };
     case "move":
       return { case: "move", value: packMove(request.request) };
     case "locate":
@@ -136,6 +139,8 @@ function unpacked(request: wire.Request["request"], verifier: Verifier): PeerReq
       return { type: "push", choice: unpackPush(request.value), dryRun: request.value.dryRun };
     case "dryRun":
       return { type: "dry-run", ...unpackDryRunPage(request.value) };
+    case "upgrades":
+      return unpackUpgradeCall(request.value);
     case "move":
       return { type: "move", request: unpackMove(request.value) };
     case "locate":

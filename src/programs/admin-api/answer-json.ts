@@ -17,6 +17,7 @@ import { enrollmentTokenId } from "../../core/fleet-model/statement.ts";
 import { encodeBundle } from "../../core/wire/bundle.ts";
 import { plain } from "./plain-json.ts";
 import type { CopyJson } from "./copy-json.ts";
+import type { UpgradesJson } from "./upgrade-verbs.ts";
 import { encodeToken } from "../../core/wire/token-text.ts";
 import type { AccessAnswerJson } from "./access-json.ts";
 import { journalJson, isJournalAnswer } from "./journal-json.ts";
@@ -46,6 +47,7 @@ import type { KeyAnswerJson } from "./key-json.ts";
 
 /** An answer in JSON. `refused` comes with an HTTP status above 399, everything else with 200. */
 export type AnswerJson =
+  | UpgradesJson
   | KeyAnswerJson
   | JournalJson
   | CopyJson

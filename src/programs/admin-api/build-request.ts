@@ -17,6 +17,7 @@ import { envoyRequests } from "./envoy-verbs.ts";
 import { journalRequests } from "./journal-verbs.ts";
 import { placementRequests } from "./placement-verbs.ts";
 import { pushRequests } from "./push-verbs.ts";
+import { upgradeRequests } from "./upgrade-verbs.ts";
 import type { ParsedInput, VerbName } from "./verbs.ts";
 import type { WebVerb } from "./web-verbs.ts";
 import { stacksRequests } from "./stacks-verbs.ts";
@@ -82,6 +83,7 @@ const requestBuilders: RequestBuilders = {
   ...journalRequests,
   ...copyRequests,
   ...pushRequests,
+  ...upgradeRequests,
   ...keyRequests,
   ...configRequests,
   ...stacksRequests,

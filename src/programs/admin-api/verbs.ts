@@ -12,6 +12,7 @@ import { journalInputs, journalVerbs } from "./journal-verbs.ts";
 import { placementInputs, placementVerbs } from "./placement-verbs.ts";
 import { copyInputs, copyVerbs } from "./copy-verbs.ts";
 import { pushInputs, pushVerbs } from "./push-verbs.ts";
+import { upgradeInputs, upgradeVerbs } from "./upgrade-verbs.ts";
 import { webInputs, webVerbs } from "./web-verbs.ts";
 import { keyInputs, keyVerbs } from "./key-verbs.ts";
 import { bolt, cut, dryRun, hex, key, rowId } from "./words.ts";
@@ -106,6 +107,7 @@ export const inputs = {
   ...journalInputs,
   ...copyInputs,
   ...pushInputs,
+  ...upgradeInputs,
   ...keyInputs,
   ...configInputs,
   ...stacksInputs,
@@ -210,6 +212,7 @@ export const verbs: { readonly [Name in VerbName]: Verb } = {
   ...journalVerbs,
   ...copyVerbs,
   ...pushVerbs,
+  ...upgradeVerbs,
   ...keyVerbs,
   ...configVerbs,
   ...stacksVerbs,

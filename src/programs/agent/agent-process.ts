@@ -24,7 +24,7 @@ import type { AuthorsGate } from "./authors/gate.ts";
 /** A request to one bolt, encoded. */
 export interface BoltRequest {
   readonly endpoint: BoltEndpoint;
-  readonly method: "Enrol" | "CheckIn" | "ReportRun" | "DryRun" | "GetFilePart";
+  readonly method: "Enrol" | "CheckIn" | "ReportRun" | "DryRun" | "GetFilePart" | "Upgrade";
   readonly bytes: Uint8Array;
   readonly timeoutMs: number;
   /** Sent to the agent's owner, over the connection that stays open. */
@@ -84,6 +84,7 @@ const methods = {
   "check-in": "CheckIn",
   report: "ReportRun",
   "dry-run": "DryRun",
+  upgrade: "Upgrade",
   "file-part": "GetFilePart",
 } as const;
 

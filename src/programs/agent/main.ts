@@ -25,7 +25,7 @@ import { enroll } from "./enroll.ts";
 import type { AskOptions } from "./enroll.ts";
 import { addCommonFlags, badUsage, hostnameOf, logFormatOf, foldersOf, folderFlagsText } from "./options.ts";
 import type { CommonFlags } from "./options.ts";
-import { run } from "./run.ts";
+import { runUpgradable } from "./upgrade/upgradable-run.ts";
 import { StateDir } from "./state-dir.ts";
 import { pinOf, savePin } from "./authors/pin.ts";
 
@@ -174,7 +174,7 @@ async function enrollHere(options: EnrollFlags): Promise<ExitCode> {
   return exitCodes.done;
 }
 
-async function runHere(options: RunFlags): Promise<ExitCode> {
+async function runHere(options: RunFlags): Promise<number> {
   const { log, state, root } = openState(options);
   const write = (text: string): void => void process.stdout.write(text);
   const { policy: version = null } = options;
@@ -188,7 +188,7 @@ async function runHere(options: RunFlags): Promise<ExitCode> {
     process.once("SIGINT", resolve);
   });
   const openConnections = await loadConnections();
-  return run({ state, root, log, write, openConnections, once: options.once === true, stopRequested });
+  return runUpgradable({ state, root, log, write, openConnections, once: options.once === true, stopRequested });
 }
 
 async function statusHere(options: StatusFlags): Promise<ExitCode> {
@@ -261,7 +261,7 @@ function fileMissing(path: string): never {
 }
 
 /** Runs a command; a refusal goes to stderr. */
-async function runCommand(command: () => ExitCode | Promise<ExitCode>): Promise<void> {
+async function runCommand(command: () => Promise<number>): Promise<void> {
   try {
     process.exitCode = await command();
   } catch (caught) {

@@ -2,6 +2,7 @@
  * `vigo run`: applies the policy of the agent's bolt until a signal ends it. `--once`: one check-in, one run and its
  * report.
  */
+import { setImmediate as nextTurn } from "node:timers/promises";
 import type { AppliedRun } from "../../core/fleet-model/run.ts";
 import type { AgentReply } from "../../core/fleet-model/agent.ts";
 import { exitCodeOf, exitCodes } from "../../adapters/terminal/exit-codes.ts";
@@ -22,7 +23,7 @@ import { refusalOf, refusalLine } from "./resources/resource-refusal.ts";
 import type { StateDir } from "./state-dir.ts";
 import { AuthorsGate } from "./authors/gate.ts";
 
-export interface RunOptions extends Pick<AgentOptions, "openConnections"> {
+export interface RunOptions extends Pick<AgentOptions, "openConnections" | "version"> {
   readonly state: StateDir;
   readonly root: string | null;
   readonly log: Log;
@@ -30,6 +31,8 @@ export interface RunOptions extends Pick<AgentOptions, "openConnections"> {
   readonly once: boolean;
   /** Resolves when a signal asks for the end. */
   readonly stopRequested: Promise<void>;
+  /** The same, but the run under way has all the time it needs. */
+  readonly pauseRequested?: Promise<unknown>;
 }
 
 /** Time for the run under way after a signal (T54), and then for its last program. */
@@ -69,6 +72,7 @@ async function runUntilStopped(options: RunOptions, atStart: Machine, log: Log):
     enrollment: null,
     gate,
     isOnce: options.once,
+    version: options.version,
     apply: async (catalogAndTrigger) => {
       deferred = [];
       const defer = (step: DeferredStep): void => void deferred.push(step);
@@ -101,6 +105,7 @@ async function runUntilStopped(options: RunOptions, atStart: Machine, log: Log):
     },
   });
   log.info("running", { envoy: agent.envoy, hostname: machine.hostname, version: softwareVersion });
+  void options.pauseRequested?.then(() => dryRuns.inTurn(() => nextTurn(null))).then(end);
   const failed = await Promise.race([over, options.stopRequested.then(() => null)]);
   shutdown.abort();
   const graceTimer = setTimeout(() => cancel.abort(), graceMs);

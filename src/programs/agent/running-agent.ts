@@ -64,6 +64,8 @@ export interface AgentOptions {
   readonly isOnce: boolean;
   /** That of the state directory, where others use it too. */
   readonly gate?: AuthorsGate;
+  /** What it tells its bolt instead of its own version. */
+  readonly version?: string | undefined;
   readonly onStep: (reply: AgentReply | null) => void;
   readonly onApplied: (applied: AppliedRun) => void;
   readonly onFailed: (caught: Error) => void;
@@ -118,6 +120,7 @@ export function startAgent(options: AgentOptions): RunningAgent {
     signer: signerOf(signatures, key),
     verifier: signatures,
     gate,
+    version: options.version,
     onStep: (reply) => {
       unsaved.catchUp();
       if (reply?.type === "same" || reply?.type === "policy") {

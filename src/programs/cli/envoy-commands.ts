@@ -11,6 +11,7 @@ import { envoyWords } from "../admin-api/words.ts";
 import { attachList, attachShow, missingIn, unanswered, withExample, wideOnly } from "./actions.ts";
 import { addCount } from "./envoy-count.ts";
 import type { FilterOptions } from "./envoy-filter.ts";
+import { addEnvoysUpgrade } from "./envoy-upgrade.ts";
 import { filterOf, filterOptions, isFiltered } from "./envoy-filter.ts";
 import { addEnvoyOutCommands } from "./envoy-out-commands.ts";
 import { addEnvoyTokenCommands } from "./envoy-token-commands.ts";
@@ -54,6 +55,7 @@ export function addEnvoyCommands(root: Command, host: CliHost): void {
   addEnvoyAdmit(group, host);
   addEnvoyTokenCommands(group, host);
   addEnvoysPush(root, group, host);
+  addEnvoysUpgrade(group, host);
 }
 
 /** `spanner bolt envoys B`. */

@@ -5,6 +5,7 @@
 import type { AnswerJson } from "../admin-api/answer-json.ts";
 import type { Finding } from "../../adapters/terminal/finding.ts";
 import type { AuthorsOutput } from "./authors/listing.ts";
+import type { UpgradeOutput } from "./envoy-upgrade.ts";
 import type { Signatures } from "./publish-output.ts";
 import type { PairJson, PrimaryJson } from "../../adapters/terminal/pair-json.ts";
 
@@ -95,6 +96,7 @@ export interface VerbOutputs {
   readonly "envoys token create": MutationOutput<"voucher", "voucher" | "doors" | "token">;
   readonly "envoys token list": Answer<"vouchers">["vouchers"];
   readonly "envoys token uses": Answer<"token-envoys">["envoys"];
+  readonly "envoys upgrade": UpgradeOutput;
   readonly "envoys admit": MutationOutput<"envoy-admitted", "envoy" | "hostname">;
   readonly "envoys token revoke": MutationOutput<"voucher-revoked", "voucher">;
   readonly "envoys remove": (Omit<AnswerFields<"taken-out">, "dryRun"> & DryRunFields) | Removed;

@@ -11,6 +11,8 @@ import { join } from "node:path";
 import { hasRoomFor, makeFolder, secretFileMode, secretFolderMode } from "../../adapters/os/files.ts";
 import { NotPlain, openPlainFile } from "../../adapters/os/plain-file.ts";
 import { Refused, storageRefusal, systemCode } from "../../adapters/os/refused.ts";
+import { AgentFiles } from "./agent-files.ts";
+import { performOnPrograms } from "./program-files.ts";
 import type { FilePort } from "../../core/driver/ports.ts";
 import { assertNever } from "../../core/kernel/assert.ts";
 import { fileLimits } from "../../core/policy/file-source.ts";
@@ -41,6 +43,7 @@ export function uploadsFolder(dataDir: string): string {
 export class FileStore implements FilePort {
   /** The digests of the files at the opening. */
   readonly saved: readonly string[];
+  readonly agents: AgentFiles;
   readonly #folder: string;
   readonly #stacks: string;
   readonly #uploads: string;
@@ -50,6 +53,7 @@ export class FileStore implements FilePort {
 
   /** Removes what a crash left half written. The folder is made with its first file. Throws `Refused` of storage. */
   constructor(dataDir: string) {
+    this.agents = new AgentFiles(dataDir);
     this.#folder = fileStoreFolder(dataDir);
     this.#stacks = join(dataDir, stacksFolder);
     this.#uploads = uploadsFolder(dataDir);
@@ -82,6 +86,9 @@ export class FileStore implements FilePort {
         return this.#inTurn(() => this.#remove([arriving]));
       case "read":
         return this.#read(operation);
+      case "find-program":
+      case "read-program":
+        return this.agents.list().then((files) => performOnPrograms(files, operation));
       case "remove":
         return this.#inTurn(() => this.#remove(operation.digests));
       default:

@@ -40,7 +40,6 @@ import type { StatusReport } from "../../core/protocol/status.ts";
 import type { AdminAnswer, AdminRequest } from "../../core/protocol/admin.ts";
 import type { Note } from "../../core/rooms/context.ts";
 import type { BootstrapOptions } from "../admin-api/bootstrap-routes.ts";
-import { AgentFiles } from "./agent-files.ts";
 import { apiUrlOf, boltConfigOf, liveSettingsOf, webUrlOf } from "./bolt-config.ts";
 import { bindRefused, hostOf } from "./listening.ts";
 import { LiveFolder } from "./live-folder.ts";
@@ -321,9 +320,8 @@ export class RunningServer {
   }
 
   #bootstrap(): BootstrapOptions {
-    const { config } = this.#options.ctx;
-    const files = new AgentFiles(config.dataDir);
-    return { url: () => apiUrlOf(config, this.apiPort), tlsPin: () => this.#tlsPin, agents: () => files.list() };
+    const { config, files } = this.#options.ctx;
+    return { url: () => apiUrlOf(config, this.apiPort), tlsPin: () => this.#tlsPin, agents: () => files.agents.list() };
   }
 
   #ready(): Readiness {

@@ -15,7 +15,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file agent.proto.
  */
 export const file_agent: GenFile = /*@__PURE__*/
-  fileDesc("CgthZ2VudC5wcm90bxINdmlnby5hZ2VudC52MSILCglOb01lc3NhZ2UinwIKDEFnZW50UmVxdWVzdBIlCgVlbnJvbBgBIAEoCzIULnZpZ28uYWdlbnQudjEuRW5yb2xIABIqCghjaGVja19pbhgCIAEoCzIWLnZpZ28uYWdlbnQudjEuQ2hlY2tJbkgAEicKBnJlcG9ydBgDIAEoCzIVLnZpZ28uYWdlbnQudjEuUmVwb3J0SAASJQoGcHVzaGVkGBkgASgLMhMudmlnby5hZ2VudC52MS5QdXNoSAASMAoHZHJ5X3J1bhg3IAEoCzIdLnZpZ28uYWdlbnQudjEuRHJ5UnVuUXVlc3Rpb25IABIvCglmaWxlX3BhcnQYKCABKAsyGi52aWdvLmFnZW50LnYxLkdldEZpbGVQYXJ0SABCCQoHcmVxdWVzdCInCgRQdXNoEg4KBm51bWJlchgBIAEoDRIPCgdkcnlfcnVuGDcgASgNIrgCCg5EcnlSdW5RdWVzdGlvbhI8CglwdWJsaXNoZWQYASABKAsyJy52aWdvLmFnZW50LnYxLkRyeVJ1blF1ZXN0aW9uLlB1Ymxpc2hlZEgAEg0KA2pvYhgCIAEoDUgAEjYKBnJlc3VsdBgDIAEoCzIkLnZpZ28uYWdlbnQudjEuRHJ5UnVuUXVlc3Rpb24uUmVzdWx0SAAaPwoJUHVibGlzaGVkEhAKCGhvc3RuYW1lGAEgASgJEhQKB3ZlcnNpb24YAiABKAlIAIgBAUIKCghfdmVyc2lvbhpUCgZSZXN1bHQSCwoDam9iGAEgASgNEjIKBnJlcG9ydBgCIAEoCzIdLnZpZ28uc3Bhbm5lci52MS5EcnlSdW5SZXBvcnRIAIgBAUIJCgdfcmVwb3J0QgoKCHF1ZXN0aW9uInYKDURyeVJ1bkNhdGFsb2cSEAoIaG9zdG5hbWUYASABKAkSDwoHdmVyc2lvbhgCIAEoBBIPCgdpc19saXZlGAMgASgIEhQKB2NhdGFsb2cYBCABKAxIAIgBARIPCgdzaWduaW5nGFUgASgMQgoKCF9jYXRhbG9nIpABCgVFbnJvbBIQCghob3N0bmFtZRgBIAEoCRIoCgd2b3VjaGVyGAIgASgLMhcudmlnby5zcGFubmVyLnYxLlNlYWxlZBINCgVhZ2FpbhgDIAEoCBIwCgdyZW5hbWVzGDwgASgLMhoudmlnby5zcGFubmVyLnYxLlBsYWNlbWVudEgAiAEBQgoKCF9yZW5hbWVzIoQDCgdDaGVja0luEhAKCGhvc3RuYW1lGAEgASgJEigKBGhlbGQYAiABKAsyGi52aWdvLnNwYW5uZXIudjEuUGxhY2VtZW50Ei0KB3JlY2VpcHQYAyABKAsyFy52aWdvLnNwYW5uZXIudjEuU2VhbGVkSACIAQESKgoEcGxlYRgEIAEoCzIXLnZpZ28uc3Bhbm5lci52MS5TZWFsZWRIAYgBARITCgtmaW5nZXJwcmludBgFIAEoDBIQCghyZXBvcnRlZBgGIAEoBBIQCghmYWxsYmFjaxgHIAEoBBIwCgphc3NpZ25tZW50GAggASgLMhcudmlnby5zcGFubmVyLnYxLlNlYWxlZEgCiAEBEgwKBHB1c2gYCSABKAQSDQoFbGV2ZWwYCiABKA0SDwoHdmVyc2lvbhgLIAEoDBIPCgdhdXRob3JzGFUgASgJEhQKDGZvcmVpZ25fbGlzdBhfIAEoCEIKCghfcmVjZWlwdEIHCgVfcGxlYUINCgtfYXNzaWdubWVudCJfCgZSZXBvcnQSEAoIaG9zdG5hbWUYASABKAkSKAoEaGVsZBgCIAEoCzIaLnZpZ28uc3Bhbm5lci52MS5QbGFjZW1lbnQSCwoDcnVuGAMgASgMEgwKBG1vcmUYBCABKAwiSwoLR2V0RmlsZVBhcnQSEAoIaG9zdG5hbWUYASABKAkSKgoEcGFydBgCIAEoCzIcLnZpZ28uc3Bhbm5lci52MS5GaWxlUGFydEFzayLZAwoKQWdlbnRSZXBseRIrCghlbnJvbGxlZBgBIAEoCzIXLnZpZ28uYWdlbnQudjEuRW5yb2xsZWRIABIjCgRzYW1lGAIgASgLMhMudmlnby5hZ2VudC52MS5TYW1lSAASKQoGcGxhY2VkGAMgASgLMhcudmlnby5zcGFubmVyLnYxLlNlYWxlZEgAEiYKBHNob3cYBCABKAsyFi52aWdvLnNwYW5uZXIudjEuRW1wdHlIABIjCgR3YWl0GAUgASgLMhMudmlnby5hZ2VudC52MS5XYWl0SAASKwoHcmVmdXNlZBgGIAEoCzIYLnZpZ28uc3Bhbm5lci52MS5SZWZ1c2FsSAASJwoGcG9saWN5GAcgASgLMhUudmlnby5hZ2VudC52MS5Qb2xpY3lIABIlCgVub3RlZBgIIAEoCzIULnZpZ28uYWdlbnQudjEuTm90ZWRIABIjCgRwdXNoGBkgASgLMhMudmlnby5hZ2VudC52MS5QdXNoSAASLwoHZHJ5X3J1bhg3IAEoCzIcLnZpZ28uYWdlbnQudjEuRHJ5UnVuQ2F0YWxvZ0gAEhMKCWZpbGVfcGFydBgoIAEoDEgAEhEKCWlzX3B1c2hlZBgaIAEoCEIGCgRzYXlzInQKCEVucm9sbGVkEisKCmFzc2lnbm1lbnQYASABKAsyFy52aWdvLnNwYW5uZXIudjEuU2VhbGVkEi4KCGZhbGxiYWNrGAIgASgLMhcudmlnby5zcGFubmVyLnYxLlNlYWxlZEgAiAEBQgsKCV9mYWxsYmFjayK+AQoEU2FtZRIPCgduZXh0X21zGAEgASgNEi4KCGZhbGxiYWNrGAIgASgLMhcudmlnby5zcGFubmVyLnYxLlNlYWxlZEgAiAEBEhEKCXdhbnRzX3J1bhgDIAEoCBIMCgRwdXNoGBQgASgEEhEKCXNwcmVhZF9tcxgVIAEoDRIUCgtoYXNfc3RhbmRieRi+ASABKAgSDQoFbGV2ZWwYFiABKA0SDwoHc2lnbmluZxhVIAEoDEILCglfZmFsbGJhY2si8wEKBlBvbGljeRIPCgduZXh0X21zGAEgASgNEi4KCGZhbGxiYWNrGAIgASgLMhcudmlnby5zcGFubmVyLnYxLlNlYWxlZEgAiAEBEhEKCXdhbnRzX3J1bhgDIAEoCBIPCgd2ZXJzaW9uGAQgASgEEhQKB2NhdGFsb2cYBSABKAxIAYgBARIMCgRwdXNoGBQgASgEEhEKCXNwcmVhZF9tcxgVIAEoDRIUCgtoYXNfc3RhbmRieRi+ASABKAgSDQoFbGV2ZWwYFiABKA0SDwoHc2lnbmluZxhVIAEoDEILCglfZmFsbGJhY2tCCgoIX2NhdGFsb2ciFQoFTm90ZWQSDAoEbGFzdBgBIAEoBCJ+CgRXYWl0EhAKCHJldHJ5X21zGAEgASgNEikKB3JlZnVzYWwYAiABKAsyGC52aWdvLnNwYW5uZXIudjEuUmVmdXNhbBIsCghvd25lcl9hdBgDIAEoCzIVLnZpZ28uYWdlbnQudjEuRG9vckF0SACIAQFCCwoJX293bmVyX2F0IiwKBkRvb3JBdBIRCglhZGRyZXNzZXMYASADKAkSDwoHdGxzX3BpbhgCIAEoCTLgAwoJVmlnb0FnZW50Ej8KBUVucm9sEhsudmlnby5hZ2VudC52MS5BZ2VudFJlcXVlc3QaGS52aWdvLmFnZW50LnYxLkFnZW50UmVwbHkSQQoHQ2hlY2tJbhIbLnZpZ28uYWdlbnQudjEuQWdlbnRSZXF1ZXN0Ghkudmlnby5hZ2VudC52MS5BZ2VudFJlcGx5EkMKCVJlcG9ydFJ1bhIbLnZpZ28uYWdlbnQudjEuQWdlbnRSZXF1ZXN0Ghkudmlnby5hZ2VudC52MS5BZ2VudFJlcGx5EkAKBkRyeVJ1bhIbLnZpZ28uYWdlbnQudjEuQWdlbnRSZXF1ZXN0Ghkudmlnby5hZ2VudC52MS5BZ2VudFJlcGx5EkQKBlN0cmVhbRIbLnZpZ28uYWdlbnQudjEuQWdlbnRSZXF1ZXN0Ghkudmlnby5hZ2VudC52MS5BZ2VudFJlcGx5KAEwARJFCgtHZXRGaWxlUGFydBIbLnZpZ28uYWdlbnQudjEuQWdlbnRSZXF1ZXN0Ghkudmlnby5hZ2VudC52MS5BZ2VudFJlcGx5EjsKBVByb3ZlEhgudmlnby5hZ2VudC52MS5Ob01lc3NhZ2UaGC52aWdvLmFnZW50LnYxLk5vTWVzc2FnZWIGcHJvdG8z", [file_spanner]);
+  fileDesc("CgthZ2VudC5wcm90bxINdmlnby5hZ2VudC52MSILCglOb01lc3NhZ2Ui0wIKDEFnZW50UmVxdWVzdBIlCgVlbnJvbBgBIAEoCzIULnZpZ28uYWdlbnQudjEuRW5yb2xIABIqCghjaGVja19pbhgCIAEoCzIWLnZpZ28uYWdlbnQudjEuQ2hlY2tJbkgAEicKBnJlcG9ydBgDIAEoCzIVLnZpZ28uYWdlbnQudjEuUmVwb3J0SAASJQoGcHVzaGVkGBkgASgLMhMudmlnby5hZ2VudC52MS5QdXNoSAASMAoHZHJ5X3J1bhg3IAEoCzIdLnZpZ28uYWdlbnQudjEuRHJ5UnVuUXVlc3Rpb25IABIvCglmaWxlX3BhcnQYKCABKAsyGi52aWdvLmFnZW50LnYxLkdldEZpbGVQYXJ0SAASMgoHdXBncmFkZRjSASABKAsyHi52aWdvLmFnZW50LnYxLlVwZ3JhZGVQcm9ncmVzc0gAQgkKB3JlcXVlc3QiJwoEUHVzaBIOCgZudW1iZXIYASABKA0SDwoHZHJ5X3J1bhg3IAEoDSK4AgoORHJ5UnVuUXVlc3Rpb24SPAoJcHVibGlzaGVkGAEgASgLMicudmlnby5hZ2VudC52MS5EcnlSdW5RdWVzdGlvbi5QdWJsaXNoZWRIABINCgNqb2IYAiABKA1IABI2CgZyZXN1bHQYAyABKAsyJC52aWdvLmFnZW50LnYxLkRyeVJ1blF1ZXN0aW9uLlJlc3VsdEgAGj8KCVB1Ymxpc2hlZBIQCghob3N0bmFtZRgBIAEoCRIUCgd2ZXJzaW9uGAIgASgJSACIAQFCCgoIX3ZlcnNpb24aVAoGUmVzdWx0EgsKA2pvYhgBIAEoDRIyCgZyZXBvcnQYAiABKAsyHS52aWdvLnNwYW5uZXIudjEuRHJ5UnVuUmVwb3J0SACIAQFCCQoHX3JlcG9ydEIKCghxdWVzdGlvbiJ2Cg1EcnlSdW5DYXRhbG9nEhAKCGhvc3RuYW1lGAEgASgJEg8KB3ZlcnNpb24YAiABKAQSDwoHaXNfbGl2ZRgDIAEoCBIUCgdjYXRhbG9nGAQgASgMSACIAQESDwoHc2lnbmluZxhVIAEoDEIKCghfY2F0YWxvZyI7Cg9VcGdyYWRlUHJvZ3Jlc3MSDAoEa2luZBgBIAEoCRINCgVzdGF0ZRgCIAEoDRILCgN3aHkYAyABKAkiTgoMVXBncmFkZU9mZmVyEg8KB3ZlcnNpb24YASABKAkSDgoGZGlnZXN0GAIgASgMEgwKBHNpemUYAyABKA0SDwoHc2lnbmluZxgEIAEoDCKQAQoFRW5yb2wSEAoIaG9zdG5hbWUYASABKAkSKAoHdm91Y2hlchgCIAEoCzIXLnZpZ28uc3Bhbm5lci52MS5TZWFsZWQSDQoFYWdhaW4YAyABKAgSMAoHcmVuYW1lcxg8IAEoCzIaLnZpZ28uc3Bhbm5lci52MS5QbGFjZW1lbnRIAIgBAUIKCghfcmVuYW1lcyKEAwoHQ2hlY2tJbhIQCghob3N0bmFtZRgBIAEoCRIoCgRoZWxkGAIgASgLMhoudmlnby5zcGFubmVyLnYxLlBsYWNlbWVudBItCgdyZWNlaXB0GAMgASgLMhcudmlnby5zcGFubmVyLnYxLlNlYWxlZEgAiAEBEioKBHBsZWEYBCABKAsyFy52aWdvLnNwYW5uZXIudjEuU2VhbGVkSAGIAQESEwoLZmluZ2VycHJpbnQYBSABKAwSEAoIcmVwb3J0ZWQYBiABKAQSEAoIZmFsbGJhY2sYByABKAQSMAoKYXNzaWdubWVudBgIIAEoCzIXLnZpZ28uc3Bhbm5lci52MS5TZWFsZWRIAogBARIMCgRwdXNoGAkgASgEEg0KBWxldmVsGAogASgNEg8KB3ZlcnNpb24YCyABKAwSDwoHYXV0aG9ycxhVIAEoCRIUCgxmb3JlaWduX2xpc3QYXyABKAhCCgoIX3JlY2VpcHRCBwoFX3BsZWFCDQoLX2Fzc2lnbm1lbnQiXwoGUmVwb3J0EhAKCGhvc3RuYW1lGAEgASgJEigKBGhlbGQYAiABKAsyGi52aWdvLnNwYW5uZXIudjEuUGxhY2VtZW50EgsKA3J1bhgDIAEoDBIMCgRtb3JlGAQgASgMIksKC0dldEZpbGVQYXJ0EhAKCGhvc3RuYW1lGAEgASgJEioKBHBhcnQYAiABKAsyHC52aWdvLnNwYW5uZXIudjEuRmlsZVBhcnRBc2siigQKCkFnZW50UmVwbHkSKwoIZW5yb2xsZWQYASABKAsyFy52aWdvLmFnZW50LnYxLkVucm9sbGVkSAASIwoEc2FtZRgCIAEoCzITLnZpZ28uYWdlbnQudjEuU2FtZUgAEikKBnBsYWNlZBgDIAEoCzIXLnZpZ28uc3Bhbm5lci52MS5TZWFsZWRIABImCgRzaG93GAQgASgLMhYudmlnby5zcGFubmVyLnYxLkVtcHR5SAASIwoEd2FpdBgFIAEoCzITLnZpZ28uYWdlbnQudjEuV2FpdEgAEisKB3JlZnVzZWQYBiABKAsyGC52aWdvLnNwYW5uZXIudjEuUmVmdXNhbEgAEicKBnBvbGljeRgHIAEoCzIVLnZpZ28uYWdlbnQudjEuUG9saWN5SAASJQoFbm90ZWQYCCABKAsyFC52aWdvLmFnZW50LnYxLk5vdGVkSAASIwoEcHVzaBgZIAEoCzITLnZpZ28uYWdlbnQudjEuUHVzaEgAEi8KB2RyeV9ydW4YNyABKAsyHC52aWdvLmFnZW50LnYxLkRyeVJ1bkNhdGFsb2dIABITCglmaWxlX3BhcnQYKCABKAxIABIvCgd1cGdyYWRlGNIBIAEoCzIbLnZpZ28uYWdlbnQudjEuVXBncmFkZU9mZmVySAASEQoJaXNfcHVzaGVkGBogASgIQgYKBHNheXMidAoIRW5yb2xsZWQSKwoKYXNzaWdubWVudBgBIAEoCzIXLnZpZ28uc3Bhbm5lci52MS5TZWFsZWQSLgoIZmFsbGJhY2sYAiABKAsyFy52aWdvLnNwYW5uZXIudjEuU2VhbGVkSACIAQFCCwoJX2ZhbGxiYWNrIr4BCgRTYW1lEg8KB25leHRfbXMYASABKA0SLgoIZmFsbGJhY2sYAiABKAsyFy52aWdvLnNwYW5uZXIudjEuU2VhbGVkSACIAQESEQoJd2FudHNfcnVuGAMgASgIEgwKBHB1c2gYFCABKAQSEQoJc3ByZWFkX21zGBUgASgNEhQKC2hhc19zdGFuZGJ5GL4BIAEoCBINCgVsZXZlbBgWIAEoDRIPCgdzaWduaW5nGFUgASgMQgsKCV9mYWxsYmFjayLzAQoGUG9saWN5Eg8KB25leHRfbXMYASABKA0SLgoIZmFsbGJhY2sYAiABKAsyFy52aWdvLnNwYW5uZXIudjEuU2VhbGVkSACIAQESEQoJd2FudHNfcnVuGAMgASgIEg8KB3ZlcnNpb24YBCABKAQSFAoHY2F0YWxvZxgFIAEoDEgBiAEBEgwKBHB1c2gYFCABKAQSEQoJc3ByZWFkX21zGBUgASgNEhQKC2hhc19zdGFuZGJ5GL4BIAEoCBINCgVsZXZlbBgWIAEoDRIPCgdzaWduaW5nGFUgASgMQgsKCV9mYWxsYmFja0IKCghfY2F0YWxvZyIVCgVOb3RlZBIMCgRsYXN0GAEgASgEIn4KBFdhaXQSEAoIcmV0cnlfbXMYASABKA0SKQoHcmVmdXNhbBgCIAEoCzIYLnZpZ28uc3Bhbm5lci52MS5SZWZ1c2FsEiwKCG93bmVyX2F0GAMgASgLMhUudmlnby5hZ2VudC52MS5Eb29yQXRIAIgBAUILCglfb3duZXJfYXQiLAoGRG9vckF0EhEKCWFkZHJlc3NlcxgBIAMoCRIPCgd0bHNfcGluGAIgASgJMqMECglWaWdvQWdlbnQSPwoFRW5yb2wSGy52aWdvLmFnZW50LnYxLkFnZW50UmVxdWVzdBoZLnZpZ28uYWdlbnQudjEuQWdlbnRSZXBseRJBCgdDaGVja0luEhsudmlnby5hZ2VudC52MS5BZ2VudFJlcXVlc3QaGS52aWdvLmFnZW50LnYxLkFnZW50UmVwbHkSQwoJUmVwb3J0UnVuEhsudmlnby5hZ2VudC52MS5BZ2VudFJlcXVlc3QaGS52aWdvLmFnZW50LnYxLkFnZW50UmVwbHkSQAoGRHJ5UnVuEhsudmlnby5hZ2VudC52MS5BZ2VudFJlcXVlc3QaGS52aWdvLmFnZW50LnYxLkFnZW50UmVwbHkSQQoHVXBncmFkZRIbLnZpZ28uYWdlbnQudjEuQWdlbnRSZXF1ZXN0Ghkudmlnby5hZ2VudC52MS5BZ2VudFJlcGx5EkQKBlN0cmVhbRIbLnZpZ28uYWdlbnQudjEuQWdlbnRSZXF1ZXN0Ghkudmlnby5hZ2VudC52MS5BZ2VudFJlcGx5KAEwARJFCgtHZXRGaWxlUGFydBIbLnZpZ28uYWdlbnQudjEuQWdlbnRSZXF1ZXN0Ghkudmlnby5hZ2VudC52MS5BZ2VudFJlcGx5EjsKBVByb3ZlEhgudmlnby5hZ2VudC52MS5Ob01lc3NhZ2UaGC52aWdvLmFnZW50LnYxLk5vTWVzc2FnZWIGcHJvdG8z", [file_spanner]);
 
 /**
  * @generated from message vigo.agent.v1.NoMessage
@@ -75,6 +75,12 @@ export type AgentRequest = Message<"vigo.agent.v1.AgentRequest"> & {
      */
     value: GetFilePart;
     case: "filePart";
+  } | {
+    /**
+     * @generated from field: vigo.agent.v1.UpgradeProgress upgrade = 210;
+     */
+    value: UpgradeProgress;
+    case: "upgrade";
   } | { case: undefined; value?: undefined };
 };
 
@@ -98,6 +104,7 @@ export type Push = Message<"vigo.agent.v1.Push"> & {
 
   /**
    * Above 0: instead it is to ask for the dry run of this number. Only to agents of level 3 and above.
+   * 2^31: for an upgrade. Only to agents whose version names a commit.
    *
    * @generated from field: uint32 dry_run = 55;
    */
@@ -242,6 +249,73 @@ export const DryRunCatalogSchema: GenMessage<DryRunCatalog> = /*@__PURE__*/
   messageDesc(file_agent, 4);
 
 /**
+ * @generated from message vigo.agent.v1.UpgradeProgress
+ */
+export type UpgradeProgress = Message<"vigo.agent.v1.UpgradeProgress"> & {
+  /**
+   * Of the archive that it needs.
+   *
+   * @generated from field: string kind = 1;
+   */
+  kind: string;
+
+  /**
+   * As in UpgradeReply; "started" is answered with the offer.
+   *
+   * @generated from field: uint32 state = 2;
+   */
+  state: number;
+
+  /**
+   * @generated from field: string why = 3;
+   */
+  why: string;
+};
+
+/**
+ * Describes the message vigo.agent.v1.UpgradeProgress.
+ * Use `create(UpgradeProgressSchema)` to create a new message.
+ */
+export const UpgradeProgressSchema: GenMessage<UpgradeProgress> = /*@__PURE__*/
+  messageDesc(file_agent, 5);
+
+/**
+ * The archive is fetched with GetFilePart.
+ *
+ * @generated from message vigo.agent.v1.UpgradeOffer
+ */
+export type UpgradeOffer = Message<"vigo.agent.v1.UpgradeOffer"> & {
+  /**
+   * @generated from field: string version = 1;
+   */
+  version: string;
+
+  /**
+   * @generated from field: bytes digest = 2;
+   */
+  digest: Uint8Array;
+
+  /**
+   * @generated from field: uint32 size = 3;
+   */
+  size: number;
+
+  /**
+   * As in UpgradeCall.
+   *
+   * @generated from field: bytes signing = 4;
+   */
+  signing: Uint8Array;
+};
+
+/**
+ * Describes the message vigo.agent.v1.UpgradeOffer.
+ * Use `create(UpgradeOfferSchema)` to create a new message.
+ */
+export const UpgradeOfferSchema: GenMessage<UpgradeOffer> = /*@__PURE__*/
+  messageDesc(file_agent, 6);
+
+/**
  * @generated from message vigo.agent.v1.Enrol
  */
 export type Enrol = Message<"vigo.agent.v1.Enrol"> & {
@@ -275,7 +349,7 @@ export type Enrol = Message<"vigo.agent.v1.Enrol"> & {
  * Use `create(EnrolSchema)` to create a new message.
  */
 export const EnrolSchema: GenMessage<Enrol> = /*@__PURE__*/
-  messageDesc(file_agent, 5);
+  messageDesc(file_agent, 7);
 
 /**
  * @generated from message vigo.agent.v1.CheckIn
@@ -370,7 +444,7 @@ export type CheckIn = Message<"vigo.agent.v1.CheckIn"> & {
  * Use `create(CheckInSchema)` to create a new message.
  */
 export const CheckInSchema: GenMessage<CheckIn> = /*@__PURE__*/
-  messageDesc(file_agent, 6);
+  messageDesc(file_agent, 8);
 
 /**
  * @generated from message vigo.agent.v1.Report
@@ -406,7 +480,7 @@ export type Report = Message<"vigo.agent.v1.Report"> & {
  * Use `create(ReportSchema)` to create a new message.
  */
 export const ReportSchema: GenMessage<Report> = /*@__PURE__*/
-  messageDesc(file_agent, 7);
+  messageDesc(file_agent, 9);
 
 /**
  * Of a file that the agent's catalog names. Any bolt may be asked.
@@ -430,7 +504,7 @@ export type GetFilePart = Message<"vigo.agent.v1.GetFilePart"> & {
  * Use `create(GetFilePartSchema)` to create a new message.
  */
 export const GetFilePartSchema: GenMessage<GetFilePart> = /*@__PURE__*/
-  messageDesc(file_agent, 8);
+  messageDesc(file_agent, 10);
 
 /**
  * @generated from message vigo.agent.v1.AgentReply
@@ -509,6 +583,12 @@ export type AgentReply = Message<"vigo.agent.v1.AgentReply"> & {
      */
     value: Uint8Array;
     case: "filePart";
+  } | {
+    /**
+     * @generated from field: vigo.agent.v1.UpgradeOffer upgrade = 210;
+     */
+    value: UpgradeOffer;
+    case: "upgrade";
   } | { case: undefined; value?: undefined };
 
   /**
@@ -524,7 +604,7 @@ export type AgentReply = Message<"vigo.agent.v1.AgentReply"> & {
  * Use `create(AgentReplySchema)` to create a new message.
  */
 export const AgentReplySchema: GenMessage<AgentReply> = /*@__PURE__*/
-  messageDesc(file_agent, 9);
+  messageDesc(file_agent, 11);
 
 /**
  * @generated from message vigo.agent.v1.Enrolled
@@ -546,7 +626,7 @@ export type Enrolled = Message<"vigo.agent.v1.Enrolled"> & {
  * Use `create(EnrolledSchema)` to create a new message.
  */
 export const EnrolledSchema: GenMessage<Enrolled> = /*@__PURE__*/
-  messageDesc(file_agent, 10);
+  messageDesc(file_agent, 12);
 
 /**
  * @generated from message vigo.agent.v1.Same
@@ -608,7 +688,7 @@ export type Same = Message<"vigo.agent.v1.Same"> & {
  * Use `create(SameSchema)` to create a new message.
  */
 export const SameSchema: GenMessage<Same> = /*@__PURE__*/
-  messageDesc(file_agent, 11);
+  messageDesc(file_agent, 13);
 
 /**
  * @generated from message vigo.agent.v1.Policy
@@ -682,7 +762,7 @@ export type Policy = Message<"vigo.agent.v1.Policy"> & {
  * Use `create(PolicySchema)` to create a new message.
  */
 export const PolicySchema: GenMessage<Policy> = /*@__PURE__*/
-  messageDesc(file_agent, 12);
+  messageDesc(file_agent, 14);
 
 /**
  * @generated from message vigo.agent.v1.Noted
@@ -699,7 +779,7 @@ export type Noted = Message<"vigo.agent.v1.Noted"> & {
  * Use `create(NotedSchema)` to create a new message.
  */
 export const NotedSchema: GenMessage<Noted> = /*@__PURE__*/
-  messageDesc(file_agent, 13);
+  messageDesc(file_agent, 15);
 
 /**
  * @generated from message vigo.agent.v1.Wait
@@ -728,7 +808,7 @@ export type Wait = Message<"vigo.agent.v1.Wait"> & {
  * Use `create(WaitSchema)` to create a new message.
  */
 export const WaitSchema: GenMessage<Wait> = /*@__PURE__*/
-  messageDesc(file_agent, 14);
+  messageDesc(file_agent, 16);
 
 /**
  * @generated from message vigo.agent.v1.DoorAt
@@ -754,7 +834,7 @@ export type DoorAt = Message<"vigo.agent.v1.DoorAt"> & {
  * Use `create(DoorAtSchema)` to create a new message.
  */
 export const DoorAtSchema: GenMessage<DoorAt> = /*@__PURE__*/
-  messageDesc(file_agent, 15);
+  messageDesc(file_agent, 17);
 
 /**
  * Agents on grpc_listen, over mTLS. Each unary method takes its own kind of request. Stream carries the same requests
@@ -791,6 +871,14 @@ export const VigoAgent: GenService<{
    * @generated from rpc vigo.agent.v1.VigoAgent.DryRun
    */
   dryRun: {
+    methodKind: "unary";
+    input: typeof AgentRequestSchema;
+    output: typeof AgentReplySchema;
+  },
+  /**
+   * @generated from rpc vigo.agent.v1.VigoAgent.Upgrade
+   */
+  upgrade: {
     methodKind: "unary";
     input: typeof AgentRequestSchema;
     output: typeof AgentReplySchema;

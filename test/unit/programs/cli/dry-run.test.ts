@@ -25,6 +25,7 @@ import {
 import type { AnswerJson } from "../../../../src/programs/admin-api/answer-json.ts";
 import { answerAuthVerb, authInputs, isAuthVerb } from "../../../../src/programs/admin-api/auth-verbs.ts";
 import type { VerbName } from "../../../../src/programs/admin-api/verbs.ts";
+import { envoyReport, envoysAnswer } from "../../../support/cli-world.ts";
 import type { Answers } from "../../../support/cli-world.ts";
 import { authorityKey, signedFile } from "../../../support/licenses.ts";
 import { serverFolder } from "../../../support/server-folder.ts";
@@ -55,6 +56,10 @@ const answers: Answers = (verb, input) => {
       return json({ type: "promoted", target: west, row: null, dryRun: true });
     case "verify":
       return json({ type: "verify", equal: true, complete: true, digests: [], firstDifference: null });
+    case "upgrades":
+      return { answer: "upgrades", version: "2.0.0", upgrades: [] };
+    case "envoys":
+      return envoysAnswer([envoyReport(1)]);
     case "leave":
       return json({ type: "left", row: null, dryRun: true });
     case "remove":
@@ -202,6 +207,7 @@ const lines: Readonly<Record<string, readonly [line: string, would: string]>> = 
   "envoys remove": ["envoys remove web-1", "take web-1.east.example.com out of the fleet"],
   "envoys replace": ["envoys replace web-1", "let the next key in as web-1.east.example.com"],
   "envoys push": ["envoys push --pattern web-*", "apply policy on 2 envoys"],
+  "envoys upgrade": ["envoys upgrade --pattern web-*", "upgrade 1 agent to 2.0.0"],
   "force-push": ["force-push web-1 web-2", "apply policy on 2 envoys"],
   "spanner bolt push": ["spanner bolt push west-1", "apply policy on 2 envoys"],
   "auth token create": ["auth token create alice --role viewer", "make the token alice"],

@@ -180,6 +180,7 @@ const deeds: Readonly<Record<string, string>> = {
   logout: "logout",
   "envoys token revoke": "envoys token revoke 4f2a --yes",
   "envoys remove": "envoys remove web-1 --yes",
+  "envoys upgrade": "envoys upgrade --pattern web* --yes",
   "envoys admit": "envoys admit web-1 --yes",
   "spanner recovery replace": "spanner recovery replace --lost --recovery-out k --yes",
   "envoys replace": "envoys replace web-1 --yes",

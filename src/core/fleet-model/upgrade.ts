@@ -1,0 +1,53 @@
+/** The upgrade of an agent to the version of its bolt: what the two say to each other (docs/rules/UPGRADES.md). */
+import { isOlderVersion, plainVersion } from "../kernel/software-version.ts";
+import type { Signing } from "../policy/signing.ts";
+
+/** The job of a push that orders an upgrade; dry runs have lower numbers. */
+export const upgradeJob = 2_147_483_648;
+
+/** By their numbers on the wire. */
+export const upgradeStates = ["started", "upgraded", "failed", "skipped"] as const;
+export type UpgradeState = (typeof upgradeStates)[number];
+
+/** An archive of the agent, as /bootstrap serves it. */
+export interface AgentProgram {
+  readonly digest: string;
+  readonly size: number;
+}
+
+/** What an agent says as it begins, now and then, and when it gives up. Its next check-in tells of success. */
+export interface UpgradeProgress {
+  /** Of the archive that it was installed from: script, linux-x64, ... */
+  readonly kind: string;
+  readonly state: UpgradeState;
+  /** Untrusted text; empty unless it gives up. */
+  readonly why: string;
+}
+
+export interface UpgradeOffer extends AgentProgram {
+  readonly version: string;
+  /** In the place of its release: the programs that authors allow. */
+  readonly signing?: Signing | undefined;
+}
+
+export const upgradeLimits = {
+  /** At one bolt: those under way, and all that it remembers, which fit into one message. */
+  underWay: 50,
+  kept: 150,
+  whyBytes: 300,
+  programBytes: 134_217_728,
+  signingBytes: 16_384,
+  /** How often an agent says that it is at work, and after what silence its upgrade has failed. */
+  progressMs: 15_000,
+  silenceMs: 90_000,
+  /** For the first run of the new agent, and for everything. */
+  trialMs: 600_000,
+  wholeMs: 1_800_000,
+} as const;
+
+/** Why an agent that tells one version does not take the other; null when it does. */
+export function whyNotUpgradable(from: string | null, to: string): string | null {
+  if (from === null || from === plainVersion) return "it is too old to upgrade itself; run the bootstrap line there";
+  if (from === to) return "it has this version already";
+  return isOlderVersion(to, from) ? "it is newer than its bolt; upgrade the bolt" : null;
+}

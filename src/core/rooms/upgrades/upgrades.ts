@@ -1,0 +1,203 @@
+/**
+ * The upgrades room: tells an agent to take this bolt's version, gives it the program, and remembers in memory how that
+ * went. Pace and patience for a whole fleet are with whoever gives the orders.
+ *
+ *   ordered --push--> started --checks in with this version--> upgraded
+ *               |        '--gives up, or falls silent--> failed
+ *               '--not connected, or cannot upgrade itself--> skipped
+ */
+import { servedRelease } from "../../authors/served-release.ts";
+import type { UpgradeProgress, UpgradeState } from "../../fleet-model/upgrade.ts";
+import { upgradeJob, upgradeLimits, whyNotUpgradable } from "../../fleet-model/upgrade.ts";
+import { clonePlain } from "../../kernel/collections.ts";
+import type { EnvoyId } from "../../kernel/id.ts";
+import type { Refusal } from "../../kernel/refusal.ts";
+import type { Micros } from "../../kernel/time.ts";
+import { after, ofMs } from "../../kernel/time.ts";
+import type { FileOutcome, FilePartRequest } from "../../protocol/files.ts";
+import type { UpgradeOrder, UpgradeReport, UpgradeRequest } from "../../protocol/upgrades.ts";
+import { findBolt, ownName } from "../../roster/names.ts";
+import type { CallId, CallOutcome, RoomContext, World } from "../context.ts";
+import { noAnswerText } from "../context.ts";
+import type { Handlers, Room } from "../room.ts";
+
+interface Upgrade extends UpgradeOrder {
+  readonly begunAt: Micros;
+  heardAt: Micros;
+  state: UpgradeState;
+  why: string;
+  /** Of the program that its agent was offered. */
+  digest: string | null;
+}
+
+export type UpgradesState = Map<EnvoyId, Upgrade>;
+
+interface Continuations {
+  readonly call:
+    | { readonly type: "relayed"; readonly call: CallId; readonly name: string }
+    | { readonly type: "pushed"; readonly envoy: EnvoyId };
+  readonly file:
+    | { readonly type: "offer"; readonly call: CallId; readonly envoy: EnvoyId }
+    | { readonly type: "part"; readonly call: CallId };
+}
+
+type Context = RoomContext<Continuations>;
+
+const callTimeout = ofMs(10_000);
+const notConnected = "its agent is not connected";
+
+const notOrdered: Refusal = { code: "UPGRADE_FAILED", message: "Its bolt has no upgrade under way for this machine." };
+const noProgram: Refusal = {
+  code: "UPGRADE_FAILED",
+  message: "Its bolt has no agent of the kind that this machine runs; install the bolt from a release.",
+};
+const busy: Refusal = {
+  code: "BUSY",
+  message: `This bolt has ${upgradeLimits.underWay} upgrades under way.`,
+  next: "try again when some have ended",
+};
+const unsigned: Refusal = {
+  code: "AUTHOR_NEEDED",
+  message: "Authors are on, so machines take only a program whose checksum they have signed.",
+  next: "vigocli envoys upgrade --checksums FILE, on the machine of an author",
+};
+
+export class Upgrades implements Room<Continuations, UpgradesState> {
+  readonly #upgrades: UpgradesState;
+
+  constructor(state: UpgradesState) {
+    this.#upgrades = clonePlain(state);
+  }
+
+  handlers(ctx: Context): Handlers<Continuations> {
+    return {
+      admin: { upgrades: (request, call) => this.#route(call, request, ctx) },
+      member: { upgrades: ({ order }, call) => this.#answer(call, order, ctx) },
+      replied: {
+        relayed: ({ call, name }, outcome) => onRelayed(call, name, outcome, ctx),
+        pushed: ({ envoy }, { ok }) => {
+          const upgrade = this.#underWay(envoy, ctx.world);
+          if (!ok && upgrade?.digest === null) end(upgrade, "skipped", notConnected);
+        },
+      },
+      fileDone: {
+        offer: ({ call, envoy }, outcome) => this.#offer(call, envoy, outcome, ctx),
+        part: ({ call }, outcome) => {
+          const bytes = outcome.type === "done" ? outcome.bytes : undefined;
+          ctx.respond(call, bytes ? { type: "file-part", bytes } : { type: "refused", refusal: noProgram });
+        },
+      },
+    };
+  }
+
+  onProgress(call: CallId, envoy: EnvoyId, { kind, state, why }: UpgradeProgress, ctx: Context): void {
+    const upgrade = this.#underWay(envoy, ctx.world);
+    if (upgrade === undefined) return ctx.respond(call, { type: "refused", refusal: notOrdered });
+    upgrade.heardAt = ctx.world.now;
+    if (state === "started") return ctx.file({ type: "find-program", kind }, { type: "offer", call, envoy });
+    if (state !== "upgraded") end(upgrade, state, why);
+    ctx.respond(call, { type: "noted", last: 0 });
+  }
+
+  /** False when it is not of the program that this agent was offered. */
+  givePart(call: CallId, envoy: EnvoyId, { digest, from }: FilePartRequest, ctx: Context): boolean {
+    if (this.#underWay(envoy, ctx.world)?.digest !== digest) return false;
+    ctx.file({ type: "read-program", digest, from }, { type: "part", call });
+    return true;
+  }
+
+  image(): UpgradesState {
+    return clonePlain(this.#upgrades);
+  }
+
+  #route(call: CallId, { bolt, order }: UpgradeRequest, ctx: Context): void {
+    const { world } = ctx;
+    if (bolt === ownName(world) || bolt === world.self) return this.#answer(call, order, ctx);
+    const found = findBolt(world.roster.view(), bolt);
+    if (!found.ok) return ctx.refuse(call, found.refusal);
+    const { id, name } = found.value;
+    if (id === world.self) return this.#answer(call, order, ctx);
+    ctx.call({ bolt: id }, { type: "upgrades", order }, callTimeout, { type: "relayed", call, name, forCall: call });
+  }
+
+  #answer(call: CallId, order: UpgradeOrder | null, ctx: Context): void {
+    const { world } = ctx;
+    const all = [...this.#upgrades.values()];
+    for (const upgrade of all) settle(upgrade, world);
+    const ordered = order && (this.#underWay(order.envoy, world) ?? this.#begin(order, all, ctx));
+    if (ordered !== null && "code" in ordered) return ctx.refuse(call, ordered);
+    const upgrades = (ordered ? [ordered] : all).map(({ envoy, state, why }) => ({ envoy, state, why }));
+    ctx.respond(call, { type: "upgrades", version: world.config.softwareVersion, upgrades });
+  }
+
+  #begin(order: UpgradeOrder, all: readonly Upgrade[], ctx: Context): UpgradeReport | Refusal {
+    const [{ world }, { envoy }] = [ctx, order];
+    const { softwareVersion } = world.config;
+    if (servedRelease(world.policy)?.isOn === true && order.signing === undefined) return unsigned;
+    const standing = world.standingOf(order);
+    if (standing.type !== "here" || standing.hostname !== order.hostname)
+      return { envoy, state: "skipped", why: "this bolt does not serve it, or not under this name" };
+    const { software } = standing;
+    if (software?.version === softwareVersion) return { envoy, state: "upgraded", why: "" };
+    const why = software === undefined ? notConnected : whyNotUpgradable(software.version, softwareVersion);
+    if (why !== null) return { envoy, state: "skipped", why };
+    const ended = all.filter(({ state }) => state !== "started");
+    if (all.length - ended.length >= upgradeLimits.underWay) return busy;
+    const { now } = world;
+    const upgrade: Upgrade = { ...order, begunAt: now, heardAt: now, state: "started", why: "", digest: null };
+    if (order.dryRun) return upgrade;
+    // Not by their beginning: a slow one that has just ended may not have been seen yet.
+    const [stalest] = ended.sort((a, b) => a.heardAt - b.heardAt);
+    if (all.length >= upgradeLimits.kept && stalest !== undefined) this.#upgrades.delete(stalest.envoy);
+    this.#upgrades.set(envoy, upgrade);
+    ctx.push(envoy, callTimeout, { type: "pushed", envoy }, upgradeJob);
+    return upgrade;
+  }
+
+  #offer(call: CallId, envoy: EnvoyId, outcome: FileOutcome, ctx: Context): void {
+    const upgrade = this.#upgrades.get(envoy);
+    const program = outcome.type === "done" ? outcome.program : undefined;
+    if (upgrade === undefined || program === undefined)
+      return ctx.respond(call, { type: "refused", refusal: noProgram });
+    upgrade.digest = program.digest;
+    const { softwareVersion: version } = ctx.world.config;
+    ctx.respond(call, { type: "upgrade", version, ...program, signing: upgrade.signing });
+  }
+
+  #underWay(envoy: EnvoyId, world: World): Upgrade | undefined {
+    const upgrade = this.#upgrades.get(envoy);
+    if (upgrade !== undefined) settle(upgrade, world);
+    return upgrade?.state === "started" ? upgrade : undefined;
+  }
+}
+
+/** Done when somebody looks, so that check-ins and deadlines know nothing of upgrades. */
+function settle(upgrade: Upgrade, world: World): void {
+  if (upgrade.state !== "started") return;
+  const standing = world.standingOf(upgrade);
+  if (standing.type !== "here") end(upgrade, "skipped", "it has left this bolt meanwhile");
+  else if (standing.software?.version === world.config.softwareVersion) end(upgrade, "upgraded", "");
+  else if (world.now > after(upgrade.heardAt, ofMs(upgradeLimits.silenceMs)))
+    end(upgrade, "failed", "its agent fell silent; see vigo status and the log there");
+  else if (world.now > after(upgrade.begunAt, ofMs(upgradeLimits.wholeMs)))
+    end(upgrade, "failed", `it has not ended in ${upgradeLimits.wholeMs / 60_000} minutes`);
+  else return;
+  upgrade.heardAt = world.now;
+}
+
+function end(upgrade: Upgrade, state: UpgradeState, why: string): void {
+  upgrade.state = state;
+  upgrade.why = why;
+}
+
+function onRelayed(call: CallId, name: string, outcome: CallOutcome, ctx: Context): void {
+  const reply = outcome.ok ? outcome.reply : null;
+  if (reply?.type === "upgrades") return ctx.respond(call, reply);
+  if (reply?.type !== "refused") {
+    const message = `The bolt ${name} gives no answer (${noAnswerText(outcome)}).`;
+    return ctx.refuse(call, { code: "OWNER_UNAVAILABLE", message, next: "vigocli spanner status" });
+  }
+  const message = `The bolt ${name} is of a release that upgrades no agents.`;
+  const tooOld = { code: "BOLT_TOO_OLD", message, next: "upgrade that bolt first" };
+  ctx.refuse(call, reply.refusal.code === "REQUEST_INVALID" ? tooOld : reply.refusal);
+}

@@ -1,0 +1,106 @@
+/**
+ * `vigo run` with upgrades: pauses the agent while a new one is tried, and then goes on or has the new one started.
+ * systemd does that where it runs the agent; elsewhere this process stays as the parent of all later ones (UP-5).
+ */
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { setTimeout as sleep } from "node:timers/promises";
+import { exitCodes } from "../../../adapters/terminal/exit-codes.ts";
+import type { BoltEndpoint } from "../../../core/fleet-model/statement.ts";
+import { upgradeJob } from "../../../core/fleet-model/upgrade.ts";
+import { run } from "../run.ts";
+import type { RunOptions } from "../run.ts";
+import type { ConnectionOptions } from "../running-agent.ts";
+import { Installation, outputOf } from "./installation.ts";
+import type { CommandLine } from "./installation.ts";
+import { trialVariable, upgrade } from "./upgrade.ts";
+
+/** Between such a parent and later versions, so both stay: it has one, and its exit code for being started anew. */
+const parentVariable = "VIGO_UPGRADE_PARENT";
+const startAgain = 75;
+/** A trial is two runs, which a bolt must not repeat at will (AU-20). */
+const trialsApartMs = 60_000;
+
+/** Resolves with the exit code. */
+export async function runUpgradable(options: RunOptions): Promise<number> {
+  const [version, hasParent] = [takeVariable(trialVariable), takeVariable(parentVariable) !== undefined];
+  if (options.once) return run({ ...options, version });
+  // The pipe ends with the parent, however that ends.
+  const ends = [options.stopRequested, ...(hasParent ? [once(process.stdin.resume(), "end")] : [])];
+  const shutdown = new AbortController();
+  const stopRequested = Promise.race(ends).then(() => shutdown.abort(new Error("its agent was stopped")));
+  const installation = Installation.find();
+  let isUpgraded = false;
+  for (let isRetry = false; !isUpgraded && !shutdown.signal.aborted; isRetry = true) {
+    isUpgraded = await runUntilTrial({ ...options, stopRequested }, installation, shutdown.signal, isRetry);
+  }
+  if (shutdown.signal.aborted || typeof installation === "string") return exitCodes.done;
+  if (hasParent) return startAgain;
+  return (await isRestartedBySystemd()) ? exitCodes.done : keepRunning(installation.command(), stopRequested);
+}
+
+/** Commands of the policy are not to inherit it. */
+function takeVariable(name: string): string | undefined {
+  const value = process.env[name];
+  delete process.env[name];
+  return value;
+}
+
+/** Runs the agent until it is stopped, or a new one has been tried; true when that is the current one now. */
+async function runUntilTrial(
+  options: RunOptions,
+  installation: Installation | string,
+  shutdown: AbortSignal,
+  isRetry: boolean,
+): Promise<boolean> {
+  const { state, log, openConnections } = options;
+  const calmAt = performance.now() + (isRetry ? trialsApartMs : 0);
+  const pausing = new AbortController();
+  const underWay = new Set<Promise<boolean>>();
+  const pause = async (hasAuthors: boolean): Promise<void> => {
+    if (hasAuthors) await sleep(Math.max(0, calmAt - performance.now()), undefined, { signal: shutdown });
+    pausing.abort();
+    await running;
+  };
+  const begin = (endpoint: BoltEndpoint, { tls, proven }: ConnectionOptions): void => {
+    if (underWay.size > 0) return;
+    // Its own, since those of the agent close with the pause.
+    const connections = openConnections({ tls, proven, onPush: () => undefined, onLost: () => undefined });
+    const send = connections.send.bind(connections);
+    const outcome = upgrade({ installation, state, log, endpoint, send, shutdown, pause }).finally(() => {
+      connections.close();
+      if (!pausing.signal.aborted) underWay.clear();
+    });
+    underWay.add(outcome);
+  };
+  const running = run({
+    ...options,
+    pauseRequested: once(pausing.signal, "abort"),
+    openConnections: (callbacks) =>
+      openConnections({
+        ...callbacks,
+        onDryRun: (endpoint, job) =>
+          job === upgradeJob ? begin(endpoint, callbacks) : callbacks.onDryRun?.(endpoint, job),
+      }),
+  });
+  await running;
+  // A stop waits for a trial, which holds the state directory, and for nothing before it.
+  return pausing.signal.aborted && (await Promise.all(underWay)).includes(true);
+}
+
+async function isRestartedBySystemd(): Promise<boolean> {
+  if (process.env["INVOCATION_ID"] === undefined) return false;
+  const shown = await outputOf(["systemctl", "show", "--property=MainPID,Restart", "vigo.service"]).catch(() => "");
+  return [`MainPID=${process.pid}`, "Restart=always"].every((line) => shown.split("\n").includes(line));
+}
+
+async function keepRunning([program, ...first]: CommandLine, stopRequested: Promise<void>): Promise<number> {
+  for (;;) {
+    const env = { ...process.env, [parentVariable]: "1" };
+    const child = spawn(program, [...first, ...process.argv.slice(2)], { env, stdio: ["pipe", "inherit", "inherit"] });
+    // No signal: the child may have got the same one, and a second would cut its run off.
+    void stopRequested.then(() => child.stdin.destroy());
+    await once(child, "exit");
+    if (child.exitCode !== startAgain) return child.exitCode ?? exitCodes.failed;
+  }
+}

@@ -1,0 +1,135 @@
+/**
+ * One upgrade on the machine. Until its last step the old agent is what runs, or is started after a crash (UP-4).
+ *
+ *   offer --signed, if authors are on--> fetched --> unpacked --old agent pauses--> one run by the new --> link switched
+ */
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { createEd25519 } from "../../../adapters/crypto/ed25519.ts";
+import type { Log } from "../../../adapters/os/log.ts";
+import { isOn } from "../../../core/authors/judge.ts";
+import { judgeProgram } from "../../../core/authors/programs.ts";
+import type { BoltEndpoint } from "../../../core/fleet-model/statement.ts";
+import type { UpgradeOffer, UpgradeState } from "../../../core/fleet-model/upgrade.ts";
+import { upgradeLimits, whyNotUpgradable } from "../../../core/fleet-model/upgrade.ts";
+import { Malformed } from "../../../core/kernel/bytes.ts";
+import { softwareVersion } from "../../../core/kernel/software-version.ts";
+import { decodeAgentReply, encodeAgentRequest } from "../../../core/wire/agent-frames.ts";
+import { authorsLost } from "../authors/gate.ts";
+import { loadAuthors } from "../authors/saved.ts";
+import { Downloads } from "../download.ts";
+import type { Send } from "../dry-run/ask-bolt.ts";
+import { placeIn } from "../run.ts";
+import type { StateDir } from "../state-dir.ts";
+import type { CommandLine, Installation } from "./installation.ts";
+
+/** Holds the version that an agent on trial tells its bolt: the old one. Older agents set it, so its name stays. */
+export const trialVariable = "VIGO_UPGRADE_FROM";
+
+export interface UpgradeOptions {
+  readonly installation: Installation | string;
+  readonly state: StateDir;
+  readonly log: Log;
+  readonly endpoint: BoltEndpoint;
+  readonly send: Send;
+  readonly shutdown: AbortSignal;
+  /** Resolves when the old agent has ended its run and let go of the state directory. */
+  readonly pause: (hasAuthors: boolean) => Promise<void>;
+}
+
+/** Whether the new agent is the current one now. Never rejects: the bolt and the log are told why not. */
+export async function upgrade(options: UpgradeOptions): Promise<boolean> {
+  const { installation, log } = options;
+  if (typeof installation === "string") return tell(options, "skipped", installation).then(() => false);
+  const progress = setInterval(() => void tell(options, "started"), upgradeLimits.progressMs);
+  try {
+    const offer = await tell(options, "started");
+    if (typeof offer === "string") throw new Error(offer);
+    await install(offer, installation, options);
+    log.info("upgraded; starting the new agent", { from: softwareVersion, to: offer.version });
+    return true;
+  } catch (caught) {
+    const why = caught instanceof Error ? caught.message : String(caught);
+    log.error("the upgrade failed; this agent goes on", { why });
+    await tell(options, "failed", why);
+    return false;
+  } finally {
+    clearInterval(progress);
+  }
+}
+
+/** The bolt's offer, or why there is none. */
+async function tell(options: UpgradeOptions, state: UpgradeState, why = ""): Promise<UpgradeOffer | string> {
+  const { installation, endpoint, send } = options;
+  const kind = typeof installation === "string" ? "" : installation.kind;
+  const bytes = encodeAgentRequest({ type: "upgrade", kind, state, why: why.slice(0, upgradeLimits.whyBytes) });
+  const response = await send({ endpoint, method: "Upgrade", bytes, timeoutMs: 10_000, isToOwner: false });
+  if (!response.ok) return `its bolt does not answer: ${response.detail}`;
+  const reply = decodeAgentReply(response.reply, createEd25519());
+  if (reply instanceof Malformed) return `its bolt sent ${reply.message}`;
+  if (reply.type === "upgrade") return reply;
+  return "refusal" in reply ? reply.refusal.message : "its bolt offers nothing";
+}
+
+async function install(offer: UpgradeOffer, installation: Installation, options: UpgradeOptions): Promise<void> {
+  const { state, endpoint, send, shutdown, log } = options;
+  const { version, digest, size } = offer;
+  const hasAuthors = requireAllowed(offer, state);
+  log.info("upgrading", { from: softwareVersion, to: version });
+  const { hostname } = placeIn(state).receipt.message;
+  const downloads = new Downloads({ hostname, endpoints: [endpoint], send, verifier: createEd25519(), shutdown });
+  const archive = await downloads.fetch({ path: "the agent", digest, size });
+  // A bolt can draw the download out until the authors are others, or are on.
+  requireAllowed(offer, state);
+  try {
+    const told = await installation.unpack(digest, archive);
+    if (told !== version) throw new Error(`the program is ${told}, and its bolt runs ${version}; restart the bolt`);
+    await options.pause(hasAuthors);
+    await tryOut(installation.command(digest), options);
+    // It starts alone, and need not wait for its turn in a herd (EV-17).
+    state.saveCadence({ ...state.loadCadence(), spreadMs: 500 });
+    installation.switchTo(digest);
+  } finally {
+    installation.discard(digest);
+  }
+}
+
+/** Returns whether authors are on. */
+function requireAllowed({ version, digest, signing }: UpgradeOffer, state: StateDir): boolean {
+  const why = whyNotUpgradable(softwareVersion, version);
+  if (why !== null) throw new Error(why);
+  const saved = loadAuthors(state.folder);
+  if (saved === "lost") throw new Error(authorsLost.message);
+  if (saved === null || !isOn(saved.trust)) return false;
+  const offered = judgeProgram(saved.trust, signing?.release ?? null, digest, placeIn(state).receipt.message.hostname);
+  if (offered !== null) throw new Error(`its bolt offered ${offered}`);
+  return true;
+}
+
+/** The new agent has to be served, and to fail at no more than the old one did. */
+async function tryOut([program, ...first]: CommandLine, { state, shutdown }: UpgradeOptions): Promise<void> {
+  shutdown.throwIfAborted();
+  const work = state.loadWork();
+  const before = work?.queue.at(-1) ?? work?.last;
+  const child = spawn(program, [...first, ...process.argv.slice(2), "--once"], {
+    env: { ...process.env, [trialVariable]: softwareVersion },
+    stdio: ["ignore", "inherit", "inherit"],
+    timeout: upgradeLimits.trialMs,
+    killSignal: "SIGKILL",
+  });
+  const stop = (): boolean => child.kill("SIGTERM");
+  shutdown.addEventListener("abort", stop);
+  await once(child, "exit").finally(() => shutdown.removeEventListener("abort", stop));
+  shutdown.throwIfAborted();
+  if (child.exitCode === 0) return;
+  const reported = state.loadWork()?.last;
+  if (
+    child.exitCode !== 1 ||
+    !reported ||
+    reported.startedMs === before?.startedMs ||
+    reported.number === work?.last?.number
+  )
+    throw new Error(`the new agent ended its first run with ${child.signalCode ?? `exit code ${child.exitCode}`}`);
+  if (reported.counts.failed > (before?.counts.failed ?? 0) || (reported.error !== null && !before?.error))
+    throw new Error(`more failed in run ${reported.number}, the first of the new agent, than before; see runs show`);
+}

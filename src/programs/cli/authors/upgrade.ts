@@ -1,0 +1,52 @@
+/** Authors sign the checksums of a release, taken from a file of their own and never from a bolt (UP-6). */
+import { resolve } from "node:path";
+import { loadText } from "../../../adapters/os/files.ts";
+import { Refused } from "../../../adapters/os/refused.ts";
+import { parseLists } from "../../../core/authors/list.ts";
+import { programsBytes } from "../../../core/authors/programs.ts";
+import { toHex } from "../../../core/kernel/hex.ts";
+import { encodeSigning } from "../../../core/policy/codec.ts";
+import { authorsOff } from "../../../core/protocol/policy.ts";
+import type { Session } from "../session.ts";
+import { badUsage } from "../session.ts";
+import { lacking, noAuthor, signDuty, signersFor } from "./draft.ts";
+import { askAuthors } from "./live.ts";
+
+export interface UpgradeSigning {
+  readonly pattern: string;
+  readonly checksums?: string;
+  readonly key?: readonly string[];
+}
+
+const digestsMax = 100;
+const next = "--checksums with the SHA256SUMS of the release, from a source that you trust";
+
+/** Checks all that signing takes, and returns the step that signs, with the result in hex; null without authors. */
+export async function prepareSigning(session: Session, options: UpgradeSigning): Promise<(() => string) | null> {
+  const { host } = session;
+  const { isOn, signing } = await askAuthors(session);
+  const list = parseLists(signing?.lists ?? []).at(-1);
+  if (!isOn || list === undefined) {
+    // Whoever names checksums counts on their being checked.
+    if (options.checksums !== undefined) throw new Refused(authorsOff);
+    return null;
+  }
+  if (options.checksums === undefined) {
+    const message = "Authors are on, so machines take only a program whose checksum they have signed.";
+    throw new Refused({ code: "AUTHOR_NEEDED", message, next });
+  }
+  const bytes = programsBytes(list.hash, options.pattern, digestsIn(resolve(host.workingFolder, options.checksums)));
+  const duty = { text: { bytes, signatures: [] }, namespace: "vigo-upgrade", lists: [list] } as const;
+  const signers = signersFor(host, options.key ?? [], [duty]);
+  if (lacking([duty], signers) > 0) throw noAuthor([duty], `It takes the keys of ${list.need} of the authors at once`);
+  return () => toHex(encodeSigning({ lists: [], release: signDuty(host, duty, signers), salt: new Uint8Array(0) }));
+}
+
+function digestsIn(path: string): string[] {
+  const text = loadText(path, 65_536);
+  if (text === undefined)
+    throw new Refused({ code: "FILE_MISSING", message: "There is no such file.", value: path, next });
+  const digests = text.toLowerCase().match(/^[0-9a-f]{64}\b/gmu) ?? [];
+  if (digests.length > 0 && digests.length <= digestsMax) return digests;
+  throw badUsage(`A file of checksums has 1 to ${digestsMax} lines as sha256sum prints them.`, path, next);
+}

@@ -1,0 +1,98 @@
+/** From the last release to today's programs and back, as docs/UPGRADING.md says it, with real processes. */
+import { execFileSync } from "node:child_process";
+import { createHash } from "node:crypto";
+import { readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { TrialMachine } from "../../src/programs/trial/trial-agent.ts";
+import { managedFile, writeTrialStacks } from "../../src/programs/trial/trial-policy.ts";
+import { expectAnswer, foundTrial } from "../../src/programs/trial/trial.ts";
+import type { TrialServer } from "../../src/programs/trial/trial.ts";
+import { cli, programs, runProgram } from "../support/run-program.ts";
+import { tempFolder } from "../support/temp-folder.ts";
+import { tokenOf } from "../support/trial-agent.ts";
+import { TrialFleet } from "../support/trial-fleet.ts";
+import { git, lastRelease, programsOf, releases } from "./releases.ts";
+import { Workshop } from "./spanner.ts";
+import type { Programs } from "./spanner.ts";
+
+async function restart(server: TrialServer, { vigosrv }: Programs): Promise<void> {
+  await server.end();
+  server.start([], vigosrv);
+  await server.ready();
+}
+
+function node(...args: readonly string[]): string {
+  return execFileSync(process.execPath, args, { encoding: "utf8", stdio: "pipe" });
+}
+
+test("UP-8 UP-9 bolts and agents go up from the last release and back, either first, and lose nothing", async () => {
+  const before = programsOf(lastRelease());
+  const fleet = await TrialFleet.prepare({ names: ["east", "west"], checkin: "2s" });
+  onTestFinished(() => fleet.end());
+  const [east, west] = [fleet.server("east"), fleet.server("west")];
+  await Promise.all(fleet.servers.map((server) => restart(server, before)));
+  await foundTrial(fleet.servers);
+  const machines = ["east", "west"].map((name) => new TrialMachine(`db1.${name}.example.com`, tempFolder()));
+  for (const machine of machines) {
+    const { hostname, root } = machine;
+    node(before.vigo, "enroll", "--token", await tokenOf(east, hostname), "--hostname", hostname, "--root", root);
+    onTestFinished(() => machine.signal("SIGKILL"));
+  }
+  const crate = join(writeTrialStacks(east.dataDir), "configcrates", "welcome.vgo");
+  // Those of east and the agent of west; those of west, the agent of east, and the vigocli that is used at east.
+  const stages = [
+    [before, before],
+    [programs, before],
+    [programs, programs],
+    [before, programs],
+    [before, before],
+  ] as const;
+  for (const [at, stage] of stages.entries()) {
+    for (const side of [0, 1] as const) {
+      if (stages[at - 1]?.[side] === stage[side]) continue;
+      if (at > 0) await restart(side === 0 ? east : west, stage[side]);
+      await machines[1 - side]?.end();
+      machines[1 - side]?.start(["run"], stage[side].vigo);
+    }
+    writeFileSync(crate, readFileSync(crate, "utf8").replace(/greeting: .*/u, `greeting: Stage ${at}`));
+    node(stage[1].vigocli, "--config", east.configFile, "config", "publish", "--yes");
+    const envoys = [stage[1], stage[0]].map(({ vigo }) => ({
+      ...{ status: "converged", policyVersion: at + 1 },
+      agent: { version: node(vigo, "--version").trim() },
+    }));
+    for (const server of fleet.servers) {
+      await expect.poll(() => server.ask("envoys", { source: "fanout" }), { interval: 300 }).toMatchObject({ envoys });
+    }
+    for (const { root } of machines) expect(readFileSync(join(root, managedFile), "utf8")).toContain(`Stage ${at}`);
+    if (at === 1) expect((await cli(east, "envoys upgrade --pattern * --dry-run".split(" "))).code).toBe(0);
+  }
+  const { runs } = expectAnswer(await west.ask("runs", { limit: "500" }), "runs");
+  expect(new Set(runs.map(({ hostname, policyVersion }) => `${hostname} ${policyVersion}`)).size).toBe(10);
+  node(before.vigocli, "--config", west.configFile, "audit", "verify");
+});
+
+test("UP-9 a release that cannot read the database refuses to start, and leaves every file as it was", async () => {
+  using workshop = new Workshop();
+  const fleet = await TrialFleet.founded({ names: ["east"] });
+  onTestFinished(() => fleet.end());
+  const east = fleet.server("east");
+  await east.end();
+  const files = (): string[] =>
+    readdirSync(east.dataDir, { recursive: true, encoding: "utf8" })
+      .map((name) => join(east.dataDir, name))
+      .filter((path) => statSync(path).isFile())
+      .map((path) => `${path} ${createHash("sha256").update(readFileSync(path)).digest("hex")}`);
+  const stored = files();
+  await expect(restart(east, workshop.releasedPrograms())).rejects.toThrow("DATABASE_NEWER");
+  expect(files()).toEqual(stored);
+});
+
+test.each(releases)("RL-7 the scenarios of %s that no longer ship as they were still pass", async (commit) => {
+  const changed = git("diff", "--name-only", "--no-renames", "--diff-filter=MD", commit, "--", "scenarios");
+  for (const path of changed.match(/^.+\.yaml$/gmu) ?? []) {
+    const file = join(tempFolder(), "released.yaml");
+    writeFileSync(file, git("show", `${commit}:${path}`));
+    expect(await runProgram("vigosim", ["run", file]), path).toMatchObject({ code: 0 });
+  }
+});

@@ -1,0 +1,54 @@
+/**
+ * The releases: a folder beside this file for each, named after its commit. All but the first are built from the
+ * history when a test first needs them, so the repository holds no more programs.
+ */
+import { execFileSync } from "node:child_process";
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import type { Programs } from "./spanner.ts";
+
+const root = join(import.meta.dirname, "..", "..");
+
+export const releases: readonly string[] = readdirSync(import.meta.dirname).filter((name) =>
+  /^[0-9a-f]{7}$/u.test(name),
+);
+
+/** Throws in a clone without the history. */
+export function git(...words: readonly string[]): string {
+  return execFileSync("git", words, { cwd: root, encoding: "utf8", stdio: "pipe" });
+}
+
+export function lastRelease(): string {
+  return git("rev-list", "--topo-order", "-1", ...releases, "--").slice(0, 7);
+}
+
+/** Built by its own scripts with its own packages, which are fetched only where today's differ. */
+export function checkoutOf(commit: string): string {
+  const folder = join(root, ".build", "released", commit);
+  if (existsSync(join(folder, ".build", ".stamp"))) return folder;
+  rmSync(folder, { recursive: true, force: true });
+  mkdirSync(folder, { recursive: true });
+  const run = (program: string, ...args: string[]): Buffer =>
+    execFileSync(program, args, { cwd: folder, stdio: "pipe" });
+  git("archive", "--output", join(folder, "sources.tar"), commit);
+  run("tar", "-xf", "sources.tar");
+  run("cp", "-alH", join(root, "node_modules"), "node_modules");
+  // Its types were checked when it was released.
+  const base = join(folder, "tsconfig.base.json");
+  writeFileSync(base, readFileSync(base, "utf8").replace('"compilerOptions": {', '$& "noCheck": true,'));
+  run(process.execPath, ".ci/ready.mjs");
+  return folder;
+}
+
+export function programsOf(commit: string): Programs & { readonly vigosim: string } {
+  const built = join(checkoutOf(commit), ".build", "run");
+  const main = (name: string): string => join(built, "src", "programs", name, "main.js");
+  const vigosim = join(built, "sim", "main.js");
+  return {
+    vigosrv: main("server"),
+    vigocli: main("cli"),
+    vigo: main("agent"),
+    vigolicense: main("vigolicense"),
+    vigosim,
+  };
+}

@@ -1,0 +1,76 @@
+/** What a bolt does for the upgrade of an agent, which versions follow which, and what authors allow. */
+import { expect, test } from "vitest";
+import { judgeProgram, programsBytes } from "../../../../src/core/authors/programs.ts";
+import { upgradeJob, upgradeLimits } from "../../../../src/core/fleet-model/upgrade.ts";
+import { isOlderVersion } from "../../../../src/core/kernel/software-version.ts";
+import { anna, db1, eve, firstList, signed, web1 } from "../../../support/authors.ts";
+import { checkIn, hostOf } from "../../../support/bench-agents.ts";
+import { Bench } from "../../../support/bench.ts";
+import { envoyOf } from "../../../support/toy-signatures.ts";
+
+const [older, newer] = ["0.1.0+20260101000000.gffffffff", "0.1.0+20270101000000.g00000000"];
+
+/** Orders are given at east, for machines of west. */
+function spanner() {
+  const bench = new Bench("east", "west");
+  const [east, west] = [bench.bolt("east"), bench.bolt("west", { softwareVersion: newer })];
+  bench.link();
+  const ask = (name?: string, dryRun = false): unknown => {
+    const order = name === undefined ? null : { envoy: envoyOf(name), hostname: hostOf(name), dryRun };
+    const box = east.ask({ type: "upgrades", bolt: "west", order });
+    bench.settle();
+    return box.answer?.type === "upgrades" ? box.answer.upgrades.map(({ state }) => state).join(" ") : box.answer;
+  };
+  const tell = (name: string, version: string): unknown => checkIn(west, name, { software: { version, level: 4 } });
+  return { bench, west, ask, tell };
+}
+
+test("UP-1 versions are ordered by their numbers, then by the time of the commit", () => {
+  const rising = ["x", "0.1.0", "0.1.0+0.unknown", older, `${newer}.dirty`, "0.2.0+1.g0", "0.10.0", "1.0.0"];
+  for (const [at, version] of rising.entries())
+    expect(rising.filter((other) => isOlderVersion(other, version))).toEqual(rising.slice(0, at));
+});
+
+test("UP-2 an upgrade ends with a check-in, its agent's word, a lost push, or silence", () => {
+  const { bench, west, ask, tell } = spanner();
+  for (const name of ["a", "b", "c", "d"]) {
+    tell(name, older);
+    expect([ask(name, true), ask(name), ask(name)]).toEqual(["started", "started", "started"]);
+  }
+  expect(west.pushes.map(({ dryRun }) => dryRun)).toEqual(Array(4).fill(upgradeJob));
+  for (const [at, push] of [...west.pushes].entries()) push.end(at !== 2);
+  tell("a", newer);
+  const failure = { type: "upgrade", kind: "script", state: "failed", why: "no room" } as const;
+  expect(["b", "stranger"].map((name) => west.askAsAgent(envoyOf(name), failure).type)).toEqual(["noted", "refused"]);
+  expect(ask()).toBe("upgraded failed skipped started");
+  bench.run(upgradeLimits.silenceMs + 1_000);
+  expect([ask(), ask("b")]).toEqual(["upgraded failed skipped failed", "started"]);
+});
+
+test("UP-2 UP-7 nothing is pushed to agents that are too old, newer or unknown, nor to more than 50", () => {
+  const { west, ask, tell } = spanner();
+  tell("old", "0.1.0");
+  tell("ahead", "0.2.0+1.g0");
+  expect([ask("old"), ask("ahead"), ask("nobody"), west.pushes]).toEqual(["skipped", "skipped", "skipped", []]);
+  const names = Array.from({ length: upgradeLimits.underWay + 1 }, (_, at) => `web${at}`);
+  for (const name of names) tell(name, older);
+  expect(names.map((name) => ask(name)).slice(-2)).toMatchObject(["started", { refusal: { code: "BUSY" } }]);
+});
+
+test("UP-6 a program counts only as the authors of the list held have signed it for this machine", () => {
+  const [digest, other] = ["a".repeat(64), "b".repeat(64)];
+  const trust = { list: firstList.hash, number: 1, id: "", terms: firstList };
+  const bytes = programsBytes(firstList.hash, "web*.example.com", [digest]);
+  const good = signed(bytes, "vigo-upgrade", [anna]);
+  expect(judgeProgram(trust, good, digest, web1)).toBeNull();
+  const forged = [
+    ...[null, signed(bytes, "vigo-upgrade", [eve]), signed(bytes, "vigo-release", [anna])],
+    signed(programsBytes(other, "*", [digest]), "vigo-upgrade", [anna]),
+    { ...good, bytes: programsBytes(firstList.hash, "*", [digest]) },
+  ];
+  expect([
+    ...forged.map((text) => judgeProgram(trust, text, digest, web1)),
+    ...[judgeProgram(trust, good, other, web1), judgeProgram(trust, good, digest, db1)],
+    judgeProgram({ ...trust, terms: null }, good, digest, web1),
+  ]).not.toContain(null);
+});
