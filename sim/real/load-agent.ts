@@ -72,6 +72,24 @@ export class LoadAgent {
     return this.#checkIn(how, false);
   }
 
+  /** Reports a run that changed one resource; whether the bolt acknowledged it. */
+  async report(number: number): Promise<boolean> {
+    const { hostname, placement: held } = this.#receipt.message;
+    const run = {
+      number,
+      trigger: "interval",
+      fingerprint: "00".repeat(16),
+      policyVersion: 0,
+      startedMs: Date.now(),
+      tookMs: 1,
+      counts: { ok: 0, changed: 1, failed: 0, skipped: 0 },
+      outcomes: [{ id: "file /etc/motd", result: "changed", detail: "content" }],
+      error: null,
+    } as const;
+    const reply = replyOf(await this.#line.ask(encodeAgentRequest({ type: "report", hostname, held, run }), timeoutMs));
+    return reply?.type === "noted" && reply.last === number;
+  }
+
   close(): void {
     this.#line.close();
   }

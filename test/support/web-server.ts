@@ -11,6 +11,7 @@ import type { Role } from "../../src/core/protocol/access.ts";
 import type { AdminAnswer, AdminRequest } from "../../src/core/protocol/admin.ts";
 import type { EntryDraft } from "../../src/core/protocol/journal.ts";
 import type { AccessTokens } from "../../src/programs/admin-api/access-tokens.ts";
+import type { AdminServerOptions } from "../../src/programs/admin-api/server.ts";
 import { openAdminServer } from "../../src/programs/admin-api/server.ts";
 import type { WebOptions } from "../../src/programs/admin-api/web-routes.ts";
 import { statusReport } from "./cli-world.ts";
@@ -45,9 +46,13 @@ export interface WebServer {
 
 type Bolt = (request: AdminRequest) => AdminAnswer;
 
+interface ServeOptions extends Partial<Pick<AdminServerOptions, "connectionsMax" | "backup">> {
+  readonly web?: Partial<WebOptions>;
+}
+
 export async function serveWeb(
   bolt: Bolt = () => ({ type: "status", status: statusReport() }),
-  { connectionsMax = 100, web = {} }: { readonly connectionsMax?: number; readonly web?: Partial<WebOptions> } = {},
+  { connectionsMax = 100, web = {}, ...more }: ServeOptions = {},
 ): Promise<WebServer> {
   const path = (name: string): string => join(folder, name);
   const folder = tempFolder();
@@ -74,6 +79,7 @@ export async function serveWeb(
     web: { ...webOptions(), ...web },
     onBroken: (error) => expect.fail(String(error)),
     onWrongToken: () => undefined,
+    ...more,
     signatures: createStandInSignatures(1),
     policyFiles: policyFilesOf("/nonexistent"),
     readStacks: () => Promise.resolve(done(new Uint8Array(0))),

@@ -27,7 +27,7 @@ export const ladder: readonly (readonly string[])[] = [
   ["src/adapters/input"],
   ["src/adapters/os", "src/adapters/store", "src/adapters/template", "src/adapters/terminal", "src/adapters/yaml"],
   ["src/adapters/config", "src/adapters/crypto", "src/adapters/sqlite"],
-  ["src/adapters/license", "transports/grpc", "transports/join", "transports/udp-multicast"],
+  ["src/adapters/backup", "src/adapters/license", "transports/grpc", "transports/join", "transports/udp-multicast"],
   ["sim"],
   ["src/programs/admin-api"],
   ["src/programs/agent", "src/programs/cli", "src/programs/vigolicense", "src/programs/web"],

@@ -20,6 +20,19 @@ export function membersOf(gid: number): readonly number[] | null {
   return [...users];
 }
 
+export interface User {
+  readonly name: string;
+  readonly uid: number;
+  readonly gid: number;
+}
+
+/** The user of this name or number, with its primary group; null when it is not known here. */
+export function findUser(key: string): User | null {
+  const isIt = ([name, , uid]: string[]): boolean => uid !== undefined && (name === key || uid === key);
+  const [name, , uid, gid] = linesOf("passwd").find(isIt) ?? answerOf("passwd", key).find(isIt) ?? [];
+  return name === undefined ? null : { name, uid: Number(uid), gid: Number(gid) };
+}
+
 function linesOf(table: "passwd" | "group"): string[][] {
   return fieldsOf(() => readFileSync(`/etc/${table}`, "utf8"));
 }

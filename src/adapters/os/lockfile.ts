@@ -73,6 +73,16 @@ export async function lockDataDirSoon(dataDir: string): Promise<DataDirLock> {
   return lockDataDir(dataDir);
 }
 
+/** For a command that works on the files of a stopped server; `again` is its line. */
+export function lockStopped(dataDir: string, again: string): DataDirLock {
+  try {
+    return lockDataDir(dataDir);
+  } catch (caught) {
+    if (!(caught instanceof Refused) || caught.refusal.code !== "DATA_DIR_BUSY") throw caught;
+    throw new Refused({ ...caught.refusal, next: `stop vigosrv, then ${again}` }, caught);
+  }
+}
+
 /** The lock file of a holder that cannot be looked at, and when it was touched; null without one. */
 function heldElsewhere(dataDir: string): { readonly path: string; readonly touchedMs: number } | null {
   const path = pathOf(dataDir, highest(dataDir));

@@ -22,6 +22,11 @@ export function systemCode(caught: unknown): string | undefined {
   return typeof caught.code === "string" ? caught.code : undefined;
 }
 
+/** An error of the system as a refusal about this path; any other error as it is. */
+export function asRefusal(path: string, caught: unknown): unknown {
+  return caught instanceof Error && "syscall" in caught ? storageRefusal(path, caught) : caught;
+}
+
 /** The refusal for a failed read or write: a full or read-only disk, missing rights, or a broken device. */
 export function storageRefusal(path: string, caught: unknown): Refused {
   const code = systemCode(caught) ?? "unknown error";

@@ -41,6 +41,7 @@ import {
   settingColumns,
 } from "./records.ts";
 import { faultIn, layoutOf } from "./open.ts";
+import { freezeFile } from "./live-copy.ts";
 import { loadRuns } from "./runs.ts";
 import { queries, statements } from "./schema.ts";
 
@@ -116,6 +117,11 @@ export class Database {
       this.#rollBack();
       return caught instanceof Error ? caught.message : String(caught);
     }
+  }
+
+  /** Why the file cannot be copied; null when it can. */
+  freeze(isFrozen: boolean): string | null {
+    return this.#failed?.why ?? freezeFile(this.#connection, isFrozen);
   }
 
   /** The newest evidence about one bolt or all, oldest first. */

@@ -151,6 +151,8 @@ export type StoreRequest =
   | { readonly type: "policy"; readonly query: StoredPolicyQuery }
   /** Whether the database could be opened again now. */
   | { readonly type: "check-recovery" }
+  /** Stops or resumes the writing of the main file, for a copy of it. */
+  | { readonly type: "freeze"; readonly isFrozen: boolean }
   | { readonly type: "close" };
 
 export type StoreResponse =
@@ -161,4 +163,4 @@ export type StoreResponse =
   | { readonly type: "evidence"; readonly evidence: readonly PlainEvidence[] }
   | { readonly type: "scanned"; readonly records: ScannedRecords }
   | { readonly type: "page"; readonly page: LoadPage }
-  | { readonly type: "check-recovery"; readonly why: string | null };
+  | { readonly type: "check-recovery" | "freeze"; readonly why: string | null };

@@ -17,6 +17,7 @@ import type { Verifier } from "../../core/wire/signatures.ts";
 import { hasBuiltIn } from "./binding.ts";
 import { openRefusal } from "./failure.ts";
 import type { StoreResponse, StoredRecords, CommitFailure, StoreRequest, WorkerOptions } from "./messages.ts";
+import { LiveCopy } from "./live-copy.ts";
 import { pageOf, plainOf, savedOf } from "./records.ts";
 
 /** The database cannot be opened; `refusal` says why and what to do. The message is "CODE: sentence". */
@@ -62,6 +63,8 @@ export interface SqliteStore {
   readonly saved: SavedState;
   /** Finishes the waiting requests, then closes the file. Always the same promise. */
   readonly close: () => Promise<void>;
+  /** Copies the database into a new file while commits go on. */
+  readonly copyTo: (target: string) => Promise<void>;
   readonly stats: () => StoreStats;
   /** Why a new store in place of this one would fail too; null when it would probably work. */
   readonly checkRecovery: () => Promise<string | null>;
@@ -80,11 +83,14 @@ export async function openSqliteStore(path: string, options: SqliteOptions): Pro
   const thread = startThread(threadUrl(), start);
   const contents = await opening(thread);
   const store = new ThreadStore(thread, options);
+  const copy = new LiveCopy(path, (isFrozen) => store.freeze(isFrozen));
+  let closing: Promise<void> | undefined;
   try {
     return {
       store,
       saved: savedOf(contents, options.verifier),
-      close: () => store.close(),
+      close: () => (closing ??= store.close().then(() => copy.close())),
+      copyTo: (target) => copy.to(target),
       stats: () => store.stats(),
       checkRecovery: () => store.checkRecovery(),
     };
@@ -131,6 +137,7 @@ type Entry =
       readonly done: (failure: StoreFailure | null) => void;
     }
   | { readonly type: "load"; readonly query: LoadQuery; readonly done: (page: LoadPage) => void }
+  | { readonly type: "freeze"; readonly done: (why: string | null) => void }
   | { readonly type: "check-recovery"; readonly done: (why: string | null) => void };
 
 class ThreadStore implements StorePort {
@@ -179,6 +186,10 @@ class ThreadStore implements StorePort {
     return new Promise((done) => this.#request({ type: "check-recovery" }, { type: "check-recovery", done }));
   }
 
+  freeze(isFrozen: boolean): Promise<string | null> {
+    return new Promise((done) => this.#request({ type: "freeze", isFrozen }, { type: "freeze", done }));
+  }
+
   close(): Promise<void> {
     if (!this.#isEnding) {
       this.#isEnding = true;
@@ -221,9 +232,10 @@ class ThreadStore implements StorePort {
         return this.#settle(this.#next(), null, scanPage(response.records, this.#verifier));
       case "page":
         return this.#settle(this.#next(), null, response.page);
+      case "freeze":
       case "check-recovery": {
         const entry = this.#next();
-        return entry.type === "check-recovery" ? entry.done(response.why) : undefined;
+        return entry.type === response.type ? entry.done(response.why) : undefined;
       }
       case "opened":
       case "refused":
@@ -252,6 +264,7 @@ class ThreadStore implements StorePort {
     }
     try {
       if (entry.type === "load") return entry.done(page ?? emptyPage(entry.query));
+      if (entry.type === "freeze") return entry.done("it was closed");
       // The thread has ended: only a new store can tell.
       if (entry.type === "check-recovery") return entry.done(null);
       this.#onCommitted?.(performance.now() - entry.sentMs, failure);

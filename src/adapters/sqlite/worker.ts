@@ -71,6 +71,10 @@ function serve(database: Database, first: StoreRequest): void {
         commit();
         send({ type: "check-recovery", why: database.checkRecovery() });
         break;
+      case "freeze":
+        commit();
+        send({ type: "freeze", why: database.freeze(request.isFrozen) });
+        break;
       case "close":
         commit();
         database.close();

@@ -77,20 +77,38 @@ export class AdminClient {
     const query = method === "GET" ? queryOf(rest) : "";
     const body = method === "GET" ? null : JSON.stringify(rest);
     const isOrder = method !== "GET" && rest["dryRun"] !== true;
-    const text = await this.#send(method, `/api/v1${path}${query}`, body, isOrder);
-    try {
-      return JSON.parse(text) as AnswerJson;
-    } catch {
-      throw new ClientRefused({ code: "ANSWER_INVALID", message: "The server answered no JSON.", value: text });
-    }
+    const text = await this.#send(method, `/api/v1${path}${query}`, body, isOrder, read);
+    return answerIn(text);
   }
 
   /** A plain page, such as /healthz. */
   get(path: string): Promise<string> {
-    return this.#send("GET", path, null, false);
+    return this.#send("GET", path, null, false, read);
   }
 
-  async #send(method: string, path: string, body: string | null, isOrder: boolean): Promise<string> {
+  /** An answer of any length, as it comes. Throws `ClientRefused`, also for a refusal of the server. */
+  async *download(path: string): AsyncGenerator<Uint8Array> {
+    const response = await this.#send("POST", path, "{}", false, async (one) => {
+      if (one.statusCode === 200) return one;
+      const answer = answerIn(await read(one));
+      const other = { code: "ANSWER_INVALID", message: "The server answered with no download." };
+      throw new ClientRefused(answer.answer === "refused" ? (answer.refusal as Refusal) : other);
+    });
+    try {
+      yield* response;
+    } catch {
+      const message = "The connection ended or timed out before the answer was complete.";
+      throw new ClientRefused({ code: "ANSWER_LOST", message, next: "vigocli events says why; then again" });
+    }
+  }
+
+  async #send<T>(
+    method: string,
+    path: string,
+    body: string | null,
+    isOrder: boolean,
+    take: (response: IncomingMessage) => Promise<T>,
+  ): Promise<T> {
     const deadline = AbortSignal.timeout(this.#options.timeoutMs);
     const { server, origin, socket, credentials } = await this.#open(this.#options, deadline);
     const url = new URL(path, origin);
@@ -106,7 +124,7 @@ export class AdminClient {
         reject(isTold ? unreachable(server, error, deadline.aborted) : answerLost(server, deadline.aborted));
       };
       const sent = request(url, { method, headers, createConnection: () => socket, signal: deadline }, (response) => {
-        read(response).then(resolve, lost);
+        take(response).then(resolve, lost);
       });
       sent.on("error", lost);
       sent.end(body ?? undefined);
@@ -178,6 +196,14 @@ function queryOf(rest: Readonly<Record<string, unknown>>): string {
   const entries = Object.entries(rest).filter(([, value]) => value !== null && value !== undefined);
   const query = new URLSearchParams(entries.map(([key, value]): [string, string] => [key, String(value)])).toString();
   return query === "" ? "" : `?${query}`;
+}
+
+function answerIn(text: string): AnswerJson {
+  try {
+    return JSON.parse(text) as AnswerJson;
+  } catch {
+    throw new ClientRefused({ code: "ANSWER_INVALID", message: "The server answered no JSON.", value: text });
+  }
 }
 
 async function read(response: IncomingMessage): Promise<string> {

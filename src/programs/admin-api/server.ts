@@ -11,6 +11,8 @@ import { refusedJson } from "./answer-json.ts";
 import type { AnswerJson } from "./answer-json.ts";
 import type { BootstrapOptions } from "./bootstrap-routes.ts";
 import { addBootstrap } from "./bootstrap-routes.ts";
+import { addBackup } from "./backup-route.ts";
+import type { BackupSource } from "./backup-route.ts";
 import type { RequestTools } from "./build-request.ts";
 import type { Caller } from "./caller.ts";
 import { Guard, unauthorized } from "./guard.ts";
@@ -50,6 +52,8 @@ export interface AdminServerOptions extends RequestTools {
   readonly metrics: () => Promise<string>;
   readonly bootstrap: BootstrapOptions;
   readonly web: WebOptions;
+  /** Without it there is no such route. */
+  readonly backup?: BackupSource;
   /** Gets unexpected errors; the client gets only a general message. */
   readonly onBroken: (error: unknown) => void;
   /** Called for each wrong token or code of a link, with the client's address. */
@@ -91,6 +95,7 @@ export async function openAdminServer(options: AdminServerOptions): Promise<Admi
   const { place } = options.web;
   const opens = place.at === "api" ? "both" : "token";
   addOpen(app, guarded, opens);
+  if (options.backup !== undefined) addBackup(app, options.backup, guarded);
   for (const name of Object.keys(verbs) as VerbName[]) addVerb(app, name, guarded, isForPages(name) ? opens : "token");
   const pagesMax = Math.ceil(options.connectionsMax / 4);
   if (place.at === "api") addPages(app, guarded, place.files, pagesMax);

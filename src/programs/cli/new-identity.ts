@@ -8,8 +8,7 @@ import type { ServerConfig } from "../../adapters/config/server-config.ts";
 import { toHex } from "../../core/kernel/hex.ts";
 import { createEd25519 } from "../../adapters/crypto/ed25519.ts";
 import { openIdentity } from "../../adapters/crypto/identity.ts";
-import { lockDataDir } from "../../adapters/os/lockfile.ts";
-import type { DataDirLock } from "../../adapters/os/lockfile.ts";
+import { lockStopped } from "../../adapters/os/lockfile.ts";
 import { Refused } from "../../adapters/os/refused.ts";
 import { isRetiring, markFresh, nextRetired, retireState } from "../../adapters/os/retire.ts";
 import { requireSecretModes, openMasterKey } from "../../adapters/os/secrets.ts";
@@ -45,7 +44,7 @@ export async function newIdentity(
   }
   const config = localConfig(options, host);
   requireOwnDataDir(config, stolen);
-  const lock = lockStopped(config.dataDir);
+  const lock = lockStopped(config.dataDir, again);
   try {
     requireSecretModes(config.dataDir);
     const status = isRetiring(config.dataDir) ? unfinished : await readKeyStatus(config.dataDir);
@@ -131,15 +130,6 @@ function requireOwnDataDir({ mode, dataDir }: ServerConfig, isStolen: boolean): 
   if (self === undefined || owner === self) return;
   const message = `The data directory belongs to user ${owner}, and this is user ${self}.`;
   throw new Refused({ code: "STORAGE_DENIED", message, value: dataDir, next: `sudo -u '#${owner}' ${again}` });
-}
-
-function lockStopped(dataDir: string): DataDirLock {
-  try {
-    return lockDataDir(dataDir);
-  } catch (caught) {
-    if (!(caught instanceof Refused) || caught.refusal.code !== "DATA_DIR_BUSY") throw caught;
-    throw new Refused({ ...caught.refusal, next: `stop vigosrv, then ${again}` }, caught);
-  }
 }
 
 function requireRetiredKey({ phase, why, key }: KeyStatus, isLost: boolean): void {

@@ -17,6 +17,7 @@ import { Refused } from "../../adapters/os/refused.ts";
 import { readTypedValues } from "../../adapters/input/command-line.ts";
 import { helpOf } from "./actions.ts";
 import { addAuthCommands } from "./auth-commands.ts";
+import { addBackupCommands } from "./backup/commands.ts";
 import { addBoltCommands } from "./bolt-commands.ts";
 import { addCompletion } from "./completion.ts";
 import { addConfigCommands } from "./config-commands.ts";
@@ -70,6 +71,7 @@ export function buildProgram(host: CliHost, typed: readonly string[] = []): Comm
   addConfigCommands(root, host);
   addAuthorsCommands(root, host);
   addLicenseCommands(root, host);
+  addBackupCommands(root, host);
   addDoctor(root, host);
   addAuthCommands(root, host);
   addLogin(root, host);

@@ -2,6 +2,8 @@
  * The output of each command with `-o json`, by its name. docs/schemas/vigocli.schema.json is made of these types,
  * which are those of the REST answers or written out here; tests compare it with real output (CL-17).
  */
+import type { BackupJson } from "./backup/backup-file.ts";
+import type { RestoredJson, VerifiedJson } from "./backup/restore.ts";
 import type { AnswerJson } from "../admin-api/answer-json.ts";
 import type { Finding } from "../../adapters/terminal/finding.ts";
 import type { AuthorsOutput } from "./authors/listing.ts";
@@ -178,6 +180,9 @@ export interface VerbOutputs {
   readonly "license explain": Answer<"licence">["licence"];
   readonly "license update": { readonly pid: number } & DryRunFields;
   readonly "license fingerprint": { readonly fingerprint: string };
+  readonly "backup create": BackupJson;
+  readonly "backup verify": VerifiedJson;
+  readonly "backup restore": DryRunFields & RestoredJson;
   readonly doctor: {
     readonly healthy: boolean;
     readonly findings: readonly Finding[];

@@ -40,6 +40,11 @@ export function uploadsFolder(dataDir: string): string {
   return join(dataDir, "db", "uploads");
 }
 
+/** Where database and files are taken aside while a backup is sent. */
+export function snapshotFolder(dataDir: string): string {
+  return join(dataDir, "db", ".backup");
+}
+
 export class FileStore implements FilePort {
   /** The digests of the files at the opening. */
   readonly saved: readonly string[];
@@ -58,7 +63,8 @@ export class FileStore implements FilePort {
     this.#stacks = join(dataDir, stacksFolder);
     this.#uploads = uploadsFolder(dataDir);
     try {
-      if (existsSync(this.#uploads)) rmSync(this.#uploads, { recursive: true });
+      for (const left of [this.#uploads, snapshotFolder(dataDir)])
+        if (existsSync(left)) rmSync(left, { recursive: true });
       const names = existsSync(this.#folder) ? readdirSync(this.#folder).sort() : [];
       for (const name of [arriving, importing]) if (names.includes(name)) rmSync(this.#path(name));
       this.saved = names.filter((name) => digestForm.test(name));

@@ -52,6 +52,7 @@ import type { ServerContext } from "./server-context.ts";
 import { openRecorder } from "./recording.ts";
 import { recordEvent, recordWrongToken } from "./server-entries.ts";
 import { webPlaceOf } from "./web-place.ts";
+import { backupOf } from "./backup.ts";
 import { readOwnStacks } from "./stacks.ts";
 import { awaitFreePatterns, isUseless, monitorOf, withFindings } from "./bolt-checks.ts";
 import type { Checked, Monitor } from "./monitor.ts";
@@ -289,6 +290,7 @@ export class RunningServer {
       connectionsMax: this.#options.connections.api,
       version: softwareVersion,
       signatures,
+      backup: () => backupOf(ctx),
       readStacks: () => readOwnStacks(config.dataDir),
       policyFiles: policyFilesOf(config.dataDir),
     });

@@ -16,6 +16,7 @@ import { openSqliteStore } from "../../adapters/sqlite/store.ts";
 import type { SqliteStore } from "../../adapters/sqlite/store.ts";
 import { wallMs } from "../../adapters/os/clock.ts";
 
+import { requireRestored } from "../../adapters/backup/swap.ts";
 import { openAdminToken } from "../../adapters/os/admin-token.ts";
 import { makeFolder, secretFolderMode } from "../../adapters/os/files.ts";
 import { gatherFingerprint } from "../../adapters/license/fingerprint.ts";
@@ -88,6 +89,7 @@ export async function openServer(options: OpenServerOptions): Promise<ServerCont
 async function openLocked(options: OpenServerOptions, lock: DataDirLock): Promise<ServerContext> {
   const { config, signatures, log, machine, onCommitted: tell } = options;
   const { dataDir } = config;
+  requireRestored(dataDir);
   requireSecretModes(dataDir);
   const retired = finishRetiring(dataDir);
   if (retired !== null)

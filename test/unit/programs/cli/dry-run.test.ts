@@ -241,7 +241,8 @@ test("CL-11 CL-3 every command that has a dry run is here", () => {
   );
   // These need keys, and have the output of config publish: test/machines/authors.test.ts.
   const signing = ["init", "add", "remove", "need", "merge", "off", "restore"].map((name) => `authors ${name}`);
-  expect(paths.sort()).toEqual([...Object.keys(lines), "config propose", ...signing].sort());
+  // That of a restore needs a backup: test/machines/backup.test.ts.
+  expect(paths.sort()).toEqual([...Object.keys(lines), "backup restore", "config propose", ...signing].sort());
 });
 
 test.each(outputFormats)("CL-11 a dry run as %s says what it would do, and nothing as done", async (format) => {

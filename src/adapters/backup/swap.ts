@@ -1,0 +1,92 @@
+/**
+ * Puts an unpacked backup in the place of a data directory's parts. The directory may be a mount point, so it cannot
+ * be renamed as a whole; a mark keeps servers from starting on a mixture (BK-7).
+ *
+ *   mark --> old parts to replaced/N --> new parts in --> server.yaml --> no mark        an error moves all back
+ */
+import { existsSync, lstatSync, readdirSync, renameSync, statSync } from "node:fs";
+import { join } from "node:path";
+import { makeFolder, openFileMode, removeFile, saveFile, secretFolderMode, syncFolder } from "../os/files.ts";
+import { Refused } from "../os/refused.ts";
+import { parts } from "./archive.ts";
+
+/** Not in a backup, but about the state that it replaces. */
+const derived = /^(?:\.live.*|copies|last-seen\.json|retiring|clock-trusted)$/u;
+
+const markOf = (dataDir: string): string => join(dataDir, "restoring");
+
+export function isRestoring(dataDir: string): boolean {
+  return existsSync(markOf(dataDir));
+}
+
+/** Throws `Refused` (RESTORE_UNFINISHED). */
+export function requireRestored(dataDir: string): void {
+  if (!isRestoring(dataDir)) return;
+  const message = "A restore into this data directory was interrupted.";
+  throw new Refused({ code: "RESTORE_UNFINISHED", message, value: dataDir, next: "repeat vigocli backup restore" });
+}
+
+/** The names that a restore would set aside; an empty folder is no data. */
+export function namesInUse(dataDir: string): string[] {
+  const isEmpty = (path: string): boolean => lstatSync(path).isDirectory() && readdirSync(path).length === 0;
+  const names = existsSync(dataDir) ? readdirSync(dataDir).sort() : [];
+  return names.filter((name) => (parts.includes(name) || derived.test(name)) && !isEmpty(join(dataDir, name)));
+}
+
+/** Throws `Refused` when a part cannot be renamed, because another disk is mounted there. */
+export function requireMovable(dataDir: string): void {
+  for (const value of parts.map((part) => join(dataDir, part))) {
+    const status = lstatSync(value, { throwIfNoEntry: false });
+    if (status?.isDirectory() !== true || status.dev === statSync(dataDir).dev) continue;
+    const message = "Another disk is mounted inside the data directory.";
+    throw new Refused({
+      code: "STORAGE_DENIED",
+      message,
+      value,
+      next: "unmount it, restore, then move the files onto it",
+    });
+  }
+}
+
+/** A folder that does not exist yet. */
+export function nextAside(dataDir: string): string {
+  for (let number = 1; ; number++) {
+    const folder = join(dataDir, "replaced", String(number));
+    if (!existsSync(folder)) return folder;
+  }
+}
+
+export interface Swap {
+  /** Locked. */
+  readonly dataDir: string;
+  readonly unpacked: string;
+  readonly aside: string;
+  /** The last step, all or nothing. */
+  readonly finish: () => void;
+}
+
+/** Throws `Refused` or the system's error; then all is as before, or the mark stays. */
+export function swapIn({ dataDir, unpacked, aside, finish }: Swap): void {
+  const wasMarked = isRestoring(dataDir);
+  const moved: (readonly [from: string, to: string])[] = [];
+  const moveAll = (names: readonly string[], from: string, to: string): void => {
+    for (const name of names) {
+      makeFolder(to, secretFolderMode);
+      renameSync(join(from, name), join(to, name));
+      moved.unshift([join(from, name), join(to, name)]);
+      syncFolder(to);
+    }
+  };
+  saveFile(markOf(dataDir), new Uint8Array(0), openFileMode);
+  try {
+    moveAll(namesInUse(dataDir), dataDir, aside);
+    moveAll(readdirSync(unpacked), unpacked, dataDir);
+    finish();
+  } catch (caught) {
+    for (const [from, to] of moved) renameSync(to, from);
+    syncFolder(dataDir);
+    if (!wasMarked) removeFile(markOf(dataDir));
+    throw caught;
+  }
+  removeFile(markOf(dataDir));
+}

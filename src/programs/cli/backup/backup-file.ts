@@ -1,0 +1,158 @@
+/** What the backup commands share: the passphrase, reading a file, scratch space, and the report. */
+import { createReadStream, existsSync, lchownSync, readdirSync, rmSync, statSync } from "node:fs";
+import { dirname, join, resolve } from "node:path";
+import { openArchive } from "../../../adapters/backup/archive.ts";
+import type { Archive, Contents, Manifest } from "../../../adapters/backup/archive.ts";
+import { Passphrase } from "../../../adapters/backup/encryption.ts";
+import { readServerConfig } from "../../../adapters/config/server-config.ts";
+import { makeFolder, secretFolderMode } from "../../../adapters/os/files.ts";
+import { lockStopped } from "../../../adapters/os/lockfile.ts";
+import type { DataDirLock } from "../../../adapters/os/lockfile.ts";
+import { asRefusal, Refused, systemCode } from "../../../adapters/os/refused.ts";
+import { wallText } from "../../../core/kernel/time.ts";
+import { boundedInput } from "../bounded-input.ts";
+import { badUsage, refusalIn } from "../session.ts";
+import type { Session } from "../session.ts";
+
+export interface PassphraseOptions {
+  readonly passphraseFile?: string;
+}
+
+const lengthMin = 12;
+const inputBytesMax = 4_096;
+
+/** A new passphrase is typed twice, and must not be short. */
+export async function readPassphrase(
+  session: Session,
+  { passphraseFile: file }: PassphraseOptions,
+  isNew: boolean,
+): Promise<Passphrase> {
+  const given = file === undefined ? typed(session, isNew) : saved(session, file);
+  const text = (await given).replace(/[\r\n]+$/u, "");
+  if (/[\p{Cc}\uFFFD]/u.test(text)) throw badPassphrase("A passphrase is one line of text.");
+  if (isNew && text.trim().length < lengthMin) throw badPassphrase(`A passphrase has ${lengthMin} characters or more.`);
+  return new Passphrase(text);
+}
+
+async function saved(session: Session, file: string): Promise<string> {
+  try {
+    return await boundedInput(file === "-" ? session.host.input : bytesOf(existingFile(session, file)), inputBytesMax);
+  } catch (caught) {
+    if (refusalIn(caught).code !== "INPUT_TOO_LARGE") throw caught;
+    throw badPassphrase(`A passphrase has at most ${inputBytesMax} bytes.`);
+  }
+}
+
+async function typed({ host }: Session, isNew: boolean): Promise<string> {
+  if (!host.canConfirm) throw badPassphrase("Backups have a passphrase, and there is no terminal to ask for it.");
+  const { password } = await import("@clack/prompts");
+  const ask = async (message: string): Promise<string> => {
+    const answer = await password({ message, output: process.stderr });
+    if (typeof answer !== "string") throw badPassphrase("No passphrase was given.");
+    return answer;
+  };
+  const text = await ask("Passphrase of the backup");
+  if (isNew && (await ask("Once more")) !== text) throw badPassphrase("The two passphrases differ.");
+  return text;
+}
+
+function badPassphrase(message: string): Refused {
+  return new Refused({ code: "PASSPHRASE_INVALID", message, next: "put it into a file for --passphrase-file FILE" });
+}
+
+/** The absolute path. Throws `Refused` (FILE_MISSING). */
+export function existingFile({ host }: Session, file: string): string {
+  const value = resolve(host.workingFolder, file);
+  if (existsSync(value)) return value;
+  throw new Refused({
+    code: "FILE_MISSING",
+    message: "There is no such file or folder.",
+    value,
+    next: "check the path",
+  });
+}
+
+/** The file may be a pipe. */
+async function* bytesOf(path: string): AsyncGenerator<Uint8Array> {
+  try {
+    yield* createReadStream(path);
+  } catch (caught) {
+    if (systemCode(caught) === "EISDIR") throw badUsage("This is a folder.", path, "name a file");
+    throw asRefusal(path, caught);
+  }
+}
+
+export function openBackup(path: string, passphrase: Passphrase): Promise<Archive> {
+  return openArchive(passphrase.decrypt(bytesOf(path)));
+}
+
+export const openFolderMode = 0o755;
+
+/** Makes it if need be, and locks it. What root adds there goes to its owner in the end. */
+export function takeDataDir(dataDir: string): DataDirLock {
+  // The server's user has to pass the folders and read lock and server.yaml, whatever the umask of root.
+  process.umask(0o022);
+  makeFolder(dirname(dataDir), openFolderMode);
+  makeFolder(dataDir, secretFolderMode);
+  const lock = lockStopped(dataDir, "repeat this command");
+  return {
+    release: () => {
+      lock.release();
+      const { uid, gid } = statSync(dataDir);
+      const made = readdirSync(dataDir).filter((name) => /^(?:lock\.\d+|replaced)$/u.test(name));
+      if (process.geteuid?.() === 0) for (const name of made) lchownSync(join(dataDir, name), uid, gid);
+    },
+  };
+}
+
+const signals = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
+
+/** Removes the path after the work, also when a signal ends it: it may hold keys. */
+export async function withScratch<T>(path: string, work: () => Promise<T>): Promise<T> {
+  const clear = (): void => {
+    for (const signal of signals) process.off(signal, end);
+    if (existsSync(path)) rmSync(path, { recursive: true, force: true, maxRetries: 3 });
+  };
+  const end = (signal: NodeJS.Signals): void => {
+    clear();
+    process.kill(process.pid, signal);
+  };
+  for (const signal of signals) process.on(signal, end);
+  try {
+    return await work();
+  } catch (caught) {
+    throw asRefusal(dirname(path), caught);
+  } finally {
+    clear();
+  }
+}
+
+export interface BackupJson extends Contents {
+  readonly file: string;
+  readonly name: string;
+  readonly spannerId: string | null;
+  readonly version: string;
+  readonly createdMs: number;
+}
+
+export type Facts = readonly (readonly [label: string, text: string])[];
+
+/** Describes a backup, and warns of what it lacks. */
+export function reportOf(
+  session: Session,
+  file: string,
+  { name, spannerId, version, createdMs, config }: Manifest,
+  contents: Contents,
+): { readonly facts: Facts; readonly json: BackupJson } {
+  for (const path of contents.omitted) session.note(`Warning: ${path} was left out: not a plain, readable file.`);
+  if (!readServerConfig(config, "server.yaml", { hostname: "localhost", folder: "/" }).ok)
+    session.note("Warning: the server.yaml in this backup is not valid; a restore needs another, and --keep-config.");
+  const facts = [
+    ["file", file],
+    ["server", spannerId === null ? `${name}, standalone` : `${name} of spanner ${spannerId}`],
+    ["created", wallText(createdMs)],
+    ["version", version],
+    ["holds", `${contents.files} files, ${(contents.bytes / 1_048_576).toFixed(1)} MiB`],
+  ] as const;
+  return { facts, json: { file, name, spannerId, version, createdMs, ...contents } };
+}

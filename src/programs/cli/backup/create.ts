@@ -1,0 +1,86 @@
+/** `backup create`: fetches a server's archive and encrypts it here, so that no server learns the passphrase. */
+import { randomUUID } from "node:crypto";
+import { existsSync, lstatSync, renameSync } from "node:fs";
+import { writeFile } from "node:fs/promises";
+import { dirname, join, resolve } from "node:path";
+import { collect } from "../../../adapters/backup/collect.ts";
+import { requireRestored } from "../../../adapters/backup/swap.ts";
+import { secretFileMode, syncFolder } from "../../../adapters/os/files.ts";
+import { asRefusal, Refused } from "../../../adapters/os/refused.ts";
+import { AdminClient } from "../../admin-api/client.ts";
+import { localConfig } from "../local-server.ts";
+import { badUsage, refusalIn } from "../session.ts";
+import type { Session } from "../session.ts";
+import { targetOf } from "../target.ts";
+import { existingFile, openBackup, readPassphrase, reportOf, takeDataDir, withScratch } from "./backup-file.ts";
+import type { PassphraseOptions } from "./backup-file.ts";
+
+/** For the whole download, unless --timeout is given. */
+const patienceMs = 3_600_000;
+
+/** The file gets its name only when it has been read back whole (BK-3). */
+export async function createBackup(session: Session, file: string, options: PassphraseOptions): Promise<void> {
+  if (file === "-") throw badUsage("A backup is read back, so it goes to a file.", file, "vigocli backup create FILE");
+  const path = resolve(session.host.workingFolder, file);
+  const folder = existingFile(session, dirname(path));
+  requireFree(path);
+  const passphrase = await readPassphrase(session, options, true);
+  const partial = join(folder, `.vigo-backup-${randomUUID()}`);
+  const { facts, json } = await withScratch(partial, async () => {
+    await writeFile(partial, passphrase.encrypt(archiveOf(session)), { flag: "wx", mode: secretFileMode, flush: true });
+    const written = await openBackup(partial, passphrase);
+    const contents = await written.read();
+    requireFree(path);
+    renameSync(partial, path);
+    syncFolder(folder);
+    return reportOf(session, path, written.manifest, contents);
+  });
+  session.showFacts(facts, json, path);
+  session.note("Keep the backup and its passphrase away from the server. Without the passphrase it cannot be opened.");
+}
+
+function requireFree(path: string): void {
+  try {
+    if (lstatSync(path, { throwIfNoEntry: false }) === undefined) return;
+  } catch (caught) {
+    throw asRefusal(path, caught);
+  }
+  const message = "A backup is never written over something that exists.";
+  throw new Refused({ code: "FILE_EXISTS", message, value: path, next: "name a new file" });
+}
+
+async function* archiveOf(session: Session): AsyncGenerator<Uint8Array> {
+  const { options, host } = session;
+  const timeoutMs = session.hasTimeout ? session.timeoutMs : patienceMs;
+  try {
+    yield* new AdminClient({ ...targetOf(options, host), timeoutMs }).download("/api/v1/backup");
+  } catch (caught) {
+    const { code } = refusalIn(caught);
+    if (code === "NOT_FOUND") {
+      const message = "This server is of a release that cannot be backed up while it runs.";
+      throw new Refused({ code: "BOLT_TOO_OLD", message, next: "stop vigosrv, then repeat this command on its host" });
+    }
+    if (code !== "UNREACHABLE" || options.server !== undefined) throw caught;
+    yield* archiveOfStopped(session);
+  }
+}
+
+/** The lock keeps the server from starting meanwhile (BK-10). */
+async function* archiveOfStopped(session: Session): AsyncGenerator<Uint8Array> {
+  const config = localConfig(session.options, session.host);
+  const folder = join(config.dataDir, "db");
+  const lock = takeDataDir(config.dataDir);
+  try {
+    requireRestored(config.dataDir);
+    if (!existsSync(join(folder, "vigo.db"))) {
+      const message = "No server runs here, and there is no database.";
+      throw new Refused({ code: "NO_LOCAL_SERVER", message, value: folder, next: "name its --config" });
+    }
+    session.note("The server is stopped, so its files are read directly.");
+    if (config.file === null)
+      session.note("Warning: no server.yaml is included; if it has one, name it with --config.");
+    yield* collect(config, folder, session.host.nowMs());
+  } finally {
+    lock.release();
+  }
+}

@@ -1,0 +1,114 @@
+/** Where a restore puts a server, whom it will belong to, and its server.yaml there (BK-6, BK-8). Changes nothing. */
+import { existsSync, readdirSync, statSync } from "node:fs";
+import { dirname, join, resolve } from "node:path";
+import { isMap, parseDocument } from "yaml";
+import { parts, tlsNames } from "../../../adapters/backup/archive.ts";
+import type { Manifest } from "../../../adapters/backup/archive.ts";
+import { findServerConfig } from "../../../adapters/config/find-config.ts";
+import { readServerConfig } from "../../../adapters/config/server-config.ts";
+import type { ServerConfig } from "../../../adapters/config/server-config.ts";
+import { loadText } from "../../../adapters/os/files.ts";
+import { findUser } from "../../../adapters/os/group-members.ts";
+import type { User } from "../../../adapters/os/group-members.ts";
+import { Refused } from "../../../adapters/os/refused.ts";
+import { refusalOfProblems } from "../../../adapters/yaml/problem.ts";
+import { quoted } from "../../../core/kernel/text.ts";
+import { configSources, localConfig } from "../local-server.ts";
+import { badUsage } from "../session.ts";
+import type { Session } from "../session.ts";
+import type { PassphraseOptions } from "./backup-file.ts";
+
+export interface RestoreOptions extends PassphraseOptions {
+  readonly replace: boolean;
+  readonly keepConfig: boolean;
+  readonly owner?: string;
+  readonly force: boolean;
+  readonly dryRun: boolean;
+}
+
+export interface Destination {
+  readonly configFile: string;
+  /** What that file holds now, and what it is to hold. */
+  readonly oldText: string | undefined;
+  readonly text: string;
+  readonly config: ServerConfig;
+  readonly owner: User;
+}
+
+const pemBytes = 262_144;
+
+/** The data directory is that of --data-dir, else of the server.yaml that is here, else of the backup's. */
+export function destinationOf(session: Session, manifest: Manifest, options: RestoreOptions): Destination {
+  const { host, options: global } = session;
+  const sources = configSources(global, host);
+  const found = findServerConfig(sources);
+  const named = global.dataDir === undefined ? undefined : resolve(host.workingFolder, global.dataDir);
+  const configFile = named !== undefined && found.by === "default" ? join(named, "server.yaml") : found.path;
+  const oldText = sources.readText(configFile);
+  const given = options.keepConfig ? oldText : manifest.config;
+  if (given === undefined) throw badUsage("There is no server.yaml to keep.", configFile, "name it with --config");
+  const read = (text: string): ServerConfig => {
+    const shown = options.keepConfig ? configFile : "server.yaml of the backup";
+    const result = readServerConfig(text, shown, { hostname: host.hostname, folder: dirname(configFile) });
+    if (result.ok) return result.config;
+    throw new Refused({ ...refusalOfProblems(result.problems), next: "write a valid one, and give --keep-config" });
+  };
+  const dataDir =
+    named ?? (oldText === undefined ? read(given) : localConfig({ ...global, server: undefined }, host)).dataDir;
+  const text = read(given).dataDir === dataDir ? given : withServerKey(given, "data_dir", dataDir);
+  const config = read(text);
+  if (options.keepConfig && (config.mode === "spanner" ? config.spannerId : null) !== manifest.spannerId) {
+    const message = "This server.yaml has another spanner.mode or spanner_id than the backup.";
+    throw new Refused({ code: "SPANNER_CHANGED", message, value: configFile, next: "leave out --keep-config" });
+  }
+  return { configFile, oldText, text, config, owner: ownerOf(dataDir, options.owner, manifest.user) };
+}
+
+/**
+ * server.yaml for TLS files that are restored to `tls/`. It may go on naming other places only where the same files
+ * are there already, and stay: a restore writes nothing outside the data directory.
+ */
+export function textForTls({ text, config }: Destination, unpacked: string): string {
+  const isInPlace = tlsNames.every(([setting, name]) => {
+    const path = config.tls[setting];
+    if (path === join(config.dataDir, "tls", name)) return true;
+    if (parts.some((part) => path.startsWith(`${join(config.dataDir, part)}/`))) return false;
+    return loadText(path, pemBytes) === loadText(join(unpacked, "tls", name), pemBytes);
+  });
+  return isInPlace ? text : withServerKey(text, "tls", {});
+}
+
+/** Comments stay. */
+function withServerKey(text: string, key: string, value: unknown): string {
+  const document = parseDocument(text);
+  if (!isMap(document.contents)) return `server:\n  ${key}: ${JSON.stringify(value)}\n`;
+  if (!isMap(document.get("server"))) document.delete("server");
+  document.setIn(["server", key], value);
+  return document.toString();
+}
+
+/** A folder that root has just made or mounted does not say who runs the server. */
+function isBlank(dataDir: string): boolean {
+  if (!existsSync(dataDir)) return true;
+  const isOfNobody = (name: string): boolean => /^(?:lost\+found|lock\.\d+|\.restore|server\.yaml)$/u.test(name);
+  return statSync(dataDir).uid === 0 && readdirSync(dataDir).every(isOfNobody);
+}
+
+function ownerOf(dataDir: string, asked: string | undefined, former: string): User {
+  const self = process.geteuid?.() ?? 0;
+  const wanted = asked ?? (!isBlank(dataDir) ? String(statSync(dataDir).uid) : self === 0 ? former : String(self));
+  // Containers run as numbers without a name.
+  const nameless = /^\d{1,9}$/u.test(wanted) ? { name: wanted, uid: Number(wanted), gid: Number(wanted) } : null;
+  const owner = findUser(wanted) ?? nameless;
+  if (owner === null) {
+    const message = "The server's user does not exist on this machine.";
+    const next = `useradd --system ${quoted(wanted)}, or name another with --owner`;
+    throw new Refused({ code: "USER_UNKNOWN", message, value: wanted, next });
+  }
+  if (self !== 0 && self !== owner.uid) {
+    const message = `Only root can restore for another user (${owner.name}).`;
+    throw new Refused({ code: "STORAGE_DENIED", message, value: dataDir, next: "the same command with sudo" });
+  }
+  const folder = statSync(dataDir, { throwIfNoEntry: false });
+  return folder?.uid === owner.uid ? { ...owner, gid: folder.gid } : owner;
+}

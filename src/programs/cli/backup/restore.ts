@@ -1,0 +1,211 @@
+/** `backup verify` and `backup restore`. Both unpack and check a backup; a restore then puts it in place. */
+import { randomUUID } from "node:crypto";
+import { chownSync, existsSync, lchownSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import type { Archive, Manifest } from "../../../adapters/backup/archive.ts";
+import { damaged } from "../../../adapters/backup/frames.ts";
+import { isRestoring, namesInUse, nextAside, requireMovable, swapIn } from "../../../adapters/backup/swap.ts";
+import { checkUnpacked, unpack } from "../../../adapters/backup/unpack.ts";
+import type { Checked } from "../../../adapters/backup/unpack.ts";
+import { createEd25519 } from "../../../adapters/crypto/ed25519.ts";
+import { pinOf } from "../../../adapters/crypto/pin.ts";
+import { KnownMachine } from "../../../adapters/license/fingerprint.ts";
+import { openLicenses } from "../../../adapters/license/license-files.ts";
+import { makeFolder, openFileMode, saveFile, secretFolderMode } from "../../../adapters/os/files.ts";
+import type { DataDirLock } from "../../../adapters/os/lockfile.ts";
+import { asRefusal, Refused } from "../../../adapters/os/refused.ts";
+import { quoted } from "../../../core/kernel/text.ts";
+import { AdminClient } from "../../admin-api/client.ts";
+import { showOutcome } from "../actions.ts";
+import { requireLocalServer } from "../local-server.ts";
+import { refusalIn } from "../session.ts";
+import type { Session } from "../session.ts";
+import {
+  existingFile,
+  openBackup,
+  readPassphrase,
+  openFolderMode,
+  reportOf,
+  takeDataDir,
+  withScratch,
+} from "./backup-file.ts";
+import type { BackupJson, Facts, PassphraseOptions } from "./backup-file.ts";
+import { destinationOf, textForTls } from "./destination.ts";
+import type { Destination, RestoreOptions } from "./destination.ts";
+
+export type VerifiedJson = BackupJson & Checked;
+
+export interface RestoredJson extends VerifiedJson {
+  readonly dataDir: string;
+  readonly configFile: string;
+  readonly owner: string;
+  /** Where the data and server.yaml of before are; null when there were none. */
+  readonly keptIn: string | null;
+  /** No license of the backup is good on this machine. */
+  readonly needsLicense: boolean;
+}
+
+interface Backup extends Archive {
+  readonly file: string;
+}
+
+interface Unpacked {
+  readonly folder: string;
+  readonly pin: string;
+  readonly facts: Facts;
+  readonly json: VerifiedJson;
+}
+
+const probeMs = 5_000;
+
+export async function verifyBackup(session: Session, file: string, options: PassphraseOptions): Promise<void> {
+  const backup = await open(session, file, options);
+  const folder = temporaryFolder();
+  const { facts, json } = await withScratch(folder, () => unpackChecked(session, backup, folder));
+  session.showFacts(facts, json, backup.file);
+  session.note("The backup is whole, and its key and database open.");
+}
+
+export async function restoreBackup(session: Session, file: string, options: RestoreOptions): Promise<void> {
+  // A saved login does not count: a bare machine has no server of its own yet.
+  requireLocalServer({ ...session.options, server: session.namedServer }, session.host);
+  const backup = await open(session, file, options);
+  let lock: DataDirLock | null = null;
+  try {
+    const destination = destinationOf(session, backup.manifest, options);
+    const { dataDir } = destination.config;
+    requireMovable(dataDir);
+    if (!options.dryRun) lock = takeDataDir(dataDir);
+    const isReplacing = checkInUse(destination, options);
+    const folder = options.dryRun ? temporaryFolder() : join(dataDir, ".restore");
+    await withScratch(folder, async () => {
+      const unpacked = await unpackChecked(session, backup, folder);
+      if (!options.force && !options.dryRun) await requireOriginalGone(backup.manifest, unpacked.pin);
+      const question = `Replace the server in ${dataDir} with this backup of ${backup.manifest.name}?`;
+      if (isReplacing) await session.confirm(question, options.dryRun, "This replaces the server of this machine");
+      finish(session, unpacked, destination, options.dryRun);
+    });
+    if (!options.dryRun) session.note(nextStep(backup.manifest, destination));
+  } catch (caught) {
+    throw asRefusal((caught as NodeJS.ErrnoException).path ?? backup.file, caught);
+  } finally {
+    lock?.release();
+  }
+}
+
+async function open(session: Session, name: string, options: PassphraseOptions): Promise<Backup> {
+  const file = existingFile(session, name);
+  return { file, ...(await openBackup(file, await readPassphrase(session, options, false))) };
+}
+
+function temporaryFolder(): string {
+  return join(tmpdir(), `vigo-backup-${randomUUID()}`);
+}
+
+async function unpackChecked(session: Session, backup: Backup, folder: string): Promise<Unpacked> {
+  // A restore that was killed has left it.
+  rmSync(folder, { recursive: true, force: true });
+  mkdirSync(folder, { mode: secretFolderMode });
+  const { facts, json } = reportOf(session, backup.file, backup.manifest, await unpack(backup, folder));
+  const checked = await checkUnpacked(folder);
+  for (const digest of checked.damagedFiles)
+    session.note(`Warning: policy file ${digest} was damaged on the server; publishing it again brings it back.`);
+  const [pin = ""] = ["cert", "ca"].map((name) => pinIn(folder, name));
+  const more = (["key", "envoys", "policies"] as const).map((name) => [name, String(checked[name])] as const);
+  return { folder, pin, facts: [...facts, ...more], json: { ...json, ...checked } };
+}
+
+function pinIn(folder: string, name: string): string {
+  try {
+    return pinOf(readFileSync(join(folder, "tls", name), "utf8"));
+  } catch {
+    throw damaged(`tls/${name} holds no certificate`);
+  }
+}
+
+/** Whether something gives way that the operator has yet to confirm. Throws `Refused` without --replace. */
+function checkInUse({ config: { dataDir }, configFile, oldText, text }: Destination, options: RestoreOptions): boolean {
+  const names = namesInUse(dataDir);
+  const hasOtherConfig = oldText !== undefined && oldText !== text && !options.keepConfig;
+  if (isRestoring(dataDir) || (names.length === 0 && !hasOtherConfig)) return false;
+  if (options.replace) return true;
+  const isOfData = names.length > 0;
+  throw new Refused({
+    code: "RESTORE_OVER_DATA",
+    message: isOfData ? `The data directory is in use: it holds ${names.join(", ")}.` : "Another server.yaml is here.",
+    value: isOfData ? dataDir : configFile,
+    next: isOfData ? "--replace sets them aside; or another --data-dir" : "--replace sets it aside; or --keep-config",
+  });
+}
+
+/** Two servers with one key would each serve the same machines (BK-9). */
+async function requireOriginalGone({ url }: Manifest, pin: string): Promise<void> {
+  try {
+    await new AdminClient({ server: url, trust: { pin }, token: "none", timeoutMs: probeMs }).get("/healthz");
+  } catch (caught) {
+    return void refusalIn(caught);
+  }
+  const message = "The server of this backup still runs, and a copy must never run beside it.";
+  const next = "stop it first; or --force, and start the copy only when the original is off for good";
+  throw new Refused({ code: "ORIGINAL_RUNNING", message, value: url, next });
+}
+
+function finish(session: Session, unpacked: Unpacked, destination: Destination, isDryRun: boolean): void {
+  const { configFile, config, owner, oldText } = destination;
+  const { dataDir, mode } = config;
+  const text = textForTls(destination, unpacked.folder);
+  const aside = nextAside(dataDir);
+  const keptIn = namesInUse(dataDir).length > 0 || (oldText ?? text) !== text ? aside : null;
+  const needsLicense = lacksLicense(unpacked.folder, mode, session.host.nowMs());
+  if (!isDryRun) putInPlace(unpacked.folder, { ...destination, text }, aside);
+  const json: RestoredJson = { ...unpacked.json, dataDir, configFile, owner: owner.name, keptIn, needsLicense };
+  const places = { data: dataDir, config: configFile, owner: owner.name, "old data": keptIn ?? "-" };
+  showOutcome(session, {
+    isDryRun,
+    would: `restore ${json.name} into ${dataDir}`,
+    done: `${json.name} is restored. Access tokens are as in the backup: revoke again those you have revoked since.`,
+    facts: [...unpacked.facts, ...Object.entries(places)],
+    json,
+    name: json.name,
+  });
+  if (text !== destination.text)
+    session.note(`Warning: the TLS files go to ${join(dataDir, "tls")}, so server.tls is emptied in server.yaml.`);
+  if (!needsLicense) return;
+  const effect = mode === "spanner" ? "does not start" : "runs on the free tier";
+  session.complain(`Warning: no license in the backup is good on this machine; without one the server ${effect}.`);
+  session.note(`As ${owner.name}: vigocli license fingerprint, have a license issued, vigocli license install FILE`);
+}
+
+function lacksLicense(dataDir: string, mode: "standalone" | "spanner", nowMs: number): boolean {
+  const machines = new KnownMachine().fingerprints({ caPem: readFileSync(join(dataDir, "tls", "ca"), "utf8") });
+  const { inForce, entries } = openLicenses({ dataDir, signatures: createEd25519(), machines, nowMs, mode });
+  return !inForce.ok || (inForce.value.license === null && entries.length > 0);
+}
+
+function putInPlace(unpacked: string, { config, configFile, oldText, text, owner }: Destination, aside: string): void {
+  const { dataDir } = config;
+  const isRoot = process.geteuid?.() === 0;
+  for (const name of isRoot ? readdirSync(unpacked, { recursive: true, encoding: "utf8" }) : [])
+    lchownSync(join(unpacked, name), owner.uid, owner.gid);
+  const writeConfig = (): void => {
+    if (oldText === text) return;
+    if (oldText !== undefined) {
+      makeFolder(aside, secretFolderMode);
+      saveFile(join(aside, "server.yaml"), Buffer.from(oldText), openFileMode);
+    }
+    makeFolder(dirname(configFile), openFolderMode);
+    saveFile(configFile, Buffer.from(text), openFileMode);
+  };
+  // Before the swap, so that a repeated restore finds the owner.
+  if (isRoot) chownSync(dataDir, owner.uid, owner.gid);
+  swapIn({ dataDir, unpacked, aside, finish: writeConfig });
+}
+
+function nextStep({ url, spannerId }: Manifest, { configFile, owner }: Destination): string {
+  const where =
+    spannerId === null
+      ? `Its agents look for it at ${new URL(url).hostname}.`
+      : "It catches up as soon as it reaches another bolt.";
+  return `Next: start the service, or as ${owner.name}: vigosrv --config ${quoted(configFile)}. ${where}`;
+}

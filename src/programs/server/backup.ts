@@ -1,0 +1,59 @@
+/**
+ * The backup of a running server. Database and policy files are first taken aside, at the speed of the disk, so a slow
+ * download neither grows the WAL nor misses a file that a publish removes (BK-2).
+ */
+import { existsSync, statSync } from "node:fs";
+import { copyFile, link, mkdir, readdir, rm } from "node:fs/promises";
+import { join } from "node:path";
+import { collect } from "../../adapters/backup/collect.ts";
+import type { ServerConfig } from "../../adapters/config/server-config.ts";
+import { wallMs } from "../../adapters/os/clock.ts";
+import { hasRoomFor, secretFolderMode } from "../../adapters/os/files.ts";
+import { asRefusal, Refused, systemCode } from "../../adapters/os/refused.ts";
+import type { SqliteStore } from "../../adapters/sqlite/store.ts";
+import { fileStoreFolder, snapshotFolder, spareBytes } from "./file-store.ts";
+
+interface Server {
+  readonly config: ServerConfig;
+  readonly database: Pick<SqliteStore, "copyTo">;
+}
+
+/** The archive; one at a time. Throws `Refused`. */
+export async function* backupOf({ config, database }: Server): AsyncGenerator<Uint8Array> {
+  const { dataDir } = config;
+  const [snapshot, nowMs] = [snapshotFolder(dataDir), wallMs()];
+  try {
+    requireRoom(join(dataDir, "db"));
+    await mkdir(join(snapshot, "files"), { recursive: true, mode: secretFolderMode });
+    // Before and after, for the files that a publish removes or adds meanwhile.
+    await linkFiles(fileStoreFolder(dataDir), join(snapshot, "files"));
+    await database.copyTo(join(snapshot, "vigo.db"));
+    await linkFiles(fileStoreFolder(dataDir), join(snapshot, "files"));
+    yield* collect(config, snapshot, nowMs);
+  } catch (caught) {
+    throw asRefusal(snapshot, caught);
+  } finally {
+    await rm(snapshot, { recursive: true, force: true });
+  }
+}
+
+/** The copy must not be what fills the disk; a quarter more is for the WAL. */
+function requireRoom(folder: string): void {
+  const bytes = 1.25 * statSync(join(folder, "vigo.db")).size + 2 * spareBytes;
+  if (hasRoomFor(folder, bytes)) return;
+  const message = `The server needs ${Math.ceil(bytes / 1_048_576)} MiB free for a copy of its database.`;
+  const next = "make room; or stop vigosrv, then vigocli backup create on its host";
+  throw new Refused({ code: "BACKUP_FAILED", message, value: folder, next });
+}
+
+async function linkFiles(from: string, to: string): Promise<void> {
+  for (const name of existsSync(from) ? await readdir(from) : []) {
+    const [source, target] = [join(from, name), join(to, name)];
+    if (name.startsWith(".") || existsSync(target)) continue;
+    try {
+      await link(source, target).catch(() => copyFile(source, target));
+    } catch (caught) {
+      if (systemCode(caught) !== "ENOENT") throw caught;
+    }
+  }
+}

@@ -1,0 +1,145 @@
+/** Two real servers; one is backed up under load, lost and restored. Each test goes on from the one before. */
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { setTimeout } from "node:timers/promises";
+import { expect, onTestFinished, test } from "vitest";
+import { LoadAgent } from "../../sim/real/load-agent.ts";
+import { eachOf } from "../../sim/real/loaded-server.ts";
+import { createEd25519 } from "../../src/adapters/crypto/ed25519.ts";
+import { inspectSecrets } from "../../src/adapters/os/secrets.ts";
+import { decodeToken } from "../../src/core/wire/token-text.ts";
+import { expectAnswer, readConfig, seeEachOther } from "../../src/programs/trial/trial.ts";
+import type { TrialServer } from "../../src/programs/trial/trial.ts";
+import { patienceMs } from "../support/patience.ts";
+import { cli, expectRefused, programs, runProgram } from "../support/run-program.ts";
+import type { Ended } from "../support/run-program.ts";
+import { tempFolder } from "../support/temp-folder.ts";
+import { sharedFleet } from "../support/trial-fleet.ts";
+import { expectPublished } from "../support/verb-schemas.ts";
+
+const server = sharedFleet({ names: ["east", "west"], multicast: "off", checkin: "1h" });
+const patiently = { timeout: patienceMs, interval: 200 };
+/** A bolt takes 40 runs of an envoy in a burst. */
+const [agentCount, perSecond, runsMax] = [100, 200, 40];
+const pathOf = (name: string): string => join(server("west").folder, name);
+
+async function backup(line: string, config = server("east").configFile): Promise<Ended> {
+  const [verb = "", name = "", ...more] = line.split(" ");
+  const args = ["--config", config, "backup", verb, pathOf(name), "--passphrase-file", "-", ...more];
+  const ended = await runProgram("vigocli", args, "a long passphrase\n");
+  expectPublished(args, ended);
+  return ended;
+}
+
+async function done(line: string, config?: string): Promise<unknown> {
+  const { code, out, err } = await backup(`${line} -o json`, config);
+  expect(code, err).toBe(0);
+  return JSON.parse(out);
+}
+
+async function enrollAgents(at: TrialServer): Promise<LoadAgent[]> {
+  const made = expectAnswer(await at.ask("token-create", { pattern: "*", count: agentCount }), "voucher");
+  const token = decodeToken(made.token ?? "", createEd25519());
+  if (!token.ok) throw new Error(token.refusal.message);
+  const agents: LoadAgent[] = [];
+  onTestFinished(() => agents.forEach((agent) => agent.close()));
+  await eachOf([...Array.from({ length: agentCount }).keys()], 16, async (number) => {
+    agents[number] = await LoadAgent.enroll(number, at, token.value.token);
+  });
+  return agents;
+}
+
+/** Each check-in is followed by a run. Returns the runs that were acknowledged before `work` began. */
+async function underLoad(agents: readonly LoadAgent[], work: () => Promise<unknown>): Promise<string[]> {
+  const [acknowledged, startMs, stop] = [[] as string[], performance.now(), new AbortController()];
+  const load = agents.map(async (agent, at) => {
+    for (let number = 1; number <= runsMax && !stop.signal.aborted; number++) {
+      const dueMs = startMs + (((number - 1) * agentCount + at) * 1_000) / perSecond;
+      await setTimeout(Math.max(0, dueMs - performance.now()));
+      expect([await agent.checkIn("stream"), await agent.report(number)]).toEqual(["served", true]);
+      acknowledged.push(`web${at}.east.example.com ${number}`);
+    }
+  });
+  await Promise.race([...load, expect.poll(() => acknowledged.length, patiently).toBeGreaterThan(2 * perSecond)]);
+  const before = [...acknowledged];
+  await Promise.all([...load, work().finally(() => stop.abort())]);
+  expect(acknowledged.length).toBeGreaterThan(before.length);
+  return before;
+}
+
+async function runsOf(at: TrialServer, cursor: string | null = null): Promise<string[]> {
+  const { runs, next } = expectAnswer(await at.ask("runs", { bolt: at.name, limit: 200, cursor }), "runs");
+  const page = runs.map(({ hostname, number }) => `${hostname} ${number}`);
+  return next === null ? page : [...page, ...(await runsOf(at, next))];
+}
+
+async function publish(at: TrialServer, text: string): Promise<void> {
+  const stacks = join(at.dataDir, "stacks");
+  for (const folder of ["files", "configcrates"]) mkdirSync(join(stacks, folder), { recursive: true });
+  writeFileSync(join(stacks, "files/motd"), text);
+  writeFileSync(join(stacks, "configcrates/a.vgo"), "resources: [{file: /etc/motd, source: files/motd}]\n");
+  writeFileSync(join(stacks, "envoys.vgo"), '- {match: "*", crates: [a]}\n');
+  const { code, err } = await cli(at, ["config", "publish", "--yes", "--force"]);
+  expect(code, err).toBe(0);
+}
+
+test("BK-2 BK-9 a bolt backed up under 200 runs a second comes back with all it had acknowledged", async () => {
+  const [east, west] = [server("east"), server("west")];
+  const before = await underLoad(await enrollAgents(east), () => done("create one"));
+  const client = east.client();
+  expectRefused(await backup("restore one --replace --yes"), "DATA_DIR_BUSY", 6);
+  expectRefused(await backup("restore one", join(tempFolder(), "server.yaml")), "ORIGINAL_RUNNING", 6);
+  await east.end("SIGKILL");
+  rmSync(east.folder, { recursive: true });
+  await publish(west, "while east was lost");
+
+  expect(await done("restore one")).toMatchObject({ envoys: agentCount, keptIn: null, needsLicense: false });
+  east.start([], programs.vigosrv);
+  await east.ready();
+  const kept = new Set(await runsOf(east));
+  expect(before.filter((run) => !kept.has(run))).toEqual([]);
+  expect(JSON.stringify(await client.ask("audit-log", {}))).toContain("backup-create");
+  await expect.poll(() => seeEachOther([east, west]), patiently).toBe(true);
+  await expect.poll(() => existsSync(join(east.dataDir, ".live/files/motd")), patiently).toBe(true);
+  expect((await cli(west, ["spanner", "status"])).out).not.toMatch(/forked|duplicate/u);
+});
+
+test("BK-1 BK-5 BK-7 data gives way only with --replace, and an interrupted restore is repeated", async () => {
+  const east = server("east");
+  await publish(east, "from east");
+  await done("create two");
+  expectRefused(await backup("create two"), "FILE_EXISTS", 2);
+  await east.end("SIGKILL");
+  expectRefused(await backup("restore two"), "RESTORE_OVER_DATA", 6);
+  const keptIn = join(east.dataDir, "replaced/1");
+  expect(await done("restore two --replace --dry-run")).toMatchObject({ dryRun: true, keptIn, policies: 2 });
+  expect(existsSync(keptIn)).toBe(false);
+  writeFileSync(join(east.dataDir, "restoring"), "");
+  expectRefused(await runProgram("vigosrv", ["--config", east.configFile]), "RESTORE_UNFINISHED", 1);
+  await done("restore two");
+  expect([east.dataDir, keptIn].map((folder) => readdirSync(join(folder, "db/files")).length)).toEqual([2, 2]);
+  expect(readFileSync(join(east.dataDir, "stacks/files/motd"), "utf8")).toBe("from east");
+
+  writeFileSync(join(east.dataDir, "db/vigo.db"), "x".repeat(8_192));
+  await done("create bad");
+  expectRefused(await backup("verify bad"), "BACKUP_DAMAGED", 1);
+});
+
+test("BK-6 BK-8 BK-9 BK-10 a crashed server goes to another place and user, and lacks a license there", async () => {
+  const west = server("west");
+  await west.end("SIGKILL");
+  const yaml = readFileSync(west.configFile, "utf8");
+  writeFileSync(west.configFile, yaml.replace("data_dir: data", "data_dir: data\n  tls: {ca_file: ../ca.pem}"));
+  // Its license is bound to its own CA.
+  writeFileSync(pathOf("ca.pem"), readFileSync(join(server("east").dataDir, "tls/ca")));
+  await done("create three", west.configFile);
+  const [config, dataDir] = [join(tempFolder(), "server.yaml"), join(tempFolder(), "srv/vigo")];
+  writeFileSync(config, `server: {data_dir: ${dataDir}}\n`);
+  const self = process.getuid?.();
+  const owner = self === 0 ? 54_321 : self;
+  const restored = await done(`restore three --replace --yes --owner ${owner}`, config);
+  expect(restored).toMatchObject({ dataDir, needsLicense: true, policies: 2 });
+  expect(readConfig(config)).toMatchObject({ name: "west", dataDir, tls: { caFile: join(dataDir, "tls/ca") } });
+  expect(inspectSecrets(dataDir, owner)).toEqual([]);
+  expect(["", "db/vigo.db"].map((path) => statSync(join(dataDir, path)).uid)).toEqual([owner, owner]);
+});
