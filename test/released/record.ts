@@ -1,7 +1,8 @@
 /**
  * Writes down what a release takes and answers, as the tests beside this file hold today's programs to it:
  * `npx tsx test/released/record.ts COMMIT`, as root, for a new release and when the story gets new steps. Plays it
- * several times, since what differs between two runs is no promise.
+ * several times, since what differs between two runs is no promise. Answers depend on time, so they need a quiet
+ * machine; `--no-answers` after the commit leaves them for later.
  */
 import { execFileSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
@@ -18,14 +19,15 @@ await record(git("rev-parse", "--verify", `${process.argv[2] ?? "HEAD"}^{commit}
 async function record(commit: string): Promise<void> {
   const folder = join(import.meta.dirname, commit);
   const commands = folder === released ? null : await commandLines(commit);
+  mkdirSync(folder, { recursive: true });
+  if (commands !== null) writeFileSync(join(folder, "commands.txt"), `${commands.join("\n")}\n`);
+  if (process.argv.includes("--no-answers")) return;
   using workshop = new Workshop();
   const programs = folder === released ? workshop.releasedPrograms() : programsOf(commit);
   let answers: unknown = workshop.play(programs);
   for (let run = 1; run < runs; run++) answers = common(answers, workshop.play(programs));
   const lines = (answers as readonly unknown[]).map((answer) => JSON.stringify(answer));
-  mkdirSync(folder, { recursive: true });
   writeFileSync(join(folder, "answers.json"), `[\n${lines.join(",\n")}\n]\n`);
-  if (commands !== null) writeFileSync(join(folder, "commands.txt"), `${commands.join("\n")}\n`);
 }
 
 async function commandLines(commit: string): Promise<string[]> {
