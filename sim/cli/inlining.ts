@@ -8,4 +8,6 @@ import { setFlagsFromString } from "node:v8";
 export function inlineMore(): void {
   setFlagsFromString("--max-inlined-bytecode-size=1000");
   setFlagsFromString("--max-inlined-bytecode-size-cumulative=3000");
+  // Code that has inlined a short-lived class, such as `Writer`, would be dropped by collections that find none of it.
+  setFlagsFromString("--retain-maps-for-n-gc=1000");
 }

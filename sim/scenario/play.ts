@@ -18,6 +18,7 @@ import { applyFault } from "./apply-fault.ts";
 import { eventText } from "./event-text.ts";
 import { Expectations, stateOf } from "./expectations.ts";
 import type { Scenario, ScenarioEvent } from "./grammar.ts";
+import { keepSome } from "./kept-runs.ts";
 import { boltNames, patternsOf } from "./load.ts";
 import { refusalsOf } from "./refusals.ts";
 import type { RunRefusal } from "./refusals.ts";
@@ -91,6 +92,7 @@ export function play(scenario: Scenario, options: PlayOptions): Verdict {
     checker.fail("strict", "", `refusals that no expectation asks for: ${unexpected}`);
   const violations = checker.finish(healthyBolts(run), run.pending(), scenario.settle);
   const { trace } = world.loop;
+  if (options.keepRecords === 0) keepSome(run);
   return {
     scenario: scenario.name,
     seed: options.seed,

@@ -92,6 +92,7 @@ function lastDeparted({ roster, self }: World): readonly BoltId[] {
  * was put back meanwhile, and the copy gives way.
  */
 function isBehindDisk({ replicas, lastFleets }: QueryRoom, beacon: SignedBeacon, { links }: World): boolean {
+  if (lastFleets.unconfirmed.size === 0) return false;
   const { author } = beacon.message;
   const held = lastFleets.unconfirmed.has(author) ? replicas.get(author)?.history.version : undefined;
   if (held === undefined || compareFleetVersions(beaconVersion(beacon), held) >= 0) return false;
