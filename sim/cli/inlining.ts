@@ -1,6 +1,6 @@
 /**
  * Lets V8 inline more than by default. A check-in in a simulated fleet goes through many small functions, and without
- * the calls between them a fleet runs nearly a tenth faster (docs/BENCH.md). Results do not change.
+ * the calls between them a fleet runs nearly a tenth faster. Results do not change.
  */
 import { setFlagsFromString } from "node:v8";
 

@@ -36,6 +36,13 @@ test("TI-25 every link leads to a file, and to a heading in it", () => {
   expect(broken).toEqual([]);
 });
 
+test("TI-25 the index links every page of the manual", () => {
+  const index = "docs/README.md";
+  const linked = new Set([index, ...linksOf({ path: index, text: textOf(index) }).map(({ file }) => file)]);
+  const manual = pages.map(({ path }) => path).filter((path) => /^docs\/(?:reference\/)?[^/]+$/u.test(path));
+  expect(manual.filter((path) => !linked.has(path))).toEqual([]);
+});
+
 test.each([
   ["OPERATING", 3_500],
   ["SCENARIOS", 1_800],
