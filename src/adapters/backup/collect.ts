@@ -18,7 +18,7 @@ const ofDatabase = /^db(?:\/vigo\.db(?:-wal)?|\/files(?:\/[0-9a-f]{64})?)?$/u;
 
 /** The archive of a server. `databaseFolder` stands for `db/`; nobody may write in it. Throws `Refused`. */
 export function collect(config: ServerConfig, databaseFolder: string, nowMs: number): AsyncGenerator<Uint8Array> {
-  function* entries(): Generator<Entry> {
+  function* entries(): Generator<Entry, void> {
     for (const part of parts) {
       if (part === "tls") yield* tlsEntries(config);
       else yield* entriesAt(part === "db" ? databaseFolder : join(config.dataDir, part), part, "");
@@ -48,7 +48,7 @@ function manifestOf(config: ServerConfig, createdMs: number): Manifest {
 }
 
 /** Links are followed, as the server follows them. */
-function* tlsEntries({ tls }: ServerConfig): Generator<Entry> {
+function* tlsEntries({ tls }: ServerConfig): Generator<Entry, void> {
   yield { type: "folder", path: "tls", mode: 0 };
   for (const [setting, name] of tlsNames) {
     if (!existsSync(tls[setting])) continue;
@@ -61,7 +61,7 @@ function* tlsEntries({ tls }: ServerConfig): Generator<Entry> {
 }
 
 /** `root` may be a link to another disk; no link below it is followed. */
-function* entriesAt(root: string, part: string, below: string): Generator<Entry> {
+function* entriesAt(root: string, part: string, below: string): Generator<Entry, void> {
   const [source, path] = [join(root, below), join(part, below)];
   if (part === "db" && !ofDatabase.test(path)) return;
   try {
@@ -80,7 +80,7 @@ function* entriesAt(root: string, part: string, below: string): Generator<Entry>
   }
 }
 
-function* fileEntry(path: string, mode: number, descriptor: number): Generator<Entry> {
+function* fileEntry(path: string, mode: number, descriptor: number): Generator<Entry, void> {
   try {
     yield { type: "file", path, mode, content: chunksOf(descriptor) };
   } finally {

@@ -1,6 +1,6 @@
 /** `backup verify` and `backup restore`. Both unpack and check a backup; a restore then puts it in place. */
 import { randomUUID } from "node:crypto";
-import { chownSync, existsSync, lchownSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { chownSync, lchownSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import type { Archive, Manifest } from "../../../adapters/backup/archive.ts";
