@@ -53,7 +53,7 @@ export type Write =
   /** The halves of a `run` as a seed brings them; nothing is deleted for its age. */
   | ({ readonly type: "past-run" } & StoredRun)
   | { readonly type: "health"; readonly envoy: EnvoyId; readonly health: Health }
-  /** An entry of the replication log. Deletes those before the first one that reaches both bounds, as it must itself. */
+  /** An entry of the replication log. Deletes those before the first that reaches both bounds, as it must itself. */
   | {
       readonly type: "log";
       readonly entry: LogEntry;

@@ -155,7 +155,7 @@ test.each(["newer", "damaged"])("SB-12 SB-26 an entry that is %s is not skipped"
   expect(has(ends.copy, "a")).toBe(how === "damaged");
 });
 
-test("SB-13 SB-25 a standby keeps nothing of a bolt that it does not name, and nothing waits before its first answer", () => {
+test("SB-13 SB-25 a standby refuses a bolt that it does not name, whose writes do not wait yet", () => {
   const ends = new CopyEnds({ standby: null, sync: "one" });
   ends.reload(ends.standby, { standbyOf: [] }).reload(ends.primary, { standby: "two" });
   const commit = ends.commit(set("a"));

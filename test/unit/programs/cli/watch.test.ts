@@ -32,16 +32,13 @@ const version: VersionReport = {
   ...{ isLive: true, isHeld: true, refusedFor: null },
 };
 
-const answers: Answers = (verb) => {
+const tables = [{ table: "runs", records: 1, isEqual: true }];
+const answers: Answers = (...asked) =>
+  asked[0] === "peer-check" ? { answer: "peer-checked", position: 1, tables, next: null } : otherAnswers(...asked);
+
+const otherAnswers: Answers = (verb) => {
   switch (verb) {
     case "events":
-    case "peer-check":
-      return json({
-        type: "peer-checked",
-        position: 1,
-        tables: [{ table: "runs", records: 1, isEqual: true }],
-        next: null,
-      });
     case "audit-log":
       return { answer: "journal", entries: [], next: null, follow: "f", complete: true, bolts: [], withoutJournal: [] };
     case "audit-verify":
