@@ -59,6 +59,7 @@ test("SB-32 a fleet is switched over and back, and a lost primary replaced, with
   await pair.servedBy(primary);
   await pair.copied();
   said.push(await order(standby, "peer status"), await order(primary, "doctor"));
+  console.log(said.join("\n"));
   expect(said.join()).not.toMatch(/spanner/iu);
   expect(await order(standby, "events")).toContain("promoted");
 });

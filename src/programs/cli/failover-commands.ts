@@ -111,7 +111,7 @@ async function switchOver(session: Session, { rate, dryRun }: MoveOptions, [text
   const { id: bolt, name } = primaryIn(status, text, "switchover");
   const to = status.standbys?.[bolt];
   if (to === undefined)
-    throw new Refused({ code: "NOT_STANDBY", message: `${name} has no standby.`, next: "vigocli peer status" });
+    throw new Refused({ code: "NOT_STANDBY", message: `Nobody stands by for ${name}.`, next: "vigocli peer status" });
   const { left } = answerOf(await session.ask("drain", { bolt, to, rate, dryRun }), "drain").report;
   const moves = `${countText(left, "machine")} from ${name} to ${nameOf(status, to)}`;
   const ask = async (): Promise<readonly MovesJson[]> => [
@@ -129,7 +129,7 @@ async function switchOver(session: Session, { rate, dryRun }: MoveOptions, [text
 async function bringBack(session: Session, { rate, dryRun }: MoveOptions, [text]: readonly string[]): Promise<void> {
   const { id: bolt, name, linkUp } = primaryIn(await askPair(session), text, "return");
   if (linkUp === false) {
-    const message = `${name} cannot be reached; nothing was changed.`;
+    const message = `The primary ${name} cannot be reached; nothing was changed.`;
     throw new Refused({ code: "NO_ANSWER", message, next: `start vigosrv on ${name}; vigocli peer status` });
   }
   await awaitAgreement(session);
@@ -146,7 +146,7 @@ async function bringBack(session: Session, { rate, dryRun }: MoveOptions, [text]
       if (missing.length > 0)
         throw new Refused({
           code: "NO_ANSWER",
-          message: `${missing.join(" and ")} did not answer, so no machines come back.`,
+          message: `No machines come back without an answer of ${missing.join(" and ")}.`,
           next: "vigocli peer status, then the same command again",
         });
       return bolts.flatMap(({ report }) => report ?? []);

@@ -16,7 +16,7 @@ export async function askPair(session: Session): Promise<PairStatus> {
   const status = await askStatus(session);
   if (status.pair !== undefined) return { ...status, pair: status.pair };
   const keys = `peers: {standby: NAME} on the primary, peers: {standby_of: [NAME]} on the standby`;
-  const message = `${status.name} names no standby and no primary.`;
+  const message = `This server (${status.name}) names no standby and no primary.`;
   throw new Refused({ code: "NO_PEERS", message, next: `in server.yaml ${keys}; then ${reloadCommand}` });
 }
 

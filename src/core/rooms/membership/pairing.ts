@@ -82,7 +82,7 @@ export function whyPairFull({ roster, config, self }: World): Refusal | null {
   if (seated.length < 2 || !(config.mode === "standalone" || isOtherStandalone)) return null;
   return {
     code: "PAIR_FULL",
-    message: `${seated.map(({ name }) => name).join(" and ")} are a pair already, and a pair has no third server.`,
+    message: `A pair has no third server, and this one has ${seated.map(({ name }) => name).join(" and ")}.`,
     next: "to replace one: vigocli peer remove NAME; more need spanner.mode: spanner and a commercial license on all",
   };
 }

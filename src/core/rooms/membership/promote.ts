@@ -43,18 +43,18 @@ function primaryOf(text: string | null, world: World): Outcome<BoltId> {
   const primaries = pairingOf(view, world.self).primaries.filter((bolt) => !hasDeparted(view, bolt));
   const [own, names] = [ownName(world), primaries.map((bolt) => nameOf(world, bolt)).join(", ")];
   if (text === null && primaries.length > 1) {
-    const message = `${own} stands by for several servers: ${names}.`;
+    const message = `This server stands by for several servers: ${names}.`;
     return refused({ code: "BOLT_AMBIGUOUS", message, next: "vigocli server promote PRIMARY" });
   }
   const found = text === null ? null : findBolt(view, text);
   const target = primaries.find((bolt) => found === null || (found.ok && found.value.id === bolt));
   if (target === undefined) {
-    const message = `${own} stands by for ${names === "" ? "no server" : `${names} alone`}; nothing was changed.`;
+    const message = `This server (${own}) stands by for ${names === "" ? "no server" : `${names} alone`}; nothing was changed.`;
     const next = "run it on the standby, with the name of the primary; vigocli peer status";
     return refused({ code: "NOT_STANDBY", message, ...(text === null ? {} : { value: text }), next });
   }
   if (world.self === null || !view.fenced.has(world.self)) return done(target);
-  const message = `${own} counts as dead itself, so it would take no machines; nothing was changed.`;
+  const message = "This server counts as dead itself, so it would take no machines; nothing was changed.";
   return refused({ code: "TARGET_FENCED", message, next: `vigocli peer return ${own}, then promote it` });
 }
 
@@ -80,7 +80,7 @@ function whyAlive(
 ): Refusal | null {
   const name = nameOf(world, target);
   const next = `for a planned change: vigocli peer switchover ${name}; else stop it first`;
-  const alive = (what: string, againS: number | null): Refusal => ({ ...refusals.notDead(name, what, againS), next });
+  const alive = (what: string, againS: number | null): Refusal => ({ ...refusals.notDead(`The primary ${name}`, what, againS), next });
   if (replies.some(({ bolt, reply }) => bolt === target && reply !== null)) return alive("it answers", null);
   // Streams to a machine without power end within seconds.
   if (world.links.has(target)) return alive("a stream to it is open", 1);
