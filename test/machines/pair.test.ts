@@ -1,5 +1,6 @@
 /** Real pairs by the manual: with default times, replacing a server, and beside a bolt of the first release. */
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { expect, test } from "vitest";
 import { expectAnswer } from "../../src/programs/trial/trial.ts";
 import type { TrialServer } from "../../src/programs/trial/trial.ts";
@@ -59,8 +60,8 @@ test("SB-32 a fleet is switched over and back, and a lost primary replaced, with
   await pair.servedBy(primary);
   await pair.copied();
   said.push(await order(standby, "peer status"), await order(primary, "doctor"));
-  console.log(said.join("\n"));
   expect(said.join()).not.toMatch(/spanner/iu);
+  expect(await pair.missingRuns(standby)).toEqual([]);
   expect(await order(standby, "events")).toContain("promoted");
 });
 
@@ -81,4 +82,48 @@ test("SB-33 a pair stands and fails over beside a bolt of the first release", as
   await pair.servedBy(pair.standby, await pair.enroll(1, pair.standby));
   const living = [(await statusOf(old)).self, (await statusOf(pair.standby)).self];
   await until("all are served", () => pair.agents.every(({ server = "" }) => living.includes(server)));
+});
+
+test("SB-17 SB-35 hostnames and uses of tokens count as far as the copy goes; one given twice is named", async () => {
+  const pair = await Pair.start();
+  const { primary, standby } = pair;
+  const token = await tokenOf(primary, "*", 2);
+  const answerTo = async (label: string): Promise<string | undefined> => {
+    const agent = pair.startAgent(label, token);
+    const answer = (): string | undefined =>
+      agent.server === undefined ? agent.refusals.find((code) => /^(IDENTITY|VOUCHER)_/u.test(code)) : "served";
+    await until(`${label} has its answer`, () => answer() !== undefined);
+    agent.stop();
+    return answer();
+  };
+  expect(await answerTo("copied")).toBe("served");
+  await pair.copied();
+  await standby.end("SIGKILL");
+  expect(await answerTo("twice")).toBe("served");
+  await primary.end("SIGKILL");
+  await pair.fleet.start("two");
+  await pair.promote();
+  expect(await answerTo("copied")).toBe("IDENTITY_CONFLICT");
+  expect(await answerTo("twice")).toBe("served");
+  expect(await answerTo("third")).toBe("VOUCHER_REFUSED");
+  await pair.fleet.start("one");
+  await until("it is named", async () => (await order(standby, "peer status")).includes("twice.one.example.com"));
+});
+
+test("SB-20 SB-30 a third bolt lists runs from the copy; with the copy lost, a promotion has to say so", async () => {
+  const pair = await Pair.prepare({ mode: "spanner", sync: "one", agents: 2, others: ["three"] });
+  const [{ primary, standby }, third] = [pair, pair.fleet.server("three")];
+  await pair.fleet.start();
+  await pair.form();
+  const { code } = expectAnswer(await primary.ask("invite", {}), "invited");
+  expectAnswer(await third.ask("join", { code: code ?? "" }), "joined");
+  await until("all report", () => pair.agents.every(({ noted }) => noted.length > 0));
+  await pair.kill(primary);
+  await until("it lists all", async () => (await pair.missingRuns(third)).length === 0);
+  await standby.end("SIGKILL");
+  rmSync(join(standby.dataDir, "copies"), { recursive: true });
+  await pair.fleet.start("two");
+  expectRefused(await cli(standby, ["server", "promote", "--yes"]), "COPY_NONE");
+  await order(standby, "server promote --without-copy --yes");
+  await pair.servedBy(standby);
 });

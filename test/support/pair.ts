@@ -107,10 +107,10 @@ export class Pair {
     return pair;
   }
 
-  /** Starts both, and returns once the copy is whole and all agents know the standby. */
+  /** Starts both unless they run, and returns once the copy is whole and all agents know the standby. */
   async form(): Promise<void> {
     const { primary, standby } = this;
-    await this.fleet.start("one", "two");
+    if (primary.pid === undefined) await this.fleet.start("one", "two");
     if (this.#options.mode === "spanner") await order(primary, `spanner init --recovery-out ${this.recoveryFile}`);
     writeTrialStacks(primary.dataDir);
     await order(primary, "config publish --yes");
@@ -129,12 +129,17 @@ export class Pair {
     return invited + (await order(joiner, `peer join --code-file ${file}`));
   }
 
+  startAgent(label: string, token: string): MemoryAgent {
+    const agent = new MemoryAgent(`${label}.one.example.com`, token);
+    this.agents.push(agent);
+    agent.start();
+    return agent;
+  }
+
   /** Starts so many more agents, and waits until they are served. */
   async enroll(count: number, at: TrialServer = this.primary): Promise<readonly MemoryAgent[]> {
     const [token, first] = [await tokenOf(at, "*", count + 1), this.agents.length];
-    const added = Array.from({ length: count }, (_, n) => new MemoryAgent(`web${first + n}.one.example.com`, token));
-    this.agents.push(...added);
-    for (const agent of added) agent.start();
+    const added = Array.from({ length: count }, (_, n) => this.startAgent(`web${first + n}`, token));
     await until("all are enrolled", () => added.every(({ server }) => server !== undefined));
     return added;
   }
@@ -143,8 +148,8 @@ export class Pair {
   async copied(server: TrialServer = this.primary): Promise<void> {
     let wanted: number | undefined;
     await until("the copy has caught up", async () => {
-      const { standby, sending = null } = (await statusOf(server)).pair ?? {};
-      if (sending === null) return standby?.state === "paired";
+      const { sending = null } = (await statusOf(server)).pair ?? {};
+      if (sending === null) return false;
       wanted ??= sending.position;
       return sending.state === "following" && (sending.acknowledged ?? -1) >= wanted;
     });

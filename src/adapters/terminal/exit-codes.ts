@@ -124,6 +124,7 @@ const byCode: Readonly<Record<string, ExitCode>> = {
   TARGET_TOO_OLD: refused,
   LAST_BOLT: refused,
   NOT_DEAD: refused,
+  COPY_NONE: refused,
   NOT_STANDBY: refused,
   NO_PEERS: badUsage,
   PAIR_FULL: refused,

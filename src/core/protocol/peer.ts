@@ -246,7 +246,8 @@ export type PeerReply =
   /** The first of the requested fleets, as many as fit. */
   | { readonly type: "fleet"; readonly parts: readonly FleetPart[] }
   | { readonly type: "chunks"; readonly part: ChunksPart }
-  | { readonly type: "runs"; readonly runs: readonly PeerRun[]; readonly more: boolean }
+  /** `copyUpToMs`: they are from a copy, which is whole up to then. */
+  | { readonly type: "runs"; readonly runs: readonly PeerRun[]; readonly more: boolean; readonly copyUpToMs?: number }
   | {
       readonly type: "refused";
       readonly refusal: Refusal;

@@ -18,6 +18,8 @@ export interface RunQuery {
   /** Whether to include outcomes; a page without them has more runs. */
   readonly outcomes: boolean;
   readonly limit: number;
+  /** Of this primary, from the copy that the bolt keeps as its standby. */
+  readonly copyOf?: BoltId;
 }
 
 /** A run in a reply to a peer. */

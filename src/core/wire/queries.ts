@@ -75,7 +75,7 @@ export function packQueryReply(reply: Extract<PeerReply, { type: Kind }>): Packe
     case "chunks":
       return { case: "chunks", value: fleet.packChunksReply(reply.part) };
     case "runs":
-      return { case: "runs", value: packRunsReply(reply.runs, reply.more) };
+      return { case: "runs", value: packRunsReply(reply.runs, reply.more, reply.copyUpToMs) };
   }
 }
 
@@ -103,6 +103,7 @@ export function packRunsRequest(query: RunQuery): wire.RunsAsk {
     ...(sinceMs === null ? {} : { sinceMs: BigInt(sinceMs) }),
     ...(beforeMs === null ? {} : { beforeMs: BigInt(beforeMs) }),
     ...(after === null ? {} : { after: packPlace(after) }),
+    ...(query.copyOf === undefined ? {} : { copyOf: idBytes(query.copyOf) }),
     ...{ outcomes, limit },
   });
 }
@@ -128,27 +129,40 @@ export function unpackRunsRequest(packed: wire.RunsAsk): RunQuery {
     sinceMs: sinceMs === undefined ? null : unpackCount(sinceMs),
     beforeMs: beforeMs === undefined ? null : unpackCount(beforeMs),
     after: after === undefined ? null : unpackPlace(after),
+    ...(packed.copyOf === undefined ? {} : { copyOf: unpackBoltId(packed.copyOf) }),
     ...{ outcomes, limit },
   };
 }
 
-export function packRunsReply(runs: readonly PeerRun[], more: boolean): wire.RunsReply {
+export function packRunsReply(runs: readonly PeerRun[], more: boolean, copyUpToMs?: number): wire.RunsReply {
   const packed = runs.map(({ envoy, hostname: name, heldMs, run }) => ({
     envoy: idBytes(envoy),
     ...(name === null ? {} : { hostname: name }),
     heldMs: BigInt(heldMs),
     ...encodeRunParts(run),
   }));
-  return create(RunsReplySchema, { runs: packed, more });
+  return create(RunsReplySchema, {
+    runs: packed,
+    more,
+    ...(copyUpToMs === undefined ? {} : { copyUpToMs: BigInt(copyUpToMs) }),
+  });
 }
 
-export function unpackRunsReply({ runs, more }: wire.RunsReply): { runs: PeerRun[]; more: boolean } {
+export function unpackRunsReply({
+  runs,
+  more,
+  copyUpToMs,
+}: wire.RunsReply): Omit<Extract<PeerReply, { type: "runs" }>, "type"> {
   const unpackRun = (packed: wire.ToldRun): PeerRun => {
     const name = packed.hostname === undefined ? null : unpackHostname(packed.hostname);
     const run = readOrThrow(decodeRunParts(packed));
     return { envoy: unpackEnvoyId(packed.envoy), hostname: name, heldMs: unpackCount(packed.heldMs), run };
   };
-  return { runs: listOf(runs, unpackRun, runPageMax), more };
+  return {
+    runs: listOf(runs, unpackRun, runPageMax),
+    more,
+    ...(copyUpToMs === undefined ? {} : { copyUpToMs: unpackCount(copyUpToMs) }),
+  };
 }
 
 const digestBytes = 16;

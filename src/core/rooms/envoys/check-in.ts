@@ -41,6 +41,7 @@ import { holdBack } from "./unconfirmed.ts";
 import { placementOf } from "../../fleet-model/record.ts";
 import { rateLimitWait, takeFromLimit } from "../../kernel/rate-limit.ts";
 import { noteAsking } from "./pair-duties.ts";
+import { lookUpEnvoy } from "./copy-lookup.ts";
 
 /**
  * The span over which `envoys` agents connect anew (EV-13). A connection costs some milliseconds, thirty times a
@@ -55,7 +56,15 @@ export function spreadOf(envoys: number, intervalMs: number): number {
   return Math.min(intervalMs, 10_000 * groups) + forLargeFleets;
 }
 
-export function checkIn(room: EnvoysRoom, call: CallId, envoy: EnvoyId, request: CheckIn, ctx: EnvoysContext): void {
+/** `isLookedUp`: the copies kept here were asked about it. */
+export function checkIn(
+  room: EnvoysRoom,
+  call: CallId,
+  envoy: EnvoyId,
+  request: CheckIn,
+  ctx: EnvoysContext,
+  isLookedUp: boolean,
+): void {
   const isIdle = !room.writing.has(envoy);
   if (isIdle && isServed(room.served.get(envoy), request, ctx.world)) return serve(room, call, envoy, request, ctx);
   if (mustWait(room, envoy)) return ctx.respond(call, waitReply(refusals.busy, 1_000));
@@ -63,6 +72,7 @@ export function checkIn(room: EnvoysRoom, call: CallId, envoy: EnvoyId, request:
   const presented: PresentedPlacement = { envoy, ...request };
   const wrong = whyInvalid(envoy, request, ctx.world);
   if (wrong !== null) return ctx.respond(call, { type: "refused", refusal: refusals.statementInvalid(wrong) });
+  if (!isLookedUp && lookUpEnvoy(room, { type: "check-in", call, envoy, request }, ctx)) return;
   if (request.adoptionRequest !== null) noteAsking(room, envoy, request.held.owner, ctx.world);
   if (sendOn(room, call, presented, ctx)) return;
   const decision = decideCheckIn(entry?.record, presented, placementContext(ctx.world));

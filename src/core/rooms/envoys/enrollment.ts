@@ -40,6 +40,7 @@ import { isFull, hasCurrentAssignment, mustWait, writeRecord } from "./record-wr
 import * as refusals from "./refusals.ts";
 import type { EnvoysRoom, EnvoysContext } from "./state.ts";
 import { unconfirmedHere } from "./unconfirmed.ts";
+import { usesInCopies } from "./copy-walk.ts";
 
 export const relayTimeout: Micros = ofMs(8_000);
 
@@ -184,7 +185,9 @@ function judgeEnrollmentToken(
   if (!parsed.ok || !matches(parsed.value, hostname)) return refusals.enrollmentTokenRefused(`it is for ${pattern}`);
   const id = enrollmentTokenId(token);
   if (isRevoked(id, world)) return refusals.enrollmentTokenRefused("an operator revoked it");
-  const spent = room.ledger.usesOf(id) + room.writing.usesOf(id);
+  const before = usesInCopies(room, id);
+  if (before === null) return refusals.busy;
+  const spent = before + room.ledger.usesOf(id) + room.writing.usesOf(id);
   return spent < count ? null : refusals.enrollmentTokenRefused(`all ${count} of its uses are spent`);
 }
 

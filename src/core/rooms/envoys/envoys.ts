@@ -20,7 +20,7 @@ import * as tokens from "./enrollment-tokens.ts";
 import { enrollAgent } from "./enrollment.ts";
 import { markFallbackStale, onFallbackSigned, savedFallback } from "./fallback-list.ts";
 import * as handOver from "./hand-over.ts";
-import { replyHandlers, requestHandlers } from "./handlers.ts";
+import { copyHandlers, lookUpNewcomer, replyHandlers, requestHandlers } from "./handlers.ts";
 import { nothingMoving } from "./known-moves.ts";
 import * as notices from "./move-notices.ts";
 import type { LedgerEntry } from "./ledger.ts";
@@ -154,16 +154,17 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
     this.#room.served.onVanished(envoy, now, this.#room.unchangedReply.spreadMs);
   }
 
-  onAgent(call: CallId, envoy: EnvoyId, request: ContactRequest, ctx: EnvoysContext): void {
+  onAgent(call: CallId, envoy: EnvoyId, request: ContactRequest, ctx: EnvoysContext, isLookedUp = false): void {
     const { phase } = ctx.world;
     if (!servesAgents(ctx.world)) return ctx.respond(call, checkIns.waitReply(refusals.notServing(phase), 30_000));
     if (checkIns.isRemembering(this.#room, ctx.world))
       return ctx.respond(call, checkIns.waitReply(refusals.remembering, 2_000));
     switch (request.type) {
       case "check-in":
-        return checkIns.checkIn(this.#room, call, envoy, request, ctx);
+        return checkIns.checkIn(this.#room, call, envoy, request, ctx, isLookedUp);
       case "enroll":
         if (phase !== "member") return ctx.respond(call, checkIns.waitReply(refusals.notEnrolling(phase), 30_000));
+        if (!isLookedUp && lookUpNewcomer(call, envoy, request, ctx)) return;
         if (request.renames === undefined) return enrollAgent(this.#room, call, envoy, request, ctx);
         return renameAgent(this.#room, call, envoy, { ...request, renames: request.renames }, ctx);
       case "report":
@@ -183,6 +184,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
     return {
       ...requestHandlers(room, ctx),
       ...replyHandlers(room, ctx),
+      ...copyHandlers(room, (call, envoy, request) => this.onAgent(call, envoy, request, ctx, true), ctx),
       ...this.#storeHandlers(ctx),
       start: () => this.#start(ctx),
       stop: () => checkIns.storeAllPresence(room, ctx),

@@ -14,6 +14,15 @@ import type { EnvoysContext, EnvoysContinuations, EnvoysRoom } from "./state.ts"
 import { answerTaken, onTakeOutLookedUp, onTakeOutReply, onTaken, takeOut, takeOutHere } from "./take-out.ts";
 import { answerTokenEnvoys, listTokenEnvoys, tokenEnvoysReply } from "./token-envoys.ts";
 import * as unconfirmed from "./unconfirmed.ts";
+import type { ContactRequest } from "../../fleet-model/agent.ts";
+import type { EnvoyId } from "../../kernel/id.ts";
+import { parseHostname } from "../../pattern/hostname.ts";
+import type { LoadPage } from "../../protocol/durable.ts";
+import type { CallId } from "../context.ts";
+import { waitReply } from "./check-in.ts";
+import { catchUp, foundIn, lookUpName, whyNotByCopies } from "./copy-lookup.ts";
+import { onCopyPage } from "./copy-walk.ts";
+import type { CopiedEnrollment } from "./pair-state.ts";
 
 type Outcomes = OutcomeHandlers<EnvoysContinuations>;
 
@@ -41,8 +50,8 @@ export function requestHandlers(room: EnvoysRoom, ctx: EnvoysContext): RequestHa
       moving: ({ notices }, call) => ctx.respond(call, takeNotices(room, notices, ctx)),
       arrived: ({ envoys }, call) => handOver.answerArrivals(room, call, envoys, ctx),
       enroll: (request, call, from) => {
-        if (request.isRename !== true || request.last === null) enrollment.enrollForPeer(room, call, request, ctx);
-        else renameForPeer(room, call, from, { ...request, last: request.last }, ctx);
+        const asked = { type: "peer-enroll", call, key: request, request, from } as const;
+        if (!lookUpName(asked, ctx)) enrollOrRename(room, asked, ctx);
       },
       duplicate: (request, call) => {
         keepDuplicate(room, request, world);
@@ -71,6 +80,55 @@ export function requestHandlers(room: EnvoysRoom, ctx: EnvoysContext): RequestHa
         tokens.revokeHere(room, { type: "peer", call }, request, request.dryRun, ctx),
     },
   };
+}
+
+function enrollOrRename(
+  room: EnvoysRoom,
+  { call, request, from }: Extract<CopiedEnrollment, { type: "peer-enroll" }>,
+  ctx: EnvoysContext,
+): void {
+  if (request.isRename !== true || request.last === null) enrollment.enrollForPeer(room, call, request, ctx);
+  else renameForPeer(room, call, from, { ...request, last: request.last }, ctx);
+}
+
+/** `resume`: goes on with the request of an agent that the copies have nothing against. */
+export function copyHandlers(
+  room: EnvoysRoom,
+  resume: (call: CallId, envoy: EnvoyId, request: ContactRequest) => void,
+  ctx: EnvoysContext,
+): Outcomes["load"] {
+  const isRefused = ({ call, key }: CopiedEnrollment, page: LoadPage, type: enrollment.EnrollmentReply): boolean => {
+    const refusal = whyNotByCopies(room, key, foundIn(page), ctx);
+    if (refusal !== null) ctx.respond(call, enrollment.refusedReply(type, refusal));
+    return refusal !== null;
+  };
+  return {
+    loaded: {
+      "check-in": ({ call, envoy, request }, page) => {
+        if (catchUp(room, envoy, request.held, foundIn(page), ctx)) ctx.respond(call, waitReply(refusals.busy, 1_000));
+        else resume(call, envoy, request);
+      },
+      enroll: (asked, page) => {
+        if (!isRefused(asked, page, "enrolled")) resume(asked.call, asked.key.envoy, asked.request);
+      },
+      "peer-enroll": (asked, page) => {
+        if (!isRefused(asked, page, "peer-enrolled")) enrollOrRename(room, asked, ctx);
+      },
+      "copy-page": ({ primary }, page) => onCopyPage(room, primary, page, ctx),
+    },
+  };
+}
+
+/** Whether the enrollment waits for the copies; one that is refused anyway does not. */
+export function lookUpNewcomer(
+  call: CallId,
+  envoy: EnvoyId,
+  request: Extract<ContactRequest, { type: "enroll" }>,
+  ctx: EnvoysContext,
+): boolean {
+  const hostname = parseHostname(request.hostname);
+  if (!hostname.ok || enrollment.judgeIssuer(request.token, ctx.world) !== null) return false;
+  return lookUpName({ type: "enroll", call, key: { envoy, hostname: hostname.value }, request }, ctx);
 }
 
 export function replyHandlers(room: EnvoysRoom, ctx: EnvoysContext): Outcomes["call"] & Outcomes["gather"] {

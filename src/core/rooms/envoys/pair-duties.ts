@@ -12,6 +12,7 @@ import { fallbackAbove } from "./fallback-list.ts";
 import { pushTimeout } from "./push.ts";
 import type { EnvoysContext, EnvoysRoom } from "./state.ts";
 import { envoysLimits } from "./state.ts";
+import { continueWalks } from "./copy-walk.ts";
 
 /** Each may cost a write and two signatures. */
 const informedPerS = 200;
@@ -19,7 +20,7 @@ const conflictsNamed = 20;
 
 /** Called when roster or settings have changed. */
 export function followPairs({ pair }: EnvoysRoom, world: World): void {
-  if (pair.dueAt !== null || partnersOf(world).length > 0) pair.dueAt = world.now;
+  if (pair.dueAt !== null || world.copy !== null || partnersOf(world).length > 0) pair.dueAt = world.now;
 }
 
 function partnersOf({ roster, self }: World): readonly BoltId[] {
@@ -33,9 +34,10 @@ export function onPairDue(room: EnvoysRoom, ctx: EnvoysContext): void {
   const next = fallbackAbove(room, 0, ctx) === null ? [] : pair.toInform.splice(-informedPerS);
   for (const envoy of next) if (!pair.informed.has(envoy)) ctx.push(envoy, pushTimeout, null);
   const partners = partnersOf(world);
-  const isInforming = pair.toInform.length > 0 && partners.length > 0;
-  pair.dueAt = partners.length === 0 ? null : after(world.now, isInforming ? ofMs(1_000) : world.config.tier1Us);
-  if (!isInforming) pair.conflicts = partners.flatMap((bolt) => conflictsWith(bolt, room, world));
+  const isBusy = continueWalks(room, ctx) || (pair.toInform.length > 0 && partners.length > 0);
+  const pause = isBusy ? ofMs(1_000) : world.config.tier1Us;
+  pair.dueAt = isBusy || partners.length > 0 ? after(world.now, pause) : null;
+  if (!isBusy) pair.conflicts = partners.flatMap((bolt) => conflictsWith(bolt, room, world));
 }
 
 function conflictsWith(bolt: BoltId, { ledger, served }: EnvoysRoom, world: World): HostnameConflict[] {

@@ -7,8 +7,11 @@ import { boltNamed, nameIn } from "../../roster/names.ts";
 import { pairingOf } from "../../roster/pairs.ts";
 import { hasDeparted } from "../../roster/view.ts";
 import { accepts } from "../accepted-bolts.ts";
-import type { World } from "../context.ts";
+import type { CallId, World } from "../context.ts";
 import { lagMs } from "../../protocol/copy.ts";
+import type { AgentRequest, CheckIn } from "../../fleet-model/agent.ts";
+import type { FleetKey } from "../../fleet-model/fleet-row.ts";
+import type { PeerRequest } from "../../protocol/peer.ts";
 
 export interface PairState {
   /** The standby that the fallback list names. */
@@ -18,13 +21,52 @@ export interface PairState {
   toInform: EnvoyId[];
   /** By primary, its agents that have asked here since it was last linked. */
   readonly asking: Map<BoltId, Set<EnvoyId>>;
+  readonly walks: Map<BoltId, CopyWalk>;
   conflicts: readonly HostnameConflict[];
   /** Null while this bolt is in no pair. */
   dueAt: Micros | null;
 }
 
+/** A walk through the copy of one primary; see copy-walk.ts. */
+export interface CopyWalk {
+  /** Where the next page begins; null at the end. */
+  next: string | null;
+  isLoading: boolean;
+  /** Of the copy, and whether its primary was fenced or out, when the walk began. */
+  position: number;
+  readonly isOfLost: boolean;
+  readonly againAt: Micros;
+  /** Uses by token: so far, and by the last walk that has ended. */
+  readonly counting: Map<string, number>;
+  uses: ReadonlyMap<string, number> | null;
+}
+
+export interface CopiedCheckIn {
+  readonly type: "check-in";
+  readonly call: CallId;
+  readonly envoy: EnvoyId;
+  readonly request: CheckIn;
+}
+
+export type CopiedEnrollment = { readonly call: CallId; readonly key: FleetKey } & (
+  | { readonly type: "enroll"; readonly request: Extract<AgentRequest, { type: "enroll" }> }
+  | { readonly type: "peer-enroll"; readonly request: Extract<PeerRequest, { type: "enroll" }>; readonly from: BoltId }
+);
+
+/** What waits for the copies. */
+export type CopyContinuation =
+  CopiedCheckIn | CopiedEnrollment | { readonly type: "copy-page"; readonly primary: BoltId };
+
 export function unpaired(): PairState {
-  return { listed: null, informed: new Set(), toInform: [], asking: new Map(), conflicts: [], dueAt: null };
+  return {
+    listed: null,
+    informed: new Set(),
+    toInform: [],
+    asking: new Map(),
+    conflicts: [],
+    walks: new Map(),
+    dueAt: null,
+  };
 }
 
 /** Null unless server.yaml names a standby or a primary. */

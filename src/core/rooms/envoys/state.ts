@@ -30,7 +30,7 @@ import type { Placement } from "../../fleet-model/placement.ts";
 import type { KnownDuplicate } from "../../protocol/duplicates.ts";
 import type { FleetKey } from "../../fleet-model/fleet-row.ts";
 import type { RateLimits } from "../../kernel/rate-limit.ts";
-import type { PairState } from "./pair-state.ts";
+import type { CopyContinuation, PairState } from "./pair-state.ts";
 
 /** A token that this bolt remembers until it expires: one it made, or revoked in place of its maker. */
 export interface KeptEnrollmentToken extends IssuedEnrollmentToken {
@@ -162,6 +162,7 @@ export interface EnvoysContinuations {
     | { readonly type: "arrivals"; readonly target: BoltId }
     | { readonly type: "taken-out"; readonly bolt: BoltId; readonly job: TakeOutJob }
     | { readonly type: "pushed"; readonly job: number; readonly envoy: EnvoyId };
+  readonly load: CopyContinuation;
   readonly gather: FanOutPurpose;
 }
 export type EnvoysContinuation = EnvoysContinuations["store" | "call"];

@@ -49,7 +49,8 @@ function primaryOf(text: string | null, world: World): Outcome<BoltId> {
   const found = text === null ? null : findBolt(view, text);
   const target = primaries.find((bolt) => found === null || (found.ok && found.value.id === bolt));
   if (target === undefined) {
-    const message = `This server (${own}) stands by for ${names === "" ? "no server" : `${names} alone`}; nothing was changed.`;
+    const whom = names === "" ? "no server" : `${names} alone`;
+    const message = `This server (${own}) stands by for ${whom}; nothing was changed.`;
     const next = "run it on the standby, with the name of the primary; vigocli peer status";
     return refused({ code: "NOT_STANDBY", message, ...(text === null ? {} : { value: text }), next });
   }
@@ -66,7 +67,7 @@ export function onPrimaryProbed(
   ctx: MembershipContext,
 ): void {
   const { target, dryRun } = probe;
-  const refusal = whyAlive(target, replies, room, ctx.world) ?? whyNoWrites(ctx.world);
+  const refusal = whyAlive(target, replies, room, ctx.world) ?? whyNoCopy(probe, ctx.world) ?? whyNoWrites(ctx.world);
   if (refusal !== null) return ctx.refuse(call, refusal);
   if (dryRun) return ctx.respond(call, { type: "promoted", target, row: null, dryRun });
   if (!queueRow(room.state, { type: "promote", call, target })) ctx.refuse(call, refusals.busy);
@@ -80,7 +81,10 @@ function whyAlive(
 ): Refusal | null {
   const name = nameOf(world, target);
   const next = `for a planned change: vigocli peer switchover ${name}; else stop it first`;
-  const alive = (what: string, againS: number | null): Refusal => ({ ...refusals.notDead(`The primary ${name}`, what, againS), next });
+  const alive = (what: string, againS: number | null): Refusal => ({
+    ...refusals.notDead(`The primary ${name}`, what, againS),
+    next,
+  });
   if (replies.some(({ bolt, reply }) => bolt === target && reply !== null)) return alive("it answers", null);
   // Streams to a machine without power end within seconds.
   if (world.links.has(target)) return alive("a stream to it is open", 1);
@@ -90,6 +94,17 @@ function whyAlive(
   if (witness !== undefined) return alive(`${nameOf(world, witness.bolt)} has a stream to it`, 1);
   const silence = neighbors.silenceOf(target, world);
   return silence?.isHeard === false && silence.silentUs < dialingUs ? alive("this server has just started", 1) : null;
+}
+
+function whyNoCopy({ target, withoutCopy }: PromotionProbe, world: World): Refusal | null {
+  if (withoutCopy || world.copy?.kept.some(({ primary, whole }) => primary === target && whole !== null) === true)
+    return null;
+  const name = nameOf(world, target);
+  return {
+    code: "COPY_NONE",
+    message: `There is no whole copy of ${name} here: runs would be missing, and removed machines could come back.`,
+    next: `start ${name} if you can; else vigocli server promote ${name} --without-copy`,
+  };
 }
 
 /** The primary may have come back while the row waited. */

@@ -26,6 +26,7 @@ import type { QueryRoom, PeerBeacons, OwnFleet, QueryState, QueryContext, QueryC
 import { lastFleetsOf, onReplicasWritten, restoreReplicas } from "./stored-replicas.ts";
 import type { SavedFleetCopy } from "../../protocol/fleet.ts";
 import type { BoltReport } from "../../protocol/status.ts";
+import { answerFromCopy, askCopy, onCopiedName, onKeeperReply, readCopy } from "./copied-runs.ts";
 
 export class Query implements Room<QueryContinuations, QueryState> {
   readonly #room: QueryRoom;
@@ -117,16 +118,23 @@ export class Query implements Room<QueryContinuations, QueryState> {
       },
       ...this.#requestHandlers(ctx),
       replied: {
+        "copied-runs": ({ call, bolt }, outcome) => onKeeperReply(call, bolt, outcome, ctx),
         pull: ({ pull }, outcome) => {
           onPulled(room, outcome, pull, ctx);
           reportFencedBolts(room, ctx);
         },
       },
       loaded: {
+        "copied-name": (asked, page) => onCopiedName(asked, page, ctx),
+        "copied-runs": (asked, page) =>
+          answerFromCopy(asked, page.type === "runs" ? withHostnames(room, page) : null, ctx),
         "own-runs": ({ call }, page) => ctx.addReply(call, { type: "runs", ...withHostnames(room, page) }),
         "peer-runs": ({ call }, page) => ctx.respond(call, { type: "runs", ...withHostnames(room, page) }),
       },
-      followUp: { failures: (pending, call, reply) => takeFailures(room, call, pending, reply, ctx) },
+      followUp: {
+        runs: ({ query }, call, reply) => askCopy(call, query, reply, ctx),
+        failures: (pending, call, reply) => takeFailures(room, call, pending, reply, ctx),
+      },
       gathered: {
         parts: ({ query }, _, replies) => onParts(room, query, replies, ctx),
         runs: (pending, call, replies) => answerRuns(call, pending, replies, ctx),
@@ -160,7 +168,10 @@ export class Query implements Room<QueryContinuations, QueryState> {
       member: {
         envoys: ({ query }, call) => answerPart(room, call, { type: "page", query }, ctx),
         envoy: ({ envoy }, call) => answerPart(room, call, { type: "envoy", text: envoy }, ctx),
-        runs: ({ query }, call) => loadRuns(room, query, { type: "peer-runs", call }, ctx),
+        runs: ({ query }, call) =>
+          query.copyOf === undefined
+            ? loadRuns(room, query, { type: "peer-runs", call }, ctx)
+            : readCopy({ call, bolt: query.copyOf, query, isForPeer: true }, ctx),
         fleet: ({ requests }, call) => answerFleet(room, call, requests, ctx),
         chunks: ({ request }, call) => answerChunks(room, call, request, ctx),
       },

@@ -1,6 +1,6 @@
 /**
- * Queries about the runs of all bolts, the newest first. Each bolt stores its own and there are no replicas, so a bolt
- * without a reply is listed as missing (QU-8).
+ * Queries about the runs of all bolts, the newest first. Each bolt stores its own, so a bolt without a reply is listed
+ * as missing (QU-8), unless its standby has a copy.
  *
  *   started --> calls to other bolts, own runs loaded --all complete--> merged by time, answered
  */
@@ -28,6 +28,9 @@ import type { SourcedRow } from "./merging.ts";
 import { compareByPlacement } from "./merging.ts";
 import * as refusals from "./refusals.ts";
 import type { QueryRoom, QueryContext, PendingRunQuery, RunPart, QueryContinuations } from "./state.ts";
+import { keeperOf } from "./copied-runs.ts";
+import { wallText } from "../../kernel/time.ts";
+import { hasDeparted } from "../../roster/view.ts";
 
 /** Bytes of a run in a message besides its encoding. */
 const overheadBytes = 320;
@@ -69,7 +72,10 @@ interface RunQueryStart extends Pick<PendingRunQuery, "wanted" | "query"> {
 function startRunQuery(room: QueryRoom, start: RunQueryStart, only: BoltId | null, ctx: QueryContext): void {
   const { call, wanted, silent } = start;
   const { self, roster } = ctx.world;
-  const chosen = roster.view().members.flatMap(({ id }) => (only === null || id === only ? [id] : []));
+  const sources = roster
+    .view()
+    .admitted.filter(({ id, standing }) => standing.status === "member" || keeperOf(id, ctx.world) !== null);
+  const chosen = sources.flatMap(({ id }) => (only === null || id === only ? [id] : []));
   const isSkipped = (bolt: BoltId): boolean => bolt !== self && silent.includes(boltPrefix(bolt));
   const bolts = chosen.filter((bolt) => !isSkipped(bolt));
   const query = { ...start.query, envoy: keyOf(room, start.query.envoy, ctx.world) };
@@ -121,7 +127,7 @@ export function withHostnames(room: QueryRoom, page: LoadPage): { runs: PeerRun[
   for (const held of page.runs) {
     bytes += encodeRun(held.run).length + overheadBytes;
     if (runs.length > 0 && bytes > fleetLimits.pageBytes) return { runs, more: true };
-    runs.push({ ...held, hostname: room.ownFleet.hostnameOf(held.envoy) });
+    runs.push({ ...held, hostname: page.hostnames?.get(held.envoy) ?? room.ownFleet.hostnameOf(held.envoy) });
   }
   return { runs, more: page.more };
 }
@@ -130,8 +136,22 @@ export function withHostnames(room: QueryRoom, page: LoadPage): { runs: PeerRun[
 export function runPartOf(one: MemberReply, world: World): RunPart {
   const { bolt, reply } = one;
   const source: EnvoySource = { bolt, name: nameOf(world, bolt), source: "live", ageMs: 0, version: null, why: null };
-  if (reply?.type === "runs") return { source, runs: reply.runs, more: reply.more };
-  return { source: { ...source, source: "missing", ageMs: null, why: whyMissing(one) }, runs: [], more: false };
+  if (reply?.type === "runs") {
+    const { runs, more, copyUpToMs: upToMs } = reply;
+    if (upToMs === undefined) return { source, runs, more };
+    const why = `from the copy at its standby, whole up to ${wallText(upToMs)}`;
+    return { source: { ...source, source: "cache", ageMs: Math.max(0, world.wallMs - upToMs), why }, runs, more };
+  }
+  return {
+    source: {
+      ...source,
+      source: "missing",
+      ageMs: null,
+      why: reply?.type === "accepted" ? "unreachable" : whyMissing(one),
+    },
+    runs: [],
+    more: false,
+  };
 }
 
 export function answerRuns(
@@ -144,7 +164,11 @@ export function answerRuns(
   const skipped = pending.skipped.map((bolt) => ({ bolt, reply: null, failure: skippedReason }));
   const parts = [...skipped, ...replies].map((one) => runPartOf(one, world));
   const bolts = sourcesOf(parts, world);
-  const complete = bolts.every(({ source }) => source === "live");
+  // A bolt that is only out of reach may have taken more runs than its copy has.
+  const view = world.roster.view();
+  const complete = bolts.every(
+    ({ bolt, source }) => source === "live" || hasDeparted(view, bolt) || (source === "cache" && view.fenced.has(bolt)),
+  );
   const { reports, next } = mergeRuns(parts, pending.query, world);
   if (pending.wanted === "one") {
     const [run] = reports;

@@ -125,6 +125,14 @@ export interface PendingRunQuery {
   readonly skipped: readonly BoltId[];
 }
 
+/** A query about the runs in the copy of a bolt, for an operator here or for a peer. */
+export interface CopiedRuns {
+  readonly call: CallId;
+  readonly bolt: BoltId;
+  readonly query: RunQuery;
+  readonly isForPeer: boolean;
+}
+
 /** A page of failing runs that one bolt is asked for. */
 export interface FailingRunsPage {
   readonly status: "failed" | "degraded";
@@ -226,9 +234,14 @@ export interface QueryState {
 /** The continuations of this room, by operation. */
 export interface QueryContinuations {
   readonly store: { readonly type: "replicas" };
-  readonly call: { readonly type: "pull"; readonly pull: number };
+  readonly call:
+    | { readonly type: "pull"; readonly pull: number }
+    | { readonly type: "copied-runs"; readonly call: CallId; readonly bolt: BoltId };
   readonly load:
-    { readonly type: "own-runs"; readonly call: CallId } | { readonly type: "peer-runs"; readonly call: CallId };
+    | (CopiedRuns & { readonly type: "copied-name" })
+    | (CopiedRuns & { readonly type: "copied-runs" })
+    | { readonly type: "own-runs"; readonly call: CallId }
+    | { readonly type: "peer-runs"; readonly call: CallId };
   readonly gather: { readonly type: "parts"; readonly query: number } | PendingRunQuery | PendingFailures;
 }
 

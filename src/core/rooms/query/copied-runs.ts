@@ -1,0 +1,78 @@
+/** The runs of a bolt that does not answer, from the copy at its standby: here, or at another bolt (SB-20). */
+import type { BoltId, EnvoyId } from "../../kernel/id.ts";
+import { parseEnvoyId } from "../../kernel/id.ts";
+import { ofMs } from "../../kernel/time.ts";
+import { isHostname } from "../../pattern/hostname.ts";
+import type { LoadPage } from "../../protocol/durable.ts";
+import type { PeerReply } from "../../protocol/peer.ts";
+import type { PeerRun, RunQuery } from "../../protocol/runs.ts";
+import type { CallId, CallOutcome, World } from "../context.ts";
+import type { MemberReply } from "../gather.ts";
+import { gatherLimits } from "../gather.ts";
+import type { CopiedRuns, QueryContext } from "./state.ts";
+
+/** The bolt that has a copy of this one's database, as far as is known here. */
+export function keeperOf(bolt: BoltId, world: World): BoltId | null {
+  if (wholeUpTo(bolt, world) !== undefined) return world.self;
+  const standby = world.roster.view().standbys.get(bolt);
+  return standby !== undefined && world.links.has(standby) ? standby : null;
+}
+
+function wholeUpTo(bolt: BoltId, { copy }: World): number | undefined {
+  return copy?.kept.find(({ primary }) => primary === bolt)?.whole?.upToMs;
+}
+
+/** True when a copy is asked in place of the bolt that gave no reply. */
+export function askCopy(call: CallId, query: RunQuery, { bolt, reply }: MemberReply, ctx: QueryContext): boolean {
+  const keeper = reply === null ? keeperOf(bolt, ctx.world) : null;
+  if (keeper === null) return false;
+  const [request, timeout] = [
+    { type: "runs", query: { ...query, copyOf: bolt } } as const,
+    ofMs(gatherLimits.runs.timeoutMs),
+  ];
+  if (keeper === ctx.world.self) readCopy({ call, bolt, query, isForPeer: false }, ctx);
+  else ctx.call({ bolt: keeper }, request, timeout, { type: "copied-runs", call, bolt });
+  return true;
+}
+
+/** A hostname is looked up in the copy first: the fleets held here may be older. */
+export function readCopy(asked: CopiedRuns, ctx: QueryContext): void {
+  const text = asked.query.envoy;
+  const key = text === null ? undefined : parseEnvoyId(text);
+  if (wholeUpTo(asked.bolt, ctx.world) === undefined) return answerFromCopy(asked, null, ctx);
+  if (text === null || key !== undefined || !isHostname(text)) return loadRunsOf(key, asked, ctx);
+  ctx.load({ type: "copied-envoys", envoys: [], hostname: text }, { ...asked, type: "copied-name" });
+}
+
+export function onCopiedName(asked: CopiedRuns, page: LoadPage, ctx: QueryContext): void {
+  const found = page.type === "copied-envoys" ? page.found.filter(({ primary }) => primary === asked.bolt) : [];
+  const named = found.find(({ record }) => record.state.type !== "removed") ?? found[0];
+  const [known] = ctx.world.locationsFrom(asked.bolt, asked.query.envoy ?? "");
+  loadRunsOf(named?.record.envoy ?? known?.envoy, asked, ctx);
+}
+
+function loadRunsOf(envoy: EnvoyId | undefined, asked: CopiedRuns, ctx: QueryContext): void {
+  const { query, bolt } = asked;
+  if (query.envoy !== null && envoy === undefined) return answerFromCopy(asked, { runs: [], more: false }, ctx);
+  ctx.load({ type: "runs", ...query, envoy: envoy ?? null, copyOf: bolt }, { ...asked, type: "copied-runs" });
+}
+
+/** Any reply without runs leaves the bolt missing. */
+const noCopy: PeerReply = { type: "accepted" };
+
+/** `page`: null when the copy could not be read. */
+export function answerFromCopy(
+  { call, bolt, isForPeer }: CopiedRuns,
+  page: { readonly runs: readonly PeerRun[]; readonly more: boolean } | null,
+  ctx: QueryContext,
+): void {
+  const copyUpToMs = wholeUpTo(bolt, ctx.world);
+  const reply: PeerReply = page === null || copyUpToMs === undefined ? noCopy : { type: "runs", ...page, copyUpToMs };
+  if (isForPeer) ctx.respond(call, reply);
+  else ctx.addReply(call, reply, bolt);
+}
+
+export function onKeeperReply(call: CallId, bolt: BoltId, outcome: CallOutcome, ctx: QueryContext): void {
+  const reply = outcome.ok ? outcome.reply : noCopy;
+  ctx.addReply(call, reply.type === "runs" && reply.copyUpToMs !== undefined ? reply : noCopy, bolt);
+}
