@@ -38,13 +38,16 @@ export default defineConfig({
           setupFiles,
           name: "fast",
           include: ["test/**/*.test.ts"],
-          exclude: ["test/e2e/**", "test/browser/**", "test/released/**", ...machines],
+          exclude: ["test/e2e/**", "test/browser/**", "test/bare/**", "test/released/**", ...machines],
           sequence: { groupOrder: 0 },
         },
       },
       { test: { ...withProcesses, name: "e2e", include: ["test/e2e/**/*.test.ts"], exclude: long } },
       { test: { ...withProcesses, name: "long", include: long } },
       { test: { ...shared, setupFiles, name: "machines", include: machines, sequence: { groupOrder: 2 } } },
+      {
+        test: { ...shared, name: "bare", include: ["test/bare/*.test.ts"], maxWorkers: 1, sequence: { groupOrder: 4 } },
+      },
       {
         test: {
           ...shared,

@@ -20,7 +20,7 @@ const programs = [
     "sim/cli/bench-worker.js",
   ],
   ...["sim/real/admission-bench.js", "sim/real/agents-bench.js", "sim/real/soak-bench.js"],
-  "sim/real/bare-server.js",
+  ...["sim/real/bare-server.js", "sim/real/bootstrap-bench.js"],
   ...["sim/real/power-cut-bench.js", "sim/real/herd-process.js"],
 ];
 
@@ -58,7 +58,7 @@ export async function bundle(root) {
   const built = await Promise.all(builds).finally(() => void stop());
   for (const folder of scriptFolders) keepToAscii(join(outdir, folder, "program.cjs"));
   const inputs = built.flatMap(({ metafile }) => Object.keys(metafile.inputs));
-  writeFileSync(join(outdir, "LICENSES"), licensesOf(root, inputs));
+  noteLibraries(root, inputs);
 }
 
 /**
@@ -111,10 +111,18 @@ function keepPlaces(buildDir) {
   };
 }
 
-/** The terms of every package that was joined in, which must go wherever its code goes. */
-function licensesOf(root, inputs) {
+/** Adds the packages of these files to LIBRARIES, the list of all that were joined in, and their terms to LICENSES. */
+export function noteLibraries(root, inputs) {
+  const [list, terms] = ["LIBRARIES", "LICENSES"].map((name) => join(root, ".build", "run", name));
+  const known = existsSync(list) ? readFileSync(list, "utf8").split("\n") : [];
   const found = inputs.map((path) => /^(.*node_modules\/(?:@[^/]+\/)?[^/]+)\//.exec(path)?.[1]);
-  const folders = [...new Set(found)].filter((folder) => folder !== undefined).sort();
+  const folders = [...new Set([...known, ...found])].filter(Boolean).sort();
+  writeFileSync(list, folders.join("\n"));
+  writeFileSync(terms, licensesOf(root, folders));
+}
+
+/** The terms of a package must go wherever its code goes. */
+function licensesOf(root, folders) {
   return folders
     .flatMap((folder) => {
       const names = readdirSync(join(root, folder)).filter((name) => /^(licen[cs]e|notice|copying)/i.test(name));

@@ -8,60 +8,25 @@
 import { required } from "../../src/core/kernel/assert.ts";
 import type { Figure } from "../bench/figure.ts";
 import { workQueueLimits } from "../../transports/grpc/work-queue.ts";
-import type { CheckInOutcome, LoadAgent } from "./load-agent.ts";
+import type { LoadAgent } from "./load-agent.ts";
 import type { LoadedServer } from "./loaded-server.ts";
 import { settled, usageOf, withAgents } from "./loaded-server.ts";
+import { checkInSteadily, Tally } from "./steady-load.ts";
 
 const agentCount = 1_000;
-const tickMs = 5;
 const tooMuch = 5;
 const bursts = 5;
 const recoveredMs = 50;
 
-/** Counts by outcome, and how long the served ones took, in bins of a millisecond. */
-class Tally {
-  readonly counts: Record<CheckInOutcome, number> = { served: 0, wait: 0, lost: 0 };
-  readonly #bins = new Uint32Array(60_001);
-
-  add(outcome: CheckInOutcome, tookMs: number): void {
-    this.counts[outcome]++;
-    if (outcome !== "served") return;
-    const bin = Math.min(this.#bins.length - 1, Math.ceil(tookMs));
-    this.#bins[bin] = (this.#bins[bin] ?? 0) + 1;
-  }
-
-  /** The time within which this share of the served check-ins ended, ms. */
-  quantileMs(share: number): number {
-    let left = this.counts.served * share;
-    return this.#bins.findIndex((count) => (left -= count) <= 0);
-  }
-}
-
 async function steady({ server, agents }: LoadedServer, minutes: number, perS: number): Promise<Figure[]> {
-  const tally = new Tally();
-  const free = [...agents];
-  const waiting = new Set<Promise<void>>();
   const beganAt = performance.now();
   const total = minutes * 60 * perS;
   const cpuBefore = usageOf(server).cpuMs;
-  const checkIn = async (agent: LoadAgent, dueAt: number): Promise<void> => {
-    tally.add(await agent.checkIn("stream"), performance.now() - dueAt);
-    free.push(agent);
-  };
   const warmKb = { at: total / 10, rss: 0 };
-  for (let sent = 0; sent < total;) {
-    await new Promise((resolve) => setTimeout(resolve, tickMs));
-    const dueCount = Math.min(total, Math.floor(((performance.now() - beganAt) * perS) / 1_000));
-    for (; sent < dueCount; sent++) {
-      const agent = free.shift();
-      if (agent === undefined) break; // all wait for an answer: what is due is late, and told as late
-      const asked = checkIn(agent, beganAt + (sent * 1_000) / perS);
-      waiting.add(asked);
-      void asked.then(() => waiting.delete(asked));
-    }
+  const tally = await checkInSteadily(agents, perS, (sent) => {
     if (warmKb.rss === 0 && sent >= warmKb.at) warmKb.rss = usageOf(server).rssKb;
-  }
-  await Promise.all(waiting);
+    return total;
+  });
   const tookMs = performance.now() - beganAt;
   return [
     { name: "steady_checkin_ms_p50", value: tally.quantileMs(0.5), unit: `ms at ${perS}/s` },

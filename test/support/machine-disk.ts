@@ -18,9 +18,10 @@ const neededFolders = [
 ];
 
 export class MachineDisk {
-  readonly #folder = smallDisk("1g").path;
+  readonly #folder: string;
 
-  constructor() {
+  constructor(size = "1g") {
+    this.#folder = smallDisk(size).path;
     for (const folder of [...ownFolders, ...neededFolders]) mkdirSync(this.path(folder), { recursive: true });
     this.write("/var/lib/dpkg/status", "");
   }
@@ -35,8 +36,8 @@ export class MachineDisk {
     writeFileSync(this.path(path), content, { mode });
   }
 
-  boot(): Promise<SystemdMachine> {
-    return SystemdMachine.start(`
+  boot(network?: string): Promise<SystemdMachine> {
+    const mounts = `
       set -e
       mount --make-rprivate /
       cd '${this.#folder}'
@@ -55,6 +56,7 @@ export class MachineDisk {
       mount -t cgroup2 none sys/fs/cgroup
       pivot_root . run/outside
       umount --lazy /run/outside
-    `);
+    `;
+    return SystemdMachine.start(mounts, network);
   }
 }

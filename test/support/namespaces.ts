@@ -3,6 +3,7 @@
  * Needs root and iproute2; everything is removed by name when the test ends.
  */
 import { execFileSync } from "node:child_process";
+import { threadId } from "node:worker_threads";
 import { onTestFinished } from "vitest";
 
 export interface Machine {
@@ -15,7 +16,7 @@ export class Network {
   readonly #bridge: string;
 
   constructor(count: number) {
-    const tag = `v${process.pid % 100_000}`;
+    const tag = `v${process.pid % 100_000}t${threadId}`;
     this.#bridge = `${tag}b`;
     this.machines = Array.from({ length: count }, (_, at) => {
       return { namespace: `${tag}n${at}`, address: `10.77.0.${at + 1}` };

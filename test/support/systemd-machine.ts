@@ -10,10 +10,10 @@ import { existsSync, mkdtempSync, readFileSync, readdirSync, rmdirSync } from "n
 import { join } from "node:path";
 import { onTestFinished } from "vitest";
 import type { Resource } from "../../src/core/policy/resource.ts";
+import { patienceMs } from "./patience.ts";
 import { typescriptArguments } from "./typescript-thread.ts";
 
 const systemd = "/lib/systemd/systemd";
-const startMs = 30_000;
 
 /** Whether this machine can run one. Says loudly when not. */
 export const canRunSystemd: boolean = tryUnshare();
@@ -28,15 +28,19 @@ export class SystemdMachine {
     this.switchOff = switchOff;
   }
 
-  /** Resolves when systemd has started everything that it wants to. `mounts`: a script for other file systems. */
-  static async start(mounts: string = sharedMounts): Promise<SystemdMachine> {
+  /**
+   * Resolves when systemd has started everything that it wants to. `mounts`: a script for other file systems.
+   * `network`: the name of a network namespace, instead of this machine's.
+   */
+  static async start(mounts: string = sharedMounts, network?: string): Promise<SystemdMachine> {
     const group = mkdtempSync(join(groups() ?? "", "vigo-test-"));
     const words = "--cgroup --pid --fork --mount --uts --ipc";
-    const enter = `echo $$ > ${group}/cgroup.procs; exec unshare ${words} sh -c "$0"`;
+    const inNetwork = network === undefined ? "" : `nsenter --net=/run/netns/${network}`;
+    const enter = `echo $$ > ${group}/cgroup.procs; exec ${inNetwork} unshare ${words} sh -c "$0"`;
     const outer = spawn("sh", ["-c", enter, `${mounts}${begin}`], { stdio: ["ignore", "ignore", "pipe"] });
     let said = "";
     outer.stderr.setEncoding("utf8").on("data", (text: string) => (said += text));
-    const until = Date.now() + startMs;
+    const until = Date.now() + patienceMs;
     let ended: Promise<void> | undefined;
     const switchOff = (): Promise<void> => (ended ??= end(outer, group));
     onTestFinished(switchOff);
@@ -44,7 +48,7 @@ export class SystemdMachine {
       const first = Number(childOf(outer));
       if (first > 0 && ["running", "degraded"].includes(stateOf(first))) return new SystemdMachine(first, switchOff);
       if (Date.now() > until || outer.exitCode !== null) throw new Error(`systemd does not start: ${said}`);
-      await new Promise((resolve) => setTimeout(resolve, 20));
+      await new Promise((resolve) => setTimeout(resolve, 100));
     }
   }
 
@@ -98,7 +102,7 @@ const begin = `
 `;
 
 function inside(first: number): string[] {
-  return ["-t", String(first), "-p", "-m", "-C", "-i", "-u", "--"];
+  return ["-t", String(first), "-p", "-m", "-C", "-i", "-u", "-n", "--"];
 }
 
 function stateOf(first: number): string {

@@ -32,7 +32,7 @@ export const ladder: readonly (readonly string[])[] = [
   ["src/programs/admin-api"],
   ["src/programs/agent", "src/programs/cli", "src/programs/vigolicense", "src/programs/web"],
   ["src/programs/server"],
-  ["src/programs/trial"],
+  ["src/programs/trial", "src/packaging"],
   ["sim/real"],
 ];
 

@@ -23,7 +23,7 @@ import { readTypedValues } from "../../adapters/input/command-line.ts";
 import type { Connections, ConnectionOptions } from "./running-agent.ts";
 import { enroll } from "./enroll.ts";
 import type { AskOptions } from "./enroll.ts";
-import { addCommonFlags, badUsage, hostnameOf, logFormatOf, foldersOf, folderFlagsText } from "./options.ts";
+import { addCommonFlags, badUsage, hostnameOf, logFormatOf, foldersOf, folderFlagsText, startText } from "./options.ts";
 import type { CommonFlags } from "./options.ts";
 import { runUpgradable } from "./upgrade/upgradable-run.ts";
 import { StateDir } from "./state-dir.ts";
@@ -170,7 +170,7 @@ async function enrollHere(options: EnrollFlags): Promise<ExitCode> {
   process.stdout.write(
     `${place.receipt.message.hostname} is enrolled at ${placement.owner} (${addresses.join(", ")}).\n`,
   );
-  if (options.next) process.stderr.write(`Next: vigo run${folderFlagsText(options)}\n`);
+  if (options.next) process.stderr.write(`Next: ${startText(options)}\n`);
   return exitCodes.done;
 }
 

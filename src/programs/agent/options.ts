@@ -35,6 +35,12 @@ export function folderFlagsText({ root, state }: CommonFlags): string {
   return state === undefined ? rootFlag : `${rootFlag} --state ${quoted(state)}`;
 }
 
+/** The command that starts this agent; that of the Debian package has a unit. */
+export function startText(flags: CommonFlags): string {
+  const folders = folderFlagsText(flags);
+  return folders === "" && process.execPath === "/usr/bin/vigo" ? "systemctl start vigo" : `vigo run${folders}`;
+}
+
 export function logFormatOf({ logFormat }: CommonFlags): "pretty" | "json" {
   if (logFormat === "pretty" || logFormat === "json") return logFormat;
   throw badUsage("A log is pretty or json.", logFormat);

@@ -32,6 +32,7 @@ import { Refused } from "../../adapters/os/refused.ts";
 import { workingFolder } from "../../adapters/os/working-folder.ts";
 import { readTypedValues } from "../../adapters/input/command-line.ts";
 import { Metrics } from "./metrics.ts";
+import { notifyReady } from "./notify.ts";
 import { openServer } from "./server-context.ts";
 import { waitForRecovery } from "./recovery.ts";
 import { followLicense, activeLicenseOf, reload, renewTls } from "./reload.ts";
@@ -150,6 +151,7 @@ async function runOnce(config: ServerConfig, shared: SharedContext, isRestart: b
     if (peers !== undefined) running.replication?.stopWaiting(peers);
     active = active.then((before) => reload(reloadOptions, before, readAgain));
   });
+  notifyReady(log);
   const licenses = setInterval(() => {
     active = active.then((before) => followLicense(reloadOptions, before));
     active = active.then((before) => renewTls(reloadOptions, before, wallMs()));

@@ -1,0 +1,41 @@
+/** Completion of commands and options, made of the help of a program that has none of its own (PK-8). */
+import type { Help } from "./help-tree.ts";
+
+export type Shell = "bash" | "zsh" | "fish";
+
+export function completionScript(shell: Shell, program: string, tree: readonly Help[]): string {
+  // The longest command that begins the line counts, so those below a command come first.
+  const cases = tree.toReversed().map(({ words, commands, options }) => ({
+    begins: words.map((word) => `${word} `).join(""),
+    offers: [...commands, ...options].join(" "),
+  }));
+  const choice = (line: string): string => `local offers
+case "${line}" in
+${cases.map(({ begins, offers }) => `  "${begins}"*) offers="${offers}" ;;`).join("\n")}
+esac`;
+  switch (shell) {
+    case "bash":
+      return `_${program}() {
+${choice("${COMP_WORDS[*]:1:COMP_CWORD-1} ")}
+[[ $2 == -* ]] || offers=\${offers%%--*}
+[[ $2 != -* && $3 == -* ]] || mapfile -t COMPREPLY < <(compgen -W "$offers" -- "$2")
+}
+complete -o default -F _${program} ${program}
+`;
+    case "zsh":
+      return `#compdef ${program}
+${choice("${words[2,CURRENT-1]} ")}
+[[ $PREFIX == -* ]] || offers=\${offers%%--*}
+[[ $PREFIX == -* || $words[CURRENT-1] != -* ]] && compadd -- \${=offers} || _files
+`;
+    case "fish":
+      return `function __${program}_offers
+  set -l words (commandline -opc)
+  switch "$words[2..] "
+${cases.map(({ begins, offers }) => `    case "${begins}*"\n      printf '%s\\n' ${offers}`).join("\n")}
+  end
+end
+complete -c ${program} -a '(__${program}_offers)'
+`;
+  }
+}

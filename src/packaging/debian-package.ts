@@ -1,0 +1,85 @@
+/** The Debian packages `vigosrv` and `vigo`. What they do on a machine is in the scripts below `debian`. */
+import { cpSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { gzipSync } from "node:zlib";
+import type { Processor } from "../programs/admin-api/agent-files.ts";
+import { agentUnit } from "../programs/admin-api/agent-unit.ts";
+import { architectures, programFolders, put, runTool, sourceText } from "./build.ts";
+import type { Build, Program } from "./build.ts";
+import { completionScript } from "./completion-scripts.ts";
+import { helpTree } from "./help-tree.ts";
+import { manPage } from "./man-page.ts";
+import { putServer, serverPrograms } from "./server-tree.ts";
+
+type Package = "vigosrv" | "vigo";
+
+/** What is the same for all processors; before the packages are made. */
+export async function preparePackages(build: Build): Promise<void> {
+  const [server, agent] = [sharedFolder(build, "vigosrv"), sharedFolder(build, "vigo")];
+  const units = "usr/lib/systemd/system";
+  const ifEnrolled = "ConditionPathExistsGlob=/var/lib/vigo/place*\n";
+  put(join(agent, units, "vigo.service"), agentUnit("/usr/bin/vigo run --log-format json", ifEnrolled));
+  put(join(server, units, "vigosrv.service"), sourceText(build, "debian/vigosrv/vigosrv.service"));
+  put(join(server, "usr/share/vigosrv/server.yaml"), sourceText(build, "debian/vigosrv/server.yaml"));
+  for (const name of ["README.md", "docs"]) {
+    cpSync(join(build.checkout, name), join(server, "usr/share/doc/vigosrv", name), { recursive: true });
+  }
+  await putHelp(build, "vigo", agent);
+  for (const program of serverPrograms) await putHelp(build, program, server);
+}
+
+export function makeServerPackage(build: Build, processor: Processor): void {
+  makePackage(build, "vigosrv", processor, (root) => putServer(build, processor, root));
+}
+
+export function makeAgentDebian(build: Build, processor: Processor, singleFile: string): void {
+  makePackage(build, "vigo", processor, (root) => cpSync(singleFile, join(root, "usr/bin/vigo")));
+}
+
+function sharedFolder({ work }: Build, name: Package): string {
+  return join(work, `${name}-all`);
+}
+
+async function putHelp(build: Build, program: Program, root: string): Promise<void> {
+  const tree = await helpTree(build.run, program);
+  put(join(root, `usr/share/man/man1/${program}.1.gz`), gzipSync(manPage(build, program, tree), { level: 9 }));
+  const places = [
+    ["bash", `bash-completion/completions/${program}`],
+    ["zsh", `zsh/vendor-completions/_${program}`],
+    ["fish", `fish/vendor_completions.d/${program}.fish`],
+  ] as const;
+  for (const [shell, path] of places) {
+    const script = tree[0]?.commands.includes("completion")
+      ? runTool([process.execPath, join(build.run, programFolders[program], "main.js"), "completion", shell])
+      : completionScript(shell, program, tree);
+    put(join(root, "usr/share", path), script);
+  }
+}
+
+function makePackage(build: Build, name: Package, processor: Processor, fill: (root: string) => void): void {
+  const architecture = architectures[processor];
+  const root = join(build.work, `${name}_${architecture}`);
+  cpSync(sharedFolder(build, name), root, { recursive: true });
+  cpSync(join(build.out, "LICENSES"), join(root, "usr/share/doc", name, "copyright"));
+  fill(root);
+  const sizes = runTool(["find", root, "-type", "f", "-printf", "%s "]).split(" ");
+  const fields = [
+    ...[`Package: ${name}`, `Version: ${build.version}`, `Architecture: ${architecture}`],
+    `Maintainer: ${process.env["DEBFULLNAME"] ?? "Vigo Spanner"} <${process.env["DEBEMAIL"] ?? "root@localhost"}>`,
+    `Installed-Size: ${sizes.reduce((sum, size) => sum + Math.ceil(Number(size) / 1_024), 0)}`,
+  ];
+  put(join(root, "DEBIAN/control"), [...fields, sourceText(build, `debian/${name}/control`)].join("\n"));
+  const sums = "find usr -type f -print0 | LC_ALL=C sort -z | xargs -0 md5sum";
+  put(join(root, "DEBIAN/md5sums"), runTool(["sh", "-c", sums], root));
+  const functions = ["debian/units.sh", `debian/${name}/steps.sh`].map((path) => sourceText(build, path));
+  for (const step of ["postinst", "prerm", "postrm"]) {
+    const script = [`#!/bin/sh\nset -e\nname=${name}\n`, ...functions, `${step} "$@"\n`];
+    put(join(root, "DEBIAN", step), script.join("\n"), 0o755);
+  }
+  runTool(["chmod", "-R", "u=rwX,go=rX,g-s", root]);
+  runTool([
+    ...["env", `SOURCE_DATE_EPOCH=${build.time.getTime() / 1_000}`],
+    ...["dpkg-deb", "--root-owner-group", "-Zzstd", build.quick ? "-z1" : "-z12", "--build", root, build.out],
+  ]);
+  rmSync(root, { recursive: true });
+}

@@ -1,0 +1,32 @@
+# yaml-language-server: $schema=/usr/lib/vigosrv/docs/schemas/server.schema.json
+#
+# As it stands, this is a standalone server for up to 100 machines. Upgrades never change this file.
+# After a change: vigocli config validate && systemctl restart vigosrv
+# The manual: /usr/share/doc/vigosrv/docs/OPERATING.md
+
+server:
+  # The name under which machines and other servers reach this one; auto is what hostname -f prints.
+  hostname: auto
+  # Keys, database and policy. Another folder must belong to the user vigosrv,
+  # and needs ReadWritePaths= below [Service] in: systemctl edit vigosrv
+  data_dir: /srv/vigo
+  # For agents and other servers.
+  grpc_listen: ":1530"
+  # For vigocli, browsers, metrics and /bootstrap.
+  api_listen: ":8443"
+
+# For several servers that share one fleet. Install a license first: vigolicense --help
+#spanner:
+#  mode: spanner
+#  spanner_id: example-prod # the same on all of them
+#  patterns: ["*.east.example.com"] # the hostnames that belong to this one
+
+checkin:
+  # How often agents ask for their policy.
+  interval: 5m
+
+log:
+  # From trace to fatal; read it with: journalctl -u vigosrv
+  level: info
+  # pretty or json
+  format: pretty

@@ -1,0 +1,69 @@
+# Installs and removes the server (PK-9 to PK-11).
+data=/srv/vigo
+config=/etc/vigo/server.yaml
+
+make_user() {
+  getent group vigosrv >/dev/null || groupadd --system vigosrv
+  getent passwd vigosrv >/dev/null ||
+    useradd --system --gid vigosrv --home-dir "$data" --shell /usr/sbin/nologin --comment "Vigo Spanner" vigosrv
+}
+
+# Prints why the packaged unit would not be this machine's server.
+other_server() {
+  if process=$(stray_process 'vigosrv(\.mjs)? '); then
+    echo "process $process is a server that no unit started"
+  elif [ -e "$data/secrets" ] && [ "$(stat -c %U "$data/secrets")" != vigosrv ]; then
+    echo "$data holds a server of the user $(stat -c %U "$data/secrets")"
+  else
+    return 1
+  fi
+}
+
+set_up() {
+  mkdir -p /etc/vigo
+  if why=$(other_server); then
+    echo "vigosrv: not started, because $why. Next: stop that one, copy its server.yaml to $config, then:"
+    echo "  chown -R vigosrv: $data/ && systemctl enable --now vigosrv"
+    return
+  fi
+  # No conffile: dpkg would ask about the one that an earlier installation has left.
+  [ -e "$config" ] || install -m 0644 /usr/share/vigosrv/server.yaml "$config"
+  if [ ! -e "$data/secrets" ]; then
+    install -d -m 0700 "$data"
+    for folder in license stacks; do [ -e "$data/$folder" ] || mkdir -m 0700 "$data/$folder"; done
+    chown -R vigosrv: "$data/"
+  fi
+  enable_unit
+  echo "vigosrv: its settings are in $config. Next: vigocli doctor"
+}
+
+postinst() {
+  make_user
+  if [ "$1" = configure ] && [ -z "$2" ]; then
+    adopt_units server
+    adopt_links vigosrv vigocli vigolicense vigosim
+    [ -n "$(own_units)" ] || set_up
+  fi
+  # Leaves its compiled code, which only root may write.
+  /usr/bin/vigocli --version >/dev/null
+  restart_units
+}
+
+prerm() {
+  [ "$1" != remove ] || stop_units
+  find /usr/lib/vigosrv -name '*.cjs.cache' -delete || true
+}
+
+postrm() {
+  case "$1" in
+    remove) for program in vigosrv vigocli vigolicense vigosim; do drop_links "/usr/local/bin/$program"; done ;;
+    purge)
+      purge_units
+      # A server that was installed in another way since the removal still reads it.
+      if [ ! -f "$units/vigosrv.service" ] || [ -n "$(own_units)" ]; then rm -f "$config"; fi
+      rmdir /etc/vigo 2>/dev/null || true
+      [ ! -d "$data" ] || echo "vigosrv: $data stays, with keys and database, and so does the user vigosrv"
+      ;;
+  esac
+  if has_systemd; then systemctl daemon-reload; fi
+}

@@ -1,0 +1,33 @@
+/** The help of a program and of all its commands, as it prints them. */
+import { join } from "node:path";
+import { processHost } from "../programs/cli/host.ts";
+import { runCli } from "../programs/cli/program.ts";
+import { programFolders, runTool } from "./build.ts";
+import type { Program } from "./build.ts";
+
+export interface Help {
+  /** After the name of the program. */
+  readonly words: readonly string[];
+  readonly text: string;
+  readonly commands: readonly string[];
+  readonly options: readonly string[];
+}
+
+/** The program's own comes first, and each command before those below it. */
+export async function helpTree(run: string, program: Program, words: readonly string[] = []): Promise<Help[]> {
+  const text = await helpText(run, program, [...words, "--help"]);
+  const listed = /^Commands:\n((?: .*\n)+)/mu.exec(text)?.[1] ?? "";
+  const commands = (listed.match(/(?<=^ {2})[a-z][\w-]*/gmu) ?? []).filter((name) => name !== "help");
+  const tree: Help[] = [{ words, text, commands, options: text.match(/(?<=^ {2}(?:-\w, )?)--[\w-]+/gmu) ?? [] }];
+  for (const command of commands) tree.push(...(await helpTree(run, program, [...words, command])));
+  return tree;
+}
+
+async function helpText(run: string, program: Program, words: readonly string[]): Promise<string> {
+  const main = join(run, programFolders[program], "main.js");
+  if (program !== "vigocli") return runTool([process.execPath, main, ...words]);
+  // It has too many commands to start a process for each.
+  let text = "";
+  await runCli(words, { ...processHost, out: (more) => void (text += more) });
+  return text;
+}

@@ -1,0 +1,114 @@
+/** The server as an OCI image, made with umoci: no engine, no root, no base image. Debian gives libc and a shell. */
+import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync } from "node:fs";
+import { join } from "node:path";
+import type { Processor } from "../programs/admin-api/agent-files.ts";
+import { architectures, cached, put, runTar, runTool, sourceText } from "./build.ts";
+import type { Build } from "./build.ts";
+import { withoutInternet } from "./pinned.ts";
+import { putServer } from "./server-tree.ts";
+
+const applets = "cat chmod cp df env grep head hostname id kill ln ls mkdir mv ps rm sed sh sleep tail tar tr vi";
+const user = 1530;
+
+/** Paths of the Debian packages in the image, from this machine's sources of apt, whose state is left alone. */
+export function basePackages({ cache }: Build, processor: Processor): string[] {
+  const architecture = architectures[processor];
+  const folder = cached(join(cache, `debian-${architecture}`), (into) => {
+    const state = join(into, "state");
+    mkdirSync(join(state, "partial"), { recursive: true });
+    const settings = [
+      ...[`APT::Architecture=${architecture}`, `APT::Architectures=${architecture}`, "APT::Sandbox::User=root"],
+      ...[`Dir::State::Lists=${state}`, `Dir::Cache=${state}`, "Dir::State::Status=/dev/null"],
+      ...["Acquire::Retries=0", "Acquire::http::Timeout=20", "Acquire::Languages=none"],
+    ];
+    const apt = (...words: string[]): string =>
+      runTool(["apt-get", "-qq", ...settings.flatMap((one) => ["-o", one]), ...words], into, withoutInternet);
+    apt("update");
+    apt("download", "base-files", "busybox", "libc6", "libgcc-s1", "libstdc++6");
+    // It has the licenses of the last two.
+    const gcc = readdirSync(into).find((name) => name.startsWith("libgcc")) ?? "";
+    apt("download", `${runTool(["dpkg-deb", "--field", gcc, "Source"], into).split(/\s/u)[0] ?? ""}-base`);
+    rmSync(state, { recursive: true });
+  });
+  return readdirSync(folder).map((name) => join(folder, name));
+}
+
+/** A tag cannot have a plus. */
+function tagOf({ version }: Build): string {
+  return version.replace("+", "-");
+}
+
+export function makeCompose(build: Build): void {
+  put(join(build.out, "compose.yaml"), sourceText(build, "image/compose.yaml").replace("VERSION", tagOf(build)));
+}
+
+export function makeImage(build: Build, processor: Processor): void {
+  const folder = join(build.work, `image-${processor}`);
+  const [root, layer, layout] = [join(folder, "root"), join(folder, "layer.tar"), join(folder, "layout")];
+  putBase(build, processor, root);
+  putServer(build, processor, root);
+  runTar(build, root, ["--mode=a+rX,go-w", "-cf", layer, "etc", "usr", "var", "bin", "lib", "lib64"]);
+  runTar(build, root, ["--mode=1777", "-rf", layer, "tmp"]);
+  runTar(build, root, ["--mode=0700", "-rf", layer, "srv"], user);
+  const image = ["--image", `layout:${tagOf(build)}`];
+  const config = {
+    ...{ user: [`${user}:${user}`], workingdir: ["/srv/vigo"], volume: ["/srv/vigo"], env: ["PATH=/usr/bin"] },
+    ...{ entrypoint: ["/usr/bin/entrypoint"], cmd: ["vigosrv"], exposedports: ["1530/tcp", "8443/tcp"] },
+    label: [`org.opencontainers.image.version=${build.version}`],
+  };
+  const flags = Object.entries(config).flatMap(([key, values]) => values.map((value) => `--config.${key}=${value}`));
+  const about = ["--os=linux", `--architecture=${architectures[processor]}`, `--created=${build.time.toISOString()}`];
+  for (const words of [
+    ["init", "--layout", "layout"],
+    ["new", ...image],
+    ["raw", "add-layer", "--no-history", ...image, layer],
+    ["config", "--no-history", ...image, ...about, ...flags],
+    ["gc", "--layout", "layout"],
+  ]) {
+    runTool(["umoci", ...words], folder);
+  }
+  nameImage(layout, `vigosrv:${tagOf(build)}`);
+  const archive = join(build.out, `vigosrv-${build.version}-image-${processor}.tar`);
+  runTar(build, layout, ["-cf", archive, ...readdirSync(layout)]);
+  rmSync(folder, { recursive: true });
+}
+
+function putBase(build: Build, processor: Processor, root: string): void {
+  for (const name of ["bin", "lib", "lib64"]) {
+    mkdirSync(join(root, "usr", name), { recursive: true });
+    symlinkSync(`usr/${name}`, join(root, name));
+  }
+  for (const file of basePackages(build, processor)) {
+    runTool(["sh", "-c", 'dpkg-deb --fsys-tarfile "$0" | tar -x --keep-directory-symlink', file], root);
+    // Where scanners look in an image without dpkg.
+    const name = runTool(["dpkg-deb", "--field", file, "Package"]).trim();
+    put(join(root, "var/lib/dpkg/status.d", name), runTool(["dpkg-deb", "--field", file]));
+  }
+  for (const applet of applets.split(" ")) symlinkSync("busybox", join(root, "usr/bin", applet));
+  for (const script of ["entrypoint", "three-bolts"]) {
+    put(join(root, "usr/bin", script), sourceText(build, `image/${script}`), 0o755);
+  }
+  put(join(root, "etc/passwd"), `root:x:0:0::/:/bin/sh\nvigosrv:x:${user}:${user}::/srv/vigo:/bin/sh\n`);
+  put(join(root, "etc/group"), `root:x:0:\nvigosrv:x:${user}:\n`);
+  symlinkSync("/srv/vigo/machine-id", join(root, "etc/machine-id"));
+  cpSync(join(build.out, "LICENSES"), join(root, "usr/share/doc/vigosrv/copyright"));
+  // A new volume gets the owner of the folder that it is first mounted on.
+  for (const name of ["vigo", "bolt1", "bolt2", "bolt3"]) mkdirSync(join(root, "srv", name), { recursive: true });
+}
+
+interface Blob {
+  readonly digest: string;
+}
+
+/** Docker reads the name from manifest.json, containerd and Podman from the index. */
+function nameImage(layout: string, name: string): void {
+  const pathOf = ({ digest }: Blob): string => `blobs/${digest.replace(":", "/")}`;
+  const read = (path: string): unknown => JSON.parse(readFileSync(join(layout, path), "utf8"));
+  const index = read("index.json") as { manifests: [Blob & { annotations: Record<string, string> }] };
+  const [entry] = index.manifests;
+  entry.annotations["io.containerd.image.name"] = `docker.io/library/${name}`;
+  put(join(layout, "index.json"), JSON.stringify(index));
+  const { config, layers } = read(pathOf(entry)) as { config: Blob; layers: Blob[] };
+  const manifest = { Config: pathOf(config), RepoTags: [name], Layers: layers.map(pathOf) };
+  put(join(layout, "manifest.json"), JSON.stringify([manifest]));
+}

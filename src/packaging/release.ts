@@ -1,0 +1,94 @@
+/** Makes the files of a release. They appear together, or not at all (PK-7). */
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { agentFileName } from "../programs/admin-api/agent-files.ts";
+import type { Processor } from "../programs/admin-api/agent-files.ts";
+import { makeAgentPackage } from "../programs/server/agent-package.ts";
+import { buildFailed, put, runTool } from "./build.ts";
+import type { Build } from "./build.ts";
+import { makeChecksums, makeLicenses, makeSbom } from "./contents.ts";
+import { makeAgentDebian, makeServerPackage, preparePackages } from "./debian-package.ts";
+import { basePackages, makeCompose, makeImage } from "./image.ts";
+import { pinned } from "./pinned.ts";
+import { makeSingleFile } from "./single-file.ts";
+
+/** What can be left out. The agents cannot: servers carry them. */
+export const parts = ["vigocli", "deb", "image", "npm"] as const;
+
+export interface ReleaseOptions extends Pick<Build, "checkout" | "run" | "cache" | "out" | "quick"> {
+  readonly processors: readonly Processor[];
+  readonly parts: readonly (typeof parts)[number][];
+  readonly onStep: (step: string) => void;
+}
+
+/** Rejects with `Refused` BUILD_FAILED, and with the system's errors. */
+export async function makeRelease(options: ReleaseOptions): Promise<void> {
+  requireReplaceable(options.out);
+  if (options.parts.includes("deb")) runTool(["dpkg-deb", "--version"], "/", "build on Debian, or name other --parts");
+  if (options.parts.includes("image")) runTool(["umoci", "--version"], "/", "apt install umoci, or name other --parts");
+  mkdirSync(dirname(options.out), { recursive: true });
+  const work = mkdtempSync(`${options.out}.new-`);
+  try {
+    // A copy, because a checkout builds its programs anew whenever a source changes.
+    const [run, out] = [join(work, "run"), join(work, "out")];
+    cpSync(options.run, run, { recursive: true });
+    put(join(work, "package.json"), '{ "type": "module" }');
+    const version = readFileSync(join(run, "VERSION"), "utf8").trim();
+    await makeFiles({ ...options, run, out, work, version, time: timeOf(version) });
+    requireReplaceable(options.out);
+    rmSync(options.out, { recursive: true, force: true });
+    renameSync(out, options.out);
+  } finally {
+    rmSync(work, { recursive: true, force: true });
+  }
+}
+
+async function makeFiles(build: Build & ReleaseOptions): Promise<void> {
+  const { processors, onStep } = build;
+  const forEach = (part: (typeof parts)[number], make: (processor: Processor) => unknown): void => {
+    for (const processor of build.parts.includes(part) ? processors : []) {
+      onStep(`${part} for ${processor}`);
+      make(processor);
+    }
+  };
+  // First, so that a machine without internet learns it at once.
+  onStep(`downloads that are not in ${build.cache}`);
+  pinned(build.cache, "postject");
+  for (const processor of processors) pinned(build.cache, `node-linux-${processor}`);
+  const hasImage = build.parts.includes("image");
+  makeSbom(build, hasImage ? processors.flatMap((processor) => basePackages(build, processor)) : []);
+  makeLicenses(build);
+  if (build.parts.includes("npm")) makeNpmPackage(build);
+  if (build.parts.includes("deb")) await preparePackages(build);
+  put(join(build.out, agentFileName(build.version, "script")), (await makeAgentPackage(build.run)).bytes);
+  for (const processor of processors) {
+    onStep(`vigo for ${processor}`);
+    const file = makeSingleFile(build, "vigo", processor);
+    if (build.parts.includes("deb")) makeAgentDebian(build, processor, file);
+  }
+  forEach("vigocli", (processor) => makeSingleFile(build, "vigocli", processor));
+  forEach("deb", (processor) => makeServerPackage(build, processor));
+  forEach("image", (processor) => makeImage(build, processor));
+  if (hasImage) makeCompose(build);
+  makeChecksums(build);
+}
+
+function makeNpmPackage({ checkout, work, out, version }: Build): void {
+  const name = runTool(["npm", "pack", "--silent", "--ignore-scripts", "--pack-destination", work], checkout).trim();
+  renameSync(join(work, name), join(out, `vigo-spanner-${version}.tgz`));
+}
+
+/** Only an earlier release is replaced. */
+function requireReplaceable(out: string): void {
+  const names = existsSync(out) ? readdirSync(out) : [];
+  const isRelease = names.includes("SHA256SUMS") && names.includes("sbom.cdx.json");
+  const listed = isRelease ? ["SHA256SUMS", ...readFileSync(join(out, "SHA256SUMS"), "utf8").split(/\s+/u)] : [];
+  const other = names.find((name) => !listed.includes(name));
+  if (other !== undefined) throw buildFailed(`${out} holds ${other}, which is of no release.`, "name another --out");
+}
+
+/** Sources without git have no time in their version. */
+function timeOf(version: string): Date {
+  const digits = /\+(\d{14})/u.exec(version)?.[1] ?? "20000101000000";
+  return new Date(digits.replace(/(....)(..)(..)(..)(..)(..)/u, "$1-$2-$3T$4:$5:$6Z"));
+}

@@ -1,0 +1,39 @@
+/** The programs of a server below /usr, with their Node and the agents, for the package and the image. */
+import { cpSync, readdirSync } from "node:fs";
+import { join } from "node:path";
+import { agentFileName, agentKinds } from "../programs/admin-api/agent-files.ts";
+import type { Processor } from "../programs/admin-api/agent-files.ts";
+import { programFolders, put } from "./build.ts";
+import type { Build, Program } from "./build.ts";
+import { pinned } from "./pinned.ts";
+
+export const serverPrograms: readonly Program[] = ["vigosrv", "vigocli", "vigolicense", "vigosim"];
+
+const home = "/usr/lib/vigosrv";
+/** Two folders down, as in a checkout: the programs find `scenarios` from there. */
+const run = `${home}/build/run`;
+
+/** The agents' files have to be made before. */
+export function putServer(build: Build, processor: Processor, root: string): void {
+  const filter = (path: string): boolean => !path.endsWith(".cjs.cache");
+  cpSync(build.run, join(root, run), { recursive: true, filter });
+  cpSync(join(build.checkout, "scenarios"), join(root, home, "scenarios"), { recursive: true });
+  cpSync(join(build.checkout, "docs", "schemas"), join(root, home, "docs", "schemas"), { recursive: true });
+  cpSync(join(pinned(build.cache, `node-linux-${processor}`), "bin", "node"), join(root, home, "node"));
+  put(join(root, home, "package.json"), '{ "type": "module" }\n');
+  const agents = agentKinds.map((kind) => agentFileName(build.version, kind));
+  for (const name of readdirSync(build.out)) {
+    if (agents.includes(name)) cpSync(join(build.out, name), join(root, run, "agents", name));
+  }
+  for (const program of serverPrograms) put(join(root, "usr", "bin", program), launcherOf(program), 0o755);
+}
+
+function launcherOf(program: Program): string {
+  const config = `if [ -z "\${VIGO_CONFIG_FILE-}" ] && [ ! -e server.yaml ] && [ -r /etc/vigo/server.yaml ]; then
+  export VIGO_CONFIG_FILE=/etc/vigo/server.yaml
+fi
+`;
+  const flags = program === "vigosrv" ? " --max-old-space-size=8192" : "";
+  const start = `exec ${home}/node${flags} ${run}/${programFolders[program]}/main.js "$@"\n`;
+  return `#!/bin/sh\n${program === "vigosrv" || program === "vigocli" ? config : ""}${start}`;
+}

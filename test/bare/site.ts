@@ -1,0 +1,70 @@
+/** Machines made by debootstrap, with systemd and curl and nothing else, on a network that leads nowhere. */
+import { chmodSync, cpSync, mkdirSync, writeFileSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { cached, runTool } from "../../src/packaging/build.ts";
+import { parts } from "../../src/packaging/release.ts";
+import { processors } from "../../src/programs/admin-api/agent-files.ts";
+import { buildRelease, downloads, laterPrograms, shellOf } from "../support/built-release.ts";
+import type { RootShell } from "../support/built-release.ts";
+import { Network } from "../support/namespaces.ts";
+import { SystemdMachine } from "../support/systemd-machine.ts";
+import { tempFolder } from "../support/temp-folder.ts";
+
+export type Suite = "bookworm" | "trixie";
+
+const { VIGO_RELEASE, VIGO_NEXT_RELEASE } = process.env;
+export const releases: { readonly first: string; readonly next: string } = {
+  first: resolve(VIGO_RELEASE ?? ".build/bare/first"),
+  next: resolve(VIGO_NEXT_RELEASE ?? ".build/bare/next"),
+};
+let building: Promise<void> | undefined;
+
+/** Builds those that the environment does not name, once. */
+export function requireReleases(): Promise<void> {
+  return (building ??= (async () => {
+    if (VIGO_RELEASE === undefined) await buildRelease(releases.first, { parts, processors });
+    if (VIGO_NEXT_RELEASE === undefined) await buildRelease(releases.next, { run: laterPrograms() });
+  })());
+}
+
+export class Site {
+  /** At /mnt of all machines, with the releases in `first` and `next`. */
+  readonly shared: string = tempFolder();
+  readonly #disks = tempFolder();
+  readonly #names: readonly string[];
+  readonly #network: Network;
+  readonly #running = new Map<string, SystemdMachine>();
+
+  /** Each name stands for NAME.example.com. */
+  constructor(names: readonly string[]) {
+    this.#names = names;
+    this.#network = new Network(names.length);
+    const hosts = this.#network.machines.map(({ address }, at) => `${address} ${names[at] ?? ""}.example.com\n`);
+    writeFileSync(join(this.shared, "hosts"), `127.0.0.1 localhost\n${hosts.join("")}`);
+    chmodSync(this.shared, 0o755);
+    const filter = (path: string): boolean => !/\.(?:tar|tgz)$/u.test(path) || path.includes("/vigocli-");
+    for (const [name, from] of Object.entries(releases)) {
+      cpSync(from, join(this.shared, name), { recursive: true, filter });
+    }
+  }
+
+  /** Cuts the power first if it runs. With another `disk` it is another machine under the same name. */
+  async boot(name: string, suite: Suite, disk: string = name): Promise<RootShell> {
+    await this.#running.get(name)?.switchOff();
+    mkdirSync(join(this.#disks, disk), { recursive: true });
+    const script = resolve("test/support/boot-debian.sh");
+    const words = [script, rootOf(suite), join(this.#disks, disk), `${name}.example.com`, this.shared];
+    const network = this.#network.machines[this.#names.indexOf(name)]?.namespace;
+    const machine = await SystemdMachine.start(`exec sh '${words.join("' '")}'`, network);
+    this.#running.set(name, machine);
+    return shellOf(machine);
+  }
+}
+
+function rootOf(suite: Suite): string {
+  const options = ["--variant=minbase", "--include=systemd,systemd-sysv,dbus,curl,iproute2"];
+  return cached(join(downloads, suite), (folder) => {
+    chmodSync(folder, 0o755);
+    runTool(["unshare", "--mount", "debootstrap", ...options, suite, folder]);
+  });
+}

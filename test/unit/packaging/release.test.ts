@@ -1,0 +1,47 @@
+/** The parts of a release that need no download. */
+import { execFileSync } from "node:child_process";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { completionScript } from "../../../src/packaging/completion-scripts.ts";
+import { helpTree } from "../../../src/packaging/help-tree.ts";
+import { manPage } from "../../../src/packaging/man-page.ts";
+import { buildRelease } from "../../support/built-release.ts";
+import { tempFolder } from "../../support/temp-folder.ts";
+
+test("PK-7 a release replaces no other files, and one that fails leaves nothing", async () => {
+  const folder = tempFolder();
+  writeFileSync(join(folder, "notes"), "");
+  await expect(buildRelease(folder)).rejects.toThrow("holds notes, which is of no release");
+  await expect(buildRelease(join(folder, "out"), { run: tempFolder(), parts: [] })).rejects.toThrow("VERSION");
+  expect(readdirSync(folder)).toEqual(["notes"]);
+});
+
+test("PK-8 man page and completion have the commands and options of the help", async () => {
+  const tree = await helpTree("", "vigocli", ["envoys", "token"]);
+  const odd = { words: ["odd"], text: ".so a\\b 'c'", commands: [], options: [] };
+  const page = manPage({ version: "1", time: new Date(0) }, "vigocli", [...tree, odd]);
+  expect(page).toContain(".SS vigocli envoys token create\n");
+  expect(page).toContain(".TP\n\\fB\\-\\-count <n>\\fR\nhow many agents");
+  expect(page).toContain("\n\\&.so a\\eb \\(aqc\\(aq\n");
+  const press = 'COMP_WORDS=("$@") COMP_CWORD=$(($# - 1)); _x x "${@: -1}" "${@: -2:1}"; echo -n "${COMPREPLY[@]}"';
+  const script = completionScript("bash", "x", tree) + press;
+  const offers = (line: string): string =>
+    execFileSync("bash", ["-c", script, "bash", ...`x envoys token ${line}`.split(" ")], { encoding: "utf8" });
+  expect(["cr", "create web1 --cou", "create --out "].map(offers)).toEqual(["create", "--count", ""]);
+});
+
+test.each([
+  ['"/opt/my agent/bin/vigo" run --state /var/vigo', "/usr/bin/vigo run --state /var/vigo"],
+  ["/usr/bin/env node --no-opt /src/bin/vigo.mjs run", "/usr/bin/vigo run"],
+  ["/usr/bin/npx vigo run", "/usr/bin/vigo run"],
+  ["/usr/bin/node .build/run/src/programs/agent/main.js run", "/usr/bin/vigo run"],
+  ["/bin/tar -cf backup /var/lib/vigo", null],
+  ["/usr/local/bin/vigocli doctor", null],
+  ["/usr/bin/node /other/agent/main.js", null],
+])("PK-11 a unit that starts %s", (command, adopted) => {
+  const folder = tempFolder();
+  writeFileSync(join(folder, "a.service"), `[Service]\nExecStart=${command}\nNice=3\n`);
+  execFileSync("sh", ["-ec", 'name=vigo; . src/packaging/debian/units.sh; units="$0"; adopt_units agent', folder]);
+  expect(readFileSync(join(folder, "a.service"), "utf8")).toBe(`[Service]\nExecStart=${adopted ?? command}\nNice=3\n`);
+});
