@@ -32,9 +32,10 @@ export function addBootstrap(
   downloads: Downloads = new Downloads(),
 ): void {
   const open = (summary: string): { schema: object } => ({ schema: { security: [], summary } });
+  const agents = (): Promise<readonly AgentFile[]> => options.agents().finally(() => downloads.nextTurn());
   const manifest = async (): Promise<AgentManifest> => ({
     version: softwareVersion,
-    files: (await options.agents()).map(({ kind, sha256, size }) => ({ kind, path: routeOf(kind), sha256, size })),
+    files: (await agents()).map(({ kind, sha256, size }) => ({ kind, path: routeOf(kind), sha256, size })),
   });
   const script = open("A script for sh that installs the agent and enrolls the machine.");
   app.get("/bootstrap", script, async (request, reply) => {
@@ -48,7 +49,7 @@ export function addBootstrap(
       ...open(`The agent${kind === "script" ? "" : ` for ${kind}`}, as a gzipped tar.`),
       ...{ method: ["GET", "HEAD"], url: routeOf(kind) },
       handler: async (_request, reply) => {
-        const file = (await options.agents()).find((one) => one.kind === kind);
+        const file = (await agents()).find((one) => one.kind === kind);
         return file === undefined ? refuse(reply, 404, missing(kind)) : sendFile(reply, file, downloads, refuse);
       },
     });

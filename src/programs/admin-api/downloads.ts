@@ -29,6 +29,11 @@ export class Downloads {
     this.#limits = limits;
   }
 
+  /** For requests that came together, or waited for the same hash, and would else be answered in one turn. */
+  nextTurn(): Promise<unknown> {
+    return (this.#lastTurn = this.#lastTurn.then(() => setImmediate()));
+  }
+
   /** Null when all places are taken. The place is free again when the stream closes. */
   open(file: AgentFile, { start, end }: ByteRange): Readable | null {
     if (this.#count >= this.#limits.atOnce) return null;
