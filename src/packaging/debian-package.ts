@@ -28,11 +28,11 @@ export async function preparePackages(build: Build): Promise<void> {
   for (const program of serverPrograms) await putHelp(build, program, server);
 }
 
-export function makeServerPackage(build: Build, processor: Processor): void {
+export function makeServerDeb(build: Build, processor: Processor): void {
   makePackage(build, "vigosrv", processor, (root) => putServer(build, processor, root));
 }
 
-export function makeAgentDebian(build: Build, processor: Processor, singleFile: string): void {
+export function makeAgentDeb(build: Build, processor: Processor, singleFile: string): void {
   makePackage(build, "vigo", processor, (root) => cpSync(singleFile, join(root, "usr/bin/vigo")));
 }
 

@@ -7,7 +7,7 @@ import { makeAgentPackage } from "../programs/server/agent-package.ts";
 import { buildFailed, put, runTool } from "./build.ts";
 import type { Build } from "./build.ts";
 import { makeChecksums, makeLicenses, makeSbom } from "./contents.ts";
-import { makeAgentDebian, makeServerPackage, preparePackages } from "./debian-package.ts";
+import { makeAgentDeb, makeServerDeb, preparePackages } from "./debian-package.ts";
 import { basePackages, makeCompose, makeImage } from "./image.ts";
 import { pinned } from "./pinned.ts";
 import { makeSingleFile } from "./single-file.ts";
@@ -64,10 +64,10 @@ async function makeFiles(build: Build & ReleaseOptions): Promise<void> {
   for (const processor of processors) {
     onStep(`vigo for ${processor}`);
     const file = makeSingleFile(build, "vigo", processor);
-    if (build.parts.includes("deb")) makeAgentDebian(build, processor, file);
+    if (build.parts.includes("deb")) makeAgentDeb(build, processor, file);
   }
   forEach("vigocli", (processor) => makeSingleFile(build, "vigocli", processor));
-  forEach("deb", (processor) => makeServerPackage(build, processor));
+  forEach("deb", (processor) => makeServerDeb(build, processor));
   forEach("image", (processor) => makeImage(build, processor));
   if (hasImage) makeCompose(build);
   makeChecksums(build);

@@ -48,7 +48,7 @@ describe.each(["bookworm", "trixie"] as const)("%s", (suite) => {
     makeBolt(west, "west");
     east("vigocli spanner init --recovery-out recovery.key; vigocli spanner bolt invite > /mnt/invite");
     west("vigocli spanner bolt join --code-file /mnt/invite");
-    web(`${bootstrapLine(west)} ${east("vigocli envoys token create '*.east.example.com' --quiet")}`);
+    web(bootstrapLine(west, "web1.east.example.com"));
     await expectApplied(east, web, "installed");
     west("vigocli config pull --yes; vigocli config publish --dry-run");
     const key = east(identity);
@@ -79,7 +79,7 @@ describe.each(["bookworm", "trixie"] as const)("%s", (suite) => {
     const sh = await new Site(["east"]).boot("east", suite);
     sh(install("vigosrv"));
     expect(sh(install("vigo"))).toContain("not enrolled");
-    const line = `${bootstrapLine(sh)} ${sh("vigocli envoys token create east.example.com --quiet")}`;
+    const line = bootstrapLine(sh, "east.example.com");
     expect(sh(line)).toContain("nothing is fetched");
     const keys = `${identity}; ${agentKey}; tail -1 /etc/vigo/server.yaml; systemctl is-enabled vigo vigosrv`;
     const before = sh(`echo '# mine' >> /etc/vigo/server.yaml; ${keys}`);
@@ -117,7 +117,7 @@ describe.each(["bookworm", "trixie"] as const)("%s", (suite) => {
     const isUp = "curl -fsk -o /dev/null https://localhost:8443/bootstrap; echo $?";
     await expect.poll(() => sh(`set +e; ${isUp}`), slowly).toBe("0");
     const token = sh("cd /etc/vigo; vigocli envoys token create east.example.com --quiet");
-    sh(`${bootstrapLine(sh)} ${token} --prefix /opt/agent --state /var/vigo`);
+    sh(`curl -fsSk https://localhost:8443/bootstrap | sh -s -- --token ${token} --prefix /opt/agent --state /var/vigo`);
     const keys = `${identity}; vigo status --state /var/vigo | grep ^key`;
     const before = sh(`cd /etc/vigo; ${keys}`);
 

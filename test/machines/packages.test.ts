@@ -7,32 +7,28 @@ import { MachineDisk } from "../support/machine-disk.ts";
 import { Network } from "../support/namespaces.ts";
 import { canRunSystemd } from "../support/systemd-machine.ts";
 
-test.skipIf(!canRunSystemd)(
-  "PK-7 PK-9 PK-11 a packaged server hands out an agent, which becomes a package",
-  async () => {
-    const disk = new MachineDisk("3g");
-    const release = disk.path("/srv/release");
-    await buildRelease(release);
-    execFileSync("sha256sum", ["--check", "SHA256SUMS"], { cwd: release });
-    const sbom = readFileSync(`${release}/sbom.cdx.json`, "utf8");
-    for (const name of ["generic/node", "npm/fastify", "npm/preact"]) expect(sbom).toContain(`pkg:${name}@`);
-    expect(sbom).not.toContain("vitest");
-    expect(readFileSync(`${release}/LICENSES`, "utf8")).toMatch(/node_modules\/preact\/LICENSE.*Node\.js 24/su);
+test.skipIf(!canRunSystemd)("PK-7 PK-9 PK-11 PK-13 packages install, and take an agent over", async () => {
+  const disk = new MachineDisk("3g");
+  const release = disk.path("/srv/release");
+  await buildRelease(release);
+  execFileSync("sha256sum", ["--check", "SHA256SUMS"], { cwd: release });
+  const sbom = readFileSync(`${release}/sbom.cdx.json`, "utf8");
+  for (const name of ["generic/node", "npm/fastify", "npm/preact"]) expect(sbom).toContain(`pkg:${name}@`);
+  expect(sbom).not.toContain("vitest");
+  expect(readFileSync(`${release}/LICENSES`, "utf8")).toMatch(/node_modules\/preact\/LICENSE.*Node\.js 24/su);
 
-    const sh = shellOf(await disk.boot(new Network(1).machines[0]?.namespace));
-    // The database of dpkg is empty here, and a host that is a container forbids services.
-    const install = (name: string): string => sh(`dpkg --force-depends -i /srv/release/${name}_*.deb`);
-    sh("rm -f /usr/sbin/policy-rc.d; hostname localhost; echo 127.0.0.1 localhost > /etc/hosts");
-    install("vigosrv");
-    expect(sh("stat -c '%U:%G %a' /srv/vigo /etc/vigo/server.yaml")).toBe("vigosrv:vigosrv 700\nroot:root 644");
-    const token = sh("vigocli envoys token create web1.example.com --quiet");
-    sh(`${bootstrapLine(sh)} ${token} --hostname web1.example.com --runtime bundled`);
-    await expect.poll(() => sh(runningAgents)).toMatch(/^\/opt\/vigo\/releases\/\w+\/vigo$/u);
-    const key = sh("vigo status | grep ^key");
-    install("vigo");
-    await expect.poll(() => sh(runningAgents)).toBe("/usr/bin/vigo");
-    expect(sh("vigo --version; vigo status | grep ^key")).toBe(`${versionIn(release)}\n${key}`);
-    sh("dpkg --purge vigo vigosrv");
-    expect(sh(runningAgents)).toBe("");
-  },
-);
+  const sh = shellOf(await disk.boot(new Network(1).machines[0]?.namespace));
+  // The database of dpkg is empty here, and a host that is a container forbids services.
+  const install = (name: string): string => sh(`dpkg --force-depends -i /srv/release/${name}_*.deb`);
+  sh("rm -f /usr/sbin/policy-rc.d; hostname localhost; echo 127.0.0.1 localhost > /etc/hosts");
+  install("vigosrv");
+  expect(sh("stat -c '%U:%G %a' /srv/vigo /etc/vigo/server.yaml")).toBe("vigosrv:vigosrv 700\nroot:root 644");
+  sh(`${bootstrapLine(sh, "web1.example.com")} --hostname web1.example.com --runtime bundled`);
+  await expect.poll(() => sh(runningAgents)).toMatch(/^\/opt\/vigo\/releases\/\w+\/vigo$/u);
+  const key = sh("vigo status | grep ^key");
+  install("vigo");
+  await expect.poll(() => sh(runningAgents)).toBe("/usr/bin/vigo");
+  expect(sh("vigo --version; vigo status | grep ^key")).toBe(`${versionIn(release)}\n${key}`);
+  sh("dpkg --purge vigo vigosrv");
+  expect(sh(runningAgents)).toBe("");
+});

@@ -41,9 +41,10 @@ export function shellOf(machine: SystemdMachine): RootShell {
   return (lines) => machine.ask("env", "-i", ...environment, "sh", "-c", told, lines);
 }
 
-/** The line for new machines, as the manual has it looked up on a server, up to the token. */
-export function bootstrapLine(server: RootShell): string {
-  return server("curl -fsSk https://localhost:8443/bootstrap | sed -n 4p").replace(/^#\s+| TEXT$/gu, "");
+/** The line for a new machine as the server tells it, with a token. */
+export function bootstrapLine(server: RootShell, hostname: string): string {
+  const said = server(`vigocli envoys token create ${hostname} > token`);
+  return `${/curl .* --token/u.exec(said)?.[0] ?? "false"} ${server("cat token")}`;
 }
 
 /** Prints the program of each agent that runs. */

@@ -217,6 +217,8 @@ export type AnswerJson =
         readonly tlsPin: string;
       }[];
       readonly token: string | null;
+      /** The bootstrap line of this server, up to the token. */
+      readonly install?: string;
       readonly dryRun: boolean;
     }
   | ({

@@ -7,6 +7,8 @@ import type { AccessTokens } from "./access-tokens.ts";
 import { answerJson, refusedJson } from "./answer-json.ts";
 import type { AnswerJson } from "./answer-json.ts";
 import { answerAuthVerb, isAuthVerb } from "./auth-verbs.ts";
+import type { BootstrapOptions } from "./bootstrap-routes.ts";
+import { installCommand } from "./bootstrap-script.ts";
 import type { RequestTools } from "./build-request.ts";
 import { buildRequest } from "./build-request.ts";
 import type { Caller } from "./caller.ts";
@@ -22,6 +24,7 @@ export interface Answerer extends RequestTools {
   readonly ask: AskBolt;
   readonly tokens: AccessTokens;
   readonly web: WebParts;
+  readonly bootstrap: BootstrapOptions;
 }
 
 /** `input`: as the schema of the verb gives it; only what the path holds when the role is not enough. */
@@ -49,6 +52,8 @@ export async function answerVerb(
   const built = await buildRequest(name, ordersHidden === null ? input : { ...input, kind: "event" }, answerer);
   if (!built.ok) return recorded(refusedJson(built.refusal));
   const answer = visibleTo(actor.role, answerJson(await answerer.ask(actor.name, built.value, order)));
+  const { url, tlsPin } = answerer.bootstrap;
+  if (answer.answer === "voucher") return { ...answer, install: installCommand(url(), tlsPin()) };
   return ordersHidden !== null && answer.answer === "journal" ? eventsOnly(answer) : answer;
 }
 

@@ -192,5 +192,7 @@ async function createToken(session: Session, options: CreateOptions, [pattern = 
   session.note(isKept ? `It is in ${file.path}.` : "Hand it over like a password.");
   noteShortName(session, doors[0]?.addresses);
   const { authorsOption } = await import("./authors/live.ts");
-  session.note(`Next, on the machine: vigo enroll --token TEXT${await authorsOption(session)}, then vigo run`);
+  const rest = `TEXT${await authorsOption(session)}`;
+  session.note(`Next, on the machine: vigo enroll --token ${rest}, then vigo run`);
+  if (made.install !== undefined) session.note(`Or, to install vigo there too: ${made.install} ${rest}`);
 }
