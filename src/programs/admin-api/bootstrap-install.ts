@@ -127,6 +127,10 @@ install_agent() {
   [ -z "$node" ] || start="\\"$node\\" $start"
   printf '#!/bin/sh\\nexec %s "$@"\\n' "$start" >"$prefix/bin/vigo.new"
   chmod 755 "$prefix/bin/vigo.new"
+  # The one before stays, to go back to.
+  [ "$prefix/current" -ef "$release" ] || for old in "$prefix"/releases/${"?".repeat(64)}; do
+    [ "$old" = "$release" ] || [ "$old" -ef "$prefix/current" ] || rm -rf "$old"
+  done
   ln -sfn "releases/$sha256" "$prefix/current"
   mv "$prefix/bin/vigo.new" "$prefix/bin/vigo"
   # In PATH too, where that may be and nothing else has the name; in a trial that is a folder below its root.

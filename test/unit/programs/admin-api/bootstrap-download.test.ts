@@ -158,7 +158,11 @@ test("PK-6 half a script does nothing, and an agent that does not start replaces
   const { at, run } = await site(files);
   await run([], -100);
   expect(existsSync(at("opt"))).toBe(false);
-  await run();
+  for (const file of [agentOf("linux-x64"), agentOf("linux-x64"), agentOf("linux-x64")]) {
+    files[0] = file;
+    await run();
+  }
+  expect(readdirSync(at("opt/vigo/releases"))).toHaveLength(2);
   files[0] = agentOf("linux-x64", "exit 127");
   expect(await run()).toContain("the agent does not start here");
   expect(execFileSync(at("opt/vigo/bin/vigo"), ["run"], { encoding: "utf8" })).toBe("linux-x64 run\n");
