@@ -30,7 +30,7 @@ export function makeSingleFile(build: Build, name: "vigo" | "vigocli", processor
     ...{ main: "main.cjs", output: "blob", disableExperimentalSEAWarning: true },
     // NODE_OPTIONS is meant for the machine's own Node.
     execArgvExtension: "none",
-    assets: { name: "name", program: join(build.run, programFolders[name], "program.cjs") },
+    assets: { name: "name", program: join(build.run, programFolders[name], "program.cjs"), ...(name === "vigocli" ? { sqlite: joinSqliteThread(build) } : {}) },
   };
   put(join(folder, "sea.json"), JSON.stringify(config));
   runTool([node, "--experimental-sea-config", "sea.json"], folder);
@@ -42,4 +42,14 @@ export function makeSingleFile(build: Build, name: "vigo" | "vigocli", processor
   const archive = join(build.out, `${name}-${build.version}-linux-${processor}.tgz`);
   runTar(build, folder, ["--format=ustar", "-I", build.quick ? "gzip -1" : "gzip", "-cf", archive, name, "LICENSES"]);
   return file;
+}
+
+/** For commands that open a database, such as `backup verify`. Returns the path of one module that needs no other. */
+function joinSqliteThread({ run, work }: Build): string {
+  const outfile = join(work, "sqlite.mjs");
+  buildSync({
+    ...{ absWorkingDir: run, entryPoints: ["src/adapters/sqlite/worker.js"], outfile },
+    ...{ bundle: true, platform: "node", format: "esm", define: { "import.meta.url": "process.execPath" } },
+  });
+  return outfile;
 }

@@ -1,8 +1,10 @@
 /** Where a single file begins: runs the script of vigo or vigocli that it carries. */
 import { getAsset } from "node:sea";
+import { pathToFileURL } from "node:url";
 import { runInThisContext } from "node:vm";
 import { tuneEngine } from "../programs/agent/engine.ts";
 
 const name = getAsset("name", "utf8");
 if (name === "vigo") tuneEngine();
-(runInThisContext(getAsset("program", "utf8"), name) as (load: NodeJS.Require) => void)(require);
+const program = runInThisContext(getAsset("program", "utf8"), name) as (load: NodeJS.Require, url: string) => void;
+program(require, pathToFileURL(process.execPath).href);

@@ -106,8 +106,10 @@ function startCompiled(url: URL, start: WorkerOptions): Worker {
   return new Worker(url, { workerData: start, execArgv });
 }
 
-/** The thread's program lies beside this one, compiled or not. */
+/** The thread's program lies beside this one, compiled or not; a single file carries it inside. */
 function threadUrl(): URL {
+  const sea = process.getBuiltinModule("node:sea");
+  if (sea.isSea()) return new URL(`data:text/javascript,${encodeURIComponent(sea.getAsset("sqlite", "utf8"))}`);
   return import.meta.url.endsWith(".ts")
     ? new URL("./worker.ts", import.meta.url)
     : new URL("./worker.js", import.meta.url);
