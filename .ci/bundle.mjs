@@ -126,7 +126,14 @@ function licensesOf(root, folders) {
   return folders
     .flatMap((folder) => {
       const names = readdirSync(join(root, folder)).filter((name) => /^(licen[cs]e|notice|copying)/i.test(name));
+      if (names.length === 0) return [declaredTerms(root, folder)];
       return names.map((name) => `${folder}/${name}\n\n${readFileSync(join(root, folder, name), "utf8").trim()}\n`);
     })
     .join(`\n${"-".repeat(80)}\n\n`);
+}
+
+function declaredTerms(root, folder) {
+  const { license = "none", repository = "" } = JSON.parse(readFileSync(join(root, folder, "package.json"), "utf8"));
+  const where = repository.url ?? repository;
+  return `${folder}/package.json\n\nThis package has no file of terms. It declares: ${license}\n${where}\n`;
 }
