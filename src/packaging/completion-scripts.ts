@@ -16,7 +16,7 @@ esac`;
   switch (shell) {
     case "bash":
       return `_${program}() {
-${choice("${COMP_WORDS[*]:1:COMP_CWORD-1} ")}
+${choice(`\${COMP_WORDS[*]:1:COMP_CWORD-1} `)}
 [[ $2 == -* ]] || offers=\${offers%%--*}
 [[ $2 != -* && $3 == -* ]] || mapfile -t COMPREPLY < <(compgen -W "$offers" -- "$2")
 }
@@ -24,7 +24,7 @@ complete -o default -F _${program} ${program}
 `;
     case "zsh":
       return `#compdef ${program}
-${choice("${words[2,CURRENT-1]} ")}
+${choice(`\${words[2,CURRENT-1]} `)}
 [[ $PREFIX == -* ]] || offers=\${offers%%--*}
 [[ $PREFIX == -* || $words[CURRENT-1] != -* ]] && compadd -- \${=offers} || _files
 `;

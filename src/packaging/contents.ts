@@ -55,7 +55,7 @@ function librariesOf({ checkout, run }: Build): { readonly purl: string }[] {
 }
 
 function debianComponent(file: string): Record<string, string> & { readonly purl: string } {
-  const fields = runTool(["dpkg-deb", "--showformat=${Package} ${Version} ${Architecture}", "--show", file]);
+  const fields = runTool(["dpkg-deb", `--showformat=\${Package} \${Version} \${Architecture}`, "--show", file]);
   const [name = "", version = "", architecture = ""] = fields.split(" ");
   const purl = `pkg:deb/debian/${name}@${encodeURIComponent(version)}?arch=${architecture}`;
   return { type: "library", name, version, purl, description: "In the image; its license is below /usr/share/doc." };

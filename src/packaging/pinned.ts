@@ -1,6 +1,6 @@
 /**
- * The packages that only a release needs, from the npm registry by version and hash. They are not in package.json: every
- * checkout would install 380 MB, and npm refuses a package for another processor.
+ * The packages that only a release needs, from the npm registry by version and hash. They are not in package.json:
+ * every checkout would install 380 MB, and npm refuses a package for another processor.
  */
 import { createHash } from "node:crypto";
 import { readFileSync, rmSync } from "node:fs";

@@ -30,7 +30,11 @@ export function makeSingleFile(build: Build, name: "vigo" | "vigocli", processor
     ...{ main: "main.cjs", output: "blob", disableExperimentalSEAWarning: true },
     // NODE_OPTIONS is meant for the machine's own Node.
     execArgvExtension: "none",
-    assets: { name: "name", program: join(build.run, programFolders[name], "program.cjs"), ...(name === "vigocli" ? { sqlite: joinSqliteThread(build) } : {}) },
+    assets: {
+      name: "name",
+      program: join(build.run, programFolders[name], "program.cjs"),
+      ...(name === "vigocli" ? { sqlite: joinSqliteThread(build) } : {}),
+    },
   };
   put(join(folder, "sea.json"), JSON.stringify(config));
   runTool([node, "--experimental-sea-config", "sea.json"], folder);

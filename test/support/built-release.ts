@@ -49,4 +49,4 @@ export function bootstrapLine(server: RootShell, hostname: string): string {
 
 /** Prints the program of each agent that runs. */
 export const runningAgents =
-  "for p in $(grep -lasP 'run\\x00--log-format' /proc/[0-9]*/cmdline); do readlink ${p%/*}/exe; done";
+  "for p in $(grep -lasP 'run\\x00--log-format' /proc/[0-9]*/cmdline); do readlink $(dirname $p)/exe; done";

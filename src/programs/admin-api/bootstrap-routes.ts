@@ -32,7 +32,11 @@ export function addBootstrap(
   downloads: Downloads = new Downloads(),
 ): void {
   const open = (summary: string): { schema: object } => ({ schema: { security: [], summary } });
-  const agents = (): Promise<readonly AgentFile[]> => options.agents().finally(() => downloads.nextTurn());
+  const agents = async (): Promise<readonly AgentFile[]> => {
+    const files = await options.agents();
+    await downloads.nextTurn();
+    return files;
+  };
   const manifest = async (): Promise<AgentManifest> => ({
     version: softwareVersion,
     files: (await agents()).map(({ kind, sha256, size }) => ({ kind, path: routeOf(kind), sha256, size })),

@@ -24,7 +24,7 @@ test("PK-8 man page and completion have the commands and options of the help", a
   expect(page).toContain(".SS vigocli envoys token create\n");
   expect(page).toContain(".TP\n\\fB\\-\\-count <n>\\fR\nhow many agents");
   expect(page).toContain("\n\\&.so a\\eb \\(aqc\\(aq\n");
-  const press = 'COMP_WORDS=("$@") COMP_CWORD=$(($# - 1)); _x x "${@: -1}" "${@: -2:1}"; echo -n "${COMPREPLY[@]}"';
+  const press = `COMP_WORDS=("$@") COMP_CWORD=$(($# - 1)); _x x "\${@: -1}" "\${@: -2:1}"; echo -n "\${COMPREPLY[@]}"`;
   const script = completionScript("bash", "x", tree) + press;
   const offers = (line: string): string =>
     execFileSync("bash", ["-c", script, "bash", ...`x envoys token ${line}`.split(" ")], { encoding: "utf8" });
