@@ -17,7 +17,7 @@ import { Fleets } from "./fleets.ts";
 import { loadFindings, stateFindings } from "./bounds.ts";
 import { Logs } from "./logs.ts";
 import { ownersOf, probesOf, scanFindings } from "./owners.ts";
-import { Placements, wasToldOut } from "./placements.ts";
+import { Placements } from "./placements.ts";
 import type { HandOver } from "./placements.ts";
 import type { Finding } from "./roster-checks.ts";
 import { memberFindings, setName, tokenFindings } from "./roster-checks.ts";
@@ -157,13 +157,11 @@ export class Checker {
       this.#checkView(process, bolt.roster);
     }
     if (healthy.length > 0) {
-      const { envoys, loop } = world;
-      // The answer to the operator may have been lost.
-      for (const envoy of envoys) if (wasToldOut(envoy, world.processes)) envoy.removedPlacement = envoy.placement();
-      for (const [oracle, text] of Placements.atEnd(envoys, healthy, loop.nowUs, quietUs)) this.fail(oracle, "", text);
+      const { envoys, loop, processes } = world;
+      for (const [oracle, text] of Placements.atEnd(envoys, healthy, loop.nowUs, quietUs, processes)) this.fail(oracle, "", text);
       const counting = healthy.filter((process) => !isGone(process));
       for (const [process, finding] of Counts.atEnd(envoys, counting)) this.#report(process, [finding]);
-      for (const [process, finding] of this.#placements.lostHandOvers(envoys, healthy))
+      for (const [process, finding] of this.#placements.lostHandOvers(envoys, healthy, processes))
         if (!this.#exempt.has(process)) this.#report(process, [finding]);
     }
     for (const process of world.processes) this.checkText(process, JSON.stringify(process.status()));

@@ -6,10 +6,10 @@ import { comparePlacements, isSamePlacement } from "../../src/core/fleet-model/p
 import type { Placement } from "../../src/core/fleet-model/placement.ts";
 import { placementOf } from "../../src/core/fleet-model/record.ts";
 import type { BoltId, EnvoyId } from "../../src/core/kernel/id.ts";
-import { hasDeparted } from "../../src/core/roster/view.ts";
 import type { SimEnvoy } from "../world/envoy.ts";
 import type { SimProcess } from "../world/process.ts";
 import type { Finding } from "./roster-checks.ts";
+import type { EnvoyRecord } from "../../src/core/fleet-model/record.ts";
 
 /** A hand-over that was acknowledged to an operator. */
 export interface HandOver {
@@ -91,11 +91,11 @@ export class Placements {
   }
 
   /** I2 for hand-overs, at the end: a running agent has followed the last one, or a later one. */
-  lostHandOvers(envoys: readonly SimEnvoy[], healthy: readonly SimProcess[]): (readonly [SimProcess, Finding])[] {
+  lostHandOvers(envoys: readonly SimEnvoy[], healthy: readonly SimProcess[], all: readonly SimProcess[] = healthy): (readonly [SimProcess, Finding])[] {
     return envoys.flatMap((envoy) => {
       const handOver = this.#handOvers.get(envoy.id);
       const held = envoy.placement();
-      if (handOver === undefined || held === null || isExcused(envoy, envoys, healthy)) return [];
+      if (handOver === undefined || held === null || isExcused(envoy, envoys, healthy, all)) return [];
       // A restored source may have handed it to another bolt instead, which is as good.
       if (comparePlacements({ ...held, owner: handOver.placement.owner }, handOver.placement) >= 0) return [];
       // The current owner has forgotten the acknowledged hand-over.
@@ -105,10 +105,10 @@ export class Placements {
   }
 
   /** Checks all agents after `quietUs` without steps. */
-  static atEnd(envoys: readonly SimEnvoy[], healthy: readonly SimProcess[], nowUs: number, quietUs: number): Finding[] {
+  static atEnd(envoys: readonly SimEnvoy[], healthy: readonly SimProcess[], nowUs: number, quietUs: number, all: readonly SimProcess[] = healthy): Finding[] {
     return envoys.flatMap((envoy): Finding[] => {
       // An agent that never enrolled has no placement.
-      if (envoy.saved === null || isExcused(envoy, envoys, healthy)) return [];
+      if (envoy.saved === null || isExcused(envoy, envoys, healthy, all)) return [];
       const by = servingBolts(envoy, healthy);
       const names = by.map(({ name }) => name).join(", ");
       if (by.length !== 1) return [["I1", `${envoy.hostname} is served by ${names === "" ? "nobody" : names}`]];
@@ -125,13 +125,13 @@ export class Placements {
 }
 
 /** Whether no bolt has to serve it. */
-function isExcused(envoy: SimEnvoy, envoys: readonly SimEnvoy[], healthy: readonly SimProcess[]): boolean {
-  return !envoy.isHealthy() || isTakenOut(envoy, healthy) || waitsByRule(envoy, envoys, healthy);
+function isExcused(envoy: SimEnvoy, envoys: readonly SimEnvoy[], healthy: readonly SimProcess[], all: readonly SimProcess[]): boolean {
+  return !envoy.isHealthy() || isTakenOut(envoy, healthy, all) || waitsByRule(envoy, envoys, healthy);
 }
 
 /**
- * Whether it was told to wait for an operator, and rightly (KE-4, KE-5): the bolt that placed it is out, and either no
- * bolt that it asks knows it, or another key has its hostname.
+ * Whether it was told to wait for an operator, and rightly (KE-4, KE-5): the bolt that placed it was removed, and either
+ * no member that it asks knows it, or another key has its hostname. While its owner serves, it asks nobody else.
  */
 export function waitsByRule(
   { isUnconfirmed, saved }: SimEnvoy,
@@ -140,37 +140,36 @@ export function waitsByRule(
 ): boolean {
   if (!isUnconfirmed || saved === null) return false;
   const { issuer, envoy, hostname, placement } = saved.assignment.message;
-  const asked = new Set([placement.owner, ...(saved.fallback?.message.endpoints ?? []).map(({ bolt }) => bolt)]);
+  const members = healthy.filter((process) => process.status()?.phase === "member");
+  const owners = members.filter(({ id }) => id === placement.owner);
+  const fallback = members.filter(({ id }) => saved.fallback?.message.endpoints.some(({ bolt }) => bolt === id));
   const isNameShared = envoys.some((other) => other.id !== envoy && other.saved?.receipt.message.hostname === hostname);
-  return healthy.every((process) => {
+  return (owners.length > 0 ? owners : fallback).every((process) => {
     const bolt = process.bolt();
-    if (bolt === null || !asked.has(process.id)) return true;
+    if (bolt === null) return true;
     const [view, record] = [bolt.roster.view(), bolt.ledger.get(envoy)?.record];
     const rows = view.admitted.flatMap(({ id }) => bolt.replicaOf(id)?.tree.get({ envoy, hostname }) ?? []);
     const isInFleet = rows.length > 0 && rows.every(({ placedBy }) => placedBy !== "nobody");
     const isKnown = record === undefined ? isInFleet : record.hostname === hostname && record.state.type !== "removed";
-    return hasDeparted(view, issuer) && (isNameShared || !isKnown);
+    return view.byId.get(issuer)?.standing.status === "removed" && (isNameShared || !isKnown);
   });
 }
 
-/** Whether it was taken out of the fleet with its current placement, by an acknowledgement or by a bolt's record. */
-function isTakenOut(envoy: SimEnvoy, processes: readonly SimProcess[]): boolean {
+/**
+ * Whether it was taken out of the fleet with its current placement, by an acknowledgement or by a bolt's record. The
+ * disk of an owner that is off counts if the agent was told: the answer to the operator may have been lost.
+ */
+function isTakenOut(envoy: SimEnvoy, healthy: readonly SimProcess[], all: readonly SimProcess[]): boolean {
   const held = envoy.placement();
   if (held === null) return false;
   if (envoy.removedPlacement !== null && comparePlacements(envoy.removedPlacement, held) >= 0) return true;
-  return processes.some((process) => {
-    const state = process.bolt()?.ledger.get(envoy.id)?.record.state;
-    return state?.type === "removed" && comparePlacements(state.last, held) >= 0;
-  });
-}
-
-/** Whether its agent was told that it is out, by a bolt that is off now and has that on its disk. */
-export function wasToldOut({ id, saved }: SimEnvoy, processes: readonly SimProcess[]): boolean {
-  if (saved?.isRemoved !== true) return false;
-  return processes.some((process) => {
-    if (process.isUp() || process.id !== saved.receipt.message.placement.owner) return false;
-    return process.disk.saved().envoys.some(({ record }) => record.envoy === id && record.state.type === "removed");
-  });
+  const off = envoy.saved?.isRemoved === true ? all.filter((one) => one.id === held.owner && !one.isUp()) : [];
+  const isOut = (record: EnvoyRecord | undefined): boolean =>
+    record?.envoy === envoy.id && record.state.type === "removed" && comparePlacements(record.state.last, held) >= 0;
+  return (
+    healthy.some((process) => isOut(process.bolt()?.ledger.get(envoy.id)?.record)) ||
+    off.some(({ disk }) => disk.saved().envoys.some(({ record }) => isOut(record)))
+  );
 }
 
 /** The bolts that serve an envoy by the placement on its disk. */

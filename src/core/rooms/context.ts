@@ -227,6 +227,7 @@ export const noteTexts = {
   "recovery-used": "recovery-used",
   "recovery-replaced": "recovery-replaced",
   "envoy-unconfirmed": "envoy-unconfirmed",
+  "envoy-of-former-bolt": "envoy-of-former-bolt",
   "move-refused": "move-refused",
   jump: "jump",
   "policy-live": "policy-live",

@@ -190,7 +190,10 @@ function addLeave(spanner: Command, host: CliHost): void {
       done: "This server leaves the spanner.",
       ...{ facts: [["leave row", row ?? "-"]], json: { row }, name: row ?? "" },
     });
-    if (successor === null || dryRun) return;
+    if (dryRun) return;
+    session.note("Its key still vouches for machines. If others may get its disk or backups, at another bolt:");
+    session.note("  vigocli spanner bolt remove KEY");
+    if (successor === null) return;
     session.note("Next, on the successor, with any invite of the spanner:");
     session.note("  vigocli spanner bolt join --code-file FILE");
   });

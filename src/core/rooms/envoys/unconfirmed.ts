@@ -1,6 +1,6 @@
 /**
- * Agents that were placed by a bolt which is out of the spanner. Its key may be stolen and can sign any placement, so
- * that counts only for a machine that was known before (KE-4 to KE-6).
+ * Agents that were placed by a bolt which is out of the spanner. A removed key may be stolen and can sign any
+ * placement, so that counts only for a machine that was known before (KE-4 to KE-6). One that left is believed (KE-16).
  *
  *   asks --on record here, or in a fleet--> taken over         --its hostname has another key--> refused
  *        --else--> unconfirmed, in memory --an operator admits it--> on record --asks again--> taken over
@@ -45,6 +45,11 @@ export function holdBack(room: EnvoysRoom, envoy: EnvoyId, request: CheckIn, ctx
   const conflict = conflictOf(room, key, world);
   if (conflict === null && isKnown(room, key, world)) return null;
   const by = nameOf(world, issuer);
+  if (conflict === null && world.roster.view().byId.get(issuer)?.standing.status === "left") {
+    ctx.note({ what: "envoy-of-former-bolt", about: issuer, detail: `${hostname} (${envoy}), on the word of ${by}` });
+    room.unconfirmed.delete(envoy);
+    return null;
+  }
   if (!room.unconfirmed.delete(envoy) && room.unconfirmed.size < unconfirmedMax)
     ctx.note({ what: "envoy-unconfirmed", about: issuer, detail: `${hostname} (${envoy}) says that ${by} placed it` });
   const until = after(world.now, micros(Math.max(keptAtLeast, keptIntervals * world.config.checkinUs)));
@@ -54,7 +59,7 @@ export function holdBack(room: EnvoysRoom, envoy: EnvoyId, request: CheckIn, ctx
     room.unconfirmed.delete(oldest);
   }
   if (conflict !== null) return { type: "refused", refusal: conflict };
-  const message = `${by} is out of the spanner, and this machine is not in its last known fleet; an operator decides.`;
+  const message = `${by} was removed, and this machine is not in its last known fleet; an operator decides.`;
   const refusal = { code: envoyUnconfirmed, message, value: hostname, next: `vigocli envoys admit ${envoy}` };
   return { type: "wait", retryMs: Math.round(toMs(world.config.checkinUs)), refusal };
 }

@@ -48,8 +48,16 @@ function admit(bolt: BenchBolt, envoy: string, dryRun = false): string {
   return answer.type === "refused" ? answer.refusal.code : answer.type;
 }
 
-test.each(["removed", "left"])("KE-4 KE-5 T11 %s: only its last fleet is taken over, also after a restart", (how) => {
-  const { north, east } = spanner(how);
+test("KE-16 a bolt that left is believed, with a note, until it is removed", () => {
+  const { north } = spanner("left");
+  expect([ask(north, "web"), ask(north, "late"), ask(north, "thief", "db")]).toEqual(["placed", "placed", "IDENTITY_CONFLICT"]);
+  expect(north.notes.filter(({ what }) => what === "envoy-of-former-bolt")).toHaveLength(1);
+  expect(north.execute({ type: "remove", bolt: "west", cut: null, recovery: null, dryRun: false }).type).toBe("removed");
+  expect(ask(north, "thief")).toBe("ENVOY_UNCONFIRMED");
+});
+
+test("KE-4 KE-5 T11 only its last fleet is taken over, also after a restart", () => {
+  const { north, east } = spanner();
   north.restart();
   for (const owner of [atWest.owner, north.id]) {
     const held = { fence: 7, generation: 1, owner };
