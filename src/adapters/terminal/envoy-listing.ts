@@ -37,6 +37,14 @@ export type EnvoyJson = {
   } | null;
 };
 
+export type EnvoyPageJson = {
+  readonly envoys: readonly EnvoyJson[];
+  /** By key, the last check-in in ms since 1970, of those whose own bolt was asked; left out without any. */
+  readonly lastSeen?: Readonly<Record<string, number>>;
+  /** For the next page; null after the last. */
+  readonly next: string | null;
+};
+
 /** The source of an answer's rows, for one bolt. */
 export type SourceJson = {
   readonly bolt: string;
@@ -52,8 +60,7 @@ export type SourceJson = {
 /** For an unknown agent version: its bolt did not answer, or is too old to report it. */
 const notKnown = "?";
 
-/** Columns of envoys, wherever they are listed. */
-export const envoyColumns: readonly Column<EnvoyJson>[] = [
+const rowColumns: readonly Column<EnvoyJson>[] = [
   { name: "HOSTNAME", of: ({ hostname }) => hostname },
   { name: "BOLT", of: ({ boltName }) => boltName },
   { name: "STATUS", of: ({ status }) => status, tone: ({ status }) => statusTone(status) },
@@ -69,6 +76,13 @@ export const envoyColumns: readonly Column<EnvoyJson>[] = [
   { name: "AGENT", wide: true, of: ({ agent }) => (agent ? (agent.version ?? "-") : notKnown) },
   { name: "LEVEL", wide: true, of: ({ agent }) => (agent ? String(agent.level) : notKnown) },
 ];
+
+/** `lastSeen`: by key. Scripts count columns, so only the table for people has LAST SEEN among the others. */
+export function envoyColumns(lastSeen: Readonly<Record<string, number>>, isForPeople: boolean): readonly Column<EnvoyJson>[] {
+  const seen = ageColumn<EnvoyJson>("LAST SEEN", ({ envoy }) => lastSeen[envoy] ?? null, notKnown);
+  if (!isForPeople) return [...rowColumns, { ...seen, wide: true }];
+  return rowColumns.flatMap((column) => (column.name === "LAST RUN" ? [column, seen] : [column]));
+}
 
 function remarkOf({ misplaced, agent, duplicate, moving }: EnvoyJson): string {
   const remarks = [

@@ -22,8 +22,8 @@ export function endColumn<Row>(name: string, msOf: (row: Row) => number | null):
 }
 
 /** A column of when something happened: `3 min`. Null: never. */
-export function ageColumn<Row>(name: string, msOf: (row: Row) => number | null): Column<Row> {
-  return momentColumn(name, msOf, (ms, nowMs) => distanceText(ms, nowMs).replace(/ ago$/u, ""));
+export function ageColumn<Row>(name: string, msOf: (row: Row) => number | null, none?: string): Column<Row> {
+  return momentColumn(name, msOf, (ms, nowMs) => distanceText(ms, nowMs).replace(/ ago$/u, ""), none);
 }
 
 function momentColumn<Row>(

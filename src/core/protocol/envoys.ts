@@ -99,6 +99,21 @@ export interface EnvoyReport {
  */
 export type PageAgents = ReadonlyMap<EnvoyId, Software>;
 
+export const takenOutMax = 32;
+
+/** A page of one bolt's fleet. */
+export interface EnvoyPage {
+  readonly rows: readonly FleetRow[];
+  /** Whether others follow the last of these. */
+  readonly more: boolean;
+  /** Absent when no agent is known. */
+  readonly agents?: PageAgents | undefined;
+  /** The wall time of each one's last check-in, which is known where the agents are (QU-15). */
+  readonly seen?: ReadonlyMap<EnvoyId, number> | undefined;
+  /** The rows of envoys that were taken out, which the scan has passed (QU-14). */
+  readonly takenOut?: readonly FleetRow[] | undefined;
+}
+
 /** The software of an agent in an answer to an operator. */
 export interface AgentReport extends Software {
   /** It cannot read its policy and keeps the one before. Left out where it can. */
@@ -178,6 +193,8 @@ export type EnvoysAnswer =
       readonly envoys: readonly EnvoyReport[];
       /** Absent when no agent is known. */
       readonly agents?: ReadonlyMap<EnvoyId, AgentReport> | undefined;
+      /** By key; absent when none is known. */
+      readonly lastSeen?: Readonly<Record<string, number>>;
       /** The cursor of the next page; null after the last. */
       readonly next: string | null;
     } & AnswerSources)

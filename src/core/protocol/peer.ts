@@ -4,7 +4,6 @@
  */
 import type { DryRunReport } from "../fleet-model/dry-run.ts";
 import type { FleetVersion } from "../fleet-model/fleet-history.ts";
-import type { FleetRow } from "../fleet-model/fleet-row.ts";
 import type { Placement } from "../fleet-model/placement.ts";
 import type { EnvoyState, PlacedBy } from "../fleet-model/record.ts";
 import type { SignedAssignment, SignedReceipt, SignedEnrollmentToken } from "../fleet-model/statement.ts";
@@ -18,7 +17,7 @@ import type { Addresses, SignedRow } from "../roster/row.ts";
 import type { Actor } from "./access.ts";
 import type { UpgradeAnswer, UpgradeCall } from "./upgrades.ts";
 import type { Beacon, ChunksPart, ChunksRequest, FleetPart, FleetRequest, SignedBeacon } from "./fleet.ts";
-import type { PageAgents, EnvoyDetail, EnvoyQuery } from "./envoys.ts";
+import type { EnvoyPage, EnvoyDetail, EnvoyQuery } from "./envoys.ts";
 import type { JournalPeerReply, JournalPeerRequest } from "./journal.ts";
 import type { MoveRequest, MoveReport, TakeOut } from "./moves.ts";
 import type { DryRunPage, OldAgentsPage } from "./policy.ts";
@@ -232,15 +231,7 @@ export type PeerReply =
       readonly hostname: Hostname;
       readonly placement: Placement;
     }
-  | {
-      readonly type: "envoys";
-      readonly version: FleetVersion;
-      readonly rows: readonly FleetRow[];
-      /** Whether others follow the last of these. */
-      readonly more: boolean;
-      /** Absent when no agent is known. */
-      readonly agents?: PageAgents | undefined;
-    }
+  | ({ readonly type: "envoys"; readonly version: FleetVersion } & EnvoyPage)
   | ({ readonly type: "old-agents" } & OldAgentsPage)
   | { readonly type: "envoy"; readonly version: FleetVersion; readonly found: readonly EnvoyDetail[] }
   /** The first of the requested fleets, as many as fit. */

@@ -9,7 +9,7 @@ import { decodeRows, encodeRows, reachabilities } from "../fleet-model/fleet-row
 import type { FleetKey, FleetRow } from "../fleet-model/fleet-row.ts";
 import { chunkRowsMax } from "../fleet-model/fleet-tree.ts";
 import { drifts, statuses } from "../fleet-model/run-codec.ts";
-import { envoyPageMax, envoySorts } from "../protocol/envoys.ts";
+import { envoyPageMax, envoySorts, takenOutMax } from "../protocol/envoys.ts";
 import type { EnvoyDetail, EnvoyPosition, EnvoyQuery } from "../protocol/envoys.ts";
 import { fleetLimits } from "../protocol/fleet.ts";
 import type { PeerReply } from "../protocol/peer.ts";
@@ -103,14 +103,23 @@ export function unpackEnvoysRequest(packed: wire.EnvoysAsk): EnvoyQuery {
 
 type EnvoysReply = Omit<Extract<PeerReply, { type: "envoys" }>, "type">;
 
-export function packEnvoysReply({ version: at, rows, more, agents }: EnvoysReply): wire.EnvoysReply {
+export function packEnvoysReply({ version: at, rows, more, agents, seen, takenOut }: EnvoysReply): wire.EnvoysReply {
   const page = { stand: packVersion(at), rows: encodeRows(rows), more, ...packAgents(rows, agents) };
-  return create(schemas.EnvoysReplySchema, page);
+  const seenMs = seen === undefined ? [] : rows.map(({ envoy }) => BigInt(seen.get(envoy) ?? 0));
+  return create(schemas.EnvoysReplySchema, { ...page, seenMs, ...(takenOut && { takenOut: encodeRows(takenOut) }) });
 }
 
 export function unpackEnvoysReply(packed: wire.EnvoysReply): EnvoysReply {
   const rows = unpackFleetRows(packed.rows, envoyPageMax);
-  return { version: unpackVersion(packed.stand), rows, more: packed.more, agents: unpackAgents(packed, rows) };
+  const seen = rows.flatMap(({ envoy }, at) => {
+    const seenMs = unpackCount(packed.seenMs[at] ?? 0n);
+    return seenMs === 0 ? [] : [[envoy, seenMs] as const];
+  });
+  return {
+    ...{ version: unpackVersion(packed.stand), rows, more: packed.more, agents: unpackAgents(packed, rows) },
+    seen: seen.length === 0 ? undefined : new Map(seen),
+    takenOut: packed.takenOut.length === 0 ? undefined : unpackFleetRows(packed.takenOut, takenOutMax),
+  };
 }
 
 export function packEnvoyDetails(at: FleetVersion, found: readonly EnvoyDetail[]): wire.EnvoyReply {

@@ -8,7 +8,7 @@
 import { toHex } from "../../core/kernel/hex.ts";
 import type { Refusal } from "../../core/kernel/refusal.ts";
 import { openSecret } from "../../core/driver/keys.ts";
-import type { EnvoyJson } from "../../adapters/terminal/envoy-listing.ts";
+import type { EnvoyJson, EnvoyPageJson } from "../../adapters/terminal/envoy-listing.ts";
 import type { PolicyJson, SightJson, StatusJson } from "../../adapters/terminal/status-json.ts";
 import type { AdminAnswer } from "../../core/protocol/admin.ts";
 import type { PeerViewResult } from "../../core/protocol/status.ts";
@@ -257,12 +257,7 @@ export type AnswerJson =
       readonly kind: "remove" | "replace";
       readonly dryRun: boolean;
     }
-  | ({
-      readonly answer: "envoys";
-      readonly envoys: readonly EnvoyJson[];
-      /** For the next page; null after the last. */
-      readonly next: string | null;
-    } & SourcesJson)
+  | ({ readonly answer: "envoys" } & EnvoyPageJson & SourcesJson)
   | ({ readonly answer: "envoy-counts" } & EnvoyCountsJson & SourcesJson)
   | ({
       readonly answer: "envoy";

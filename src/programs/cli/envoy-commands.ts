@@ -116,12 +116,14 @@ function sourceOptions(command: Command): Command {
 async function showList(session: Session, options: ListOptions): Promise<Listed> {
   const first = await askPage(session, options, options.cursor ?? null);
   const envoys = [...first.envoys];
+  const lastSeen = { ...first.lastSeen };
   let { next } = first;
   let pages = 1;
   const missing = new Set(missingIn(first));
   while (options.all && next !== null && pages++ < pagesMax) {
     const page = await askPage(session, options, next);
     envoys.push(...page.envoys);
+    Object.assign(lastSeen, page.lastSeen);
     for (const name of missingIn(page)) missing.add(name);
     next = page.next;
   }
@@ -129,7 +131,7 @@ async function showList(session: Session, options: ListOptions): Promise<Listed>
   const complete = missing.size === 0;
   session.show({
     rows: envoys,
-    columns: envoyColumns,
+    columns: envoyColumns(lastSeen, session.format === "table" && session.options.headers),
     nameOf: ({ hostname }) => hostname,
     json: (rows) => ({ envoys: rows, next, complete, vector, bolts }),
     isSorted: true,
@@ -139,6 +141,9 @@ async function showList(session: Session, options: ListOptions): Promise<Listed>
   if (session.format === "wide" && isFromCopies && options.at === undefined) {
     session.note("AGENT and LEVEL are known to each envoy's own bolt alone; --source fanout asks them all.");
   }
+  const isUnseen = envoys.some(({ envoy, reachability }) => reachability === "offline" && !(envoy in lastSeen));
+  if (session.format === "table" && session.options.headers && isFromCopies && isUnseen)
+    session.note("LAST SEEN is known to each envoy's own bolt alone; --source fanout asks them all.");
   if (envoys.some(({ duplicate }) => duplicate !== undefined))
     session.note(`A duplicate is one key on two machines. Next, ${duplicateAdvice}`);
   if (next !== null) session.note("There are more: --all, or --cursor with the `next` of -o json.");

@@ -72,7 +72,11 @@ function pageAnswer(
     }),
   );
   const cursor = next === null ? null : encodeEnvoyCursor({ sort, descending, position: next, silent });
-  const known = agents.size === 0 ? {} : { agents };
+  const seen = rows.flatMap(({ row: { envoy }, bolt }) => {
+    const seenMs = pages.get(bolt)?.seen?.get(envoy);
+    return seenMs === undefined ? [] : [[envoy, seenMs] as const];
+  });
+  const known = { ...(agents.size > 0 && { agents }), ...(seen.length > 0 && { lastSeen: Object.fromEntries(seen) }) };
   return { type: "envoys", envoys: rows.map((one) => reportOf(one, world)), ...known, next: cursor, ...answerSources };
 }
 

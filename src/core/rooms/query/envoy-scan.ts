@@ -11,25 +11,22 @@ import { misplaced } from "../../fleet-model/record.ts";
 import type { FleetKey, FleetRow } from "../../fleet-model/fleet-row.ts";
 import type { Chunk, FleetTree } from "../../fleet-model/fleet-tree.ts";
 import { drifts, statuses } from "../../fleet-model/run-codec.ts";
-import type { PageAgents, EnvoyFilter, EnvoyPosition, EnvoyQuery, EnvoySort } from "../../protocol/envoys.ts";
+import type { EnvoyPage, EnvoyFilter, EnvoyPosition, EnvoyQuery, EnvoySort } from "../../protocol/envoys.ts";
 import { fleetLimits } from "../../protocol/fleet.ts";
+import { takenOutMax } from "../../protocol/envoys.ts";
 
 /** Progress of a scan. `kept` is one row longer than a page when others follow. */
 export interface ScanProgress {
   readonly at: FleetKey | null;
   readonly kept: readonly FleetRow[];
+  readonly takenOut: readonly FleetRow[];
   readonly isDone: boolean;
 }
 
-export const scanStart: ScanProgress = { at: null, kept: [], isDone: false };
+export const scanStart: ScanProgress = { at: null, kept: [], takenOut: [], isDone: false };
 
-/** A page of one bolt; `more`: others come after the last of these. */
-export interface Page {
-  readonly rows: readonly FleetRow[];
-  readonly more: boolean;
-  /** Absent when no agent is known. */
-  readonly agents?: PageAgents | undefined;
-}
+/** When an envoy was last seen, beside its row in a message. */
+const seenBytes = 6;
 
 /** A compiled filter, and its cost for one row; 1 for a filter that only compares fields. */
 export interface RowMatcher {
@@ -104,6 +101,7 @@ export function continueScan(
   const { sort, descending, after, limit } = query;
   const start = progress.at ?? (sort === "hostname" ? after : null);
   const kept = [...progress.kept];
+  const takenOut = [...progress.takenOut];
   const isAfter = followsPosition(query);
   let last = sort === "hostname" ? null : keepFirstPage(kept, query);
   let left = budget;
@@ -115,12 +113,13 @@ export function continueScan(
       continue;
     }
     for (const row of rows) {
-      if (left <= 0) return { progress: { at, kept, isDone: false }, cost: budget - left };
+      if (left <= 0) return { progress: { at, kept, takenOut, isDone: false }, cost: budget - left };
       left -= matcher.cost;
       at = row;
+      if (!isServedRow(row) && takenOut.length < takenOutMax) takenOut.push(row);
       if (!matcher.matches(row)) continue;
       if (sort === "hostname") {
-        if (kept.push(row) > limit) return { progress: { at, kept, isDone: true }, cost: budget - left };
+        if (kept.push(row) > limit) return { progress: { at, kept, takenOut, isDone: true }, cost: budget - left };
         continue;
       }
       const value = sortValueOf(row, sort);
@@ -130,7 +129,7 @@ export function continueScan(
     }
   }
   if (sort !== "hostname") keepFirstPage(kept, query);
-  return { progress: { at, kept, isDone: true }, cost: budget - left };
+  return { progress: { at, kept, takenOut, isDone: true }, cost: budget - left };
 }
 
 /** Whether a row comes after the position of a query, for rows that are given in the order of a scan. */
@@ -146,15 +145,15 @@ function followsPosition({ sort, descending, after }: EnvoyQuery): (row: FleetRo
 }
 
 /** The page of a scan that is done: at most the requested number of rows, as many as fit a message. */
-export function pageOf({ kept }: ScanProgress, { limit }: EnvoyQuery): Page {
-  let bytes = 0;
+export function pageOf({ kept, takenOut }: ScanProgress, { limit }: EnvoyQuery): EnvoyPage {
+  let bytes = takenOut.reduce((sum, row) => sum + rowSize(row), 0);
   let count = 0;
   for (const row of kept.slice(0, limit)) {
-    bytes += rowSize(row);
+    bytes += rowSize(row) + seenBytes;
     if (bytes > fleetLimits.pageBytes) break;
     count++;
   }
-  return { rows: kept.slice(0, count), more: count < kept.length };
+  return { rows: kept.slice(0, count), more: count < kept.length, ...(takenOut.length > 0 && { takenOut }) };
 }
 
 /** Sorts the rows and drops those beyond the page; returns the value of the last one when the page is full. */

@@ -6,8 +6,7 @@ import type { FleetRow } from "../../fleet-model/fleet-row.ts";
 import { isMoved } from "../../fleet-model/fleet-row.ts";
 import { comparePlacements } from "../../fleet-model/placement.ts";
 import type { BoltId, EnvoyId } from "../../kernel/id.ts";
-import type { EnvoyPosition, EnvoySort } from "../../protocol/envoys.ts";
-import type { Page } from "./envoy-scan.ts";
+import type { EnvoyPage, EnvoyPosition, EnvoySort } from "../../protocol/envoys.ts";
 import { comparePositions, positionOf } from "./envoy-scan.ts";
 
 /** A row, and the bolt whose fleet it is in. */
@@ -35,7 +34,7 @@ interface Head extends SourcedRow {
   readonly at: number;
 }
 
-export function mergePages(pages: ReadonlyMap<BoltId, Page>, { sort, descending, limit }: PageOrder): Merged {
+export function mergePages(pages: ReadonlyMap<BoltId, EnvoyPage>, { sort, descending, limit }: PageOrder): Merged {
   const headOf = (bolt: BoltId, rows: readonly FleetRow[], at: number): Head[] => {
     const row = rows[at];
     return row === undefined ? [] : [{ row, bolt, position: positionOf(row, sort), rows, at }];
@@ -45,6 +44,7 @@ export function mergePages(pages: ReadonlyMap<BoltId, Page>, { sort, descending,
   const heads = [...pages].flatMap(([bolt, { rows }]) => headOf(bolt, rows, 0)).sort(compare);
   const bound = completeUntil(pages, sort, descending);
   const highest = highestPlacements(pages);
+  const takenOut = [...pages.values()].flatMap((page) => page.takenOut ?? []);
   const merged: Head[] = [];
   for (let head = heads.shift(); head !== undefined; head = heads.shift()) {
     for (const next of headOf(head.bolt, head.rows, head.at + 1)) insert(heads, next, compare);
@@ -52,6 +52,7 @@ export function mergePages(pages: ReadonlyMap<BoltId, Page>, { sort, descending,
     if (last !== undefined && comparePositions(last.position, head.position, descending) === 0) continue;
     const best = highest.get(head.row.envoy);
     if (best !== undefined && compareByPlacement(best, head) > 0) continue;
+    if (isTakenOut(head.row, takenOut)) continue;
     const isBeyond = bound !== null && comparePositions(head.position, bound, descending) > 0;
     if (isBeyond) return { rows: merged.map(sourcedRow), next: bound };
     if (merged.length === limit) return { rows: merged.map(sourcedRow), next: last?.position ?? null };
@@ -60,8 +61,13 @@ export function mergePages(pages: ReadonlyMap<BoltId, Page>, { sort, descending,
   return { rows: merged.map(sourcedRow), next: bound };
 }
 
+/** Whether its bolt has not heard yet that the envoy was taken out at another one. */
+function isTakenOut({ envoy, fence, generation }: FleetRow, takenOut: readonly FleetRow[]): boolean {
+  return takenOut.some((out) => out.envoy === envoy && (out.fence - fence || out.generation - generation) > 0);
+}
+
 /** The row with the highest placement of each envoy that has been at more than one bolt. */
-function highestPlacements(pages: ReadonlyMap<BoltId, Page>): ReadonlyMap<EnvoyId, SourcedRow> {
+function highestPlacements(pages: ReadonlyMap<BoltId, EnvoyPage>): ReadonlyMap<EnvoyId, SourcedRow> {
   const highest = new Map<EnvoyId, SourcedRow>();
   for (const [bolt, { rows }] of pages) {
     for (const row of rows) {
@@ -74,7 +80,7 @@ function highestPlacements(pages: ReadonlyMap<BoltId, Page>): ReadonlyMap<EnvoyI
 }
 
 /** The earliest end of an incomplete page: the order of the rows after it is unknown. */
-function completeUntil(pages: ReadonlyMap<BoltId, Page>, sort: EnvoySort, descending: boolean): EnvoyPosition | null {
+function completeUntil(pages: ReadonlyMap<BoltId, EnvoyPage>, sort: EnvoySort, descending: boolean): EnvoyPosition | null {
   let end: EnvoyPosition | null = null;
   for (const { rows, more } of pages.values()) {
     const last = rows.at(-1);

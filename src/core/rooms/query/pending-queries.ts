@@ -15,7 +15,7 @@ import { Bug } from "../../kernel/assert.ts";
 import type { BoltId, EnvoyId } from "../../kernel/id.ts";
 import { parseEnvoyId } from "../../kernel/id.ts";
 import { isHostname } from "../../pattern/hostname.ts";
-import type { EnvoyDetail, EnvoyFilter, EnvoySource, PageAgents } from "../../protocol/envoys.ts";
+import type { EnvoyDetail, EnvoyFilter, EnvoyPage, EnvoySource } from "../../protocol/envoys.ts";
 import { allEnvoys } from "../../protocol/envoys.ts";
 import type { PeerRequest } from "../../protocol/peer.ts";
 import { nameOf } from "../../roster/names.ts";
@@ -108,8 +108,8 @@ function livePart({ bolt, reply }: MemberReply, world: World): Part | null {
   const name = nameOf(world, bolt);
   const source: EnvoySource = { bolt, name, source: "live", ageMs: 0, version: reply.version, why: null };
   if (reply.type === "envoy") return { source, page: noPage, found: reply.found.filter(({ row }) => isServedRow(row)) };
-  const { rows, more, agents } = reply;
-  return { source, page: { rows: rows.filter(isServedRow), more, agents }, found: [] };
+  const { rows, more, agents, seen, takenOut } = reply;
+  return { source, page: { rows: rows.filter(isServedRow), more, agents, seen, takenOut }, found: [] };
 }
 
 const noPage = { rows: [], more: false };
@@ -240,7 +240,7 @@ function scanFleet(room: QueryRoom, pending: PendingQuery, scan: LocalScan, budg
   const isCurrent = source.bolt === world.self && (pending.versions.get(source.bolt) ?? null) === null;
   pending.parts.push({
     source,
-    page: isCurrent ? { ...page, agents: agentsOf(page.rows, room, world) } : page,
+    page: isCurrent ? { ...page, ...presenceOf(page.rows, room, world) } : page,
     found: [],
   });
   return 1 + cost;
@@ -257,14 +257,15 @@ function matcherOf(
   return { ...matcher, isByState: false, matches: (row) => matcher.matches(row) && !takenOver.has(row.envoy) };
 }
 
-/** The software of the agents of these envoys of this bolt; undefined when none is known. */
-function agentsOf(rows: readonly FleetRow[], { ownFleet }: QueryRoom, world: World): PageAgents | undefined {
-  const agents = new Map<EnvoyId, Software>();
+/** What only this bolt knows of these envoys of its own. */
+function presenceOf(rows: readonly FleetRow[], { ownFleet }: QueryRoom, world: World): Pick<EnvoyPage, "agents" | "seen"> {
+  const [agents, seen] = [new Map<EnvoyId, Software>(), new Map<EnvoyId, number>()];
   for (const { envoy } of rows) {
-    const { agent } = ownFleet.detailOf(envoy, world);
+    const { agent, seenMs } = ownFleet.detailOf(envoy, world);
     if (agent !== undefined) agents.set(envoy, agent);
+    if (seenMs !== null && seenMs > 0) seen.set(envoy, Math.round(seenMs));
   }
-  return agents.size === 0 ? undefined : agents;
+  return { agents: agents.size === 0 ? undefined : agents, seen: seen.size === 0 ? undefined : seen };
 }
 
 /**

@@ -7,10 +7,10 @@ import type { Placement } from "../../fleet-model/placement.ts";
 import type { BoltId, EnvoyId } from "../../kernel/id.ts";
 import type { Micros } from "../../kernel/time.ts";
 import type { FleetRequest, SavedFleetCopy, SignedBeacon } from "../../protocol/fleet.ts";
-import type { EnvoyDetail, EnvoyFilter, EnvoyQuery, EnvoySource } from "../../protocol/envoys.ts";
+import type { EnvoyPage, EnvoyDetail, EnvoyFilter, EnvoyQuery, EnvoySource } from "../../protocol/envoys.ts";
 import type { FailingResource, RunQuery, PeerRun } from "../../protocol/runs.ts";
 import type { CallId, RoomContext, World } from "../context.ts";
-import type { Page, ScanProgress } from "./envoy-scan.ts";
+import type { ScanProgress } from "./envoy-scan.ts";
 import type { Tally } from "./row-tally.ts";
 import type { RowChange } from "../../fleet-model/fleet-tree.ts";
 
@@ -74,7 +74,7 @@ export type EnvoyRequest =
 /** The part of an answer from one bolt. */
 export interface Part {
   readonly source: EnvoySource;
-  readonly page: Page;
+  readonly page: EnvoyPage;
   /** The matches for a request for one envoy; at most `queryLimits.found`. */
   readonly found: readonly EnvoyDetail[];
   /** Numbers of rows by their group, without those of envoys that others have taken over. */

@@ -119,6 +119,11 @@ test("WI-19 bolts tell each other what agents run beside the rows, where it is k
   expect(relayed({ rows })).toMatchObject({ rows, agents: undefined });
 });
 
+test("QU-14 QU-15 a page carries who was taken out, and when its envoys were last seen", () => {
+  const page = { rows: [rowOf(1), rowOf(2)], takenOut: [rowOf(3)], seen: new Map([[rowOf(2).envoy, 1_800_000_000_000]]) };
+  expect(relayed(page)).toMatchObject(page);
+});
+
 test("WI-19 whatever agents call their programs, a page of their envoys fits a message", () => {
   const rows = Array.from({ length: 500 }, (_, at) => rowOf(at, `${at}${"w".repeat(36)}`.slice(0, 36)));
   const names = rows.map(

@@ -76,13 +76,14 @@ test("QU-12 runs failures shows resources with their number of envoys, and says 
   expect(JSON.parse((await runAt("runs failures -o json", () => answered())).out)).toMatchObject({ failing: 13 });
 });
 
-test("QU-7 envoys are rows with status, drift, reachability and where they are served", async () => {
-  const { code, out, err } = await runAt("envoys list", () => envoys());
+test("QU-7 QU-15 envoys are rows with status, drift, reachability and where they are served", async () => {
+  const lastSeen = { [envoyReport(1).envoy]: Date.UTC(2026, 2, 1, 21) };
+  const { code, out, err } = await runAt("envoys list", () => envoys({ lastSeen }));
   expect([code, err]).toEqual([0, ""]);
   expect(out).toMatch(/^HOSTNAME[^]*\n\nshown: +2 envoys\n$/u);
-  expect(out).toMatch(/HOSTNAME +BOLT +STATUS +DRIFT +REACHABILITY +LAST RUN +REMARK/u);
-  expect(out).toMatch(/web-1\.east\.example\.com +east-1 +converged +none +online +24 h +-\n/u);
-  expect(out).toMatch(/web-2\.east\.example\.com +east-1 +failed +changed +online +24 h +misplaced/u);
+  expect(out).toMatch(/HOSTNAME +BOLT +STATUS +DRIFT +REACHABILITY +LAST RUN +LAST SEEN +REMARK/u);
+  expect(out).toMatch(/web-1\.east\.example\.com +east-1 +converged +none +online +24 h +3 h +-\n/u);
+  expect(out).toMatch(/web-2\.east\.example\.com +east-1 +failed +changed +online +24 h +\? +misplaced/u);
   const names = await runAt("envoys list -o name", () => envoys());
   expect(names.out).toBe("web-1.east.example.com\nweb-2.east.example.com\n");
   const json = JSON.parse((await runAt("envoys list -o json", () => envoys())).out) as Record<string, unknown>;
@@ -97,7 +98,7 @@ test("CL-19 the wide list shows what each agent runs, and what is not known", as
   const agents = new Map(list.flatMap(({ envoy }, at) => (of[at] === undefined ? [] : [[envoy, of[at]] as const])));
   const { out } = await runAt("envoys list -o wide", () => envoys({ envoys: list, agents }));
   const [heads = "", ...rows] = out.trim().split("\n").slice(0, -2);
-  expect(heads).toMatch(/ AGENT +LEVEL$/u);
+  expect(heads).toMatch(/ AGENT +LEVEL +LAST SEEN$/u);
   expect(rows.map((row) => row.split(/ +/u).slice(-2))).toEqual([
     ["0.3.0", "2"],
     ["-", "1"],
