@@ -101,4 +101,5 @@ test("JO-3 JO-4 JO-8 JO-9 every order leaves a trace beside an older bolt, and a
     expect.stringContaining("entries are missing"),
     expect.stringMatching(/^JOURNAL_BROKEN/u),
   ]);
+  expect((await cli(west, ["doctor"])).out).toMatch(/journal of west +warning/u);
 });

@@ -48,11 +48,12 @@ type Bolt = (request: AdminRequest) => AdminAnswer;
 
 interface ServeOptions extends Partial<Pick<AdminServerOptions, "connectionsMax" | "backup">> {
   readonly web?: Partial<WebOptions>;
+  readonly onEntry?: () => void;
 }
 
 export async function serveWeb(
   bolt: Bolt = () => ({ type: "status", status: statusReport() }),
-  { connectionsMax = 100, web = {}, ...more }: ServeOptions = {},
+  { connectionsMax = 100, web = {}, onEntry, ...more }: ServeOptions = {},
 ): Promise<WebServer> {
   const path = (name: string): string => join(folder, name);
   const folder = tempFolder();
@@ -66,6 +67,7 @@ export async function serveWeb(
     tls: { cert: tls.certPem, key: tls.keyPem },
     ask: (_user, asked) => {
       if (asked.type === "journal-record") {
+        onEntry?.();
         entries.push(asked.draft);
         return Promise.resolve({ type: "journal-recorded" });
       }

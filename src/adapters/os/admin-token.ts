@@ -22,11 +22,9 @@ export function openAdminToken(dataDir: string): string {
   return requireValidToken(decodeText(bytes).text, path);
 }
 
-/** Writes another token in its place, and returns it. Throws `Refused` of storage; then the old one stands. */
-export function replaceAdminToken(dataDir: string): string {
-  const line = drawTokenLine();
-  saveFile(adminTokenPath(dataDir), line, secretFileMode);
-  return line.toString("utf8").trim();
+/** Writes another token in its place. Throws `Refused` of storage; then the old one stands. */
+export function replaceAdminToken(dataDir: string, token: string): void {
+  saveFile(adminTokenPath(dataDir), Buffer.from(`${token}\n`), secretFileMode);
 }
 
 function drawTokenLine(): Buffer {

@@ -23,6 +23,8 @@ export interface CheckFacts extends SpannerFacts, SlipFacts {
   readonly dataDir?: string | undefined;
   readonly versions?: readonly VersionState[] | undefined;
   readonly time?: Parameters<typeof timeWarning>[0] | undefined;
+  /** Names of bolts. */
+  readonly brokenJournals?: readonly string[];
   /** Hostnames of this bolt's envoys that went offline last. */
   readonly offline?: readonly string[];
 }
@@ -47,6 +49,7 @@ export function runChecks(status: StatusJson, facts: CheckFacts): Finding[] {
     ...(status.mode === "spanner" ? spannerFindings(status, facts) : clockFindings(status.bolts)),
     ...pairFindings(status, facts),
     ...fleetFindings(status, facts),
+    ...journalFindings(facts),
   ];
 }
 
@@ -115,6 +118,14 @@ function unconfirmedFindings({ unconfirmed }: StatusJson): Finding[] {
   const says = `machines such as ${unconfirmed.toSorted().join(", ")} were placed only by a bolt that is out`;
   const next = "vigocli envoys expected; vigocli envoys admit KEY for those that are yours";
   return [{ check: "unconfirmed", result: "warning", title: "Machines wait to be admitted", says, next }];
+}
+
+function journalFindings({ brokenJournals = [] }: CheckFacts): Finding[] {
+  const says = "is not as it was written: a backup was restored, or somebody changed the database";
+  const next = "vigocli audit verify; after a restore, the same with --since a later time ends this warning";
+  return brokenJournals.map((name) => {
+    return { check: `journal of ${name}`, result: "warning", title: `The journal of ${name} is broken`, says, next };
+  });
 }
 
 function phaseFinding({ name, mode, phase, phaseWhy, pair }: StatusJson): Finding {

@@ -16,6 +16,8 @@ export interface Column<Row> {
   readonly brief?: (row: Row, nowMs: number) => string;
   /** Shown with `-o wide` alone. */
   readonly wide?: boolean;
+  /** Its least width in a table. */
+  readonly width?: number;
   /** Sorts rows where the text would sort wrongly; null comes last. */
   readonly sortKey?: (row: Row) => number | null;
   readonly tone?: (row: Row) => Tone | undefined;

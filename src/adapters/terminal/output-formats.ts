@@ -93,7 +93,7 @@ function linesText(lines: readonly HeadingLine[], paint: Paint): string {
 function cell<Row>(column: Column<Row>, row: Row, { format, headers, paint, nowMs }: ListingOptions): string {
   const isBrief = format === "table" && headers && nowMs !== undefined;
   const text = (isBrief ? column.brief?.(row, nowMs) : undefined) ?? column.of(row);
-  const shown = text === "" ? "-" : sanitizeForTerminal(text, 400);
+  const shown = (text === "" ? "-" : sanitizeForTerminal(text, 400)).padEnd(column.width ?? 0);
   const tone = column.tone?.(row);
   return tone === undefined ? shown : paint(tone, shown);
 }

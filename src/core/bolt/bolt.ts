@@ -202,8 +202,9 @@ export class Bolt implements Machine<BoltImage> {
   }
 
   /** What the checks of a server need beside its status. */
-  checkFacts(): { readonly versions: readonly VersionReport[]; readonly time: LicenseReport } {
-    return { versions: this.#rooms.policy.versions(this.#world), time: this.#world.license.report() };
+  checkFacts(): { versions: readonly VersionReport[]; time: LicenseReport; brokenJournals: readonly string[] } {
+    const brokenJournals = this.#rooms.journal.broken(this.#world);
+    return { versions: this.#rooms.policy.versions(this.#world), time: this.#world.license.report(), brokenJournals };
   }
 
   counters(): Counters {

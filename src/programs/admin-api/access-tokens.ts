@@ -37,6 +37,8 @@ interface Change {
   /** The name of the actor. */
   readonly by: string;
   readonly dryRun: boolean;
+  /** From `drawSecret`, so that a dry run tells the id that the token will have. */
+  readonly secret?: string | undefined;
 }
 
 /** `token`: its text; null in a dry run. */
@@ -119,10 +121,10 @@ export class AccessTokens {
 
   /** `ttlMs` undefined: as long as the last time. The old text counts for `graceMs`, but not beyond its own end. */
   rotate(change: Change & { readonly ttlMs: number | null | undefined; readonly graceMs: number }): Issued {
-    const { ttlMs, graceMs, dryRun } = change;
+    const { ttlMs, graceMs } = change;
     if (this.#isAdmin(change.name)) {
       if (graceMs > 0 || typeof ttlMs === "number") throw new Refused(adminRefusal("has no end and no grace period"));
-      return this.#rotateAdmin(dryRun);
+      return this.#rotateAdmin(change);
     }
     const { name, role, hash, createdMs, createdBy, expiresMs, revokedMs } = this.#find(change.name);
     if (revokedMs !== null) throw new Refused(revokedAlready(name, role));
@@ -163,23 +165,25 @@ export class AccessTokens {
     this.#isSaved = true;
   }
 
-  #issue({ name, by, dryRun }: Change, kept: Pick<StoredToken, "role" | "previous">, ttlMs: number | null): Issued {
-    const token = `vigo_${randomBytes(32).toString("hex")}`;
+  #issue({ name, by, dryRun, secret }: Change, kept: Pick<StoredToken, "role" | "previous">, ttlMs: number | null): Issued {
+    const token = `vigo_${secret ?? drawSecret()}`;
     const createdMs = this.#now();
     const made: StoredToken = {
       ...{ name, ...kept, hash: hashOf(token), createdMs, createdBy: by },
       ...{ expiresMs: ttlMs === null ? null : createdMs + ttlMs, revokedMs: null, lastUse: null },
     };
-    if (dryRun) return { info: { ...this.#infoOf(made), id: "" }, token: null };
+    if (dryRun) return { info: { ...this.#infoOf(made), ...(secret === undefined && { id: "" }) }, token: null };
     const others = this.#file.tokens.filter((one) => one.name !== name);
     const dropped = others.length < accessTokensMax ? null : others.find((one) => this.#stateOf(one) !== "active");
     this.#save({ ...this.#file, tokens: [...others.filter((one) => one !== dropped), made] });
     return { info: this.#infoOf(made), token };
   }
 
-  #rotateAdmin(isDryRun: boolean): Issued {
-    if (isDryRun) return { info: this.#adminInfo(), token: null };
-    const token = replaceAdminToken(this.#dataDir);
+  #rotateAdmin({ dryRun, secret }: Change): Issued {
+    const id = idOf(secret === undefined ? this.#adminHash : hashOf(secret));
+    if (dryRun) return { info: { ...this.#adminInfo(), id }, token: null };
+    const token = secret ?? drawSecret();
+    replaceAdminToken(this.#dataDir, token);
     this.#adminHash = hashOf(token);
     return { info: this.#adminInfo(), token };
   }
@@ -224,6 +228,10 @@ export class AccessTokens {
       ...{ createdMs: null, createdBy: null, expiresMs: null, graceUntilMs: null, ...useOf(this.#file.admin) },
     };
   }
+}
+
+export function drawSecret(): string {
+  return randomBytes(32).toString("hex");
 }
 
 function idOf(hash: string): string {

@@ -19,6 +19,9 @@ import type { VerbName } from "./verbs.ts";
 import { answerWebVerb, isWebVerb } from "./web-verbs.ts";
 import type { WebParts } from "./web-verbs.ts";
 import { answerFileVerb, isFileVerb } from "./stacks-verbs.ts";
+import type { Order } from "../../core/protocol/journal.ts";
+import { drawSecret } from "./access-tokens.ts";
+import { unauthorized } from "./guard.ts";
 
 export interface Answerer extends RequestTools {
   readonly ask: AskBolt;
@@ -26,6 +29,19 @@ export interface Answerer extends RequestTools {
   readonly web: WebParts;
   readonly bootstrap: BootstrapOptions;
 }
+
+interface Asked {
+  readonly name: VerbName;
+  readonly answerer: Answerer;
+  readonly caller: Caller;
+  /** Undefined: it gets no entry. */
+  readonly order: Order | undefined;
+}
+
+/** Their effects can share no commit with their entries, and wait for them (JO-12). Each has a dry run. */
+const besideDatabase: ReadonlySet<VerbName> = new Set([
+  "auth-token-create", "auth-token-revoke", "auth-token-rotate", "config-pull", "config-upload", "web-sessions-end",
+]);
 
 /** `input`: as the schema of the verb gives it; only what the path holds when the role is not enough. */
 export async function answerVerb(
@@ -38,19 +54,38 @@ export async function answerVerb(
   const forbidden = roleRefusal(actor.role, verbs[name].role);
   const order =
     forbidden !== null || isJournaled(name, input) ? orderOf(name, input, actor, answerer.tokens) : undefined;
-  const recorded = async (answer: AnswerJson): Promise<AnswerJson> => {
-    if (order !== undefined) await recordOrder(answerer.ask, order, outcomeOf(answer));
-    return answer;
-  };
+  const asked = { name, answerer, caller, order };
   const refusal = forbidden ?? pastedSecretRefusal(name, input, answerer.tokens);
-  if (refusal !== null) return recorded(refusedJson(refusal));
-  if (isAuthVerb(name)) return recorded(answerAuthVerb(name, input, answerer.tokens, caller));
-  if (isFileVerb(name)) return recorded(await answerFileVerb(name, input, answerer));
-  if (isWebVerb(name)) return recorded(answerWebVerb(name, input, answerer.web, caller));
+  if (refusal !== null) return recorded(asked, refusedJson(refusal));
+  return order !== undefined && besideDatabase.has(name) ? recordFirst(asked, input) : carryOut(asked, input);
+}
+
+/** The entry is that of a dry run. If the order itself is refused after all, a second one says so. */
+async function recordFirst(asked: Asked, given: object): Promise<AnswerJson> {
+  const unrecorded = { ...asked, order: undefined };
+  const input = isAuthVerb(asked.name) ? { ...given, secret: drawSecret() } : given;
+  const planned = await recorded(asked, await carryOut(unrecorded, { ...input, dryRun: true }));
+  if (planned.answer === "refused") return planned;
+  // Its token may have been revoked while the entry was written.
+  const answer = asked.caller.isValid() ? await carryOut(unrecorded, input) : refusedJson(unauthorized);
+  return answer.answer === "refused" ? recorded(asked, answer) : answer;
+}
+
+async function recorded({ answerer, order }: Asked, answer: AnswerJson): Promise<AnswerJson> {
+  if (order !== undefined) await recordOrder(answerer.ask, order, outcomeOf(answer));
+  return answer;
+}
+
+async function carryOut(asked: Asked, input: object): Promise<AnswerJson> {
+  const { name, answerer, caller, order } = asked;
+  const { actor } = caller;
+  if (isAuthVerb(name)) return recorded(asked, answerAuthVerb(name, input, answerer.tokens, caller));
+  if (isFileVerb(name)) return recorded(asked, await answerFileVerb(name, input, answerer));
+  if (isWebVerb(name)) return recorded(asked, answerWebVerb(name, input, answerer.web, caller));
   const ordersHidden = name === "events" ? roleRefusal(actor.role, verbs["audit-log"].role) : null;
   if (ordersHidden !== null && "kind" in input && input.kind === "order") return refusedJson(ordersHidden);
   const built = await buildRequest(name, ordersHidden === null ? input : { ...input, kind: "event" }, answerer);
-  if (!built.ok) return recorded(refusedJson(built.refusal));
+  if (!built.ok) return recorded(asked, refusedJson(built.refusal));
   const answer = visibleTo(actor.role, answerJson(await answerer.ask(actor.name, built.value, order)));
   const { url, tlsPin } = answerer.bootstrap;
   if (answer.answer === "voucher") return { ...answer, install: installCommand(url(), tlsPin()) };
@@ -59,6 +94,7 @@ export async function answerVerb(
 
 function outcomeOf(answer: AnswerJson): Pick<Refusal, "code" | "message"> | string {
   if (answer.answer === "refused") return answer.refusal;
+  if (answer.answer === "uploaded") return `file ${answer.digest}`;
   return answer.answer === "auth-token" || answer.answer === "auth-token-revoked" ? `token:${answer.info.id}` : "";
 }
 

@@ -44,8 +44,9 @@ function withoutSecrets(text: string): string {
   return text.replace(secretText, hiddenText).replace(/\/\/[^/@]{1,300}@/gu, `//${hiddenText}@`);
 }
 
-/** Questions and dry runs change nothing, but for a dry run on a machine, which runs checks there. */
+/** No questions and dry runs, but for a file, which may be secret, and a dry run that runs checks on a machine. */
 export function isJournaled(name: VerbName, input: { readonly dryRun?: unknown; readonly on?: unknown }): boolean {
+  if (name === "config-file") return true;
   return verbs[name].method !== "GET" && (input.dryRun !== true || input.on !== undefined);
 }
 

@@ -18,7 +18,7 @@ import type { Caller } from "./caller.ts";
 import { Guard, unauthorized } from "./guard.ts";
 import type { Credentials } from "./guard.ts";
 import type { AskBolt } from "./journaling.ts";
-import { orderOf, recordOrder } from "./journaling.ts";
+import { isJournaled, orderOf, recordOrder } from "./journaling.ts";
 import { listenLocally } from "./local-socket.ts";
 import { createApp, listen, vouchFor } from "./https-app.ts";
 import type { Listening, TlsPair } from "./https-app.ts";
@@ -258,6 +258,8 @@ async function answerQuestion(address: string, options: AdminServerOptions, call
   // Not for the journal: the server repeats it every second, in the name of any page of that role.
   const forbidden = roleRefusal(caller.actor.role, verbs[question.value.name].role);
   if (forbidden !== null) return refusedJson(forbidden);
+  if (isJournaled(question.value.name, {}))
+    return refusedJson({ code: "FORBIDDEN", message: "A page cannot follow this.", next: "ask for it once, by GET" });
   try {
     return await answerVerb(question.value.name, question.value.input, options, caller);
   } catch (caught) {

@@ -5,6 +5,7 @@ import { parsePin, pinInvalid } from "../../core/authors/release.ts";
 import { dryRunLimits } from "../../core/fleet-model/dry-run.ts";
 import { Bug } from "../../core/kernel/assert.ts";
 import { Malformed } from "../../core/kernel/bytes.ts";
+import { sha256Hex } from "../../core/kernel/digest.ts";
 import type { Outcome } from "../../core/kernel/refusal.ts";
 import { done, refused } from "../../core/kernel/refusal.ts";
 import { decodeSigning } from "../../core/policy/codec.ts";
@@ -198,6 +199,7 @@ export async function answerFileVerb(name: FileVerb, input: object, tools: Stack
     return { answer: "policy-file", bytes: bytes === null ? null : hexOfBytes(bytes) };
   }
   if (!(await hasAuthors(tools))) return refusedJson(authorsOff);
-  const stored = await tools.policyFiles.upload(bytesOfHex((input as Input<typeof name>).bytes));
+  const bytes = bytesOfHex((input as Input<typeof name>).bytes);
+  const stored = "dryRun" in input ? done(sha256Hex(bytes)) : await tools.policyFiles.upload(bytes);
   return stored.ok ? { answer: "uploaded", digest: stored.value } : refusedJson(stored.refusal);
 }

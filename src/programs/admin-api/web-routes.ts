@@ -172,8 +172,8 @@ function addSessionRoutes(app: FastifyInstance, { sessions, hosts, tokens, recor
     if (refusal !== null) return reply.status(403).send(refusedJson(refusal));
     const secret = secretIn(request);
     const caller = secret === null ? null : sessions.use(secret, request.ip);
-    if (secret !== null) sessions.signOut(secret);
     if (caller !== null) await record({ verb: "sign-out", actor: caller.actor, input: [] }, "");
+    if (secret !== null) sessions.signOut(secret);
     return reply.header("set-cookie", `${cookieName}=; ${cookieTraits}; Max-Age=0`).send({ answer: "signed-out" });
   });
 }

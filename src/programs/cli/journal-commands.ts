@@ -8,11 +8,13 @@ import type { EntriesJson, EntryJson } from "../admin-api/journal-json.ts";
 import type { VerbInput } from "../admin-api/verbs.ts";
 import { attach, attachList, attachLongRunning, isTemporary, missingIn, unanswered, withExample } from "./actions.ts";
 import type { CliHost } from "./host.ts";
-import { csvHeader, csvLine, entryColumns, verdictColumns } from "./journal-listing.ts";
+import { csvHeader, csvLine, entryColumns, verdictColumns, widened } from "./journal-listing.ts";
 import { momentOf } from "./run-commands.ts";
 import type { Session } from "./session.ts";
 import { answerOf, badUsage, refusalIn } from "./session.ts";
 import type { VerbOutputs } from "./verb-outputs.ts";
+import { requireKnownWords } from "./journal-words.ts";
+import type { Column } from "../../adapters/terminal/listing.ts";
 
 type ListVerb = "events" | "audit-log";
 
@@ -91,19 +93,19 @@ function addList(command: Command, verb: ListVerb, host: CliHost): void {
   attachLongRunning<ListOptions>(command, host, async (session, { limit, cursor = null, ...filter }) => {
     const read = readerOf(session, verb, filter);
     const first = await read({ limit, cursor });
+    if (first.entries.length === 0) requireKnownWords(filter);
     noteOlderBolts(session, first);
     if (session.options.watch) return follow(session, verb, read, first);
-    showEntries(session, verb, first, true);
+    showEntries(session, entryColumns(verb === "events", verb === "events"), first, true);
     if (first.entries.length === 0) session.note("No entry fits.");
     if (first.next !== null) session.note("There are more: a higher --limit, or --cursor with the `next` of -o json.");
     if (!first.complete) throw unanswered(missingIn(first));
   });
 }
 
-function showEntries(session: Session, verb: ListVerb, page: EntriesJson, hasHeaders: boolean): void {
+function showEntries(session: Session, columns: readonly Column<EntryJson>[], page: EntriesJson, hasHeaders: boolean): void {
   const { answer: _, ...rest } = page;
   const json = (entries: readonly EntryJson[]): VerbOutputs["events" | "audit log"] => ({ ...rest, entries });
-  const columns = entryColumns(verb === "events", verb === "events" && !session.options.watch);
   session.show({ rows: page.entries, columns, nameOf: ({ id }) => id, json }, hasHeaders);
 }
 
@@ -122,11 +124,14 @@ async function follow(session: Session, verb: ListVerb, read: ReadPage, first: E
   let page = { ...first, entries: first.entries.toReversed() as readonly EntryJson[] };
   let failure = "";
   let told = "";
-  let hasHeaders = true;
+  let columns = entryColumns(verb === "events", false);
   for (;;) {
     const entries = page.entries.filter(({ bolt, wallMs }) => known.has(bolt) || wallMs >= oldestMs);
-    if (entries.length > 0) showEntries(session, verb, { ...page, entries }, hasHeaders);
-    hasHeaders &&= entries.length === 0;
+    if (entries.length > 0) {
+      const before = columns;
+      columns = widened(before, entries, session.format === "wide");
+      showEntries(session, columns, { ...page, entries }, columns !== before);
+    }
     const trouble = failure || (page.complete ? "" : refusalText(unanswered(missingIn(page)).refusal));
     if (trouble !== told) host.err(trouble);
     told = trouble;
@@ -180,6 +185,7 @@ async function exportEntries(
   }
   const read = readerOf(session, "audit-log", filter);
   let page = await read({ order: "oldest", limit: pageMax });
+  if (page.entries.length === 0) requireKnownWords(filter);
   if (format === "csv" && session.options.headers) session.host.out(csvHeader);
   for (;;) {
     session.host.out(page.entries.map(format === "csv" ? csvLine : jsonLine).join(""));

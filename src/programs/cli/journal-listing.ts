@@ -42,6 +42,20 @@ export function entryColumns(isBrief: boolean, hasAges: boolean): readonly Colum
   ];
 }
 
+/** Room for what usually comes later. */
+const usualWidths: Readonly<Record<string, number>> = { WHO: 12, VERB: 18, RESULT: 9 };
+
+/** Columns for a table that is printed in parts: the same ones while these entries fit them. */
+export function widened(columns: readonly Column<EntryJson>[], entries: readonly EntryJson[], isWide: boolean): readonly Column<EntryJson>[] {
+  const fitting = columns.map((column) => {
+    const { name, of, wide, width = usualWidths[name] ?? name.length } = column;
+    if (column === columns.at(-1) || (wide === true && !isWide)) return column;
+    const needed = Math.max(width, ...entries.map((entry) => of(entry).length));
+    return needed === column.width ? column : { ...column, width: needed };
+  });
+  return fitting.every((column, at) => column === columns[at]) ? columns : fitting;
+}
+
 const faultTexts: Readonly<Record<VerdictJson["breaks"][number]["fault"], (seq: number) => string>> = {
   shortened: (seq) => `shortened: it had reached entry ${seq}`,
   rewritten: (seq) => `rewritten at or before entry ${seq}`,

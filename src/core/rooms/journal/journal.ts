@@ -12,6 +12,8 @@ import { answerList, listEntries } from "./listing.ts";
 import type { JournalContext, JournalContinuations, JournalState } from "./state.ts";
 import { answerVerdicts, checkPage, readChains, verifyJournals } from "./verifying.ts";
 import { onFollowed, onHead, onTold, savedTestimonies, tellHead, tellSoon, testimoniesReply } from "./witnesses.ts";
+import type { World } from "../context.ts";
+import { alarmedNames, savedAlarms } from "./alarms.ts";
 
 export class Journal implements Room<JournalContinuations, JournalState> {
   readonly #state: JournalState;
@@ -24,7 +26,7 @@ export class Journal implements Room<JournalContinuations, JournalState> {
   }
 
   static initial(settings: ReadonlyMap<string, string>): JournalState {
-    return { testimonies: savedTestimonies(settings), following: new Map(), told: new Map(), tellAt: null };
+    return { testimonies: savedTestimonies(settings), alarms: savedAlarms(settings), following: new Map(), told: new Map(), tellAt: null };
   }
 
   handlers(ctx: JournalContext): Handlers<JournalContinuations> {
@@ -57,7 +59,7 @@ export class Journal implements Room<JournalContinuations, JournalState> {
       gathered: {
         list: (listing, call, replies) => answerList(call, listing, replies, ctx),
         testimonies: (asked, call, replies) => readChains(call, asked, replies, ctx),
-        chains: (verification, call, replies) => answerVerdicts(call, verification, replies, ctx),
+        chains: (verification, call, replies) => answerVerdicts(state, call, verification, replies, ctx),
       },
       facts: {
         journaled: () => tellSoon(state, ctx.world),
@@ -67,6 +69,11 @@ export class Journal implements Room<JournalContinuations, JournalState> {
         },
       },
     };
+  }
+
+  /** The names of the bolts whose journals were found broken. */
+  broken(world: World): readonly string[] {
+    return alarmedNames(this.#state, world);
   }
 
   deadline(): Deadline | undefined {

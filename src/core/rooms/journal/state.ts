@@ -16,6 +16,7 @@ import type { CallId, RoomContext, World } from "../context.ts";
 
 export interface JournalState {
   readonly testimonies: Map<BoltId, Testimony>;
+  readonly alarms: Set<BoltId>;
   /** The bolts whose new entries are being read; true: another head was told meanwhile. */
   readonly following: Map<BoltId, boolean>;
   /** The last entry that each peer was told of on its present stream; null: it keeps no journal. */

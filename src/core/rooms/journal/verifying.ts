@@ -13,8 +13,9 @@ import type { PeerReply } from "../../protocol/peer.ts";
 import type { CallId } from "../context.ts";
 import type { MemberReply } from "../gather.ts";
 import { whyMissing } from "../gather.ts";
-import type { ChainCheck, JournalContext, Verification } from "./state.ts";
+import type { ChainCheck, JournalContext, JournalState, Verification } from "./state.ts";
 import { askForPages, boltName, chosenBolts, keepsNoJournal } from "./state.ts";
+import { setAlarm } from "./alarms.ts";
 
 /** Told of one journal. */
 const breaksMax = 10;
@@ -132,6 +133,7 @@ function addBreak({ check, sinceMs }: Checking, found: ChainCheck["breaks"][numb
 }
 
 export function answerVerdicts(
+  room: JournalState,
   call: CallId,
   verification: Verification,
   replies: readonly MemberReply[],
@@ -148,6 +150,7 @@ export function answerVerdicts(
     const { head, entries, witnesses, breaks } = check;
     const why = reply?.type === "journal" || hasNone ? null : whyMissing(one);
     const state = breaks.length > 0 ? "broken" : hasNone ? "none" : why === null ? "intact" : "missing";
+    if (state !== "missing") setAlarm(room, bolt, state === "broken", ctx);
     return {
       bolt,
       name: boltName(ctx.world, bolt),

@@ -15,6 +15,7 @@ import type { PeerReply } from "../../protocol/peer.ts";
 import type { CallOutcome, World } from "../context.ts";
 import type { JournalContext, JournalState } from "./state.ts";
 import { keepsNoJournal } from "./state.ts";
+import { setAlarm } from "./alarms.ts";
 
 const witnessCount = 3;
 /** Entries that come together are told together. */
@@ -97,6 +98,7 @@ export function onFollowed(state: JournalState, bolt: BoltId, outcome: CallOutco
   if (held === undefined || !outcome.ok || outcome.reply.type !== "journal") return;
   const { head, fault } = walk(held.head, outcome.reply);
   if (fault !== null) ctx.note({ what: "journal-broken", about: bolt, detail: `${fault.fault} at entry ${fault.seq}` });
+  if (fault !== null) setAlarm(state, bolt, true, ctx);
   const broken = fault === null ? held.broken : { ...fault, wallMs: ctx.world.wallMs };
   const hasMoved = head.hash !== held.head.hash;
   if (hasMoved || fault !== null) keep(state, { bolt, head, broken }, ctx);

@@ -10,6 +10,7 @@ import { webSessionLimits } from "../../../../src/programs/admin-api/web-session
 import { runReport, statusReport } from "../../../support/cli-world.ts";
 import { askerOf, cookieIn, own, serveWeb, signedIn, tokenFor } from "../../../support/web-server.ts";
 import type { WebServer } from "../../../support/web-server.ts";
+import { webOptions } from "../../../support/web-options.ts";
 
 const routes = [
   ...Object.values(verbs).map((verb) => ({ ...verb, path: `/api/v1${verb.path.replace(/\{\w+\}/gu, "x")}` })),
@@ -148,4 +149,35 @@ test("SC-9 JO-2 a token in the wrong field reaches neither the bolt nor the jour
   for (const name of ["ab".repeat(32), `vigo1-${"a".repeat(57)}.example.com`])
     await ask("GET", `/api/v1/envoys/${name}`, owner);
   expect(server.orders).toEqual(["envoy-show", "envoy-show"]);
+});
+
+test("JO-12 tokens and sessions change only after their entry, and a file is read with one", async () => {
+  let atEntry = "";
+  const { sessions } = webOptions();
+  const state = (): string => JSON.stringify([server.tokens.list().map((one) => one.id + one.state), sessions.list().length]);
+  const server: WebServer = await serveWeb(undefined, { web: { sessions }, onEntry: () => void (atEntry = state()) });
+  const [ask, owner] = [quickAsker(server), bearer(server, "owner")];
+  await signedIn(server);
+  for (const [path, body] of [
+    ["web/sessions/end", {}],
+    ["auth/tokens", { name: "ann", role: "viewer" }],
+    ["auth/tokens/ann/rotate", {}],
+    ["auth/tokens/ann/revoke", {}],
+    ["auth/tokens/admin/rotate", {}],
+  ] as const) {
+    const [before, count] = [state(), server.entries.length];
+    const { info } = JSON.parse((await ask("POST", `/api/v1/${path}`, owner, body)).body) as { info?: { id: string } };
+    expect([atEntry, state() === before]).toEqual([before, false]);
+    expect(server.entries.slice(count)).toMatchObject([{ result: "done", detail: info ? `token:${info.id}` : "" }]);
+  }
+  await ask("GET", `/api/v1/config/files/${"ab".repeat(32)}`, owner);
+  expect(server.entries.at(-1)).toMatchObject({ verb: "config-file" });
+});
+
+test("JO-12 a token that is revoked while the entry is written makes no other", async () => {
+  const onEntry = (): void => void server.tokens.revoke({ name: "owner", dryRun: false });
+  const server: WebServer = await serveWeb(undefined, { onEntry });
+  await server.ask("POST", "/api/v1/auth/tokens", bearer(server, "owner"), { name: "heir", role: "owner" });
+  expect(server.entries).toMatchObject([{ result: "done" }, { result: "UNAUTHORISED" }]);
+  expect(server.tokens.list().map(({ name }) => name)).toEqual(["admin", "owner"]);
 });

@@ -31,3 +31,20 @@ test("JO-11 an export reads all pages, and text stays text in CSV", async () => 
   const [, ...lines] = out.trimEnd().split("\n");
   expect(lines.map((line) => line.includes(String.raw`,"'=1,""\u000a",`))).toEqual([true, true, true]);
 });
+
+test("JO-10 later entries stand under the header of the first ones", async () => {
+  const pages = [page([1], "a"), page([2], "b")];
+  const { out } = await runAt("events --watch", () => pages.shift() ?? page([], "b"), { pause: async () => pages.length > 0 });
+  const places = out.trimEnd().split("\n").map((line) => line.search(/DETAIL|=1/u));
+  expect(places).toEqual([places[0], places[0], places[0]]);
+});
+
+test.each([
+  ["audit log --verb drainn", 2, "Did you mean drain?"],
+  ["audit export --verb publish", 2, "Did you mean config-publish?"],
+  ["audit log --result forbidden", 2, "in capitals"],
+  ["events --verb started", 0, "No entry fits"],
+])("JO-14 %s, which finds nothing", async (line, code, says) => {
+  const outcome = await runAt(line, () => page([], "a"));
+  expect([outcome.code, outcome.err]).toEqual([code, expect.stringContaining(says)]);
+});

@@ -199,7 +199,7 @@ test.each([
   ["shortened", -2],
   ["rewritten", 0],
   ["rewritten", 3],
-])("JO-7 JO-9 a journal that was %s (%i entries more) is found, also after it has grown", (fault, more) => {
+])("JO-7 JO-9 JO-13 a journal that was %s (%i entries more) is found, also after it has grown", (fault, more) => {
   const { bench, east, west } = pair();
   note(west, 5);
   bench.run(1_000);
@@ -212,9 +212,11 @@ test.each([
   east.restart();
   bench.link();
   bench.run(1_000);
+  expect(east.machine.checkFacts().brokenJournals).toEqual(["west"]);
   expect(verdictOnWest(east)).toMatchObject(broken);
   expect(list(west, { kind: "event", verb: "journal-broken" }).entries).toMatchObject([{ aboutName: "west" }]);
   expect(verdictOnWest(east, bench.wallMs)?.state).toBe("intact");
+  expect(east.machine.checkFacts().brokenJournals).toEqual([]);
 });
 
 test.each([
