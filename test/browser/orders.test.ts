@@ -284,6 +284,7 @@ test("OR-4 OR-5 a bolt dies in an order, is failed over, and returns; another is
 test("OR-10 with authors, a rollback names the command to run", async () => {
   const key = join(server("east").folder, "author");
   for (const file of [key, `${key}2`]) execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", file]);
+  await said("config pull --yes");
   expect(await said(`authors init --name ann --key-here --key ${key} --spare ${key}2.pub --yes`)).toContain("are on");
   await ann.visit("/policy?version=2");
   await ann.begin("Roll back");

@@ -274,6 +274,7 @@ interface RemoveOptions extends MutationOptions {
   readonly cut: readonly string[];
   readonly recoveryKeyFile?: string;
   readonly signHere: boolean;
+  readonly sendKey?: boolean;
 }
 
 function addRemove(group: Command, host: CliHost): void {
@@ -293,7 +294,8 @@ function addRemove(group: Command, host: CliHost): void {
         "--recovery-key-file <file>",
         "a file with the recovery key, which only servers of older releases are sent",
       )
-      .option("--sign-here", "never send the recovery key, whatever the server says of its release", false),
+      .option("--sign-here", "never send the recovery key, whatever the server says of its release", false)
+.option("--send-key", "with --server and without a question: send it to a server of an older release", false),
   );
   withExample(
     command,
@@ -320,13 +322,13 @@ function addRemove(group: Command, host: CliHost): void {
 }
 
 export async function removeBolt(session: Session, bolt: string, options: RemoveOptions): Promise<Removed> {
-  const { cut, recoveryKeyFile, signHere, dryRun } = options;
+  const { cut, recoveryKeyFile, dryRun } = options;
   const key = recoveryKeyFile === undefined ? null : loadRecoveryKey(recoveryKeyFile, session.host);
   if (key === null) await session.confirm(`Remove ${bolt} for good? Its key can never come back.`, dryRun);
   const input = { bolt, cut: cut.length === 0 ? null : [...cut], dryRun };
   return key === null
     ? answerOf(await session.ask("remove", input), "removed")
-    : await removeByRecoveryKey(session, input, key, !signHere);
+    : await removeByRecoveryKey(session, input, key, options);
 }
 
 interface RepointOptions extends MutationOptions {

@@ -151,5 +151,16 @@ function wantsJson(args: readonly string[]): boolean {
 }
 
 function usageRefusal(caught: CommanderError, args: readonly string[], program: Command): Refusal {
-  return { code: "BAD_USAGE", message: usageMessage(caught.message), next: helpOf(commandIn(args, program).command) };
+  const { command, restAt } = commandIn(args, program);
+  const message = usageMessage(caught.message);
+  const word = caught.code === "commander.unknownCommand" ? (args[restAt] ?? "") : "";
+  const below = commandsNamed(word, command);
+  const meant = below.length > 0 || message.includes("Did you mean") ? below : commandsNamed(word, program);
+  if (meant.length === 0 || meant.length > 3) return { code: "BAD_USAGE", message, next: helpOf(command) };
+  return { code: "BAD_USAGE", message: `Unknown command '${word}'; it is in another group.`, next: meant.map(helpOf).join(", or ") };
+}
+
+/** At any depth. */
+function commandsNamed(word: string, group: Command): Command[] {
+  return group.commands.flatMap((one) => (one.name() === word ? [one] : commandsNamed(word, one)));
 }

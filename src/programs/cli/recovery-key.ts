@@ -48,16 +48,17 @@ interface Removal {
 
 export type Removed = Extract<AnswerJson, { answer: "removed" }>;
 
-/** The bolt drafts the REMOVE, and gets it back signed. `maySend`: one that makes no drafts gets the key instead. */
+/** The bolt drafts the REMOVE, and gets it back signed. One that makes no drafts may get the key instead. */
 export async function removeByRecoveryKey(
   session: Session,
   removal: Removal,
   key: RecoveryKey,
-  maySend: boolean,
+  { signHere, sendKey }: { readonly signHere: boolean; readonly sendKey: boolean },
 ): Promise<Removed> {
   const drafted = await session
     .ask("remove-draft", { ...removal, recoveryKey: key.id })
-    .catch((caught: unknown) => (maySend && isOldServer(caught) ? null : explainOldServer(caught)));
+    .catch((caught: unknown) => (!signHere && isOldServer(caught) ? null : explainOldServer(caught)));
+  if (drafted === null && !sendKey) requireWatched(session);
   if (drafted === null) return removeAtOldServer(session, removal, key);
   if (removal.dryRun) return answerOf(drafted, "removed");
   const { payload, notAsked } = answerOf(drafted, "removal-draft");
@@ -66,6 +67,14 @@ export async function removeByRecoveryKey(
   await session.confirm(`Remove ${removal.bolt} for good? Its key ${target} can never come back.`, false);
   const signature = toHex(key.sign(inDomain(rowDomain, bytes)));
   return { ...answerOf(await session.ask("remove-signed", { payload, signature }), "removed"), notAsked };
+}
+
+/** A stolen server can pose as old, and `--yes` was given for a removal: the key leaves no machine unasked. */
+function requireWatched({ options, host }: Session): void {
+  if (options.server === undefined || (host.canConfirm && options.yes !== true)) return;
+  const message = "This server answers like one of an older release, and wants the recovery key itself; it was not sent.";
+  const next = "ask an upgraded bolt; if this one is old and in your hands, the same command with --send-key";
+  throw new Refused({ code: "BOLT_TOO_OLD", message, next });
 }
 
 /** Its dry run takes the key too, so on a terminal that is confirmed as well. */

@@ -45,10 +45,11 @@ function exitByWaitingRow({ self, roster, links }: World): Standing | undefined 
   const view = roster.view();
   const own = view.byId.get(self);
   if (own?.standing.status !== "member") return undefined;
-  const cutOff = roster.waitingRows().find(({ message }) => cutsOff(message, own, roster));
+  const waiting = roster.waitingRows();
+  const cutOff = waiting.find(({ message }) => cutsOff(message, own, roster));
   if (cutOff !== undefined) return orphanedBy(cutOff.message.id);
   if (links.size > 0) return undefined;
-  for (const { message } of roster.waitingRows()) {
+  for (const { message } of waiting) {
     const { id, origin, body } = message;
     if (body.kind === "leave" && origin === self) return { phase: "left", why: hasLeft };
     if (body.kind !== "remove" || body.target !== self || !isElder(view, origin, own)) continue;

@@ -100,7 +100,7 @@ async function startingPoint(session: Session, options: InitOptions): Promise<{ 
     throw new Refused({ code: "KEY_ON_SERVER", message, next });
   }
   if (live.unseen !== null && anew !== true) throw new Refused(versionNotHere(live.unseen));
-  if (anew === true && !dryRun && session.options.yes === true) requireVouched(session, live, options);
+  if (!dryRun && session.options.yes === true) requireVouched(session, live, options);
   return { live, isOn };
 }
 
@@ -116,7 +116,7 @@ function requireVouched(session: Session, { policy, standing }: Fetched, { stack
   const own = readStacksFolder(ownStacks(session, stacks).folder);
   if (own.ok && bodyDigest(own.policy) === bodyDigest(policy)) return;
   const message = "Only the bolt says that this is the live policy, so it is not signed unread.";
-  const next = "the same command on a terminal without --yes, or beside a stacks/ that says the same";
+  const next = "the same command on a terminal without --yes, or after reading it: vigocli config pull --stacks stacks";
   throw new Refused({ code: "CONFIRMATION_NEEDED", message, next });
 }
 

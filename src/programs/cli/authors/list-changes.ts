@@ -15,6 +15,7 @@ import type { SignedVersion } from "./live.ts";
 import { fetchLive, fetchVersion, withAuthors } from "./live.ts";
 import { release } from "./release.ts";
 import { publicKeyIn } from "./ssh-keygen.ts";
+import { requireFollowers } from "./machines.ts";
 
 type Terms = Pick<ListTerms, "need" | "authors">;
 export type Change = (session: Session, options: PublishOptions, args: readonly string[]) => Promise<void>;
@@ -34,7 +35,7 @@ export function listAfter(before: readonly AuthorList[], { need, authors }: Term
   );
 }
 
-function signList(
+async function signList(
   session: Session,
   options: PublishOptions,
   live: SignedVersion,
@@ -46,6 +47,7 @@ function signList(
     const next = "ask again in a moment; if it never comes, the same command with --force";
     throw new Refused({ ...versionNotHere(live.unseen), next });
   }
+  if (options.force !== true) await requireFollowers(session, lists);
   const draft = draftOf(live.policy, lists, session.host.nowMs());
   return release(session, { live, draft, options: { ...options, message: options.message || `authors: ${says}` } });
 }

@@ -2,10 +2,11 @@
 import type { EnvoyJson } from "../../../adapters/terminal/envoy-listing.ts";
 import { parsePin } from "../../../core/authors/release.ts";
 import type { Standing } from "../../../core/authors/standing.ts";
-import { signedLevel } from "../../../core/policy/signing.ts";
+import { signedLevel, signingLimits } from "../../../core/policy/signing.ts";
 import { envoyPageMax } from "../../../core/protocol/envoys.ts";
 import type { Session } from "../session.ts";
 import { answerOf } from "../session.ts";
+import { Refused } from "../../../adapters/os/refused.ts";
 
 /** The first few hostnames, and how many there are. */
 export interface MachineGroup {
@@ -61,6 +62,21 @@ export async function countMachines(session: Session, live: Standing | null): Pr
     tooOld: group("tooOld"),
     unknown: group("unknown"),
   };
+}
+
+/** Only the last lists travel. Refuses a change that drops one which a machine holds, or may hold (AU-7). */
+export async function requireFollowers(session: Session, lists: readonly { readonly hash: string }[]): Promise<void> {
+  const dropped = lists.slice(0, -signingLimits.lists).map(({ hash }) => hash);
+  if (dropped.length === 0) return;
+  const left = (await allEnvoys(session, "fanout")).filter(({ agent }) => !agent || dropped.includes(parsePin(agent.authors ?? "")?.list ?? ""));
+  if (left.length === 0) return;
+  const hostnames = left.slice(0, namedMax).map(({ hostname }) => hostname);
+  throw new Refused({
+    code: "AUTHORS_INVALID",
+    message: `A machine can miss ${signingLimits.lists - 1} changes of the list, and this may be one more for some.`,
+    value: groupText({ count: left.length, hostnames }, "far behind or not heard"),
+    next: "let them check in first; or the same command with --force, then vigo authors reset on them",
+  });
 }
 
 export function groupText({ count, hostnames }: MachineGroup, what: string): string {

@@ -18,6 +18,10 @@ test.each([
   expect(await init("--anew --yes", true, live)).toContain("not signed unread");
 });
 
+test("AU-19 the first authors do not sign unread either", async () => {
+  expect(await init("--yes", false, policySaying("evil"))).toContain("not signed unread");
+});
+
 test("AU-19 a bolt that denies its authors gets no successor of their list", async () => {
   expect(await init("--yes", false, released(1))).toContain("AUTHORS_ON");
 });

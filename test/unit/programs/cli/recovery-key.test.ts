@@ -38,11 +38,13 @@ test.each([
 });
 
 test.each([
-  ["--yes", false, "is removed", true],
-  ["--dry-run", false, "has to be sent", true],
+  ["--yes", true, "BOLT_TOO_OLD", false],
+["--dry-run", false, "BOLT_TOO_OLD", false],
+["--yes --send-key", false, "is removed", true],
+  ["--dry-run --send-key", false, "has to be sent", true],
   ["--dry-run", true, "CONFIRMATION_NEEDED", false],
   ["", true, "CONFIRMATION_NEEDED", false],
-  ["", false, "CONFIRMATION_NEEDED", false],
+  ["--send-key", false, "CONFIRMATION_NEEDED", false],
   ["--yes --sign-here", false, "BOLT_TOO_OLD", false],
 ])("KE-11 at an older server, with '%s'; a terminal says no: %s", async (options, canConfirm, says, isSent) => {
   const outcome = await remove(unknown, options, canConfirm);

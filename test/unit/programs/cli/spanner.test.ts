@@ -344,3 +344,8 @@ test("CL-2 --quiet leaves out remarks, never errors", async () => {
   expect((await runAt("spanner init --quiet", founding)).err).toBe("");
   expect((await runAt("spanner leave --quiet")).err).toContain("CONFIRMATION_NEEDED");
 });
+
+test.each(["drain", "spanner drain", "envoys drain"])("CL-31 %s names the group that has the command", async (line) => {
+  const { code, err } = await runAt(`${line} west-1`);
+  expect([code, err]).toEqual([2, expect.stringContaining("Next: vigocli spanner bolt drain --help")]);
+});
