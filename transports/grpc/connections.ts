@@ -25,6 +25,8 @@ export interface ConnectionTimes {
   readonly firstMessage: number;
   /** Between messages where no stream is held, ms. */
   readonly nextMessage: number;
+  /** Of the agents that are watched closely. */
+  readonly ping?: { readonly everyMs: number; readonly answerMs: number };
 }
 
 export const connectionTimes: ConnectionTimes = { firstMessage: 10_000, nextMessage: 60_000 };

@@ -9,7 +9,7 @@ import type { Server as TcpServer, Socket } from "node:net";
 import { createSecureContext, createServer as createTlsServer } from "node:tls";
 import type { Server as TlsServer, TLSSocket } from "node:tls";
 import { Server, ServerCredentials } from "@grpc/grpc-js";
-import type { ConnectionInjector, ServiceDefinition, UntypedServiceImplementation } from "@grpc/grpc-js";
+import type { ChannelOptions, ConnectionInjector, ServiceDefinition, UntypedServiceImplementation } from "@grpc/grpc-js";
 import { ConnectionSlots, endsOf } from "../../src/adapters/os/connection-slots.ts";
 import type { EnvoyId } from "../../src/core/kernel/id.ts";
 import { envoyOf, pinOf } from "./certificate.ts";
@@ -36,14 +36,27 @@ const connectionsMaxDefault = 40_000;
 const probeAfterMs = 15_000;
 const closeMs = 1_000;
 const portCount = 65_536;
+/**
+ * The kernel of a machine answers for an agent that hangs; only a ping finds that (CK-13). Each wakes this process, so
+ * only so many agents get one this often.
+ */
+const closePing = { everyMs: 15_000, answerMs: 20_000 };
+const watchedMax = 2_000;
+
+/** grpc-js has one pace of pings for all connections of a server. */
+interface Http2Side {
+  readonly server: Server;
+  readonly injector: ConnectionInjector;
+}
 
 export class GrpcPort {
   readonly port: number;
   readonly connections: Connections;
   readonly #tcp: TcpServer;
   readonly #tls: TlsServer;
-  readonly #server: Server;
-  readonly #injector: ConnectionInjector;
+  readonly #watched: Http2Side;
+  readonly #others: Http2Side = http2Side({});
+  #watchedCount = 0;
   readonly #sweeper: NodeJS.Timeout;
   /** Ports that stand in for the real ones, by both ends of a connection; see `#take`. */
   readonly #aliases = new Map<string, number>();
@@ -54,8 +67,8 @@ export class GrpcPort {
     this.#tcp = tcp;
     this.connections = new Connections(slots, times);
     this.#pins = [pinOfPem(tls.certChain)];
-    this.#server = new Server(listenOptions);
-    this.#injector = this.#server.createConnectionInjector(ServerCredentials.createInsecure());
+    const { everyMs, answerMs } = times.ping ?? closePing;
+    this.#watched = http2Side({ "grpc.keepalive_time_ms": everyMs, "grpc.keepalive_timeout_ms": answerMs });
     this.#tls = createTlsServer({
       ...contextOf(tls),
       requestCert: true,
@@ -93,7 +106,7 @@ export class GrpcPort {
   }
 
   addService(definition: ServiceDefinition, implementation: UntypedServiceImplementation): void {
-    this.#server.addService(definition, implementation);
+    for (const { server } of [this.#watched, this.#others]) server.addService(definition, implementation);
   }
 
   /** Pins of the certificates that a connection may have begun with, the newest first. */
@@ -127,12 +140,12 @@ export class GrpcPort {
   async close(): Promise<void> {
     clearInterval(this.#sweeper);
     const closed = new Promise<void>((resolve) => this.#tcp.close(() => resolve()));
-    this.#injector.drain(closeMs);
+    for (const { injector } of [this.#watched, this.#others]) injector.drain(closeMs);
     const cut = setTimeout(() => this.connections.cutAll(), closeMs);
     await closed;
     clearTimeout(cut);
-    this.#injector.destroy();
-    this.#server.forceShutdown();
+    for (const { injector, server } of [this.#watched, this.#others]) {injector.destroy();
+server.forceShutdown();}
   }
 
   /**
@@ -159,8 +172,16 @@ export class GrpcPort {
     const certificate = socket.getPeerX509Certificate();
     const envoy = certificate === undefined ? undefined : envoyOf(certificate);
     if (envoy !== undefined) this.connections.identify(remoteOf(socket), envoy, socket);
-    this.#injector.injectConnection(socket);
+    if (envoy === undefined || this.#watchedCount >= watchedMax) return this.#others.injector.injectConnection(socket);
+    this.#watchedCount++;
+    socket.once("close", () => this.#watchedCount--);
+    this.#watched.injector.injectConnection(socket);
   }
+}
+
+function http2Side(options: ChannelOptions): Http2Side {
+  const server = new Server({ ...listenOptions, ...options });
+  return { server, injector: server.createConnectionInjector(ServerCredentials.createInsecure()) };
 }
 
 function remoteOf(socket: Socket, port = socket.remotePort ?? 0): string {

@@ -188,9 +188,10 @@ function headingOf(status: StatusJson, isWide: boolean): readonly HeadingLine[] 
 }
 
 function fencedText(name: string, envoys: number, adopted: number | undefined): string {
-  const had = `${name} is out and had ${countText(envoys, "envoy")}`;
-  if (adopted === undefined) return `${had}; those that moved count above`;
-  return `${had}; ${adopted} moved to other bolts, ${Math.max(0, envoys - adopted)} not heard since`;
+  const all = countText(envoys, "envoy");
+  if (adopted === undefined) return `${name} is out and had ${all}; how many of them have moved is not known here`;
+  const unheard = Math.max(0, envoys - adopted);
+  return `${name} is out: ${adopted} of its ${all} moved to other bolts, ${unheard} not heard since`;
 }
 
 type Counters = BoltJson["counters"];

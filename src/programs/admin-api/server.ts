@@ -261,7 +261,11 @@ async function answerQuestion(address: string, options: AdminServerOptions, call
   if (isJournaled(question.value.name, {}))
     return refusedJson({ code: "FORBIDDEN", message: "A page cannot follow this.", next: "ask for it once, by GET" });
   try {
-    return await answerVerb(question.value.name, question.value.input, options, caller);
+    const answer = await answerVerb(question.value.name, question.value.input, options, caller);
+    if (answer.answer !== "envoys") return answer;
+    // Every check-in would be a change to send.
+    const { lastSeen: _, ...steady } = answer;
+    return steady;
   } catch (caught) {
     options.onBroken(caught);
     return refusedJson(broken);

@@ -207,7 +207,7 @@ function openLicense(options: LicenseJudgingOptions): Pick<ServerContext, "licen
   const { inForce, isAwaited } = judgeInstalledLicenses(options);
   if (inForce.ok) return { license: inForce.value, isLicenseAwaited: isAwaited };
   if (!isAwaited) throw new Refused(inForce.refusal);
-  const next = "start vigosrv again once ip link shows the interface; if it is gone: vigocli license fingerprint";
+  const next = "ip link; its unit starts vigosrv again by itself. If the card is gone: vigocli license fingerprint";
   throw new Refused({ ...inForce.refusal, code: "LICENSE_NOT_YET", next });
 }
 

@@ -160,7 +160,7 @@ function machineCheck({ machine }: License, context: LicenseContext): LicenseChe
     return { check, passed, says: `It is bound to no machine${passed ? "." : ", which spanner mode requires."}` };
   }
   if (context.machines.length === 0) {
-    const cause = "no network interface is there yet, or its machine id or TLS CA is missing";
+    const cause = "/etc/machine-id or its TLS CA is missing";
     return {
       check,
       passed: false,
@@ -169,6 +169,10 @@ function machineCheck({ machine }: License, context: LicenseContext): LicenseChe
   }
   const differing = differingParts(machine, context.machines);
   if (differing.length === 0) return { check, passed: true, says: "It is bound to this machine." };
+  if (differing.every((part) => part === interfacePartName)) {
+    const says = "Only the network interface differs: that card is not there yet, is gone, or is in another machine.";
+    return { check, passed: false, says };
+  }
   const verb = differing.length === 1 ? "differs" : "differ";
   const says = `It is bound to another machine: the ${differing.join(" and the ")} ${verb}.`;
   return { check, passed: false, says };
@@ -217,7 +221,8 @@ function refusalOf(verdicts: readonly LicenseVerdict[]): Refusal {
     const names = failed.map(({ check }) => check).join(", ");
     return `license ${license.id} failed ${names}: ${failed.map(({ says }) => says).join(" ")}`;
   });
-  return { code, message: `${rule}; ${told.join(" ")}`, value: verdicts[0]?.license.id ?? "", next };
+  const first = verdicts.some(({ isAwaited }) => isAwaited) ? "ip link; if what is missing is gone for good: " : "";
+  return { code, message: `${rule}; ${told.join(" ")}`, value: verdicts[0]?.license.id ?? "", next: first + next };
 }
 
 function short(key: string): string {

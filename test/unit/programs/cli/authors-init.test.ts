@@ -1,9 +1,9 @@
-/** What a bolt can get signed by `authors init`. */
+/** What a bolt can get signed by `authors init`, and how far lists may run ahead of machines. */
 import { expect, test } from "vitest";
 import { encodePolicy } from "../../../../src/core/policy/codec.ts";
 import type { Policy } from "../../../../src/core/policy/policy.ts";
-import { eve, listOf, policySaying, released, spare } from "../../../support/authors.ts";
-import { json, runAt } from "../../../support/cli-world.ts";
+import { anna, eve, firstList, listOf, policySaying, released, spare } from "../../../support/authors.ts";
+import { envoyReport, json, runAt } from "../../../support/cli-world.ts";
 
 async function init(options: string, isOn: boolean, live: Policy): Promise<string> {
   const authors = json({ type: "authors", isOn, signing: null });
@@ -24,4 +24,15 @@ test("AU-19 the first authors do not sign unread either", async () => {
 
 test("AU-19 a bolt that denies its authors gets no successor of their list", async () => {
   expect(await init("--yes", false, released(1))).toContain("AUTHORS_ON");
+});
+
+test("AU-7 a change of authors is refused that would drop the list which a machine holds", async () => {
+  const lists = [firstList];
+  while (lists.length < 64) lists.push(listOf(lists.slice(-1), [anna, spare]));
+  const policy = json({ type: "policy-export", version: 1, bytes: encodePolicy(released(1, { lists })), unseen: null });
+  const envoys = [envoyReport(1), envoyReport(2)];
+  const agents = new Map(envoys.map(({ envoy }, at) => [envoy, { version: null, level: 4, authors: `${lists[at]?.hash ?? ""}:1` }]));
+  const page = json({ type: "envoys", envoys, agents, next: null, complete: true, vector: "", bolts: [] });
+  const { err } = await runAt("authors off --yes", (verb) => (verb === "envoys" ? page : policy));
+  expect(err).toMatch(/AUTHORS_INVALID.*63 changes.*\(web-1.east.example.com\)/u);
 });

@@ -99,7 +99,7 @@ test("CL-19 the wide list shows what each agent runs, and what is not known", as
   const { out } = await runAt("envoys list -o wide", () => envoys({ envoys: list, agents }));
   const [heads = "", ...rows] = out.trim().split("\n").slice(0, -2);
   expect(heads).toMatch(/ AGENT +LEVEL +LAST SEEN$/u);
-  expect(rows.map((row) => row.split(/ +/u).slice(-2))).toEqual([
+  expect(rows.map((row) => row.split(/ +/u).slice(-3, -1))).toEqual([
     ["0.3.0", "2"],
     ["-", "1"],
     ["?", "?"],

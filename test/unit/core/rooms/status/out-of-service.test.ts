@@ -28,7 +28,7 @@ test("CK-6 CL-9 a drained bolt is named to its new machines, and of a dead one s
   if (answer.type !== "status") throw new Error(answer.type);
   expect(statusListing(answer.status).heading).toContainEqual([
     "fenced",
-    "b3 is out and had 3 envoys; 2 moved to other bolts, 1 not heard since",
+    "b3 is out: 2 of its 3 envoys moved to other bolts, 1 not heard since",
   ]);
   expect(answer.status.bolts.map(statusText)).toContain("drained");
   const routing = required(verdict.run.bolt("b1").bolt(), "b1 is down").roster.routing();
