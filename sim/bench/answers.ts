@@ -15,7 +15,7 @@ import { decodeRows, encodeRows, fleetRow } from "../../src/core/fleet-model/fle
 import type { FleetRow } from "../../src/core/fleet-model/fleet-row.ts";
 import { chunkDigest, chunkRowsMax, FleetTree, rootOf } from "../../src/core/fleet-model/fleet-tree.ts";
 import { rowMatcher, scanStart, pageOf, continueScan } from "../../src/core/rooms/query/envoy-scan.ts";
-import type { Page } from "../../src/core/rooms/query/envoy-scan.ts";
+import type { EnvoyPage } from "../../src/core/protocol/envoys.ts";
 import { mergePages } from "../../src/core/rooms/query/merging.ts";
 import { groupingOf, nextStep, pageAt } from "../../src/core/rooms/query/offset-search.ts";
 import type { Counted } from "../../src/core/rooms/query/offset-search.ts";
@@ -76,7 +76,7 @@ const firstPage: EnvoyQuery = {
 };
 
 function makePage(fleets: ReadonlyMap<BoltId, FleetTree>, query: EnvoyQuery): void {
-  const parts = new Map<BoltId, Page>();
+  const parts = new Map<BoltId, EnvoyPage>();
   for (const [bolt, tree] of fleets) {
     const matcher = rowMatcher(query.filter, bolt, routing);
     parts.set(bolt, pageOf(continueScan(scanStart, tree, query, matcher, Infinity).progress, query));

@@ -158,7 +158,8 @@ export class Checker {
     }
     if (healthy.length > 0) {
       const { envoys, loop, processes } = world;
-      for (const [oracle, text] of Placements.atEnd(envoys, healthy, loop.nowUs, quietUs, processes)) this.fail(oracle, "", text);
+      for (const [oracle, text] of Placements.atEnd(envoys, healthy, loop.nowUs, quietUs, processes))
+        this.fail(oracle, "", text);
       const counting = healthy.filter((process) => !isGone(process));
       for (const [process, finding] of Counts.atEnd(envoys, counting)) this.#report(process, [finding]);
       for (const [process, finding] of this.#placements.lostHandOvers(envoys, healthy, processes))

@@ -91,7 +91,11 @@ export class Placements {
   }
 
   /** I2 for hand-overs, at the end: a running agent has followed the last one, or a later one. */
-  lostHandOvers(envoys: readonly SimEnvoy[], healthy: readonly SimProcess[], all: readonly SimProcess[] = healthy): (readonly [SimProcess, Finding])[] {
+  lostHandOvers(
+    envoys: readonly SimEnvoy[],
+    healthy: readonly SimProcess[],
+    all: readonly SimProcess[] = healthy,
+  ): (readonly [SimProcess, Finding])[] {
     return envoys.flatMap((envoy) => {
       const handOver = this.#handOvers.get(envoy.id);
       const held = envoy.placement();
@@ -105,7 +109,13 @@ export class Placements {
   }
 
   /** Checks all agents after `quietUs` without steps. */
-  static atEnd(envoys: readonly SimEnvoy[], healthy: readonly SimProcess[], nowUs: number, quietUs: number, all: readonly SimProcess[] = healthy): Finding[] {
+  static atEnd(
+    envoys: readonly SimEnvoy[],
+    healthy: readonly SimProcess[],
+    nowUs: number,
+    quietUs: number,
+    all: readonly SimProcess[] = healthy,
+  ): Finding[] {
     return envoys.flatMap((envoy): Finding[] => {
       // An agent that never enrolled has no placement.
       if (envoy.saved === null || isExcused(envoy, envoys, healthy, all)) return [];
@@ -125,7 +135,12 @@ export class Placements {
 }
 
 /** Whether no bolt has to serve it. */
-function isExcused(envoy: SimEnvoy, envoys: readonly SimEnvoy[], healthy: readonly SimProcess[], all: readonly SimProcess[]): boolean {
+function isExcused(
+  envoy: SimEnvoy,
+  envoys: readonly SimEnvoy[],
+  healthy: readonly SimProcess[],
+  all: readonly SimProcess[],
+): boolean {
   return !envoy.isHealthy() || isTakenOut(envoy, healthy, all) || waitsByRule(envoy, envoys, healthy);
 }
 

@@ -34,7 +34,10 @@ test("CK-13 an agent is missed whose connection stays open while nothing answers
   const sockets: Socket[] = [];
   const relay = createServer((near) => {
     const far = connect(port.port.port, "127.0.0.1").on("error", () => undefined);
-    sockets.push(near.on("error", () => undefined), far);
+    sockets.push(
+      near.on("error", () => undefined),
+      far,
+    );
     near.pipe(far).pipe(near);
   });
   onTestFinished(() => {

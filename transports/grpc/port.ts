@@ -9,7 +9,12 @@ import type { Server as TcpServer, Socket } from "node:net";
 import { createSecureContext, createServer as createTlsServer } from "node:tls";
 import type { Server as TlsServer, TLSSocket } from "node:tls";
 import { Server, ServerCredentials } from "@grpc/grpc-js";
-import type { ChannelOptions, ConnectionInjector, ServiceDefinition, UntypedServiceImplementation } from "@grpc/grpc-js";
+import type {
+  ChannelOptions,
+  ConnectionInjector,
+  ServiceDefinition,
+  UntypedServiceImplementation,
+} from "@grpc/grpc-js";
 import { ConnectionSlots, endsOf } from "../../src/adapters/os/connection-slots.ts";
 import type { EnvoyId } from "../../src/core/kernel/id.ts";
 import { envoyOf, pinOf } from "./certificate.ts";
@@ -144,8 +149,10 @@ export class GrpcPort {
     const cut = setTimeout(() => this.connections.cutAll(), closeMs);
     await closed;
     clearTimeout(cut);
-    for (const { injector, server } of [this.#watched, this.#others]) {injector.destroy();
-server.forceShutdown();}
+    for (const { injector, server } of [this.#watched, this.#others]) {
+      injector.destroy();
+      server.forceShutdown();
+    }
   }
 
   /**

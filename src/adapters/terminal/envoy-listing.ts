@@ -78,7 +78,10 @@ const rowColumns: readonly Column<EnvoyJson>[] = [
 ];
 
 /** `lastSeen`: by key. Scripts count columns, so only the table for people has LAST SEEN among the others. */
-export function envoyColumns(lastSeen: Readonly<Record<string, number>>, isForPeople: boolean): readonly Column<EnvoyJson>[] {
+export function envoyColumns(
+  lastSeen: Readonly<Record<string, number>>,
+  isForPeople: boolean,
+): readonly Column<EnvoyJson>[] {
   const seen = ageColumn<EnvoyJson>("LAST SEEN", ({ envoy }) => lastSeen[envoy] ?? null, notKnown);
   if (!isForPeople) return [...rowColumns, { ...seen, wide: true }];
   return rowColumns.flatMap((column) => (column.name === "LAST RUN" ? [column, seen] : [column]));

@@ -165,7 +165,11 @@ export class AccessTokens {
     this.#isSaved = true;
   }
 
-  #issue({ name, by, dryRun, secret }: Change, kept: Pick<StoredToken, "role" | "previous">, ttlMs: number | null): Issued {
+  #issue(
+    { name, by, dryRun, secret }: Change,
+    kept: Pick<StoredToken, "role" | "previous">,
+    ttlMs: number | null,
+  ): Issued {
     const token = `vigo_${secret ?? drawSecret()}`;
     const createdMs = this.#now();
     const made: StoredToken = {

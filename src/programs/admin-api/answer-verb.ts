@@ -40,7 +40,12 @@ interface Asked {
 
 /** Their effects can share no commit with their entries, and wait for them (JO-12). Each has a dry run. */
 const besideDatabase: ReadonlySet<VerbName> = new Set([
-  "auth-token-create", "auth-token-revoke", "auth-token-rotate", "config-pull", "config-upload", "web-sessions-end",
+  "auth-token-create",
+  "auth-token-revoke",
+  "auth-token-rotate",
+  "config-pull",
+  "config-upload",
+  "web-sessions-end",
 ]);
 
 /** `input`: as the schema of the verb gives it; only what the path holds when the role is not enough. */

@@ -295,7 +295,7 @@ function addRemove(group: Command, host: CliHost): void {
         "a file with the recovery key, which only servers of older releases are sent",
       )
       .option("--sign-here", "never send the recovery key, whatever the server says of its release", false)
-.option("--send-key", "with --server and without a question: send it to a server of an older release", false),
+      .option("--send-key", "with --server and without a question: send it to a server of an older release", false),
   );
   withExample(
     command,

@@ -103,7 +103,12 @@ function addList(command: Command, verb: ListVerb, host: CliHost): void {
   });
 }
 
-function showEntries(session: Session, columns: readonly Column<EntryJson>[], page: EntriesJson, hasHeaders: boolean): void {
+function showEntries(
+  session: Session,
+  columns: readonly Column<EntryJson>[],
+  page: EntriesJson,
+  hasHeaders: boolean,
+): void {
   const { answer: _, ...rest } = page;
   const json = (entries: readonly EntryJson[]): VerbOutputs["events" | "audit log"] => ({ ...rest, entries });
   session.show({ rows: page.entries, columns, nameOf: ({ id }) => id, json }, hasHeaders);

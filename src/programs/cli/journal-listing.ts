@@ -46,7 +46,11 @@ export function entryColumns(isBrief: boolean, hasAges: boolean): readonly Colum
 const usualWidths: Readonly<Record<string, number>> = { WHO: 12, VERB: 18, RESULT: 9 };
 
 /** Columns for a table that is printed in parts: the same ones while these entries fit them. */
-export function widened(columns: readonly Column<EntryJson>[], entries: readonly EntryJson[], isWide: boolean): readonly Column<EntryJson>[] {
+export function widened(
+  columns: readonly Column<EntryJson>[],
+  entries: readonly EntryJson[],
+  isWide: boolean,
+): readonly Column<EntryJson>[] {
   const fitting = columns.map((column) => {
     const { name, of, wide, width = usualWidths[name] ?? name.length } = column;
     if (column === columns.at(-1) || (wide === true && !isWide)) return column;

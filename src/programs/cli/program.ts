@@ -157,7 +157,11 @@ function usageRefusal(caught: CommanderError, args: readonly string[], program: 
   const below = commandsNamed(word, command);
   const meant = below.length > 0 || message.includes("Did you mean") ? below : commandsNamed(word, program);
   if (meant.length === 0 || meant.length > 3) return { code: "BAD_USAGE", message, next: helpOf(command) };
-  return { code: "BAD_USAGE", message: `Unknown command '${word}'; it is in another group.`, next: meant.map(helpOf).join(", or ") };
+  return {
+    code: "BAD_USAGE",
+    message: `Unknown command '${word}'; it is in another group.`,
+    next: meant.map(helpOf).join(", or "),
+  };
 }
 
 /** At any depth. */

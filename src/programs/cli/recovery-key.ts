@@ -72,7 +72,8 @@ export async function removeByRecoveryKey(
 /** A stolen server can pose as old, and `--yes` was given for a removal: the key leaves no machine unasked. */
 function requireWatched({ options, host }: Session): void {
   if (options.server === undefined || (host.canConfirm && options.yes !== true)) return;
-  const message = "This server answers like one of an older release, and wants the recovery key itself; it was not sent.";
+  const message =
+    "This server answers like one of an older release, and wants the recovery key itself; it was not sent.";
   const next = "ask an upgraded bolt; if this one is old and in your hands, the same command with --send-key";
   throw new Refused({ code: "BOLT_TOO_OLD", message, next });
 }

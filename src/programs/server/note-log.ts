@@ -14,7 +14,13 @@ interface NoteLogOptions {
   readonly metrics: Metrics;
 }
 
-const signsOfTheft = new Set<Note["what"]>(["recovery-used", "recovery-replaced", "envoy-unconfirmed", "envoy-of-former-bolt", "move-refused"]);
+const signsOfTheft = new Set<Note["what"]>([
+  "recovery-used",
+  "recovery-replaced",
+  "envoy-unconfirmed",
+  "envoy-of-former-bolt",
+  "move-refused",
+]);
 
 export class NoteLog {
   readonly #options: NoteLogOptions;

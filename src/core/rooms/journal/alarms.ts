@@ -15,11 +15,13 @@ export function setAlarm({ alarms }: JournalState, bolt: BoltId, isBroken: boole
   if (alarms.has(bolt) === isBroken) return;
   if (isBroken) alarms.add(bolt);
   else alarms.delete(bolt);
-  if (ctx.world.storeFailed === null) ctx.store([{ type: "setting", name: setting, value: [...alarms].join(" ") }], [], null);
+  if (ctx.world.storeFailed === null)
+    ctx.store([{ type: "setting", name: setting, value: [...alarms].join(" ") }], [], null);
 }
 
 /** Without bolts that are out, which no verify asks. */
 export function alarmedNames({ alarms }: JournalState, world: World): string[] {
-  const isIn = (bolt: BoltId): boolean => bolt === world.self || world.roster.view().byId.get(bolt)?.standing.status === "member";
+  const isIn = (bolt: BoltId): boolean =>
+    bolt === world.self || world.roster.view().byId.get(bolt)?.standing.status === "member";
   return [...alarms].filter(isIn).map((bolt) => boltName(world, bolt));
 }

@@ -26,7 +26,13 @@ export class Journal implements Room<JournalContinuations, JournalState> {
   }
 
   static initial(settings: ReadonlyMap<string, string>): JournalState {
-    return { testimonies: savedTestimonies(settings), alarms: savedAlarms(settings), following: new Map(), told: new Map(), tellAt: null };
+    return {
+      testimonies: savedTestimonies(settings),
+      alarms: savedAlarms(settings),
+      following: new Map(),
+      told: new Map(),
+      tellAt: null,
+    };
   }
 
   handlers(ctx: JournalContext): Handlers<JournalContinuations> {

@@ -80,7 +80,11 @@ function highestPlacements(pages: ReadonlyMap<BoltId, EnvoyPage>): ReadonlyMap<E
 }
 
 /** The earliest end of an incomplete page: the order of the rows after it is unknown. */
-function completeUntil(pages: ReadonlyMap<BoltId, EnvoyPage>, sort: EnvoySort, descending: boolean): EnvoyPosition | null {
+function completeUntil(
+  pages: ReadonlyMap<BoltId, EnvoyPage>,
+  sort: EnvoySort,
+  descending: boolean,
+): EnvoyPosition | null {
   let end: EnvoyPosition | null = null;
   for (const { rows, more } of pages.values()) {
     const last = rows.at(-1);

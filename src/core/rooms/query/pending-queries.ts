@@ -258,7 +258,11 @@ function matcherOf(
 }
 
 /** What only this bolt knows of these envoys of its own. */
-function presenceOf(rows: readonly FleetRow[], { ownFleet }: QueryRoom, world: World): Pick<EnvoyPage, "agents" | "seen"> {
+function presenceOf(
+  rows: readonly FleetRow[],
+  { ownFleet }: QueryRoom,
+  world: World,
+): Pick<EnvoyPage, "agents" | "seen"> {
   const [agents, seen] = [new Map<EnvoyId, Software>(), new Map<EnvoyId, number>()];
   for (const { envoy } of rows) {
     const { agent, seenMs } = ownFleet.detailOf(envoy, world);

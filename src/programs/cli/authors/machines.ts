@@ -68,7 +68,9 @@ export async function countMachines(session: Session, live: Standing | null): Pr
 export async function requireFollowers(session: Session, lists: readonly { readonly hash: string }[]): Promise<void> {
   const dropped = lists.slice(0, -signingLimits.lists).map(({ hash }) => hash);
   if (dropped.length === 0) return;
-  const left = (await allEnvoys(session, "fanout")).filter(({ agent }) => !agent || dropped.includes(parsePin(agent.authors ?? "")?.list ?? ""));
+  const left = (await allEnvoys(session, "fanout")).filter(
+    ({ agent }) => !agent || dropped.includes(parsePin(agent.authors ?? "")?.list ?? ""),
+  );
   if (left.length === 0) return;
   const hostnames = left.slice(0, namedMax).map(({ hostname }) => hostname);
   throw new Refused({

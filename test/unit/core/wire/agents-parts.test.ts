@@ -120,7 +120,11 @@ test("WI-19 bolts tell each other what agents run beside the rows, where it is k
 });
 
 test("QU-14 QU-15 a page carries who was taken out, and when its envoys were last seen", () => {
-  const page = { rows: [rowOf(1), rowOf(2)], takenOut: [rowOf(3)], seen: new Map([[rowOf(2).envoy, 1_800_000_000_000]]) };
+  const page = {
+    rows: [rowOf(1), rowOf(2)],
+    takenOut: [rowOf(3)],
+    seen: new Map([[rowOf(2).envoy, 1_800_000_000_000]]),
+  };
   expect(relayed(page)).toMatchObject(page);
 });
 

@@ -154,7 +154,8 @@ test("SC-9 JO-2 a token in the wrong field reaches neither the bolt nor the jour
 test("JO-12 tokens and sessions change only after their entry, and a file is read with one", async () => {
   let atEntry = "";
   const { sessions } = webOptions();
-  const state = (): string => JSON.stringify([server.tokens.list().map((one) => one.id + one.state), sessions.list().length]);
+  const state = (): string =>
+    JSON.stringify([server.tokens.list().map((one) => one.id + one.state), sessions.list().length]);
   const server: WebServer = await serveWeb(undefined, { web: { sessions }, onEntry: () => void (atEntry = state()) });
   const [ask, owner] = [quickAsker(server), bearer(server, "owner")];
   await signedIn(server);

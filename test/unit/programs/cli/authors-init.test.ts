@@ -31,7 +31,9 @@ test("AU-7 a change of authors is refused that would drop the list which a machi
   while (lists.length < 64) lists.push(listOf(lists.slice(-1), [anna, spare]));
   const policy = json({ type: "policy-export", version: 1, bytes: encodePolicy(released(1, { lists })), unseen: null });
   const envoys = [envoyReport(1), envoyReport(2)];
-  const agents = new Map(envoys.map(({ envoy }, at) => [envoy, { version: null, level: 4, authors: `${lists[at]?.hash ?? ""}:1` }]));
+  const agents = new Map(
+    envoys.map(({ envoy }, at) => [envoy, { version: null, level: 4, authors: `${lists[at]?.hash ?? ""}:1` }]),
+  );
   const page = json({ type: "envoys", envoys, agents, next: null, complete: true, vector: "", bolts: [] });
   const { err } = await runAt("authors off --yes", (verb) => (verb === "envoys" ? page : policy));
   expect(err).toMatch(/AUTHORS_INVALID.*63 changes.*\(web-1.east.example.com\)/u);

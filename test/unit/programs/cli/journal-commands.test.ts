@@ -34,8 +34,13 @@ test("JO-11 an export reads all pages, and text stays text in CSV", async () => 
 
 test("JO-10 later entries stand under the header of the first ones", async () => {
   const pages = [page([1], "a"), page([2], "b")];
-  const { out } = await runAt("events --watch", () => pages.shift() ?? page([], "b"), { pause: async () => pages.length > 0 });
-  const places = out.trimEnd().split("\n").map((line) => line.search(/DETAIL|=1/u));
+  const { out } = await runAt("events --watch", () => pages.shift() ?? page([], "b"), {
+    pause: async () => pages.length > 0,
+  });
+  const places = out
+    .trimEnd()
+    .split("\n")
+    .map((line) => line.search(/DETAIL|=1/u));
   expect(places).toEqual([places[0], places[0], places[0]]);
 });
 

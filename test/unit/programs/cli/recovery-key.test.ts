@@ -39,8 +39,8 @@ test.each([
 
 test.each([
   ["--yes", true, "BOLT_TOO_OLD", false],
-["--dry-run", false, "BOLT_TOO_OLD", false],
-["--yes --send-key", false, "is removed", true],
+  ["--dry-run", false, "BOLT_TOO_OLD", false],
+  ["--yes --send-key", false, "is removed", true],
   ["--dry-run --send-key", false, "has to be sent", true],
   ["--dry-run", true, "CONFIRMATION_NEEDED", false],
   ["", true, "CONFIRMATION_NEEDED", false],

@@ -50,9 +50,15 @@ function admit(bolt: BenchBolt, envoy: string, dryRun = false): string {
 
 test("KE-16 a bolt that left is believed, with a note, until it is removed", () => {
   const { north } = spanner("left");
-  expect([ask(north, "web"), ask(north, "late"), ask(north, "thief", "db")]).toEqual(["placed", "placed", "IDENTITY_CONFLICT"]);
+  expect([ask(north, "web"), ask(north, "late"), ask(north, "thief", "db")]).toEqual([
+    "placed",
+    "placed",
+    "IDENTITY_CONFLICT",
+  ]);
   expect(north.notes.filter(({ what }) => what === "envoy-of-former-bolt")).toHaveLength(1);
-  expect(north.execute({ type: "remove", bolt: "west", cut: null, recovery: null, dryRun: false }).type).toBe("removed");
+  expect(north.execute({ type: "remove", bolt: "west", cut: null, recovery: null, dryRun: false }).type).toBe(
+    "removed",
+  );
   expect(ask(north, "thief")).toBe("ENVOY_UNCONFIRMED");
 });
 
