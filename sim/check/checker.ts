@@ -23,6 +23,7 @@ import type { Finding } from "./roster-checks.ts";
 import { memberFindings, setName, tokenFindings } from "./roster-checks.ts";
 import type { Violation } from "./violation.ts";
 import { Violations } from "./violation.ts";
+import { hasDeparted } from "../../src/core/roster/view.ts";
 
 /** A row that a bolt acknowledged to its operator. */
 export interface Acknowledged {
@@ -160,7 +161,7 @@ export class Checker {
       const { envoys, loop, processes } = world;
       for (const [oracle, text] of Placements.atEnd(envoys, healthy, loop.nowUs, quietUs, processes))
         this.fail(oracle, "", text);
-      const counting = healthy.filter((process) => !isGone(process));
+      const counting = healthy.filter((process) => !isGone(process) && !isShutOut(process, healthy));
       for (const [process, finding] of Counts.atEnd(envoys, counting)) this.#report(process, [finding]);
       for (const [process, finding] of this.#placements.lostHandOvers(envoys, healthy, processes))
         if (!this.#exempt.has(process)) this.#report(process, [finding]);
@@ -333,6 +334,12 @@ export class Checker {
 function isGone(process: SimProcess): boolean {
   const phase = process.status()?.phase;
   return phase === "removed" || phase === "left" || phase === "orphaned";
+}
+
+/** It has lost its disk, and with it the knowledge that its key is out. */
+function isShutOut(process: SimProcess, healthy: readonly SimProcess[]): boolean {
+  const views = healthy.flatMap((other) => other.bolt()?.roster.view() ?? []);
+  return views.some((view) => hasDeparted(view, process.id)) && process.status()?.phase === "unadmitted";
 }
 
 /** The later rows of a removed bolt reach no other bolt, so only the removed one lists them. */

@@ -53,7 +53,7 @@ export async function removeByRecoveryKey(
   session: Session,
   removal: Removal,
   key: RecoveryKey,
-  { signHere, sendKey }: { readonly signHere: boolean; readonly sendKey: boolean },
+  { signHere, sendKey = false }: { readonly signHere: boolean; readonly sendKey?: boolean },
 ): Promise<Removed> {
   const drafted = await session
     .ask("remove-draft", { ...removal, recoveryKey: key.id })
