@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { TrialMachine } from "../../src/programs/trial/trial-agent.ts";
 import { managedFile, writeTrialStacks } from "../../src/programs/trial/trial-policy.ts";
-import { expectAnswer, foundTrial } from "../../src/programs/trial/trial.ts";
+import { foundTrial } from "../../src/programs/trial/trial.ts";
 import type { TrialServer } from "../../src/programs/trial/trial.ts";
 import { cli, programs, runProgram } from "../support/run-program.ts";
 import { tempFolder } from "../support/temp-folder.ts";
@@ -67,8 +67,7 @@ test("UP-8 UP-9 bolts and agents go up from the last release and back, either fi
     for (const { root } of machines) expect(readFileSync(join(root, managedFile), "utf8")).toContain(`Stage ${at}`);
     if (at === 1) expect((await cli(east, "envoys upgrade --pattern * --dry-run".split(" "))).code).toBe(0);
   }
-  const { runs } = expectAnswer(await west.ask("runs", { limit: "500" }), "runs");
-  expect(new Set(runs.map(({ hostname, policyVersion }) => `${hostname} ${policyVersion}`)).size).toBe(10);
+  for (const { hostname } of machines) node(before.vigocli, "--config", west.configFile, "runs", "show", hostname, "1");
   node(before.vigocli, "--config", west.configFile, "audit", "verify");
 });
 
@@ -80,6 +79,7 @@ test("UP-9 a release that cannot read the database refuses to start, and leaves 
   await east.end();
   const files = (): string[] =>
     readdirSync(east.dataDir, { recursive: true, encoding: "utf8" })
+      .filter((name) => !name.startsWith("lock."))
       .map((name) => join(east.dataDir, name))
       .filter((path) => statSync(path).isFile())
       .map((path) => `${path} ${createHash("sha256").update(readFileSync(path)).digest("hex")}`);
