@@ -64,7 +64,7 @@ test("UP-1 UP-2 UP-4 UP-5 UP-6 an agent outlives broken and unsigned programs, a
     execFileSync("tar", ["-czf", archive, "-C", folder, "app", "package.json"]);
   };
   const expectFailure = async (why: string, more = ""): Promise<void> => {
-    expect(await upgrade(more)).toMatchObject({ code: 1, out: expect.stringContaining(why) });
+    expect(await upgrade(more)).toMatchObject({ code: 1, out: expect.stringContaining(why) as string });
     expect([readlinkSync(join(prefix, "current")), readdirSync(join(prefix, "releases")).length]).toEqual([first, 1]);
   };
   serve(() => "no program");
@@ -88,7 +88,7 @@ test("UP-1 UP-2 UP-4 UP-5 UP-6 an agent outlives broken and unsigned programs, a
   writeFileSync(join(home, "sums"), `${digest}  agent.tgz\n`);
   expect(await upgrade("--checksums sums --key anna")).toMatchObject({
     code: 0,
-    out: expect.stringContaining("1 upgraded"),
+    out: expect.stringContaining("1 upgraded") as string,
   });
   expect(readlinkSync(join(prefix, "current"))).toBe(`releases/${digest}`);
   expect(JSON.parse((await upgrade("-o json")).out)).toMatchObject({ envoys: [{ state: "current", from: version }] });

@@ -1,6 +1,6 @@
 /** An agent as /bootstrap installs it: each version in PREFIX/releases/SHA256, and the link PREFIX/current to one. */
 import { execFile } from "node:child_process";
-import { chmodSync, existsSync, readdirSync, realpathSync, renameSync, rmSync, symlinkSync } from "node:fs";
+import { existsSync, readdirSync, realpathSync, renameSync, rmSync, symlinkSync } from "node:fs";
 import { mkdir, open, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
@@ -53,8 +53,12 @@ export class Installation {
       await outputOf(["tar", "-xzof", file, "-C", folder]);
       for (const name of ["", ...readdirSync(folder, { recursive: true, encoding: "utf8" })]) {
         const opened = await open(join(folder, name));
-        if ((await opened.stat()).isDirectory()) chmodSync(join(folder, name), 0o755);
-        await opened.sync().finally(() => opened.close());
+        try {
+          if ((await opened.stat()).isDirectory()) await opened.chmod(0o755);
+          await opened.sync();
+        } finally {
+          await opened.close();
+        }
       }
       this.discard(digest);
       if (!existsSync(this.#release(digest))) renameSync(folder, this.#release(digest));

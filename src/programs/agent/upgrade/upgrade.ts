@@ -1,7 +1,7 @@
 /**
  * One upgrade on the machine. Until its last step the old agent is what runs, or is started after a crash (UP-4).
  *
- *   offer --signed, if authors are on--> fetched --> unpacked --old agent pauses--> one run by the new --> link switched
+ *   offer --signed, if authors are on--> fetched --> unpacked --old agent pauses--> one run by the new --> switched
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
