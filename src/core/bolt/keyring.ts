@@ -12,7 +12,8 @@ import type { Fact } from "../rooms/context.ts";
 import { noPeers } from "../protocol/pair.ts";
 import type { CopyPlan, Keyring, PeerAddress } from "./machine.ts";
 import type { SharedWorld } from "./world.ts";
-import { hasPeers, namedPeers } from "../roster/pairs.ts";
+import { hasPeers } from "../roster/pairs.ts";
+import { namedPeers } from "../roster/names.ts";
 
 /** The part of the keyring that comes from gossip. */
 export interface KeyringSource {

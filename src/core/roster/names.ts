@@ -3,6 +3,7 @@ import type { BoltId } from "../kernel/id.ts";
 import type { Outcome } from "../kernel/refusal.ts";
 import { done, refused } from "../kernel/refusal.ts";
 import type { Roster } from "./roster.ts";
+import type { Pairing } from "./row.ts";
 import type { Member, RosterView } from "./view.ts";
 import { isStandalone } from "./view.ts";
 
@@ -83,4 +84,16 @@ function describe(member: Member): string {
 function only(members: readonly Member[], fits: (member: Member) => boolean): Member | undefined {
   const found = members.filter(fits);
   return found.length === 1 ? found[0] : undefined;
+}
+
+/** The keys that server.yaml names, whether or not those agree. Names that fit no other bolt are left out. */
+export function namedPeers(
+  peers: { readonly standby: string | null; readonly standbyOf: readonly string[] },
+  view: RosterView,
+  self: BoltId | null,
+): Pairing {
+  const keys = (texts: readonly string[]): BoltId[] => [
+    ...new Set(texts.flatMap((text) => boltNamed(text, view) ?? []).filter((bolt) => bolt !== self)),
+  ];
+  return { standby: keys(peers.standby === null ? [] : [peers.standby])[0] ?? null, primaries: keys(peers.standbyOf) };
 }

@@ -1,6 +1,5 @@
 /** Which bolt stands by for which: two members whose last STANDBY rows name each other (SB-13). */
 import type { BoltId } from "../kernel/id.ts";
-import { boltNamed } from "./names.ts";
 import type { Pairing } from "./row.ts";
 import type { RosterView } from "./view.ts";
 
@@ -18,18 +17,6 @@ export function agreedStandbys(
     if (namings.get(standby)?.primaries.includes(primary) === true) standbys.set(primary, standby);
   }
   return standbys;
-}
-
-/** The keys that server.yaml names, whether or not those agree. Names that fit no other bolt are left out. */
-export function namedPeers(
-  peers: { readonly standby: string | null; readonly standbyOf: readonly string[] },
-  view: RosterView,
-  self: BoltId | null,
-): Pairing {
-  const keys = (texts: readonly string[]): BoltId[] => [
-    ...new Set(texts.flatMap((text) => boltNamed(text, view) ?? []).filter((bolt) => bolt !== self)),
-  ];
-  return { standby: keys(peers.standby === null ? [] : [peers.standby])[0] ?? null, primaries: keys(peers.standbyOf) };
 }
 
 /** The standby and the primaries that have agreed with this bolt. */

@@ -6,7 +6,7 @@ import { findServerConfig, loadServerConfig } from "../../adapters/config/find-c
 import { Refused } from "../../adapters/os/refused.ts";
 import { countText } from "../../adapters/terminal/amount-text.ts";
 import type { Problem } from "../../adapters/yaml/problem.ts";
-import { problemText, summaryOfProblems, warningText } from "../../adapters/yaml/problem.ts";
+import { problemText, summaryOfProblems } from "../../adapters/yaml/problem.ts";
 import { cratesFolder, linesFolder } from "../../core/policy/validity.ts";
 import { attachShow, withExample } from "./actions.ts";
 import { configSources, localConfig, requireLocalServer } from "./local-server.ts";

@@ -112,7 +112,9 @@ function newClaimRefusal(patterns: readonly string[], room: MembershipRoom, worl
 export function draftClaim(order: ClaimOrder, room: MembershipRoom, world: World): Outcome<Claim> {
   if (!isMember(world)) return refused(refusals.notAMember(world.phase));
   const refusal = newClaimRefusal(order.patterns, room, world);
-  return refusal === null ? done({ kind: "claim", patterns: order.patterns }) : refused(refusal);
+  // Nobody would repeat a claim that no operator asked for, so it waits for the standby.
+  const isWritten = refusal === null || (order.call === null && refusal.code === "STANDBY_AWAITED");
+  return isWritten ? done({ kind: "claim", patterns: order.patterns }) : refused(refusal);
 }
 
 /** The CLAIM is on disk: its settings apply. */

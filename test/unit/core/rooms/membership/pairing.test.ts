@@ -137,6 +137,12 @@ test("SB-22 a standalone pair has two seats and one count of machines, and a fen
   b.execute(promote);
   b.execute(reload([], standingBy("c")));
   expect([c.execute(joinRequest(invite(b))).type, ownerOf(b, "any")]).toEqual(["joined", "b"]);
+  // The replacement claims the hostnames even while its writes wait for the first copy.
+  const sending = {
+    ...{ standby: b.id, isLinked: true, problem: null, isSynchronous: true, asynchronousSinceMs: null },
+    ...{ position: 1, acknowledged: null, behindSinceMs: 1, waitingWrites: 1, stalledSinceMs: 1 },
+  };
+  c.machine.step({ type: "copy", status: { sending: { ...sending, state: "seeding" }, kept: [] } }, bench.now);
   a.boot();
   meet(bench);
   bench.run(100_000);
