@@ -21,6 +21,8 @@ import { openDatabaseAt } from "../support/store-disks.ts";
 import { tokenOf } from "../support/trial-agent.ts";
 import { TrialFleet } from "../support/trial-fleet.ts";
 
+type Took = Readonly<Record<"wall" | "processor", number>>;
+
 const rounds = Number(process.argv[2] ?? 7);
 const folder = mkdtempSync(join(process.argv[3] ?? tmpdir(), "vigo-bench-"));
 const envoys = Array.from({ length: 500 }, (_, at) => runWrite(`web${at}`, runOf(1), wallMs()));
@@ -44,20 +46,24 @@ async function benchCommits(underWay: number): Promise<void> {
   const ports = { store: logged.store, clock: { now: monotonicUs, wallMs }, randomBytes };
   const acknowledge = (): void => copying.release(copying.head?.number ?? 0, false);
   const copying = new CopyingStore(ports, logged.saved, { ...noPeers, standby: "two" }, acknowledge);
-  const pairs: [number, number][] = [];
+  const pairs: [Took, Took][] = [];
   for (let round = 0; round < 3 * rounds; round++)
     pairs.push([await commitUs(plain.store, underWay), await commitUs(copying, underWay)]);
   await Promise.all([plain.close(), logged.close()]);
-  print(`µs for the commit of a run, ${underWay} at once, without and with the log`, pairs);
+  for (const clock of ["wall", "processor"] as const) {
+    const figures = pairs.map(([without, within]) => [without[clock], within[clock]] as const);
+    print(`${clock} µs for the commit of a run, ${underWay} at once, without and with the log`, figures);
+  }
 }
 
-async function commitUs(store: Pick<StorePort, "commit">, underWay: number): Promise<number> {
-  const [writes, beganUs] = [runOfEach(), monotonicUs()];
+async function commitUs(store: Pick<StorePort, "commit">, underWay: number): Promise<Took> {
+  const [writes, beganUs, used] = [runOfEach(), monotonicUs(), process.cpuUsage()];
   const commitAll = async (): Promise<void> => {
     while (writes.length > 0) await new Promise((done) => store.commit(writes.splice(-1), done));
   };
   await Promise.all(Array.from({ length: underWay }, commitAll));
-  return (monotonicUs() - beganUs) / envoys.length;
+  const { user, system } = process.cpuUsage(used);
+  return { wall: (monotonicUs() - beganUs) / envoys.length, processor: (user + system) / envoys.length };
 }
 
 async function benchSeed(): Promise<void> {
@@ -77,7 +83,7 @@ async function benchSeed(): Promise<void> {
     await foundTrial(fleet.servers);
     await primary.end();
     const { store, close } = await openDatabaseAt(join(primary.dataDir, "db", "vigo.db"));
-    for (let runs = 0; runs < 20; runs++) store.commit(runOfEach(), () => undefined);
+    for (let runs = 0; runs < 40; runs++) store.commit(runOfEach(), () => undefined);
     await close();
     setPeers(primary, "standby: two");
     await fleet.start("one");
@@ -95,7 +101,7 @@ async function benchSeed(): Promise<void> {
       pairs.push([before, await checkInsPerSecond(agents)]);
       if ((await state()) !== "seeding") throw new Error("the seed ended before the measurement");
       await whole();
-      console.log(`a seed of 10,000 runs: ${((performance.now() - beganMs) / 1_000).toFixed(1)} s`);
+      console.log(`a seed of 20,000 runs: ${((performance.now() - beganMs) / 1_000).toFixed(1)} s`);
     }
     print("check-ins a second, before a seed and during it", pairs);
   } finally {
