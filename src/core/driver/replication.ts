@@ -27,8 +27,8 @@ import { SenderDriver } from "./sender-driver.ts";
 
 export interface ReplicationParts extends CopyContext {
   /** Gives the machine an input, after those that wait. */
-  feed(input: Input): void;
-  respond(call: CallId, answer: PeerReply | AgentReply | AdminAnswer): void;
+  readonly feed: (input: Input) => void;
+  readonly respond: (call: CallId, answer: PeerReply | AgentReply | AdminAnswer) => void;
 }
 
 const stallsAfter = ofMs(5_000);
