@@ -22,6 +22,7 @@ test.skipIf(!canRunSystemd)("PK-7 PK-9 PK-11 PK-13 packages install, and take an
   const install = (name: string): string => sh(`dpkg --force-depends -i /srv/release/${name}_*.deb`);
   sh("rm -f /usr/sbin/policy-rc.d; hostname localhost; echo 127.0.0.1 localhost > /etc/hosts");
   install("vigosrv");
+  expect(sh("vigocli config validate")).toContain("/etc/vigo/server.yaml: valid");
   expect(sh("stat -c '%U:%G %a' /srv/vigo /etc/vigo/server.yaml")).toBe("vigosrv:vigosrv 700\nroot:root 644");
   sh(`${bootstrapLine(sh, "web1.example.com")} --hostname web1.example.com --runtime bundled`);
   await expect.poll(() => sh(runningAgents)).toMatch(/^\/opt\/vigo\/releases\/\w+\/vigo$/u);

@@ -4,6 +4,7 @@ import { existsSync, statSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { findServerConfig, loadServerConfig } from "../../adapters/config/find-config.ts";
 import { Refused } from "../../adapters/os/refused.ts";
+import { namesIn } from "../../adapters/os/secrets.ts";
 import { countText } from "../../adapters/terminal/amount-text.ts";
 import type { Problem } from "../../adapters/yaml/problem.ts";
 import { problemText, summaryOfProblems } from "../../adapters/yaml/problem.ts";
@@ -40,7 +41,7 @@ export function addConfigCommands(root: Command, host: CliHost): void {
       return showValidation(session, [await validateStacks(resolve(host.workingFolder, stacks), stacks)]);
     const server = await validateServerConfig(path, session, host);
     const folder = server.stacks;
-    const isThere = path === undefined && folder !== null && existsSync(folder);
+    const isThere = path === undefined && folder !== null && existsSync(folder) && !isEmptyFolder(folder);
     showValidation(session, isThere ? [server, await validateStacks(folder)] : [server]);
   });
   addPolicyCommands(group, host);
@@ -127,4 +128,9 @@ function showValidation(session: Session, validations: readonly Validation[]): v
 
 function isFolder(path: string): boolean {
   return existsSync(path) && statSync(path).isDirectory();
+}
+
+/** As the package leaves stacks/, on a server that has no policy yet. */
+function isEmptyFolder(path: string): boolean {
+  return isFolder(path) && namesIn(path).length === 0;
 }
