@@ -21,6 +21,7 @@ test.skipIf(!canRunSystemd)("PK-7 PK-9 PK-11 PK-13 packages install, and take an
   // The database of dpkg is empty here, and a host that is a container forbids services.
   const install = (name: string): string => sh(`dpkg --force-depends -i /srv/release/${name}_*.deb`);
   sh("rm -f /usr/sbin/policy-rc.d; hostname localhost; echo 127.0.0.1 localhost > /etc/hosts");
+  sh("chmod 700 /var/lib/vigo");
   install("vigosrv");
   expect(sh("vigocli config validate")).toContain("/etc/vigo/server.yaml: valid");
   expect(sh("stat -c '%U:%G %a' /srv/vigo /etc/vigo/server.yaml")).toBe("vigosrv:vigosrv 700\nroot:root 644");
