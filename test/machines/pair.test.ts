@@ -42,9 +42,9 @@ test("SB-32 a fleet is switched over and back, and a lost primary replaced, with
   };
   await refuse(standby, "server promote --dry-run", "NOT_DEAD");
   await refuse(primary, "server promote --yes", "NOT_STANDBY");
-  said.push(await order(primary, "peer switchover"));
+  said.push(await order(primary, "peer switchover --timeout 5m"));
   await pair.servedBy(standby);
-  said.push(await order(primary, "peer status"), await order(primary, "peer return"));
+  said.push(await order(primary, "peer status"), await order(primary, "peer return --timeout 5m"));
   await pair.servedBy(primary);
   await pair.kill(primary);
   rmSync(primary.dataDir, { recursive: true });
@@ -56,7 +56,9 @@ test("SB-32 a fleet is switched over and back, and a lost primary replaced, with
   said.push(await order(standby, `peer remove one --recovery-key-file ${pair.recoveryFile} --yes`));
   await pair.enroll(1, standby);
   await pair.fleet.start("one");
-  said.push(await pair.join(primary, standby), await order(primary, "peer return"));
+  said.push(await pair.join(primary, standby));
+  await pair.copied();
+  said.push(await order(primary, "peer return --timeout 5m"));
   await pair.servedBy(primary);
   await pair.copied();
   said.push(await order(standby, "peer status"), await order(primary, "doctor"));

@@ -30,11 +30,14 @@ export class KeptCopies {
     this.answerLookups();
   }
 
+  isOpening(): boolean {
+    return [...this.keepers.values()].some(({ state }) => !state.isOpen && state.problem === null);
+  }
+
   /** Lookups wait until each copy was opened, or could not be. */
   answerLookups(): void {
-    if (this.#lookups.length === 0) return;
+    if (this.#lookups.length === 0 || this.isOpening()) return;
     const keepers = [...this.keepers];
-    if (keepers.some(([, { state }]) => !state.isOpen && state.problem === null)) return;
     for (const { query, done } of this.#lookups.splice(0)) {
       const found = keepers.flatMap(([primary, { state }]) =>
         copiedRecords(state, query).map((record) => ({ primary, record })),
@@ -63,7 +66,7 @@ export class KeptCopies {
   summary(): string {
     let text = "";
     for (const [primary, { state }] of this.keepers)
-      text += `${primary} ${state.head === null} ${state.isSeeding} ${state.problem?.code} `;
+      text += `${primary} ${state.isOpen} ${state.head === null} ${state.isSeeding} ${state.problem?.code} `;
     return text;
   }
 }

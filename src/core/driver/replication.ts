@@ -185,7 +185,8 @@ export class Replication {
   }
 
   status(): CopyStatus {
-    if (this.store.peers.standby === null) return { sending: null, kept: this.kept.status() };
+    const copies = { kept: this.kept.status(), isOpening: this.kept.isOpening() };
+    if (this.store.peers.standby === null) return { sending: null, ...copies };
     const sending: SendingStatus = {
       ...{ standby: null, isLinked: false, state: "unknown", problem: null, acknowledged: null, behindSinceMs: null },
       ...this.#sender?.status(),
@@ -193,7 +194,7 @@ export class Replication {
       ...{ waitingWrites: this.store.waitingCount(), stalledSinceMs: this.#stalledSinceMs },
       position: this.store.head?.number ?? 0,
     };
-    return { sending, kept: this.kept.status() };
+    return { sending, ...copies };
   }
 
   #configure(peers: PeerSettings): void {

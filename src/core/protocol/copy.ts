@@ -112,6 +112,8 @@ export interface CopyStatus {
   /** Null without `peers.standby`. */
   readonly sending: SendingStatus | null;
   readonly kept: readonly KeptStatus[];
+  /** A copy is still being read from disk, so `kept` may show less than there is. */
+  readonly isOpening?: boolean;
 }
 
 /** The age of the oldest write that the standby has not acknowledged; null, never 0, when that is unknown (SB-19). */

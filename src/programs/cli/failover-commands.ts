@@ -8,7 +8,6 @@ import { nameOf } from "../../adapters/terminal/trouble-text.ts";
 import { drainLimits } from "../../core/protocol/moves.ts";
 import type { AnswerJson } from "../admin-api/answer-json.ts";
 import type { MovesJson } from "../admin-api/report-json.ts";
-import type { VerbInput } from "../admin-api/verbs.ts";
 import { asMutation, attach, showOutcome, withExample } from "./actions.ts";
 import type { MutationOptions } from "./actions.ts";
 import type { CliHost } from "./host.ts";
@@ -25,6 +24,8 @@ interface PromoteOptions extends MutationOptions {
 interface MoveOptions extends MutationOptions {
   readonly rate: number;
 }
+
+const passingCodes: ReadonlySet<string> = new Set(["NOT_DEAD", "BUSY", "UNREACHABLE"]);
 
 export function addFailoverCommands(root: Command, peer: Command, host: CliHost): void {
   const server = root.command("server").description("The role of this server.");
@@ -52,7 +53,8 @@ export function addFailoverCommands(root: Command, peer: Command, host: CliHost)
 
 async function promote(session: Session, options: PromoteOptions, [bolt]: readonly string[]): Promise<void> {
   const { withoutCopy, dryRun } = options;
-  const checked = await checkPromotion(session, { bolt: bolt ?? null, withoutCopy, dryRun: true });
+  const check = { bolt: bolt ?? null, withoutCopy, dryRun: true };
+  const checked = answerOf(await askPatiently(session, () => session.ask("promote", check)), "promoted");
   const status = await askPair(session);
   const { target } = checked;
   const name = nameOf(status, target);
@@ -73,17 +75,14 @@ async function promote(session: Session, options: PromoteOptions, [bolt]: readon
   });
 }
 
-/** Right after a power cut the answer is "not yet". */
-async function checkPromotion(
-  session: Session,
-  input: VerbInput<"promote">,
-): Promise<{ readonly target: string; readonly row: string | null }> {
+/** Right after a power cut or a start the answer is "not yet". */
+async function askPatiently(session: Session, ask: () => Promise<AnswerJson>): Promise<AnswerJson> {
   for (let tries = 1; ; tries++) {
     try {
-      return answerOf(await session.ask("promote", input), "promoted");
+      return await ask();
     } catch (caught) {
       const { code, retryAfterS } = refusalIn(caught);
-      const mayPass = code === "NOT_DEAD" && retryAfterS !== undefined && tries < triesMax;
+      const mayPass = passingCodes.has(code) && retryAfterS !== undefined && tries < triesMax;
       if (!mayPass || !(await session.host.pause(pauseMs))) throw caught;
     }
   }
@@ -135,7 +134,7 @@ async function bringBack(session: Session, { rate, dryRun }: MoveOptions, [text]
   await awaitAgreement(session);
   const status = await askPair(session);
   const { marks = [] } = boltIn(status, bolt) ?? {};
-  if (marks.includes("fenced")) await session.ask("return", { bolt, dryRun });
+  if (marks.includes("fenced")) await askPatiently(session, () => session.ask("return", { bolt, dryRun }));
   if (marks.includes("draining")) await session.ask("activate", { bolt, dryRun });
   if (!dryRun) {
     await awaitAgreement(session);

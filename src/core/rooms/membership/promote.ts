@@ -100,6 +100,10 @@ function whyNoCopy({ target, withoutCopy }: PromotionProbe, world: World): Refus
   if (withoutCopy || world.copy?.kept.some(({ primary, whole }) => primary === target && whole !== null) === true)
     return null;
   const name = nameOf(world, target);
+  if (world.copy?.isOpening === true) {
+    const message = `The copy of ${name} is still being read from disk; nothing was changed.`;
+    return { code: "BUSY", message, retryAfterS: 1 };
+  }
   return {
     code: "COPY_NONE",
     message: `There is no whole copy of ${name} here: runs would be missing, and removed machines could come back.`,

@@ -67,6 +67,10 @@ test("SB-14 SB-30 the standby alone is promoted, once no stream is open, and has
   bench.setLink(a, b, false);
   expect(JSON.stringify(b.execute(promote))).toContain("c has a stream to it");
   cutOff(bench, a);
+  for (const isOpening of [true, false]) {
+    b.machine.step({ type: "copy", status: { sending: null, kept: [], isOpening } }, bench.now);
+    expect(codeOf(b.execute({ ...promote, withoutCopy: false }))).toBe(isOpening ? "BUSY" : "COPY_NONE");
+  }
   expect(b.execute({ ...promote, dryRun: true })).toMatchObject({ type: "promoted", row: null });
   expect(b.execute(promote)).toEqual(b.execute(promote));
   bench.run(5_000);
