@@ -145,7 +145,7 @@ function isExcused(
 }
 
 /**
- * Whether it was told to wait for an operator, and rightly (KE-4, KE-5): the bolt that placed it was removed, and either
+ * Whether it was told to wait for an operator, and rightly (KE-4, KE-5): the bolt that placed it was removed, and
  * no member that it asks knows it, or another key has its hostname. While its owner serves, it asks nobody else.
  */
 export function waitsByRule(

@@ -5,7 +5,7 @@ import { verbs } from "../admin-api/verbs.ts";
 import { badUsage } from "./session.ts";
 
 const ofServers = [
-  ...["sign-in", "sign-out", "authenticate", "reload", "started", "stopping", "license-switched"],
+  ...["sign-in", "sign-out", "authenticate", "reload", "backup-create", "started", "stopping", "license-switched"],
   ...["check-ok", "check-warning", "check-failed", "entries-skipped", "entry-damaged"],
 ];
 
