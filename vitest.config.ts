@@ -26,7 +26,7 @@ const withProcesses = {
   sequence: { groupOrder: 1 },
 };
 /** Those for which the ten minutes of `npm test` have no room. */
-const long = ["test/e2e/{bad-*,completion,fuzz,placement,ready,vigosim,vigosim-jobs,vigosim-campaign}.test.ts"];
+const long = ["test/e2e/{bad-*,completion,fuzz,placement,ready,vigosim,vigosim-{jobs,campaign,mutants}}.test.ts"];
 
 export default defineConfig({
   test: {

@@ -19,6 +19,7 @@ const summaries = {
   KEYS_UNSAFE: "The home, .ssh or authorized_keys belongs to another user, or everybody can write in the home.",
   LICENSE_LIMIT: "The license allows no more envoys; vigocli license explain shows the sum.",
   LICENSE_NOT_YET: "The network interface or machine id that the license is bound to is missing.",
+  MUTANT_INVALID: "The catalog of planted bugs has a mistake, or no longer fits the sources.",
   NOT_ARRIVED: "The envoy was handed over, and has not checked in at its new bolt.",
   NO_FOLDER: "The folder does not exist, and no resource makes it.",
   PATH_BAD: "The path is not absolute, holds .., or leads through a file or a loop of links.",

@@ -19,6 +19,7 @@ import { Logs } from "./logs.ts";
 import { ownersOf, probesOf, scanFindings } from "./owners.ts";
 import { Placements } from "./placements.ts";
 import type { HandOver } from "./placements.ts";
+import { policyFindings } from "./policies.ts";
 import type { Finding } from "./roster-checks.ts";
 import { memberFindings, setName, tokenFindings } from "./roster-checks.ts";
 import type { Violation } from "./violation.ts";
@@ -161,6 +162,7 @@ export class Checker {
       const { envoys, loop, processes } = world;
       for (const [oracle, text] of Placements.atEnd(envoys, healthy, loop.nowUs, quietUs, processes))
         this.fail(oracle, "", text);
+      for (const [process, finding] of policyFindings(world, healthy, quietUs)) this.#report(process, [finding]);
       const counting = healthy.filter((process) => !isGone(process) && !isShutOut(process, healthy));
       for (const [process, finding] of Counts.atEnd(envoys, counting)) this.#report(process, [finding]);
       for (const [process, finding] of this.#placements.lostHandOvers(envoys, healthy, processes))
@@ -170,6 +172,10 @@ export class Checker {
     for (const { process, bug, atUs, event } of world.bugs) {
       this.#violations.add({ oracle: "bug", atUs, event, bolt: process.name, text: bug.message });
     }
+    return this.#violations.list();
+  }
+
+  violations(): readonly Violation[] {
     return this.#violations.list();
   }
 

@@ -6,9 +6,11 @@ import type { Input } from "../../src/core/bolt/machine.ts";
 import type { RowId } from "../../src/core/kernel/id.ts";
 import type { Row } from "../../src/core/roster/row.ts";
 import type { SimProcess } from "../world/process.ts";
+import { Admissions } from "./admissions.ts";
 import type { Finding } from "./roster-checks.ts";
 
 export class Logs {
+  readonly #admissions = new Admissions();
   readonly #written = new Map<string, RowId>();
   readonly #last = new Map<SimProcess, { readonly epoch: number; readonly genesis: RowId; readonly seq: number }>();
 
@@ -17,7 +19,7 @@ export class Logs {
     if (input.type !== "stored" || input.signed.length === 0) return [];
     return input.signed.flatMap((item): Finding[] => {
       if (item.type !== "row" || item.row.message.origin !== process.id) return [];
-      return this.#row(process, item.row.message);
+      return [...this.#row(process, item.row.message), ...this.#admissions.onWritten(process, item.row.message)];
     });
   }
 

@@ -62,7 +62,8 @@ Topics:
   membership  servers join, leave, are removed, change their key, lose their disk or get an old one
   fleet       envoys are handed over, drained, adopted and taken out; agents die, lose answers, are put back
   policy      policies are published and rolled back, machines are edited, answers of all bolts compared
-  all         everything at once
+  invites     servers race for invites that are revoked, expire, or outlive the process that made them
+  all         membership, fleet and policy at once
 In each of them bolts also crash, stand still, and are cut off from each other.
 
 Examples:

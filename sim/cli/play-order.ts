@@ -52,7 +52,7 @@ function played({ file, scenario }: ScenarioFile, { seed, traceTo, timeline }: P
   const options = { seed, inBytes: mode.bytes, realCrypto: mode.realCrypto, isStrict: mode.strict === true };
   const keepRecords = traceTo === null && timeline !== "always" ? 0 : recordsMax;
   const startedMs = performance.now();
-  const verdict = play(scenario, { ...options, keepRecords });
+  const verdict = play(scenario, { ...options, keepRecords, failsFast: mode.failsFast === true });
   const report = reportOf(file, verdict, performance.now() - startedMs);
   const traceFailure = traceTo === null ? null : writeTrace(traceTo, verdict);
   if (timeline === "never" || (timeline === "if it failed" && verdict.ok))

@@ -6,4 +6,5 @@ export interface RunMode {
   readonly realCrypto: boolean;
   /** Refusals that no expectation asks for fail a run. */
   readonly strict?: boolean;
+  readonly failsFast?: boolean;
 }

@@ -9,6 +9,7 @@ import { loadScenario } from "../scenario/load.ts";
 import { Actors } from "./actors.ts";
 import { ScenarioRandom } from "./scenario-random.ts";
 import { fleetEvents } from "./fleet-events.ts";
+import { inviteEvents } from "./invite-events.ts";
 import { inviteOf, membershipEvents } from "./membership-events.ts";
 import { policyEvents } from "./policy-events.ts";
 import { momentText } from "./event-group.ts";
@@ -20,6 +21,7 @@ const generatorsByTopic = {
   membership: [membershipEvents],
   fleet: [fleetEvents],
   policy: [policyEvents],
+  invites: [inviteEvents],
   all: [membershipEvents, fleetEvents, fleetEvents, policyEvents],
 } as const satisfies Readonly<Record<string, readonly (readonly EventGenerator[])[]>>;
 
@@ -46,12 +48,12 @@ export function generateScenario(about: Topic, seed: number): GeneratedScenario 
   const random = new ScenarioRandom(seed);
   const [members, spares] = [
     random.between(3, 5),
-    about === "membership" || about === "all" ? random.between(0, 2) : 0,
+    about === "membership" || about === "all" ? random.between(0, 2) : about === "invites" ? 4 : 0,
   ];
   const actors = new Actors(members, spares, random.between(0, members - 1));
   const faultsEndMs = beginMs + 1_000 * random.between(30, 400);
   const kinds = [temporaryFaults, ...generatorsByTopic[about]];
-  const groups = about === "membership" ? [] : enrollments(actors, random);
+  const groups = about === "membership" || about === "invites" ? [] : enrollments(actors, random);
   for (let nowMs = beginMs; nowMs < faultsEndMs; nowMs += pauseMs(random)) {
     const events = random.pick(random.pick(kinds))({ random, actors, nowMs, faultsEndMs });
     if (events !== null) groups.push(events);

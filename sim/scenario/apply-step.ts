@@ -1,5 +1,5 @@
 /** Performs the steps of operators: sends requests to bolts, and records the answers that expectations refer to. */
-import { assertNever, required } from "../../src/core/kernel/assert.ts";
+import { assertNever } from "../../src/core/kernel/assert.ts";
 import { ofMs, toMs } from "../../src/core/kernel/time.ts";
 import type { Micros } from "../../src/core/kernel/time.ts";
 import type { AdminRequest } from "../../src/core/protocol/admin.ts";
@@ -44,12 +44,7 @@ export function applyStep(run: ScenarioRun, step: Step): void {
       return join(run, run.bolt(step.bolt), step.with, via, step.retry ?? null, onAnswer);
     }
     case "revoke":
-      return ask(
-        run,
-        step.on,
-        { type: "invite-revoke", invite: inviteNamed(run, step.invite).bundle.mint, ...real },
-        onAnswer,
-      );
+      return revoke(run, step, onAnswer);
     case "leave":
       return leave(run, step, onAnswer);
     case "remove":
@@ -102,8 +97,10 @@ function ask(run: ScenarioRun, on: string, request: AdminRequest, onAnswer: OnAn
   run.ask(run.bolt(on), request, onAnswer);
 }
 
-function inviteNamed(run: ScenarioRun, name: string): HeldInvite {
-  return required(run.invites.get(name), `the invite ${name} was not minted before its use`);
+function revoke(run: ScenarioRun, step: Extract<Step, { do: "revoke" }>, onAnswer: OnAnswer): void {
+  const invited = run.invites.get(step.invite);
+  if (invited === undefined) return onAnswer({ type: "no process" });
+  ask(run, step.on, { type: "invite-revoke", invite: invited.bundle.mint, ...real }, onAnswer);
 }
 
 function found(run: ScenarioRun, process: SimProcess, onAnswer: OnAnswer): void {

@@ -31,6 +31,8 @@ export interface PlayOptions {
   readonly realCrypto: boolean;
   /** Refusals that no expectation asks for are violations. */
   readonly isStrict?: boolean;
+  /** Ends at the first check after a violation: code that is broken may never settle. */
+  readonly failsFast?: boolean;
   /** Trace records to keep; 0 for none. */
   readonly keepRecords: number;
   /** Makes the recorder of a bolt, at each of its starts; none unless given. */
@@ -83,6 +85,7 @@ export function play(scenario: Scenario, options: PlayOptions): Verdict {
     checker.check();
     expectations.check();
     options.onCheck?.(atUs);
+    if (options.failsFast === true && checker.violations().length > 0) return verdictOf(run, options, [], atUs);
   }
   world.run(endUs);
   expectations.finish();
@@ -90,8 +93,13 @@ export function play(scenario: Scenario, options: PlayOptions): Verdict {
   const unexpected = refusals.filter(({ isExpected }) => !isExpected).length;
   if (options.isStrict === true && unexpected > 0)
     checker.fail("strict", "", `refusals that no expectation asks for: ${unexpected}`);
-  const violations = checker.finish(healthyBolts(run), run.pending(), scenario.settle);
-  const { trace } = world.loop;
+  checker.finish(healthyBolts(run), run.pending(), scenario.settle);
+  return verdictOf(run, options, refusals, endUs);
+}
+
+function verdictOf(run: ScenarioRun, options: PlayOptions, refusals: readonly RunRefusal[], endUs: number): Verdict {
+  const { scenario, world, checker } = run;
+  const [{ trace }, violations] = [world.loop, checker.violations()];
   if (options.keepRecords === 0) keepSome(run);
   return {
     scenario: scenario.name,

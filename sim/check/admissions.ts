@@ -1,0 +1,45 @@
+/**
+ * I3 at the writer: a bolt writes an ADMIT only for an invite that is open. The view discards a second ADMIT of one
+ * invite, but by then its joiner has been told that it is a member.
+ */
+import type { BoltId, RowId } from "../../src/core/kernel/id.ts";
+import type { Row } from "../../src/core/roster/row.ts";
+import type { SimProcess } from "../world/process.ts";
+import type { Finding } from "./roster-checks.ts";
+
+interface Invite {
+  readonly expiresMs: number;
+  /** The only process that may redeem a bearer invite; null for a key-bound one. */
+  readonly mintedIn: string | null;
+  /** Other processes may not know of the revocation. */
+  revokedIn: string | null;
+  /** The key that it is bound to, or has admitted. */
+  key: BoltId | null;
+}
+
+export class Admissions {
+  readonly #invites = new Map<RowId, Invite>();
+
+  /** Checks a row that the bolt signed and stored. */
+  onWritten(process: SimProcess, { id, body, wallMs }: Row): Finding[] {
+    const life = `${process.index} ${process.epoch()}`;
+    if (body.kind === "mint") {
+      const key = body.bound?.key ?? null;
+      this.#invites.set(id, { expiresMs: body.expiresMs, mintedIn: key === null ? life : null, revokedIn: null, key });
+    }
+    const invite = "mint" in body ? this.#invites.get(body.mint) : undefined;
+    if (invite === undefined) return [];
+    if (body.kind === "revoke") invite.revokedIn = life;
+    if (body.kind !== "admit") return [];
+    invite.key ??= body.key;
+    const why = whyClosed(invite, body.key, life, wallMs);
+    return why === null ? [] : [["I3", `admitted ${body.name} by an invite that ${why}`]];
+  }
+}
+
+function whyClosed(invite: Invite, key: BoltId, life: string, wallMs: number): string | null {
+  if (invite.key !== key) return "belongs to another key";
+  if (invite.revokedIn === life) return "it had revoked";
+  if (wallMs >= invite.expiresMs) return "had expired";
+  return invite.mintedIn === null || invite.mintedIn === life ? null : "another process minted";
+}

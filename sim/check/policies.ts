@@ -1,0 +1,43 @@
+/** I17: in the end every member serves the newest policy that some member has on disk, and its agents hold that. */
+import type { Bolt } from "../../src/core/bolt/bolt.ts";
+import type { SimEnvoy } from "../world/envoy.ts";
+import type { SimProcess } from "../world/process.ts";
+import type { SimWorld } from "../world/world.ts";
+import type { Finding } from "./roster-checks.ts";
+
+/** A policy reaches every bolt within the time to dial again and some tier-1 intervals; then agents need check-ins. */
+const redialUs = 30_000_000;
+const spreadIntervals = 8;
+const checkIns = 3;
+
+/** Checks the healthy bolts after `quietUs` without steps. */
+export function policyFindings(
+  { envoys }: Pick<SimWorld, "envoys">,
+  healthy: readonly SimProcess[],
+  quietUs: number,
+): (readonly [SimProcess, Finding])[] {
+  const members = healthy.filter((process) => process.status()?.phase === "member");
+  return members.flatMap((process): (readonly [SimProcess, Finding])[] => {
+    const [bolt, { tier1Us, checkinUs, policyAccept }] = [process.bolt(), process.config];
+    const spareUs = quietUs - redialUs - spreadIntervals * tier1Us;
+    if (bolt === null || policyAccept !== null || spareUs < 0) return [];
+    const { policies, byId } = bolt.roster.view();
+    const newest = policies.findLast(({ tree }) => members.some((one) => byId.has(one.id) && holds(one, tree)));
+    if (newest === undefined) return [];
+    if (bolt.policy?.row !== newest.row) return [[process, ["I17", `does not serve policy ${newest.version}`]]];
+    const behind = spareUs < checkIns * checkinUs ? [] : envoys.filter((envoy) => isBehind(envoy, bolt));
+    return behind.map(({ hostname }) => [process, ["I17", `has not given ${hostname} its newest catalog`]]);
+  });
+}
+
+function holds({ disk }: SimProcess, digest: string): boolean {
+  const page = disk.load({ type: "policy", digest, from: 0, limit: 1 });
+  return page.type === "policy" && page.bytes !== null;
+}
+
+function isBehind(envoy: SimEnvoy, bolt: Bolt): boolean {
+  if (envoy.servedBy !== bolt || envoy.refusal !== null || envoy.lostAnswerType !== null) return false;
+  const served = bolt.served.get(envoy.id);
+  if (served === undefined || !envoy.isHealthy()) return false;
+  return envoy.work?.policy?.catalog.fingerprint !== bolt.policy?.catalogFor(served.hostname).fingerprint;
+}

@@ -1,0 +1,71 @@
+/** Plays random scenarios on the build of one mutant, in a thread of its own, until an oracle finds it (MU-3). */
+import { once } from "node:events";
+import { Worker } from "node:worker_threads";
+import type { Topic } from "../fuzz/generated-scenario.ts";
+import { buildMutant } from "../mutants/build.ts";
+import type { Mutant } from "../mutants/catalog.ts";
+import type { Interval } from "./option-values.ts";
+import type { WorkerStart } from "./play-all.ts";
+import { playOrder } from "./play-order.ts";
+import type { PlayOrder, PlayResult } from "./play-order.ts";
+import { playingThread } from "./thread-limits.ts";
+
+/** One mutant as `vigosim mutants -o json` prints it. */
+export interface MutantReport {
+  readonly name: string;
+  readonly area: string;
+  readonly bug: string;
+  readonly about: Topic;
+  /** `broken`: it does not compile, throws or hangs, which says nothing about the oracles. */
+  readonly result: "killed" | "survived" | "broken";
+  readonly seeds_played: number;
+  readonly seeds_to_kill: number | null;
+  readonly seed: number | null;
+  readonly oracle: string | null;
+  /** The violation, or why it is broken. */
+  readonly text: string | null;
+  /** Seeds that fail without the mutant too, and so kill nothing. */
+  readonly failing_anyway: readonly number[];
+}
+
+const start: WorkerStart = { files: [], mode: { bytes: false, realCrypto: false, failsFast: true } };
+/** A run takes less than a second; a planted bug may make a loop endless. */
+const hangMs = 600_000;
+
+export async function tryMutant(root: string, mutant: Mutant, [first, last]: Interval): Promise<MutantReport> {
+  const { name, area, bug, about } = mutant;
+  const failing: number[] = [];
+  let count = 0;
+  const report = (result: MutantReport["result"], found: Partial<MutantReport> = {}): MutantReport => {
+    const unfound = { seeds_to_kill: null, seed: null, oracle: null, text: null };
+    return { name, area, bug, about, result, seeds_played: count, ...unfound, ...found, failing_anyway: failing };
+  };
+  let worker: Worker | undefined;
+  try {
+    const script = await buildMutant(root, "sim/cli/play-worker.ts", mutant);
+    worker = new Worker(script, { eval: true, workerData: start, resourceLimits: playingThread });
+    for (let seed = first; seed <= last; seed++) {
+      const order: PlayOrder = { file: about, seed, traceTo: null, timeline: "never" };
+      worker.postMessage({ number: count++, order });
+      const signal = AbortSignal.timeout(hangMs);
+      const [{ played }] = (await once(worker, "message", { signal })) as [{ played: PlayResult }];
+      const [violation] = played.report.violations;
+      if (violation === undefined) continue;
+      if (playOrder([], order, start.mode).report.ok)
+        return report("killed", { seeds_to_kill: count, seed, oracle: violation.oracle, text: violation.text });
+      failing.push(seed);
+    }
+    return report("survived");
+  } catch (error) {
+    return report("broken", { text: causesOf(error) });
+  } finally {
+    await worker?.terminate();
+  }
+}
+
+function causesOf(error: unknown): string {
+  if (!(error instanceof Error)) return String(error);
+  if (error.name === "AbortError") return `A run did not end within ${hangMs / 1_000} s.`;
+  const text = error.message.replaceAll("\n", " ");
+  return error.cause === undefined ? text : `${text} ${causesOf(error.cause)}`;
+}

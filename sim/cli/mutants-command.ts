@@ -1,0 +1,116 @@
+/** `vigosim mutants`: scores the oracles by how many random scenarios they need to find each planted bug. */
+import { dirname, join } from "node:path";
+import { Option } from "commander";
+import type { Command } from "commander";
+import { jsonLine, jsonText } from "../../src/adapters/terminal/output-formats.ts";
+import { problemText } from "../../src/adapters/yaml/problem.ts";
+import { closestWord, quoted, sanitizeForTerminal } from "../../src/core/kernel/text.ts";
+import { topics } from "../fuzz/generated-scenario.ts";
+import type { Topic } from "../fuzz/generated-scenario.ts";
+import { isCheckout } from "../mutants/build.ts";
+import { readCatalog, shippedCatalog } from "../mutants/catalog.ts";
+import type { Mutant } from "../mutants/catalog.ts";
+import { shippedFolder } from "./files.ts";
+import { tryMutant } from "./mutant-trial.ts";
+import type { MutantReport } from "./mutant-trial.ts";
+import { format, interval, workers } from "./option-values.ts";
+import type { Interval, OutputFormat } from "./option-values.ts";
+
+interface MutantsOptions {
+  readonly list: boolean;
+  readonly catalog?: string;
+  readonly about?: Topic;
+  readonly seeds: Interval;
+  readonly jobs: number;
+  readonly output: OutputFormat;
+}
+
+export function addMutants(root: Command): void {
+  root
+    .command("mutants")
+    .description("Plant bugs, and count the seeds until an oracle finds each. Exit 0: all were found, 1: not all.")
+    .argument("[name...]", "mutants or whole areas; all unless given")
+    .option("--list", "name them and play nothing", false)
+    .addOption(new Option("--seeds <a..b>", "give up after these").argParser(interval).default([1, 10_000], "1..10000"))
+    .addOption(new Option("--about <topic>", "play this topic instead of each mutant's own").choices(topics))
+    .option("--catalog <file>", "bugs of your own; their code is run")
+    .option("--jobs <n>", "try so many mutants at once; the output stays in order", workers, 1)
+    .option("-o, --output <format>", "text, json or jsonl", format, "text")
+    .addHelpText(
+      "after",
+      `
+Each bug is built into a simulator of its own, in memory, from the sources of this checkout. It plays the scenarios of
+vigosim fuzz. A seed kills the mutant when it fails with the bug and passes without it.
+
+Examples:
+  vigosim mutants --jobs 4
+  vigosim mutants standby --seeds 1..2000`,
+    )
+    .action((names: string[], options: MutantsOptions) => mutants(names, options));
+}
+
+async function mutants(names: readonly string[], options: MutantsOptions): Promise<void> {
+  const root = dirname(shippedFolder());
+  const chosen = choose(root, names, options);
+  if (typeof chosen === "string") {
+    process.stderr.write(`${chosen}\n`);
+    process.exitCode = 2;
+    return;
+  }
+  const labels = ({ area, name, about }: Pick<Mutant, "area" | "name" | "about">): string =>
+    `${area.padEnd(10)} ${name.padEnd(30)} ${about.padEnd(10)}`;
+  const rows: object[] = [];
+  const print = (row: object, lines: readonly string[]): void => {
+    rows.push(row);
+    if (options.output === "jsonl") process.stdout.write(jsonLine(row));
+    if (options.output === "text") for (const line of lines) process.stdout.write(`${sanitizeForTerminal(line)}\n`);
+  };
+  if (options.list) for (const { sources: _, ...row } of chosen) print(row, [`${labels(row)} ${row.bug}`]);
+  else {
+    let killed = 0;
+    for (const trial of limited(chosen, options.jobs, (mutant) => tryMutant(root, mutant, options.seeds))) {
+      const report = await trial;
+      print(report, [`${labels(report)} ${resultText(report)}`, ...failingLines(report)]);
+      if (report.result === "killed") killed++;
+    }
+    if (options.output === "text") process.stdout.write(`${killed} of ${chosen.length} killed\n`);
+    if (killed < chosen.length) process.exitCode = 1;
+  }
+  if (options.output === "json") process.stdout.write(jsonText({ mutants: rows }));
+}
+
+/** The mutants that were asked for, or the text of a refusal. */
+function choose(root: string, names: readonly string[], { catalog, about }: MutantsOptions): Mutant[] | string {
+  if (!isCheckout(root)) return "SOURCES_MISSING: Bugs are planted in the sources. Next: run this in a checkout";
+  const { mutants: all, problems } = readCatalog(catalog ?? join(root, shippedCatalog), root);
+  if (problems.length > 0) return problems.map((problem) => problemText(problem)).join("\n");
+  if (all.length === 0) return `MUTANT_INVALID: The catalog has no mutants. Next: see ${shippedCatalog} for examples`;
+  const known = all.flatMap(({ name, area }) => [name, area]);
+  const unknown = names.find((name) => !known.includes(name));
+  if (unknown !== undefined) {
+    const next = `vigosim mutants ${closestWord(unknown, known) ?? "--list"}`;
+    return `BAD_USAGE: No mutant or area is called ${sanitizeForTerminal(quoted(unknown), 100)}. Next: ${next}`;
+  }
+  return all
+    .filter(({ name, area }) => names.length === 0 || names.includes(name) || names.includes(area))
+    .map((mutant) => ({ ...mutant, about: about ?? mutant.about }));
+}
+
+/** The results for all items, of which at most `jobs` are worked on at once. */
+function limited<Item, Result>(items: Item[], jobs: number, work: (item: Item) => Promise<Result>): Promise<Result>[] {
+  const waiting: (() => void)[] = [];
+  return items.map(async (item, at) => {
+    if (at >= jobs) await new Promise<void>((begin) => waiting.push(begin));
+    return work(item).finally(() => waiting.shift()?.());
+  });
+}
+
+function resultText({ result, seeds_played: played, oracle, text }: MutantReport): string {
+  const seeds = `${played} ${played === 1 ? "seed" : "seeds"}`;
+  if (result === "survived") return `SURVIVED ${seeds}`;
+  return result === "broken" ? `BROKEN: ${text}` : `killed after ${seeds} by ${oracle}: ${text}`;
+}
+
+function failingLines({ about, failing_anyway: seeds }: MutantReport): string[] {
+  return seeds.slice(0, 3).map((seed) => `      fails without it too: vigosim fuzz --about ${about} --seed ${seed}`);
+}

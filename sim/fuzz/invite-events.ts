@@ -1,0 +1,24 @@
+/** Events of invites: several servers try one invite, which may be revoked, expired or void by then. */
+import { momentAfter } from "./event-group.ts";
+import type { EventGenerator, TimedEvent } from "./event-group.ts";
+
+const contested: EventGenerator = (context) => {
+  const { actors, random, nowMs } = context;
+  const minter = random.pickAny(actors.idle(nowMs));
+  if (minter === undefined) return null;
+  const strangers = actors.servers.filter(({ phase }) => phase === "out").map(({ name }) => name);
+  const [on, invite] = [minter.name, `at-${nowMs}-${random.between(0, 999)}`];
+  const bound = random.percent(25) ? { for: random.pick(strangers) } : {};
+  const events: TimedEvent[] = [{ atMs: nowMs, event: { do: "invite", on, as: invite, ttl: "1m", ...bound } }];
+  const usedMs = momentAfter(context, 100, 90_000);
+  const aroundUse = (): number => usedMs + random.between(0, random.pick([5, 3_000]));
+  if (random.percent(30)) events.push({ atMs: aroundUse(), event: { do: "revoke", on, invite } });
+  if (random.percent(20)) events.push({ atMs: aroundUse(), event: { fault: "restart", bolt: on } });
+  for (let left = random.between(1, 3); left > 0; left--) {
+    const [bolt, via] = [random.pick(strangers), random.pick(actors.members()).name];
+    events.push({ atMs: aroundUse(), event: { do: "join", bolt, with: invite, via, retry: "5s" } });
+  }
+  return events;
+};
+
+export const inviteEvents: readonly EventGenerator[] = [contested];

@@ -1,0 +1,70 @@
+/** Reads a catalog of planted bugs, and applies each to the text of its sources in memory (MU-1, MU-2). */
+import { readFileSync, statSync } from "node:fs";
+import { join } from "node:path";
+import { z } from "zod";
+import type { Problem } from "../../src/adapters/yaml/problem.ts";
+import { readYaml } from "../../src/adapters/yaml/read-yaml.ts";
+import { topics } from "../fuzz/generated-scenario.ts";
+import type { Topic } from "../fuzz/generated-scenario.ts";
+import { name } from "../scenario/fields.ts";
+
+/** The catalog that ships, from the top of a checkout. */
+export const shippedCatalog = "sim/mutants/catalog.yaml";
+
+const editSchema = z.strictObject({
+  in: z.string().regex(/^src(?:\/[\w-]+)+\.ts$/u, "A bug is planted in a TypeScript file below src."),
+  replace: z.string().trim().min(1).max(2_000),
+  with: z.string().max(2_000),
+});
+
+const entrySchema = editSchema.extend({
+  bug: z.string().min(1).max(200),
+  about: z.enum(topics),
+  /** Further edits, where a second check would hide the first. */
+  and: z.array(editSchema).max(10).default([]),
+});
+
+const schema = z.record(name("An area."), z.record(name("A mutant."), entrySchema));
+
+export interface Mutant {
+  readonly name: string;
+  readonly area: string;
+  readonly bug: string;
+  /** The topic of random scenarios that is to find it. */
+  readonly about: Topic;
+  /** The changed text of each source, by absolute path. */
+  readonly sources: ReadonlyMap<string, string>;
+}
+
+/** The mutants of a catalog for the checkout at `root`, and a problem for each edit that does not apply there. */
+export function readCatalog(
+  file: string,
+  root: string,
+): { readonly mutants: readonly Mutant[]; readonly problems: readonly Problem[] } {
+  const read = readYaml(readFileSync(file, "utf8"), { file, schema, code: "MUTANT_INVALID" });
+  if (!read.ok) return { mutants: [], problems: read.problems };
+  const problems: Problem[] = [];
+  const mutants = Object.entries(read.value).flatMap(([area, entries]) =>
+    Object.entries(entries).map(([name, entry]): Mutant => {
+      const sources = new Map<string, string>();
+      for (const edit of [entry, ...entry.and]) {
+        const path = join(root, edit.in);
+        const parts = (sources.get(path) ?? textOf(path)).split(anySpacing(edit.replace));
+        sources.set(path, parts.join(edit.with));
+        const message = `The text to replace has to occur once in ${edit.in}, and occurs ${parts.length - 1} times.`;
+        if (parts.length !== 2) problems.push(read.problemAt([area, name], { message, value: edit.replace }));
+      }
+      return { name, area, bug: entry.bug, about: entry.about, sources };
+    }),
+  );
+  return { mutants, problems };
+}
+
+function textOf(path: string): string {
+  return statSync(path, { throwIfNoEntry: false })?.isFile() === true ? readFileSync(path, "utf8") : "";
+}
+
+/** Matches the text wherever the formatter breaks its lines. */
+function anySpacing(text: string): RegExp {
+  return new RegExp(text.replaceAll(/[$()*+.?[\\\]^{|}]/gu, "\\$&").replaceAll(/\s+/gu, "\\s+"), "u");
+}

@@ -1,0 +1,204 @@
+# Planted bugs for vigosim mutants, by area. docs/MUTANTS.md explains the fields.
+merge:
+  first-profile-stays:
+    bug: A newer profile of a bolt is ignored.
+    about: fleet
+    in: src/core/roster/roster.ts
+    replace: current === undefined || compareProfiles(profile, current) > 0
+    with: current === undefined
+  digest-keeps-old-profiles:
+    bug: The digest of a roster misses a changed profile.
+    about: fleet
+    in: src/core/roster/roster.ts
+    replace: this.#digester.forgetProfiles();
+    with: ""
+  waiting-rows-not-stored:
+    bug: A row that waited for another is merged without being stored.
+    about: all
+    in: src/core/bolt/intake.ts
+    replace: due.push(...this.#roster.waitingFor(row.message.id));
+    with: ""
+
+view:
+  elder-cannot-remove:
+    bug: Only the recovery key removes a member.
+    about: membership
+    in: src/core/roster/walk.ts
+    replace: if (!isOlder && !recoveryRowCounts(
+    with: if (!recoveryRowCounts(
+  leave-keeps-old-view:
+    bug: A LEAVE does not renew the cached list of members.
+    about: membership
+    in: src/core/roster/extend-walk.ts
+    replace: 'case "leave": return undefined;'
+    with: 'return undefined; case "leave": continue;'
+  routing-misses-fence:
+    bug: The cached routing outlives a takeover or a return.
+    about: fleet
+    in: src/core/roster/roster.ts
+    replace: "&& equalKeys(previous.fenced, fenced)"
+    with: ""
+  unpin-ignored:
+    bug: A pin cannot be taken back.
+    about: fleet
+    in: src/core/roster/computed-view.ts
+    replace: pins.delete(body.hostname);
+    with: ""
+
+tokens:
+  invite-spent-twice:
+    bug: A spent invite admits another key.
+    about: invites
+    in: src/core/rooms/membership/claim-check.ts
+    replace: if (spent !== undefined)
+    with: if (false)
+  revoked-invite-admits:
+    bug: A revoked invite still admits.
+    about: invites
+    in: src/core/rooms/membership/claim-check.ts
+    replace: if (invite.revoked !== null)
+    with: if (false)
+  expired-invite-admits:
+    bug: An invite is good for a minute too long.
+    about: invites
+    in: src/core/rooms/membership/claim-check.ts
+    replace: world.wallMs >= invite.expiresMs
+    with: world.wallMs >= invite.expiresMs + 60_000
+  invite-outlives-restart:
+    bug: A bearer invite is good after a restart of its minter.
+    about: invites
+    in: src/core/rooms/membership/claim-check.ts
+    replace: "!world.ownIncarnations.has(invite.incarnation)"
+    with: "false"
+
+gossip:
+  no-jump:
+    bug: A bolt from a backup stays below its forgotten incarnation.
+    about: membership
+    in: src/core/rooms/gossip/received-beacons.ts
+    replace: 'ctx.offer({ type: "jump", above: message.incarnation });'
+    with: ""
+  past-beacon-ignored:
+    bug: A bolt from a backup does not ask what became of its fleet.
+    about: all
+    in: src/core/rooms/gossip/received-beacons.ts
+    replace: if (message.fleet.root === ctx.world.fleetHead().root) return;
+    with: return;
+  fleet-version-stays:
+    bug: A changed fleet is announced under its old version.
+    about: fleet
+    in: src/core/rooms/envoys/own-fleet.ts
+    replace: "version: version.version + 1"
+    with: "version: version.version"
+
+freshness:
+  relay-hides-age:
+    bug: A relay passes an old beacon on as new.
+    about: membership
+    in: src/core/rooms/gossip/freshness.ts
+    replace: "heldMs: Math.ceil(toMs(age))"
+    with: "heldMs: 0"
+  held-time-ignored:
+    bug: The age of a relayed beacon counts from its arrival.
+    about: membership
+    in: src/core/rooms/gossip/received-beacons.ts
+    replace: peer.at = micros(world.now - held);
+    with: peer.at = world.now;
+  repeat-refreshes:
+    bug: A beacon that comes again counts as a sign of life.
+    about: membership
+    in: src/core/rooms/gossip/received-beacons.ts
+    replace: Math.min(peer.at, ctx.world.now - held)
+    with: ctx.world.now
+
+placement:
+  serves-any-placement:
+    bug: An agent on record is served whatever placement it presents.
+    about: fleet
+    in: src/core/rooms/envoys/check-in.ts
+    replace: "|| !isSamePlacement(served.placement, held)"
+    with: ""
+  adopts-from-the-living:
+    bug: A bolt adopts the envoy of one that nobody declared dead.
+    about: fleet
+    in: src/core/rooms/envoys/placement-transitions.ts
+    replace: "|| !context.mayAdopt(held.owner)"
+    with: ""
+  adoption-keeps-fence:
+    bug: An adoption does not raise the fence.
+    about: all
+    in: src/core/fleet-model/placement.ts
+    replace: "fence: held.fence + 1"
+    with: "fence: held.fence"
+  hand-over-keeps-generation:
+    bug: A hand-over does not raise the generation.
+    about: fleet
+    in: src/core/fleet-model/placement.ts
+    replace: "generation: held.generation + 1"
+    with: "generation: held.generation"
+
+store:
+  failed-write-acknowledged:
+    bug: A write that the disk refused counts as stored.
+    about: all
+    in: src/core/driver/driver.ts
+    replace: 'if (failure === null) this.#feed({ type: "stored"'
+    with: 'if (true) this.#feed({ type: "stored"'
+  assignment-not-stored:
+    bug: A signed assignment leaves its record out of the transaction.
+    about: fleet
+    in: src/core/driver/driver.ts
+    replace: '[{ type: "envoy", record: signed.record, assignment: signed.assignment }]'
+    with: "[]"
+  rows-of-others-not-stored:
+    bug: Rows of other bolts are kept in memory only.
+    about: membership
+    in: src/core/bolt/intake.ts
+    replace: "[...rowWrites, ...profileWrites]"
+    with: profileWrites
+
+restart:
+  incarnation-without-chance:
+    bug: Two starts from one backup draw the same incarnation.
+    about: all
+    in: src/core/rooms/incarnation.ts
+    replace: above + 1 + random.below(spread)
+    with: above + 1
+  last-row-not-loaded:
+    bug: A start loads all rows but the last.
+    about: membership
+    in: src/core/bolt/world.ts
+    replace: roster.merge(boot.saved.rows);
+    with: roster.merge(boot.saved.rows.slice(0, -1));
+  moves-not-loaded:
+    bug: A start forgets the envoys that were handed over.
+    about: fleet
+    in: src/adapters/store/stored-state.ts
+    replace: "envoys: [...this.#envoys.values()]"
+    with: 'envoys: [...this.#envoys.values()].filter(({ record }) => record.state.type !== "moved")'
+
+policy:
+  oldest-policy-served:
+    bug: The oldest policy is served instead of the newest.
+    about: policy
+    in: src/core/rooms/policy/history.ts
+    replace: accepted.findLast(({ tree })
+    with: accepted.find(({ tree })
+  fetch-never-ends:
+    bug: After a failed request for a policy no other bolt is asked.
+    about: policy
+    in: src/core/rooms/policy/fetch.ts
+    replace: if (page === null) return fetchFromNext(room, fetch, ctx);
+    with: if (page === null) return;
+  same-bytes-same-version:
+    bug: A version with the bytes of the served one does not become live.
+    about: policy
+    in: src/core/rooms/policy/policy.ts
+    replace: "&& policy.row === best.row && policy.version === best.version"
+    with: ""
+  agent-keeps-first-catalog:
+    bug: An agent that has any catalog is told that nothing is new.
+    about: policy
+    in: src/core/rooms/envoys/check-in.ts
+    replace: seen.fingerprint === fingerprint
+    with: Boolean(fingerprint)

@@ -1,0 +1,49 @@
+/** `vigosim mutants` as a process. */
+import { spawnSync } from "node:child_process";
+import { statSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import type { MutantReport } from "../../sim/cli/mutant-trial.ts";
+import { tempFolder } from "../support/temp-folder.ts";
+
+const root = join(import.meta.dirname, "..", "..");
+const program = join(root, ".build", "run", "sim", "main.js");
+
+function mutants(...args: readonly string[]): { status: number | null; stdout: string; stderr: string } {
+  return spawnSync(process.execPath, [program, "mutants", ...args], { encoding: "utf8" });
+}
+
+function reportsIn(stdout: string): readonly MutantReport[] {
+  return (JSON.parse(stdout) as { mutants: MutantReport[] }).mutants;
+}
+
+test("MU-2 MU-3 SM-9 oracles kill planted bugs, which reach no file", () => {
+  const files = [program, join(root, "src/core/rooms/policy/history.ts")];
+  const before = files.map((file) => statSync(file).mtimeMs);
+  const oracles = { "invite-spent-twice": "I3", "oldest-policy-served": "I17" };
+  const { status, stdout } = mutants(...Object.keys(oracles), "--seeds", "1..200", "--jobs", "2", "-o", "json");
+  expect(Object.fromEntries(reportsIn(stdout).map(({ name, oracle }) => [name, oracle]))).toEqual(oracles);
+  for (const report of reportsIn(stdout)) expect(report.seeds_to_kill).toBe(report.seed);
+  expect([status, files.map((file) => statSync(file).mtimeMs)]).toEqual([0, before]);
+});
+
+test("MU-3 a mutant that survives, does not compile or throws is not killed", () => {
+  const catalog = join(tempFolder(), "bugs.yaml");
+  const edit = { bug: "A bug.", about: "policy", in: "src/core/rooms/incarnation.ts", replace: "above + 1" };
+  const restart = {
+    harmless: { ...edit, with: "1 + above" },
+    unfinished: { ...edit, with: "((" },
+    throwing: { ...edit, with: "nowhere" },
+  };
+  writeFileSync(catalog, JSON.stringify({ restart }));
+  const { status, stdout } = mutants("--catalog", catalog, "--seeds", "1..2");
+  expect(stdout).toMatch(/SURVIVED 2 seeds\n.*BROKEN: Build failed.*\n.*BROKEN: .*nowhere is not defined\n0 of 3 killed/u);
+  expect(status).toBe(1);
+});
+
+test("MU-3 areas and names choose mutants, and a misspelled one is refused", () => {
+  const listed = reportsIn(mutants("tokens", "no-jump", "--list", "-o", "json").stdout);
+  expect(new Set(listed.map(({ area }) => area))).toEqual(new Set(["tokens", "gossip"]));
+  const { status, stderr } = mutants("tokns");
+  expect([status, stderr]).toEqual([2, expect.stringMatching(/^BAD_USAGE: .*Next: vigosim mutants tokens/u)]);
+});
