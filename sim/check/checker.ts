@@ -20,6 +20,7 @@ import { ownersOf, probesOf, scanFindings } from "./owners.ts";
 import { Placements } from "./placements.ts";
 import type { HandOver } from "./placements.ts";
 import { policyFindings } from "./policies.ts";
+import { Restarts } from "./restarts.ts";
 import type { Finding } from "./roster-checks.ts";
 import { memberFindings, setName, tokenFindings } from "./roster-checks.ts";
 import type { Violation } from "./violation.ts";
@@ -48,6 +49,7 @@ export class Checker {
   readonly #violations = new Violations();
   readonly #ages = new Ages();
   readonly #logs = new Logs();
+  readonly #restarts = new Restarts();
   readonly #placements = new Placements();
   readonly #fleets = new Fleets();
   readonly #acknowledged: Acknowledged[] = [];
@@ -69,6 +71,7 @@ export class Checker {
   readonly watch: Watch<SimProcess> = (process, input, _now, effects) => {
     const world = required(this.#world, "the checker is not attached to a world");
     this.#report(process, this.#logs.watch(process, input));
+    if (input.type === "start") this.#report(process, this.#restarts.onStart(process));
     this.#ages.watch(process, world.loop.nowUs, input, effects);
   };
 

@@ -1,6 +1,6 @@
 /**
  * I5: a bolt never writes a number twice. Within one process and one spanner seq grows; over all its lives no two of
- * its rows share (incarnation, seq), whatever disk it started from.
+ * its rows in one spanner share (incarnation, seq), whatever disk it started from.
  */
 import type { Input } from "../../src/core/bolt/machine.ts";
 import type { RowId } from "../../src/core/kernel/id.ts";
@@ -26,7 +26,7 @@ export class Logs {
   #row(process: SimProcess, row: Pick<Row, "id" | "genesis" | "incarnation" | "seq">): Finding[] {
     const found: Finding[] = [];
     const genesis = row.genesis ?? row.id;
-    const name = `${process.id} ${row.incarnation} ${row.seq}`;
+    const name = `${genesis} ${process.id} ${row.incarnation} ${row.seq}`;
     const earlier = this.#written.get(name);
     if (earlier !== undefined && earlier !== row.id) {
       found.push(["I5", `wrote two rows at incarnation ${row.incarnation}, seq ${row.seq}`]);

@@ -10,7 +10,7 @@ import type { Hostname } from "../../src/core/pattern/hostname.ts";
 import type { BoltId } from "../../src/core/kernel/id.ts";
 import type { Roster } from "../../src/core/roster/roster.ts";
 import { compareRows } from "../../src/core/roster/row.ts";
-import type { Age, Member } from "../../src/core/roster/view.ts";
+import type { Age } from "../../src/core/roster/view.ts";
 import type { Finding } from "./roster-checks.ts";
 
 interface Claim {
@@ -68,9 +68,9 @@ export function scanFindings(
   return found;
 }
 
-/** The hostnames pinned to an active bolt, by the last counting PIN of each. */
+/** Who takes the pinned hostnames, by the last counting PIN of each. */
 function pinsOf(roster: Roster): ReadonlyMap<Hostname, BoltId> {
-  const active = new Set(activeOf(roster).map(({ id }) => id));
+  const takers = takersOf(roster);
   const byId = new Map(roster.view().admitted.map((member) => [member.id, member]));
   const pins = new Map<Hostname, BoltId>();
   for (const { message } of roster.index.pins()) {
@@ -82,25 +82,36 @@ function pinsOf(roster: Roster): ReadonlyMap<Hostname, BoltId> {
       heir = standing?.status === "left" ? standing.successor : null;
       bolt = heir ?? bolt;
     }
-    if (bolt === null || !active.has(bolt)) pins.delete(body.hostname);
-    else pins.set(body.hostname, bolt);
+    const taker = bolt === null ? undefined : takers.get(bolt);
+    if (taker === undefined) pins.delete(body.hostname);
+    else pins.set(body.hostname, taker);
   }
   return pins;
 }
 
-function activeOf(roster: Roster): readonly Member[] {
-  const { members, fenced } = roster.view();
-  return members.filter(({ id }) => {
-    return !fenced.has(id) && (roster.profile(id)?.message.state ?? "active") === "active";
-  });
+/** Who gets the hostnames of each member: itself while it is active, else its standby while that is (SB-14). */
+function takersOf(roster: Roster): ReadonlyMap<BoltId, BoltId> {
+  const { members, fenced, namings } = roster.view();
+  const ids = members.map(({ id }) => id);
+  const active = new Set(
+    ids.filter((id) => !fenced.has(id) && (roster.profile(id)?.message.state ?? "active") === "active"),
+  );
+  const takers = new Map<BoltId, BoltId>();
+  for (const id of ids) {
+    const standby = namings.get(id)?.standby ?? id;
+    if (active.has(id)) takers.set(id, id);
+    else if (active.has(standby) && namings.get(standby)?.primaries.includes(id) === true) takers.set(id, standby);
+  }
+  return takers;
 }
 
-/** Claims of active members, the oldest first, and of one age as their bolt lists them. */
+/** Claims that somebody takes, the oldest first, and of one age as their bolt lists them. */
 function claimsOf(roster: Roster): Claim[] {
-  const claims = activeOf(roster).flatMap(({ id, patterns }) =>
+  const takers = takersOf(roster);
+  const claims = roster.view().members.flatMap(({ id, patterns }) =>
     patterns.flatMap(({ pattern, age }): Claim[] => {
-      const parsed = parsePattern(pattern);
-      return parsed.ok ? [{ bolt: id, age, pattern: parsed.value }] : [];
+      const [parsed, bolt] = [parsePattern(pattern), takers.get(id)];
+      return parsed.ok && bolt !== undefined ? [{ bolt, age, pattern: parsed.value }] : [];
     }),
   );
   return claims.sort((a, b) => compareRows(a.age, b.age));

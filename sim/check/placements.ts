@@ -2,7 +2,13 @@
  * I1: an agent gets policies only from the owner in its placement; at the end exactly one bolt serves it. I5: the
  * placement on an agent's disk never falls. Uses those disks, the bolts' records and answers in transit, never reports.
  */
-import { comparePlacements, isSamePlacement } from "../../src/core/fleet-model/placement.ts";
+import {
+  adoptedBy,
+  compareHeights,
+  comparePlacements,
+  handedTo,
+  isSamePlacement,
+} from "../../src/core/fleet-model/placement.ts";
 import type { Placement } from "../../src/core/fleet-model/placement.ts";
 import { placementOf } from "../../src/core/fleet-model/record.ts";
 import type { BoltId, EnvoyId } from "../../src/core/kernel/id.ts";
@@ -15,6 +21,8 @@ import type { EnvoyRecord } from "../../src/core/fleet-model/record.ts";
 export interface HandOver {
   readonly envoy: EnvoyId;
   readonly placement: Placement;
+  /** The source as the order names it; scenarios give its key. */
+  readonly from?: string | null;
 }
 
 /** The number of check-in intervals within which a healthy agent is served again. */
@@ -23,7 +31,7 @@ const servedWithin = 3;
 export class Placements {
   readonly #highest = new Map<SimEnvoy, Placement>();
   /** The last acknowledged hand-over of each envoy, with the bolt that acknowledged it. */
-  readonly #handOvers = new Map<EnvoyId, { readonly by: SimProcess; readonly placement: Placement }>();
+  readonly #handOvers = new Map<EnvoyId, HandOver & { readonly by: SimProcess }>();
 
   /** The owners of each envoy at the times its disk was restored. */
   readonly #earlierOwners = new Map<SimEnvoy, Set<BoltId>>();
@@ -86,8 +94,8 @@ export class Placements {
   }
 
   /** Registers an acknowledged hand-over. */
-  acknowledge(by: SimProcess, { envoy, placement }: HandOver): void {
-    this.#handOvers.set(envoy, { by, placement });
+  acknowledge(by: SimProcess, handOver: HandOver): void {
+    this.#handOvers.set(handOver.envoy, { ...handOver, by });
   }
 
   /** I2 for hand-overs, at the end: a running agent has followed the last one, or a later one. */
@@ -101,7 +109,8 @@ export class Placements {
       const held = envoy.placement();
       if (handOver === undefined || held === null || isExcused(envoy, envoys, healthy, all)) return [];
       // A restored source may have handed it to another bolt instead, which is as good.
-      if (comparePlacements({ ...held, owner: handOver.placement.owner }, handOver.placement) >= 0) return [];
+      const order = compareHeights(held, handOver.placement);
+      if (order > 0 || (order === 0 && held.owner !== handOver.from)) return [];
       // The current owner has forgotten the acknowledged hand-over.
       const source = healthy.find(({ id }) => id === held.owner) ?? handOver.by;
       return [[source, ["I2", `handed ${envoy.hostname} over, and its agent never heard of it`]] as const];
@@ -179,8 +188,13 @@ function isTakenOut(envoy: SimEnvoy, healthy: readonly SimProcess[], all: readon
   if (held === null) return false;
   if (envoy.removedPlacement !== null && comparePlacements(envoy.removedPlacement, held) >= 0) return true;
   const off = envoy.saved?.isRemoved === true ? all.filter((one) => one.id === held.owner && !one.isUp()) : [];
+  // At a standby a removal also ends the placement by which the agent was sent there (SB-16).
+  const isAtStandby = all.some(({ id, config }) => id === held.owner && (config.peers?.standbyOf.length ?? 0) > 0);
+  const ends = (last: Placement): boolean =>
+    comparePlacements(last, held) >= 0 ||
+    (isAtStandby && [adoptedBy, handedTo].some((next) => isSamePlacement(next(last, held.owner), held)));
   const isOut = (record: EnvoyRecord | undefined): boolean =>
-    record?.envoy === envoy.id && record.state.type === "removed" && comparePlacements(record.state.last, held) >= 0;
+    record?.envoy === envoy.id && record.state.type === "removed" && ends(record.state.last);
   return (
     healthy.some((process) => isOut(process.bolt()?.ledger.get(envoy.id)?.record)) ||
     off.some(({ disk }) => disk.saved().envoys.some(({ record }) => isOut(record)))

@@ -39,5 +39,5 @@ function isBehind(envoy: SimEnvoy, bolt: Bolt): boolean {
   if (envoy.servedBy !== bolt || envoy.refusal !== null || envoy.lostAnswerType !== null) return false;
   const served = bolt.served.get(envoy.id);
   if (served === undefined || !envoy.isHealthy()) return false;
-  return envoy.work?.policy?.catalog.fingerprint !== bolt.policy?.catalogFor(served.hostname).fingerprint;
+  return envoy.work?.policy?.catalog?.fingerprint !== bolt.policy?.catalogFor(served.hostname)?.fingerprint;
 }

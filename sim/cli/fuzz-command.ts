@@ -64,6 +64,7 @@ Topics:
   policy      policies are published and rolled back, machines are edited, answers of all bolts compared
   invites     servers race for invites that are revoked, expire, or outlive the process that made them
   all         membership, fleet and policy at once
+  standby     a pair fails over and comes back; disks and copies fill up, are lost or put back
 In each of them bolts also crash, stand still, and are cut off from each other.
 
 Examples:

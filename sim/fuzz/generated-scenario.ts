@@ -14,6 +14,8 @@ import { inviteOf, membershipEvents } from "./membership-events.ts";
 import { policyEvents } from "./policy-events.ts";
 import { momentText } from "./event-group.ts";
 import type { EventGroup, EventGenerator, TimedEvent } from "./event-group.ts";
+import { standbyWorld } from "./standby-world.ts";
+import type { Setup } from "./standby-world.ts";
 import { temporaryFaults } from "./temporary-faults.ts";
 
 /** The generators of each topic; temporary faults belong to all of them. */
@@ -25,8 +27,8 @@ const generatorsByTopic = {
   all: [membershipEvents, fleetEvents, fleetEvents, policyEvents],
 } as const satisfies Readonly<Record<string, readonly (readonly EventGenerator[])[]>>;
 
-export type Topic = keyof typeof generatorsByTopic;
-export const topics = Object.keys(generatorsByTopic) as Topic[];
+export type Topic = keyof typeof generatorsByTopic | "standby";
+export const topics = [...Object.keys(generatorsByTopic), "standby"] as Topic[];
 
 export interface GeneratedScenario {
   readonly about: Topic;
@@ -34,6 +36,7 @@ export interface GeneratedScenario {
   /** The number of servers; the first `members` of them join before the events. */
   readonly servers: number;
   readonly members: number;
+  readonly setup?: Setup;
   readonly eventGroups: readonly EventGroup[];
   /** The time for faults: after the admissions, and before the repairs. */
   readonly faultsMs: readonly [begin: number, end: number];
@@ -46,6 +49,7 @@ const beginMs = 60_000;
 /** The scenario of a seed, always the same. */
 export function generateScenario(about: Topic, seed: number): GeneratedScenario {
   const random = new ScenarioRandom(seed);
+  if (about === "standby") return { about, seed, ...standbyWorld(random) };
   const [members, spares] = [
     random.between(3, 5),
     about === "membership" || about === "all" ? random.between(0, 2) : about === "invites" ? 4 : 0,
@@ -107,12 +111,13 @@ function admissions({ members, eventGroups: groups }: GeneratedScenario): EventG
 }
 
 function fileContent(generated: GeneratedScenario): object {
-  const { about, seed, servers, eventGroups: groups } = generated;
-  const steps = [...admissions(generated), ...groups.flat()].toSorted((a, b) => a.atMs - b.atMs);
+  const { about, seed, servers, setup, eventGroups: groups } = generated;
+  const steps = [...(setup?.steps ?? admissions(generated)), ...groups.flat()].toSorted((a, b) => a.atMs - b.atMs);
   return {
     name: `fuzz ${about} ${seed}`,
     seed,
-    bolts: { count: servers, tier1: "5s", tier2: "1m", checkin: "10s" },
+    bolts: { count: servers, tier1: "5s", tier2: "1m", checkin: "10s", ...(setup && { each: setup.each }) },
+    ...(setup && { settle: setup.settle }),
     steps: steps.map(({ atMs, event }) => ({ at: momentText(atMs), ...event })),
   };
 }

@@ -33,8 +33,8 @@ function withoutLast(generated: GeneratedScenario): GeneratedScenario {
   return { ...generated, servers, members: Math.min(generated.members, servers) };
 }
 
-function serversNamed({ eventGroups: groups }: GeneratedScenario): number {
-  const named = JSON.stringify(groups).matchAll(/\bb(\d+)\b/gu);
+function serversNamed({ eventGroups: groups, setup }: GeneratedScenario): number {
+  const named = JSON.stringify([groups, setup]).matchAll(/\bb(\d+)\b/gu);
   return Math.max(1, ...Array.from(named, ([, number]) => Number(number)));
 }
 

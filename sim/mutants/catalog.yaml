@@ -147,7 +147,7 @@ store:
   assignment-not-stored:
     bug: A signed assignment leaves its record out of the transaction.
     about: fleet
-    in: src/core/driver/driver.ts
+    in: src/core/driver/drafts.ts
     replace: '[{ type: "envoy", record: signed.record, assignment: signed.assignment }]'
     with: "[]"
   rows-of-others-not-stored:
@@ -202,3 +202,105 @@ policy:
     in: src/core/rooms/envoys/check-in.ts
     replace: seen.fingerprint === fingerprint
     with: Boolean(fingerprint)
+
+standby:
+  sb-1-serves-from-copy:
+    bug: The standby takes the records of the copy for its own.
+    about: standby
+    in: src/core/rooms/envoys/copy-lookup.ts
+    replace: if (latest === undefined) return false;
+    with: if (!latest) return false; if (!mustWait(room, envoy)) writeRecords(room, [latest], ctx); return true;
+  sb-2-takes-over-as-primary:
+    bug: A promoted standby serves under the key of its primary.
+    about: standby
+    in: src/core/rooms/envoys/placement-transitions.ts
+    replace: 'const state: Granted = { type: "granted", how: "adopted"'
+    with: 'return acceptReceipt(undefined, presented); const state = { how: "adopted"'
+  sb-3-number-alone:
+    bug: Positions are compared by their numbers.
+    about: standby
+    in: src/core/copy/history.ts
+    replace: "digest === undefined ? timeline === position.timeline : digest === position.digest"
+    with: "true"
+  sb-4-sent-before-sync:
+    bug: A commit is sent before it is on the primary's disk.
+    about: standby
+    in: src/core/driver/copying-store.ts
+    replace: if (failure === null && entry !== null) this.#offer(entry);
+    with: ""
+    and:
+      - in: src/core/driver/copying-store.ts
+        replace: this.#ports.store.commit(all,
+        with: if (entry !== null) { this.#offer(entry); this.#onDurable(); } this.#ports.store.commit(all,
+  sb-5-answered-before-sync:
+    bug: The standby acknowledges entries before they are on its disk.
+    about: standby
+    in: src/core/driver/keeper-driver.ts
+    replace: this.#perform(action.operation, reply);
+    with: 'this.#perform(action.operation, reply); if (action.operation.to === "copy") reply({ type: "synced" });'
+  sb-5-answer-of-old-stream:
+    bug: An outcome from before a new stream or a reseed still counts.
+    about: standby
+    in: src/core/driver/sender-driver.ts
+    replace: if (session !== this.#session) return;
+    with: ""
+  sb-6-falls-back:
+    bug: After five seconds writes stop waiting for the standby.
+    about: standby
+    in: src/core/driver/replication.ts
+    replace: "?? 0, this.#isSynchronous());"
+    with: "?? 0, this.#isSynchronous() && !this.isStalled());"
+  sb-7-starts-ahead:
+    bug: A primary starts before its standby has all its writes.
+    about: standby
+    in: src/core/driver/replication.ts
+    replace: if (this.#isSynchronous()) return isLevel;
+    with: if (this.#isSynchronous()) return sender.acknowledged !== null;
+  sb-7-takes-nothing-back:
+    bug: A primary from a backup does not take back what the copy has.
+    about: standby
+    in: src/core/copy/sender.ts
+    replace: if (mayTakeBack(copy, view))
+    with: if (view.head === null && mayTakeBack(copy, view))
+  sb-9-seeds-in-place:
+    bug: A seed begins by deleting the old copy.
+    about: standby
+    in: src/adapters/store/stored-copies.ts
+    replace: 'case "begin-seed":'
+    with: 'case "begin-seed": this.whole.delete(bolt);'
+  sb-9-whole-too-early:
+    bug: A seed counts as whole before the journal is replayed.
+    about: standby
+    in: src/core/copy/sender.ts
+    replace: if (phase.at.number < phase.end.number)
+    with: if (false)
+  sb-10-reseeds-unasked:
+    bug: A copy that has more than its primary is seeded anew.
+    about: standby
+    in: src/core/copy/sender.ts
+    replace: onFailure(sender, copyDiverged(copy.position), view.now);
+    with: beginSeed(sender);
+  sb-14-no-heir:
+    bug: The hostnames of a fenced primary do not go to its standby.
+    about: standby
+    in: src/core/roster/routing.ts
+    replace: this.input.standbys.get(owner.bolt)
+    with: undefined
+  sb-15-third-bolt-adopts:
+    bug: A bolt without the copy adopts the machines of a dead primary.
+    about: standby
+    in: src/core/rooms/envoys/send-on.ts
+    replace: view.standbys.get(state.base.owner)
+    with: undefined
+  sb-16-removals-ignored:
+    bug: The standby does not ask its copy who was taken out.
+    about: standby
+    in: src/core/rooms/envoys/copy-lookup.ts
+    replace: 'state.type === "removed" ? state : null'
+    with: "null"
+  sb-17-names-ignored:
+    bug: The standby does not ask its copy who has a hostname.
+    about: standby
+    in: src/core/rooms/envoys/copy-lookup.ts
+    replace: return state.type !== "removed";
+    with: return false;

@@ -167,6 +167,7 @@ function heal(run: ScenarioRun): void {
   for (const process of run.world.processes) {
     process.resume();
     process.disk.fault = "none";
+    process.copies.isFull = false;
     process.start();
   }
   run.world.conditionsChanged();
@@ -227,10 +228,10 @@ function applyMachineFault(run: ScenarioRun, fault: MachineFault): void {
         process.start();
       });
     case "crash-loop":
-      for (let at: number = fault.at; at < fault.until; at += fault.every) world.at(at, () => restart(process));
+      for (let at: number = fault.at; at < fault.until; at += fault.every) world.at(at, () => process.restart());
       return then(() => process.start());
     case "restart":
-      return restart(process);
+      return process.restart();
     case "stop":
       process.run((driver) => driver.stop(stopTimeout));
       return then(() => process.start());
@@ -256,7 +257,10 @@ function applyMachineFault(run: ScenarioRun, fault: MachineFault): void {
 
 type DiskFault = Extract<
   MachineFault,
-  { fault: `disk-${string}` | "keep-image" | "old-image" | "wipe" | "clone" | "thief" | "flood" }
+  {
+    fault:
+      `${"disk" | "copy"}-${string}` | "lose-disk" | "keep-image" | "old-image" | "wipe" | "clone" | "thief" | "flood";
+  }
 >;
 
 function applyDiskFault(
@@ -276,7 +280,22 @@ function applyDiskFault(
     case "disk-slow":
       process.disk.slowUs = fault.by;
       return then(() => (process.disk.slowUs = 0));
+    case "copy-full":
+      process.copies.isFull = true;
+      return then(() => (process.copies.isFull = false));
+    case "copy-old-image":
+      process.crash(false);
+      process.copies.restore(run.copyImages.get(fault.image));
+      return process.start();
+    case "lose-disk":
+      // What a primary may forget depends on its copy (I15).
+      if (run.pairOf(process) === undefined) run.checker.exempt(process);
+      process.crash(true);
+      process.disk.restore(emptyDisk);
+      process.copies.restore();
+      return fault.until === undefined ? process.start() : then(() => process.start());
     case "keep-image":
+      run.copyImages.set(fault.as, process.copies.stored.copy());
       return void run.images.set(fault.as, process.disk.image());
     case "old-image":
     case "wipe":
@@ -311,11 +330,7 @@ function startClone(
   run.add(name, other);
   run.checker.exempt(process);
   run.checker.exempt(other);
+  run.pairOf(process)?.follow(other);
   other.disk.restore(image);
   other.start();
-}
-
-function restart(process: SimProcess): void {
-  process.crash(false);
-  process.start();
 }

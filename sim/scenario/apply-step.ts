@@ -3,6 +3,7 @@ import { assertNever } from "../../src/core/kernel/assert.ts";
 import { ofMs, toMs } from "../../src/core/kernel/time.ts";
 import type { Micros } from "../../src/core/kernel/time.ts";
 import type { AdminRequest } from "../../src/core/protocol/admin.ts";
+import { noPeers } from "../../src/core/protocol/pair.ts";
 import type { SimProcess } from "../world/process.ts";
 import type { HeldInvite, ScenarioRun, OperatorAnswer } from "./scenario-run.ts";
 import { queryFleet } from "./answers.ts";
@@ -56,7 +57,10 @@ export function applyStep(run: ScenarioRun, step: Step): void {
       return;
     }
     case "claim":
-      return claim(run, run.bolt(step.bolt), step.patterns, onAnswer);
+    case "set-sync":
+      return reload(run, step, onAnswer);
+    case "reseed":
+      return ask(run, step.on, { type: "peer-reseed", ...real }, onAnswer);
     case "repoint":
       return ask(run, step.on, { type: "repoint", bolt: run.bolt(step.bolt).id, address: step.to, ...real }, onAnswer);
     case "enrol":
@@ -68,6 +72,7 @@ export function applyStep(run: ScenarioRun, step: Step): void {
     case "admit-envoy":
     case "pin":
     case "takeover":
+    case "promote":
     case "return":
     case "rebalance":
     case "drain":
@@ -208,9 +213,12 @@ function remove(run: ScenarioRun, step: Extract<Step, { do: "remove" }>, onAnswe
   run.ask(run.bolt(step.on), request, onAnswer);
 }
 
-function claim(run: ScenarioRun, process: SimProcess, patterns: readonly string[], onAnswer: OnAnswer): void {
-  const { tier1Us, tier2Us, checkinUs, staleAfterUs, tlsPin, caCertificate, license } = process.config;
-  process.config = { ...process.config, patterns };
+function reload(run: ScenarioRun, step: Extract<Step, { do: "claim" | "set-sync" }>, onAnswer: OnAnswer): void {
+  const process = run.bolt(step.bolt);
+  const { config } = process;
+  if (step.do === "claim") process.config = { ...config, patterns: step.patterns };
+  else process.config = { ...config, peers: { ...(config.peers ?? noPeers), sync: step.sync } };
+  const { patterns, peers, tier1Us, tier2Us, checkinUs, staleAfterUs, tlsPin, caCertificate, license } = process.config;
   const settings = {
     patterns,
     tier1Ms: toMs(tier1Us),
@@ -220,6 +228,7 @@ function claim(run: ScenarioRun, process: SimProcess, patterns: readonly string[
     tlsPin,
     caCertificate,
     license,
+    ...(peers === undefined ? {} : { peers }),
   };
   run.ask(process, { type: "reconfigure", settings, dryRun: false }, onAnswer);
 }

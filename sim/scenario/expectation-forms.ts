@@ -9,6 +9,7 @@ import { parseDuration } from "../../src/adapters/yaml/units.ts";
 import type { Micros } from "../../src/core/kernel/time.ts";
 import { allMarks } from "../../src/core/protocol/status.ts";
 import { noteTexts } from "../../src/core/rooms/context.ts";
+import { copyStates } from "../check/copies.ts";
 import { moment, name, names } from "./fields.ts";
 
 const on = name("The bolt whose view is checked.");
@@ -107,6 +108,11 @@ export const stateForms = [
     counts: z
       .partialRecord(counter, z.number().int().min(0))
       .describe("Its counters of its own envoys; counters that are not named may have any value."),
+  }),
+  z.strictObject({
+    on,
+    copy_of: name("Its primary."),
+    is: z.enum(copyStates).describe("The whole copy beside the primary's disk; current: at most a second behind."),
   }),
   z.strictObject({ on, serves: z.number().int().min(0).describe("How many envoys it counts as its own.") }),
   z.strictObject({ on, counted: z.number().int().min(0).describe("How many envoys count against its license.") }),

@@ -90,6 +90,15 @@ export const faultForms = [
   form("keep-image", "Copies the disk, for later.", { bolt, as: name("The name of the copy.") }),
   form("old-image", "The machine starts from an old copy of its disk.", { bolt, image: name("The copy.") }),
   form("wipe", "The disk is empty; the key is kept.", { bolt }),
+  form("lose-disk", "The machine dies with its database and the copies that it keeps; the key is kept.", {
+    until: moment.optional().describe("When it starts with an empty disk; at once unless given."),
+    bolt,
+  }),
+  form("copy-full", "A standby has room for its own writes, but not for its copies.", { until, bolt }),
+  form("copy-old-image", "A standby starts with old copies; its own database stays.", {
+    bolt,
+    image: name("What keep-image kept of it."),
+  }),
   form("flood", "A member turns hostile and has written so many rows at once.", {
     bolt,
     rows: z.number().int().min(1).max(50_000).describe("How many."),

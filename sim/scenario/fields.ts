@@ -24,6 +24,8 @@ export const groups = z
   .max(100)
   .describe("Bolts that still reach each other, group by group; who is in none reaches everyone.");
 
+export const syncMode = z.enum(["none", "one"]).describe("With one, a write is acknowledged once the standby has it.");
+
 /** A moment of simulated time. */
 export const moment = duration({ max: "3650d" });
 

@@ -8,7 +8,7 @@ import { micros } from "../../src/core/kernel/time.ts";
 import { expectationSchema } from "./expectation-forms.ts";
 import { faultSchema } from "./fault-forms.ts";
 import { stepSchema } from "./steps.ts";
-import { name, names, range, signedSpan, span } from "./fields.ts";
+import { name, names, range, signedSpan, span, syncMode } from "./fields.ts";
 
 const settings = {
   patterns: z
@@ -26,6 +26,17 @@ const settings = {
   license_ends: span("1s", "36500d").describe("When its license ends, counted from the beginning."),
 };
 
+const peers = z.strictObject({
+  standby: name("The bolt that keeps a copy of this one's database.").optional(),
+  standby_of: z
+    .array(name("a bolt"))
+    .max(64)
+    .optional()
+    .describe("Whose copies it keeps; of all that name it unless given."),
+  sync: syncMode.default("none"),
+  journal: size().prefault("64MiB").describe("How much is kept for a standby that is away."),
+});
+
 const own = z.strictObject({
   patterns: settings.patterns.optional(),
   tier1: settings.tier1.optional(),
@@ -38,6 +49,7 @@ const own = z.strictObject({
   license_ends: settings.license_ends.optional(),
   accept: z.array(z.string().max(63)).max(64).optional().describe("As policy.accept in server.yaml, by names."),
   standalone: z.boolean().default(false).describe("Starts as a standalone server; see grow."),
+  peers: peers.optional().describe("As in server.yaml: standby, standby_of, sync and journal."),
   segment: name("The multicast segment it is in.").optional(),
   clock: signedSpan.optional().describe("How far its wall clock is off at the beginning."),
   drift: z.number().int().min(-100_000).max(100_000).optional().describe("Millionths its clock runs fast."),

@@ -12,6 +12,7 @@ import type { Expectation, State } from "./expectation-forms.ts";
 import { scenarioSchema } from "./grammar.ts";
 import type { Scenario, ScenarioEvent } from "./grammar.ts";
 import { Hostnames } from "./hostnames.ts";
+import { checkPairUse, checkPeers } from "./pairs.ts";
 import { resourceIds } from "./publish.ts";
 import { withSynonym } from "./synonyms.ts";
 
@@ -75,11 +76,14 @@ function checkNames(scenario: Scenario, complain: Complain): void {
       if (!parsed.ok) complain(["bolts"], { message: parsed.refusal.message, value: pattern });
     }
   }
+  const servers = boltNames(scenario);
+  checkPeers(scenario, (name) => (servers.includes(name) ? null : unknown("bolt", name, servers)), complain);
   const hostnames = new Hostnames(scenario);
   const policies = ["none", ...scenario.steps.flatMap((event) => ("says" in event && "do" in event ? event.says : []))];
   const expectedToFail = stepsExpectedToFail(scenario);
   scenario.steps.forEach((event, step) => {
     checkEvent(event, step, known, complain);
+    checkPairUse(scenario, event, ["steps", step], complain);
     if (!("do" in event && expectedToFail.has(event.id))) checkEnvoys(event, ["steps", step], hostnames, complain);
   });
   scenario.expect.forEach((expectation, at) => {
@@ -87,6 +91,7 @@ function checkNames(scenario: Scenario, complain: Complain): void {
     if (when === undefined) return;
     checkFields(state as object, ["expect", at, when], known, firstCheckedAt(expectation), complain);
     checkEnvoys(stateOf(expectation), ["expect", at, when], hostnames, complain);
+    checkPairUse(scenario, stateOf(expectation), ["expect", at, when], complain);
     const choice = choiceIn(stateOf(expectation), [...known.bolts.keys()], policies);
     if (choice === null) return;
     for (const name of choice.given.filter((one) => !choice.known.includes(one)))

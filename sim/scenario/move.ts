@@ -14,6 +14,7 @@ type Move = Extract<
       | "admit-envoy"
       | "pin"
       | "takeover"
+      | "promote"
       | "return"
       | "rebalance"
       | "drain"
@@ -42,6 +43,10 @@ export function moveRequest(run: ScenarioRun, step: Move): AdminRequest {
     case "takeover":
     case "return":
       return { type: step.do, bolt: run.bolt(step.bolt).id, ...real };
+    case "promote": {
+      const bolt = step.bolt === undefined ? null : run.bolt(step.bolt).id;
+      return { type: "promote", bolt, withoutCopy: step.without_copy, ...real };
+    }
     case "rebalance":
       return { type: "rebalance", request: { type: "rebalance", perS: step.rate, ...real } };
     case "drain": {

@@ -6,6 +6,7 @@ import { noteTexts } from "../../src/core/rooms/context.ts";
 import { createEd25519 } from "../../src/adapters/crypto/ed25519.ts";
 import { createStandInSignatures } from "../../src/adapters/crypto/stand-in.ts";
 import { Checker } from "../check/checker.ts";
+import { PairCheck } from "../check/copies.ts";
 import type { Violation } from "../check/violation.ts";
 import type { TraceRecord } from "../loop/trace.ts";
 import type { SignatureScheme } from "../../src/core/driver/keys.ts";
@@ -20,6 +21,7 @@ import { Expectations, stateOf } from "./expectations.ts";
 import type { Scenario, ScenarioEvent } from "./grammar.ts";
 import { keepSome } from "./kept-runs.ts";
 import { boltNames, patternsOf } from "./load.ts";
+import { peersOf } from "./pairs.ts";
 import { refusalsOf } from "./refusals.ts";
 import type { RunRefusal } from "./refusals.ts";
 import { ScenarioRun } from "./scenario-run.ts";
@@ -93,7 +95,9 @@ export function play(scenario: Scenario, options: PlayOptions): Verdict {
   const unexpected = refusals.filter(({ isExpected }) => !isExpected).length;
   if (options.isStrict === true && unexpected > 0)
     checker.fail("strict", "", `refusals that no expectation asks for: ${unexpected}`);
-  checker.finish(healthyBolts(run), run.pending(), scenario.settle);
+  const healthy = healthyBolts(run);
+  for (const pair of run.pairs) pair.finish(healthy, scenario.settle);
+  checker.finish(healthy, run.pending(), scenario.settle);
   return verdictOf(run, options, refusals, endUs);
 }
 
@@ -138,6 +142,7 @@ function createRun(scenario: Scenario, options: PlayOptions): ScenarioRun {
     watch: (process, input, now, effects) => {
       checker.watch(process, input, now, effects);
       if (input.type === "request") options.onRequest?.(process.name, input.request, world.loop.nowUs);
+      if (run !== null) for (const pair of run.pairs) pair.watch(process, input, effects);
       for (const effect of effects) {
         if (effect.type !== "store") continue;
         const odd = effect.writes.filter((write) => write.type === "evidence").length;
@@ -179,6 +184,8 @@ function addBolts(run: ScenarioRun, signatures: SignatureScheme): void {
   }
   delaySegments(run, segments);
   for (const name of boltNames(scenario)) {
+    const standby = scenario.bolts.each[name]?.peers?.standby;
+    if (standby !== undefined) run.pairs.push(new PairCheck(run.bolt(name), run.bolt(standby), world, run.checker));
     if (scenario.bolts.each[name]?.down !== true) world.at(0, () => run.bolt(name).start());
   }
 }
@@ -208,7 +215,9 @@ function configOf(scenario: Scenario, name: string, signatures: SignatureScheme)
   const { bolts } = scenario;
   const own = bolts.each[name];
   const terms = { nodes: own?.nodes ?? bolts.nodes, endsMs: toMs(own?.license_ends ?? bolts.license_ends) };
+  const peers = peersOf(scenario, name);
   return {
+    ...(peers === null ? {} : { peers }),
     mode: own?.standalone === true ? "standalone" : "spanner",
     licenseMode: own?.license_mode ?? bolts.license_mode,
     license: simLicense(name, terms, signatures),
@@ -266,6 +275,7 @@ const blockingFaults: ReadonlySet<string> = new Set([
   "disk-full",
   "disk-read-only",
   "disk-fsync",
+  "copy-full",
   "pause",
 ]);
 

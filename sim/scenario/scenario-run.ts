@@ -10,6 +10,8 @@ import { openSecret } from "../../src/core/driver/keys.ts";
 import type { AdminAnswer, AdminRequest } from "../../src/core/protocol/admin.ts";
 import type { Bundle } from "../../src/core/protocol/membership.ts";
 import type { Checker } from "../check/checker.ts";
+import type { PairCheck } from "../check/copies.ts";
+import type { StoredCopies } from "../../src/adapters/store/stored-copies.ts";
 import type { DiskImage } from "../world/disk.ts";
 import type { AgentDisk, SimEnvoy } from "../world/envoy.ts";
 import type { SimProcess } from "../world/process.ts";
@@ -47,6 +49,9 @@ export class ScenarioRun {
   /** Agents by hostname. */
   readonly envoys = new Map<string, SimEnvoy>();
   readonly images = new Map<string, DiskImage>();
+  /** The copies that a standby kept, under the name of the image of its disk. */
+  readonly copyImages = new Map<string, StoredCopies>();
+  readonly pairs: PairCheck[] = [];
   /** Copies of agents' disks, by name. */
   readonly agentImages = new Map<string, ReadonlyMap<SimEnvoy, AgentDisk>>();
   readonly marks = new Map<string, RowId>();
@@ -89,6 +94,10 @@ export class ScenarioRun {
     return this.#byName.get(name);
   }
 
+  pairOf({ id }: SimProcess): PairCheck | undefined {
+    return this.pairs.find(({ primary }) => primary.id === id);
+  }
+
   bolts(names: readonly string[]): SimProcess[] {
     return names.map((name) => this.bolt(name));
   }
@@ -106,7 +115,7 @@ export class ScenarioRun {
     this.#pending.set(number, { what: `${order} on ${process.name}`, process, epoch: process.epoch() });
     this.world.ask(process, request, (answer) => {
       this.#pending.delete(number);
-      this.#passToChecker(process, answer);
+      this.#passToChecker(process, request, answer);
       if (answer.type === "refused") this.#refused(process.name, order, codeOf(answer));
       else this.log("answer", process.name, `${order}: ${codeOf(answer)}`);
       onAnswer(answer);
@@ -144,7 +153,7 @@ export class ScenarioRun {
   }
 
   /** Registers acknowledged rows (I2) and secrets (I10) with the checker. */
-  #passToChecker(by: SimProcess, answer: AdminAnswer): void {
+  #passToChecker(by: SimProcess, request: AdminRequest, answer: AdminAnswer): void {
     this.checker.checkText(by, JSON.stringify(answer));
     const genesis = by.bolt()?.roster.view().genesis ?? null;
     const promise = (what: string, row: RowId | null, admits: BoltId | null): void => {
@@ -159,6 +168,9 @@ export class ScenarioRun {
         return promise("the invite", answer.bundle?.mint ?? null, null);
       case "joined":
         return promise("the admission", answer.admit, answer.bolt);
+      case "peer-reseeding":
+        return this.pairOf(by)?.allowReseed();
+      case "promoted":
       case "fenced":
         return promise("the takeover", answer.row, null);
       case "returned":
@@ -168,7 +180,8 @@ export class ScenarioRun {
       case "published":
         return promise("the policy", answer.row, null);
       case "reassigned":
-        if (!answer.dryRun) this.checker.acknowledgeMove(by, answer);
+        if (request.type === "reassign" && !answer.dryRun)
+          this.checker.acknowledgeMove(by, { ...answer, from: request.from });
         return;
       case "taken-out":
         if (answer.dryRun) return;

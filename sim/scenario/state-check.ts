@@ -41,6 +41,7 @@ export function statusOf(process: SimProcess): StatusJson | null {
 }
 
 function holdsOn(run: ScenarioRun, process: SimProcess, state: On): boolean {
+  if ("copy_of" in state) return run.pairOf(run.bolt(state.copy_of))?.state() === state.is;
   const status = statusOf(process);
   if (status === null) return false;
   if ("sees" in state) return sees(status, run.bolt(state.sees).id, state);

@@ -1,6 +1,6 @@
 /** The operators' steps of scenarios: a schema for each, whose descriptions `vigosim faults` and editors show. */
 import { z } from "zod";
-import { moment, name, names, span } from "./fields.ts";
+import { moment, name, names, span, syncMode } from "./fields.ts";
 
 const at = moment.describe("When, counted from the beginning.");
 const id = name("A name for expectations to ask for its answer.").optional();
@@ -99,6 +99,16 @@ export const stepForms = [
   form("takeover", "An operator says that a bolt is dead; its envoys may be adopted when their agents ask.", {
     on: name("The bolt that gets the request."),
     bolt: name("The bolt that is dead."),
+  }),
+  form("promote", "A standby takes over from its primary.", {
+    on: name("The standby."),
+    bolt: name("The primary, if it stands by for several.").optional(),
+    without_copy: z.boolean().default(false).describe("Goes on although it has no whole copy."),
+  }),
+  form("reseed", "The standby's copy is replaced by a new one, whatever it has.", { on: name("The primary.") }),
+  form("set-sync", "peers.sync in server.yaml is changed, and reloaded.", {
+    bolt: name("The primary."),
+    sync: syncMode,
   }),
   form("return", "An operator says that a fenced bolt is back.", {
     on: name("The bolt that gets the request."),

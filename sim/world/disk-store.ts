@@ -28,6 +28,13 @@ export type Schedule = (delayUs: number, run: () => void) => void;
 /** Called at each moment of a commit at which the process may crash; throws to crash it. */
 export type WriteObserver = (moment: WriteMoment, writes: readonly Write[]) => void;
 
+/** What one life of a process gives the stores on its disk. */
+export interface DiskHost {
+  readonly schedule: Schedule;
+  readonly drawSyncUs: () => number;
+  readonly onMoment: WriteObserver;
+}
+
 export class DiskStore implements StorePort, FilePort {
   readonly #disk: SimDisk;
   readonly #schedule: Schedule;

@@ -28,6 +28,10 @@ export class SimDisk {
   fault: DiskFault = "none";
   /** Added to every sync, µs. */
   slowUs = 0;
+  /** How often its content was replaced. */
+  restores = 0;
+  /** For the oracles of a primary; each call has the content after the change. */
+  watcher: { onDurable(batch: Batch, disk: DiskImage): void; onRestored(disk: DiskImage): void } | null = null;
 
   /** Writes a batch. Returns its number for the later sync, or the failure. */
   write(batch: Batch): number | StoreFailure {
@@ -63,6 +67,8 @@ export class SimDisk {
   restore(image: DiskImage): void {
     this.#discardUnsynced();
     this.#durable = image.copy();
+    this.restores++;
+    this.watcher?.onRestored(image);
   }
 
   /** The content that a start loads: with unsynced batches, which survive a crash of the process alone. */
@@ -89,7 +95,10 @@ export class SimDisk {
 
   #settle(count: number): void {
     const settled = this.#unsynced.splice(0, Math.max(0, count));
-    for (const batch of settled) this.#durable.apply(batch);
+    for (const batch of settled) {
+      this.#durable.apply(batch);
+      this.watcher?.onDurable(batch, this.#durable);
+    }
     this.#settled += settled.length;
   }
 

@@ -22,6 +22,8 @@ import type { BoltConfig, Note } from "../../src/core/rooms/context.ts";
 import { SimClock } from "./clock.ts";
 import { randomStreams } from "./sim-random.ts";
 import { DiskStore } from "./disk-store.ts";
+import type { DiskHost } from "./disk-store.ts";
+import { CopiesDisk } from "./copies-disk.ts";
 import { SimDisk } from "./disk.ts";
 import type { Endpoint } from "./endpoint.ts";
 import { events, marks, nobody } from "./kinds.ts";
@@ -48,6 +50,7 @@ type State = { readonly phase: "down" } | { readonly phase: "up" | "paused"; rea
 
 export class SimProcess implements Endpoint {
   readonly disk = new SimDisk();
+  readonly copies = new CopiesDisk(this.disk);
   readonly clock = new SimClock();
   readonly crashTrigger = new CrashTrigger();
   /** The configuration for the next start, as from server.yaml. */
@@ -100,9 +103,9 @@ export class SimProcess implements Endpoint {
     return this.keyring()?.genesis ?? null;
   }
 
-  /** The running bolt, for checkers; null while down. */
+  /** The running bolt, for checkers; null while down, or while its start waits for the standby. */
   bolt(): Bolt | null {
-    return this.#state.phase === "down" ? null : this.#state.running.bolt;
+    return this.#state.phase === "down" || !this.#state.running.driver.isStarted() ? null : this.#state.running.bolt;
   }
 
   /** Its answer to `spanner status`, cached until its state may have changed. */
@@ -120,7 +123,7 @@ export class SimProcess implements Endpoint {
   }
 
   keyring(): Keyring | null {
-    return this.bolt()?.keyring() ?? null;
+    return this.#state.phase === "down" ? null : this.#state.running.driver.keyring();
   }
 
   /** Starts from the disk, as vigosrv does. */
@@ -129,6 +132,7 @@ export class SimProcess implements Endpoint {
     const { loop, random, signatures } = this.#context;
     this.#epoch++;
     loop.mark(marks.start, this.index, nobody, this.#epoch);
+    if (this.config.peers !== undefined) this.copies.openDatabase(this.id);
     const boot: Boot = {
       seed: random.word(randomStreams.machine, this.index),
       key: this.id,
@@ -157,7 +161,10 @@ export class SimProcess implements Endpoint {
   /** Changes the mode in server.yaml, and restarts a running process. */
   enterSpannerMode(): void {
     this.config = { ...this.config, mode: "spanner" };
-    if (this.#state.phase === "down") return;
+    if (this.isUp()) this.restart();
+  }
+
+  restart(): void {
     this.crash(false);
     this.start();
   }
@@ -218,7 +225,7 @@ export class SimProcess implements Endpoint {
   }
 
   #end(withPower: boolean): void {
-    const bolt = this.bolt();
+    const bolt = this.#state.phase === "down" ? null : this.#state.running.bolt;
     this.#state = { phase: "down" };
     this.#epoch++;
     this.#actions++;
@@ -282,11 +289,13 @@ export class SimProcess implements Endpoint {
 
   #ports(epoch: number): Ports {
     const context = this.#context;
-    const store = this.#store(epoch);
+    const host = this.#diskHost(epoch);
+    const store = this.#store(host);
     return {
       clock: { now: () => this.#now(), wallMs: () => this.clock.wallMs(context.loop.nowUs) },
       store,
       files: store,
+      ...(this.config.peers === undefined ? {} : { copies: this.copies.port(host, () => this.restart()) }),
       net: {
         multicast: (datagram) => {
           this.#effect(marks.multicast, nobody, 0);
@@ -346,22 +355,23 @@ export class SimProcess implements Endpoint {
     const delayUs = Math.max(recoveryEveryMs * 1_000, this.#restsUntilUs - loop.nowUs);
     this.#later(delayUs, events.synced, this.#epoch, () => {
       if (this.disk.fault !== "none") return this.#recoverLater();
-      this.crash(false);
-      this.start();
+      this.restart();
       this.#restsUntilUs = loop.nowUs + recoveryRestMs * 1_000;
     });
   }
 
-  #store(epoch: number): StorePort & FilePort {
-    const { random } = this.#context;
-    const store = new DiskStore(
-      this.disk,
-      (delayUs, run) => this.#later(delayUs, events.synced, epoch, run),
-      () => syncUs + random.below(randomStreams.disk, this.index, syncSpanUs),
-      (moment, writes) => {
+  #diskHost(epoch: number): DiskHost {
+    return {
+      schedule: (delayUs, run) => this.#later(delayUs, events.synced, epoch, run),
+      drawSyncUs: () => syncUs + this.#context.random.below(randomStreams.disk, this.index, syncSpanUs),
+      onMoment: (moment, writes) => {
         if (this.crashTrigger.firesAtWrite(moment, writes)) throw new CrashSignal();
       },
-    );
+    };
+  }
+
+  #store({ schedule, drawSyncUs, onMoment }: DiskHost): StorePort & FilePort {
+    const store = new DiskStore(this.disk, schedule, drawSyncUs, onMoment);
     return {
       commit: (writes, done) => {
         this.#effect(marks.commit, nobody, writes.length);

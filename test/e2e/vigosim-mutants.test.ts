@@ -17,10 +17,16 @@ function reportsIn(stdout: string): readonly MutantReport[] {
   return (JSON.parse(stdout) as { mutants: MutantReport[] }).mutants;
 }
 
-test("MU-2 MU-3 SM-9 oracles kill planted bugs, which reach no file", () => {
+test("MU-2 MU-3 SM-9 SM-34 oracles kill planted bugs, which reach no file", () => {
   const files = [program, join(root, "src/core/rooms/policy/history.ts")];
   const before = files.map((file) => statSync(file).mtimeMs);
-  const oracles = { "invite-spent-twice": "I3", "oldest-policy-served": "I17" };
+  const oracles = {
+    "invite-spent-twice": "I3",
+    "oldest-policy-served": "I17",
+    "sb-1-serves-from-copy": "I16",
+    "sb-4-sent-before-sync": "I14",
+    "sb-6-falls-back": "I15",
+  };
   const { status, stdout } = mutants(...Object.keys(oracles), "--seeds", "1..200", "--jobs", "2", "-o", "json");
   expect(Object.fromEntries(reportsIn(stdout).map(({ name, oracle }) => [name, oracle]))).toEqual(oracles);
   for (const report of reportsIn(stdout)) expect(report.seeds_to_kill).toBe(report.seed);
@@ -37,7 +43,9 @@ test("MU-3 a mutant that survives, does not compile or throws is not killed", ()
   };
   writeFileSync(catalog, JSON.stringify({ restart }));
   const { status, stdout } = mutants("--catalog", catalog, "--seeds", "1..2");
-  expect(stdout).toMatch(/SURVIVED 2 seeds\n.*BROKEN: Build failed.*\n.*BROKEN: .*nowhere is not defined\n0 of 3 killed/u);
+  expect(stdout).toMatch(
+    /SURVIVED 2 seeds\n.*BROKEN: Build failed.*\n.*BROKEN: .*nowhere is not defined\n0 of 3 killed/u,
+  );
   expect(status).toBe(1);
 });
 

@@ -12,7 +12,7 @@ test("MU-1 every bug that ships still applies to its source", () => {
   const { mutants, problems } = readCatalog(join(root, shippedCatalog), root);
   expect(problems.map((problem) => problemText(problem))).toEqual([]);
   expect(new Set(mutants.map(({ name }) => name)).size).toBe(mutants.length);
-  for (const area of "merge view tokens gossip freshness placement store restart policy".split(" "))
+  for (const area of "merge view tokens gossip freshness placement store restart policy standby".split(" "))
     expect(mutants.filter((mutant) => mutant.area === area).length, area).toBeGreaterThanOrEqual(3);
 });
 
@@ -24,5 +24,7 @@ test.for([
 ] as const)("MU-1 an edit of %s at `%s` is refused with its place", ([path, text, said]) => {
   const file = join(tempFolder(), "bugs.yaml");
   writeFileSync(file, `view:\n  one: {bug: A bug., about: all, in: ${path}, replace: ${text}, with: ""}\n`);
-  expect(readCatalog(file, root).problems.map((problem) => problemText(problem))).toEqual([expect.stringMatching(said)]);
+  expect(readCatalog(file, root).problems.map((problem) => problemText(problem))).toEqual([
+    expect.stringMatching(said),
+  ]);
 });

@@ -1,0 +1,49 @@
+/**
+ * Every logged commit that a primary's disk ever held. They form a tree, because a disk that is put back begins a
+ * branch. Ancestry is taken from the disks, not from digests or timelines.
+ */
+import { isDeepStrictEqual } from "node:util";
+import type { StoredState } from "../../src/adapters/store/stored-state.ts";
+import { required } from "../../src/core/kernel/assert.ts";
+import { copiedTables } from "../../src/core/protocol/copy.ts";
+import type { CopiedTable, Position } from "../../src/core/protocol/copy.ts";
+import type { LoadPage, Write } from "../../src/core/protocol/durable.ts";
+import type { DiskImage } from "../world/disk.ts";
+
+export interface Commit {
+  readonly position: Position;
+  readonly atUs: number;
+  readonly parent: Commit | null;
+  readonly writes: readonly Write[];
+  /** The disk after it; null where that follows from the parent and the writes. */
+  readonly image: DiskImage | null;
+}
+
+/** The position that these writes lead to, if they are logged. */
+export function positionIn(writes: readonly Write[]): Position | undefined {
+  const last = writes.at(-1);
+  return last?.type === "log" ? last.entry.position : undefined;
+}
+
+/** Whether the history up to `head` has this commit. Null is the empty history. */
+export function includes(head: Commit | null, commit: Commit | null): boolean {
+  if (commit === null) return true;
+  let at = head;
+  while (at !== null && at.position.number > commit.position.number) at = at.parent;
+  return at === commit;
+}
+
+/** The tables in which a copy differs from its primary's disk after this commit. */
+export function differingTables(copy: StoredState, commit: Commit): CopiedTable[] {
+  const batches: (readonly Write[])[] = [];
+  let base = commit;
+  for (; base.image === null; base = required(base.parent, "a first commit has no image")) batches.push(base.writes);
+  const original = base.image.copy();
+  const writes = batches.reverse().flat();
+  original.apply(writes);
+  // Each side deletes runs past their retention in an order of its own.
+  const heldSinceMs = writes.reduce((most, one) => (one.type === "run" ? Math.max(most, one.forgetMs) : most), 0);
+  const read = (state: StoredState, table: CopiedTable): LoadPage =>
+    state.load({ type: "scan", table, after: "", heldSinceMs, limit: Infinity });
+  return copiedTables.filter((table) => !isDeepStrictEqual(read(copy, table), read(original, table)));
+}

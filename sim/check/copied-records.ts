@@ -1,0 +1,82 @@
+/**
+ * I16: no bolt serves by a record of a copy, and none acts against one. A machine that the copy has as taken out does
+ * not come back by a takeover, and the standby gives no hostname of the copy to another key.
+ */
+import type { Effect } from "../../src/core/bolt/machine.ts";
+import { comparePlacements } from "../../src/core/fleet-model/placement.ts";
+import type { EnvoyRecord } from "../../src/core/fleet-model/record.ts";
+import type { EnvoyId } from "../../src/core/kernel/id.ts";
+import type { SimEnvoy } from "../world/envoy.ts";
+import type { SimProcess } from "../world/process.ts";
+import type { Checker } from "./checker.ts";
+
+type Records = readonly { readonly record: EnvoyRecord }[];
+
+export class CopiedRecords {
+  readonly #primary: SimProcess;
+  readonly #standby: SimProcess;
+  readonly #checker: Checker;
+  readonly #records = new Map<EnvoyId, EnvoyRecord>();
+  readonly #holders = new Map<string, EnvoyId>();
+
+  constructor(primary: SimProcess, standby: SimProcess, checker: Checker) {
+    this.#primary = primary;
+    this.#standby = standby;
+    this.#checker = checker;
+  }
+
+  add(records: Records): void {
+    for (const { record } of records) {
+      this.#records.set(record.envoy, record);
+      if (record.state.type !== "removed") this.#holders.set(record.hostname, record.envoy);
+    }
+  }
+
+  replace(records: Records): void {
+    this.#records.clear();
+    this.#holders.clear();
+    this.add(records);
+  }
+
+  onServed(envoy: SimEnvoy, by: SimProcess): void {
+    if (by === this.#standby && envoy.placement()?.owner === this.#primary.id)
+      this.#checker.fail("I16", by.name, `serves ${envoy.hostname} by a record of ${this.#primary.name}`);
+  }
+
+  /** Judges a decision when it is made: what reaches the copy later could not be known. */
+  onStore(by: SimProcess, { writes, drafts }: Extract<Effect, { type: "store" }>): void {
+    if (by.id === this.#primary.id) return;
+    for (const one of [...writes, ...drafts]) {
+      if (one.type !== "envoy" && one.type !== "assignment") continue;
+      const wrong = this.#whatIsWrong(by, one.record);
+      if (wrong !== null) this.#checker.fail("I16", by.name, `${wrong} in the copy of ${this.#primary.name}`);
+    }
+  }
+
+  #whatIsWrong(by: SimProcess, record: EnvoyRecord): string | null {
+    const { envoy, hostname, state } = record;
+    const [bolt, isStandby] = [by.bolt(), by === this.#standby];
+    const [view, before] = [bolt?.roster.view(), bolt?.ledger.get(envoy)?.record];
+    if (view?.standbys.get(this.#primary.id) !== this.#standby.id || before === record) return null;
+    if (isStandby && state.type === "granted" && state.how === "enrolled" && record.token !== null)
+      return this.#isNameTaken(record) ? `enrolls ${hostname}, which is another key` : null;
+    const copied = this.#records.get(envoy)?.state;
+    if (copied?.type !== "removed") return null;
+    const text = `takes ${hostname}, which is out of the fleet`;
+    if (state.type === "held") {
+      const { fence, generation } = state.receipt.message.placement;
+      const isSentOn = generation === 0 && fence <= copied.last.fence + 1;
+      return isStandby && isSentOn && before === undefined ? text : null;
+    }
+    if (state.type !== "granted" || state.how !== "adopted" || state.base?.owner !== this.#primary.id) return null;
+    // With primary and standby both dead, nobody can know.
+    return !view.fenced.has(this.#standby.id) && comparePlacements(state.base, copied.last) <= 0 ? text : null;
+  }
+
+  #isNameTaken({ envoy, hostname }: EnvoyRecord): boolean {
+    const holder = this.#records.get(this.#holders.get(hostname) ?? envoy);
+    if (holder?.hostname !== hostname || holder.envoy === envoy || holder.state.type === "removed") return false;
+    // Since the takeover the standby may have taken the holder out, or renamed it.
+    return this.#standby.bolt()?.ledger.get(holder.envoy) === undefined;
+  }
+}

@@ -1,0 +1,216 @@
+/**
+ * I14: a whole copy equals what its primary's disk held at that position, and only an operator replaces it by less.
+ * I15: with `sync: one` the copy has all that was acknowledged, and so has a primary that starts. Both look at the
+ * disks and at the inputs of bolts, never at the state of sender or keeper.
+ */
+import type { StoredState } from "../../src/adapters/store/stored-state.ts";
+import type { Effect, Input, Ticket } from "../../src/core/bolt/machine.ts";
+import { required } from "../../src/core/kernel/assert.ts";
+import type { BoltId } from "../../src/core/kernel/id.ts";
+import type { Position } from "../../src/core/protocol/copy.ts";
+import type { CopyOperation, Signed, Write } from "../../src/core/protocol/durable.ts";
+import type { DiskImage } from "../world/disk.ts";
+import type { SimProcess } from "../world/process.ts";
+import type { SimWorld } from "../world/world.ts";
+import type { Checker } from "./checker.ts";
+import { differingTables, includes, positionIn } from "./commits.ts";
+import type { Commit } from "./commits.ts";
+import { CopiedRecords } from "./copied-records.ts";
+
+export const copyStates = ["none", "behind", "current", "diverged"] as const;
+
+/** The time in which a healthy pair connects and catches up, and the lag of a copy that counts as current. */
+const catchUpUs = 45_000_000;
+const lagUs = 1_000_000;
+
+/** The oracles of one primary and its standby. */
+export class PairCheck {
+  readonly primary: SimProcess;
+  readonly standby: SimProcess;
+  readonly #world: SimWorld;
+  readonly #checker: Checker;
+  readonly #records: CopiedRecords;
+  readonly #commits = new Map<string, Commit>();
+  /** By what a write carries, which is how an outcome is traced to its commit. */
+  readonly #commitOf = new WeakMap<object, Commit>();
+  readonly #storing = new Map<Ticket, object>();
+  /** The newest commit of each machine with the primary's key. */
+  readonly #heads = new Map<SimProcess, Commit | null>();
+  #copy: { readonly state: StoredState; readonly at: Commit } | null = null;
+  /** Where the copy stood whenever it was put back: its word for these may still be under way. */
+  readonly #lost: Commit[] = [];
+  /** The newest commit that no single failure may lose. */
+  #promised: Commit | null = null;
+  #wasPutBack = false;
+  #mayReseed = false;
+
+  constructor(primary: SimProcess, standby: SimProcess, world: SimWorld, checker: Checker) {
+    this.primary = primary;
+    this.standby = standby;
+    this.#world = world;
+    this.#checker = checker;
+    this.#records = new CopiedRecords(primary, standby, checker);
+    this.follow(primary);
+    standby.copies.watchers.push({
+      onPerformed: (bolt, operation) => this.#onPerformed(bolt, operation),
+      onRestored: () => this.#onCopyRestored(),
+    });
+    const { onServed } = world;
+    world.onServed = (envoy, by) => {
+      this.#records.onServed(envoy, by);
+      onServed?.(envoy, by);
+    };
+  }
+
+  /** Records the commits on the disk of the primary, or of a clone of it. */
+  follow(writer: SimProcess): void {
+    let needsImage = true;
+    const onDurable = (writes: readonly Write[], disk: DiskImage): void => {
+      const position = positionIn(writes);
+      if (position === undefined) return void (needsImage ||= writes.some(({ type }) => type !== "fleet-copy"));
+      const [parent, image] = [this.#heads.get(writer) ?? null, needsImage ? disk.copy() : null];
+      const commit = { position, atUs: this.#world.loop.nowUs, parent, writes, image };
+      needsImage = false;
+      this.#commits.set(position.digest, commit);
+      this.#heads.set(writer, commit);
+      if (writer === this.primary) for (const one of writes.flatMap(contentOf)) this.#commitOf.set(one, commit);
+    };
+    const onRestored = (disk: DiskImage): void => {
+      [needsImage, this.#wasPutBack] = [true, true];
+      this.#heads.set(writer, this.#commitAt(disk.saved().log?.position));
+    };
+    writer.disk.watcher = { onDurable, onRestored };
+    const onPerformed = (bolt: BoltId, operation: CopyOperation): void => {
+      const state = writer.copies.stored.whole.get(writer.id);
+      if (bolt !== writer.id || operation.type !== "finish-seed" || state === undefined) return;
+      const at = this.#commitAt(positionIn(operation.writes));
+      if (at !== null) this.#compare({ state, at }, writer);
+    };
+    writer.copies.watchers.push({ onPerformed, onRestored: () => undefined });
+  }
+
+  /** Sees every step of every bolt. */
+  watch(process: SimProcess, input: Input, effects: readonly Effect[]): void {
+    if (process === this.primary) {
+      if (input.type === "start") this.#onStart();
+      if (input.type === "stored") this.#onStored(input);
+    }
+    for (const effect of effects) {
+      if (effect.type !== "store") continue;
+      this.#records.onStore(process, effect);
+      const [content] = process === this.primary ? effect.writes.flatMap(contentOf) : [];
+      if (content !== undefined) this.#storing.set(effect.ticket, content);
+    }
+  }
+
+  /** An operator gives up what the copy alone has. */
+  allowReseed(): void {
+    this.#mayReseed = true;
+  }
+
+  state(allowedLagUs = lagUs): (typeof copyStates)[number] {
+    if (this.#copy === null) return "none";
+    let due = this.#head();
+    if (!includes(due, this.#copy.at)) return "diverged";
+    while (due !== null && due.atUs > this.#world.loop.nowUs - allowedLagUs) due = due.parent;
+    return includes(this.#copy.at, due) ? "current" : "behind";
+  }
+
+  /** The last check, after `quietUs` without steps. A diverged copy waits for an operator. */
+  finish(healthy: readonly SimProcess[], quietUs: number): void {
+    const { primary, standby } = this;
+    if (this.#copy !== null) this.#compare(this.#copy, standby);
+    if (quietUs < catchUpUs || !healthy.includes(primary) || !healthy.includes(standby)) return;
+    if (primary.bolt() === null) return this.#checker.fail("I12", primary.name, "still waits for its standby");
+    const isAgreed = [primary, standby].every((one) => {
+      return one.status()?.phase === "member" && one.bolt()?.roster.view().standbys.get(primary.id) === standby.id;
+    });
+    if (isAgreed && ["none", "behind"].includes(this.state(catchUpUs)))
+      this.#checker.fail("I14", standby.name, `its copy of ${primary.name} has not caught up`);
+  }
+
+  #onPerformed(bolt: BoltId, operation: CopyOperation): void {
+    if (bolt !== this.primary.id) return;
+    const { whole, previous } = this.standby.copies.stored;
+    const [state, before] = [whole.get(bolt), this.#copy];
+    const fail = (what: string): void =>
+      this.#checker.fail("I14", this.standby.name, `its copy of ${this.primary.name} ${what}`);
+    if (state === undefined) return before === null ? undefined : fail("is gone");
+    const isReplaced = state !== before?.state;
+    if (!("writes" in operation) || (!isReplaced && "to" in operation && operation.to === "seed")) return;
+    const at = this.#commitAt(positionIn(operation.writes));
+    if (at === null) return fail("has writes that were never on that disk");
+    this.#copy = { state, at };
+    if (before !== null && !includes(at, before.at)) {
+      if (!this.#mayReseed || previous.get(bolt) !== before.state) fail("lost writes without an operator's order");
+      this.#promised = null;
+    }
+    if (!isReplaced) return this.#records.add(operation.writes.filter((write) => write.type === "envoy"));
+    // Comparing is dear, so it is done when the life of a copy begins and when it ends.
+    if (before !== null) this.#compare(before, this.standby);
+    this.#compare(this.#copy, this.standby);
+    this.#records.replace(state.saved().envoys);
+  }
+
+  #onCopyRestored(): void {
+    if (this.#copy !== null) this.#lost.push(this.#copy.at);
+    const state = this.standby.copies.stored.whole.get(this.primary.id);
+    const saved = state?.saved();
+    const at = this.#commitAt(saved?.log?.position);
+    this.#copy = state === undefined || at === null ? null : { state, at };
+    this.#promised = null;
+    this.#records.replace(saved?.envoys ?? []);
+  }
+
+  #compare({ state, at }: { readonly state: StoredState; readonly at: Commit }, holder: SimProcess): void {
+    const [table] = differingTables(state, at);
+    const text = `its copy of ${this.primary.name} differs at position ${at.position.number}, in ${table}`;
+    if (table !== undefined) this.#checker.fail("I14", holder.name, text);
+  }
+
+  #onStart(): void {
+    this.#storing.clear();
+    if (!this.#isSynchronous()) this.#promised = null;
+    // Unless the copy has made up for it, the bolt has forgotten what it acknowledged.
+    if (this.#wasPutBack && this.#promised === null) this.#checker.exempt(this.primary);
+    this.#wasPutBack = false;
+    if (!includes(this.#head(), this.#promised))
+      this.#checker.fail("I15", this.primary.name, "started without writes that it had acknowledged");
+    this.#promise(this.#head(), "started with");
+  }
+
+  #onStored({ ticket, signed }: Extract<Input, { type: "stored" }>): void {
+    const content = this.#storing.get(ticket) ?? signed.flatMap(contentOf)[0];
+    this.#storing.delete(ticket);
+    if (content !== undefined) this.#promise(this.#commitOf.get(content) ?? null, "acknowledged");
+  }
+
+  #promise(commit: Commit | null, did: string): void {
+    this.#promised = null;
+    if (!this.#isSynchronous()) return;
+    if (includes(this.#copy?.at ?? null, commit)) this.#promised = commit;
+    else if (!this.#lost.some((at) => includes(at, commit)))
+      this.#checker.fail("I15", this.primary.name, `${did} a write that the copy on ${this.standby.name} lacks`);
+  }
+
+  /** From the first whole copy on, while server.yaml and the running bolt both say so. */
+  #isSynchronous(): boolean {
+    if (this.primary.config.peers?.sync !== "one" || (this.#copy === null && this.#lost.length === 0)) return false;
+    return required(this.primary.bolt(), "a bolt that steps is down").copyPlan().peers.sync === "one";
+  }
+
+  #head(): Commit | null {
+    return this.#heads.get(this.primary) ?? null;
+  }
+
+  #commitAt(position: Position | undefined): Commit | null {
+    return this.#commits.get(position?.digest ?? "") ?? null;
+  }
+}
+
+/** What somebody is told of once it is stored: a row, a run, the record of an envoy, or that of an order. */
+function contentOf(write: Write | Signed): object[] {
+  if ("row" in write) return [write.row];
+  if ("run" in write) return [write.run];
+  return "record" in write ? [write.record] : [];
+}

@@ -1,0 +1,23 @@
+/**
+ * I2 across a restart: a bolt takes rows and records into memory only once they are stored, so its next process has
+ * them all. Gossip and agents would soon hide a loss.
+ */
+import type { Bolt } from "../../src/core/bolt/bolt.ts";
+import type { SimProcess } from "../world/process.ts";
+import type { Finding } from "./roster-checks.ts";
+
+export class Restarts {
+  readonly #last = new Map<SimProcess, { readonly bolt: Bolt; readonly restores: number }>();
+
+  onStart(process: SimProcess): Finding[] {
+    const [before, bolt, { restores }] = [this.#last.get(process), process.bolt(), process.disk];
+    if (bolt === null) return [];
+    this.#last.set(process, { bolt, restores });
+    if (before?.restores !== restores || before.bolt.roster.view().genesis !== bolt.roster.view().genesis) return [];
+    const row = before.bolt.roster.index.all().find(({ message }) => bolt.roster.get(message.id) === undefined);
+    if (row !== undefined) return [["I2", `lost row ${row.message.id.slice(0, 12)} in a restart`]];
+    for (const { record } of before.bolt.ledger.entries())
+      if (bolt.ledger.get(record.envoy) === undefined) return [["I2", `forgot ${record.hostname} in a restart`]];
+    return [];
+  }
+}

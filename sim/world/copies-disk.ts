@@ -1,0 +1,77 @@
+/** The part of a simulated disk that holds the copies of other bolts' databases, and its port for one process. */
+import { StoredCopies } from "../../src/adapters/store/stored-copies.ts";
+import type { CopiesPort, StandbyContact } from "../../src/core/driver/ports.ts";
+import type { BoltId } from "../../src/core/kernel/id.ts";
+import type { CopyOperation, CopyOutcome } from "../../src/core/protocol/durable.ts";
+import type { DiskHost } from "./disk-store.ts";
+import type { SimDisk } from "./disk.ts";
+
+/** Few, so that the seeds of small worlds have many pages. */
+const pageRecords = 8;
+
+export class CopiesDisk {
+  stored = new StoredCopies();
+  /** Room is left for the bolt's own writes only. */
+  isFull = false;
+  /** For the oracles. */
+  readonly watchers: { onPerformed(bolt: BoltId, operation: CopyOperation): void; onRestored(): void }[] = [];
+  /** Kept beside the key, so it survives the disk. */
+  #contact: StandbyContact | null = null;
+  readonly #disk: SimDisk;
+
+  /** The faults of `disk` strike here too. */
+  constructor(disk: SimDisk) {
+    this.#disk = disk;
+  }
+
+  /** Replaces all copies by a backup of them, or by nothing. */
+  restore(image = new StoredCopies()): void {
+    this.stored = image.copy();
+    for (const watcher of this.watchers) watcher.onRestored();
+  }
+
+  /** Before a start: the database that was taken back replaces the old one, and what a stop left unsynced is synced. */
+  openDatabase(self: BoltId): void {
+    this.#disk.crash(this.#disk.unsynced());
+    const restored = this.stored.takeRestored(self);
+    if (restored !== undefined) this.#disk.restore(restored);
+  }
+
+  /** Operations end in order, each after a sync of its own. */
+  port({ schedule, drawSyncUs, onMoment }: DiskHost, restart: () => void): CopiesPort {
+    const queue: (() => void)[] = [];
+    const sync = (): void =>
+      schedule(drawSyncUs() + this.#disk.slowUs, () => {
+        const end = queue.shift();
+        if (queue.length > 0) sync();
+        end?.();
+      });
+    const perform: CopiesPort["perform"] = (bolt, operation, done) => {
+      if ("writes" in operation) onMoment("before-write", operation.writes);
+      queue.push(() => {
+        if ("writes" in operation) onMoment("before-sync", operation.writes);
+        const outcome = this.#perform(bolt, operation);
+        if ("writes" in operation) onMoment("after-sync", operation.writes);
+        done(outcome);
+      });
+      if (queue.length === 1) sync();
+    };
+    return {
+      perform,
+      pageRecords,
+      restart: () => schedule(0, restart),
+      contact: () => this.#contact,
+      remember: (contact) => void (this.#contact = contact),
+    };
+  }
+
+  #perform(bolt: BoltId, operation: CopyOperation): CopyOutcome {
+    const fault = "writes" in operation || operation.type === "begin-seed" ? this.#disk.fault : "none";
+    if (fault === "full" || fault === "read-only") return { type: "failed", why: fault };
+    this.stored.isFull = this.isFull;
+    const outcome = this.stored.perform(bolt, operation);
+    if (outcome.type !== "failed") for (const watcher of this.watchers) watcher.onPerformed(bolt, operation);
+    // A write whose sync failed may be there all the same.
+    return fault === "fsync" ? { type: "failed", why: fault } : outcome;
+  }
+}

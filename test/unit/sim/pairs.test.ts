@@ -1,0 +1,45 @@
+/** Pairs in scenarios: what is refused, what the oracles report, and what random scenarios cover. */
+import { expect, test } from "vitest";
+import { shippedScenario } from "../../../sim/cli/files.ts";
+import { generateScenario, loadGenerated } from "../../../sim/fuzz/generated-scenario.ts";
+import { loadScenario } from "../../../sim/scenario/load.ts";
+import { play, playUntil } from "../../../sim/scenario/play.ts";
+import { required } from "../../../src/core/kernel/assert.ts";
+
+const options = { seed: 1, inBytes: false, realCrypto: false, keepRecords: 0 };
+
+test.for([
+  ["{standby: b3}", "steps: []", "no bolt of this name"],
+  ["{standby_of: [b1]}", "steps: []", "for itself"],
+  ["{sync: one}", "steps: []", "names no standby"],
+  ["{standby: b2}", "steps: [{at: 1s, do: set-sync, bolt: b2, sync: one}]", "names no standby"],
+  ["{standby: b2}", "steps: [{at: 1s, fault: copy-full, bolt: b1}]", "keeps no copy"],
+  ["{standby: b2}", "steps: []\nexpect: [{never: {on: b1, copy_of: b2, is: behind}}]", "does not name b1"],
+] as const)("SM-33 peers %s with %j are refused", ([peers, rest, said]) => {
+  const loaded = loadScenario(`name: pair\nbolts: {count: 2, each: {b1: {peers: ${peers}}}}\n${rest}\n`, "pair.yaml");
+  expect(loaded).toMatchObject({ problems: [{ message: expect.stringContaining(said) as string }] });
+});
+
+test("SM-33 SM-3 a primary gets its lost database back, also in bytes", () => {
+  expect(play(shippedScenario("standby/disk-lost.yaml"), { ...options, inBytes: true }).violations).toEqual([]);
+});
+
+test("SM-9 SM-34 I14 a copy with a record that its primary never had is reported", () => {
+  const run = playUntil(shippedScenario("standby/disk-lost.yaml"), options, 30_000_000);
+  const pair = required(run.pairs[0], "the scenario has no pair");
+  pair.finish([], 0);
+  expect([pair.state(), run.checker.violations()]).toEqual(["current", []]);
+  pair.standby.copies.stored.whole.get(pair.primary.id)?.apply([{ type: "setting", name: "planted", value: "1" }]);
+  pair.finish([], 0);
+  expect(run.checker.violations()).toMatchObject([{ oracle: "I14", bolt: "b2" }]);
+});
+
+test("SM-35 random pairs come in every kind, and meet every fault", () => {
+  const scenarios = Array.from({ length: 60 }, (_, seed) => loadGenerated(generateScenario("standby", seed)));
+  const seen = scenarios.flatMap(({ steps, bolts }) => [
+    ...steps.map((step) => ("do" in step ? step.do : step.fault)),
+    ...Object.values(bolts.each).flatMap(({ peers, standalone }) => [peers?.sync, peers?.standby, standalone]),
+  ]);
+  const kinds = ["promote", "takeover", "reseed", "lose-disk", "copy-full", "copy-old-image", "old-image"];
+  expect(seen).toEqual(expect.arrayContaining([...kinds, "none", "one", "b1", true]));
+});
