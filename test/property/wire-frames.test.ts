@@ -142,7 +142,7 @@ const request: fc.Arbitrary<PeerRequest> = fc.oneof(
   fleetKey.map((key) => ({ type: "duplicate" as const, ...key, addresses: ["192.0.2.1:1", "[::1]:2"], lastsMs: 900 })),
   fc.record({ type: as("old-agents"), from: small }),
   fc.record({ type: as("revoke-enrollment-token"), id: hexOf(32), dryRun: flag }),
-  fc.record({ type: as("file-part"), digest: hexOf(32), from: fc.nat({ max: 16_777_216 }) }),
+  fc.record({ type: as("file-part"), digest: hexOf(32), from: fc.nat({ max: 134_217_728 }) }),
   fc.record({ type: as("policy-page"), tree: hexOf(32), from: fc.nat({ max: 4_194_304 }) }),
 );
 const refusal = fc.record(

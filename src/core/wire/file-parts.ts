@@ -1,6 +1,7 @@
 /** Parts of files as protobuf, and back with their bounds; the same between bolts and towards agents. */
 import { create } from "@bufbuild/protobuf";
 import { Malformed } from "../kernel/bytes.ts";
+import { upgradeLimits } from "../fleet-model/upgrade.ts";
 import { digestBytes, fileLimits } from "../policy/file-source.ts";
 import type { FilePart, FilePartRequest } from "../protocol/files.ts";
 import type * as wire from "./gen/spanner_pb.ts";
@@ -12,7 +13,8 @@ export function packFilePartRequest({ digest, from }: FilePartRequest): wire.Fil
 }
 
 export function unpackFilePartRequest({ digest, from }: wire.FilePartAsk): FilePartRequest {
-  if (from > fileLimits.bytes) throw new Malformed("a part beyond the end of any file");
+  // An agent that carries Node is larger than any file of a policy.
+  if (from > upgradeLimits.programBytes) throw new Malformed("a part beyond the end of any file");
   return { type: "file-part", digest: hexOf(digest, digestBytes), from };
 }
 
