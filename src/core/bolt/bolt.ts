@@ -37,8 +37,6 @@ import type { Boot, CopyPlan, Effect, Input, Keyring, Machine, Ticket } from "./
 import { initialContexts, initialStates, Rooms } from "./rooms.ts";
 import type { ContextImages, RoomStates } from "./rooms.ts";
 import type { WorldImage } from "./world.ts";
-import type { LicenseReport } from "../protocol/license.ts";
-import type { VersionReport } from "../protocol/policy.ts";
 
 /** Plain state of a whole bolt. */
 export interface BoltImage {
@@ -202,9 +200,8 @@ export class Bolt implements Machine<BoltImage> {
   }
 
   /** What the checks of a server need beside its status. */
-  checkFacts(): { versions: readonly VersionReport[]; time: LicenseReport; brokenJournals: readonly string[] } {
-    const brokenJournals = this.#rooms.journal.broken(this.#world);
-    return { versions: this.#rooms.policy.versions(this.#world), time: this.#world.license.report(), brokenJournals };
+  checkFacts(): ReturnType<Rooms["checkFacts"]> {
+    return this.#rooms.checkFacts(this.#world);
   }
 
   counters(): Counters {

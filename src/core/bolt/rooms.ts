@@ -44,6 +44,9 @@ import type { AgentRequest } from "../fleet-model/agent.ts";
 import type { EnvoyId } from "../kernel/id.ts";
 import { hostnameInFleet } from "../rooms/envoys/lookup.ts";
 import type { DuplicateEnvoy } from "../protocol/duplicates.ts";
+import type { LicenseReport } from "../protocol/license.ts";
+import type { VersionReport } from "../protocol/policy.ts";
+import type { World } from "../rooms/context.ts";
 
 /** The rooms as plain state. */
 export interface RoomStates {
@@ -219,6 +222,11 @@ export class Rooms {
     soonest = sooner(soonest, this.query.deadline());
     soonest = sooner(soonest, this.license.deadline());
     return sooner(soonest, this.journal.deadline());
+  }
+
+  checkFacts(world: World): { versions: readonly VersionReport[]; time: LicenseReport; brokenJournals: string[] } {
+    const brokenJournals = this.journal.broken(world);
+    return { versions: this.policy.versions(world), time: world.license.report(), brokenJournals };
   }
 
   image(): RoomStates {

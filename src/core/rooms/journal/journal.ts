@@ -78,7 +78,7 @@ export class Journal implements Room<JournalContinuations, JournalState> {
   }
 
   /** The names of the bolts whose journals were found broken. */
-  broken(world: World): readonly string[] {
+  broken(world: World): string[] {
     return alarmedNames(this.#state, world);
   }
 
