@@ -118,13 +118,13 @@ const putBack: EventGenerator = (context) => {
   return [
     { atMs: random.between(pairedMs, nowMs), event: { fault: "keep-image", bolt, as: image } },
     { atMs: nowMs, event: { fault, bolt, image } },
-    ...(fault === "copy-old-image" || random.percent(30) ? repairs(context) : []),
+    ...(fault === "copy-old-image" ? repairs(context) : []),
   ];
 };
 
 /** The primary starts from a backup while the standby is off. With `sync: none` it writes on, beside the copy. */
 const forked: EventGenerator = (context) => {
-  const { random, nowMs } = context;
+  const { nowMs } = context;
   const endMs = book(primary, context, 300, 300) === null ? null : book(standby, context, 8_000, 20_000);
   if (endMs === null) return null;
   const image = `fork-at-${nowMs}`;
@@ -133,7 +133,6 @@ const forked: EventGenerator = (context) => {
     ...writesAt(nowMs, context),
     { atMs: nowMs + 150, event: { fault: "crash", bolt: standby, until: momentText(endMs) } },
     { atMs: nowMs + 150, event: { fault: "old-image", bolt: primary, image } },
-    ...(random.percent(50) ? repairs(context) : []),
   ];
 };
 

@@ -90,8 +90,10 @@ export class Replication {
 
   /** A reload that ends the waiting counts at once: the rest of it may have to write (SB-6). */
   stopWaiting(peers: PeerSettings): void {
-    if (!this.isWaiting() || (peers.sync === "one" && peers.standby !== null) || this.#isRestoring()) return;
-    this.#configure(peers.standby === null ? peers : { ...this.store.peers, sync: "none" });
+    // Before the start, so does one that takes it back.
+    const canWait = peers.sync === "one" && peers.standby !== null && this.#start === null;
+    if (!this.isWaiting() || canWait || this.#isRestoring()) return;
+    this.#configure(peers.standby === null ? peers : { ...this.store.peers, sync: peers.sync });
     this.follow(this.#plan);
     this.#parts.onChange();
   }
