@@ -17,6 +17,7 @@ const programs = [
     "src/adapters/sqlite/worker.js",
     "sim/cli/play-worker.js",
     "sim/cli/campaign-worker.js",
+    "sim/cli/compare-process.js",
     "sim/cli/bench-worker.js",
   ],
   ...["sim/real/admission-bench.js", "sim/real/agents-bench.js", "sim/real/soak-bench.js"],
@@ -53,7 +54,9 @@ export async function bundle(root) {
     ...{ external: apart, banner: { js: banner }, plugins: [keepPlaces(buildDir)] },
   };
   const scripts = scriptFolders.flatMap((folder) => scriptBuilds(buildDir, outdir, folder));
-  const builds = [together, ...scripts].map((options) => build({ ...common, ...options }));
+  const builds = [together, ...scripts, ...viewerBuilds(root, outdir)].map((options) =>
+    build({ ...common, ...options }),
+  );
   // Its helper takes hundreds of MiB, and this process may become a server.
   const built = await Promise.all(builds).finally(() => void stop());
   for (const folder of scriptFolders) keepToAscii(join(outdir, folder, "program.cjs"));
@@ -77,6 +80,13 @@ function scriptBuilds(buildDir, outdir, folder) {
     { entryPoints: [join(from, "launcher.js")], outfile: join(to, "main.js"), format: "esm" },
     { entryPoints: [join(from, "main.js")], outfile: join(to, "program.cjs"), ...script },
   ];
+}
+
+/** The script that vigosim puts into each report. */
+function viewerBuilds(root, outdir) {
+  const [entry, outfile] = [join(root, "sim/report/viewer/main.tsx"), join(outdir, "sim/report/viewer.js")];
+  if (!existsSync(entry)) return [];
+  return [{ entryPoints: [entry], outfile, platform: "browser", target: "es2022", format: "iife", minify: true }];
 }
 
 /** One other character, which esbuild leaves in comments and regular expressions, doubles the text in memory. */

@@ -1,5 +1,5 @@
 /** Output files of commands: tested before hours of work, with refusals in place of stack traces. */
-import { accessSync, closeSync, constants, mkdirSync, openSync, writeSync } from "node:fs";
+import { accessSync, closeSync, constants, mkdirSync, openSync, writeFileSync } from "node:fs";
 import { sanitizeForTerminal } from "../../src/core/kernel/text.ts";
 
 /** Why the file cannot be written, or null. Creates a missing file; an existing one keeps its content. */
@@ -26,10 +26,17 @@ export function canWrite({ out, junit }: { readonly out: string; readonly junit?
 
 /** Replaces the file, piece by piece. Returns why it failed, or null. */
 export function writePieces(path: string, pieces: Iterable<string>): string | null {
+  return writeThrough(path, (write) => {
+    for (const piece of pieces) write(piece);
+  });
+}
+
+/** The same for pieces that `make` hands over as it goes. */
+export function writeThrough(path: string, make: (write: (piece: string) => void) => void): string | null {
   return whyNot(() => {
     const file = openSync(path, "w");
     try {
-      for (const piece of pieces) writeSync(file, piece);
+      make((piece) => writeFileSync(file, piece));
     } finally {
       closeSync(file);
     }

@@ -1,8 +1,10 @@
 /** The request for a run as plain data, so that any thread can play it. */
 import { performance } from "node:perf_hooks";
+import { gzipSync } from "node:zlib";
 import { required } from "../../src/core/kernel/assert.ts";
 import { generateScenario, loadGenerated } from "../fuzz/generated-scenario.ts";
 import type { Topic } from "../fuzz/generated-scenario.ts";
+import { recordHistory } from "../report/record-history.ts";
 import { timelineOf } from "../report/timeline.ts";
 import type { RunTimeline } from "../report/timeline.ts";
 import { play } from "../scenario/play.ts";
@@ -50,7 +52,7 @@ export function playOrder(files: readonly ScenarioFile[], order: PlayOrder, mode
 
 function played({ file, scenario }: ScenarioFile, { seed, traceTo, timeline }: PlayOrder, mode: RunMode): PlayResult {
   const options = { seed, inBytes: mode.bytes, realCrypto: mode.realCrypto, isStrict: mode.strict === true };
-  const keepRecords = traceTo === null && timeline !== "always" ? 0 : recordsMax;
+  const keepRecords = traceTo === null ? 0 : recordsMax;
   const startedMs = performance.now();
   const verdict = play(scenario, { ...options, keepRecords, failsFast: mode.failsFast === true });
   const report = reportOf(file, verdict, performance.now() - startedMs);
@@ -58,6 +60,7 @@ function played({ file, scenario }: ScenarioFile, { seed, traceTo, timeline }: P
   if (timeline === "never" || (timeline === "if it failed" && verdict.ok))
     return { report, traceFailure, timeline: null };
   // Few runs fail, so only those are traced: a second run of the same seed is identical.
-  const traced = keepRecords > 0 ? verdict : play(scenario, { ...options, keepRecords: recordsMax });
-  return { report, traceFailure, timeline: timelineOf(scenario, traced) };
+  const traced = recordHistory(scenario, { ...options, keepRecords: recordsMax }, verdict);
+  const history = gzipSync(JSON.stringify(traced.history)).toString("base64");
+  return { report, traceFailure, timeline: { ...timelineOf(scenario, traced.verdict), history } };
 }

@@ -1,4 +1,5 @@
 /** `vigosim run`: plays scenarios and prints their verdicts. */
+import { readFileSync } from "node:fs";
 import type { Command } from "commander";
 import { InvalidArgumentError } from "commander";
 import { jsonLine, jsonText } from "../../src/adapters/terminal/output-formats.ts";
@@ -50,7 +51,7 @@ export function addRun(root: Command): void {
     .option("--strict", "fail when something is refused and no expectation asks for that", false)
     .option("--trace <file>", "write every event of the last run as JSON lines")
     .option("--junit <file>", "write a JUnit report")
-    .option("--report <file>", "write an HTML page: verdicts, what led to each violation, messages between bolts")
+    .option("--report <file>", "write an HTML page: verdicts, faults, messages, states of bolts, causes")
     .option("--until <time>", "with --show: play one file up to there, judge nothing", moment)
     .option("--show <bolt>", "with --until: show this bolt's spanner status then")
     .option("--jobs <n>", "play so many runs at once; the output stays in order", workers, 1)
@@ -82,10 +83,13 @@ async function run(paths: readonly string[], options: RunOptions): Promise<void>
   const runs: RunReport[] = [];
   const reported: ReportedRun[] = [];
   const count = files.length * seedsOf(0, options).count;
-  for await (const played of withProgress(playAll(files, orders(files, options), options, options.jobs), count)) {
+  let timelines = 0;
+  const hasRoom = (): boolean => timelines < timelinesMax;
+  const toPlay = orders(files, options, hasRoom);
+  for await (const played of withProgress(playAll(files, toPlay, options, options.jobs), count)) {
     runs.push(played.report);
-    const hasTimeline =
-      played.timeline !== null && reported.filter(({ timeline }) => timeline !== null).length < timelinesMax;
+    const hasTimeline = played.timeline !== null && hasRoom();
+    if (hasTimeline) timelines++;
     if (options.report !== undefined)
       reported.push({ report: played.report, timeline: hasTimeline ? played.timeline : null });
     if (options.output === "text")
@@ -96,7 +100,10 @@ async function run(paths: readonly string[], options: RunOptions): Promise<void>
   if (options.output === "json") process.stdout.write(jsonText({ runs }));
   if (options.output === "text") process.stdout.write(summaryOf(runs));
   if (options.junit !== undefined) reportUnwritten(writePieces(options.junit, [junitOf(runs)]));
-  if (options.report !== undefined) reportUnwritten(writePieces(options.report, [reportPage(reported, options)]));
+  if (options.report !== undefined) {
+    const viewer = readFileSync(new URL("../report/viewer.js", import.meta.url), "utf8");
+    reportUnwritten(writePieces(options.report, [reportPage(reported, options, viewer)]));
+  }
   if (runs.some(({ ok }) => !ok)) process.exitCode = 1;
 }
 
@@ -120,14 +127,14 @@ function reportUnwritten(why: string | null): void {
 }
 
 /** Every file with every seed, made lazily: there may be millions. */
-function* orders(files: readonly ScenarioFile[], options: RunOptions): Generator<PlayOrder> {
+function* orders(files: readonly ScenarioFile[], options: RunOptions, hasRoom: () => boolean): Generator<PlayOrder> {
   const isOne = files.length === 1 && seedsOf(0, options).count === 1;
   const timeline = options.report === undefined ? "never" : isOne ? "always" : "if it failed";
   for (const [file, { scenario }] of files.entries()) {
     const { first, count } = seedsOf(scenario.seed, options);
     for (let seed = first; seed < first + count; seed++) {
       const isLast = file === files.length - 1 && seed === first + count - 1;
-      yield { file, seed, traceTo: isLast ? (options.trace ?? null) : null, timeline };
+      yield { file, seed, traceTo: isLast ? (options.trace ?? null) : null, timeline: hasRoom() ? timeline : "never" };
     }
   }
 }

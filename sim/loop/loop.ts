@@ -2,6 +2,7 @@
  * The simulation's event loop: takes the earliest event, hashes it into the trace, and passes it to the world. There
  * are no ticks, so idle time costs nothing. Events scheduled while another is handled have it as their causal parent.
  */
+import type { Probe } from "./probe.ts";
 import { EventQueue } from "./queue.ts";
 import { Trace } from "./trace.ts";
 
@@ -11,6 +12,7 @@ export type EventHandler = (kind: number, bolt: number, peer: number, payload: u
 export class Loop {
   /** Simulated time in µs. */
   nowUs = 0;
+  probe: Probe | null = null;
   readonly trace: Trace;
   readonly #queue = new EventQueue();
   readonly #handle: EventHandler;
@@ -42,7 +44,9 @@ export class Loop {
     this.#current = queue.sequence;
     this.trace.add(queue.timeUs, queue.sequence, queue.parent, queue.kind, queue.bolt, queue.peer, 0, 0);
     this.#isHandling = true;
+    this.probe?.beforeEvent(queue);
     this.#handle(queue.kind, queue.bolt, queue.peer, queue.payload);
+    this.probe?.afterEvent();
     this.#isHandling = false;
     return true;
   }
@@ -56,6 +60,11 @@ export class Loop {
   /** The number of the event being handled; 0 between two events. */
   event(): number {
     return this.#isHandling ? this.#current : 0;
+  }
+
+  /** The number of the event that was scheduled last. */
+  lastScheduled(): number {
+    return this.#sequence;
   }
 
   /** Events waiting. */

@@ -28,6 +28,7 @@ export class Trace {
   readonly #keepMax: number;
   #records: Int32Array;
   readonly #checkpoints: string[] = [];
+  readonly #checkpointsUs: number[] = [];
 
   /** `keepMax` 0 keeps no records, only the hash. */
   constructor(keepMax: number) {
@@ -56,7 +57,13 @@ export class Trace {
     this.#high = (high ^ (low << 7)) | 0;
     if (this.#keepMax > 0) this.#keep(timeLow, timeHigh, sequence, parent, kind, bolt, peer, operandA, operandB);
     this.#count++;
-    if (this.#count % checkpointEvery === 0) this.#checkpoints.push(this.fingerprint());
+    if (this.#count % checkpointEvery === 0) this.#checkpoint(timeUs);
+  }
+
+  /** The number of records at the first checkpoint after a moment, or of all. */
+  countAround(timeUs: number): number {
+    const after = this.#checkpointsUs.findIndex((us) => us > timeUs);
+    return after < 0 ? this.#count : (after + 1) * checkpointEvery;
   }
 
   /** Events hashed so far. */
@@ -82,6 +89,11 @@ export class Trace {
     const records: TraceRecord[] = [];
     for (let index = this.#count - kept; index < this.#count; index++) records.push(this.#read(index));
     return records;
+  }
+
+  #checkpoint(timeUs: number): void {
+    this.#checkpoints.push(this.fingerprint());
+    this.#checkpointsUs.push(timeUs);
   }
 
   #keep(...words: [number, number, number, number, number, number, number, number, number]): void {

@@ -1,4 +1,5 @@
-/** The report that `vigosim run --report` writes: one HTML file that needs nothing else, no scripts, no network. */
+/** The report that `vigosim run --report` writes: one HTML file that needs nothing else, and no network. */
+import { createHash } from "node:crypto";
 import type { RunReport } from "../cli/report.ts";
 import { repeatCommand, spanText } from "../cli/report.ts";
 import type { RunMode } from "../cli/run-mode.ts";
@@ -17,7 +18,9 @@ const columns = ["verdict", "scenario", "seed", "simulated", "events", "fingerpr
 /** The largest number of rows in the table; failed runs come first. */
 const rowsMax = 2_000;
 
-export function reportPage(runs: readonly ReportedRun[], mode: RunMode): string {
+/** `script`: the built viewer, the only code that the page lets run. Without it the diagrams stand still. */
+export function reportPage(runs: readonly ReportedRun[], mode: RunMode, script = ""): string {
+  const hash = createHash("sha256").update(script).digest("base64");
   const failed = runs.filter(({ report }) => !report.ok);
   const verdict = failed.length === 0 ? "all passed" : `${failed.length} failed`;
   const count = `${runs.length} ${runs.length === 1 ? "run" : "runs"}`;
@@ -28,11 +31,13 @@ export function reportPage(runs: readonly ReportedRun[], mode: RunMode): string 
 <head>
 <meta charset="utf-8"/>
 <meta name="viewport" content="width=device-width"/>
-<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'"/>
+<meta http-equiv="Content-Security-Policy"
+  content="default-src 'none'; style-src 'unsafe-inline'; script-src 'sha256-${hash}'"/>
 <title>vigosim: ${count}, ${verdict}</title>
 <style>${new Markup([style], [])}</style>
 </head>
 <body>
+<main>
 <h1>${count}, <span class="${failed.length === 0 ? "pass" : "fail"}">${verdict}</span></h1>
 <p>Equal file, seed and build give an equal fingerprint: what is below can be had again with the command beside it.</p>
 <table>
@@ -43,6 +48,8 @@ ${shown.map(({ report }) => rowOf(report, mode))}
 </table>
 ${more === 0 ? "" : markup`<p>${more} more passed.</p>`}
 ${detailed.map(({ report, timeline }) => (timeline === null ? markup`` : runSection(report, timeline, mode)))}
+</main>
+${script === "" ? "" : new Markup([`<script>${script}</script>`], [])}
 </body>
 </html>
 `;
@@ -68,11 +75,14 @@ function runSection(run: RunReport, timeline: RunTimeline, mode: RunMode): Marku
 <h2>${verdictOf(run)} ${run.scenario}, seed ${run.seed}</h2>
 <p><code>${repeatCommand(run, mode)}</code></p>
 ${timeline.chains.map(chainOf)}
+<div data-history="${new Markup([timeline.history ?? ""], [])}">
+<p>Where scripts may run, this part also shows states, causes and lost messages.</p>
 <h3>Messages, ${stretch}</h3>
 <p class="quiet">Each line is a message, from the bolt that sends it to the one it reaches. Quiet stretches are
 shortened. Thick lines led to the first violation. ▸ a process starts, ✕ it dies. Point at anything for its account.</p>
 <div class="diagram" tabindex="0">
 ${spaceTime(timeline)}
+</div>
 </div>
 <h3>The story</h3>
 ${timeline.logEntries.length === 0 ? markup`<p>Nothing was told.</p>` : logTable(timeline)}
@@ -89,7 +99,7 @@ function chainOf({ violation, about, causes, isCut }: CauseChain): Markup {
   const rest = isCut ? markup`<p class="quiet">More led there: vigosim run --trace.</p>` : markup``;
   return markup`<div class="violated">
 <p><strong>${oracle}</strong> at ${preciseText(atUs)}${bolt === "" ? "" : ` on ${bolt}`}: ${text}</p>
-<details open="open"><summary>${about}</summary>
+<details><summary>${about}</summary>
 <p class="quiet">Each happened because of the one below it.</p>
 <ol>
 ${links}
@@ -127,4 +137,15 @@ svg .lane { stroke: currentColor; opacity: 0.5; } svg line.tick { stroke: var(--
 svg .message { stroke: #3778c2; stroke-width: 1.2; } svg .message.cause { stroke: var(--cause); stroke-width: 3; }
 svg rect.fault { fill: #e0a80055; } svg .violation { stroke: var(--fail); stroke-width: 2; stroke-dasharray: 5 3; }
 svg text.crash { fill: var(--fail); font-weight: bold; }
+button, select, input { font: inherit; } select { max-width: min(22rem, 100%); }
+select[aria-label=Who] { max-width: 9rem; } input[type=number] { width: 8rem; }
+.controls { display: flex; flex-wrap: wrap; gap: 0.5rem; margin: 1rem 0 0.5rem; } input[type=range] { flex: 1; }
+.lanes { position: relative; max-height: 60vh; overflow: hidden auto; border: 1px solid var(--line); }
+canvas { display: block; width: 100%; cursor: crosshair; touch-action: pan-y; }
+.cursor { position: absolute; top: 0; border-left: 1px dashed; pointer-events: none; }
+.panels { display: grid; grid-template-columns: repeat(auto-fit, minmax(min(max(28rem, 40%), 100%), 1fr)); gap: 1rem; }
+.panels [role=group] { border: 1px solid var(--line); padding: 0 1rem 1rem; max-height: 34rem; overflow: auto; }
+.panels ul { padding-left: 1.1rem; } .panels .events { list-style: none; padding: 0; } h4 { margin: 1rem 0 0; }
+.panels th { white-space: nowrap; } .findings li:first-child, [aria-current=true] { font-weight: bold; }
+.link { border: 0; padding: 0; background: none; color: LinkText; text-decoration: underline; cursor: pointer; }
 `;

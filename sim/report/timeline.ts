@@ -65,6 +65,8 @@ export interface RunTimeline {
   readonly faults: readonly FaultSpan[];
   readonly logEntries: readonly LogEntry[];
   readonly chains: readonly CauseChain[];
+  /** The `History` for the script of the page: JSON, gzip, base64. */
+  readonly history?: string;
 }
 
 /** The largest number of messages shown, and of those after the first violation. */
@@ -116,7 +118,7 @@ function messageOf(record: TraceRecord, trace: TraceIndex): Message {
 }
 
 /** Faults that last; all others are over at once. */
-const lasting: ReadonlySet<string> = new Set(
+export const lasting: ReadonlySet<string> = new Set(
   faultForms.filter(({ shape }) => "until" in shape).map(({ shape }) => shape.fault.value),
 );
 

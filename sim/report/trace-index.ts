@@ -42,29 +42,8 @@ export class TraceIndex {
     return chain;
   }
 
-  /** The event as a sentence without a full stop. */
-  textOf({ kind, bolt, peer }: TraceRecord): string {
-    const [who, other] = [this.#nameOf(bolt), this.#nameOf(peer)];
-    switch (kind) {
-      case events.action:
-        return "the story goes on";
-      case events.datagram:
-        return `a datagram of ${other} arrives at ${who}`;
-      case events.frame:
-        return `a message of ${other} arrives at ${who}`;
-      case events.due:
-        return `a deadline of ${who}`;
-      case events.synced:
-        return `the disk of ${who} has synced`;
-      case events.stream:
-        return peer === nobody ? `a connection of ${who} moves on` : `the connection of ${who} with ${other} moves on`;
-      case events.timeout:
-        return peer === nobody ? `${who} waits no longer` : `${who} waits no longer for ${other}`;
-      case events.wall:
-        return `${who} reads its clock`;
-      default:
-        return `${who}: ${kindNames.get(kind) ?? kind}`;
-    }
+  textOf(record: TraceRecord): string {
+    return recordText(record, this.#nameOf);
   }
 
   /** The marks inside the event, in order, with equal ones counted. */
@@ -86,6 +65,38 @@ export class TraceIndex {
       bolt,
       type: kind === marks.start ? "start" : "crash",
     }));
+  }
+}
+
+/** The event as a sentence without a full stop. */
+export function recordText(
+  { kind, bolt, peer }: Pick<TraceRecord, "kind" | "bolt" | "peer">,
+  nameOf: (bolt: number) => string,
+): string {
+  const [who, other] = [nameOf(bolt), nameOf(peer)];
+  switch (kind) {
+    case events.action:
+      return "the story goes on";
+    case events.datagram:
+      return `a datagram of ${other} arrives at ${who}`;
+    case events.frame:
+      return `a message of ${other} arrives at ${who}`;
+    case events.due:
+      return `a deadline of ${who}`;
+    case events.synced:
+      return `the disk of ${who} has synced`;
+    case events.stream:
+      return peer === nobody ? `a connection of ${who} moves on` : `the connection of ${who} with ${other} moves on`;
+    case events.timeout:
+      return peer === nobody ? `${who} waits no longer` : `${who} waits no longer for ${other}`;
+    case events.wall:
+      return `${who} reads its clock`;
+    case events.envoy:
+      return `an agent's connection moves on at ${who}`;
+    case events.agentDue:
+      return `a deadline of an agent beside ${who}`;
+    default:
+      return `${who}: ${kindNames.get(kind) ?? kind}`;
   }
 }
 

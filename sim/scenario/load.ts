@@ -6,7 +6,10 @@ import { closestWord } from "../../src/core/kernel/text.ts";
 import { parsePattern } from "../../src/core/pattern/glob.ts";
 import type { Complaint, Path, Problem } from "../../src/adapters/yaml/problem.ts";
 import { readYaml } from "../../src/adapters/yaml/read-yaml.ts";
+import { complaintLimit } from "../../src/adapters/yaml/yaml-source.ts";
+import { boltsMax } from "../world/link-conditions.ts";
 import { answerWords } from "../world/order-words.ts";
+import { checkServers, checkSums, checkTimes } from "./bounds.ts";
 import { stateOf } from "./expectations.ts";
 import type { Expectation, State } from "./expectation-forms.ts";
 import { scenarioSchema } from "./grammar.ts";
@@ -22,14 +25,31 @@ export type LoadedScenario =
 type Complain = (path: Path, complaint: Complaint) => void;
 
 /** Bounds of a scenario file: a hundred bolts with a thousand steps fit. */
-const limits = { bytes: 4_194_304, nodes: 400_000 } as const;
+const limits = {
+  nodes: 400_000,
+  items: (path: Path) => (path.length === 1 && path[0] === "steps" ? 10_000 : boltsMax),
+};
+
+/** Ends the checks: each further problem costs a search for what was meant. */
+class TooManyProblems extends Error {}
 
 /** The scenario, or its problems (`SCENARIO_INVALID`). */
 export function loadScenario(text: string, file: string): LoadedScenario {
   const read = readYaml(text, { file, schema: scenarioSchema, code: "SCENARIO_INVALID", limits });
   if (!read.ok) return { ok: false, problems: read.problems.map(withSynonym) };
   const problems: Problem[] = [];
-  checkNames(read.value, (path, complaint) => problems.push(read.problemAt(path, complaint)));
+  const complain: Complain = (path, complaint) => {
+    if (problems.push(read.problemAt(path, complaint)) === complaintLimit) throw new TooManyProblems();
+  };
+  try {
+    checkServers(read.value, boltNames(read.value).slice(0, read.value.bolts.count), complain);
+    checkSums(read.value, complain);
+    // The work of checking names grows with the number of machines.
+    if (problems.length === 0) checkNames(read.value, complain);
+    checkTimes(read.value, complain);
+  } catch (caught) {
+    if (!(caught instanceof TooManyProblems)) throw caught;
+  }
   return problems.length === 0 ? { ok: true, scenario: read.value } : { ok: false, problems };
 }
 
@@ -174,7 +194,8 @@ function checkEvent(event: ScenarioEvent, step: number, known: DefinedNames, com
   checkFields(event, path, known, { at: event.at, step }, complain);
   const until = "until" in event ? event.until : undefined;
   if (until !== undefined && until <= event.at) {
-    complain([...path, "until"], { message: "A fault ends after it begins.", value: until / 1_000_000 });
+    const message = `A fault ends after it begins, and this one begins at ${event.at / 1_000_000}s.`;
+    complain([...path, "until"], { message, value: `${until / 1_000_000}s` });
   }
   if ("resource" in event && event.resource !== undefined && !resourceIds.includes(event.resource))
     complain([...path, "resource"], unknown("resource", event.resource, resourceIds));

@@ -8,6 +8,7 @@ import { createStandInSignatures } from "../../src/adapters/crypto/stand-in.ts";
 import { Checker } from "../check/checker.ts";
 import { PairCheck } from "../check/copies.ts";
 import type { Violation } from "../check/violation.ts";
+import type { Probe } from "../loop/probe.ts";
 import type { TraceRecord } from "../loop/trace.ts";
 import type { SignatureScheme } from "../../src/core/driver/keys.ts";
 import { simLicense } from "../world/licenses.ts";
@@ -16,6 +17,7 @@ import type { SimConfig } from "../world/world.ts";
 import { SimWorld } from "../world/world.ts";
 import { applyStep } from "./apply-step.ts";
 import { applyFault } from "./apply-fault.ts";
+import { endOf, healedAt } from "./bounds.ts";
 import { eventText } from "./event-text.ts";
 import { Expectations, stateOf } from "./expectations.ts";
 import type { Scenario, ScenarioEvent } from "./grammar.ts";
@@ -39,6 +41,7 @@ export interface PlayOptions {
   readonly keepRecords: number;
   /** Makes the recorder of a bolt, at each of its starts; none unless given. */
   readonly recorderOf?: (bolt: string) => Observer;
+  readonly probeOf?: (run: ScenarioRun) => Probe;
   /** Called for each request that a bolt has taken. */
   readonly onRequest?: (bolt: string, request: AnyRequest, atUs: number) => void;
   /** Called with the simulated time, µs, after each check of the oracles. */
@@ -73,7 +76,7 @@ export function play(scenario: Scenario, options: PlayOptions): Verdict {
   const run = createRun(scenario, options);
   const { world, checker } = run;
   run.healedUs = healedAt(scenario);
-  const endUs = Math.max(run.healedUs, ...scenario.steps.map(endOfStep), 0) + scenario.settle;
+  const endUs = endOf(scenario);
   for (const event of scenario.steps) world.at(event.at, () => applyEvent(run, event));
   const expectations = new Expectations(run);
   // A check compares every pair of bolts, so larger worlds are checked less often.
@@ -140,6 +143,7 @@ function createRun(scenario: Scenario, options: PlayOptions): ScenarioRun {
     latencyUs: scenario.network.latency,
     ...(options.recorderOf === undefined ? {} : { recorderOf: options.recorderOf }),
     watch: (process, input, now, effects) => {
+      world.loop.probe?.onInput(process.index, input, effects);
       checker.watch(process, input, now, effects);
       if (input.type === "request") options.onRequest?.(process.name, input.request, world.loop.nowUs);
       if (run !== null) for (const pair of run.pairs) pair.watch(process, input, effects);
@@ -167,6 +171,7 @@ function createRun(scenario: Scenario, options: PlayOptions): ScenarioRun {
     made.log("note", process.name, note.detail === undefined ? text : `${text}: ${note.detail}`);
   };
   addBolts(made, signatures);
+  world.loop.probe = options.probeOf?.(made) ?? null;
   return made;
 }
 
@@ -236,24 +241,10 @@ function configOf(scenario: Scenario, name: string, signatures: SignatureScheme)
 }
 
 function applyEvent(run: ScenarioRun, event: ScenarioEvent): void {
+  run.world.loop.probe?.onScenarioStep(run.scenario.steps.indexOf(event));
   run.log("do" in event ? "step" : "fault", "", eventText(event));
   if ("do" in event) applyStep(run, event);
   else applyFault(run, event);
-}
-
-/** The end of the last fault, µs; a fault without an end counts from its start. */
-function healedAt(scenario: Scenario): number {
-  let healedUs = 0;
-  for (const event of scenario.steps) {
-    if ("fault" in event) healedUs = Math.max(healedUs, ("until" in event ? event.until : undefined) ?? event.at);
-  }
-  return healedUs;
-}
-
-/** The start of the last action of a step, µs. */
-function endOfStep(event: Scenario["steps"][number]): number {
-  const isApart = "do" in event && event.do === "enrol";
-  return event.at + (isApart ? (event.on.length - 1) * event.apart : 0);
 }
 
 /** Bolts that have to settle by the end: running, with a unique key, and free of faults. */

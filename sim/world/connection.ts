@@ -175,8 +175,9 @@ export class Connection {
   }
 
   #send(from: 0 | 1, message: Message): void {
-    if (!this.isOpen) return;
     const to = from === 0 ? 1 : 0;
+    this.#network.loop.probe?.network?.onFrame(this.ends[from].endpoint.index, this.ends[to].endpoint.index, message);
+    if (!this.isOpen) return;
     const { blocked } = this.ends[to];
     if (!this.#isCut(to) && blocked.length === 0) return this.#carry(to, message, 0);
     if (blocked.length < blockedMax) blocked.push(message);

@@ -384,6 +384,7 @@ export class SimEnvoy implements AgentPorts {
   #answer({ id }: OpenRequest, outcome: AgentOutcome): void {
     if (id !== this.#requestId) return;
     this.#requestId++;
+    this.#context.loop.probe?.onAgentOutcome(this.hostname, outcome);
     // The agent closes a connection without an answer.
     if (!outcome.ok) this.servedBy = null;
     this.#driver?.onReply(outcome);

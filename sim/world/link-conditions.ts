@@ -78,6 +78,11 @@ export class LinkConditions {
     this.#links.clear();
   }
 
+  /** The rules of faults that are in force. */
+  rules(): LinkRule[] {
+    return [...this.#rules.values()];
+  }
+
   /** The link from one bolt to another. */
   link(from: number, to: number): LinkState {
     const key = from * boltsMax + to;
@@ -112,7 +117,7 @@ export class LinkConditions {
 
 type Mutable = { -readonly [Key in keyof LinkState]: LinkState[Key] };
 
-function holdsOn(rule: LinkRule, from: number, to: number): boolean {
+export function holdsOn(rule: LinkRule, from: number, to: number): boolean {
   return (rule.from === null || rule.from.has(from)) && (rule.to === null || rule.to.has(to));
 }
 

@@ -71,8 +71,11 @@ export class Multicast {
   #copy(from: number, to: number, packet: Packet<DatagramMessage>): void {
     const link = this.#weather.link(from, to);
     const pair = from * boltsMax + to;
-    if (link.cutsMulticast || this.#isLost(link, pair)) return;
-    if (link.mtuBytes !== Infinity && packet.bytes().length > link.mtuBytes) return;
+    const probe = this.#loop.probe?.network;
+    if (link.cutsMulticast) return probe?.onDatagram(from, to, packet, "cut");
+    if (this.#isLost(link, pair)) return probe?.onDatagram(from, to, packet, "loss");
+    if (link.mtuBytes !== Infinity && packet.bytes().length > link.mtuBytes)
+      return probe?.onDatagram(from, to, packet, "mtu");
     this.#deliver(link, pair, from, to, packet);
     if (this.#chance.chance(randomStreams.duplicate, pair, link.duplicatePerMillion)) {
       this.#deliver(link, pair, from, to, packet);
@@ -84,7 +87,9 @@ export class Multicast {
     if (this.#chance.chance(randomStreams.reorder, pair, link.reorderPerMillion)) {
       delayUs += this.#chance.below(randomStreams.reorder, pair, link.reorderUs + 1);
     }
-    this.#loop.schedule(this.#loop.nowUs + delayUs, events.datagram, to, from, this.#arrival(link, pair, packet));
+    const arrival = this.#arrival(link, pair, packet);
+    this.#loop.schedule(this.#loop.nowUs + delayUs, events.datagram, to, from, arrival);
+    this.#loop.probe?.network?.onDatagram(from, to, packet, arrival);
   }
 
   #arrival(link: LinkState, pair: number, packet: Packet<DatagramMessage>): Received<DatagramMessage> {

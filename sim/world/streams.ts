@@ -70,7 +70,9 @@ export class Streams {
   }
 
   send(from: Endpoint, to: BoltId, packet: Packet<Frame>): void {
-    this.#current(from, to)?.send(from.index, packet);
+    const connection = this.#current(from, to);
+    if (connection !== undefined) connection.send(from.index, packet);
+    else this.#network.loop.probe?.network?.onNoStream(from.index, to, packet);
   }
 
   call(
@@ -83,6 +85,7 @@ export class Streams {
     const connection = this.#current(from, to);
     if (connection !== undefined) return connection.call(from.index, packet, timeout, done);
     const { loop } = this.#network;
+    loop.probe?.network?.onNoStream(from.index, to, packet);
     const epoch = from.epoch();
     loop.schedule(loop.nowUs, events.stream, from.index, nobody, () => {
       if (epoch === from.epoch()) from.run(() => done({ ok: false, why: "unreachable", perhapsDone: false }));

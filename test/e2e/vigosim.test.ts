@@ -16,6 +16,7 @@ interface Ended {
 }
 
 interface Run {
+  readonly file: string;
   readonly scenario: string;
   readonly seed: number;
   readonly ok: boolean;
@@ -65,7 +66,12 @@ test("SM-1 SM-2 SM-4 every scenario passes, and equally in two processes that di
   expect(first.length).toBeGreaterThanOrEqual(20);
   expect(second.length).toBeGreaterThanOrEqual(40);
   const told = new Map(first.map(({ scenario, fingerprint }) => [scenario, fingerprint]));
-  expect(second.map(({ fingerprint }) => fingerprint)).toEqual(second.map(({ scenario }) => told.get(scenario)));
+  const odd = second.find(({ scenario, fingerprint }) => told.get(scenario) !== fingerprint);
+  const where = odd === undefined ? "" : (await vigosim(["compare", odd.file])).stdout;
+  expect(
+    second.map(({ fingerprint }) => fingerprint),
+    where,
+  ).toEqual(second.map(({ scenario }) => told.get(scenario)));
   expect([one.code, two.code]).toEqual([0, 0]);
   for (const run of first) {
     const { scenario, seed, ok, violations, events, simulated_ms, wall_ms, fingerprint } = run;
@@ -78,6 +84,24 @@ test("SM-1 SM-2 SM-4 every scenario passes, and equally in two processes that di
     expect([typeof events, typeof simulated_ms, typeof wall_ms]).toEqual(["number", "number", "number"]);
     expect(fingerprint).toMatch(/^[0-9a-f]{16}$/u);
   }
+});
+
+test("RP-7 compare names the first event that differs, with the inputs of both runs", async () => {
+  const [log, compare] = [join(tempFolder(), "log.jsonl"), ["compare", "scenarios/admission/found-and-join.yaml"]];
+  const [twice] = await Promise.all([vigosim(compare), vigosim([...compare, "--save", log])]);
+  expect([twice.code, twice.stdout.slice(0, 4)]).toEqual([0, "same"]);
+  const saved = readFileSync(log, "utf8");
+  const equal = saved.split("\n").findIndex((line) => line.includes('"dialled"'));
+  writeFileSync(log, saved.replaceAll('"dialled"', '"planted"'));
+  const [other, wrong] = await Promise.all([
+    vigosim([...compare, "--with", log]),
+    vigosim([...compare, "--with", "README.md"]),
+  ]);
+  expect([other.code, wrong.code]).toEqual([1, 2]);
+  expect(other.stdout).toContain(`after ${equal} equal events`);
+  expect(other.stdout).toMatch(/first: event .*\n +inputs: .*dialled.*\n +second: event .*\n +inputs: .*planted/u);
+  expect(other.stdout).toContain("they differ in inputs.0.why");
+  expect(wrong.stderr).toContain("Line 1 of the file");
 });
 
 test("SM-3 admission scenarios pass in bytes with real Ed25519", async () => {

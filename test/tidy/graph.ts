@@ -17,6 +17,7 @@ export const mains: readonly string[] = [
   "src/packaging/single-launcher.ts",
   "sim/real/bootstrap-bench.ts",
   "sim/main.ts",
+  "sim/report/viewer/main.tsx",
   "sim/real/admission-bench.ts",
   "sim/real/agents-bench.ts",
   "sim/real/soak-bench.ts",

@@ -16,12 +16,15 @@ export interface PathComplaint extends Complaint {
   readonly isKey: boolean;
 }
 
+/** Far more than are ever shown; wording and comparing all that a large file can hold would take minutes. */
+const wordedMax = 500;
+
 const noSuchWord = "This word or value is not one of those allowed.";
 
 type Issue = z.core.$ZodIssue;
 type RawIssue = z.core.$ZodRawIssue;
 
-/** The value as the schema gives it, or every complaint about it in the order of the schema. */
+/** The value as the schema gives it, or the complaints about it in the order of the schema. */
 export function validateValue<T>(
   schema: z.ZodType<T>,
   value: unknown,
@@ -29,7 +32,10 @@ export function validateValue<T>(
   const known: KnownKeys = new WeakMap();
   const outcome = schema.safeParse(value, { error: (issue) => messageOf(issue, known) });
   if (outcome.success) return { ok: true, value: outcome.data };
-  const complaints = outcome.error.issues.flatMap((issue) => complaintsOf(issue, [], value, known));
+  const complaints: PathComplaint[] = [];
+  for (const issue of outcome.error.issues) {
+    if (complaints.push(...complaintsOf(issue, [], value, known).slice(0, wordedMax)) >= wordedMax) break;
+  }
   return { ok: false, complaints: complaints.filter((one) => !isEcho(one, complaints, value)) };
 }
 

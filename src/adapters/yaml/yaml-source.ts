@@ -18,6 +18,8 @@ export interface YamlLimits {
   readonly depth: number;
   /** Keys, values and list items in all. */
   readonly nodes: number;
+  /** Items of the list or map at a path; as many as `nodes` unless given. */
+  readonly items?: (path: Path) => number;
   /** A sentence that says what to do about a file that is too large. */
   readonly advice?: string;
 }
@@ -228,6 +230,9 @@ class YamlReader {
     if (path.length >= this.#limits.depth && (isSeq(node) || isMap(node))) {
       this.#stop(`Lists and maps are at most ${this.#limits.depth} deep.`, offsetOf(node) ?? 0);
     }
+    const items = this.#limits.items?.(path) ?? Infinity;
+    if ((isSeq(node) || isMap(node)) && node.items.length > items)
+      this.#stop(`This has ${node.items.length} items; at most ${items} are read here.`, offsetOf(node) ?? 0);
     if (node === null || node === undefined) return null;
     this.#refuseProperties(node as Node, path);
     if (isScalar(node)) return this.#scalar(node.value, node.source, offsetOf(node) ?? 0, path);

@@ -1,0 +1,167 @@
+/** Writes down the history of a run while it is played. */
+import type { AgentOutcome } from "../../src/core/agent/machine.ts";
+import type { Effect, Input } from "../../src/core/bolt/machine.ts";
+import { required } from "../../src/core/kernel/assert.ts";
+import { sanitizeForTerminal } from "../../src/core/kernel/text.ts";
+import type { LoopEvent, Probe } from "../loop/probe.ts";
+import { eventText } from "../scenario/event-text.ts";
+import type { Verdict } from "../scenario/play.ts";
+import type { ScenarioRun } from "../scenario/scenario-run.ts";
+import { events, nobody } from "../world/kinds.ts";
+import { FaultLanes } from "./fault-lanes.ts";
+import { secondsText } from "./history.ts";
+import type { AgentChange, History, HistoryEvent, HistoryMessage } from "./history.ts";
+import { MessageLog, messagesMax } from "./message-log.ts";
+import { StateLog } from "./state-log.ts";
+import { recordText } from "./trace-index.ts";
+import { Wording, rowTopicsMax } from "./wording.ts";
+
+/** The part of a run that is written down, counted in records of its trace. */
+export interface Stretch {
+  readonly first: number;
+  readonly last: number;
+}
+
+const phrasesMax = 16;
+
+export class HistoryProbe implements Probe {
+  readonly network: MessageLog;
+  readonly #run: ScenarioRun;
+  readonly #stretch: Stretch;
+  readonly #wording: Wording;
+  readonly #faults: FaultLanes;
+  readonly #states: StateLog;
+  readonly #events: HistoryEvent[] = [];
+  readonly #agents = new Map<string, AgentChange[]>();
+  readonly #askedLast = new Map<string, number>();
+  /** Of the current event: the bolts that had an input, what happened, and the message that arrives. */
+  readonly #touched = new Set<number>();
+  readonly #phrases: string[] = [];
+  #arriving: HistoryMessage | undefined;
+  #event: LoopEvent | null = null;
+
+  constructor(run: ScenarioRun, stretch: Stretch) {
+    this.#run = run;
+    this.#stretch = stretch;
+    this.#wording = new Wording(run.world);
+    this.#faults = new FaultLanes(run);
+    this.#states = new StateLog(run.world, this.#wording, this.#faults);
+    this.network = new MessageLog(run.world, this.#wording, this.#faults);
+    for (const { id } of run.world.processes) this.#wording.beaconTopic(id);
+  }
+
+  beforeEvent(event: LoopEvent): void {
+    const count = this.#run.world.loop.trace.count();
+    this.network.isRecording = count >= this.#stretch.first && count <= this.#stretch.last;
+    this.#event = event;
+    this.#phrases.length = 0;
+    if (!this.network.isRecording) return;
+    this.#touched.clear();
+    this.#states.passTime(event.timeUs);
+    this.#arriving = this.network.beforeEvent(event);
+  }
+
+  onScenarioStep(at: number): void {
+    const step = required(this.#run.scenario.steps[at], "a step is not in its scenario");
+    if ("fault" in step) this.#faults.begin(step);
+    this.#phrases.push(`${"fault" in step ? "fault" : "step"}: ${eventText(step)}`);
+  }
+
+  onInput(bolt: number, input: Input, effects: readonly Effect[]): void {
+    if (!this.network.isRecording) return;
+    const wording = this.#wording;
+    this.#touched.add(bolt);
+    this.network.onInput(bolt, input, effects);
+    if (input.type === "request" && input.from.type === "envoy")
+      this.#askedLast.set(wording.hostname(input.from.envoy), bolt);
+    this.#phrases.push(`${this.#name(bolt)} ${wording.inputText(input)}`);
+    for (const effect of effects) this.#phrases.push(wording.effectText(effect));
+  }
+
+  onAgentOutcome(hostname: string, outcome: AgentOutcome): void {
+    if (!this.network.isRecording) return;
+    const { loop } = this.#run.world;
+    const text = outcome.ok ? `the answer ${this.#wording.contentText(outcome.reply)}` : `no answer: ${outcome.why}`;
+    this.#phrases.push(`agent ${hostname} gets ${text}`);
+    const outcomes = this.#agents.get(hostname) ?? [];
+    outcomes.push([loop.nowUs, loop.event(), this.#wording.intern(text), this.#askedLast.get(hostname) ?? nobody]);
+    this.#agents.set(hostname, outcomes);
+  }
+
+  afterEvent(): void {
+    const event = required(this.#event, "an event ends that never began");
+    const { timeUs, sequence, parent, kind, bolt } = event;
+    const ofFault = kind === events.action ? this.#faults.afterAction(event) : null;
+    if (!this.network.isRecording) return;
+    const isFirst = this.#events.length === 0;
+    for (const process of this.#run.world.processes) {
+      // A process may die at a sync, without any input.
+      const hasDied = process.index === bolt && !process.isUp();
+      if (isFirst || kind === events.action || hasDied || this.#touched.has(process.index))
+        this.#states.sample(process, timeUs, isFirst ? 0 : sequence);
+      if (this.#touched.has(process.index) && !process.isUp()) this.#phrases.push(`${process.name} goes down`);
+    }
+    if (ofFault !== null && parent !== 0) this.#phrases.unshift(ofFault);
+    const [text = this.#quietText(event), ...did] = this.#phrases;
+    if (did.length > phrasesMax) did.splice(phrasesMax, Infinity, `and ${did.length - phrasesMax} more`);
+    const [lane = bolt] = this.#touched;
+    this.#events.push([
+      timeUs,
+      sequence,
+      parent,
+      lane,
+      this.#wording.intern(text),
+      this.#wording.intern(did.join("; ")),
+    ]);
+  }
+
+  history({ violations, simulatedMs, events: records }: Verdict): History {
+    const isToEnd = records <= this.#stretch.last;
+    const fromUs = this.#events[0]?.[0] ?? 0;
+    const untilUs = isToEnd ? simulatedMs * 1_000 : (this.#events.at(-1)?.[0] ?? 0);
+    if (isToEnd) this.#states.passTime(untilUs);
+    const { messages } = this.network;
+    const limits: string[] = [];
+    if (!isToEnd || this.#stretch.first > 0)
+      limits.push(`Of this long run, only ${secondsText(fromUs)} to ${secondsText(untilUs)} is shown.`);
+    if (messages.length === messagesMax)
+      limits.push(`Messages after ${secondsText(messages.at(-1)?.atUs ?? 0)} are left out.`);
+    if (this.#wording.hasLeftOutRows) limits.push(`Only the first ${rowTopicsMax} rows are followed.`);
+    return {
+      bolts: this.#run.world.processes.map(({ name }) => name),
+      fromUs,
+      untilUs,
+      limits,
+ suspect: this.#suspect(violations),
+      texts: this.#wording.texts,
+      topics: this.#wording.topics,
+      events: this.#events,
+      messages,
+      faults: this.#faults.lanes,
+      states: this.#states.states,
+      agents: [...this.#agents].map(([hostname, outcomes]) => [sanitizeForTerminal(hostname), outcomes]),
+      violations: violations.map(({ atUs, oracle, bolt, text }) => {
+        return { atUs, text: sanitizeForTerminal(`${oracle}${bolt === "" ? "" : ` on ${bolt}`}: ${text}`) };
+      }),
+    };
+  }
+
+  #suspect([first]: Verdict["violations"]): number {
+    if (first === undefined) return 0;
+    if (first.event !== 0 && first.bolt !== "") return first.event;
+    return this.#run.eventLog.entries().findLast(({ type, atUs }) => type === "refusal" && atUs <= first.atUs)?.event ?? 0;
+  }
+
+  /** An event that was no input of any bolt. */
+  #quietText(event: LoopEvent): string {
+    if (event.kind === events.timeout) return `${this.#name(event.bolt)} has no more need of a timeout`;
+    if (this.#arriving === undefined) return recordText(event, (bolt) => this.#name(bolt));
+    const [{ from, to, text, lost }, { texts }] = [this.#arriving, this.#wording];
+    const fate = lost === null ? "" : `, but ${texts[lost] ?? ""}`;
+    return `${texts[text] ?? ""} from ${this.#name(from)} reaches ${this.#name(to)}${fate}`;
+  }
+
+  #name(bolt: number): string {
+    return this.#run.world.processes[bolt]?.name ?? "nobody";
+  }
+}

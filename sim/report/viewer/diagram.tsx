@@ -1,0 +1,117 @@
+/** The diagram of a run with its controls: zooming, panning, and choosing a moment or an event. */
+import type { JSX } from "preact";
+import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
+import { countUntil, secondsText } from "../history.ts";
+import type { History, HistoryEvent } from "../history.ts";
+import { Layout, gutter, paint } from "./painter.tsx";
+import type { View } from "./painter.tsx";
+import type { Selection } from "./selection.tsx";
+
+const spanMinUs = 1_000;
+const reachPixels = 5;
+
+export function Diagram(selection: Selection): JSX.Element {
+  const { history, atUs, chain } = selection;
+  const wholeUs = Math.max(spanMinUs, history.untilUs - history.fromUs);
+  const [view, setView] = useState<View>({ fromUs: history.fromUs, spanUs: wholeUs });
+  const [width, setWidth] = useState(1_000);
+  const canvas = useRef<HTMLCanvasElement>(null);
+  const dragged = useRef(0);
+  const layout = useMemo(() => new Layout(history, view, width), [history, view, width]);
+  const show = (fromUs: number, spanUs = view.spanUs): void =>
+    setView({ fromUs: Math.max(history.fromUs, Math.min(fromUs, history.untilUs - spanUs)), spanUs });
+  const zoom = (factor: number, aroundUs = atUs, share = 0.5): void => {
+    const spanUs = Math.min(wholeUs, Math.max(spanMinUs, view.spanUs * factor));
+    show(aroundUs - spanUs * share, spanUs);
+  };
+  useLayoutEffect(() => {
+    const observer = new ResizeObserver(() => setWidth(Math.max(2 * gutter, canvas.current?.clientWidth ?? 0)));
+    if (canvas.current !== null) observer.observe(canvas.current);
+  }, []);
+  useLayoutEffect(() => {
+    if (canvas.current !== null) paint(canvas.current, history, layout, chain);
+  }, [layout, chain]);
+  const isInSight = atUs >= view.fromUs && atUs <= view.fromUs + view.spanUs;
+  useLayoutEffect(() => (isInSight ? undefined : zoom(1)), [atUs]);
+  const onWheel = (e: WheelEvent): void => {
+    if (!e.ctrlKey && !e.metaKey) return;
+    e.preventDefault();
+    const aroundUs = layout.momentAt(e.offsetX);
+    zoom(2 ** (e.deltaY / 150), aroundUs, (aroundUs - view.fromUs) / view.spanUs);
+  };
+  const onMove = (e: PointerEvent): void => {
+    canvas.current?.setAttribute("title", history.texts[eventAt(history, layout, e)?.[4] ?? -1] ?? "");
+    if (e.buttons !== 1) return;
+    dragged.current += Math.abs(e.movementX);
+    show(layout.momentAt(gutter - e.movementX));
+  };
+  const label = `Faults and messages from ${secondsText(view.fromUs)} to ${secondsText(view.fromUs + view.spanUs)}`;
+  const height = `${layout.height}px`;
+  return (
+    <>
+      <Controls {...selection} zoom={zoom} />
+      <div class="lanes" tabIndex={0}>
+        <canvas
+          ref={canvas}
+          role="img"
+          aria-label={label}
+          style={{ height }}
+          onWheel={onWheel}
+          onPointerDown={() => (dragged.current = 0)}
+          onPointerMove={onMove}
+          onClick={(e) => dragged.current < reachPixels && pick(selection, layout, e)}
+        />
+        {isInSight && <div class="cursor" style={{ left: `${layout.x(atUs)}px`, height }} />}
+      </div>
+      <p class="quiet">
+        Yellow: a fault. Gray band: down or paused. Blue: a message (zoom in if there are many). Red mark: a message
+        that this bolt did not get. Red bar: a violation. Purple: causes. Click to choose, drag to pan, Ctrl+wheel to
+        zoom.
+      </p>
+    </>
+  );
+}
+
+function Controls(props: Selection & { readonly zoom: (factor: number) => void }): JSX.Element {
+  const { history, atUs, setMoment, zoom } = props;
+  const go = ({ currentTarget: { valueAsNumber } }: { readonly currentTarget: HTMLInputElement }): void => {
+    if (Number.isFinite(valueAsNumber)) setMoment(Math.round(valueAsNumber * 1_000_000));
+  };
+  const range = { min: history.fromUs / 1e6, max: history.untilUs / 1e6, step: "any", value: atUs / 1e6 };
+  const violations = [...new Map(history.violations.map((one) => [one.atUs, one.text]))].slice(0, 3);
+  return (
+    <div class="controls">
+      <label>
+        Second <input type="number" {...range} onChange={go} />
+      </label>
+      <input type="range" aria-label="Moment" {...range} onInput={go} />
+      <button onClick={() => zoom(1 / 4)}>Zoom in</button>
+      <button onClick={() => zoom(4)}>Zoom out</button>
+      <button onClick={() => zoom(Infinity)}>Whole run</button>
+      {violations.map(([us, text]) => (
+        <button title={text} onClick={() => setMoment(us)}>
+          Violation at {secondsText(us)}
+        </button>
+      ))}
+    </div>
+  );
+}
+
+function pick({ history, choose, setBolt, setMoment }: Selection, layout: Layout, pointer: MouseEvent): void {
+  const bolt = layout.boltAt(pointer.offsetY);
+  if (history.bolts[bolt] !== undefined) setBolt(bolt);
+  const event = history.faults[layout.faultAt(pointer.offsetY)]?.event ?? eventAt(history, layout, pointer)?.[1];
+  if (event !== undefined) choose(event);
+  else if (pointer.offsetX >= gutter) setMoment(layout.momentAt(pointer.offsetX));
+}
+
+/** The nearest event of the lane under the pointer. */
+function eventAt({ events }: History, layout: Layout, { offsetX, offsetY }: MouseEvent): HistoryEvent | undefined {
+  if (offsetX < gutter - reachPixels) return undefined;
+  const [first, end] = [-reachPixels, reachPixels].map((by) =>
+    countUntil(events, layout.momentAt(offsetX + by), ([us]) => us),
+  );
+  const distance = ([us]: HistoryEvent): number => Math.abs(layout.x(us) - offsetX);
+  const near = events.slice(first, end).filter((event) => event[3] === layout.boltAt(offsetY));
+  return near.sort((a, b) => distance(a) - distance(b))[0];
+}

@@ -1,0 +1,183 @@
+/** Inputs, effects and messages in a few words, and the texts and topics of a history. Shows no contents or secrets. */
+import type { Effect, Input } from "../../src/core/bolt/machine.ts";
+import type { BoltId, EnvoyId } from "../../src/core/kernel/id.ts";
+import type { Refusal } from "../../src/core/kernel/refusal.ts";
+import { sanitizeForTerminal } from "../../src/core/kernel/text.ts";
+import type { SignedBeacon } from "../../src/core/protocol/fleet.ts";
+import { noteTexts } from "../../src/core/rooms/context.ts";
+import type { Body, SignedRow } from "../../src/core/roster/row.ts";
+import { nobody } from "../world/kinds.ts";
+import type { SimWorld } from "../world/world.ts";
+import type { Topic } from "./history.ts";
+
+/** A notification, request or reply. */
+export interface Content {
+  readonly type: string;
+  readonly row?: unknown;
+  readonly rows?: unknown;
+  readonly beacon?: SignedBeacon | null;
+  readonly refusal?: Refusal | null;
+}
+
+export const rowTopicsMax = 2_000;
+
+export class Wording {
+  readonly texts: string[] = [];
+  readonly topics: Topic[] = [];
+  hasLeftOutRows = false;
+  readonly #world: SimWorld;
+  readonly #texts = new Map<string, number>();
+  readonly #topics = new Map<string, number>();
+  readonly #hostnames = new Map<EnvoyId, { readonly hostname: string }>();
+  #rowTopics = 0;
+
+  constructor(world: SimWorld) {
+    this.#world = world;
+  }
+
+  /** The place of a text in `texts`. */
+  intern(text: string): number {
+    const known = this.#texts.get(text);
+    if (known !== undefined) return known;
+    this.#texts.set(text, this.texts.length);
+    return this.texts.push(sanitizeForTerminal(text, 1_000)) - 1;
+  }
+
+  /** Null beyond the limit of rows. */
+  rowTopic(row: SignedRow): number | null {
+    const { id, origin, body } = row.message;
+    if (this.#topics.has(id) || ++this.#rowTopics <= rowTopicsMax)
+      return this.#topic(id, "row", origin, () => this.#rowText(row), body);
+    this.hasLeftOutRows = true;
+    return null;
+  }
+
+  beaconTopic(author: BoltId): number {
+    return this.#topic(author, "beacons", author, () => `beacons of ${this.#name(author)}`);
+  }
+
+  topicsOf(content: Content): number[] {
+    const { type, beacon } = content;
+    if (beacon !== undefined && beacon !== null) return [this.beaconTopic(beacon.message.author)];
+    const rows = rowsOf(content).flatMap((row) => this.rowTopic(row) ?? []);
+    return [this.#topic(type, "messages", null, () => `"${type}" messages`), ...rows];
+  }
+
+  contentText(content: Content): string {
+    const { type, beacon, refusal } = content;
+    if (refusal !== undefined && refusal !== null) return `${type} ${refusal.code} (${refusal.message})`;
+    if (beacon !== undefined && beacon !== null) return `beacon of ${this.#name(beacon.message.author)}`;
+    const [first, ...more] = rowsOf(content);
+    if (first === undefined) return type;
+    if (type === "row") return this.#rowText(first);
+    return `${type} with ${more.length === 0 ? this.#rowText(first) : `${more.length + 1} rows`}`;
+  }
+
+  hostname(envoy: EnvoyId): string {
+    if (!this.#hostnames.has(envoy)) for (const one of this.#world.envoys) this.#hostnames.set(one.id, one);
+    return this.#hostnames.get(envoy)?.hostname ?? envoy.slice(0, 10);
+  }
+
+  /** To follow the name of the bolt. */
+  inputText(input: Input): string {
+    switch (input.type) {
+      case "message":
+        return `gets ${this.contentText(input.message)} ${this.#sender(input.from)}`;
+      case "request": {
+        const { from, request } = input;
+        if ("admin" in request) return `gets the order ${request.admin.type}`;
+        const what = "peer" in request ? this.contentText(request.peer) : request.agent.type;
+        if (from.type === "envoy") return `gets ${what} from agent ${this.hostname(from.envoy)}`;
+        return `gets request ${what} ${from.type === "bolt" ? this.#sender(from.bolt) : "at its join port"}`;
+      }
+      case "reply":
+        return input.outcome.ok
+          ? `gets reply ${this.contentText(input.outcome.reply)}`
+          : `gets no reply: ${input.outcome.why}`;
+      case "link":
+        return `${input.up ? "has a" : "loses its"} stream to ${this.#name(input.peer)}: ${input.why}`;
+      case "store-failed":
+        return `cannot write to its disk: ${input.why}`;
+      default:
+        return plainInputs[input.type] ?? `is told: ${input.type}`;
+    }
+  }
+
+  effectText(effect: Effect): string {
+    switch (effect.type) {
+      case "multicast":
+        return `multicasts ${this.contentText(effect.message)}`;
+      case "tell":
+        return `sends ${this.contentText(effect.message)} to ${this.#name(effect.to)}`;
+      case "beacon":
+        return "sends its beacon";
+      case "call":
+        return `asks ${"bolt" in effect.to ? this.#name(effect.to.bolt) : effect.to.url}: ${effect.request.type}`;
+      case "respond":
+        return `answers ${this.contentText(effect.answer)}`;
+      case "store":
+        return `writes ${[...new Set([...effect.writes, ...effect.drafts].map(({ type }) => type))].join(", ")}`;
+      case "push":
+        return `pushes to agent ${this.hostname(effect.to)}`;
+      case "note": {
+        const { what, about, detail } = effect.note;
+        const subject = about === undefined ? "" : ` (${this.#name(about)})`;
+        return `notes ${noteTexts[what]}${subject}${detail === undefined ? "" : `: ${detail}`}`;
+      }
+      default:
+        return plainEffects[effect.type] ?? effect.type;
+    }
+  }
+
+  #topic(key: string, kind: Topic["kind"], by: BoltId | null, text: () => string, body?: Body): number {
+    const known = this.#topics.get(key);
+    if (known !== undefined) return known;
+    this.#topics.set(key, this.topics.length);
+    const author = by === null ? nobody : (this.#world.byId(by)?.index ?? nobody);
+    const version = body?.kind === "policy" ? { version: body.version } : {};
+    return this.topics.push({ kind, author, ...version, text: sanitizeForTerminal(text()) }) - 1;
+  }
+
+  #name(bolt: BoltId): string {
+    return this.#world.byId(bolt)?.name ?? bolt.slice(0, 10);
+  }
+
+  #sender(bolt: BoltId | null): string {
+    return bolt === null ? "by multicast" : `from ${this.#name(bolt)}`;
+  }
+
+  #rowText({ message: { body, origin, id } }: SignedRow): string {
+    return `${this.#bodyText(body)} (row ${id.slice(0, 6)} by ${this.#name(origin)})`;
+  }
+
+  #bodyText(body: Body): string {
+    if ("target" in body) return `${body.kind} ${this.#name(body.target)}`;
+    if (body.kind === "admit") return `admission of ${body.name}`;
+    if (body.kind === "policy") return `policy version ${body.version}`;
+    if (body.kind === "pin") return `pin of ${body.hostname}`;
+    return body.kind === "mint" ? "invite" : body.kind;
+  }
+}
+
+const plainInputs: Partial<Record<Input["type"], string>> = {
+  start: "starts",
+  stop: "is told to stop",
+  wall: "reads its clock",
+  due: "wakes at a timer",
+  stored: "has written to its disk",
+  loaded: "has read from its disk",
+  drawn: "has a new key",
+  foreign: "hears another spanner",
+};
+const plainEffects: Partial<Record<Effect["type"], string>> = {
+  load: "reads its disk",
+  draw: "makes a key",
+  verify: "checks a signature",
+  file: "uses its file store",
+  stopped: "exits",
+};
+
+/** Other messages have ids, counts or rows of the fleet under the same names. */
+function rowsOf({ row, rows }: Content): SignedRow[] {
+  return [row, rows].flat().filter((one): one is SignedRow => one instanceof Object && "signature" in one);
+}

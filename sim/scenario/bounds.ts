@@ -1,0 +1,89 @@
+/** When a scenario ends, times that contradict that, and sums that no run could hold in memory. */
+import type { Complaint, Path } from "../../src/adapters/yaml/problem.ts";
+import { boltsMax } from "../world/link-conditions.ts";
+import { stateOf } from "./expectations.ts";
+import type { Scenario, ScenarioEvent } from "./grammar.ts";
+
+type Complain = (path: Path, complaint: Complaint) => void;
+
+/** The end of the last fault, µs; a fault without an end counts from its start. */
+export function healedAt({ steps }: Scenario): number {
+  const faults = steps.filter((event) => "fault" in event);
+  return Math.max(0, ...faults.map((fault) => ("until" in fault ? fault.until : undefined) ?? fault.at));
+}
+
+/** The end of the run, µs. */
+export function endOf(scenario: Scenario): number {
+  const lastActions = scenario.steps.map((step) => step.at + ("apart" in step ? (step.on.length - 1) * step.apart : 0));
+  return Math.max(healedAt(scenario), ...lastActions) + scenario.settle;
+}
+
+/** Refuses expectations that would pass without ever being checked. */
+export function checkTimes(scenario: Scenario, complain: Complain): void {
+  const endUs = endOf(scenario);
+  scenario.expect.forEach((expectation, at) => {
+    const [state, checkedUs] = [stateOf(expectation), "at" in expectation ? expectation.at : endUs];
+    if (checkedUs > endUs) {
+      const message = `The run ends at ${endUs / 1e6}s, before this is checked; raise settle or check earlier.`;
+      complain(["expect", at, "at"], { message, value: `${checkedUs / 1e6}s` });
+    }
+    if ("since" in state && state.since > checkedUs) {
+      const message = `This is last checked at ${checkedUs / 1e6}s, before its since begins.`;
+      complain(["expect", at], { message, value: `${state.since / 1e6}s` });
+    }
+  });
+}
+
+interface Budget {
+  readonly what: string;
+  readonly field: string;
+  readonly max: number;
+  readonly of: (step: ScenarioEvent) => number;
+}
+
+const noise = (step: ScenarioEvent): number => ("count" in step ? step.count * step.to.length : 0);
+const budgets: readonly Budget[] = [
+  {
+    what: "agents",
+    field: "envoys",
+    max: 5_000_000,
+    of: (step) => ("apart" in step ? step.envoys * step.on.length : 0),
+  },
+  {
+    what: "repetitions of faults",
+    field: "every",
+    max: 1_000_000,
+    of: (step) => ("every" in step ? Math.max(0, Math.ceil((step.until - step.at) / step.every)) : 0),
+  },
+  { what: "datagrams of noise", field: "count", max: 5_000_000, of: noise },
+  {
+    what: "bytes of noise",
+    field: "bytes",
+    max: 2 ** 31,
+    of: (step) => ("bytes" in step ? noise(step) * step.bytes : 0),
+  },
+  { what: "rows of floods", field: "rows", max: 1_000_000, of: (step) => ("rows" in step ? step.rows : 0) },
+];
+
+/** Complains at the step with which a sum passes its limit. */
+export function checkSums({ steps }: Scenario, complain: Complain): void {
+  for (const { what, field, max, of } of budgets) {
+    let sum = 0;
+    const at = steps.findIndex((step) => (sum += of(step)) > max);
+    if (at >= 0) complain(["steps", at, field], { message: `This makes ${sum} ${what}; at most ${max} are played.` });
+  }
+}
+
+/** Each server has a name of its own, and all fit into one world. */
+export function checkServers({ bolts, steps }: Scenario, counted: readonly string[], complain: Complain): void {
+  const names = new Set(counted);
+  const add = (value: string, path: Path): void => {
+    if (names.has(value)) complain(path, { message: "Another server has this name already.", value });
+    else if (names.add(value).size === boltsMax + 1)
+      complain(path, { message: `With this one there are more than ${boltsMax} servers.`, value });
+  };
+  bolts.also?.forEach((name, at) => add(name, ["bolts", "also", at]));
+  steps.forEach((step, at) => {
+    if ("fault" in step && (step.fault === "clone" || step.fault === "thief")) add(step.as, ["steps", at, "as"]);
+  });
+}

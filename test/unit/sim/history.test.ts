@@ -1,0 +1,121 @@
+/** The history of a run, and the answers that a report draws from it. */
+import { expect, test } from "vitest";
+import { generateScenario, loadGenerated } from "../../../sim/fuzz/generated-scenario.ts";
+import { changeAt, textAt } from "../../../sim/report/history.ts";
+import type { History } from "../../../sim/report/history.ts";
+import { recordHistory } from "../../../sim/report/record-history.ts";
+import { openQuestions, why } from "../../../sim/report/why.ts";
+import { play, playUntil } from "../../../sim/scenario/play.ts";
+import { openSecret } from "../../../src/core/driver/keys.ts";
+import { required } from "../../../src/core/kernel/assert.ts";
+import { toHex } from "../../../src/core/kernel/hex.ts";
+import { playLines } from "../../support/play-lines.ts";
+
+const options = { seed: 1, inBytes: false, realCrypto: false, keepRecords: 0 };
+
+function recorded(steps: readonly string[], rest = "settle: 15s", max?: number): ReturnType<typeof recordHistory> {
+  const first = playLines([
+    "name: three\nbolts: {count: 4, tier1: 2s, checkin: 2s}\nsteps:",
+    ...["at: 0s, do: found, on: b1", "at: 1s, do: admit, bolts: [b2, b3], by: b1", ...steps].map((one) => `- {${one}}`),
+    rest,
+  ]);
+  return recordHistory(first.run.scenario, options, first, max);
+}
+
+function answer(history: History, who: string, what: string, second: number): string {
+  const topic = history.topics.findIndex(({ text }) => text.startsWith(what));
+  return why(history, { who, topic, atUs: second * 1e6 })
+    .map(({ text }) => text)
+    .join("\n");
+}
+
+const publish = "at: 12s, do: publish, on: b1, says: new";
+
+test("RP-1 a recorded run is the same run, and its history holds no secret", () => {
+  const [scenario, inBytes] = [loadGenerated(generateScenario("all", 1)), { ...options, inBytes: true }];
+  const first = play(scenario, inBytes);
+  const { verdict, history } = recordHistory(scenario, inBytes, first);
+  expect([verdict.fingerprint, verdict.violations]).toEqual([first.fingerprint, first.violations]);
+  const secret = toHex(openSecret(required(verdict.run.recovery, "nobody founded").seed));
+  expect(JSON.stringify(history).includes(secret)).toBe(false);
+});
+
+test("RP-2 lanes show when faults were in force", () => {
+  const { history } = recorded([
+    "at: 5s, fault: flapping, groups: [[b1], [b2]], every: 2s, until: 12s",
+    "at: 6s, fault: isolate, bolts: b3",
+    "at: 7s, fault: crash, bolt: b2, until: 20s",
+    "at: 14s, fault: heal",
+  ]);
+  const spans = history.faults.map((lane) =>
+    lane.spans
+      .flat()
+      .map((us) => Number(us) / 1e6)
+      .join(),
+  );
+  expect(spans).toEqual(["5,7,9,11", "6,14", "7,14", "14,14"]);
+});
+
+test("RP-3 the state at a moment is that of the bolt's status then", () => {
+  const { history, verdict } = recorded(["at: 10s, fault: power-cut, bolt: b3, until: 20s", publish]);
+  const { peers, heard, fields } = required(history.states[1], "b2 has no history");
+  const staleUs = peers[2]?.find(([, , text]) => history.texts[text]?.includes("stale"))?.[0] ?? 0;
+  for (const atUs of [9e6, staleUs - 3_000, staleUs, 30e6]) {
+    const seen = playUntil(verdict.run.scenario, options, atUs).bolt("b2").status()?.bolts[2];
+    expect(textAt(history, peers[2], atUs).split(", by")[0]).toBe(seen?.marks.join(", ") || "fresh");
+    expect((atUs - Number(changeAt(heard[2], atUs)?.[2])) / 1_000).toBeCloseTo(Number(seen?.ageMs), -1);
+  }
+  expect([11e6, 13e6].map((us) => textAt(history, fields["policy"], us))).toEqual(["none", "version 1: new"]);
+  expect(textAt(history, history.states[2]?.fields["process"], 15e6)).toBe("down");
+});
+
+test.each([
+  ["isolate, bolts: b3", 'dropped by the fault "isolate, bolts b3'],
+  ["one-way, from: [b1, b2], to: b3", 'blocked by the fault "one-way'],
+  ["crash, bolt: b3", 'b3 was down by the fault "crash'],
+  ["pause, bolt: b3", 'unread while b3 was paused by the fault "pause'],
+  ["delay, by: 9s, to: b3", 'still on the way, under the fault "delay'],
+])("RP-4 a row that does not come: %s", (fault, reason) => {
+  const bystander = "at: 9s, fault: multicast-cut, to: b2";
+  const { history } = recorded([bystander, `at: 11s, fault: ${fault}, until: 20s`, publish]);
+  const [reasons] = answer(history, "b3", "policy", 15).split("All faults");
+  expect(reasons).toMatch(/^b3 lacks policy version 1 .* It gets it at/u);
+  expect(reasons).toContain(reason);
+  expect(reasons).not.toContain("multicast-cut");
+  expect(openQuestions(history, 15e6)[0]?.who).toBe("b3");
+  expect(answer(history, "b3", "policy", 11)).toContain("Nobody had");
+  expect(answer(history, "b3", "policy", 35)).toContain("b3 has had");
+});
+
+test.each(["mtu, bytes: 10", "loss, share: 100%", "corrupt, share: 100%"])("RP-4 beacons under %s", (fault) => {
+  const { history } = recorded(["at: 5s, fault: stream-cut", `at: 10s, fault: ${fault}`]);
+  expect(answer(history, "b2", "beacons of b1", 20)).toContain(`by the fault "${fault.replace(":", "")}`);
+});
+
+test("RP-4 the row of a policy comes, and its contents do not", () => {
+  const { history } = recorded(["at: 5s, fault: stream-cut, from: b3", publish]);
+  expect(openQuestions(history, 20e6)[0]?.who).toBe("b3");
+  expect(answer(history, "b3", "policy", 20)).toMatch(/^b3 does not serve.*no stream to b1, b2: [^\n]*"stream-cut/su);
+});
+
+test("RP-4 a join and an agent that do not get through", () => {
+  const { history } = recorded(
+    [
+      "at: 3s, do: enrol, on: b1, hostname: web.b1.example.com, beside: b4",
+      "at: 9s, fault: isolate, bolts: b4",
+      "at: 10s, do: admit, bolts: b4, by: b1",
+      publish,
+    ],
+    "settle: 60s",
+  );
+  expect(answer(history, "b1", '"join"', 20)).toMatch(/got 2 of .*b4 → b1.*cut by the fault "isolate/su);
+  expect(answer(history, "web.b1.example.com", "policy", 70)).toMatch(/no answer: late.*isolate.*b1 has had policy/su);
+});
+
+test("RP-5 of a long run the stretch around the violation is kept", () => {
+  const { history } = recorded([], "expect: [{at: 1500s, expect: {bolt: b4, is: member}}]\nsettle: 3000s", 6_000);
+  const moments = [1, history.fromUs, 1_500e6, history.untilUs, 3_000e6];
+  expect(moments).toEqual(moments.toSorted((a, b) => a - b));
+  expect(history.limits.join()).toContain("Of this long run, only");
+  expect(textAt(history, history.states[3]?.fields["phase"], history.fromUs)).toContain("unadmitted");
+});
