@@ -2,7 +2,7 @@
 import { writeFileSync } from "node:fs";
 import type { Command } from "commander";
 import { problemText } from "../../src/adapters/yaml/problem.ts";
-import { openScenarios, shippedFolder, rangeWarnings } from "./files.ts";
+import { openScenarios, shippedFolder, warningsOf } from "./files.ts";
 import { firstScenario } from "./first-scenario.ts";
 import { formsText } from "./forms-text.ts";
 import { notWrittenText } from "./out-file.ts";
@@ -41,7 +41,7 @@ export function addAuthoring(root: Command): void {
     .argument("<file...>", "scenario files, or folders of them")
     .action((paths: string[]) => {
       const { files, problems } = openScenarios(paths);
-      for (const warning of files.flatMap(rangeWarnings)) process.stderr.write(`${warning}\n`);
+      for (const warning of files.flatMap(warningsOf)) process.stderr.write(`${warning}\n`);
       for (const problem of problems) process.stderr.write(`${problemText(problem)}\n`);
       process.stdout.write(`${files.length} good, ${new Set(problems.map(({ file }) => file)).size} wrong\n`);
       if (problems.length > 0) process.exitCode = 2;

@@ -14,6 +14,7 @@ import { rangeSlip } from "../../src/core/pattern/number-range.ts";
 export interface ScenarioFile {
   readonly file: string;
   readonly scenario: Scenario;
+  readonly warnings?: readonly Problem[];
 }
 
 /** The valid scenarios, and the problems of all others. */
@@ -48,14 +49,22 @@ export function openScenarios(paths: readonly string[]): OpenedScenarios {
     // In a comment such bytes do no harm.
     const isGarbled = badLine !== null && JSON.stringify(loaded).includes(undecoded);
     if (isGarbled) refused(file, notUtf8, problems, badLine);
-    else if (loaded.ok) files.push({ file, scenario: loaded.scenario });
+    else if (loaded.ok) files.push({ file, scenario: loaded.scenario, warnings: loaded.warnings });
     else problems.push(...loaded.problems);
   }
   return { files, problems };
 }
 
+/** Lines about what is played as written, and was probably not meant. */
+export function warningsOf(opened: ScenarioFile): string[] {
+  const placed = (opened.warnings ?? []).map(
+    ({ file, line, column, message }) => `Warning: ${file}:${line}:${column}: ${message}`,
+  );
+  return [...placed, ...rangeWarnings(opened)];
+}
+
 /** Lines about patterns with a range of numbers; the scenario is played as written, as a server would run (IN-9). */
-export function rangeWarnings({ file, scenario: { bolts } }: ScenarioFile): string[] {
+function rangeWarnings({ file, scenario: { bolts } }: ScenarioFile): string[] {
   return [bolts, ...Object.values(bolts.each)].flatMap(({ patterns = [] }) =>
     patterns
       .flatMap((pattern) => rangeSlip(pattern) ?? [])

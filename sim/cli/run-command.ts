@@ -7,7 +7,7 @@ import { parseDuration } from "../../src/adapters/yaml/units.ts";
 import { problemText } from "../../src/adapters/yaml/problem.ts";
 import { reportPage } from "../report/page.ts";
 import type { ReportedRun } from "../report/page.ts";
-import { openScenarios, rangeWarnings } from "./files.ts";
+import { openScenarios, warningsOf } from "./files.ts";
 import type { ScenarioFile } from "./files.ts";
 import { fittingFiles } from "./heap.ts";
 import { junitOf } from "./junit.ts";
@@ -71,7 +71,7 @@ Examples:
 
 async function run(paths: readonly string[], options: RunOptions): Promise<void> {
   const { files: found, problems } = openScenarios(paths);
-  for (const warning of found.flatMap(rangeWarnings)) process.stderr.write(`${warning}\n`);
+  for (const warning of found.flatMap(warningsOf)) process.stderr.write(`${warning}\n`);
   for (const problem of problems) process.stderr.write(`${problemText(problem)}\n`);
   const files = fittingFiles(found, paths);
   if (problems.length > 0 || files === null) {

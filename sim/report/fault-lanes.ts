@@ -18,7 +18,8 @@ interface Tracked {
   isOn: boolean;
 }
 
-export const cutsStreams = (effect: LinkRule["effect"]): boolean => effect.type === "cut" && effect.carries !== "multicast";
+export const cutsStreams = (effect: LinkRule["effect"]): boolean =>
+  effect.type === "cut" && effect.carries !== "multicast";
 
 export class FaultLanes {
   readonly lanes: FaultLane[] = [];

@@ -132,7 +132,7 @@ export class HistoryProbe implements Probe {
       fromUs,
       untilUs,
       limits,
- suspect: this.#suspect(violations),
+      suspect: this.#suspect(violations),
       texts: this.#wording.texts,
       topics: this.#wording.topics,
       events: this.#events,
@@ -149,7 +149,9 @@ export class HistoryProbe implements Probe {
   #suspect([first]: Verdict["violations"]): number {
     if (first === undefined) return 0;
     if (first.event !== 0 && first.bolt !== "") return first.event;
-    return this.#run.eventLog.entries().findLast(({ type, atUs }) => type === "refusal" && atUs <= first.atUs)?.event ?? 0;
+    return (
+      this.#run.eventLog.entries().findLast(({ type, atUs }) => type === "refusal" && atUs <= first.atUs)?.event ?? 0
+    );
   }
 
   /** An event that was no input of any bolt. */

@@ -61,7 +61,12 @@ export class MessageLog implements NetworkProbe {
   onNoStream(from: number, key: string, packet: Packet<Frame>): void {
     const to = this.#world.byId(key as BoltId)?.index;
     if (!this.isRecording || to === undefined) return;
-    this.#addFrame(from, to, packet, `no stream was open: ${this.#faults.obstacle(from, to) ?? "none had been dialed yet"}`);
+    this.#addFrame(
+      from,
+      to,
+      packet,
+      `no stream was open: ${this.#faults.obstacle(from, to) ?? "none had been dialed yet"}`,
+    );
   }
 
   /** The message that arrives in this event, if any. It counts as lost until the bolt takes it. */

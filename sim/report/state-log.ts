@@ -23,7 +23,7 @@ export class StateLog {
   #event = 0;
 
   constructor(world: SimWorld, wording: Wording, faults: FaultLanes) {
-this.#faults = faults;
+    this.#faults = faults;
     this.#world = world;
     this.#wording = wording;
   }
@@ -45,8 +45,7 @@ this.#faults = faults;
     this.#staleAtUs[process.index] = Infinity;
     if (bolt === null) return;
     const status = bolt.view(process.clock.monotonic(atUs));
-    for (const [name, text] of Object.entries(fieldsOf(status, bolt)))
-      this.#setText(state.fields, name, text);
+    for (const [name, text] of Object.entries(fieldsOf(status, bolt))) this.#setText(state.fields, name, text);
     this.#samplePeers(process.index, state, status);
     if (this.#digests[process.index] === status.digest) return;
     this.#digests[process.index] = status.digest;
@@ -63,7 +62,7 @@ this.#faults = faults;
       gone.delete(index);
       this.#setText(peers, index, peerText(peer));
       const obstacle = peer.linkUp === false ? (this.#faults.obstacle(own, index) ?? "none had been dialed yet") : "";
- this.#setText(links, index, obstacle);
+      this.#setText(links, index, obstacle);
       const heardUs = peer.ageMs === null ? -1 : Math.max(0, this.#atUs - peer.ageMs * 1_000);
       this.#set(heard, index, heardUs, roundingUs);
       if (peer.ageMs === null || peer.ageMs > peer.staleAfterMs) continue;

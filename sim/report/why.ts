@@ -39,7 +39,8 @@ export function openQuestions(history: History, atUs: number): Question[] {
   const has = (bolt: number, topic: number): boolean => changeAt(states[bolt]?.rows[topic], atUs)?.[2] === 1;
   const held = [...topics.keys()].filter((topic) => bolts.some((_, bolt) => has(bolt, topic)));
   const rows = bolts.map((who, bolt) => {
-    const lacks = (topic: number): boolean => !has(bolt, topic) || (topics[topic]?.version ?? 0) > servedVersion(history, bolt, atUs);
+    const lacks = (topic: number): boolean =>
+      !has(bolt, topic) || (topics[topic]?.version ?? 0) > servedVersion(history, bolt, atUs);
     return { who, atUs, topic: held.findLast(lacks) ?? -1 };
   });
   const beacons = bolts.map((who, bolt) => {
@@ -48,7 +49,9 @@ export function openQuestions(history: History, atUs: number): Question[] {
     return { who, atUs, topic: topics.findIndex(isStale) };
   });
   const isOutside = ({ who }: Question): boolean => !isMember(history, bolts.indexOf(who), atUs);
-  return [...rows, ...beacons].filter(({ topic }) => topic >= 0).sort((a, b) => Number(isOutside(a)) - Number(isOutside(b)));
+  return [...rows, ...beacons]
+    .filter(({ topic }) => topic >= 0)
+    .sort((a, b) => Number(isOutside(a)) - Number(isOutside(b)));
 }
 
 function isMember(history: History, bolt: number, atUs: number): boolean {
@@ -63,7 +66,12 @@ function servedVersion(history: History, bolt: number, atUs: number): number {
 function whyNotServed(inquiry: Inquiry, sinceUs: number, event: number): Finding[] {
   const { history, who, bolt, subject, atUs } = inquiry;
   const pages = history.messages.filter(({ from, to, text, atUs: us }) => {
-    return (from === bolt || to === bolt) && us >= sinceUs && us <= atUs && / (?:policy-page|file)/u.test(history.texts[text] ?? "");
+    return (
+      (from === bolt || to === bolt) &&
+      us >= sinceUs &&
+      us <= atUs &&
+      / (?:policy-page|file)/u.test(history.texts[text] ?? "")
+    );
   });
   const note = history.events.findLast(([us, , , by, , did]) => {
     return by === bolt && us >= sinceUs && us <= atUs && history.texts[did]?.includes("notes policy");
@@ -97,7 +105,7 @@ function whyOfRow(inquiry: Inquiry): Finding[] {
   const changes = history.states[bolt]?.rows[topic];
   const [sinceUs = bornUs, event = 0, isHeld] = changeAt(changes, atUs) ?? [];
   if (isHeld === 1) {
-if ((subject.version ?? 0) > servedVersion(history, bolt, atUs)) return whyNotServed(inquiry, sinceUs, event);
+    if ((subject.version ?? 0) > servedVersion(history, bolt, atUs)) return whyNotServed(inquiry, sinceUs, event);
     const text = `${who} has had ${subject.text} since ${secondsText(sinceUs)}.`;
     return [{ text, event }, ...hindrances(inquiry, bolt), ...fates(inquiry, sent(inquiry, 0, sinceUs))];
   }
@@ -132,7 +140,7 @@ function whyOfBeacons(inquiry: Inquiry): Finding[] {
     { text: `Of the ${subject.text}, ${who} has ${newest} at ${secondsText(atUs)}.`, event },
     ...[bolt, subject.author].flatMap((one) => hindrances(inquiry, one)),
     ...attempts(inquiry, heardUs),
-...closedStreams(inquiry, history.bolts.slice(subject.author, subject.author + 1)),
+    ...closedStreams(inquiry, history.bolts.slice(subject.author, subject.author + 1)),
     ...faultsSince(history, heardUs, atUs),
   ];
 }
@@ -142,7 +150,12 @@ function whyOfMessages(inquiry: Inquiry): Finding[] {
   const all = sent(inquiry, 0, atUs);
   const taken = all.filter(({ lost, arrival }) => lost === null && arrival !== null && arrival[0] <= atUs);
   const text = `${who} got ${taken.length} of ${all.length} ${subject.text} by ${secondsText(atUs)}.`;
-  return [{ text, event: 0 }, ...hindrances(inquiry, bolt), ...attempts(inquiry, 0), ...closedStreams(inquiry, inquiry.history.bolts)];
+  return [
+    { text, event: 0 },
+    ...hindrances(inquiry, bolt),
+    ...attempts(inquiry, 0),
+    ...closedStreams(inquiry, inquiry.history.bolts),
+  ];
 }
 
 /** An agent gets everything as an answer of its bolt. */

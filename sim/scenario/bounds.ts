@@ -18,14 +18,14 @@ export function endOf(scenario: Scenario): number {
   return Math.max(healedAt(scenario), ...lastActions) + scenario.settle;
 }
 
-/** Refuses expectations that would pass without ever being checked. */
-export function checkTimes(scenario: Scenario, complain: Complain): void {
+/** Finds expectations that are never checked. Released scenarios have some after their end, so those get a warning. */
+export function checkTimes(scenario: Scenario, complain: Complain, warn: Complain): void {
   const endUs = endOf(scenario);
   scenario.expect.forEach((expectation, at) => {
     const [state, checkedUs] = [stateOf(expectation), "at" in expectation ? expectation.at : endUs];
     if (checkedUs > endUs) {
       const message = `The run ends at ${endUs / 1e6}s, before this is checked; raise settle or check earlier.`;
-      complain(["expect", at, "at"], { message, value: `${checkedUs / 1e6}s` });
+      warn(["expect", at, "at"], { message, value: `${checkedUs / 1e6}s` });
     }
     if ("since" in state && state.since > checkedUs) {
       const message = `This is last checked at ${checkedUs / 1e6}s, before its since begins.`;

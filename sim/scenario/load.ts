@@ -20,14 +20,15 @@ import { resourceIds } from "./publish.ts";
 import { withSynonym } from "./synonyms.ts";
 
 export type LoadedScenario =
-  { readonly ok: true; readonly scenario: Scenario } | { readonly ok: false; readonly problems: readonly Problem[] };
+  | { readonly ok: true; readonly scenario: Scenario; readonly warnings: readonly Problem[] }
+  | { readonly ok: false; readonly problems: readonly Problem[] };
 
 type Complain = (path: Path, complaint: Complaint) => void;
 
 /** Bounds of a scenario file: a hundred bolts with a thousand steps fit. */
 const limits = {
   nodes: 400_000,
-  items: (path: Path) => (path.length === 1 && path[0] === "steps" ? 10_000 : boltsMax),
+  items: (path: Path) => (path.every((step) => step === "steps") ? 10_000 : boltsMax),
 };
 
 /** Ends the checks: each further problem costs a search for what was meant. */
@@ -38,6 +39,7 @@ export function loadScenario(text: string, file: string): LoadedScenario {
   const read = readYaml(text, { file, schema: scenarioSchema, code: "SCENARIO_INVALID", limits });
   if (!read.ok) return { ok: false, problems: read.problems.map(withSynonym) };
   const problems: Problem[] = [];
+  const warnings: Problem[] = [];
   const complain: Complain = (path, complaint) => {
     if (problems.push(read.problemAt(path, complaint)) === complaintLimit) throw new TooManyProblems();
   };
@@ -46,11 +48,11 @@ export function loadScenario(text: string, file: string): LoadedScenario {
     checkSums(read.value, complain);
     // The work of checking names grows with the number of machines.
     if (problems.length === 0) checkNames(read.value, complain);
-    checkTimes(read.value, complain);
+    checkTimes(read.value, complain, (path, complaint) => warnings.push(read.problemAt(path, complaint)));
   } catch (caught) {
     if (!(caught instanceof TooManyProblems)) throw caught;
   }
-  return problems.length === 0 ? { ok: true, scenario: read.value } : { ok: false, problems };
+  return problems.length === 0 ? { ok: true, scenario: read.value, warnings } : { ok: false, problems };
 }
 
 /** Names of all servers of a scenario, in order. */

@@ -52,7 +52,18 @@ function matching({ events, texts }: History, search: string): readonly HistoryE
 function messageList(history: History, title: string, messages: readonly HistoryMessage[]): JSX.Element | null {
   if (messages.length === 0) return null;
   const { bolts, texts } = history;
-  return (<><h4>{title}</h4><ul class="events">{messages.map((one) => <li>{bolts[one.from]} to {bolts[one.to]}, {texts[one.text]}: {fateText(history, one, Infinity)}</li>)}</ul></>);
+  return (
+    <>
+      <h4>{title}</h4>
+      <ul class="events">
+        {messages.map((one) => (
+          <li>
+            {bolts[one.from]} to {bolts[one.to]}, {texts[one.text]}: {fateText(history, one, Infinity)}
+          </li>
+        ))}
+      </ul>
+    </>
+  );
 }
 
 export function CausePanel(selection: Selection): JSX.Element {
@@ -85,8 +96,8 @@ export function CausePanel(selection: Selection): JSX.Element {
       </p>
       {lines(chain)}
       {(chain.at(-1)?.[2] ?? 0) !== 0 && <p>Earlier causes lie before the part of the run that is shown.</p>}
-{messageList(history, "Lost on the way here", lost)}
-{messageList(history, "It sent", sent)}
+      {messageList(history, "Lost on the way here", lost)}
+      {messageList(history, "It sent", sent)}
       {children.length > 0 && <h4>It led to</h4>}
       {lines(children)}
     </div>

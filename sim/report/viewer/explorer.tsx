@@ -19,12 +19,12 @@ export function Explorer({ history }: { readonly history: History }): JSX.Elemen
   const causesOf = (id: number): readonly HistoryEvent[] => {
     const causes: HistoryEvent[] = [];
     for (let event = byId.get(id); event !== undefined; event = byId.get(event[2])) causes.push(event);
-return causes;
-};
-const [chain, setChain] = useState(() => causesOf(history.suspect));
-const choose = (id: number): void => {
-setChain(causesOf(id));
-setAtUs(byId.get(id)?.[0] ?? atUs);
+    return causes;
+  };
+  const [chain, setChain] = useState(() => causesOf(history.suspect));
+  const choose = (id: number): void => {
+    setChain(causesOf(id));
+    setAtUs(byId.get(id)?.[0] ?? atUs);
   };
   const selection: Selection = { history, atUs, bolt, chain, setMoment: (us) => setAtUs(inside(us)), setBolt, choose };
   return (

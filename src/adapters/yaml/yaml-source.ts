@@ -18,7 +18,7 @@ export interface YamlLimits {
   readonly depth: number;
   /** Keys, values and list items in all. */
   readonly nodes: number;
-  /** Items of the list or map at a path; as many as `nodes` unless given. */
+  /** Items of the list or map at a path; none may have more than the empty path allows. */
   readonly items?: (path: Path) => number;
   /** A sentence that says what to do about a file that is too large. */
   readonly advice?: string;
@@ -192,12 +192,14 @@ class YamlReader {
     let errors = 0;
     let previous = "";
     let hasAnchor = false;
+    const itemsMax = this.#limits.items?.([]) ?? Infinity;
     // Every node is several lexemes (its indent, its indicator, its text).
     const lexemesMax = this.#limits.nodes * 8;
     for (const lexeme of new Lexer().lex(this.#text)) {
       const at = parser.offset;
       // The lexer announces the text of a scalar, which may begin with anything.
       const type = previous === CST.SCALAR ? null : CST.tokenType(lexeme);
+      if (type === "comma" && previous === "," && ++errors > complaintLimit) this.#stop("This is not YAML.", at);
       previous = lexeme;
       hasAnchor ||= type === "anchor";
       if (type === "alias" && !hasAnchor) this.#complainOfStar(at);
@@ -210,6 +212,10 @@ class YamlReader {
       if (parser.stack.length > this.#limits.depth + 2) {
         this.#stop(`Lists and maps are at most ${this.#limits.depth} deep.`, at);
       }
+      const open = parser.stack.at(-1);
+      // A last comma or comment counts as one more item here.
+      if (CST.isCollection(open) && open.items.length > itemsMax + 1)
+        this.#stop(`This has more than ${itemsMax} items.`, open.offset);
       if (++lexemes > lexemesMax) this.#stopAtCount(at);
     }
     // The parser's own words about these stars would only mislead.

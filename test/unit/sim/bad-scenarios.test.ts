@@ -16,7 +16,8 @@ function problemsOf(line: string): readonly Problem[] {
 // A caret marks the column that is named.
 test.each([
   ["this one begins at 9s", "steps: [{at: 9s, fault: crash, bolt: b1, until: ^5s}]"],
-  ["The run ends at 300s", "expect: [{at: ^1h, expect: {that: nothing pending}}]"],
+  ["not YAML", `steps: [${",".repeat(101)}^${",".repeat(500_000)}]`],
+  ["more than 10000 items", `steps: ^[${"1,".repeat(400_000)}]`],
   ["before its since", "expect: [^{at: 5s, expect: {on: b1, busiest_second: 1, since: 9s}}]"],
   ["the shorter first", "network: {latency: ^9ms..1ms}"],
   ["two durations", "network: {latency: ^1ms..2ms..3ms}"],
@@ -35,6 +36,11 @@ test.each([
   const [problem] = problemsOf(line.replace("^", ""));
   expect(problem?.message).toContain(reason);
   expect(problem).toMatchObject({ line: 2, column: line.indexOf("^") + 1 });
+});
+
+test("RP-8 an expectation after the end gets a warning", () => {
+  const text = "name: late\nbolts: {count: 1}\nsteps: []\nexpect: [{at: 1h, expect: {that: nothing pending}}]";
+  expect(loadScenario(text, "late.yaml")).toMatchObject({ ok: true, warnings: [{ line: 4, column: 15 }] });
 });
 
 test("RP-8 of very many unknown names a hundred are told", () => {

@@ -1,6 +1,6 @@
 /** The history of a run, and the answers that a report draws from it. */
 import { expect, test } from "vitest";
-import { generateScenario, loadGenerated } from "../../../sim/fuzz/generated-scenario.ts";
+import { shippedScenario } from "../../../sim/cli/files.ts";
 import { changeAt, textAt } from "../../../sim/report/history.ts";
 import type { History } from "../../../sim/report/history.ts";
 import { recordHistory } from "../../../sim/report/record-history.ts";
@@ -32,7 +32,7 @@ function answer(history: History, who: string, what: string, second: number): st
 const publish = "at: 12s, do: publish, on: b1, says: new";
 
 test("RP-1 a recorded run is the same run, and its history holds no secret", () => {
-  const [scenario, inBytes] = [loadGenerated(generateScenario("all", 1)), { ...options, inBytes: true }];
+  const [scenario, inBytes] = [shippedScenario("admission/minter-restarted.yaml"), { ...options, inBytes: true }];
   const first = play(scenario, inBytes);
   const { verdict, history } = recordHistory(scenario, inBytes, first);
   expect([verdict.fingerprint, verdict.violations]).toEqual([first.fingerprint, first.violations]);
@@ -76,7 +76,7 @@ test.each([
   ["pause, bolt: b3", 'unread while b3 was paused by the fault "pause'],
   ["delay, by: 9s, to: b3", 'still on the way, under the fault "delay'],
 ])("RP-4 a row that does not come: %s", (fault, reason) => {
-  const bystander = "at: 9s, fault: multicast-cut, to: b2";
+  const bystander = "at: 9s, fault: multicast-cut, to: b4";
   const { history } = recorded([bystander, `at: 11s, fault: ${fault}, until: 20s`, publish]);
   const [reasons] = answer(history, "b3", "policy", 15).split("All faults");
   expect(reasons).toMatch(/^b3 lacks policy version 1 .* It gets it at/u);
