@@ -190,7 +190,7 @@ fi
 
 if [ "$service" = yes ] && [ -d /run/systemd/system ] && [ "$(id -u)" = 0 ]; then
   [ "$packaged" = yes ] || cat >/etc/systemd/system/vigo.service <<END
-${agentUnit('"$vigo" run --log-format json${state:+ --state "$state"}')}END
+${agentUnit(`"$vigo" run --log-format json\${state:+ --state "$state"}`)}END
   systemctl daemon-reload
   systemctl enable vigo.service
   systemctl restart vigo.service
