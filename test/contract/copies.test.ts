@@ -2,6 +2,7 @@
 import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
+import type { CopiesOptions } from "../../src/adapters/sqlite/copies.ts";
 import { adoptRestored, SqliteCopies } from "../../src/adapters/sqlite/copies.ts";
 import { StoredCopies } from "../../src/adapters/store/stored-copies.ts";
 import { StoredState } from "../../src/adapters/store/stored-state.ts";
@@ -81,12 +82,30 @@ test("ST-27 in memory a seed replaces the copy only when it is finished", async 
   await expectSeedsBeside((operation) => copies.perform(bolt, operation));
 });
 
-test("ST-27 SB-26 in SQLite too; its files are the owner's alone, and a damaged copy is set aside", async () => {
-  const folder = tempFolder();
-  const options = { verifier: signatures, startThread: startTypescriptThread };
+function inSqlite(folder: string, more: Partial<CopiesOptions> = {}): Perform {
+  const options = { verifier: signatures, startThread: startTypescriptThread, ...more };
   const copies = new SqliteCopies({ folder, self: idOf("two"), databaseFile: join(folder, "vigo.db"), ...options });
   onTestFinished(() => copies.close());
-  const perform: Perform = (operation) => new Promise((done) => copies.perform(bolt, operation, done));
+  return (operation) => new Promise((done) => copies.perform(bolt, operation, done));
+}
+
+test("SB-11 a seed that does not fit gives its room back, and waits for more", async () => {
+  const folder = tempFolder();
+  const disk = { free: Infinity, asked: 0 };
+  const perform = inSqlite(folder, { hasRoomFor: (_, bytes) => (disk.asked = bytes) <= disk.free });
+  await perform({ type: "begin-seed" });
+  disk.free = 0;
+  expect(await perform({ type: "commit", to: "seed", writes: [logWrite(1)] })).toMatchObject({ why: "full" });
+  expect(readdirSync(folder)).toEqual([]);
+  disk.free = disk.asked;
+  expect(await perform({ type: "begin-seed" })).toMatchObject({ why: "full" });
+  disk.free += 10_000_000;
+  expect(await perform({ type: "begin-seed" })).toMatchObject({ type: "done" });
+});
+
+test("ST-27 SB-26 in SQLite too; its files are the owner's alone, and a damaged copy is set aside", async () => {
+  const folder = tempFolder();
+  const perform = inSqlite(folder);
   await expectSeedsBeside(perform);
   for (const name of readdirSync(folder)) expect(statSync(join(folder, name)).mode & 0o777).toBe(0o600);
   await perform({ type: "close" });

@@ -11,7 +11,7 @@ import { Refused } from "../os/refused.ts";
 import { parts } from "./archive.ts";
 
 /** Not in a backup, but about the state that it replaces. */
-const derived = /^(?:\.live.*|copies|last-seen\.json|retiring|clock-trusted)$/u;
+const derived = /^(?:\.live.*|last-seen\.json|retiring|clock-trusted)$/u;
 
 const markOf = (dataDir: string): string => join(dataDir, "restoring");
 
@@ -31,6 +31,12 @@ export function namesInUse(dataDir: string): string[] {
   const isEmpty = (path: string): boolean => lstatSync(path).isDirectory() && readdirSync(path).length === 0;
   const names = existsSync(dataDir) ? readdirSync(dataDir).sort() : [];
   return names.filter((name) => (parts.includes(name) || derived.test(name)) && !isEmpty(join(dataDir, name)));
+}
+
+/** Copies may be all that is left of a primary, so they stay unless the restored server could not open them (BK-12). */
+function foreignCopies(dataDir: string): string[] {
+  const copies = statSync(join(dataDir, "copies"), { throwIfNoEntry: false });
+  return copies === undefined || copies.uid === statSync(dataDir).uid ? [] : ["copies"];
 }
 
 /** Throws `Refused` when a part cannot be renamed, because another disk is mounted there. */
@@ -79,7 +85,7 @@ export function swapIn({ dataDir, unpacked, aside, finish }: Swap): void {
   };
   saveFile(markOf(dataDir), new Uint8Array(0), openFileMode);
   try {
-    moveAll(namesInUse(dataDir), dataDir, aside);
+    moveAll([...namesInUse(dataDir), ...foreignCopies(dataDir)], dataDir, aside);
     moveAll(readdirSync(unpacked), unpacked, dataDir);
     finish();
   } catch (caught) {

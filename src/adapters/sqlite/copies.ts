@@ -20,6 +20,8 @@ export interface CopiesOptions extends SqliteOptions {
   readonly folder: string;
   readonly self: BoltId;
   readonly databaseFile: string;
+  /** The file system is asked unless this is given. */
+  readonly hasRoomFor?: typeof hasRoomFor;
 }
 
 export class SqliteCopies {
@@ -67,11 +69,13 @@ const full: CopyOutcome = { type: "failed", why: "full" };
 class Copy {
   readonly #path: string;
   readonly #seedPath: string;
-  readonly #options: SqliteOptions;
+  readonly #options: CopiesOptions;
   readonly #open: Record<"copy" | "seed", SqliteStore | null> = { copy: null, seed: null };
   #last: Promise<unknown> = Promise.resolve();
+  /** The size at which the last seed ran out of room. */
+  #unfitBytes = 0;
 
-  constructor(path: string, options: SqliteOptions) {
+  constructor(path: string, options: CopiesOptions) {
     this.#path = path;
     this.#seedPath = `${path}.seed`;
     this.#options = options;
@@ -98,19 +102,20 @@ class Copy {
         break;
       case "begin-seed":
         makeFolder(dirname(this.#path), secretFolderMode);
-        // Before an unfinished seed is dropped, or one that does not fit would be tried without end.
-        if (!this.#hasRoom()) return full;
-        syncFolder(dirname(dirname(this.#path)));
         await this.#dropSeed();
+        // With no more room than last time, a seed that does not fit would be tried without end.
+        if (!this.#hasRoom(1.1 * this.#unfitBytes)) return full;
+        syncFolder(dirname(dirname(this.#path)));
         this.#open.seed = await openSqliteStore(this.#seedPath, this.#options);
         break;
       case "commit":
-        if (!this.#hasRoom()) return full;
+        if (!this.#hasRoom()) return this.#giveRoomBack();
         await this.#commit(operation.to, operation.writes);
         break;
       case "finish-seed":
         await this.#commit("seed", operation.writes);
         await this.#replace(operation.keepsPrevious);
+        this.#unfitBytes = 0;
         return this.#reopen();
       case "load": {
         const { store } = this.#opened("copy");
@@ -123,10 +128,16 @@ class Copy {
   }
 
   /** SB-11: the server's own database comes first. */
-  #hasRoom(): boolean {
+  #hasRoom(bytes = 0): boolean {
     const folder = dirname(this.#path);
     const { blocks, bsize } = statfsSync(folder);
-    return hasRoomFor(folder, 2 * reserveBytesFor(blocks * bsize));
+    return (this.#options.hasRoomFor ?? hasRoomFor)(folder, bytes + 2 * reserveBytesFor(blocks * bsize));
+  }
+
+  async #giveRoomBack(): Promise<CopyOutcome> {
+    if (this.#open.seed !== null) this.#unfitBytes = this.#bytes([this.#seedPath]);
+    await this.#dropSeed();
+    return full;
   }
 
   async #reopen(): Promise<CopyOutcome> {
@@ -180,8 +191,8 @@ class Copy {
     removeDatabase(this.#seedPath);
   }
 
-  #bytes(): number {
-    const files = [this.#path, this.#seedPath].flatMap((path) => [path, `${path}-wal`]);
+  #bytes(databases = [this.#path, this.#seedPath]): number {
+    const files = databases.flatMap((path) => [path, `${path}-wal`]);
     return files.reduce((sum, path) => sum + (statSync(path, { throwIfNoEntry: false })?.size ?? 0), 0);
   }
 }

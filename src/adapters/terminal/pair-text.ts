@@ -89,6 +89,9 @@ function sentText({ state, position, acknowledged, lagMs }: SendingJson): string
 export function keptText({ copy }: PrimaryJson): string {
   if (copy === null || copy.whole === null) return copy?.isSeeding === true ? "being made, not whole yet" : "none";
   const { upToMs, sync } = copy.whole;
-  const missing = sync === "one" ? "nothing acknowledged under it is missing" : "later writes are missing";
+  const missing =
+    sync === "one"
+      ? "nothing acknowledged is missing, unless it went on with none after that time"
+      : "later writes are missing";
   return `whole up to ${wallText(upToMs)}; sync was ${sync}: ${missing}`;
 }

@@ -13,7 +13,7 @@ import { noPeers } from "../protocol/pair.ts";
 import type { CopyPlan, Keyring, PeerAddress } from "./machine.ts";
 import type { SharedWorld } from "./world.ts";
 import { hasPeers } from "../roster/pairs.ts";
-import { namedPeers } from "../roster/names.ts";
+import { draftStandby } from "../rooms/membership/pairing.ts";
 
 /** The part of the keyring that comes from gossip. */
 export interface KeyringSource {
@@ -62,7 +62,7 @@ export function copyPlanOf(world: SharedWorld, source: KeyringSource): CopyPlan 
   const { peers = noPeers, retentionUs } = world.config;
   const { self, links } = world;
   const view = world.roster.view();
-  const { standby, primaries } = namedPeers(peers, view, self);
+  const { standby, primaries } = draftStandby(world);
   const isGone = (bolt: BoltId): boolean => view.fenced.has(bolt) || hasDeparted(view, bolt);
   const former = [...view.namings].flatMap(([bolt, named]) => (named.standby === self && isGone(bolt) ? [bolt] : []));
   return { peers, standby, primaries, former, links, retentionUs, keyring: () => keyringOf(world, source, true, 0) };

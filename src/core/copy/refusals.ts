@@ -50,6 +50,11 @@ export function notReady(why: string): Refusal {
   return { code: "COPY_NOT_READY", message: `The copy cannot be used now: ${why}.`, next: "vigocli peer status" };
 }
 
+export const seedOverrun: Refusal = {
+  ...notReady("during each attempt to make it, more is written than peers.journal keeps"),
+  next: "raise peers.journal in server.yaml on the primary, and reload vigosrv",
+};
+
 /** For everybody who asks a server that has not opened its doors (SB-7). */
 export function startAwaits(standby: string, problem: Refusal | null, hasDatabase: boolean): Refusal {
   const alone = hasDatabase ? "set peers.sync to none" : "remove peers.standby";

@@ -56,6 +56,12 @@ export interface Sender {
   problem: Refusal | null;
   /** Why the next greeting leads to a seed. */
   reseed: "ordered" | "out-of-step" | null;
+  /** The digest at which a seed was to be finished, until the standby says that it was. */
+  finishing: string | null;
+  /** Seeds in a row during which more was written than the log keeps. */
+  overruns: number;
+  /** The copy was last seen to have writes that this starting server can take back. */
+  isCopyAhead: boolean;
   check: Check | null;
   failures: number;
   retryAt: Micros;
@@ -80,8 +86,9 @@ export interface SenderView {
 
 export function newSender(): Sender {
   const times = { retryAt: micros(0), restUntil: micros(0), heartbeatAt: micros(0) };
-  const unknown = { isHeard: false, copyAt: null, acknowledged: null, problem: null };
-  return { phase: { type: "greeting" }, queue: [], reseed: null, check: null, failures: 0, ...unknown, ...times };
+  const unknown = { isHeard: false, copyAt: null, acknowledged: null, problem: null, isCopyAhead: false };
+  const seeds = { reseed: null, finishing: null, overruns: 0 };
+  return { phase: { type: "greeting" }, queue: [], check: null, failures: 0, ...seeds, ...unknown, ...times };
 }
 
 export const firstCursor: ScanCursor = { table: copiedTables[0], after: "" };

@@ -18,7 +18,7 @@ import type { LoadPage, LoadQuery } from "../protocol/durable.ts";
 import type { CopyHead, CopyMessage } from "../wire/copy-messages.ts";
 import { decodeWrites, encodeWrites } from "../wire/writes.ts";
 import { leadsTo, parseHistory, positionWrite } from "./history.ts";
-import { copyDiverged, copyNewer, copyPaused, outOfStep } from "./refusals.ts";
+import { copyDiverged, copyNewer, copyPaused, outOfStep, seedOverrun } from "./refusals.ts";
 import type { Sender, SenderAction, SenderView } from "./sender-state.ts";
 import { cursorAfter, firstCursor, scanAt } from "./sender-state.ts";
 
@@ -49,6 +49,8 @@ export function nextAction(sender: Sender, view: SenderView): SenderAction | Mic
     case "replaying":
       // SB-9: pages are of different moments, so the seed is whole only where the scan ended.
       if (phase.at.number < phase.end.number) return loadLog(phase.at.number + 1, phase.end);
+      // An old copy at the same position could not be told from the seed.
+      sender.finishing = phase.at.digest === sender.acknowledged?.digest ? null : phase.at.digest;
       return ask({ type: "finish-seed", position: phase.at, keepsPrevious: sender.reseed === "ordered" });
     case "following":
       return follow(sender, view);
@@ -104,12 +106,13 @@ export function onReply(sender: Sender, asked: CopyMessage, reply: CopyMessage |
     return onFailure(sender, null, view.now);
   if (asked.type === "append") onAcknowledged(sender, asked.entries.at(-1)?.position ?? asked.after, view);
   else if (asked.type === "finish-seed") onAcknowledged(sender, asked.position, view);
-  else if (sender.problem?.code !== "COPY_NEWER") sender.problem = null;
+  else if (sender.problem?.code !== "COPY_NEWER") sender.problem = sender.overruns > 1 ? seedOverrun : null;
 }
 
 function onAcknowledged(sender: Sender, position: Position, { now, head }: SenderView): void {
   [sender.phase, sender.acknowledged, sender.copyAt] = [{ type: "following" }, position, position.number];
   [sender.problem, sender.reseed, sender.failures] = [null, null, 0];
+  [sender.finishing, sender.overruns] = [null, 0];
   sender.heartbeatAt = after(now, heartbeatEvery);
   if (position.number === head?.number) sender.restUntil = after(now, gatherFor);
 }
@@ -117,13 +120,15 @@ function onAcknowledged(sender: Sender, position: Position, { now, head }: Sende
 function onHead(sender: Sender, copy: CopyHead | null): void {
   sender.copyAt = copy?.position.number ?? null;
   if (copy !== null) return void (sender.phase = { type: "comparing", copy });
-  [sender.acknowledged, sender.isHeard] = [null, true];
+  [sender.acknowledged, sender.isHeard, sender.isCopyAhead] = [null, true, false];
   beginSeed(sender);
 }
 
 function compare(sender: Sender, copy: CopyHead, logged: Position | undefined, view: SenderView): void {
   const isBehind = view.head !== null && leadsTo(copy.position, view.head, view.history, logged);
-  [sender.acknowledged, sender.isHeard] = [isBehind ? copy.position : null, true];
+  [sender.acknowledged, sender.isHeard, sender.isCopyAhead] = [isBehind ? copy.position : null, true, false];
+  // SB-29: only the reply was lost. Another seed would replace `.previous`.
+  if (copy.position.digest === sender.finishing) sender.reseed = null;
   if (sender.reseed === "ordered" || (isBehind && sender.reseed !== null)) return beginSeed(sender);
   if (isBehind) {
     [sender.phase, sender.queue] = [{ type: "following" }, [{ type: "pair" }]];
@@ -131,6 +136,7 @@ function compare(sender: Sender, copy: CopyHead, logged: Position | undefined, v
   }
   // SB-7: a server that starts takes back what its own disk lacks.
   if (mayTakeBack(copy, view)) {
+    sender.isCopyAhead = true;
     sender.phase = { type: "restoring", at: copy.position, cursor: firstCursor };
     return void sender.queue.push({ type: "restore", operation: { type: "begin-seed" } });
   }
@@ -155,7 +161,8 @@ export function onLoaded(sender: Sender, query: LoadQuery, page: LoadPage, took:
   if (page.type !== "scan" || query.type !== "scan")
     return onFailure(sender, copyPaused("primary", "its database cannot be read"), view.now);
   onScanned(sender, query, page, required(view.head, "a scan began before the first commit"));
-  if (page.next !== null) sender.restUntil = after(view.now, micros(Math.min(restMax, restFactor * took)));
+  if (page.next !== null && sender.overruns === 0)
+    sender.restUntil = after(view.now, micros(Math.min(restMax, restFactor * took)));
 }
 
 function onEntries(sender: Sender, from: number, entries: readonly LogEntry[], view: SenderView): void {
@@ -164,7 +171,10 @@ function onEntries(sender: Sender, from: number, entries: readonly LogEntry[], v
   if (phase.type === "comparing") return compare(sender, phase.copy, last, view);
   const hasGap = entries.some(({ position, bytes }, at) => position.number !== from + at || bytes.length === 0);
   // SB-8: what the log has dropped only a seed can bring.
-  if (last === undefined || hasGap) return beginSeed(sender);
+  if (last === undefined || hasGap) {
+    if (phase.type === "replaying") sender.overruns++;
+    return beginSeed(sender);
+  }
   if (phase.type === "replaying") {
     sender.phase = { ...phase, at: last };
     sender.queue.push(ask({ type: "seed", bytes: concat(...entries.map(({ bytes }) => bytes)) }));

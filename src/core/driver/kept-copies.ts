@@ -48,7 +48,7 @@ export class KeptCopies {
 
   load(primary: BoltId, query: StoredRunQuery | ScanQuery, done: (page: LoadPage) => void): void {
     const records = this.keepers.get(primary)?.state.records;
-    const none: LoadPage = query.type === "runs" ? { type: "runs", runs: [], more: false } : { type: "unreadable" };
+    const none: LoadPage = { type: "unreadable" };
     if (records === undefined) return done(none);
     this.#ctx.copies.perform(primary, { type: "load", query }, (outcome) => {
       if (outcome.type !== "loaded") return done(none);

@@ -106,7 +106,8 @@ export class Replication {
   /** Why the bolt has not started; null once it has. */
   whyNotStarted(): Refusal | null {
     if (this.#start === null) return null;
-    return startAwaits(this.store.peers.standby ?? "", this.#sender?.state.problem ?? null, this.#start.hasDatabase);
+    const hasDatabase = this.#start.hasDatabase && !this.#isCopyAhead();
+    return startAwaits(this.store.peers.standby ?? "", this.#sender?.state.problem ?? null, hasDatabase);
   }
 
   isStalled(): boolean {
@@ -216,6 +217,11 @@ export class Replication {
     return this.#sender?.state.phase.type === "restoring";
   }
 
+  /** Also between two attempts to take it back (SB-36). */
+  #isCopyAhead(): boolean {
+    return this.#sender?.state.isCopyAhead === true;
+  }
+
   #onLink(peer: BoltId, isUp: boolean): void {
     if (isUp) this.#links.add(peer);
     else this.#links.delete(peer);
@@ -225,13 +231,13 @@ export class Replication {
 
   /** Whether the start waits however long it takes. */
   #isPatient({ hasDatabase }: HeldStart): boolean {
-    return this.#isSynchronous() || this.#isRestoring() || !hasDatabase;
+    return this.#isSynchronous() || this.#isCopyAhead() || !hasDatabase;
   }
 
   #mayStart(start: HeldStart, now: Micros): boolean {
     const sender = this.#sender?.state;
     if (sender === undefined) return !this.#isSynchronous();
-    if (this.#isRestoring()) return false;
+    if (this.#isCopyAhead()) return false;
     const isLevel = sender.acknowledged !== null && sender.acknowledged.number === this.store.head?.number;
     // SB-7: it shows nobody a write that its standby lacks.
     if (this.#isSynchronous()) return isLevel;

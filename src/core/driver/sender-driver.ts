@@ -97,7 +97,7 @@ export class SenderDriver {
     if (!state.isHeard || state.phase.type === "restoring") return answer(refused(this.#whyNotReady()));
     const { dryRun } = request;
     if (!dryRun) {
-      [state.reseed, state.problem] = ["ordered", null];
+      [state.reseed, state.problem, state.finishing] = ["ordered", null, null];
       this.#beginAnew();
     }
     answer(done({ type: "peer-reseeding", position: this.#store.head?.number ?? 0, replaces: state.copyAt, dryRun }));

@@ -11,6 +11,7 @@ import { wallMs } from "../../adapters/os/clock.ts";
 import { hasRoomFor, secretFolderMode } from "../../adapters/os/files.ts";
 import { asRefusal, Refused, systemCode } from "../../adapters/os/refused.ts";
 import type { SqliteStore } from "../../adapters/sqlite/store.ts";
+import type { Refusal } from "../../core/kernel/refusal.ts";
 import { fileStoreFolder, snapshotFolder, spareBytes } from "./file-store.ts";
 
 interface Server {
@@ -19,7 +20,12 @@ interface Server {
 }
 
 /** The archive; one at a time. Throws `Refused`. */
-export async function* backupOf({ config, database }: Server): AsyncGenerator<Uint8Array> {
+export async function* backupOf(
+  { config, database }: Server,
+  whyNotStarted: Refusal | null,
+): AsyncGenerator<Uint8Array> {
+  // BK-11: its database may be empty, or older than what it has acknowledged.
+  if (whyNotStarted !== null) throw new Refused(whyNotStarted);
   const { dataDir } = config;
   const [snapshot, nowMs] = [snapshotFolder(dataDir), wallMs()];
   try {

@@ -290,7 +290,7 @@ export class RunningServer {
       connectionsMax: this.#options.connections.api,
       version: softwareVersion,
       signatures,
-      backup: () => backupOf(ctx),
+      backup: () => backupOf(ctx, this.replication?.whyNotStarted() ?? null),
       readStacks: () => readOwnStacks(config.dataDir),
       policyFiles: policyFilesOf(config.dataDir),
     });

@@ -21,13 +21,16 @@ const pageRecords = 500;
 /** With more records on their way to disk the walk pauses. */
 const writingMax = 4_096;
 
+/** Those that are whole, or may turn out so once they are open. */
 function replacedCopies({ copy, roster }: World): readonly KeptStatus[] {
   const isReplaced = (bolt: BoltId): boolean =>
     isLost(roster.view(), bolt) || (roster.profile(bolt)?.message.state ?? "active") !== "active";
-  return copy?.kept.filter(({ primary, whole }) => whole !== null && isReplaced(primary)) ?? [];
+  return (
+    copy?.kept.filter(({ primary, whole }) => (whole !== null || copy.isOpening === true) && isReplaced(primary)) ?? []
+  );
 }
 
-/** Begins the walks that are due and goes on with paused ones; true while any is under way. */
+/** Begins the walks that are due and goes on with paused ones; true while any is under way or awaits its copy. */
 export function continueWalks(room: EnvoysRoom, ctx: EnvoysContext): boolean {
   const { walks } = room.pair;
   const { now, config, roster } = ctx.world;
@@ -35,14 +38,15 @@ export function continueWalks(room: EnvoysRoom, ctx: EnvoysContext): boolean {
   for (const [bolt, { isLoading }] of walks)
     if (!isLoading && copies.every(({ primary }) => primary !== bolt)) walks.delete(bolt);
   for (const { primary, whole } of copies) {
-    const [last, position, isOfLost] = [walks.get(primary), whole?.position ?? 0, isLost(roster.view(), primary)];
+    if (whole === null) continue;
+    const [last, position, isOfLost] = [walks.get(primary), whole.position, isLost(roster.view(), primary)];
     const isOutdated = last?.isOfLost !== isOfLost || (last.position !== position && last.againAt <= now);
     if (!isOutdated || (last !== undefined && last.next !== null)) continue;
     const begun = { next: "", isLoading: false, counting: new Map<string, number>(), uses: last?.uses ?? null };
     walks.set(primary, { ...begun, position, isOfLost, againAt: after(now, config.tier2Us) });
   }
   for (const [primary, walk] of walks) loadPage(primary, walk, room, ctx);
-  return [...walks.values()].some(({ next }) => next !== null);
+  return copies.some(({ whole }) => whole === null) || [...walks.values()].some(({ next }) => next !== null);
 }
 
 function loadPage(primary: BoltId, walk: CopyWalk, room: EnvoysRoom, ctx: EnvoysContext): void {
@@ -74,7 +78,8 @@ export function onCopyPage(room: EnvoysRoom, primary: BoltId, page: LoadPage, ct
 }
 
 /** The uses of a token at the primaries that this bolt replaces; null until they are counted. */
-export function usesInCopies({ pair }: EnvoysRoom, token: string): number | null {
+export function usesInCopies({ pair }: EnvoysRoom, token: string, world: World): number | null {
+  if (replacedCopies(world).some(({ primary }) => !pair.walks.has(primary))) return null;
   let sum = 0;
   for (const { uses } of pair.walks.values()) {
     if (uses === null) return null;

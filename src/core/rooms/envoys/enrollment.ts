@@ -185,7 +185,7 @@ function judgeEnrollmentToken(
   if (!parsed.ok || !matches(parsed.value, hostname)) return refusals.enrollmentTokenRefused(`it is for ${pattern}`);
   const id = enrollmentTokenId(token);
   if (isRevoked(id, world)) return refusals.enrollmentTokenRefused("an operator revoked it");
-  const before = usesInCopies(room, id);
+  const before = usesInCopies(room, id, world);
   if (before === null) return refusals.busy;
   const spent = before + room.ledger.usesOf(id) + room.writing.usesOf(id);
   return spent < count ? null : refusals.enrollmentTokenRefused(`all ${count} of its uses are spent`);

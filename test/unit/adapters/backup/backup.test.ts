@@ -14,6 +14,8 @@ import { requireRestored, swapIn } from "../../../../src/adapters/backup/swap.ts
 import { unpack } from "../../../../src/adapters/backup/unpack.ts";
 import { loadBinding } from "../../../../src/adapters/sqlite/binding.ts";
 import { freezeFile } from "../../../../src/adapters/sqlite/live-copy.ts";
+import { startAwaits } from "../../../../src/core/copy/refusals.ts";
+import { backupOf } from "../../../../src/programs/server/backup.ts";
 import { readConfig } from "../../../../src/programs/trial/trial.ts";
 import { refusalOf, refusalOfAsync } from "../../../support/refusal-of.ts";
 import { openDatabaseAt } from "../../../support/store-disks.ts";
@@ -122,4 +124,19 @@ test("BK-7 no server starts during a swap; one that fails is undone, and one tha
   swapIn({ ...swap, finish: () => undefined });
   const aside = { "aside/db/vigo.db": "old", "aside/db/vigo.db-wal": "old" };
   expect(filesIn(dataDir)).toEqual({ ...aside, "db/vigo.db": "new", "bolt/key": "new", notes: "mine" });
+});
+
+test("BK-11 a server that waits for its database gives no backup", async () => {
+  const folder = folderWith({ "db/vigo.db": "", "server.yaml": "server: {data_dir: ., hostname: a.test}\n" });
+  const database = await openDatabaseAt(join(tempFolder(), "vigo.db"));
+  onTestFinished(() => database.close());
+  const server = { config: readConfig(join(folder, "server.yaml")), database };
+  const archive = backupOf(server, startAwaits("two", null, false));
+  expect((await refusalOfAsync(() => archive.next())).code).toBe("STANDBY_AWAITED");
+});
+
+test("BK-12 a restored standby has its copies", () => {
+  const dataDir = folderWith({ "db/vigo.db": "old", "copies/one.db": "copy" });
+  swapIn({ dataDir, unpacked: folderWith({ "db/vigo.db": "new" }), aside: tempFolder(), finish: () => undefined });
+  expect(filesIn(dataDir)).toEqual({ "db/vigo.db": "new", "copies/one.db": "copy" });
 });

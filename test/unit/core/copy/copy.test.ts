@@ -18,6 +18,8 @@ const set = (name: string, length = 1): ReturnType<typeof writes.settingWrite> =
 const has = (state: StoredState | undefined, name: string): boolean => state?.saved().settings.has(name) === true;
 const expectEqual = (ends: CopyEnds): void => expect(contentOf(ends.copy)).toEqual(contentOf(ends.primary.disk));
 const waitsFor = (ends: CopyEnds): string | undefined => ends.primary.running?.whyNotStarted()?.message;
+const any = { envoy: null, number: null, status: null, sinceMs: null, beforeMs: null, after: null };
+const oneRun = { type: "runs", ...any, outcomes: false, limit: 1 } as const;
 const wholeLog = { type: "log", from: 0, to: 1e6 } as const;
 
 test("SB-1 a copy gets every kind of write and is looked into; the standby's own disk gets nothing", () => {
@@ -33,8 +35,7 @@ test("SB-1 a copy gets every kind of write and is looked into; the standby's own
   kept.lookUp({ type: "copied-envoys", envoys: [record.envoy], hostname: null }, (page) => pages.push(page));
   kept.lookUp({ type: "copied-envoys", envoys: [], hostname: record.hostname }, (page) => pages.push(page));
   ends.pass(5);
-  const any = { envoy: null, number: null, status: null, sinceMs: null, beforeMs: null, after: null };
-  kept.load(ends.primary.id, { type: "runs", ...any, outcomes: false, limit: 1 }, (page) => pages.push(page));
+  kept.load(ends.primary.id, oneRun, (page) => pages.push(page));
   ends.pass(5);
   const found = [{ primary: ends.primary.id, record }];
   expect(pages).toMatchObject([{ found }, { found }, { hostnames: new Map([[record.envoy, record.hostname]]) }]);
@@ -206,4 +207,46 @@ test("SB-28 stray parts, other bytes and forged rows are refused", () => {
     expect(decodeCopyMessage(Uint8Array.from(bytes), writes.signatures)).toBeInstanceOf(Malformed);
   const forged = encodeWrites(writes.someRows(1).map((row) => ({ type: "row", row }))).fill(0, -64);
   expect(decodeWrites(forged, writes.signatures)).toBeInstanceOf(Malformed);
+});
+
+test("SB-20 a copy that cannot be read gives no page of runs", () => {
+  const ends = new CopyEnds();
+  const pages: LoadPage[] = [];
+  ends.standby.copies.whole.clear();
+  ends.standby.running?.kept.load(ends.primary.id, oneRun, (page) => pages.push(page));
+  ends.pass(5);
+  expect(pages).toEqual([{ type: "unreadable" }]);
+});
+
+test("SB-29 a reseed whose last reply is lost keeps the diverged copy", () => {
+  const ends = new CopyEnds();
+  const image = ends.primary.disk.copy();
+  ends.commit(set("only in the copy"));
+  ends.pass(100).kill(ends.standby).start(ends.primary, image).pass(10_001).commit(set("other"));
+  const { previous } = ends.start(ends.standby).pass(100).standby.copies;
+  const { life } = ends.standby;
+  ends.ask({ type: "peer-reseed", dryRun: false }, () => {
+    if (previous.size > 0 && ends.standby.life === life) ends.start(ends.standby);
+  });
+  expectEqual(ends.pass(500));
+  expect(has(previous.get(ends.primary.id), "only in the copy")).toBe(true);
+});
+
+test.each(["link", "disk"])("SB-36 a server does not start on old data when its %s fails in taking back", (what) => {
+  const ends = new CopyEnds();
+  const image = ends.primary.disk.copy();
+  ends.commit(set("a"));
+  expect(ends.pass(100).start(ends.primary, image).pass(15).sending.state).toBe("restoring");
+  if (what === "link") ends.kill(ends.standby);
+  else ends.primary.copies.isFull = true;
+  expect(waitsFor(ends.pass(11_000))).toContain("to get its database back");
+  expect(waitsFor(ends.reload(ends.primary, { standby: null }).pass(5))).toBeUndefined();
+});
+
+test("SB-37 seeds that the log does not outlast name peers.journal, until one does", () => {
+  const ends = new CopyEnds({ journalBytes: 2_000 });
+  ends.ask({ type: "peer-reseed", dryRun: false }, () => ends.commit(set("a", 900)));
+  expect(ends.sending.problem?.next).toContain("raise peers.journal");
+  expectEqual(ends.pass(500));
+  expect(ends.sending.problem).toBeNull();
 });

@@ -58,6 +58,7 @@ test("SB-13 a pair stands while both name each other, follows reloads, and a res
   expect([c.roster.view().standbys.size, a.status().pair?.standby?.state]).toEqual([0, "one-sided"]);
   const wary = three({ policyAccept: ["c"] }).a;
   expect([wary.roster.view().standbys.size, wary.status().pair?.standby?.state]).toEqual([0, "not-accepted"]);
+  expect([a, wary].map(({ machine }) => machine.copyPlan().standby)).toEqual([c.id, null]);
 });
 
 test("SB-14 SB-30 the standby alone is promoted, once no stream is open, and has the hostnames meanwhile", () => {
