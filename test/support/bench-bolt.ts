@@ -43,7 +43,7 @@ export interface BenchCall {
 
 /** An effect that was requested and is still pending. `sync`: that of a disk, with all requests that wait for it. */
 export type PendingEvent = { readonly at: Micros; readonly perform: () => void } & (
-  | { readonly type: "sync" | "say"; readonly bolt: BenchBolt }
+  | { readonly type: "sync" | "say" | "copy"; readonly bolt: BenchBolt }
   | { readonly type: "request"; readonly call: BenchCall }
   | { readonly type: "reply"; readonly call: BenchCall; readonly reply: PeerReply }
 );
@@ -100,6 +100,7 @@ export class BenchBolt {
   config: BoltConfig;
   /** The offset of its wall clock. */
   aheadMs = 0;
+  morePorts: Pick<Ports, "copies"> = {};
   wakeAt: Micros | undefined;
   readonly #bench: BenchContext;
   #life: Life | null = null;
@@ -140,7 +141,6 @@ export class BenchBolt {
     return this.#life !== null;
   }
 
-  /** Starts from its disk. */
   boot(): void {
     const boot: Boot = {
       seed: this.#seed++,
@@ -338,6 +338,7 @@ export class BenchBolt {
       clock: { now: () => this.#bench.now, wallMs: () => this.#wallMs() },
       store,
       files: store,
+      ...this.morePorts,
       net: this.#net(),
       randomBytes: () =>
         idBytes(keyOf(this.#drawn === "recovery-key" ? "recovery" : `token ${this.name} ${++this.#draws}`)),

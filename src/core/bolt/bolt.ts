@@ -23,7 +23,7 @@ import type { Roster } from "../roster/roster.ts";
 import type { InviteReport } from "../protocol/membership.ts";
 import type { StatusReport } from "../protocol/status.ts";
 import { drawIncarnation } from "../rooms/incarnation.ts";
-import { followCopy, whyNoRows } from "./copy-status.ts";
+import { followCopy, showsPrimaryAway, whyNoRows } from "./copy-status.ts";
 import type { Fact } from "../rooms/context.ts";
 import { JournalWriter } from "./journal-writer.ts";
 import type { JournalWriterImage } from "./journal-writer.ts";
@@ -102,6 +102,7 @@ export class Bolt implements Machine<BoltImage> {
     this.#world.now = now;
     if (this.#stopped) return [];
     this.#route(input);
+    if (showsPrimaryAway(input, this.#world)) this.#outbox.fact({ type: "primary-away" });
     this.#settle();
     this.#world.counters = this.#rooms.envoys.counters();
     return this.#outbox.drain();

@@ -4,7 +4,7 @@ import type { CopyStatus, SendingStatus } from "../protocol/copy.ts";
 import type { Note } from "../rooms/context.ts";
 import { whyStandbyAwaited } from "../rooms/storage.ts";
 import type { JournalWriter } from "./journal-writer.ts";
-import type { AnyRequest } from "./machine.ts";
+import type { AnyRequest, Input } from "./machine.ts";
 import type { SharedWorld } from "./world.ts";
 
 export function followCopy(status: CopyStatus, world: SharedWorld, journal: JournalWriter): void {
@@ -20,6 +20,11 @@ export function followCopy(status: CopyStatus, world: SharedWorld, journal: Jour
     const earlier = before?.kept.find((kept) => kept.primary === primary)?.problem;
     if (problem !== null && problem.code !== earlier?.code) journal.note({ ...stopped(problem), about: primary });
   }
+}
+
+export function showsPrimaryAway(input: Input, { copy, links }: SharedWorld): boolean {
+  if (copy === null || (input.type !== "copy" && input.type !== "link")) return false;
+  return copy.kept.some(({ primary, whole }) => whole !== null && !links.has(primary));
 }
 
 function sendingNotes(before: SendingStatus | null | undefined, now: SendingStatus): Note[] {

@@ -2,7 +2,7 @@
 import { copiedRecords, keptStatus } from "../copy/keeper.ts";
 import type { BoltId } from "../kernel/id.ts";
 import type { CopiedEnvoysQuery, KeptStatus, ScanQuery } from "../protocol/copy.ts";
-import type { LoadPage, StoredRunQuery } from "../protocol/durable.ts";
+import type { LoadPage, StoredPolicyQuery, StoredRunQuery } from "../protocol/durable.ts";
 import type { CopyContext } from "./keeper-driver.ts";
 import { KeeperDriver } from "./keeper-driver.ts";
 
@@ -46,7 +46,7 @@ export class KeptCopies {
     }
   }
 
-  load(primary: BoltId, query: StoredRunQuery | ScanQuery, done: (page: LoadPage) => void): void {
+  load(primary: BoltId, query: StoredRunQuery | StoredPolicyQuery | ScanQuery, done: (page: LoadPage) => void): void {
     const records = this.keepers.get(primary)?.state.records;
     const none: LoadPage = { type: "unreadable" };
     if (records === undefined) return done(none);

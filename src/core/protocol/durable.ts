@@ -124,6 +124,8 @@ export type BoltQuery = LoadQuery | CopiedEnvoysQuery;
 /** A range of the bytes of a policy. */
 export interface StoredPolicyQuery {
   readonly type: "policy";
+  /** From the copy of this bolt's database. */
+  readonly copyOf?: BoltId;
   readonly digest: string;
   readonly from: number;
   readonly limit: number;

@@ -191,6 +191,8 @@ export type Fact =
   | { readonly type: "moved" }
   /** A stream with this member has opened. */
   | { readonly type: "linked"; readonly bolt: BoltId }
+  /** A whole copy is kept here of a primary to which no stream is open; offered again when either may have changed. */
+  | { readonly type: "primary-away" }
   /** The set of dead bolts changed, or whether a copy of their fleet is held. */
   | { readonly type: "dead-bolts" }
   /** Another bolt shows, by a higher placement, an envoy that this one serves. */

@@ -323,9 +323,13 @@ export function onRevoked(
   room: EnvoysRoom,
   caller: OperatorCaller,
   token: RevokedEnrollmentToken,
+  waits: number,
   ctx: EnvoysContext,
 ): void {
   offerRevoked(room, ctx);
+  // SB-38: a standby reads only the PROFILE. Its commit begins before the second of these, and commits end in order.
+  if (ctx.world.copy?.sending?.isSynchronous === true && waits < 2)
+    return ctx.store([], [], { type: "revoked", caller, token, waits: waits + 1 });
   answerRevoked(caller, token, false, ctx);
 }
 

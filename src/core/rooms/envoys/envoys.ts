@@ -232,7 +232,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
           const endpoints = endpointsOf(ctx.world, tokens.tokenEndpoints);
           ctx.respond(call, { type: "token-created", token, endpoints, dryRun: false });
         },
-        revoked: ({ caller, token }) => tokens.onRevoked(room, caller, token, ctx),
+        revoked: ({ caller, token, waits = 0 }) => tokens.onRevoked(room, caller, token, waits, ctx),
         drain: (move) => moving.onMoveStored(room, move, ctx),
         rebalance: (move) => moving.onMoveStored(room, move, ctx),
         rebalanced: () => moving.onRebalanceEnded(room),

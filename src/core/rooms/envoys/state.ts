@@ -126,7 +126,12 @@ export interface EnvoysContinuations {
   readonly store:
     | { readonly type: "write"; readonly record: EnvoyRecord; readonly answer: PendingAnswer }
     | { readonly type: "enrollment-token"; readonly call: CallId }
-    | { readonly type: "revoked"; readonly caller: OperatorCaller; readonly token: RevokedEnrollmentToken }
+    | {
+        readonly type: "revoked";
+        readonly caller: OperatorCaller;
+        readonly token: RevokedEnrollmentToken;
+        readonly waits?: number;
+      }
     | { readonly type: "drain"; readonly drain: Drain | null; readonly caller: MoveCaller }
     | { readonly type: "rebalance"; readonly rebalance: Rebalance | null; readonly caller: MoveCaller }
     | { readonly type: "rebalanced" }

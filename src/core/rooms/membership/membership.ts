@@ -43,6 +43,7 @@ import {
 } from "./declare-dead.ts";
 import { noteRecoveryRows, onLevelsGathered, onReplaceRecovery, showRecovery, whyTooOld } from "./recovery-key.ts";
 import { answerSignedRemoval, onSignedRemoval } from "./remove-signed.ts";
+import { endReading, onCopiedRows, readCopies } from "./copied-rows.ts";
 import { followPeers, whyNotStandalone } from "./pairing.ts";
 import { onPrimaryProbed, onPromote } from "./promote.ts";
 
@@ -101,6 +102,7 @@ export class Membership implements Room<MembershipContinuations, MembershipState
         heads: (request, call) => onHeadsOf(call, request, ctx),
         return: ({ dryRun }, call) => onPeerReturn(call, dryRun, room, ctx),
       },
+      loaded: { "copied-rows": (asked, page) => onCopiedRows(asked, page, room, ctx) },
       drawn: {
         "recovery-key": ({ call }, publicKey, secret) => onRecoveryKey(call, publicKey, secret, room),
         "token-key": (invite, publicKey, secret) => onTokenKey(invite, publicKey, secret, room, ctx),
@@ -122,8 +124,10 @@ export class Membership implements Room<MembershipContinuations, MembershipState
       facts: {
         merged: ({ rows }) => {
           noteRecoveryRows(rows, ctx);
+          readCopies(room, ctx, true);
           register();
         },
+        "primary-away": () => readCopies(room, ctx),
         settings: register,
         service: register,
         revoked: register,
@@ -223,6 +227,7 @@ function storeHandlers(
 ): OutcomeHandlers<MembershipContinuations>["store"] {
   return {
     stored: {
+      "copied-rows": ({ primary }) => endReading(primary, room, ctx),
       row: (_, signed) => onRowStored(signed, room, ctx),
       profile: () => onProfileWritten(room, ctx),
       "signed-removal": ({ call, row }) => answerSignedRemoval(call, row, false, ctx),
@@ -233,6 +238,7 @@ function storeHandlers(
       "remote-row": ({ remote }) => answerRemoteOrder(remote, ctx),
     },
     notStored: {
+      "copied-rows": ({ primary }) => endReading(primary, room, ctx),
       row: (_, why) => onRowFailed(why, room, ctx),
       profile: () => {
         room.state.isWritingProfile = false;

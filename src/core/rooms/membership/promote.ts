@@ -69,6 +69,9 @@ export function onPrimaryProbed(
   const { target, dryRun } = probe;
   const refusal = whyAlive(target, replies, room, ctx.world) ?? whyNoCopy(probe, ctx.world) ?? whyNoWrites(ctx.world);
   if (refusal !== null) return ctx.refuse(call, refusal);
+  // SB-38: what the primary has acknowledged counts here before its machines come.
+  if (room.state.copyReadings.get(target)?.isDone === false && !probe.withoutCopy)
+    return ctx.refuse(call, stillReading(nameOf(ctx.world, target)));
   if (dryRun) return ctx.respond(call, { type: "promoted", target, row: null, dryRun });
   if (!queueRow(room.state, { type: "promote", call, target })) ctx.refuse(call, refusals.busy);
 }
@@ -100,15 +103,17 @@ function whyNoCopy({ target, withoutCopy }: PromotionProbe, world: World): Refus
   if (withoutCopy || world.copy?.kept.some(({ primary, whole }) => primary === target && whole !== null) === true)
     return null;
   const name = nameOf(world, target);
-  if (world.copy?.isOpening === true) {
-    const message = `The copy of ${name} is still being read from disk; nothing was changed.`;
-    return { code: "BUSY", message, retryAfterS: 1 };
-  }
+  if (world.copy?.isOpening === true) return stillReading(name);
   return {
     code: "COPY_NONE",
     message: `There is no whole copy of ${name} here: runs would be missing, and removed machines could come back.`,
     next: `start ${name} if you can; else vigocli server promote ${name} --without-copy`,
   };
+}
+
+function stillReading(name: string): Refusal {
+  const message = `The copy of ${name} is still being read from disk; nothing was changed.`;
+  return { code: "BUSY", message, retryAfterS: 1 };
 }
 
 /** The primary may have come back while the row waited. */

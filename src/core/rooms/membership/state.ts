@@ -18,6 +18,7 @@ import type { Bundle, LiveSettings } from "../../protocol/membership.ts";
 import type { JoinProof, PeerReply } from "../../protocol/peer.ts";
 import type { Phase, Silence } from "../../protocol/status.ts";
 import type { SignedRow } from "../../roster/row.ts";
+import type { SignedProfile } from "../../roster/profile.ts";
 import type { CallId, RoomContext, World } from "../context.ts";
 import type { RecoveryReplacement } from "../../protocol/recovery.ts";
 import type { Promote } from "../../protocol/pair.ts";
@@ -207,6 +208,18 @@ export interface MembershipState {
   /** The rate limit on statements of this bolt's operators (answers.ts). */
   readonly statements: RateLimits;
   isWritingProfile: boolean;
+  readonly copyReadings: Map<BoltId, CopyReading>;
+}
+
+/** The last reading of the rows and profiles in the copy of a primary; see copied-rows.ts. */
+export interface CopyReading {
+  /** Of the copy when it began. */
+  readonly position: number;
+  rows: SignedRow[];
+  profiles: SignedProfile[];
+  isDone: boolean;
+  /** A page could not be read, or a row was not taken. */
+  hasGaps: boolean;
 }
 
 /** The state before a start. */
@@ -223,12 +236,15 @@ export function emptyMembership(): MembershipState {
     attempts: new Map(),
     statements: new Map(),
     isWritingProfile: false,
+    copyReadings: new Map(),
   };
 }
 
 /** The continuations of this room, by operation. */
 export interface MembershipContinuations {
+  readonly load: { readonly type: "copied-rows"; readonly primary: BoltId; readonly table: "rows" | "profiles" };
   readonly store:
+    | { readonly type: "copied-rows"; readonly primary: BoltId }
     | { readonly type: "row" }
     | { readonly type: "profile" }
     | { readonly type: "signed-removal"; readonly call: CallId; readonly row: SignedRow }

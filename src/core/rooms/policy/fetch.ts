@@ -11,6 +11,7 @@ import type { BoltId } from "../../kernel/id.ts";
 import { after, micros, ofMs } from "../../kernel/time.ts";
 import { policyDigest } from "../../policy/live.ts";
 import { policyLimits } from "../../policy/policy.ts";
+import type { LoadPage } from "../../protocol/durable.ts";
 import { isStandalone } from "../../roster/view.ts";
 import type { CallOutcome, World } from "../context.ts";
 import type { PolicyVersion } from "./history.ts";
@@ -35,7 +36,7 @@ export function fetchMissing(room: PolicyRoom, accepted: readonly PolicyVersion[
     (one) => !room.held.has(one) && !room.storing.has(one) && !publishing.has(one),
   );
   if (tree === undefined) return;
-  const [from, ...others] = sources(tree, accepted, ctx);
+  const [from, ...others] = withCopies(sources(tree, accepted, ctx), ctx.world);
   if (from === undefined) return scheduleRetry(room, ctx);
   requestPage(room, { tree, number: ++room.fetches, from, others, parts: [], receivedBytes: 0 }, ctx);
 }
@@ -53,6 +54,20 @@ export function sources(tree: string, accepted: readonly PolicyVersion[], ctx: P
   return [...linked.filter((bolt) => authors.has(bolt)), ...others].slice(0, sourcesMax);
 }
 
+/** A copy stands in for a primary that is away, or goes away during the fetch (SB-38). */
+function withCopies(linked: readonly BoltId[], world: World): readonly BoltId[] {
+  const copied = copiedBolts(world);
+  return [
+    ...copied.filter((bolt) => !world.links.has(bolt)),
+    ...linked,
+    ...copied.filter((bolt) => linked.includes(bolt)),
+  ];
+}
+
+function copiedBolts({ copy }: World): readonly BoltId[] {
+  return copy?.kept.flatMap(({ primary, whole }) => (whole === null ? [] : [primary])) ?? [];
+}
+
 function isMember(world: World, bolt: BoltId): boolean {
   return world.roster.view().byId.get(bolt)?.standing.status === "member";
 }
@@ -60,7 +75,16 @@ function isMember(world: World, bolt: BoltId): boolean {
 function requestPage(room: PolicyRoom, fetch: PolicyFetch, ctx: PolicyContext): void {
   room.fetch = fetch;
   const { from, tree, receivedBytes, number } = fetch;
+  if (!ctx.world.links.has(from) && copiedBolts(ctx.world).includes(from)) {
+    const rest = { digest: tree, from: receivedBytes, limit: policyLimits.bytes };
+    return ctx.load({ type: "policy", copyOf: from, ...rest }, { type: "copied-policy", number });
+  }
   ctx.call({ bolt: from }, { type: "policy-page", tree, from: receivedBytes }, pageTimeout, { type: "fetch", number });
+}
+
+export function onCopiedPolicy(room: PolicyRoom, page: LoadPage, number: number, ctx: PolicyContext): void {
+  const { bytes, length } = page.type === "policy" ? page : { bytes: null, length: 0 };
+  onPage(room, { ok: true, reply: { type: "policy-page", bytes, length } }, number, ctx);
 }
 
 /** Takes the outcome of the request for a page. */

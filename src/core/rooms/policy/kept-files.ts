@@ -21,6 +21,7 @@ export function initialFiles(
   const index = savedIndex(settings);
   const files: FilesState = {
     indexed: [...index.keys()],
+    awaited: new Map(),
     ...{ named: new Map(), held: new Set(held), importing: new Map(), wanted: new Map(), wantedFor: null },
     ...{ fetch: null, queue: [], silent: new Set(), unavailable: new Map(), retryAt: null, rounds: 0, reads: 0 },
   };

@@ -25,7 +25,7 @@ import { takeCensusPage } from "./census.ts";
 import { compare, onComparedLoaded } from "./compare.ts";
 import { givePublished, onVersionLoaded } from "./dry-run-catalog.ts";
 import * as jobs from "./dry-run-jobs.ts";
-import { publishFirst, noteReplaced, onPage, fetchMissing, saveServedPolicy } from "./fetch.ts";
+import { publishFirst, noteReplaced, onCopiedPolicy, onPage, fetchMissing, saveServedPolicy } from "./fetch.ts";
 import { saveIndex } from "./file-index.ts";
 import { PolicyCache } from "./policy-cache.ts";
 import { takeReader } from "./left-behind.ts";
@@ -53,6 +53,7 @@ import type { VersionReport } from "../../protocol/policy.ts";
 import { historyAnswer } from "./versions.ts";
 import { followAuthors, initialAuthors, mayServe, resetAuthors, tellAuthors, withOwnLists } from "./authors.ts";
 import { exportVersion, notePull, onExportLoaded } from "./export.ts";
+import { onStandbyDue, onStandbyReply, standbyDeadline } from "./standby-files.ts";
 import { savedBase } from "./stacks-base.ts";
 
 type Outcomes = OutcomeHandlers<PolicyContinuations>;
@@ -135,6 +136,11 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
           room.failures = 0;
           update();
         },
+        "primary-away": () => {
+          if (room.retryAt === null) return;
+          room.retryAt = null;
+          update();
+        },
         phase: update,
         policy: update,
         published: (fact) => this.#onPublished(fact, ctx),
@@ -146,6 +152,10 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
     const room = this.#room;
     return {
       loaded: {
+        "copied-policy": ({ number }, page) => {
+          onCopiedPolicy(room, page, number, ctx);
+          this.#update(ctx);
+        },
         serve: ({ version }, page) => this.#onServedLoaded(policyPage(page).bytes, version, ctx),
         page: ({ call }, page) => {
           const { bytes, length } = policyPage(page);
@@ -191,6 +201,7 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
     const room = this.#room;
     return {
       replied: {
+        "standby-file": ({ call }, outcome) => onStandbyReply(room.files, call, outcome, ctx),
         "file-part": (_, outcome) => {
           onFilePart(room.files, outcome, ctx);
           if (room.files.fetch === null) this.#update(ctx);
@@ -265,6 +276,7 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
   }
 
   #onDue(ctx: PolicyContext): void {
+    onStandbyDue(this.#room.files, ctx);
     jobs.onJobsDue(this.#room.dryRuns, ctx);
     if (this.#room.files.retryAt !== null) beginRound(this.#room.files);
     this.#room.retryAt = null;
@@ -275,7 +287,7 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
     const { retryAt, files } = this.#room;
     const round = files.retryAt === null ? undefined : { at: files.retryAt, why: "fetch files" };
     const retry = retryAt === null ? undefined : { at: retryAt, why: "fetch a policy" };
-    return sooner(sooner(retry, round), jobs.jobsDeadline(this.#room.dryRuns));
+    return sooner(sooner(retry, round), sooner(jobs.jobsDeadline(this.#room.dryRuns), standbyDeadline(files)));
   }
 
   versions(world: World): readonly VersionReport[] {

@@ -47,6 +47,7 @@ import type { FileOutcome } from "../../protocol/files.ts";
 import { required } from "../../kernel/assert.ts";
 import { advance, initialAuthors, learnSigning, mayServe, whyNotSigned, withOwnLists } from "./authors.ts";
 import { baseOf, saveBase } from "./stacks-base.ts";
+import { answerPublished } from "./standby-files.ts";
 import { findVersion } from "./versions.ts";
 import { previewOf, whyNotAsMeant } from "./preview.ts";
 import { authorNeeded } from "../../protocol/policy.ts";
@@ -134,7 +135,7 @@ function finish(room: PolicyRoom, call: CallId, request: PublishRequest, checked
       isNew: !isLive,
       dryRun,
     };
-    if (request.on === undefined) return ctx.respond(call, answer);
+    if (request.on === undefined) return answerPublished(room.files, call, answer, ctx);
     return orderDryRun(room.dryRuns, call, { on: request.on, policy, answer, signing: request.onSigning }, ctx);
   }
   room.publishing.set(call, { tree, length: bytes.length, difference, unseen, behind, displaced, base });
@@ -226,7 +227,8 @@ export function onPublished(
   room.held.set(tree, length);
   if (pending.base !== null) saveBase(room, pending.base, ctx);
   const told = { ...version, tree, ...difference, unseen, ...(behind === null ? {} : { behind }) };
-  ctx.respond(call, { type: "published", ...told, ...displacedField(pending.displaced), isNew: true, dryRun: false });
+  const answer = { ...told, ...displacedField(pending.displaced), isNew: true, dryRun: false };
+  answerPublished(room.files, call, { type: "published", ...answer }, ctx);
 }
 
 /** Refuses after the policy of this call was not stored. */

@@ -78,6 +78,16 @@ export interface PendingImport {
   readonly readers: PendingReaders | null;
 }
 
+/** A publish whose answer waits until the standby holds its files. */
+export interface AwaitedFiles {
+  readonly answer: Published;
+  /** Those that it has not shown yet, the next one last. */
+  readonly left: FileSource[];
+  readonly until: Micros;
+  /** Null while it is being asked. */
+  retryAt: Micros | null;
+}
+
 /** The fetch of a file from the first of `bolts`; `from`: where the part under way begins. */
 export interface FileFetch {
   readonly file: FileSource;
@@ -101,6 +111,7 @@ export interface FilesState {
   /** The digests in the file store. */
   readonly held: Set<string>;
   readonly importing: Map<CallId, PendingImport>;
+  readonly awaited: Map<CallId, AwaitedFiles>;
   /** What should be held, by digest, with the newest policy that names it; and for which policies that holds. */
   wanted: Map<string, { readonly file: FileSource; readonly tree: string }>;
   wantedFor: string | null;
@@ -204,6 +215,7 @@ export interface PolicyState {
 /** The continuations of this room, by operation. */
 export interface PolicyContinuations {
   readonly load:
+    | { readonly type: "copied-policy"; readonly number: number }
     | { readonly type: "export"; readonly call: CallId; readonly version: PolicyVersion }
     | { readonly type: "serve"; readonly version: PolicyVersion }
     | { readonly type: "page"; readonly call: CallId }
@@ -221,6 +233,7 @@ export interface PolicyContinuations {
         readonly of: PolicyVersion;
       };
   readonly call:
+    | { readonly type: "standby-file"; readonly call: CallId }
     | { readonly type: "dry-run-page"; readonly call: CallId }
     | { readonly type: "dry-run-push"; readonly job: number }
     | { readonly type: "fetch"; readonly number: number }
