@@ -62,8 +62,8 @@ download() {
       why="the server is busy"
     else
       [ "$(fetched)" = "$had" ] || tries=10
-      # A server whose port is full closes connections unread.
-      case "$code:$tries:$waited" in 35:0:0 | 52:0:0 | 56:0:0) tries=10 ;; 22:* | 63:* | 90:*) tries=0 ;; esac
+      # A server whose port is full closes connections unread, and may give the place of a download to another.
+      case "$code:$tries:$waited" in 18:0:0 | 35:0:0 | 5[26]:0:0) tries=10 ;; 22:* | 63:* | 90:*) tries=0 ;; esac
       [ "$tries" -gt 0 ] || fail "the agent cannot be fetched from $server: $why; the same line goes on from here"
       tries=$((tries - 1))
       pause=$((10 - tries))
@@ -81,6 +81,16 @@ is_announced() {
   fi
   [ "\${got%% *}" = "$sha256" ] || { rm -f "$part"; return 1; }
 }
+starts() {
+  \${node:+"$node"} "$1/$main" --version >/dev/null
+}
+# Renamed first, so that no half of a release stays under its digest.
+discard() {
+  [ -e "$1" ] || return 0
+  rm -rf "$prefix/releases/.new.old"
+  mv "$1" "$prefix/releases/.new.old"
+  rm -rf "$prefix/releases/.new.old"
+}
 # Makes $release, once the agent in it has been seen to start.
 fetch_release() {
   part="$prefix/releases/.$sha256.part"
@@ -95,8 +105,9 @@ fetch_release() {
   mkdir "$work/release"
   tar -xzf "$part" -C "$work/release" || fail "the agent cannot be unpacked; see: df -h $prefix"
   advice="without Node (--runtime node) it needs glibc 2.28, libstdc++ and a --prefix that is not mounted noexec"
-  \${node:+"$node"} "$work/release/$main" --version >/dev/null || fail "the agent does not start here; $advice"
+  starts "$work/release" || fail "the agent does not start here; $advice"
   find "$work/release" -type f -exec sync {} +
+  discard "$release"
   mv "$work/release" "$release"
   rm -rf "$prefix"/releases/.new.* "$prefix"/releases/.*.part
   trap - EXIT
@@ -106,6 +117,20 @@ fetch_release() {
 export const installFunctions = `${choosing}${fetching}need_tool() {
   found=$(command -v "$1") || fail "$1 is needed and not in PATH; install the package $2"
   hold "$(absolute "$found")" "install the package $2 and have its folder first in PATH"
+}
+# It starts either form, so the link "current" alone decides which agent runs.
+write_wrapper() {
+  {
+    printf '#!/bin/sh\\n[ -f "%s/app/src/agent/main.js" ] || exec "%s/vigo" "$@"\\n' "$prefix/current" "$prefix/current"
+    if [ -n "$node" ]; then
+      printf 'exec "%s" "%s" "$@"\\n' "$node" "$prefix/current/$main"
+    elif [ -f "$prefix/bin/vigo" ]; then
+      sed -n '/^exec .*main[.]js"/p' "$prefix/bin/vigo"
+    fi
+  } >"$prefix/bin/vigo.new"
+  chmod 755 "$prefix/bin/vigo.new"
+  sync "$prefix/bin/vigo.new"
+  mv "$prefix/bin/vigo.new" "$prefix/bin/vigo"
 }
 install_agent() {
   [ ! -e "$prefix/package.json" ] ||
@@ -122,17 +147,13 @@ install_agent() {
     exec 9>>"$prefix/.lock"
     flock -n 9 || fail "this script runs already for $prefix; wait for its end"
   fi
-  [ -d "$release" ] || fetch_release
-  start="\\"$prefix/current/$main\\""
-  [ -z "$node" ] || start="\\"$node\\" $start"
-  printf '#!/bin/sh\\nexec %s "$@"\\n' "$start" >"$prefix/bin/vigo.new"
-  chmod 755 "$prefix/bin/vigo.new"
+  [ -d "$release" ] && starts "$release" 2>/dev/null || fetch_release
+  write_wrapper
   # The one before stays, to go back to.
   [ "$prefix/current" -ef "$release" ] || for old in "$prefix"/releases/${"?".repeat(64)}; do
-    [ "$old" = "$release" ] || [ "$old" -ef "$prefix/current" ] || rm -rf "$old"
+    [ "$old" = "$release" ] || [ "$old" -ef "$prefix/current" ] || discard "$old"
   done
   ln -sfn "releases/$sha256" "$prefix/current"
-  mv "$prefix/bin/vigo.new" "$prefix/bin/vigo"
   # In PATH too, where that may be and nothing else has the name; in a trial that is a folder below its root.
   link="$root/usr/local/bin/vigo"
   if [ -w "\${link%/*}" ] && [ ! -e "$link" ] && [ ! -L "$link" ]; then ln -s "$prefix/bin/vigo" "$link"; fi

@@ -61,7 +61,7 @@ export function addBootstrap(
 }
 
 function sendFile(reply: FastifyReply, file: AgentFile, downloads: Downloads, refuse: Refuse): FastifyReply {
-  const { headers, method } = reply.request;
+  const { headers, method, socket } = reply.request;
   const etag = `"${file.sha256}"`;
   const asked = (headers["if-range"] ?? etag) === etag ? rangeOf(headers.range, file.size) : null;
   const { start, end } = asked ?? { start: 0, end: file.size };
@@ -69,7 +69,7 @@ function sendFile(reply: FastifyReply, file: AgentFile, downloads: Downloads, re
     const refusal = { code: "BAD_USAGE", message: "The file has no such range.", next: "ask without Range" };
     return refuse(reply.header("content-range", `bytes */${file.size}`), 416, refusal);
   }
-  const body = method === "HEAD" ? undefined : downloads.open(file, { start, end });
+  const body = method === "HEAD" ? undefined : downloads.open(file, { start, end }, socket.remoteAddress ?? "");
   if (body === null) {
     const message = "Too many machines fetch the agent here at once.";
     return refuse(reply.header("retry-after", String(retryAfterS)), 503, { code: "BUSY", message, retryAfterS });

@@ -4,6 +4,7 @@
  */
 import { Readable } from "node:stream";
 import { setImmediate } from "node:timers/promises";
+import { sourceOfAddress } from "../../adapters/os/connection-slots.ts";
 import type { AgentFile } from "./agent-files.ts";
 
 export interface DownloadLimits {
@@ -18,11 +19,16 @@ export interface ByteRange {
   readonly end: number;
 }
 
+interface Place {
+  readonly source: string;
+  readonly stream: Readable;
+}
+
 const partBytes = 256 * 1_024;
 
 export class Downloads {
   readonly #limits: DownloadLimits;
-  #count = 0;
+  readonly #places = new Set<Place>();
   #lastTurn: Promise<unknown> = Promise.resolve();
 
   constructor(limits: DownloadLimits = { atOnce: 200, stallMs: 120_000 }) {
@@ -34,10 +40,10 @@ export class Downloads {
     return (this.#lastTurn = this.#lastTurn.then(() => setImmediate()));
   }
 
-  /** Null when all places are taken. The place is free again when the stream closes. */
-  open(file: AgentFile, { start, end }: ByteRange): Readable | null {
-    if (this.#count >= this.#limits.atOnce) return null;
-    this.#count++;
+  /** Null when there is no place for this client address. The place is free again when the stream closes. */
+  open(file: AgentFile, { start, end }: ByteRange, address: string): Readable | null {
+    const source = sourceOfAddress(address);
+    if (this.#places.size >= this.#limits.atOnce && !this.#makeRoomFor(source)) return null;
     let at = start;
     const sendPart = async (): Promise<void> => {
       await setImmediate();
@@ -56,10 +62,25 @@ export class Downloads {
       },
     });
     const stall = setTimeout(() => stream.destroy(), this.#limits.stallMs).unref();
+    const place = { source, stream };
+    this.#places.add(place);
     return stream.once("close", () => {
       clearTimeout(stall);
-      this.#count--;
+      this.#places.delete(place);
     });
+  }
+
+  /** Takes a place from the source that has most. A fixed share would hold up a site behind one NAT for nothing. */
+  #makeRoomFor(source: string): boolean {
+    const held = new Map<string, number>();
+    for (const place of this.#places) held.set(place.source, (held.get(place.source) ?? 0) + 1);
+    const most = Math.max(...held.values());
+    if (most < (held.get(source) ?? 0) + 2) return false;
+    // One that has sent nothing would end as an error of the server, after which no machine resumes.
+    const newest = [...this.#places].findLast((one) => held.get(one.source) === most && one.stream.readableDidRead);
+    if (newest === undefined) return false;
+    newest.stream.destroy();
+    return this.#places.delete(newest);
   }
 }
 

@@ -27,9 +27,8 @@ export class Installation {
   }
 
   /** That of this process, asked before the link can have changed; else why it is not upgraded this way. */
-  static find(): Installation | string {
+  static find(script: string = process.argv[1] ?? ""): Installation | string {
     if (process.execPath === "/usr/bin/vigo") return "it is a Debian package; upgrade it with apt";
-    const [, script = ""] = process.argv;
     const found = place.exec(process.execPath) ?? place.exec(existsSync(script) ? realpathSync(script) : "");
     if (found === null) return "it was not installed by the bootstrap line; upgrade it as it was installed";
     const [, prefix = "", own = "", entry = ""] = found;
@@ -71,6 +70,8 @@ export class Installation {
 
   /** In one rename. The release that runs now stays for the way back; older ones go. */
   switchTo(digest: string): void {
+    if (!existsSync(join(this.#release(digest), this.#entry)))
+      throw new Error("the new agent was deleted during its trial, as by the bootstrap line; upgrade again");
     const link = join(this.#prefix, "current");
     const others = readdirSync(this.#release("")).filter((name) => /^[0-9a-f]{64}$/u.test(name) && name !== digest);
     for (const name of others) this.discard(name);

@@ -1,6 +1,7 @@
 /** The script of /bootstrap with real sh and curl, against its routes in this process. The agents are shell scripts. */
 import { execFile, execFileSync } from "node:child_process";
 import { createHash, randomBytes } from "node:crypto";
+import { once } from "node:events";
 import { existsSync, mkdirSync, readdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
@@ -12,11 +13,13 @@ import type { AgentFile, AgentKind } from "../../../../src/programs/admin-api/ag
 import { addBootstrap } from "../../../../src/programs/admin-api/bootstrap-routes.ts";
 import { Downloads } from "../../../../src/programs/admin-api/downloads.ts";
 import { createApp, listen } from "../../../../src/programs/admin-api/https-app.ts";
+import { Installation } from "../../../../src/programs/agent/upgrade/installation.ts";
 import { AgentFiles } from "../../../../src/programs/server/agent-files.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
 
 const tools = "cat chmod curl cut find flock getent grep gzip id ln ls mkdir mktemp mv od rm sed sha256sum sync tar wc";
 const whole = { start: 0, end: 600_000 };
+const nat = "192.0.2.1";
 
 function agentOf(kind: AgentKind, main = `echo ${kind} "$1"`): AgentFile {
   const folder = tempFolder();
@@ -46,7 +49,9 @@ async function site(files: AgentFile[], downloads = new Downloads(), onRefused =
   mkdirSync(at("bin"));
   for (const tool of tools.split(" ")) symlinkSync(`/usr/bin/${tool}`, at(`bin/${tool}`));
   const give = (name: string, text: string): void =>
-    void execFileSync("sh", ["-c", 'cat >"$0"; chmod 755 "$0"', at(`bin/${name}`)], { input: `#!/bin/sh\n${text}` });
+    void execFileSync("sh", ["-c", 'rm -f "$0"; cat >"$0"; chmod 755 "$0"', at(`bin/${name}`)], {
+      input: `#!/bin/sh\n${text}`,
+    });
   give("uname", "echo Linux x86_64");
   give("sleep", "");
   const run = async (options: string[] = [], end?: number): Promise<string> => {
@@ -101,13 +106,30 @@ test("PK-3 200 downloads share one part in a turn, and one that stalls loses its
     return agent.read(at, length);
   };
   const downloads = new Downloads();
-  const streams = Array.from({ length: 200 }, () => required(downloads.open({ ...agent, read }, whole), "no place"));
-  expect(downloads.open(agent, whole)).toBeNull();
+  const streams = Array.from({ length: 200 }, () =>
+    required(downloads.open({ ...agent, read }, whole, nat), "no place"),
+  );
+  expect(downloads.open(agent, whole, nat)).toBeNull();
   await Promise.all(streams.map((stream) => stream.toArray()));
   expect(most).toBe(1);
   const narrow = new Downloads({ atOnce: 1, stallMs: 1 });
-  narrow.open(agent, whole);
-  await expect.poll(() => narrow.open(agent, whole)).not.toBeNull();
+  narrow.open(agent, whole, nat);
+  await expect.poll(() => narrow.open(agent, whole, nat)).not.toBeNull();
+});
+
+test("PK-3 an address has all places only until another asks, and then its share", async () => {
+  const agent = agentOf("linux-x64");
+  const downloads = new Downloads({ atOnce: 5, stallMs: 600_000 });
+  const held = [1, 2, 3, 4, 5].map((host) => required(downloads.open(agent, whole, `2001:db8::${host}`), "no place"));
+  expect(downloads.open(agent, whole, nat)).toBeNull();
+  await Promise.all(held.map((stream) => once(stream, "readable").then(() => void stream.read())));
+  expect(downloads.open(agent, whole, "2001:db8::6")).toBeNull();
+  expect([1, 2, 3].map(() => downloads.open(agent, whole, nat) !== null)).toEqual([true, true, false]);
+  expect(held.map((stream) => stream.destroyed)).toEqual([false, false, false, true, true]);
+  const { app } = await site([agent], downloads);
+  const url = "/bootstrap/vigo-linux-x64.tgz";
+  expect((await app.inject({ url, remoteAddress: nat })).statusCode).toBe(503);
+  expect((await app.inject({ url, remoteAddress: "192.0.2.2" })).statusCode).toBe(200);
 });
 
 test("PK-4 a machine gets the script if its Node will do, else the file for its processor", async () => {
@@ -135,7 +157,7 @@ test("PK-5 the script comes back when it is told to, and goes on where a downloa
   const read: AgentFile["read"] = (at, length) =>
     asked.push(at) === 2 ? Promise.reject(new Error("cut")) : agent.read(at, length);
   const downloads = new Downloads({ atOnce: 1, stallMs: 600_000 });
-  const other = downloads.open(agent, whole);
+  const other = downloads.open(agent, whole, nat);
   const { run } = await site([{ ...agent, read }], downloads, () => other?.destroy());
   expect(await run()).toMatch(/linux-x64 enrol.*busy; going on in 1\d s.*going on in 1 s/su);
   expect(asked.lastIndexOf(0)).toBe(0);
@@ -166,4 +188,48 @@ test("PK-6 half a script does nothing, and an agent that does not start replaces
   files[0] = agentOf("linux-x64", "exit 127");
   expect(await run()).toContain("the agent does not start here");
   expect(execFileSync(at("opt/vigo/bin/vigo"), ["run"], { encoding: "utf8" })).toBe("linux-x64 run\n");
+});
+
+test("PK-6 half a release is neither trusted nor left under its digest", async () => {
+  const first = agentOf("linux-x64");
+  const files = [first];
+  const { at, give, run } = await site(files);
+  const release = at(`opt/vigo/releases/${first.sha256}`);
+  mkdirSync(release, { recursive: true });
+  expect(await run()).toContain("linux-x64 enrol");
+  files[0] = agentOf("linux-x64");
+  await run();
+  files[0] = agentOf("linux-x64");
+  give("rm", '[ ! -f "$2/vigo" ] || { /usr/bin/rm "$2/LICENSES"; exit 1; }; exec /usr/bin/rm "$@"');
+  expect(await run()).not.toContain("enrol");
+  expect(existsSync(release)).toBe(false);
+});
+
+test.each([
+  ["node", "bundled", ["script run\n", "linux-x64 run\n"]],
+  ["bundled", "node", ["linux-x64 run\n", "script run\n"]],
+])("PK-6 a change from %s to %s that ends before or after the link leaves an agent", async (from, to, said) => {
+  const { at, give, run } = await site([agentOf("script"), agentOf("linux-x64")]);
+  symlinkSync(process.execPath, at("bin/node"));
+  await run(["--runtime", from]);
+  for (const [step, ln] of ["exit 1", '/usr/bin/ln "$@"; exit 1'].entries()) {
+    give("ln", ln);
+    await run(["--runtime", to]);
+    expect(execFileSync(at("opt/vigo/bin/vigo"), ["run"], { encoding: "utf8" })).toBe(said[step]);
+  }
+});
+
+test("UP-4 an agent does not switch to a release that the script has deleted during its trial", async () => {
+  const files = [agentOf("script")];
+  const { at, run } = await site(files);
+  symlinkSync(process.execPath, at("bin/node"));
+  await run();
+  const installation = Installation.find(at("opt/vigo/current/app/src/agent/main.js"));
+  if (typeof installation === "string") expect.fail(installation);
+  const tried = agentOf("script");
+  await installation.unpack(tried.sha256, await tried.read(0, tried.size));
+  files[0] = agentOf("script");
+  await run();
+  expect(() => installation.switchTo(tried.sha256)).toThrow("deleted during its trial");
+  expect(existsSync(at("opt/vigo/current"))).toBe(true);
 });
