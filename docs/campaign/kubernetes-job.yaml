@@ -1,4 +1,4 @@
-# Set the image, and make the claim vigosim-results with ReadWriteMany.
+# Name the image of a release as your registry has it, and make the claim vigosim-results with ReadWriteMany.
 # Afterwards, where that volume is mounted: vigosim merge /results
 apiVersion: batch/v1
 kind: Job
@@ -18,10 +18,10 @@ spec:
   template:
     spec:
       restartPolicy: Never
-      securityContext: { runAsUser: 1000, runAsNonRoot: true, fsGroup: 1000 }
+      securityContext: { runAsUser: 1530, runAsNonRoot: true, fsGroup: 1530 }
       containers:
         - name: vigosim
-          image: vigo-server
+          image: vigosrv
           workingDir: /results
           env: [{ name: SEEDS, value: 1..200000 }]
           command:
