@@ -17,6 +17,7 @@ test("SM-23 each seed gives one valid scenario of each topic, and another seed a
     for (const [seed, text] of texts.entries())
       expect(loadScenario(text, "fuzz.yaml")).toEqual({
         ok: true,
+        warnings: [],
         scenario: loadGenerated(generateScenario(about, seed)),
       });
   }

@@ -54,6 +54,8 @@ const answers: Answers = (verb, input) => {
       return { answer: "envoy-admitted", envoy: "ab".repeat(32), hostname, dryRun: true };
     case "promote":
       return json({ type: "promoted", target: west, row: null, dryRun: true });
+    case "peer-reseed":
+      return json({ type: "peer-reseeding", position: 7, replaces: 9, dryRun: true });
     case "verify":
       return json({ type: "verify", equal: true, complete: true, digests: [], firstDifference: null });
     case "upgrades":
@@ -183,6 +185,7 @@ const lines: Readonly<Record<string, readonly [line: string, would: string]>> = 
   "peer join": ["peer join --code x", "make east-1 join the server that invited it"],
   "peer switchover": ["peer switchover", "hand 2 machines from west-1 to east-1"],
   "peer return": ["peer return", "let west-1 take machines again, .*"],
+  "peer reseed": ["peer reseed", "send the standby a new copy, and keep the old one .*"],
   "peer remove": ["peer remove west-1", "remove west-1 for good"],
   "server promote": ["server promote", "take over from west-1"],
   "spanner pin": ["spanner pin web-1.east.example.com --to west-1", "pin web-1.east.example.com to west-1"],
@@ -279,5 +282,5 @@ test("CL-11 what is meant is told as done, and would is null", async () => {
   const done: Answers = () => json({ type: "left", row: genesis, dryRun: false });
   const { out, err } = await runAt("spanner leave --yes -o json", done);
   expect(JSON.parse(out)).toEqual({ row: genesis, dryRun: false, would: null });
-  expect(err).toBe("This server leaves the spanner.\n");
+  expect(err).toMatch(/^This server leaves the spanner\.\nIts key still vouches/u);
 });
