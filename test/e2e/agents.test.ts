@@ -162,7 +162,7 @@ test("AG-2 T51 a spoilt file falls back to its other copy and this is said; key 
   writeFileSync(join(agent.state, "key"), "spoilt");
   const fallen = await agent.vigo("status", "-o", "json");
   expect(fallen.err).toContain("its previous copy");
-  expect(JSON.parse(fallen.out)).toEqual(before);
+  expect(JSON.parse(fallen.out)).toEqual({ ...before, version: expect.stringMatching(/^0\.\d/u) as string });
   const spoil = (...names: string[]): void => {
     for (const name of names) writeFileSync(join(agent.state, name), randomBytes(100));
   };

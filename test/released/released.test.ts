@@ -47,7 +47,8 @@ test("RL-1 every command and option of a release is still taken", async () => {
     const paths = [...commands].filter((line) => !line.includes(" --"));
     for (const path of paths) {
       const { out } = await runProgram(program, [...path.split(" ").slice(1), "--help"]);
-      if (out.includes(`Usage: ${path}`)) taken.add(path);
+      // The trial has a help of its own.
+      if (out.includes(path === "vigosrv trial" ? `${path} --once` : `Usage: ${path}`)) taken.add(path);
       for (const [, option] of out.matchAll(/^ {2}(?:-\w, )?(--[\w-]+)/gmu)) taken.add(`${path} ${option}`);
     }
   }

@@ -58,7 +58,7 @@ test("TR-18 the services of the port are named, and files come by name and by sy
   }
   const agents = fromBinary(FileDescriptorProtoSchema, at(answer(question(4, agentService)), 4, 1));
   const methods = agents.service[0]?.method.map(({ name }) => name);
-  expect(methods).toEqual(["Enrol", "CheckIn", "ReportRun", "DryRun", "Stream", "GetFilePart", "Prove"]);
+  expect(methods).toEqual(["Enrol", "CheckIn", "ReportRun", "DryRun", "Upgrade", "Stream", "GetFilePart", "Prove"]);
 });
 
 test("TR-18 what is not there is said, and any bytes have an answer", () => {

@@ -206,6 +206,6 @@ function nextStep({ url, spannerId }: Manifest, { configFile, owner }: Destinati
   const where =
     spannerId === null
       ? `Its agents look for it at ${new URL(url).hostname}.`
-      : "It catches up as soon as it reaches another bolt.";
+      : "It catches up as soon as it reaches another bolt; vigocli config pull before you publish there.";
   return `Next: start the service, or as ${owner.name}: vigosrv --config ${quoted(configFile)}. ${where}`;
 }
