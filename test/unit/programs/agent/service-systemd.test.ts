@@ -43,44 +43,39 @@ test.skipIf(!canRunSystemd)(
     expect(machine.apply([service({ enabled: false })])).toEqual(["changed: disable"]);
     expect(machine.apply([service({ running: false, enabled: false })])).toEqual(["ok"]);
   },
-  120_000,
 );
 
-test.skipIf(!canRunSystemd)(
-  "RS-16 what systemd cannot do is told with a code, and the run goes on",
-  async () => {
-    const machine = await SystemdMachine.start();
-    const write = (name: string, content: string) => a("file", { path: unitPath(name), content });
-    const told = machine.apply([
-      write("broken", unit("/bin/false", "Type=oneshot\n")),
-      write("static", "[Unit]\nDefaultDependencies=no\n[Service]\nExecStart=/bin/sleep 1000\n"),
-      write("indirect", "[Service]\nExecStart=/bin/true\n[Install]\nAlso=broken.service\n"),
-      a("symlink", { path: unitPath("masked"), target: "/dev/null" }),
-      a("service", { name: "broken", running: true }),
-      a("service", { name: "static", enabled: true }),
-      a("service", { name: "indirect", enabled: true }),
-      a("service", { name: "indirect.service", enabled: false }),
-      a("service", { name: "masked", running: true }),
-      a("service", { name: "masked.service", running: false }),
-      a("service", { name: "nowhere", running: false }),
-      a("service", { name: "static.service", running: true }),
-    ]);
-    expect(told.slice(4).map((one) => one.split(":").slice(0, 2).join(":"))).toEqual([
-      "failed: SERVICE_FAILED",
-      "failed: SERVICE_STATIC",
-      "failed: SERVICE_INDIRECT",
-      "ok",
-      "failed: SERVICE_MASKED",
-      "ok",
-      "failed: SERVICE_UNKNOWN",
-      "changed: start",
-    ]);
-    expect(told[4]).toContain(
-      "systemctl start did not do it: it ended with code 1 and said: Job for broken.service failed",
-    );
-  },
-  120_000,
-);
+test.skipIf(!canRunSystemd)("RS-16 what systemd cannot do is told with a code, and the run goes on", async () => {
+  const machine = await SystemdMachine.start();
+  const write = (name: string, content: string) => a("file", { path: unitPath(name), content });
+  const told = machine.apply([
+    write("broken", unit("/bin/false", "Type=oneshot\n")),
+    write("static", "[Unit]\nDefaultDependencies=no\n[Service]\nExecStart=/bin/sleep 1000\n"),
+    write("indirect", "[Service]\nExecStart=/bin/true\n[Install]\nAlso=broken.service\n"),
+    a("symlink", { path: unitPath("masked"), target: "/dev/null" }),
+    a("service", { name: "broken", running: true }),
+    a("service", { name: "static", enabled: true }),
+    a("service", { name: "indirect", enabled: true }),
+    a("service", { name: "indirect.service", enabled: false }),
+    a("service", { name: "masked", running: true }),
+    a("service", { name: "masked.service", running: false }),
+    a("service", { name: "nowhere", running: false }),
+    a("service", { name: "static.service", running: true }),
+  ]);
+  expect(told.slice(4).map((one) => one.split(":").slice(0, 2).join(":"))).toEqual([
+    "failed: SERVICE_FAILED",
+    "failed: SERVICE_STATIC",
+    "failed: SERVICE_INDIRECT",
+    "ok",
+    "failed: SERVICE_MASKED",
+    "ok",
+    "failed: SERVICE_UNKNOWN",
+    "changed: start",
+  ]);
+  expect(told[4]).toContain(
+    "systemctl start did not do it: it ended with code 1 and said: Job for broken.service failed",
+  );
+});
 
 test.skipIf(!canRunSystemd)(
   "RS-16 a service that ends as soon as it is started has failed, also while systemd tries again",
@@ -97,26 +92,21 @@ test.skipIf(!canRunSystemd)(
     const again = machine.apply(kept).slice(2);
     expect(again.map((told) => told.split(":")[0])).toEqual(["failed", "failed"]);
   },
-  60_000,
 );
 
-test.skipIf(!canRunSystemd)(
-  "RS-14 what a command left in the background outlives a restart of the agent",
-  async () => {
-    const machine = await SystemdMachine.start();
-    const script = bootstrapScript({ url: "https://east:8443", tlsPin: "ab", version: "1", files: [] });
-    const killMode = required(/^KillMode=.*$/mu.exec(script)?.[0], "the unit of the agent says it");
-    const begin = "test -e /run/begun || { touch /run/begun; setsid sleep 4242 & }; exec sleep 1000";
-    const agent = a("file", { path: unitPath("agent"), content: unit(`/bin/sh -c '${begin}'`, `${killMode}\n`) });
-    machine.apply([agent, a("service", { name: "agent", running: true })]);
-    await setTimeout(500);
-    const left = (): string => machine.ask("sh", "-c", "pgrep -fx 'sleep 4242' || echo none");
-    expect(left()).not.toBe("none");
-    machine.ask("systemctl", "restart", "agent");
-    expect(left()).not.toBe("none");
-  },
-  60_000,
-);
+test.skipIf(!canRunSystemd)("RS-14 what a command left in the background outlives a restart of the agent", async () => {
+  const machine = await SystemdMachine.start();
+  const script = bootstrapScript({ url: "https://east:8443", tlsPin: "ab", version: "1", files: [] });
+  const killMode = required(/^KillMode=.*$/mu.exec(script)?.[0], "the unit of the agent says it");
+  const begin = "test -e /run/begun || { touch /run/begun; setsid sleep 4242 & }; exec sleep 1000";
+  const agent = a("file", { path: unitPath("agent"), content: unit(`/bin/sh -c '${begin}'`, `${killMode}\n`) });
+  machine.apply([agent, a("service", { name: "agent", running: true })]);
+  await setTimeout(500);
+  const left = (): string => machine.ask("sh", "-c", "pgrep -fx 'sleep 4242' || echo none");
+  expect(left()).not.toBe("none");
+  machine.ask("systemctl", "restart", "agent");
+  expect(left()).not.toBe("none");
+});
 
 test.skipIf(!canRunSystemd)(
   "RS-16 a service that did its work and rests until systemd starts it again is as it should be",
@@ -134,7 +124,6 @@ test.skipIf(!canRunSystemd)(
     expect(shown).toContain("Result=success");
     expect(machine.apply(kept)).toEqual(["ok", "ok"]);
   },
-  60_000,
 );
 
 test.skipIf(!canRunSystemd)(
@@ -168,7 +157,6 @@ test.skipIf(!canRunSystemd)(
     expect(machine.apply([kept])).toEqual(["changed: start"]);
     expect(machine.apply([kept])).toEqual(["ok"]);
   },
-  60_000,
 );
 
 test.skipIf(!canRunSystemd)(
@@ -190,7 +178,6 @@ test.skipIf(!canRunSystemd)(
       expect(well).toMatch(/^failed: SERVICE_FAILED: .* it ended without an error, or .* needs `Type=oneshot`/);
     }
   },
-  120_000,
 );
 
 test.skipIf(!canRunSystemd)(
@@ -208,7 +195,6 @@ test.skipIf(!canRunSystemd)(
     expect([...machine.apply([other({ enabled: false, running: false })]), isEnabled()]).toEqual(["ok", "disabled"]);
     expect(machine.apply([a("service", { name: "othe.", enabled: false })])[0]).toMatch(/^failed: SERVICE_UNKNOWN/);
   },
-  60_000,
 );
 
 test.skipIf(!canRunSystemd)("RS-54 a long job goes on, once, and what depends on it waits", async () => {
