@@ -60,7 +60,11 @@ async function compareAll(paths: readonly string[], options: CompareOptions): Pr
     const first = playedLines(run, plainEngine);
     const second = options.with === undefined ? playedLines(run, otherEngine) : savedLines(options.with);
     const title = `${sanitizeForTerminal(scenario.name)}  (seed ${seed}`;
-    await compare(title, first, second).finally(() => Promise.all([first.return(), second.return()]));
+    try {
+      await compare(title, first, second);
+    } finally {
+      await Promise.all([first.return(), second.return()]);
+    }
   }
 }
 
