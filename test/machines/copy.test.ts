@@ -226,7 +226,10 @@ test.skipIf(!canMount)(
     await order(primary, "config publish --yes");
     await until("the standby notes runs of its own", () => own.noted.length > 1);
     await pair.kill(primary);
-    const database = (await loadBinding())(join(primary.dataDir, "db", "vigo.db"));
+    // A copy is read: the packaged binding keeps its lock after close() until its statements are collected.
+    const snapshot = tempFolder();
+    cpSync(join(primary.dataDir, "db"), snapshot, { recursive: true });
+    const database = (await loadBinding())(join(snapshot, "vigo.db"));
     const isBounded = database.prepare("SELECT sum(length(payload)) <= 65536 AS holds FROM replication_log").all();
     database.close();
     expect(isBounded).toMatchObject([{ holds: 1 }]);
