@@ -3,7 +3,7 @@
  * and read hundreds of files than to do what most commands ask. Every program and thread keeps its path there; what
  * several of them need is joined once, and what is imported late is still loaded late.
  */
-import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { join, relative } from "node:path";
 import { build, stop } from "esbuild";
@@ -60,6 +60,7 @@ export async function bundle(root) {
   // Its helper takes hundreds of MiB, and this process may become a server.
   const built = await Promise.all(builds).finally(() => void stop());
   for (const folder of scriptFolders) keepToAscii(join(outdir, folder, "program.cjs"));
+  copySwitch(root, outdir);
   const inputs = built.flatMap(({ metafile }) => Object.keys(metafile.inputs));
   noteLibraries(root, inputs);
 }
@@ -87,6 +88,12 @@ function viewerBuilds(root, outdir) {
   const [entry, outfile] = [join(root, "sim/report/viewer/main.tsx"), join(outdir, "sim/report/viewer.js")];
   if (!existsSync(entry)) return [];
   return [{ entryPoints: [entry], outfile, platform: "browser", target: "es2022", format: "iife", minify: true }];
+}
+
+/** The switch of `vigosim real` is Python, and runs as it is. */
+function copySwitch(root, outdir) {
+  const [from, to] = [root, outdir].map((top) => join(top, "sim/real/network"));
+  if (existsSync(from)) cpSync(from, to, { recursive: true, filter: (path) => path === from || path.endsWith(".py") });
 }
 
 /** One other character, which esbuild leaves in comments and regular expressions, doubles the text in memory. */
