@@ -14,7 +14,7 @@ import { addCompare } from "./cli/compare-command.ts";
 import { addMerge } from "./cli/merge-command.ts";
 import { addFuzz } from "./cli/fuzz-command.ts";
 import { addImport } from "./cli/import-command.ts";
-import { inlineMore } from "./cli/inlining.ts";
+import { tuneEngine } from "./cli/engine-flags.ts";
 import { addMutants } from "./cli/mutants-command.ts";
 import { addReplay } from "./cli/replay-command.ts";
 import { addRun } from "./cli/run-command.ts";
@@ -46,7 +46,7 @@ addBench(root);
 addImport(root);
 readTypedValues(root);
 
-inlineMore();
+root.hook("preAction", (_, command) => tuneEngine(command.name()));
 exitOnClosedOutput();
 try {
   await root.parseAsync(process.argv);

@@ -58,6 +58,8 @@ export class Checker {
   readonly #seen = new Map<SimProcess, { readonly epoch: number; readonly size: number; readonly digest: string }>();
   /** Bolts whose roster has changed since their last periodic check. */
   readonly #changed = new Set<SimProcess>();
+  /** By index: whether a bolt has done anything since its last periodic check. */
+  readonly #hasStepped: boolean[] = [];
   /** The routings whose owners were compared last. */
   #routings: readonly unknown[] = [];
   /** Machines with a cloned key or a restored disk: their acknowledgements do not count. */
@@ -131,6 +133,8 @@ export class Checker {
       if (bolt === null) continue;
       if ((isThorough && process.index === inTurn) || this.#ages.isSuspect(process, nowUs))
         this.#report(process, this.#ages.findings(process, nowUs));
+      if (this.#hasStepped[process.index] === false && !isThorough) continue;
+      this.#hasStepped[process.index] = false;
       this.#report(process, loadFindings(bolt));
       if (this.#changed.delete(process)) {
         if (bolt.roster.size() > largeRoster) this.#compareSet(process, bolt.roster);
@@ -201,6 +205,7 @@ export class Checker {
   }
 
   #afterStep(process: SimProcess): void {
+    this.#hasStepped[process.index] = true;
     const bolt = process.bolt();
     if (bolt === null) return;
     const { roster } = bolt;

@@ -12,3 +12,13 @@ test("SE-7 Node's SHA-256 and the portable one agree, as bytes and as hex", () =
     }),
   );
 });
+
+test("SE-7 both hash a text as its UTF-8, a lone surrogate as U+FFFD", () => {
+  const unit = fc.oneof(fc.string({ unit: "binary", maxLength: 3 }), fc.constantFrom("\ud800", "\udfff"));
+  fc.assert(
+    fc.property(fc.string({ unit }), (text) => {
+      const expected = portableSha256.hex(new TextEncoder().encode(text));
+      expect([nodeSha256.hex(text), portableSha256.hex(text)]).toEqual([expected, expected]);
+    }),
+  );
+});

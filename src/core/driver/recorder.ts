@@ -7,7 +7,6 @@
  */
 import { sha256Hex } from "../kernel/digest.ts";
 import type { Micros } from "../kernel/time.ts";
-import { encodeUtf8 } from "../kernel/utf8.ts";
 import type { Effect, Input, Machine } from "../bolt/machine.ts";
 import { recordedText } from "../wire/recorded.ts";
 import type { Cipher } from "../wire/recorded.ts";
@@ -96,5 +95,5 @@ export class Recorder implements Observer {
 
 /** 16 hex digits over everything the effects say but their secrets. */
 export function hashOf(effects: readonly Effect[]): string {
-  return sha256Hex(encodeUtf8(recordedText(effects)), 16);
+  return sha256Hex(recordedText(effects), 16);
 }

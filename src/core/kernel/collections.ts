@@ -62,9 +62,9 @@ function copy(value: unknown): unknown {
   if (value instanceof Set) return new Set([...value].map(copy));
   if (value instanceof Uint8Array) return value.slice();
   if (Object.getPrototypeOf(value) !== Object.prototype) return value;
-  const fields = Object.entries(value);
-  for (const field of fields) field[1] = copy(field[1]);
-  return Object.fromEntries(fields);
+  const fields: Record<string, unknown> = { ...value };
+  for (const name of Object.keys(fields)) if (typeof fields[name] === "object") fields[name] = copy(fields[name]);
+  return fields;
 }
 
 /**

@@ -12,12 +12,12 @@ import { encodeUtf8 } from "./utf8.ts";
 /** An implementation of SHA-256: as 32 bytes, and as 64 lower-case hex digits. */
 export interface Sha256 {
   readonly bytes: (input: Uint8Array) => Uint8Array;
-  readonly hex: (input: Uint8Array) => string;
+  readonly hex: (input: Uint8Array | string) => string;
 }
 
 export const portableSha256: Sha256 = {
   bytes: (input) => nobleSha256(input),
-  hex: (input) => toHex(nobleSha256(input)),
+  hex: (input) => toHex(nobleSha256(typeof input === "string" ? encodeUtf8(input) : input)),
 };
 
 let implementation = portableSha256;
@@ -32,9 +32,9 @@ export function sha256(bytes: Uint8Array): Uint8Array {
   return implementation.bytes(bytes);
 }
 
-/** The first `digits` of 64 lower-case hex digits. */
-export function sha256Hex(bytes: Uint8Array, digits = 64): string {
-  const hex = implementation.hex(bytes);
+/** The first `digits` of 64 lower-case hex digits. Text is hashed as UTF-8. */
+export function sha256Hex(input: Uint8Array | string, digits = 64): string {
+  const hex = implementation.hex(input);
   return digits === 64 ? hex : hex.slice(0, digits);
 }
 

@@ -1,6 +1,5 @@
 /** The hash chain of a journal: how an entry is appended, read back, and held against the one before it (JO-6). */
 import { sha256Hex } from "../kernel/digest.ts";
-import { encodeUtf8 } from "../kernel/utf8.ts";
 import { roles } from "./access.ts";
 import type { Actor } from "./access.ts";
 import type { EntryDraft, JournalBreak, JournalEntry, JournalHead, JournalQuery, JournalRecord } from "./journal.ts";
@@ -30,7 +29,7 @@ export function chainEntry(head: JournalHead, draft: EntryDraft, wallMs: number)
     previous: head.hash,
   };
   const text = JSON.stringify(entry);
-  return { seq: entry.seq, wallMs: entry.wallMs, text, hash: sha256Hex(encodeUtf8(text)) };
+  return { seq: entry.seq, wallMs: entry.wallMs, text, hash: sha256Hex(text) };
 }
 
 function boundedActor({ name, role, address, credential }: Actor): Actor {
@@ -47,7 +46,7 @@ function cut(text: string, width: number = widths.name): string {
 
 /** Null when the record is not as it was written: it comes from a disk or a peer, and may hold anything. */
 export function entryOf({ seq, wallMs, text, hash }: JournalRecord): JournalEntry | null {
-  if (sha256Hex(encodeUtf8(text)) !== hash || !isMoment(wallMs)) return null;
+  if (sha256Hex(text) !== hash || !isMoment(wallMs)) return null;
   const found = fieldsOf(parsed(text));
   const { kind, verb, actor, via, input, result, row, about, detail, previous } = found;
   if (found["seq"] !== seq || found["wallMs"] !== wallMs || (kind !== "order" && kind !== "event")) return null;

@@ -9,7 +9,6 @@ import { statementLimits } from "../../fleet-model/statement.ts";
 import type { BoltEndpoint, SignedFallback } from "../../fleet-model/statement.ts";
 import { required } from "../../kernel/assert.ts";
 import { sha256Hex } from "../../kernel/digest.ts";
-import { encodeUtf8 } from "../../kernel/utf8.ts";
 import { endpointsOf } from "./endpoints.ts";
 import type { CheckInDetails, EnvoysContext, EnvoysRoom, FallbackList } from "./state.ts";
 import type { EnvoyId } from "../../kernel/id.ts";
@@ -74,7 +73,7 @@ function renewFallback(room: EnvoysRoom, ctx: EnvoysContext): void {
   noteStandby(room, endpoints, world);
   // The digest is on disk, so these names must not change.
   const named = endpoints.map(({ bolt, addresses, tlsPin }) => ({ bolt, addresses, tlsPin }));
-  const key = sha256Hex(encodeUtf8(JSON.stringify(named)));
+  const key = sha256Hex(JSON.stringify(named));
   held.isStale = false;
   const isSame = key === held.key;
   if (isSame && held.list !== null) return;

@@ -12,7 +12,6 @@ import { ftruncateSync, symlinkSync, unlinkSync } from "node:fs";
 import type { Stats } from "node:fs";
 import { join } from "node:path";
 import { sha256Hex } from "../../../core/kernel/digest.ts";
-import { encodeUtf8 } from "../../../core/kernel/utf8.ts";
 import { quoted } from "../../../core/kernel/text.ts";
 import { digestOfOpen, makeFile, writeAll } from "../../../adapters/os/files.ts";
 import { Refused, systemCode } from "../../../adapters/os/refused.ts";
@@ -272,7 +271,7 @@ function replaceEntry(location: EntryLocation, make: (temporary: string) => void
 
 /** Hidden and with a dot inside, so that cron.d and sudoers.d ignore it; equally short for any name. */
 function temporaryName(name: string): string {
-  return `.vigo-${sha256Hex(encodeUtf8(name), 16)}.new`;
+  return `.vigo-${sha256Hex(name, 16)}.new`;
 }
 
 /** Throws the system's error; a folder at this path is not removed. */
