@@ -4,7 +4,7 @@
  *
  *   idle --a policy is missing--> fetching --last page, right digest--> storing --on disk--> idle
  *                                   | no answer, not held, wrong bytes: the next bolt, from the first page
- *                                   v none left: idle, again after a pause
+ *                                   v none left: idle, again after a pause; older ones meanwhile
  */
 import { concat } from "../../kernel/bytes.ts";
 import type { BoltId } from "../../kernel/id.ts";
@@ -30,10 +30,12 @@ const sourcesMax = 8;
 
 /** Starts the next fetch when a policy is missing and none is being fetched. */
 export function fetchMissing(room: PolicyRoom, accepted: readonly PolicyVersion[], ctx: PolicyContext): void {
-  if (room.fetch !== null || room.retryAt !== null || ctx.world.storeFailed !== null) return;
+  if (room.retryAt === null) room.unavailable.clear();
+  else if (room.unavailable.size === 0) return;
+  if (room.fetch !== null || ctx.world.storeFailed !== null) return;
   const publishing = new Set([...room.publishing.values()].map(({ tree }) => tree));
   const tree = treesToHold(accepted).find(
-    (one) => !room.held.has(one) && !room.storing.has(one) && !publishing.has(one),
+    (one) => !room.held.has(one) && !room.storing.has(one) && !publishing.has(one) && !room.unavailable.has(one),
   );
   if (tree === undefined) return;
   const [from, ...others] = withCopies(sources(tree, accepted, ctx), ctx.world);
@@ -130,13 +132,16 @@ function pageIn(
 function fetchFromNext(room: PolicyRoom, { tree, others }: PolicyFetch, ctx: PolicyContext): void {
   const [from, ...left] = others;
   room.fetch = null;
-  if (from === undefined) return scheduleRetry(room, ctx);
-  requestPage(room, { tree, number: ++room.fetches, from, others: left, parts: [], receivedBytes: 0 }, ctx);
+  if (from !== undefined)
+    return requestPage(room, { tree, number: ++room.fetches, from, others: left, parts: [], receivedBytes: 0 }, ctx);
+  // Not at the first failure: one lost answer should not make a superseded version live.
+  if (room.failures > 0 || room.retryAt !== null) room.unavailable.add(tree);
+  scheduleRetry(room, ctx);
 }
 
 /** No bolt has it now. */
 function scheduleRetry(room: PolicyRoom, ctx: PolicyContext): void {
-  room.retryAt = retryTime(room.failures++, ctx);
+  room.retryAt ??= retryTime(room.failures++, ctx);
 }
 
 /** Exponential backoff with jitter. */

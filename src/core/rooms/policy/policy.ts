@@ -72,6 +72,7 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
       readers: new Map(clonePlain(state.readers)),
       dryRuns: clonePlain(state.dryRuns),
       storing: new Set(state.storing),
+      unavailable: new Set(state.unavailable),
       files: clonePlain(state.files),
       authors: clonePlain(state.authors),
     };
@@ -96,6 +97,7 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
       loading: null,
       retryAt: null,
       failures: 0,
+      unavailable: new Set(),
       ...initialAuthors({ policies, settings }),
       base: savedBase({ policies, settings }),
       files: initialFiles({ policies, settings }, files),

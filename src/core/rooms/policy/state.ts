@@ -207,6 +207,8 @@ export interface PolicyState {
   /** The time of the next fetch after no bolt had a policy, and the number of failures. */
   readonly retryAt: Micros | null;
   readonly failures: number;
+  /** Digests of the policies that are passed over until then, for older ones. */
+  readonly unavailable: ReadonlySet<string>;
   readonly authors: AuthorsState;
   readonly base: StacksBase | null;
   readonly files: FilesState;
@@ -280,6 +282,7 @@ export interface PolicyRoom {
   loading: string | null;
   retryAt: Micros | null;
   failures: number;
+  readonly unavailable: Set<string>;
   readonly authors: AuthorsState;
   base: StacksBase | null;
   readonly files: FilesState;
