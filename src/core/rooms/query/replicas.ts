@@ -59,7 +59,7 @@ export function updateFromBeacons(room: QueryRoom, ctx: QueryContext): BoltId[] 
   for (const { id } of world.roster.view().members) {
     const beacon = id === world.self ? null : room.beacons.newestOf(id);
     if (beacon === null && id !== world.self && !world.links.has(id)) silent.push(id);
-    if (beacon === null || isBehindDisk(room, beacon, world)) continue;
+    if (beacon === null || keepsNewerCopy(room, beacon, ctx)) continue;
     const replica = room.replicas.get(id);
     replica?.history.prune(world.now);
     if (replica !== undefined && isRejected(room, id, beacon, ctx)) continue;
@@ -87,17 +87,32 @@ function lastDeparted({ roster, self }: World): readonly BoltId[] {
     .map(({ id }) => id);
 }
 
+/** Intervals that an author has to jump above a beacon that it was shown. */
+const jumpIntervals = 3;
+
 /**
- * Whether a relay has brought a beacon that is older than the copy from disk. If the author itself is there, its disk
- * was put back meanwhile, and the copy gives way.
+ * Whether the copy, from disk or from a relay, is ahead of the newest beacon and stays. A linked author may have been
+ * restored: it is shown the copy's beacon, to jump above it and take its fleet back; else the copy gives way (FT-12).
  */
-function isBehindDisk({ replicas, lastFleets }: QueryRoom, beacon: SignedBeacon, { links }: World): boolean {
-  if (lastFleets.unconfirmed.size === 0) return false;
-  const { author } = beacon.message;
-  const held = lastFleets.unconfirmed.has(author) ? replicas.get(author)?.history.version : undefined;
-  if (held === undefined || compareFleetVersions(beaconVersion(beacon), held) >= 0) return false;
-  if (links.has(author)) replicas.delete(author);
-  return !links.has(author);
+function keepsNewerCopy({ replicas, lastFleets }: QueryRoom, { message }: SignedBeacon, ctx: QueryContext): boolean {
+  const { author, incarnation, number } = message;
+  const { shownAt } = lastFleets;
+  const proof = replicas.get(author)?.proof;
+  if (proof === undefined || proof.message.incarnation <= incarnation) {
+    if (shownAt.size > 0) shownAt.delete(author);
+    return proof?.message.incarnation === incarnation && proof.message.number > number;
+  }
+  const { links, now, config } = ctx.world;
+  if (!links.has(author)) {
+    shownAt.delete(author);
+    return true;
+  }
+  const since = shownAt.get(author);
+  if (since === undefined) {
+    shownAt.set(author, now);
+    ctx.tell(author, { type: "newest", beacon: proof });
+  } else if (now - since >= jumpIntervals * config.tier1Us) replicas.delete(author);
+  return replicas.has(author);
 }
 
 /** The moment of a wall time, which is not after now. */

@@ -182,6 +182,8 @@ export interface LastFleets {
   isStoring: boolean;
   /** The replicas from a disk, here or at a peer, that no beacon has confirmed since. */
   readonly unconfirmed: Set<BoltId>;
+  /** When authors were shown that their replica is of a higher incarnation than their beacons. */
+  readonly shownAt: Map<BoltId, Micros>;
   /** The bolts without beacons, and the peers that have answered about all of them. */
   silent: readonly BoltId[];
   answered: readonly BoltId[];

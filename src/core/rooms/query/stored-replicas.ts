@@ -19,7 +19,15 @@ const fewChunks = 16;
 const commitChunks = 256;
 
 export function lastFleetsOf(saved: readonly SavedFleetCopy[]): LastFleets {
-  return { saved, stored: new Map(), isStoring: false, unconfirmed: new Set(), silent: [], answered: [] };
+  return {
+    saved,
+    stored: new Map(),
+    isStoring: false,
+    unconfirmed: new Set(),
+    shownAt: new Map(),
+    silent: [],
+    answered: [],
+  };
 }
 
 /** Takes up the copies on disk; one that does not lead to its root is fetched anew. */

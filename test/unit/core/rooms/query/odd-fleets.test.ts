@@ -175,3 +175,27 @@ test("FT-5 the same rows under another version, or none, are taken over without 
   expect(ground.held()).toEqual([]);
   expect(ground.asked).toEqual([]);
 });
+
+/** A ground on which `east` was given one row of `west` under a later beacon than it has heard. */
+function aheadOfBeacons(incarnation: number): Ground {
+  const ground = new Ground();
+  ground.tells(stand, rootOf(rows));
+  ground.round();
+  const proof = ground.west.beacon({ incarnation, number: 9, fleet: { version: 4, root: rootOf([row(8)]) } });
+  ground.answer(changes([row(8)], proof));
+  ground.round();
+  expect(ground.held()).toEqual(["web-8.example.com"]);
+  return ground;
+}
+
+test("FT-12 a copy that has overtaken the beacons of its author is no rollback", () => {
+  expect(aheadOfBeacons(stand.incarnation).noted()).toEqual([]);
+});
+
+test("FT-12 a relayed copy of a higher incarnation gives way to an author that does not jump above it", () => {
+  const ground = aheadOfBeacons(stand.incarnation + 1);
+  for (let round = 0; round < 3; round++) ground.round();
+  ground.answer(changes(rows));
+  expect(ground.held()).toHaveLength(3);
+  expect(ground.noted()).not.toContain("fleet-rollback");
+});
