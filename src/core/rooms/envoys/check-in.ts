@@ -33,7 +33,7 @@ import * as refusals from "./refusals.ts";
 import { sendOn, sendToStandby } from "./send-on.ts";
 import type { CheckInDetails, EnvoysContext, EnvoysRoom } from "./state.ts";
 import { envoysLimits } from "./state.ts";
-import { restartReconciliation } from "./take-out.ts";
+import { reconcileOnce, restartReconciliation } from "./take-out.ts";
 import { servedRelease } from "../../authors/served-release.ts";
 import { lacksRelease, signedReply } from "./signed-reply.ts";
 import { whyNotAccepted } from "../accepted-bolts.ts";
@@ -339,7 +339,10 @@ function storeBatch(room: EnvoysRoom, ctx: EnvoysContext): void {
 /** Intervals after which a silent bolt is stale, unless server.yaml sets a time. */
 const staleIntervals = 3;
 
-export function beginRemembering(room: EnvoysRoom, { world }: EnvoysContext): void {
+export function beginRemembering(room: EnvoysRoom, ctx: EnvoysContext): void {
+  const { world } = ctx;
+  // The rows may never come: peers replace them with those of this incarnation.
+  reconcileOnce(room, ctx);
   const { staleAfterUs, tier1Us } = world.config;
   room.reconciliation.rememberUntil = after(world.now, staleAfterUs ?? micros(staleIntervals * tier1Us));
 }

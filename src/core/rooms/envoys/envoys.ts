@@ -34,7 +34,7 @@ import * as moving from "./rebalance.ts";
 import * as refusals from "./refusals.ts";
 import type { EnvoysRoom, EnvoysState, EnvoysContext, EnvoysContinuations } from "./state.ts";
 import { noPushes } from "./state.ts";
-import { followFence, noReconciliation, continueReconciliation, reconcileOnce } from "./take-out.ts";
+import { followFence, noReconciliation, continueReconciliation, reconcileOnce, reconcileUnheard } from "./take-out.ts";
 import { Duplicates } from "./duplicates.ts";
 import { followRenames, renameAgent } from "./rename.ts";
 import { unconfirmedHere } from "./unconfirmed.ts";
@@ -115,6 +115,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
     this.#room.served.start(ctx.world.now, ctx.world.config.checkinUs);
     if (this.#room.ledger.targets().length > 0) handOver.expectArrival(this.#room, ctx);
     const { drain, rebalance } = this.#room.moves;
+    reconcileUnheard(this.#room, ctx.world);
     followFence(this.#room, ctx);
     followPairs(this.#room, ctx.world);
     notices.retellMoves(this.#room, null);

@@ -229,6 +229,8 @@ export interface Reconciliation {
   restartAt: Micros;
   /** Whether one is to follow the current one. */
   restarts: boolean;
+  /** Whether it is only about the envoys that have not checked in since the start. */
+  isForUnheard: boolean;
   /** Members that have answered for all envoys. */
   readonly answered: Set<BoltId>;
   /** The envoys in question. */

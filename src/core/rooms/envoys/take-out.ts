@@ -158,7 +158,7 @@ const reconciliationTimeout = ofMs(5_000);
 
 /** The state without a reconciliation. */
 export const noReconciliation: Reconciliation = {
-  ...{ rememberUntil: null, wasFenced: false, nextAt: null, restartAt: ofMs(0), restarts: false },
+  ...{ rememberUntil: null, wasFenced: false, nextAt: null, restartAt: ofMs(0), restarts: false, isForUnheard: false },
   ...{ envoys: [], awaited: new Map(), answered: new Set() },
 };
 
@@ -181,7 +181,15 @@ export function restartReconciliation(reconciliation: Reconciliation, at: Micros
 /** Asks all members after an envoy was reported elsewhere, but not more often than a fenced bolt does. */
 export function reconcileOnce({ reconciliation }: EnvoysRoom, { world }: EnvoysContext): void {
   reconciliation.restarts = true;
-  reconciliation.nextAt ??= micros(Math.max(after(world.now, world.config.tier1Us), reconciliation.restartAt));
+  const at = Math.max(after(world.now, world.config.tier1Us), reconciliation.restartAt);
+  reconciliation.nextAt = micros(Math.min(at, reconciliation.nextAt ?? at));
+}
+
+/** Plans to ask about the envoys that stay away after a start: the disk may be old though no peer can tell (PL-32). */
+export function reconcileUnheard({ reconciliation, served }: EnvoysRoom, { now, config }: World): void {
+  if (served.counters().envoys === 0) return;
+  reconciliation.isForUnheard = true;
+  reconciliation.nextAt = after(now, micros(2 * config.checkinUs));
 }
 
 /**
@@ -192,18 +200,25 @@ export function continueReconciliation(room: EnvoysRoom, ctx: EnvoysContext): vo
   const { reconciliation } = room;
   const { now, links, roster, config } = ctx.world;
   if (reconciliation.nextAt === null || reconciliation.nextAt > now) return;
+  // Replies under way belong to the round that asked for them.
+  if (reconciliation.awaited.size > 0) return void (reconciliation.nextAt = after(now, config.tier1Us));
   if (reconciliation.restartAt <= now && (reconciliation.wasFenced || reconciliation.restarts)) {
     reconciliation.answered.clear();
     reconciliation.restarts = false;
+    reconciliation.isForUnheard = false;
     reconciliation.restartAt = after(now, config.tier2Us);
   }
   const missing = roster.view().members.filter(({ id }) => id !== ctx.world.self && !reconciliation.answered.has(id));
   const whenDone = reconciliation.wasFenced || reconciliation.restarts ? reconciliation.restartAt : null;
   reconciliation.nextAt = missing.length === 0 ? whenDone : after(now, config.tier1Us);
-  if (reconciliation.awaited.size > 0) return;
   const linked = missing.filter(({ id }) => links.has(id));
-  reconciliation.envoys = linked.length === 0 ? [] : [...room.ledger.awaitedEnvoys()];
+  reconciliation.envoys = linked.length === 0 ? [] : envoysInQuestion(room);
   for (const { id } of linked) askPage(reconciliation, id, 0, ctx);
+}
+
+function envoysInQuestion({ ledger, served, reconciliation }: EnvoysRoom): readonly EnvoyId[] {
+  const envoys = [...ledger.awaitedEnvoys()];
+  return reconciliation.isForUnheard ? envoys.filter((envoy) => served.get(envoy)?.software === undefined) : envoys;
 }
 
 function askPage(reconciliation: Reconciliation, bolt: BoltId, from: number, ctx: EnvoysContext): void {

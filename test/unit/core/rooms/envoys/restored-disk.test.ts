@@ -37,3 +37,17 @@ test("PL-21 T55 once it knows its fleet it serves, and a forgotten envoy keeps i
   expect(checkIn(east, "new")).toMatchObject({ type: "same" });
   expect([checkIn(east, "old"), east.machine.ledger.held()]).toMatchObject([{ type: "same" }, 2]);
 });
+
+test("PL-21 a bolt that was put back asks who has gone, though no peer has its fleet any more", () => {
+  const { bench, east, west } = runningBolts(["east", "west"]);
+  const asked: string[] = [];
+  bench.responders.set(west.id, (call) => {
+    asked.push(call.request.type);
+    call.end({ ok: false, why: "unreachable", perhapsDone: false });
+  });
+  bench.link();
+  checkIn(east, "old");
+  east.receiveBeacon(east.beacon({ incarnation: east.incarnation - 1, fleet: { version: 7, root: "1".repeat(32) } }));
+  bench.run(2_000);
+  expect(asked).toContain("reconcile-envoys");
+});
