@@ -7,11 +7,11 @@ import { ofMs } from "../../src/core/kernel/time.ts";
 import { randomStreams } from "../world/sim-random.ts";
 import { emptyDisk } from "../world/disk.ts";
 import type { SimProcess } from "../world/process.ts";
-import type { LinkRule } from "../world/link-conditions.ts";
 import { applyAgentFault } from "./apply-agent-fault.ts";
-import type { AgentFault } from "./apply-agent-fault.ts";
 import type { Fault } from "./fault-forms.ts";
 import { floodDisk } from "./flood.ts";
+import { applyLinkFault, isLinkFault } from "./link-faults.ts";
+import type { Links } from "./link-faults.ts";
 import type { ScenarioRun } from "./scenario-run.ts";
 
 /** Time limit of an orderly stop. */
@@ -19,14 +19,9 @@ const stopTimeout = ofMs(5_000);
 
 /** Starts one fault now, and schedules its end. */
 export function applyFault(run: ScenarioRun, fault: Fault): void {
-  const rules = networkRules(run, fault);
-  if (rules !== null) return applyRules(run, rules, "until" in fault ? fault.until : undefined);
+  if (isLinkFault(fault)) return applyLinkFault(linksOf(run), fault);
   if ("envoys" in fault) return applyAgentFault(run, fault);
   switch (fault.fault) {
-    case "flapping":
-      return flap(run, fault);
-    case "swizzle":
-      return swizzle(run, fault);
     case "heal":
       return heal(run);
     case "replay":
@@ -36,130 +31,21 @@ export function applyFault(run: ScenarioRun, fault: Fault): void {
     case "move":
       return move(run, run.bolts(fault.bolts));
     default:
-      return applyMachineFault(run, fault as MachineFault);
+      return applyMachineFault(run, fault);
   }
 }
 
-type NetworkFault = Extract<
-  Fault,
-  {
-    fault:
-      | "partition"
-      | "isolate"
-      | "one-way"
-      | "bridge"
-      | "multicast-cut"
-      | "stream-cut"
-      | "loss"
-      | "delay"
-      | "duplicate"
-      | "reorder"
-      | "corrupt"
-      | "mtu";
-  }
->;
-type MachineFault = Exclude<
-  Fault,
-  NetworkFault | AgentFault | { fault: "flapping" | "swizzle" | "heal" | "replay" | "noise" | "capture" | "move" }
->;
+export type MachineFault = Exclude<Extract<Fault, { bolt: string }>, { fault: "replay" | "capture" }>;
 
-/** The link rules of a network fault; null for any other fault. */
-function networkRules(run: ScenarioRun, fault: Fault): LinkRule[] | null {
-  const set = (names: readonly string[] | undefined): ReadonlySet<number> | null =>
-    names === undefined ? null : new Set(run.bolts(names).map(({ index }) => index));
-  switch (fault.fault) {
-    case "partition":
-      return partition(run, fault.groups);
-    case "isolate": {
-      const cut = set(fault.bolts);
-      const effect = { type: "cut", carries: "all" } as const;
-      return [
-        { from: cut, to: null, effect },
-        { from: null, to: cut, effect },
-      ];
-    }
-    case "one-way":
-      return [{ from: set(fault.from), to: set(fault.to), effect: { type: "cut", carries: "all" } }];
-    case "bridge":
-      return partition(
-        run,
-        fault.groups.map((group) => group.filter((name) => name !== fault.by)),
-      );
-    case "multicast-cut":
-      return [{ from: set(fault.from), to: set(fault.to), effect: { type: "cut", carries: "multicast" } }];
-    case "stream-cut":
-      return [{ from: set(fault.from), to: set(fault.to), effect: { type: "cut", carries: "streams" } }];
-    case "loss": {
-      const { share, burst, only } = fault;
-      const effect = { type: "loss", perMillion: share, burst, multicastOnly: only !== undefined } as const;
-      return [{ from: set(fault.from), to: set(fault.to), effect }];
-    }
-    case "delay": {
-      const effect = { type: "delay", minUs: fault.by.min, maxUs: fault.by.max } as const;
-      return [{ from: set(fault.from), to: set(fault.to), effect }];
-    }
-    case "duplicate":
-    case "corrupt":
-      return [{ from: set(fault.from), to: set(fault.to), effect: { type: fault.fault, perMillion: fault.share } }];
-    case "reorder": {
-      const effect = { type: "reorder", perMillion: fault.share, byUs: fault.by } as const;
-      return [{ from: set(fault.from), to: set(fault.to), effect }];
-    }
-    case "mtu":
-      return [{ from: set(fault.from), to: set(fault.to), effect: { type: "mtu", bytes: fault.bytes } }];
-    default:
-      return null;
-  }
-}
-
-/** Rules that cut every pair of groups both ways. */
-function partition(run: ScenarioRun, groups: readonly (readonly string[])[]): LinkRule[] {
-  const sets = groups.map((group) => new Set(run.bolts(group).map(({ index }) => index)));
-  return sets.flatMap((from, at) =>
-    sets.flatMap((to, other): LinkRule[] =>
-      at === other ? [] : [{ from, to, effect: { type: "cut", carries: "all" } }],
-    ),
-  );
-}
-
-function applyRules(run: ScenarioRun, rules: readonly LinkRule[], until: number | undefined): void {
+function linksOf(run: ScenarioRun): Links {
   const { world } = run;
-  const numbers = rules.map((rule) => world.conditions.add(rule));
-  world.conditionsChanged();
-  if (until === undefined) return;
-  world.at(until, () => {
-    for (const number of numbers) world.conditions.remove(number);
-    world.conditionsChanged();
-  });
-}
-
-function flap(run: ScenarioRun, fault: Extract<Fault, { fault: "flapping" }>): void {
-  const { world } = run;
-  for (let from: number = fault.at; from < fault.until; from += 2 * fault.every) {
-    world.at(from, () => applyRules(run, partition(run, fault.groups), Math.min(from + fault.every, fault.until)));
-  }
-}
-
-function swizzle(run: ScenarioRun, fault: Extract<Fault, { fault: "swizzle" }>): void {
-  const { world } = run;
-  const bolts = run.bolts(fault.bolts);
-  const step = (fault.until - fault.at) / (2 * bolts.length);
-  // The bolts return in a shuffled order.
-  const order = bolts.map((_, at) => at);
-  for (let at = order.length - 1; at > 0; at--) {
-    const other = world.random.below(randomStreams.crash, 0xffff, at + 1);
-    [order[at], order[other]] = [order[other] ?? at, order[at] ?? other];
-  }
-  bolts.forEach((process, at) => {
-    const cut = new Set([process.index]);
-    const effect = { type: "cut", carries: "all" } as const;
-    const rules: LinkRule[] = [
-      { from: cut, to: null, effect },
-      { from: null, to: cut, effect },
-    ];
-    const back = fault.until - step * (order[at] ?? 0);
-    world.at(fault.at + step * at, () => applyRules(run, rules, back));
-  });
+  return {
+    conditions: world.conditions,
+    indexOf: (name) => run.bolt(name).index,
+    at: (atUs, action) => world.at(atUs, action),
+    onChange: () => world.conditionsChanged(),
+    drawBelow: (bound) => world.random.below(randomStreams.crash, 0xffff, bound),
+  };
 }
 
 function heal(run: ScenarioRun): void {
@@ -255,7 +141,7 @@ function applyMachineFault(run: ScenarioRun, fault: MachineFault): void {
   }
 }
 
-type DiskFault = Extract<
+export type DiskFault = Extract<
   MachineFault,
   {
     fault:

@@ -3,8 +3,8 @@
  * expectation that waits for one fails unless it was false once.
  */
 import type { Expectation, State } from "./expectation-forms.ts";
-import { countersOf, holds, envoyText, membersText, servedBy, statusOf } from "./state-check.ts";
-import type { ScenarioRun } from "./scenario-run.ts";
+import type { ObservedRun } from "./observed.ts";
+import { holds, envoyText, membersText, servedBy } from "./state-check.ts";
 
 interface TrackedExpectation {
   readonly expectation: Expectation;
@@ -14,17 +14,24 @@ interface TrackedExpectation {
   wasTrue: boolean;
 }
 
+/** An expectation that is judged at one moment. */
+interface Deadline {
+  readonly atUs: number;
+  readonly judge: () => void;
+}
+
 export class Expectations {
-  readonly #run: ScenarioRun;
+  readonly #run: ObservedRun;
+  readonly #fail: (text: string) => void;
   readonly #tracked: TrackedExpectation[];
 
-  constructor(run: ScenarioRun) {
+  /** `wasFalse`: another run judges whether the states held from the beginning. */
+  constructor(all: readonly Expectation[], run: ObservedRun, fail: (text: string) => void, wasFalse = false) {
     this.#run = run;
-    this.#tracked = run.scenario.expect.map((expectation) => {
-      const state = stateOf(expectation);
-      return { expectation, state, text: textOf(expectation), wasFalse: false, wasTrue: false };
+    this.#fail = fail;
+    this.#tracked = all.map((expectation) => {
+      return { expectation, state: stateOf(expectation), text: textOf(expectation), wasFalse, wasTrue: false };
     });
-    for (const tracked of this.#tracked) this.#schedule(tracked);
   }
 
   /** Checks all expectations now. */
@@ -44,49 +51,53 @@ export class Expectations {
   finish(): void {
     for (const { expectation, state, text, wasFalse, wasTrue } of this.#tracked) {
       if ("sometimes" in expectation && !wasTrue) this.#fail(`never came about: ${text}`);
-      const waits = "finally" in expectation || "within" in expectation;
-      if (!waits) continue;
+      if (!isAwaited(expectation)) continue;
       if (!holds(this.#run, state)) this.#fail(`does not hold at the end: ${text}${actualText(this.#run, state)}`);
       else if (!wasFalse) this.#fail(`held from the beginning, so it proves nothing: ${text}`);
     }
   }
 
-  #schedule({ expectation, state, text }: TrackedExpectation): void {
-    const { world, healedUs } = this.#run;
-    if ("at" in expectation) {
-      world.at(expectation.at, () => {
-        if (!holds(this.#run, state)) this.#fail(`does not hold then: ${text}${actualText(this.#run, state)}`);
-      });
-    } else if ("within" in expectation) {
-      world.at(healedUs + expectation.within, () => {
-        if (!holds(this.#run, state)) this.#fail(`does not hold in time: ${text}${actualText(this.#run, state)}`);
-      });
-    }
+  /** Whether all that the end of the run waits for has come about. */
+  areMet(): boolean {
+    return this.#tracked.every(({ expectation, state, wasTrue }) =>
+      "sometimes" in expectation ? wasTrue : !isAwaited(expectation) || holds(this.#run, state),
+    );
   }
 
-  #fail(text: string): void {
-    this.#run.checker.fail("expect", "", text);
+  deadlines(healedUs: number): Deadline[] {
+    return this.#tracked.flatMap(({ expectation, state, text }) => {
+      if (!("expect" in expectation)) return [];
+      const [atUs, when] = "at" in expectation ? [expectation.at, "then"] : [healedUs + expectation.within, "in time"];
+      const judge = (): void => {
+        if (!holds(this.#run, state)) this.#fail(`does not hold ${when}: ${text}${actualText(this.#run, state)}`);
+      };
+      return { atUs, judge };
+    });
   }
+}
+
+function isAwaited(expectation: Expectation): boolean {
+  return "finally" in expectation || "within" in expectation;
 }
 
 /** The actual value, where a few words describe it. */
-function actualText(run: ScenarioRun, state: State): string {
+function actualText(run: ObservedRun, state: State): string {
   if ("on" in state && !run.bolt(state.on).isUp()) return `; ${state.on} is off`;
   if ("that" in state && state.that === "every envoy served") return unservedText(run);
-  if ("answer" in state) return `; it was ${run.answers.get(state.answer) ?? "never given"}`;
+  if ("answer" in state) return `; it was ${run.answer(state.answer) ?? "never given"}`;
   if ("envoy" in state && "served_by" in state) return `; it was ${servedBy(run, state.envoy)}`;
-  if ("envoy" in state && "refused" in state) return `; it was ${run.envoys.get(state.envoy)?.refusal ?? "taken"}`;
-  if ("busiest_second" in state) return `; it was ${run.checkIns.busiestSecond(run.bolt(state.on), state.since)}`;
+  if ("envoy" in state && "refused" in state) return `; it was ${run.refusalOf(state.envoy) ?? "taken"}`;
+  if ("busiest_second" in state) return `; it was ${run.bolt(state.on).busiestSecond(state.since)}`;
   if ("envoy" in state) return `; it was ${envoyText(run, state.envoy)}`;
-  if ("counts" in state) return `; it was ${valueText(countersOf(run.bolt(state.on)) ?? {})}`;
+  if ("counts" in state) return `; it was ${valueText(run.bolt(state.on).counters() ?? {})}`;
   if ("members" in state) return `; ${membersText(run)}`;
-  if ("bolt" in state && "is" in state) return `; it was ${statusOf(run.bolt(state.bolt))?.phase ?? "down"}`;
+  if ("bolt" in state && "is" in state) return `; it was ${run.bolt(state.bolt).status()?.phase ?? "down"}`;
   return "";
 }
 
-function unservedText(run: ScenarioRun): string {
-  if (run.envoys.size === 0) return "; no agent was started";
-  const unserved = [...run.envoys.keys()].filter((hostname) => servedBy(run, hostname) === "nobody");
+function unservedText(run: ObservedRun): string {
+  if (run.hostnames().length === 0) return "; no agent was started";
+  const unserved = run.hostnames().filter((hostname) => servedBy(run, hostname) === "nobody");
   if (unserved.length === 0) return "; fewer than two members are up";
   const more = unserved.length > 3 ? ` and ${unserved.length - 3} more` : "";
   return `; nobody serves ${unserved.slice(0, 3).join(", ")}${more}`;
@@ -95,7 +106,7 @@ function unservedText(run: ScenarioRun): string {
 /** Whether further checks cannot change the result. */
 function isSettled({ expectation, wasFalse, wasTrue }: TrackedExpectation): boolean {
   if ("sometimes" in expectation) return wasTrue;
-  return "at" in expectation || (wasFalse && ("finally" in expectation || "within" in expectation));
+  return "at" in expectation || (wasFalse && isAwaited(expectation));
 }
 
 export function stateOf(expectation: Expectation): State {

@@ -22,7 +22,9 @@ import { eventText } from "./event-text.ts";
 import { Expectations, stateOf } from "./expectations.ts";
 import type { Scenario, ScenarioEvent } from "./grammar.ts";
 import { keepSome } from "./kept-runs.ts";
+import { segmentRules, segmentsOf } from "./link-faults.ts";
 import { boltNames, patternsOf } from "./load.ts";
+import { observe } from "./observe.ts";
 import { peersOf } from "./pairs.ts";
 import { refusalsOf } from "./refusals.ts";
 import type { RunRefusal } from "./refusals.ts";
@@ -78,7 +80,8 @@ export function play(scenario: Scenario, options: PlayOptions): Verdict {
   run.healedUs = healedAt(scenario);
   const endUs = endOf(scenario);
   for (const event of scenario.steps) world.at(event.at, () => applyEvent(run, event));
-  const expectations = new Expectations(run);
+  const expectations = new Expectations(scenario.expect, observe(run), (text) => checker.fail("expect", "", text));
+  for (const { atUs, judge } of expectations.deadlines(run.healedUs)) world.at(atUs, judge);
   // A check compares every pair of bolts, so larger worlds are checked less often.
   const many = Math.ceil(world.processes.length ** 2 / 400);
   const everyUs = Math.max(checkEveryUs * many, Math.ceil(endUs / checksMax));
@@ -94,7 +97,7 @@ export function play(scenario: Scenario, options: PlayOptions): Verdict {
   }
   world.run(endUs);
   expectations.finish();
-  const refusals = refusalsOf(run);
+  const refusals = refusalsOf(run, endUs);
   const unexpected = refusals.filter(({ isExpected }) => !isExpected).length;
   if (options.isStrict === true && unexpected > 0)
     checker.fail("strict", "", `refusals that no expectation asks for: ${unexpected}`);
@@ -177,42 +180,19 @@ function createRun(scenario: Scenario, options: PlayOptions): ScenarioRun {
 
 function addBolts(run: ScenarioRun, signatures: SignatureScheme): void {
   const { scenario, world } = run;
-  const segments: string[] = [];
-  for (const name of boltNames(scenario)) {
+  const segments = segmentsOf(scenario);
+  for (const [index, name] of boltNames(scenario).entries()) {
     const own = scenario.bolts.each[name];
-    const segment = own?.segment ?? "lan";
-    if (!segments.includes(segment)) segments.push(segment);
-    const process = world.addBolt(name, configOf(scenario, name, signatures), segments.indexOf(segment));
+    const process = world.addBolt(name, configOf(scenario, name, signatures), segments[index] ?? 0);
     run.add(name, process);
     if (own?.clock !== undefined) process.clock.jump(own.clock / 1_000);
     if (own?.drift !== undefined) process.clock.drift(own.drift, 0);
   }
-  delaySegments(run, segments);
+  for (const rule of segmentRules(scenario)) world.conditions.addPermanent(rule);
   for (const name of boltNames(scenario)) {
     const standby = scenario.bolts.each[name]?.peers?.standby;
     if (standby !== undefined) run.pairs.push(new PairCheck(run.bolt(name), run.bolt(standby), world, run.checker));
     if (scenario.bolts.each[name]?.down !== true) world.at(0, () => run.bolt(name).start());
-  }
-}
-
-/** Adds the latency between segments. */
-function delaySegments(run: ScenarioRun, segments: readonly string[]): void {
-  const { scenario, world } = run;
-  const { between } = scenario.network;
-  if (between === undefined || segments.length < 2) return;
-  const bySegment = segments.map(
-    (segment) =>
-      new Set(
-        boltNames(scenario)
-          .filter((name) => (scenario.bolts.each[name]?.segment ?? "lan") === segment)
-          .map((name) => run.bolt(name).index),
-      ),
-  );
-  for (const from of bySegment) {
-    for (const to of bySegment) {
-      if (from === to) continue;
-      world.conditions.addPermanent({ from, to, effect: { type: "delay", minUs: between.min, maxUs: between.max } });
-    }
   }
 }
 

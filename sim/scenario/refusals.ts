@@ -10,8 +10,12 @@ export interface RunRefusal {
   readonly isExpected: boolean;
 }
 
+interface RefusingRun extends Pick<ScenarioRun, "scenario" | "refusedOrders"> {
+  readonly envoys: ReadonlyMap<string, { readonly saved: object | null; readonly refusal: string | null }>;
+}
+
 /** Refused orders in their order, then the agents that never got in. */
-export function refusalsOf(run: ScenarioRun): readonly RunRefusal[] {
+export function refusalsOf(run: RefusingRun, endUs: number): readonly RunRefusal[] {
   const { expect } = run.scenario;
   const refusals: RunRefusal[] = [];
   const seen = new Set<string>();
@@ -29,7 +33,7 @@ export function refusalsOf(run: ScenarioRun): readonly RunRefusal[] {
     const isExpected = wanted.some(
       (state) => "envoy" in state && "refused" in state && state.envoy === hostname && state.refused.includes(refusal),
     );
-    refusals.push({ atUs: run.world.loop.nowUs, bolt: "", text: `enrollment of ${hostname}: ${refusal}`, isExpected });
+    refusals.push({ atUs: endUs, bolt: "", text: `enrollment of ${hostname}: ${refusal}`, isExpected });
   }
   return refusals;
 }

@@ -62,7 +62,7 @@ export class ScenarioRun {
   readonly joinAnswers = new Map<SimProcess, OperatorAnswer[]>();
   readonly noteCounts = new Map<string, number>();
   readonly eventLog = new EventLog();
-  readonly checkIns = new CheckInCounter();
+  readonly checkIns = new CheckInCounter<SimProcess>();
   /** Number of evidence entries, by bolt. */
   readonly evidenceCounts = new Map<SimProcess, number>();
   recovery: { readonly publicKey: BoltId; readonly seed: Secret } | null = null;

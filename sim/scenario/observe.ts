@@ -1,0 +1,70 @@
+/** A simulated run as expectations see it. */
+import { memoized } from "../../src/core/kernel/collections.ts";
+import type { EnvoyId } from "../../src/core/kernel/id.ts";
+import { parseHostname } from "../../src/core/pattern/hostname.ts";
+import { runPageMax } from "../../src/core/protocol/durable.ts";
+import { servingBolts } from "../check/placements.ts";
+import type { SimProcess } from "../world/process.ts";
+import type { ObservedBolt, ObservedRun, Serving } from "./observed.ts";
+import { policyText } from "./publish.ts";
+import type { ScenarioRun } from "./scenario-run.ts";
+import { codeOf } from "./scenario-run.ts";
+
+export function observe(run: ScenarioRun): ObservedRun {
+  const boltOf = memoized((process: SimProcess) => observeBolt(run, process));
+  return {
+    bolts: () => run.world.processes.map((process) => boltOf(process)),
+    bolt: (name) => boltOf(run.bolt(name)),
+    hostnames: () => [...run.envoys.keys()],
+    servings: (hostname) => {
+      const envoy = run.envoys.get(hostname);
+      return envoy === undefined ? [] : servingBolts(envoy, run.world.processes).map((by) => servingOf(by, envoy.id));
+    },
+    refusalOf: (hostname) => run.envoys.get(hostname)?.refusal ?? null,
+    answer: (step) => run.answers.get(step),
+    mintOf: (invite) => run.invites.get(invite)?.bundle.mint,
+    wasNoted: (text) => (run.noteCounts.get(text) ?? 0) > 0,
+    pending: () => run.pending(),
+  };
+}
+
+function observeBolt(run: ScenarioRun, process: SimProcess): ObservedBolt {
+  return {
+    name: process.name,
+    id: process.id,
+    isUp: () => process.isUp(),
+    status: () => process.status(),
+    roster: () => process.bolt()?.roster ?? null,
+    members: () => process.bolt()?.roster.view().members ?? [],
+    counters: () => process.bolt()?.counters() ?? null,
+    serves: () => process.bolt()?.ledger.held() ?? null,
+    holdsOf: (other) => process.bolt()?.replicaOf(other)?.tree.size ?? 0,
+    ownerOf: (hostname) => {
+      const parsed = parseHostname(hostname);
+      return parsed.ok ? process.bolt()?.roster.routing().route(parsed.value)?.owner.name : undefined;
+    },
+    policyText: () => policyText(process.bolt()?.policy ?? null),
+    inviteState: (mint) => (process.bolt()?.invites() ?? []).find(({ id }) => id === mint)?.state,
+    lastJoinAnswer: () => run.joinAnswers.get(process)?.slice(-1).map(codeOf)[0],
+    hasEvidence: () => (run.evidenceCounts.get(process) ?? 0) > 0,
+    busiestSecond: (sinceUs) => run.checkIns.busiestSecond(process, sinceUs),
+    copyState: () => run.pairOf(process)?.state(),
+  };
+}
+
+function servingOf(process: SimProcess, envoy: EnvoyId): Serving {
+  return {
+    bolt: process.name,
+    health: () => {
+      const vital = process.bolt()?.served.get(envoy);
+      return vital && { ...vital.health, isOffline: vital.isOffline };
+    },
+    runsOnDisk: () => {
+      const page = process.disk.load({
+        ...{ type: "runs", envoy, number: null, status: null, sinceMs: null, beforeMs: null, after: null },
+        ...{ outcomes: false, limit: runPageMax },
+      });
+      return page.type === "runs" ? page.runs.length : 0;
+    },
+  };
+}
