@@ -118,9 +118,12 @@ function applyMachineFault(run: ScenarioRun, fault: MachineFault): void {
       return then(() => process.start());
     case "restart":
       return process.restart();
-    case "stop":
+    case "stop": {
+      const epoch = process.epoch();
       process.run((driver) => driver.stop(stopTimeout));
-      return then(() => process.start());
+      // SM-40: it may still be waiting for a write or a call.
+      return then(() => (process.epoch() === epoch ? process.restart() : process.start()));
+    }
     case "pause":
       process.pause();
       world.conditionsChanged();

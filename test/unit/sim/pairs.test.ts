@@ -5,6 +5,7 @@ import { generateScenario, loadGenerated } from "../../../sim/fuzz/generated-sce
 import { loadScenario } from "../../../sim/scenario/load.ts";
 import { play, playUntil } from "../../../sim/scenario/play.ts";
 import { required } from "../../../src/core/kernel/assert.ts";
+import { playLines } from "../../support/play-lines.ts";
 
 const options = { seed: 1, inBytes: false, realCrypto: false, keepRecords: 0 };
 
@@ -42,4 +43,19 @@ test("SM-35 random pairs come in every kind, and meet every fault", () => {
   ]);
   const kinds = ["promote", "takeover", "reseed", "lose-disk", "copy-full", "copy-old-image", "old-image"];
   expect(seen).toEqual(expect.arrayContaining([...kinds, "none", "one", "b1", true]));
+});
+
+test("SM-40 a primary whose stop waits for its standby runs again after the fault", () => {
+  const { run } = playLines([
+    "name: a slow stop",
+    "bolts: {count: 2, tier1: 5s, each: {b1: {peers: {standby: b2, sync: one}}}}",
+    "steps:",
+    "  - {at: 0s, do: found, on: b1}",
+    "  - {at: 1s, do: admit, bolts: b2, by: b1}",
+    "  - {at: 10s, fault: pause, bolt: b2, until: 20s}",
+    "  - {at: 11s, do: publish, on: b1, says: waiting}",
+    "  - {at: 15s, fault: stop, bolt: b1, until: 15s100ms}",
+    "settle: 60s",
+  ]);
+  expect(run.bolt("b1").isUp()).toBe(true);
 });
