@@ -4,7 +4,7 @@ import { shortId } from "./amount-text.ts";
 import { failedBy, ok, reloadCommand } from "./finding.ts";
 import type { Finding } from "./finding.ts";
 import type { PairJson, PartnerJson, PrimaryJson, SendingJson } from "./pair-json.ts";
-import { boltIn, keptText, seatsFor, unpairedTexts } from "./pair-text.ts";
+import { awaitsFirstCopy, boltIn, keptText, seatsFor, unpairedTexts } from "./pair-text.ts";
 import type { SpannerFacts } from "./spanner-checks.ts";
 import type { StatusJson } from "./status-json.ts";
 
@@ -20,7 +20,7 @@ export function pairFindings(status: StatusJson, facts: SpannerFacts): Finding[]
     ...(sending !== null && (standby?.state === "paired" || sending.isSynchronous) ? [sentFinding(sending)] : []),
     ...primaries.flatMap((primary) => [
       linkFinding("primary", primary, status, facts),
-      ...(primary.state === "paired" ? primaryFindings(primary, status) : []),
+      ...(primary.state === "paired" || awaitsFirstCopy(status, primary) ? primaryFindings(primary, status) : []),
     ]),
     ...pair.conflicts.map(conflictFinding),
   ];
@@ -38,7 +38,12 @@ function linkFinding(
 ): Finding {
   const { name, bolt, state } = other;
   const check = `${role} ${name}`;
-  if (state !== "paired") {
+  const seen = boltIn(status, bolt);
+  const isLinked = seen?.linkUp === true;
+  const isAwaited = facts.awaited?.has(bolt ?? "") === true && facts.troubles?.has(bolt ?? "") !== true;
+  // SB-40: the row by which it agrees may be on its way, or have no way here.
+  const isUndecided = state === "one-sided" && (isAwaited || !isLinked || awaitsFirstCopy(status, other));
+  if (state !== "paired" && !isUndecided) {
     const line = role === "standby" ? `standby_of: [${status.name}]` : `standby: ${status.name}`;
     const next = {
       unknown: "vigocli peer invite on the server with the machines, then vigocli peer join on the new one",
@@ -48,12 +53,10 @@ function linkFinding(
     }[state];
     return warning(check, `${status.name} and ${name} are no pair`, `${name} ${unpairedTexts[state]}`, next);
   }
-  const seen = boltIn(status, bolt);
-  if (seen?.linkUp === true) return ok(check, "linked");
-  if (facts.awaited?.has(bolt ?? "") === true && facts.troubles?.has(bolt ?? "") !== true)
-    return ok(check, "connecting");
+  if (isLinked) return ok(check, "linked");
+  if (isAwaited) return ok(check, "connecting");
   const why = facts.troubles?.get(bolt ?? "")?.why;
-  const isDue = role === "primary" && seen?.marks.includes("fenced") !== true;
+  const isDue = role === "primary" && state === "paired" && seen?.marks.includes("fenced") !== true;
   const otherwise = isDue
     ? `to take over: vigocli server promote ${name}`
     : `if it is lost: vigocli peer remove ${name}`;

@@ -42,15 +42,24 @@ export function seatsFor(status: StatusJson, { bolt }: PrimaryJson): { room: num
 
 export const unpairedTexts: Readonly<Record<Exclude<PartnerJson["state"], "paired">, string>> = {
   unknown: "has not joined",
-  "one-sided": "does not name this server",
+  "one-sided": "has not named this server yet",
   "not-accepted": "is not in policy.accept",
   gone: "was removed",
 };
 
-function partnerText(status: StatusJson, { name, bolt, state }: PartnerJson): string {
+/** A seed shows that both name each other; with `sync: one` the rows that say so wait for its end (SB-40). */
+export function awaitsFirstCopy({ pair }: StatusJson, other: PartnerJson | PrimaryJson): boolean {
+  const isSeeding = "copy" in other ? other.copy?.isSeeding === true : pair?.sending?.state === "seeding";
+  return other.state === "one-sided" && isSeeding;
+}
+
+function partnerText(status: StatusJson, other: PartnerJson): string {
+  const { name, bolt, state } = other;
+  if (awaitsFirstCopy(status, other)) return `${name} has joined, and the first copy is being made`;
   if (state !== "paired") return `${name} ${unpairedTexts[state]}`;
   const seen = boltIn(status, bolt);
-  const ageMs = seen?.ageMs ?? null;
+  // The last beacon may be a whole interval older than the end of the stream.
+  const ageMs = seen?.marks.includes("stale") === true ? seen.ageMs : null;
   const link = seen?.linkUp === true ? "linked" : `not linked${ageMs === null ? "" : `, heard ${ageText(ageMs)} ago`}`;
   return `${name} (${shortId(bolt)}), ${link}, version ${seen?.version ?? "unknown"}${roleText(seen)}`;
 }

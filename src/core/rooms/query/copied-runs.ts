@@ -7,7 +7,6 @@ import type { LoadPage } from "../../protocol/durable.ts";
 import type { PeerReply } from "../../protocol/peer.ts";
 import type { PeerRun, RunQuery } from "../../protocol/runs.ts";
 import type { CallId, CallOutcome, World } from "../context.ts";
-import type { MemberReply } from "../gather.ts";
 import { gatherLimits } from "../gather.ts";
 import type { CopiedRuns, QueryContext } from "./state.ts";
 
@@ -23,8 +22,8 @@ function wholeUpTo(bolt: BoltId, { copy }: World): number | undefined {
 }
 
 /** True when a copy is asked in place of the bolt that gave no reply. */
-export function askCopy(call: CallId, query: RunQuery, { bolt, reply }: MemberReply, ctx: QueryContext): boolean {
-  const keeper = reply === null ? keeperOf(bolt, ctx.world) : null;
+export function askCopy(call: CallId, query: RunQuery, bolt: BoltId, ctx: QueryContext): boolean {
+  const keeper = keeperOf(bolt, ctx.world);
   if (keeper === null) return false;
   const [request, timeout] = [
     { type: "runs", query: { ...query, copyOf: bolt } } as const,

@@ -132,7 +132,7 @@ export class Query implements Room<QueryContinuations, QueryState> {
         "peer-runs": ({ call }, page) => ctx.respond(call, { type: "runs", ...withHostnames(room, page) }),
       },
       followUp: {
-        runs: ({ query }, call, reply) => askCopy(call, query, reply, ctx),
+        runs: ({ query }, call, { bolt, reply }) => reply === null && askCopy(call, query, bolt, ctx),
         failures: (pending, call, reply) => takeFailures(room, call, pending, reply, ctx),
       },
       gathered: {

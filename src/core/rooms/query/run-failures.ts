@@ -14,9 +14,10 @@ import { runPageMax } from "../../protocol/durable.ts";
 import type { FailingResource, PeerRun, RunQuery } from "../../protocol/runs.ts";
 import type { CallId } from "../context.ts";
 import type { MemberReply } from "../gather.ts";
+import { askCopy } from "./copied-runs.ts";
 import { sourcesOf } from "./envoy-answers.ts";
 import { heldFleets } from "./replicas.ts";
-import { loadRuns, runPartOf, positionOf } from "./runs.ts";
+import { hasAllRuns, loadRuns, runPartOf, positionOf } from "./runs.ts";
 import type { FailingRunsPage, PendingFailures, QueryContext, QueryRoom } from "./state.ts";
 
 const failureLimits = {
@@ -49,7 +50,7 @@ function queryOf({ status }: FailingRunsPage, after: RunPosition | null): RunQue
   return { envoy: null, number: null, sinceMs: null, beforeMs: null, status, after, outcomes: true, limit: runPageMax };
 }
 
-/** Counts a page of one bolt; true when that bolt is asked for another. */
+/** Counts a page of one bolt; true when that bolt, or its copy, is asked for another. */
 export function takeFailures(
   room: QueryRoom,
   call: CallId,
@@ -57,7 +58,11 @@ export function takeFailures(
   { bolt, reply }: MemberReply,
   ctx: QueryContext,
 ): boolean {
-  if (reply?.type !== "runs") return false;
+  if (reply === null) {
+    pending.pages.delete(bolt);
+    return askCopy(call, queryOf(firstPage, null), bolt, ctx);
+  }
+  if (reply.type !== "runs") return false;
   const { runs, more } = reply;
   const asked = pending.pages.get(bolt) ?? firstPage;
   // A run is mostly of an envoy that the bolt which stores it still has.
@@ -77,6 +82,7 @@ export function takeFailures(
   const next: FailingRunsPage = after === null ? { status: "degraded", page: 0 } : { ...asked, page: asked.page + 1 };
   pending.pages.set(bolt, next);
   const query = queryOf(next, after);
+  if (reply.copyUpToMs !== undefined) return askCopy(call, query, bolt, ctx);
   if (bolt === ctx.world.self) loadRuns(room, query, { type: "own-runs", call }, ctx);
   else ctx.askAgain(call, bolt, { type: "runs", query });
   return true;
@@ -117,7 +123,6 @@ export function answerFailures(
   ctx: QueryContext,
 ): void {
   const parts = replies.map((one) => runPartOf(one, ctx.world));
-  const complete = parts.every(({ source }) => source.source === "live");
   const all = sorted(
     resources.values(),
     (a, b) => b.envoys - a.envoys || compareText(a.resource ?? "", b.resource ?? ""),
@@ -125,6 +130,7 @@ export function answerFailures(
   const failures = all.slice(0, failureLimits.told).map(toldOf);
   const more = found.size < failing || failures.length < resources.size;
   const sources = sourcesOf(parts, ctx.world);
+  const complete = hasAllRuns(sources, ctx.world);
   ctx.respond(call, { type: "run-failures", failures, failing, more, complete, bolts: sources });
 }
 

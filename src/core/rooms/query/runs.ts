@@ -154,6 +154,14 @@ export function runPartOf(one: MemberReply, world: World): RunPart {
   };
 }
 
+/** A bolt that is only out of reach may have taken more runs than its copy has. */
+export function hasAllRuns(sources: readonly EnvoySource[], { roster }: World): boolean {
+  const view = roster.view();
+  return sources.every(
+    ({ bolt, source }) => source === "live" || hasDeparted(view, bolt) || (source === "cache" && view.fenced.has(bolt)),
+  );
+}
+
 export function answerRuns(
   call: CallId,
   pending: PendingRunQuery,
@@ -164,11 +172,7 @@ export function answerRuns(
   const skipped = pending.skipped.map((bolt) => ({ bolt, reply: null, failure: skippedReason }));
   const parts = [...skipped, ...replies].map((one) => runPartOf(one, world));
   const bolts = sourcesOf(parts, world);
-  // A bolt that is only out of reach may have taken more runs than its copy has.
-  const view = world.roster.view();
-  const complete = bolts.every(
-    ({ bolt, source }) => source === "live" || hasDeparted(view, bolt) || (source === "cache" && view.fenced.has(bolt)),
-  );
+  const complete = hasAllRuns(bolts, world);
   const { reports, next } = mergeRuns(parts, pending.query, world);
   if (pending.wanted === "one") {
     const [run] = reports;
@@ -181,7 +185,7 @@ export function answerRuns(
   ctx.respond(call, { type: "runs", runs: reports, next: cursor, complete, bolts });
 }
 
-/** Merges the runs by time. A run that two bolts have stored, after a hand-over of its envoy, is listed once. */
+/** Merges the runs by time. An agent repeats its last run to a new bolt; it is listed under the one that had it first. */
 function mergeRuns(
   parts: readonly RunPart[],
   query: RunQuery,
@@ -190,7 +194,7 @@ function mergeRuns(
   const all = parts.flatMap(({ source, runs }) =>
     runs.map((peerRun) => ({ peerRun, bolt: source.bolt, position: positionOf(peerRun) })),
   );
-  all.sort((a, b) => compareRunPositions(a.position, b.position));
+  all.sort((a, b) => compareRunPositions(a.position, b.position) || a.peerRun.heldMs - b.peerRun.heldMs);
   const ends = parts.flatMap(({ runs, more }) => {
     const last = runs.at(-1);
     return more && last !== undefined ? [positionOf(last)] : [];

@@ -4,6 +4,7 @@ import { expect, test } from "vitest";
 import { problemsOf } from "../../../../src/adapters/terminal/finding.ts";
 import { pairFindings } from "../../../../src/adapters/terminal/pair-checks.ts";
 import type { PairJson, PartnerJson, SendingJson } from "../../../../src/adapters/terminal/pair-json.ts";
+import { pairLines } from "../../../../src/adapters/terminal/pair-text.ts";
 import type { StatusJson } from "../../../../src/adapters/terminal/status-json.ts";
 import { noEnvoys } from "../../../../src/core/protocol/fleet.ts";
 import { addPairGauges } from "../../../../src/programs/server/pair-metrics.ts";
@@ -34,6 +35,20 @@ test("CK-17 each problem of a pair is found, with its next step", () => {
     /^primary west-1 failed.*server promote west-1\ncopy of west-1 warning/u,
   );
   expect(problems(standingBy.pair, { bolts: [boltReport({ marks: ["fenced"] })] })).toContain("peer return west-1");
+});
+
+test("SB-40 server.yaml is not blamed while the agreement is on its way, or cannot come", () => {
+  const pair = primary({}, "one-sided");
+  expect(problemsOf(pairFindings({ ...statusReport(), pair }, { awaited: new Set([west]) }))).toEqual([]);
+  expect(problems(primary({ state: "seeding" }, "one-sided"))).toMatch(/^copy warning/u);
+  expect(problems(pair, { bolts: [boltReport({ linkUp: false })] })).toMatch(/^standby west-1 failed: start/u);
+});
+
+test("SB-40 the age of a last beacon is not given as the length of a short silence", () => {
+  const said = (ageMs: number, ...marks: "stale"[]): string =>
+    pairLines({ ...statusReport(), bolts: [boltReport({ linkUp: false, ageMs, marks })] }, standingBy.pair).join();
+  expect(said(34_000)).toContain("not linked, version");
+  expect(said(600_000, "stale")).toContain("not linked, heard 10 m");
 });
 
 test("SB-21 a standby warns while its license has no room for the machines of its primary", () => {

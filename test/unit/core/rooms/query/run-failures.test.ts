@@ -9,10 +9,10 @@ import { playLines } from "../../../../support/play-lines.ts";
 
 type Failures = Extract<AdminAnswer, { type: "run-failures" }>;
 
-function three(envoys: number): Verdict {
+function three(envoys: number, each = "{}"): Verdict {
   return playLines([
     "name: three",
-    "bolts: {count: 3, tier1: 5s, checkin: 5s}",
+    `bolts: {count: 3, tier1: 5s, checkin: 5s, each: ${each}}`,
     "steps:",
     "  - {at: 0s, do: found, on: b1}",
     "  - {at: 1s, do: admit, bolts: [b2, b3], by: b1}",
@@ -101,4 +101,25 @@ test("QU-12 further pages are read while failing envoys are missing, up to a num
   advance(verdict, 20);
   const part = failuresOf(verdict, "b2");
   expect([part.more, part.failures.length, part.failing]).toEqual([true, 20, 2]);
+});
+
+test("SB-20 QU-8 the failures of a lost bolt are read from its copy, and its runs stay under its name", () => {
+  const verdict = three(1, "{b1: {peers: {standby: b2}}}");
+  const [envoy, run] = ["web1.b1.example.com", failing(2, ["file:/a"])];
+  report(verdict, envoy, "b1", run);
+  advance(verdict, 20);
+  verdict.run.bolt("b1").crash(false);
+  for (const on of ["b2", "b3"])
+    expect(failuresOf(verdict, on)).toMatchObject({
+      failures: [{ resource: "file:/a" }],
+      more: false,
+      complete: false,
+    });
+  askSim(verdict, "b2", { type: "promote", bolt: null, withoutCopy: false, dryRun: false });
+  advance(verdict, 30);
+  report(verdict, envoy, "b2", run);
+  for (const on of ["b2", "b3"]) {
+    expect(failuresOf(verdict, on).complete).toBe(true);
+    expect(askSim(verdict, on, { type: "run-show", envoy, number: 2 })).toMatchObject({ run: { boltName: "b1" } });
+  }
 });
