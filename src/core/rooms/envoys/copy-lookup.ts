@@ -30,11 +30,11 @@ export function lookUpEnvoy(room: EnvoysRoom, asked: CopiedCheckIn, ctx: EnvoysC
   return true;
 }
 
-/** The same about a hostname that this bolt owns in place of its primary. */
+/** The same about a hostname that this bolt owns: in place of its primary, or by a pin or pattern of its own. */
 export function lookUpName(continuation: CopiedEnrollment, ctx: EnvoysContext): boolean {
   const { key } = continuation;
   const route = keepsCopies(ctx.world) ? ctx.world.roster.routing().route(key.hostname) : undefined;
-  if (route?.inPlaceOf === undefined || route.owner.bolt !== ctx.world.self) return false;
+  if (route?.owner.bolt !== ctx.world.self) return false;
   ctx.load({ type: "copied-envoys", envoys: [key.envoy], hostname: key.hostname }, continuation);
   return true;
 }
@@ -82,14 +82,16 @@ function isEndedBy(last: Placement, held: Placement, { self }: World): boolean {
 export function whyNotByCopies(room: EnvoysRoom, key: FleetKey, found: Found, ctx: EnvoysContext): Refusal | null {
   const { envoy, hostname } = key;
   if (room.ledger.holderOf(hostname) === envoy) return null;
+  const isOwnName = ctx.world.roster.routing().route(hostname)?.inPlaceOf === undefined;
   const isTaken = found.some(({ primary, record }) => {
     if (record.envoy === envoy || record.hostname !== hostname || !holdsName(record)) return false;
     const own = room.ledger.get(record.envoy)?.record;
-    const isOutdated = own !== undefined && comparePlacements(placementOf(own), placementOf(record)) >= 0;
+    const isOutdated =
+      own !== undefined && (isOwnName || comparePlacements(placementOf(own), placementOf(record)) >= 0);
     return !isOutdated && !hasDeparted(ctx.world.roster.view(), primary);
   });
   if (isTaken) return refusals.identityConflict(hostname);
-  return catchUp(room, envoy, null, found, ctx) ? refusals.busy : null;
+  return !isOwnName && catchUp(room, envoy, null, found, ctx) ? refusals.busy : null;
 }
 
 function removalIn({ state }: EnvoyRecord): Removed | null {
