@@ -153,11 +153,25 @@ function diskLost(bolt: string, context: GeneratorContext): EventGroup | null {
   ];
 }
 
+/**
+ * A primary that was taking its database back when the standby lost its disk waits, whatever `sync` says (SB-36), and
+ * lets no standby join meanwhile. So the operator restarts it, after `diskLost` has set `sync: none`.
+ */
+function withRestart(generate: EventGenerator): EventGenerator {
+  return (context) => {
+    const group = generate(context);
+    if (group?.some(({ event }) => "fault" in event && event.fault === "old-image" && event.bolt === primary) !== true)
+      return group;
+    return [...group, { atMs: context.faultsEndMs + 2_000, event: { fault: "restart", bolt: primary } }];
+  };
+}
+
 /** Only one side loses its disk in a scenario: a pair does not survive the loss of both. */
 export function standbyEvents(loser: string): readonly EventGenerator[] {
+  const [back, fork] = loser === standby ? [withRestart(putBack), withRestart(forked)] : [putBack, forked];
   return [
-    ...[failover, failover, failover, stumble, stumble, stumble, stumble, putBack, putBack, putBack],
-    ...[switchover, reseeded, resynced, forked],
+    ...[failover, failover, failover, stumble, stumble, stumble, stumble, back, back, back],
+    ...[switchover, reseeded, resynced, fork],
     (context) => writesAt(context.nowMs, context),
     (context) => diskLost(loser, context),
   ];
