@@ -85,8 +85,8 @@ export class CopyModel implements Model<State> {
   }
 
   *#writes(s: State): Iterable<Step<State>> {
-    if (s.early !== "") return yield [`the primary commits ${s.early}`, { ...s, disk: s.disk + s.early, early: "" }];
-    if (s.writes === 0 || s.phase !== "serving") return;
+    if (s.early !== "") yield [`the primary commits ${s.early}`, { ...s, disk: s.disk + s.early, early: "" }];
+    if (s.early !== "" || s.writes === 0 || s.phase !== "serving") return;
     const letter = letters.charAt(s.timelines.length);
     const begun = { ...s, writes: s.writes - 1, timelines: `${s.timelines}${s.crashes + s.primaryImages}` };
     yield [`the primary commits ${letter}`, { ...begun, disk: s.disk + letter }];
@@ -142,7 +142,10 @@ export class CopyModel implements Model<State> {
       dropped: disk.length,
       hasDatabase: true,
     });
-    if (s.phase === "restoring") return yield ["the copy replaces the database", restored(s.copy)];
+    if (s.phase === "restoring") {
+      yield ["the copy replaces the database", restored(s.copy)];
+      return;
+    }
     if (!s.hasDatabase && this.#without === "the standby's remembered key")
       yield ["the primary takes the copy of another server of that name", restored("z")];
     const rule = this.#whyItWaits(s);

@@ -10,14 +10,16 @@ await Promise.all([once(udp.bind(port), "listening"), once(server.listen(port, "
 udp.addMembership(group);
 udp.setMulticastLoopback(false);
 
-process.on("message", async ({ texts, address }) => {
+process.on("message", (order) => void carryOut(order));
+process.send({ isDone: true });
+
+async function carryOut({ texts, address }) {
   for (const text of texts) {
     if (address === undefined) await new Promise((sent) => udp.send(text, port, group, sent));
     else dial(address, text);
   }
   setImmediate(() => process.send({ isDone: true }));
-});
-process.send({ isDone: true });
+}
 
 function dial(address, text) {
   const socket = connect(port, address).end(text);

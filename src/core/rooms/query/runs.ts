@@ -185,7 +185,7 @@ export function answerRuns(
   ctx.respond(call, { type: "runs", runs: reports, next: cursor, complete, bolts });
 }
 
-/** Merges the runs by time. An agent repeats its last run to a new bolt; it is listed under the one that had it first. */
+/** Merges the runs by time. An agent repeats its last run to a new bolt; it is listed under the earlier one. */
 function mergeRuns(
   parts: readonly RunPart[],
   query: RunQuery,

@@ -1,5 +1,6 @@
 /** A bolt with a restored disk, whose peers remember a later fleet. */
 import { expect, test } from "vitest";
+import { ofMs } from "../../../../../src/core/kernel/time.ts";
 import { checkIn, hostOf } from "../../../../support/bench-agents.ts";
 import { restoreDisk, runningBolts } from "../../../../support/bench-gossip.ts";
 import { Bench } from "../../../../support/bench.ts";
@@ -50,4 +51,23 @@ test("PL-21 a bolt that was put back asks who has gone, though no peer has its f
   east.receiveBeacon(east.beacon({ incarnation: east.incarnation - 1, fleet: { version: 7, root: "1".repeat(32) } }));
   bench.run(2_000);
   expect(asked).toContain("reconcile-envoys");
+});
+
+test("PL-32 two intervals after its start a bolt asks once about the envoys that have stayed away", () => {
+  const { bench, east, west } = runningBolts(["east", "west"], { checkinUs: ofMs(10_000) });
+  const asked: unknown[] = [];
+  bench.responders.set(west.id, (call) => {
+    if (call.request.type === "reconcile-envoys") asked.push(call.request.envoys);
+    west.serve({ type: "bolt", bolt: east.id }, call.request, (reply) => call.end({ ok: true, reply }));
+  });
+  for (const name of ["back", "away"]) checkIn(east, name);
+  bench.link();
+  bench.run(5_000);
+  east.restart();
+  bench.link();
+  bench.run(15_000);
+  checkIn(east, "back", { software: { version: "0.1.0", level: 1 } });
+  expect(asked).toEqual([]);
+  bench.run(60_000);
+  expect(asked).toEqual([[envoyOf("away")]]);
 });
