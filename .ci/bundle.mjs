@@ -23,6 +23,7 @@ const programs = [
   ...["sim/real/admission-bench.js", "sim/real/agents-bench.js", "sim/real/soak-bench.js"],
   ...["sim/real/bare-server.js", "sim/real/bootstrap-bench.js"],
   ...["sim/real/power-cut-bench.js", "sim/real/herd-process.js"],
+  ...["sim/real/testbed/main.js", "sim/real/testbed/preload.js"],
 ];
 
 /** Programs that have to start quickly. */

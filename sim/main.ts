@@ -16,6 +16,7 @@ import { addFuzz } from "./cli/fuzz-command.ts";
 import { addImport } from "./cli/import-command.ts";
 import { tuneEngine } from "./cli/engine-flags.ts";
 import { addMutants } from "./cli/mutants-command.ts";
+import { addReal } from "./cli/real-command.ts";
 import { addReplay } from "./cli/replay-command.ts";
 import { addRun } from "./cli/run-command.ts";
 import { addAuthoring } from "./cli/authoring-commands.ts";
@@ -35,6 +36,7 @@ A first round:
   vigosim run scenarios --seeds 1..20`,
   );
 addRun(root);
+addReal(root);
 addFuzz(root);
 addCampaign(root);
 addMerge(root);

@@ -8,6 +8,7 @@ import { sanitizeForTerminal } from "../../src/core/kernel/text.ts";
 import type { Problem } from "../../src/adapters/yaml/problem.ts";
 import type { Scenario } from "../scenario/grammar.ts";
 import { loadScenario } from "../scenario/load.ts";
+import type { ScenarioCheck } from "../scenario/load.ts";
 import { decodeText, notUtf8, undecoded } from "../../src/adapters/input/text.ts";
 import { rangeSlip } from "../../src/core/pattern/number-range.ts";
 
@@ -40,12 +41,12 @@ export function shippedScenario(path: string): Scenario {
 }
 
 /** Reads every file named, and every .yaml below a folder named, in order of their paths. */
-export function openScenarios(paths: readonly string[]): OpenedScenarios {
+export function openScenarios(paths: readonly string[], check?: ScenarioCheck): OpenedScenarios {
   const files: ScenarioFile[] = [];
   const problems: Problem[] = [];
   for (const file of paths.flatMap((path) => below(path, problems))) {
     const { text, badLine } = decodeText(readFileSync(file));
-    const loaded = loadScenario(text, file);
+    const loaded = loadScenario(text, file, check);
     // In a comment such bytes do no harm.
     const isGarbled = badLine !== null && JSON.stringify(loaded).includes(undecoded);
     if (isGarbled) refused(file, notUtf8, problems, badLine);

@@ -28,7 +28,8 @@ function suiteOf(name: string, runs: readonly RunReport[]): string {
 }
 
 function caseOf(run: RunReport): string {
-  const head = `classname="${escaped(run.file)}" name="seed ${run.seed}" time="${(run.wall_ms / 1_000).toFixed(3)}"`;
+  const name = `seed ${run.seed}${run.on === undefined ? "" : ` on ${run.on}`}`;
+  const head = `classname="${escaped(run.file)}" name="${name}" time="${(run.wall_ms / 1_000).toFixed(3)}"`;
   const failures = run.violations.map(({ oracle, bolt, text }) => {
     const message = escaped(`${oracle}${bolt === "" ? "" : ` on ${bolt}`}: ${text}`);
     return `      <failure type="${escaped(oracle)}" message="${message}"/>`;

@@ -1,5 +1,6 @@
 /** Parsers of the options that `run` and `fuzz` share. */
 import { InvalidArgumentError } from "commander";
+import { parseDuration } from "../../src/adapters/yaml/units.ts";
 
 /** The first and the last seed. */
 export type Interval = readonly [number, number];
@@ -33,4 +34,11 @@ export function interval(text: string): Interval {
 export function format(text: string): OutputFormat {
   if (text === "text" || text === "json" || text === "jsonl") return text;
   throw new InvalidArgumentError("Formats are text, json and jsonl.");
+}
+
+/** A time, µs. */
+export function moment(text: string): number {
+  const span = parseDuration(text);
+  if (span === undefined) throw new InvalidArgumentError("A time is a number with a unit, such as 90s or 5m.");
+  return span;
 }

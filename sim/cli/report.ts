@@ -3,11 +3,18 @@ import { sanitizeForTerminal, quoted } from "../../src/core/kernel/text.ts";
 import type { Verdict } from "../scenario/play.ts";
 import type { RunMode } from "./run-mode.ts";
 
+export const realNetworks = ["loopback", "netns"] as const;
+export type RealNetwork = (typeof realNetworks)[number];
+
 /** One run as `vigosim run -o json` prints it; times in ms. */
 export interface RunReport {
   readonly file: string;
   readonly scenario: string;
   readonly seed: number;
+  /** Where real processes played it; left out of a simulated run. */
+  readonly on?: RealNetwork;
+  /** The data and logs of a real run, if they were kept. */
+  readonly folder?: string;
   readonly ok: boolean;
   readonly violations: readonly {
     readonly oracle: string;
@@ -26,7 +33,11 @@ export interface RunReport {
 
 const refusalsMax = 20;
 
-export function reportOf(file: string, verdict: Verdict, wallMs: number): RunReport {
+export function reportOf(
+  file: string,
+  verdict: Omit<Verdict, "checkpoints" | "records" | "run">,
+  wallMs: number,
+): RunReport {
   const hasFailed = verdict.violations.some(({ oracle }) => oracle !== "strict");
   const refusals = verdict.refusals.filter(({ isExpected }) => hasFailed || !isExpected);
   return {
@@ -48,18 +59,16 @@ export function reportOf(file: string, verdict: Verdict, wallMs: number): RunRep
 
 /** The command that repeats the run, quoted for a shell. */
 export function repeatCommand(
-  { file, seed }: Pick<RunReport, "file" | "seed">,
+  { file, seed, on }: Pick<RunReport, "file" | "seed" | "on">,
   { bytes, realCrypto, strict }: RunMode,
 ): string {
   const flags = `${bytes ? " --bytes" : ""}${realCrypto ? " --real-crypto" : ""}${strict === true ? " --strict" : ""}`;
-  return `vigosim run ${quoted(file)} --seed ${seed}${flags}`;
+  return `vigosim ${on === undefined ? "run" : `real --on ${on}`} ${quoted(file)} --seed ${seed}${flags}`;
 }
 
 /** The verdict line; below it a line for each violation and refusal, and the command that repeats the run. */
 export function linesOf(run: RunReport, repeat: string): string {
-  const speed = run.wall_ms > 0 ? `${Math.round(run.simulated_ms / run.wall_ms).toLocaleString("en-US")} x` : "at once";
-  const figures = `seed ${run.seed}, ${spanText(run.simulated_ms)} simulated, ${run.events} events, ${speed}`;
-  const head = `${run.ok ? "pass" : "FAIL"}  ${run.scenario}  (${figures}, ${run.fingerprint})`;
+  const head = `${run.ok ? "pass" : "FAIL"}  ${run.scenario}  (seed ${run.seed}, ${figuresOf(run)})`;
   const violations = run.violations.map(({ oracle, at_ms, bolt, text }) => {
     return `      ${oracle} at ${spanText(at_ms)}${bolt === "" ? "" : ` on ${bolt}`}: ${text}`;
   });
@@ -69,8 +78,15 @@ export function linesOf(run: RunReport, repeat: string): string {
   });
   if (run.refusals_total > refusals.length) refusals.push(`      and ${run.refusals_total - refusals.length} more`);
   const next = run.ok ? [] : [`      again: ${repeat}`, "      --report FILE.html tells the whole story"];
+  if (run.folder !== undefined) next.push(`      data and logs: ${run.folder}`);
   // Names come from a file that may be hostile.
   return [head, ...violations, ...refusals, ...next].map((line) => sanitizeForTerminal(line)).join("\n");
+}
+
+function figuresOf({ on, simulated_ms, wall_ms, events, fingerprint }: RunReport): string {
+  if (on !== undefined) return `real on ${on}, ${spanText(simulated_ms)} played in ${spanText(wall_ms)}`;
+  const speed = wall_ms > 0 ? `${Math.round(simulated_ms / wall_ms).toLocaleString("en-US")} x` : "at once";
+  return `${spanText(simulated_ms)} simulated, ${events} events, ${speed}, ${fingerprint}`;
 }
 
 /** The summary line, for two or more runs. */

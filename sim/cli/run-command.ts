@@ -1,25 +1,16 @@
 /** `vigosim run`: plays scenarios and prints their verdicts. */
-import { readFileSync } from "node:fs";
 import type { Command } from "commander";
-import { InvalidArgumentError } from "commander";
-import { jsonLine, jsonText } from "../../src/adapters/terminal/output-formats.ts";
-import { parseDuration } from "../../src/adapters/yaml/units.ts";
 import { problemText } from "../../src/adapters/yaml/problem.ts";
-import { reportPage } from "../report/page.ts";
-import type { ReportedRun } from "../report/page.ts";
 import { openScenarios, warningsOf } from "./files.ts";
 import type { ScenarioFile } from "./files.ts";
 import { fittingFiles } from "./heap.ts";
-import { junitOf } from "./junit.ts";
-import { format, interval, whole, workers } from "./option-values.ts";
+import { format, interval, moment, whole, workers } from "./option-values.ts";
 import type { Interval, OutputFormat } from "./option-values.ts";
-import { unwrittenText, whyUnwritable, writePieces } from "./out-file.ts";
 import { showStatus } from "./show-status.ts";
 import { playAll } from "./play-all.ts";
 import type { PlayOrder } from "./play-order.ts";
 import { withProgress } from "./progress.ts";
-import { repeatCommand, linesOf, summaryOf } from "./report.ts";
-import type { RunReport } from "./report.ts";
+import { RunOutput, canWriteAll, reportUnwritten } from "./run-output.ts";
 
 interface RunOptions {
   readonly seed?: number;
@@ -35,9 +26,6 @@ interface RunOptions {
   readonly show?: string;
   readonly jobs: number;
 }
-
-/** The largest number of timelines in a report; further failed runs have a line in its table. */
-const timelinesMax = 20;
 
 export function addRun(root: Command): void {
   root
@@ -79,51 +67,15 @@ async function run(paths: readonly string[], options: RunOptions): Promise<void>
     return;
   }
   if (options.until !== undefined || options.show !== undefined) return showStatus(files, options);
-  if (!canWriteAll(options)) return;
-  const runs: RunReport[] = [];
-  const reported: ReportedRun[] = [];
+  if (!canWriteAll([options.junit, options.trace, options.report])) return;
+  const output = new RunOutput(options);
   const count = files.length * seedsOf(0, options).count;
-  let timelines = 0;
-  const hasRoom = (): boolean => timelines < timelinesMax;
-  const toPlay = orders(files, options, hasRoom);
+  const toPlay = orders(files, options, () => output.hasRoomForTimeline());
   for await (const played of withProgress(playAll(files, toPlay, options, options.jobs), count)) {
-    runs.push(played.report);
-    const hasTimeline = played.timeline !== null && hasRoom();
-    if (hasTimeline) timelines++;
-    if (options.report !== undefined)
-      reported.push({ report: played.report, timeline: hasTimeline ? played.timeline : null });
-    if (options.output === "text")
-      process.stdout.write(`${linesOf(played.report, repeatCommand(played.report, options))}\n`);
-    if (options.output === "jsonl") process.stdout.write(jsonLine(played.report));
+    output.add(played);
     reportUnwritten(played.traceFailure);
   }
-  if (options.output === "json") process.stdout.write(jsonText({ runs }));
-  if (options.output === "text") process.stdout.write(summaryOf(runs));
-  if (options.junit !== undefined) reportUnwritten(writePieces(options.junit, [junitOf(runs)]));
-  if (options.report !== undefined) {
-    const viewer = readFileSync(new URL("../report/viewer.js", import.meta.url), "utf8");
-    reportUnwritten(writePieces(options.report, [reportPage(reported, options, viewer)]));
-  }
-  if (runs.some(({ ok }) => !ok)) process.exitCode = 1;
-}
-
-/** Tests all output files before hours of work. */
-function canWriteAll({ junit, trace, report }: RunOptions): boolean {
-  for (const path of [junit, trace, report]) {
-    const why = path === undefined ? null : whyUnwritable(path);
-    if (why === null) continue;
-    process.stderr.write(unwrittenText(why));
-    process.exitCode = 2;
-    return false;
-  }
-  return true;
-}
-
-/** An unwritten report makes the exit code 1; the verdicts stand. */
-function reportUnwritten(why: string | null): void {
-  if (why === null) return;
-  process.stderr.write(unwrittenText(why));
-  process.exitCode = 1;
+  output.finish();
 }
 
 /** Every file with every seed, made lazily: there may be millions. */
@@ -142,10 +94,4 @@ function* orders(files: readonly ScenarioFile[], options: RunOptions, hasRoom: (
 function seedsOf(own: number, { seed, seeds }: RunOptions): { readonly first: number; readonly count: number } {
   if (seeds === undefined) return { first: seed ?? own, count: 1 };
   return { first: seeds[0], count: seeds[1] - seeds[0] + 1 };
-}
-
-function moment(text: string): number {
-  const span = parseDuration(text);
-  if (span === undefined) throw new InvalidArgumentError("A time is a number with a unit, such as 90s or 5m.");
-  return span;
 }

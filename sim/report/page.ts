@@ -11,7 +11,11 @@ import type { CauseChain, RunTimeline } from "./timeline.ts";
 export interface ReportedRun {
   readonly report: RunReport;
   readonly timeline: RunTimeline | null;
+  /** All that is known of the course of a real run, whose messages nobody sees. */
+  readonly story?: Story;
 }
+
+type Story = Pick<RunTimeline, "logEntries" | "bolts">;
 
 const columns = ["verdict", "scenario", "seed", "simulated", "events", "fingerprint", "again"];
 
@@ -26,7 +30,6 @@ export function reportPage(runs: readonly ReportedRun[], mode: RunMode, script =
   const count = `${runs.length} ${runs.length === 1 ? "run" : "runs"}`;
   const shown = [...failed, ...runs.filter(({ report }) => report.ok)].slice(0, rowsMax);
   const more = runs.length - shown.length;
-  const detailed = runs.filter(({ timeline }) => timeline !== null);
   const page = markup`<html lang="en">
 <head>
 <meta charset="utf-8"/>
@@ -47,7 +50,7 @@ ${shown.map(({ report }) => rowOf(report, mode))}
 </tbody>
 </table>
 ${more === 0 ? "" : markup`<p>${more} more passed.</p>`}
-${detailed.map(({ report, timeline }) => (timeline === null ? markup`` : runSection(report, timeline, mode)))}
+${runs.flatMap((run) => sectionOf(run, mode) ?? [])}
 </main>
 ${script === "" ? "" : new Markup([`<script>${script}</script>`], [])}
 </body>
@@ -65,6 +68,28 @@ function rowOf(run: RunReport, mode: RunMode): Markup {
 
 function verdictOf({ ok }: RunReport): Markup {
   return ok ? markup`<span class="pass">pass</span>` : markup`<span class="fail">FAIL</span>`;
+}
+
+function sectionOf({ report, timeline, story }: ReportedRun, mode: RunMode): Markup | null {
+  if (timeline !== null) return runSection(report, timeline, mode);
+  return story === undefined ? null : realSection(report, story, mode);
+}
+
+function realSection(run: RunReport, story: Story, mode: RunMode): Markup {
+  const violations = run.violations.map(({ oracle, at_ms, bolt, text }) => {
+    return markup`<div class="violated">${violationOf({ oracle, atUs: at_ms * 1_000, bolt, text })}</div>`;
+  });
+  return markup`<section>
+<h2>${verdictOf(run)} ${run.scenario}, real on ${run.on ?? ""}</h2>
+<p><code>${repeatCommand(run, mode)}</code> plays it again, though never in quite the same order.</p>
+${violations}
+<h3>The story</h3>
+${logTable(story)}
+</section>`;
+}
+
+function violationOf({ oracle, bolt, atUs, text }: Omit<CauseChain["violation"], "event">): Markup {
+  return markup`<p><strong>${oracle}</strong> at ${preciseText(atUs)}${bolt === "" ? "" : ` on ${bolt}`}: ${text}</p>`;
 }
 
 function runSection(run: RunReport, timeline: RunTimeline, mode: RunMode): Markup {
@@ -90,7 +115,6 @@ ${timeline.logEntries.length === 0 ? markup`<p>Nothing was told.</p>` : logTable
 }
 
 function chainOf({ violation, about, causes, isCut }: CauseChain): Markup {
-  const { oracle, bolt, atUs, text } = violation;
   const links = causes.map((cause) => {
     const effects = cause.effects.length === 0 ? "" : `: ${cause.effects.join("; ")}`;
     return markup`<li><span class="moment">${preciseText(cause.atUs)}</span> ${cause.text}${effects}
@@ -98,7 +122,7 @@ function chainOf({ violation, about, causes, isCut }: CauseChain): Markup {
   });
   const rest = isCut ? markup`<p class="quiet">More led there: vigosim run --trace.</p>` : markup``;
   return markup`<div class="violated">
-<p><strong>${oracle}</strong> at ${preciseText(atUs)}${bolt === "" ? "" : ` on ${bolt}`}: ${text}</p>
+${violationOf(violation)}
 <details><summary>${about}</summary>
 <p class="quiet">Each happened because of the one below it.</p>
 <ol>
@@ -109,7 +133,7 @@ ${rest}
 </div>`;
 }
 
-function logTable({ logEntries: entries, bolts }: RunTimeline): Markup {
+function logTable({ logEntries: entries, bolts }: Story): Markup {
   const known = new Set(bolts);
   const rows = entries.map(({ atUs, type, bolt, text }) => {
     const who = known.has(bolt) ? bolt : "";

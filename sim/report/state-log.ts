@@ -95,7 +95,7 @@ function fieldsOf(status: StatusReport, bolt: Bolt): Record<string, string> {
     disk: status.storeFailed === null ? "" : `failed: ${status.storeFailed}`,
     roster: digest === null ? "" : `${status.rows} rows, ${status.bolts.length} bolts, digest ${digest.slice(0, 8)}`,
     patterns: own?.patterns.join(", ") ?? "",
-    policy: policy === null ? "none" : `version ${policy.version}: ${policyText(bolt.policy)}`,
+    policy: policy === null ? "none" : `version ${policy.version}: ${policyText(bolt.policy?.policy ?? null)}`,
     envoys: [envoys, ...counts].join(", "),
     license: `${licence.stage}, ${licence.counted} of ${licence.nodes} envoys`,
     multicast: multicastWorks === null ? "" : multicastWorks ? "works" : "does not work",

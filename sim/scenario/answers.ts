@@ -66,8 +66,8 @@ function reportDifferences(
 ): string {
   const [first, ...others] = answers;
   if (first === undefined || others.length === 0) return "alone";
-  const wanted = bytesOf(first.answer);
-  const odd = others.filter(({ answer }) => bytesOf(answer) !== wanted);
+  const wanted = comparedText(first.answer);
+  const odd = others.filter(({ answer }) => comparedText(answer) !== wanted);
   for (const { process } of odd) {
     run.checker.fail("I13", process.name, `answers otherwise than ${first.process.name} at one vector`);
   }
@@ -75,6 +75,12 @@ function reportDifferences(
 }
 
 /** The answer as text, without `misplaced`, which follows from a roster that may still differ. */
-function bytesOf({ envoys, vector }: Envoys): string {
+export function comparedText({
+  envoys,
+  vector,
+}: {
+  readonly envoys: readonly object[];
+  readonly vector: string;
+}): string {
   return JSON.stringify([vector, envoys.map((envoy) => ({ ...envoy, misplaced: false }))]);
 }

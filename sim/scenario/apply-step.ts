@@ -14,10 +14,10 @@ import { codeOf } from "./scenario-run.ts";
 import type { Step } from "./steps.ts";
 
 /** Retries of `admit`, and the pause between two. */
-const admitTries = 12;
-const admitRetryUs = ofMs(5_000);
+export const admitTries = 12;
+export const admitRetryUs = ofMs(5_000);
 /** Answers after which a retry may help. */
-const retryable: ReadonlySet<string> = new Set([
+export const retryable: ReadonlySet<string> = new Set([
   "TOKEN_UNVERIFIABLE",
   "TOKEN_UNCERTAIN",
   "UNREACHABLE",

@@ -69,7 +69,7 @@ function renameOne(run: ScenarioRun, envoy: SimEnvoy, hostname: string, token: S
 }
 
 /** The agents of the run whose current hostname matches. */
-export function agentsOf(run: ScenarioRun, pattern: string): SimEnvoy[] {
+export function agentsOf<Agent>(run: { readonly envoys: ReadonlyMap<string, Agent> }, pattern: string): Agent[] {
   const parsed = parsePattern(pattern);
   if (!parsed.ok) return [];
   return [...run.envoys].flatMap(([name, envoy]) => {

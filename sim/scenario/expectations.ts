@@ -17,6 +17,7 @@ interface TrackedExpectation {
 /** An expectation that is judged at one moment. */
 interface Deadline {
   readonly atUs: number;
+  readonly isMet: () => boolean;
   readonly judge: () => void;
 }
 
@@ -68,10 +69,11 @@ export class Expectations {
     return this.#tracked.flatMap(({ expectation, state, text }) => {
       if (!("expect" in expectation)) return [];
       const [atUs, when] = "at" in expectation ? [expectation.at, "then"] : [healedUs + expectation.within, "in time"];
+      const isMet = (): boolean => holds(this.#run, state);
       const judge = (): void => {
-        if (!holds(this.#run, state)) this.#fail(`does not hold ${when}: ${text}${actualText(this.#run, state)}`);
+        if (!isMet()) this.#fail(`does not hold ${when}: ${text}${actualText(this.#run, state)}`);
       };
-      return { atUs, judge };
+      return { atUs, isMet, judge };
     });
   }
 }

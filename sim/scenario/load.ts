@@ -34,8 +34,11 @@ const limits = {
 /** Ends the checks: each further problem costs a search for what was meant. */
 class TooManyProblems extends Error {}
 
+/** A further demand on a scenario that is valid. */
+export type ScenarioCheck = (scenario: Scenario, complain: Complain) => void;
+
 /** The scenario, or its problems (`SCENARIO_INVALID`). */
-export function loadScenario(text: string, file: string): LoadedScenario {
+export function loadScenario(text: string, file: string, check?: ScenarioCheck): LoadedScenario {
   const read = readYaml(text, { file, schema: scenarioSchema, code: "SCENARIO_INVALID", limits });
   if (!read.ok) return { ok: false, problems: read.problems.map(withSynonym) };
   const problems: Problem[] = [];
@@ -49,6 +52,7 @@ export function loadScenario(text: string, file: string): LoadedScenario {
     // The work of checking names grows with the number of machines.
     if (problems.length === 0) checkNames(read.value, complain);
     checkTimes(read.value, complain, (path, complaint) => warnings.push(read.problemAt(path, complaint)));
+    if (problems.length === 0) check?.(read.value, complain);
   } catch (caught) {
     if (!(caught instanceof TooManyProblems)) throw caught;
   }

@@ -34,7 +34,11 @@ function observeBolt(run: ScenarioRun, process: SimProcess): ObservedBolt {
     id: process.id,
     isUp: () => process.isUp(),
     status: () => process.status(),
-    roster: () => process.bolt()?.roster ?? null,
+    rowsOf: (author) => process.bolt()?.roster.ofAuthor(author).length ?? 0,
+    admittedBy: (mint) => {
+      const admits = process.bolt()?.roster.view().invites.get(mint)?.admits ?? [];
+      return admits.filter(({ counts }) => counts).map(({ key }) => key);
+    },
     members: () => process.bolt()?.roster.view().members ?? [],
     counters: () => process.bolt()?.counters() ?? null,
     serves: () => process.bolt()?.ledger.held() ?? null,
@@ -43,7 +47,7 @@ function observeBolt(run: ScenarioRun, process: SimProcess): ObservedBolt {
       const parsed = parseHostname(hostname);
       return parsed.ok ? process.bolt()?.roster.routing().route(parsed.value)?.owner.name : undefined;
     },
-    policyText: () => policyText(process.bolt()?.policy ?? null),
+    policyText: () => policyText(process.bolt()?.policy?.policy ?? null),
     inviteState: (mint) => (process.bolt()?.invites() ?? []).find(({ id }) => id === mint)?.state,
     lastJoinAnswer: () => run.joinAnswers.get(process)?.slice(-1).map(codeOf)[0],
     hasEvidence: () => (run.evidenceCounts.get(process) ?? 0) > 0,

@@ -2,7 +2,6 @@
 import type { EnvoyJson } from "../../src/adapters/terminal/envoy-listing.ts";
 import type { BoltJson, StatusJson } from "../../src/adapters/terminal/status-json.ts";
 import type { BoltId, RowId } from "../../src/core/kernel/id.ts";
-import type { Roster } from "../../src/core/roster/roster.ts";
 import type { copyStates } from "../check/copies.ts";
 
 export interface ObservedRun {
@@ -25,7 +24,10 @@ export interface ObservedBolt {
   readonly id: BoltId;
   isUp(): boolean;
   status(): StatusJson | null;
-  roster(): Roster | null;
+  /** The number of roster rows by that author. */
+  rowsOf(author: BoltId): number;
+  /** The keys that an invite has let in. */
+  admittedBy(mint: RowId): readonly string[];
   members(): readonly Pick<BoltJson, "id" | "name">[];
   counters(): BoltJson["counters"] | null;
   serves(): number | null;

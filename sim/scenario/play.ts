@@ -26,7 +26,7 @@ import { segmentRules, segmentsOf } from "./link-faults.ts";
 import { boltNames, patternsOf } from "./load.ts";
 import { observe } from "./observe.ts";
 import { peersOf } from "./pairs.ts";
-import { refusalsOf } from "./refusals.ts";
+import { refusalsOf, strictViolation } from "./refusals.ts";
 import type { RunRefusal } from "./refusals.ts";
 import { ScenarioRun } from "./scenario-run.ts";
 
@@ -47,7 +47,7 @@ export interface PlayOptions {
   /** Called for each request that a bolt has taken. */
   readonly onRequest?: (bolt: string, request: AnyRequest, atUs: number) => void;
   /** Called with the simulated time, µs, after each check of the oracles. */
-  readonly onCheck?: (atUs: number) => void;
+  readonly onCheck?: (atUs: number, run: ScenarioRun) => void;
 }
 
 /** The result of a run. */
@@ -92,15 +92,14 @@ export function play(scenario: Scenario, options: PlayOptions): Verdict {
     world.run(atUs);
     checker.check();
     expectations.check();
-    options.onCheck?.(atUs);
+    options.onCheck?.(atUs, run);
     if (options.failsFast === true && checker.violations().length > 0) return verdictOf(run, options, [], atUs);
   }
   world.run(endUs);
   expectations.finish();
   const refusals = refusalsOf(run, endUs);
-  const unexpected = refusals.filter(({ isExpected }) => !isExpected).length;
-  if (options.isStrict === true && unexpected > 0)
-    checker.fail("strict", "", `refusals that no expectation asks for: ${unexpected}`);
+  const unexpected = options.isStrict === true ? strictViolation(refusals) : null;
+  if (unexpected !== null) checker.fail("strict", "", unexpected);
   const healthy = healthyBolts(run);
   for (const pair of run.pairs) pair.finish(healthy, scenario.settle);
   checker.finish(healthy, run.pending(), scenario.settle);

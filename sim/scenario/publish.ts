@@ -1,6 +1,6 @@
 /** Policies of scenarios: one line for all envoys, and a file whose text identifies the policy. */
 import { encodePolicy } from "../../src/core/policy/codec.ts";
-import type { LivePolicy } from "../../src/core/policy/live.ts";
+import type { Policy } from "../../src/core/policy/policy.ts";
 import type { AdminRequest } from "../../src/core/protocol/admin.ts";
 import type { Step } from "./steps.ts";
 
@@ -37,8 +37,21 @@ function policyContaining(text: string): Uint8Array {
   });
 }
 
+/** The same policy as the files of stacks/, by their paths. JSON is YAML. */
+export function stacksContaining(text: string): Readonly<Record<string, string>> {
+  const resources = [
+    { file: path, content: text },
+    { directory: "/srv/scenario" },
+    { file: "/srv/scenario/page", content: "page", depends_on: dependsOn },
+  ];
+  return {
+    "envoys.vgo": JSON.stringify([{ match: "*", crates: ["scenario"] }]),
+    "configcrates/scenario.vgo": JSON.stringify({ resources }),
+  };
+}
+
 /** The text of a scenario's policy; `none` without one. */
-export function policyText(live: LivePolicy | null): string {
-  const [resource] = live?.policy.crates[0]?.resources ?? [];
+export function policyText(policy: Policy | null): string {
+  const [resource] = policy?.crates[0]?.resources ?? [];
   return resource?.kind === "file" ? resource.content : "none";
 }

@@ -38,6 +38,12 @@ export function refusalsOf(run: RefusingRun, endUs: number): readonly RunRefusal
   return refusals;
 }
 
+/** What `--strict` has against a run; null for nothing. */
+export function strictViolation(refusals: readonly RunRefusal[]): string | null {
+  const unexpected = refusals.filter(({ isExpected }) => !isExpected).length;
+  return unexpected === 0 ? null : `refusals that no expectation asks for: ${unexpected}`;
+}
+
 function asksFor(expectation: Expectation, { bolt, order, code, step }: RefusedOrder): boolean {
   const state = stateOf(expectation);
   const isWanted = !("never" in expectation);

@@ -32,7 +32,7 @@ function holdsOn(run: ObservedRun, bolt: ObservedBolt, state: On): boolean {
   if (status === null) return false;
   if ("sees" in state) return sees(status, run.bolt(state.sees).id, state);
   if ("holds_of" in state) return bolt.holdsOf(run.bolt(state.holds_of).id) === state.envoys;
-  if ("rows_of" in state) return (bolt.roster()?.ofAuthor(run.bolt(state.rows_of).id).length ?? 0) <= state.at_most;
+  if ("rows_of" in state) return bolt.rowsOf(run.bolt(state.rows_of).id) <= state.at_most;
   if ("busiest_second" in state) return bolt.busiestSecond(state.since) <= state.busiest_second;
   if ("counts" in state) return countersMatch(bolt, state.counts);
   if ("serves" in state) return bolt.serves() === state.serves;
@@ -157,11 +157,7 @@ function isJoinAnswer(run: ObservedRun, bolt: string, codes: readonly string[]):
 /** Whether a token admits the expected keys, in all views together. */
 function admits(run: ObservedRun, name: string, expected: "nobody" | "one" | "at most one" | string[]): boolean {
   const mint = run.mintOf(name);
-  const keys = new Set<BoltId>();
-  for (const bolt of run.bolts()) {
-    const token = mint === undefined ? undefined : bolt.roster()?.view().invites.get(mint);
-    for (const admit of token?.admits ?? []) if (admit.counts) keys.add(admit.key);
-  }
+  const keys = new Set(mint === undefined ? [] : run.bolts().flatMap((bolt) => bolt.admittedBy(mint)));
   if (expected === "nobody") return keys.size === 0;
   if (expected === "one") return keys.size === 1;
   if (expected === "at most one") return keys.size <= 1;

@@ -62,7 +62,7 @@ export class Network {
   }
 
   /** Takes over the conditions as they are now. */
-  async apply(conditions: LinkConditions): Promise<void> {
+  async apply(conditions: Pick<LinkConditions, "link">): Promise<void> {
     const hosts = [...this.#hosts.keys()];
     await this.#switch.ask("apply", { states: hosts.map((from) => hosts.map((to) => conditions.link(from, to))) });
   }

@@ -3,7 +3,7 @@ import { accessSync, constants } from "node:fs";
 import { delimiter, isAbsolute, join } from "node:path";
 import type { Refusal } from "../../../src/core/kernel/refusal.ts";
 
-const hostsMax = 64;
+export const hostsMax = 64;
 const debianPackages = { python3: "python3", ip: "iproute2", nsenter: "util-linux" };
 
 export interface System {

@@ -22,6 +22,7 @@ import { loadText, makeFolder, openFileMode, saveFile, secretFolderMode } from "
 import { installLicense } from "../../adapters/license/license-files.ts";
 import { pinOf } from "../../adapters/crypto/pin.ts";
 import { issueLicense, makeAuthority } from "../vigolicense/license-work.ts";
+import type { IssueOptions } from "../vigolicense/license-work.ts";
 import { fingerprintOf, openConfiguredTls } from "../server/server-context.ts";
 
 /** How trial servers are made. */
@@ -151,32 +152,33 @@ export class TrialServer {
 /** Makes folders, configs, TLS and licenses; starts nothing. */
 export async function prepareTrial(options: TrialOptions): Promise<TrialServer[]> {
   makeFolder(options.folder, secretFolderMode);
-  const signatures = createEd25519();
-  const tools = { signatures, nowMs: wallMs() };
-  const authorityFile = join(options.folder, "authority.key");
-  const authorityText = makeAuthority(authorityFile, tools);
+  const license = trialLicenses(options.folder);
   const servers: TrialServer[] = [];
   for (const name of options.names) {
     const folder = join(options.folder, name);
     makeFolder(folder, secretFolderMode);
     const server = new TrialServer(name, folder, { api: await freePort(), grpc: await freePort() });
     writeFileSync(server.configFile, configText(server, options));
-    const config = readConfig(server.configFile);
-    const { caPem } = await openConfiguredTls(config);
-    const fingerprint = fingerprintOf(caPem) ?? "any";
-    const terms = {
-      customer: "trial",
-      tier: "commercial",
-      nodes: String(options.nodes ?? 1_000),
-      expires: "365d",
-      fingerprint,
-    };
-    const { license } = issueLicense({ authority: authorityFile, ...terms }, tools);
-    installLicense(config.dataDir, license);
-    saveFile(join(config.dataDir, "license", "authority.pub"), Buffer.from(authorityText), openFileMode);
+    await license(readConfig(server.configFile), { nodes: String(options.nodes ?? 1_000), expires: "365d" });
     servers.push(server);
   }
   return servers;
+}
+
+export type Licenser = (config: ServerConfig, terms: Pick<IssueOptions, "nodes" | "expires">) => Promise<void>;
+
+/** Makes an authority in the folder. The result gives a server its TLS and a commercial license of that authority. */
+export function trialLicenses(folder: string): Licenser {
+  const tools = { signatures: createEd25519(), nowMs: wallMs() };
+  const authority = join(folder, "authority.key");
+  const authorityText = makeAuthority(authority, tools);
+  return async (config, terms) => {
+    const { caPem } = await openConfiguredTls(config);
+    const fingerprint = fingerprintOf(caPem) ?? "any";
+    const options = { authority, customer: "trial", tier: "commercial", fingerprint, ...terms };
+    installLicense(config.dataDir, issueLicense(options, tools).license);
+    saveFile(join(config.dataDir, "license", "authority.pub"), Buffer.from(authorityText), openFileMode);
+  };
 }
 
 function configText(server: TrialServer, options: TrialOptions): string {

@@ -28,7 +28,7 @@ function haveFollowed({ run: { world } }: Verdict): boolean[] {
 /** The policy that a bolt serves, and whether a row of its spanner names it. */
 function policyOf({ run }: Verdict, name: string): readonly [string, boolean] {
   const policy = run.bolt(name).bolt()?.policy ?? null;
-  return [policyText(policy), policy !== null && policy.row !== null];
+  return [policyText(policy?.policy ?? null), policy !== null && policy.row !== null];
 }
 
 test("GR-1 a standalone server takes any hostname and says nothing to anyone", () => {

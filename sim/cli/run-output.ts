@@ -1,0 +1,75 @@
+/** What a command makes of its runs: lines as they come; at the end a summary, report files and the exit code. */
+import { readFileSync } from "node:fs";
+import { jsonLine, jsonText } from "../../src/adapters/terminal/output-formats.ts";
+import { reportPage } from "../report/page.ts";
+import type { ReportedRun } from "../report/page.ts";
+import { junitOf } from "./junit.ts";
+import type { OutputFormat } from "./option-values.ts";
+import { unwrittenText, whyUnwritable, writePieces } from "./out-file.ts";
+import { linesOf, repeatCommand, summaryOf } from "./report.ts";
+import type { RunMode } from "./run-mode.ts";
+
+export interface OutputOptions extends RunMode {
+  readonly junit?: string;
+  readonly report?: string;
+  readonly output: OutputFormat;
+}
+
+/** The largest number of timelines in a report; further failed runs have a line in its table. */
+const timelinesMax = 20;
+
+export class RunOutput {
+  readonly #options: OutputOptions;
+  readonly #runs: ReportedRun[] = [];
+  #timelines = 0;
+
+  constructor(options: OutputOptions) {
+    this.#options = options;
+  }
+
+  hasRoomForTimeline(): boolean {
+    return this.#timelines < timelinesMax;
+  }
+
+  add(run: ReportedRun): void {
+    const { report } = run;
+    const timeline = this.hasRoomForTimeline() ? run.timeline : null;
+    if (timeline !== null) this.#timelines++;
+    this.#runs.push({ ...run, timeline });
+    const { output } = this.#options;
+    if (output === "text") process.stdout.write(`${linesOf(report, repeatCommand(report, this.#options))}\n`);
+    if (output === "jsonl") process.stdout.write(jsonLine(report));
+  }
+
+  finish(): void {
+    const { output, junit, report } = this.#options;
+    const runs = this.#runs.map((run) => run.report);
+    if (output === "json") process.stdout.write(jsonText({ runs }));
+    if (output === "text") process.stdout.write(summaryOf(runs));
+    if (junit !== undefined) reportUnwritten(writePieces(junit, [junitOf(runs)]));
+    if (report !== undefined) {
+      const viewer = readFileSync(new URL("../report/viewer.js", import.meta.url), "utf8");
+      reportUnwritten(writePieces(report, [reportPage(this.#runs, this.#options, viewer)]));
+    }
+    if (runs.some(({ ok }) => !ok)) process.exitCode = 1;
+  }
+}
+
+/** Tests all output files before hours of work. */
+export function canWriteAll(paths: readonly (string | undefined)[]): boolean {
+  for (const path of paths) {
+    const why = path === undefined ? null : whyUnwritable(path);
+    if (why === null) continue;
+    process.stderr.write(unwrittenText(why));
+    process.exitCode = 2;
+    return false;
+  }
+  return true;
+}
+
+/** An unwritten report makes the exit code 1; the verdicts stand. */
+export function reportUnwritten(why: string | null): void {
+  if (why === null) return;
+  process.stderr.write(unwrittenText(why));
+  process.exitCode = 1;
+}

@@ -1,0 +1,156 @@
+/** One machine with a real agent: a folder that stands for its `/`, and `vigo` on it. */
+import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import type { SavedEnrollment } from "../../../src/core/agent/machine.ts";
+import { StateDir } from "../../../src/programs/agent/state-dir.ts";
+import { resourceIds } from "../../scenario/publish.ts";
+import type { MachineContext } from "./machine-context.ts";
+import { reportEnd } from "./machine-context.ts";
+import { kill } from "./programs.ts";
+import type { LogLine, Running } from "./programs.ts";
+import { copyFolder } from "./server.ts";
+
+/** What `vigo enroll` is given. */
+export interface Enrollment {
+  readonly token: string;
+  /** HOST:PORT of the bolt that is asked first. */
+  readonly server: string;
+}
+
+const stateFolder = ".vigo";
+/** `vigo enroll` gives up, where a simulated agent goes on asking: so it is run again. */
+const enrollFor = "5s";
+const enrollAgainUs = 5_000_000;
+
+export class RealAgent {
+  hostname: string;
+  readonly root: string;
+  /** The code with which it was turned away last. */
+  refusal: string | null = null;
+  /** The server on whose side of the network it is. */
+  readonly beside: number;
+  readonly enrollment: Enrollment;
+  readonly #ctx: MachineContext;
+  #running: Running | null = null;
+  /** Counts its starts and crashes; what an earlier life has planned is dropped. */
+  #life = 0;
+  #isUp = false;
+
+  constructor(hostname: string, root: string, beside: number, enrollment: Enrollment, ctx: MachineContext) {
+    this.hostname = hostname;
+    this.root = root;
+    this.beside = beside;
+    this.enrollment = enrollment;
+    this.#ctx = ctx;
+    for (const folder of ["etc", "srv"]) mkdirSync(join(root, folder), { recursive: true });
+  }
+
+  /** Its place, as its disk has it now. */
+  get saved(): SavedEnrollment | null {
+    const folder = join(this.root, stateFolder);
+    return existsSync(folder) ? new StateDir(folder, () => undefined).loadPlace() : null;
+  }
+
+  /** Enrolls it, unless it has a place, and runs it. Does nothing while it is up. */
+  start(): void {
+    if (this.#isUp) return;
+    this.#isUp = true;
+    this.#ctx.schedule.begin(this.#live(++this.#life));
+  }
+
+  async crash(): Promise<void> {
+    this.#isUp = false;
+    this.#life++;
+    if (this.#running !== null) await kill(this.#running);
+  }
+
+  /** `whileDown` may change its files. */
+  async restart(whileDown?: () => unknown): Promise<void> {
+    await this.crash();
+    await whileDown?.();
+    this.start();
+  }
+
+  /** Whether it has the new name afterwards. */
+  async rename(hostname: string, token: string): Promise<boolean> {
+    if (!this.#isUp || this.saved === null) return false;
+    await this.restart(async () => {
+      if (await this.#ask(["rename", hostname, "--token", token])) this.hostname = hostname;
+    });
+    return this.hostname === hostname;
+  }
+
+  async keepImage(image: string): Promise<void> {
+    const child = this.#running?.child;
+    child?.kill("SIGSTOP");
+    await this.#ctx.schedule.pause(20);
+    copyFolder(this.root, image, stateFolder);
+    child?.kill("SIGCONT");
+  }
+
+  putBack(image: string): void {
+    copyFolder(image, this.root, stateFolder);
+  }
+
+  /** Undoes a managed resource by hand, or all of them. */
+  edit(id: string | undefined): void {
+    for (const one of id === undefined ? resourceIds : [id]) this.remove(one);
+  }
+
+  /** Puts a thing of the other kind in the place of a resource, which the agent does not clear away. */
+  obstruct(id: string): void {
+    this.remove(id);
+    const obstacle = id.startsWith("file ") ? join(this.#pathOf(id), "obstacle") : this.#pathOf(id);
+    mkdirSync(dirname(obstacle), { recursive: true });
+    writeFileSync(obstacle, "");
+  }
+
+  remove(id: string): void {
+    rmSync(this.#pathOf(id), { recursive: true, force: true });
+  }
+
+  #pathOf(id: string): string {
+    return join(this.root, id.slice(id.indexOf(" ") + 1));
+  }
+
+  async #live(life: number): Promise<void> {
+    if (life !== this.#life) return;
+    const { token, server } = this.enrollment;
+    const enroll = ["enroll", "--token", token, "--server", server, `--hostname=${this.hostname}`];
+    const isEnrolled = this.saved !== null || (await this.#ask([...enroll, "--timeout", enrollFor]));
+    if (life !== this.#life) return;
+    if (isEnrolled) return this.#run(life);
+    this.#ctx.schedule.beginAfter(enrollAgainUs, () => this.#live(life));
+  }
+
+  /** Resolves once it runs. */
+  #run(life: number): Promise<void> {
+    return new Promise((resolve) => {
+      const { ended } = this.#vigo(["run"], ({ msg, code }) => {
+        if (msg === "running") resolve();
+        if (msg === "refused" || msg === "wait") this.refusal = code ?? null;
+        if (msg === "placed" || msg === "applied") this.refusal = null;
+      });
+      void ended.then((end) => {
+        if (life === this.#life) reportEnd(this.#ctx, this.hostname, "vigo", end);
+        resolve();
+      });
+    });
+  }
+
+  async #ask(args: readonly string[]): Promise<boolean> {
+    const { status, err } = await this.#vigo(args).ended;
+    this.refusal = status === 0 ? null : (/^([A-Z_]+):/mu.exec(err)?.[1] ?? this.refusal);
+    return status === 0;
+  }
+
+  #vigo(args: readonly string[], onLog: (line: LogLine) => void = () => undefined): Running {
+    const { programs, site } = this.#ctx;
+    this.#running = programs.start({
+      ...{ program: "vigo", args: [...args, "--root", this.root, "--log-format", "json"], onLog },
+      enter: (line) => site.besideServer(this.beside, line),
+      logFile: join(this.root, "vigo.log"),
+    });
+    return this.#running;
+  }
+}

@@ -1,0 +1,23 @@
+/** What servers and agents know of the real run that they are part of. */
+import type { LogEntry } from "../../scenario/event-log.ts";
+import type { Scenario } from "../../scenario/grammar.ts";
+import type { Ended, Programs } from "./programs.ts";
+import type { Schedule } from "./schedule.ts";
+import type { Site } from "./site.ts";
+
+export interface MachineContext {
+  readonly scenario: Scenario;
+  readonly folder: string;
+  readonly site: Site;
+  readonly schedule: Schedule;
+  readonly programs: Programs;
+  log(type: LogEntry["type"], bolt: string, text: string): void;
+  fail(oracle: string, bolt: string, text: string): void;
+}
+
+/** A program that ends though no fault has ended it is a violation (RW-6). */
+export function reportEnd(ctx: MachineContext, machine: string, program: string, { status, err }: Ended): void {
+  const lines = err.trim().split("\n");
+  const cause = lines.findLast((line) => /^\w*(?:Error|Bug)\b/u.test(line)) ?? lines.at(-1) ?? "";
+  ctx.fail("bug", machine, `${program} ended by itself with ${status}: ${cause.slice(0, 300)}`);
+}

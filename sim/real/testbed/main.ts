@@ -1,0 +1,143 @@
+/** `vigosim real`: plays each file in the simulator and on real processes, and prints both verdicts. */
+import { mkdtempSync, realpathSync, rmSync } from "node:fs";
+import { constants, tmpdir } from "node:os";
+import { join } from "node:path";
+import { Refused } from "../../../src/adapters/os/refused.ts";
+import { refusalText } from "../../../src/adapters/terminal/refusal-text.ts";
+import { problemText } from "../../../src/adapters/yaml/problem.ts";
+import type { Refusal } from "../../../src/core/kernel/refusal.ts";
+import { sanitizeForTerminal } from "../../../src/core/kernel/text.ts";
+import { openScenarios, warningsOf } from "../../cli/files.ts";
+import type { ScenarioFile } from "../../cli/files.ts";
+import { playOrder } from "../../cli/play-order.ts";
+import type { RealOptions } from "../../cli/real-command.ts";
+import { reportOf } from "../../cli/report.ts";
+import type { RealNetwork } from "../../cli/report.ts";
+import { RunOutput, canWriteAll } from "../../cli/run-output.ts";
+import type { ReportedRun } from "../../report/page.ts";
+import { networkRefusal } from "../network/preflight.ts";
+import { playReal } from "./play.ts";
+import { checkPlayable, networkNeeds } from "./playable.ts";
+import { needsSmallDisk } from "./real-run.ts";
+import { rehearse } from "./rehearsal.ts";
+import { serverNames } from "./site.ts";
+import { smallDiskRefusal } from "./small-disk.ts";
+
+interface PlayableFile extends ScenarioFile {
+  readonly on: RealNetwork;
+}
+
+const simulated = { bytes: false, realCrypto: false } as const;
+
+export async function playFiles(paths: readonly string[], options: RealOptions): Promise<void> {
+  const files = playableFiles(paths, options);
+  if (files === null) return void (process.exitCode = 2);
+  if (options.check) {
+    for (const { file, on } of files) process.stdout.write(`${sanitizeForTerminal(file)} can be played on ${on}\n`);
+    return;
+  }
+  if (!canWriteAll([options.junit, options.report])) return;
+  const stop = new AbortController();
+  for (const signal of ["SIGINT", "SIGTERM"] as const) {
+    process.once(signal, () => {
+      process.exitCode = 128 + constants.signals[signal];
+      stop.abort();
+    });
+  }
+  try {
+    await playAll(files, options, stop);
+  } catch (caught) {
+    if (process.exitCode !== undefined) return;
+    if (!(caught instanceof Refused)) throw caught;
+    process.stderr.write(refusalText(caught.refusal));
+    process.exitCode = 2;
+  }
+}
+
+/** Null after a problem. A file that cannot be played is one, unless only its folder was named. */
+function playableFiles(paths: readonly string[], options: RealOptions): PlayableFile[] | null {
+  const say = (line: string): void => void process.stderr.write(`${line}\n`);
+  const opened = openScenarios(paths);
+  opened.files.flatMap(warningsOf).forEach(say);
+  opened.problems.map(problemText).forEach(say);
+  let isRefused = opened.problems.length > 0;
+  const files = opened.files.flatMap((one): PlayableFile[] => {
+    const { problems } = openScenarios([one.file], (scenario, complain) =>
+      checkPlayable(scenario, options.on, complain),
+    );
+    const on = options.on ?? (networkNeeds(one.scenario).length > 0 ? "netns" : "loopback");
+    const lines = problems.map((problem) => problemText({ ...problem, code: "SCENARIO_UNPLAYABLE" }));
+    const missing = lines.length > 0 ? null : missingFor({ ...one, on });
+    if (missing !== null) lines.push(refusalText({ ...missing, value: one.file }).trimEnd());
+    if (lines.length === 0) return [{ ...one, on }];
+    const isNamed = paths.includes(one.file);
+    isRefused ||= isNamed;
+    (isNamed ? lines : [`Left out: ${lines[0]}`]).forEach(say);
+    return [];
+  });
+  return isRefused || files.length === 0 ? null : files;
+}
+
+/** What this machine lacks for it. */
+function missingFor({ scenario, on }: PlayableFile): Refusal | null {
+  const names = serverNames(scenario);
+  const forNetwork = on === "netns" ? networkRefusal(2 * names.length) : null;
+  return forNetwork ?? (names.some((name) => needsSmallDisk(scenario, name)) ? smallDiskRefusal() : null);
+}
+
+async function playAll(files: readonly PlayableFile[], options: RealOptions, stop: AbortController): Promise<void> {
+  const output = new RunOutput({ ...options, ...simulated });
+  // All simulations come first: they would hold up the schedules of real runs.
+  const waiting = files.map((file, at) => ({ at, play: prepare(file, options) }));
+  const results: (readonly ReportedRun[] | undefined)[] = [];
+  let printed = 0;
+  const work = async (): Promise<void> => {
+    for (let next = waiting.shift(); next !== undefined && !stop.signal.aborted; next = waiting.shift()) {
+      results[next.at] = await next.play(stop.signal);
+      for (; results[printed] !== undefined; printed++) results[printed]?.forEach((run) => output.add(run));
+    }
+  };
+  const workers = Array.from({ length: Math.min(options.jobs, files.length) }, work);
+  try {
+    await Promise.all(workers);
+  } finally {
+    stop.abort();
+    await Promise.allSettled(workers);
+  }
+  output.finish();
+}
+
+/** Simulates a file. The result plays it on real processes, and gives both runs. */
+function prepare(playable: PlayableFile, options: RealOptions): (signal: AbortSignal) => Promise<ReportedRun[]> {
+  const { file, scenario, on } = playable;
+  const seed = options.seed ?? scenario.seed;
+  const order = {
+    file: 0,
+    seed,
+    traceTo: null,
+    timeline: options.report === undefined ? "never" : "if it failed",
+  } as const;
+  const inSimulator = playOrder([playable], order, { ...simulated, strict: options.strict });
+  const play = {
+    scenario,
+    on,
+    seed,
+    rehearsal: rehearse(scenario, seed),
+    isStrict: options.strict,
+    graceMs: options.grace / 1_000,
+  };
+  return async (signal) => {
+    const folder = realpathSync(mkdtempSync(join(tmpdir(), "vigosim-real-")));
+    let isKept = options.keep;
+    try {
+      const startedMs = performance.now();
+      const verdict = await playReal({ ...play, folder, signal });
+      isKept ||= !verdict.ok;
+      const report = { ...reportOf(file, verdict, performance.now() - startedMs), on, ...(isKept ? { folder } : {}) };
+      const story = { logEntries: verdict.logEntries, bolts: serverNames(scenario) };
+      return [inSimulator, { report, timeline: null, story }];
+    } finally {
+      if (!isKept) rmSync(folder, { recursive: true, force: true });
+    }
+  };
+}

@@ -1,0 +1,184 @@
+/** A real run as expectations see it: what its servers answered at the last look, and what its agents' disks hold. */
+import type { EnvoyJson } from "../../../src/adapters/terminal/envoy-listing.ts";
+import type { StatusJson } from "../../../src/adapters/terminal/status-json.ts";
+import { Bug } from "../../../src/core/kernel/assert.ts";
+import { Malformed } from "../../../src/core/kernel/bytes.ts";
+import { fromHex } from "../../../src/core/kernel/hex.ts";
+import { decodePolicy } from "../../../src/core/policy/codec.ts";
+import { runPageMax } from "../../../src/core/protocol/durable.ts";
+import type { InviteJson } from "../../../src/programs/admin-api/report-json.ts";
+import type { State } from "../../scenario/expectation-forms.ts";
+import { stateOf } from "../../scenario/expectations.ts";
+import type { ObservedBolt, ObservedRun, Serving } from "../../scenario/observed.ts";
+import { policyText } from "../../scenario/publish.ts";
+import type { RealRun } from "./real-run.ts";
+import type { RealServer } from "./server.ts";
+
+/** What one server said. Beside its status it is asked only for what some expectation needs. */
+interface View {
+  readonly status: StatusJson;
+  /** Those that it serves. */
+  readonly envoys: readonly EnvoyJson[];
+  readonly invites: readonly InviteJson[];
+  readonly hasEvidence: boolean;
+  /** By hostname. */
+  readonly owners: Map<string, string | null>;
+  readonly runs: Map<string, number>;
+  /** By the key of another bolt, how many of its envoys this one knows of. */
+  readonly holds: Map<string, number>;
+}
+
+export class RealObserver implements ObservedRun {
+  readonly #run: RealRun;
+  readonly #states: readonly State[];
+  readonly #views = new Map<RealServer, View | null>();
+  readonly #notes = new Set<string>();
+  /** By the digest of a policy. */
+  readonly #policyTexts = new Map<string, string>();
+  /** By primary, the number of its newest commit at the look before the last. */
+  readonly #positions = new Map<RealServer, number>();
+
+  constructor(run: RealRun) {
+    this.#run = run;
+    this.#states = run.scenario.expect.map(stateOf);
+  }
+
+  /** Asks all servers. One that is paused is taken to be as it was. */
+  async look(): Promise<void> {
+    const looks = [...this.#run.servers.values()].map(async (server) => {
+      const position = this.#views.get(server)?.status.pair?.sending?.position;
+      if (position !== undefined) this.#positions.set(server, position);
+      if (!server.isPaused) this.#views.set(server, server.isUp ? await this.#viewOf(server) : null);
+    });
+    await Promise.all(looks);
+  }
+
+  bolts(): readonly ObservedBolt[] {
+    return [...this.#run.servers.keys()].map((name) => this.bolt(name));
+  }
+
+  bolt(name: string): ObservedBolt {
+    const server = this.#run.server(name);
+    const view = this.#views.get(server) ?? null;
+    const counters = view?.status.bolts.find(({ id }) => id === server.id)?.counters ?? null;
+    const invite = (mint: string): InviteJson | undefined => view?.invites.find(({ id }) => id === mint);
+    return {
+      name,
+      id: server.id,
+      isUp: () => server.isUp,
+      status: () => view?.status ?? null,
+      admittedBy: (mint) => [invite(mint)?.admitted ?? []].flat(),
+      members: () => view?.status.bolts ?? [],
+      counters: () => counters,
+      serves: () => view?.envoys.length ?? null,
+      holdsOf: (other) => view?.holds.get(other) ?? 0,
+      ownerOf: (hostname) => view?.owners.get(hostname) ?? undefined,
+      policyText: () => this.#policyTexts.get(view?.status.policy?.tree ?? "") ?? policyText(null),
+      inviteState: (mint) => invite(mint)?.state,
+      lastJoinAnswer: () => this.#run.joinAnswers.get(name),
+      hasEvidence: () => view?.hasEvidence === true,
+      copyState: () => this.#copyState(server),
+      ...{ rowsOf: unobservable, busiestSecond: unobservable },
+    };
+  }
+
+  hostnames(): readonly string[] {
+    return [...this.#run.envoys.keys()];
+  }
+
+  servings(hostname: string): readonly Serving[] {
+    const held = this.#run.envoys.get(hostname)?.saved?.assignment.message;
+    if (held === undefined) return [];
+    const { owner, fence, generation } = held.placement;
+    return [...this.#views].flatMap(([server, view]) => {
+      const row = view?.envoys.find(({ envoy }) => envoy === held.envoy);
+      if (row?.bolt !== owner || row.fence !== fence || row.generation !== generation) return [];
+      const health = { status: row.status, drift: row.drift, isOffline: row.reachability === "offline" };
+      return { bolt: server.name, health: () => health, runsOnDisk: () => view?.runs.get(hostname) ?? 0 };
+    });
+  }
+
+  refusalOf(hostname: string): string | null {
+    return this.#run.envoys.get(hostname)?.refusal ?? null;
+  }
+
+  answer(step: string): string | undefined {
+    return this.#run.answers.get(step);
+  }
+
+  mintOf(invite: string): ReturnType<ObservedRun["mintOf"]> {
+    return this.#run.invites.get(invite)?.mint;
+  }
+
+  wasNoted(text: string): boolean {
+    return this.#notes.has(text);
+  }
+
+  pending(): readonly string[] {
+    return [...this.#run.pending].filter(({ server }) => !server.isPaused).map(({ what }) => what);
+  }
+
+  async #viewOf(server: RealServer): Promise<View | null> {
+    const status = (await server.ask("status", {}, "status"))?.status;
+    if (status === undefined) return null;
+    const isAsked = (field: string): boolean => this.#states.some((state) => field in state);
+    const own =
+      this.#run.envoys.size > 0 ? await server.ask("envoys", { bolt: server.id, source: "local" }, "envoys") : null;
+    const invites = isAsked("token") || isAsked("invite") ? await server.ask("invite-list", {}, "invites") : null;
+    const evidence = isAsked("evidence") ? await server.ask("evidence", {}, "evidence") : null;
+    const view = {
+      status,
+      envoys: own?.envoys.filter(({ moving }) => moving === undefined) ?? [],
+      invites: invites?.invites ?? [],
+      hasEvidence: (evidence?.evidence.length ?? 0) > 0,
+      ...{ owners: new Map(), runs: new Map(), holds: new Map() },
+    };
+    for (const state of this.#states) await this.#askFor(state, server, view);
+    if (isAsked("noted")) await this.#readNotes(server);
+    await this.#readPolicy(server, status);
+    return view;
+  }
+
+  async #askFor(state: State, server: RealServer, view: View): Promise<void> {
+    if ("runs" in state && view.envoys.some(({ hostname }) => hostname === state.envoy)) {
+      const page = await server.ask("runs", { bolt: server.id, envoy: state.envoy, limit: runPageMax }, "runs");
+      view.runs.set(state.envoy, page?.runs.length ?? 0);
+    }
+    if ("owner_of" in state && state.on === server.name) {
+      const explained = await server.ask("route-explain", { hostname: state.owner_of }, "route");
+      view.owners.set(state.owner_of, explained?.route.ownerName ?? null);
+    }
+    if ("holds_of" in state && state.on === server.name) {
+      const bolt = this.#run.servers.get(state.holds_of)?.id;
+      if (bolt !== undefined)
+        view.holds.set(bolt, (await server.ask("envoy-counts", { bolt }, "envoy-counts"))?.total ?? 0);
+    }
+  }
+
+  /** The log leaves repeated notes out and rewords some; the metrics have all. */
+  async #readNotes(server: RealServer): Promise<void> {
+    const metrics = (await server.get("/metrics")) ?? "";
+    for (const [, what = ""] of metrics.matchAll(/^vigo_notes_total\{what="(.*)"\}/gmu)) this.#notes.add(what);
+  }
+
+  async #readPolicy(server: RealServer, { policy }: StatusJson): Promise<void> {
+    if (policy === null || this.#policyTexts.has(policy.tree)) return;
+    const version = policy.row ?? String(policy.version);
+    const bytes = (await server.ask("config-export", { version }, "policy-export"))?.bytes ?? null;
+    const decoded = bytes === null ? null : decodePolicy(fromHex(bytes));
+    if (decoded !== null && !(decoded instanceof Malformed)) this.#policyTexts.set(policy.tree, policyText(decoded));
+  }
+
+  #copyState(primary: RealServer): ReturnType<ObservedBolt["copyState"]> {
+    const standby = this.#run.servers.get(primary.settings.peers?.standby ?? "");
+    const kept = standby && this.#views.get(standby)?.status.pair?.primaries.find(({ name }) => name === primary.name);
+    const whole = kept?.copy?.whole ?? null;
+    if (whole === null) return "none";
+    if (this.#views.get(primary)?.status.pair?.sending?.problem?.code === "COPY_DIVERGED") return "diverged";
+    return whole.position >= (this.#positions.get(primary) ?? 0) ? "current" : "behind";
+  }
+}
+
+function unobservable(): never {
+  throw new Bug("no real server tells this");
+}

@@ -1,0 +1,52 @@
+/** Gives an operator's order through vigocli on the machine of a server, and notes the answer in a scenario's words. */
+import { jsonIn } from "./programs.ts";
+import type { RealRun } from "./real-run.ts";
+import type { RealServer } from "./server.ts";
+
+export interface Order {
+  /** The order and its success, as scenarios call them. */
+  readonly name: string;
+  readonly success: string;
+  /** The id of the step that gets the answer. */
+  readonly step?: string | undefined;
+}
+
+export interface Answer {
+  /** The word for success, the code of a refusal, or `no process`. */
+  readonly word: string;
+  /** What vigocli printed; null after a refusal. */
+  readonly out: string | null;
+}
+
+/** vigocli has done its part, and says that some bolts did not answer. */
+const partial = "ANSWERS_MISSING";
+
+export function giveOrder(run: RealRun, server: RealServer, order: Order, args: readonly string[]): Promise<Answer> {
+  return noteOrder(run, server, order, async () => {
+    const { status, out, err } = await server.vigocli(args);
+    if (status === 0) return { word: order.success, out };
+    const code = jsonIn<{ error: { code: string } }>(err)?.error.code ?? `vigocli ended with ${status}`;
+    if (code !== partial) return { word: code, out: null };
+    return { word: order.name === "envoys" ? "partial" : order.success, out };
+  });
+}
+
+/** The same for an order that `carryOut` gives in some other way. */
+export async function noteOrder(
+  run: RealRun,
+  server: RealServer,
+  { name, step }: Order,
+  carryOut: () => Promise<Answer>,
+): Promise<Answer> {
+  const pending = { what: `${name} on ${server.name}`, server };
+  run.pending.add(pending);
+  await server.started();
+  const answer = server.isUp ? await carryOut() : { word: "no process", out: null };
+  run.pending.delete(pending);
+  const { word, out } = answer;
+  run.log(out === null ? "refusal" : "answer", server.name, `${name}: ${word}`);
+  if (step !== undefined) run.answers.set(step, word);
+  const atUs = run.schedule.nowUs;
+  if (out === null) run.refusedOrders.push({ atUs, bolt: server.name, order: name, code: word, step: step ?? null });
+  return answer;
+}

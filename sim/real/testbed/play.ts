@@ -1,0 +1,147 @@
+/** Plays one scenario on real processes, from their installation to the verdict. */
+import type { RealNetwork } from "../../cli/report.ts";
+import { endOf, healedAt } from "../../scenario/bounds.ts";
+import type { LogEntry } from "../../scenario/event-log.ts";
+import { eventText } from "../../scenario/event-text.ts";
+import { Expectations } from "../../scenario/expectations.ts";
+import type { Scenario } from "../../scenario/grammar.ts";
+import type { Verdict } from "../../scenario/play.ts";
+import { refusalsOf, strictViolation } from "../../scenario/refusals.ts";
+import { SimRandom, randomStreams } from "../../world/sim-random.ts";
+import { performFault } from "./faults.ts";
+import { differences, factsOf } from "./final-state.ts";
+import { RealObserver } from "./observe.ts";
+import { RealRun } from "./real-run.ts";
+import { stepIds } from "./rehearsal.ts";
+import type { Rehearsal } from "./rehearsal.ts";
+import { Schedule } from "./schedule.ts";
+import { Site } from "./site.ts";
+import { performStep } from "./steps.ts";
+
+export interface RealPlay {
+  readonly scenario: Scenario;
+  readonly rehearsal: Rehearsal;
+  readonly on: RealNetwork;
+  readonly seed: number;
+  readonly isStrict: boolean;
+  readonly graceMs: number;
+  /** Empty; it gets the data and logs of all machines. */
+  readonly folder: string;
+  readonly signal: AbortSignal;
+}
+
+export interface RealVerdict extends Omit<Verdict, "checkpoints" | "records" | "run"> {
+  readonly logEntries: readonly LogEntry[];
+}
+
+/** The longest that the scenario's time stands still for programs that start or have not answered. */
+const workMs = 120_000;
+/** A run is quiet once it has been as it should end at so many checks in a row. */
+const quietChecks = 3;
+const lookAgainMs = 250;
+
+/** Leaves no process behind. Rejects when `signal` aborts. */
+export async function playReal(play: RealPlay): Promise<RealVerdict> {
+  const { scenario, on, seed, folder } = play;
+  const ended = new AbortController();
+  const site = await Site.open(scenario, on, seed);
+  const run = new RealRun(scenario, folder, site, new Schedule(AbortSignal.any([play.signal, ended.signal])));
+  try {
+    await run.open();
+    await run.schedule.finishWork(workMs);
+    await new Referee(run, play).watch();
+    return verdictOf(run, play);
+  } finally {
+    ended.abort();
+    await run.close();
+    await site.close();
+  }
+}
+
+/** Drives the schedule of a run, and judges it. */
+class Referee {
+  readonly #run: RealRun;
+  readonly #play: RealPlay;
+  readonly #observer: RealObserver;
+  readonly #expectations: Expectations;
+
+  constructor(run: RealRun, play: RealPlay) {
+    this.#run = run;
+    this.#play = play;
+    this.#observer = new RealObserver(run);
+    this.#expectations = new Expectations(
+      run.scenario.expect,
+      this.#observer,
+      (text) => run.fail("expect", "", text),
+      true,
+    );
+  }
+
+  async watch(): Promise<void> {
+    const { scenario, schedule } = this.#run;
+    this.#plan();
+    const moments = scenario.expect.flatMap((one) => ("at" in one ? one.at : []));
+    const busyUntilUs = Math.max(endOf(scenario) - scenario.settle, ...moments);
+    let quiet = 0;
+    for (const { atUs, isIdle } of this.#play.rehearsal.checks) {
+      await schedule.advance(atUs - 1);
+      if (isIdle) await schedule.finishWork(workMs);
+      await this.#look();
+      this.#expectations.check();
+      quiet = atUs > busyUntilUs && this.#isSettled() ? quiet + 1 : 0;
+      if (quiet === quietChecks) return this.#expectations.finish();
+    }
+    await schedule.advance(endOf(scenario));
+    await this.#waitFor(() => this.#isSettled());
+    this.#expectations.finish();
+    for (const text of this.#differences()) this.#run.fail("differs", "", text);
+  }
+
+  #plan(): void {
+    const run = this.#run;
+    const { scenario, schedule } = run;
+    const random = new SimRandom(this.#play.seed);
+    for (const event of scenario.steps) {
+      schedule.at(event.at, () => {
+        run.log("do" in event ? "step" : "fault", "", eventText(event));
+        if ("do" in event) return schedule.begin(performStep(run, event));
+        return performFault(run, event, (bound) => random.below(randomStreams.crash, 0xffff, bound));
+      });
+    }
+    for (const { atUs, isMet, judge } of this.#expectations.deadlines(healedAt(scenario)))
+      schedule.at(atUs, () => this.#waitFor(isMet).then(judge));
+  }
+
+  /** Looks until it holds, for the time of grace at most. */
+  async #waitFor(holds: () => boolean): Promise<void> {
+    const endMs = performance.now() + this.#play.graceMs;
+    for (await this.#look(); !holds() && performance.now() < endMs; await this.#look())
+      await this.#run.schedule.pause(lookAgainMs);
+  }
+
+  async #look(): Promise<void> {
+    // A server frees its reserve when the disk is full.
+    for (const server of this.#run.fullDisks) server.disk?.fill();
+    await this.#observer.look();
+  }
+
+  #isSettled(): boolean {
+    return this.#observer.pending().length === 0 && this.#expectations.areMet() && this.#differences().length === 0;
+  }
+
+  #differences(): string[] {
+    return differences(this.#play.rehearsal.finalState, factsOf(this.#observer, stepIds(this.#run.scenario)));
+  }
+}
+
+function verdictOf(run: RealRun, { seed, isStrict }: RealPlay): RealVerdict {
+  const { scenario, schedule } = run;
+  const refusals = refusalsOf(run, schedule.nowUs);
+  const unexpected = isStrict ? strictViolation(refusals) : null;
+  if (unexpected !== null) run.fail("strict", "", unexpected);
+  const [violations, logEntries] = [run.violations.list(), run.eventLog.entries()];
+  return {
+    ...{ scenario: scenario.name, seed, ok: violations.length === 0, violations, refusals, logEntries },
+    ...{ events: logEntries.length, simulatedMs: Math.round(schedule.nowUs / 1_000), fingerprint: "" },
+  };
+}

@@ -1,0 +1,100 @@
+/** What real processes cannot play, found in the file before anything starts (RW-2). */
+import { loadServerConfig } from "../../../src/adapters/config/find-config.ts";
+import type { Complaint, Path } from "../../../src/adapters/yaml/problem.ts";
+import type { RealNetwork } from "../../cli/report.ts";
+import { endOf } from "../../scenario/bounds.ts";
+import { stateOf } from "../../scenario/expectations.ts";
+import type { Fault } from "../../scenario/fault-forms.ts";
+import type { Scenario, ScenarioEvent } from "../../scenario/grammar.ts";
+import { isLinkFault } from "../../scenario/link-faults.ts";
+import { boltNames } from "../../scenario/load.ts";
+import type { Step } from "../../scenario/steps.ts";
+import { hostsMax } from "../network/preflight.ts";
+import { serverYaml, settingsOf } from "./server-settings.ts";
+import { serverNames } from "./site.ts";
+
+type Complain = (path: Path, complaint: Complaint) => void;
+
+/** Each is a process of 60 to 100 MiB. On a network, a server's agents have a host beside its own. */
+const limits = { servers: hostsMax / 2, agents: 100, hours: 1 };
+
+const aimed = "A signal cannot be aimed at a moment inside a process; use crash or agent-crash.";
+const disk = "Real disks can be filled, lost and put back, but do not fail in this way.";
+const misbehaving = "The real programs do not misbehave on request.";
+
+const unplayable: Readonly<Partial<Record<Fault["fault"] | Step["do"], string>>> = {
+  ...{ "crash-at-effect": aimed, "crash-at-write": aimed, "agent-crash-at-write": aimed },
+  ...{ "disk-read-only": disk, "disk-fsync": disk, "disk-slow": disk, "copy-full": disk },
+  ...{ flood: misbehaving, "agent-deaf": misbehaving },
+  "lost-answer": "The network cannot pick one answer out of a TLS stream.",
+  "agent-rename": "All agents share the hostname of this machine; use the step rename.",
+  mark: "No command tells the last row of a bolt.",
+  repoint: "Its address is one of the simulated network.",
+};
+
+const unobservable = {
+  rows_of: "No command counts the rows of one author.",
+  busiest_second: "The load of one second depends on this machine.",
+};
+
+const defaultLatency = { min: 200, max: 2_000 };
+
+/** The places in a scenario that need links of their own. */
+export function networkNeeds({ steps, network }: Scenario): Path[] {
+  const needs = (event: ScenarioEvent): boolean =>
+    "fault" in event && (isLinkFault(event) || ["capture", "replay", "noise", "move"].includes(event.fault));
+  const isSlow = network.between !== undefined || network.latency.max > defaultLatency.max;
+  return [
+    ...(isSlow ? [["network"]] : []),
+    ...steps.flatMap((event, at) => (needs(event) ? [["steps", at, "fault"]] : [])),
+  ];
+}
+
+export function checkPlayable(scenario: Scenario, on: RealNetwork | undefined, complain: Complain): void {
+  scenario.steps.forEach((event, at) => {
+    const [field, value] = "do" in event ? ["do", event.do] : ["fault", event.fault];
+    const message = unplayable[value];
+    if (message !== undefined) complain(["steps", at, field], { message, value });
+  });
+  scenario.expect.forEach((expectation, at) => {
+    for (const [value, message] of Object.entries(unobservable))
+      if (value in stateOf(expectation)) complain(["expect", at], { message, value });
+  });
+  for (const path of on === "loopback" ? networkNeeds(scenario) : [])
+    complain(path, { message: "Loopback has no links of its own; use --on netns." });
+  checkSize(scenario, complain);
+  checkSettings(scenario, complain);
+}
+
+function checkSize(scenario: Scenario, complain: Complain): void {
+  const tooMany = (count: number, what: keyof typeof limits): Complaint => ({
+    message: `This makes ${count} ${what}; at most ${limits[what]} are played.`,
+  });
+  const servers = serverNames(scenario).length;
+  if (servers > limits.servers) complain(["bolts", "count"], tooMany(servers, "servers"));
+  let agents = 0;
+  const at = scenario.steps.findIndex(
+    (step) => (agents += "apart" in step ? step.envoys * step.on.length : 0) > limits.agents,
+  );
+  if (at >= 0) complain(["steps", at, "envoys"], tooMany(agents, "agents"));
+  if (endOf(scenario) - scenario.settle > limits.hours * 3_600_000_000)
+    complain(["steps"], { message: "Real time cannot be skipped, and these steps take more than an hour." });
+}
+
+/** The simulator takes some settings that server.yaml does not. */
+function checkSettings(scenario: Scenario, complain: Complain): void {
+  const address = { host: "127.0.0.1", grpc: 1_530, api: 8_443, multicastPort: 1_534 };
+  for (const name of boltNames(scenario).slice(0, limits.servers)) {
+    const text = serverYaml(scenario, settingsOf(scenario, name), address);
+    const read = loadServerConfig({
+      option: "server.yaml",
+      environment: {},
+      workingFolder: "/",
+      hostname: name,
+      readText: () => text,
+    });
+    const [problem] = read.ok ? [] : read.problems;
+    if (problem !== undefined)
+      return complain(["bolts"], { message: `vigosrv would refuse ${problem.path} of ${name}: ${problem.message}` });
+  }
+}

@@ -1,0 +1,17 @@
+/**
+ * Loaded before a program of the testbed. The process ends when the testbed does, and its wall clock is the one that
+ * the testbed sets.
+ */
+import { clockVariable, wallTime } from "./wall-clock.ts";
+import type { WallClock } from "./wall-clock.ts";
+
+const trueNow = Date.now.bind(Date);
+let clock = JSON.parse(process.env[clockVariable] ?? "null") as WallClock | null;
+
+// Threads and children of the program have no channel.
+if (process.channel !== undefined) {
+  if (clock !== null) Date.now = () => (clock === null ? trueNow() : wallTime(clock, trueNow()));
+  process.on("message", (next: WallClock) => (clock = next));
+  process.on("disconnect", () => process.kill(process.pid, "SIGKILL"));
+  process.channel.unref();
+}

@@ -1,0 +1,106 @@
+/** The processes of one real run: vigosrv, vigo and vigocli, each in the namespaces of its machine. */
+import { spawn } from "node:child_process";
+import type { ChildProcess } from "node:child_process";
+import { appendFileSync } from "node:fs";
+import { createInterface } from "node:readline";
+import { fileURLToPath } from "node:url";
+
+export type CommandLine = readonly [file: string, args: readonly string[]];
+/** Makes a command line that runs the given one on some machine. */
+export type Enter = (line: CommandLine) => CommandLine;
+
+export interface Launch {
+  readonly program: keyof typeof mains;
+  readonly args: readonly string[];
+  readonly enter: Enter;
+  /** Gets all that it writes to stderr. */
+  readonly logFile: string;
+  readonly environment?: Readonly<Record<string, string>>;
+  readonly onLog?: (line: LogLine) => void;
+}
+
+/** A line of a JSON log. */
+export interface LogLine {
+  readonly level?: string;
+  readonly msg?: string;
+  readonly code?: string;
+  readonly detail?: string;
+}
+
+export interface Ended {
+  /** The exit code, the signal, or why it did not start. */
+  readonly status: number | string;
+  readonly out: string;
+  /** The end of it. */
+  readonly err: string;
+}
+
+export interface Running {
+  readonly child: ChildProcess;
+  readonly ended: Promise<Ended>;
+}
+
+const mains = {
+  vigosrv: new URL("../../../src/programs/server/main.js", import.meta.url),
+  vigo: new URL("../../../src/programs/agent/main.js", import.meta.url),
+  vigocli: new URL("../../../src/programs/cli/main.js", import.meta.url),
+};
+const preload = new URL("./preload.js", import.meta.url);
+const errCharactersMax = 20_000;
+
+export class Programs {
+  readonly #running = new Set<Running>();
+  #isClosed = false;
+
+  start({ program, args, enter, logFile, environment, onLog }: Launch): Running {
+    const [file, all] = enter([process.execPath, ["--import", preload.href, fileURLToPath(mains[program]), ...args]]);
+    const child = spawn(file, all, {
+      env: { ...ownEnvironment(), ...environment },
+      stdio: ["ignore", "pipe", "pipe", "ipc"],
+    });
+    let [out, err] = ["", ""];
+    child.stdout?.setEncoding("utf8").on("data", (text: string) => (out += text));
+    if (child.stderr !== null) {
+      createInterface(child.stderr).on("line", (line) => {
+        err = `${err}${line}\n`.slice(-errCharactersMax);
+        appendFileSync(logFile, `${line}\n`);
+        onLog?.(jsonIn<LogLine>(line) ?? {});
+      });
+    }
+    const ended = new Promise<Ended>((resolve) => {
+      child.on("error", (error) => child.pid === undefined && resolve({ status: error.message, out, err }));
+      child.once("close", (code, signal) => resolve({ status: code ?? signal ?? 0, out, err }));
+    });
+    const running = { child, ended };
+    this.#running.add(running);
+    void ended.then(() => this.#running.delete(running));
+    if (this.#isClosed) child.kill("SIGKILL");
+    return running;
+  }
+
+  /** Kills all, also those that are started later. */
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    while (this.#running.size > 0) await Promise.all([...this.#running].map(kill));
+  }
+}
+
+export async function kill({ child, ended }: Running): Promise<void> {
+  child.kill("SIGKILL");
+  await ended;
+}
+
+/** Null for what is no JSON. */
+export function jsonIn<Value>(text: string): Value | null {
+  try {
+    return JSON.parse(text) as Value | null;
+  } catch {
+    return null;
+  }
+}
+
+/** Without what would point a program at the user's own servers (RW-8). */
+function ownEnvironment(): NodeJS.ProcessEnv {
+  const isForeign = (name: string): boolean => name.startsWith("VIGO_") || name === "NOTIFY_SOCKET";
+  return Object.fromEntries(Object.entries(process.env).filter(([name]) => !isForeign(name)));
+}

@@ -1,0 +1,38 @@
+/** What the simulator tells a real run beforehand: when there is nothing left to wait for, and how it has to end. */
+import type { Scenario } from "../../scenario/grammar.ts";
+import { observe } from "../../scenario/observe.ts";
+import { play } from "../../scenario/play.ts";
+import type { ScenarioRun } from "../../scenario/scenario-run.ts";
+import { commonFacts, factsOf } from "./final-state.ts";
+import type { Facts } from "./final-state.ts";
+
+export interface Rehearsal {
+  /** The moments at which expectations are checked. `isIdle`: all orders had their answer, and all agents too. */
+  readonly checks: readonly { readonly atUs: number; readonly isIdle: boolean }[];
+  readonly finalState: Facts;
+}
+
+/** Enough that a fact which is left to chance nearly always differs between two of them. */
+const seeds = 12;
+
+export function rehearse(scenario: Scenario, seed: number): Rehearsal {
+  const checks: { atUs: number; isIdle: boolean }[] = [];
+  const onCheck = (atUs: number, run: ScenarioRun): void => void checks.push({ atUs, isIdle: isIdle(run) });
+  const ends = Array.from({ length: seeds }, (_, at) => {
+    const options = { seed: seed + at, inBytes: false, realCrypto: false, keepRecords: 0 };
+    const { run } = play(scenario, at === 0 ? { ...options, onCheck } : options);
+    return factsOf(observe(run), stepIds(scenario));
+  });
+  return { checks, finalState: commonFacts(ends) };
+}
+
+export function stepIds({ steps }: Scenario): string[] {
+  return steps.flatMap((step) => ("do" in step ? (step.id ?? []) : []));
+}
+
+function isIdle(run: ScenarioRun): boolean {
+  const waits = [...run.envoys.values()].some(
+    (envoy) => envoy.isUp() && envoy.saved === null && envoy.refusal === null,
+  );
+  return run.pending().length === 0 && !waits;
+}

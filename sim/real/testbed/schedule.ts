@@ -1,0 +1,82 @@
+/**
+ * The time of a scenario that real processes play. It passes as the true time does, but stands still while the
+ * testbed waits for something, and never catches up: a slow machine stretches a scenario, and keeps its order (RW-4).
+ */
+import { setTimeout as sleep } from "node:timers/promises";
+
+type Action = () => unknown;
+
+export class Schedule {
+  readonly #due: { readonly atUs: number; readonly action: Action }[] = [];
+  readonly #work = new Set<Promise<unknown>>();
+  readonly #signal: AbortSignal;
+  #nowUs = 0;
+  /** The true time at which it became `nowUs`. */
+  #sinceMs = performance.now();
+  #failure: { readonly cause: unknown } | null = null;
+
+  constructor(signal: AbortSignal) {
+    this.#signal = signal;
+  }
+
+  get nowUs(): number {
+    return this.#nowUs;
+  }
+
+  /** Actions of one moment keep their order, and each waits for the promise of the one before. */
+  at(atUs: number, action: Action): void {
+    const before = this.#due.findLastIndex((other) => other.atUs <= atUs);
+    this.#due.splice(before + 1, 0, { atUs, action });
+  }
+
+  /** Before all else that is due. */
+  first(action: Action): void {
+    this.#due.unshift({ atUs: this.#nowUs, action });
+  }
+
+  beginAfter(delayUs: number, work: () => Promise<unknown>): void {
+    this.at(this.#nowUs + delayUs, () => this.begin(work()));
+  }
+
+  /** Lets work go on beside the schedule. If it rejects, so does `advance`. */
+  begin(work: Promise<unknown>): void {
+    const watched = work.catch((cause: unknown) => (this.#failure ??= { cause }));
+    this.#work.add(watched);
+    void watched.then(() => this.#work.delete(watched));
+  }
+
+  get isBusy(): boolean {
+    return this.#work.size > 0;
+  }
+
+  /** Waits for all work, but no longer than so many ms. */
+  async finishWork(limitMs: number): Promise<void> {
+    const endMs = performance.now() + limitMs;
+    while (this.isBusy && performance.now() < endMs) await this.pause(20);
+  }
+
+  /** Lets true time pass, and none of the scenario's. */
+  pause(ms: number): Promise<void> {
+    return sleep(ms, undefined, { signal: this.#signal });
+  }
+
+  /** Performs all that is due up to that moment. */
+  async advance(untilUs: number): Promise<void> {
+    while (this.#nowUs < untilUs || this.#nextUs() <= untilUs) {
+      await this.#reach(Math.min(this.#nextUs(), untilUs));
+      if (this.#nextUs() <= this.#nowUs) await this.#due.shift()?.action();
+    }
+  }
+
+  #nextUs(): number {
+    return this.#due[0]?.atUs ?? Infinity;
+  }
+
+  async #reach(atUs: number): Promise<void> {
+    if (this.#failure !== null) throw this.#failure.cause;
+    if (atUs <= this.#nowUs) return;
+    await this.pause(Math.max(0, this.#sinceMs + (atUs - this.#nowUs) / 1_000 - performance.now()));
+    this.#nowUs = atUs;
+    this.#sinceMs = performance.now();
+  }
+}

@@ -1,0 +1,58 @@
+/** The server.yaml of a scenario's bolt. */
+import { stringify } from "yaml";
+import { durationText } from "../../../src/adapters/yaml/units.ts";
+import type { PeerSettings } from "../../../src/core/protocol/pair.ts";
+import type { Scenario } from "../../scenario/grammar.ts";
+import { patternsOf } from "../../scenario/load.ts";
+import { peersOf } from "../../scenario/pairs.ts";
+import { multicastGroup } from "./site.ts";
+import type { ServerAddress } from "./site.ts";
+
+/** What steps can change. */
+export interface ServerSettings {
+  /** A clone has the name of its original. */
+  readonly name: string;
+  readonly isStandalone: boolean;
+  readonly patterns: readonly string[];
+  readonly peers: PeerSettings | null;
+}
+
+export function settingsOf(scenario: Scenario, name: string): ServerSettings {
+  const isStandalone = scenario.bolts.each[name]?.standalone === true;
+  return { name, isStandalone, patterns: patternsOf(scenario, name), peers: peersOf(scenario, name) };
+}
+
+export function serverYaml({ bolts }: Scenario, settings: ServerSettings, address: ServerAddress): string {
+  const { name, isStandalone, patterns, peers } = settings;
+  const { host, grpc, api, multicastPort } = address;
+  const own = bolts.each[name];
+  const staleAfter = own?.stale_after ?? bolts.stale_after;
+  const spanner = {
+    mode: isStandalone ? "standalone" : "spanner",
+    spanner_id: own?.spanner_id ?? bolts.spanner_id,
+    ...{ name, patterns },
+    snapshot: {
+      tier1_interval: durationText(own?.tier1 ?? bolts.tier1),
+      tier2_interval: durationText(own?.tier2 ?? bolts.tier2),
+    },
+    transport: {
+      multicast: (own?.multicast ?? bolts.multicast) ? "on" : "off",
+      ...{ multicast_group: multicastGroup, multicast_port: multicastPort, interface: host },
+    },
+    freshness: staleAfter && { stale_after: durationText(staleAfter) },
+  };
+  return stringify({
+    server: { grpc_listen: `${host}:${grpc}`, api_listen: `${host}:${api}`, hostname: host, data_dir: "data" },
+    spanner,
+    peers: peers === null ? undefined : peersYaml(peers),
+    policy: { accept: own?.accept ?? "all" },
+    license: { mode: own?.license_mode ?? bolts.license_mode },
+    checkin: { interval: durationText(bolts.checkin) },
+    log: { format: "json" },
+  });
+}
+
+function peersYaml({ standby, standbyOf, sync, journalBytes }: PeerSettings): object {
+  const own = standby === null ? {} : { standby, sync, journal: `${journalBytes}B` };
+  return { ...own, standby_of: standbyOf };
+}

@@ -1,0 +1,254 @@
+/** One real server of a run: its folder, its process while it runs, and vigocli on its machine. */
+import { cpSync, existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { createEd25519 } from "../../../src/adapters/crypto/ed25519.ts";
+import { openIdentity } from "../../../src/adapters/crypto/identity.ts";
+import { secretFolderMode } from "../../../src/adapters/os/files.ts";
+import { markFresh } from "../../../src/adapters/os/retire.ts";
+import { openMasterKey } from "../../../src/adapters/os/secrets.ts";
+import { durationText } from "../../../src/adapters/yaml/units.ts";
+import { required } from "../../../src/core/kernel/assert.ts";
+import { boltIdOf } from "../../../src/core/kernel/id.ts";
+import type { BoltId } from "../../../src/core/kernel/id.ts";
+import type { AnswerJson } from "../../../src/programs/admin-api/answer-json.ts";
+import { AdminClient, ClientRefused } from "../../../src/programs/admin-api/client.ts";
+import { localSocketPath } from "../../../src/programs/admin-api/local-socket.ts";
+import type { VerbInput, VerbName } from "../../../src/programs/admin-api/verbs.ts";
+import { readConfig } from "../../../src/programs/trial/trial.ts";
+import type { Licenser } from "../../../src/programs/trial/trial.ts";
+import type { MachineContext } from "./machine-context.ts";
+import { reportEnd } from "./machine-context.ts";
+import { kill } from "./programs.ts";
+import type { CommandLine, Ended, LogLine, Running } from "./programs.ts";
+import { serverYaml } from "./server-settings.ts";
+import type { ServerSettings } from "./server-settings.ts";
+import { SmallDisk } from "./small-disk.ts";
+import { changedClock, clockVariable, trueClock } from "./wall-clock.ts";
+import type { ClockChange } from "./wall-clock.ts";
+
+/** The folders of a data directory that faults replace. */
+export type DiskPart = "db" | "copies";
+
+const answerMs = 20_000;
+/** For a process to notice SIGSTOP. */
+const stopMs = 50;
+
+export class RealServer {
+  readonly name: string;
+  readonly index: number;
+  readonly folder: string;
+  settings: ServerSettings;
+  disk: SmallDisk | null = null;
+  isPaused = false;
+  readonly #ctx: MachineContext;
+  #id: BoltId | undefined;
+  #clock = trueClock;
+  #running: Running | null = null;
+  #isEndWanted = false;
+  #started: Promise<void> = Promise.resolve();
+
+  constructor(name: string, index: number, settings: ServerSettings, ctx: MachineContext) {
+    this.name = name;
+    this.index = index;
+    this.folder = join(ctx.folder, "servers", name);
+    this.settings = settings;
+    this.#ctx = ctx;
+  }
+
+  get id(): BoltId {
+    return required(this.#id, "a server is used before it is installed");
+  }
+
+  get isUp(): boolean {
+    return this.#running !== null;
+  }
+
+  get apiUrl(): string {
+    const { host, api } = this.#ctx.site.address(this.index);
+    return `https://${host}:${api}`;
+  }
+
+  /** As this process finds it. */
+  get dataDir(): string {
+    return this.disk?.path ?? join(this.folder, "data");
+  }
+
+  /** Gives it its settings, keys and license. Steps may name its key before it ever starts. */
+  async install(license: Licenser): Promise<void> {
+    mkdirSync(this.dataDir, { recursive: true, mode: secretFolderMode });
+    const { bolts } = this.#ctx.scenario;
+    const own = bolts.each[this.name];
+    const terms = {
+      nodes: String(own?.nodes ?? bolts.nodes),
+      expires: durationText(own?.license_ends ?? bolts.license_ends),
+    };
+    await license(readConfig(this.#writeSettings()), terms);
+    this.#id = boltIdOf(openIdentity(this.dataDir, openMasterKey(this.dataDir).bytes, createEd25519()).key.publicKey);
+    markFresh(this.dataDir);
+    this.setClock({ jumpMs: (own?.clock ?? 0) / 1_000, ppm: own?.drift ?? 0 });
+  }
+
+  /** Gives it the keys of another server, and no database. */
+  installLike(original: RealServer): void {
+    mkdirSync(this.dataDir, { recursive: true, mode: secretFolderMode });
+    for (const part of ["bolt", "secrets", "tls", "license"]) copyFolder(original.dataDir, this.dataDir, part);
+    this.#id = original.id;
+  }
+
+  async moveToSmallDisk(): Promise<void> {
+    const disk = await SmallDisk.mount(this.dataDir);
+    const before = this.dataDir;
+    this.disk = disk;
+    cpSync(before, disk.path, { recursive: true });
+  }
+
+  /** Does nothing while it runs. */
+  async start(): Promise<void> {
+    if (this.isUp) return;
+    await this.#ctx.site.setPower(this.index, true);
+    const running = this.#ctx.programs.start({
+      ...{ program: "vigosrv", args: ["--config", this.#writeSettings()], logFile: join(this.folder, "vigosrv.log") },
+      environment: { [clockVariable]: JSON.stringify(this.#clock) },
+      enter: (line) => this.#enter(line),
+      onLog: (line) => this.#note(line),
+    });
+    [this.#running, this.#isEndWanted] = [running, false];
+    void running.ended.then((ended) => {
+      [this.#running, this.isPaused] = [null, false];
+      if (!this.#isEndWanted) reportEnd(this.#ctx, this.name, "vigosrv", ended);
+    });
+    this.#started = this.#untilItAnswers(running);
+    this.#ctx.schedule.begin(this.#started);
+  }
+
+  async crash(): Promise<void> {
+    this.#isEndWanted = true;
+    if (this.#running !== null) await kill(this.#running);
+  }
+
+  async cutPower(): Promise<void> {
+    await this.#ctx.site.setPower(this.index, false);
+    await this.crash();
+  }
+
+  /** `whileDown` may change its files. */
+  async restart(whileDown?: () => void): Promise<void> {
+    await this.crash();
+    whileDown?.();
+    await this.start();
+  }
+
+  stop(): void {
+    this.#isEndWanted = true;
+    this.#running?.child.kill("SIGTERM");
+  }
+
+  get isStopping(): boolean {
+    return this.isUp && this.#isEndWanted;
+  }
+
+  setPaused(isPaused: boolean): void {
+    this.isPaused = this.#running?.child.kill(isPaused ? "SIGSTOP" : "SIGCONT") === true && isPaused;
+  }
+
+  reload(): void {
+    this.#writeSettings();
+    this.#running?.child.kill("SIGHUP");
+  }
+
+  setClock(change: ClockChange): void {
+    this.#clock = changedClock(this.#clock, change, Date.now());
+    // A process that has just died gets the clock at its next start.
+    this.#running?.child.send(this.#clock, () => undefined);
+  }
+
+  /** Copies database and copies as they are at one moment. */
+  async keepImage(image: string): Promise<void> {
+    const wasPaused = this.isPaused;
+    this.setPaused(true);
+    await this.#ctx.schedule.pause(stopMs);
+    for (const part of ["db", "copies"]) copyFolder(this.dataDir, image, part);
+    this.setPaused(wasPaused);
+  }
+
+  /** Replaces a part of its disk by that of an image, or by nothing. */
+  putBack(part: DiskPart, image: string | null): void {
+    if (image === null) rmSync(join(this.dataDir, part), { recursive: true, force: true });
+    else copyFolder(image, this.dataDir, part);
+  }
+
+  /** Resolves once the process that was started last answers, or has ended. */
+  started(): Promise<void> {
+    return this.#started;
+  }
+
+  vigocli(args: readonly string[]): Promise<Ended> {
+    return this.#ctx.programs.start({
+      program: "vigocli",
+      args: ["--config", this.#configFile(), "--output", "json", "--quiet", ...args],
+      enter: (line) => this.#enter(line),
+      logFile: join(this.folder, "vigocli.log"),
+    }).ended;
+  }
+
+  /** Asks at its local socket, which no fault of the network touches. Null without an answer of that kind. */
+  async ask<Name extends VerbName, Kind extends AnswerJson["answer"]>(
+    verb: Name,
+    input: VerbInput<Name>,
+    kind: Kind,
+  ): Promise<Extract<AnswerJson, { answer: Kind }> | null> {
+    const answer = await this.#client().ask(verb, input).catch(unanswered);
+    return answer?.answer === kind ? (answer as Extract<AnswerJson, { answer: Kind }>) : null;
+  }
+
+  /** A plain page, such as /metrics; null without an answer. */
+  get(path: string): Promise<string | null> {
+    return this.#client().get(path).catch(unanswered);
+  }
+
+  #client(): AdminClient {
+    const otherwise = (): never => {
+      throw new ClientRefused({ code: "UNREACHABLE", message: "Nobody listens at the local socket." });
+    };
+    return new AdminClient({ socket: localSocketPath(this.dataDir), user: null, otherwise, timeoutMs: answerMs });
+  }
+
+  async #untilItAnswers(running: Running): Promise<void> {
+    while (this.#running === running && !this.isPaused) {
+      const readiness = await this.get("/readyz");
+      if (readiness !== null && !readiness.includes("first start")) return;
+      await this.#ctx.schedule.pause(100);
+    }
+  }
+
+  #enter(line: CommandLine): CommandLine {
+    return this.#ctx.site.onServer(this.index, this.disk?.enter(line) ?? line);
+  }
+
+  #note({ msg, detail }: LogLine): void {
+    if (msg !== undefined) this.#ctx.log("note", this.name, detail === undefined ? msg : `${msg}: ${detail}`);
+  }
+
+  #configFile(): string {
+    return join(this.folder, "server.yaml");
+  }
+
+  #writeSettings(): string {
+    const { scenario, site } = this.#ctx;
+    writeFileSync(this.#configFile(), serverYaml(scenario, this.settings, site.address(this.index)));
+    return this.#configFile();
+  }
+}
+
+function unanswered(caught: unknown): null {
+  if (caught instanceof ClientRefused) return null;
+  throw caught;
+}
+
+/** Makes `to` have the same folder `part` as `from`, or none. */
+export function copyFolder(from: string, to: string, part: string): void {
+  rmSync(join(to, part), { recursive: true, force: true });
+  if (!existsSync(join(from, part))) return;
+  mkdirSync(join(to, part), { recursive: true, mode: secretFolderMode });
+  cpSync(join(from, part), join(to, part), { recursive: true });
+}
