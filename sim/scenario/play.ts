@@ -46,6 +46,8 @@ export interface PlayOptions {
   readonly probeOf?: (run: ScenarioRun) => Probe;
   /** Called for each request that a bolt has taken. */
   readonly onRequest?: (bolt: string, request: AnyRequest, atUs: number) => void;
+  /** Called before each step and fault. */
+  readonly onEvent?: (event: ScenarioEvent, run: ScenarioRun) => void;
   /** Called with the simulated time, µs, after each check of the oracles. */
   readonly onCheck?: (atUs: number, run: ScenarioRun) => void;
 }
@@ -79,7 +81,7 @@ export function play(scenario: Scenario, options: PlayOptions): Verdict {
   const { world, checker } = run;
   run.healedUs = healedAt(scenario);
   const endUs = endOf(scenario);
-  for (const event of scenario.steps) world.at(event.at, () => applyEvent(run, event));
+  for (const event of scenario.steps) world.at(event.at, () => applyEvent(run, event, options));
   const expectations = new Expectations(scenario.expect, observe(run), (text) => checker.fail("expect", "", text));
   for (const { atUs, judge } of expectations.deadlines(run.healedUs)) world.at(atUs, judge);
   // A check compares every pair of bolts, so larger worlds are checked less often.
@@ -128,7 +130,7 @@ function verdictOf(run: ScenarioRun, options: PlayOptions, refusals: readonly Ru
 /** Runs a scenario to a moment, µs, without any checks. */
 export function playUntil(scenario: Scenario, options: PlayOptions, untilUs: number): ScenarioRun {
   const run = createRun(scenario, options);
-  for (const event of scenario.steps) run.world.at(event.at, () => applyEvent(run, event));
+  for (const event of scenario.steps) run.world.at(event.at, () => applyEvent(run, event, options));
   run.world.run(untilUs);
   return run;
 }
@@ -219,7 +221,8 @@ function configOf(scenario: Scenario, name: string, signatures: SignatureScheme)
   };
 }
 
-function applyEvent(run: ScenarioRun, event: ScenarioEvent): void {
+function applyEvent(run: ScenarioRun, event: ScenarioEvent, { onEvent }: PlayOptions): void {
+  onEvent?.(event, run);
   run.world.loop.probe?.onScenarioStep(run.scenario.steps.indexOf(event));
   run.log("do" in event ? "step" : "fault", "", eventText(event));
   if ("do" in event) applyStep(run, event);

@@ -9,6 +9,7 @@ import { runPageMax } from "../../../src/core/protocol/durable.ts";
 import type { InviteJson } from "../../../src/programs/admin-api/report-json.ts";
 import type { State } from "../../scenario/expectation-forms.ts";
 import { stateOf } from "../../scenario/expectations.ts";
+import type { Scenario } from "../../scenario/grammar.ts";
 import type { ObservedBolt, ObservedRun, Serving } from "../../scenario/observed.ts";
 import { policyText } from "../../scenario/publish.ts";
 import type { RealRun } from "./real-run.ts";
@@ -26,6 +27,13 @@ interface View {
   readonly runs: Map<string, number>;
   /** By the key of another bolt, how many of its envoys this one knows of. */
   readonly holds: Map<string, number>;
+}
+
+/** Whether something counts that a later look would miss. Looks cost the servers more than their own work does. */
+export function needsEveryLook({ expect, steps }: Scenario): boolean {
+  const passing = ["always", "never", "sometimes", "noted", "copy_of"];
+  const isPassing = expect.some((one) => passing.some((field) => field in one || field in stateOf(one)));
+  return isPassing || steps.some((step) => "fault" in step && step.fault === "pause");
 }
 
 export class RealObserver implements ObservedRun {

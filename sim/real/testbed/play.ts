@@ -10,7 +10,7 @@ import { refusalsOf, strictViolation } from "../../scenario/refusals.ts";
 import { SimRandom, randomStreams } from "../../world/sim-random.ts";
 import { performFault } from "./faults.ts";
 import { differences, factsOf } from "./final-state.ts";
-import { RealObserver } from "./observe.ts";
+import { RealObserver, needsEveryLook } from "./observe.ts";
 import { RealRun } from "./real-run.ts";
 import { stepIds } from "./rehearsal.ts";
 import type { Rehearsal } from "./rehearsal.ts";
@@ -82,11 +82,15 @@ class Referee {
     this.#plan();
     const moments = scenario.expect.flatMap((one) => ("at" in one ? one.at : []));
     const busyUntilUs = Math.max(endOf(scenario) - scenario.settle, ...moments);
+    const isWatched = needsEveryLook(scenario);
     let quiet = 0;
     for (const { atUs, isIdle } of this.#play.rehearsal.checks) {
       await schedule.advance(atUs - 1);
       if (isIdle) await schedule.finishWork(workMs);
-      await this.#look();
+      // A server frees its reserve when the disk is full.
+      for (const server of this.#run.fullDisks) server.disk?.fill();
+      if (atUs <= busyUntilUs && !isWatched) continue;
+      await this.#observer.look();
       this.#expectations.check();
       quiet = atUs > busyUntilUs && this.#isSettled() ? quiet + 1 : 0;
       if (quiet === quietChecks) return this.#expectations.finish();
@@ -102,7 +106,8 @@ class Referee {
     const { scenario, schedule } = run;
     const random = new SimRandom(this.#play.seed);
     for (const event of scenario.steps) {
-      schedule.at(event.at, () => {
+      schedule.at(event.at, async () => {
+        if (this.#play.rehearsal.idleBefore.has(event)) await schedule.finishWork(workMs);
         run.log("do" in event ? "step" : "fault", "", eventText(event));
         if ("do" in event) return schedule.begin(performStep(run, event));
         return performFault(run, event, (bound) => random.below(randomStreams.crash, 0xffff, bound));
@@ -115,14 +120,8 @@ class Referee {
   /** Looks until it holds, for the time of grace at most. */
   async #waitFor(holds: () => boolean): Promise<void> {
     const endMs = performance.now() + this.#play.graceMs;
-    for (await this.#look(); !holds() && performance.now() < endMs; await this.#look())
+    for (await this.#observer.look(); !holds() && performance.now() < endMs; await this.#observer.look())
       await this.#run.schedule.pause(lookAgainMs);
-  }
-
-  async #look(): Promise<void> {
-    // A server frees its reserve when the disk is full.
-    for (const server of this.#run.fullDisks) server.disk?.fill();
-    await this.#observer.look();
   }
 
   #isSettled(): boolean {

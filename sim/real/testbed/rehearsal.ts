@@ -1,5 +1,5 @@
 /** What the simulator tells a real run beforehand: when there is nothing left to wait for, and how it has to end. */
-import type { Scenario } from "../../scenario/grammar.ts";
+import type { Scenario, ScenarioEvent } from "../../scenario/grammar.ts";
 import { observe } from "../../scenario/observe.ts";
 import { play } from "../../scenario/play.ts";
 import type { ScenarioRun } from "../../scenario/scenario-run.ts";
@@ -9,6 +9,8 @@ import type { Facts } from "./final-state.ts";
 export interface Rehearsal {
   /** The moments at which expectations are checked. `isIdle`: all orders had their answer, and all agents too. */
   readonly checks: readonly { readonly atUs: number; readonly isIdle: boolean }[];
+  /** The steps and faults before which that was so. */
+  readonly idleBefore: ReadonlySet<ScenarioEvent>;
   readonly finalState: Facts;
 }
 
@@ -18,12 +20,14 @@ const seeds = 12;
 export function rehearse(scenario: Scenario, seed: number): Rehearsal {
   const checks: { atUs: number; isIdle: boolean }[] = [];
   const onCheck = (atUs: number, run: ScenarioRun): void => void checks.push({ atUs, isIdle: isIdle(run) });
+  const idleBefore = new Set<ScenarioEvent>();
+  const onEvent = (event: ScenarioEvent, run: ScenarioRun): void => void (isIdle(run) && idleBefore.add(event));
   const ends = Array.from({ length: seeds }, (_, at) => {
     const options = { seed: seed + at, inBytes: false, realCrypto: false, keepRecords: 0 };
-    const { run } = play(scenario, at === 0 ? { ...options, onCheck } : options);
+    const { run } = play(scenario, at === 0 ? { ...options, onCheck, onEvent } : options);
     return factsOf(observe(run), stepIds(scenario));
   });
-  return { checks, finalState: commonFacts(ends) };
+  return { checks, idleBefore, finalState: commonFacts(ends) };
 }
 
 export function stepIds({ steps }: Scenario): string[] {

@@ -1,0 +1,135 @@
+/** `vigosim real` itself: what it finds, what it refuses, and what it leaves behind. */
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { cpSync, existsSync, mkdirSync, readFileSync, readdirSync, symlinkSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import type { RunReport } from "../../sim/cli/report.ts";
+import { programs } from "../support/run-program.ts";
+import { tempFolder } from "../support/temp-folder.ts";
+
+const pair = `name: a pair
+settle: 6s
+bolts: {count: 2, tier1: 1s, checkin: 1s}
+steps:
+  - {at: 0s, do: found, on: b1}
+  - {at: 1s, do: admit, bolts: b2, by: b1}
+`;
+
+/** Starts it on one scenario; its temporary files go to `tmp`. */
+function start(scenario: string, args: readonly string[], vigosim: string = programs.vigosim) {
+  const folder = tempFolder();
+  const [file, tmp] = [join(folder, "scenario.yaml"), join(folder, "tmp")];
+  writeFileSync(file, scenario);
+  mkdirSync(tmp);
+  const env = { ...process.env, TMPDIR: tmp, VIGO_SERVER: "127.0.0.1:1" };
+  const child = spawn(process.execPath, [vigosim, "real", file, ...args], { env, cwd: folder });
+  onTestFinished(() => void child.kill());
+  let [out, err] = ["", ""];
+  child.stdout.on("data", (text) => (out += text));
+  child.stderr.on("data", (text) => (err += text));
+  const ended = once(child, "close").then(([code]) => ({ code, out, err }));
+  return { child, folder, tmp, ended };
+}
+
+function violationsIn(out: string): string[][] {
+  const { runs } = JSON.parse(out) as { runs: RunReport[] };
+  return runs.map(({ violations }) => violations.map(({ oracle, text }) => `${oracle}: ${text}`));
+}
+
+/** The vigosim of a copy of all built programs, in which one text is replaced. */
+function withBug(text: string, replacement: string): string {
+  const built = dirname(dirname(programs.vigosim));
+  const copy = tempFolder();
+  cpSync(built, join(copy, "run"), { recursive: true });
+  for (const name of ["node_modules", "package.json"]) symlinkSync(join(built, "..", "..", name), join(copy, name));
+  const shared = join(copy, "run", "shared");
+  const files = readdirSync(shared).map((name) => join(shared, name));
+  const [file = "", ...others] = files.filter((one) => readFileSync(one, "utf8").includes(text));
+  expect(others).toEqual([]);
+  writeFileSync(file, readFileSync(file, "utf8").replace(text, replacement));
+  return join(copy, "run", "sim", "main.js");
+}
+
+/** The ids of the processes whose command line has all these texts. */
+function processesWith(...texts: readonly string[]): number[] {
+  return readdirSync("/proc").flatMap((pid) => {
+    try {
+      const line = readFileSync(`/proc/${pid}/cmdline`, "utf8");
+      return /^\d+$/u.test(pid) && texts.every((text) => line.includes(text)) ? Number(pid) : [];
+    } catch {
+      return [];
+    }
+  });
+}
+
+const removal = `${pair}  - {at: 3s, do: remove, on: b1, bolt: b2}
+expect:
+  - {at: 2500ms, expect: {on: b1, multicast: works}}
+  - {finally: {bolt: b2, is: removed}}
+`;
+
+test("RW-1 RW-8 a scenario that passes is reported for both worlds in every form, and leaves nothing", async () => {
+  const { folder, tmp, ended } = start(removal, ["--grace", "5m", "--junit", "runs.xml", "--report", "runs.html"]);
+  const { code, out, err } = await ended;
+  expect([code, err, readdirSync(tmp)]).toEqual([0, "", []]);
+  expect(out).toMatch(/^pass {2}a pair .* simulated.*\npass {2}a pair .*real on loopback.*\n2 passed, 0 failed\n$/u);
+  expect(readFileSync(join(folder, "runs.xml"), "utf8")).toContain('name="seed 1 on loopback"');
+  expect(readFileSync(join(folder, "runs.html"), "utf8")).toMatch(/real on loopback[^]*remove: removed/u);
+});
+
+test("RW-3 a bug in the core fails in both worlds", async () => {
+  const vigosim = withBug("if (!isOlder && !recoveryRowCounts(", "if (!recoveryRowCounts(");
+  const { code, out } = await start(removal, ["--grace", "5s", "-o", "json"], vigosim).ended;
+  const failure = expect.arrayContaining([expect.stringContaining("does not hold at the end: bolt b2, is removed")]);
+  expect([code, violationsIn(out)]).toEqual([1, [failure, failure]]);
+});
+
+test("RW-3 RW-7 a bug in a carrier fails in the real world alone, whose logs are kept", async () => {
+  const vigosim = withBug("sender.send(bytes, port,", "sender.send(bytes.subarray(1), port,");
+  const { code, out } = await start(removal, ["--grace", "5s", "-o", "json"], vigosim).ended;
+  const failure = expect.arrayContaining(["expect: does not hold then: on b1, multicast works"]);
+  expect([code, violationsIn(out)]).toEqual([1, [[], failure]]);
+  const { runs } = JSON.parse(out) as { runs: RunReport[] };
+  expect(existsSync(join(runs[1]?.folder ?? "", "servers", "b1", "vigosrv.log"))).toBe(true);
+});
+
+test("RW-5 RW-6 a server that dies by itself is a violation, and so is the end that differs for it", async () => {
+  const { tmp, ended } = start(`${pair}  - {at: 5s, do: verify, on: b1}\n`, ["--grace", "0s", "-o", "json"]);
+  await expect.poll(() => processesWith(tmp, "server/main.js", "/b2/").length).toBe(1);
+  for (const pid of processesWith(tmp, "server/main.js", "/b2/")) process.kill(pid, "SIGKILL");
+  const [simulated, real] = violationsIn((await ended).out);
+  expect(simulated).toEqual([]);
+  expect(real?.[0]).toContain("bug: vigosrv ended by itself with SIGKILL");
+  expect(real).toContain("differs: the phase of b2: down; in the simulator: member");
+});
+
+test.each([
+  ["SIGINT", "netns"],
+  ["SIGKILL", "loopback"],
+] as const)("RW-7 after %s on %s no process is left, though one was paused", async (signal, on) => {
+  const faults = `  - {at: 2s, fault: disk-full, bolt: b1}
+  - {at: 2s, fault: pause, bolt: b2}
+  - {at: 20m, fault: heal}
+`;
+  const { child, tmp, ended } = start(pair + faults, ["--on", on]);
+  const isPaused = (pid: number): boolean => readFileSync(`/proc/${pid}/status`, "utf8").includes("T (stopped)");
+  await expect.poll(() => processesWith(tmp, "server/main.js").some(isPaused)).toBe(true);
+  child.kill(signal);
+  const { code } = await ended;
+  await expect.poll(() => processesWith(tmp)).toEqual([]);
+  expect(readFileSync("/proc/mounts", "utf8")).not.toContain(tmp);
+  if (signal === "SIGINT") expect([code, readdirSync(tmp)]).toEqual([130, []]);
+});
+
+test("RW-2 a file that cannot be played starts nothing; in a folder it is left out", async () => {
+  const { folder, tmp, ended } = start(`${pair}  - {at: 2s, fault: disk-fsync, bolt: b1}\n`, []);
+  expect(await ended).toEqual({ code: 2, out: "", err: expect.stringContaining(":7:21 SCENARIO_UNPLAYABLE") });
+  expect(readdirSync(tmp)).toEqual([]);
+  const { code, out, err } = await start(pair, [folder, "--check"]).ended;
+  expect([code, out, err]).toEqual([
+    0,
+    expect.stringMatching(/^\S+ can be played on loopback\n$/u),
+    expect.stringMatching(/^Left out: /u),
+  ]);
+});
