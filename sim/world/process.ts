@@ -14,7 +14,7 @@ import { toMs } from "../../src/core/kernel/time.ts";
 import { recoveryEveryMs, recoveryRestMs } from "../../src/adapters/store/recovery-pace.ts";
 import { Codec } from "../../src/core/driver/codec.ts";
 import { Driver } from "../../src/core/driver/driver.ts";
-import type { Observer } from "../../src/core/driver/driver.ts";
+import type { DriverParts, Observer } from "../../src/core/driver/driver.ts";
 import type { CarrierOutcome, FilePort, Ports, StorePort } from "../../src/core/driver/ports.ts";
 import type { Signer } from "../../src/core/wire/signatures.ts";
 import { noteTexts } from "../../src/core/rooms/context.ts";
@@ -127,7 +127,7 @@ export class SimProcess implements Endpoint {
   }
 
   /** Starts from the disk, as vigosrv does. */
-  start(): void {
+  start(driverOf: (parts: DriverParts) => Driver = (parts) => new Driver(parts)): void {
     if (this.#state.phase !== "down") return;
     const { loop, random, signatures } = this.#context;
     this.#epoch++;
@@ -142,7 +142,7 @@ export class SimProcess implements Endpoint {
       wallMs: this.clock.wallMs(loop.nowUs),
     };
     const bolt = Bolt.create(boot, this.#now());
-    const driver = new Driver({
+    const driver = driverOf({
       machine: bolt,
       ports: this.#ports(this.#epoch),
       signatures,

@@ -8,6 +8,7 @@ import { toMs } from "../../core/kernel/time.ts";
 import type { Signer, Verifier } from "../../core/wire/signatures.ts";
 import { encodeFrame } from "../../core/wire/frames.ts";
 import type { Frame } from "../../core/wire/frame.ts";
+import type { ServerConfig } from "../../adapters/config/server-config.ts";
 import type { Log } from "../../adapters/os/log.ts";
 import { Refused } from "../../adapters/os/refused.ts";
 import type { TlsMaterial } from "../../adapters/crypto/tls.ts";
@@ -20,16 +21,21 @@ import { MulticastGroup } from "../../../transports/udp-multicast/group.ts";
 import { hasInterface, interfaceAddress } from "../../../transports/udp-multicast/interface-address.ts";
 import { hostOf } from "./listening.ts";
 import type { DropLabel } from "./metrics.ts";
-import type { ServerContext } from "./server-context.ts";
 import { duplicateAdvice } from "../../adapters/terminal/duplicate-text.ts";
 import { PeerLinks } from "./peer-links.ts";
+
+/** What the network tells a driver. */
+export type Arrivals = Pick<
+  Driver,
+  "onDatagram" | "onLink" | "onMessage" | "onRequest" | "onForeign" | "onAgent" | "onVanished" | "onDuplicate"
+>;
 
 /** The network as the server sees it. */
 export interface Net {
   readonly port: NetPort;
   readonly grpcPort: number;
   /** Sends all that arrives to this driver. */
-  attach(driver: Driver): void;
+  attach(driver: Arrivals): void;
   /** Datagrams dropped before they were decoded, by reason. */
   drops(): ReadonlyMap<DropLabel, number>;
   agents(): AgentsStats;
@@ -40,7 +46,10 @@ export interface Net {
 }
 
 export interface NetOptions {
-  readonly ctx: ServerContext;
+  readonly ctx: {
+    readonly config: Pick<ServerConfig, "mode" | "spannerId" | "grpcListen" | "multicast">;
+    readonly tls: TlsMaterial;
+  };
   readonly self: Signer;
   readonly verifier: Verifier;
   readonly log: Log;
@@ -51,7 +60,7 @@ export interface NetOptions {
 /** Opens the sockets of a bolt. Throws `Refused` PORT_IN_USE or INTERFACE_UNKNOWN. */
 export async function openNet({ ctx, self, verifier, log, connectionsMax }: NetOptions): Promise<Net> {
   const { config, tls } = ctx;
-  let driver: Driver | null = null;
+  let driver: Arrivals | null = null;
   const links = new PeerLinks();
   const group = openGroup(ctx, log, (bytes, source) => driver?.onDatagram({ bytes }, source));
   const opening = Peers.open({
@@ -102,7 +111,7 @@ export async function openNet({ ctx, self, verifier, log, connectionsMax }: NetO
 function agentsOn(
   grpc: GrpcPort,
   { self, verifier, log }: Pick<NetOptions, "self" | "verifier" | "log">,
-  driver: () => Driver | null,
+  driver: () => Arrivals | null,
 ): Agents {
   const next = `if one machine is a copy of the other, ${duplicateAdvice}`;
   return new Agents(grpc, {
@@ -137,7 +146,7 @@ function dropsOf(group: MulticastGroup | null): ReadonlyMap<DropLabel, number> {
 }
 
 function openGroup(
-  { config }: ServerContext,
+  { config }: NetOptions["ctx"],
   log: Log,
   onDatagram: (bytes: Uint8Array, source: string) => void,
 ): MulticastGroup | null {
