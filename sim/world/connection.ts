@@ -9,7 +9,11 @@ import { required } from "../../src/core/kernel/assert.ts";
 import { micros } from "../../src/core/kernel/time.ts";
 import type { Micros } from "../../src/core/kernel/time.ts";
 import type { Packet, Received } from "../../src/core/driver/codec.ts";
+import { packet as packetOf } from "../../src/core/driver/codec.ts";
+import { frameBytesMax } from "../../src/core/wire/frame.ts";
 import type { Frame } from "../../src/core/wire/frame.ts";
+import { encodeFrame } from "../../src/core/wire/frames.ts";
+import { busyRefusal, servedCallsMax } from "../../src/core/wire/stream-refusals.ts";
 import type { CarrierOutcome } from "../../src/core/driver/ports.ts";
 import type { Loop } from "../loop/loop.ts";
 import { randomStreams } from "./sim-random.ts";
@@ -25,6 +29,7 @@ export const keepaliveUs = 3_000_000;
 const retransmitUs = 200_000;
 const retransmitsMax = 5;
 const blockedMax = 4_096;
+const busyReply = packetOf(busyRefusal, encodeFrame);
 
 /** The network under all connections. */
 export interface NetworkContext {
@@ -50,6 +55,8 @@ export interface End {
   /** The arrival of the last message sent to this end, µs. */
   lastArrivalUs: number;
   readonly blocked: Message[];
+  /** The calls that its process has not answered, and until when their caller waits, µs. */
+  readonly served: Map<number, number>;
 }
 
 interface OpenCall {
@@ -86,8 +93,13 @@ export class Connection {
     return this.ends[this.sideOf(index) === 0 ? 1 : 0].endpoint;
   }
 
+  /** False for a frame that is too large. One that is passed by reference has no size. */
+  carries(packet: Pick<Packet<Frame>, "bytes">): boolean {
+    return !this.#network.inBytes || packet.bytes().length <= frameBytesMax;
+  }
+
   send(from: number, packet: Packet<Frame>): void {
-    this.#send(this.sideOf(from), { type: "say", packet });
+    if (this.carries(packet)) this.#send(this.sideOf(from), { type: "say", packet });
   }
 
   call(from: number, packet: Packet<Frame>, timeout: Micros, done: (outcome: CarrierOutcome) => void): void {
@@ -156,11 +168,15 @@ export class Connection {
     refuse: (frame: Received<Frame>) => Packet<Frame> | null,
   ): void {
     const arrival = this.#arrival(message.packet);
-    const refusal = this.ends[side].isAnnounced ? null : refuse(arrival);
+    const { endpoint, isAnnounced, served } = this.ends[side];
+    const refusal = this.#isBusy(side) ? busyReply : isAnnounced ? null : refuse(arrival);
     if (refusal !== null) return this.#send(side, { type: "reply", id: message.id, packet: refusal });
-    this.ends[side].endpoint.run((driver) => {
+    served.set(message.id, this.#network.loop.nowUs + message.timeout);
+    endpoint.run((driver) => {
       driver.onRequest({ type: "bolt", bolt: from }, arrival, message.timeout, (reply) => {
-        this.ends[side].endpoint.beforeAnswer();
+        endpoint.beforeAnswer();
+        served.delete(message.id);
+        if (!this.carries(reply)) return;
         this.#send(side, {
           type: "reply",
           id: message.id,
@@ -168,6 +184,13 @@ export class Connection {
         });
       });
     });
+  }
+
+  #isBusy(side: 0 | 1): boolean {
+    const { served } = this.ends[side];
+    if (served.size < servedCallsMax) return false;
+    for (const [id, untilUs] of served) if (untilUs < this.#network.loop.nowUs) served.delete(id);
+    return served.size >= servedCallsMax;
   }
 
   #arrival(packet: Packet<Frame>): Received<Frame> {
@@ -221,7 +244,15 @@ export class Connection {
 }
 
 function endOf(endpoint: Endpoint): End {
-  return { endpoint, epoch: endpoint.epoch(), isUp: true, isAnnounced: false, lastArrivalUs: 0, blocked: [] };
+  return {
+    endpoint,
+    epoch: endpoint.epoch(),
+    isUp: true,
+    isAnnounced: false,
+    lastArrivalUs: 0,
+    blocked: [],
+    served: new Map(),
+  };
 }
 
 /** Timeout of connection attempts, µs. */

@@ -83,7 +83,7 @@ export class Streams {
     done: (outcome: CarrierOutcome) => void,
   ): void {
     const connection = this.#current(from, to);
-    if (connection !== undefined) return connection.call(from.index, packet, timeout, done);
+    if (connection?.carries(packet) === true) return connection.call(from.index, packet, timeout, done);
     const { loop } = this.#network;
     loop.probe?.network?.onNoStream(from.index, to, packet);
     const epoch = from.epoch();

@@ -17,7 +17,8 @@ import type { Keyring } from "../../src/core/bolt/machine.ts";
 import type { AdminAnswer, AdminRequest } from "../../src/core/protocol/admin.ts";
 import type { BoltConfig, Note } from "../../src/core/rooms/context.ts";
 import type { Signer } from "../../src/core/wire/signatures.ts";
-import { encodeFrame } from "../../src/core/wire/frames.ts";
+import { encodeFrame, isPresenting } from "../../src/core/wire/frames.ts";
+import { strangerRefusal } from "../../src/core/wire/stream-refusals.ts";
 import { Loop } from "../loop/loop.ts";
 import { SimRandom, randomStreams } from "./sim-random.ts";
 import type { Delivery } from "./connection.ts";
@@ -257,14 +258,13 @@ export class SimWorld {
   #directory(): Directory {
     return {
       byAddress: (address) => this.#byAddress(address),
-      refuseStranger: (frame) => (this.#isPresenting(frame) ? null : strangerRefusal),
+      refuseStranger: (frame) => (this.#isPresenting(frame) ? null : strangerReply),
       packRow: rowPacket,
     };
   }
 
   #isPresenting(arrival: Received<Frame>): boolean {
-    // Encoded frames pass, because the bolt itself checks them.
-    if (!("message" in arrival)) return true;
+    if (!("message" in arrival)) return isPresenting(arrival.bytes);
     return arrival.message.type === "request" && arrival.message.request.type === "present-ancestry";
   }
 
@@ -321,17 +321,7 @@ export function pinOf(name: string): string {
   return sha256Hex(encodeUtf8(`certificate of ${name}`));
 }
 
-const strangerRefusal: Packet<Frame> = packet<Frame>(
-  {
-    type: "reply",
-    reply: {
-      type: "refused",
-      refusal: { code: "NOT_A_MEMBER", message: "This key is not on the member list of the bolt that was asked." },
-      row: null,
-    },
-  },
-  encodeFrame,
-);
+const strangerReply = packet(strangerRefusal, encodeFrame);
 
 function rowPacket(keyring: Keyring, bolt: BoltId): Packet<Frame> | null {
   const row = keyring.departed.get(bolt);

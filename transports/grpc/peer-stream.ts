@@ -13,6 +13,7 @@ import { frameBytesMax } from "../../src/core/wire/frame.ts";
 import { isPresenting } from "../../src/core/wire/frames.ts";
 import type { Carried, PeerMessage, Refusal } from "../../src/core/wire/gen/spanner_pb.ts";
 import { CarriedSchema, PeerMessageSchema } from "../../src/core/wire/gen/spanner_pb.ts";
+import { servedCallsMax } from "../../src/core/wire/stream-refusals.ts";
 import { Calls, failSoon } from "./calls.ts";
 import { Outbox } from "./outbox.ts";
 import type { OutboxLimits } from "./outbox.ts";
@@ -50,8 +51,6 @@ export interface StreamOptions {
 
 /** Our calls that may be under way on one stream. */
 const askedMax = 1_024;
-/** Calls of the peer that may be, until their replies are handed over: so many fit the outbox. */
-const servedMax = 64;
 /** Bytes that a stranger may send in all. */
 const strangerBytesMax = 32 * 1_024 * 1_024;
 const timeoutMsMax = 300_000;
@@ -161,8 +160,9 @@ export class PeerStream implements Reader {
   }
 
   #serve({ call, frame, patienceMs }: Carried): void {
+    // A call counts until its reply is handed over: so many replies fit the outbox.
     const underWay = this.#calls.servedCount + this.#outbox.repliesWaiting;
-    if (underWay >= servedMax) return this.#refuse(call, this.#options.busyReply);
+    if (underWay >= servedCallsMax) return this.#refuse(call, this.#options.busyReply);
     if (this.isStranger && !isPresenting(frame)) return this.#refuse(call, this.#options.strangerReply);
     const timeout = clampTimeout(patienceMs);
     if (!this.#calls.serve(call, this.#options.nowMs() + timeout))

@@ -3,6 +3,7 @@ import type { BoltId } from "../../src/core/kernel/id.ts";
 import type { SignedRow } from "../../src/core/roster/row.ts";
 import { encodeFrame } from "../../src/core/wire/frames.ts";
 import type { Signer, Verifier } from "../../src/core/wire/signatures.ts";
+import { busyRefusal, strangerRefusal } from "../../src/core/wire/stream-refusals.ts";
 import type { OutboxLimits } from "./outbox.ts";
 import type { StreamEvents } from "./peer-stream.ts";
 import type { ServerTls } from "./port.ts";
@@ -63,14 +64,5 @@ export const timesDefault: PeerTimes = {
   firstWait: 200,
   longestWait: 15_000,
 };
-/** Both pass by themselves: a bolt that was just admitted is no stranger as soon as the row has got there (EN-5). */
-export const strangerReply = refusalFrame(
-  "NOT_A_MEMBER",
-  "This key is not on the member list of the bolt that was asked.",
-);
-export const busyReply = refusalFrame("PEER_BUSY", "Too many calls are under way on this stream.");
-
-function refusalFrame(code: string, message: string): Uint8Array {
-  const refusal = { code, message, retryAfterS: 2 };
-  return encodeFrame({ type: "reply", reply: { type: "refused", refusal, row: null } });
-}
+export const strangerReply = encodeFrame(strangerRefusal);
+export const busyReply = encodeFrame(busyRefusal);

@@ -1,0 +1,16 @@
+/** What a stream between bolts refuses by itself, before any machine sees the call; real and simulated ones alike. */
+import type { Frame } from "./frame.ts";
+
+/** Calls of the peer that may be under way on one stream. */
+export const servedCallsMax = 64;
+
+/** Both pass by themselves: a bolt that was just admitted is no stranger as soon as the row has got there (EN-5). */
+export const strangerRefusal: Frame = refusalFrame(
+  "NOT_A_MEMBER",
+  "This key is not on the member list of the bolt that was asked.",
+);
+export const busyRefusal: Frame = refusalFrame("PEER_BUSY", "Too many calls are under way on this stream.");
+
+function refusalFrame(code: string, message: string): Frame {
+  return { type: "reply", reply: { type: "refused", refusal: { code, message, retryAfterS: 2 }, row: null } };
+}
