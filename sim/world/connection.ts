@@ -79,6 +79,7 @@ export class Connection {
   readonly #network: NetworkContext;
   readonly #calls = new Map<number, OpenCall>();
   #nextCall = 1;
+  #noticed: ((side: 0 | 1) => void) | null = null;
 
   constructor(network: NetworkContext, dialler: Endpoint, acceptor: Endpoint) {
     this.#network = network;
@@ -146,6 +147,7 @@ export class Connection {
   close(by: 0 | 1 | null, noticed: (side: 0 | 1) => void): void {
     if (!this.isOpen) return;
     this.isOpen = false;
+    this.#noticed = noticed;
     const { loop, conditions, random } = this.#network;
     for (const side of [0, 1] as const) {
       const { endpoint } = this.ends[side];
@@ -154,11 +156,20 @@ export class Connection {
       const onWayUs =
         link.minUs + random.below(randomStreams.delay, other * boltsMax + endpoint.index, link.spanUs + 1);
       const delayUs = by === null || by === side ? 0 : link.cutsStreams ? keepaliveUs : onWayUs;
-      loop.schedule(loop.nowUs + delayUs, events.stream, endpoint.index, other, () => {
-        this.#endCallsOf(side);
-        noticed(side);
-      });
+      loop.schedule(loop.nowUs + delayUs, events.stream, endpoint.index, other, () => this.#notice(side));
     }
+  }
+
+  /** An end of a closed stream notices now, if it has not yet. */
+  noticeNow(index: number): void {
+    const { loop } = this.#network;
+    loop.schedule(loop.nowUs, events.stream, index, this.peerOf(index).index, () => this.#notice(this.sideOf(index)));
+  }
+
+  #notice(side: 0 | 1): void {
+    if (!this.ends[side].isUp) return;
+    this.#endCallsOf(side);
+    this.#noticed?.(side);
   }
 
   #deliverRequest(

@@ -186,8 +186,8 @@ export class Streams {
       return false;
     }
     if (links.current.get(peer)?.isOpen === true && theirs.current.get(dialler.id)?.isOpen === true) return true;
-    this.#replace(links, peer);
-    this.#replace(theirs, dialler.id);
+    this.#replace(dialler, links.current.get(peer));
+    this.#replace(acceptor, theirs.current.get(dialler.id));
     const connection = new Connection(this.#network, dialler, acceptor);
     this.#open.add(connection);
     links.current.set(peer, connection);
@@ -200,9 +200,9 @@ export class Streams {
   }
 
   /** Closes an old stream to the same key that only one side still considers open. */
-  #replace(links: PeerLinks, peer: BoltId): void {
-    const old = links.current.get(peer);
-    if (old !== undefined) this.#close(old, null, "replaced");
+  #replace(endpoint: Endpoint, old: Connection | undefined): void {
+    if (old?.isOpen === true) this.#close(old, null, "replaced");
+    else old?.noticeNow(endpoint.index);
   }
 
   #announce(connection: Connection, endpoint: Endpoint, why: string): void {
@@ -224,10 +224,8 @@ export class Streams {
       end.isUp = false;
       const links = this.#links.get(endpoint.index);
       if (links === undefined || end.epoch !== endpoint.epoch()) return;
-      const isCurrent = links.current.get(peer) === connection;
-      if (isCurrent) links.current.delete(peer);
-      if (end.isAnnounced && (isCurrent || why === "replaced"))
-        endpoint.run((driver) => driver.onLink(peer, false, why));
+      if (links.current.get(peer) === connection) links.current.delete(peer);
+      if (end.isAnnounced) endpoint.run((driver) => driver.onLink(peer, false, why));
       if (links.peers.has(peer)) this.#dialSoon(endpoint, peer, firstWaitUs);
     });
   }
