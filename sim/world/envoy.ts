@@ -304,9 +304,9 @@ export class SimEnvoy implements AgentPorts {
     const held = request.type === "check-in" ? request.held : null;
     const open: OpenRequest = { id: ++this.#requestId, lateUs: loop.nowUs + timeout, held };
     let target: SimProcess | undefined;
-    for (const address of endpoint.addresses) target ??= this.#context.byAddress(address);
+    for (const address of endpoint.addresses) if (target?.isUp() !== true) target = this.#context.byAddress(address);
     if (target === undefined || !target.isUp()) return this.#unreachable(open);
-    if (endpoint.tlsPin !== "" && endpoint.tlsPin !== target.config.tlsPin) {
+    if (endpoint.tlsPin !== target.config.tlsPin) {
       return this.#later(1_000, () => this.#answer(open, { ok: false, why: "wrong-identity" }));
     }
     const delayUs = agentDelayUs(this.#context, this.site, target.index);
