@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest";
 import type { RowId } from "../../../src/core/kernel/id.ts";
 import type { Frame } from "../../../src/core/wire/frame.ts";
 import { removal } from "../../support/peer-ends.ts";
-import { CarriedBolt, ended, entry, linkedPair, numbered } from "./carried-bolt.ts";
+import { CarriedBolt, brief, ended, entry, linkedPair, numbered } from "./carried-bolt.ts";
 import type { World } from "./world.ts";
 
 const notSent = { why: "unreachable", perhapsDone: false };
@@ -25,14 +25,17 @@ export function linksContract(newWorld: () => World): void {
 
     test("RW-31 a peer that starts later is linked, and a keyring with the same peers changes nothing", async () => {
       const world = newWorld();
-      const [a, host] = [await CarriedBolt.start(world), await world.addHost()];
-      a.follow([host.address]);
+      const [[a, other], host] = [await linkedPair(world), await world.addHost()];
+      const peers = [other.host.address, host.address];
+      a.follow(peers);
+      // Time for a first attempt to fail.
+      await ended(world, a.call(other, numbered(1), brief));
       const b = await CarriedBolt.start(world, host);
       b.follow([a.withoutAddress]);
       await a.sees(b, "up");
-      a.follow([host.address]);
+      a.follow(peers);
       await a.roundTrip(b);
-      expect(a.links).toEqual([{ peer: b.id, isUp: true }]);
+      expect(a.links).toEqual([other, b].map(({ id }) => ({ peer: id, isUp: true })));
     });
 
     test("RW-32 when a peer dies, open calls end before the link does, and it is dialled until it is back", async () => {
