@@ -42,7 +42,7 @@ export function callsContract(newWorld: () => World): void {
       expect(calls.flat()).toHaveLength(3);
     });
 
-    test("RW-39 a call without an answer is late and perhaps done; the link stays, a later answer is dropped", async () => {
+    test("RW-39 a call without an answer is late and perhaps done, and a later answer is dropped", async () => {
       const world = newWorld();
       const [a, b] = await linkedPair(world);
       const outcomes = await ended(world, a.call(b, numbered(1), brief));

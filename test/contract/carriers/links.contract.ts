@@ -38,7 +38,7 @@ export function linksContract(newWorld: () => World): void {
       expect(a.links).toEqual([other, b].map(({ id }) => ({ peer: id, isUp: true })));
     });
 
-    test("RW-32 when a peer dies, open calls end before the link does, and it is dialled until it is back", async () => {
+    test("RW-32 when a peer dies, open calls end before the link does; the next process is linked", async () => {
       const world = newWorld();
       const [a, b] = await linkedPair(world);
       const open = a.call(b, numbered(1));
