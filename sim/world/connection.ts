@@ -9,7 +9,11 @@ import { required } from "../../src/core/kernel/assert.ts";
 import { micros } from "../../src/core/kernel/time.ts";
 import type { Micros } from "../../src/core/kernel/time.ts";
 import type { Packet, Received } from "../../src/core/driver/codec.ts";
+import { packet as packetOf } from "../../src/core/driver/codec.ts";
+import { frameBytesMax } from "../../src/core/wire/frame.ts";
 import type { Frame } from "../../src/core/wire/frame.ts";
+import { encodeFrame } from "../../src/core/wire/frames.ts";
+import { busyRefusal, servedCallsMax } from "../../src/core/wire/stream-refusals.ts";
 import type { CarrierOutcome } from "../../src/core/driver/ports.ts";
 import type { Loop } from "../loop/loop.ts";
 import { randomStreams } from "./sim-random.ts";
@@ -25,6 +29,7 @@ export const keepaliveUs = 3_000_000;
 const retransmitUs = 200_000;
 const retransmitsMax = 5;
 const blockedMax = 4_096;
+const busyReply = packetOf(busyRefusal, encodeFrame);
 
 /** The network under all connections. */
 export interface NetworkContext {
@@ -50,6 +55,8 @@ export interface End {
   /** The arrival of the last message sent to this end, µs. */
   lastArrivalUs: number;
   readonly blocked: Message[];
+  /** The calls that its process has not answered, and until when their caller waits, µs. */
+  readonly served: Map<number, number>;
 }
 
 interface OpenCall {
@@ -72,6 +79,7 @@ export class Connection {
   readonly #network: NetworkContext;
   readonly #calls = new Map<number, OpenCall>();
   #nextCall = 1;
+  #noticed: ((side: 0 | 1) => void) | null = null;
 
   constructor(network: NetworkContext, dialler: Endpoint, acceptor: Endpoint) {
     this.#network = network;
@@ -86,8 +94,13 @@ export class Connection {
     return this.ends[this.sideOf(index) === 0 ? 1 : 0].endpoint;
   }
 
+  /** False for a frame that is too large. One that is passed by reference has no size. */
+  carries(packet: Pick<Packet<Frame>, "bytes">): boolean {
+    return !this.#network.inBytes || packet.bytes().length <= frameBytesMax;
+  }
+
   send(from: number, packet: Packet<Frame>): void {
-    this.#send(this.sideOf(from), { type: "say", packet });
+    if (this.carries(packet)) this.#send(this.sideOf(from), { type: "say", packet });
   }
 
   call(from: number, packet: Packet<Frame>, timeout: Micros, done: (outcome: CarrierOutcome) => void): void {
@@ -134,6 +147,7 @@ export class Connection {
   close(by: 0 | 1 | null, noticed: (side: 0 | 1) => void): void {
     if (!this.isOpen) return;
     this.isOpen = false;
+    this.#noticed = noticed;
     const { loop, conditions, random } = this.#network;
     for (const side of [0, 1] as const) {
       const { endpoint } = this.ends[side];
@@ -142,11 +156,20 @@ export class Connection {
       const onWayUs =
         link.minUs + random.below(randomStreams.delay, other * boltsMax + endpoint.index, link.spanUs + 1);
       const delayUs = by === null || by === side ? 0 : link.cutsStreams ? keepaliveUs : onWayUs;
-      loop.schedule(loop.nowUs + delayUs, events.stream, endpoint.index, other, () => {
-        this.#endCallsOf(side);
-        noticed(side);
-      });
+      loop.schedule(loop.nowUs + delayUs, events.stream, endpoint.index, other, () => this.#notice(side));
     }
+  }
+
+  /** An end of a closed stream notices now, if it has not yet. */
+  noticeNow(index: number): void {
+    const { loop } = this.#network;
+    loop.schedule(loop.nowUs, events.stream, index, this.peerOf(index).index, () => this.#notice(this.sideOf(index)));
+  }
+
+  #notice(side: 0 | 1): void {
+    if (!this.ends[side].isUp) return;
+    this.#endCallsOf(side);
+    this.#noticed?.(side);
   }
 
   #deliverRequest(
@@ -156,11 +179,15 @@ export class Connection {
     refuse: (frame: Received<Frame>) => Packet<Frame> | null,
   ): void {
     const arrival = this.#arrival(message.packet);
-    const refusal = this.ends[side].isAnnounced ? null : refuse(arrival);
+    const { endpoint, isAnnounced, served } = this.ends[side];
+    const refusal = this.#isBusy(side) ? busyReply : isAnnounced ? null : refuse(arrival);
     if (refusal !== null) return this.#send(side, { type: "reply", id: message.id, packet: refusal });
-    this.ends[side].endpoint.run((driver) => {
+    served.set(message.id, this.#network.loop.nowUs + message.timeout);
+    endpoint.run((driver) => {
       driver.onRequest({ type: "bolt", bolt: from }, arrival, message.timeout, (reply) => {
-        this.ends[side].endpoint.beforeAnswer();
+        endpoint.beforeAnswer();
+        served.delete(message.id);
+        if (!this.carries(reply)) return;
         this.#send(side, {
           type: "reply",
           id: message.id,
@@ -168,6 +195,13 @@ export class Connection {
         });
       });
     });
+  }
+
+  #isBusy(side: 0 | 1): boolean {
+    const { served } = this.ends[side];
+    if (served.size < servedCallsMax) return false;
+    for (const [id, untilUs] of served) if (untilUs < this.#network.loop.nowUs) served.delete(id);
+    return served.size >= servedCallsMax;
   }
 
   #arrival(packet: Packet<Frame>): Received<Frame> {
@@ -221,7 +255,15 @@ export class Connection {
 }
 
 function endOf(endpoint: Endpoint): End {
-  return { endpoint, epoch: endpoint.epoch(), isUp: true, isAnnounced: false, lastArrivalUs: 0, blocked: [] };
+  return {
+    endpoint,
+    epoch: endpoint.epoch(),
+    isUp: true,
+    isAnnounced: false,
+    lastArrivalUs: 0,
+    blocked: [],
+    served: new Map(),
+  };
 }
 
 /** Timeout of connection attempts, µs. */
