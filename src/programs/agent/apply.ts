@@ -239,8 +239,10 @@ class ApplyRun {
   }
 
   async #isAsWanted(id: string, resource: Resource): Promise<boolean> {
+    // A package has changed whatever dpkg has left to do (RS-88).
+    const isOwed = resource.kind !== "package" && this.#refreshes.has(id);
     try {
-      return (await checkResource(resource, this.#ctx, this.#refreshes.has(id))).type === "ok";
+      return (await checkResource(resource, this.#ctx, isOwed)).type === "ok";
     } catch (caught) {
       this.#failed(resource, caught);
       return false;

@@ -88,6 +88,11 @@ export class Apt {
     return status !== undefined && namesIn(join(dirname(status), "updates")).some((name) => /^\d+$/u.test(name));
   }
 
+  /** The packages that are half done. */
+  async unfinished(): Promise<readonly string[]> {
+    return (await this.#states()).filter(({ state }) => /^(?:half-|unpacked)/u.test(state)).map(({ name }) => name);
+  }
+
   /**
    * Finishes what dpkg was interrupted in, of whatever package, because apt refuses all work before. Returns whether
    * there was anything to do. What cannot be finished is left to apt, which names it if it is in the way.

@@ -37,6 +37,13 @@ interface Instance extends InstalledPackage {
   readonly serves: string;
 }
 
+/** A change that was made. */
+interface AppliedChange {
+  readonly plan: PackagePlan;
+  /** Other packages, which dpkg could finish neither before the change nor with it. */
+  readonly stuck: readonly string[];
+}
+
 /** `isOwed`: a change of it was begun, and no run has seen its end. */
 export async function checkPackage(
   resource: PackageResource,
@@ -94,8 +101,7 @@ async function checkVirtual(
     apply: async () => {
       await apt.fetchLists();
       if (!(await apt.offers(resource.name))) return requireFetched(resource.name, ctx);
-      const plan = await applyChange(changeOf(resource, current), null, ctx);
-      summary = ["installed", ...otherRemovals(plan)].join("; ");
+      summary = summaryOf("installed", await applyChange(changeOf(resource, current), null, ctx));
     },
     finalSummary: () => summary,
   };
@@ -107,15 +113,15 @@ async function checkVersion(
   ctx: ResourceContext,
 ): Promise<CheckResult> {
   const { name, ensure, version, hold } = resource;
-  const isWanted = current.state === "installed" && (version === null || version === current.version);
-  if (ensure === "absent" ? current.state === "absent" : isWanted) return ok;
+  if (isAsWanted(resource, current)) return ok;
   requireRoot(name);
   const change = changeOf(resource, current);
   // Only the plan passes over holds: the change lifts that of its own package, and no other.
   const lifted = hold !== undefined && current.isHeld ? ["--allow-change-held-packages"] : [];
   const foreseen = await foresee({ ...change, options: [...change.options, ...lifted] }, current, ctx);
   const summary = ensure === "absent" ? `removed, it was ${current.version}` : arrowTo(version ?? "installed", current);
-  let plan = foreseen instanceof Refused ? null : foreseen;
+  const plan = foreseen instanceof Refused ? null : foreseen;
+  let finalSummary = summary;
   return {
     type: "differs",
     summary,
@@ -129,11 +135,21 @@ async function checkVersion(
       return otherRemovals(foreseen).join("\n");
     },
     apply: async () => {
-      plan = await applyChange(change, plan, ctx);
+      finalSummary = summaryOf(summary, await applyChange(change, plan, ctx));
       if (current.state === "broken") await requireWhole(resource, ctx);
     },
-    finalSummary: () => [summary, ...otherRemovals(plan)].join("; "),
+    finalSummary: () => finalSummary,
   };
+}
+
+function isAsWanted({ ensure, version }: PackageResource, current: InstalledPackage): boolean {
+  if (ensure === "absent") return current.state === "absent";
+  return current.state === "installed" && (version === null || version === current.version);
+}
+
+function summaryOf(summary: string, { plan, stuck }: AppliedChange): string {
+  const remarks = stuck.length === 0 ? [] : [`dpkg cannot finish ${stuck.join(", ")}`];
+  return [summary, ...otherRemovals(plan), ...remarks].join("; ");
 }
 
 /** Apt says of a package with half of its files that it is the newest version already. */
@@ -230,17 +246,19 @@ async function foresee(
 }
 
 /**
- * Makes the change and returns its plan. The lists of packages are fetched, at most once in a run, when a source has
+ * Makes the change. The lists of packages are fetched, at most once in a run, when a source has
  * none yet, the package is in none, or apt fails in a way that outdated ones explain (RS-34).
  */
 async function applyChange(
   change: PackageChange,
   foreseen: PackagePlan | null,
   ctx: ResourceContext,
-): Promise<PackagePlan> {
+): Promise<AppliedChange> {
   const { resource } = change;
   const isInstall = resource.ensure === "present";
-  let plan = (await ctx.apt.finishOldWork()) ? null : foreseen;
+  const hadOldWork = await ctx.apt.finishOldWork();
+  const stuckBefore = hadOldWork ? await ctx.apt.unfinished() : [];
+  let plan = hadOldWork ? null : foreseen;
   const fetchAgain = async (): Promise<boolean> => {
     if (!isInstall || !(await ctx.apt.fetchLists())) return false;
     await requireOffered(resource, ctx);
@@ -260,9 +278,15 @@ async function applyChange(
     result = await applyPlan(change, plan, ctx);
   }
   requireAsPlanned(change, result);
+  if (stuckBefore.length > 0 && result.type === "exit" && result.code !== 0) {
+    // Apt tries those again with every change, and ends with their failure (RS-87).
+    const stuck = await ctx.apt.unfinished();
+    const isTheirs = stuck.length > 0 && stuck.every((name) => stuckBefore.includes(name));
+    if (isTheirs && isAsWanted(resource, await installed(resource, ctx))) return { plan, stuck };
+  }
   const message = isFetchFailure(result) ? "A source of packages did not deliver it" : "apt-get did not do it";
   requireSuccess(result, "PACKAGE_FAILED", message, resource.name, nextStep(result));
-  return plan;
+  return { plan, stuck: [] };
 }
 
 function applyPlan(change: PackageChange, plan: PackagePlan, ctx: ResourceContext): Promise<ProgramResult> {

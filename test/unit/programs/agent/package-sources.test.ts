@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import type { PackageResource } from "../../../../src/core/policy/resource.ts";
 import { Refused } from "../../../../src/adapters/os/refused.ts";
 import { Apt } from "../../../../src/programs/agent/resources/apt.ts";
-import { a } from "../../../support/apply-catalog.ts";
+import { a, refreshesInMemory, resultsIn } from "../../../support/apply-catalog.ts";
 import { AptMachine, foreignArchitecture, hasApt, nativeArchitecture } from "../../../support/apt-machine.ts";
 
 const wanted = (name: string): PackageResource => a("package", { name });
@@ -161,4 +161,37 @@ test.skipIf(!hasApt)("RS-80 a provider will do for a virtual package, and not fo
     expect((await machine.apply([wanted(name)]))[0]).toMatch(told);
     expect(await machine.apply([wanted(name)])).toEqual(["ok"]);
   }
+});
+
+test.skipIf(!hasApt)(
+  "RS-87 a package that dpkg cannot finish fails itself and what needs it, and no other",
+  async () => {
+    const machine = new AptMachine({ "bad 1.0": "", "tool 1.0": "", "shop 1.0": "Depends: bad" });
+    machine.unpack("bad 1.0");
+    writeFileSync(machine.path("var/lib/dpkg/info/bad.postinst"), "#!/bin/sh\nexit 1\n", { mode: 0o755 });
+    const failed: unknown = expect.stringMatching(/^failed: PACKAGE_FAILED/u);
+    expect(await machine.apply([wanted("tool"), wanted("bad")])).toEqual([
+      "changed: installed; dpkg cannot finish bad",
+      failed,
+    ]);
+    expect(await machine.apply([a("package", { name: "tool", ensure: "absent" }), wanted("shop")])).toEqual([
+      "changed: removed, it was 1.0; dpkg cannot finish bad",
+      failed,
+    ]);
+  },
+);
+
+test.skipIf(!hasApt)("RS-88 what a package notifies is refreshed though apt fails after it has come", async () => {
+  const machine = new AptMachine(
+    { "tool 1.0": "" },
+    'DPkg::Post-Invoke { "touch $DPKG_ADMINDIR/updates/0001; false"; };',
+  );
+  const restart = a("command", { name: "restart", run: "true", refreshOnly: true });
+  const [{ run }, refreshes] = [machine, refreshesInMemory()];
+  const catalog = [a("package", { name: "tool", notify: ["command restart"] }), restart];
+  const first = await resultsIn(null, catalog, { run, refreshes });
+  expect([first[0], machine.installed()]).toEqual(["failed PACKAGE_FAILED", "tool 1.0"]);
+  machine.dpkg("--configure", "-a");
+  const second = await resultsIn(null, catalog, { run, refreshes });
+  expect([first[1], second[1]].filter((result) => result === "changed")).toHaveLength(1);
 });
