@@ -53,7 +53,7 @@ export async function requireNoSlip(
     );
     // A broken file may be mended line by line.
     if (slip === undefined || (await slipsIn(path, check, ctx)).length > 0) return;
-    const said = slip.replace(candidate, path);
+    const said = slip.replace(candidate, () => path);
     const message = `${check.command[0]} does not accept the new file, so the old one stays: ${said}`;
     throw new Refused({ code: "CHECK_FAILED", message, value: `${check.command.join(" ")} %s` });
   } finally {

@@ -22,7 +22,8 @@ export async function requireAccepted(
 ): Promise<void> {
   const candidate = ctx.tree.within(path, (at) => writeCandidate(at, content, rights));
   try {
-    const result = await runInFolder(check.replaceAll("%s", quoted(candidate)), { cwd: null, timeoutS }, ctx, false);
+    const command = check.replaceAll("%s", () => quoted(candidate));
+    const result = await runInFolder(command, { cwd: null, timeoutS }, ctx, false);
     requireSuccess(result, "CHECK_FAILED", "Its check does not accept the new file, so the old one stays", path);
   } finally {
     ctx.tree.within(path, removeCandidate);

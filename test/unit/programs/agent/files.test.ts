@@ -57,6 +57,16 @@ test("RS-28 a file with a check replaces the old one only when the command accep
   expect(await resultsIn(root, [named("false %s", "good")])).toEqual(["ok"]);
 });
 
+test.each(["pay$$", "a$&b", "a$`b", "a$'b"])(
+  "RS-89 a check gets the path of the new file in the folder %s",
+  async (name) => {
+    const root = tempFolder();
+    mkdirSync(join(root, name));
+    const file = a("file", { path: `/${name}/app.conf`, content: "good", check: "grep -q good %s" });
+    expect(await resultsIn(root, [file])).toEqual(["changed"]);
+  },
+);
+
 test("RS-28 RS-4 a dry run says who has to accept the file, and asks nobody", async () => {
   const root = tempFolder();
   const check = `touch ${join(root, "asked")}; test -e %s`;
