@@ -7,8 +7,8 @@
 import { readdirSync } from "node:fs";
 import type { UserResource } from "../../../core/policy/resource.ts";
 import { changeBy, inTurn } from "./account-tools.ts";
-import { shadowOf } from "./accounts.ts";
-import type { User } from "./accounts.ts";
+import { isLeftInShadow, shadowOf } from "./accounts.ts";
+import type { AccountKind, User } from "./accounts.ts";
 import { ok } from "./context.ts";
 import type { CheckResult, ResourceContext } from "./context.ts";
 import { setFolderRights } from "./entry.ts";
@@ -38,12 +38,31 @@ export function checkGroupRest(name: string, ctx: ResourceContext): CheckResult 
   return changeBy({ tool: "groupmod", options: ["--password=!"], name }, "added to /etc/gshadow", ctx);
 }
 
-/** The groups that still name a user who is gone: the next one of that name would be in them. */
+/** What is left of a user who is gone: a password, and groups that the next one of that name would be in. */
 export function checkRemovalRest(user: string, ctx: ResourceContext): CheckResult {
+  // A group of that name stays: nothing tells any more whether it was the user's own.
+  const options = ["--no-user-group", "--no-create-home", "--shell=/usr/sbin/nologin"];
+  if (isLeftInShadow("user", user)) return removalAnew("user", user, options, ctx);
   const groups = ctx.accounts.localGroups().filter(({ members }) => members.includes(user));
   return inTurn(
     groups.map(({ name }) => changeBy({ tool: "gpasswd", options: [`--delete=${user}`], name }, `leaves ${name}`, ctx)),
   );
+}
+
+export function checkGroupRemovalRest(name: string, ctx: ResourceContext): CheckResult {
+  return isLeftInShadow("group", name) ? removalAnew("group", name, [], ctx) : ok;
+}
+
+/** No tool takes one line out of a shadow file, so the account is made, locked, and removed whole (RS-90). */
+function removalAnew(kind: AccountKind, name: string, options: readonly string[], ctx: ResourceContext): CheckResult {
+  const summary = `finished an interrupted ${kind}del`;
+  const added = changeBy({ tool: `${kind}add`, options: ["--system", "--password=!", ...options], name }, summary, ctx);
+  const removed = changeBy({ tool: `${kind}del`, options: [], name }, summary, ctx);
+  const apply = async (): Promise<void> => {
+    await added.apply();
+    await removed.apply();
+  };
+  return { ...removed, apply };
 }
 
 export function passwordChange(

@@ -146,6 +146,12 @@ export function shadowOf(kind: AccountKind, name: string): string | null | undef
   return shadow === "" ? undefined : (fieldIn(shadow) ?? null);
 }
 
+/** Whether the shadow file has a line of an account that is gone from its table. */
+export function isLeftInShadow(kind: AccountKind, name: string): boolean {
+  const isIn = (path: string): boolean => `\n${textOf(path)}`.includes(`\n${name}:`);
+  return isIn(files[kind].shadow) && !isIn(files[kind].path);
+}
+
 function isNumber(name: string): boolean {
   return /^\d{1,10}$/.test(name) && Number(name) <= numberMax;
 }

@@ -2,18 +2,17 @@
 import { escapeUnsafe } from "../../../core/kernel/text.ts";
 import type { GroupResource } from "../../../core/policy/resource.ts";
 import { numberOptions } from "./account-numbers.ts";
-import { checkGroupRest } from "./account-repair.ts";
+import { checkGroupRemovalRest, checkGroupRest } from "./account-repair.ts";
 import { changeBy, conflict, requireManageable, requireNumber } from "./account-tools.ts";
 import { comingNumber } from "./accounts.ts";
 import type { Group } from "./accounts.ts";
-import { ok } from "./context.ts";
 import type { CheckResult, ResourceContext } from "./context.ts";
 
 export async function checkGroup(resource: GroupResource, ctx: ResourceContext): Promise<CheckResult> {
   const { name, gid, system } = resource;
   requireManageable(name, ctx);
   const current = await ctx.accounts.group(name);
-  if (resource.ensure === "absent") return current === null ? ok : removal(current, ctx);
+  if (resource.ensure === "absent") return current === null ? checkGroupRemovalRest(name, ctx) : removal(current, ctx);
   await requireNumber(resource, { wanted: gid, current: current?.gid }, ctx);
   if (current !== null) return checkGroupRest(name, ctx);
   const options = [

@@ -123,6 +123,21 @@ test.skipIf(!canMount || !hasStrace)("RS-81 an account is finished, wherever its
   ]);
 });
 
+test.skipIf(!canMount)("RS-90 of an account whose removal was cut off no password, membership or range stays", () => {
+  const gone = [a("user", { name: "vt-gone", ensure: "absent" }), a("group", { name: "vt-team", ensure: "absent" })];
+  play([
+    ["groupadd vt-team; useradd -p hash -G adm vt-gone", ""],
+    ["sed -i /^vt-gone:/d /etc/passwd; sed -i /^vt-team:/d /etc/group", ""],
+    [gone, "changed,changed"],
+    [
+      "cd /etc; grep -s -e vt-gone -e vt-team passwd shadow group gshadow subuid subgid | cut -d: -f1",
+      "group\ngshadow",
+    ],
+    ["grep -c ^vt-gone: /etc/group", "1"],
+    [gone, "ok,ok"],
+  ]);
+});
+
 test.skipIf(!canMount)("RS-82 locks that a crash has left are removed, and one that may be held is not", () => {
   play([
     ["cd /etc; : > group.lock; printf x > shadow.lock; printf 1 > passwd.lock", ""],
