@@ -183,7 +183,7 @@ class LivePage {
     const nowMs = performance.now();
     const waitingBytes = this.#socket.bufferedAmount;
     if (sent === answer || waitingBytes > (sent === null ? liveLimits.waitingBytes : 0)) return;
-    if (nowMs < question.restUntilMs) return;
+    if (nowMs < question.restUntilMs || (sent !== null && answer.changeSince(sent) === "null")) return;
     const news = sent === null ? `"answer":${answer.text()}` : `"change":${answer.changeSince(sent)}`;
     question.sent = answer;
     this.#socket.send(`{"of":${of},"ageMs":${Math.round(nowMs - answer.atMs)},${news}}`);

@@ -242,6 +242,20 @@ test("AM-20 a page that takes nothing for a while is brought up to date in one s
   expect(status.rows).toBeGreaterThan(3);
 });
 
+test("AM-20 a page is told nothing of a change that was undone before its turn came", async () => {
+  // The long text makes it rest for three seconds.
+  const long = "x".repeat(3 * liveLimits.bytesPerS);
+  const whys = ["first", long, "undone", long, long, long];
+  const server = await serveWeb(() => ({
+    type: "status",
+    status: { ...statusReport(), bolts: [], phaseWhy: whys.shift() ?? "last" },
+  }));
+  const page = await open(server, { cookie: await signedIn(server) });
+  page.send({ follow: 1, address: "/spanner/status" });
+  await expect.poll(() => JSON.stringify(page.news)).toContain('"last"');
+  expect(heldOf(page, 1)).toMatchObject({ status: { phaseWhy: "last" } });
+});
+
 test("AC-2 AC-5 JO-3 T44 a page is not told the answer of another role; its socket ends with its token", async () => {
   const server = await serveWeb();
   const cookie = await signedIn(server, tokenFor(server, "viewer"));
