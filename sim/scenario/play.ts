@@ -26,7 +26,7 @@ import { segmentRules, segmentsOf } from "./link-faults.ts";
 import { boltNames, patternsOf } from "./load.ts";
 import { observe } from "./observe.ts";
 import { peersOf } from "./pairs.ts";
-import { refusalsOf, strictViolation } from "./refusals.ts";
+import { refusalsOf, strictViolations } from "./refusals.ts";
 import type { RunRefusal } from "./refusals.ts";
 import { ScenarioRun } from "./scenario-run.ts";
 
@@ -100,8 +100,8 @@ export function play(scenario: Scenario, options: PlayOptions): Verdict {
   world.run(endUs);
   expectations.finish();
   const refusals = refusalsOf(run, endUs);
-  const unexpected = options.isStrict === true ? strictViolation(refusals) : null;
-  if (unexpected !== null) checker.fail("strict", "", unexpected);
+  if (options.isStrict === true)
+    for (const text of strictViolations(scenario, refusals)) checker.fail("strict", "", text);
   const healthy = healthyBolts(run);
   for (const pair of run.pairs) pair.finish(healthy, scenario.settle);
   checker.finish(healthy, run.pending(), scenario.settle);

@@ -1,6 +1,8 @@
 /** What was refused in a run, and which of it no expectation asks for: a run in which nothing worked proves nothing. */
+import { endOf } from "./bounds.ts";
 import type { Expectation } from "./expectation-forms.ts";
 import { stateOf } from "./expectations.ts";
+import type { Scenario } from "./grammar.ts";
 import type { RefusedOrder, ScenarioRun } from "./scenario-run.ts";
 
 export interface RunRefusal {
@@ -38,10 +40,14 @@ export function refusalsOf(run: RefusingRun, endUs: number): readonly RunRefusal
   return refusals;
 }
 
-/** What `--strict` has against a run; null for nothing. */
-export function strictViolation(refusals: readonly RunRefusal[]): string | null {
-  const unexpected = refusals.filter(({ isExpected }) => !isExpected).length;
-  return unexpected === 0 ? null : `refusals that no expectation asks for: ${unexpected}`;
+/** What `--strict` has against a run. */
+export function strictViolations(scenario: Scenario, refusals: readonly RunRefusal[]): string[] {
+  const counts = {
+    "refusals that no expectation asks for": refusals.filter(({ isExpected }) => !isExpected).length,
+    "expectations after the end of the run": scenario.expect.filter((one) => "at" in one && one.at > endOf(scenario))
+      .length,
+  };
+  return Object.entries(counts).flatMap(([what, count]) => (count === 0 ? [] : `${what}: ${count}`));
 }
 
 function asksFor(expectation: Expectation, { bolt, order, code, step }: RefusedOrder): boolean {

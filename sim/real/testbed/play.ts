@@ -6,7 +6,7 @@ import { eventText } from "../../scenario/event-text.ts";
 import { Expectations } from "../../scenario/expectations.ts";
 import type { Scenario } from "../../scenario/grammar.ts";
 import type { Verdict } from "../../scenario/play.ts";
-import { refusalsOf, strictViolation } from "../../scenario/refusals.ts";
+import { refusalsOf, strictViolations } from "../../scenario/refusals.ts";
 import { SimRandom, randomStreams } from "../../world/sim-random.ts";
 import { performFault } from "./faults.ts";
 import { differences, factsOf } from "./final-state.ts";
@@ -136,8 +136,7 @@ class Referee {
 function verdictOf(run: RealRun, { seed, isStrict }: RealPlay): RealVerdict {
   const { scenario, schedule } = run;
   const refusals = refusalsOf(run, schedule.nowUs);
-  const unexpected = isStrict ? strictViolation(refusals) : null;
-  if (unexpected !== null) run.fail("strict", "", unexpected);
+  if (isStrict) for (const text of strictViolations(scenario, refusals)) run.fail("strict", "", text);
   const [violations, logEntries] = [run.violations.list(), run.eventLog.entries()];
   return {
     ...{ scenario: scenario.name, seed, ok: violations.length === 0, violations, refusals, logEntries },

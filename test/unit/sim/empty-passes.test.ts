@@ -31,6 +31,12 @@ test("SM-27 a run that passes tells what was refused, and fails by it when stric
   expect(playLines(story, { isStrict: true }).violations).toMatchObject([{ oracle: "strict" }]);
 });
 
+test("SM-27 an expectation that is never checked fails a strict run", () => {
+  const story = [...two, "expect: [{at: 9h, expect: {that: all rosters equal}}]"];
+  const texts = [{}, { isStrict: true }].map((mode) => playLines(story, mode).violations.map(({ text }) => text));
+  expect(texts).toEqual([[], ["expectations after the end of the run: 1"]]);
+});
+
 test("SM-27 refusals that are expected are not told", () => {
   const code = playLines(refused).run.envoys.get("db.b1.example.com")?.refusal;
   const expected = [
