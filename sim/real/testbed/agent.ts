@@ -6,7 +6,7 @@ import { StateDir } from "../../../src/programs/agent/state-dir.ts";
 import { resourceIds } from "../../scenario/publish.ts";
 import type { MachineContext } from "./machine-context.ts";
 import { reportEnd } from "./machine-context.ts";
-import { kill } from "./programs.ts";
+import { kill, pause } from "./programs.ts";
 import type { LogLine, Running } from "./programs.ts";
 import { copyFolder } from "./server.ts";
 
@@ -81,11 +81,10 @@ export class RealAgent {
   }
 
   async keepImage(image: string): Promise<void> {
-    const child = this.#running?.child;
-    child?.kill("SIGSTOP");
+    const resume = this.#running && pause(this.#running);
     await this.#ctx.schedule.pause(20);
     copyFolder(this.root, image, stateFolder);
-    child?.kill("SIGCONT");
+    resume?.();
   }
 
   putBack(image: string): void {

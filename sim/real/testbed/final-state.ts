@@ -6,7 +6,11 @@ import { servedBy } from "../../scenario/state-check.ts";
 export type Facts = ReadonlyMap<string, string>;
 
 export function factsOf(run: ObservedRun, answered: readonly string[]): Facts {
-  const facts = new Map(run.bolts().flatMap((bolt) => boltFacts(run, bolt)));
+  // Phases first: only the first differences are told, and the others mostly follow from these.
+  const facts = new Map(
+    run.bolts().map((bolt) => [`the phase of ${bolt.name}`, bolt.status()?.phase ?? "down"] as [string, string]),
+  );
+  for (const [about, value] of run.bolts().flatMap((bolt) => memberFacts(run, bolt))) facts.set(about, value);
   for (const hostname of run.hostnames()) {
     facts.set(`the bolt that serves ${hostname}`, servedBy(run, hostname));
     facts.set(`the status of ${hostname}`, run.servings(hostname)[0]?.health()?.status ?? "unknown");
@@ -15,17 +19,15 @@ export function factsOf(run: ObservedRun, answered: readonly string[]): Facts {
   return facts;
 }
 
-function boltFacts(run: ObservedRun, bolt: ObservedBolt): (readonly [string, string])[] {
+function memberFacts(run: ObservedRun, bolt: ObservedBolt): (readonly [string, string])[] {
   const { name } = bolt;
   const status = bolt.status();
-  const phase = [`the phase of ${name}`, status?.phase ?? "down"] as const;
-  if (status?.phase !== "member") return [phase];
+  if (status?.phase !== "member") return [];
   const alike = run
     .bolts()
     .filter((other) => other.status()?.phase === "member" && other.status()?.digest === status.digest);
   const others = status.bolts.filter(({ id }) => id !== status.self);
   return [
-    phase,
     [`the members on ${name}`, listed(bolt.members().map((member) => member.name))],
     [`the bolts with the roster of ${name}`, listed(alike.map((other) => other.name))],
     [`the policy of ${name}`, bolt.policyText()],

@@ -90,6 +90,17 @@ export async function kill({ child, ended }: Running): Promise<void> {
   await ended;
 }
 
+/** Stops a process; the result lets it go on. So does the end of the testbed, which a stopped one would not notice. */
+export function pause({ child, ended }: Running): () => void {
+  const guard = spawn("/bin/sh", ["-c", 'read -r _; kill -CONT "$0"', String(child.pid)], { detached: true });
+  child.kill("SIGSTOP");
+  void ended.then(() => guard.kill());
+  return () => {
+    guard.kill();
+    child.kill("SIGCONT");
+  };
+}
+
 /** Null for what is no JSON. */
 export function jsonIn<Value>(text: string): Value | null {
   try {

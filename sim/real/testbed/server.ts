@@ -18,7 +18,7 @@ import { readConfig } from "../../../src/programs/trial/trial.ts";
 import type { Licenser } from "../../../src/programs/trial/trial.ts";
 import type { MachineContext } from "./machine-context.ts";
 import { reportEnd } from "./machine-context.ts";
-import { kill } from "./programs.ts";
+import { kill, pause } from "./programs.ts";
 import type { CommandLine, Ended, LogLine, Running } from "./programs.ts";
 import { serverYaml } from "./server-settings.ts";
 import type { ServerSettings } from "./server-settings.ts";
@@ -39,11 +39,11 @@ export class RealServer {
   readonly folder: string;
   settings: ServerSettings;
   disk: SmallDisk | null = null;
-  isPaused = false;
   readonly #ctx: MachineContext;
   #id: BoltId | undefined;
   #clock = trueClock;
   #running: Running | null = null;
+  #resume: (() => void) | null = null;
   #isEndWanted = false;
   #started: Promise<void> = Promise.resolve();
 
@@ -114,7 +114,7 @@ export class RealServer {
     });
     [this.#running, this.#isEndWanted] = [running, false];
     void running.ended.then((ended) => {
-      [this.#running, this.isPaused] = [null, false];
+      [this.#running, this.#resume] = [null, null];
       if (!this.#isEndWanted) reportEnd(this.#ctx, this.name, "vigosrv", ended);
     });
     this.#started = this.#untilItAnswers(running);
@@ -147,8 +147,14 @@ export class RealServer {
     return this.isUp && this.#isEndWanted;
   }
 
+  get isPaused(): boolean {
+    return this.#resume !== null;
+  }
+
   setPaused(isPaused: boolean): void {
-    this.isPaused = this.#running?.child.kill(isPaused ? "SIGSTOP" : "SIGCONT") === true && isPaused;
+    if (isPaused === this.isPaused || this.#running === null) return;
+    this.#resume?.();
+    this.#resume = isPaused ? pause(this.#running) : null;
   }
 
   reload(): void {
