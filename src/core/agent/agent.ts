@@ -66,6 +66,8 @@ export class Agent implements AgentMachine {
   #hasTried = false;
   /** Then the first request without a reply is enough to ask that one (SB-31). */
   #hasStandby = false;
+  /** Until its owner first serves it, it asks all fallback bolts in a row (EV-19). */
+  #isInHurry: boolean;
   #failures = 0;
   #redirects = 0;
   /** The number of the push in the last reply, to be acknowledged; 0 without one. */
@@ -78,6 +80,7 @@ export class Agent implements AgentMachine {
   constructor(boot: AgentBoot, now: Micros) {
     this.#boot = boot;
     this.#mayBeEnrolled = !boot.isNew;
+    this.#isInHurry = boot.isOnce;
     this.#random = new Random({ seed: boot.seed, counter: 0 });
     this.#interval = boot.interval ?? intervalDefault;
     this.#spreadMs = boot.spreadMs ?? toMs(this.#interval);
@@ -240,7 +243,7 @@ export class Agent implements AgentMachine {
     return this.#onFailure(now);
   }
 
-  /** No reply. Once the owner counts as gone, a fallback bolt is asked at once; with `--once` all of them are. */
+  /** No reply. Once the owner counts as gone, a fallback bolt is asked at once; in a hurry all of them are. */
   #onFailure(now: Micros): readonly AgentEffect[] {
     if (this.#isEarly(now) && this.#hasTried && !this.#hasStandby) {
       // The failure of an additional request proves nothing, unless it is the first since the start.
@@ -251,7 +254,7 @@ export class Agent implements AgentMachine {
     const wasOwner = !(this.#contact.phase === "requesting" && this.#contact.isFallback);
     if (this.#enrollment.phase === "unenrolled") return this.#retryLater(now);
     const { saved } = this.#enrollment;
-    if (!wasOwner) return this.#boot.isOnce ? this.#tryFallback(saved, now) : this.#retryLater(now);
+    if (!wasOwner) return this.#isInHurry ? this.#tryFallback(saved, now) : this.#retryLater(now);
     this.#endpoints.markUnreachable();
     this.#usualCheckIn = null;
     return this.#tryFallback(saved, now);
@@ -260,8 +263,8 @@ export class Agent implements AgentMachine {
   /** Unless its owner may be back any moment. */
   #tryFallback(saved: SavedEnrollment, now: Micros): readonly AgentEffect[] {
     if (this.#hasStandby && this.#failures === 1) this.#endpoints.rewind();
-    const isGone = this.#boot.isOnce || this.#hasStandby || this.#failures >= failuresMax;
-    const other = isGone && !saved.isRemoved ? this.#endpoints.nextFallback(saved, this.#boot.isOnce) : undefined;
+    const isGone = this.#isInHurry || this.#hasStandby || this.#failures >= failuresMax;
+    const other = isGone && !saved.isRemoved ? this.#endpoints.nextFallback(saved, this.#isInHurry) : undefined;
     return other === undefined ? this.#retryLater(now) : this.#checkIn(saved, other, true);
   }
 
@@ -291,14 +294,13 @@ export class Agent implements AgentMachine {
     }
   }
 
-  /** A fallback bolt may know where the owner is, or that an operator took the envoy out. `--once` tries the next. */
+  /** A fallback bolt may know where the owner is, or that an operator took the envoy out. A hurry tries the next. */
   #onFallbackRefusal(reply: Rejected, saved: SavedEnrollment, now: Micros): readonly AgentEffect[] {
-    const { isOnce } = this.#boot;
     if (reply.refusal.code === envoyTakenOut) return this.#onOwnerRefusal(reply, saved, now);
     if (reply.type !== "wait" || !this.#endpoints.learn(saved, reply.ownerAt))
-      return isOnce ? this.#tryFallback(saved, now) : this.#waitAfter(reply, now);
+      return this.#isInHurry ? this.#tryFallback(saved, now) : this.#waitAfter(reply, now);
     this.#usualCheckIn = null;
-    return isOnce ? this.#checkIn(saved, this.#endpoints.owner(saved), false) : this.#retryLater(now);
+    return this.#isInHurry ? this.#checkIn(saved, this.#endpoints.owner(saved), false) : this.#retryLater(now);
   }
 
   #onOwnerRefusal(reply: Rejected, saved: SavedEnrollment, now: Micros): readonly AgentEffect[] {
@@ -324,6 +326,7 @@ export class Agent implements AgentMachine {
     this.#failures = 0;
     this.#redirects = 0;
     this.#isServed = true;
+    this.#isInHurry = false;
     this.#interval = ofMs(reply.nextMs);
     this.#spreadMs = reply.spreadMs;
     this.#hasStandby = reply.hasStandby === true;

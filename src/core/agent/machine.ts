@@ -70,7 +70,7 @@ export interface AgentBoot {
   readonly work: SavedWork | null;
   /** How many runs in a row, up to this start, the agent ended in the midst of; see `apply`. */
   readonly unfinished: number;
-  /** Started with `--once`: checks in at once instead of at a random moment. */
+  /** Started with `--once`, or never served: checks in at once instead of at a random moment. */
   readonly isOnce: boolean;
   /** The check-in interval in its owner's last reply before this start; null when it was never served. */
   readonly interval: Micros | null;

@@ -3,9 +3,11 @@ import { expect, test } from "vitest";
 import type { AgentReply, CheckIn } from "../../../../../src/core/fleet-model/agent.ts";
 import { firstPlacement } from "../../../../../src/core/fleet-model/placement.ts";
 import { required } from "../../../../../src/core/kernel/assert.ts";
+import { toMs } from "../../../../../src/core/kernel/time.ts";
 import type { PeerSettings } from "../../../../../src/core/protocol/pair.ts";
 import { noPeers } from "../../../../../src/core/protocol/pair.ts";
 import type { BoltConfig } from "../../../../../src/core/rooms/context.ts";
+import { ownerElsewhere } from "../../../../../src/core/rooms/envoys/refusals.ts";
 import { signAdoptionRequest } from "../../../../../src/core/wire/statements.ts";
 import * as agents from "../../../../support/agent-bench.ts";
 import { checkIn, checkInOf, hostOf } from "../../../../support/bench-agents.ts";
@@ -122,6 +124,23 @@ test("SB-31 an agent that loses a bolt with a standby asks that one at the first
     bench.end(agents.lost);
     expect(bench.sent.at(-1)?.adoption?.adopter).toBe(agents.west);
     bench.end(agents.lost);
+  }
+});
+
+test("EV-19 SB-31 an agent that began in a hurry waits as long as the standby says, and goes back to its bolt", () => {
+  const saved = agents.savedAt(firstPlacement(agents.east));
+  const bench = new agents.AgentBench({ saved, isOnce: true });
+  const wait = { type: "wait", retryMs: 10_000, refusal: ownerElsewhere("east") } as const;
+  bench.next();
+  bench.answer({ ...agents.same, nextMs: 300_000, hasStandby: true });
+  bench.agent.onDisconnected();
+  for (let round = 0; round < 3; round++) {
+    const [sent, since] = [bench.sent.length, bench.clock];
+    expect(bench.next().door.bolt).toBe(agents.east);
+    if (round > 0) expect(toMs(bench.clock) - toMs(since)).toBeLessThanOrEqual(11_001);
+    bench.end(agents.lost);
+    bench.answer(wait);
+    expect(bench.sent.length).toBe(sent + 2);
   }
 });
 
