@@ -31,6 +31,20 @@ test("SB-31 SB-18 with default times a real agent is served within a minute of a
   expect(performance.now() - cutMs).toBeLessThan(60_000);
 });
 
+test("EV-19 SB-31 an agent that never restarted asks the standby calmly, and finds its primary again", async () => {
+  const pair = await Pair.start();
+  const { primary } = pair;
+  const agent = new TrialAgent("web.example.com");
+  await agent.enrollHere(await tokenOf(primary, agent.hostname), patienceMs);
+  agent.start();
+  await until("it knows the standby", async () => (await statusOf(primary)).pair?.informed === 1);
+  await pair.kill(primary);
+  await agent.waitForLog("OWNER_ELSEWHERE", 3);
+  expect(agent.logCount("no answer")).toBeGreaterThanOrEqual(3);
+  await pair.fleet.start("one");
+  await until("it is connected", async () => (await metricOf(primary, "vigo_agent_streams")) === 1);
+});
+
 test("SB-32 a fleet is switched over and back, and a lost primary replaced, with no word of spanners", async () => {
   const pair = await Pair.start({ agents: 3, sync: "one" });
   const { primary, standby } = pair;
