@@ -147,10 +147,10 @@ function standalonePhase(standing: Standing, members: number): Standing {
   };
 }
 
-/** Compares fleets, which only a turn may do, and only while a bolt is dead. */
+/** Compares fleets, which only a turn may do, and only while a fenced bolt is away (SB-41). */
 function withAdopted(status: StatusReport, world: World): StatusReport {
   const dead = status.bolts.flatMap(({ id, marks }) =>
-    marks.includes("fenced") && marks.includes("stale") ? [id] : [],
+    marks.includes("fenced") && (marks.includes("stale") || marks.includes("link down")) ? [id] : [],
   );
   if (dead.length === 0) return status;
   const fleets = new Map(status.bolts.map(({ id }) => [id, world.fleetOf(id) ?? FleetTree.empty]));

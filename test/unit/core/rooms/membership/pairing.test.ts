@@ -99,6 +99,22 @@ test("SB-15 SB-31 a third bolt has an agent come back soon, then sends it to the
   expect(plead(c, request)).toMatchObject(placedAt(c));
 });
 
+test("SB-41 a promoted standby counts the machines that have come, before its primary is stale", () => {
+  const { bench, a, b } = three();
+  const request = checkInOf(a, "web");
+  for (const name of ["web", "db"]) checkIn(a, name);
+  bench.run(120_000);
+  cutOff(bench, a);
+  b.execute(promote);
+  const placed = plead(b, request);
+  checkIn(b, "web", {
+    held: required(placed.type === "placed" ? placed : null, "no place").assignment.message.placement,
+  });
+  bench.run(2_000);
+  expect(b.status().bolts.find(({ id }) => id === a.id)?.marks).not.toContain("stale");
+  expect(b.execute({ type: "status" })).toMatchObject({ status: { adopted: { [a.id]: 1 } } });
+});
+
 test("SB-18 whichever bolt is the standby comes first, also for an agent with the list of another", () => {
   const { bench, a, c } = three();
   c.execute(reload(["c-*"], standingBy("a")));
