@@ -47,6 +47,10 @@ test.each([
   ["OPERATING", 3_500],
   ["SCENARIOS", 1_800],
   ["TROUBLESHOOTING", 1_500],
+  ["INSTALL", 600],
+  ["BACKUP", 600],
+  ["STANDBY", 600],
+  ["UPGRADING", 600],
 ])("TI-26 %s has at most %i words", (name, budget) => {
   expect(textOf(`docs/${name}.md`).match(/\S*\w\S*/gu)?.length).toBeLessThanOrEqual(budget);
 });
