@@ -82,7 +82,10 @@ export class Intake {
   ownStored(signed: readonly Signed[]): void {
     const rows = signed.filter((item) => item.type === "row").map(({ row }) => row);
     const profiles = signed.filter((item) => item.type === "profile").map(({ profile }) => profile);
+    // A standby may have passed these on before the bolt heard `stored`. What builds on them is not on disk yet.
+    const followers = rows.flatMap(({ message }) => this.#world.roster.takeWaitingFor(message.id));
     if (rows.length + profiles.length > 0) this.stored(rows, profiles);
+    if (followers.length > 0) this.#outbox.addRows({ rows: followers, profiles: [], operation: null, from: null });
     for (const row of rows) {
       if (row.message.origin === this.#world.self) this.#outbox.fact({ type: "own-row", row });
     }

@@ -107,6 +107,11 @@ export class Roster {
     return this.#waiting.waitingFor(id);
   }
 
+  /** The same, which then wait no more. */
+  takeWaitingFor(id: RowId): readonly SignedRow[] {
+    return this.#waiting.release(id);
+  }
+
   /** The number of merged rows. */
   size(): number {
     return this.#index.size();

@@ -7,6 +7,9 @@ import { required } from "../../../../src/core/kernel/assert.ts";
 import { micros, ofMs } from "../../../../src/core/kernel/time.ts";
 import type { SignedProfile } from "../../../../src/core/roster/profile.ts";
 import type { SignedRow } from "../../../../src/core/roster/row.ts";
+import type { BenchBolt } from "../../../support/bench-bolt.ts";
+import { writeRow } from "../../../support/bench-gossip.ts";
+import { Bench } from "../../../support/bench.ts";
 import { benchConfig } from "../../../support/bolt-config.ts";
 import { makeProfile, RosterScript } from "../../../support/roster-builder.ts";
 import { keyOf } from "../../../support/toy-signatures.ts";
@@ -156,4 +159,24 @@ test("BO-5 T21 while the disk stands still, pushed rows are let go beyond a boun
   expect(sent).toHaveLength(rowsPushedMax);
   expect(ticketsOf(bolt.step(pushed(required(rows[0], "a row")), micros(20)))).toEqual([]);
   expect(written(bolt.step(offered(1, rows), micros(30)))).toHaveLength(3);
+});
+
+test("BO-5 SB-6 a row that names an own one before that counts as stored goes to disk after it", () => {
+  const writing = (): { bench: Bench; east: BenchBolt } => {
+    const bench = new Bench("east", "west");
+    const east = bench.bolt("east");
+    bench.settle();
+    writeRow(east);
+    return { bench, east };
+  };
+  // The same row, as a standby reads it from its copy and builds on it.
+  const twin = writing();
+  twin.bench.settle();
+  const follower = twin.east.forge({ kind: "claim", patterns: ["c-*"] }, west);
+  const { bench, east } = writing();
+  east.serve({ type: "bolt", bolt: west }, { type: "offer", rows: [follower], profiles: [] }, () => undefined);
+  expect(east.roster.isWaiting(follower.message.id)).toBe(true);
+  bench.settle();
+  expect(east.roster.get(follower.message.id)).toBeDefined();
+  expect(east.rows().map(({ message }) => message.id)).toContain(follower.message.id);
 });
