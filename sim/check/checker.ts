@@ -66,6 +66,7 @@ export class Checker {
   readonly #exempt = new Set<SimProcess>();
   /** Machines that were removed at some time, even if it was undone. */
   readonly #removed = new Set<SimProcess>();
+  readonly #everFenced = new Set<BoltId>();
   #world: SimWorld | null = null;
   #checks = 0;
 
@@ -199,8 +200,11 @@ export class Checker {
     // A bolt that was fenced, restored or removed learns of moved envoys later, from the other bolts.
     const view = by.bolt()?.roster.view();
     const isOut = (id: BoltId): boolean => view !== undefined && view.byId.get(id)?.standing.status !== "member";
+    // An agent that was adopted during a fence may reach its new bolt only after the return.
+    const isAdopted = (envoy.placement()?.fence ?? 0) > (envoy.servedPlacement?.fence ?? 0);
+    const isFenced = (id: BoltId): boolean => view?.fenced.has(id) === true || (isAdopted && this.#everFenced.has(id));
     const mayLag = (other: SimProcess): boolean =>
-      this.#exempt.has(other) || this.#removed.has(other) || view?.fenced.has(other.id) === true || isOut(other.id);
+      this.#exempt.has(other) || this.#removed.has(other) || isFenced(other.id) || isOut(other.id);
     for (const [other, finding] of Counts.served(envoy, by, processes, mayLag)) this.#report(other, [finding]);
   }
 
@@ -218,6 +222,7 @@ export class Checker {
     this.#seen.set(process, { epoch, size: roster.size(), digest: roster.digest() });
     this.#changed.add(process);
     if (roster.view().byId.get(process.id)?.standing.status === "removed") this.#removed.add(process);
+    for (const fenced of roster.view().fenced.keys()) this.#everFenced.add(fenced);
     // A set that another bolt held first was checked there, and is checked here at the next periodic check.
     if (roster.size() > largeRoster || this.#compareSet(process, roster)) this.#checkView(process, roster);
   }
