@@ -143,6 +143,11 @@ export class ScenarioRun {
       .map(({ what }) => what);
   }
 
+  /** Whether there is such a request, or one that waits for a paused process. */
+  hasUnanswered(): boolean {
+    return [...this.#pending.values()].some(({ process, epoch }) => process.isUp() && process.epoch() === epoch);
+  }
+
   addSecret(label: string, secret: Secret): void {
     this.checker.addSecret(label, toHex(openSecret(secret)));
   }

@@ -78,6 +78,29 @@ test("RW-1 RW-8 a scenario that passes is reported for both worlds in every form
   expect(readFileSync(join(folder, "runs.html"), "utf8")).toMatch(/real on loopback[^]*remove: removed/u);
 });
 
+test("RW-1 RW-4 orders meet paused, stopping and full servers, and edits failing resources, as simulated", async () => {
+  const scenario = `${pair}  - {at: 2s, do: publish, on: b1, says: first}
+  - {at: 2s, do: enrol, on: b1, hostname: web.b1.example.com}
+  - {at: 5s, fault: resource-fails, envoys: "*", resource: directory /srv/scenario, until: 9s}
+  - {at: 5s, fault: resource-fails, envoys: "*", resource: file /srv/scenario/page, until: 9s}
+  - {at: 6s, do: edit, envoys: "*"}
+  - {at: 10s, fault: pause, bolt: b2, until: 13s}
+  - {at: 11s, do: claim, bolt: b2, patterns: ["*.other.example.com"], id: claimed}
+  - {at: 15s, fault: stop, bolt: b2}
+  - {at: 15500ms, do: start, bolts: b2}
+  - {at: 18s, do: rename, on: b1, envoys: "*", to: app.b1.example.com}
+  - {at: 22s, fault: disk-full, bolt: b2, until: 24s}
+  - {at: 23s, do: publish, on: b2, says: first}
+expect:
+  - {sometimes: {bolt: b1, is: unadmitted}}
+  - {at: 8s, expect: {on: b1, counts: {converged: 0, noData: 0}}}
+  - {finally: {answer: claimed, is: [reconfigured]}}
+  - {finally: {envoy: app.b1.example.com, status: converged}}
+`;
+  const { out } = await start(scenario.replace("settle: 6s", "settle: 90s"), ["--grace", "5m", "-o", "json"]).ended;
+  expect(violationsIn(out)).toEqual([[], []]);
+});
+
 test("RW-3 a bug in the core fails in both worlds", async () => {
   const vigosim = withBug("if (!isOlder && !recoveryRowCounts(", "if (!recoveryRowCounts(");
   const { code, out } = await start(removal, ["--grace", "5s", "-o", "json"], vigosim).ended;

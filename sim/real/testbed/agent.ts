@@ -1,5 +1,5 @@
 /** One machine with a real agent: a folder that stands for its `/`, and `vigo` on it. */
-import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { SavedEnrollment } from "../../../src/core/agent/machine.ts";
 import { StateDir } from "../../../src/programs/agent/state-dir.ts";
@@ -31,6 +31,7 @@ export class RealAgent {
   readonly beside: number;
   readonly enrollment: Enrollment;
   readonly #ctx: MachineContext;
+  readonly #failing = new Set<string>();
   #running: Running | null = null;
   /** Counts its starts and crashes; what an earlier life has planned is dropped. */
   #life = 0;
@@ -75,7 +76,7 @@ export class RealAgent {
   async rename(hostname: string, token: string): Promise<boolean> {
     if (!this.#isUp || this.saved === null) return false;
     await this.restart(async () => {
-      if (await this.#ask(["rename", hostname, "--token", token])) this.hostname = hostname;
+      if (await this.#ask(["rename", "--token", token], hostname)) this.hostname = hostname;
     });
     return this.hostname === hostname;
   }
@@ -93,19 +94,31 @@ export class RealAgent {
 
   /** Undoes a managed resource by hand, or all of them. */
   edit(id: string | undefined): void {
-    for (const one of id === undefined ? resourceIds : [id]) this.remove(one);
+    for (const one of id === undefined ? resourceIds : [id]) this.#remove(one);
+    this.#placeObstacles();
   }
 
-  /** Puts a thing of the other kind in the place of a resource, which the agent does not clear away. */
-  obstruct(id: string): void {
-    this.remove(id);
-    const obstacle = id.startsWith("file ") ? join(this.#pathOf(id), "obstacle") : this.#pathOf(id);
-    mkdirSync(dirname(obstacle), { recursive: true });
-    writeFileSync(obstacle, "");
+  setFailing(id: string, isFailing: boolean): void {
+    if (isFailing) this.#failing.add(id);
+    else this.#failing.delete(id);
+    this.edit(id);
   }
 
-  remove(id: string): void {
+  /** Puts a thing of the other kind in the place of each failing resource, which the agent does not clear away. */
+  #placeObstacles(): void {
+    for (const id of resourceIds.filter((one) => this.#failing.has(one))) {
+      if (!this.#remove(id)) continue;
+      const obstacle = id.startsWith("file ") ? join(this.#pathOf(id), "obstacle") : this.#pathOf(id);
+      mkdirSync(dirname(obstacle), { recursive: true });
+      writeFileSync(obstacle, "");
+    }
+  }
+
+  /** False when an obstacle stands in the place of its folder. */
+  #remove(id: string): boolean {
+    if (statSync(dirname(this.#pathOf(id)), { throwIfNoEntry: false })?.isFile() === true) return false;
     rmSync(this.#pathOf(id), { recursive: true, force: true });
+    return true;
   }
 
   #pathOf(id: string): string {
@@ -137,16 +150,16 @@ export class RealAgent {
     });
   }
 
-  async #ask(args: readonly string[]): Promise<boolean> {
-    const { status, err } = await this.#vigo(args).ended;
+  async #ask(args: readonly string[], ...operands: string[]): Promise<boolean> {
+    const { status, err } = await this.#vigo([...args, "--", ...operands]).ended;
     this.refusal = status === 0 ? null : (/^([A-Z_]+):/mu.exec(err)?.[1] ?? this.refusal);
     return status === 0;
   }
 
-  #vigo(args: readonly string[], onLog: (line: LogLine) => void = () => undefined): Running {
+  #vigo([command = "", ...args]: readonly string[], onLog: (line: LogLine) => void = () => undefined): Running {
     const { programs, site } = this.#ctx;
     this.#running = programs.start({
-      ...{ program: "vigo", args: [...args, "--root", this.root, "--log-format", "json"], onLog },
+      ...{ program: "vigo", args: [command, "--root", this.root, "--log-format", "json", ...args], onLog },
       enter: (line) => site.besideServer(this.beside, line),
       logFile: join(this.root, "vigo.log"),
     });

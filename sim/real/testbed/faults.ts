@@ -160,8 +160,8 @@ async function performAgentFault(run: RealRun, fault: AgentFault): Promise<unkno
         return image !== undefined && agent.restart(() => agent.putBack(image));
       });
     case "resource-fails":
-      atItsEnd(run, fault, () => each((agent) => agent.remove(fault.resource)));
-      return each((agent) => agent.obstruct(fault.resource));
+      atItsEnd(run, fault, () => each((agent) => agent.setFailing(fault.resource, false)));
+      return each((agent) => agent.setFailing(fault.resource, true));
     default:
       throw new Bug(`${fault.fault} cannot be played`);
   }

@@ -27,6 +27,9 @@ interface PlayableFile extends ScenarioFile {
   readonly on: RealNetwork;
 }
 
+/** Plays a file on real processes, and gives the runs of both worlds. */
+type Play = (signal: AbortSignal) => Promise<ReportedRun[]>;
+
 const simulated = { bytes: false, realCrypto: false } as const;
 
 export async function playFiles(paths: readonly string[], options: RealOptions): Promise<void> {
@@ -37,6 +40,8 @@ export async function playFiles(paths: readonly string[], options: RealOptions):
     return;
   }
   if (!canWriteAll([options.junit, options.report])) return;
+  // All simulations come first: they would hold up the schedules of real runs, and the handlers of signals.
+  const plays = files.map((file) => prepare(file, options));
   const stop = new AbortController();
   for (const signal of ["SIGINT", "SIGTERM"] as const) {
     process.once(signal, () => {
@@ -45,7 +50,7 @@ export async function playFiles(paths: readonly string[], options: RealOptions):
     });
   }
   try {
-    await playAll(files, options, stop);
+    await playAll(plays, options, stop);
   } catch (caught) {
     if (process.exitCode !== undefined) return;
     if (!(caught instanceof Refused)) throw caught;
@@ -85,10 +90,9 @@ function missingFor({ scenario, on }: PlayableFile): Refusal | null {
   return forNetwork ?? (names.some((name) => needsSmallDisk(scenario, name)) ? smallDiskRefusal() : null);
 }
 
-async function playAll(files: readonly PlayableFile[], options: RealOptions, stop: AbortController): Promise<void> {
+async function playAll(plays: readonly Play[], options: RealOptions, stop: AbortController): Promise<void> {
   const output = new RunOutput({ ...options, ...simulated });
-  // All simulations come first: they would hold up the schedules of real runs.
-  const waiting = files.map((file, at) => ({ at, play: prepare(file, options) }));
+  const waiting = plays.map((play, at) => ({ at, play }));
   const results: (readonly ReportedRun[] | undefined)[] = [];
   let printed = 0;
   const work = async (): Promise<void> => {
@@ -97,7 +101,7 @@ async function playAll(files: readonly PlayableFile[], options: RealOptions, sto
       for (; results[printed] !== undefined; printed++) results[printed]?.forEach((run) => output.add(run));
     }
   };
-  const workers = Array.from({ length: Math.min(options.jobs, files.length) }, work);
+  const workers = Array.from({ length: Math.min(options.jobs, plays.length) }, work);
   try {
     await Promise.all(workers);
   } finally {
@@ -107,8 +111,8 @@ async function playAll(files: readonly PlayableFile[], options: RealOptions, sto
   output.finish();
 }
 
-/** Simulates a file. The result plays it on real processes, and gives both runs. */
-function prepare(playable: PlayableFile, options: RealOptions): (signal: AbortSignal) => Promise<ReportedRun[]> {
+/** Simulates a file. */
+function prepare(playable: PlayableFile, options: RealOptions): Play {
   const { file, scenario, on } = playable;
   const seed = options.seed ?? scenario.seed;
   const order = {

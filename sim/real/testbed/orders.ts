@@ -41,8 +41,12 @@ export async function noteOrder(
   const pending = { what: `${name} on ${server.name}`, server };
   run.pending.add(pending);
   await server.started();
+  const { process } = server;
+  while (server.isPaused) await run.schedule.pause(100);
   const answer = server.isUp ? await carryOut() : { word: "no process", out: null };
   run.pending.delete(pending);
+  // As in the simulator, an order whose server dies has no answer.
+  if (answer.out === null && server.process !== process) return { word: "", out: null };
   const { word, out } = answer;
   run.log(out === null ? "refusal" : "answer", server.name, `${name}: ${word}`);
   if (step !== undefined) run.answers.set(step, word);

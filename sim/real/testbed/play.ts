@@ -79,6 +79,8 @@ class Referee {
 
   async watch(): Promise<void> {
     const { scenario, schedule } = this.#run;
+    await this.#observer.look();
+    this.#expectations.check();
     this.#plan();
     const moments = scenario.expect.flatMap((one) => ("at" in one ? one.at : []));
     const busyUntilUs = Math.max(endOf(scenario) - scenario.settle, ...moments);

@@ -77,8 +77,10 @@ function checkSize(scenario: Scenario, complain: Complain): void {
     (step) => (agents += "apart" in step ? step.envoys * step.on.length : 0) > limits.agents,
   );
   if (at >= 0) complain(["steps", at, "envoys"], tooMany(agents, "agents"));
-  if (endOf(scenario) - scenario.settle > limits.hours * 3_600_000_000)
-    complain(["steps"], { message: "Real time cannot be skipped, and these steps take more than an hour." });
+  if (endOf(scenario) > limits.hours * 3_600_000_000)
+    complain(["steps"], {
+      message: "Real time cannot be skipped, and with settle these steps take more than an hour.",
+    });
 }
 
 /** The simulator takes some settings that server.yaml does not. */

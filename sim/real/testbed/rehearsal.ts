@@ -38,5 +38,5 @@ function isIdle(run: ScenarioRun): boolean {
   const waits = [...run.envoys.values()].some(
     (envoy) => envoy.isUp() && envoy.saved === null && envoy.refusal === null,
   );
-  return run.pending().length === 0 && !waits;
+  return !run.hasUnanswered() && !waits;
 }

@@ -49,10 +49,11 @@ export class Schedule {
     return this.#work.size > 0;
   }
 
-  /** Waits for all work, but no longer than so many ms. */
+  /** Waits for all work, but no longer than so many ms; what takes longer is not waited for again. */
   async finishWork(limitMs: number): Promise<void> {
     const endMs = performance.now() + limitMs;
     while (this.isBusy && performance.now() < endMs) await this.pause(20);
+    this.#work.clear();
   }
 
   /** Lets true time pass, and none of the scenario's. */

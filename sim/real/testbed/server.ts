@@ -59,6 +59,11 @@ export class RealServer {
     return required(this.#id, "a server is used before it is installed");
   }
 
+  /** Another one after each start; null while it is down. */
+  get process(): Running | null {
+    return this.#running;
+  }
+
   get isUp(): boolean {
     return this.#running !== null;
   }
@@ -141,6 +146,7 @@ export class RealServer {
   stop(): void {
     this.#isEndWanted = true;
     this.#running?.child.kill("SIGTERM");
+    if (this.#running !== null && !this.isPaused) this.#ctx.schedule.begin(this.#running.ended);
   }
 
   get isStopping(): boolean {
