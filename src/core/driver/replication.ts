@@ -106,8 +106,7 @@ export class Replication {
   /** Why the bolt has not started; null once it has. */
   whyNotStarted(): Refusal | null {
     if (this.#start === null) return null;
-    const hasDatabase = this.#start.hasDatabase && !this.#isCopyAhead();
-    return startAwaits(this.store.peers.standby ?? "", this.#sender?.state.problem ?? null, hasDatabase);
+    return startAwaits(this.store.peers.standby ?? "", this.#sender?.state.problem ?? null, !this.#lacksDatabase());
   }
 
   isStalled(): boolean {
@@ -143,6 +142,9 @@ export class Replication {
   onRequest(request: CopyRequest, answer: (outcome: Outcome<CopyAnswer>) => void): void {
     if (this.store.peers.standby === null) return answer(refused(noStandby));
     if (this.#sender === null) return answer(refused(notReady("the standby has not joined")));
+    // SB-36: the copy is all there is.
+    const waiting = request.type === "peer-reseed" && this.#lacksDatabase() ? this.whyNotStarted() : null;
+    if (waiting !== null) return answer(refused(waiting));
     this.#sender.onRequest(request, answer);
     this.#parts.onChange();
   }
@@ -220,6 +222,10 @@ export class Replication {
   /** Also between two attempts to take it back (SB-36). */
   #isCopyAhead(): boolean {
     return this.#sender?.state.isCopyAhead === true;
+  }
+
+  #lacksDatabase(): boolean {
+    return this.#start?.hasDatabase === false || this.#isCopyAhead();
   }
 
   #onLink(peer: BoltId, isUp: boolean): void {

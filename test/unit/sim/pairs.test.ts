@@ -59,3 +59,22 @@ test("SM-40 a primary whose stop waits for its standby runs again after the faul
   ]);
   expect(run.bolt("b1").isUp()).toBe(true);
 });
+
+test("SB-36 a primary that has to take its database back does not replace the copy by its empty one", () => {
+  const { violations } = playLines([
+    "name: reseeded too early",
+    "bolts: {count: 2, tier1: 5s, checkin: 10s, each: {b1: {peers: {standby: b2}}}}",
+    "settle: 75s",
+    "steps:",
+    "  - {at: 0s, do: found, on: b1}",
+    "  - {at: 1s, do: admit, bolts: b2, by: b1}",
+    "  - {at: 4s, do: enrol, on: b1, hostname: web.b1.example.com}",
+    "  - {at: 12s, fault: lose-disk, bolt: b1, until: 20s}",
+    "  - {at: 19s, fault: disk-full, bolt: b1, until: 40s}",
+    "  - {at: 30s, do: reseed, on: b1, id: early}",
+    "expect:",
+    "  - {finally: {answer: early, is: [STANDBY_AWAITED]}}",
+    "  - {finally: {on: b1, serves: 1}}",
+  ]);
+  expect(violations).toEqual([]);
+});
