@@ -28,7 +28,7 @@ function start(scenario: string, args: readonly string[], vigosim: string = prog
   let [out, err] = ["", ""];
   child.stdout.on("data", (text) => (out += text));
   child.stderr.on("data", (text) => (err += text));
-  const ended = once(child, "close").then(([code]) => ({ code, out, err }));
+  const ended = once(child, "close").then(([code]) => ({ code: code as number | null, out, err }));
   return { child, folder, tmp, ended };
 }
 
@@ -104,14 +104,16 @@ expect:
 test("RW-3 a bug in the core fails in both worlds", async () => {
   const vigosim = withBug("if (!isOlder && !recoveryRowCounts(", "if (!recoveryRowCounts(");
   const { code, out } = await start(removal, ["--grace", "5s", "-o", "json"], vigosim).ended;
-  const failure = expect.arrayContaining([expect.stringContaining("does not hold at the end: bolt b2, is removed")]);
+  const failure: unknown = expect.arrayContaining([
+    expect.stringContaining("does not hold at the end: bolt b2, is removed"),
+  ]);
   expect([code, violationsIn(out)]).toEqual([1, [failure, failure]]);
 });
 
 test("RW-3 RW-7 a bug in a carrier fails in the real world alone, whose logs are kept", async () => {
   const vigosim = withBug("sender.send(bytes, port,", "sender.send(bytes.subarray(1), port,");
   const { code, out } = await start(removal, ["--grace", "5s", "-o", "json"], vigosim).ended;
-  const failure = expect.arrayContaining(["expect: does not hold then: on b1, multicast works"]);
+  const failure: unknown = expect.arrayContaining(["expect: does not hold then: on b1, multicast works"]);
   expect([code, violationsIn(out)]).toEqual([1, [[], failure]]);
   const { runs } = JSON.parse(out) as { runs: RunReport[] };
   expect(existsSync(join(runs[1]?.folder ?? "", "servers", "b1", "vigosrv.log"))).toBe(true);
@@ -147,7 +149,11 @@ test.each([
 
 test("RW-2 a file that cannot be played starts nothing; in a folder it is left out", async () => {
   const { folder, tmp, ended } = start(`${pair}  - {at: 2s, fault: disk-fsync, bolt: b1}\n`, []);
-  expect(await ended).toEqual({ code: 2, out: "", err: expect.stringContaining(":7:21 SCENARIO_UNPLAYABLE") });
+  expect(await ended).toEqual({
+    code: 2,
+    out: "",
+    err: expect.stringContaining(":7:21 SCENARIO_UNPLAYABLE") as string,
+  });
   expect(readdirSync(tmp)).toEqual([]);
   const { code, out, err } = await start(pair, [folder, "--check"]).ended;
   expect([code, out, err]).toEqual([

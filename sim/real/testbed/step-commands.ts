@@ -28,7 +28,7 @@ export function commandOf(step: CommandStep, ctx: CommandContext): Command {
 
 type Parts = readonly [request: AdminRequest["type"], success: AdminAnswer["type"], args: readonly string[]];
 
-/** A command that changes something. What the file says stands after `--` or `=`, so it is never taken for an option. */
+/** A command that changes something. Values stand after `--` or `=`, so none is taken for an option. */
 export function typed(
   command: string,
   options: Readonly<Record<string, string | number | boolean | undefined>>,
