@@ -92,7 +92,7 @@ test("RW-1 RW-4 orders meet paused, stopping and full servers, and edits failing
   - {at: 22s, fault: disk-full, bolt: b2, until: 24s}
   - {at: 23s, do: publish, on: b2, says: first}
 expect:
-  - {sometimes: {bolt: b1, is: unadmitted}}
+  - {sometimes: {bolt: b2, is: unadmitted}}
   - {at: 8s, expect: {on: b1, counts: {converged: 0, noData: 0}}}
   - {finally: {answer: claimed, is: [reconfigured]}}
   - {finally: {envoy: app.b1.example.com, status: converged}}
