@@ -176,7 +176,8 @@ export class PairCheck {
     this.#wasPutBack = false;
     if (!includes(this.#head(), this.#promised))
       this.#checker.fail("I15", this.primary.name, "started without writes that it had acknowledged");
-    this.#promise(this.#head(), "started with");
+    // The reload that makes server.yaml count may still wait behind the timer that has started it.
+    if (!this.primary.isResuming) this.#promise(this.#head(), "started with");
   }
 
   #onStored({ ticket, signed }: Extract<Input, { type: "stored" }>): void {

@@ -60,6 +60,8 @@ export class SimProcess implements Endpoint {
   readonly index: number;
   readonly name: string;
   readonly signer: Signer;
+  /** While it works off what came during a pause. */
+  isResuming = false;
   readonly #context: ProcessContext<SimProcess>;
   readonly #inbox: ((driver: Driver) => void)[] = [];
   readonly #exitListeners: (() => void)[] = [];
@@ -205,7 +207,9 @@ export class SimProcess implements Endpoint {
     if (this.#state.phase !== "paused") return;
     this.#state = { phase: "up", running: this.#state.running };
     const epoch = this.#epoch;
+    this.isResuming = true;
     for (const action of this.#inbox.splice(0)) if (epoch === this.#epoch) this.run(action);
+    this.isResuming = false;
   }
 
   /** Handles a deadline event. */

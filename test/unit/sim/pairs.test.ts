@@ -78,3 +78,21 @@ test("SB-36 a primary that has to take its database back does not replace the co
   ]);
   expect(violations).toEqual([]);
 });
+
+test("SM-34 I15 does not hold a primary to a sync: one that it could not read while it was paused", () => {
+  const { violations } = playLines([
+    "name: reloaded in a pause",
+    "bolts: {count: 2, tier1: 5s, each: {b1: {peers: {standby: b2, sync: one}}}}",
+    "steps:",
+    "  - {at: 0s, do: found, on: b1}",
+    "  - {at: 1s, do: admit, bolts: b2, by: b1}",
+    "  - {at: 8s, fault: isolate, bolts: b1, until: 22s}",
+    "  - {at: 9s, do: publish, on: b1, says: waits}",
+    "  - {at: 10s, fault: restart, bolt: b1}",
+    "  - {at: 15s, do: set-sync, bolt: b1, sync: none}",
+    "  - {at: 19s, fault: pause, bolt: b1, until: 52s}",
+    "  - {at: 50s, do: set-sync, bolt: b1, sync: one}",
+    "expect: [{finally: {on: b2, copy_of: b1, is: current}}]",
+  ]);
+  expect(violations).toEqual([]);
+});
