@@ -176,8 +176,7 @@ export class PairCheck {
     this.#wasPutBack = false;
     if (!includes(this.#head(), this.#promised))
       this.#checker.fail("I15", this.primary.name, "started without writes that it had acknowledged");
-    // The reload that makes server.yaml count may still wait behind the timer that has started it.
-    if (!this.primary.isResuming) this.#promise(this.#head(), "started with");
+    this.#promise(this.#head(), "started with");
   }
 
   #onStored({ ticket, signed }: Extract<Input, { type: "stored" }>): void {
@@ -196,6 +195,8 @@ export class PairCheck {
 
   /** From the first whole copy on, while server.yaml and the running bolt both say so. */
   #isSynchronous(): boolean {
+    // After a pause, the reload of today's server.yaml may still wait behind timers and earlier reloads.
+    if (this.primary.isResuming) return false;
     if (this.primary.config.peers?.sync !== "one" || (this.#copy === null && this.#lost.length === 0)) return false;
     return required(this.primary.bolt(), "a bolt that steps is down").copyPlan().peers.sync === "one";
   }
