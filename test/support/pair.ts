@@ -4,6 +4,7 @@ import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, onTestFinished } from "vitest";
+import { runsOfEnvoyMax } from "../../src/adapters/store/stored-runs.ts";
 import type { StatusJson } from "../../src/adapters/terminal/status-json.ts";
 import type { AnswerJson } from "../../src/programs/admin-api/answer-json.ts";
 import { writeTrialStacks } from "../../src/programs/trial/trial-policy.ts";
@@ -179,7 +180,12 @@ export class Pair {
 
   /** The runs that an agent was told are noted, and that `runs list` at this server lacks. */
   async missingRuns(server: TrialServer): Promise<readonly string[]> {
-    const missing = new Set(this.agents.flatMap(({ hostname, noted }) => noted.map((run) => `${hostname} ${run}`)));
+    // CV-6: a slow test outlasts the first runs. The server may have one more than it has acknowledged.
+    const kept = (noted: readonly number[]): number[] =>
+      noted.filter((run) => run > Math.max(...noted) + 1 - runsOfEnvoyMax);
+    const missing = new Set(
+      this.agents.flatMap(({ hostname, noted }) => kept(noted).map((run) => `${hostname} ${run}`)),
+    );
     let cursor: string | null = null;
     do {
       const answer: AnswerJson = await server.ask("runs", { limit: 200, cursor });
