@@ -21,6 +21,9 @@ export class Actors {
   /** The bolt expected to serve each hostname. */
   readonly envoys = new Map<string, string>();
 
+  /** By bolt, when it lost its disk last. */
+  readonly diskLostMs = new Map<string, number>();
+
   constructor(members: number, spares: number, anchor: number) {
     this.servers = Array.from({ length: members + spares }, (_, at) => {
       return { name: `b${at + 1}`, phase: at < members ? "member" : "out", sinceMs: 0, busyUntilMs: 0 };

@@ -108,17 +108,21 @@ const resynced: EventGenerator = (context) => [
   ...repairs(context),
 ];
 
-/** A backup comes back: of either database, or of the copy. With `sync: one` only the last can need an operator. */
+/**
+ * A backup comes back: of either database, or of the copy. With `sync: one` an operator is needed only for the last,
+ * and for one from before a lost disk, whose unacknowledged writes the copy has gone on without.
+ */
 const putBack: EventGenerator = (context) => {
   const { random, nowMs } = context;
   const bolt = random.pick([primary, standby]);
   if (book(bolt, context, 300, 300) === null) return null;
   const fault = bolt === standby && random.percent(70) ? "copy-old-image" : "old-image";
-  const image = `${bolt}-at-${nowMs}`;
+  const [image, keptMs] = [`${bolt}-at-${nowMs}`, random.between(pairedMs, nowMs)];
+  const mayDiverge = fault === "copy-old-image" || keptMs <= (context.actors.diskLostMs.get(bolt) ?? 0);
   return [
-    { atMs: random.between(pairedMs, nowMs), event: { fault: "keep-image", bolt, as: image } },
+    { atMs: keptMs, event: { fault: "keep-image", bolt, as: image } },
     { atMs: nowMs, event: { fault, bolt, image } },
-    ...(fault === "copy-old-image" ? repairs(context) : []),
+    ...(mayDiverge ? repairs(context) : []),
   ];
 };
 
@@ -141,6 +145,7 @@ function diskLost(bolt: string, context: GeneratorContext): EventGroup | null {
   const { nowMs, faultsEndMs } = context;
   const endMs = book(bolt, context, 300, 15_000);
   if (endMs === null) return null;
+  context.actors.diskLostMs.set(bolt, nowMs);
   const lost: TimedEvent = { atMs: nowMs, event: { fault: "lose-disk", bolt, until: momentText(endMs) } };
   if (bolt === primary)
     return [...writesAt(nowMs - 10, context), lost, { atMs: nowMs + 4_000, event: { do: "promote", on: standby } }];

@@ -46,6 +46,7 @@ export function standbyWorld(random: ScenarioRandom): StandbyWorld {
     { atMs: 1_000, event: { do: "join", bolt: "b2", with: inviteOf("b2") } },
     ...(servers === 3 ? ([{ atMs: 2_000, event: { do: "admit", bolts: "b3", by: "b1" } }] as const) : []),
   ];
-  const setup = { each, steps, settle: "75s" };
+  // A disk that fails twice rests a minute (SV-33), and its agents are told to wait half of one.
+  const setup = { each, steps, settle: "100s" };
   return { servers, members: servers, setup, eventGroups, faultsMs: [pairedMs, faultsEndMs] };
 }
