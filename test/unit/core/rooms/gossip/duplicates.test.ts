@@ -148,7 +148,7 @@ test("GS-14 T12 rows with one triple mark their author too", () => {
   expect(isMarked(west, east)).toBe(true);
 });
 
-test("PL-21 PL-18 the fleet of an own beacon of a later hour is the past at the start, and later asked about", () => {
+test("PL-21 PL-18 the fleet of an own beacon of a later hour is the past at the start, and always asked about", () => {
   const { bench, east } = pair();
   const fleet = { version: 3, root: "1".repeat(64) };
   /** The moment until which agents are told to come back, and whether the members are to be asked. */
@@ -161,9 +161,9 @@ test("PL-21 PL-18 the fleet of an own beacon of a later hour is the past at the 
   expect(after(1)).toEqual({ rememberUntil: null, isAgain: true });
   east.restart();
   const remembering = after(1);
-  expect(remembering).toEqual({ rememberUntil: bench.now + 3_000_000, isAgain: false });
+  expect(remembering).toEqual({ rememberUntil: bench.now + 3_000_000, isAgain: true });
   bench.run(500);
   expect(after(1)).toEqual(remembering);
   bench.run(600);
-  expect(after(2)).toEqual({ ...remembering, isAgain: true });
+  expect(after(2)).toEqual(remembering);
 });
