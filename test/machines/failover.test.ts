@@ -1,4 +1,6 @@
 /** A real primary dies at a random moment. Acknowledged is what its clients wrote down. */
+import { randomInt } from "node:crypto";
+import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { comparePlacements } from "../../src/core/fleet-model/placement.ts";
 import { required } from "../../src/core/kernel/assert.ts";
@@ -97,13 +99,16 @@ test("SB-14 SB-32 a primary that was killed comes back, and gets its machines an
 test("SB-30 a primary that only stood still comes back, and its waiting writes reach the copy", rounds, async () => {
   const pair = await Pair.start({ sync: "one", agents: 10 });
   const { primary, standby } = pair;
+  await sleep(randomInt(1_500));
   standby.signal("SIGSTOP");
   await until("writes wait", async () => (await metricOf(primary, "vigo_standby_waiting_writes")) > 0);
+  await sleep(randomInt(1_500));
   primary.signal("SIGSTOP");
   standby.signal("SIGCONT");
   await pair.promote();
   const { self } = await statusOf(standby);
   await until("some have moved", () => pair.agents.some(({ server }) => server === self));
+  await sleep(randomInt(1_500));
   primary.signal("SIGCONT");
   await comeHome(pair);
 });
