@@ -294,10 +294,11 @@ export class Agent implements AgentMachine {
     }
   }
 
-  /** A fallback bolt may know where the owner is, or that an operator took the envoy out. A hurry tries the next. */
+  /** A fallback bolt may know where the owner is, or that the envoy was taken out; else see EV-19 and EV-20. */
   #onFallbackRefusal(reply: Rejected, saved: SavedEnrollment, now: Micros): readonly AgentEffect[] {
     if (reply.refusal.code === envoyTakenOut) return this.#onOwnerRefusal(reply, saved, now);
-    if (reply.type !== "wait" || !this.#endpoints.learn(saved, reply.ownerAt))
+    if (reply.type !== "wait") return this.#isInHurry ? this.#tryFallback(saved, now) : this.#retryLater(now);
+    if (!this.#endpoints.learn(saved, reply.ownerAt))
       return this.#isInHurry ? this.#tryFallback(saved, now) : this.#waitAfter(reply, now);
     this.#usualCheckIn = null;
     return this.#isInHurry ? this.#checkIn(saved, this.#endpoints.owner(saved), false) : this.#retryLater(now);
@@ -359,9 +360,8 @@ export class Agent implements AgentMachine {
   #onPlaced({ assignment, isPushed }: Placed, isFallback: boolean, now: Micros): readonly AgentEffect[] {
     if (this.#enrollment.phase !== "enrolled") return this.#retryLater(now);
     const enrollment = enrollmentAfterMove(this.#enrollment.saved, assignment, isFallback, this.#boot.askedNames);
-    if (typeof enrollment === "string") {
+    if (typeof enrollment === "string")
       return [{ type: "note", what: "assignment-refused", detail: enrollment }, ...this.#retryLater(now)];
-    }
     if (isPushed) this.#work.requestRun("push");
     this.#failures = 0;
     this.#redirects++;

@@ -1,0 +1,21 @@
+/** What the answer of a fallback bolt does to an agent's next question to its owner. */
+import { expect, test } from "vitest";
+import type { AgentOutcome } from "../../../../src/core/agent/machine.ts";
+import { firstPlacement } from "../../../../src/core/fleet-model/placement.ts";
+import { AgentBench, east, lost, savedAt } from "../../../support/agent-bench.ts";
+
+/** The moments of the first requests of an agent whose owner is gone. */
+function momentsAfter(fromFallback: AgentOutcome): readonly number[] {
+  const bench = new AgentBench({ saved: savedAt(firstPlacement(east)) });
+  for (let request = 0; request < 9; request++) bench.end(bench.next().door.bolt === east ? lost : fromFallback);
+  return bench.sentAt;
+}
+
+test.each(["STATEMENT_INVALID", "NOT_A_MEMBER", "ENVOY_UNCONFIRMED"])(
+  "EV-20 a fallback bolt that answers %s keeps an agent from its owner no longer than a silent one",
+  (code) => {
+    const refused = { ok: true, reply: { type: "refused", refusal: { code, message: "" } } } as const;
+    const silent = momentsAfter(lost);
+    expect(momentsAfter(refused).filter((moment, at) => moment > (silent[at] ?? 0))).toEqual([]);
+  },
+);
