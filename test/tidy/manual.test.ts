@@ -43,16 +43,22 @@ test("TI-25 the index links every page of the manual", () => {
   expect(manual.filter((path) => !linked.has(path))).toEqual([]);
 });
 
-test.each([
+const wordBudgets = new Map([
   ["OPERATING", 3_500],
   ["SCENARIOS", 1_800],
   ["TROUBLESHOOTING", 1_500],
-  ["INSTALL", 600],
-  ["BACKUP", 600],
-  ["STANDBY", 600],
-  ["UPGRADING", 600],
-])("TI-26 %s has at most %i words", (name, budget) => {
-  expect(textOf(`docs/${name}.md`).match(/\S*\w\S*/gu)?.length).toBeLessThanOrEqual(budget);
+]);
+/** For look-up or for developers; they grow with the product. */
+const withoutBudget = "ARCHITECTURE BENCH CONTRIBUTING DETERMINISM GLOSSARY RESOURCES RULES THREATS".split(" ");
+
+test("TI-26 the pages of the manual keep to their word budgets", () => {
+  const over = pages.flatMap(({ path, text }) => {
+    const name = /^docs\/([^/]+)\.md$/u.exec(path)?.[1];
+    if (name === undefined || withoutBudget.includes(name)) return [];
+    const words = text.match(/\S*\w\S*/gu)?.length ?? 0;
+    return words > (wordBudgets.get(name) ?? 600) ? [`${name} has ${words}`] : [];
+  });
+  expect(over).toEqual([]);
 });
 
 test("TI-27 the reference has the codes that TROUBLESHOOTING names, with the words of the source", () => {
