@@ -3,6 +3,7 @@ import { scenarioJsonSchema } from "../sim/scenario/grammar.ts";
 import { keysReadAtStart } from "../src/adapters/config/reload.ts";
 import { serverJsonSchema } from "../src/adapters/config/schema.ts";
 import { exitCodeOf } from "../src/adapters/terminal/exit-codes.ts";
+import { usualNextStep } from "../src/adapters/terminal/next-steps.ts";
 import { loadSources } from "../test/tidy/source.ts";
 import { codeTexts, hasWords } from "./code-texts.mjs";
 
@@ -17,7 +18,7 @@ const summaries = {
   HOSTNAME_INVALID: "This is not a hostname.",
   IDENTITY_CORRUPT: "The bolt's key is damaged, or does not open with this master key.",
   KEYS_UNSAFE: "The home, .ssh or authorized_keys belongs to another user, or everybody can write in the home.",
-  LICENSE_LIMIT: "The license allows no more envoys; vigocli license explain shows the sum.",
+  LICENSE_LIMIT: "The license allows no more envoys.",
   LICENSE_NOT_YET: "The network interface or machine id that the license is bound to is missing.",
   MUTANT_INVALID: "The catalog of planted bugs has a mistake, or no longer fits the sources.",
   NOT_ARRIVED: "The envoy was handed over, and has not checked in at its new bolt.",
@@ -82,7 +83,9 @@ function codesPage() {
   const names = new Set([...texts.map((text) => text.code), ...Object.keys(summaries)]);
   const rows = [...names].sort().flatMap((name) => {
     const own = texts.filter((text) => text.code === name);
+    const usual = ({ path = "" }) => (path.startsWith("sim/") ? undefined : usualNextStep(name)) ?? "";
     const lines = (own.length > 0 ? own : [{ message: "", next: "" }])
+      .map((text) => ({ ...text, next: text.next || usual(text) }))
       .map(({ message, next }) => ({ message: hasWords(message) ? message : (summaries[name] ?? "…"), next }))
       .filter(({ message, next }) => hasWords(message + next))
       .map(({ message, next }) => plain(message) + (next === "" ? "" : ` **Next:** ${plain(next)}`));

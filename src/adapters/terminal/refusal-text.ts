@@ -4,6 +4,7 @@
 import { sanitizeForTerminal } from "../../core/kernel/text.ts";
 import type { Refusal } from "../../core/kernel/refusal.ts";
 import { withoutColor } from "./colors.ts";
+import { usualNextStep } from "./next-steps.ts";
 
 /** `CODE: One sentence. Value: "east-9". Next: vigocli spanner status` on one line. */
 export function refusalText({ code, message, value, next, retryAfterS }: Refusal, paint = withoutColor): string {
@@ -11,7 +12,8 @@ export function refusalText({ code, message, value, next, retryAfterS }: Refusal
   if (value !== undefined) parts.push(`Value: "${sanitizeForTerminal(value, 200).replaceAll('"', '\\"')}".`);
   if (retryAfterS !== undefined && next?.endsWith(`again in ${retryAfterS} s`) !== true)
     parts.push(`Try again in ${retryAfterS} s.`);
-  if (next !== undefined) parts.push(`Next: ${sanitizeForTerminal(next)}`);
+  const step = next ?? (retryAfterS === undefined ? usualNextStep(code) : undefined);
+  if (step !== undefined) parts.push(`Next: ${sanitizeForTerminal(step)}`);
   return `${parts.join(" ")}\n`;
 }
 
