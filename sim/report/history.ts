@@ -63,6 +63,9 @@ export type Change = readonly [atUs: number, event: number, value: number];
 export type AgentChange = readonly [atUs: number, event: number, text: number, bolt: number];
 export type Changes = Record<string, Change[]>;
 
+/** The field with the bolts whose policies a bolt takes; empty when it takes all. */
+export const acceptField = "accepts policies of";
+
 export interface BoltHistory {
   /** Texts by the name of the field. */
   readonly fields: Changes;

@@ -110,7 +110,7 @@ ${spaceTime(timeline)}
 </div>
 </div>
 <h3>The story</h3>
-${timeline.logEntries.length === 0 ? markup`<p>Nothing was told.</p>` : logTable(timeline)}
+${timeline.logEntries.length === 0 ? markup`<p>Nothing was logged.</p>` : logTable(timeline)}
 </section>`;
 }
 
@@ -169,6 +169,7 @@ canvas { display: block; width: 100%; cursor: crosshair; touch-action: pan-y; }
 .cursor { position: absolute; top: 0; border-left: 1px dashed; pointer-events: none; }
 .panels { display: grid; grid-template-columns: repeat(auto-fit, minmax(min(max(28rem, 40%), 100%), 1fr)); gap: 1rem; }
 .panels [role=group] { border: 1px solid var(--line); padding: 0 1rem 1rem; max-height: 34rem; overflow: auto; }
+.panels [aria-label=Why] { max-height: none; }
 .panels ul { padding-left: 1.1rem; } .panels .events { list-style: none; padding: 0; } h4 { margin: 1rem 0 0; }
 .panels th { white-space: nowrap; } .findings li:first-child, [aria-current=true] { font-weight: bold; }
 .link { border: 0; padding: 0; background: none; color: LinkText; text-decoration: underline; cursor: pointer; }

@@ -5,6 +5,7 @@ import { policyText } from "../scenario/publish.ts";
 import type { SimProcess } from "../world/process.ts";
 import type { SimWorld } from "../world/world.ts";
 import type { FaultLanes } from "./fault-lanes.ts";
+import { acceptField } from "./history.ts";
 import type { BoltHistory, Changes } from "./history.ts";
 import type { Wording } from "./wording.ts";
 
@@ -45,7 +46,7 @@ export class StateLog {
     this.#staleAtUs[process.index] = Infinity;
     if (bolt === null) return;
     const status = bolt.view(process.clock.monotonic(atUs));
-    for (const [name, text] of Object.entries(fieldsOf(status, bolt))) this.#setText(state.fields, name, text);
+    for (const [name, text] of Object.entries(fieldsOf(status, bolt, process))) this.#setText(state.fields, name, text);
     this.#samplePeers(process.index, state, status);
     if (this.#digests[process.index] === status.digest) return;
     this.#digests[process.index] = status.digest;
@@ -84,11 +85,11 @@ export class StateLog {
 }
 
 /** Empty texts are not shown. */
-function fieldsOf(status: StatusReport, bolt: Bolt): Record<string, string> {
+function fieldsOf(status: StatusReport, bolt: Bolt, { config, name }: SimProcess): Record<string, string> {
   const { phase, phaseWhy, policy, licence, digest, multicastWorks } = status;
   const own = status.bolts.find(({ id }) => id === status.self);
   const { envoys, ...others } = bolt.counters();
-  const counts = Object.entries(others).flatMap(([name, count]) => (count === 0 ? [] : `${count} ${name}`));
+  const counts = Object.entries(others).flatMap(([what, count]) => (count === 0 ? [] : `${count} ${what}`));
   return {
     phase: phaseWhy === "" || phaseWhy === phase ? phase : `${phase}: ${phaseWhy}`,
     marks: own?.marks.filter((mark) => mark !== "this bolt").join(", ") ?? "",
@@ -96,6 +97,7 @@ function fieldsOf(status: StatusReport, bolt: Bolt): Record<string, string> {
     roster: digest === null ? "" : `${status.rows} rows, ${status.bolts.length} bolts, digest ${digest.slice(0, 8)}`,
     patterns: own?.patterns.join(", ") ?? "",
     policy: policy === null ? "none" : `version ${policy.version}: ${policyText(bolt.policy?.policy ?? null)}`,
+    [acceptField]: config.policyAccept === null ? "" : [...new Set([name, ...config.policyAccept])].join(", "),
     envoys: [envoys, ...counts].join(", "),
     license: `${licence.stage}, ${licence.counted} of ${licence.nodes} envoys`,
     multicast: multicastWorks === null ? "" : multicastWorks ? "works" : "does not work",

@@ -9,6 +9,7 @@ import { eventText } from "../scenario/event-text.ts";
 import { faultForms } from "../scenario/fault-forms.ts";
 import type { Scenario } from "../scenario/grammar.ts";
 import type { Verdict } from "../scenario/play.ts";
+import { secondsText } from "./history.ts";
 import { TraceIndex, isMessage } from "./trace-index.ts";
 
 /** A message between two lanes; `fromUs` is when it was sent. */
@@ -97,9 +98,44 @@ export function timelineOf(scenario: Scenario, verdict: Verdict): RunTimeline {
     faults: faultSpans(scenario, verdict.simulatedMs * 1_000)
       .filter((fault) => fault.fromUs <= untilUs && fault.untilUs >= fromUs)
       .slice(0, faultsMax),
-    logEntries: entries.filter(isInside).slice(-logEntriesMax),
+    logEntries: storyOf(entries, trace.processEvents(), bolts, untilUs),
     chains: verdict.violations.map((violation) => chainOf(violation, trace, entries)),
   };
+}
+
+/** Up to a moment, with the starts and ends of processes. A note that a bolt repeats is told once, with its count. */
+function storyOf(
+  entries: readonly LogEntry[],
+  processEvents: readonly ProcessEvent[],
+  bolts: readonly string[],
+  untilUs: number,
+): LogEntry[] {
+  const lives = processEvents
+    .filter(({ atUs }) => atUs > 0)
+    .map(({ atUs, bolt, type }): LogEntry => {
+      return {
+        atUs,
+        event: 0,
+        type: "process",
+        bolt: bolts[bolt] ?? "",
+        text: type === "start" ? "starts" : "goes down",
+      };
+    });
+  const runs: { readonly first: LogEntry; count: number; lastUs: number }[] = [];
+  const lastOf = new Map<string, (typeof runs)[number]>();
+  for (const entry of [...entries, ...lives].filter(({ atUs }) => atUs <= untilUs).sort((a, b) => a.atUs - b.atUs)) {
+    const last = lastOf.get(entry.bolt);
+    if (entry.type === "note" && last?.first.text === entry.text) {
+      [last.count, last.lastUs] = [last.count + 1, entry.atUs];
+      continue;
+    }
+    const run = { first: entry, count: 1, lastUs: entry.atUs };
+    runs.push(run);
+    lastOf.set(entry.bolt, run);
+  }
+  return runs.slice(-logEntriesMax).map(({ first, count, lastUs }) => {
+    return count === 1 ? first : { ...first, text: `${first.text} (${count} times, until ${secondsText(lastUs)})` };
+  });
 }
 
 /** The messages around a moment, mostly those before it; the first ones when there is no such moment. */
@@ -147,8 +183,8 @@ function chainOf(violation: Violation, trace: TraceIndex, entries: readonly LogE
   const about = isInside
     ? "It showed in the event below."
     : last === undefined
-      ? "Nothing was told before it."
-      : `It was found by looking. The last ${last.type} before it, of ${last.bolt}: ${last.text}`;
+      ? "Nothing was logged before it."
+      : `A check found it. The last ${last.type} before it, perhaps unrelated, was at ${last.bolt}: ${last.text}`;
   const chain = trace.causes(start, causesMax + 1);
   const causes = chain.slice(0, causesMax).map((record): Cause => {
     const said = entries

@@ -1,5 +1,5 @@
 /** Answers "why did X not get Y by this moment" from the history of a run. */
-import { changeAt, isInForce, secondsText, textAt } from "./history.ts";
+import { acceptField, changeAt, isInForce, secondsText, textAt } from "./history.ts";
 import type { AgentChange, Change, History, HistoryMessage, Topic } from "./history.ts";
 
 /** A sentence, and the event that shows it or 0. */
@@ -65,6 +65,15 @@ function servedVersion(history: History, bolt: number, atUs: number): number {
 /** The bolt has the row of a policy since `sinceUs`, and does not serve it. */
 function whyNotServed(inquiry: Inquiry, sinceUs: number, event: number): Finding[] {
   const { history, who, bolt, subject, atUs } = inquiry;
+  const verdict = { text: `${who} does not serve ${subject.text} at ${secondsText(atUs)}.`, event: 0 };
+  const [accepted, author] = [
+    textAt(history, history.states[bolt]?.fields[acceptField], atUs),
+    history.bolts[subject.author],
+  ];
+  if (accepted !== "" && author !== undefined && !accepted.split(", ").includes(author)) {
+    const text = `It has the row, but by its setting "accept" it takes only policies of ${accepted}, not of ${author}.`;
+    return [verdict, { text, event }];
+  }
   const pages = history.messages.filter(({ from, to, text, atUs: us }) => {
     return (
       (from === bolt || to === bolt) &&
@@ -77,11 +86,12 @@ function whyNotServed(inquiry: Inquiry, sinceUs: number, event: number): Finding
     return by === bolt && us >= sinceUs && us <= atUs && history.texts[did]?.includes("notes policy");
   });
   return [
-    { text: `${who} does not serve ${subject.text} at ${secondsText(atUs)}.`, event: 0 },
+    verdict,
     { text: `It got the row at ${secondsText(sinceUs)}; the contents have to be fetched over a stream.`, event },
     ...(note === undefined ? [] : [{ text: `It ${history.texts[note[5]] ?? ""}.`, event: note[1] }]),
     ...hindrances(inquiry, bolt),
     ...closedStreams(inquiry, history.bolts),
+    ...(pages.length === 0 ? [{ text: "It has asked nobody for them since.", event: 0 }] : []),
     ...fates(inquiry, pages, "Fetching: "),
     ...faultsSince(history, sinceUs, atUs),
   ];
@@ -112,6 +122,9 @@ function whyOfRow(inquiry: Inquiry): Finding[] {
   const later = changes?.find(([us]) => us > atUs);
   const outlook = later === undefined ? "" : ` It gets it at ${secondsText(later[0])}.`;
   const holders = history.bolts.filter((_, other) => changeAt(history.states[other]?.rows[topic], atUs)?.[2] === 1);
+  const lacks = { text: `${who} lacks ${subject.text} at ${secondsText(atUs)}.${outlook}`, event: later?.[1] ?? 0 };
+  const unstored = notStored(inquiry, sinceUs);
+  if (unstored.length > 0) return [lacks, ...unstored, ...hindrances(inquiry, bolt)];
   const isHolder = (other: number, us: number): boolean => (firstUs[other] ?? Infinity) <= us;
   // A row that was missed is fetched later, in an exchange with any bolt that has it.
   const exchanges = history.messages.filter(({ from, to, atUs: us, lost, topics }) => {
@@ -119,7 +132,7 @@ function whyOfRow(inquiry: Inquiry): Finding[] {
     return lost !== null && isBetween && us >= sinceUs && us <= atUs && !topics.includes(topic);
   });
   return [
-    { text: `${who} lacks ${subject.text} at ${secondsText(atUs)}.${outlook}`, event: later?.[1] ?? 0 },
+    lacks,
     ...(isHeld === 0 ? [{ text: `It had the row, and lost it at ${secondsText(sinceUs)}.`, event }] : []),
     { text: `The row appeared at ${secondsText(bornUs)} and is held by ${listText(holders)}.`, event: 0 },
     ...hindrances(inquiry, bolt),
@@ -129,6 +142,19 @@ function whyOfRow(inquiry: Inquiry): Finding[] {
     ...fates(inquiry, isMember(history, bolt, atUs) ? exchanges : [], "Catching up: "),
     ...faultsSince(history, sinceUs, atUs),
   ];
+}
+
+/** A row that arrives at a failing disk: what else the network lost does not matter then. */
+function notStored(inquiry: Inquiry, sinceUs: number): Finding[] {
+  const { history, who, bolt, atUs } = inquiry;
+  if (textAt(history, history.states[bolt]?.fields["disk"], atUs) === "") return [];
+  const arrivals = sent(inquiry, sinceUs, atUs).flatMap(({ lost, arrival }) =>
+    lost === null && arrival !== null && arrival[0] <= atUs ? [arrival] : [],
+  );
+  if (arrivals.length === 0) return [];
+  const period = periodText(arrivals.map(([us]) => us));
+  const text = `The row reached ${who} ${period}, but its disk does not store it: the network is not the cause.`;
+  return [{ text, event: arrivals[0]?.[1] ?? 0 }];
 }
 
 function whyOfBeacons(inquiry: Inquiry): Finding[] {
@@ -227,7 +253,9 @@ function hindrances({ history, atUs }: Inquiry, bolt: number): Finding[] {
 
 function faultsSince({ faults }: History, fromUs: number, untilUs: number): Finding[] {
   const texts = faults.filter((lane) => isInForce(lane, fromUs, untilUs)).map(({ text }) => `"${text}"`);
-  return texts.length === 0 ? [] : [{ text: `All faults in that time: ${listText(texts)}.`, event: 0 }];
+  return texts.length === 0
+    ? []
+    : [{ text: `All faults since ${secondsText(Math.max(fromUs, 0))}: ${listText(texts)}.`, event: 0 }];
 }
 
 function grouped<Item>(items: readonly Item[], keyOf: (item: Item) => string): [string, Item[]][] {

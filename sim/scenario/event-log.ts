@@ -4,7 +4,7 @@
 export interface LogEntry {
   readonly atUs: number;
   readonly event: number;
-  readonly type: "step" | "fault" | "answer" | "refusal" | "note";
+  readonly type: "step" | "fault" | "answer" | "refusal" | "note" | "process";
   /** The bolt concerned; empty for the whole spanner. */
   readonly bolt: string;
   readonly text: string;

@@ -94,7 +94,27 @@ function actualText(run: ObservedRun, state: State): string {
   if ("counts" in state) return `; it was ${valueText(run.bolt(state.on).counters() ?? {})}`;
   if ("members" in state) return `; ${membersText(run)}`;
   if ("bolt" in state && "is" in state) return `; it was ${run.bolt(state.bolt).status()?.phase ?? "down"}`;
-  return "";
+  if ("bolt" in state) return `; its last join got ${run.bolt(state.bolt).lastJoinAnswer() ?? "no answer"}`;
+  const actual = "on" in state ? actualOn(run, state) : undefined;
+  return actual === undefined ? "" : `; it was ${actual}`;
+}
+
+function actualOn(run: ObservedRun, state: Extract<State, { on: string }>): string | number | undefined {
+  const bolt = run.bolt(state.on);
+  if ("gives" in state) return bolt.policyText();
+  if ("serves" in state) return bolt.serves() ?? undefined;
+  if ("counted" in state) return bolt.status()?.licence.counted;
+  if ("licence" in state) return bolt.status()?.licence.stage;
+  if ("owner_of" in state) return bolt.ownerOf(state.owner_of) ?? "nobody";
+  if ("holds_of" in state) return bolt.holdsOf(run.bolt(state.holds_of).id);
+  if ("rows_of" in state) return bolt.rowsOf(run.bolt(state.rows_of).id);
+  if ("copy_of" in state) return run.bolt(state.copy_of).copyState();
+  if ("sees" in state) {
+    const peer = bolt.status()?.bolts.find(({ id }) => id === run.bolt(state.sees).id);
+    return peer === undefined ? "not listed" : `${peer.marks.join(", ") || "without marks"}, by ${peer.heardBy}`;
+  }
+  const mint = "invite" in state ? run.mintOf(state.invite) : undefined;
+  return mint === undefined ? undefined : bolt.inviteState(mint);
 }
 
 function unservedText(run: ObservedRun): string {

@@ -47,7 +47,7 @@ test("AM-14 without a session every page leads to signing in, and back", async (
   await page.goto(`https://127.0.0.1:${east.apiPort}/runs?status=failed`);
   await page.getByLabel("Token for east").fill("wrong");
   await page.keyboard.press("Enter");
-  await page.getByText("This is no valid token of this server.").waitFor();
+  await page.getByText("This token is not valid at this server.").waitFor();
   expect(await faultsOf(page)).toEqual([]);
   await page.getByLabel("Token for east").fill(readFileSync(`${east.dataDir}/secrets/admin.token`, "utf8"));
   await page.getByRole("button", { name: "Sign in" }).click();

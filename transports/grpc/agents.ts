@@ -238,7 +238,7 @@ export class Agents {
 const noKey = { code: status.UNAUTHENTICATED, details: "an agent shows a TLS certificate with its Ed25519 key" };
 
 function waitReply(retryMs: number): Uint8Array {
-  const message = "The bolt is asked more than it can answer.";
+  const message = "The machine's bolt is overloaded.";
   const refusal = { code: "BUSY", message, retryAfterS: Math.ceil(retryMs / 1_000) };
   return encodeAgentReply({ type: "wait", retryMs, refusal });
 }

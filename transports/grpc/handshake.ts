@@ -185,7 +185,10 @@ function refuseOut(pipe: Pipe, row: SignedRow): HandshakeResult {
 
 /** The last message to a bolt that left or was removed. */
 export function outMessage(row: SignedRow): PeerMessage {
-  const value = packRefusal({ code: "REMOVED", message: "This key left the spanner, or was removed." }, row);
+  const value = packRefusal(
+    { code: "REMOVED", message: "The server with this key has left the spanner, or was removed." },
+    row,
+  );
   return create(PeerMessageSchema, { message: { case: "refused", value } });
 }
 

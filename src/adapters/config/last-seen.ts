@@ -60,7 +60,7 @@ export function overlapsOf(wanted: readonly string[], { own, others }: Claims): 
           const other = parsePattern(text);
           const witness = pattern.ok && other.ok ? overlap(pattern.value, other.value) : undefined;
           if (witness === undefined) continue;
-          const message = `Pattern "${value}" and pattern "${text}" of ${name} both match "${witness}".`;
+          const message = `Pattern "${value}" of this server and pattern "${text}" of ${name} both match "${witness}".`;
           const next = `vigocli spanner route explain ${witness}; change spanner.patterns here or on ${name}`;
           return [{ code: "PATTERN_OVERLAP", message, value, next }];
         }

@@ -141,7 +141,7 @@ async function openCa(paths: TlsPaths, options: TlsOptions, notes: string[]): Pr
   if (key === undefined && loadCertificate(paths, "certFile") !== undefined) {
     const message = "There is a server certificate, but the CA it was issued by is missing.";
     const next =
-      "lay the CA certificate there, or remove the server certificate to have both made anew (needs a new license)";
+      "put the CA certificate there, or remove the server certificate to have both made anew (needs a new license)";
     throw new Refused({ code: "TLS_INCOMPLETE", message, value: paths.caFile, next });
   }
   if (key === undefined) {
@@ -267,7 +267,7 @@ function parsed<T>(paths: TlsPaths, file: keyof TlsPaths, parse: () => T): T {
   try {
     return parse();
   } catch (caught) {
-    const message = "The file does not hold the PEM text that belongs there.";
+    const message = "The file does not hold the expected certificate or key in PEM form.";
     // The least that helps: the license is bound to the key of the CA, and pins to that of the server.
     const cure = {
       certFile: "alone: another one is issued, and pin and license hold",
@@ -282,7 +282,7 @@ function parsed<T>(paths: TlsPaths, file: keyof TlsPaths, parse: () => T): T {
 
 function keyMissing({ keyFile }: TlsPaths): Refused {
   const message = "There is a server certificate, but its key is missing.";
-  const next = "lay the key there, or remove the certificate to have both made anew";
+  const next = "put the key there, or remove the certificate to have both made anew";
   return new Refused({ code: "TLS_INCOMPLETE", message, value: keyFile, next });
 }
 
@@ -298,7 +298,7 @@ function caMismatch({ caFile, caKeyFile }: TlsPaths): Refused {
 function caTooLarge(path: string, bytes: number): Refused {
   const most = profileLimits.caCertificateBytes;
   const message = `The CA's certificate has ${bytes} bytes; at most ${most} are told to peers.`;
-  const next = "lay the certificate of a CA there that has fewer names and extensions";
+  const next = "install a CA certificate with fewer names and extensions";
   return new Refused({ code: "TLS_CA_TOO_LARGE", message, value: path, next });
 }
 
@@ -315,6 +315,6 @@ function mismatch(certificatePath: string, keyPath: string, next: string): Refus
 
 function cannotIssue(paths: TlsPaths, why: string): Refused {
   const message = `A server certificate is needed, because ${why}, but there is no CA key here to issue it with.`;
-  const next = "lay a certificate there, or the CA's key beside its certificate";
+  const next = "put a certificate there, or the CA's key beside its certificate";
   return new Refused({ code: "TLS_INCOMPLETE", message, value: paths.certFile, next });
 }

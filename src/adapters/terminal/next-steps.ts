@@ -1,6 +1,6 @@
 /** What to do about a code, for refusals that name no next step of their own, as many between bolts do (CL-35). */
 
-const again = "the same command again, in a moment";
+const again = "the same command again in a few seconds; if it lasts, vigocli doctor on that server";
 const status = "vigocli spanner status";
 const members = "vigocli spanner bolt list";
 const versions = "compare vigocli --version with vigosrv --version there; check that --server names a vigosrv";
@@ -25,7 +25,7 @@ const nextSteps: Readonly<Record<string, string>> = {
   PEER_BUSY: again,
   RELOAD_REFUSED: "vigocli config validate; the server's log has more",
   REMEMBERING: again,
-  REMOVED: "stop that server, then vigocli spanner identity --new there; it joins with a new invite",
+  REMOVED: "on the removed server: stop vigosrv, vigocli spanner identity --new, start it, and join with a new invite",
   ROWS_WAIT: again,
   SESSION_UNKNOWN: "vigocli web sessions",
   SPANNER_FULL: `${members}, and remove those that are gone`,

@@ -302,7 +302,7 @@ export class Bolt implements Machine<BoltImage> {
     }
     const forbidden = this.#journal.begin(input) ?? whyNoRows(request, this.#world);
     if (this.#stoppingBy !== null || !this.#pending.open(call)) {
-      const message = this.#stoppingBy === null ? "Too much is under way here." : "This server is stopping.";
+      const message = this.#stoppingBy === null ? "This server is overloaded." : "This server is stopping.";
       const answer = refusedAnswer("agent" in request, { code: "BUSY", message, retryAfterS: 5 });
       return this.#journal.respond({ type: "respond", call, answer });
     }

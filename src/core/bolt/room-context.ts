@@ -51,7 +51,7 @@ export interface ContextDependencies {
   readonly journal: JournalWriter;
 }
 
-const busy: Refusal = { code: "BUSY", message: "Too much of this kind is under way here.", retryAfterS: 5 };
+const busy: Refusal = { code: "BUSY", message: "This server has too many such requests under way.", retryAfterS: 5 };
 
 export class BoltRoomContext implements RoomContext<Required<Continuations>> {
   readonly world: World;

@@ -395,6 +395,6 @@ const acknowledged = { ok: true, reply: { type: "accepted" } } as const;
 const notAcknowledged = { ok: false, why: "unreachable", perhapsDone: true } as const;
 const verificationDeferred: Refusal = {
   code: "BUSY",
-  message: "Too many keys and signatures are to be judged here.",
+  message: "This server has too many signatures waiting to be verified.",
   retryAfterS: 1,
 };

@@ -213,20 +213,20 @@ export interface Preview {
 
 export const authorNeeded: Refusal = {
   code: "AUTHOR_NEEDED",
-  message: "Authors are on, and this lacks their signatures, so no machine would take it.",
+  message: "Machines take only policies that authors have signed, and this one lacks their signatures.",
   next: "vigocli config publish or config rollback on the machine of an author; vigocli authors names them",
 };
 
 export const authorsOff: Refusal = {
   code: "AUTHORS_OFF",
-  message: "Authors are off, so nothing is signed, and the policy comes from the server's own stacks/.",
+  message: "Policies are not signed here, so they come from the server's own stacks/.",
   next: "vigocli config publish without --stacks and --key, or vigocli authors init",
 };
 
 export function planChanged(why: string): Refusal {
   return {
     code: "PLAN_CHANGED",
-    message: `This is not what was shown any more: ${why}.`,
+    message: `Something changed since the preview: ${why}.`,
     next: "the same command again",
   };
 }

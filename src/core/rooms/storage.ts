@@ -41,6 +41,6 @@ export function failedWrite(why: StoreFailure): Refusal {
   return {
     code: "STORAGE_UNCERTAIN",
     message: `The write may or may not be on disk (${why}); once the disk is well again, the server knows.`,
-    next: "vigocli doctor on the server; when its disk takes writes again, look whether what was asked is there",
+    next: "vigocli doctor on the server; when its disk takes writes again, check whether the change was made",
   };
 }

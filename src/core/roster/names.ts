@@ -44,7 +44,7 @@ export function findBolt(view: RosterView, text: string): Outcome<Member> {
   if (first === undefined || wanted === "") {
     return refused({
       code: "BOLT_UNKNOWN",
-      message: "No bolt on the member list has this name or a key that begins so.",
+      message: "No bolt on the member list has this name or key prefix.",
       value: text,
       next: "vigocli spanner bolt list",
     });

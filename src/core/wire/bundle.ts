@@ -61,7 +61,7 @@ function readContent(content: Uint8Array): OpenBundle {
 function corrupt(why: string): ReturnType<typeof refused> {
   return refused({
     code: "BUNDLE_CORRUPT",
-    message: `This is no whole invite. ${why}.`,
+    message: `This is not a complete invite. ${why}.`,
     next: "copy the whole text again, or mint another with vigocli spanner bolt invite",
   });
 }

@@ -64,7 +64,7 @@ function readContent(content: Uint8Array, verifier: Verifier): EnvoyToken {
 function corrupt(why: string): ReturnType<typeof refused> {
   return refused({
     code: "TOKEN_CORRUPT",
-    message: `This is no whole envoy token. ${why}.`,
+    message: `This is not a complete envoy token. ${why}.`,
     next: "copy the whole text again, or make another with vigocli envoys token create",
   });
 }

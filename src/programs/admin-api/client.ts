@@ -202,7 +202,7 @@ function answerIn(text: string): AnswerJson {
   try {
     return JSON.parse(text) as AnswerJson;
   } catch {
-    throw new ClientRefused({ code: "ANSWER_INVALID", message: "The server answered no JSON.", value: text });
+    throw new ClientRefused({ code: "ANSWER_INVALID", message: "The server's answer is not JSON.", value: text });
   }
 }
 

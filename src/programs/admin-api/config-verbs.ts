@@ -155,7 +155,7 @@ export async function targetOf(
   if (answer.type !== "where") throw new Bug(`where was answered with ${answer.type}`);
   const { found, missing } = answer.where;
   if (found?.state === "removed") {
-    return refuse("ENVOY_REMOVED", "An operator took this envoy out of the fleet.", "vigocli envoys list");
+    return refuse("ENVOY_REMOVED", "An operator removed this envoy from the fleet.", "vigocli envoys list");
   }
   if (found !== null) return done({ on: { envoy: found.envoy, hostname: found.hostname, bolt: found.bolt } });
   const others = missing.length === 0 ? "" : `, unless one that did not answer: ${missing.join(", ")}`;

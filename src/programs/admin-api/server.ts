@@ -259,7 +259,11 @@ async function answerQuestion(address: string, options: AdminServerOptions, call
   const forbidden = roleRefusal(caller.actor.role, verbs[question.value.name].role);
   if (forbidden !== null) return refusedJson(forbidden);
   if (isJournaled(question.value.name, {}))
-    return refusedJson({ code: "FORBIDDEN", message: "A page cannot follow this.", next: "ask for it once, by GET" });
+    return refusedJson({
+      code: "FORBIDDEN",
+      message: "A page cannot watch this request.",
+      next: "ask for it once, by GET",
+    });
   try {
     const answer = await answerVerb(question.value.name, question.value.input, options, caller);
     if (answer.answer !== "envoys") return answer;

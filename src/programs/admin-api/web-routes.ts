@@ -204,17 +204,17 @@ function isOwnOrigin(headers: IncomingHttpHeaders, host: string): boolean {
 }
 
 function foreignPage(headers: IncomingHttpHeaders): Refusal {
-  const message = "Only the pages of this server may ask for this.";
+  const message = "This request is accepted only from this server's own web pages.";
   const value = String(headers.origin ?? headers["sec-fetch-site"] ?? "");
   return { code: "ORIGIN_REFUSED", message, value, next: "open the page of this server" };
 }
 
 function hostRefusal(host: string): Refusal {
-  const message = "The certificate of this server is for other names than this one.";
+  const message = "This server's certificate does not cover this name.";
   return { code: "HOST_REFUSED", message, value: host, next: "add the name to server.tls_sans in server.yaml" };
 }
 
-const tokenWrong: Refusal = { code: "UNAUTHORISED", message: "This is no valid token of this server." };
+const tokenWrong: Refusal = { code: "UNAUTHORISED", message: "This token is not valid at this server." };
 const codeSpent: Refusal = {
   code: "UNAUTHORISED",
   message: "This link was used, or is older than a minute.",

@@ -135,7 +135,7 @@ export class StateDir {
     const key = this.loadKey(signatures);
     if (key !== null) return key;
     if (existsSync(this.#path("place"))) {
-      const message = "The key of this agent is gone, but its place in the fleet is still here.";
+      const message = "This agent is enrolled, but its key file is gone.";
       const next = "restore the key from a backup, or empty the directory and vigocli envoys replace";
       throw new Refused({ code: "KEY_MISSING", message, value: this.#path("key"), next });
     }

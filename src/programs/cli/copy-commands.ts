@@ -45,7 +45,7 @@ async function checkCopy(session: Session): Promise<void> {
   if (differing.length === 0) return session.note(`The copy equals the database, at position ${position}.`);
   throw new Refused({
     code: "COPY_DIFFERS",
-    message: "The standby's copy differs from the database.",
+    message: "The standby's copy differs from the primary's database.",
     value: differing.join(", "),
     next: "vigocli doctor on both servers; if the primary is sound: vigocli peer reseed",
   });

@@ -98,6 +98,6 @@ function theOnly(hostnames: readonly string[], value: string): string {
   const [first] = hostnames;
   if (first !== undefined && hostnames.length === 1) return first;
   const more = hostnames.length > namedMax ? " and more" : "";
-  const message = `Several envoys begin so: ${hostnames.slice(0, namedMax).join(", ")}${more}.`;
+  const message = `Several envoys have this prefix: ${hostnames.slice(0, namedMax).join(", ")}${more}.`;
   throw new Refused({ code: "ENVOY_AMBIGUOUS", message, value, next: "the same command with the whole hostname" });
 }

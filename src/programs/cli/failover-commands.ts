@@ -145,7 +145,7 @@ async function bringBack(session: Session, { rate, dryRun }: MoveOptions, [text]
       if (missing.length > 0)
         throw new Refused({
           code: "NO_ANSWER",
-          message: `No machines come back without an answer of ${missing.join(" and ")}.`,
+          message: `No machines can move back without an answer from ${missing.join(" and ")}.`,
           next: "vigocli peer status, then the same command again",
         });
       return bolts.flatMap(({ report }) => report ?? []);

@@ -233,7 +233,7 @@ function requireUsable(license: License, config: ServerConfig, host: CliHost): v
   const { checks, canStart } = checkLicense(license, bench);
   if (canStart) return;
   const failed = checks.filter(({ passed }) => !passed).map(({ says }) => says);
-  const message = `The license is not good on this server. ${failed.join(" ")}`;
+  const message = `The license is not valid on this server. ${failed.join(" ")}`;
   const forThis = "vigocli license fingerprint; have the authority issue one for it";
   const next = authority === null ? `put authority.pub into ${resolve(config.dataDir, "license")}` : forThis;
   throw new Refused({ code: "LICENSE_REFUSED", message, value: license.id, next });

@@ -181,7 +181,7 @@ function keysOf({ config, requireOwn, isOthers }: LocalServer): Omit<TlsTarget, 
 /** https://host:port of the local API. */
 export function localUrl({ apiListen: { host, port } }: ServerConfig): string {
   if (port === 0) {
-    const message = "server.api_listen leaves the port to the system, so it cannot be told from the config.";
+    const message = "server.api_listen lets the system choose the port, so server.yaml does not tell it.";
     throw new Refused({ code: "NO_LOCAL_SERVER", message, next: "vigocli --server https://127.0.0.1:PORT" });
   }
   if (host === null || host === "0.0.0.0") return `https://127.0.0.1:${port}`;

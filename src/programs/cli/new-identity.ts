@@ -137,7 +137,7 @@ function requireRetiredKey({ phase, why, key }: KeyStatus, isLost: boolean): voi
   const isMember = phase === "member";
   if (isLost && !isMember) return;
   const code = "KEY_STILL_GOOD";
-  const message = `The key of this server is not out of its spanner: it is ${phase}. ${why}`;
+  const message = `This server's key still counts in its spanner: it is ${phase}. ${why}`;
   const value = key === null ? {} : { value: key };
   const out = "vigocli spanner leave, or have it removed by an older bolt, first";
   const join = "vigocli spanner bolt join; with --lost if a join says that this key was removed or left";

@@ -95,7 +95,7 @@ function targetIn(draft: Uint8Array, { bolt, cut }: Removal): string {
   const key = /^[0-9a-f]{16,64}$/iu.test(bolt) ? bolt.toLowerCase() : "";
   if (body?.kind === "remove" && body.target.startsWith(key) && (cut ?? body.cut).join() === body.cut.join())
     return body.target;
-  const message = "The server wants something else signed than this removal; nothing was signed.";
+  const message = "The server asked for a signature on something other than this removal; nothing was signed.";
   throw new Refused({ code: "ANSWER_INVALID", message, value: bolt, next: "ask another bolt, with --server" });
 }
 

@@ -164,7 +164,7 @@ export function answerOf<Kind extends AnswerJson["answer"]>(
   kind: Kind,
 ): Extract<AnswerJson, { answer: Kind }> {
   if (answer.answer === kind) return answer as Extract<AnswerJson, { answer: Kind }>;
-  const message = `The server gave another answer than the one asked for (${kind}).`;
+  const message = `The server gave an unexpected answer (${kind}).`;
   throw new Refused({ code: "ANSWER_INVALID", message, value: String(answer.answer) });
 }
 

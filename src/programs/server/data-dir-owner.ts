@@ -20,7 +20,7 @@ export function dataDirRefusal(
     .map(({ record: { state } }) => (state.type === "held" ? state.receipt.message.placement.owner : self))
     .find((one) => one !== self);
   if (owner !== undefined) {
-    const message = "This database is another bolt's: it serves envoys under that one's key.";
+    const message = "This database belongs to another bolt: its envoys are recorded under that bolt's key.";
     const next = "put db/ and bolt/ of one server back together, from the same backup";
     return { code: "DATABASE_OF_ANOTHER", message, value: owner, next };
   }

@@ -12,7 +12,9 @@ export function hostOf(listen: ListenAddress): string {
 export function bindRefused(listen: ListenAddress, key: string, caught: unknown): Refused {
   const text = caught instanceof Error ? caught.message : String(caught);
   const isTaken = systemCode(caught) === "EADDRINUSE" || text.includes("EADDRINUSE");
-  const message = isTaken ? "Another process listens at this address." : `This address cannot be listened at: ${text}.`;
+  const message = isTaken
+    ? "Another process is listening on this address."
+    : `The server cannot listen on this address: ${text}.`;
   const code = isTaken ? "PORT_IN_USE" : "LISTEN_FAILED";
   const next = `free it, or change server.${key} in server.yaml`;
   return new Refused({ code, message, value: listenText(listen), next }, caught);

@@ -164,7 +164,7 @@ function readFingerprint(text: string): MachineFingerprint | null {
   if (direct !== undefined) return direct;
   const next = "vigocli license fingerprint, run on the server that the license is for, prints it";
   if (text.startsWith("vigo-machine-")) {
-    const message = "This is no machine fingerprint; a part of it is missing or was changed.";
+    const message = "This is not a machine fingerprint; a part of it is missing or was changed.";
     throw new Refused({ code: "FINGERPRINT_INVALID", message, value: text, next });
   }
   const content = loadText(text, 4_096);

@@ -119,3 +119,29 @@ test("RP-5 of a long run the stretch around the violation is kept", () => {
   expect(history.limits.join()).toContain("Of this long run, only");
   expect(textAt(history, history.states[3]?.fields["phase"], history.fromUs)).toContain("unadmitted");
 });
+
+test("RP-9 a row that arrives at a failing disk is not blamed on the network", () => {
+  const { history } = recorded([
+    "at: 9s, fault: multicast-cut, to: b3",
+    "at: 11s, fault: disk-fsync, bolt: b3, until: 30s",
+    publish,
+  ]);
+  const reasons = answer(history, "b3", "policy", 25);
+  expect(reasons).toMatch(
+    /The row reached b3 .* its disk does not store it.*\nThe disk of b3 has been "failed: fsync"/u,
+  );
+  expect(reasons).not.toContain("multicast-cut");
+});
+
+test("RP-9 a policy that accept leaves out is named as such, and the expectation tells what was found", () => {
+  const first = playLines([
+    "name: wary\nbolts: {count: 3, tier1: 2s, each: {b3: {accept: [b1]}}}\nsettle: 15s\nsteps:",
+    "- {at: 0s, do: found, on: b1}\n- {at: 1s, do: admit, bolts: [b2, b3], by: b1}",
+    "- {at: 5s, do: publish, on: b1, says: old}\n- {at: 9s, do: publish, on: b2, says: new}",
+    "expect: [{finally: {on: b3, gives: new}}]",
+  ]);
+  expect(first.violations.map(({ text }) => text)).toEqual(["does not hold at the end: on b3, gives new; it was old"]);
+  const { history } = recordHistory(first.run.scenario, options, first);
+  expect(answer(history, "b3", "policy version 2", 20)).toContain("takes only policies of b3, b1, not of b2");
+  expect(answer(history, "b3", "policy version 1", 20)).toContain("b3 has had");
+});

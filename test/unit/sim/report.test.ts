@@ -59,7 +59,7 @@ test("SM-15 a failed run: verdict, seed, command, the chain that led there, and 
   expect(page).toContain("<code>vigosim run split.yaml --seed 1</code>");
   expect(page).toContain("does not hold at the end: members b1, b2, b3");
   const [chain] = timeline.chains;
-  expect(chain?.about).toContain("The last refusal before it, of b3: join: TOKEN_UNVERIFIABLE");
+  expect(chain?.about).toContain("The last refusal before it, perhaps unrelated, was at b3: join: TOKEN_UNVERIFIABLE");
   expect(chain?.causes.at(-1)).toMatchObject({ atUs: 40_000_000, text: "the story goes on" });
   expect(chain?.causes.at(-1)?.effects[0]).toBe("join, bolt b3, with ticket, via b2");
   expect(chain?.causes.flatMap(({ effects }) => effects)).toContain("call b1");
@@ -140,4 +140,16 @@ test("SM-15 the command that has a run again says how it was played, fit for a s
   const run = { file: "a b's.yaml", seed: 7 };
   const real = { bytes: true, realCrypto: true };
   expect(repeatCommand(run, real)).toBe(`vigosim run 'a b'\\''s.yaml' --seed 7 --bytes --real-crypto`);
+});
+
+test("RP-9 the story has the ends and starts of processes, and a repeated note once", () => {
+  const failing = [
+    "  - {at: 51s, fault: disk-full, bolt: b2, until: 80s}",
+    "  - {at: 52s, do: publish, on: b2, says: a}",
+  ];
+  const again = [53, 54].map((second) => `  - {at: ${second}s, do: invite, on: b1, as: t${second}}`);
+  const { story } = told([...split.slice(0, 6), "  - {at: 50s, fault: restart, bolt: b2}", ...failing, ...again]);
+  const ofB2 = story.logEntries.filter(({ bolt, atUs }) => bolt === "b2" && atUs >= 50e6).map(({ text }) => text);
+  expect(ofB2.slice(0, 2)).toEqual(["goes down", "starts"]);
+  expect(ofB2.filter((text) => text.startsWith("store-failed")).at(-1)).toMatch(/\(\d+ times, until /u);
 });

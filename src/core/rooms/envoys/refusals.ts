@@ -5,11 +5,15 @@ import type { Refusal } from "../../kernel/refusal.ts";
 import { wallText } from "../../kernel/time.ts";
 import type { Routing } from "../../roster/routing.ts";
 
-export const busy: Refusal = { code: "BUSY", message: "Too much of this kind is under way here.", retryAfterS: 5 };
+export const busy: Refusal = {
+  code: "BUSY",
+  message: "This server has too many such requests under way.",
+  retryAfterS: 5,
+};
 
 export const remembering: Refusal = {
   code: "REMEMBERING",
-  message: "This bolt was put back to an older state and is asking its peers which envoys it serves.",
+  message: "This bolt was restored from an older state, and is asking its peers which envoys it serves.",
   retryAfterS: 2,
 };
 
@@ -33,7 +37,7 @@ export function membersOnly(phase: string): Refusal {
 
 export function statementInvalid(why: string): Refusal {
   const next = "vigo enroll --again with a new token, on the machine";
-  return { code: "STATEMENT_INVALID", message: `What the agent shows does not hold: ${why}.`, next };
+  return { code: "STATEMENT_INVALID", message: `The agent's proof of enrollment is not valid: ${why}.`, next };
 }
 
 /** Why a placement at the upper limit is invalid: no bolt gives one. */
@@ -42,7 +46,7 @@ export const placementTooHigh = "no bolt gives a placement as high as that";
 export function envoyRemoved(hostname: Hostname): Refusal {
   return {
     code: envoyTakenOut,
-    message: "An operator took this envoy out of the fleet.",
+    message: "An operator removed this envoy from the fleet.",
     value: hostname,
     next: "enroll it again with a new token",
   };
@@ -102,15 +106,15 @@ export function noOwner(hostname: Hostname, routing: Routing): Refusal {
 export function identityConflict(hostname: Hostname): Refusal {
   return {
     code: "IDENTITY_CONFLICT",
-    message: "Another key holds this hostname, and keeps it until an operator takes it out.",
+    message: "Another machine is enrolled under this hostname, and keeps it until an operator removes it.",
     value: hostname,
-    next: `vigocli envoys replace ${hostname}, if it is the same machine anew; else vigocli envoys remove ${hostname}`,
+    next: `vigocli envoys replace ${hostname}, if it was reinstalled; else vigocli envoys remove ${hostname}`,
   };
 }
 
 export const checkInFirst: Refusal = {
   code: "PLACEMENT_CHANGED",
-  message: "This machine is not placed as its agent has it; nothing was renamed.",
+  message: "The agent and its bolt disagree about which bolt serves it; nothing was renamed.",
   next: "vigo run --once, then the same command again",
 };
 
@@ -129,7 +133,7 @@ export function enrollmentTokenRefused(why: string): Refusal {
 
 export const enrollmentTokenIssuerUnknown: Refusal = {
   code: "VOUCHER_UNHEARD",
-  message: "The bolt that made this token has not been heard of here yet.",
+  message: "This bolt has not yet heard of the bolt that made this token.",
   retryAfterS: 5,
 };
 
@@ -170,7 +174,11 @@ export function enrollmentTokenUnknown(text: string, silent: readonly string[]):
 }
 
 export function enrollmentTokenAmbiguous(text: string, count: number): Refusal {
-  return { code: "VOUCHER_AMBIGUOUS", message: `${count} tokens begin so; give more of the id.`, value: text };
+  return {
+    code: "VOUCHER_AMBIGUOUS",
+    message: `${count} tokens have this id prefix; give more of the id.`,
+    value: text,
+  };
 }
 
 export function envoyUnknown(text: string): Refusal {
@@ -189,7 +197,7 @@ export function noEnvoyFound(text: string, silent: readonly string[]): Refusal {
 }
 
 export function alreadyRemoved(hostname: Hostname): Refusal {
-  return { code: envoyTakenOut, message: "This envoy was taken out before; nothing was changed.", value: hostname };
+  return { code: envoyTakenOut, message: "This envoy was already removed; nothing was changed.", value: hostname };
 }
 
 export function envoyAmbiguous(text: string, count: number): Refusal {
@@ -322,7 +330,7 @@ export function drainDone(name: string): Refusal {
 
 export const rebalanceWhileDraining: Refusal = {
   code: "DRAINING",
-  message: "This bolt is being drained, so everybody leaves it anyway.",
+  message: "This bolt is being drained, so all its envoys are moving already.",
 };
 
 export const drainToItself: Refusal = { code: "TARGET_IS_SOURCE", message: "A bolt is not drained to itself." };
@@ -333,7 +341,10 @@ export const lastBolt: Refusal = {
   next: "vigocli spanner status",
 };
 
-export const noTarget: Refusal = { code: "NO_TARGET", message: "No active bolt can be reached that may take it." };
+export const noTarget: Refusal = {
+  code: "NO_TARGET",
+  message: "No active bolt that could take this envoy is reachable.",
+};
 
 /** Only the bolt itself hands its envoys over; for one that is gone for good there is `--dead`. */
 export function drainUnreachable(name: string): Refusal {

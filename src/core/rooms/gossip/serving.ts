@@ -161,8 +161,8 @@ const notAMember: Refusal = {
   // A bolt that was just admitted is on the roster as soon as the row has arrived.
   retryAfterS: 2,
 };
-const busy: Refusal = { code: "BUSY", message: "Too many bolts show their admission at once.", retryAfterS: 1 };
+const busy: Refusal = { code: "BUSY", message: "Too many new bolts are connecting at once.", retryAfterS: 1 };
 
 function removed(key: BoltId): Refusal {
-  return { code: "REMOVED", message: "This key was removed from the spanner and cannot come back.", value: key };
+  return { code: "REMOVED", message: "The server's key was removed from the spanner, which is final.", value: key };
 }

@@ -28,7 +28,7 @@ export function listEntries(call: CallId, request: JournalListRequest, ctx: Jour
   const { cursor, isForward, sinceMs, beforeMs, limit } = request;
   const positions = cursor === null ? new Map<string, number>() : decodeCursor(cursor, isForward);
   if (positions === null) {
-    const message = "This cursor is none that an answer gave for this order of entries.";
+    const message = "This cursor is not valid for this order of entries.";
     const next = "the same request without a cursor";
     return ctx.refuse(call, { code: "CURSOR_INVALID", message, value: cursor?.slice(0, 64) ?? "", next });
   }

@@ -27,18 +27,18 @@ export function authoritySecretText(seed: Uint8Array): string {
 export function parseAuthority(text: string, acceptsKey: (key: Uint8Array) => boolean): Outcome<string> {
   const key = publicIn(text);
   const code = "AUTHORITY_CORRUPT";
-  const next = "Copy authority.pub again, as vigolicense keygen printed it.";
+  const next = "get authority.pub from whoever issues your licenses, and put it into license/ in the server's data_dir";
   if (key === undefined) {
     const isSecret = secretIn(text) !== undefined;
     const message = isSecret
       ? "This is an authority's private key; only authority.pub belongs here."
-      : "This is no public key of an authority.";
+      : "This is not the public key of a license authority.";
     return refused({ code, message, next });
   }
   if (acceptsKey(fromHex(key))) return done(key);
   return refused({
     code,
-    message: "This public key is not one that signatures may be believed under.",
+    message: "The license authority's public key is damaged or unsafe.",
     value: key,
     next,
   });
@@ -48,6 +48,6 @@ export function parseAuthority(text: string, acceptsKey: (key: Uint8Array) => bo
 export function parseAuthoritySecret(text: string): Outcome<Uint8Array> {
   const seed = secretIn(text);
   if (seed !== undefined) return done(fromHex(seed));
-  const message = "This is no private key of an authority.";
+  const message = "This is not the private key of a license authority.";
   return refused({ code: "AUTHORITY_CORRUPT", message, next: "vigolicense keygen --out FILE makes one." });
 }

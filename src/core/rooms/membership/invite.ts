@@ -232,12 +232,12 @@ export function findInvite(view: RosterView, text: string): Outcome<Invite> {
   const first = found[0];
   const next = "vigocli spanner invite list -o wide";
   if (first === undefined) {
-    return refused({ code: "INVITE_UNKNOWN", message: "No invite has an id that begins so.", value: text, next });
+    return refused({ code: "INVITE_UNKNOWN", message: "No invite has this id or id prefix.", value: text, next });
   }
   if (found.length === 1) return done(first);
   return refused({
     code: "INVITE_AMBIGUOUS",
-    message: `${found.length} invites begin so; give more of the id.`,
+    message: `${found.length} invites have this id prefix; give more of the id.`,
     value: text,
     next,
   });

@@ -93,11 +93,12 @@ function joinRefusal(bundle: Bundle, from: readonly string[], room: MembershipRo
     return refusals.wrongSpanner("The invite is for a spanner of the same name but another founding.", bundle.genesis);
   }
   if (genesis !== bundle.genesis && servedRelease(world.policy)?.isOn === true) {
-    const message = "Authors are on here, so this server's machines would take no policy of the other spanner.";
+    const message =
+      "This server's machines take only signed policies, so they would refuse those of the spanner it is to join.";
     return {
       code: "AUTHORS_ON",
       message,
-      next: "vigocli authors off; join once vigocli authors counts no machine behind",
+      next: "vigocli authors off ends that protection; when vigocli authors shows no machine behind, join again",
     };
   }
   if (from.length === 0) {

@@ -67,7 +67,10 @@ export function onRowFailed(why: StoreFailure, room: MembershipRoom, ctx: Member
   settle(order, refused(failedWrite(why)), room, ctx);
 }
 
-const withdrawn: Refusal = { code: "WITHDRAWN", message: "Nobody waits for this row any more." };
+const withdrawn: Refusal = {
+  code: "WITHDRAWN",
+  message: "The change was dropped, because it is no longer needed or this server is no longer a member.",
+};
 
 function draftOf(order: LogOrder, room: MembershipRoom, world: World): Outcome<RowDraft> {
   switch (order.type) {

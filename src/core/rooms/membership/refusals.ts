@@ -14,7 +14,11 @@ export const notInSpannerMode: Refusal = {
   next: "set spanner.mode: spanner in server.yaml and restart",
 };
 
-export const busy: Refusal = { code: "BUSY", message: "Too much of this kind is under way here.", retryAfterS: 5 };
+export const busy: Refusal = {
+  code: "BUSY",
+  message: "This server has too many such requests under way.",
+  retryAfterS: 5,
+};
 
 export function changeUnderWay(phase: string): Refusal {
   return {
@@ -44,12 +48,13 @@ export function envoysHere(count: number): Refusal {
 }
 
 /** The next step after a removal: the key never returns, its machine may. */
-export const newKey = "stop that server, then vigocli spanner identity --new there; it joins with a new invite";
+export const newKey =
+  "on the removed server: stop vigosrv, vigocli spanner identity --new, start it, and join with a new invite";
 
 export function removedKey(key: BoltId): Refusal {
   return {
     code: "REMOVED",
-    message: "This key was removed from the spanner and cannot come back; the machine can, with a new key.",
+    message: "The joining server was removed from the spanner, and can come back only with a new key.",
     value: key,
     next: newKey,
   };
@@ -180,8 +185,8 @@ export function rateLimited(waitS: number): Refusal {
 export function tooManyStatements(waitS: number): Refusal {
   return {
     code: "RATE_LIMITED",
-    message: "This bolt has stated more at once than the others take of one bolt; nothing was changed.",
-    next: "if a script does this in a loop, stop it: every statement is kept on every bolt for ever",
+    message: "This bolt has made too many changes to the member list in a short time; nothing was changed.",
+    next: "if a script does this in a loop, stop it: every such change is kept on every bolt forever",
     retryAfterS: waitS,
   };
 }
@@ -256,13 +261,13 @@ export function notFenced(name: string): Refusal {
 
 /** The removal may have happened: the answer was lost, or the row that proves it. */
 export function removeUncertain(name: string, target: BoltId): Refusal {
-  const message = `${name} was asked to remove it, and whether it did has not come back.`;
+  const message = `${name} was asked to remove it, and no answer came: it may be removed or not.`;
   const next = "vigocli spanner status, then remove again if it is still listed";
   return { code: "REMOVE_UNCERTAIN", message, value: target, next };
 }
 
 export function returnUncertain(name: string): Refusal {
-  const message = `${name} was asked to say that it is back, and whether it did has not come back.`;
+  const message = `${name} was asked to end its fence, and no answer came: it may be back or not.`;
   const next = "vigocli spanner status, then return again if it is still fenced";
   return { code: "RETURN_UNCERTAIN", message, next };
 }

@@ -23,7 +23,7 @@ function whyNot(row: Row, world: World): Refusal | null {
   const target = body.kind === "remove" ? world.roster.view().byId.get(body.target) : undefined;
   if (body.kind === "remove" && target !== undefined && rowError(row, world.roster.index) === null)
     return removeRefusal(target, body.cut, { publicKey: origin, seed: null }, world);
-  const message = "This is no removal that follows from the member list held here.";
+  const message = "This removal does not fit this bolt's member list.";
   return { code: "REQUEST_INVALID", message, next: "vigocli spanner bolt remove B --recovery-key-file FILE" };
 }
 

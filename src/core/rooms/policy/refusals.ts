@@ -36,7 +36,7 @@ export const publishingBusy: Refusal = {
 export function versionUnknown(text: string): Refusal {
   return {
     code: "VERSION_UNKNOWN",
-    message: "No version of the policy is called so.",
+    message: "The policy has no such version.",
     value: text,
     next: "vigocli config history",
   };
@@ -102,9 +102,9 @@ export function sourcesNotStored(why: string): Refusal {
 export function versionLacksFile(version: number, path: string): Refusal {
   return {
     code: "VERSION_GONE",
-    message: `This bolt lacks a file of version ${version}: it gave way to newer ones, or has not come yet.`,
+    message: `This bolt lacks a file of version ${version}: it was deleted to make room, or is still to be fetched.`,
     value: path,
-    next: "ask another bolt, or put the old files into stacks/ and vigocli config publish",
+    next: "the same command with --server ANOTHER-BOLT; or put the old files into stacks/ and vigocli config publish",
   };
 }
 
@@ -134,15 +134,14 @@ export const dryRunsBusy: Refusal = { code: "BUSY", message: "Too many dry runs 
 
 export const dryRunOver: Refusal = {
   code: "NO_ANSWER",
-  message: "The bolt of the machine does not wait for this dry run any more.",
+  message: "The machine's bolt has given up waiting for this dry run.",
   next: "the same command again",
 };
 
 export function notAccepted(bolt: string): Refusal {
   return {
     code: "POLICY_NOT_ACCEPTED",
-    message:
-      "The bolt of the machine takes no policy from the bolt that this one comes from, not for a dry run either.",
+    message: "The machine's bolt accepts no policy from the bolt that this one comes from, not even for a dry run.",
     value: bolt,
     next: "use a policy of that bolt, or of one that policy.accept in its server.yaml names",
   };
@@ -197,7 +196,7 @@ export function agentBusy(hostname: string): Refusal {
 export function agentSilent(hostname: string): Refusal {
   return {
     code: "NO_ANSWER",
-    message: "The agent of this machine took the dry run on, and has not reported in time.",
+    message: "The agent of this machine began the dry run, and has not reported in time.",
     value: hostname,
     next: "vigo status on that machine",
   };
@@ -214,8 +213,8 @@ export function tooManyProposals(count: number): Refusal {
 export function listBehind(hostname: string): Refusal {
   return {
     code: "POLICY_BEHIND",
-    message: "The agent of this machine has not told yet that it holds the live list of authors.",
+    message: "The agent of this machine has not yet confirmed the live list of authors.",
     value: hostname,
-    next: "vigocli envoys push with its name, then the same command again",
+    next: "vigocli force-push with its name, then the same command again",
   };
 }

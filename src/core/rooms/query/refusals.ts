@@ -19,7 +19,7 @@ export function noFleetHere(phase: string): Refusal {
 export function cursorInvalid(cursor: string): Refusal {
   return {
     code: "CURSOR_INVALID",
-    message: "This cursor is none that an answer gave for this order.",
+    message: "This cursor is not valid for this sort order.",
     value: cursor.slice(0, 64),
     next: "ask for the first page, without a cursor",
   };
@@ -30,7 +30,7 @@ export function offsetInvalid(offset: number, hasCursor: boolean): Refusal {
     code: "OFFSET_INVALID",
     message: hasCursor
       ? "A page begins at an offset or after a cursor, not at both."
-      : "Offsets are of the rows that this bolt holds, so that no other is asked.",
+      : "An offset works only on the rows that this bolt holds, not with source=fanout.",
     value: `${offset}`,
     next: hasCursor ? "leave out one of the two" : "ask without source=fanout, or by cursor",
   };
@@ -48,7 +48,7 @@ export function vectorInvalid(part: string): Refusal {
 export function versionGone(version: string): Refusal {
   return {
     code: "VERSION_GONE",
-    message: "This version of the fleet is not remembered any more.",
+    message: "This version of the fleet is no longer kept.",
     value: version,
     next: "ask without --at",
   };

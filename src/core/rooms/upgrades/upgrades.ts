@@ -58,7 +58,7 @@ const busy: Refusal = {
 };
 const unsigned: Refusal = {
   code: "AUTHOR_NEEDED",
-  message: "Authors are on, so machines take only a program whose checksum they have signed.",
+  message: "Machines take only a program whose checksum the policy's authors have signed.",
   next: "vigocli envoys upgrade --checksums FILE, on the machine of an author",
 };
 

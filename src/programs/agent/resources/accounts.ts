@@ -162,7 +162,7 @@ export function unknownRefusal(kind: AccountKind, name: string): Refused {
 }
 
 function notTold(kind: AccountKind, name: string): never {
-  const message = `The machine could not say who that ${kind} is; its name service may be down.`;
+  const message = `The machine could not look up that ${kind}; its name service may be down.`;
   throw new Refused({ code: "NAME_SERVICE", message, value: name, next: `getent ${files[kind].table} ${name}` });
 }
 

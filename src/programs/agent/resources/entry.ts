@@ -211,7 +211,8 @@ function requireSafeRights(location: EntryLocation, descriptor: number, { uid, g
   const isGiven = (uid !== null && uid !== owner && !isTrusted(uid)) || (gid !== null && gid !== group && gid !== 0);
   // An empty folder has no content to hand over; a crash leaves one right after making it.
   if (!isGiven || !isTrusted(owner) || !location.isExposed() || isEmptyFolder(location, descriptor)) return;
-  const message = "The folder is root's and not empty, and others may have brought it here; give it to them by hand.";
+  const message =
+    "The folder is root's and not empty, and other users may have moved it here; change its owner by hand.";
   throw new Refused({ code: "PATH_UNSAFE", message, value: location.path, next: `ls -lA ${quoted(location.path)}` });
 }
 

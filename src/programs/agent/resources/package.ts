@@ -321,7 +321,7 @@ function requireFetched(value: string, { apt }: ResourceContext): void {
 async function virtualRefusal(name: string, { apt }: ResourceContext): Promise<Refused | null> {
   const providers = (await apt.offers(name)) ? [] : await apt.providersOf(name);
   if (providers.length === 0) return null;
-  const message = `This is a virtual package, which others provide; name one of them: ${providers.join(", ")}.`;
+  const message = `This is a virtual package; in the policy, name one that provides it: ${providers.join(", ")}.`;
   return new Refused({ code: "PACKAGE_VIRTUAL", message, value: name, next: `apt-cache showpkg ${name}` });
 }
 

@@ -89,7 +89,7 @@ async function startingPoint(session: Session, options: InitOptions): Promise<{ 
   const isOn = told.isOn || (live.lists.at(-1)?.need ?? 0) > 0;
   if (isOn && anew !== true) {
     const next = "vigocli authors add NAME KEY.pub; if all keys are lost: vigocli authors init --anew";
-    throw new Refused({ code: "AUTHORS_ON", message: "Authors are on already.", next });
+    throw new Refused({ code: "AUTHORS_ON", message: "Policies are already signed by authors.", next });
   }
   const server = remoteServer(session);
   if ((server === null || isLoopback(server)) && keyHere !== true) {

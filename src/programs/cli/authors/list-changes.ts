@@ -100,7 +100,7 @@ export const merge: Change = async (session, options) => {
     other?.standing?.missing !== 0 ||
     relationOf(other.standing, live.standing) !== "beside"
   ) {
-    const message = "This bolt knows of no list of authors beside its own.";
+    const message = "This bolt knows of no conflicting list of authors.";
     throw new Refused({ code: "NOTHING_TO_MERGE", message, next: "vigocli authors, once the bolts are linked" });
   }
   const [here, there] = [lineage(live.lists), lineage(other.lists)];

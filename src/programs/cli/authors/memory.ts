@@ -57,7 +57,7 @@ function load(path: string): Standing | null {
   try {
     return text === undefined ? null : saved.parse(JSON.parse(text));
   } catch (caught) {
-    const message = "What vigocli has noted of the authors of a server is damaged.";
+    const message = "vigocli's saved copy of a server's list of authors is damaged.";
     const next = `rm ${quoted(path)}, then vigocli authors trust PIN with the pin that a machine's vigo status shows`;
     throw new Refused({ code: "STATE_CORRUPT", message, value: path, next }, caught);
   }
@@ -137,13 +137,13 @@ export function believe(
     throw new Refused({ code: "POLICY_BEHIND", message, next });
   }
   if (toOwn === "foreign" || toOwn === "beside") {
-    const message = "This bolt shows other authors, or none, and those seen there before have not signed that.";
+    const message = "This bolt's list of authors was changed or lost, without the signatures of the former authors.";
     const others = `for new authors: vigocli authors trust PIN; for another fleet: rm ${quoted(path)}`;
     const next = `if it has lost its data: vigocli authors restore; ${others}`;
     throw new Refused({ code: "AUTHORS_DIFFER", message, next });
   }
   if (relations.has("beside") && !mayBeBeside) {
-    const message = "The list of authors at this bolt stands beside one that another bolt has shown.";
+    const message = "This bolt's list of authors conflicts with that of another bolt.";
     throw new Refused({ code: "AUTHORS_DIFFER", message, next: "vigocli authors merge, once the bolts are linked" });
   }
   if (shown === null || toOwn === "same") return;

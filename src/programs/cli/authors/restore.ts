@@ -24,7 +24,7 @@ export async function restore(session: Session, options: PublishOptions): Promis
   const live = await fetchVersion(session);
   const relation = live.standing === null ? "foreign" : relationOf(live.standing, known);
   if (relation !== "foreign" && relation !== "older") {
-    const message = "This bolt has not lost the authors that vigocli knows.";
+    const message = "This bolt still has its list of authors; there is nothing to restore.";
     throw new Refused({ code: "AUTHORS_ON", message, next: "vigocli authors" });
   }
   const { folder } = ownStacks(session, options.stacks);

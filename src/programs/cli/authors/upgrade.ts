@@ -32,7 +32,7 @@ export async function prepareSigning(session: Session, options: UpgradeSigning):
     return null;
   }
   if (options.checksums === undefined) {
-    const message = "Authors are on, so machines take only a program whose checksum they have signed.";
+    const message = "Machines take only a program whose checksum the policy's authors have signed.";
     throw new Refused({ code: "AUTHOR_NEEDED", message, next });
   }
   const bytes = programsBytes(list.hash, options.pattern, digestsIn(resolve(host.workingFolder, options.checksums)));

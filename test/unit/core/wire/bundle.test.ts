@@ -25,7 +25,7 @@ function why(text: string): string {
   if (read.ok) return "read";
   expect(read.refusal.code).toBe("BUNDLE_CORRUPT");
   expect(read.refusal.next).toContain("invite");
-  return read.refusal.message.replace("This is no whole invite. ", "");
+  return read.refusal.message.replace("This is not a complete invite. ", "");
 }
 
 /** The text of any content, with the checksum it should have. */
