@@ -20,6 +20,7 @@ export class StateLog {
   /** By bolt: the digest of its roster, and the next moment at which a peer turns stale without any event. */
   readonly #digests: (string | null)[] = [];
   readonly #staleAtUs: number[] = [];
+  readonly #epochs: number[] = [];
   #atUs = 0;
   #event = 0;
 
@@ -42,7 +43,11 @@ export class StateLog {
     const state = (this.states[process.index] ??= { fields: {}, peers: {}, heard: {}, links: {}, rows: {} });
     const bolt = process.bolt();
     const running = bolt === null ? "down" : process.isPaused() ? "paused" : "running";
-    this.#setText(state.fields, "process", running);
+    const hasRestarted = bolt !== null && (this.#epochs[process.index] ?? process.epoch()) !== process.epoch();
+    if (bolt !== null) this.#epochs[process.index] = process.epoch();
+    // A restart within one event leaves the text as it was.
+    if (hasRestarted) state.fields["process"]?.push([atUs, event, this.#wording.intern(running)]);
+    else this.#setText(state.fields, "process", running);
     this.#staleAtUs[process.index] = Infinity;
     if (bolt === null) return;
     const status = bolt.view(process.clock.monotonic(atUs));

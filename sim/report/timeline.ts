@@ -178,12 +178,12 @@ function chainOf(violation: Violation, trace: TraceIndex, entries: readonly LogE
       atUs <= violation.atUs && bolt !== "" && type !== "step" && (violation.bolt === "" || bolt === violation.bolt)
     );
   });
-  const last = before.findLast(({ type }) => violation.bolt === "" && type === "refusal") ?? before.at(-1);
+  const last = violation.bolt === "" ? before.findLast(({ type }) => type === "refusal") : before.at(-1);
   const start = isInside ? violation.event : (last?.event ?? 0);
   const about = isInside
     ? "It showed in the event below."
     : last === undefined
-      ? "Nothing was logged before it."
+      ? "A check found it, and no single event led to it. See Why and State below."
       : `A check found it. The last ${last.type} before it, perhaps unrelated, was at ${last.bolt}: ${last.text}`;
   const chain = trace.causes(start, causesMax + 1);
   const causes = chain.slice(0, causesMax).map((record): Cause => {

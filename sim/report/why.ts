@@ -27,8 +27,8 @@ const groupsMax = 8;
 /** The first finding says whether it came; the others say why. */
 export function why(history: History, question: Question): Finding[] {
   const [bolt, subject] = [history.bolts.indexOf(question.who), history.topics[question.topic]];
-  if (subject === undefined) return [];
   if (bolt < 0) return whyOfAgent(history, question);
+  if (subject === undefined) return [];
   const inquiry = { ...question, history, bolt, subject };
   return { row: whyOfRow, beacons: whyOfBeacons, messages: whyOfMessages }[subject.kind](inquiry);
 }

@@ -86,6 +86,7 @@ function isAwaited(expectation: Expectation): boolean {
 function actualText(run: ObservedRun, state: State): string {
   if ("on" in state && !run.bolt(state.on).isUp()) return `; ${state.on} is off`;
   if ("that" in state && state.that === "every envoy served") return unservedText(run);
+  if ("that" in state && state.that === "one policy everywhere") return `; ${policiesText(run)}`;
   if ("answer" in state) return `; it was ${run.answer(state.answer) ?? "never given"}`;
   if ("envoy" in state && "served_by" in state) return `; it was ${servedBy(run, state.envoy)}`;
   if ("envoy" in state && "refused" in state) return `; it was ${run.refusalOf(state.envoy) ?? "taken"}`;
@@ -115,6 +116,13 @@ function actualOn(run: ObservedRun, state: Extract<State, { on: string }>): stri
   }
   const mint = "invite" in state ? run.mintOf(state.invite) : undefined;
   return mint === undefined ? undefined : bolt.inviteState(mint);
+}
+
+function policiesText(run: ObservedRun): string {
+  const names = new Map<string, string[]>();
+  for (const bolt of run.bolts().filter((one) => one.status()?.phase === "member"))
+    names.set(bolt.policyText(), [...(names.get(bolt.policyText()) ?? []), bolt.name]);
+  return [...names].map(([policy, bolts]) => `${policy} at ${bolts.join(", ")}`).join("; ") || "nobody is a member";
 }
 
 function unservedText(run: ObservedRun): string {

@@ -57,7 +57,9 @@ export function WhyPanel({ history, atUs, choose }: Selection): JSX.Element {
       </ul>
       {question.atUs !== atUs && <button onClick={() => ask(who, topic)}>Ask again for {secondsText(atUs)}</button>}
       <h4>Missing at {secondsText(atUs)}</h4>
-      {open.length === 0 && <p>Every bolt has every row, and none sees another as stale.</p>}
+      {open.length === 0 && (
+        <p>No bolt lacks a row or sees another as stale. For an agent, choose its hostname above.</p>
+      )}
       <ul>
         {open.map((one) => (
           <li>

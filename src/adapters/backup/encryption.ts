@@ -85,7 +85,7 @@ function through(source: Bytes, transform: Duplex): Bytes {
 function requireMagic(beginning: string): void {
   if (beginning === magic) return;
   if (beginning.startsWith(family) && /^[2-9]\n$/u.test(beginning.slice(family.length))) {
-    const message = "This backup has the format of a newer version.";
+    const message = "This backup was made by a newer version of Vigo.";
     throw new Refused({ code: "BACKUP_NEWER", message, next: "install the version that created it" });
   }
   const message = "This is not a backup of a Vigo server.";

@@ -261,7 +261,7 @@ async function answerQuestion(address: string, options: AdminServerOptions, call
   if (isJournaled(question.value.name, {}))
     return refusedJson({
       code: "FORBIDDEN",
-      message: "A page cannot watch this request.",
+      message: "This request is written to the audit log each time, so a page may not repeat it as a live query.",
       next: "ask for it once, by GET",
     });
   try {

@@ -88,7 +88,7 @@ async function upgradeAll(session: Session, options: Options): Promise<void> {
 }
 
 function shortfallOf({ failed, pending, skipped, started }: UpgradeOutput["counts"]): Refusal | null {
-  const next = "see WHY, then the same command again: it goes on with those that are left";
+  const next = "see the column WHY, then the same command again: it goes on with all that are not upgraded";
   if (failed > 0) {
     const stop = pending === 0 ? "" : `, and it stopped with ${pending} not begun`;
     return { code: "UPGRADE_FAILED", message: `${countText(failed, "upgrade")} failed${stop}.`, next };

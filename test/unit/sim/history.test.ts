@@ -120,6 +120,11 @@ test("RP-5 of a long run the stretch around the violation is kept", () => {
   expect(textAt(history, history.states[3]?.fields["phase"], history.fromUs)).toContain("unadmitted");
 });
 
+test("RP-3 a bolt that restarts at once is running since then", () => {
+  const { history } = recorded(["at: 9s, fault: restart, bolt: b2"]);
+  expect(changeAt(history.states[1]?.fields["process"], 12e6)?.[0]).toBe(9e6);
+});
+
 test("RP-9 a row that arrives at a failing disk is not blamed on the network", () => {
   const { history } = recorded([
     "at: 9s, fault: multicast-cut, to: b3",

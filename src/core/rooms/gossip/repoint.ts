@@ -50,7 +50,7 @@ function check(request: Repoint, world: World): Outcome<{ readonly bolt: BoltId;
     return refused({ code: "REPOINT_SELF", message, next: "change hostname in server.yaml" });
   }
   if (!isSeated(world.roster.view(), bolt)) {
-    const message = "This bolt is no longer a member, so no other bolt connects to it.";
+    const message = "That bolt has left or was removed, so no other bolt connects to it.";
     return refused({ code: "BOLT_GONE", message, value: bolt, next: "vigocli spanner bolt list" });
   }
   const address = parseAddress(request.address);

@@ -38,7 +38,7 @@ export function changeBy(
     ctx.accounts.forget();
     const isBusy = "output" in result && /used by process|logged in/u.test(result.output);
     const next = isBusy ? `ps -fu ${name}` : `getent ${tool.startsWith("user") ? "passwd" : "group"} ${name}`;
-    requireSuccess(result, "ACCOUNT_FAILED", `${tool} did not do it`, name, next);
+    requireSuccess(result, "ACCOUNT_FAILED", `${tool} failed`, name, next);
   };
   return { type: "differs", summary, apply };
 }

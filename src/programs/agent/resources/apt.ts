@@ -167,7 +167,8 @@ export class Apt {
   async architecture(): Promise<string> {
     if (this.#architecture !== null) return this.#architecture;
     const result = await this.#run(["dpkg", "--print-architecture"], { timeoutS: queryTimeoutS });
-    this.#architecture = requireSuccess(result, "PACKAGE_FAILED", "dpkg did not name its architecture", "dpkg").trim();
+    const [message, next] = ["dpkg --print-architecture failed", "dpkg --audit; dmesg | tail"];
+    this.#architecture = requireSuccess(result, "PACKAGE_FAILED", message, "dpkg", next).trim();
     return this.#architecture;
   }
 

@@ -13,7 +13,7 @@ export function withHold(
   if (hold === undefined || (check.type === "ok" && hold === isHeld)) return check;
   const mark = async (verb: "hold" | "unhold"): Promise<void> => {
     const result = await ctx.apt.change(["apt-mark", verb, name]);
-    requireSuccess(result, "PACKAGE_FAILED", `apt-mark ${verb} did not do it`, name, "apt-mark showhold");
+    requireSuccess(result, "PACKAGE_FAILED", `apt-mark ${verb} failed`, name, "apt-mark showhold");
   };
   const told = hold ? "put on hold" : "taken off hold";
   if (check.type === "ok") return { type: "differs", summary: told, apply: () => mark(hold ? "hold" : "unhold") };

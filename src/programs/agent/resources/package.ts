@@ -284,7 +284,7 @@ async function applyChange(
     const isTheirs = stuck.length > 0 && stuck.every((name) => stuckBefore.includes(name));
     if (isTheirs && isAsWanted(resource, await installed(resource, ctx))) return { plan, stuck };
   }
-  const message = isFetchFailure(result) ? "A source of packages did not deliver it" : "apt-get did not do it";
+  const message = isFetchFailure(result) ? "The package could not be downloaded from its source" : "apt-get failed";
   requireSuccess(result, "PACKAGE_FAILED", message, resource.name, nextStep(result));
   return { plan, stuck: [] };
 }

@@ -121,7 +121,7 @@ function runSystemctl(args: readonly string[], ctx: ResourceContext): Promise<Pr
 function requireDone(result: ProgramResult, verb: string, name: string): void {
   // The change stops this very agent too; systemd finishes it alone (RS-26).
   if (result.type === "awaits-agent") return;
-  requireSuccess(result, "SERVICE_FAILED", `systemctl ${verb} did not do it`, name, journalOf(name));
+  requireSuccess(result, "SERVICE_FAILED", `systemctl ${verb} failed`, name, journalOf(name));
 }
 
 function journalOf(name: string): string {

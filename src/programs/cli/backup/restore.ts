@@ -147,7 +147,8 @@ async function requireOriginalGone({ url }: Manifest, pin: string): Promise<void
     return void refusalIn(caught);
   }
   const message = "The server of this backup still runs, and a copy must never run beside it.";
-  const next = "stop it first; or --force, and start the copy only when the original is off for good";
+  const next =
+    "stop vigosrv at that address first; or --force, and start the copy only when the original is off for good";
   throw new Refused({ code: "ORIGINAL_RUNNING", message, value: url, next });
 }
 

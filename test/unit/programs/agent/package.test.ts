@@ -78,7 +78,7 @@ test.skipIf(!isDebian)("RS-15 a package of which apt tells a lot is offered all 
 test.skipIf(!hasApt)("RS-15 a virtual package is refused with the names of those that provide it", async () => {
   const machine = new AptMachine({ "postfix 3.7": "Provides: mta", "exim 4.9": "Provides: mta" });
   const [told] = await machine.apply([a("package", { name: "mta" })]);
-  expect(told).toMatch(/^failed: PACKAGE_VIRTUAL: .* name one that provides it: (exim, postfix|postfix, exim)\. \(mta\)/);
+  expect(told).toMatch(/^failed: PACKAGE_VIRTUAL: .* that provides it: (exim, postfix|postfix, exim)\. \(mta\)/);
 });
 
 test.skipIf(!hasApt)("RS-15 a package for all architectures is there by every name that apt takes", async () => {

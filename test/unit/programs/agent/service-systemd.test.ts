@@ -72,9 +72,7 @@ test.skipIf(!canRunSystemd)("RS-16 what systemd cannot do is told with a code, a
     "failed: SERVICE_UNKNOWN",
     "changed: start",
   ]);
-  expect(told[4]).toContain(
-    "systemctl start did not do it: it ended with code 1 and said: Job for broken.service failed",
-  );
+  expect(told[4]).toContain("systemctl start failed: it ended with code 1 and said: Job for broken.service failed");
 });
 
 test.skipIf(!canRunSystemd)(
