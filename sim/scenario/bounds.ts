@@ -32,6 +32,20 @@ export function checkTimes(scenario: Scenario, complain: Complain, warn: Complai
       complain(["expect", at], { message, value: `${state.since / 1e6}s` });
     }
   });
+  warnOfEmptyReplays(scenario, warn);
+}
+
+function warnOfEmptyReplays({ steps }: Scenario, warn: Complain): void {
+  const capturedUs = new Map<string, number>();
+  for (const step of steps) {
+    if ("fault" in step && step.fault === "capture")
+      capturedUs.set(step.bolt, Math.min(step.at, capturedUs.get(step.bolt) ?? Infinity));
+  }
+  steps.forEach((step, at) => {
+    if (!("fault" in step) || step.fault !== "replay" || (capturedUs.get(step.bolt) ?? Infinity) < step.at) return;
+    const message = "This replays nothing; put the fault capture for this bolt before it.";
+    warn(["steps", at, "bolt"], { message, value: step.bolt });
+  });
 }
 
 interface Budget {

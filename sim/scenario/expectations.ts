@@ -43,7 +43,7 @@ export class Expectations {
       const isTrue = holds(this.#run, state);
       if (isTrue) tracked.wasTrue = true;
       else tracked.wasFalse = true;
-      if ("always" in expectation && !isTrue) this.#fail(`no longer holds: ${text}`);
+      if ("always" in expectation && !isTrue) this.#fail(`no longer holds: ${text}${offText(this.#run, state)}`);
       if ("never" in expectation && isTrue) this.#fail(`came about: ${text}`);
     }
   }
@@ -82,9 +82,14 @@ function isAwaited(expectation: Expectation): boolean {
   return "finally" in expectation || "within" in expectation;
 }
 
+/** No state holds on a bolt that is down. */
+function offText(run: ObservedRun, state: State): string {
+  return "on" in state && !run.bolt(state.on).isUp() ? `; ${state.on} is off` : "";
+}
+
 /** The actual value, where a few words describe it. */
 function actualText(run: ObservedRun, state: State): string {
-  if ("on" in state && !run.bolt(state.on).isUp()) return `; ${state.on} is off`;
+  if (offText(run, state) !== "") return offText(run, state);
   if ("that" in state && state.that === "every envoy served") return unservedText(run);
   if ("that" in state && state.that === "one policy everywhere") return `; ${policiesText(run)}`;
   if ("answer" in state) return `; it was ${run.answer(state.answer) ?? "never given"}`;
@@ -157,6 +162,9 @@ function valueText(value: unknown): string {
 
 function textOf(expectation: Expectation): string {
   return Object.entries(stateOf(expectation))
-    .map(([field, value]) => `${field.replace("_", " ")} ${valueText(value)}`)
+    .map(
+      ([field, value]) =>
+        `${field.replace("_", " ")} ${field === "since" ? `${Number(value) / 1e6}s` : valueText(value)}`,
+    )
     .join(", ");
 }

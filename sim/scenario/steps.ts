@@ -152,7 +152,7 @@ export const stepForms = [
   }),
   form("rollback", "An old version of the policy is published again.", {
     on: name("The bolt that gets the request."),
-    version: z.string().max(64).describe("Its number."),
+    version: z.union([z.string().max(64), z.int().positive().transform(String)]).describe("Its number."),
   }),
   form("verify", "The rosters of all reachable bolts are compared.", { on: name("The bolt that gets the request.") }),
 ] as const;

@@ -78,12 +78,13 @@ test("RW-1 RW-8 a scenario that passes is reported for both worlds in every form
   expect(readFileSync(join(folder, "runs.html"), "utf8")).toMatch(/real on loopback[^]*remove: removed/u);
 });
 
-test("RW-1 RW-4 orders meet paused, stopping and full servers, and edits failing resources, as simulated", async () => {
+test("RW-1 RW-4 paused, stopping and full servers, failing resources and cloned agents are as simulated", async () => {
   const scenario = `${pair}  - {at: 2s, do: publish, on: b1, says: first}
   - {at: 2s, do: enrol, on: b1, hostname: web.b1.example.com}
   - {at: 5s, fault: resource-fails, envoys: "*", resource: directory /srv/scenario, until: 9s}
   - {at: 5s, fault: resource-fails, envoys: "*", resource: file /srv/scenario/page, until: 9s}
   - {at: 6s, do: edit, envoys: "*"}
+  - {at: 10s, fault: agent-clone, envoys: "*", until: 13s}
   - {at: 10s, fault: pause, bolt: b2, until: 13s}
   - {at: 11s, do: claim, bolt: b2, patterns: ["*.other.example.com"], id: claimed}
   - {at: 15s, fault: stop, bolt: b2}

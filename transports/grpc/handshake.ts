@@ -169,7 +169,8 @@ function answerProof(
     .find((pair) => isHelloProven(pair, "dialler", signature, context.verifier));
   const peer = boltOf(hellos.dialler);
   if (proven === undefined || peer === undefined) {
-    return refuse(pipe, "KEY_REJECTED", "The signature of this hello does not hold for this connection.");
+    const why = "The bolt's proof of its key does not fit this connection: a proxy between the two may end TLS.";
+    return refuse(pipe, "KEY_REJECTED", why);
   }
   const row = context.keyring().departed.get(peer);
   if (row !== undefined) return refuseOut(pipe, row);

@@ -1,5 +1,5 @@
 /** One machine with a real agent: a folder that stands for its `/`, and `vigo` on it. */
-import { existsSync, mkdirSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { SavedEnrollment } from "../../../src/core/agent/machine.ts";
 import { StateDir } from "../../../src/programs/agent/state-dir.ts";
@@ -85,6 +85,10 @@ export class RealAgent {
     const resume = this.#running && pause(this.#running);
     await this.#ctx.schedule.pause(20);
     copyFolder(this.root, image, stateFolder);
+    // On another machine its lock would name no process; here it names the original's.
+    const state = join(image, stateFolder);
+    for (const name of existsSync(state) ? readdirSync(state) : [])
+      if (name.startsWith("lock.")) rmSync(join(state, name));
     resume?.();
   }
 

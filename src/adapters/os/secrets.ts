@@ -37,7 +37,7 @@ export function openMasterKey(dataDir: string): MasterKey {
   if (!isThere) refuseOrphans(dataDir, path);
   const bytes = openSecretFile(path, () => new Uint8Array(randomBytes(32)));
   if (bytes.length === 32) return { bytes, wasMade: !isThere };
-  const message = `The master key has ${bytes.length} bytes where 32 belong.`;
+  const message = `The master key is damaged: it has ${bytes.length} bytes instead of 32.`;
   throw new Refused({ code: "MASTER_KEY_CORRUPT", message, value: path, next: "restore the file from a backup" });
 }
 

@@ -150,7 +150,7 @@ export class StateDir {
     const seed = this.#load("key", seedBytes);
     if (seed === null) return null;
     if (seed.length === seedBytes) return signatures.generate(seed);
-    const message = `The key has ${seed.length} bytes where ${seedBytes} belong.`;
+    const message = `The key is damaged: it has ${seed.length} bytes instead of ${seedBytes}.`;
     throw new Refused({ code: "KEY_CORRUPT", message, value: path, next: "restore the file from a backup" });
   }
 

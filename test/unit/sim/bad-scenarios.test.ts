@@ -43,6 +43,14 @@ test("RP-8 an expectation after the end gets a warning", () => {
   expect(loadScenario(text, "late.yaml")).toMatchObject({ ok: true, warnings: [{ line: 4, column: 15 }] });
 });
 
+test("RP-8 a replay gets a warning unless its bolt was captured before", () => {
+  const replaying = (bolt: string): string =>
+    `name: again\nbolts: {count: 2}\nsteps:\n- {at: 1s, fault: capture, bolt: ${bolt}}\n` +
+    "- {at: 9s, fault: replay, bolt: b2, to: b1}";
+  expect(loadScenario(replaying("b1"), "again.yaml")).toMatchObject({ ok: true, warnings: [{ line: 5 }] });
+  expect(loadScenario(replaying("b2"), "again.yaml")).toMatchObject({ ok: true, warnings: [] });
+});
+
 test("RP-8 of very many unknown names a hundred are told", () => {
   expect(problemsOf(`steps: [{at: 1s, fault: isolate, bolts: [${many(1_000, "x#")}]}]`)).toHaveLength(100);
 });

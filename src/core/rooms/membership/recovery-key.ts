@@ -29,7 +29,7 @@ const recoveryLevel = 4;
 
 const changed: Refusal = {
   code: "RECOVERY_CHANGED",
-  message: "The member list or the recovery key changed during this command; the old key is still in force.",
+  message: "The member list or the recovery key changed during this command; it replaced nothing.",
   next: "vigocli spanner status, then the same command again",
 };
 
