@@ -38,8 +38,8 @@ export function checkSymlink({ path, ensure, target }: SymlinkResource, ctx: Res
 /** Throws `Refused`: TARGET_BAD, LINK_LEAVES_ROOT. */
 function writtenTarget(ctx: ResourceContext, location: EntryLocation, target: string): string {
   if (target === "" || target.includes("\0")) {
-    const message = "The target of a link is a path without zero bytes.";
-    throw new Refused({ code: "TARGET_BAD", message, value: target });
+    const message = "The target of this link is empty, or holds a zero byte.";
+    throw new Refused({ code: "TARGET_BAD", message, value: target, next: "correct it in the policy, and publish" });
   }
   if (ctx.tree.root === null) return target;
   const isAbsolute = target.startsWith("/");
