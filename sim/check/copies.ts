@@ -52,7 +52,7 @@ export class PairCheck {
     this.#records = new CopiedRecords(primary, standby, checker);
     this.follow(primary);
     standby.copies.watchers.push({
-      onPerformed: (bolt, operation) => this.#onPerformed(bolt, operation),
+      onPerformed: (bolt, operation, isSynced) => this.#onPerformed(bolt, operation, isSynced),
       onRestored: () => this.#onCopyRestored(),
     });
     const { onServed } = world;
@@ -129,7 +129,7 @@ export class PairCheck {
       this.#checker.fail("I14", standby.name, `its copy of ${primary.name} has not caught up`);
   }
 
-  #onPerformed(bolt: BoltId, operation: CopyOperation): void {
+  #onPerformed(bolt: BoltId, operation: CopyOperation, isSynced: boolean): void {
     if (bolt !== this.primary.id) return;
     const { whole, previous } = this.standby.copies.stored;
     const [state, before] = [whole.get(bolt), this.#copy];
@@ -137,6 +137,8 @@ export class PairCheck {
       this.#checker.fail("I14", this.standby.name, `its copy of ${this.primary.name} ${what}`);
     if (state === undefined) return before === null ? undefined : fail("is gone");
     const isReplaced = state !== before?.state;
+    // The standby learns of a write whose sync failed only when it opens the copy again.
+    if (operation.type === "open") this.#records.replace(state.saved().envoys);
     if (!("writes" in operation) || (!isReplaced && "to" in operation && operation.to === "seed")) return;
     const at = this.#commitAt(positionIn(operation.writes));
     if (at === null) return fail("has writes that were never on that disk");
@@ -145,11 +147,12 @@ export class PairCheck {
       if (!this.#mayReseed || previous.get(bolt) !== before.state) fail("lost writes without an operator's order");
       this.#promised = null;
     }
-    if (!isReplaced) return this.#records.add(operation.writes.filter((write) => write.type === "envoy"));
+    if (!isReplaced && isSynced) this.#records.add(operation.writes.filter((write) => write.type === "envoy"));
+    if (!isReplaced) return;
     // Comparing is dear, so it is done when the life of a copy begins and when it ends.
     if (before !== null) this.#compare(before, this.standby);
     this.#compare(this.#copy, this.standby);
-    this.#records.replace(state.saved().envoys);
+    if (isSynced) this.#records.replace(state.saved().envoys);
   }
 
   #onCopyRestored(): void {

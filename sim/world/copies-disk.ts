@@ -9,12 +9,18 @@ import type { SimDisk } from "./disk.ts";
 /** Few, so that the seeds of small worlds have many pages. */
 const pageRecords = 8;
 
+interface CopiesWatcher {
+  /** `isSynced`: false when the process is told that it failed. */
+  onPerformed(bolt: BoltId, operation: CopyOperation, isSynced: boolean): void;
+  onRestored(): void;
+}
+
 export class CopiesDisk {
   stored = new StoredCopies();
   /** Room is left for the bolt's own writes only. */
   isFull = false;
   /** For the oracles. */
-  readonly watchers: { onPerformed(bolt: BoltId, operation: CopyOperation): void; onRestored(): void }[] = [];
+  readonly watchers: CopiesWatcher[] = [];
   /** Kept beside the key, so it survives the disk. */
   #contact: StandbyContact | null = null;
   readonly #disk: SimDisk;
@@ -70,7 +76,8 @@ export class CopiesDisk {
     if (fault === "full" || fault === "read-only") return { type: "failed", why: fault };
     this.stored.isFull = this.isFull;
     const outcome = this.stored.perform(bolt, operation);
-    if (outcome.type !== "failed") for (const watcher of this.watchers) watcher.onPerformed(bolt, operation);
+    if (outcome.type !== "failed")
+      for (const watcher of this.watchers) watcher.onPerformed(bolt, operation, fault !== "fsync");
     // A write whose sync failed may be there all the same.
     return fault === "fsync" ? { type: "failed", why: fault } : outcome;
   }
