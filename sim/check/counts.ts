@@ -6,6 +6,7 @@
 import type { Placement } from "../../src/core/fleet-model/placement.ts";
 import { comparePlacements, isSamePlacement } from "../../src/core/fleet-model/placement.ts";
 import { placementOf } from "../../src/core/fleet-model/record.ts";
+import type { EnvoyRecord } from "../../src/core/fleet-model/record.ts";
 import type { BoltId, EnvoyId } from "../../src/core/kernel/id.ts";
 import type { SimEnvoy } from "../world/envoy.ts";
 import type { SimProcess } from "../world/process.ts";
@@ -17,6 +18,8 @@ interface Placed {
   readonly hostname: string;
   readonly placement: Placement;
   readonly isHealthy: boolean;
+  /** Its disk says that it was taken out. */
+  readonly isRemoved: boolean;
 }
 
 export class Counts {
@@ -55,7 +58,9 @@ export class Counts {
       for (const envoy of bolt.ledger.heldEnvoys()) {
         counted++;
         const agent = placed.get(envoy);
-        if (agent?.placement.owner !== process.id) odd.push(`counts ${nameOf(agent, envoy)}, which is not there`);
+        if (agent?.placement.owner === process.id || isPutBackToRemoved(agent, bolt.ledger.get(envoy)?.record))
+          continue;
+        odd.push(`counts ${nameOf(agent, envoy)}, which is not there`);
       }
       const told = bolt.counters().envoys;
       if (told !== counted) odd.push(`tells ${told} envoys and has ${counted}`);
@@ -67,6 +72,13 @@ export class Counts {
   }
 }
 
+/** Such an agent asks only the bolt on its disk (EV-14), so to its later owner it is a machine that fell silent. */
+function isPutBackToRemoved(agent: Placed | undefined, record: EnvoyRecord | undefined): boolean {
+  return (
+    agent?.isRemoved === true && record !== undefined && comparePlacements(placementOf(record), agent.placement) > 0
+  );
+}
+
 /** Distinct envoys by key; of two machines with one key the higher placement counts. */
 export function placedOf(envoys: readonly SimEnvoy[]): ReadonlyMap<EnvoyId, Placed> {
   const placed = new Map<EnvoyId, Placed>();
@@ -74,7 +86,8 @@ export function placedOf(envoys: readonly SimEnvoy[]): ReadonlyMap<EnvoyId, Plac
     const placement = envoy.placement();
     const other = placed.get(envoy.id);
     if (placement === null || (other !== undefined && comparePlacements(other.placement, placement) > 0)) continue;
-    placed.set(envoy.id, { hostname: envoy.hostname, placement, isHealthy: envoy.isHealthy() });
+    const isRemoved = envoy.saved?.isRemoved === true;
+    placed.set(envoy.id, { hostname: envoy.hostname, placement, isHealthy: envoy.isHealthy(), isRemoved });
   }
   return placed;
 }

@@ -165,3 +165,19 @@ test("SM-9 I11 what comes late from its author is not called young because a rel
   ];
   for (let seed = 1; seed <= 6; seed++) expect(playLines(story, { seed }).violations, `seed ${seed}`).toEqual([]);
 });
+
+test("SM-9 I8 a bolt may count an envoy whose disk was put back to when it was removed elsewhere", () => {
+  const { violations, run } = playLines([
+    "name: removed, adopted, and removed again by its own disk",
+    "bolts: {count: 3, tier1: 5s, checkin: 10s}\nsettle: 2m\nsteps:",
+    "- {at: 0s, do: found, on: b1}\n- {at: 2s, do: admit, bolts: b2, by: b1}",
+    "- {at: 10s, do: enrol, on: b1, hostname: web.b2.example.com}",
+    '- {at: 30s, fault: agent-keep-image, envoys: "*", as: served}',
+    "- {at: 35s, do: take-out, on: b2, envoy: web.b2.example.com}",
+    '- {at: 50s, fault: agent-keep-image, envoys: "*", as: removed}',
+    "- {at: 55s, do: leave, bolt: b2, successor: b3}",
+    '- {at: 70s, fault: agent-old-image, envoys: "*", copy: served}',
+    '- {at: 120s, fault: agent-old-image, envoys: "*", copy: removed}',
+  ]);
+  expect([violations, run.bolt("b1").bolt()?.counters().envoys]).toEqual([[], 1]);
+});
