@@ -17,7 +17,7 @@ import { Fleets } from "./fleets.ts";
 import { loadFindings, stateFindings } from "./bounds.ts";
 import { Logs } from "./logs.ts";
 import { ownersOf, probesOf, scanFindings } from "./owners.ts";
-import { Placements } from "./placements.ts";
+import { isStranded, Placements } from "./placements.ts";
 import type { HandOver } from "./placements.ts";
 import { policyFindings } from "./policies.ts";
 import { Restarts } from "./restarts.ts";
@@ -168,7 +168,8 @@ export class Checker {
     }
     if (healthy.length > 0) {
       const { envoys, loop, processes } = world;
-      for (const [oracle, text] of Placements.atEnd(envoys, healthy, loop.nowUs, quietUs, processes))
+      const due = envoys.filter((envoy) => !isStranded(envoy, healthy, this.#everFenced));
+      for (const [oracle, text] of Placements.atEnd(due, healthy, loop.nowUs, quietUs, processes))
         this.fail(oracle, "", text);
       for (const [process, finding] of policyFindings(world, healthy, quietUs)) this.#report(process, [finding]);
       const counting = healthy.filter((process) => !isGone(process) && !isShutOut(process, healthy));

@@ -48,6 +48,8 @@ export class Counts {
   static atEnd(envoys: readonly SimEnvoy[], healthy: readonly SimProcess[]): (readonly [SimProcess, Finding])[] {
     const placed = placedOf(envoys);
     const waiting = new Set(envoys.filter((envoy) => waitsByRule(envoy, envoys, healthy)).map(({ id }) => id));
+    // Put back to before it enrolled, and its token leads nowhere any more: a machine that fell silent.
+    const forgetful = new Set(envoys.filter(({ id, saved }) => saved === null && !placed.has(id)).map(({ id }) => id));
     const owned = new Map<BoltId, number>();
     for (const { placement } of placed.values()) owned.set(placement.owner, (owned.get(placement.owner) ?? 0) + 1);
     return healthy.flatMap((process) => {
@@ -58,7 +60,11 @@ export class Counts {
       for (const envoy of bolt.ledger.heldEnvoys()) {
         counted++;
         const agent = placed.get(envoy);
-        if (agent?.placement.owner === process.id || isPutBackToRemoved(agent, bolt.ledger.get(envoy)?.record))
+        if (
+          forgetful.has(envoy) ||
+          agent?.placement.owner === process.id ||
+          isPutBackToRemoved(agent, bolt.ledger.get(envoy)?.record)
+        )
           continue;
         odd.push(`counts ${nameOf(agent, envoy)}, which is not there`);
       }

@@ -154,6 +154,21 @@ function isExcused(
 }
 
 /**
+ * Whether all bolts that it knows are out, and a member that it could have known was fenced, which fallback lists leave
+ * out (PL-17). Only `vigo enroll --again` helps then.
+ */
+export function isStranded(
+  { saved }: SimEnvoy,
+  healthy: readonly SimProcess[],
+  wereFenced: ReadonlySet<BoltId>,
+): boolean {
+  if (saved === null || saved.fallback === null) return false;
+  const known = [saved.receipt.message.placement.owner, ...saved.fallback.message.endpoints.map(({ bolt }) => bolt)];
+  const members = healthy.filter((process) => process.status()?.phase === "member");
+  return members.some(({ id }) => wereFenced.has(id)) && !members.some(({ id }) => known.includes(id));
+}
+
+/**
  * Whether it was told to wait for an operator, and rightly (KE-4, KE-5): the bolt that placed it was removed, and
  * no member that it asks knows it, or another key has its hostname. While its owner serves, it asks nobody else.
  */

@@ -111,6 +111,8 @@ export class ScenarioRun {
       this.#refused(process.name, order, "no process");
       return onAnswer({ type: "no process" });
     }
+    // Under `sync: one` its answer may come only after the new copy is whole.
+    if (request.type === "peer-reseed") this.pairOf(process)?.allowReseed();
     const number = this.#nextRequest++;
     this.#pending.set(number, { what: `${order} on ${process.name}`, process, epoch: process.epoch() });
     this.world.ask(process, request, (answer) => {
@@ -173,8 +175,6 @@ export class ScenarioRun {
         return promise("the invite", answer.bundle?.mint ?? null, null);
       case "joined":
         return promise("the admission", answer.admit, answer.bolt);
-      case "peer-reseeding":
-        return this.pairOf(by)?.allowReseed();
       case "promoted":
       case "fenced":
         return promise("the takeover", answer.row, null);

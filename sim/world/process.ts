@@ -348,14 +348,12 @@ export class SimProcess implements Endpoint {
   #note(note: Note): void {
     this.#context.loop.mark(marks.note, this.index, nobody, noteTexts[note.what].length);
     this.#context.onNote(this, note);
-    if (note.what !== "store-failed" || this.#failedEpoch === this.#epoch) return;
-    this.#failedEpoch = this.#epoch;
-    this.#recoverLater();
   }
 
   /** As vigosrv does after a failed write: it looks at the disk now and then, and begins anew once that is well. */
   #recoverLater(): void {
     const { loop } = this.#context;
+    this.#failedEpoch = this.#epoch;
     const delayUs = Math.max(recoveryEveryMs * 1_000, this.#restsUntilUs - loop.nowUs);
     this.#later(delayUs, events.synced, this.#epoch, () => {
       if (this.disk.fault !== "none") return this.#recoverLater();
@@ -379,7 +377,11 @@ export class SimProcess implements Endpoint {
     return {
       commit: (writes, done) => {
         this.#effect(marks.commit, nobody, writes.length);
-        if (this.#state.phase !== "down") store.commit(writes, done);
+        if (this.#state.phase === "down") return;
+        store.commit(writes, (failure) => {
+          if (failure !== null && failure !== "stopped" && this.#failedEpoch !== this.#epoch) this.#recoverLater();
+          done(failure);
+        });
       },
       perform: (operation, done) => {
         this.#effect(marks.file, nobody, 0);

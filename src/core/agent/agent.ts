@@ -83,7 +83,7 @@ export class Agent implements AgentMachine {
     this.#isInHurry = boot.isOnce;
     this.#random = new Random({ seed: boot.seed, counter: 0 });
     this.#interval = boot.interval ?? intervalDefault;
-    this.#spreadMs = boot.spreadMs ?? toMs(this.#interval);
+    this.#spreadMs = boot.spreadMs ?? toMs(this.#interval) / (boot.interval === null ? 10 : 1);
     this.#enrollment = enrollmentAtStart(boot);
     const start = planStart(boot, this.#interval, msUntil(now, 0), this.#random);
     ({ dueMs: this.#dueMs, reconnect: this.#reconnect } = start);

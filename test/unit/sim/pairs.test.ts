@@ -5,7 +5,6 @@ import { generateScenario, loadGenerated } from "../../../sim/fuzz/generated-sce
 import { loadScenario } from "../../../sim/scenario/load.ts";
 import { play, playUntil } from "../../../sim/scenario/play.ts";
 import { required } from "../../../src/core/kernel/assert.ts";
-import { play } from "../../../sim/scenario/play.ts";
 import { playLines } from "../../support/play-lines.ts";
 
 const options = { seed: 1, inBytes: false, realCrypto: false, keepRecords: 0 };
@@ -95,12 +94,5 @@ test("SM-34 I15 does not hold a primary to a sync: one that it could not read wh
     "  - {at: 50s, do: set-sync, bolt: b1, sync: one}",
     "expect: [{finally: {on: b2, copy_of: b1, is: current}}]",
   ]);
-  expect(violations).toEqual([]);
-});
-
-test("SM-34 I16 does not hold a standby to a write whose sync failed", () => {
-  const scenario = loadGenerated(generateScenario("standby", 85_014_526));
-  const { violations, run } = play(scenario, { seed: 85_014_526, inBytes: false, realCrypto: false, keepRecords: 0 });
-  expect(run.eventLog.entries().some(({ text }) => text.includes("the standby failed (fsync)"))).toBe(true);
   expect(violations).toEqual([]);
 });

@@ -37,8 +37,9 @@ export function standingOf(world: World): Standing {
 
 /**
  * The standing by a REMOVE or LEAVE of this server that waits in memory: it names rows that are missing here, and
- * members give none to a server that is out (AD-24). Once a stream is open those rows come, and the roster alone
- * decides. The same holds for the REMOVE of a sponsor, but there streams stay open and bring nothing (GS-15).
+ * members give none to a server that is out (AD-24). Once a stream to the remover is open those rows come, and the
+ * roster alone decides. The same holds for the REMOVE of a sponsor, but there streams stay open and bring nothing
+ * (GS-15).
  */
 function exitByWaitingRow({ self, roster, links }: World): Standing | undefined {
   if (self === null || roster.waitingCount() === 0) return undefined;
@@ -48,11 +49,13 @@ function exitByWaitingRow({ self, roster, links }: World): Standing | undefined 
   const waiting = roster.waitingRows();
   const cutOff = waiting.find(({ message }) => cutsOff(message, own, roster));
   if (cutOff !== undefined) return orphanedBy(cutOff.message.id);
-  if (links.size > 0) return undefined;
   for (const { message } of waiting) {
     const { id, origin, body } = message;
-    if (body.kind === "leave" && origin === self) return { phase: "left", why: hasLeft };
+    if (body.kind === "leave" && origin === self && links.size === 0) return { phase: "left", why: hasLeft };
     if (body.kind !== "remove" || body.target !== self || !isElder(view, origin, own)) continue;
+    const remover = origin === view.recoveryKey ? view.members.find((one) => one !== own)?.id : origin;
+    // Other streams may lead to bolts that were removed with it, and lack the same rows (AD-27).
+    if (remover !== undefined && isMemberKey(view, remover) ? links.has(remover) : links.size > 0) continue;
     return { phase: "removed", why: `Removed by ${nameIn(view, origin)} (row ${id.slice(0, 12)}).` };
   }
   return undefined;

@@ -1,5 +1,6 @@
 /** Whom an agent asks, when, and whom it believes. */
 import { expect, test } from "vitest";
+import { intervalDefault } from "../../../../src/core/agent/delays.ts";
 import { firstPlacement, handedTo } from "../../../../src/core/fleet-model/placement.ts";
 import type { AgentReply } from "../../../../src/core/fleet-model/agent.ts";
 import type { SignedFallback } from "../../../../src/core/fleet-model/statement.ts";
@@ -95,7 +96,7 @@ test("EV-3 the receipt is shown until the owner has served, and when it asks", (
 });
 
 test("EV-4 PL-9 an owner that does not answer: later each time, then one of the fallback list with it", () => {
-  const bench = new AgentBench({ saved: savedAt(firstPlacement(east)) });
+  const bench = new AgentBench({ saved: savedAt(firstPlacement(east)), interval: intervalDefault });
   const whom: string[] = [];
   for (let round = 0; round < 9; round++) {
     const { door: asked, adoption } = bench.next();
@@ -177,7 +178,10 @@ test("EV-2 whatever it is told, also a newer list each time, it leaves a tenth o
 });
 
 test("PL-26 without another bolt to turn to an agent asks one that is out less and less often", () => {
-  const bench = new AgentBench({ saved: { ...savedAt(firstPlacement(east)), fallback: null } });
+  const bench = new AgentBench({
+    saved: { ...savedAt(firstPlacement(east)), fallback: null },
+    interval: intervalDefault,
+  });
   for (let round = 0; round < 12; round++) {
     expect(bench.next()).toMatchObject({ door: { bolt: east }, adoption: null });
     bench.answer({ type: "wait", retryMs: 30_000, refusal: { code: "BOLT_GONE", message: "" } });
@@ -211,7 +215,7 @@ test("EV-11 an owner that moved is found again by the word of another bolt, and 
 });
 
 test("EV-11 another bolt that says what the agent knows, or tells of ever other doors, does not make it hurry", () => {
-  const bench = new AgentBench({ saved: savedAt(firstPlacement(east)) });
+  const bench = new AgentBench({ saved: savedAt(firstPlacement(east)), interval: intervalDefault });
   const refusal = { code: "OWNER_ELSEWHERE", message: "" };
   const pleas: Micros[] = [];
   for (let round = 0; round < 60; round++) {

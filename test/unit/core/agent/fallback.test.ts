@@ -19,3 +19,13 @@ test.each(["STATEMENT_INVALID", "NOT_A_MEMBER", "ENVOY_UNCONFIRMED"])(
     expect(momentsAfter(refused).filter((moment, at) => moment > (silent[at] ?? 0))).toEqual([]);
   },
 );
+
+test("EV-21 an agent that was never served asks at least once a minute", () => {
+  const bench = new AgentBench({ saved: savedAt(firstPlacement(east)), interval: null, spreadMs: null });
+  for (let request = 0; request < 40; request++) {
+    bench.next();
+    bench.end(lost);
+  }
+  const gaps = bench.sentAt.slice(1).map((moment, at) => moment - (bench.sentAt[at] ?? 0));
+  expect(Math.max(...gaps)).toBeLessThanOrEqual(60_001_000);
+});

@@ -34,3 +34,20 @@ test("AD-24 once a stream is open the roster alone decides: a removal that was u
   ]);
   expect(verdict.violations).toEqual([]);
 });
+
+test.each([false, true])("AD-27 two that were removed together both learn it; by recovery key: %s", (recovery) => {
+  const { violations, run } = playLines([
+    "name: two at once\nbolts: {count: 4, tier1: 2s}\nsettle: 40s\nsteps:",
+    "  - {at: 0s, do: found, on: b1}",
+    "  - {at: 1s, do: admit, bolts: [b2, b3, b4], by: b1}",
+    "  - {at: 30s, fault: partition, groups: [[b1, b2], [b3, b4]], until: 60s}",
+    "  - {at: 35s, do: invite, on: b1, as: missed}",
+    "  - {at: 36s, do: remove, on: b1, bolt: b2, recovery: true}",
+    ...["b3", "b4"].map((bolt) => `  - {at: 45s, do: remove, on: b1, bolt: ${bolt}, recovery: ${recovery}}`),
+  ]);
+  expect([violations, ...["b3", "b4"].map((bolt) => run.bolt(bolt).status()?.phase)]).toEqual([
+    [],
+    "removed",
+    "removed",
+  ]);
+});
