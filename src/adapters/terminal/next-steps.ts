@@ -35,7 +35,6 @@ const nextSteps: Readonly<Record<string, string>> = {
   TARGET_NOT_A_MEMBER: members,
   TOO_MANY_ENVOYS: "vigocli envoys remove those that are gone, or give some of its patterns to another bolt",
   UNAUTHORISED: "vigocli login, with a token from vigocli auth token create on that server",
-  UNREACHABLE: "is vigosrv running there?",
   VERSION_UNSUPPORTED: "upgrade the older of the two bolts",
   VOUCHER_UNHEARD: again,
   WITHDRAWN: `${status}; if the change is missing, the same command again`,
