@@ -110,7 +110,7 @@ const resynced: EventGenerator = (context) => [
 
 /**
  * A backup comes back: of either database, or of the copy. With `sync: one` an operator is needed only for the last,
- * and for one from before a lost disk, whose unacknowledged writes the copy has gone on without.
+ * and for one from before a lost or restored disk, whose unacknowledged writes the copy has gone on without.
  */
 const putBack: EventGenerator = (context) => {
   const { random, nowMs } = context;
@@ -119,6 +119,7 @@ const putBack: EventGenerator = (context) => {
   const fault = bolt === standby && random.percent(70) ? "copy-old-image" : "old-image";
   const [image, keptMs] = [`${bolt}-at-${nowMs}`, random.between(pairedMs, nowMs)];
   const mayDiverge = fault === "copy-old-image" || keptMs <= (context.actors.diskLostMs.get(bolt) ?? 0);
+  if (fault === "old-image") context.actors.diskLostMs.set(bolt, nowMs);
   return [
     { atMs: keptMs, event: { fault: "keep-image", bolt, as: image } },
     { atMs: nowMs, event: { fault, bolt, image } },
@@ -132,6 +133,7 @@ const forked: EventGenerator = (context) => {
   const endMs = book(primary, context, 300, 300) === null ? null : book(standby, context, 8_000, 20_000);
   if (endMs === null) return null;
   const image = `fork-at-${nowMs}`;
+  context.actors.diskLostMs.set(primary, nowMs + 150);
   return [
     { atMs: nowMs, event: { fault: "keep-image", bolt: primary, as: image } },
     ...writesAt(nowMs, context),

@@ -7,6 +7,7 @@ test.each([
   ["a write to the copy whose sync failed", "standby", 85_014_526],
   ["a reseed that is answered after it is done", "standby", 86_010_668],
   ["a disk that fails while the start waits for the standby", "standby", 86_011_071],
+  ["a backup from before another one was restored", "standby", 89_009_007],
   ["an agent that is put back to before it enrolled", "all", 87_003_790],
   ["an agent that knows none of the members that are left", "all", 87_008_756],
 ] as const)("SM-23 no violation: %s", (_, topic, seed) => {
