@@ -173,7 +173,7 @@ export class Checker {
         this.fail(oracle, "", text);
       for (const [process, finding] of policyFindings(world, healthy, quietUs)) this.#report(process, [finding]);
       const counting = healthy.filter((process) => !isGone(process) && !isShutOut(process, healthy));
-      for (const [process, finding] of Counts.atEnd(envoys, counting)) this.#report(process, [finding]);
+      for (const [process, finding] of Counts.atEnd(envoys, counting, this.#exempt)) this.#report(process, [finding]);
       for (const [process, finding] of this.#placements.lostHandOvers(envoys, healthy, processes))
         if (!this.#exempt.has(process)) this.#report(process, [finding]);
     }

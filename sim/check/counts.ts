@@ -45,7 +45,11 @@ export class Counts {
   }
 
   /** Compares the counts of settled bolts with the agents' disks. */
-  static atEnd(envoys: readonly SimEnvoy[], healthy: readonly SimProcess[]): (readonly [SimProcess, Finding])[] {
+  static atEnd(
+    envoys: readonly SimEnvoy[],
+    healthy: readonly SimProcess[],
+    restored: ReadonlySet<SimProcess> = new Set(),
+  ): (readonly [SimProcess, Finding])[] {
     const placed = placedOf(envoys);
     const waiting = new Set(envoys.filter((envoy) => waitsByRule(envoy, envoys, healthy)).map(({ id }) => id));
     // Put back to before it enrolled, and its token leads nowhere any more: a machine that fell silent.
@@ -64,6 +68,13 @@ export class Counts {
           forgetful.has(envoy) ||
           agent?.placement.owner === process.id ||
           isPutBackToRemoved(agent, bolt.ledger.get(envoy)?.record)
+        )
+          continue;
+        // A restored bolt has forgotten a move, and the removal that followed it may be known to nobody.
+        if (
+          agent?.isRemoved === true &&
+          restored.has(process) &&
+          !healthy.some(({ id }) => id === agent.placement.owner)
         )
           continue;
         odd.push(`counts ${nameOf(agent, envoy)}, which is not there`);

@@ -21,7 +21,7 @@ export class Actors {
   /** The bolt expected to serve each hostname. */
   readonly envoys = new Map<string, string>();
 
-  /** By bolt, when it lost its disk last. */
+  /** By bolt, when its disk was last lost or put back. */
   readonly diskLostMs = new Map<string, number>();
 
   constructor(members: number, spares: number, anchor: number) {

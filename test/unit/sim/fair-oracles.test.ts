@@ -9,6 +9,7 @@ test.each([
   ["a disk that fails while the start waits for the standby", "standby", 86_011_071],
   ["a backup from before another one was restored", "standby", 89_009_007],
   ["an agent that is put back to before it enrolled", "all", 87_003_790],
+  ["a restored bolt that alone remembers a removed machine", "all", 90_011_605],
   ["an agent that knows none of the members that are left", "all", 87_008_756],
 ] as const)("SM-23 no violation: %s", (_, topic, seed) => {
   const scenario = loadGenerated(generateScenario(topic, seed));
