@@ -64,19 +64,9 @@ export class Counts {
       for (const envoy of bolt.ledger.heldEnvoys()) {
         counted++;
         const agent = placed.get(envoy);
-        if (
-          forgetful.has(envoy) ||
-          agent?.placement.owner === process.id ||
-          isPutBackToRemoved(agent, bolt.ledger.get(envoy)?.record)
-        )
-          continue;
-        // A restored bolt has forgotten a move, and the removal that followed it may be known to nobody.
-        if (
-          agent?.isRemoved === true &&
-          restored.has(process) &&
-          !healthy.some(({ id }) => id === agent.placement.owner)
-        )
-          continue;
+        if (agent?.placement.owner === process.id || forgetful.has(envoy)) continue;
+        const record = bolt.ledger.get(envoy)?.record;
+        if (agent !== undefined && isRemovalUntold(agent, record, restored.has(process), healthy)) continue;
         odd.push(`counts ${nameOf(agent, envoy)}, which is not there`);
       }
       const told = bolt.counters().envoys;
@@ -89,11 +79,19 @@ export class Counts {
   }
 }
 
-/** Such an agent asks only the bolt on its disk (EV-14), so to its later owner it is a machine that fell silent. */
-function isPutBackToRemoved(agent: Placed | undefined, record: EnvoyRecord | undefined): boolean {
-  return (
-    agent?.isRemoved === true && record !== undefined && comparePlacements(placementOf(record), agent.placement) > 0
-  );
+/**
+ * A removed agent asks only the bolt on its disk (EV-14). So another bolt counts it on, as offline, if the agent was
+ * put back to before it came there, or if that bolt was put back itself and the one that removed the agent is gone.
+ */
+function isRemovalUntold(
+  { isRemoved, placement }: Placed,
+  record: EnvoyRecord | undefined,
+  wasRestored: boolean,
+  healthy: readonly SimProcess[],
+): boolean {
+  if (!isRemoved || record === undefined) return false;
+  if (comparePlacements(placementOf(record), placement) > 0) return true;
+  return wasRestored && !healthy.some(({ id }) => id === placement.owner);
 }
 
 /** Distinct envoys by key; of two machines with one key the higher placement counts. */
