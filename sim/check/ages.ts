@@ -124,6 +124,8 @@ export class Ages {
 
 /** The longest possible transit of a beacon, without the time that relays held it. */
 function transitOf(signed: Signed, receiver: SimProcess, nowUs: number): number {
+  // The answer may have lain unread for all of a pause.
+  if (receiver.isResuming) return nowUs - signed.atUs;
   const ways = recentRelays(signed, nowUs)
     .filter(({ by }) => by !== receiver)
     .map(({ atUs, transitUs }) => nowUs - atUs + transitUs);

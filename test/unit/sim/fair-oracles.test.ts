@@ -10,6 +10,7 @@ test.each([
   ["a backup from before another one was restored", "standby", 89_009_007],
   ["an agent that is put back to before it enrolled", "all", 87_003_790],
   ["a restored bolt that alone remembers a removed machine", "all", 90_011_605],
+  ["a relayed beacon that waits out a pause", "policy", 93_001_962],
   ["an agent that knows none of the members that are left", "all", 87_008_756],
 ] as const)("SM-23 no violation: %s", (_, topic, seed) => {
   const scenario = loadGenerated(generateScenario(topic, seed));
