@@ -82,6 +82,7 @@ export function timelineOf(scenario: Scenario, verdict: Verdict): RunTimeline {
   const bolts = verdict.run.world.processes.map(({ name }) => name);
   const trace = new TraceIndex(verdict.records, (bolt) => bolts[bolt] ?? "nobody");
   const entries = verdict.run.eventLog.entries();
+  const processEvents = trace.processEvents();
   const arrivals = trace.events.filter(isMessage);
   const shown = around(arrivals, verdict.violations[0]?.atUs ?? null);
   const isWhole = shown.length === arrivals.length;
@@ -94,11 +95,11 @@ export function timelineOf(scenario: Scenario, verdict: Verdict): RunTimeline {
     untilUs,
     isWhole,
     messages: shown.map((record) => messageOf(record, trace)),
-    processEvents: trace.processEvents().filter(isInside),
+    processEvents: processEvents.filter(isInside),
     faults: faultSpans(scenario, verdict.simulatedMs * 1_000)
       .filter((fault) => fault.fromUs <= untilUs && fault.untilUs >= fromUs)
       .slice(0, faultsMax),
-    logEntries: storyOf(entries, trace.processEvents(), bolts, untilUs),
+    logEntries: storyOf(entries, processEvents, bolts, untilUs),
     chains: verdict.violations.map((violation) => chainOf(violation, trace, entries)),
   };
 }

@@ -148,9 +148,7 @@ function whyOfRow(inquiry: Inquiry): Finding[] {
 function notStored(inquiry: Inquiry, sinceUs: number): Finding[] {
   const { history, who, bolt, atUs } = inquiry;
   if (textAt(history, history.states[bolt]?.fields["disk"], atUs) === "") return [];
-  const arrivals = sent(inquiry, sinceUs, atUs).flatMap(({ lost, arrival }) =>
-    lost === null && arrival !== null && arrival[0] <= atUs ? [arrival] : [],
-  );
+  const arrivals = takenBy(sent(inquiry, sinceUs, atUs), atUs);
   if (arrivals.length === 0) return [];
   const period = periodText(arrivals.map(([us]) => us));
   const text = `The row reached ${who} ${period}, but its disk does not store it: the network is not the cause.`;
@@ -174,7 +172,7 @@ function whyOfBeacons(inquiry: Inquiry): Finding[] {
 function whyOfMessages(inquiry: Inquiry): Finding[] {
   const { who, bolt, subject, atUs } = inquiry;
   const all = sent(inquiry, 0, atUs);
-  const taken = all.filter(({ lost, arrival }) => lost === null && arrival !== null && arrival[0] <= atUs);
+  const taken = takenBy(all, atUs);
   const text = `${who} got ${taken.length} of ${all.length} ${subject.text} by ${secondsText(atUs)}.`;
   return [
     { text, event: 0 },
@@ -209,6 +207,13 @@ function sent({ history, bolt, topic }: Inquiry, fromUs: number, untilUs: number
   return history.messages.filter(({ to, atUs, topics }) => {
     return to === bolt && atUs >= fromUs && atUs <= untilUs && topics.includes(topic);
   });
+}
+
+/** The arrivals of the messages that their bolt had taken by a moment. */
+function takenBy(messages: readonly HistoryMessage[], atUs: number): NonNullable<HistoryMessage["arrival"]>[] {
+  return messages.flatMap(({ lost, arrival }) =>
+    lost === null && arrival !== null && arrival[0] <= atUs ? [arrival] : [],
+  );
 }
 
 function attempts(inquiry: Inquiry, fromUs: number): Finding[] {

@@ -4,7 +4,7 @@
  */
 import type { Expectation, State } from "./expectation-forms.ts";
 import type { ObservedRun } from "./observed.ts";
-import { holds, envoyText, membersText, servedBy } from "./state-check.ts";
+import { holds, envoyText, membersText, policiesText, servedBy } from "./state-check.ts";
 
 interface TrackedExpectation {
   readonly expectation: Expectation;
@@ -89,7 +89,8 @@ function offText(run: ObservedRun, state: State): string {
 
 /** The actual value, where a few words describe it. */
 function actualText(run: ObservedRun, state: State): string {
-  if (offText(run, state) !== "") return offText(run, state);
+  const off = offText(run, state);
+  if (off !== "") return off;
   if ("that" in state && state.that === "every envoy served") return unservedText(run);
   if ("that" in state && state.that === "one policy everywhere") return `; ${policiesText(run)}`;
   if ("answer" in state) return `; it was ${run.answer(state.answer) ?? "never given"}`;
@@ -121,13 +122,6 @@ function actualOn(run: ObservedRun, state: Extract<State, { on: string }>): stri
   }
   const mint = "invite" in state ? run.mintOf(state.invite) : undefined;
   return mint === undefined ? undefined : bolt.inviteState(mint);
-}
-
-function policiesText(run: ObservedRun): string {
-  const names = new Map<string, string[]>();
-  for (const bolt of run.bolts().filter((one) => one.status()?.phase === "member"))
-    names.set(bolt.policyText(), [...(names.get(bolt.policyText()) ?? []), bolt.name]);
-  return [...names].map(([policy, bolts]) => `${policy} at ${bolts.join(", ")}`).join("; ") || "nobody is a member";
 }
 
 function unservedText(run: ObservedRun): string {

@@ -139,14 +139,35 @@ function everyViewHas(run: ObservedRun, names: readonly string[]): boolean {
 
 /** The members in the view of each member. */
 export function membersText(run: ObservedRun): string {
+  const namesSeen = (bolt: ObservedBolt): string =>
+    bolt
+      .members()
+      .map(({ name }) => name)
+      .join(", ");
+  return groupedText(run, namesSeen, (names, by) => `${by.join(", ")} ${by.length === 1 ? "has" : "have"} ${names}`);
+}
+
+/** The policy that each member gives. */
+export function policiesText(run: ObservedRun): string {
+  return groupedText(
+    run,
+    (bolt) => bolt.policyText(),
+    (policy, by) => `${policy} at ${by.join(", ")}`,
+  );
+}
+
+/** One phrase for all members with the same value. */
+function groupedText(
+  run: ObservedRun,
+  valueOf: (bolt: ObservedBolt) => string,
+  phrase: (value: string, by: readonly string[]) => string,
+): string {
   const seen = new Map<string, string[]>();
   for (const { bolt } of memberStatuses(run)) {
-    const members = bolt.members();
-    const names = members.map(({ name }) => name).join(", ");
-    seen.set(names, [...(seen.get(names) ?? []), bolt.name]);
+    const value = valueOf(bolt);
+    seen.set(value, [...(seen.get(value) ?? []), bolt.name]);
   }
-  const views = [...seen].map(([names, by]) => `${by.join(", ")} ${by.length === 1 ? "has" : "have"} ${names}`);
-  return views.length === 0 ? "nobody is a member" : views.join("; ");
+  return seen.size === 0 ? "nobody is a member" : [...seen].map(([value, by]) => phrase(value, by)).join("; ");
 }
 
 function isJoinAnswer(run: ObservedRun, bolt: string, codes: readonly string[]): boolean {
