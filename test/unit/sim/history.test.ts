@@ -150,3 +150,8 @@ test("RP-9 a policy that accept leaves out is named as such, and the expectation
   expect(answer(history, "b3", "policy version 2", 20)).toContain("takes only policies of b3, b1, not of b2");
   expect(answer(history, "b3", "policy version 1", 20)).toContain("b3 has had");
 });
+
+test("RP-4 of an agent the outcomes are told before anything is chosen", () => {
+  const { history } = recorded(["at: 3s, do: enrol, on: b1, hostname: web.b1.example.com"]);
+  expect(why(history, { who: "web.b1.example.com", topic: -1, atUs: 10e6 })[0]?.text).toContain("last reached b1");
+});

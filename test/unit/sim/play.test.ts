@@ -202,3 +202,17 @@ test("SM-5 what comes about later is not named before, in steps and in what is e
     [11, '"copy"'],
   ]);
 });
+
+test("RP-9 SM-41 a failed expectation tells each bolt's policy, and that its bolt is off", () => {
+  const { violations } = playLines([
+    "name: found\nbolts: {count: 2, tier1: 2s, each: {b2: {accept: [b2]}}}\nsettle: 20s\nsteps:",
+    "- {at: 0s, do: found, on: b1}\n- {at: 1s, do: admit, bolts: b2, by: b1}",
+    "- {at: 4s, do: publish, on: b1, says: old}\n- {at: 6s, do: publish, on: b1, says: new}",
+    "- {at: 8s, do: rollback, on: b1, version: 1}\n- {at: 10s, fault: crash, bolt: b2, until: 11500ms}",
+    "expect: [{finally: {that: one policy everywhere}}, {always: {on: b2, busiest_second: 9, since: 20s}}]",
+  ]);
+  expect([...new Set(violations.map(({ text }) => text))]).toEqual([
+    "no longer holds: on b2, busiest second 9, since 20s; b2 is off",
+    "does not hold at the end: that one policy everywhere; old at b1; none at b2",
+  ]);
+});
