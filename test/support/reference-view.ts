@@ -128,11 +128,18 @@ export class ReferenceView {
       const winner = this.#lostTo(row);
       if (winner !== undefined) return [{ row: row.id, by: winner.id }];
       const kinds = ["admit", "claim", "mint", "remove", "leave", "takeover", "return", "pin", "policy"];
-      const telling = kinds.includes(row.body.kind);
-      const cut = telling && this.#isTaken(row.origin) ? this.#cutOff(row) : undefined;
-      return cut === undefined ? [] : [{ row: row.id, by: cut.id }];
+      if (!kinds.includes(row.body.kind)) return [];
+      const by = this.#isTaken(row.origin) ? this.#cutOff(row)?.id : this.#orphanedBy(row.origin, this.orphans());
+      return by === undefined ? [] : [{ row: row.id, by }];
     });
     return undone;
+  }
+
+  #orphanedBy(key: BoltId | undefined, orphans: readonly Orphan[]): RowId | undefined {
+    const orphan = orphans.find(({ id }) => id === key);
+    if (orphan === undefined) return undefined;
+    const others = orphans.filter((other) => other !== orphan);
+    return orphan.why.row ?? this.#orphanedBy(this.rows.find(({ id }) => id === orphan.admit)?.origin, others);
   }
 
   /** (bolt, TAKEOVERs of others against it that count and that no counting RETURN of its own names). */

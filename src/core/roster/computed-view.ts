@@ -1,7 +1,7 @@
 /**
  * The roster view of a set of rows: the result of the walk, and lists derived from it. Each list is computed when it is
  * first read, because most merges need only members and heads. A view must not be read after the next merge, for it
- * reads the same index. Carries VI-10 to VI-14, VI-20 to VI-22.
+ * reads the same index. Carries VI-10 to VI-14, VI-20 to VI-22, VI-26.
  */
 import { required } from "../kernel/assert.ts";
 import type { BoltId, RowId } from "../kernel/id.ts";
@@ -218,7 +218,24 @@ export class ComputedView implements RosterView {
       for (const { message } of this.#index.ofAuthor(key))
         if (by !== null && !this.counts(message.id)) undone.push({ row: message.id, by });
     }
+    for (const orphan of this.orphans.values()) {
+      const by = this.#orphanedBy(orphan);
+      if (by === null) continue;
+      for (const { message } of this.#index.ofAuthor(orphan.id))
+        if (reportedKinds.has(message.body.kind)) undone.push({ row: message.id, by });
+    }
     return undone;
+  }
+
+  /** The row that undid its admission, or else that of the nearest of its sponsors. */
+  #orphanedBy(orphan: Orphan): RowId | null {
+    const line = new Set([orphan]);
+    for (const { admit, why } of line) {
+      if (why.row !== null) return why.row;
+      const sponsor = this.orphans.get(required(this.#index.get(admit), "an orphan's row is held").message.origin);
+      if (sponsor !== undefined) line.add(sponsor);
+    }
+    return null;
   }
 
   #findFenced(): ReadonlyMap<BoltId, readonly RowId[]> {

@@ -13,7 +13,6 @@ import type { UndoneReport } from "../../protocol/status.ts";
 import { nameIn, nameOf } from "../../roster/names.ts";
 import type { PatternOwner, Route, PinStatus, Routing } from "../../roster/routing.ts";
 import type { SignedRow } from "../../roster/row.ts";
-import type { RosterView } from "../../roster/view.ts";
 import type { World } from "../context.ts";
 
 const nearestShown = 3;
@@ -121,18 +120,22 @@ function possibleChanges(
   return [`Without "${owned.pattern.text}" in spanner.patterns of ${name}, or while it drains: ${nextOwner}.`];
 }
 
-/** Acknowledged statements that a later row undid, in the order of the view (VI-14). */
+/** Acknowledged statements that a later row undid, in the order of the view (VI-14, VI-26). */
 export function undoneReports(world: World): readonly UndoneReport[] {
   const view = world.roster.view();
+  const name = (bolt: BoltId): string => {
+    const orphan = view.orphans.get(bolt);
+    const admit = orphan && world.roster.get(orphan.admit)?.message.body;
+    return admit?.kind === "admit" ? admit.name : nameIn(view, bolt);
+  };
   const says = (row: RowId): string => {
     const held = world.roster.get(row);
-    return held === undefined ? `row ${row.slice(0, 12)}` : rowText(held, view);
+    return held === undefined ? `row ${row.slice(0, 12)}` : rowText(held, name);
   };
   return view.undone.map(({ row, by }) => ({ row, by, says: `${says(row)}, undone by ${says(by)}` }));
 }
 
-function rowText({ message: { origin, body } }: SignedRow, view: RosterView): string {
-  const name = (bolt: BoltId): string => nameIn(view, bolt);
+function rowText({ message: { origin, body } }: SignedRow, name: (bolt: BoltId) => string): string {
   switch (body.kind) {
     case "genesis":
       return `founding by ${name(origin)}`;

@@ -236,6 +236,27 @@ test("VI-14 an ADMIT that lost its token is undone by the one that stands; what 
   expect(read(script).undone).toEqual([{ row: loser.message.id, by: winner.message.id }]);
 });
 
+test("VI-26 what an orphan wrote is undone with its admission, and so is what the bolts it admitted wrote", () => {
+  const script = spanner("b");
+  const head = script.lastOf("b");
+  script.join("b", "c");
+  const told = [script.claim("c", ["x"]), script.join("c", "d"), script.remove("d", "b"), script.leave("d", "e")];
+  told.push(script.claim("e", ["y"]));
+  const untold = script.unknown("c", 91);
+  const by = script.remove("a", "b", [head]).message.id;
+  const { undone } = read(script);
+  expect(undone).toEqual(expect.arrayContaining(told.map(({ message }) => ({ row: message.id, by }))));
+  expect(undone.map(({ row }) => row)).not.toContain(untold.message.id);
+});
+
+test("VI-26 what a key wrote that lost its token is undone by the ADMIT that stands", () => {
+  const script = spanner();
+  script.mint("a", "token");
+  const by = script.admit("a", "token", "b").message.id;
+  const lost = [script.admit("a", "token", "c"), script.claim("c", ["x"])];
+  expect(read(script).undone).toEqual(lost.map(({ message }) => ({ row: message.id, by })));
+});
+
 test("VI-14 the founder's GENESIS is never undone", () => {
   const script = spanner("b");
   const mint = script.mint("a", "token").message.id;

@@ -10,16 +10,19 @@ test("BO-11 what a cut leaves out is told with the removal that did it, by name;
     script.mint("west", "token"),
     script.admit("west", "token", "south", ["south-*"]),
     script.claim("west", ["other-*"]),
+    script.leave("south"),
   ];
   const viewer = bench.bolt("north");
   expect(viewer.status().undone).toEqual([]);
   const by = script.remove("north", "west", [head]);
   viewer.receiveRows([by]);
   expect(viewer.status().undone).toEqual(
-    ["invite of west", "admission of south by west", "claim of west to its patterns"].map((text, at) => ({
-      row: lost[at]?.message.id,
-      by: by.message.id,
-      says: `${text}, undone by removal of west by north`,
-    })),
+    ["invite of west", "admission of south by west", "claim of west to its patterns", "leave of south"].map(
+      (text, at) => ({
+        row: lost[at]?.message.id,
+        by: by.message.id,
+        says: `${text}, undone by removal of west by north`,
+      }),
+    ),
   );
 });
