@@ -194,7 +194,7 @@ export class BenchBolt {
   }
 
   trustClock(): void {
-    this.#life?.driver.onTrustedWall();
+    this.#life?.driver.onWall(true);
   }
 
   /** Writes to its disk while it is down. */

@@ -17,6 +17,7 @@ import type { Order } from "../protocol/journal.ts";
 import type { AgentReply, AgentRequest } from "../fleet-model/agent.ts";
 import type { AdminAnswer, AdminRequest } from "../protocol/admin.ts";
 import type { PeerReply, PeerNotification } from "../protocol/peer.ts";
+import { WallReadings } from "./wall-readings.ts";
 import { signDraft, writeOf } from "./drafts.ts";
 import { askReplication, needsReplication, Replication } from "./replication.ts";
 import type { KeptCopies } from "./kept-copies.ts";
@@ -59,6 +60,7 @@ export class Driver {
   readonly #waiting: Input[] = [];
   readonly #answers = new InFlightMap<CallId, (answer: Answer) => void>();
   readonly #agentReplies: { [Type in AgentReply["type"]]?: number } = {};
+  readonly #wall = new WallReadings();
   #nextCall = 1;
   #isFeeding = false;
   #keyringVersion = -1;
@@ -70,6 +72,7 @@ export class Driver {
   }
 
   start(boot: Boot): void {
+    this.#wall.read(this.#parts.ports.clock);
     this.#followPlan(boot);
     if (this.#replication === null) return this.#feed({ type: "start", boot });
     this.#work();
@@ -102,14 +105,9 @@ export class Driver {
     this.#feed({ type: "due" });
   }
 
-  /** A reading of the wall clock, now and then and after a jump. */
-  onWall(): void {
-    this.#feed({ type: "wall", wallMs: this.#parts.ports.clock.wallMs() });
-  }
-
-  /** An operator says that the clock is right. */
-  onTrustedWall(): void {
-    this.#feed({ type: "wall", wallMs: this.#parts.ports.clock.wallMs(), isTrusted: true });
+  /** A reading of the wall clock, now and then. `isTrusted`: an operator says that it is right. */
+  onWall(isTrusted = false): void {
+    this.#feed({ type: "wall", wallMs: this.#wall.read(this.#parts.ports.clock), ...(isTrusted && { isTrusted }) });
   }
 
   onLink(peer: BoltId, up: boolean, why: string): void {
@@ -212,6 +210,7 @@ export class Driver {
     timeout: Micros,
     answer: (answer: Kind) => void,
   ): void {
+    if (this.#wall.hasJumped(this.#parts.ports.clock)) this.onWall();
     const call = this.#nextCall++;
     this.#answers.add(call, (given) => answer(given as Kind));
     this.#feed({ type: "request", call, from, request: asked, timeout });

@@ -186,7 +186,7 @@ export class RunningServer {
   applyClockTrust(): void {
     const { log, ctx } = this.#options;
     try {
-      if (consumeClockTrust(ctx.config.dataDir)) this.#driver.onTrustedWall();
+      if (consumeClockTrust(ctx.config.dataDir)) this.#driver.onWall(true);
     } catch (caught) {
       if (!(caught instanceof Refused)) throw caught;
       const { code, value, next } = caught.refusal;
