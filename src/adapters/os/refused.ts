@@ -2,6 +2,8 @@
  * A refusal as an error, for failures of the machine that leave no way to go on (no key, wrong modes, a full disk). The
  * programs catch this one class and print code, sentence, value and next step.
  */
+import { existsSync } from "node:fs";
+import { dirname } from "node:path";
 import type { Refusal } from "../../core/kernel/refusal.ts";
 import { quoted } from "../../core/kernel/text.ts";
 
@@ -30,13 +32,14 @@ export function asRefusal(path: string, caught: unknown): unknown {
 /** The refusal for a failed read or write: a full or read-only disk, missing rights, or a broken device. */
 export function storageRefusal(path: string, caught: unknown): Refused {
   const code = systemCode(caught) ?? "unknown error";
+  const there = quoted(nearestExisting(path));
   if (code === "ENOSPC" || code === "EDQUOT") {
     const message = "The disk is full; nothing was changed.";
-    return new Refused({ code: "STORAGE_READONLY", message, value: path, next: `df -h ${quoted(path)}` }, caught);
+    return new Refused({ code: "STORAGE_READONLY", message, value: path, next: `df -h ${there}` }, caught);
   }
   if (code === "EROFS") {
     const message = "The disk is mounted read-only; nothing was changed.";
-    return new Refused({ code: "STORAGE_READONLY", message, value: path, next: `findmnt -T ${quoted(path)}` }, caught);
+    return new Refused({ code: "STORAGE_READONLY", message, value: path, next: `findmnt -T ${there}` }, caught);
   }
   if (code === "EACCES" || code === "EPERM") {
     const message = "This process has no right to use the file.";
@@ -51,4 +54,9 @@ export function storageRefusal(path: string, caught: unknown): Refused {
   }
   const message = `The disk failed (${code}); what was being written may be lost.`;
   return new Refused({ code: "STORAGE_FAILED", message, value: path, next: "dmesg | tail" }, caught);
+}
+
+/** A file that could not be made tells df nothing about its disk. */
+function nearestExisting(path: string): string {
+  return existsSync(path) || dirname(path) === path ? path : nearestExisting(dirname(path));
 }

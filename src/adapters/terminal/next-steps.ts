@@ -1,4 +1,5 @@
 /** What to do about a code, for refusals that name no next step of their own, as many between bolts do (CL-35). */
+import { newKey } from "../../core/rooms/membership/refusals.ts";
 
 const again = "the same command again in a few seconds; if it lasts, vigocli doctor on that server";
 const status = "vigocli spanner status";
@@ -26,7 +27,7 @@ const nextSteps: Readonly<Record<string, string>> = {
   PEER_BUSY: again,
   RELOAD_REFUSED: "vigocli config validate; the server's log has more",
   REMEMBERING: again,
-  REMOVED: "on the removed server: stop vigosrv, vigocli spanner identity --new, start it, and join with a new invite",
+  REMOVED: newKey,
   ROWS_WAIT: again,
   SESSION_UNKNOWN: "vigocli web sessions",
   SPANNER_FULL: `${members}, and remove those that are gone`,

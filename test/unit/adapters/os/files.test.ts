@@ -108,7 +108,8 @@ test.skipIf(!canMount)("SY-13 T52 on a full disk the old content stands and noth
   saveFile(path, bytes, 0o600);
   const refusal = refusalOf(() => saveFile(path, new Uint8Array(300_000), 0o600));
   expect(refusal).toMatchObject({ code: "STORAGE_READONLY", value: path });
-  expect(refusal.next).toContain("df -h");
+  expect(refusal.next).toBe(`df -h ${path}`);
+  expect(refusalOf(() => saveFile(`${path}-new`, new Uint8Array(300_000), 0o600)).next).toBe(`df -h ${disk.path}`);
   expect(loadFile(path, 3)).toEqual(bytes);
   expect(readdirSync(disk.path)).toEqual(["state"]);
   saveFile(path, Uint8Array.of(4), 0o600);
