@@ -12,7 +12,8 @@ import { makeProfile } from "../support/roster-builder.ts";
 import { keyOf } from "../support/toy-signatures.ts";
 import { grow } from "../support/roster-growth.ts";
 import type { GrownRoster } from "../support/roster-growth.ts";
-import { mergeable, ReferenceView } from "../support/reference-view.ts";
+import { mergeable } from "../support/mergeable.ts";
+import { ReferenceView } from "../support/reference-view.ts";
 
 type Step = Parameters<typeof grow>[0][number];
 
