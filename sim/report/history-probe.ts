@@ -84,7 +84,8 @@ export class HistoryProbe implements Probe {
     const text = outcome.ok ? `the answer ${this.#wording.contentText(outcome.reply)}` : `no answer: ${outcome.why}`;
     this.#phrases.push(`agent ${hostname} gets ${text}`);
     const outcomes = this.#agents.get(hostname) ?? [];
-    outcomes.push([loop.nowUs, loop.event(), this.#wording.intern(text), this.#askedLast.get(hostname) ?? nobody]);
+    const [bolt, failed] = [this.#askedLast.get(hostname) ?? nobody, !outcome.ok || "refusal" in outcome.reply];
+    outcomes.push([loop.nowUs, loop.event(), this.#wording.intern(text), bolt, failed ? 1 : 0]);
     this.#agents.set(hostname, outcomes);
   }
 

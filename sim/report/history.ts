@@ -59,8 +59,8 @@ export interface Topic {
 
 /** A value from a moment on; `event` is 0 when it changed by time alone. */
 export type Change = readonly [atUs: number, event: number, value: number];
-/** `bolt`: the one that answered it last, or -1. */
-export type AgentChange = readonly [atUs: number, event: number, text: number, bolt: number];
+/** `bolt`: the one that answered it last, or -1. `failed`: 1 for a refusal, or no answer. */
+export type AgentChange = readonly [atUs: number, event: number, text: number, bolt: number, failed: 0 | 1];
 export type Changes = Record<string, Change[]>;
 
 /** The field with the bolts whose policies a bolt takes; empty when it takes all. */

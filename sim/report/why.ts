@@ -1,5 +1,5 @@
 /** Answers "why did X not get Y by this moment" from the history of a run. */
-import { acceptField, changeAt, isInForce, secondsText, textAt } from "./history.ts";
+import { acceptField, changeAt, countUntil, isInForce, secondsText, textAt } from "./history.ts";
 import type { AgentChange, Change, History, HistoryMessage, Topic } from "./history.ts";
 
 /** A sentence, and the event that shows it or 0. */
@@ -33,7 +33,10 @@ export function why(history: History, question: Question): Finding[] {
   return { row: whyOfRow, beacons: whyOfBeacons, messages: whyOfMessages }[subject.kind](inquiry);
 }
 
-/** What is missing at a moment: for each bolt the newest row that it lacks, then the beacons of stale peers. */
+/**
+ * What is missing at a moment: for each bolt the newest row that it lacks and the beacons of a stale peer, and an
+ * answer for each agent whose last request failed. Bolts that are no members come last.
+ */
 export function openQuestions(history: History, atUs: number): Question[] {
   const { states, topics, bolts } = history;
   const has = (bolt: number, topic: number): boolean => changeAt(states[bolt]?.rows[topic], atUs)?.[2] === 1;
@@ -48,10 +51,12 @@ export function openQuestions(history: History, atUs: number): Question[] {
       kind === "beacons" && /stale|never heard/u.test(textAt(history, states[bolt]?.peers[author], atUs));
     return { who, atUs, topic: topics.findIndex(isStale) };
   });
-  const isOutside = ({ who }: Question): boolean => !isMember(history, bolts.indexOf(who), atUs);
-  return [...rows, ...beacons]
-    .filter(({ topic }) => topic >= 0)
-    .sort((a, b) => Number(isOutside(a)) - Number(isOutside(b)));
+  const answers = history.agents
+    .filter(([, outcomes]) => outcomes[countUntil(outcomes, atUs, ([us]) => us) - 1]?.[4] === 1)
+    .map(([who]) => ({ who, atUs, topic: -1 }));
+  const ofBolts = [...rows, ...beacons].filter(({ topic }) => topic >= 0);
+  const isInside = ({ who }: Question): boolean => isMember(history, bolts.indexOf(who), atUs);
+  return [...ofBolts.filter(isInside), ...answers, ...ofBolts.filter((one) => !isInside(one))];
 }
 
 function isMember(history: History, bolt: number, atUs: number): boolean {

@@ -57,14 +57,12 @@ export function WhyPanel({ history, atUs, choose }: Selection): JSX.Element {
       </ul>
       {question.atUs !== atUs && <button onClick={() => ask(who, topic)}>Ask again for {secondsText(atUs)}</button>}
       <h4>Missing at {secondsText(atUs)}</h4>
-      {open.length === 0 && (
-        <p>No bolt lacks a row or sees another as stale. For an agent, choose its hostname above.</p>
-      )}
+      {open.length === 0 && <p>No bolt lacks a row or sees another as stale, and no agent's last request failed.</p>}
       <ul>
         {open.map((one) => (
           <li>
             <button class="link" onClick={() => setQuestion(one)}>
-              {one.who}: {topics[one.topic]?.text}
+              {one.who}: {topics[one.topic]?.text ?? "its last request failed"}
             </button>
           </li>
         ))}

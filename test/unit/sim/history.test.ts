@@ -155,3 +155,14 @@ test("RP-4 of an agent the outcomes are told before anything is chosen", () => {
   const { history } = recorded(["at: 3s, do: enrol, on: b1, hostname: web.b1.example.com"]);
   expect(why(history, { who: "web.b1.example.com", topic: -1, atUs: 10e6 })[0]?.text).toContain("last reached b1");
 });
+
+test("RP-4 an agent that is refused is offered as a question, and one that is served is not", () => {
+  const { history } = recorded([
+    "at: 3s, do: enrol, on: b1, hostname: web.b1.example.com",
+    "at: 5s, do: enrol, on: b1, hostname: stray.example.org",
+  ]);
+  const [first, ...others] = openQuestions(history, 10e6);
+  expect([first?.who, ...others.map(({ who }) => who)]).toEqual(["stray.example.org", "b4"]);
+  expect(why(history, required(first, "no question"))[1]?.text).toContain("NO_OWNER");
+  expect(openQuestions(history, 4.5e6).map(({ who }) => who)).toEqual(["b4"]);
+});
