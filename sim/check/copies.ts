@@ -42,7 +42,8 @@ export class PairCheck {
   /** The newest commit that no single failure may lose. */
   #promised: Commit | null = null;
   #wasPutBack = false;
-  #mayReseed = false;
+  /** Orders to reseed that were not refused. */
+  #reseeds = 0;
 
   constructor(primary: SimProcess, standby: SimProcess, world: SimWorld, checker: Checker) {
     this.primary = primary;
@@ -103,9 +104,10 @@ export class PairCheck {
     }
   }
 
-  /** An operator gives up what the copy alone has. */
-  allowReseed(): void {
-    this.#mayReseed = true;
+  /** An operator gives up what the copy alone has. Returns what to call if the order is refused. */
+  allowReseed(): () => void {
+    this.#reseeds++;
+    return () => void this.#reseeds--;
   }
 
   state(allowedLagUs = lagUs): (typeof copyStates)[number] {
@@ -144,7 +146,7 @@ export class PairCheck {
     if (at === null) return fail("has writes that were never on that disk");
     this.#copy = { state, at };
     if (before !== null && !includes(at, before.at)) {
-      if (!this.#mayReseed || previous.get(bolt) !== before.state) fail("lost writes without an operator's order");
+      if (this.#reseeds === 0 || previous.get(bolt) !== before.state) fail("lost writes without an operator's order");
       this.#promised = null;
     }
     if (!isReplaced && isSynced) this.#records.add(operation.writes.filter((write) => write.type === "envoy"));

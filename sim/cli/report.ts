@@ -25,6 +25,8 @@ export interface RunReport {
   /** The first refusals that no expectation asks for; in a failed run the others too. */
   readonly refusals: readonly { readonly at_ms: number; readonly bolt: string; readonly text: string }[];
   readonly refusals_total: number;
+  /** Why the oracles of the final state were off; left out when they were on. */
+  readonly unjudged?: string;
   readonly events: number;
   readonly simulated_ms: number;
   readonly wall_ms: number;
@@ -50,6 +52,7 @@ export function reportOf(
     }),
     refusals: refusals.slice(0, refusalsMax).map(({ atUs, bolt, text }) => ({ at_ms: atUs / 1_000, bolt, text })),
     refusals_total: refusals.length,
+    ...(verdict.unjudged !== undefined && { unjudged: verdict.unjudged }),
     events: verdict.events,
     simulated_ms: verdict.simulatedMs,
     wall_ms: Math.round(wallMs * 10) / 10,
@@ -79,8 +82,9 @@ export function linesOf(run: RunReport, repeat: string): string {
   if (run.refusals_total > refusals.length) refusals.push(`      and ${run.refusals_total - refusals.length} more`);
   const next = run.ok ? [] : [`      again: ${repeat}`, "      --report FILE.html tells the whole story"];
   if (run.folder !== undefined) next.push(`      data and logs: ${run.folder}`);
+  const unjudged = run.unjudged === undefined ? [] : [`      no oracle judged the end: ${run.unjudged}`];
   // Names come from a file that may be hostile.
-  return [head, ...violations, ...refusals, ...next].map((line) => sanitizeForTerminal(line)).join("\n");
+  return [head, ...violations, ...refusals, ...unjudged, ...next].map((line) => sanitizeForTerminal(line)).join("\n");
 }
 
 function figuresOf({ on, simulated_ms, wall_ms, events, fingerprint }: RunReport): string {

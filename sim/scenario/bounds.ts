@@ -2,14 +2,19 @@
 import type { Complaint, Path } from "../../src/adapters/yaml/problem.ts";
 import { boltsMax } from "../world/link-conditions.ts";
 import { stateOf } from "./expectations.ts";
+import type { Fault } from "./fault-forms.ts";
 import type { Scenario, ScenarioEvent } from "./grammar.ts";
 
 type Complain = (path: Path, complaint: Complaint) => void;
 
-/** The end of the last fault, µs; a fault without an end counts from its start. */
+/** In µs; for a fault without an end, its start. */
+export function endOfFault(fault: Fault): number {
+  return ("until" in fault ? fault.until : undefined) ?? fault.at;
+}
+
+/** The end of the last fault, µs. */
 export function healedAt({ steps }: Scenario): number {
-  const faults = steps.filter((event) => "fault" in event);
-  return Math.max(0, ...faults.map((fault) => ("until" in fault ? fault.until : undefined) ?? fault.at));
+  return Math.max(0, ...steps.filter((event) => "fault" in event).map(endOfFault));
 }
 
 /** The end of the run, µs. */
@@ -48,6 +53,10 @@ function warnOfEmptyReplays({ steps }: Scenario, warn: Complain): void {
   });
 }
 
+export function agentsStartedBy(step: ScenarioEvent): number {
+  return "apart" in step ? step.envoys * step.on.length : 0;
+}
+
 interface Budget {
   readonly what: string;
   readonly field: string;
@@ -57,12 +66,7 @@ interface Budget {
 
 const noise = (step: ScenarioEvent): number => ("count" in step ? step.count * step.to.length : 0);
 const budgets: readonly Budget[] = [
-  {
-    what: "agents",
-    field: "envoys",
-    max: 5_000_000,
-    of: (step) => ("apart" in step ? step.envoys * step.on.length : 0),
-  },
+  { what: "agents", field: "envoys", max: 5_000_000, of: agentsStartedBy },
   {
     what: "repetitions of faults",
     field: "every",

@@ -72,7 +72,7 @@ const bolts = z.strictObject({
   each: z.record(z.string(), own).default({}).describe("Settings of single bolts."),
 });
 
-const lan = { min: micros(200), max: micros(2_000) };
+export const lan = { min: micros(200), max: micros(2_000) };
 const network = z.strictObject({
   latency: range.default(lan).describe("One way, within a segment."),
   between: range.optional().describe("One way, between segments; as latency unless given."),

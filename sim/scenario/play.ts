@@ -1,5 +1,6 @@
 /** Plays one scenario with one seed, from the first boot to the verdict. */
 import type { AnyRequest } from "../../src/core/bolt/machine.ts";
+import type { CopyOperation } from "../../src/core/protocol/durable.ts";
 import type { Observer } from "../../src/core/driver/driver.ts";
 import { ofMs, toMs } from "../../src/core/kernel/time.ts";
 import { noteTexts } from "../../src/core/rooms/context.ts";
@@ -12,7 +13,6 @@ import type { Probe } from "../loop/probe.ts";
 import type { TraceRecord } from "../loop/trace.ts";
 import type { SignatureScheme } from "../../src/core/driver/keys.ts";
 import { simLicense } from "../world/licenses.ts";
-import type { SimProcess } from "../world/process.ts";
 import type { SimConfig } from "../world/world.ts";
 import { SimWorld } from "../world/world.ts";
 import { applyStep } from "./apply-step.ts";
@@ -28,6 +28,7 @@ import { observe } from "./observe.ts";
 import { peersOf } from "./pairs.ts";
 import { refusalsOf, strictViolations } from "./refusals.ts";
 import type { RunRefusal } from "./refusals.ts";
+import { whyUnjudged } from "./unjudged.ts";
 import { ScenarioRun } from "./scenario-run.ts";
 
 /** Options of a run. */
@@ -46,6 +47,8 @@ export interface PlayOptions {
   readonly probeOf?: (run: ScenarioRun) => Probe;
   /** Called for each request that a bolt has taken. */
   readonly onRequest?: (bolt: string, request: AnyRequest, atUs: number) => void;
+  /** A standby has done something to its copy. `pair`: the names of both bolts. */
+  readonly onCopy?: (pair: readonly string[], operation: CopyOperation, atUs: number) => void;
   /** Called before each step and fault. */
   readonly onEvent?: (event: ScenarioEvent, run: ScenarioRun) => void;
   /** Called with the simulated time, µs, after each check of the oracles. */
@@ -59,6 +62,8 @@ export interface Verdict {
   readonly ok: boolean;
   readonly violations: readonly Violation[];
   readonly refusals: readonly RunRefusal[];
+  /** Why the oracles of the final state were off. */
+  readonly unjudged?: string;
   readonly events: number;
   readonly simulatedMs: number;
   readonly fingerprint: string;
@@ -102,10 +107,11 @@ export function play(scenario: Scenario, options: PlayOptions): Verdict {
   const refusals = refusalsOf(run, endUs);
   if (options.isStrict === true)
     for (const text of strictViolations(scenario, refusals)) checker.fail("strict", "", text);
-  const healthy = healthyBolts(run);
+  const unjudged = whyUnjudged(run);
+  const healthy = unjudged === null ? world.processes.filter((process) => process.isUp() && !process.isPaused()) : [];
   for (const pair of run.pairs) pair.finish(healthy, scenario.settle);
   checker.finish(healthy, run.pending(), scenario.settle);
-  return verdictOf(run, options, refusals, endUs);
+  return { ...verdictOf(run, options, refusals, endUs), ...(unjudged !== null && { unjudged }) };
 }
 
 function verdictOf(run: ScenarioRun, options: PlayOptions, refusals: readonly RunRefusal[], endUs: number): Verdict {
@@ -175,8 +181,20 @@ function createRun(scenario: Scenario, options: PlayOptions): ScenarioRun {
     made.log("note", process.name, note.detail === undefined ? text : `${text}: ${note.detail}`);
   };
   addBolts(made, signatures);
+  if (options.onCopy !== undefined) watchCopies(made, options.onCopy);
   world.loop.probe = options.probeOf?.(made) ?? null;
   return made;
+}
+
+function watchCopies({ pairs, world }: ScenarioRun, onCopy: NonNullable<PlayOptions["onCopy"]>): void {
+  for (const { primary, standby } of pairs) {
+    standby.copies.watchers.push({
+      onPerformed: (bolt, operation) => {
+        if (bolt === primary.id) onCopy([primary.name, standby.name], operation, world.loop.nowUs);
+      },
+      onRestored: () => undefined,
+    });
+  }
 }
 
 function addBolts(run: ScenarioRun, signatures: SignatureScheme): void {
@@ -227,36 +245,4 @@ function applyEvent(run: ScenarioRun, event: ScenarioEvent, { onEvent }: PlayOpt
   run.log("do" in event ? "step" : "fault", "", eventText(event));
   if ("do" in event) applyStep(run, event);
   else applyFault(run, event);
-}
-
-/** Bolts that have to settle by the end: running, with a unique key, and free of faults. */
-function healthyBolts(run: ScenarioRun): SimProcess[] {
-  const { scenario, world } = run;
-  if (scenario.steps.some((event) => "fault" in event && isBlocking(event))) return [];
-  // Two processes with one key never settle: each overwrites the other's PROFILE.
-  if (world.processes.some((process) => process.isUp() && !hasUniqueKey(process, world))) return [];
-  return world.processes.filter((process) => process.isUp() && !process.isPaused());
-}
-
-/** Faults that keep bolts apart or stopped while they last; under all others everything has to settle. */
-const blockingFaults: ReadonlySet<string> = new Set([
-  "partition",
-  "isolate",
-  "one-way",
-  "bridge",
-  "stream-cut",
-  "disk-full",
-  "disk-read-only",
-  "disk-fsync",
-  "copy-full",
-  "pause",
-]);
-
-function isBlocking(event: Extract<ScenarioEvent, { fault: string }>): boolean {
-  const isEnded = "until" in event && event.until !== undefined;
-  return blockingFaults.has(event.fault) && !isEnded;
-}
-
-function hasUniqueKey(process: SimProcess, world: SimWorld): boolean {
-  return world.processes.every((other) => other === process || !other.isUp() || other.id !== process.id);
 }

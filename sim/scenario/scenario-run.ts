@@ -41,6 +41,12 @@ export interface RefusedOrder {
   step: string | null;
 }
 
+interface PendingRequest {
+  readonly what: string;
+  readonly process: SimProcess;
+  readonly epoch: number;
+}
+
 export class ScenarioRun {
   readonly scenario: Scenario;
   readonly world: SimWorld;
@@ -69,10 +75,7 @@ export class ScenarioRun {
   /** The end of the last fault, µs. */
   healedUs = 0;
   readonly #byName = new Map<string, SimProcess>();
-  readonly #pending = new Map<
-    number,
-    { readonly what: string; readonly process: SimProcess; readonly epoch: number }
-  >();
+  readonly #pending = new Map<number, PendingRequest>();
   #nextRequest = 1;
 
   constructor(scenario: Scenario, world: SimWorld, checker: Checker) {
@@ -112,14 +115,16 @@ export class ScenarioRun {
       return onAnswer({ type: "no process" });
     }
     // Under `sync: one` its answer may come only after the new copy is whole.
-    if (request.type === "peer-reseed") this.pairOf(process)?.allowReseed();
+    const withdraw = request.type === "peer-reseed" ? this.pairOf(process)?.allowReseed() : undefined;
     const number = this.#nextRequest++;
     this.#pending.set(number, { what: `${order} on ${process.name}`, process, epoch: process.epoch() });
     this.world.ask(process, request, (answer) => {
       this.#pending.delete(number);
       this.#passToChecker(process, request, answer);
-      if (answer.type === "refused") this.#refused(process.name, order, codeOf(answer));
-      else this.log("answer", process.name, `${order}: ${codeOf(answer)}`);
+      if (answer.type === "refused" || differs(answer)) {
+        withdraw?.();
+        this.#refused(process.name, order, codeOf(answer));
+      } else this.log("answer", process.name, `${order}: ${codeOf(answer)}`);
       onAnswer(answer);
     });
   }
@@ -140,18 +145,20 @@ export class ScenarioRun {
 
   /** Unanswered requests of processes that still run. */
   pending(): string[] {
-    return [...this.#pending.values()]
-      .filter(({ process, epoch }) => process.isUp() && !process.isPaused() && process.epoch() === epoch)
-      .map(({ what }) => what);
+    return this.#unanswered().flatMap(({ process, what }) => (process.isPaused() ? [] : what));
   }
 
   /** Whether there is such a request, or one that waits for a paused process. */
   hasUnanswered(): boolean {
-    return [...this.#pending.values()].some(({ process, epoch }) => process.isUp() && process.epoch() === epoch);
+    return this.#unanswered().length > 0;
   }
 
   addSecret(label: string, secret: Secret): void {
     this.checker.addSecret(label, toHex(openSecret(secret)));
+  }
+
+  #unanswered(): PendingRequest[] {
+    return [...this.#pending.values()].filter(({ process, epoch }) => process.isUp() && process.epoch() === epoch);
   }
 
   #refused(bolt: string, order: string, code: string): void {
@@ -206,5 +213,11 @@ export class ScenarioRun {
 /** The code of a refusal, or the kind of answer. */
 export function codeOf(answer: OperatorAnswer): string {
   if (answer.type === "refused") return answer.refusal.code;
+  if (differs(answer)) return "ROSTERS_DIFFER";
   return answer.type === "no process" ? "no process" : answerWords[answer.type];
+}
+
+/** vigocli ends with an error then (CL-9). */
+function differs(answer: OperatorAnswer): boolean {
+  return answer.type === "verify" && !answer.equal;
 }

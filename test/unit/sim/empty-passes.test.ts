@@ -92,3 +92,44 @@ test("SM-6 a failed expectation says that its bolt is off, and whom nobody serve
     "nobody serves web1.b1.example.com, web2.b1.example.com",
   ]);
 });
+
+test.each([
+  [["{at: 30s, fault: isolate, bolts: b2}"], "5m", "the fault isolate never ends"],
+  [["{at: 30s, fault: heal}", "{at: 40s, fault: pause, bolt: b2}"], "5m", "the fault pause never ends"],
+  [
+    ["{at: 30s, fault: isolate, bolts: b2}", "{at: 40s, fault: heal}"],
+    "1m",
+    "after a heal, settle has to be at least 5m",
+  ],
+  [["{at: 30s, fault: clone, bolt: b2, as: twin}"], "1m", "two servers run with one key"],
+  [["{at: 30s, fault: isolate, bolts: b2}", "{at: 40s, fault: heal}"], "5m", undefined],
+  [["{at: 30s, fault: isolate, bolts: b2, until: 40s}"], "1m", undefined],
+])("SM-42 a run says when no oracle judged its end: %j, %s", (faults, settle, why) => {
+  const lines = [...two.map((line) => line.replace("60s", settle)), ...faults.map((fault) => `  - ${fault}`)];
+  const report = reportOf("two.yaml", playLines(lines), 1);
+  expect([report.ok, /no oracle judged the end: (.*)/u.exec(linesOf(report, ""))?.[1]]).toEqual([true, why]);
+});
+
+test("SM-43 verify fails while a bolt lacks a row", () => {
+  const { run, refusals } = playLines([
+    ...two,
+    "  - {at: 30s, fault: disk-full, bolt: b2, until: 40s}",
+    "  - {at: 31s, do: publish, on: b1, says: one}",
+    "  - {at: 35s, do: verify, on: b1, id: early}",
+    "  - {at: 200s, do: verify, on: b1, id: late}",
+  ]);
+  expect(Object.fromEntries(run.answers)).toEqual({ early: "ROSTERS_DIFFER", late: "verify" });
+  expect(refusals.map(({ text }) => text)).toEqual(["verify: ROSTERS_DIFFER"]);
+});
+
+test("BO-18 an invite and a license that have expired by a jump of the clock are refused at once", () => {
+  const { run } = playLines([
+    ...two.map((line) => line.replace("count: 3", "count: 3, license_ends: 10d")),
+    "  - {at: 31s, do: invite, on: b1, as: ticket, ttl: 1h}",
+    "  - {at: 32s, fault: clock-jump, bolt: b1, by: 2h}",
+    "  - {at: 32100ms, do: join, bolt: b3, with: ticket, id: late}",
+    "  - {at: 33s, fault: clock-jump, bolt: b1, by: 366d}",
+    "  - {at: 33100ms, do: enrol, on: b1, hostname: late.b1.example.com}",
+  ]);
+  expect([run.answers.get("late"), run.envoys.get("late.b1.example.com")?.saved]).toEqual(["TOKEN_EXPIRED", null]);
+});

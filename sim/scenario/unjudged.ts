@@ -1,0 +1,25 @@
+/** Runs at whose end nothing has to be settled, so that the oracles of the final state are off (SM-42). */
+import { endOfFault } from "./bounds.ts";
+import type { ScenarioRun } from "./scenario-run.ts";
+
+/** Faults that keep bolts apart or stopped while they last; under all others everything has to settle. */
+const blockingFaults: ReadonlySet<string> = new Set([
+  ...["partition", "isolate", "one-way", "bridge", "stream-cut"],
+  ...["disk-full", "disk-read-only", "disk-fsync", "copy-full", "pause"],
+]);
+
+/** Scenarios of releases that judged nothing after a `heal` may leave less time than bolts need. */
+const afterHealUs = 300_000_000;
+
+/** Null when the final state is judged. */
+export function whyUnjudged({ scenario, world }: ScenarioRun): string | null {
+  const faults = scenario.steps.filter((event) => "fault" in event);
+  const lasting = faults.filter((one) => blockingFaults.has(one.fault) && endOfFault(one) === one.at);
+  const lastHealUs = Math.max(-1, ...faults.flatMap(({ fault, at }) => (fault === "heal" ? at : [])));
+  const endless = lasting.find(({ at }) => at >= lastHealUs);
+  if (endless !== undefined) return `the fault ${endless.fault} never ends`;
+  if (lasting.length > 0 && scenario.settle < afterHealUs) return "after a heal, settle has to be at least 5m";
+  // Each overwrites the other's PROFILE.
+  const keys = world.processes.filter((process) => process.isUp()).map(({ id }) => id);
+  return new Set(keys).size < keys.length ? "two servers run with one key" : null;
+}
