@@ -78,7 +78,7 @@ test("RW-1 RW-8 a scenario that passes is reported for both worlds in every form
   expect(readFileSync(join(folder, "runs.html"), "utf8")).toMatch(/real on loopback[^]*remove: removed/u);
 });
 
-test("RW-1 RW-4 paused, stopping and full servers, failing resources and cloned agents are as simulated", async () => {
+test("RW-1 RW-4 RW-11 paused, stopping and full servers, failing and cloned agents are as simulated", async () => {
   const scenario = `${pair}  - {at: 2s, do: publish, on: b1, says: first}
   - {at: 2s, do: enrol, on: b1, hostname: web.b1.example.com}
   - {at: 5s, fault: resource-fails, envoys: "*", resource: directory /srv/scenario, until: 9s}
@@ -92,6 +92,7 @@ test("RW-1 RW-4 paused, stopping and full servers, failing resources and cloned 
   - {at: 18s, do: rename, on: b1, envoys: "*", to: app.b1.example.com}
   - {at: 22s, fault: disk-full, bolt: b2, until: 24s}
   - {at: 23s, do: publish, on: b2, says: first}
+  - {at: 23500ms, fault: restart, bolt: b2}
 expect:
   - {sometimes: {bolt: b2, is: unadmitted}}
   - {at: 8s, expect: {on: b1, counts: {converged: 0, noData: 0}}}
@@ -100,6 +101,41 @@ expect:
 `;
   const { out } = await start(scenario.replace("settle: 6s", "settle: 90s"), ["--grace", "5m", "-o", "json"]).ended;
   expect(violationsIn(out)).toEqual([[], []]);
+});
+
+test("RW-1 RW-9 a clock, a crash loop, a new address, a wiped disk and a clone show as simulated", async () => {
+  const scenario = `name: machines
+settle: 60s
+bolts: {count: 2, tier1: 1s, checkin: 1s, license_ends: 100d}
+steps:
+  - {at: 0s, do: found, on: b1}
+  - {at: 1s, do: admit, bolts: b2, by: b1}
+  - {at: 3s, fault: clock-jump, bolt: b1, by: 400d}
+  - {at: 4s, fault: crash-loop, bolt: b1, every: 1s, until: 6s}
+  - {at: 7s, fault: power-cut, bolt: b2, until: 9s}
+  - {at: 9s, do: start, bolts: b2}
+  - {at: 10s, fault: move, bolts: b2}
+  - {at: 13s, fault: clone, bolt: b2, as: twin}
+  - {at: 20s, fault: wipe, bolt: twin}
+expect:
+  - {at: 2s, expect: {on: b1, licence: within}}
+  - {at: 12s, expect: {on: b1, licence: blocked}}
+  - {at: 12s, expect: {on: b2, licence: within}}
+  - {at: 19s, expect: {on: b1, sees: b2, marked: [duplicate]}}
+  - {at: 20500ms, expect: {on: b1, licence: blocked}}
+`;
+  expect(violationsIn((await start(scenario, ["--grace", "5m", "-o", "json"]).ended).out)).toEqual([[], []]);
+});
+
+test("RW-7 RW-10 a query that a member refuses fails the run, and what was on a small disk is kept", async () => {
+  const vigosim = withBug('done({ type: "evidence", bolt, limit })', 'done({ type: "evidence", bolt: "zz", limit })');
+  const scenario = `${pair}  - {at: 2s, fault: disk-full, bolt: b2, until: 3s}
+expect: [{at: 4s, expect: {on: b1, evidence: false}}]
+`;
+  const { out } = await start(scenario, ["--grace", "0s", "-o", "json"], vigosim).ended;
+  expect(violationsIn(out)).toEqual([[], expect.arrayContaining(["bug: does not answer evidence"])]);
+  const { runs } = JSON.parse(out) as { runs: RunReport[] };
+  expect(readdirSync(join(runs[1]?.folder ?? "", "servers", "b2", "data"))).toContain("db");
 });
 
 test("RW-3 a bug in the core fails in both worlds", async () => {

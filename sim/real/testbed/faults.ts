@@ -56,14 +56,9 @@ async function heal(run: RealRun): Promise<void> {
   await run.site.applyConditions();
   for (const server of run.servers.values()) {
     server.setPaused(false);
-    makeRoom(run, server);
+    await server.makeRoom();
     await server.start();
   }
-}
-
-function makeRoom(run: RealRun, server: RealServer): void {
-  run.fullDisks.delete(server);
-  server.disk?.makeRoom();
 }
 
 function performMachineFault(run: RealRun, server: RealServer, fault: MachineFault): unknown {
@@ -101,9 +96,8 @@ async function performDiskFault(run: RealRun, server: RealServer, fault: Machine
   const image = (name: string): string => join(run.folder, "images", name);
   switch (fault.fault) {
     case "disk-full":
-      run.fullDisks.add(server);
       server.disk?.fill();
-      return atItsEnd(run, fault, () => makeRoom(run, server));
+      return atItsEnd(run, fault, () => server.makeRoom());
     case "keep-image":
       return server.keepImage(image(fault.as));
     case "old-image":

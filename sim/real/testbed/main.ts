@@ -43,7 +43,7 @@ export async function playFiles(paths: readonly string[], options: RealOptions):
   // All simulations come first: they would hold up the schedules of real runs, and the handlers of signals.
   const plays = files.map((file) => prepare(file, options));
   const stop = new AbortController();
-  for (const signal of ["SIGINT", "SIGTERM"] as const) {
+  for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
     process.once(signal, () => {
       process.exitCode = 128 + constants.signals[signal];
       stop.abort();

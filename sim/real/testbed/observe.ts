@@ -27,6 +27,8 @@ interface View {
   readonly runs: Map<string, number>;
   /** By the key of another bolt, how many of its envoys this one knows of. */
   readonly holds: Map<string, number>;
+  /** Queries that a member has to answer, and did not. */
+  readonly unanswered: string[];
 }
 
 /** Whether something counts that a later look would miss. Looks cost the servers more than their own work does. */
@@ -126,30 +128,42 @@ export class RealObserver implements ObservedRun {
     return [...this.#run.pending].filter(({ server }) => !server.isPaused).map(({ what }) => what);
   }
 
+  /** At the last look, by server. No answer reads like "none", which many expectations are content with (RW-10). */
+  unanswered(): (readonly [bolt: string, query: string])[] {
+    return [...this.#views].flatMap(([{ name, isPaused }, view]) =>
+      view?.status.phase === "member" && !isPaused ? view.unanswered.map((query) => [name, query] as const) : [],
+    );
+  }
+
   async #viewOf(server: RealServer): Promise<View | null> {
     const status = (await server.ask("status", {}, "status"))?.status;
     if (status === undefined) return null;
     const isAsked = (field: string): boolean => this.#states.some((state) => field in state);
-    const own =
-      this.#run.envoys.size > 0 ? await server.ask("envoys", { bolt: server.id, source: "local" }, "envoys") : null;
-    const invites = isAsked("token") || isAsked("invite") ? await server.ask("invite-list", {}, "invites") : null;
-    const evidence = isAsked("evidence") ? await server.ask("evidence", {}, "evidence") : null;
+    const unanswered: string[] = [];
+    const ask: RealServer["ask"] = async (verb, input, kind) => {
+      const answer = await server.ask(verb, input, kind);
+      if (answer === null) unanswered.push(verb);
+      return answer;
+    };
+    const own = this.#run.envoys.size > 0 ? await ask("envoys", { bolt: server.id, source: "local" }, "envoys") : null;
+    const invites = isAsked("token") || isAsked("invite") ? await ask("invite-list", {}, "invites") : null;
+    const evidence = isAsked("evidence") ? await ask("evidence", {}, "evidence") : null;
     const view = {
       status,
       envoys: own?.envoys.filter(({ moving }) => moving === undefined) ?? [],
       invites: invites?.invites ?? [],
       hasEvidence: (evidence?.evidence.length ?? 0) > 0,
-      ...{ owners: new Map(), runs: new Map(), holds: new Map() },
+      ...{ owners: new Map(), runs: new Map(), holds: new Map(), unanswered },
     };
-    for (const state of this.#states) await this.#askFor(state, server, view);
+    for (const state of this.#states) await this.#askFor(state, server, ask, view);
     if (isAsked("noted")) await this.#readNotes(server);
     await this.#readPolicy(server, status);
     return view;
   }
 
-  async #askFor(state: State, server: RealServer, view: View): Promise<void> {
+  async #askFor(state: State, server: RealServer, ask: RealServer["ask"], view: View): Promise<void> {
     if ("runs" in state && view.envoys.some(({ hostname }) => hostname === state.envoy)) {
-      const page = await server.ask("runs", { bolt: server.id, envoy: state.envoy, limit: runPageMax }, "runs");
+      const page = await ask("runs", { bolt: server.id, envoy: state.envoy, limit: runPageMax }, "runs");
       view.runs.set(state.envoy, page?.runs.length ?? 0);
     }
     if ("owner_of" in state && state.on === server.name) {
@@ -158,8 +172,10 @@ export class RealObserver implements ObservedRun {
     }
     if ("holds_of" in state && state.on === server.name) {
       const bolt = this.#run.servers.get(state.holds_of)?.id;
-      if (bolt !== undefined)
-        view.holds.set(bolt, (await server.ask("envoy-counts", { bolt }, "envoy-counts"))?.total ?? 0);
+      if (bolt === undefined) return;
+      // Of a bolt that is no member it may rightly know nothing.
+      const asked = view.status.bolts.some(({ id }) => id === bolt) ? { ask } : server;
+      view.holds.set(bolt, (await asked.ask("envoy-counts", { bolt }, "envoy-counts"))?.total ?? 0);
     }
   }
 

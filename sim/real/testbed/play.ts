@@ -79,8 +79,7 @@ class Referee {
 
   async watch(): Promise<void> {
     const { scenario, schedule } = this.#run;
-    await this.#observer.look();
-    this.#expectations.check();
+    await this.#look();
     this.#plan();
     const moments = scenario.expect.flatMap((one) => ("at" in one ? one.at : []));
     const busyUntilUs = Math.max(endOf(scenario) - scenario.settle, ...moments);
@@ -90,10 +89,9 @@ class Referee {
       await schedule.advance(atUs - 1);
       if (isIdle) await schedule.finishWork(workMs);
       // A server frees its reserve when the disk is full.
-      for (const server of this.#run.fullDisks) server.disk?.fill();
+      for (const { disk } of this.#run.servers.values()) if (disk?.isFull === true) disk.fill();
       if (atUs <= busyUntilUs && !isWatched) continue;
-      await this.#observer.look();
-      this.#expectations.check();
+      await this.#look();
       quiet = atUs > busyUntilUs && this.#isSettled() ? quiet + 1 : 0;
       if (quiet === quietChecks) return this.#expectations.finish();
     }
@@ -101,6 +99,7 @@ class Referee {
     await this.#waitFor(() => this.#isSettled());
     this.#expectations.finish();
     for (const text of this.#differences()) this.#run.fail("differs", "", text);
+    for (const [bolt, query] of this.#observer.unanswered()) this.#run.fail("bug", bolt, `does not answer ${query}`);
   }
 
   #plan(): void {
@@ -119,15 +118,21 @@ class Referee {
       schedule.at(atUs, () => this.#waitFor(isMet).then(judge));
   }
 
+  async #look(): Promise<void> {
+    await this.#observer.look();
+    this.#expectations.check();
+  }
+
   /** Looks until it holds, for the time of grace at most. */
   async #waitFor(holds: () => boolean): Promise<void> {
     const endMs = performance.now() + this.#play.graceMs;
-    for (await this.#observer.look(); !holds() && performance.now() < endMs; await this.#observer.look())
+    for (await this.#look(); !holds() && performance.now() < endMs; await this.#look())
       await this.#run.schedule.pause(lookAgainMs);
   }
 
   #isSettled(): boolean {
-    return this.#observer.pending().length === 0 && this.#expectations.areMet() && this.#differences().length === 0;
+    const open = [this.#observer.pending(), this.#observer.unanswered(), this.#differences()];
+    return open.every(({ length }) => length === 0) && this.#expectations.areMet();
   }
 
   #differences(): string[] {

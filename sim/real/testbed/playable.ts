@@ -2,16 +2,17 @@
 import { loadServerConfig } from "../../../src/adapters/config/find-config.ts";
 import type { Complaint, Path } from "../../../src/adapters/yaml/problem.ts";
 import type { RealNetwork } from "../../cli/report.ts";
-import { endOf } from "../../scenario/bounds.ts";
+import { agentsStartedBy, endOf } from "../../scenario/bounds.ts";
 import { stateOf } from "../../scenario/expectations.ts";
 import type { Fault } from "../../scenario/fault-forms.ts";
+import { lan } from "../../scenario/grammar.ts";
 import type { Scenario, ScenarioEvent } from "../../scenario/grammar.ts";
 import { isLinkFault } from "../../scenario/link-faults.ts";
 import { boltNames } from "../../scenario/load.ts";
 import type { Step } from "../../scenario/steps.ts";
 import { hostsMax } from "../network/preflight.ts";
 import { serverYaml, settingsOf } from "./server-settings.ts";
-import { serverNames } from "./site.ts";
+import { serverNames, usualPorts } from "./site.ts";
 
 type Complain = (path: Path, complaint: Complaint) => void;
 
@@ -37,13 +38,11 @@ const unobservable = {
   busiest_second: "The load of one second depends on this machine.",
 };
 
-const defaultLatency = { min: 200, max: 2_000 };
-
 /** The places in a scenario that need links of their own. */
 export function networkNeeds({ steps, network }: Scenario): Path[] {
   const needs = (event: ScenarioEvent): boolean =>
     "fault" in event && (isLinkFault(event) || ["capture", "replay", "noise", "move"].includes(event.fault));
-  const isSlow = network.between !== undefined || network.latency.max > defaultLatency.max;
+  const isSlow = network.between !== undefined || network.latency.max > lan.max;
   return [
     ...(isSlow ? [["network"]] : []),
     ...steps.flatMap((event, at) => (needs(event) ? [["steps", at, "fault"]] : [])),
@@ -73,9 +72,7 @@ function checkSize(scenario: Scenario, complain: Complain): void {
   const servers = serverNames(scenario).length;
   if (servers > limits.servers) complain(["bolts", "count"], tooMany(servers, "servers"));
   let agents = 0;
-  const at = scenario.steps.findIndex(
-    (step) => (agents += "apart" in step ? step.envoys * step.on.length : 0) > limits.agents,
-  );
+  const at = scenario.steps.findIndex((step) => (agents += agentsStartedBy(step)) > limits.agents);
   if (at >= 0) complain(["steps", at, "envoys"], tooMany(agents, "agents"));
   if (endOf(scenario) > limits.hours * 3_600_000_000)
     complain(["steps"], {
@@ -85,7 +82,7 @@ function checkSize(scenario: Scenario, complain: Complain): void {
 
 /** The simulator takes some settings that server.yaml does not. */
 function checkSettings(scenario: Scenario, complain: Complain): void {
-  const address = { host: "127.0.0.1", grpc: 1_530, api: 8_443, multicastPort: 1_534 };
+  const address = { host: "127.0.0.1", ...usualPorts };
   for (const name of boltNames(scenario).slice(0, limits.servers)) {
     const text = serverYaml(scenario, settingsOf(scenario, name), address);
     const read = loadServerConfig({

@@ -43,8 +43,6 @@ export class RealRun implements MachineContext {
   readonly refusedOrders: RefusedOrder[] = [];
   /** Orders without an answer so far. */
   readonly pending = new Set<{ readonly what: string; readonly server: RealServer }>();
-  /** The servers whose disks are kept full. */
-  readonly fullDisks = new Set<RealServer>();
   readonly eventLog = new EventLog();
   readonly violations = new Violations();
   #machines = 0;
@@ -92,7 +90,7 @@ export class RealRun implements MachineContext {
   async close(): Promise<void> {
     this.#isOver = true;
     await this.programs.close();
-    for (const server of this.servers.values()) server.disk?.close();
+    for (const server of this.servers.values()) server.closeDisk();
   }
 
   async #addServer(

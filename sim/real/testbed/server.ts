@@ -1,5 +1,5 @@
 /** One real server of a run: its folder, its process while it runs, and vigocli on its machine. */
-import { cpSync, existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, lstatSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { createEd25519 } from "../../../src/adapters/crypto/ed25519.ts";
 import { openIdentity } from "../../../src/adapters/crypto/identity.ts";
@@ -45,6 +45,8 @@ export class RealServer {
   #running: Running | null = null;
   #resume: (() => void) | null = null;
   #isEndWanted = false;
+  /** It could not start on its full disk, and a service manager would try again (RW-11). */
+  #waitsForRoom = false;
   #started: Promise<void> = Promise.resolve();
 
   constructor(name: string, index: number, settings: ServerSettings, ctx: MachineContext) {
@@ -107,20 +109,50 @@ export class RealServer {
     cpSync(before, disk.path, { recursive: true });
   }
 
+  /** Keeps what is on a small disk in its folder. Call it when no process runs. */
+  closeDisk(): void {
+    if (this.disk === null) return;
+    const folder = join(this.folder, "data");
+    try {
+      this.disk.makeRoom();
+      // The folder itself stays: the disk is mounted on it.
+      for (const name of readdirSync(folder)) rmSync(join(folder, name), { recursive: true });
+      cpSync(this.disk.path, folder, { recursive: true, filter: (path) => !lstatSync(path).isSocket() });
+    } finally {
+      this.disk.close();
+    }
+  }
+
+  withRoom(write: () => void): void {
+    if (this.disk === null) write();
+    else this.disk.withRoom(write);
+  }
+
+  async makeRoom(): Promise<void> {
+    this.disk?.makeRoom();
+    if (this.#waitsForRoom && !this.#isEndWanted) await this.start();
+  }
+
   /** Does nothing while it runs. */
   async start(): Promise<void> {
-    if (this.isUp) return;
+    // Asked after the wait, in which another start may have come.
     await this.#ctx.site.setPower(this.index, true);
+    if (this.isUp) return;
     const running = this.#ctx.programs.start({
       ...{ program: "vigosrv", args: ["--config", this.#writeSettings()], logFile: join(this.folder, "vigosrv.log") },
       environment: { [clockVariable]: JSON.stringify(this.#clock) },
       enter: (line) => this.#enter(line),
       onLog: (line) => this.#note(line),
     });
-    [this.#running, this.#isEndWanted] = [running, false];
+    [this.#running, this.#isEndWanted, this.#waitsForRoom] = [running, false, false];
+    const wasFull = this.disk?.isFull === true;
     void running.ended.then((ended) => {
       [this.#running, this.#resume] = [null, null];
-      if (!this.#isEndWanted) reportEnd(this.#ctx, this.name, "vigosrv", ended);
+      if (this.#isEndWanted) return;
+      this.#waitsForRoom = wasFull && ended.err.includes("STORAGE_READONLY");
+      if (!this.#waitsForRoom) return reportEnd(this.#ctx, this.name, "vigosrv", ended);
+      this.#ctx.log("note", this.name, "cannot start on its full disk");
+      if (this.disk?.isFull === false) this.#ctx.schedule.first(() => this.makeRoom());
     });
     this.#started = this.#untilItAnswers(running);
     this.#ctx.schedule.begin(this.#started);
@@ -186,7 +218,7 @@ export class RealServer {
   /** Replaces a part of its disk by that of an image, or by nothing. */
   putBack(part: DiskPart, image: string | null): void {
     if (image === null) rmSync(join(this.dataDir, part), { recursive: true, force: true });
-    else copyFolder(image, this.dataDir, part);
+    else this.withRoom(() => copyFolder(image, this.dataDir, part));
   }
 
   /** Resolves once the process that was started last answers, or has ended. */

@@ -18,7 +18,7 @@ export interface ServerAddress {
 }
 
 export const multicastGroup = "224.0.0.45";
-const usualPorts = { grpc: 1_530, api: 8_443, multicastPort: 1_534 };
+export const usualPorts = { grpc: 1_530, api: 8_443, multicastPort: 1_534 };
 
 /** All servers of a scenario, with those that faults start later. */
 export function serverNames(scenario: Scenario): string[] {

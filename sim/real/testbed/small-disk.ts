@@ -26,6 +26,7 @@ export function smallDiskRefusal(): Refusal | null {
 export class SmallDisk {
   /** Where this process finds its contents. */
   readonly path: string;
+  isFull = false;
   readonly #holder: ChildProcess;
 
   private constructor(holder: ChildProcess, folder: string) {
@@ -47,6 +48,7 @@ export class SmallDisk {
 
   /** Takes all the room there is now. */
   fill(): void {
+    this.isFull = true;
     const piece = Buffer.alloc(1_048_576, 1);
     try {
       for (;;) appendFileSync(join(this.path, "filler"), piece);
@@ -56,7 +58,16 @@ export class SmallDisk {
   }
 
   makeRoom(): void {
+    this.isFull = false;
     rmSync(join(this.path, "filler"), { force: true });
+  }
+
+  /** For what the testbed itself has to write. */
+  withRoom(write: () => void): void {
+    const wasFull = this.isFull;
+    this.makeRoom();
+    write();
+    if (wasFull) this.fill();
   }
 
   close(): void {

@@ -66,7 +66,7 @@ export async function performStep(run: RealRun, step: Step): Promise<unknown> {
 
 async function runCommand(run: RealRun, step: CommandStep): Promise<void> {
   const server = run.server(step.on);
-  if (step.do === "publish") writeStacks(run, server, step.says);
+  if (step.do === "publish") server.withRoom(() => writeStacks(server, step.says));
   const recoveryFile = join(run.folder, "recovery.key");
   const command = commandOf(step, { keyOf: (bolt) => run.server(bolt).id, recoveryFile });
   const seed = printed<{ recoverySeed?: string }>(await giveOrder(run, server, command, command.args))?.recoverySeed;
@@ -77,14 +77,12 @@ function printed<Value>({ out }: Answer): Value | null {
   return jsonIn<Value>(out ?? "");
 }
 
-function writeStacks(run: RealRun, server: RealServer, text: string): void {
-  server.disk?.makeRoom();
+function writeStacks(server: RealServer, text: string): void {
   for (const [path, content] of Object.entries(stacksContaining(text))) {
     const file = join(server.dataDir, "stacks", path);
     mkdirSync(dirname(file), { recursive: true });
     writeFileSync(file, content);
   }
-  if (run.fullDisks.has(server)) server.disk?.fill();
 }
 
 async function mint(
