@@ -11,7 +11,7 @@ import { readTypedValues } from "../src/adapters/input/command-line.ts";
 import { addBench } from "./cli/bench-command.ts";
 import { addCampaign } from "./cli/campaign-command.ts";
 import { addCompare } from "./cli/compare-command.ts";
-import { addMerge } from "./cli/merge-command.ts";
+import { addMerge, refuse } from "./cli/merge-command.ts";
 import { addFuzz } from "./cli/fuzz-command.ts";
 import { addImport } from "./cli/import-command.ts";
 import { tuneEngine } from "./cli/engine-flags.ts";
@@ -19,6 +19,8 @@ import { addMutants } from "./cli/mutants-command.ts";
 import { addReal } from "./cli/real-command.ts";
 import { addReplay } from "./cli/replay-command.ts";
 import { addRun } from "./cli/run-command.ts";
+import { outOfMemory } from "./cli/heap.ts";
+import { LostOrder } from "./cli/threads.ts";
 import { addAuthoring } from "./cli/authoring-commands.ts";
 
 const root = new Command("vigosim")
@@ -55,14 +57,15 @@ try {
 } catch (error) {
   if (error instanceof CommanderError) process.exitCode = error.exitCode === 0 ? 0 : 2;
   else if (error instanceof Error && "syscall" in error) reportUnreadable(error);
+  else if (error instanceof LostOrder) refuse(outOfMemory());
   else throw error;
 }
 
-/** A named file that the system does not let us use. */
+/** A file that the system does not let us use. */
 function reportUnreadable({ message }: Error): void {
   const advice = "Next: see whether you may read it, with ls -l";
   process.stderr.write(
-    `FILE_UNREADABLE: A file that was named cannot be used: ${sanitizeForTerminal(message, 300)}. ${advice}\n`,
+    `FILE_UNREADABLE: A file or folder cannot be used: ${sanitizeForTerminal(message, 300)}. ${advice}\n`,
   );
   process.exitCode = 2;
 }

@@ -6,8 +6,9 @@ import { momentText } from "../fuzz/event-group.ts";
 import type { EventInput } from "../fuzz/event-group.ts";
 import type { GeneratedScenario } from "../fuzz/generated-scenario.ts";
 import { ScenarioRandom } from "../fuzz/scenario-random.ts";
+import { endOfFault } from "../scenario/bounds.ts";
 import type { Scenario } from "../scenario/grammar.ts";
-import { cellOf, endOf } from "./coverage.ts";
+import { canStrike, cellOf } from "./coverage.ts";
 import type { Coverage } from "./coverage.ts";
 import { phases } from "./phases.ts";
 import type { Moment } from "./phases.ts";
@@ -29,9 +30,9 @@ export function aim(
     if (moment === undefined) return [];
     const atMs = Math.floor(moment.atUs / 1_000) + random.between(1, 3);
     const others = servers.filter((name) => name !== moment.bolt);
-    return shortFaults(moment.bolt, others, momentText(atMs + lastsMs), random).map((event) => {
-      return { timed: { atMs, event }, runs: coverage[cellOf(event.fault, phase)] ?? 0 };
-    });
+    return shortFaults(moment.bolt, others, momentText(atMs + lastsMs), random)
+      .filter((event) => canStrike(event, moment.atUs, scenario.steps))
+      .map((event) => ({ timed: { atMs, event }, runs: coverage[cellOf(event.fault, phase)] ?? 0 }));
   });
   const least = Math.min(...choices.map(({ runs }) => runs));
   const choice = random.pickAny(choices.filter(({ runs }) => runs === least));
@@ -45,7 +46,7 @@ function freeMoments({ faultsMs }: GeneratedScenario, { steps }: Scenario, momen
   return moments.filter(({ bolt, atUs }) => {
     const endUs = atUs + (lastsMs + 10) * 1_000;
     if (atUs < faultsMs[0] * 1_000 || endUs > faultsMs[1] * 1_000) return false;
-    return !ofMachines.some((fault) => fault.bolt === bolt && fault.at <= endUs && endOf(fault) >= atUs);
+    return !ofMachines.some((fault) => fault.bolt === bolt && fault.at <= endUs && endOfFault(fault) >= atUs);
   });
 }
 

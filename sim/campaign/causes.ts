@@ -1,4 +1,5 @@
 /** Failures by cause: what the oracle says, and the kinds of steps and faults that it takes (CP-3). */
+import { isDeepStrictEqual } from "node:util";
 import { z } from "zod";
 import type { GeneratedScenario } from "../fuzz/generated-scenario.ts";
 
@@ -16,6 +17,8 @@ export const causeSchema = z.object({
   count: z.int().min(1),
   /** The first of those that failed so. */
   seeds: z.array(z.int()),
+  /** The same, with what else makes their scenario. Files of earlier builds lack it. */
+  runs: z.array(z.object({ topic: z.string(), seed: z.int(), aimed: z.boolean() })).default([]),
 });
 export type Cause = z.infer<typeof causeSchema>;
 
@@ -35,8 +38,12 @@ export function mergeCauses(all: readonly Cause[]): Cause[] {
     const known = findCause(merged, cause.key, cause.needs);
     if (known === undefined) merged.push({ ...cause });
     else {
-      known.count += cause.count;
-      known.seeds = [...known.seeds, ...cause.seeds].slice(0, seedsKept);
+      // Campaigns may overlap.
+      const again = cause.runs.filter((run) => known.runs.some((other) => isDeepStrictEqual(run, other)));
+      const seeds = cause.seeds.filter((seed) => !again.some((run) => run.seed === seed));
+      known.count += cause.count - again.length;
+      known.seeds = [...known.seeds, ...seeds].slice(0, seedsKept);
+      known.runs = [...known.runs, ...cause.runs.filter((run) => !again.includes(run))].slice(0, seedsKept);
     }
   }
   return merged.sort((a, b) => b.count - a.count);

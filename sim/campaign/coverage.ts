@@ -1,4 +1,5 @@
 /** The table of fault kind by protocol phase: in how many runs the two met (CP-5). */
+import { endOfFault } from "../scenario/bounds.ts";
 import { faultForms } from "../scenario/fault-forms.ts";
 import type { Fault } from "../scenario/fault-forms.ts";
 import type { Scenario } from "../scenario/grammar.ts";
@@ -22,8 +23,8 @@ export function cellOf(kind: string, phase: Phase): string {
 export function cellsMet({ steps }: Pick<Scenario, "steps">, moments: readonly Moment[]): string[] {
   const cells = new Set<string>();
   for (const event of steps) {
-    if (!("fault" in event) || harmless.has(event.fault)) continue;
-    const [fromUs, toUs, struck] = [event.at - atWorkUs, endOf(event), boltsOf(event)];
+    if (!("fault" in event) || harmless.has(event.fault) || !canStrike(event, event.at, steps)) continue;
+    const [fromUs, toUs, struck] = [event.at - atWorkUs, endOfFault(event), boltsOf(event)];
     for (const { phase, bolt, atUs } of moments) {
       if (atUs >= fromUs && atUs < toUs && struck?.includes(bolt) !== false) cells.add(cellOf(event.fault, phase));
     }
@@ -35,8 +36,9 @@ export function addCoverage(to: Coverage, cells: Iterable<readonly [cell: string
   for (const [cell, runs] of cells) to[cell] = (to[cell] ?? 0) + runs;
 }
 
-export function endOf(fault: Fault): number {
-  return ("until" in fault ? fault.until : undefined) ?? fault.at;
+/** A fault of agents strikes nothing before the first is started. */
+export function canStrike(fault: object, atUs: number, steps: Scenario["steps"]): boolean {
+  return !("envoys" in fault) || steps.some((step) => "do" in step && step.do === "enrol" && step.at <= atUs);
 }
 
 /** Null for a fault that any bolt may feel. */

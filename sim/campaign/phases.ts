@@ -2,6 +2,7 @@
 import type { AnyRequest } from "../../src/core/bolt/machine.ts";
 import type { AgentRequest } from "../../src/core/fleet-model/agent.ts";
 import type { AdminRequest } from "../../src/core/protocol/admin.ts";
+import type { CopyOperation } from "../../src/core/protocol/durable.ts";
 import type { PeerRequest } from "../../src/core/protocol/peer.ts";
 
 type RequestType = (AdminRequest | AgentRequest | PeerRequest)["type"];
@@ -18,6 +19,10 @@ const requestsByPhase = {
   takeover: ["takeover", "return"],
   publish: ["config-publish", "config-rollback", "policy-page"],
   pull: ["fleet", "chunks"],
+  promote: ["promote"],
+  // Known by what the standby writes: the requests for a copy do not reach a bolt's machine.
+  seed: [],
+  copy: [],
 } as const satisfies Readonly<Record<string, readonly RequestType[]>>;
 
 export type Phase = keyof typeof requestsByPhase;
@@ -37,4 +42,9 @@ export interface Moment {
 export function phaseOf(request: AnyRequest): Phase | undefined {
   if ("agent" in request) return phaseByRequest.get(request.agent.type);
   return phaseByRequest.get("peer" in request ? request.peer.type : request.admin.type);
+}
+
+export function phaseOfCopy(operation: CopyOperation): Phase | undefined {
+  if (operation.type === "commit") return operation.to;
+  return operation.type === "begin-seed" || operation.type === "finish-seed" ? "seed" : undefined;
 }

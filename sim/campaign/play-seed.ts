@@ -9,7 +9,7 @@ import { findCause, kindsOf } from "./causes.ts";
 import type { Cause } from "./causes.ts";
 import { cellsMet } from "./coverage.ts";
 import type { Coverage } from "./coverage.ts";
-import { phaseOf } from "./phases.ts";
+import { phaseOf, phaseOfCopy } from "./phases.ts";
 import type { Moment } from "./phases.ts";
 
 export interface SeedOrder {
@@ -46,6 +46,12 @@ export async function playSeed(order: SeedOrder): Promise<SeedResult> {
   return { cells, wasAimed: true, failure: await causeOf(aimed, second, order) };
 }
 
+/** The result of a seed that took its thread with it; it cannot be shrunk. */
+export function lostSeed(order: SeedOrder, why: string): SeedResult {
+  const failure = { key: `lost: ${why}`, message: why };
+  return { cells: [], wasAimed: false, failure: newCause(failure, generateScenario(order.topic, order.seed)) };
+}
+
 function playOnce(scenario: Scenario, { seed, inBytes }: SeedOrder): Played {
   const moments: Moment[] = [];
   const failed = (found: { oracle: string; text: string } | undefined): Played["failure"] =>
@@ -57,6 +63,10 @@ function playOnce(scenario: Scenario, { seed, inBytes }: SeedOrder): Played {
         const phase = phaseOf(request);
         if (phase !== undefined) moments.push({ phase, bolt, atUs });
       },
+      onCopy: (pair, operation, atUs) => {
+        const phase = phaseOfCopy(operation);
+        if (phase !== undefined) for (const bolt of pair) moments.push({ phase, bolt, atUs });
+      },
     });
     return { moments, failure: failed(violations[0]) };
   } catch (caught) {
@@ -67,9 +77,8 @@ function playOnce(scenario: Scenario, { seed, inBytes }: SeedOrder): Played {
 
 async function causeOf(generated: GeneratedScenario, { failure }: Played, order: SeedOrder): Promise<Cause | null> {
   if (failure === null) return null;
-  const once = { count: 1, seeds: [order.seed] };
   const known = findCause(order.known, failure.key, kindsOf(generated));
-  if (known !== undefined) return { ...known, ...once };
+  if (known !== undefined) return { ...known, ...onceIn(generated) };
   let last = failure;
   const small = await shrink(generated, (smaller) => {
     const scenario = loadShrunk(smaller);
@@ -77,6 +86,14 @@ async function causeOf(generated: GeneratedScenario, { failure }: Played, order:
     if (found?.key === failure.key) last = found;
     return Promise.resolve(last === found);
   });
-  const file = `fuzz-${order.topic}-${order.seed}.yaml`;
-  return { ...last, needs: kindsOf(small), file, scenario: scenarioText(small), ...once };
+  return { ...newCause(last, small), ...onceIn(generated) };
+}
+
+function newCause(failure: Pick<Cause, "key" | "message">, generated: GeneratedScenario): Cause {
+  const file = `fuzz-${generated.about}-${generated.seed}.yaml`;
+  return { ...failure, needs: kindsOf(generated), file, scenario: scenarioText(generated), ...onceIn(generated) };
+}
+
+function onceIn({ about, seed, isAimed }: GeneratedScenario): Pick<Cause, "count" | "seeds" | "runs"> {
+  return { count: 1, seeds: [seed], runs: [{ topic: about, seed, aimed: isAimed === true }] };
 }

@@ -3,41 +3,44 @@ import { mergeCauses } from "./causes.ts";
 import type { Cause } from "./causes.ts";
 import { addCoverage } from "./coverage.ts";
 import type { Coverage } from "./coverage.ts";
-import { newShard, optionsOf, seedsOf } from "./shard.ts";
+import { newShard, optionsOf, seedsOf, topicOf } from "./shard.ts";
 import type { Shard } from "./shard.ts";
 
+/** A shard with the folder in which it goes on. */
+export type LocatedShard = Shard & { readonly folder: string };
+
 export interface Summary {
-  /** Seeds that several campaigns played count once. */
+  /** A seed that several campaigns played about one topic counts once. */
   readonly seeds: number;
   readonly aimed: number;
   readonly failed: number;
   readonly wall_ms: number;
   readonly versions: readonly string[];
-  readonly unfinished: readonly { readonly options: string; readonly seeds_left: number }[];
+  readonly unfinished: readonly { readonly options: string; readonly folder: string; readonly seeds_left: number }[];
   readonly causes: readonly Cause[];
   readonly coverage: Coverage;
 }
 
 /** Every shard of the campaigns that these belong to: the furthest of its copies, or an empty one. */
-export function allShards(found: readonly Shard[]): Shard[] {
-  const all = new Map<string, Shard>();
+export function allShards(found: readonly LocatedShard[]): LocatedShard[] {
+  const all = new Map<string, LocatedShard>();
   for (const one of found.toSorted((a, b) => a.played - b.played)) {
     if (!all.has(optionsOf(one))) {
       for (let shard = 1; shard <= one.plan.shards; shard++)
-        all.set(optionsOf({ ...one, shard }), newShard(one.plan, shard));
+        all.set(optionsOf({ ...one, shard }), { ...newShard(one.plan, shard), folder: one.folder });
     }
     all.set(optionsOf(one), one);
   }
   return [...all.values()];
 }
 
-export function summaryOf(shards: readonly Shard[]): Summary {
+export function summaryOf(shards: readonly LocatedShard[]): Summary {
   const coverage: Coverage = {};
   for (const shard of shards) addCoverage(coverage, Object.entries(shard.coverage));
   const causes = mergeCauses(shards.flatMap((shard) => shard.causes));
   const unfinished = shards.map((shard) => {
     const { first, end } = seedsOf(shard);
-    return { options: optionsOf(shard), seeds_left: end - first - shard.played };
+    return { options: optionsOf(shard), folder: shard.folder, seeds_left: end - first - shard.played };
   });
   return {
     seeds: distinctSeeds(shards),
@@ -51,13 +54,22 @@ export function summaryOf(shards: readonly Shard[]): Summary {
   };
 }
 
+/** Every list of topics begins again after so many seeds. */
+const round = 60;
+
 function distinctSeeds(shards: readonly Shard[]): number {
-  let [seeds, reached] = [0, 0];
+  // By topic and place in the round, the first round that is not counted yet.
+  const reached = new Map<string, number>();
+  let seeds = 0;
   for (const shard of shards.toSorted((a, b) => seedsOf(a).first - seedsOf(b).first)) {
     const { first } = seedsOf(shard);
-    const from = Math.max(first, reached);
-    reached = Math.max(from, first + shard.played);
-    seeds += reached - from;
+    for (let place = 0; place < round; place++) {
+      const key = `${topicOf(shard.plan, place)} ${place}`;
+      const from = Math.max(Math.ceil((first - place) / round), reached.get(key) ?? 0);
+      const end = Math.max(Math.ceil((first + shard.played - place) / round), from);
+      reached.set(key, end);
+      seeds += end - from;
+    }
   }
   return seeds;
 }

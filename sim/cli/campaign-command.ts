@@ -5,11 +5,13 @@ import { join } from "node:path";
 import { performance } from "node:perf_hooks";
 import { InvalidArgumentError, Option } from "commander";
 import type { Command } from "commander";
+import { refusalText } from "../../src/adapters/terminal/refusal-text.ts";
 import type { Refusal } from "../../src/core/kernel/refusal.ts";
 import { softwareVersion } from "../../src/core/kernel/software-version.ts";
 import { quoted } from "../../src/core/kernel/text.ts";
 import { findCause, mergeCauses } from "../campaign/causes.ts";
 import { addCoverage } from "../campaign/coverage.ts";
+import { lostSeed } from "../campaign/play-seed.ts";
 import type { SeedOrder, SeedResult } from "../campaign/play-seed.ts";
 import { isAimed, newShard, optionsOf, seedsOf, shardsMax, topicOf } from "../campaign/shard.ts";
 import type { Shard } from "../campaign/shard.ts";
@@ -24,7 +26,7 @@ import { canWrite, unwrittenText, writePieces } from "./out-file.ts";
 import { withProgress } from "./progress.ts";
 import { readShard, shardPath, writeShard } from "./shard-files.ts";
 import { watchSignals } from "./signals.ts";
-import { inThreads } from "./threads.ts";
+import { hangMs, inThreads } from "./threads.ts";
 
 interface CampaignOptions extends ReportOptions {
   readonly seeds: Interval;
@@ -58,21 +60,26 @@ export function addCampaign(root: Command): void {
 
 async function campaign(options: CampaignOptions): Promise<void> {
   if (!canWrite(options)) return;
-  const shard = openShard(options);
+  const { seeds, about, aimEvery, bytes } = options;
+  const [number, shards] = options.shard;
+  const asked = newShard({ seeds: [...seeds], topics: about, shards, aim_every: aimEvery, bytes }, number);
+  const shard = savedShard(asked, options.out);
   if ("code" in shard) return refuse(shard);
   const stop = watchSignals();
   const endMs = performance.now() + (options.minutes ?? Infinity) * 60_000;
-  const why = await playShard(shard, options, () => stop.signal !== null || performance.now() >= endMs);
-  reportShards([shard], options);
-  if (why !== null) {
-    process.stderr.write(unwrittenText(why));
+  const isOver = (): boolean => stop.signal !== null || performance.now() >= endMs;
+  // Saved at once, so that a campaign that starts beside it finds the place taken.
+  const failure = save(shard, options.out) ?? (await playShard(shard, options, isOver));
+  if (failure === null) reportShards([{ ...shard, folder: options.out }], options);
+  else {
+    process.stderr.write(failure);
     process.exitCode = 2;
   }
   if (stop.signal !== null) process.kill(process.pid, stop.signal);
 }
 
-function openShard({ seeds, shard, about, aimEvery, bytes, out }: CampaignOptions): Shard | Refusal {
-  const asked = newShard({ seeds: [...seeds], topics: about, shards: shard[1], aim_every: aimEvery, bytes }, shard[0]);
+/** What the folder has of this shard, if anything. */
+function savedShard(asked: Shard, out: string): Shard | Refusal {
   const path = shardPath(out, asked);
   const saved = existsSync(path) ? readShard(path) : asked;
   if ("code" in saved || optionsOf(saved) === optionsOf(asked)) return saved;
@@ -80,11 +87,19 @@ function openShard({ seeds, shard, about, aimEvery, bytes, out }: CampaignOption
   return { code: "CAMPAIGN_DIFFERS", message: "The folder holds a campaign with other options.", value: path, next };
 }
 
-/** Returns why the shard could not be saved, or null. */
+/** Returns the message of a failure, or null. */
+function save(shard: Shard, out: string): string | null {
+  const saved = savedShard(shard, out);
+  if ("code" in saved) return refusalText(saved);
+  const why = writeShard(out, shard);
+  return why === null ? null : unwrittenText(why);
+}
+
+/** Returns the message of a failed save, or null. */
 async function playShard(shard: Shard, { out, jobs }: CampaignOptions, isOver: () => boolean): Promise<string | null> {
   const { first, end } = seedsOf(shard);
   const program = new URL("./campaign-worker.js", import.meta.url);
-  const results = inThreads<SeedResult>(program, null, orders(shard, isOver), jobs);
+  const results = inThreads(program, null, orders(shard, isOver), jobs, { afterMs: hangMs, resultOf: lostSeed });
   let [countedMs, savedMs] = [performance.now(), performance.now()];
   for await (const result of withProgress(results, end - first - shard.played, true)) {
     const nowMs = performance.now();
@@ -93,9 +108,9 @@ async function playShard(shard: Shard, { out, jobs }: CampaignOptions, isOver: (
     enter(shard, result, out);
     if (nowMs - savedMs < saveEveryMs) continue;
     savedMs = nowMs;
-    if (writeShard(out, shard) !== null) break;
+    if (save(shard, out) !== null) break;
   }
-  return writeShard(out, shard);
+  return save(shard, out);
 }
 
 function* orders(shard: Shard, isOver: () => boolean): Generator<SeedOrder> {

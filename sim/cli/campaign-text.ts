@@ -11,7 +11,10 @@ import { spanText } from "./report.ts";
 
 const unfinishedMax = 10;
 
-export function causeText({ message, count, seeds, needs, file }: Cause, folder: string, inBytes: boolean): string {
+export function causeText(cause: Cause, folder: string, inBytes: boolean): string {
+  const { message, count, runs, needs, file } = cause;
+  const told = runs.map(({ topic, seed, aimed }) => `${seed} (${topic}${aimed ? ", aimed" : ""})`);
+  const seeds = told.length > 0 ? told : cause.seeds;
   return textOf([
     `FAIL  ${message}`,
     `      seeds: ${seeds.join(", ")}${count > seeds.length ? ` and ${count - seeds.length} more` : ""}`,
@@ -26,7 +29,10 @@ export function summaryText({ seeds, aimed, failed, wall_ms, causes, unfinished,
   return textOf([
     ...unfinished
       .slice(0, unfinishedMax)
-      .map(({ options, seeds_left }) => `unfinished, ${seeds_left} seeds left: vigosim campaign ${options}`),
+      .map(
+        ({ options, folder, seeds_left }) =>
+          `unfinished, ${seeds_left} seeds left: vigosim campaign ${options} --out ${quoted(folder)}`,
+      ),
     ...(unfinished.length > unfinishedMax ? [`and ${unfinished.length - unfinishedMax} more shards`] : []),
     `${met} of ${faultKinds.length * phases.length} pairs of fault and phase were met`,
     `${seeds} seeds and ${aimed} aimed runs in ${spanText(wall_ms)}: ${failed} failed${why}`,

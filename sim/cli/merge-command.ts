@@ -1,11 +1,11 @@
 /** `vigosim merge`: one report of many shards. A shard by itself ends with the same report. */
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import type { Command } from "commander";
 import { jsonLine, jsonText } from "../../src/adapters/terminal/output-formats.ts";
 import { refusalText } from "../../src/adapters/terminal/refusal-text.ts";
 import type { Refusal } from "../../src/core/kernel/refusal.ts";
-import type { Shard } from "../campaign/shard.ts";
 import { allShards, summaryOf } from "../campaign/summary.ts";
+import type { LocatedShard } from "../campaign/summary.ts";
 import { campaignJunit, causeText, coverageText, summaryText } from "./campaign-text.ts";
 import { format } from "./option-values.ts";
 import type { OutputFormat } from "./option-values.ts";
@@ -46,23 +46,25 @@ Examples:
 }
 
 function merge(paths: readonly string[], options: ReportOptions): void {
-  const shards: Shard[] = [];
+  const shards: LocatedShard[] = [];
   for (const path of paths) {
-    const found = shardPaths(path).map(readShard);
+    const found = shardPaths(path);
     if (found.length === 0) {
       const next = "name the folder that vigosim campaign had as --out";
       return refuse({ code: "SHARD_MISSING", message: "There is no shard below this folder.", value: path, next });
     }
-    for (const shard of found) {
+    for (const file of found) {
+      const shard = readShard(file);
       if ("code" in shard) return refuse(shard);
-      shards.push(shard);
+      shards.push({ ...shard, folder: dirname(file) });
     }
   }
-  if (canWrite(options)) reportShards(allShards(shards), options);
+  // Without a failure nothing is written there, and the results may lie where nobody can write.
+  if (shards.every(({ causes }) => causes.length === 0) || canWrite(options)) reportShards(allShards(shards), options);
 }
 
 /** Prints the sum, writes a scenario for each cause, and sets the exit code. */
-export function reportShards(shards: readonly Shard[], { out, junit, coverage, output }: ReportOptions): void {
+export function reportShards(shards: readonly LocatedShard[], { out, junit, coverage, output }: ReportOptions): void {
   const summary = summaryOf(shards);
   const { causes, unfinished } = summary;
   if (output === "text") {

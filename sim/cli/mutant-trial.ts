@@ -1,5 +1,4 @@
 /** Plays random scenarios on the build of one mutant, in a thread of its own, until an oracle finds it (MU-3). */
-import { once } from "node:events";
 import { Worker } from "node:worker_threads";
 import type { Topic } from "../fuzz/generated-scenario.ts";
 import { buildMutant } from "../mutants/build.ts";
@@ -9,6 +8,7 @@ import type { WorkerStart } from "./play-all.ts";
 import { playOrder } from "./play-order.ts";
 import type { PlayOrder, PlayResult } from "./play-order.ts";
 import { playingThread } from "./thread-limits.ts";
+import { askThread, hangMs } from "./threads.ts";
 
 /** One mutant as `vigosim mutants -o json` prints it. */
 export interface MutantReport {
@@ -29,8 +29,6 @@ export interface MutantReport {
 }
 
 const start: WorkerStart = { files: [], mode: { bytes: false, realCrypto: false, failsFast: true } };
-/** A run takes less than a second; a planted bug may make a loop endless. */
-const hangMs = 600_000;
 
 export async function tryMutant(root: string, mutant: Mutant, [first, last]: Interval): Promise<MutantReport> {
   const { name, area, bug, about } = mutant;
@@ -46,9 +44,8 @@ export async function tryMutant(root: string, mutant: Mutant, [first, last]: Int
     worker = new Worker(script, { eval: true, workerData: start, resourceLimits: playingThread });
     for (let seed = first; seed <= last; seed++) {
       const order: PlayOrder = { file: about, seed, traceTo: null, timeline: "never" };
-      worker.postMessage({ number: count++, order });
-      const signal = AbortSignal.timeout(hangMs);
-      const [{ played }] = (await once(worker, "message", { signal })) as [{ played: PlayResult }];
+      count++;
+      const played = (await askThread(worker, order, hangMs)) as PlayResult;
       const [violation] = played.report.violations;
       if (violation === undefined) continue;
       if (playOrder([], order, start.mode).report.ok)
@@ -65,7 +62,6 @@ export async function tryMutant(root: string, mutant: Mutant, [first, last]: Int
 
 function causesOf(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
-  if (error.name === "AbortError") return `A run did not end within ${hangMs / 1_000} s.`;
   const text = error.message.replaceAll("\n", " ");
   return error.cause === undefined ? text : `${text} ${causesOf(error.cause)}`;
 }

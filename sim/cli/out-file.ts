@@ -45,7 +45,7 @@ export function writeThrough(path: string, make: (write: (piece: string) => void
 
 /** The message about an unwritten report, with a newline. */
 export function unwrittenText(why: string): string {
-  const next = "Next: name a file in a folder that is there and may be written";
+  const next = "Next: name a place in a folder that is there, has room and may be written";
   return `REPORT_UNWRITTEN: The report was not written: ${sanitizeForTerminal(why, 300)}. ${next}\n`;
 }
 

@@ -4,6 +4,7 @@
  */
 import { setImmediate as nextTurn } from "node:timers/promises";
 import type { ScenarioFile } from "./files.ts";
+import { isLarge } from "./heap.ts";
 import type { RunMode } from "./run-mode.ts";
 import type { PlayOrder, PlayResult } from "./play-order.ts";
 import { playOrder } from "./play-order.ts";
@@ -22,7 +23,7 @@ export async function* playAll(
   mode: RunMode,
   jobs: number,
 ): AsyncGenerator<PlayResult> {
-  if (jobs > 1) {
+  if (jobs > 1 || files.some(({ scenario }) => isLarge(scenario))) {
     yield* playInThreads({ files, mode }, orders, jobs);
     return;
   }

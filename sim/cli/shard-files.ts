@@ -1,7 +1,7 @@
 /** Shards on disk: one file each, replaced whole, so that a process may die at any moment (CP-2). */
 import { readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { randomUUID } from "node:crypto";
-import { basename, join } from "node:path";
+import { join } from "node:path";
 import type { Refusal } from "../../src/core/kernel/refusal.ts";
 import { quoted } from "../../src/core/kernel/text.ts";
 import { seedsOf, shardSchema } from "../campaign/shard.ts";
@@ -17,9 +17,12 @@ export function shardPath(folder: string, { plan, shard }: Shard): string {
 /** A file that is named, or those of shards below a folder. */
 export function shardPaths(path: string): string[] {
   if (!statSync(path).isDirectory()) return [path];
-  return readdirSync(path, { recursive: true, encoding: "utf8" })
-    .filter((name) => /^shard-\d+-of-\d+\.json$/u.test(basename(name)))
-    .map((name) => join(path, name))
+  return readdirSync(path, { withFileTypes: true })
+    .flatMap((entry) => {
+      // At the top of a volume, and for root alone.
+      if (entry.isDirectory()) return entry.name === "lost+found" ? [] : shardPaths(join(path, entry.name));
+      return /^shard-\d+-of-\d+\.json$/u.test(entry.name) ? join(path, entry.name) : [];
+    })
     .sort();
 }
 

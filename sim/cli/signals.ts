@@ -11,6 +11,7 @@ export function watchSignals(): StopRequest {
   const signals = ["SIGINT", "SIGTERM"] as const;
   const end = (signal: NodeJS.Signals): void => {
     stop.signal = signal;
+    process.stderr.write("Ending after the runs that are under way; Ctrl-C again ends at once.\n");
     for (const one of signals) process.off(one, end);
   };
   for (const one of signals) process.on(one, end);

@@ -1,50 +1,62 @@
 /** A pool of threads that work off orders; the results come in the order of the requests. */
+import { once } from "node:events";
 import { parentPort, Worker } from "node:worker_threads";
 import { required } from "../../src/core/kernel/assert.ts";
 import { playingThread } from "./thread-limits.ts";
 
 /** The largest number of results that wait in memory for an earlier one. */
 const aheadMax = 1_000;
+/** A run takes less than a second, and its shrinking a minute. */
+export const hangMs = 600_000;
+const ticks = 10;
+
+/** An order that hung, or ran out of memory. Its thread is of no more use. */
+export class LostOrder extends Error {}
+
+/** With it, a lost order gets a result, and a new thread takes the next. */
+interface Rescue<Order, Result> {
+  readonly afterMs: number;
+  readonly resultOf: (order: Order, why: string) => Result;
+}
 
 /** Starts up to `jobs` threads of a program that calls `serveOrders`, each with `start` as its data. */
-export async function* inThreads<Result>(
+export async function* inThreads<Order, Result>(
   program: URL,
   start: unknown,
-  orders: Iterator<object>,
+  orders: Iterator<Order>,
   jobs: number,
+  rescue?: Rescue<Order, Result>,
 ): AsyncGenerator<Result> {
-  const workers: Worker[] = [];
-  const waiting = new Map<number, { resolve: (played: Result) => void; reject: (why: unknown) => void }>();
+  const workers = new Set<Worker>();
   const results: Promise<Result>[] = [];
   const idle: Worker[] = [];
-  let requested = 0;
+  let isOver = false;
   const dispatch = (): void => {
-    while (results.length < aheadMax) {
-      if (idle.length === 0 && workers.length === jobs) return;
+    if (isOver) return;
+    while (results.length < aheadMax && (idle.length > 0 || workers.size < jobs)) {
       const next = orders.next();
       if (next.done === true) return;
-      const worker = idle.pop() ?? startWorker();
-      const number = requested++;
-      const result = new Promise<Result>((resolve, reject) => waiting.set(number, { resolve, reject }));
+      const worker = idle.pop() ?? new Worker(program, { workerData: start, resourceLimits: playingThread });
+      workers.add(worker);
+      const result = work(worker, next.value);
       // It is awaited later; until then a rejection must not count as unhandled.
       result.catch(() => undefined);
       results.push(result);
-      worker.postMessage({ number, order: next.value });
     }
   };
-  const startWorker = (): Worker => {
-    const worker = new Worker(program, { workerData: start, resourceLimits: playingThread });
-    workers.push(worker);
-    worker.on("message", ({ number, played }: { number: number; played: Result }) => {
-      required(waiting.get(number), "a result belongs to no run").resolve(played);
-      waiting.delete(number);
+  const work = async (worker: Worker, order: Order): Promise<Result> => {
+    try {
+      const result = (await askThread(worker, order, rescue?.afterMs)) as Result;
       idle.push(worker);
+      return result;
+    } catch (caught) {
+      if (rescue === undefined || !(caught instanceof LostOrder)) throw caught;
+      await worker.terminate();
+      workers.delete(worker);
+      return rescue.resultOf(order, caught.message);
+    } finally {
       dispatch();
-    });
-    worker.on("error", (why) => {
-      for (const { reject } of waiting.values()) reject(why);
-    });
-    return worker;
+    }
   };
   try {
     dispatch();
@@ -53,14 +65,37 @@ export async function* inThreads<Result>(
       yield await result;
     }
   } finally {
-    await Promise.all(workers.map((worker) => worker.terminate()));
+    isOver = true;
+    await Promise.all([...workers].map((worker) => worker.terminate()));
   }
 }
 
-/** The other end, in the thread. What `work` throws ends the thread, and `inThreads` throws it. */
+/** The result of one order. The limit is counted in ticks, so that a process that was suspended does not pass it. */
+export async function askThread(worker: Worker, order: unknown, limitMs?: number): Promise<unknown> {
+  const end = new AbortController();
+  let left = ticks;
+  const tick = (): void => {
+    if (--left === 0) end.abort(new LostOrder(`The run did not end within ${Number(limitMs) / 1_000} s.`));
+  };
+  const timer = limitMs === undefined ? undefined : setInterval(tick, limitMs / ticks).unref();
+  const onExit = (code: number): void => end.abort(new Error(`The thread ended with ${code}.`));
+  worker.once("exit", onExit).postMessage(order);
+  try {
+    return ((await once(worker, "message", { signal: end.signal })) as unknown[])[0];
+  } catch (caught) {
+    const code = caught instanceof Error && "code" in caught ? caught.code : undefined;
+    if (code === "ABORT_ERR") throw end.signal.reason;
+    throw code === "ERR_WORKER_OUT_OF_MEMORY" ? new LostOrder("The run ran out of memory.") : caught;
+  } finally {
+    clearInterval(timer);
+    worker.off("exit", onExit);
+  }
+}
+
+/** The other end, in the thread. What `work` throws ends the thread, and `askThread` throws it. */
 export function serveOrders(work: (order: never) => unknown): void {
   const port = required(parentPort, "a worker runs outside a worker thread");
-  port.on("message", ({ number, order }: { readonly number: number; readonly order: never }) => {
-    void Promise.resolve(work(order)).then((played) => port.postMessage({ number, played }));
+  port.on("message", (order: unknown) => {
+    void Promise.resolve(work(order as never)).then((result) => port.postMessage(result));
   });
 }

@@ -1,5 +1,5 @@
 /** Reads a catalog of planted bugs, and applies each to the text of its sources in memory (MU-1, MU-2). */
-import { readFileSync, statSync } from "node:fs";
+import { existsSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { z } from "zod";
 import type { Problem } from "../../src/adapters/yaml/problem.ts";
@@ -51,7 +51,9 @@ export function readCatalog(
         const path = join(root, edit.in);
         const parts = (sources.get(path) ?? textOf(path)).split(anySpacing(edit.replace));
         sources.set(path, parts.join(edit.with));
-        const message = `The text to replace has to occur once in ${edit.in}, and occurs ${parts.length - 1} times.`;
+        const message = existsSync(path)
+          ? `The text to replace has to occur once in ${edit.in}, and occurs ${parts.length - 1} times.`
+          : `There is no file ${edit.in}.`;
         if (parts.length !== 2) problems.push(read.problemAt([area, name], { message, value: edit.replace }));
       }
       return { name, area, bug: entry.bug, about: entry.about, sources };

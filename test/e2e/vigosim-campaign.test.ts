@@ -1,8 +1,9 @@
 /** `vigosim campaign` and `merge` as processes. */
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { cpSync, existsSync, readFileSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, readFileSync, renameSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { text } from "node:stream/consumers";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
 import type { Shard } from "../../sim/campaign/shard.ts";
@@ -24,7 +25,7 @@ test("CP-2 a killed shard goes on where it was saved, and ends as if it had neve
   const saved = (): Shard => JSON.parse(readFileSync(file, "utf8")) as Shard;
   const common = "campaign --about membership --aim-every 0 --jobs 1";
   const child = spawn(process.execPath, [programIn(root), ...`${common} --seeds 1..9999`.split(" ")], { cwd });
-  await expect.poll(() => existsSync(file)).toBe(true);
+  await expect.poll(() => existsSync(file) && saved().played > 0).toBe(true);
   child.kill("SIGKILL");
   await once(child, "exit");
   const before = saved().played;
@@ -43,6 +44,25 @@ test("CP-2 a killed shard goes on where it was saved, and ends as if it had neve
   }
 });
 
+test("CP-2 CP-4 a shard does not overwrite another campaign that came meanwhile, and merge only reads", async () => {
+  const cwd = tempFolder();
+  const file = join(cwd, "out", "shard-1-of-1.json");
+  expect(vigosim(cwd, "campaign --about standby --seeds 1..1 --out other").status).toBe(0);
+  const other = readFileSync(join(cwd, "other", "shard-1-of-1.json"), "utf8");
+  const args = "campaign --about standby --jobs 1 --seeds 1..999999 --out out".split(" ");
+  const child = spawn(process.execPath, [programIn(root), ...args], { cwd });
+  const [ended, err] = [once(child, "exit"), text(child.stderr)];
+  await expect.poll(() => existsSync(file)).toBe(true);
+  // Again and again, since a save that is under way replaces it.
+  const replace = (): number | null => (writeFileSync(`${file}~`, other), renameSync(`${file}~`, file), child.exitCode);
+  await expect.poll(replace).toBe(2);
+  await ended;
+  expect(await err).toMatch(/^CAMPAIGN_DIFFERS: /u);
+  mkdirSync(join(cwd, "out", "lost+found"));
+  writeFileSync(join(cwd, "out", "lost+found", "shard-1-of-1.json"), "{");
+  expect([vigosim(cwd, "merge out").status, existsSync(join(cwd, "campaign"))]).toEqual([0, false]);
+});
+
 test("CP-3 CP-4 one bug in two shards is one cause, with a file that fails", () => {
   const cwd = tempFolder();
   for (const name of [".build/run", "package.json"]) cpSync(join(root, name), join(cwd, name), { recursive: true });
@@ -51,7 +71,10 @@ test("CP-3 CP-4 one bug in two shards is one cause, with a file that fails", () 
     expect(vigosim(cwd, `campaign --seeds 1..6 --about membership --jobs 1 --shard ${shard}/3`, cwd).status).toBe(1);
   const { status, stdout } = vigosim(cwd, "merge campaign --out merged --junit merged.xml");
   expect([status, stdout.match(/^FAIL {2}I9/gmu)?.length]).toEqual([1, 1]);
-  expect(stdout).toMatch(/^unfinished, 2 seeds left: .* --shard 3\/3 [^]* 4 failed, 1 cause$/mu);
+  expect(stdout).toMatch(
+    /^unfinished, 2 seeds left: .* --shard 3\/3 .* --out campaign\n[^]*^4 seeds .* 4 failed, 1 cause$/mu,
+  );
+  expect(stdout).toContain("seeds: 1 (membership), 2 (membership), 3 (membership), 4 (membership)\n");
   expect(readFileSync(join(cwd, "merged.xml"), "utf8").match(/<failure /gu)).toHaveLength(2);
   expect(vigosim(cwd, /again: vigosim (.*)/u.exec(stdout)?.[1] ?? "", cwd).stdout).toMatch(/^ +I9 /mu);
 });
@@ -65,6 +88,18 @@ function seedsPlayedBy(line: string, variable: string, values: readonly number[]
   const { status, stdout } = vigosim(cwd, "merge . -o json");
   return [status, (JSON.parse(stdout) as Summary).seeds];
 }
+
+test("CP-7 the Job fits the API of Kubernetes, which one with a misspelled field does not", () => {
+  const cwd = tempFolder();
+  symlinkSync(join(root, "node_modules"), join(cwd, "node_modules"));
+  const [job, api] = [JSON.stringify(shipped("kubernetes-job.yaml")), "kubernetes-types/batch/v1"];
+  const files = { "shipped.ts": job, "misspelled.ts": job.replace("onExitCodes", "onExitCode") };
+  for (const [name, json] of Object.entries(files))
+    writeFileSync(join(cwd, name), `export const job: import("${api}").Job = ${json};`);
+  const tsc = [join(root, "node_modules", "typescript", "bin", "tsc"), "--noEmit", ...Object.keys(files)];
+  const { stdout } = spawnSync(process.execPath, tsc, { cwd, encoding: "utf8" });
+  expect(stdout).toMatch(/^misspelled\.ts.*onExitCode.*\n$/u);
+});
 
 test("CP-7 the pods of the Job play one whole campaign", () => {
   const { spec } = shipped("kubernetes-job.yaml") as {

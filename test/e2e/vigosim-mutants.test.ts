@@ -40,11 +40,12 @@ test("MU-3 a mutant that survives, does not compile or throws is not killed", ()
     harmless: { ...edit, with: "1 + above" },
     unfinished: { ...edit, with: "((" },
     throwing: { ...edit, with: "nowhere" },
+    exiting: { ...edit, with: "process.exit(0)" },
   };
   writeFileSync(catalog, JSON.stringify({ restart }));
   const { status, stdout } = mutants("--catalog", catalog, "--seeds", "1..2");
   expect(stdout).toMatch(
-    /SURVIVED 2 seeds\n.*BROKEN: Build failed.*\n.*BROKEN: .*nowhere is not defined\n0 of 3 killed/u,
+    /SURVIVED 2 seeds\n.*BROKEN: Build failed.*\n.*BROKEN: .*nowhere is not defined\n.*ended with 0.\n0 of 4 killed/u,
   );
   expect(status).toBe(1);
 });

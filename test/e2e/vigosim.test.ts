@@ -178,6 +178,21 @@ test("SM-25 a scenario that takes more memory than there is: left out of its fol
   expect((await vigosim(["run", folder], heap(600))).stdout).toContain("2 passed");
 });
 
+test("SM-25 more agents than fit are refused at once, and clones that do not fit when memory ends", async () => {
+  const file = join(tempFolder(), "many.yaml");
+  const enroll = (envoys: number): string =>
+    `- {at: 1s, do: enrol, on: b1, envoys: ${envoys}, hostname: "h{n}.b1.example.com"}\n`;
+  const clones = '- {at: 2s, fault: agent-clone, envoys: "*"}\n'.repeat(3_000);
+  for (const [steps, words] of [
+    [enroll(100_000), "takes at least"],
+    [enroll(1_000) + clones, "took more than"],
+  ]) {
+    writeFileSync(file, `name: many\nbolts: {count: 1}\nsteps:\n- {at: 0s, do: found, on: b1}\n${steps}`);
+    const { code, stderr } = await vigosim(["run", file], ["--max-old-space-size=64"]);
+    expect([code, stderr]).toEqual([2, expect.stringMatching(new RegExp(`^SCENARIO_LARGE: .*${words}`, "u"))]);
+  }
+});
+
 test("SM-16 new writes a scenario that passes; a file that is there stays as it is", async () => {
   const folder = tempFolder();
   const file = join(folder, "first.yaml");

@@ -11,6 +11,7 @@ export interface Manifest {
 /** Pinned although no source of ours names them, with the reason. */
 export const unnamed: ReadonlyMap<string, string> = new Map([
   ["oxlint-tsgolint", "oxlint looks for it to judge what needs types"],
+  ["kubernetes-types", "a test has the compiler check the shipped Job against it"],
 ]);
 
 /** Packages that nobody needs, and imports of what is not pinned. */

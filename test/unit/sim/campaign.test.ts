@@ -7,6 +7,7 @@ import { playSeed } from "../../../sim/campaign/play-seed.ts";
 import { isAimed, newShard, seedsOf, topicOf } from "../../../sim/campaign/shard.ts";
 import type { Plan } from "../../../sim/campaign/shard.ts";
 import { allShards, summaryOf } from "../../../sim/campaign/summary.ts";
+import type { LocatedShard } from "../../../sim/campaign/summary.ts";
 import { eventSchema } from "../../../sim/scenario/grammar.ts";
 
 const plan: Plan = { seeds: [100, 139], topics: ["fleet", "policy"], shards: 4, aim_every: 10, bytes: false };
@@ -30,7 +31,7 @@ test("CP-3 the same words are two causes when each needs what the other lacks", 
     ["I8", "drain"],
   ] as const;
   const causes = found.map(([key, ...needs], seed) => {
-    return { key, needs, message: key, file: `${seed}.yaml`, scenario: "", count: 1, seeds: [seed] };
+    return { key, needs, message: key, file: `${seed}.yaml`, scenario: "", count: 1, seeds: [seed], runs: [] };
   });
   expect(mergeCauses(causes)).toMatchObject([
     { file: "1.yaml", count: 2, seeds: [1, 0] },
@@ -46,14 +47,33 @@ test("CP-4 the furthest copy of a shard counts, a missing one is named, and no s
     [2, 10],
     [4, 3],
   ] as const;
-  const shards = found.map(([shard, played]) => ({ ...newShard(plan, shard), played }));
-  const overlapping = { ...newShard({ ...plan, seeds: [115, 121], shards: 1 }, 1), played: 7 };
+  const shards = found.map(([shard, played]) => ({ ...newShard(plan, shard), played, folder: "out" }));
+  const overlapping = { ...newShard({ ...plan, seeds: [115, 121], shards: 1 }, 1), played: 7, folder: "other" };
   const { seeds, unfinished } = summaryOf(allShards([...shards, overlapping]));
   expect(seeds).toBe(25);
   expect(unfinished).toEqual([
-    { options: "--seeds 100..139 --shard 3/4 --about fleet,policy --aim-every 10", seeds_left: 10 },
-    { options: "--seeds 100..139 --shard 4/4 --about fleet,policy --aim-every 10", seeds_left: 7 },
+    { options: "--seeds 100..139 --shard 3/4 --about fleet,policy --aim-every 10", folder: "out", seeds_left: 10 },
+    { options: "--seeds 100..139 --shard 4/4 --about fleet,policy --aim-every 10", folder: "out", seeds_left: 7 },
   ]);
+});
+
+test("CP-4 a seed counts once for each topic, and so does its failure", () => {
+  const run = { topic: "fleet", seed: 104, aimed: false };
+  const cause = { key: "I1", needs: [], message: "I1", file: "a.yaml", scenario: "", count: 1, seeds: [104] };
+  const shardAbout = (topics: Plan["topics"], last: number, topic = "fleet"): LocatedShard => ({
+    ...newShard({ ...plan, topics, seeds: [100, last], shards: 1 }, 1),
+    ...{ played: last - 99, folder: "out", causes: [{ ...cause, runs: [{ ...run, topic }] }] },
+  });
+  const overlapping = [shardAbout(["fleet"], 299), shardAbout(["fleet", "policy"], 199)];
+  expect(summaryOf(overlapping)).toMatchObject({ seeds: 250, failed: 1, causes: [{ seeds: [104] }] });
+  expect(summaryOf([...overlapping, shardAbout(["all"], 109, "all")])).toMatchObject({ seeds: 260, failed: 2 });
+});
+
+test("CP-5 a fault of agents meets nothing before there is one", () => {
+  const fault = eventSchema.parse({ at: "10s", fault: "agent-crash", envoys: "*", until: "20s" });
+  const enrolled = (at: string) => eventSchema.parse({ at, do: "enrol", on: "b1", hostname: "web.example.com" });
+  const met = (at: string) => cellsMet({ steps: [enrolled(at), fault] }, [{ phase: "admit", bolt: "b1", atUs: 15e6 }]);
+  expect([met("5s"), met("30s")]).toEqual([["agent-crash/admit"], []]);
 });
 
 test("CP-5 a fault meets what its own bolt is doing at the time", () => {
@@ -68,10 +88,14 @@ test("CP-5 a fault meets what its own bolt is doing at the time", () => {
   expect(cells).toEqual(["disk-full/drain", "disk-full/enroll"]);
 });
 
-test.each(["crash-loop/hand-over", "mtu/pull"])("CP-6 the second run meets %s when no run has", async (cell) => {
+test.each([
+  ["crash-loop/hand-over", "fleet"],
+  ["mtu/pull", "fleet"],
+  ["disk-slow/copy", "standby"],
+] as const)("CP-6 the second run meets %s when no run has", async (cell, topic) => {
   const all = faultKinds.flatMap((kind) => phases.map((phase) => cellOf(kind, phase)));
   const aimBy = Object.fromEntries(all.filter((other) => other !== cell).map((other) => [other, 1]));
-  const order = { topic: "fleet", seed: 3, inBytes: false, known: [] } as const;
+  const order = { topic, seed: 4, inBytes: false, known: [] } as const;
   expect((await playSeed({ ...order, aimBy: null })).cells).not.toContain(cell);
   expect((await playSeed({ ...order, aimBy })).cells).toContain(cell);
 });

@@ -19,7 +19,7 @@ test("MU-1 every bug that ships still applies to its source", () => {
 test.for([
   ["src/core/roster/walk.ts", "no such text", /:2:.*occurs 0 times/su],
   ["src/core/roster/walk.ts", "return", /:2:.*occurs \d\d times/su],
-  ["src/core/gone.ts", "return", /:2:.*occurs 0 times/su],
+  ["src/core/gone.ts", "return", /:2:.*There is no file/su],
   ["sim/check/checker.ts", "return", /:2:.*below src/su],
 ] as const)("MU-1 an edit of %s at `%s` is refused with its place", ([path, text, said]) => {
   const file = join(tempFolder(), "bugs.yaml");

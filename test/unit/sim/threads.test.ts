@@ -1,0 +1,31 @@
+/** The pool of threads, when an order takes its thread with it. */
+import { expect, test } from "vitest";
+import { lostSeed } from "../../../sim/campaign/play-seed.ts";
+import { inThreads } from "../../../sim/cli/threads.ts";
+import { loadScenario } from "../../../sim/scenario/load.ts";
+
+const source = `import { parentPort } from "node:worker_threads";
+parentPort.on("message", (order) => {
+  while (order === "loop");
+  if (order === "throw") throw new Error("thrown");
+  parentPort.postMessage(order);
+});`;
+
+async function resultsOf(orders: readonly string[], afterMs: number): Promise<string[]> {
+  const program = new URL(`data:text/javascript,${encodeURIComponent(source)}`);
+  const resultOf = (order: string, why: string): string => `${order}: ${why}`;
+  const results: string[] = [];
+  for await (const one of inThreads(program, null, orders.values(), 1, { afterMs, resultOf })) results.push(one);
+  return results;
+}
+
+test("CP-8 an order that hangs gets a result, and a new thread takes the next", async () => {
+  expect(await resultsOf(["loop", "next"], 5_000)).toEqual(["loop: The run did not end within 5 s.", "next"]);
+  await expect(resultsOf(["one", "throw"], 600_000)).rejects.toThrow("thrown");
+});
+
+test("CP-8 a lost seed is a cause with its scenario", () => {
+  const { failure } = lostSeed({ topic: "fleet", seed: 7, inBytes: false, aimBy: null, known: [] }, "It hung.");
+  expect(failure).toMatchObject({ message: "It hung.", file: "fuzz-fleet-7.yaml", count: 1, seeds: [7] });
+  expect(loadScenario(failure?.scenario ?? "", "lost.yaml").ok).toBe(true);
+});
