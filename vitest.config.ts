@@ -5,6 +5,8 @@
  */
 import { fileURLToPath } from "node:url";
 import { defineConfig } from "vitest/config";
+import { BaseSequencer } from "vitest/node";
+import type { TestSpecification } from "vitest/node";
 import { patienceMs } from "./test/support/patience.ts";
 
 const shared = {
@@ -26,11 +28,23 @@ const withProcesses = {
   sequence: { groupOrder: 1 },
 };
 /** Those for which the ten minutes of `npm test` have no room. */
-const long = ["test/e2e/{bad-*,completion,fuzz,placement,ready,vigosim,vigosim-{jobs,campaign,mutants}}.test.ts"];
+const long = [
+  "test/e2e/{bad-*,completion,fuzz,new-identity,npm-start,placement,ready}.test.ts",
+  "test/e2e/{vigosim,vigosim-{jobs,campaign,mutants}}.test.ts",
+];
+
+/** A fresh clone begins with the largest files, which would leave the longest test to run alone at the end. */
+class LongestFirst extends BaseSequencer {
+  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+    const isLongest = ({ moduleId }: TestSpecification): number => Number(moduleId.endsWith("/two-worlds.test.ts"));
+    return (await super.sort(files)).toSorted((a, b) => isLongest(b) - isLongest(a));
+  }
+}
 
 export default defineConfig({
   test: {
     ...shared,
+    sequence: { sequencer: LongestFirst },
     projects: [
       {
         test: {

@@ -12,6 +12,7 @@ import type { SimProcess } from "../world/process.ts";
 import type { Watch } from "../world/context.ts";
 import type { SimWorld } from "../world/world.ts";
 import { Ages } from "./ages.ts";
+import { Contacts } from "./contacts.ts";
 import { Counts } from "./counts.ts";
 import { Fleets } from "./fleets.ts";
 import { loadFindings, stateFindings } from "./bounds.ts";
@@ -48,6 +49,7 @@ const thoroughEvery = 50;
 export class Checker {
   readonly #violations = new Violations();
   readonly #ages = new Ages();
+  readonly #contacts = new Contacts();
   readonly #logs = new Logs();
   readonly #restarts = new Restarts();
   readonly #placements = new Placements();
@@ -110,6 +112,7 @@ export class Checker {
 
   exempt(process: SimProcess): void {
     this.#exempt.add(process);
+    this.#contacts.onRestored(process);
   }
 
   isExempt(process: SimProcess): boolean {
@@ -127,6 +130,7 @@ export class Checker {
   check(): void {
     const world = required(this.#world, "the checker is not attached to a world");
     const { nowUs } = world.loop;
+    this.#contacts.check(world);
     const isThorough = this.#checks++ % thoroughEvery === 0;
     const inTurn = Math.floor(this.#checks / thoroughEvery) % world.processes.length;
     for (const process of world.processes) {
@@ -173,7 +177,7 @@ export class Checker {
         this.fail(oracle, "", text);
       for (const [process, finding] of policyFindings(world, healthy, quietUs)) this.#report(process, [finding]);
       const counting = healthy.filter((process) => !isGone(process) && !isShutOut(process, healthy));
-      for (const [process, finding] of Counts.atEnd(envoys, counting, this.#exempt)) this.#report(process, [finding]);
+      for (const [process, finding] of Counts.atEnd(envoys, counting, this.#contacts)) this.#report(process, [finding]);
       for (const [process, finding] of this.#placements.lostHandOvers(envoys, healthy, processes))
         if (!this.#exempt.has(process)) this.#report(process, [finding]);
     }

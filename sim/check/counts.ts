@@ -10,6 +10,7 @@ import type { EnvoyRecord } from "../../src/core/fleet-model/record.ts";
 import type { BoltId, EnvoyId } from "../../src/core/kernel/id.ts";
 import type { SimEnvoy } from "../world/envoy.ts";
 import type { SimProcess } from "../world/process.ts";
+import { Contacts } from "./contacts.ts";
 import { waitsByRule } from "./placements.ts";
 import type { Finding } from "./roster-checks.ts";
 
@@ -48,7 +49,7 @@ export class Counts {
   static atEnd(
     envoys: readonly SimEnvoy[],
     healthy: readonly SimProcess[],
-    restored: ReadonlySet<SimProcess> = new Set(),
+    contacts = new Contacts(),
   ): (readonly [SimProcess, Finding])[] {
     const placed = placedOf(envoys);
     const waiting = new Set(envoys.filter((envoy) => waitsByRule(envoy, envoys, healthy)).map(({ id }) => id));
@@ -66,7 +67,8 @@ export class Counts {
         const agent = placed.get(envoy);
         if (agent?.placement.owner === process.id || forgetful.has(envoy)) continue;
         const record = bolt.ledger.get(envoy)?.record;
-        if (agent !== undefined && isRemovalUntold(agent, record, restored.has(process), healthy)) continue;
+        const couldNotAsk = agent !== undefined && contacts.couldNotAsk(process, agent.placement.owner);
+        if (agent !== undefined && isRemovalUntold(agent, record, couldNotAsk, healthy)) continue;
         odd.push(`counts ${nameOf(agent, envoy)}, which is not there`);
       }
       const told = bolt.counters().envoys;
@@ -81,17 +83,18 @@ export class Counts {
 
 /**
  * A removed agent asks only the bolt on its disk (EV-14). So another bolt counts it on, as offline, if the agent was
- * put back to before it came there, or if that bolt was put back itself and the one that removed the agent is gone.
+ * put back to before it came there, or if that bolt was put back itself and the one that removed the agent was gone
+ * before it could be asked.
  */
 function isRemovalUntold(
   { isRemoved, placement }: Placed,
   record: EnvoyRecord | undefined,
-  wasRestored: boolean,
+  couldNotAsk: boolean,
   healthy: readonly SimProcess[],
 ): boolean {
   if (!isRemoved || record === undefined) return false;
   if (comparePlacements(placementOf(record), placement) > 0) return true;
-  return wasRestored && !healthy.some(({ id }) => id === placement.owner);
+  return couldNotAsk && !healthy.some(({ id }) => id === placement.owner);
 }
 
 /** Distinct envoys by key; of two machines with one key the higher placement counts. */

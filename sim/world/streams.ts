@@ -119,6 +119,12 @@ export class Streams {
     }
   }
 
+  /** Whether a stream to that bolt is open and carries both ways. */
+  isLinked(from: Endpoint, to: BoltId): boolean {
+    const connection = this.#current(from, to);
+    return connection?.isOpen === true && connection.cutSinceUs === null;
+  }
+
   /** The number of open streams. */
   openCount(): number {
     return this.#open.size;

@@ -22,6 +22,8 @@ test("MU-2 MU-3 SM-9 SM-34 oracles kill planted bugs, which reach no file", () =
   const before = files.map((file) => statSync(file).mtimeMs);
   const oracles = {
     "invite-spent-twice": "I3",
+    // The hardest to find: it shows first when an oracle excuses too much.
+    "past-beacon-ignored": "I8",
     "oldest-policy-served": "I17",
     "sb-1-serves-from-copy": "I16",
     "sb-4-sent-before-sync": "I14",
