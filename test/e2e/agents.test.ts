@@ -211,6 +211,6 @@ test("AG-12 TR-24 a push asked at another bolt reaches the agent over the stream
   await streams(server("west"), 1);
   await expect
     .poll(async () => (await cli(server("east"), ["envoys", "push", agent.hostname, "--yes"])).out)
-    .toContain("delivered");
+    .toMatch(/^web7\S+ +delivered$/mu);
   await agent.waitForLog("asked to apply policy");
 });
