@@ -1,5 +1,5 @@
 /** Shards on disk: one file each, replaced whole, so that a process may die at any moment (CP-2). */
-import { readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { randomUUID } from "node:crypto";
 import { join } from "node:path";
 import type { Refusal } from "../../src/core/kernel/refusal.ts";
@@ -17,11 +17,13 @@ export function shardPath(folder: string, { plan, shard }: Shard): string {
 /** A file that is named, or those of shards below a folder. */
 export function shardPaths(path: string): string[] {
   if (!statSync(path).isDirectory()) return [path];
-  return readdirSync(path, { withFileTypes: true })
-    .flatMap((entry) => {
+  return readdirSync(path)
+    .flatMap((name) => {
+      const below = join(path, name);
       // At the top of a volume, and for root alone.
-      if (entry.isDirectory()) return entry.name === "lost+found" ? [] : shardPaths(join(path, entry.name));
-      return /^shard-\d+-of-\d+\.json$/u.test(entry.name) ? join(path, entry.name) : [];
+      if (name === "lost+found") return [];
+      if (existsSync(below) && statSync(below).isDirectory()) return shardPaths(below);
+      return /^shard-\d+-of-\d+\.json$/u.test(name) ? below : [];
     })
     .sort();
 }

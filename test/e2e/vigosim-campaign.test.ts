@@ -61,6 +61,9 @@ test("CP-2 CP-4 a shard does not overwrite another campaign that came meanwhile,
   mkdirSync(join(cwd, "out", "lost+found"));
   writeFileSync(join(cwd, "out", "lost+found", "shard-1-of-1.json"), "{");
   expect([vigosim(cwd, "merge out").status, existsSync(join(cwd, "campaign"))]).toEqual([0, false]);
+  mkdirSync(join(cwd, "links"));
+  symlinkSync(join(cwd, "other"), join(cwd, "links", "first"));
+  expect(vigosim(cwd, "merge links").status).toBe(0);
 });
 
 test("CP-3 CP-4 one bug in two shards is one cause, with a file that fails", () => {
