@@ -86,7 +86,7 @@ async function causeOf(generated: GeneratedScenario, { failure }: Played, order:
     if (found?.key === failure.key) last = found;
     return Promise.resolve(last === found);
   });
-  return { ...newCause(last, small), ...onceIn(generated) };
+  return newCause(last, small);
 }
 
 function newCause(failure: Pick<Cause, "key" | "message">, generated: GeneratedScenario): Cause {

@@ -1,4 +1,5 @@
 /** The sum of shards, of one campaign or of several (CP-4). */
+import { topics } from "../fuzz/generated-scenario.ts";
 import { mergeCauses } from "./causes.ts";
 import type { Cause } from "./causes.ts";
 import { addCoverage } from "./coverage.ts";
@@ -54,8 +55,8 @@ export function summaryOf(shards: readonly LocatedShard[]): Summary {
   };
 }
 
-/** Every list of topics begins again after so many seeds. */
-const round = 60;
+/** Every list of topics begins again after so many seeds, since its length divides this. */
+const round = topics.reduce((product, _, at) => product * (at + 1), 1);
 
 function distinctSeeds(shards: readonly Shard[]): number {
   // By topic and place in the round, the first round that is not counted yet.

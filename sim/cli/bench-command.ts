@@ -4,8 +4,6 @@ import { performance } from "node:perf_hooks";
 import { Worker } from "node:worker_threads";
 import { Option } from "commander";
 import type { Command } from "commander";
-import { refusalText } from "../../src/adapters/terminal/refusal-text.ts";
-import type { Refusal } from "../../src/core/kernel/refusal.ts";
 import type { Figure, NowMs } from "../bench/figure.ts";
 import { benchAnswers } from "../bench/answers.ts";
 import { benchHundred } from "../bench/fleet.ts";
@@ -13,6 +11,7 @@ import { benchGossip } from "../bench/gossip.ts";
 import { benchLoop } from "../bench/loop.ts";
 import { benchPatterns } from "../bench/pattern.ts";
 import { benchRoster } from "../bench/roster.ts";
+import { refuse } from "./failures.ts";
 import { shippedScenario } from "./files.ts";
 import { tooLarge } from "./heap.ts";
 import { benchAdmission, benchAgents, benchSoak } from "./real-bench.ts";
@@ -76,11 +75,6 @@ async function benchInThread(workerData: "worlds" | "fleet"): Promise<readonly F
   const worker = new Worker(new URL("./bench-worker.js", import.meta.url), options);
   const [figures] = (await once(worker, "message")) as [readonly Figure[]];
   return figures;
-}
-
-function refuse(refusal: Refusal): void {
-  process.stderr.write(refusalText(refusal));
-  process.exitCode = 2;
 }
 
 /** `{name: {value, unit}, ...}`. */

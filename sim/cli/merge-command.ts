@@ -2,11 +2,10 @@
 import { dirname, join } from "node:path";
 import type { Command } from "commander";
 import { jsonLine, jsonText } from "../../src/adapters/terminal/output-formats.ts";
-import { refusalText } from "../../src/adapters/terminal/refusal-text.ts";
-import type { Refusal } from "../../src/core/kernel/refusal.ts";
 import { allShards, summaryOf } from "../campaign/summary.ts";
 import type { LocatedShard } from "../campaign/summary.ts";
 import { campaignJunit, causeText, coverageText, summaryText } from "./campaign-text.ts";
+import { refuse } from "./failures.ts";
 import { format } from "./option-values.ts";
 import type { OutputFormat } from "./option-values.ts";
 import { canWrite, unwrittenText, writePieces } from "./out-file.ts";
@@ -80,10 +79,5 @@ export function reportShards(shards: readonly LocatedShard[], { out, junit, cove
   if (causes.length > 0) process.exitCode = 1;
   if (why === undefined) return;
   process.stderr.write(unwrittenText(why));
-  process.exitCode = 2;
-}
-
-export function refuse(refusal: Refusal): void {
-  process.stderr.write(refusalText(refusal));
   process.exitCode = 2;
 }

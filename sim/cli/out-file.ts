@@ -1,6 +1,7 @@
 /** Output files of commands: tested before hours of work, with refusals in place of stack traces. */
 import { accessSync, closeSync, constants, mkdirSync, openSync, writeFileSync } from "node:fs";
 import { sanitizeForTerminal } from "../../src/core/kernel/text.ts";
+import { errorCode } from "./failures.ts";
 
 /** Why the file cannot be written, or null. Creates a missing file; an existing one keeps its content. */
 export function whyUnwritable(path: string): string | null {
@@ -51,7 +52,7 @@ export function unwrittenText(why: string): string {
 
 /** The message about a new file that could not be created. */
 export function notWrittenText(file: string, error: unknown, next: string): string {
-  const code = error instanceof Error && "code" in error ? String(error.code) : "";
+  const code = errorCode(error);
   const isThere = "There is such a file already, and it was not touched.";
   const why = code === "EEXIST" ? isThere : `It cannot be written (${code}).`;
   const value = sanitizeForTerminal(JSON.stringify(file), 300);

@@ -2,6 +2,7 @@
 import { once } from "node:events";
 import { parentPort, Worker } from "node:worker_threads";
 import { required } from "../../src/core/kernel/assert.ts";
+import { errorCode } from "./failures.ts";
 import { playingThread } from "./thread-limits.ts";
 
 /** The largest number of results that wait in memory for an earlier one. */
@@ -83,7 +84,7 @@ export async function askThread(worker: Worker, order: unknown, limitMs?: number
   try {
     return ((await once(worker, "message", { signal: end.signal })) as unknown[])[0];
   } catch (caught) {
-    const code = caught instanceof Error && "code" in caught ? caught.code : undefined;
+    const code = errorCode(caught);
     if (code === "ABORT_ERR") throw end.signal.reason;
     throw code === "ERR_WORKER_OUT_OF_MEMORY" ? new LostOrder("The run ran out of memory.") : caught;
   } finally {

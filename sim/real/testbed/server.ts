@@ -123,9 +123,12 @@ export class RealServer {
     }
   }
 
+  /** For what the testbed itself has to write. */
   withRoom(write: () => void): void {
-    if (this.disk === null) write();
-    else this.disk.withRoom(write);
+    const full = this.disk?.isFull === true ? this.disk : null;
+    full?.makeRoom();
+    write();
+    full?.fill();
   }
 
   async makeRoom(): Promise<void> {

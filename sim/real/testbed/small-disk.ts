@@ -62,14 +62,6 @@ export class SmallDisk {
     rmSync(join(this.path, "filler"), { force: true });
   }
 
-  /** For what the testbed itself has to write. */
-  withRoom(write: () => void): void {
-    const wasFull = this.isFull;
-    this.makeRoom();
-    write();
-    if (wasFull) this.fill();
-  }
-
   close(): void {
     this.#holder.stdin?.end();
   }

@@ -32,14 +32,15 @@ export function asRefusal(path: string, caught: unknown): unknown {
 /** The refusal for a failed read or write: a full or read-only disk, missing rights, or a broken device. */
 export function storageRefusal(path: string, caught: unknown): Refused {
   const code = systemCode(caught) ?? "unknown error";
-  const there = quoted(nearestExisting(path));
   if (code === "ENOSPC" || code === "EDQUOT") {
     const message = "The disk is full; nothing was changed.";
-    return new Refused({ code: "STORAGE_READONLY", message, value: path, next: `df -h ${there}` }, caught);
+    const next = `df -h ${quoted(nearestExisting(path))}`;
+    return new Refused({ code: "STORAGE_READONLY", message, value: path, next }, caught);
   }
   if (code === "EROFS") {
     const message = "The disk is mounted read-only; nothing was changed.";
-    return new Refused({ code: "STORAGE_READONLY", message, value: path, next: `findmnt -T ${there}` }, caught);
+    const next = `findmnt -T ${quoted(nearestExisting(path))}`;
+    return new Refused({ code: "STORAGE_READONLY", message, value: path, next }, caught);
   }
   if (code === "EACCES" || code === "EPERM") {
     const message = "This process has no right to use the file.";
