@@ -69,13 +69,15 @@ test.each(["1", "2"])("SM-26 Ctrl-C ends fuzz in order, with %s at once: what wa
   const folder = tempFolder();
   const junit = join(folder, "fuzz.xml");
   const args = ["fuzz", "--seeds", "1..1000000", "--jobs", jobs, "--out", folder, "--junit", junit, "-o", "jsonl"];
-  const child = spawn(process.execPath, [program, ...args], { cwd: root, stdio: ["ignore", "pipe", "inherit"] });
-  let out = "";
+  const child = spawn(process.execPath, [program, ...args], { cwd: root, stdio: ["ignore", "pipe", "pipe"] });
+  let [out, err] = ["", ""];
   child.stdout.setEncoding("utf8").on("data", (text: string) => (out += text));
+  child.stderr.setEncoding("utf8").on("data", (text: string) => (err += text));
   await once(child.stdout, "data");
   child.kill("SIGINT");
   const [code, signal] = (await once(child, "close")) as [number | null, string | null];
   expect([code, signal]).toEqual([null, "SIGINT"]);
+  expect(err).toContain("Ctrl-C again ends at once");
   const seeds = out
     .trimEnd()
     .split("\n")
@@ -89,4 +91,13 @@ test("SM-14 a number of jobs that is none: exit 2", () => {
     const ended = spawnSync(process.execPath, [program, "run", "x.yaml", "--jobs", jobs], { encoding: "utf8" });
     expect([ended.status, ended.stderr.includes("Jobs are a whole number from 1 to 256.")]).toEqual([2, true]);
   }
+});
+
+test.each([
+  ["5", "one alone is 3..3"],
+  ["5..1", "The smaller seed comes first"],
+  ["1..10000001", "At most 10,000,000 seeds"],
+])("CP-1 the seeds %s are refused with the reason", (seeds, said) => {
+  const ended = spawnSync(process.execPath, [program, "campaign", "--seeds", seeds], { encoding: "utf8" });
+  expect([ended.status, ended.stderr]).toEqual([2, expect.stringContaining(said)]);
 });

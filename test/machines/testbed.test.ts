@@ -138,6 +138,16 @@ expect: [{at: 4s, expect: {on: b1, evidence: false}}]
   expect(readdirSync(join(runs[1]?.folder ?? "", "servers", "b2", "data"))).toContain("db");
 });
 
+test("RW-4 what must never come about is watched while an expectation has its grace", async () => {
+  const scenario = `${pair}  - {at: 3s, fault: pause, bolt: b2, until: 3200ms}
+expect:
+  - {at: 3100ms, expect: {on: b1, sees: b2, marked: [stale]}}
+  - {never: {on: b1, sees: b2, marked: [stale]}}
+`;
+  const [, real] = violationsIn((await start(scenario, ["--grace", "5m", "-o", "json"]).ended).out);
+  expect(real).toEqual(["expect: came about: on b1, sees b2, marked stale"]);
+});
+
 test("RW-3 a bug in the core fails in both worlds", async () => {
   const vigosim = withBug("if (!isOlder && !recoveryRowCounts(", "if (!recoveryRowCounts(");
   const { code, out } = await start(removal, ["--grace", "5s", "-o", "json"], vigosim).ended;
@@ -168,6 +178,7 @@ test("RW-5 RW-6 a server that dies by itself is a violation, and so is the end t
 
 test.each([
   ["SIGINT", "netns"],
+  ["SIGHUP", "loopback"],
   ["SIGKILL", "loopback"],
 ] as const)("RW-7 after %s on %s no process is left, though one was paused", async (signal, on) => {
   const faults = `  - {at: 2s, fault: disk-full, bolt: b1}
@@ -182,6 +193,7 @@ test.each([
   await expect.poll(() => processesWith(tmp)).toEqual([]);
   expect(readFileSync("/proc/mounts", "utf8")).not.toContain(tmp);
   if (signal === "SIGINT") expect([code, readdirSync(tmp)]).toEqual([130, []]);
+  if (signal === "SIGHUP") expect([code, readdirSync(tmp)]).toEqual([129, []]);
 });
 
 test("RW-2 a file that cannot be played starts nothing; in a folder it is left out", async () => {

@@ -166,3 +166,8 @@ test("RP-4 an agent that is refused is offered as a question, and one that is se
   expect(why(history, required(first, "no question"))[1]?.text).toContain("NO_OWNER");
   expect(openQuestions(history, 4.5e6).map(({ who }) => who)).toEqual(["b4"]);
 });
+
+test("RP-9 the spans of a step are told with their unit", () => {
+  const { history } = recorded(["at: 3s, do: enrol, on: b1, hostname: web.b1.example.com, apart: 2s"]);
+  expect(history.texts.find((text) => text.startsWith("step: enrol"))).toContain("apart 2s");
+});

@@ -35,6 +35,27 @@ test("SM-9 SM-34 I14 a copy with a record that its primary never had is reported
   expect(run.checker.violations()).toMatchObject([{ oracle: "I14", bolt: "b2" }]);
 });
 
+test("SM-34 I14 a reseed that was refused excuses no later loss", () => {
+  const { run } = playLines([
+    "name: refused reseed\nbolts: {count: 2, tier1: 5s, each: {b1: {peers: {standby: b2}}}}\nsettle: 75s\nsteps:",
+    "- {at: 0s, do: found, on: b1}\n- {at: 1s, do: admit, bolts: b2, by: b1}",
+    "- {at: 12s, fault: lose-disk, bolt: b1, until: 20s}\n- {at: 19s, fault: disk-full, bolt: b1, until: 40s}",
+    "- {at: 30s, do: reseed, on: b1, id: early}",
+    "- {at: 120s, fault: keep-image, bolt: b1, as: old}\n- {at: 125s, do: publish, on: b1, says: new}",
+    "- {at: 129s, fault: isolate, bolts: b2, until: 200s}\n- {at: 130s, fault: old-image, bolt: b1, image: old}",
+    "- {at: 190s, do: publish, on: b1, says: other}",
+  ]);
+  expect([run.answers.get("early"), run.pairs[0]?.state(), run.checker.violations()]).toEqual([
+    "STANDBY_AWAITED",
+    "diverged",
+    [],
+  ]);
+  // Past the scenario, so that no order is on record.
+  run.world.ask(run.bolt("b1"), { type: "peer-reseed", dryRun: false }, () => undefined);
+  run.world.run(run.world.loop.nowUs + 30_000_000);
+  expect(run.checker.violations().map(({ text }) => text)).toEqual([expect.stringContaining("without an operator")]);
+});
+
 test("SM-35 random pairs come in every kind, and meet every fault", () => {
   const scenarios = Array.from({ length: 60 }, (_, seed) => loadGenerated(generateScenario("standby", seed)));
   const seen = scenarios.flatMap(({ steps, bolts }) => [
