@@ -78,7 +78,7 @@ test("RW-1 RW-8 a scenario that passes is reported for both worlds in every form
   expect(readFileSync(join(folder, "runs.html"), "utf8")).toMatch(/real on loopback[^]*remove: removed/u);
 });
 
-test("RW-1 RW-4 RW-11 paused, stopping and full servers, failing and cloned agents are as simulated", async () => {
+test("RW-1 RW-4 paused, stopping and full servers, failing and cloned agents are as simulated", async () => {
   const scenario = `${pair}  - {at: 2s, do: publish, on: b1, says: first}
   - {at: 2s, do: enrol, on: b1, hostname: web.b1.example.com}
   - {at: 5s, fault: resource-fails, envoys: "*", resource: directory /srv/scenario, until: 9s}
@@ -92,7 +92,6 @@ test("RW-1 RW-4 RW-11 paused, stopping and full servers, failing and cloned agen
   - {at: 18s, do: rename, on: b1, envoys: "*", to: app.b1.example.com}
   - {at: 22s, fault: disk-full, bolt: b2, until: 24s}
   - {at: 23s, do: publish, on: b2, says: first}
-  - {at: 23500ms, fault: restart, bolt: b2}
 expect:
   - {sometimes: {bolt: b2, is: unadmitted}}
   - {at: 8s, expect: {on: b1, counts: {converged: 0, noData: 0}}}
@@ -146,6 +145,17 @@ expect:
 `;
   const [, real] = violationsIn((await start(scenario, ["--grace", "5m", "-o", "json"]).ended).out);
   expect(real).toEqual(["expect: came about: on b1, sees b2, marked stale"]);
+});
+
+test("RW-11 a server that cannot start on its full disk starts when there is room", async () => {
+  // The checks between crash and start take what room the process has left.
+  const scenario = `${pair}  - {at: 2s, fault: disk-full, bolt: b2, until: 8s}
+  - {at: 3s, fault: crash, bolt: b2, until: 5500ms}
+`;
+  const args = ["--grace", "2m", "--report", "runs.html", "-o", "json"];
+  const { folder, ended } = start(scenario.replace("settle: 6s", "settle: 90s"), args);
+  expect(violationsIn((await ended).out)).toEqual([[], []]);
+  expect(readFileSync(join(folder, "runs.html"), "utf8")).toContain("cannot start on its full disk");
 });
 
 test("RW-3 a bug in the core fails in both worlds", async () => {
