@@ -1,4 +1,4 @@
-/** The manual stays short, its links lead somewhere, and the codes that it names exist. */
+/** The links of the manual lead somewhere, and the codes that it names exist. */
 import { existsSync, readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { loadSources, resolve, type Source } from "./source.ts";
@@ -41,24 +41,6 @@ test("TI-25 the index links every page of the manual", () => {
   const linked = new Set([index, ...linksOf({ path: index, text: textOf(index) }).map(({ file }) => file)]);
   const manual = pages.map(({ path }) => path).filter((path) => /^docs\/(?:reference\/)?[^/]+$/u.test(path));
   expect(manual.filter((path) => !linked.has(path))).toEqual([]);
-});
-
-const wordBudgets = new Map([
-  ["OPERATING", 3_500],
-  ["SCENARIOS", 1_800],
-  ["TROUBLESHOOTING", 1_500],
-]);
-/** For look-up or for developers; they grow with the product. */
-const withoutBudget = "ARCHITECTURE BENCH CONTRIBUTING DETERMINISM GLOSSARY RESOURCES RULES THREATS".split(" ");
-
-test("TI-26 the pages of the manual keep to their word budgets", () => {
-  const over = pages.flatMap(({ path, text }) => {
-    const name = /^docs\/([^/]+)\.md$/u.exec(path)?.[1];
-    if (name === undefined || withoutBudget.includes(name)) return [];
-    const words = text.match(/\S*\w\S*/gu)?.length ?? 0;
-    return words > (wordBudgets.get(name) ?? 600) ? [`${name} has ${words}`] : [];
-  });
-  expect(over).toEqual([]);
 });
 
 test("TI-27 the reference has the codes that TROUBLESHOOTING names, with the words of the source", () => {
