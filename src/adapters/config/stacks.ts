@@ -32,6 +32,7 @@ import { crateOf, variablesOf } from "./stacks-crate.ts";
 import { crateFile, envoysFile } from "./stacks-schema.ts";
 import type { EnvoysFile } from "./stacks-schema.ts";
 import { StacksFiles } from "./stacks-files.ts";
+import { reviewStacks } from "./stacks-review.ts";
 import { resolveTemplates } from "./stacks-templates.ts";
 import { StacksSecrets } from "./stacks-secrets.ts";
 import { secretsLevel } from "../../core/policy/secrets.ts";
@@ -41,6 +42,8 @@ export interface StacksRead {
   readonly ok: true;
   readonly policy: Policy;
   readonly bytes: Uint8Array;
+  /** What may be a mistake, and stops nothing. */
+  readonly warnings: readonly Problem[];
 }
 export type StacksReadResult = StacksRead | { readonly ok: false; readonly problems: readonly Problem[] };
 
@@ -101,10 +104,8 @@ export function readStacks(
     hasMerged: false,
   };
   const addProblem = (path: string, message: string): void => found.add([fileProblem(`${shownAs}/${path}`, message)]);
-  const refusal = (): StacksReadResult => ({
-    ok: false,
-    problems: read.secrets.hideIn(told([...problems.values()]), sources),
-  });
+  const shown = (all: Iterable<Problem>): readonly Problem[] => read.secrets.hideIn(told([...all]), sources);
+  const refusal = (): StacksReadResult => ({ ok: false, problems: shown(problems.values()) });
   // This order has envoys.d/ before envoys.vgo.
   const sources = [...files].sort((a, b) => compareText(a.path, b.path));
   const read = readFiles(sources, shownAs, stacksFiles, found);
@@ -118,30 +119,33 @@ export function readStacks(
   else if (read.hasAllLines) checkTogether(read, sources, found);
   if (problems.size > 0) return refusal();
   const lines = read.lines.map(({ line }) => line);
+  const review = reviewStacks(read.crates, lines, stacksFiles);
+  found.add(review.refusals);
+  if (problems.size > 0) return refusal();
   const crates = [...read.crates.values()].map(({ crate }) => crate);
   const policy = { lines, crates, sources };
   const whole = atLowestLevel(
     read.secrets.isEmpty ? policy : asComposed(policy, secretsLevel),
     isSplit || found.hasMerged,
   );
-  if (whole.bytes.length <= policyLimits.bytes) return whole;
+  if (whole.bytes.length <= policyLimits.bytes) return { ok: true, ...whole, warnings: shown(review.warnings) };
   const size = `${whole.bytes.length} bytes; at most ${policyLimits.bytes} are published`;
   addProblem(linesPath, `All files together make a policy of ${size}. ${smallerPolicy}`);
   return refusal();
 }
 
 /** The policy as older bolts read it, if they would serve it rightly (PO-21). */
-function atLowestLevel(policy: Policy, isComposed: boolean): StacksRead {
+function atLowestLevel(policy: Policy, isComposed: boolean): Pick<StacksRead, "policy" | "bytes"> {
   // They also decode the crates that no line uses.
   const isShort =
     policy.lines.length <= firstLimits.lines &&
     policy.crates.every(({ resources }) => resources.length <= firstLimits.resources);
   if (!isComposed && isShort && excessOf(policy, firstLimits).length === 0) {
     const bytes = encodePolicy(policy);
-    if (bytes.length <= firstLimits.bytes) return { ok: true, policy, bytes };
+    if (bytes.length <= firstLimits.bytes) return { policy, bytes };
   }
   const composed = asComposed(policy);
-  return { ok: true, policy: composed, bytes: encodePolicy(composed) };
+  return { policy: composed, bytes: encodePolicy(composed) };
 }
 
 function readFiles(

@@ -19,4 +19,4 @@ export function isOlderVersion(version: string, than: string): boolean {
  * sent data it would have to refuse. It rises by one with each version that adds a field or a kind to one of these. A
  * new field of a message, which older builds ignore, is no reason.
  */
-export const softwareLevel = 4;
+export const softwareLevel = 5;

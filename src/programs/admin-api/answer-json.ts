@@ -156,6 +156,8 @@ export type AnswerJson =
       /** A version that is live and not here yet, so it was not compared with. */
       readonly unseen: number | null;
       readonly dryRun: boolean;
+      /** What may be a mistake in the files, each with its place. Left out when there is nothing. */
+      readonly warnings?: readonly string[];
     } & PublishedChangesJson)
   | StacksAnswerJson
   | { readonly answer: "policy-history"; readonly versions: readonly VersionJson[]; readonly older: number }

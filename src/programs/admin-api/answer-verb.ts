@@ -94,6 +94,8 @@ async function carryOut(asked: Asked, input: object): Promise<AnswerJson> {
   const answer = visibleTo(actor.role, answerJson(await answerer.ask(actor.name, built.value, order)));
   const { url, tlsPin } = answerer.bootstrap;
   if (answer.answer === "voucher") return { ...answer, install: installCommand(url(), tlsPin()) };
+  const { warnings = [] } = built;
+  if (answer.answer === "published" && warnings.length > 0) return { ...answer, warnings };
   return ordersHidden !== null && answer.answer === "journal" ? eventsOnly(answer) : answer;
 }
 

@@ -4,7 +4,7 @@ import type { SignatureScheme } from "../../core/driver/keys.ts";
 import { boxSecret, drawKey } from "../../core/driver/keys.ts";
 import { fromHex } from "../../core/kernel/hex.ts";
 import type { BoltId } from "../../core/kernel/id.ts";
-import type { Outcome, Refusal } from "../../core/kernel/refusal.ts";
+import type { Refusal } from "../../core/kernel/refusal.ts";
 import { done } from "../../core/kernel/refusal.ts";
 import { toMs } from "../../core/kernel/time.ts";
 import type { AdminRequest } from "../../core/protocol/admin.ts";
@@ -13,6 +13,7 @@ import type { AuthVerb } from "./auth-verbs.ts";
 import { rangeRefusal } from "../../core/pattern/number-range.ts";
 import { copyRequests } from "./copy-verbs.ts";
 import { configRequests } from "./config-verbs.ts";
+import type { Warned } from "./config-verbs.ts";
 import { envoyRequests } from "./envoy-verbs.ts";
 import { journalRequests } from "./journal-verbs.ts";
 import { placementRequests } from "./placement-verbs.ts";
@@ -31,7 +32,7 @@ export interface RequestTools extends StacksTools {
   readonly signatures: SignatureScheme;
 }
 
-type BuiltRequest = Outcome<AdminRequest>;
+type BuiltRequest = Warned<AdminRequest>;
 type RequestBuilders = {
   readonly [Name in BoltVerb]: (input: ParsedInput<Name>, tools: RequestTools) => BuiltRequest | Promise<BuiltRequest>;
 };

@@ -99,14 +99,17 @@ export const configVerbs: { readonly [Name in ConfigVerb]: Verb } = {
   },
 };
 
+/** An outcome with warnings about the files that it was made from. The bolt never sees them; the answer has them. */
+export type Warned<T> = Outcome<T> & { readonly warnings?: readonly string[] | undefined };
+
 /** The tools for publishing. */
 export interface ConfigTools {
   readonly ask: (user: string, request: AdminRequest) => Promise<AdminAnswer>;
   /** The bytes of the policy in this server's stacks/, or its problems. */
-  readonly readStacks: () => Promise<Outcome<Uint8Array>>;
+  readonly readStacks: () => Promise<Warned<Uint8Array>>;
 }
 
-type BuiltRequest = Outcome<AdminRequest>;
+type BuiltRequest = Warned<AdminRequest>;
 type RequestBuilders = {
   readonly [Name in ConfigVerb]: (
     input: z.output<(typeof configInputs)[Name]>,
@@ -121,7 +124,8 @@ export const configRequests: RequestBuilders = {
     const read = await tools.readStacks();
     if (!read.ok) return (await hasAuthors(tools)) ? refused(authorNeeded) : read;
     const stacks = isForced ? "forced" : "checked";
-    return done({ type: "config-publish", policy: read.value, comment, stacks, ...rest, ...target.value });
+    const request = { type: "config-publish", policy: read.value, comment, stacks, ...rest, ...target.value } as const;
+    return { ...done(request), warnings: read.warnings };
   },
   "config-rollback": async ({ message: comment, on: host, ...rest }, tools) => {
     const target = await targetOf(host, rest.dryRun, tools);

@@ -7,7 +7,7 @@ import { Refused } from "../../adapters/os/refused.ts";
 import { namesIn } from "../../adapters/os/secrets.ts";
 import { countText } from "../../adapters/terminal/amount-text.ts";
 import type { Problem } from "../../adapters/yaml/problem.ts";
-import { problemText, summaryOfProblems } from "../../adapters/yaml/problem.ts";
+import { problemText, summaryOfProblems, warningText } from "../../adapters/yaml/problem.ts";
 import { cratesFolder, linesFolder } from "../../core/policy/validity.ts";
 import { attachShow, withExample } from "./actions.ts";
 import { configSources, localConfig, requireLocalServer } from "./local-server.ts";
@@ -60,6 +60,7 @@ interface Validation {
   readonly shown: string;
   readonly says: string;
   readonly problems: readonly Problem[];
+  readonly warnings?: readonly Problem[];
 }
 
 async function validateServerConfig(
@@ -100,11 +101,13 @@ async function validateStacks(folder: string, shown: string = folder): Promise<V
     shown,
     says: `valid: ${countText(lines.length, "line")}, ${countText(crates.length, "crate")}`,
     problems: [],
+    warnings: answer.warnings,
   };
 }
 
 function showValidation(session: Session, validations: readonly Validation[]): void {
   const problems = validations.flatMap((one) => one.problems);
+  const warnings = validations.flatMap((one) => one.warnings ?? []).map(warningText);
   const [first] = validations;
   const file = (validations.find((one) => one.problems.length > 0) ?? first)?.shown ?? "";
   const valid = problems.length === 0;
@@ -113,6 +116,7 @@ function showValidation(session: Session, validations: readonly Validation[]): v
     problems: problems.map(({ code, file: of, line, column, path, message, value, allowed, suggestion }) => {
       return { code, file: of, line, column, path, message, value, allowed, meant: suggestion };
     }),
+    ...(warnings.length === 0 ? {} : { warnings }),
   };
   const isText = session.format === "table" || session.format === "wide" || session.format === "name";
   if (!isText || valid)
@@ -121,6 +125,7 @@ function showValidation(session: Session, validations: readonly Validation[]): v
       json,
       file,
     );
+  if (isText) for (const warning of warnings) session.complain(`warning: ${warning}`);
   if (valid) return;
   if (isText) for (const problem of problems) session.complain(problemText(problem));
   throw new Refused(summaryOfProblems(problems, file));

@@ -62,8 +62,8 @@ export async function confirmPublish(
   const rest = texts.length === 0 ? planned : { ...planned, changes: [], more: count - texts.length };
   for (const [what, name] of changesOf(rest)) session.note(`  ${what} ${name}`);
   for (const [what, text] of leavingOf(planned)) session.note(`  ${what}: ${text}`);
-  // Also with --quiet: it is what gets signed.
-  for (const [what, text] of facts) session.complain(`  ${what}: ${text}`);
+  // Also with --quiet: the answer depends on these.
+  for (const [what, text] of [...warningsOf(planned), ...facts]) session.complain(`  ${what}: ${text}`);
   const warnings = [...behindOf(planned), ...displacedOf(planned)].map(
     ([what, names]) => `${capital(what)}: ${names}. `,
   );
@@ -83,6 +83,10 @@ export async function showDryRun(
     session.host.err(await diffText(texts, readFile));
   const warning = elsewhere === null ? [] : [["needs a pull or --force", stacksBehind(elsewhere).message] as const];
   showPublished(session, { ...planned, dryRun: true }, [...facts, ...warning]);
+}
+
+function warningsOf({ warnings = [] }: Published): readonly HeadingLine[] {
+  return warnings.map((text) => ["warning", text]);
 }
 
 function displacedOf({ displaced }: Published): readonly HeadingLine[] {
@@ -147,6 +151,7 @@ export function showPublished(
       ...leavingOf(published),
       ...behindOf(published),
       ...displacedOf(published),
+      ...warningsOf(published),
       ...facts,
       ...(signatures === undefined ? [] : signedOf(signatures)),
     ],
@@ -161,6 +166,7 @@ export function showPublished(
       changes,
       more,
       ...(leaving === undefined ? {} : { leaving }),
+      ...(published.warnings === undefined ? {} : { warnings: published.warnings }),
       ...(published.on === undefined ? {} : { on: published.on }),
       ...(published.preview === undefined ? {} : { preview: published.preview }),
       ...(signatures === undefined ? {} : { signatures }),

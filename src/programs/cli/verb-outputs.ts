@@ -112,6 +112,8 @@ export interface VerbOutputs {
     readonly file: string;
     readonly files: readonly string[];
     readonly valid: boolean;
+    /** What may be a mistake in the policy, each with its place. Left out when there is nothing. */
+    readonly warnings?: readonly string[];
     readonly problems: readonly {
       /** Stable upper-case code, the same for all problems of one kind of file. */
       readonly code: string;
@@ -231,6 +233,7 @@ type Published = MutationOutput<
   | "behind"
   | "on"
   | "displaced"
+  | "warnings"
   | "leaving"
   | "changes"
   | "more"

@@ -2,7 +2,7 @@
 import { parentPort, workerData } from "node:worker_threads";
 import { readStacksFolder } from "../../adapters/config/stacks-folder.ts";
 import { required } from "../../core/kernel/assert.ts";
-import { problemText } from "../../adapters/yaml/problem.ts";
+import { problemText, warningText } from "../../adapters/yaml/problem.ts";
 import type { StacksResult } from "./stacks.ts";
 import { unsafeStacks } from "../../adapters/config/stacks-writers.ts";
 
@@ -10,7 +10,8 @@ function read(folder: string): StacksResult {
   const unsafe = unsafeStacks(folder, { uid: process.geteuid?.() ?? 0, gid: process.getegid?.() ?? 0 });
   if (unsafe !== null) return { unsafe };
   const answer = readStacksFolder(folder);
-  return answer.ok ? { bytes: answer.bytes } : { problems: answer.problems.map(problemText) };
+  if (!answer.ok) return { problems: answer.problems.map(problemText) };
+  return { bytes: answer.bytes, warnings: answer.warnings.map(warningText) };
 }
 
 const result = read(workerData as string);

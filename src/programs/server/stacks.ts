@@ -2,24 +2,27 @@
 import { Worker } from "node:worker_threads";
 import { join } from "node:path";
 import { done, refused } from "../../core/kernel/refusal.ts";
-import type { Outcome, Refusal } from "../../core/kernel/refusal.ts";
+import type { Refusal } from "../../core/kernel/refusal.ts";
+import type { Warned } from "../admin-api/config-verbs.ts";
 
 /** The folder below the data directory where operators edit the policy. */
 export const stacksFolder = "stacks";
 
 /** The result of the thread. */
 export type StacksResult =
-  { readonly bytes: Uint8Array } | { readonly problems: readonly string[] } | { readonly unsafe: Refusal };
+  | { readonly bytes: Uint8Array; readonly warnings: readonly string[] }
+  | { readonly problems: readonly string[] }
+  | { readonly unsafe: Refusal };
 
 const timeoutMs = 180_000;
 
 /** The bytes to publish, or every problem. */
-export async function readOwnStacks(dataDir: string): Promise<Outcome<Uint8Array>> {
+export async function readOwnStacks(dataDir: string): Promise<Warned<Uint8Array>> {
   const folder = join(dataDir, stacksFolder);
   const result = await readInThread(folder);
   if (result === null) return refused(tooMuch(folder));
   if ("unsafe" in result) return refused(result.unsafe);
-  if ("bytes" in result) return done(result.bytes);
+  if ("bytes" in result) return { ...done(result.bytes), warnings: result.warnings };
   const { problems } = result;
   const message = `${problems.length} ${problems.length === 1 ? "problem" : "problems"} found; nothing was published.`;
   const next = "correct the files, then vigocli config validate";

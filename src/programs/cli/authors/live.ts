@@ -4,7 +4,7 @@ import { join, resolve } from "node:path";
 import { readStacksFolder } from "../../../adapters/config/stacks-folder.ts";
 import { unsafeStacks } from "../../../adapters/config/stacks-writers.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
-import { problemText, summaryOfProblems } from "../../../adapters/yaml/problem.ts";
+import { problemText, summaryOfProblems, warningText } from "../../../adapters/yaml/problem.ts";
 import type { AuthorList } from "../../../core/authors/list.ts";
 import { parseLists } from "../../../core/authors/list.ts";
 import { pinText } from "../../../core/authors/release.ts";
@@ -20,6 +20,7 @@ import { validPolicy } from "../../../core/rooms/policy/policy-cache.ts";
 import { versionUnreadable } from "../../../core/rooms/policy/refusals.ts";
 import { bytesOfHex } from "../../admin-api/stacks-verbs.ts";
 import { localConfig } from "../local-server.ts";
+import type { Published } from "../publish-output.ts";
 import type { Session } from "../session.ts";
 import { answerOf, refusalIn } from "../session.ts";
 import { believe, remembered } from "./memory.ts";
@@ -118,7 +119,11 @@ export function ownStacks(
   return { folder: isServers ? servers : folder, isServers };
 }
 
-export function readOwnStacks(folder: string): Policy {
+/** `warned`: the warnings about the folder, as an answer to a publish has them. */
+export function readOwnStacks(folder: string): {
+  readonly policy: Policy;
+  readonly warned: Pick<Published, "warnings">;
+} {
   if (!existsSync(folder)) {
     const message = "With authors the policy is read on this machine, and there is no such folder.";
     throw new Refused({
@@ -131,6 +136,8 @@ export function readOwnStacks(folder: string): Policy {
   const unsafe = unsafeStacks(folder, statSync(folder));
   if (unsafe !== null) throw new Refused(unsafe);
   const read = readStacksFolder(folder);
-  if (read.ok) return read.policy;
-  throw new Refused({ ...summaryOfProblems(read.problems, folder), details: read.problems.map(problemText) });
+  if (!read.ok)
+    throw new Refused({ ...summaryOfProblems(read.problems, folder), details: read.problems.map(problemText) });
+  const warnings = read.warnings.map(warningText);
+  return { policy: read.policy, warned: warnings.length === 0 ? {} : { warnings } };
 }

@@ -27,13 +27,14 @@ function nextDraft({ host }: Session, policy: Policy, { lists, standing }: Signe
 export async function publishFolder(session: Session, options: PublishOptions, isProposal: boolean): Promise<void> {
   const live = withAuthors(await fetchLive(session));
   const path = ownStacks(session, options.stacks).folder;
-  const [policy, folder] = [readOwnStacks(path), stacksReader(path)];
+  const { policy, warned } = readOwnStacks(path);
+  const folder = stacksReader(path);
   const { versions } = answerOf(await session.ask("config-history", {}), "policy-history");
   const row = versions.find(({ isLive }) => isLive);
   // A new release also supersedes what was refused, and brings back files that the bolt has lost.
   const isSound = row?.tree === live.tree && row.lacks === undefined && versions.at(-1)?.refusedFor === null;
   if (bodyDigest(policy) !== bodyDigest(live.policy) || options.on !== undefined || !isSound)
-    return release(session, { live, draft: nextDraft(session, policy, live), options, folder, isProposal });
+    return release(session, { live, draft: nextDraft(session, policy, live), options, folder, warned, isProposal });
   const { version, tree } = live;
   if (!bodyDigest(policy).startsWith(options.tree ?? ""))
     throw new Refused(planChanged("the files have changed since"));
@@ -49,6 +50,7 @@ export async function publishFolder(session: Session, options: PublishOptions, i
     changes: [],
     more: 0,
     dryRun,
+    ...warned,
   });
 }
 

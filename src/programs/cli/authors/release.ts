@@ -44,6 +44,8 @@ export interface Order {
   readonly options: PublishOptions;
   /** Reads the files of the folder that it comes from. */
   readonly folder?: FileReader;
+  /** The warnings about that folder. */
+  readonly warned?: Pick<Published, "warnings">;
   /** It stays a proposal, also where one signature would do. */
   readonly isProposal?: boolean;
 }
@@ -60,7 +62,7 @@ export async function release(session: Session, order: Order): Promise<void> {
   const input = { message: options.message, leaveBehind: options.leaveBehind, after: live.tree, stacks } as const;
   const send = async (policy: Policy, more: object): Promise<Published> => {
     const answer = await session.ask("config-release", { ...input, policy: hexOfBytes(encodePolicy(policy)), ...more });
-    return { ...answerOf(answer, "published"), ...policyDifference(live.policy, draft) };
+    return { ...answerOf(answer, "published"), ...policyDifference(live.policy, draft), ...order.warned };
   };
   // A dry run tells this digest, for the whole one changes with each signature.
   const tree = bodyDigest(draft);

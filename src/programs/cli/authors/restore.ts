@@ -28,7 +28,7 @@ export async function restore(session: Session, options: PublishOptions): Promis
     throw new Refused({ code: "AUTHORS_ON", message, next: "vigocli authors" });
   }
   const { folder } = ownStacks(session, options.stacks);
-  const draft = draftOf(readOwnStacks(folder), lists, Math.max(session.host.nowMs(), known.number + 1));
+  const draft = draftOf(readOwnStacks(folder).policy, lists, Math.max(session.host.nowMs(), known.number + 1));
   if (options.dryRun) {
     const planned = await session.ask("authors-init", { policy: hexOfBytes(encodePolicy(draft)), dryRun: true });
     return showPublished(session, answerOf(planned, "published"));

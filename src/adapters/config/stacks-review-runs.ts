@@ -1,0 +1,4 @@
+/** Reviews guards, checks and private files before a publish. */
+import type { Reviewer } from "./stacks-reviewer.ts";
+
+export const runReviewers: readonly Reviewer[] = [];

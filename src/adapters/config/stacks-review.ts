@@ -1,0 +1,72 @@
+/**
+ * Reviews a policy that is about to be published for what machines would take, and get wrong: a key that sshd passes
+ * over, a guard that sh cannot read. Only a folder is reviewed, so no stored version and no rollback is ever refused.
+ */
+import { fillResource } from "../../core/policy/live.ts";
+import type { PolicyLine, Variables } from "../../core/policy/policy.ts";
+import type { Resource } from "../../core/policy/resource.ts";
+import type { Complaint, Path, Problem } from "../yaml/problem.ts";
+import type { LoadedCrate } from "./stacks-check.ts";
+import { append } from "./stacks-conflicts.ts";
+import type { StacksFiles } from "./stacks-files.ts";
+import { accessReviewers } from "./stacks-review-access.ts";
+import { runReviewers } from "./stacks-review-runs.ts";
+import { templateReviewers } from "./stacks-review-templates.ts";
+import type { Reviewer } from "./stacks-reviewer.ts";
+
+const reviewers: readonly Reviewer[] = [...accessReviewers, ...runReviewers, ...templateReviewers];
+
+export interface Review {
+  readonly refusals: readonly Problem[];
+  readonly warnings: readonly Problem[];
+}
+
+/** Each resource is reviewed once for each set of values that lines give it, and each place is remarked on once. */
+export function reviewStacks(
+  crates: ReadonlyMap<string, LoadedCrate>,
+  lines: readonly PolicyLine[],
+  files: StacksFiles,
+): Review {
+  const variablesByCrate = new Map<string, Variables[]>();
+  for (const line of lines) for (const name of line.crates) append(variablesByCrate, name, line.variables);
+  const refusals = new Map<string, Problem>();
+  const warnings = new Map<string, Problem>();
+  for (const [name, loaded] of crates) {
+    const ofCrate = new Map(loaded.crate.variables);
+    for (const [at, written] of loaded.crate.resources.entries()) {
+      const concerned = reviewers.filter((reviewer) => reviewer.concerns(written));
+      if (concerned.length === 0) continue;
+      const variants = variantsOf(written, loaded.names[at] ?? [], ofCrate, variablesByCrate.get(name) ?? [[]]);
+      for (const resource of variants) {
+        const remarks = concerned.flatMap((reviewer) => reviewer.review(resource, { written, files }));
+        for (const { refuses, field = [], ...complaint } of remarks)
+          addOnce(refuses === true ? refusals : warnings, loaded, ["resources", at, ...field], complaint);
+      }
+    }
+  }
+  return { refusals: [...refusals.values()], warnings: [...warnings.values()] };
+}
+
+function addOnce(found: Map<string, Problem>, loaded: LoadedCrate, path: Path, complaint: Complaint): void {
+  const key = JSON.stringify([loaded.crate.name, path, complaint.message]);
+  if (!found.has(key)) found.set(key, loaded.problemAt(path, complaint));
+}
+
+/** The resource as the machines of these lines get it. `names`: the variables that it uses. */
+function* variantsOf(
+  written: Resource,
+  names: readonly string[],
+  ofCrate: ReadonlyMap<string, string>,
+  ofLines: readonly Variables[],
+): Generator<Resource> {
+  if (names.length === 0) return yield written;
+  const seen = new Set<string>();
+  const defaults = [...ofCrate].filter(([name]) => names.includes(name));
+  for (const variables of ofLines) {
+    const own = variables.filter(([name]) => names.includes(name));
+    const key = JSON.stringify(own);
+    if (seen.has(key)) continue;
+    seen.add(key);
+    yield fillResource(written, new Map([...defaults, ...own]));
+  }
+}

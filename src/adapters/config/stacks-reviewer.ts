@@ -1,0 +1,21 @@
+/** What a reviewer of resources is given, and what it says; stacks-review.ts asks them all before a publish. */
+import type { Resource } from "../../core/policy/resource.ts";
+import type { Complaint, Path } from "../yaml/problem.ts";
+import type { StacksFiles } from "./stacks-files.ts";
+
+export interface Remark extends Complaint {
+  /** The place within the resource, with keys as its file spells them: `["authorized_keys", 2]`. */
+  readonly field?: Path;
+  /** Only for what no sound policy can rely on. Without it the remark is a warning, and the publish goes on. */
+  readonly refuses?: true;
+}
+
+export interface Reviewer {
+  /** Whether to review a resource, which still has its variables. Filling them in for every line is what costs. */
+  readonly concerns: (written: Resource) => boolean;
+  /** `resource` has the values of its crate and a line. `{{ envoy.* }}` is still open, and braces are still escaped. */
+  readonly review: (
+    resource: Resource,
+    origin: { readonly written: Resource; readonly files: StacksFiles },
+  ) => readonly Remark[];
+}
