@@ -252,10 +252,13 @@ export class ComputedView implements RosterView {
   }
 
   #findPolicies(): readonly PublishedPolicy[] {
-    return this.#index.policies().flatMap(({ message: { id, origin, wallMs, body } }): PublishedPolicy[] => {
+    return this.#index.policies().flatMap(({ message: { id, origin, prev, wallMs, body } }): PublishedPolicy[] => {
       if (body.kind !== "policy" || !this.byId.has(origin) || !this.counts(id)) return [];
       const { version, tree, comment } = body;
-      return [{ row: id, author: origin, version, tree, comment, wallMs }];
+      const published = { row: id, author: origin, version, tree, comment, wallMs };
+      const before = prev === null ? undefined : this.#index.get(prev)?.message.body;
+      if (before?.kind !== "rollback" || before.tree !== tree) return [published];
+      return [{ ...published, rollback: { to: before.to, push: before.push } }];
     });
   }
 

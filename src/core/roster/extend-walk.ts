@@ -27,6 +27,7 @@ export function extendWalk(
       case "takeover":
       case "return":
       case "policy":
+      case "rollback":
       case "pin":
       case "standby":
       case "inert":

@@ -28,6 +28,7 @@ export const kindCodes: { readonly [K in KnownBody["kind"]]: number } = {
   pin: 12,
   recovery: 16,
   standby: 17,
+  rollback: 18,
 };
 
 const readers: ReadonlyMap<number, (reader: Reader) => KnownBody> = new Map([
@@ -44,6 +45,7 @@ const readers: ReadonlyMap<number, (reader: Reader) => KnownBody> = new Map([
   [kindCodes.pin, readPin],
   [kindCodes.recovery, readRecovery],
   [kindCodes.standby, readStandby],
+  [kindCodes.rollback, readRollback],
 ]);
 
 /** The bytes of a body. */
@@ -116,6 +118,9 @@ function writeBody(writer: Writer, body: KnownBody): void {
       return;
     case "policy":
       writer.varint(body.version).hex(body.tree).text(body.comment);
+      return;
+    case "rollback":
+      writer.varint(body.to).hex(body.tree).byte(Number(body.push));
       return;
     case "pin":
       writer.text(body.hostname).byte(body.bolt === null ? 0 : 1);
@@ -228,6 +233,10 @@ function readPolicy(reader: Reader): KnownBody {
   const version = reader.varint();
   if (version === 0) throw new Malformed("a policy has no version");
   return { kind: "policy", version, tree: toHex(reader.fixed(32)), comment: reader.text(rowLimits.commentBytes) };
+}
+
+function readRollback(reader: Reader): KnownBody {
+  return { kind: "rollback", to: reader.varint(), tree: toHex(reader.fixed(32)), push: readFlag(reader) };
 }
 
 function readPin(reader: Reader): KnownBody {

@@ -74,6 +74,7 @@ export function namedRows(body: Body): readonly RowId[] {
     case "leave":
     case "takeover":
     case "policy":
+    case "rollback":
     case "pin":
     case "standby":
     case "inert":
@@ -136,6 +137,7 @@ export function innerProofs(row: Row): readonly InnerProof[] {
     case "standby":
     case "return":
     case "policy":
+    case "rollback":
     case "inert":
       return [];
     default:

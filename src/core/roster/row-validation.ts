@@ -57,6 +57,7 @@ function allowsFirstRow({ body }: Row, key: BoltId): boolean {
     case "standby":
     case "return":
     case "policy":
+    case "rollback":
     case "inert":
       return false;
     default:

@@ -103,6 +103,18 @@ export interface PublishPolicy {
   /** The comment of the operator. */
   readonly comment: string;
 }
+/** What makes a version a rollback. These names are on disk. */
+export interface Rollback {
+  /** The number of the version that it goes back to. */
+  readonly to: number;
+  /** Whether bolts push the machines that it changes. */
+  readonly push: boolean;
+}
+/** Makes a rollback of its author's next row, if that is a POLICY row with this tree; that kind has no room for it. */
+export interface AnnounceRollback extends Rollback {
+  readonly kind: "rollback";
+  readonly tree: string;
+}
 /** Assigns a hostname to a bolt, whatever patterns say; null: patterns decide again. */
 export interface Pin {
   readonly kind: "pin";
@@ -148,6 +160,7 @@ export type Body =
   | Takeover
   | Return
   | PublishPolicy
+  | AnnounceRollback
   | Pin
   | ReplaceRecovery
   | NameStandby

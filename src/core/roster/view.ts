@@ -4,7 +4,7 @@
  */
 import type { BoltId, RowId } from "../kernel/id.ts";
 import type { Hostname } from "../pattern/hostname.ts";
-import type { Addresses, NameStandby } from "./row.ts";
+import type { Addresses, NameStandby, Rollback } from "./row.ts";
 
 /** A position in row order, which is that of (rank, row id). The lower one is older. */
 export interface Age {
@@ -120,6 +120,7 @@ export interface PublishedPolicy {
   readonly tree: string;
   readonly comment: string;
   readonly wallMs: number;
+  readonly rollback?: Rollback;
 }
 
 /** A key that is, or was, the recovery key. */

@@ -39,6 +39,7 @@ export const judgedTexts: Readonly<Record<Row["body"]["kind"], string>> = {
   takeover: "takeover",
   return: "return",
   policy: "policy",
+  rollback: "rollback",
   standby: "standby",
   pin: "pin",
   recovery: "recovery",

@@ -90,6 +90,8 @@ function draftOf(order: LogOrder, room: MembershipRoom, world: World): Outcome<R
       return withHead(draftClaim(order, room, world), world);
     case "policy":
       return withHead(draftPolicy(order, world), world);
+    case "rollback":
+      return withHead(isMember(world) && whyNoWrites(world) === null ? done(order.body) : refused(withdrawn), world);
     case "takeover":
       return withHead(draftTakeover(order, room, world), world);
     case "promote":
@@ -139,6 +141,7 @@ function settle(order: LogOrder, outcome: Outcome<SignedRow>, room: MembershipRo
     case "genesis":
       return outcome.ok ? onFounded(order, outcome.value, room, ctx) : refuse(order.call, outcome.refusal, ctx);
     case "standalone":
+    case "rollback":
       return;
     case "mint":
       return outcome.ok ? onMinted(order, outcome.value, room, ctx) : refuse(order.call, outcome.refusal, ctx);
@@ -178,10 +181,11 @@ function refuse(call: CallId, refusal: Refusal, ctx: MembershipContext): void {
 type PolicyOrder = Extract<LogOrder, { type: "policy" }>;
 
 export function onPublish(
-  { call, tree, bytes, comment, above }: Extract<Fact, { type: "publish" }>,
+  { call, tree, bytes, comment, above, rollback }: Extract<Fact, { type: "publish" }>,
   room: MembershipRoom,
   ctx: MembershipContext,
 ): void {
+  if (rollback !== undefined) queueRow(room.state, { type: "rollback", body: { kind: "rollback", tree, ...rollback } });
   if (queueRow(room.state, { type: "policy", call, tree, bytes, comment, above })) return;
   ctx.offer({ type: "published", call, outcome: refused(refusals.busy) });
 }

@@ -17,7 +17,7 @@ import type { Hostname } from "../../pattern/hostname.ts";
 import type { Bundle, LiveSettings } from "../../protocol/membership.ts";
 import type { JoinProof, PeerReply } from "../../protocol/peer.ts";
 import type { Phase, Silence } from "../../protocol/status.ts";
-import type { SignedRow } from "../../roster/row.ts";
+import type { AnnounceRollback, SignedRow } from "../../roster/row.ts";
 import type { SignedProfile } from "../../roster/profile.ts";
 import type { CallId, RoomContext, World } from "../context.ts";
 import type { RecoveryReplacement } from "../../protocol/recovery.ts";
@@ -100,6 +100,7 @@ export type LogOrder =
       readonly comment: string;
       readonly above: number;
     }
+  | { readonly type: "rollback"; readonly body: AnnounceRollback }
   | { readonly type: "takeover"; readonly call: CallId; readonly target: BoltId }
   | { readonly type: "promote"; readonly call: CallId; readonly target: BoltId }
   | { readonly type: "standby" }

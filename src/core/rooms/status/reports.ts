@@ -159,6 +159,8 @@ function rowText({ message: { origin, body } }: SignedRow, name: (bolt: BoltId) 
       return `return of ${name(origin)}`;
     case "policy":
       return `policy ${body.version} of ${name(origin)}`;
+    case "rollback":
+      return `rollback to policy ${body.to} by ${name(origin)}`;
     case "pin":
       return body.bolt === null
         ? `unpinning of ${body.hostname} by ${name(origin)}`

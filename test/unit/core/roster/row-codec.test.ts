@@ -63,6 +63,7 @@ const bodies: readonly Exclude<Body, Inert>[] = [
   { kind: "pin", hostname: hostname("web-1.example.com"), bolt: null },
   { kind: "remove", target: keyOf("b"), cut: [id("one"), id("two")] },
   { kind: "policy", version: 7, tree: id("tree"), comment: "motd" },
+  { kind: "rollback", to: 6, tree: id("tree"), push: true },
 ];
 
 const headFor = (body: Body): RowHeader => (body.kind === "genesis" ? first : head);
