@@ -6,12 +6,10 @@ const published: EventGenerator = ({ actors, random, nowMs }) => [
   { atMs: nowMs, event: { do: "publish", on: random.pick(actors.members()).name, says: `at ${momentText(nowMs)}` } },
 ];
 
-const rolledBack: EventGenerator = ({ actors, random, nowMs }) => [
-  {
-    atMs: nowMs,
-    event: { do: "rollback", on: random.pick(actors.members()).name, version: `${random.between(1, 4)}` },
-  },
-];
+const rolledBack: EventGenerator = ({ actors, random, nowMs }) => {
+  const [on, version] = [random.pick(actors.members()).name, random.between(1, 4)];
+  return [{ atMs: nowMs, event: { do: "rollback", on, version: `${version}`, push: version < 4 } }];
+};
 
 const edited: EventGenerator = ({ nowMs }) => [{ atMs: nowMs, event: { do: "edit", envoys: "*" } }];
 

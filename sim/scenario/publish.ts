@@ -13,7 +13,8 @@ export const resourceIds: readonly string[] = [`file ${path}`, ...dependsOn, "fi
 /** The request of a step. */
 export function publishRequest(step: Extract<Step, { do: "publish" | "rollback" }>): AdminRequest {
   const real = { dryRun: false } as const;
-  if (step.do === "rollback") return { type: "config-rollback", version: step.version, comment: "", ...real };
+  if (step.do === "rollback")
+    return { type: "config-rollback", version: step.version, comment: "", push: step.push ?? true, ...real };
   const comment = step.says.slice(0, 100);
   return { type: "config-publish", policy: policyContaining(step.says), comment, ...real };
 }

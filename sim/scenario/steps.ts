@@ -150,9 +150,10 @@ export const stepForms = [
     on: name("The bolt that gets the request."),
     says: z.string().min(1).max(200).describe("A word that tells it from other policies."),
   }),
-  form("rollback", "An old version of the policy is published again.", {
+  form("rollback", "An old version of the policy is published again, and pushed.", {
     on: name("The bolt that gets the request."),
     version: z.union([z.string().max(64), z.int().positive().transform(String)]).describe("Its number."),
+    push: z.boolean().optional().describe("With false, machines get it at their next check-in."),
   }),
   form("verify", "The rosters of all reachable bolts are compared.", { on: name("The bolt that gets the request.") }),
 ] as const;

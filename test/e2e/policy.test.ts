@@ -234,3 +234,23 @@ test("SV-32 PO-10 a server killed while it publishes serves the old policy or th
     );
   }
 });
+
+test("PO-30 PO-32 PO-33 a rollback ends a run of the withdrawn version, which stacks/ cannot bring back", async () => {
+  fleet = await TrialFleet.founded({ names: ["east"], checkin: "1h" });
+  const east = fleet.server("east");
+  const commands = '  - {command: slow, run: "touch begun; until [ -e go ]; do sleep 0.1; done", creates: /go}\n';
+  write(east, "good");
+  expectAnswer(await east.ask("config-publish", {}), "published");
+  write(east, "bad", `${commands}  - {command: harm, run: touch harm, creates: /harm}\n`);
+  expectAnswer(await east.ask("config-publish", {}), "published");
+  const [agent] = await machinesOf(["east"], east);
+  if (agent === undefined) throw new Error("there is one");
+  await expect.poll(() => existsSync(join(agent.root, "begun"))).toBe(true);
+  expect((await cli(east, ["config", "rollback", "1", "--yes"])).out).toContain("still holds the withdrawn version");
+  await agent.waitForLog("was rolled back");
+  writeFileSync(join(agent.root, "go"), "");
+  await expect.poll(() => read(motdOf(agent))).toBe("good");
+  expect(existsSync(join(agent.root, "harm"))).toBe(false);
+  const again = await cli(east, ["config", "publish", "--yes"]);
+  expect([again.code, again.err]).toEqual([6, expect.stringMatching(/Version 2 was rolled back by \S+ at east/u)]);
+});

@@ -93,7 +93,11 @@ function partsOf(step: CommandStep, ctx: CommandContext): Parts {
         typed("config publish", { force: true, message: step.says.slice(0, 100) }),
       ];
     case "rollback":
-      return ["config-rollback", "published", typed("config rollback", {}, step.version)];
+      return [
+        "config-rollback",
+        "published",
+        typed("config rollback", { "no-push": step.push === false }, step.version),
+      ];
     case "list-envoys":
       return ["envoys", "envoys", ["envoys", "list", `--source=${step.source}`]];
     case "verify":

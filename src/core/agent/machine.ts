@@ -131,6 +131,8 @@ export type AgentEffect =
       readonly version: number;
       readonly trigger: RunTrigger;
     }
+  /** The run under way is of a withdrawn version: it ends before its next resource, and `applied` follows as usual. */
+  | { readonly type: "end-run" }
   /** It goes on with the policy it holds; null: that is over. */
   | { readonly type: "policy-refused"; readonly refused: RefusedPolicy | null }
   | { readonly type: "note"; readonly what: string; readonly detail: string };

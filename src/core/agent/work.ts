@@ -3,6 +3,7 @@
  * needs a bolt: a machine without any connection is kept as its last policy says (EV-6).
  *
  *   idle --begin--> applying --applied--> idle        policy or push meanwhile: once more afterwards
+ *            applying --its version is withdrawn--> told to end before its next resource (PO-33)
  *   a policy that it cannot read --> it goes on with the one it holds, and every run says so (SK-5)
  *   held --its bolt has answered--> idle              after each start (EV-17)
  *        --no answer in time--> idle                  unless the start follows an unfinished run (EV-15)
@@ -34,7 +35,8 @@ export class Work {
   #queue: readonly Run[];
   /** The run reported last. */
   #last: Run | null;
-  #applying = false;
+  /** The policy of the run under way. */
+  #applying: HeldPolicy | null = null;
   /** The trigger of the next run, which begins as soon as none is under way. */
   #trigger: RunTrigger | null = null;
   /** Begin and end of the last run; null before the first. */
@@ -67,7 +69,7 @@ export class Work {
   }
 
   isApplying(): boolean {
-    return this.#applying;
+    return this.#applying !== null;
   }
 
   /** The fingerprint of the catalog; empty without one. */
@@ -84,7 +86,15 @@ export class Work {
     const { checked } = reply;
     this.#hasAuthors = checked !== undefined;
     if (checked !== undefined && checked.refused !== null) return this.#refuse(checked.refused);
-    return reply.type === "policy" ? this.onPolicy({ version: reply.version, catalog: reply.catalog }) : this.onSame();
+    if (reply.type === "same") return this.onSame();
+    const effects = this.onPolicy({ version: reply.version, catalog: reply.catalog });
+    return this.#isRunning(reply.withdrawn ?? []) ? [...effects, { type: "end-run" }] : effects;
+  }
+
+  /** Whether the run under way is of one of these versions, and another catalog has taken its place. */
+  #isRunning(versions: readonly number[]): boolean {
+    const run = this.#applying;
+    return run !== null && versions.includes(run.version) && run.catalog?.fingerprint !== this.fingerprint();
   }
 
   /** Another policy: saved, then applied at once. One that cannot be read never replaces one that can. */
@@ -140,7 +150,7 @@ export class Work {
 
   /** The moment of the next run, 0 if at once; undefined while one is under way or there is nothing to apply. */
   dueAt(interval: Micros): Micros | undefined {
-    if (this.#applying || this.#policy === null || this.#policy.catalog === null) return undefined;
+    if (this.#applying !== null || this.#policy === null || this.#policy.catalog === null) return undefined;
     if (this.#heldUntilMs === untilAnswered) return undefined;
     if (this.#heldUntilMs !== 0) return ofMs(this.#heldUntilMs);
     if (this.#begunAt === null || this.#endedAt === null) return 0 as Micros;
@@ -158,7 +168,7 @@ export class Work {
     const trigger = this.#trigger ?? "interval";
     this.#trigger = null;
     this.#heldUntilMs = 0;
-    this.#applying = true;
+    this.#applying = this.#policy;
     this.#begunAt = now;
     const { catalog, version } = this.#policy;
     return [{ type: "apply", catalog, version, trigger, unfinished: this.#unfinished + 1 }];
@@ -167,7 +177,7 @@ export class Work {
   /** A run has ended: it is queued when its result is news to the bolt. */
   onApplied(result: AppliedRun, now: Micros): AgentEffect[] {
     const applied = this.#refused === null ? result : withRefusal(result, this.#refused);
-    this.#applying = false;
+    this.#applying = null;
     this.#unfinished = 0;
     this.#endedAt = now;
     if (!isWorthReporting(applied, this.#queue.at(-1) ?? this.#last)) return [];

@@ -140,6 +140,7 @@ export class Rooms {
     world.locationsFrom = (by, envoy): readonly EnvoyLocation[] => this.query.lastKnownLocations(by, envoy);
     world.standingOf = (key): AgentStanding => standingOf(this.envoys, key, world);
     world.oldAgents = (from): OldAgentsPage => this.envoys.served.old.page(from);
+    world.withdrawnVersions = (): readonly number[] => this.policy.withdrawn(world);
     const peers: PeerReports = {
       reports: (now) => this.gossip.reports(now).map((report) => this.query.withLastKnown(report, now)),
     };

@@ -34,6 +34,8 @@ export interface AgentPorts {
   saveUnfinished(count: number): void;
   /** One run at a time; then `onApplied`. */
   apply(request: ApplyRequest): void;
+  /** The run under way is to end before its next resource. A simulated one has applied them all when it begins. */
+  endRun?(): void;
   /** Its bolt serves a policy that this agent cannot read; null: no longer. */
   onPolicyRefused(refused: RefusedPolicy | null): void;
   note(what: string, detail: string): void;
@@ -153,6 +155,8 @@ export class AgentDriver extends Agent {
       case "apply":
         ports.saveUnfinished(effect.unfinished);
         return ports.apply(effect);
+      case "end-run":
+        return ports.endRun?.();
       case "policy-refused":
         return ports.onPolicyRefused(effect.refused);
       case "note":

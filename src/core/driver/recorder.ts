@@ -16,7 +16,7 @@ import type { Observer } from "./driver.ts";
  * Rises when a bolt keeps another state than before, or does something else with the same input: a recording is stepped
  * through only by a build of its own version.
  */
-export const recordingVersion = 14;
+export const recordingVersion = 15;
 
 /** The commit that replays recordings of each version before. */
 export const replayedBy: ReadonlyMap<unknown, string> = new Map([
@@ -29,6 +29,7 @@ export const replayedBy: ReadonlyMap<unknown, string> = new Map([
   [11, "3e3ae24"],
   [12, "2a1c3db"],
   [13, "7ed9dbe"],
+  [14, "ab8d57b"],
 ]);
 
 /** The target of the lines. `begin` starts a segment: the sink may drop the oldest then. */

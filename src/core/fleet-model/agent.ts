@@ -91,6 +91,8 @@ export type AgentReply =
       readonly version: number;
       /** Null: no line of the policy matches this hostname, and the machine is left as it is. */
       readonly catalog: Catalog | null;
+      /** The recent versions that rollbacks have withdrawn, if there are any; a run of one is to end (PO-33). */
+      readonly withdrawn?: readonly number[];
     } & ServedReply)
   | { readonly type: "file-part"; readonly bytes: Uint8Array }
   /** The run is on disk. `last`: the highest number on record for this agent. */

@@ -8,6 +8,7 @@ import type { ServedPolicy } from "./status.ts";
 import type { Signing } from "../policy/signing.ts";
 import type { Pin } from "../authors/release.ts";
 import type { Refusal } from "../kernel/refusal.ts";
+import type { Rollback } from "../roster/row.ts";
 import type { ChangedText } from "../policy/changed-texts.ts";
 
 /** A published version of the policy. */
@@ -20,6 +21,7 @@ export interface VersionReport {
   readonly tree: string;
   readonly comment: string;
   readonly wallMs: number;
+  readonly rollback?: Rollback;
   /** Whether it is the last accepted version that may be served. */
   readonly isLive: boolean;
   /** Whether its bytes and files are held here, so that a rollback is possible. */
@@ -43,11 +45,20 @@ export interface SignatureReport {
   readonly missing: number;
 }
 
-/** A version that somebody published at another bolt. */
+/** A version that a publish from a folder would undo: one of another bolt, a rollback, or one after a backup. */
 export interface Elsewhere {
   readonly version: number;
   readonly bolt: string;
   readonly comment: string;
+  /** Of a rollback: the version that it withdrew, the person if known, and the changes that would come back. */
+  readonly withdrew?: {
+    readonly version: number;
+    readonly by: string | null;
+    readonly changes: readonly string[];
+    readonly more: number;
+  };
+  /** It came after the backup that this server was restored from. */
+  readonly isAfterBackup?: boolean;
 }
 
 /** What a pull did to a folder; paths are relative to it. */
@@ -127,13 +138,14 @@ export interface PublishOptions {
   readonly stacks?: "checked" | "forced" | undefined;
   /** An author has sent it. `first`: it turns authors on. */
   readonly sent?: "release" | "proposal" | "first" | undefined;
+  readonly rollback?: Rollback | undefined;
 }
 
 export type PolicyRequest =
   /** Publishes an encoded policy, which the server validates. */
   | ({ readonly type: "config-publish"; readonly policy: Uint8Array } & PublishOptions)
-  /** `version`: a number, or the beginning of a POLICY row. */
-  | ({ readonly type: "config-rollback"; readonly version: string } & PublishOptions)
+  /** `version`: a number, or the beginning of a POLICY row. It pushes unless `push` is false. */
+  | ({ readonly type: "config-rollback"; readonly version: string; readonly push?: boolean } & PublishOptions)
   | { readonly type: "config-history" }
   /** Version null: the one that is served. */
   | { readonly type: "config-export"; readonly version: string | null }
@@ -174,6 +186,7 @@ export type PolicyAnswer =
       readonly displaced?: readonly number[];
       /** Left out when nothing does. */
       readonly leaving?: LeavingReport;
+      readonly rollback?: Rollback;
       /** Of a dry run. */
       readonly preview?: Preview;
       readonly dryRun: boolean;
@@ -231,11 +244,25 @@ export function planChanged(why: string): Refusal {
   };
 }
 
-export function stacksBehind({ version, bolt, comment }: Elsewhere): Refusal {
+export function stacksBehind({ version, bolt, comment, withdrew, isAfterBackup }: Elsewhere): Refusal {
+  const value = comment === "" ? {} : { value: comment };
+  if (withdrew !== undefined) {
+    const { by, changes, more } = withdrew;
+    const who = by === null ? `at ${bolt}` : `by ${by} at ${bolt}`;
+    return {
+      code: "STACKS_BEHIND",
+      message: `Version ${withdrew.version} was rolled back ${who}, and stacks/ would bring back what it changed.`,
+      ...value,
+      details: [...changes.map((name) => `withdrawn: ${name}`), ...(more === 0 ? [] : [`and ${more} more`])],
+      next: "correct stacks/, or vigocli config pull and make your change again; --force publishes it as it is",
+    };
+  }
+  const since =
+    isAfterBackup === true ? "after the backup that stacks/ is from" : "since the last publish or pull here";
   return {
     code: "STACKS_BEHIND",
-    message: `Version ${version} was published at ${bolt} since the last publish or pull here, and would be undone.`,
-    ...(comment === "" ? {} : { value: comment }),
+    message: `Version ${version} was published at ${bolt} ${since}, and would be undone.`,
+    ...value,
     next: "vigocli config pull, then make your change again; or the same command with --force",
   };
 }

@@ -228,7 +228,8 @@ function packedReply(reply: AgentReply): Exclude<wire.AgentReply["says"], { case
     case "policy": {
       const { version, catalog } = reply;
       const policy = { version: BigInt(version), ...(catalog === null ? {} : { catalog: catalog.bytes }) };
-      return { case: "policy", value: create(PolicySchema, { ...servedOf(reply), ...policy }) };
+      const withdrawn = reply.withdrawn?.map(BigInt) ?? [];
+      return { case: "policy", value: create(PolicySchema, { ...servedOf(reply), ...policy, withdrawn }) };
     }
     case "file-part":
       return { case: "filePart", value: reply.bytes };
@@ -267,9 +268,11 @@ function unpackedReply({ says, isPushed }: wire.AgentReply, verifier: Verifier):
     case "same":
       return { type: "same", ...unpackServed(says.value, verifier) };
     case "policy": {
-      const { version, catalog } = says.value;
+      const { version, catalog, withdrawn } = says.value;
       const held = catalog === undefined ? null : { bytes: catalog, fingerprint: catalogFingerprint(catalog) };
-      return { type: "policy", ...unpackServed(says.value, verifier), version: unpackCount(version), catalog: held };
+      const policy = { version: unpackCount(version), catalog: held };
+      const more = withdrawn.length === 0 ? {} : { withdrawn: withdrawn.map(unpackCount) };
+      return { type: "policy", ...unpackServed(says.value, verifier), ...policy, ...more };
     }
     case "filePart":
       return unpackFilePart(says.value);

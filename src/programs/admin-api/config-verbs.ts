@@ -46,7 +46,9 @@ const after = z
 const force = z
   .boolean()
   .default(false)
-  .describe("Although somebody published at another bolt since the last publish or pull here.");
+  .describe("Although that undoes a rollback, or a version that stacks/ of this server does not know.");
+
+const push = z.boolean().default(true).describe("Ask the machines that it changes to apply it now.");
 
 export const configInputs = {
   "config-publish": z.strictObject({ message, dryRun, leaveBehind, on, tree, after, force }),
@@ -58,6 +60,7 @@ export const configInputs = {
     on,
     tree,
     after,
+    push,
   }),
   "config-history": z.strictObject({}),
   "config-diff": z.strictObject({ version }),
@@ -77,7 +80,7 @@ export const configVerbs: { readonly [Name in ConfigVerb]: Verb } = {
     method: "POST",
     path: "/config/rollback",
     role: "publisher",
-    about: "Publishes an old version again.",
+    about: "Publishes an old version again, and pushes the machines that it changes.",
   },
   "config-history": {
     method: "GET",

@@ -34,7 +34,7 @@ export interface StacksTools extends ConfigTools {
   readonly policyFiles: PolicyFiles;
 }
 
-const { version, message, dryRun, leaveBehind, on, after } = configInputs["config-rollback"].shape;
+const { version, message, dryRun, leaveBehind, on, after, push } = configInputs["config-rollback"].shape;
 const digest = z.string().regex(/^[0-9a-f]{64}$/u, "A digest has 64 hex digits.");
 /** The size of the body bounds it: a complaint here would quote it. */
 const policy = z.string().describe("The encoded policy with its signatures, as hex.");
@@ -64,6 +64,10 @@ export const stacksInputs = {
       .enum(["checked", "forced"])
       .optional()
       .describe("It comes from a folder; forced: as `force` of a publish."),
+    rollback: z
+      .strictObject({ to: z.int().positive().describe("The number of the version that it repeats."), push })
+      .optional()
+      .describe("It is a rollback."),
   }),
   authors: z.strictObject({}),
   "authors-init": z.strictObject({ policy, message, dryRun, after }),

@@ -55,7 +55,8 @@ export interface AgentHost {
   saveUnfinished(count: number): void;
   /** For `vigo status`. */
   saveRefusedPolicy(refused: RefusedPolicy | null): void;
-  apply(options: ApplyRequest): Promise<ApplyOutcome>;
+  /** `withdrawn` aborts when a rollback has withdrawn the version. */
+  apply(options: ApplyRequest & { readonly withdrawn: AbortSignal }): Promise<ApplyOutcome>;
   readonly log: Log;
 }
 
@@ -93,6 +94,8 @@ export class AgentProcess {
   readonly #driver: AgentDriver;
   #timer: NodeJS.Timeout | null = null;
   #applying: Promise<void> | null = null;
+  /** Of the newest run. */
+  #withdrawal: AbortController | null = null;
   #isStopped = false;
   #hasSent = false;
   #policy: SavedWork["policy"];
@@ -160,6 +163,7 @@ export class AgentProcess {
       },
       saveUnfinished: (count) => this.#saveUnfinished(count),
       apply: (options) => this.#apply(options),
+      endRun: () => this.#endRun(),
       onPolicyRefused: (refused) => this.#onPolicyRefused(refused),
       note: (what, detail) => host.log.warn(what, { detail }),
       onStep: (input) => {
@@ -204,9 +208,16 @@ export class AgentProcess {
     this.#options.host.saveRefusedPolicy(refused);
   }
 
+  #endRun(): void {
+    this.#options.host.log.info("the version that is being applied was rolled back; its run ends early");
+    this.#withdrawal?.abort();
+  }
+
   #apply({ catalog, version, trigger }: ApplyRequest): void {
     if (this.#isStopped) return;
-    this.#applying = this.#options.host.apply({ catalog, version, trigger }).then(({ applied, endsAgent }) => {
+    this.#withdrawal = new AbortController();
+    const request = { catalog, version, trigger, withdrawn: this.#withdrawal.signal };
+    this.#applying = this.#options.host.apply(request).then(({ applied, endsAgent }) => {
       this.#applying = null;
       this.#run(() => this.#driver.onApplied(applied, endsAgent));
       // At a start the run can end before the first check-in is due; the bolt needs its report first.

@@ -25,7 +25,7 @@ export interface Machine {
 
 export interface CatalogRunOptions extends Pick<
   ApplyOptions,
-  "dryRun" | "isRemote" | "shutdown" | "cancel" | "defer" | "onResult" | "download"
+  "dryRun" | "isRemote" | "shutdown" | "cancel" | "withdrawn" | "defer" | "onResult" | "download"
 > {
   readonly catalog: Catalog;
   readonly version: number;

@@ -9,15 +9,15 @@ import type { CliHost } from "./host.ts";
 import { prepareOn } from "./machine-dry-run.ts";
 import { serverReader } from "./policy-diff.ts";
 import type { PublishOptions } from "./publish-output.ts";
-import { asSigning, confirmPublish, reaches, showDryRun, showPublished } from "./publish-output.ts";
+import { asSigning, askWithNewer, confirmPublish, reaches, showDryRun, showPublished } from "./publish-output.ts";
 import type { Session } from "./session.ts";
 import { answerOf, badUsage, refusalIn } from "./session.ts";
 import { nameForOrder } from "./envoy-names.ts";
 
-type AskPublish = (input: Omit<VerbInput<"config-rollback">, "version">) => Promise<AnswerJson>;
+type AskPublish = (input: Omit<VerbInput<"config-rollback">, "version" | "push">) => Promise<AnswerJson>;
 
 const signing = () => import("./authors/publish.ts");
-const overOthers = "although somebody published at another bolt since this server's last publish or pull";
+const overOthers = "although that undoes a rollback, or a version that stacks/ does not know";
 
 export function addPublishCommands(group: Command, host: CliHost): void {
   const publish = asPublish(group.command("publish"))
@@ -35,15 +35,16 @@ export function addPublishCommands(group: Command, host: CliHost): void {
   attach<PublishOptions>(publish, host, async (session, typed, [version]) => {
     const options = await prepare(session, typed);
     if (version !== undefined) return (await signing()).publishProposal(session, options, version);
+    const force = options.force === true ? { force: true } : undefined;
     const ask: AskPublish = (input) =>
-      session.ask("config-publish", { ...input, force: options.force }).catch((caught: unknown) => {
-        // A server of an earlier release knows no force, and needs none.
-        if (options.force !== true || refusalIn(caught).code !== "REQUEST_INVALID") throw caught;
-        return session.ask("config-publish", input);
-      });
-    if (!(await publishUnsigned(session, options, ask))) await (await signing()).publishFolder(session, options, false);
-    else if (remoteServer(session) !== null)
-      session.note("Authors are off, so the server's own stacks/ was read, not a folder on this machine.");
+      askWithNewer(force, (more) => session.ask("config-publish", { ...input, ...more }));
+    const isUnsigned = await publishUnsigned(session, options, ask).catch((caught: unknown) => {
+      // No correction on this machine would help.
+      if (refusalIn(caught).code === "STACKS_BEHIND") noteServersFolder(session);
+      throw caught;
+    });
+    if (isUnsigned) noteServersFolder(session);
+    else await (await signing()).publishFolder(session, options, false);
   });
   const propose = asPublish(group.command("propose"))
     .description("With authors: put your stacks/ up for another author to sign. No machine gets it before that.")
@@ -54,14 +55,22 @@ export function addPublishCommands(group: Command, host: CliHost): void {
     await (await signing()).publishFolder(session, options, true);
   });
   const rollback = asPublish(group.command("rollback"))
-    .description("Publish an old version again, as a new one.")
-    .argument("<version>", "its number, or the beginning of its row");
+    .description("Publish an old version again, as a new one, and push the machines that it changes.")
+    .argument("<version>", "its number, or the beginning of its row")
+    .option("--no-push", "leave it to the next check-in of each machine");
   withExample(rollback, "vigocli config rollback 3 --dry-run");
   attach<PublishOptions>(rollback, host, async (session, typed, [version = ""]) => {
     const options = await prepare(session, typed);
-    const ask: AskPublish = (input) => session.ask("config-rollback", { version, ...input });
+    const push = options.push === false ? { push: false } : undefined;
+    const ask: AskPublish = (input) =>
+      askWithNewer(push, (more) => session.ask("config-rollback", { version, ...input, ...more }));
     if (!(await publishUnsigned(session, options, ask))) await (await signing()).rollBack(session, options, version);
   });
+}
+
+function noteServersFolder(session: Session): void {
+  if (remoteServer(session) !== null)
+    session.note("Authors are off, so the server's own stacks/ was read, not a folder on this machine.");
 }
 
 function asPublish(command: Command): Command {

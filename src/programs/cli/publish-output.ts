@@ -12,6 +12,7 @@ import { behindOf } from "./left-behind.ts";
 import { showMachine } from "./machine-dry-run.ts";
 import { diffText } from "./policy-diff.ts";
 import type { Session } from "./session.ts";
+import { refusalIn } from "./session.ts";
 
 export type Published = Extract<AnswerJson, { answer: "published" }>;
 
@@ -22,6 +23,7 @@ export interface PublishOptions extends MutationOptions {
   readonly on?: string;
   readonly tree?: string;
   readonly force?: true;
+  readonly push?: boolean;
   readonly stacks?: string;
 }
 
@@ -43,6 +45,19 @@ export function asSigning(command: Command): Command {
       collect,
       [],
     );
+}
+
+/** Asks with inputs that came later, and again without them at a server of a release that does not know them. */
+export async function askWithNewer<Newer extends object>(
+  newer: Newer | undefined,
+  ask: (more: Newer | undefined) => Promise<AnswerJson>,
+): Promise<AnswerJson> {
+  try {
+    return await ask(newer);
+  } catch (caught) {
+    if (newer === undefined || refusalIn(caught).code !== "REQUEST_INVALID") throw caught;
+    return ask(undefined);
+  }
 }
 
 /** Shows what a dry run has found, and asks. `deed`: what is done with the version. */
@@ -82,11 +97,21 @@ export async function showDryRun(
   if (!session.options.quiet && (session.format === "table" || session.format === "wide"))
     session.host.err(await diffText(texts, readFile));
   const warning = elsewhere === null ? [] : [["needs a pull or --force", stacksBehind(elsewhere).message] as const];
-  showPublished(session, { ...planned, dryRun: true }, [...facts, ...warning]);
+  const returning = (elsewhere?.withdrew?.changes ?? []).map((name) => ["withdrawn", name] as const);
+  showPublished(session, { ...planned, dryRun: true }, [...facts, ...warning, ...returning]);
 }
 
 function warningsOf({ warnings = [] }: Published): readonly HeadingLine[] {
   return warnings.map((text) => ["warning", text]);
+}
+
+function rollbackOf({ rollback }: Published): readonly HeadingLine[] {
+  if (rollback === undefined) return [];
+  const push = rollback.push ? "the machines that it changes" : "none; vigocli force-push is sooner than a check-in";
+  return [
+    ["push", push],
+    ["stacks/", "is not changed and still holds the withdrawn version; correct it, or run vigocli config pull"],
+  ];
 }
 
 function displacedOf({ displaced }: Published): readonly HeadingLine[] {
@@ -151,6 +176,7 @@ export function showPublished(
       ...leavingOf(published),
       ...behindOf(published),
       ...displacedOf(published),
+      ...rollbackOf(published),
       ...warningsOf(published),
       ...facts,
       ...(signatures === undefined ? [] : signedOf(signatures)),
@@ -169,6 +195,7 @@ export function showPublished(
       ...(published.warnings === undefined ? {} : { warnings: published.warnings }),
       ...(published.on === undefined ? {} : { on: published.on }),
       ...(published.preview === undefined ? {} : { preview: published.preview }),
+      ...(published.rollback === undefined ? {} : { rollback: published.rollback }),
       ...(signatures === undefined ? {} : { signatures }),
     },
     name: String(version),

@@ -162,6 +162,13 @@ function Chosen({ version }: { version: string }): JSX.Element {
   );
 }
 
+const pushChoices = [
+  ["now", "now"],
+  ["later", "at their next check-in"],
+] as const;
+
+const stacksNote = "stacks/ still holds the withdrawn version: correct it, or run vigocli config pull.";
+
 function rollBack({ version: number, row, isLive, isHeld }: Version): Order<"config-rollback"> {
   const version = row?.slice(0, 12) ?? String(number);
   return {
@@ -169,11 +176,23 @@ function rollBack({ version: number, row, isLive, isHeld }: Version): Order<"con
     label: "Roll back",
     subject: `version ${number}`,
     off: isLive ? "Choose an older version" : isHeld ? null : "This version is not kept here",
-    fields: [{ name: "message", label: "Message", initial: `back to version ${number}` }],
-    input: (value) => ({ version, message: value("message") }),
-    command: (value) => commandFor(`vigocli config rollback${optionText("message", value("message"))}`, version),
+    fields: [
+      { name: "message", label: "Message", initial: `back to version ${number}` },
+      { name: "push", label: "Machines apply it", choices: pushChoices },
+    ],
+    input: (value) => ({ version, message: value("message"), push: value("push") === "now" }),
+    command: (value) => {
+      const options = optionText("message", value("message")) + (value("push") === "now" ? "" : " --no-push");
+      return commandFor(`vigocli config rollback${options}`, version);
+    },
     preview: (answer) => <RollbackPreview of={answer} />,
-    done: (answer) => `Published as version ${answer.version}. Machines get it at their next check-in.`,
+    done: (answer) => {
+      const isPushed = answer.rollback?.push === true;
+      const when = isPushed
+        ? "The machines that it changes are being pushed."
+        : "Machines get it at their next check-in.";
+      return `Published as version ${answer.version}. ${when} ${stacksNote}`;
+    },
   };
 }
 

@@ -35,7 +35,7 @@ import type { CheckInDetails, EnvoysContext, EnvoysRoom } from "./state.ts";
 import { envoysLimits } from "./state.ts";
 import { reconcileOnce, restartReconciliation } from "./take-out.ts";
 import { servedRelease } from "../../authors/served-release.ts";
-import { lacksRelease, signedReply } from "./signed-reply.ts";
+import { lacksRelease, policyReply, signedReply } from "./signed-reply.ts";
 import { whyNotAccepted } from "../accepted-bolts.ts";
 import { holdBack } from "./unconfirmed.ts";
 import { placementOf } from "../../fleet-model/record.ts";
@@ -155,7 +155,7 @@ export function serve(
   if (policy !== null && release !== null)
     return ctx.respond(call, signedReply(policy, release, { hostname, software, isSame }, served, ctx));
   if (isSame) return ctx.respond(call, { type: "same", ...served });
-  ctx.respond(call, { type: "policy", ...served, version: policy.version, catalog: policy.catalogFor(hostname) });
+  ctx.respond(call, policyReply(policy, hostname, served, ctx));
 }
 
 function unchangedReply(room: EnvoysRoom, nextMs: number, spreadMs: number): AgentReply {

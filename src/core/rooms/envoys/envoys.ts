@@ -35,6 +35,7 @@ import * as refusals from "./refusals.ts";
 import type { EnvoysRoom, EnvoysState, EnvoysContext, EnvoysContinuations } from "./state.ts";
 import { noPushes } from "./state.ts";
 import { followFence, noReconciliation, continueReconciliation, reconcileOnce, reconcileUnheard } from "./take-out.ts";
+import { RollbackPush } from "./rollback-push.ts";
 import { Duplicates } from "./duplicates.ts";
 import { followRenames, renameAgent } from "./rename.ts";
 import { unconfirmedHere } from "./unconfirmed.ts";
@@ -49,6 +50,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
   readonly rows: OwnRows;
   readonly duplicates: Duplicates;
   readonly #room: EnvoysRoom;
+  readonly #rollbackPush: RollbackPush;
   readonly #nextDeadline = new NextDeadline();
 
   constructor(state: EnvoysState) {
@@ -82,6 +84,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
       moving: clonePlain(state.moving),
       duplicates: new Map(state.duplicates),
     };
+    this.#rollbackPush = new RollbackPush(state.rollbackPush);
     this.rows = new OwnRows(this.#room);
     this.duplicates = new Duplicates(this.#room);
   }
@@ -101,6 +104,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
       runPace: new Map(),
       unconfirmed: new Map(),
       pushes: noPushes(),
+      rollbackPush: null,
       moving: nothingMoving(),
       pair: unpaired(),
       moves: moving.savedMoves(saved.settings),
@@ -196,6 +200,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
         renamed: (fact) => followRenames(room, fact, ctx),
         "dead-bolts": () => checkIns.tellRemoved(room),
         "served-elsewhere": () => reconcileOnce(room, ctx),
+        "rolled-back": ({ before }) => this.#rollbackPush.begin(room, before, ctx.world.now),
         linked: ({ bolt }) => {
           room.pair.asking.delete(bolt);
           notices.retellMoves(room, bolt);
@@ -267,6 +272,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
     continueReconciliation(this.#room, ctx);
     this.#room.served.findSilent(ctx.world.now);
     pushes.continuePushes(this.#room, ctx);
+    this.#rollbackPush.continue(this.#room, ctx);
     checkIns.storePresence(this.#room, ctx);
     onPairDue(this.#room, ctx);
   }
@@ -275,6 +281,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
     const { arrivalCheckAt, moves, reconciliation, served } = this.#room;
     return this.#nextDeadline
       .consider(pushes.isPushDue(this.#room) ? (0 as Micros) : null, "push")
+      .consider(this.#rollbackPush.dueAt(), "push a rollback")
       .consider(served.dueAt(), "look for silent envoys")
       .consider(served.batchAt(), "write when envoys were heard")
       .consider(arrivalCheckAt, "ask who has arrived")
@@ -300,6 +307,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
       runPace: new Map(room.runPace),
       unconfirmed: new Map(room.unconfirmed),
       pushes: clonePlain(room.pushes),
+      rollbackPush: this.#rollbackPush.image(),
       moves: clonePlain(room.moves),
       reconciliation: clonePlain(room.reconciliation),
       fallback: { ...room.fallback },

@@ -40,5 +40,17 @@ export function signedReply(
   const isRead = level >= signedLevel && (release.isOn || told !== undefined);
   const signed = isRead ? { signing: release.offer(isGiven ? hostname : null, told) } : {};
   if (isSame || !isGiven) return { type: "same", ...served, ...signed };
-  return { type: "policy", ...served, ...signed, version: policy.version, catalog: policy.catalogFor(hostname) };
+  return policyReply(policy, hostname, { ...served, ...signed }, ctx);
+}
+
+/** The reply with another catalog, signed or not. */
+export function policyReply(
+  policy: LivePolicy,
+  hostname: Hostname,
+  served: ServedReply,
+  ctx: EnvoysContext,
+): AgentReply {
+  const reply = { type: "policy", ...served, version: policy.version, catalog: policy.catalogFor(hostname) } as const;
+  const withdrawn = ctx.world.withdrawnVersions();
+  return withdrawn.length === 0 ? reply : { ...reply, withdrawn };
 }

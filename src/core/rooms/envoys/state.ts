@@ -26,6 +26,7 @@ import type { MovingState } from "./known-moves.ts";
 import type { LedgerEntry, Ledger, PendingRecords } from "./ledger.ts";
 import type { OwnFleet, OwnFleetState } from "./own-fleet.ts";
 import type { ServedEnvoys, ServedEnvoysState } from "./presence.ts";
+import type { PolicyImage } from "../../policy/live.ts";
 import type { Placement } from "../../fleet-model/placement.ts";
 import type { KnownDuplicate } from "../../protocol/duplicates.ts";
 import type { FleetKey } from "../../fleet-model/fleet-row.ts";
@@ -188,6 +189,8 @@ export interface EnvoysState {
   /** The span for coming back that agents were told last. */
   readonly spreadMs?: number;
   readonly pushes: PushState;
+  /** Null at a start. */
+  readonly rollbackPush: RollbackPushState | null;
   /** Envoys whose run is being stored, one at a time for each. */
   readonly reporting: ReadonlySet<EnvoyId>;
   readonly runPace: RateLimits;
@@ -351,6 +354,13 @@ export interface PushJob {
   readonly counts: { -readonly [Result in PushResult]: number };
   readonly envoys: PushedEnvoy[];
   readonly unknown: readonly string[];
+}
+
+/** See rollback-push.ts. */
+export interface RollbackPushState {
+  readonly replaced: readonly PolicyImage[];
+  readonly left: readonly EnvoyId[];
+  readonly nextAt: Micros;
 }
 
 /** All pushes: jobs by number. */

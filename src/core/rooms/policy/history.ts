@@ -3,6 +3,7 @@
  * row order is live (PO-7, PO-8).
  */
 import type { BoltId, RowId } from "../../kernel/id.ts";
+import type { Rollback } from "../../roster/row.ts";
 import { accepts } from "../accepted-bolts.ts";
 import type { World } from "../context.ts";
 
@@ -17,6 +18,7 @@ export interface PolicyVersion {
   readonly tree: string;
   readonly comment: string;
   readonly wallMs: number;
+  readonly rollback?: Rollback;
 }
 
 /** The history, oldest first: that of the standalone server until the first POLICY row counts. */

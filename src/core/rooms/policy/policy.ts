@@ -33,6 +33,7 @@ import type { PolicyVersion } from "./history.ts";
 import { acceptedOf, historyOf, newestServable, treesToHold } from "./history.ts";
 import {
   refuse,
+  onChecking,
   onImported,
   onRollbackLoaded,
   onPublishFailed,
@@ -54,7 +55,8 @@ import { historyAnswer } from "./versions.ts";
 import { followAuthors, initialAuthors, mayServe, resetAuthors, tellAuthors, withOwnLists } from "./authors.ts";
 import { exportVersion, notePull, onExportLoaded } from "./export.ts";
 import { onStandbyDue, onStandbyReply, standbyDeadline } from "./standby-files.ts";
-import { savedBase } from "./stacks-base.ts";
+import { noteForgotten, savedBase, saveRestoredBase } from "./stacks-base.ts";
+import { serveLive, versionsBeforeFounding, withdrawnNumbers } from "./rollbacks.ts";
 
 type Outcomes = OutcomeHandlers<PolicyContinuations>;
 
@@ -70,6 +72,7 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
       publishing: new Map(clonePlain(state.publishing)),
       censuses: new Map(clonePlain(state.censuses)),
       readers: new Map(clonePlain(state.readers)),
+      withdrawnChecks: new Map(clonePlain(state.withdrawnChecks)),
       dryRuns: clonePlain(state.dryRuns),
       storing: new Set(state.storing),
       unavailable: new Set(state.unavailable),
@@ -90,6 +93,7 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
       publishing: new Map(),
       censuses: new Map(),
       readers: new Map(),
+      withdrawnChecks: new Map(),
       dryRuns: { orders: new Map(), jobs: new Map(), loads: 0 },
       fetch: null,
       fetches: 0,
@@ -110,7 +114,10 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
     return {
       ...this.#diskHandlers(ctx),
       ...this.#replyHandlers(ctx),
-      start: update,
+      start: () => {
+        saveRestoredBase(room, ctx);
+        update();
+      },
       due: () => this.#onDue(ctx),
       admin: {
         "config-publish": ({ type: _type, policy, ...options }, call) => {
@@ -134,6 +141,7 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
       facts: {
         merged: ({ rows }) => {
           if (rows.length === 0) return;
+          noteForgotten(room, rows, ctx);
           room.retryAt = null;
           room.failures = 0;
           update();
@@ -164,6 +172,7 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
           ctx.respond(call, { type: "policy-page", bytes, length });
         },
         rollback: (request, page) => onRollbackLoaded(room, page, request, ctx),
+        withdrawn: ({ call }, page) => onChecking(room, call, page, ctx),
         export: (asked, page) => onExportLoaded(policyPage(page).bytes, asked, ctx),
         compare: (comparison, page) => onComparedLoaded(room, policyPage(page), comparison, ctx),
         "dry-run-version": (asked, page) => onVersionLoaded(room, policyPage(page).bytes, asked, ctx),
@@ -204,6 +213,7 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
     return {
       replied: {
         "standby-file": ({ call }, outcome) => onStandbyReply(room.files, call, outcome, ctx),
+        withdrawn: ({ call }, outcome) => onChecking(room, call, outcome.ok ? outcome.reply : null, ctx),
         "file-part": (_, outcome) => {
           onFilePart(room.files, outcome, ctx);
           if (room.files.fetch === null) this.#update(ctx);
@@ -296,6 +306,10 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
     return historyAnswer(this.#room, world).versions;
   }
 
+  withdrawn(world: World): readonly number[] {
+    return withdrawnNumbers(this.#room, world);
+  }
+
   image(): PolicyState {
     const { cache: _cache, ...state } = this.#room;
     return clonePlain(state);
@@ -352,7 +366,7 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
     if (!mayServe(room.authors, version.tree)) return this.#update(ctx);
     noteReplaced(version, ctx);
     ctx.note({ what: "policy-live", detail: `version ${version.version}` });
-    ctx.offer({ type: "policy", live: new LivePolicy(policy, version.version, version.tree, version.row, bytes) });
+    serveLive(room, new LivePolicy(policy, version.version, version.tree, version.row, bytes), ctx);
   }
 
   /** Deletes the bytes of policies that are too old for a rollback; none while the history is empty. */
@@ -361,6 +375,7 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
     if (accepted.length === 0 || ctx.world.storeFailed !== null) return;
     const kept = new Set([...treesToHold(accepted), best?.tree, ctx.world.policy?.digest, room.loading]);
     for (const { tree } of room.publishing.values()) kept.add(tree);
+    for (const { tree } of versionsBeforeFounding(room, ctx.world)) kept.add(tree);
     const dropped = [...room.held.keys()].filter((tree) => !kept.has(tree));
     if (dropped.length === 0) return;
     for (const tree of dropped) {

@@ -1,4 +1,4 @@
-/** What a dry run shows beyond names, and whether a publish still is what its operator saw (PO-25 to PO-27). */
+/** What a dry run shows beyond names, and whether a publish still is what its operator saw (PO-25 to PO-27, PO-30). */
 import type { Refusal } from "../../kernel/refusal.ts";
 import { changedTexts } from "../../policy/changed-texts.ts";
 import { changesMax } from "../../policy/difference.ts";
@@ -7,9 +7,11 @@ import type { Policy } from "../../policy/policy.ts";
 import type { Elsewhere, Preview } from "../../protocol/policy.ts";
 import { planChanged, stacksBehind } from "../../protocol/policy.ts";
 import type { World } from "../context.ts";
+import { publishingBusy } from "./refusals.ts";
 import { publishedElsewhere } from "./stacks-base.ts";
 import type { PolicyRoom, PublishRequest } from "./state.ts";
 import { countingVersions } from "./versions.ts";
+import { returningOf } from "./withdrawn-check.ts";
 
 const bounds = { changes: changesMax, characters: 1_048_576 };
 
@@ -30,8 +32,8 @@ export function previewOf(
   };
 }
 
-function undoneBy(room: PolicyRoom, { stacks }: PublishRequest, world: World): Elsewhere | null {
-  return stacks === "checked" ? publishedElsewhere(room.base, countingVersions(room, world), world) : null;
+function undoneBy(room: PolicyRoom, request: PublishRequest, world: World): Elsewhere | null {
+  return request.stacks === "checked" ? (returningOf(room, request, world) ?? publishedElsewhere(room, world)) : null;
 }
 
 export function whyNotAsMeant(room: PolicyRoom, tree: string, request: PublishRequest, world: World): Refusal | null {
@@ -41,6 +43,12 @@ export function whyNotAsMeant(room: PolicyRoom, tree: string, request: PublishRe
   const isChanging = room.publishing.size > 0 || room.loading !== null;
   if (request.after !== undefined && (request.after !== live || isChanging))
     return planChanged("another version has come since, so nothing was published");
+  // What it withdraws is known once it is in the history.
+  const isRollingBack = [...room.publishing.values()].some(({ rollback }) => rollback !== undefined);
+  return isRollingBack && request.stacks === "checked" ? publishingBusy : null;
+}
+
+export function whyBehind(room: PolicyRoom, tree: string, request: PublishRequest, world: World): Refusal | null {
   const isHarmless = request.dryRun || countingVersions(room, world).at(-1)?.tree === tree;
   const elsewhere = isHarmless ? null : undoneBy(room, request, world);
   return elsewhere === null ? null : stacksBehind(elsewhere);

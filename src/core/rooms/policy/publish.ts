@@ -2,7 +2,8 @@
  * Publishing of a policy, and rollback to an old one. Bytes and row are written in one transaction before the answer
  * with the new version (PO-10). A standalone server writes no row.
  *
- *   validated --uses something new--> all bolts are asked who reads it (left-behind.ts) --> as below
+ *   validated --comes from a folder--> it is compared with withdrawn versions (withdrawn-check.ts) --> as below
+ *             --uses something new--> all bolts are asked who reads it (left-behind.ts) --> as below
  *             --may take something out--> they are asked for their machines (census.ts) --> as below
  *             --names files--> they are copied from stacks/ to the file store (FI-3) --> as below
  *             --dry run--> answered with the changes, and what a machine finds (dry-run-jobs.ts)
@@ -49,7 +50,10 @@ import { advance, initialAuthors, learnSigning, mayServe, whyNotSigned, withOwnL
 import { baseOf, saveBase } from "./stacks-base.ts";
 import { answerPublished } from "./standby-files.ts";
 import { findVersion } from "./versions.ts";
-import { previewOf, whyNotAsMeant } from "./preview.ts";
+import { previewOf, whyBehind, whyNotAsMeant } from "./preview.ts";
+import type { PeerReply } from "../../protocol/peer.ts";
+import { checkWithdrawn, onCheckStep } from "./withdrawn-check.ts";
+import type { Rollback } from "../../roster/row.ts";
 import { authorNeeded } from "../../protocol/policy.ts";
 
 /**
@@ -75,6 +79,9 @@ export function publish(
     whyNotSigned(room.authors, validated.value, request, acceptedOf(world, history)) ??
     whyNotAsMeant(room, tree, request, world);
   if (unwanted !== null) return refuse(call, unwanted, ctx);
+  if (!checkWithdrawn(room, call, tree, request, ctx)) return;
+  const outdated = whyBehind(room, tree, request, world);
+  if (outdated !== null) return refuse(call, outdated, ctx);
   const live = world.policy;
   const isCounted = live !== null && (request.census !== undefined || mayLeave(live.policy, validated.value));
   const census = isCounted ? (request.census ?? startCensus(room, call, request, ctx)) : undefined;
@@ -109,11 +116,11 @@ interface Checked extends Pick<PendingPublish, "tree" | "unseen" | "behind"> {
 }
 
 function finish(room: PolicyRoom, call: CallId, request: PublishRequest, checked: Checked, ctx: PolicyContext): void {
-  const { bytes, comment, dryRun } = request;
+  const { bytes, comment, dryRun, rollback } = request;
   const { tree, policy, census, isLive, unseen, behind } = checked;
   const { world } = ctx;
   const [live, history] = [world.policy, historyOf(world, room.standaloneHistory)];
-  const base = request.stacks === undefined || dryRun ? null : baseOf(policy, world);
+  const base = request.stacks === undefined || dryRun ? null : baseOf(room, policy, world, request.stacks === "forced");
   const displaced = displacedBy(room, acceptedOf(world, history), filesOf(policy));
   const difference = {
     ...policyDifference(live?.policy ?? null, policy),
@@ -131,6 +138,7 @@ function finish(room: PolicyRoom, call: CallId, request: PublishRequest, checked
       unseen,
       ...(behind === null ? {} : { behind }),
       ...displacedField(displaced),
+      ...rollbackField(rollback),
       ...(dryRun ? { preview: previewOf(room, policy, request, isLive, world) } : {}),
       isNew: !isLive,
       dryRun,
@@ -138,11 +146,22 @@ function finish(room: PolicyRoom, call: CallId, request: PublishRequest, checked
     if (request.on === undefined) return answerPublished(room.files, call, answer, ctx);
     return orderDryRun(room.dryRuns, call, { on: request.on, policy, answer, signing: request.onSigning }, ctx);
   }
-  room.publishing.set(call, { tree, length: bytes.length, difference, unseen, behind, displaced, base });
+  room.publishing.set(call, { tree, length: bytes.length, difference, unseen, behind, displaced, base, rollback });
   learnSigning(room, tree, bytes);
   if (isStandaloneServer(world)) return publishStandalone(room, call, tree, request, ctx);
   const above = nextVersion(history) - 1;
-  ctx.offer({ type: "publish", call, tree, bytes, comment, above });
+  ctx.offer({ type: "publish", call, tree, bytes, comment, above, rollback });
+}
+
+/** Takes what the comparison with withdrawn versions waited for, and goes on with the publish once that is over. */
+export function onChecking(
+  room: PolicyRoom,
+  call: CallId,
+  page: LoadPage | PeerReply | null,
+  ctx: PolicyContext,
+): void {
+  const request = onCheckStep(room, call, page, ctx);
+  if (request !== null) publish(room, call, request, ctx);
 }
 
 /** Goes on with a publish whose files are on disk, or refuses it. */
@@ -164,13 +183,18 @@ function displacedField(displaced: readonly number[]): { readonly displaced?: re
   return displaced.length === 0 ? {} : { displaced };
 }
 
+function rollbackField(rollback: Rollback | undefined): { readonly rollback?: Rollback } {
+  return rollback === undefined ? {} : { rollback: { to: rollback.to, push: rollback.push } };
+}
+
 function validate(room: PolicyRoom, tree: string, bytes: Uint8Array, world: World): Outcome<Policy> {
   if (world.phase !== "member" && world.phase !== "standalone") return refused(refusals.notAMember(world.phase));
   const noWrites = whyNoWrites(world);
   if (noWrites !== null) return refused(noWrites);
   // A standalone server has its history in one setting, so it publishes one policy at a time.
   const limit = isStandaloneServer(world) ? 1 : publishingLimits.publishing;
-  const underWay = room.censuses.size + room.readers.size + room.files.importing.size + room.publishing.size;
+  const steps = [room.withdrawnChecks, room.censuses, room.readers, room.files.importing, room.publishing];
+  const underWay = steps.reduce((sum, { size }) => sum + size, 0);
   if (underWay >= limit) return refused(refusals.publishingBusy);
   const policy = room.cache.read(tree, bytes);
   return policy instanceof Malformed ? refused(refusals.policyInvalid(policy.message)) : done(policy);
@@ -185,11 +209,12 @@ function publishStandalone(
   room: PolicyRoom,
   call: CallId,
   tree: string,
-  { bytes, comment }: PublishRequest,
+  { bytes, comment, rollback }: PublishRequest,
   ctx: PolicyContext,
 ): void {
   const number = nextVersion(room.standaloneHistory);
-  const version: PolicyVersion = { row: null, author: null, version: number, tree, comment, wallMs: ctx.world.wallMs };
+  const { wallMs } = ctx.world;
+  const version = { row: null, author: null, version: number, tree, comment, wallMs, ...rollbackField(rollback) };
   const history = [...room.standaloneHistory, version].slice(-keptPolicies);
   const writes = [{ type: "policy", digest: tree, bytes }, historyWrite(history)] as const;
   ctx.store(writes, [], { type: "standalone", forCall: call, call, version });
@@ -206,6 +231,7 @@ export type SavedVersion = {
   readonly tree: string;
   readonly comment: string;
   readonly wallMs: number;
+  readonly rollback?: { readonly to: number; readonly push: boolean };
 };
 
 /** The write of that setting. */
@@ -227,8 +253,8 @@ export function onPublished(
   room.held.set(tree, length);
   if (pending.base !== null) saveBase(room, pending.base, ctx);
   const told = { ...version, tree, ...difference, unseen, ...(behind === null ? {} : { behind }) };
-  const answer = { ...told, ...displacedField(pending.displaced), isNew: true, dryRun: false };
-  answerPublished(room.files, call, { type: "published", ...answer }, ctx);
+  const answer = { ...told, ...displacedField(pending.displaced), ...rollbackField(pending.rollback) };
+  answerPublished(room.files, call, { type: "published", ...answer, isNew: true, dryRun: false }, ctx);
 }
 
 /** Refuses after the policy of this call was not stored. */
@@ -257,8 +283,9 @@ export function rollBack(
   if (lacking !== undefined) return refuse(call, refusals.versionLacksFile(version.version, lacking.path), ctx);
   const comment = request.comment === "" ? `back to version ${version.version}` : request.comment;
   const query = { type: "policy", digest: version.tree, from: 0, limit: policyLimits.bytes } as const;
-  const { type: _type, version: _version, ...options } = request;
-  ctx.load(query, { type: "rollback", call, version, options: { ...options, comment } });
+  const { type: _type, version: _version, push = true, ...options } = request;
+  const rollback = { to: version.version, push };
+  ctx.load(query, { type: "rollback", call, version, options: { ...options, comment, rollback } });
 }
 
 export function onRollbackLoaded(

@@ -1,6 +1,6 @@
 /**
  * Which versions of other bolts this server knew at its last publish or pull. A later one is not in its stacks/, and a
- * publish from there would undo it (PO-27).
+ * publish from there would undo it (PO-27). Nor is any version that came after the backup that it was restored from.
  */
 import { encodePolicy, unsigned } from "../../policy/codec.ts";
 import { policyDigest } from "../../policy/live.ts";
@@ -8,9 +8,13 @@ import type { Policy } from "../../policy/policy.ts";
 import type { SavedState, Write } from "../../protocol/durable.ts";
 import type { Elsewhere } from "../../protocol/policy.ts";
 import { nameOf } from "../../roster/names.ts";
+import type { SignedRow } from "../../roster/row.ts";
 import type { World } from "../context.ts";
 import type { PolicyVersion } from "./history.ts";
+import { historyOf, nextVersion } from "./history.ts";
+import { recentVersions, servedVersions, withdrawalsIn } from "./rollbacks.ts";
 import type { PolicyContext, PolicyRoom, StacksBase } from "./state.ts";
+import { countingVersions } from "./versions.ts";
 
 const setting = "stacks-base";
 
@@ -22,14 +26,34 @@ export function savedBase({ policies, settings }: Pick<SavedState, "policies" | 
   return policies.length === 0 ? { rows: [], body: null } : null;
 }
 
-export function baseWrite({ rows, body }: StacksBase): Write {
-  return { type: "setting", name: setting, value: JSON.stringify({ rows, body }) };
+/**
+ * The state that a primary has taken back from its standby, with the base of the database that gave way to it: stacks/
+ * is in no copy, so it is as old as that one (PO-31). `served`: the version that it served.
+ */
+export function withFormerBase(saved: SavedState, former: SavedState, served: number): SavedState {
+  const base = savedBase(former) ?? savedBase(saved) ?? { rows: [], body: null };
+  const { name, value } = baseWrite({ ...base, restoredAt: Math.min(served, base.restoredAt ?? served) });
+  return { ...saved, settings: new Map([...saved.settings, [name, value]]) };
+}
+
+/** At a start: what `withFormerBase` has put in is not on disk yet. */
+export function saveRestoredBase({ base }: PolicyRoom, ctx: PolicyContext): void {
+  if (base?.restoredAt !== undefined && ctx.world.storeFailed === null) ctx.store([baseWrite(base)], [], null);
+}
+
+export function baseWrite({ rows, body, forcedAfter, restoredAt }: StacksBase): Extract<Write, { type: "setting" }> {
+  return { type: "setting", name: setting, value: JSON.stringify({ rows, body, forcedAfter, restoredAt }) };
 }
 
 /** The base of stacks/ that say what `policy` says, and were made with all known versions in sight. */
-export function baseOf(policy: Policy, { roster }: World): StacksBase {
-  const last = new Map(roster.view().policies.map(({ author, row }) => [author, row]));
-  return { rows: [...last.values()], body: signedBody(policy) };
+export function baseOf(room: PolicyRoom, policy: Policy, world: World, isForced = false): StacksBase {
+  const base = { rows: lastRows(world.roster), body: signedBody(policy) };
+  const forcedAfter = isForced ? nextVersion(historyOf(world, room.standaloneHistory)) - 1 : room.base?.forcedAfter;
+  return forcedAfter === undefined ? base : { ...base, forcedAfter };
+}
+
+function lastRows(roster: World["roster"]): readonly string[] {
+  return [...new Map(roster.view().policies.map(({ author, row }) => [author, row])).values()];
 }
 
 export function saveBase(room: PolicyRoom, base: StacksBase, ctx: PolicyContext): void {
@@ -42,20 +66,44 @@ function signedBody(policy: Policy): string | null {
   return policy.signing === undefined ? null : policyDigest(encodePolicy(unsigned(policy)));
 }
 
-/** The newest such version among those that count; null without one. */
-export function publishedElsewhere(
-  base: StacksBase | null,
-  counting: readonly PolicyVersion[],
-  world: World,
-): Elsewhere | null {
+/** Own versions that peers bring are newer than this disk, and so than its stacks/ (PO-31). */
+export function noteForgotten(room: PolicyRoom, rows: readonly SignedRow[], ctx: PolicyContext): void {
+  const { self, ownIncarnations, roster } = ctx.world;
+  const numbers = rows.flatMap(({ message: { origin, incarnation, body } }) =>
+    body.kind === "policy" && origin === self && !ownIncarnations.has(incarnation) ? [body.version - 1] : [],
+  );
+  if (numbers.length === 0) return;
+  const base = room.base ?? { rows: lastRows(roster), body: null };
+  const restoredAt = numbers.reduce((a, b) => Math.min(a, b), base.restoredAt ?? Infinity);
+  saveBase(room, { ...base, restoredAt }, ctx);
+}
+
+/** The newest version that counts and that stacks/ cannot know; null without one. */
+export function publishedElsewhere(room: PolicyRoom, world: World): Elsewhere | null {
+  const { base } = room;
   if (base === null) return null;
+  const judged = judgedByContent(room, world);
+  // With authors only the live release counts, and a rollback must not hide the one that it goes back to.
+  const counting = new Set(judged.length === 0 ? countingVersions(room, world) : servedVersions(room, world));
+  for (const one of judged) counting.delete(one);
   const known = new Set([world.self]);
   for (const one of world.roster.view().policies.toReversed()) {
     if (base.rows.includes(one.row)) known.add(one.author);
-    if (known.has(one.author) || !counting.includes(one)) continue;
+    const isAfterBackup = one.version > (base.restoredAt ?? Infinity);
+    if ((known.has(one.author) && !isAfterBackup) || !counting.has(one)) continue;
     // Other authors may only have signed what came from here.
     if (base.body !== null && world.policy !== null && base.body === signedBody(world.policy.policy)) return null;
-    return { version: one.version, bolt: nameOf(world, one.author), comment: one.comment };
+    return { ...elsewhereOf(one, world), ...(isAfterBackup ? { isAfterBackup } : {}) };
   }
   return null;
+}
+
+/** Rollbacks and what they have withdrawn: a folder has to lack those changes, which withdrawn-check.ts sees to. */
+function judgedByContent(room: PolicyRoom, world: World): readonly PolicyVersion[] {
+  const versions = withdrawalsIn(recentVersions(room, world)).flatMap(({ version, rollback }) => [version, rollback]);
+  return versions.every(({ tree }) => room.held.has(tree)) ? versions : [];
+}
+
+export function elsewhereOf({ version, author, comment }: PolicyVersion, world: World): Elsewhere {
+  return { version, bolt: author === null ? "this server" : nameOf(world, author), comment };
 }

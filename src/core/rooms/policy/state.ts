@@ -5,6 +5,7 @@ import type { Hostname } from "../../pattern/hostname.ts";
 import type { PolicyDifference } from "../../policy/difference.ts";
 import type {
   DryRunTarget,
+  Elsewhere,
   LeavingReport,
   LeftBehind,
   OldAgentsPage,
@@ -14,6 +15,7 @@ import type {
 } from "../../protocol/policy.ts";
 import type { CallId, RoomContext } from "../context.ts";
 import type { PolicyVersion } from "./history.ts";
+import type { Rollback } from "../../roster/row.ts";
 import type { PolicyCache } from "./policy-cache.ts";
 import type { FileSource } from "../../policy/resource.ts";
 import type { Standing, VersionStanding } from "../../authors/standing.ts";
@@ -41,6 +43,7 @@ export interface PendingPublish {
   readonly displaced: readonly number[];
   /** Of a publish from a folder. */
   readonly base: StacksBase | null;
+  readonly rollback: Rollback | undefined;
 }
 
 /** A request to publish a policy. */
@@ -48,6 +51,27 @@ export interface PublishRequest extends PublishOptions {
   readonly bytes: Uint8Array;
   /** Once other bolts were asked for their machines. */
   readonly census?: Census;
+  /** Once it was compared with the withdrawn versions. */
+  readonly checked?: Pick<WithdrawnCheck, "at" | "found">;
+}
+
+/** A version, and the rollback that has withdrawn it. */
+export interface Withdrawal {
+  readonly version: PolicyVersion;
+  readonly rollback: PolicyVersion;
+}
+
+/** A publish that is being compared with the withdrawn versions. */
+export interface WithdrawnCheck {
+  readonly request: PublishRequest;
+  readonly tree: string;
+  /** Names the newest version and the served one; with others the result does not hold. */
+  readonly at: string;
+  /** Those still to be compared with, the last one next. */
+  left: Withdrawal[];
+  /** The bytes of the rollback of that one, once they are loaded. */
+  kept: Uint8Array | null;
+  found: Elsewhere | null;
 }
 
 /** The machines that other bolts have named. */
@@ -182,6 +206,10 @@ export interface StacksBase {
   readonly rows: readonly string[];
   /** Of a signed policy: its digest without the signatures. */
   readonly body: string | null;
+  /** The highest version before the last forced publish, which overruled the rollbacks up to it. */
+  readonly forcedAfter?: number | undefined;
+  /** The server came back from a backup, whose stacks/ knows no version above this one. */
+  readonly restoredAt?: number | undefined;
 }
 
 /** The room as plain state. */
@@ -197,6 +225,7 @@ export interface PolicyState {
   readonly publishing: ReadonlyMap<CallId, PendingPublish>;
   readonly censuses: ReadonlyMap<CallId, PublishRequest>;
   readonly readers: ReadonlyMap<CallId, PendingReaders>;
+  readonly withdrawnChecks: ReadonlyMap<CallId, WithdrawnCheck>;
   readonly dryRuns: DryRuns;
   readonly fetch: PolicyFetch | null;
   readonly fetches: number;
@@ -221,6 +250,7 @@ export interface PolicyContinuations {
     | { readonly type: "export"; readonly call: CallId; readonly version: PolicyVersion }
     | { readonly type: "serve"; readonly version: PolicyVersion }
     | { readonly type: "page"; readonly call: CallId }
+    | { readonly type: "withdrawn"; readonly call: CallId }
     | {
         readonly type: "rollback";
         readonly call: CallId;
@@ -236,6 +266,7 @@ export interface PolicyContinuations {
       };
   readonly call:
     | { readonly type: "standby-file"; readonly call: CallId }
+    | { readonly type: "withdrawn"; readonly call: CallId }
     | { readonly type: "dry-run-page"; readonly call: CallId }
     | { readonly type: "dry-run-push"; readonly job: number }
     | { readonly type: "fetch"; readonly number: number }
@@ -275,6 +306,7 @@ export interface PolicyRoom {
   readonly publishing: Map<CallId, PendingPublish>;
   readonly censuses: Map<CallId, PublishRequest>;
   readonly readers: Map<CallId, PendingReaders>;
+  readonly withdrawnChecks: Map<CallId, WithdrawnCheck>;
   readonly dryRuns: DryRuns;
   fetch: PolicyFetch | null;
   fetches: number;

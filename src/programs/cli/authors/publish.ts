@@ -61,7 +61,9 @@ export async function rollBack(session: Session, options: PublishOptions, named:
   const isOurs = old.standing?.missing === 0 && live.standing.lists.includes(old.standing.list);
   vouch(session, old, isOurs ? releaseSigners(old, live) : [], options, true);
   const message = options.message === "" ? `back to version ${old.version}` : options.message;
-  await release(session, { live, draft: nextDraft(session, old.policy, live), options: { ...options, message } });
+  const draft = nextDraft(session, old.policy, live);
+  const rollback = { to: old.version, push: options.push !== false };
+  await release(session, { live, draft, options: { ...options, message }, rollback });
 }
 
 /** Adds a signature to a proposal. */
@@ -91,9 +93,10 @@ export async function publishProposal(session: Session, options: PublishOptions,
   const ofList = isKept ? signersOf(list, "vigo-authors", live.list) : [];
   vouch(session, proposal, isOfList ? ofList : releaseSigners(proposal, live), options, !isOfList);
   const { versions } = answerOf(await session.ask("config-history", {}), "policy-history");
-  const message = options.message || (versions.find(({ tree }) => tree === proposal.tree)?.comment ?? "");
+  const proposed = versions.find(({ tree }) => tree === proposal.tree);
+  const message = options.message || (proposed?.comment ?? "");
   const draft = { ...policy, signing: isOfList ? signing : { ...signing, lists: live.lists } };
-  await release(session, { live, draft, options: { ...options, message } });
+  await release(session, { live, draft, options: { ...options, message }, rollback: proposed?.rollback });
 }
 
 /** Those of today's authors who have signed it. */

@@ -25,10 +25,11 @@ import { LivePolicy, policyDigest } from "../../../core/policy/live.ts";
 import type { Policy } from "../../../core/policy/policy.ts";
 import { planChanged } from "../../../core/protocol/policy.ts";
 import { sourceChanged } from "../../../core/rooms/policy/refusals.ts";
+import type { Rollback } from "../../../core/roster/row.ts";
 import { hexOfBytes } from "../../admin-api/stacks-verbs.ts";
 import { serverReader } from "../policy-diff.ts";
 import type { Published, PublishOptions } from "../publish-output.ts";
-import { confirmPublish, showDryRun, showPublished } from "../publish-output.ts";
+import { askWithNewer, confirmPublish, showDryRun, showPublished } from "../publish-output.ts";
 import type { Session } from "../session.ts";
 import { answerOf, badUsage } from "../session.ts";
 import type { Draft, Duty, Signer } from "./draft.ts";
@@ -48,6 +49,7 @@ export interface Order {
   readonly warned?: Pick<Published, "warnings">;
   /** It stays a proposal, also where one signature would do. */
   readonly isProposal?: boolean;
+  readonly rollback?: Rollback | undefined;
 }
 
 export function bodyDigest(policy: Policy): string {
@@ -55,13 +57,15 @@ export function bodyDigest(policy: Policy): string {
 }
 
 export async function release(session: Session, order: Order): Promise<void> {
-  const { live, draft, options, folder } = order;
+  const { live, draft, options, folder, rollback } = order;
   const duties = dutiesOf(draft.signing);
   const signers = options.dryRun ? [] : chooseSigners(session, order, duties);
   const stacks = folder === undefined ? undefined : options.force === true ? "forced" : "checked";
   const input = { message: options.message, leaveBehind: options.leaveBehind, after: live.tree, stacks } as const;
   const send = async (policy: Policy, more: object): Promise<Published> => {
-    const answer = await session.ask("config-release", { ...input, policy: hexOfBytes(encodePolicy(policy)), ...more });
+    const known = { ...input, policy: hexOfBytes(encodePolicy(policy)), ...more };
+    const newer = rollback === undefined ? undefined : { rollback };
+    const answer = await askWithNewer(newer, (rest) => session.ask("config-release", { ...known, ...rest }));
     return { ...answerOf(answer, "published"), ...policyDifference(live.policy, draft), ...order.warned };
   };
   // A dry run tells this digest, for the whole one changes with each signature.

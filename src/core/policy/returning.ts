@@ -1,0 +1,178 @@
+/**
+ * Which changes of a withdrawn version another policy would bring back (PO-30). Policies are compared part by part:
+ * resources, variables, lines, and the orders of lines and resources.
+ *
+ * A change is back when all of it is: every field and line of text that it added is there, and every one that it took
+ * out is not. So an edit beside it does not hide it, and an edit of it counts as its correction. A new crate with the
+ * lines that name it is one change, as is a resource with the changed variables that it uses.
+ */
+import { namesIn } from "./fill.ts";
+import type { Policy, Variables } from "./policy.ts";
+import type { Resource } from "./resource.ts";
+import { resourceId } from "./resource.ts";
+
+interface Part {
+  /** `crate NAME` or `line PATTERN`; empty for the order of the lines. */
+  readonly owner: string;
+  readonly kind: "resource" | "variable" | "crates" | "order";
+  readonly name: string;
+  /** The declarations of a resource, or lines of text. */
+  readonly items: (Resource | string)[];
+}
+
+/** By the words that people are told. */
+type Parts = ReadonlyMap<string, Part>;
+
+interface Change {
+  readonly name: string;
+  /** The keys of its parts. */
+  readonly keys: readonly string[];
+}
+
+/** The names of the changes from `kept` to `withdrawn` that `next` has and `live` has not. */
+export function returningChanges(kept: Policy, withdrawn: Policy, next: Policy, live: Policy | null): string[] {
+  const [before, after] = [partsOf(kept), partsOf(withdrawn)];
+  const changes = changesBetween(before, after);
+  const inNext = changes.filter(isIn(next, before, after));
+  if (live === null || inNext.length === 0) return inNext.map(({ name }) => name);
+  const isLive = isIn(live, before, after);
+  return inNext.filter((change) => !isLive(change)).map(({ name }) => name);
+}
+
+function partsOf({ lines, crates }: Policy): Parts {
+  const parts = new Map<string, Part>();
+  const add = (owner: string, kind: Part["kind"], name: string, items: Part["items"]): void => {
+    const key = owner === "" ? name : `${owner}: ${name}`;
+    const known = parts.get(key);
+    if (known === undefined) parts.set(key, { owner, kind, name, items });
+    else for (const item of items) known.items.push(item);
+  };
+  const addVariables = (owner: string, variables: Variables): void => {
+    for (const [name, value] of variables) add(owner, "variable", variableName(name), value.split("\n"));
+  };
+  const patterns = lines.map(({ match }) => match);
+  add("", "order", "the order of the lines", patterns);
+  for (const line of lines) {
+    add(`line ${line.match}`, "crates", "its crates", [...line.crates]);
+    addVariables(`line ${line.match}`, line.variables);
+  }
+  for (const { name, variables, resources } of crates) {
+    add(`crate ${name}`, "order", "the order of its resources", resources.map(resourceId));
+    addVariables(`crate ${name}`, variables);
+    for (const resource of resources) add(`crate ${name}`, "resource", resourceId(resource), [resource]);
+  }
+  return parts;
+}
+
+function variableName(name: string): string {
+  return `variable ${name}`;
+}
+
+function changesBetween(before: Parts, after: Parts): Change[] {
+  const changed = [...new Map([...before, ...after])].filter(([key]) => differs(before.get(key), after.get(key)));
+  const owners = ownersOf(before);
+  const [ofNewOwners, variables] = [new Map<string, string[]>(), new Map<string, string[]>()];
+  for (const [key, { owner, kind, name }] of changed) {
+    if (kind === "variable") append(variables, name, key);
+    if (!owners.has(owner)) append(ofNewOwners, owner, key);
+  }
+  const alone: [string, Part][] = [];
+  for (const [key, part] of changed) {
+    const newCrates = part.kind === "crates" ? crateOwners(after.get(key)).filter((one) => !owners.has(one)) : [];
+    const ownKeys = ofNewOwners.get(part.owner) ?? [key];
+    for (const crate of newCrates) for (const own of ownKeys) append(ofNewOwners, crate, own);
+    if (newCrates.length > 0) ofNewOwners.delete(part.owner);
+    else if (owners.has(part.owner) && !isNewDefault(part, before.get(key))) alone.push([key, part]);
+  }
+  const withVariables = ([key, { kind, items }]: [string, Part]): Change => {
+    const used = kind === "resource" ? namesIn(JSON.stringify(items)) : [];
+    return { name: key, keys: [key, ...used.flatMap((name) => variables.get(variableName(name)) ?? [])] };
+  };
+  return [...[...ofNewOwners].map(([name, keys]) => ({ name, keys })), ...alone.map(withVariables)];
+}
+
+/** It does nothing until a resource uses it, and is then a part of that change. */
+function isNewDefault({ kind, owner }: Part, before: Part | undefined): boolean {
+  return kind === "variable" && before === undefined && owner.startsWith("crate ");
+}
+
+function crateOwners(line: Part | undefined): string[] {
+  return factsOf(line).map((name) => `crate ${name}`);
+}
+
+function ownersOf(parts: Parts): ReadonlySet<string> {
+  return new Set([...parts.values()].map(({ owner }) => owner));
+}
+
+function append(lists: Map<string, string[]>, name: string, key: string): void {
+  const list = lists.get(name);
+  if (list === undefined) lists.set(name, [key]);
+  else list.push(key);
+}
+
+function differs(before: Part | undefined, after: Part | undefined): boolean {
+  if (JSON.stringify(before?.items) === JSON.stringify(after?.items)) return false;
+  const [was, is] = [factsOf(before), factsOf(after)];
+  if ((before ?? after)?.kind === "order") return !isSame(among(was, is), among(is, was));
+  return before === undefined || after === undefined || !isSame(was, is);
+}
+
+/** A test of whether a policy has a change. */
+function isIn(policy: Policy, before: Parts, after: Parts): (change: Change) => boolean {
+  const parts = partsOf(policy);
+  const [owners, formerOwners] = [ownersOf(parts), ownersOf(after)];
+  const ofNewCrates = [...parts.values()].filter(({ owner }) => owner.startsWith("crate ") && !formerOwners.has(owner));
+  const renamed = new Map(ofNewCrates.map((part) => [part.name, part]));
+  const has = (key: string): boolean => {
+    const [was, is] = [before.get(key), after.get(key)];
+    // A crate that got another name still has its resources.
+    const isRenamed = is !== undefined && is.owner.startsWith("crate ") && !owners.has(is.owner);
+    return hasChange(was, is, isRenamed ? renamed.get(is.name) : parts.get(key));
+  };
+  return ({ keys }) => keys.every(has);
+}
+
+function hasChange(before: Part | undefined, after: Part | undefined, part: Part | undefined): boolean {
+  if (after === undefined || part === undefined) return after === part;
+  const [was, is, found] = [factsOf(before), factsOf(after), factsOf(part)];
+  // What is new may be corrected by a field more, such as a guard.
+  if (before === undefined && after.kind !== "crates") return isSame(is, found);
+  const [added, removed] = [without(is, was), without(was, is)];
+  if (after.kind !== "order" && added.length + removed.length > 0)
+    return without(added, found).length === 0 && among(removed, found).length === 0;
+  if (after.kind !== "order" && was.length !== is.length) return isSame(among(found, is), is);
+  const common = among(among(is, was), found);
+  return isSame(among(found, common), common) && !isSame(among(was, common), common);
+}
+
+/** Each field that is set, and each line of its value. A source counts by its bytes, wherever it lies in stacks/. */
+function factsOf(part: Part | undefined): string[] {
+  return (part?.items ?? []).flatMap((item) => {
+    if (typeof item === "string") return [item];
+    const fields = { ...item, source: item.kind === "file" ? item.source?.digest : undefined };
+    return Object.entries(fields).flatMap(([field, value]) => {
+      const lines = linesOf(value);
+      return lines.length === 0 ? [] : [field, ...lines.map((line) => `${field} ${line}`)];
+    });
+  });
+}
+
+function linesOf(value: unknown): string[] {
+  if (value === undefined || value === null) return [];
+  if (Array.isArray(value)) return value.flatMap(linesOf);
+  return typeof value === "string" ? value.split("\n") : [JSON.stringify(value)];
+}
+
+function among(facts: readonly string[], others: readonly string[]): string[] {
+  const known = new Set(others);
+  return facts.filter((fact) => known.has(fact));
+}
+
+function without(facts: readonly string[], others: readonly string[]): string[] {
+  const known = new Set(others);
+  return facts.filter((fact) => !known.has(fact));
+}
+
+function isSame(a: readonly string[], b: readonly string[]): boolean {
+  return a.length === b.length && a.every((fact, at) => fact === b[at]);
+}

@@ -1,0 +1,73 @@
+/**
+ * What the rollbacks of a history mean: which versions they have withdrawn (PO-30), and whether machines are to be
+ * pushed (PO-32). A rollback withdraws the versions after the one that it goes back to, and undoes earlier rollbacks
+ * among them.
+ */
+import type { LivePolicy } from "../../policy/live.ts";
+import type { World } from "../context.ts";
+import { mayServe } from "./authors.ts";
+import type { PolicyVersion } from "./history.ts";
+import { acceptedOf, historyOf, keptPolicies } from "./history.ts";
+import type { PolicyContext, PolicyRoom, Withdrawal } from "./state.ts";
+
+/** The number of the version that a rollback went back to. Earlier releases said that in its comment alone. */
+export function targetOf({ rollback, comment }: PolicyVersion): number | undefined {
+  const [, said] = /^back to version (\d{1,15})$/u.exec(comment) ?? [];
+  return rollback?.to ?? (said === undefined ? undefined : Number(said));
+}
+
+/** What is withdrawn after the last of these versions, the oldest first. */
+export function withdrawalsIn(versions: readonly PolicyVersion[]): readonly Withdrawal[] {
+  const after: (readonly Withdrawal[])[] = [];
+  for (const [at, rollback] of versions.entries()) {
+    const to = targetOf(rollback) ?? Infinity;
+    const earlier = versions.slice(0, at);
+    // Both sides of a split may have used the number.
+    const same = earlier.findLastIndex(({ version, tree }) => version === to && tree === rollback.tree);
+    const target = same >= 0 ? same : earlier.findLastIndex(({ version }) => version <= to);
+    after.push([...(after[target] ?? []), ...earlier.slice(target + 1).map((version) => ({ version, rollback }))]);
+  }
+  return (after.at(-1) ?? []).filter(({ version, rollback }) => version.tree !== rollback.tree);
+}
+
+/** The versions from before the founding of its spanner, while a bolt serves the last of them. */
+export function versionsBeforeFounding({ standaloneHistory }: PolicyRoom, world: World): readonly PolicyVersion[] {
+  const [first] = world.roster.view().policies;
+  return first?.author === world.self && first.tree === standaloneHistory.at(-1)?.tree ? standaloneHistory : [];
+}
+
+/** The live version and those that could be served before it. Unlike those that count, they include older releases. */
+export function servedVersions(
+  room: PolicyRoom,
+  world: World,
+  history: readonly PolicyVersion[] = historyOf(world, room.standaloneHistory),
+): readonly PolicyVersion[] {
+  const whole = acceptedOf(world, history).filter(
+    ({ tree }) => !room.unservable.has(tree) && (room.authors.versions.get(tree)?.missing ?? 0) === 0,
+  );
+  return whole.slice(0, whole.findLastIndex(({ tree }) => !room.held.has(tree) || mayServe(room.authors, tree)) + 1);
+}
+
+/** The newest of them, as far back as their bytes are kept. */
+export function recentVersions(room: PolicyRoom, world: World): readonly PolicyVersion[] {
+  const [served, earlier] = [servedVersions(room, world), versionsBeforeFounding(room, world)];
+  return (earlier.length > 1 ? [...earlier, ...served.slice(1)] : served).slice(-keptPolicies);
+}
+
+/** Asked for each reply with a catalog, so it does not go through a long history. */
+export function withdrawnNumbers(room: PolicyRoom, world: World): readonly number[] {
+  const newest = historyOf(world, room.standaloneHistory).slice(-keptPolicies);
+  if (newest.every((one) => targetOf(one) === undefined)) return [];
+  return withdrawalsIn(servedVersions(room, world, newest)).map(({ version }) => version.version);
+}
+
+/** Serves a policy. A bolt that was away may come to it without ever serving the rollback before it. */
+export function serveLive(room: PolicyRoom, live: LivePolicy, ctx: PolicyContext): void {
+  const before = ctx.world.policy;
+  ctx.offer({ type: "policy", live });
+  if (before === null || before.digest === live.digest) return;
+  const isPassed = ({ row, version }: PolicyVersion): boolean =>
+    version <= live.version && (version > before.version || (row !== null && row === live.row));
+  if (servedVersions(room, ctx.world).some((one) => one.rollback?.push === true && isPassed(one)))
+    ctx.offer({ type: "rolled-back", before });
+}

@@ -1,0 +1,187 @@
+/**
+ * Finds out whether a publish from a folder would bring back what a rollback has withdrawn, and who gave that order
+ * (PO-30). One version is decoded in a step, so check-ins go on in between.
+ *
+ *   asked --a version may be a rollback of an earlier release--> the own journal tells --> as below
+ *         --for each withdrawn version--> it and the rollback are loaded --nothing returns--> the publish goes on
+ *                                           '--a change returns--> the journal of its bolt names the person --> ditto
+ */
+import { required } from "../../kernel/assert.ts";
+import { Malformed } from "../../kernel/bytes.ts";
+import { ofMs } from "../../kernel/time.ts";
+import { decodePolicy } from "../../policy/codec.ts";
+import type { Policy } from "../../policy/policy.ts";
+import { policyLimits } from "../../policy/policy.ts";
+import { returningChanges } from "../../policy/returning.ts";
+import type { LoadPage } from "../../protocol/durable.ts";
+import { entryOf, fieldText } from "../../protocol/journal-chain.ts";
+import type { JournalEntry, JournalQuery } from "../../protocol/journal.ts";
+import type { PeerReply } from "../../protocol/peer.ts";
+import type { Elsewhere } from "../../protocol/policy.ts";
+import type { CallId, World } from "../context.ts";
+import type { PolicyVersion } from "./history.ts";
+import { keptPolicies } from "./history.ts";
+import { recentVersions, targetOf, withdrawalsIn } from "./rollbacks.ts";
+import { elsewhereOf } from "./stacks-base.ts";
+import type { PolicyContext, PolicyRoom, PublishRequest, Withdrawal, WithdrawnCheck } from "./state.ts";
+
+const nameTimeout = ofMs(2_000);
+/** Changes that a refusal names. */
+const namedMax = 20;
+
+/** False when the publish has to wait; `onCheckStep` gives its request back. */
+export function checkWithdrawn(
+  room: PolicyRoom,
+  call: CallId,
+  tree: string,
+  request: PublishRequest,
+  ctx: PolicyContext,
+): boolean {
+  if (request.stacks !== "checked") return true;
+  const versions = recentVersions(room, ctx.world);
+  if (versions.at(-1)?.tree === tree || request.checked?.at === momentOf(room, ctx.world)) return true;
+  const [suspect] = versions.filter((one) => earlierTwin(one, versions, ctx.world) !== undefined);
+  const left = openWithdrawals(room, versions);
+  if (suspect === undefined && left.length === 0) return true;
+  const check = { request, tree, at: momentOf(room, ctx.world), left, kept: null, found: null };
+  room.withdrawnChecks.set(call, check);
+  if (suspect === undefined) loadNext(call, check, ctx);
+  else ctx.load(entriesSince(suspect, fieldText("verb", "config-rollback")), { type: "withdrawn", call });
+  return false;
+}
+
+/** What the check found, unless another version has come since. */
+export function returningOf(room: PolicyRoom, { checked }: PublishRequest, world: World): Elsewhere | null {
+  return checked?.at === momentOf(room, world) ? checked.found : null;
+}
+
+function momentOf(room: PolicyRoom, world: World): string {
+  const newest = recentVersions(room, world).at(-1);
+  return `${newest?.version} ${newest?.row} ${world.policy?.digest}`;
+}
+
+/** What was overruled by force is withdrawn no longer. */
+function openWithdrawals({ base }: PolicyRoom, versions: readonly PolicyVersion[]): Withdrawal[] {
+  return withdrawalsIn(versions).filter(({ rollback }) => rollback.version > (base?.forcedAfter ?? 0));
+}
+
+/** The version that an own one repeats: by a publish, or by a rollback with a message at an earlier release. */
+function earlierTwin(one: PolicyVersion, versions: readonly PolicyVersion[], world: World): PolicyVersion | undefined {
+  if (targetOf(one) !== undefined || !isOwn(one, world)) return undefined;
+  return versions.findLast(({ version, tree }) => version < one.version && tree === one.tree);
+}
+
+function isOwn({ author }: PolicyVersion, { self }: World): boolean {
+  return author === null || author === self;
+}
+
+function entriesSince({ wallMs }: PolicyVersion, piece: string): JournalQuery {
+  const containing = [piece, fieldText("result", "done")];
+  const span = { after: null, sinceMs: Math.floor(wallMs), beforeMs: null };
+  return { type: "journal", isForward: true, ...span, containing, limit: keptPolicies };
+}
+
+/** A version and the entry of its order are made in one step. */
+function entryFor(version: PolicyVersion, page: LoadPage | PeerReply | null): JournalEntry | undefined {
+  const entries = page?.type === "journal" ? page.records.flatMap((record) => entryOf(record) ?? []) : [];
+  return entries.find(({ wallMs, detail }) => wallMs === Math.floor(version.wallMs) && detail.endsWith(version.tree));
+}
+
+/** Takes what was loaded or replied. Returns the request of a publish that can go on. */
+export function onCheckStep(
+  room: PolicyRoom,
+  call: CallId,
+  page: LoadPage | PeerReply | null,
+  ctx: PolicyContext,
+): PublishRequest | null {
+  const check = required(room.withdrawnChecks.get(call), "a withdrawn version was loaded for no publish");
+  const isOver = check.found === null ? compareNext(room, call, check, page, ctx) : takeName(check, page);
+  if (!isOver) return null;
+  room.withdrawnChecks.delete(call);
+  return { ...check.request, checked: { at: check.at, found: check.found } };
+}
+
+function takeName(check: WithdrawnCheck, page: LoadPage | PeerReply | null): true {
+  const { rollback } = required(check.left.at(-1), "a person was asked for without a rollback");
+  const by = entryFor(rollback, page)?.actor?.name;
+  if (by !== undefined && check.found?.withdrew !== undefined)
+    check.found = { ...check.found, withdrew: { ...check.found.withdrew, by } };
+  return true;
+}
+
+/** True when there is nothing more to wait for. */
+function compareNext(
+  room: PolicyRoom,
+  call: CallId,
+  check: WithdrawnCheck,
+  page: LoadPage | PeerReply | null,
+  ctx: PolicyContext,
+): boolean {
+  if (page?.type !== "policy") {
+    check.left = openWithdrawals(room, withJournaled(recentVersions(room, ctx.world), page, ctx.world));
+    return loadNext(call, check, ctx);
+  }
+  const withdrawal = required(check.left.at(-1), "a policy was loaded without a withdrawal");
+  if (check.kept === null && page.bytes !== null) {
+    check.kept = page.bytes;
+    return loadNext(call, check, ctx);
+  }
+  const changes = changesOf(room, check, page.bytes, ctx.world);
+  check.kept = null;
+  if (changes.length > 0) return askName(call, check, withdrawal, changes, ctx);
+  check.left.pop();
+  return loadNext(call, check, ctx);
+}
+
+/** With the rollbacks that only the journal knows as such. */
+function withJournaled(
+  versions: readonly PolicyVersion[],
+  page: LoadPage | PeerReply | null,
+  world: World,
+): PolicyVersion[] {
+  return versions.map((one) => {
+    const twin = earlierTwin(one, versions, world);
+    if (twin === undefined || entryFor(one, page) === undefined) return one;
+    return { ...one, rollback: { to: twin.version, push: false } };
+  });
+}
+
+function loadNext(call: CallId, { left, kept }: WithdrawnCheck, ctx: PolicyContext): boolean {
+  const next = left.at(-1);
+  if (next === undefined) return true;
+  const { tree: digest } = kept === null ? next.rollback : next.version;
+  ctx.load({ type: "policy", digest, from: 0, limit: policyLimits.bytes }, { type: "withdrawn", call });
+  return false;
+}
+
+function changesOf(room: PolicyRoom, check: WithdrawnCheck, bytes: Uint8Array | null, world: World): string[] {
+  const [kept, withdrawn] = [policyIn(check.kept), policyIn(bytes)];
+  const next = room.cache.read(check.tree, check.request.bytes);
+  if (kept === null || withdrawn === null || next instanceof Malformed) return [];
+  // Until this bolt serves the rollback, what it serves is the withdrawn version itself.
+  const live = recentVersions(room, world).at(-1)?.tree === world.policy?.digest ? world.policy : null;
+  return returningChanges(kept, withdrawn, next, live?.policy ?? null);
+}
+
+function policyIn(bytes: Uint8Array | null): Policy | null {
+  const policy = bytes === null ? null : decodePolicy(bytes);
+  return policy instanceof Malformed ? null : policy;
+}
+
+function askName(
+  call: CallId,
+  check: WithdrawnCheck,
+  { version, rollback }: Withdrawal,
+  changes: readonly string[],
+  ctx: PolicyContext,
+): boolean {
+  const { world } = ctx;
+  const named = { changes: changes.slice(0, namedMax), more: Math.max(0, changes.length - namedMax) };
+  check.found = { ...elsewhereOf(rollback, world), withdrew: { version: version.version, by: null, ...named } };
+  const query = { ...entriesSince(rollback, rollback.tree), beforeMs: Math.floor(rollback.wallMs) + 1 };
+  const { author } = rollback;
+  if (author === null || author === world.self) ctx.load(query, { type: "withdrawn", call });
+  else if (world.links.has(author)) ctx.call({ bolt: author }, query, nameTimeout, { type: "withdrawn", call });
+  else return true;
+  return false;
+}

@@ -1,0 +1,28 @@
+/** What a primary keeps of its own database when that gives way to the copy from its standby (PO-31). */
+import { existsSync } from "node:fs";
+import { openSqliteStore, StoreRefused } from "../../adapters/sqlite/store.ts";
+import type { SqliteStore } from "../../adapters/sqlite/store.ts";
+import type { SavedState } from "../../core/protocol/durable.ts";
+import { savedHistory } from "../../core/rooms/policy/publish.ts";
+import { withFormerBase } from "../../core/rooms/policy/stacks-base.ts";
+import type { Verifier } from "../../core/wire/signatures.ts";
+
+/** Null unless a copy is about to replace a database that can be read. */
+export async function readFormerState(databaseFile: string, verifier: Verifier): Promise<SavedState | null> {
+  if (!existsSync(`${databaseFile}.restored`) || !existsSync(databaseFile)) return null;
+  try {
+    const former = await openSqliteStore(databaseFile, { verifier });
+    await former.close();
+    return former.saved;
+  } catch (caught) {
+    if (caught instanceof StoreRefused) return null;
+    throw caught;
+  }
+}
+
+/** A database without a policy was lost and not put back from a backup, so it says nothing about stacks/. */
+export function withFormerState(database: SqliteStore, former: SavedState | null): SqliteStore {
+  const served = former === null ? undefined : savedHistory(former.settings).at(-1);
+  if (former === null || served === undefined) return database;
+  return { ...database, saved: withFormerBase(database.saved, former, served.version) };
+}

@@ -1,0 +1,163 @@
+/** Which policies bring a withdrawn change back, and which count as corrected. */
+import { expect, test } from "vitest";
+import type { Crate, Policy, PolicyLine, Variables } from "../../../../src/core/policy/policy.ts";
+import type { Resource } from "../../../../src/core/policy/resource.ts";
+import { returningChanges } from "../../../../src/core/policy/returning.ts";
+
+type File = Extract<Resource, { kind: "file" }>;
+
+function file(path: string, content: string, more: Partial<File> = {}): File {
+  const usual = { mode: null, owner: null, group: null, dependsOn: [], notify: [] };
+  return { kind: "file", path, ensure: "present", content, ...usual, ...more };
+}
+
+function crate(name: string, resources: readonly Resource[], variables: Variables = []): Crate {
+  return { name, variables, resources };
+}
+
+function line(match: string, crates: string, variables: Variables = []): PolicyLine {
+  return { match, crates: crates.split(" "), variables };
+}
+
+function policy(crates: readonly Crate[], lines = [line("*", crates.map(({ name }) => name).join(" "))]): Policy {
+  return { lines, crates, sources: [] };
+}
+
+const web = (...resources: readonly Resource[]): Policy => policy([crate("web", resources)]);
+const [a, b, motd] = [file("/a", "a"), file("/b", "b"), file("/motd", "hello")];
+const sourced = (digit: string, path = "files/a"): File =>
+  file("/a", "", { source: { path, digest: digit.repeat(64), size: 1 } });
+const usingPort = file("/a", "{{port}}");
+const withPort = (port: string, ...more: Variables): Policy =>
+  policy([crate("web", [usingPort], [["port", port], ...more])]);
+const two = [crate("web", [a]), crate("db", [b])];
+const withLines = (...lines: PolicyLine[]): Policy => policy(two, lines);
+
+interface Story {
+  readonly good: Policy;
+  readonly bad: Policy;
+  readonly named: string;
+  /** They still have the bad change, beside other edits. */
+  readonly stale: readonly Policy[];
+  readonly corrected: readonly Policy[];
+}
+
+const stories: Readonly<Record<string, Story>> = {
+  "a changed text": {
+    good: web(file("/a", "one\ngood")),
+    bad: web(file("/a", "one\nbad")),
+    named: "crate web: file /a",
+    stale: [
+      web(file("/a", "one\nbad"), motd),
+      web(file("/a", "two\nbad")),
+      web(file("/a", "one\nbad", { mode: "0600" })),
+      policy([crate("site", [file("/a", "one\nbad")])]),
+    ],
+    corrected: [web(file("/a", "one\nbetter")), web(motd)],
+  },
+  "a field that was dropped": {
+    good: web(file("/a", "a", { mode: "0600" })),
+    bad: web(a),
+    named: "crate web: file /a",
+    stale: [web(file("/a", "other"))],
+    corrected: [web(file("/a", "a", { mode: "0640" }))],
+  },
+  "one of two changes": {
+    good: web(a, b),
+    bad: web(file("/a", "bad"), file("/b", "bad")),
+    named: "crate web: file /a",
+    stale: [web(file("/a", "bad"), b)],
+    corrected: [web(file("/a", "better"), b)],
+  },
+  "an added resource": {
+    good: web(a),
+    bad: web(a, b),
+    named: "crate web: file /b",
+    stale: [web(motd, a, b)],
+    corrected: [web(a, file("/b", "b", { mode: "0600" })), web(a, motd)],
+  },
+  "a removed resource": {
+    good: web(a, b),
+    bad: web(a),
+    named: "crate web: file /b",
+    stale: [web(a, motd)],
+    corrected: [web(a, file("/b", "other"))],
+  },
+  "the order of resources": {
+    good: web(a, b),
+    bad: web(b, a),
+    named: "crate web: the order of its resources",
+    stale: [web(b, motd, a)],
+    corrected: [web(a, motd, b)],
+  },
+  "a file of files/": {
+    good: web(sourced("1")),
+    bad: web(sourced("2")),
+    named: "crate web: file /a",
+    stale: [web(sourced("2"), motd), web(sourced("2", "files/moved"))],
+    corrected: [web(sourced("3"))],
+  },
+  "a variable of a crate": {
+    good: withPort("80"),
+    bad: withPort("8o"),
+    named: "crate web: variable port",
+    stale: [withPort("8o", ["user", "www"])],
+    corrected: [withPort("81")],
+  },
+  "a resource with its new variable": {
+    good: web(a),
+    bad: withPort("8o"),
+    named: "crate web: file /a",
+    stale: [withPort("8o", ["user", "www"])],
+    corrected: [withPort("80"), policy([crate("web", [a], [["port", "8o"]])])],
+  },
+  "a variable of a line": {
+    good: withLines(line("*", "web")),
+    bad: withLines(line("*", "web", [["port", "8o"]])),
+    named: "line *: variable port",
+    stale: [withLines(line("*", "web db", [["port", "8o"]]))],
+    corrected: [withLines(line("*", "web", [["port", "80"]]))],
+  },
+  "the crates of a line": {
+    good: withLines(line("w*", "web")),
+    bad: withLines(line("w*", "web db")),
+    named: "line w*: its crates",
+    stale: [withLines(line("w*", "web db"), line("d*", "db"))],
+    corrected: [withLines(line("w*", "web"), line("d*", "db"))],
+  },
+  "an added line": {
+    good: withLines(line("w*", "web")),
+    bad: withLines(line("w*", "web"), line("*", "db", [["port", "8o"]])),
+    named: "line *",
+    stale: [withLines(line("x*", "db"), line("w*", "web"), line("*", "db", [["port", "8o"]]))],
+    corrected: [
+      withLines(line("w*", "web"), line("d*", "db", [["port", "8o"]])),
+      withLines(line("w*", "web"), line("*", "db", [["port", "80"]])),
+    ],
+  },
+  "the order of lines": {
+    good: withLines(line("w*", "web"), line("*", "db")),
+    bad: withLines(line("*", "db"), line("w*", "web")),
+    named: "the order of the lines",
+    stale: [withLines(line("x*", "db"), line("*", "db"), line("w*", "web"))],
+    corrected: [withLines(line("x*", "db"), line("w*", "web"), line("*", "db"))],
+  },
+  "a new crate": {
+    good: web(a),
+    bad: policy([crate("web", [a]), crate("db", [b, motd])]),
+    named: "crate db",
+    stale: [policy([crate("web", [a, file("/c", "c")]), crate("db", [b, motd, file("/d", "d")])])],
+    corrected: [
+      policy([crate("web", [a]), crate("db", [file("/b", "better"), motd])]),
+      policy([crate("web", [a]), crate("db", [b, motd])], [line("d*", "db"), line("*", "web")]),
+    ],
+  },
+};
+
+test.each(Object.entries(stories))("PO-30 %s is back until it is corrected, or live again", (_, story) => {
+  const { good, bad, named, stale, corrected } = story;
+  expect(returningChanges(good, bad, bad, good)).toContain(named);
+  for (const next of stale) expect(returningChanges(good, bad, next, good)).toEqual([named]);
+  for (const next of [good, ...corrected]) expect(returningChanges(good, bad, next, good)).toEqual([]);
+  for (const next of stale) expect(returningChanges(good, bad, next, bad)).toEqual([]);
+});

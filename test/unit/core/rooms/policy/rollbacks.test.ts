@@ -1,0 +1,224 @@
+/** A rollback stays rolled back: what a later publish may bring, who is pushed, and what agents are told. */
+import { expect, test } from "vitest";
+import { encodePolicy } from "../../../../../src/core/policy/codec.ts";
+import { policyDigest } from "../../../../../src/core/policy/live.ts";
+import type { Policy } from "../../../../../src/core/policy/policy.ts";
+import type { AdminAnswer, AdminRequest } from "../../../../../src/core/protocol/admin.ts";
+import type { PublishOptions } from "../../../../../src/core/protocol/policy.ts";
+import { historyWrite, savedHistory } from "../../../../../src/core/rooms/policy/publish.ts";
+import { savedBase, withFormerBase } from "../../../../../src/core/rooms/policy/stacks-base.ts";
+import { policySaying, released } from "../../../../support/authors.ts";
+import { checkIn, checkInOf } from "../../../../support/bench-agents.ts";
+import type { BenchBolt } from "../../../../support/bench-bolt.ts";
+import { Bench } from "../../../../support/bench.ts";
+import { envoyOf } from "../../../../support/toy-signatures.ts";
+
+const real = { comment: "", dryRun: false } as const;
+
+/** What web machines get, and with an unrelated edit what the others get. */
+function saying(web: string, db = "as ever"): Policy {
+  const [ofDb, ofWeb] = [policySaying(db), policySaying(web)];
+  return { ...ofWeb, crates: [...ofDb.crates.slice(0, 1), ...ofWeb.crates.slice(1)] };
+}
+
+function outcomeOf(answer: AdminAnswer | null): string {
+  return answer?.type === "refused" ? `${answer.refusal.code}: ${answer.refusal.message}` : (answer?.type ?? "none");
+}
+
+function publishOf(policy: Policy, options: Partial<PublishOptions> = {}): AdminRequest {
+  return { type: "config-publish", policy: encodePolicy(policy), stacks: "checked", ...real, ...options };
+}
+
+function publish(bolt: BenchBolt, policy: Policy, options: Partial<PublishOptions> = {}): string {
+  return outcomeOf(bolt.execute(publishOf(policy, options)));
+}
+
+/** As the person ann. */
+function rollBack(bench: Bench, bolt: BenchBolt, to: number, options: { push?: boolean; comment?: string } = {}): void {
+  const actor = { name: "ann", role: "publisher", address: "local", credential: "socket" } as const;
+  const request = { type: "config-rollback", version: String(to), ...real, ...options } as const;
+  const answers: string[] = [];
+  const order = { verb: "config-rollback", actor, input: [] };
+  bolt.driver.onAdmin("ann", request, (answer) => answers.push(outcomeOf(answer)), order);
+  bench.run(10);
+  expect(answers).toEqual(["published"]);
+}
+
+function publishGoodAndBad(bolt: BenchBolt): void {
+  for (const says of ["good", "bad"]) expect(publish(bolt, saying(says))).toBe("published");
+}
+
+function standalone(): { readonly bench: Bench; readonly bolt: BenchBolt } {
+  const bench = new Bench();
+  const bolt = bench.bolt("east", { mode: "standalone" });
+  bench.settle();
+  publishGoodAndBad(bolt);
+  return { bench, bolt };
+}
+
+/** east has published a good version and a bad one. */
+function spanner(): { readonly bench: Bench; readonly east: BenchBolt; readonly west: BenchBolt } {
+  const bench = new Bench("east", "west");
+  const [east, west] = [bench.bolt("east"), bench.bolt("west")];
+  bench.link(east, west);
+  publishGoodAndBad(east);
+  bench.run(1_000);
+  return { bench, east, west };
+}
+
+const refusedFor = (version: number, who: string): string =>
+  `STACKS_BEHIND: Version ${version} was rolled back ${who}, and stacks/ would bring back what it changed.`;
+const byAnn = refusedFor(2, "by ann at this server");
+
+test("PO-30 what was withdrawn is refused after a restart, a pull and a correction too, until it is forced", () => {
+  const { bench, bolt } = standalone();
+  rollBack(bench, bolt, 1);
+  bolt.restart();
+  expect(publish(bolt, saying("bad", "edited"))).toBe(byAnn);
+  expect(bolt.execute(publishOf(saying("bad"), { dryRun: true }))).toMatchObject({
+    preview: { elsewhere: { version: 3, withdrew: { version: 2, by: "ann", changes: ["crate web: file /motd"] } } },
+  });
+  const tree = policyDigest(encodePolicy(saying("good")));
+  const report = { version: 3, tree, folder: "", written: [], removed: [], keptIn: null, dryRun: false };
+  expect(bolt.execute({ type: "config-pull", report, wantsLive: true })).toMatchObject({ isLive: true });
+  expect([publish(bolt, saying("better")), publish(bolt, saying("bad"))]).toEqual(["published", byAnn]);
+  expect(publish(bolt, saying("bad"), { stacks: "forced" })).toBe("published");
+  bolt.restart();
+  for (const says of ["good", "bad", "good", "bad"]) expect(publish(bolt, saying(says))).toBe("published");
+});
+
+test("PO-30 a rollback withdraws all versions that it passes, and a rollback of it gives them back", () => {
+  const { bench, bolt } = standalone();
+  publish(bolt, saying("worse"));
+  rollBack(bench, bolt, 1);
+  expect(publish(bolt, saying("bad"))).toBe(byAnn);
+  rollBack(bench, bolt, 2);
+  expect(publish(bolt, saying("good"))).toBe(refusedFor(4, "by ann at this server"));
+  expect(publish(bolt, saying("worse"))).toBe(refusedFor(3, "by ann at this server"));
+  expect(publish(bolt, saying("bad", "edited"))).toBe("published");
+});
+
+test.each(["", "nginx is down"])("PO-30 a rollback of an earlier release counts, with the message %j", (comment) => {
+  const { bench, bolt } = standalone();
+  rollBack(bench, bolt, 1, { comment });
+  bolt.crash();
+  bolt.write([historyWrite(savedHistory(bolt.disk.saved().settings).map(({ rollback: _mark, ...rest }) => rest))]);
+  bolt.boot();
+  expect([publish(bolt, saying("bad", "edited")), publish(bolt, saying("better"))]).toEqual([byAnn, "published"]);
+});
+
+test("PO-30 a rollback holds in the spanner that its server founds", () => {
+  const { bench, bolt } = standalone();
+  rollBack(bench, bolt, 1);
+  bolt.config = { ...bolt.config, mode: "spanner" };
+  bolt.restart();
+  bolt.execute({ type: "init", dryRun: false });
+  expect(publish(bolt, saying("bad", "edited"))).toBe(byAnn);
+});
+
+test("PO-30 a rollback at another bolt names its person while that answers, and a corrected folder passes", () => {
+  const { bench, east, west } = spanner();
+  rollBack(bench, west, 1, { comment: "nginx is down" });
+  bench.run(1_000);
+  expect(publish(east, saying("bad", "edited"))).toBe(refusedFor(2, "by ann at west"));
+  bench.setLink(east, west, false);
+  expect(publish(east, saying("bad", "edited"))).toBe(refusedFor(2, "at west"));
+  expect(publish(east, saying("better"))).toBe("published");
+});
+
+test("PO-27 PO-30 a rollback does not hide a version of another bolt that it goes back to", () => {
+  const { bench, east, west } = spanner();
+  for (const says of ["theirs", "worse"]) publish(west, saying("bad", says), { stacks: "forced" });
+  rollBack(bench, west, 3);
+  bench.run(1_000);
+  expect(publish(east, saying("better"))).toMatch(/^STACKS_BEHIND: Version 3 was published at west since/u);
+});
+
+test("PO-30 a publish does not slip in behind a rollback that is on its way to disk", () => {
+  const { bench, east } = spanner();
+  east.ask({ type: "config-rollback", version: "1", ...real });
+  const sync = bench.until(() => east.machine.image().rooms.policy.publishing.size > 0);
+  const asked = east.ask(publishOf(saying("bad", "edited")));
+  bench.perform(sync);
+  bench.settle();
+  expect(outcomeOf(asked.answer)).toMatch(/^BUSY/u);
+});
+
+test("PO-30 with authors a signed folder is held to a signed rollback", () => {
+  const bench = new Bench("east");
+  const bolt = bench.bolt("east");
+  const release = (number: number, says: string, options: Partial<PublishOptions> = {}): string =>
+    publish(bolt, released(number, { policy: saying(says) }), { sent: "release", ...options });
+  release(1, "good", { sent: "first" });
+  release(2, "bad");
+  release(3, "good", { stacks: undefined, rollback: { to: 1, push: true } });
+  expect([release(4, "bad"), release(5, "better")]).toEqual([refusedFor(2, "at east"), "published"]);
+});
+
+test("PO-31 own versions that came after a backup are undone only by force", () => {
+  const { bench, east, west } = spanner();
+  const backup = east.disk.image();
+  publish(east, saying("newer"));
+  bench.run(1_000);
+  east.crash();
+  east.disk.restore(backup);
+  east.boot();
+  bench.link(east, west);
+  bench.run(60_000);
+  east.restart();
+  expect(publish(east, saying("bad", "edited"))).toMatch(/^STACKS_BEHIND: Version 3 .* at east after the backup/u);
+  expect(publish(east, saying("bad", "edited"), { stacks: "forced" })).toBe("published");
+  expect(publish(east, saying("next"))).toBe("published");
+});
+
+test("PO-31 a database that is taken back from a standby gets the base of the one before", () => {
+  const { east } = spanner();
+  const former = east.disk.saved();
+  publish(east, saying("newer"));
+  expect(savedBase(withFormerBase(east.disk.saved(), former, 2))).toEqual({ ...savedBase(former), restoredAt: 2 });
+});
+
+test("PO-32 every bolt pushes the machines that a rollback changes; none without a push, or for a publish", () => {
+  const { bench, east, west } = spanner();
+  checkIn(east, "web1");
+  for (const name of ["web2", "db1"]) checkIn(west, name);
+  const pushed = (): unknown => [east, west].map(({ pushes }) => pushes.splice(0).map(({ to }) => to));
+  rollBack(bench, east, 1);
+  bench.run(1_000);
+  expect(pushed()).toEqual([[envoyOf("web1")], [envoyOf("web2")]]);
+  rollBack(bench, east, 2, { push: false });
+  publish(east, saying("better"));
+  bench.run(1_000);
+  expect(pushed()).toEqual([[], []]);
+});
+
+test("PO-32 a bolt that hears of a rollback only with a later version pushes all the same", () => {
+  const { bench, east, west } = spanner();
+  checkIn(west, "web2");
+  west.crash();
+  rollBack(bench, east, 1);
+  publish(east, saying("better"));
+  bench.run(1_000);
+  west.boot();
+  bench.link(east, west);
+  bench.run(60_000);
+  expect([west.machine.policy?.version, west.pushes.map(({ to }) => to)]).toEqual([4, [envoyOf("web2")]]);
+});
+
+test("PO-32 the push goes at 1,500 agents a second, whether they acknowledge or not", () => {
+  const { bench, east } = spanner();
+  for (let at = 0; at < 600; at++) east.sendAsAgent(envoyOf(`web${at}`), checkInOf(east, `web${at}`), () => undefined);
+  bench.settle();
+  rollBack(bench, east, 1);
+  bench.run(180);
+  expect(east.pushes).toHaveLength(300);
+  bench.run(200);
+  expect(east.pushes).toHaveLength(600);
+});
+
+test("PO-33 a reply with a catalog names the withdrawn versions", () => {
+  const { bench, east } = spanner();
+  expect(checkIn(east, "web1")).not.toHaveProperty("withdrawn");
+  rollBack(bench, east, 1, { push: false });
+  expect(checkIn(east, "web1")).toMatchObject({ type: "policy", version: 3, withdrawn: [2] });
+});
