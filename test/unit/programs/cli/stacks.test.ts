@@ -20,7 +20,7 @@ function stacksWith(crate: string, others: Readonly<Record<string, string>> = {}
 }
 
 function diffOf(before: string, after: string): Promise<string> {
-  const texts = changedTexts(readOwnStacks(before), readOwnStacks(after));
+  const texts = changedTexts(readOwnStacks(before).policy, readOwnStacks(after).policy);
   return diffText(texts, async (file) => (await stacksReader(before)(file)) ?? stacksReader(after)(file));
 }
 
@@ -53,7 +53,7 @@ test("PO-26 no secret is shown: a changed one, an unused one, or one that stood 
 test("PO-28 a pull makes the same policy, keeps what gives way, and does all or nothing", async () => {
   const theirs = stacksWith(sourced, { "files/a": "a" });
   const ours = stacksWith("mine", { "configcrates/b.vgo": "mine too", ".git/HEAD": "main" });
-  const [policy, reader] = [readOwnStacks(theirs), stacksReader(theirs)];
+  const [policy, reader] = [readOwnStacks(theirs).policy, stacksReader(theirs)];
   await fillStacks(ours, policy, reader, true);
   await expect(fillStacks(ours, policy, () => Promise.resolve(null), false)).rejects.toThrow("VERSION_GONE");
   symlinkSync(tempFolder(), join(ours, "files"));
@@ -61,7 +61,7 @@ test("PO-28 a pull makes the same policy, keeps what gives way, and does all or 
   rmSync(join(ours, "files"));
   const { written, removed, keptIn } = await fillStacks(ours, policy, reader, false);
   expect([written, removed]).toEqual([["configcrates/a.vgo", "files/a"], ["configcrates/b.vgo"]]);
-  expect(readOwnStacks(ours)).toEqual(policy);
+  expect(readOwnStacks(ours).policy).toEqual(policy);
   expect(readFileSync(join(keptIn ?? "", "configcrates/a.vgo"), "utf8")).toBe("mine");
   expect(readdirSync(join(ours, ".git"))).toEqual(["HEAD"]);
   expect(await fillStacks(ours, policy, reader, false)).toMatchObject({ written: [], keptIn: null });
@@ -82,6 +82,6 @@ test("PO-28 a pull puts no secret into a file that all users can read", async ()
   const [theirs, ours] = [stacksWith("secrets: {pw: hunter2}\nresources: []"), stacksWith("mine")];
   const crate = join(ours, "configcrates/a.vgo");
   chmodSync(crate, 0o664);
-  await fillStacks(ours, readOwnStacks(theirs), stacksReader(theirs), false);
+  await fillStacks(ours, readOwnStacks(theirs).policy, stacksReader(theirs), false);
   expect(statSync(crate).mode & 0o777).toBe(0o660);
 });
