@@ -1,20 +1,21 @@
 /**
- * Runs the tests of the store and `npm start -- --once` on the oldest and the newest release of each line of Node that
+ * Runs the tests of the store and `npm start -- --once` on the oldest and a recent release of each line of Node that
  * `engines` in package.json promises. SQLite comes with Node, so both differ from release to release.
  *
  *   node .ci/node-versions.mjs                  all of them
  *   node .ci/node-versions.mjs 22.13.0 ...      these
  *
- * The newest is what the registry has today, so a release of today can fail a checkout of yesterday: each line names
- * its release, and with it as an argument the failure can be had again. Releases are kept in .build/node.
+ * The releases are pinned, so that a commit that passed goes on passing. To move a pin, try the new release as an
+ * argument first. Releases are kept in .build/node.
  */
 import { spawnSync } from "node:child_process";
-import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync } from "node:fs";
+import { mkdirSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { delimiter, join } from "node:path";
-import semver from "semver";
 import { locked, ready, root } from "./ready.mjs";
 import { outcomeOf, runSteps } from "./steps.mjs";
 
+/** Lines of odd numbers end before the next one begins, and are promised to nobody. */
+const pinned = ["20.19.0", "20.20.2", "22.13.0", "22.24.0", "24.0.0", "24.24.0", "26.0.0", "26.15.1"];
 /** Holds the binary of one release for this machine, and runs nothing when it is installed. */
 const packageName = `node-${process.platform}-${process.arch}`;
 const folder = join(root, ".build", "node");
@@ -22,24 +23,12 @@ const storeTests = ["run", "--project=fast", "test/unit/adapters/store", "test/c
 
 await ready();
 const named = process.argv.slice(2);
-const versions = named.length > 0 ? named : promisedReleases();
+const versions = named.length > 0 ? named : pinned;
 await locked(() => fetchAll(versions));
 await runSteps(
   "node",
   versions.map((version) => ({ name: version, run: () => tryOn(version) })),
 );
-
-/** Lines of odd numbers end before the next one begins, and are promised to nobody. */
-function promisedReleases() {
-  const { engines } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
-  const releases = JSON.parse(npm(["view", packageName, "versions", "--json"]));
-  const promised = releases.filter((version) => semver.satisfies(version, engines.node)).sort(semver.compare);
-  const lines = new Set(promised.map(semver.major).filter((major) => major % 2 === 0));
-  return [...lines].flatMap((line) => {
-    const its = promised.filter((version) => semver.major(version) === line);
-    return [...new Set([its[0], its.at(-1)])];
-  });
-}
 
 function fetchAll(wanted) {
   mkdirSync(folder, { recursive: true });
