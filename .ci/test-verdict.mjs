@@ -1,0 +1,49 @@
+/**
+ * Judges a run of vitest by its report. A test file that does not load counts as one failure. In CI so does every
+ * skipped test that is not listed here, or a machine without the right to mount would pass with dozens of tests unrun.
+ */
+const allowedSkips = [
+  {
+    file: "test/unit/adapters/crypto/public-vectors.test.ts",
+    reason: "the public vectors are not part of the repository",
+  },
+  {
+    file: "test/unit/programs/agent/service.test.ts",
+    title: "RS-16 a machine without systemd says so",
+    reason: "it needs a machine that was not started by systemd",
+  },
+];
+
+/** `status`: how vitest ended; `words`: its arguments. The last of the `lines` has the counts, if there is a report. */
+export function verdictOf(report, { status, words, env }) {
+  if (report === null) return { lines: ["vitest left no report."], isGood: false };
+  const unloadable = report.testResults.filter(
+    (file) => file.status === "failed" && !file.assertionResults.some((test) => test.status === "failed"),
+  );
+  const skips = skipsOf(report);
+  // A choice by name skips all the other tests on purpose.
+  const isChosen = words.some((word) => /^(?:-t|--testNamePattern)(?:=|$)/u.test(word));
+  const judged = ["", "0", "false"].includes(env.CI ?? "") || isChosen ? [] : skips;
+  const unlisted = judged.filter(({ reason }) => reason === undefined).length;
+  const lines = judged.map(({ name, reason }) =>
+    reason === undefined
+      ? `FAILED, because CI skips only what .ci/test-verdict.mjs lists: ${name}`
+      : `skipped, because ${reason}: ${name}`,
+  );
+  const failed = report.numFailedTests + unloadable.length + unlisted;
+  const skipped = skips.length - unlisted;
+  if (status !== 0 && failed === 0) lines.push("vitest failed outside of a test; its message is above.");
+  lines.push(`${report.numPassedTests} passed, ${failed} failed${skipped > 0 ? `, ${skipped} skipped` : ""}`);
+  return { lines, isGood: status === 0 && failed === 0 && report.numPassedTests > 0 };
+}
+
+function skipsOf({ testResults }) {
+  return testResults.flatMap(({ name: path, assertionResults }) =>
+    assertionResults
+      .filter(({ status }) => status !== "passed" && status !== "failed")
+      .map(({ title }) => ({
+        name: `${path} > ${title}`,
+        reason: allowedSkips.find((one) => path.endsWith(`/${one.file}`) && (one.title ?? title) === title)?.reason,
+      })),
+  );
+}

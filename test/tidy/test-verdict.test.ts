@@ -1,0 +1,34 @@
+/** How a run of the tests is judged. */
+import { expect, test } from "vitest";
+import { verdictOf } from "../../.ci/test-verdict.mjs";
+
+function reportWithSkipped(file: string, title: string, status = "skipped"): object {
+  const assertionResults = [
+    { title: "one that ran", status: "passed" },
+    { title, status },
+  ];
+  const testResults = [{ name: `/checkout/${file}`, status: "passed", assertionResults }];
+  return { numPassedTests: 1, numFailedTests: 0, testResults };
+}
+
+const inCi = { status: 0, words: [], env: { CI: "true" } };
+const serviceTests = "test/unit/programs/agent/service.test.ts";
+
+test.each(["skipped", "pending", "todo"])("in CI a test that is %s fails the run, and is named", (status) => {
+  const { lines, isGood } = verdictOf(reportWithSkipped(serviceTests, "it mounts a disk", status), inCi);
+  expect(isGood).toBe(false);
+  expect(lines).toEqual([expect.stringMatching(/^FAILED.*service\.test\.ts > it mounts a disk$/u), "1 passed, 1 failed"]);
+});
+
+test("in CI a listed test may be skipped, and its reason is printed", () => {
+  const report = reportWithSkipped(serviceTests, "RS-16 a machine without systemd says so");
+  const lines = [expect.stringContaining("not started by systemd"), "1 passed, 0 failed, 1 skipped"];
+  expect(verdictOf(report, inCi)).toEqual({ lines, isGood: true });
+});
+
+test("outside of CI, and where tests are chosen by name, skipped tests are only counted", () => {
+  for (const run of [{ env: {} }, { words: ["-t", "ran"] }]) {
+    const verdict = verdictOf(reportWithSkipped(serviceTests, "it mounts a disk"), { ...inCi, ...run });
+    expect(verdict).toEqual({ lines: ["1 passed, 0 failed, 1 skipped"], isGood: true });
+  }
+});
