@@ -87,6 +87,8 @@ const inOurWords: ReadonlyMap<string, string> = new Map([
   ["BLOCK_AS_IMPLICIT_KEY", "This line is indented too far, or a text with a colon stands without quotes."],
 ]);
 
+const bracketInText = 'A text with { or [ in it stands in quotes here, as in "find -exec rm {} +".';
+
 export const noBreakSpace = "A no-break space (U+00A0) stands here; YAML needs a plain one.";
 
 /** Ends reading early, when going on would cost more than it tells. */
@@ -97,6 +99,9 @@ class Enough extends Error {
 // eslint-disable-next-line no-control-regex -- control characters are what this looks for
 const controlCharacter = /[\u0000-\u0008\u000b\u000c\u000e-\u001f\u007f\ufffe\uffff]/;
 
+/** An indented one counts only in the first line, since further down it may be a part of a value. */
+const markdownFence = /(?:^|(?<![^])\s+)(```|~~~)/mu;
+
 class YamlReader {
   readonly complaints: PlacedComplaint[] = [];
   readonly #text: string;
@@ -106,6 +111,8 @@ class YamlReader {
   readonly #lines = new LineCounter();
   #root: unknown = null;
   #nodes = 0;
+  /** Where the first text in quotes begins that has no end. */
+  #openQuoteAt: number | undefined;
 
   constructor(text: string, limits: YamlLimits, isText: IsText, mayBeEmpty: (path: Path) => boolean) {
     this.#mayBeEmpty = mayBeEmpty;
@@ -120,7 +127,19 @@ class YamlReader {
     } catch (caught) {
       if (caught instanceof Enough) return undefined;
       throw caught;
+    } finally {
+      if (this.#root === null && this.complaints.length > 0) this.#preferFence();
     }
+  }
+
+  /** A fence of Markdown is the cause of whatever the parser has made of the text. */
+  #preferFence(): void {
+    const fence = markdownFence.exec(this.#text);
+    if (fence === null) return;
+    const [whole, mark = ""] = fence;
+    this.complaints.length = 0;
+    const message = `This line is Markdown, copied with the text; take out the lines with ${mark}.`;
+    this.#complain(message, fence.index + whole.length - mark.length, []);
   }
 
   readonly positionOf = (path: Path): Position => {
@@ -153,13 +172,16 @@ class YamlReader {
       lineCounter: this.#lines,
     });
     const documents = [...composer.compose(this.#tokens(), true, this.#text.length)];
-    const fence = documents.some(({ errors }) => errors.length > 0) ? this.#text.search(/^```/mu) : -1;
-    if (fence >= 0) this.#stop("This line is Markdown, copied with the text; take out the lines with ```.", fence);
     for (const { errors } of documents) for (const { pos } of errors.slice(0, 1)) this.#stopAtNoBreakSpace(pos[0]);
     for (const document of documents) {
       // Warnings are about tags, which are refused below where they stand.
       for (const { code, message, pos } of document.errors) {
-        this.#complain(inOurWords.get(code) ?? sentence(message), pos[0], []);
+        const at = /^Missing closing .quote/u.test(message) ? this.#openQuoteAt : undefined;
+        if (at !== undefined) this.#openQuoteAt = undefined;
+        const ours = /^Unexpected flow-(?:map|seq)-start at node end/u.test(message)
+          ? bracketInText
+          : inOurWords.get(code);
+        this.#complain(ours ?? sentence(message), at ?? pos[0], []);
       }
     }
     const [first, second] = documents;
@@ -189,7 +211,8 @@ class YamlReader {
   *#tokens(): Generator<TokenOf> {
     const parser = new Parser();
     let lexemes = 0;
-    let errors = 0;
+    let commas = 0;
+    let isLost = false;
     let previous = "";
     let hasAnchor = false;
     const itemsMax = this.#limits.items?.([]) ?? Infinity;
@@ -199,12 +222,16 @@ class YamlReader {
       const at = parser.offset;
       // The lexer announces the text of a scalar, which may begin with anything.
       const type = previous === CST.SCALAR ? null : CST.tokenType(lexeme);
-      if (type === "comma" && previous === "," && ++errors > complaintLimit) this.#stop("This is not YAML.", at);
+      // Once the parser has lost its place it complains of every word, so the rest is left unread.
+      if (isLost || commas > complaintLimit) break;
+      if (type === "comma" && previous === ",") commas++;
+      const isQuoted = type === "single-quoted-scalar" || type === "double-quoted-scalar";
+      if (isQuoted && !lexeme.slice(1).endsWith(lexeme.charAt(0))) this.#openQuoteAt ??= at;
       previous = lexeme;
       hasAnchor ||= type === "anchor";
       if (type === "alias" && !hasAnchor) this.#complainOfStar(at);
       for (const token of parser.next(lexeme)) {
-        if (token.type === "error" && ++errors > complaintLimit) this.#stop("This is not YAML.", token.offset);
+        isLost ||= token.type === "error";
         if (token.type === "directive") this.#stop("Directives (%...) are not supported.", token.offset, token.source);
         yield token;
       }

@@ -16,7 +16,7 @@ function problemsOf(line: string): readonly Problem[] {
 // A caret marks the column that is named.
 test.each([
   ["this one begins at 9s", "steps: [{at: 9s, fault: crash, bolt: b1, until: ^5s}]"],
-  ["not YAML", `steps: [${",".repeat(101)}^${",".repeat(500_000)}]`],
+  ["Unexpected ,", `steps: [,^${",".repeat(500_000)}]`],
   ["more than 10000 items", `steps: ^[${"1,".repeat(400_000)}]`],
   ["before its since", "expect: [^{at: 5s, expect: {on: b1, busiest_second: 1, since: 9s}}]"],
   ["the shorter first", "network: {latency: ^9ms..1ms}"],

@@ -96,3 +96,19 @@ test("RD-7 a star without quotes and a no-break space are named, and CR alone en
   expect(refusals("a:\u00a01\nb: 2\n")).toEqual([expect.stringContaining("1:3 A no-break space")]);
   expect(valueOf("# first\ra: 1\rb: 2\r")).toEqual({ a: 1, b: 2 });
 });
+
+const manyItems = "  - {file: /f, content: x}\n".repeat(50);
+
+test.each([
+  ["a:\n  - {run: rm {} +}\n", 2, "stands in quotes"],
+  ["a:\n  - {run: x}}\n", 2, "Unexpected"],
+  ["a:\n  - run: 'x\n", 2, "Missing closing"],
+  ["```yaml\nname: x\na:\n", 1, "Markdown"],
+  ["Try **this**:\n\n~~~\n*a:\n", 3, "Markdown"],
+  ["\n  ```\n  a:\n", 2, "Markdown"],
+])("RD-7 the slip in %j is told at its line, however long the file is", (start, line, words) => {
+  const outcome = parseYaml(start + manyItems);
+  const complaints = outcome.ok ? [] : outcome.complaints;
+  expect(complaints[0]).toMatchObject({ place: { line }, message: expect.stringContaining(words) as unknown });
+  expect(complaints.length).toBeLessThan(5);
+});
