@@ -15,6 +15,7 @@ import type { Crate, PolicyLine, Variables } from "../../core/policy/policy.ts";
 import { packageName, resourceId, resourceLimits, serviceName } from "../../core/policy/resource.ts";
 import type { Resource } from "../../core/policy/resource.ts";
 import { accountsOf } from "../../core/policy/subject.ts";
+import { isNotationName } from "../../core/policy/variable-value.ts";
 import { excessOf } from "../../core/policy/weight.ts";
 import type { Complaint, Path, Problem } from "../yaml/problem.ts";
 import { Declarations, sectionedFiles } from "./stacks-conflicts.ts";
@@ -268,16 +269,27 @@ function relationProblems(items: readonly Item[], isThere: (name: string) => boo
 function nameProblems(reads: readonly LoadedCrate[], variables: Variables): Problem[] {
   return reads.flatMap(({ crate, problemAt, names }) => {
     const values = new Map([...crate.variables, ...variables]);
-    // Variables inside values are filled in by the machine only.
-    const open = (name: string): readonly string[] => (values.has(name) ? namesIn(values.get(name) ?? "") : [name]);
-    return names.flatMap((variableNames, at) =>
-      [...new Set(variableNames.flatMap(open))].flatMap((name) => {
-        if (known.has(name)) return [];
-        const suggestion = closestWord(name, [...values.keys(), ...known]);
+    const complaintsOf = (name: string): Complaint[] => {
+      const value = values.get(name);
+      // Variables inside values are filled in by the machine only.
+      const open = (value === undefined ? [name] : namesIn(value)).filter((one) => !known.has(one));
+      return open.map((one) => {
+        if (value !== undefined && values.has(one)) {
+          const message =
+            `The value of ${name} uses this variable, and values can use no variables but envoy.*; ` +
+            "write it out in that value, or join the two in the resource.";
+          return { message, value: `{{ ${one} }}` };
+        }
+        const suggestion = closestWord(
+          one,
+          [...values.keys(), ...known].filter((other) => !isNotationName(other)),
+        );
         const message = "This variable has no value, neither in the crate nor in the line of envoys.vgo.";
-        const complaint = { message, value: `{{ ${name} }}`, ...(suggestion === undefined ? {} : { suggestion }) };
-        return [problemAt(["resources", at], complaint)];
-      }),
+        return { message, value: `{{ ${one} }}`, ...(suggestion === undefined ? {} : { suggestion }) };
+      });
+    };
+    return names.flatMap((variableNames, at) =>
+      variableNames.flatMap(complaintsOf).map((complaint) => problemAt(["resources", at], complaint)),
     );
   });
 }

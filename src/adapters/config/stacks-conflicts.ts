@@ -130,7 +130,12 @@ function removes(one: LineResource, other: LineResource, isSectioned: boolean): 
   return (isReplaced || one.line === other.line) && (isSamePart || (after ?? before ?? section) === undefined);
 }
 
-const keys: Readonly<Record<string, string>> = { timeoutS: "timeout", command: "run", values: "variables" };
+const keys: Readonly<Record<string, string>> = {
+  timeoutS: "timeout",
+  command: "run",
+  values: "variables",
+  notations: "variables",
+};
 
 /** A field as it is called in a crate. */
 function keyOf(field: string): string {

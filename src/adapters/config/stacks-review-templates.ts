@@ -1,4 +1,60 @@
-/** Reviews templates, and plain files that look like one before a publish. */
-import type { Reviewer } from "./stacks-reviewer.ts";
+/** Reviews templates, and plain files that look like one, before a publish. A file may be meant so: these only warn. */
+import { namesIn, unescapeBraces } from "../../core/policy/fill.ts";
+import type { Resource } from "../../core/policy/resource.ts";
+import { textsOf } from "./stacks-check.ts";
+import type { Remark, Reviewer } from "./stacks-reviewer.ts";
 
-export const templateReviewers: readonly Reviewer[] = [];
+const tag = /\{%-?\s*(?:if|unless|case|for|assign|capture|set|include|raw|comment|#)\s(?:[^%\n]|%(?!\})){0,500}%\}/u;
+/** Neither `${#list[@]}` of the shell nor `{#NAME}` of Zabbix is one. */
+const jinjaComment = /(?<!\$)\{#(?:(?!\{#)[^]){0,2000}?#\}/u;
+const verbatim = /\{%-?\s*(raw|comment)\s*-?%\}[^]*?\{%-?\s*end\1\s*-?%\}/gu;
+
+function isTemplate(resource: Resource): boolean {
+  return resource.kind === "file" && resource.template !== undefined;
+}
+
+/** What a resource puts into a file, and the key that says it. */
+function writtenBy(resource: Resource): { readonly text: string; readonly key: string } {
+  if (resource.kind === "line" && resource.ensure === "present") return { text: resource.line, key: "line" };
+  if (resource.kind !== "file" || resource.ensure === "absent") return { text: "", key: "" };
+  return { text: resource.content, key: resource.source === undefined ? "content" : "source" };
+}
+
+/** The remarks quote nothing, since the file may be private. */
+function braceRemarks(resource: Resource): Remark[] {
+  const { text, key } = writtenBy(resource);
+  const remark = (message: string): Remark[] => [{ message, field: [key] }];
+  if (!text.includes("{%") && !text.includes("{#")) return [];
+  if (isTemplate(resource)) {
+    if (!jinjaComment.test(unescapeBraces(text).replace(verbatim, ""))) return [];
+    return remark(
+      "{# ... #} is no comment in Liquid, and stays in the file. Write {% # ... %} for a comment, or put it between " +
+        "{% raw %} and {% endraw %} if it is to stay.",
+    );
+  }
+  if (!tag.test(text) && !jinjaComment.test(text)) return [];
+  return remark(
+    "This has a tag or a comment of a template, which is written to the machine as it is. Only a file with " +
+      "`template: true` is rendered; there, text that is to stay stands between {% raw %} and {% endraw %}.",
+  );
+}
+
+/** Whoever writes x64 knows the names. */
+function mayMistakeArch(resource: Resource): boolean {
+  const texts = textsOf(resource);
+  return texts.flatMap(namesIn).includes("envoy.arch") && !texts.some((text) => text.includes("x64"));
+}
+
+const archRemark: Remark = {
+  message:
+    "envoy.arch is x64 on the machines that Debian calls amd64 and uname x86_64. For those names, a template can " +
+    'write {{ envoy.arch | replace: "x64", "amd64" }}.',
+};
+
+export const templateReviewers: readonly Reviewer[] = [
+  {
+    concerns: (written) => braceRemarks(written).length > 0,
+    review: (_resource, { written }) => braceRemarks(written),
+  },
+  { concerns: mayMistakeArch, review: (resource) => (mayMistakeArch(resource) ? [archRemark] : []) },
+];

@@ -1,13 +1,15 @@
 /**
  * Checks the templates of a crate, and gives each the variables that it uses (RS-41). They travel as `{{ name }}`, so
  * bolts and agents fill, weigh and check them as any other text, and no bolt needs Liquid to serve a catalog.
+ * A template that needs exact rendering also gets their notations, which travel in the same way.
  */
 import { closestWord } from "../../core/kernel/text.ts";
-import { envoyVariables, escapeBraces, fillText, namesIn, unescapeBraces } from "../../core/policy/fill.ts";
+import { envoyVariables, escapeBraces, namesIn, unescapeBraces } from "../../core/policy/fill.ts";
+import { policyLimits } from "../../core/policy/policy.ts";
 import type { Crate, PolicyLine, SourceFile } from "../../core/policy/policy.ts";
 import type { FileResource, Resource } from "../../core/policy/resource.ts";
 import { cratesFolder } from "../../core/policy/validity.ts";
-import { isCollection } from "../../core/policy/variable-value.ts";
+import { isCollection, notationName } from "../../core/policy/variable-value.ts";
 import { Template, TemplateFault } from "../template/template.ts";
 import type { Place } from "../template/template.ts";
 import { variableOf } from "../template/template-values.ts";
@@ -15,11 +17,11 @@ import { createProblem } from "../yaml/problem.ts";
 import type { Complaint, Problem } from "../yaml/problem.ts";
 import { loadCrate } from "./stacks-check.ts";
 import type { LoadedCrate } from "./stacks-check.ts";
+import { variablesOf } from "./stacks-crate.ts";
+import { plainly, StacksNotations } from "./stacks-notations.ts";
+import { Trials } from "./stacks-trials.ts";
+import type { Verdict } from "./stacks-trials.ts";
 
-/** Different sets of values that one template is tried with; machines find what is wrong with further ones. */
-const trialsMax = 100;
-/** For all trials of a policy. */
-const trialsMs = 5_000;
 /** Unknown names that are told of one template. */
 const unknownMax = 20;
 /** Liquid would take these for its own, and print nothing. */
@@ -31,13 +33,23 @@ interface Written {
   readonly problemAt: (place: Place, complaint: Complaint) => Problem;
 }
 
-/** Replaces the crates that have templates; those with problems move to `unread`. */
+/** The files of stacks/ as they were read. */
+interface ReadStacks {
+  readonly lines: { readonly line: PolicyLine }[];
+  readonly crates: Map<string, LoadedCrate>;
+  readonly unread: Set<string>;
+  readonly warnings: Problem[];
+}
+
+/** Replaces the crates that have templates, and the lines that get notations; crates with problems move to `unread`. */
 export function resolveTemplates(
-  { crates, unread }: { readonly crates: Map<string, LoadedCrate>; readonly unread: Set<string> },
-  lines: readonly PolicyLine[],
+  { lines, crates, unread, warnings }: ReadStacks,
   sources: readonly SourceFile[],
 ): Problem[] {
-  const templates = new StacksTemplates(lines);
+  const templates = new StacksTemplates(
+    lines.map(({ line }) => line),
+    sources,
+  );
   const texts = new Map(sources.map(({ path, text }) => [path, text]));
   for (const [name, loaded] of crates) {
     const crate = templates.resolve(loaded, texts.get(`${cratesFolder}/${name}.vgo`) ?? "");
@@ -46,16 +58,24 @@ export function resolveTemplates(
       unread.add(name);
     } else if (crate !== loaded.crate) crates.set(name, loadCrate(crate, loaded.problemAt));
   }
+  for (const [at, placed] of lines.entries()) lines[at] = { ...placed, line: templates.withNotations(placed.line) };
+  warnings.push(...templates.warnings);
   return templates.problems;
 }
 
 class StacksTemplates {
   readonly problems: Problem[] = [];
+  readonly warnings: Problem[] = [];
   /** By the name of a crate, the lines that have it. */
   readonly #lines = new Map<string, PolicyLine[]>();
-  #trialsLeftMs = trialsMs;
+  readonly #notations: StacksNotations;
+  readonly #trials: Trials;
+  /** The variables that hold notations, by the crate or line that gets them. */
+  readonly #added = new Map<Crate | PolicyLine, Map<string, string>>();
 
-  constructor(lines: readonly PolicyLine[]) {
+  constructor(lines: readonly PolicyLine[], sources: readonly SourceFile[]) {
+    this.#notations = new StacksNotations(lines, sources);
+    this.#trials = new Trials(this.#notations);
     for (const line of lines) {
       for (const name of line.crates) {
         const others = this.#lines.get(name) ?? [];
@@ -71,17 +91,13 @@ class StacksTemplates {
     const before = this.problems.length;
     const lines = this.#lines.get(crate.name) ?? [{ match: "*", crates: [], variables: [] }];
     this.#refuseCollections(loaded, lines);
-    const resolved = !crate.resources.some(isTemplate)
-      ? crate
-      : {
-          ...crate,
-          resources: crate.resources.map((resource, at) =>
-            isTemplate(resource)
-              ? this.#withVariables(resource, writtenOf(resource, at, loaded, yaml), crate, lines)
-              : resource,
-          ),
-        };
-    return this.problems.length > before ? null : resolved;
+    if (!crate.resources.some(isTemplate)) return this.problems.length > before ? null : crate;
+    const resources = crate.resources.map((resource, at) =>
+      isTemplate(resource)
+        ? this.#withVariables(resource, writtenOf(resource, at, loaded, yaml), crate, lines)
+        : resource,
+    );
+    return this.problems.length > before ? null : { ...this.withNotations(crate), resources };
   }
 
   #refuseCollections({ crate, names, problemAt }: LoadedCrate, lines: readonly PolicyLine[]): void {
@@ -108,7 +124,7 @@ class StacksTemplates {
     try {
       const taken = namesIn(text).find((name) => ownWord.test(name) && known.has(name));
       if (taken !== undefined) throw new TemplateFault(`${taken} is a word of Liquid; give the variable another name`);
-      const template = new Template(text);
+      const template = new Template(text, "exact");
       const uses = template.uses().map((use) => ({ ...use, name: variableOf(use.path, (name) => known.has(name)) }));
       const unknown = uses.filter(({ name, isOwn }) => name === undefined && !isOwn).slice(0, unknownMax);
       for (const use of unknown) this.problems.push(problemAt(use, unknownComplaint(use.path.join("."), known)));
@@ -117,10 +133,17 @@ class StacksTemplates {
       const names = [...new Set(uses.flatMap(({ name }) => name ?? []))]
         .filter((name) => uses.some((use) => use.name === name && !use.isOwn) || isEverywhere(name))
         .sort();
-      // What it does may depend on the machine, unless it only prints what that knows.
-      const isAlike = !fillText(text, () => "").includes("envoy.");
-      if (unknown.length === 0 && isAlike) this.#try(template, names, crate, lines);
-      return { ...file, content: escapeBraces(text), template: names, values: names.map((name) => `{{ ${name} }}`) };
+      const resolved = {
+        ...file,
+        content: escapeBraces(text),
+        template: names,
+        values: names.map((name) => `{{ ${name} }}`),
+      };
+      if (unknown.length > 0) return resolved;
+      const verdict = this.#trials.judge(text, names, crate, lines);
+      this.warnings.push(...warningsOf(verdict, problemAt));
+      if (!verdict.isExact) return resolved;
+      return { ...resolved, notations: names.map((name) => this.#notationOf(name, crate, lines)) };
     } catch (caught) {
       if (!(caught instanceof TemplateFault)) throw caught;
       this.problems.push(problemAt(caught.place, { message: `This template cannot be rendered: ${caught.message}.` }));
@@ -128,24 +151,44 @@ class StacksTemplates {
     }
   }
 
-  /** Throws `TemplateFault` where a machine would. */
-  #try(template: Template, names: readonly string[], crate: Crate, lines: readonly PolicyLine[]): void {
-    const tried = new Set<string>();
-    for (const { variables } of lines) {
-      if (tried.size === trialsMax || this.#trialsLeftMs <= 0) return;
-      const startedAt = performance.now();
-      const all = new Map([...envoyVariables.map((name) => [name, ""] as const), ...crate.variables, ...variables]);
-      const values = [...all].filter(([name]) => names.includes(name));
-      const key = JSON.stringify(values);
-      try {
-        // A value that is missing is told with those of other texts; one with braces is complete only on the machine.
-        if (values.length === names.length && !key.includes("{{") && !tried.has(key)) template.render(values);
-        tried.add(key);
-      } finally {
-        this.#trialsLeftMs -= performance.now() - startedAt;
-      }
+  /** The notation of a variable as its template gets it. A line that changes the value may have to change this too. */
+  #notationOf(name: string, crate: Crate, lines: readonly PolicyLine[]): string {
+    const { notation } = this.#notations.of(crate, name);
+    const others = lines.filter((line) => has(line, name) && this.#notations.of(line, name).notation !== notation);
+    if (notation === plainly.notation && others.length === 0) return notation;
+    for (const owner of [crate, ...others]) {
+      const added = this.#added.get(owner) ?? new Map<string, string>();
+      this.#added.set(owner, added.set(notationName(name), this.#notations.of(owner, name).notation));
+      if (owner.variables.length + added.size <= policyLimits.variables) continue;
+      const full = "name" in owner ? "its crate" : `the line ${owner.match}`;
+      throw new TemplateFault(
+        `keeping the quotes or order of ${name} takes one more variable, and ${full} has ${policyLimits.variables}; join some into a map`,
+      );
     }
+    return `{{ ${notationName(name)} }}`;
   }
+
+  withNotations<T extends Crate | PolicyLine>(owner: T): T {
+    const added = this.#added.get(owner);
+    return added === undefined
+      ? owner
+      : { ...owner, variables: variablesOf(Object.fromEntries([...owner.variables, ...added])) };
+  }
+}
+
+function warningsOf({ doubt, quoted }: Verdict, problemAt: Written["problemAt"]): Problem[] {
+  const warnings: Problem[] = [];
+  if (doubt !== null) {
+    const message = `This template fails on a machine that comes to this place, and its file stays: ${doubt.message}.`;
+    warnings.push(problemAt(doubt.place, { message }));
+  }
+  if (quoted !== null) {
+    const message =
+      "The filter json writes this value in quotes, since as a number or truth it would not stay as it was written. " +
+      "Put it in quotes if a text is meant; else write it as 1.5 or true are written, or print it without json.";
+    warnings.push(problemAt({ line: 1, column: 1 }, { message, value: quoted }));
+  }
+  return warnings;
 }
 
 function has({ variables }: Crate | PolicyLine, name: string): boolean {

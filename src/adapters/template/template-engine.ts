@@ -4,9 +4,11 @@
  */
 import { CaseTag, evalToken, Expression, Filter, ForTag, IfTag, Liquid, Output, Token, toValueSync } from "liquidjs";
 import { ParseError, TypeGuards, UnlessTag, Value } from "liquidjs";
-import type { Context, Emitter, RangeToken, Template } from "liquidjs";
+import type { Context, Emitter, FilterImplOptions, RangeToken, Template } from "liquidjs";
 import { resourceLimits } from "../../core/policy/resource.ts";
-import { compare, isTrue, operators, printable } from "./template-values.ts";
+import { applyExactly, compareExactly, exactOperators, prepareExactly, requireSize } from "./template-exact.ts";
+import type { Apply } from "./template-exact.ts";
+import { compare, isTrue, operatorsBy, printable } from "./template-values.ts";
 
 export const templateLimits = {
   /** Of a template, and of what it makes. */
@@ -26,18 +28,32 @@ const filters = [
 
 export const tooMuchOutput = `it makes more than ${templateLimits.bytes} bytes`;
 
-export const liquid: Liquid = createLiquid();
+/** `first` is how templates were rendered below level 5, and never changes: stored policies rely on it. */
+export type Rendering = "first" | "exact";
 
-function createLiquid(): Liquid {
+export const engines: Readonly<Record<Rendering, Liquid>> = {
+  first: createLiquid("first"),
+  exact: createLiquid("exact"),
+};
+
+function createLiquid(rendering: Rendering): Liquid {
   const engine = new Liquid({
-    ...{ strictVariables: true, strictFilters: true, lenientIf: true, ownPropertyOnly: true, operators },
-    ...{ templates: {}, locale: "en-US", memoryLimit: templateLimits.memory },
+    strictVariables: true,
+    strictFilters: true,
+    lenientIf: true,
+    ownPropertyOnly: true,
+    operators: rendering === "exact" ? exactOperators : operatorsBy(compare),
+    templates: {},
+    locale: "en-US",
+    memoryLimit: templateLimits.memory,
   });
   for (const name of Object.keys(engine.tags)) if (!tags.includes(name)) delete engine.tags[name];
+  const register = (name: string, filter: Handler): void =>
+    engine.registerFilter(name, rendering === "exact" ? exactFilter(name, filter) : filter);
   for (const [name, filter] of Object.entries(engine.filters)) {
     delete engine.filters[name];
     if (!filters.includes(name) || typeof filter !== "function") continue;
-    engine.registerFilter(name, function (value: unknown, ...args: unknown[]) {
+    register(name, function (value: unknown, ...args: unknown[]) {
       const input = name === "size" && typeof value === "number" ? String(value) : value;
       const result: unknown = toValueSync(filter.call(this, input, ...args));
       if (typeof result === "number" && !Number.isFinite(result)) throw new Error(`${name} gives no number here`);
@@ -47,12 +63,12 @@ function createLiquid(): Liquid {
     });
   }
   // That of the library would replace `false` too.
-  engine.registerFilter("default", (value: unknown, other: unknown) =>
+  register("default", (value: unknown, other: unknown) =>
     (value ?? "") === "" || (typeof value === "object" && !isTrue(value)) ? other : value,
   );
   // Those of the library know no missing key, and not what values mean here.
   for (const name of ["where", "reject"]) {
-    engine.registerFilter(name, function (items: unknown, key: unknown, ...wanted: unknown[]) {
+    register(name, function (items: unknown, key: unknown, ...wanted: unknown[]) {
       charge(items, this.context);
       return [items].flat().filter((item) => {
         const value: unknown = Object.getOwnPropertyDescriptor(item ?? {}, String(key))?.value;
@@ -65,39 +81,69 @@ function createLiquid(): Liquid {
   return engine;
 }
 
+type Handler = Extract<FilterImplOptions, (...args: never[]) => unknown>;
+
+function exactFilter(name: string, filter: Handler): Handler {
+  return function (...given: unknown[]) {
+    let isCharged = false;
+    const first: Apply = (value, ...args) => {
+      isCharged = true;
+      return filter.call(this, value, ...args);
+    };
+    const result = applyExactly(name, first, given, this.context);
+    if (!isCharged && typeof result === "object") charge(result, this.context);
+    return result;
+  };
+}
+
 function charge(value: unknown, ctx: Context): void {
   ctx.memoryLimit.use(typeof value === "string" ? value.length : 1);
   if (typeof value === "object" && value !== null) for (const item of Object.values(value)) charge(item, ctx);
 }
 
 /** The parts of a template, made to keep to the meaning of values and to the bounds. Throws `LiquidError`. */
-export function parseParts(text: string): Template[] {
-  const parts = liquid.parse(text);
-  parts.forEach(adapt);
+export function parseParts(text: string, rendering: Rendering): Template[] {
+  const parts = engines[rendering].parse(text);
+  for (const part of parts) adapt(part, rendering === "exact");
   return parts;
 }
 
-function adapt(part: Template): void {
+/** The parts that were rendered with this context, and what they made: a measure of work that needs no clock. */
+export function stepsOf(ctx: Context): number {
+  const { base: made } = ctx.memoryLimit as unknown as { readonly base: number };
+  return ctx.getRegister("parts", 0) + Math.floor(made / 100);
+}
+
+function adapt(part: Template, isExact: boolean): void {
   requireWhole(part);
+  if (part instanceof Output && isExact) endWith(part.value, withSize);
   if (part instanceof Output) endWith(part.value, printable);
   if (part instanceof IfTag || part instanceof UnlessTag) for (const { value } of part.branches) endWith(value, isTrue);
-  if (part instanceof CaseTag) endWith(part.value, comparable);
+  if (part instanceof CaseTag) endWith(part.value, comparableBy(isExact ? compareExactly : compare));
   const tokens = tokensIn([...(part.arguments?.() ?? [])]);
   for (const token of tokens.filter(TypeGuards.isNumberToken)) {
     // As that of a variable, so that `version == 3.10` holds for 3.10 and not for 3.1.
     if (String(token.content) !== token.getText()) Object.assign(token, { content: token.getText() });
   }
   const ranges = tokens.filter(TypeGuards.isRangeToken);
+  const ends = ranges.flatMap(({ lhs, rhs }) => [lhs, rhs]);
   const render = part.render.bind(part);
   part.render = function* (ctx: Context, emitter: Emitter): Generator<unknown, void> {
+    ctx.setRegister("parts", ctx.getRegister("parts", 0) + 1);
     for (const range of ranges) requireCountable(range, ctx);
+    if (isExact) prepareExactly(part, ends, ctx);
     const before = emitter.buffer.length;
     emitter.write(yield render(ctx, emitter));
     if (emitter.buffer.length > templateLimits.bytes) throw new Error(tooMuchOutput);
     // Captures have buffers of their own.
     if (part.children === undefined) ctx.memoryLimit.use(emitter.buffer.length - before);
   };
-  if (part.children !== undefined) toValueSync(part.children(false, true)).forEach(adapt);
+  if (part.children !== undefined) for (const child of toValueSync(part.children(false, true))) adapt(child, isExact);
+}
+
+function withSize(value: unknown): unknown {
+  requireSize(value);
+  return value;
 }
 
 /** The library would pass over the rest of `a b`, `a ==` and `for x in a | sort` without a word. */
@@ -126,15 +172,16 @@ function endWith(value: Value, last: (value: unknown, ctx: Context) => unknown):
     function (result: unknown) {
       return last(result, this.context);
     },
-    liquid,
+    engines.first,
   );
   value.filters.push(filter);
 }
 
 /** The library lets a value with these five methods compare itself; `case` uses the first. */
-function comparable(value: unknown, ctx: Context): object {
+function comparableBy(holds: typeof compare): (value: unknown, ctx: Context) => object {
   const methods = Object.entries({ equals: "==", gt: ">", geq: ">=", lt: "<", leq: "<=" } as const);
-  return Object.fromEntries(methods.map(([name, is]) => [name, (other: unknown) => compare(is, value, other, ctx)]));
+  return (value, ctx) =>
+    Object.fromEntries(methods.map(([name, is]) => [name, (other: unknown) => holds(is, value, other, ctx)]));
 }
 
 /** Inner ones first. */

@@ -5,13 +5,7 @@
 import { Context, defaultOperators, toValue, toValueSync } from "liquidjs";
 import type { Operators } from "liquidjs";
 
-type Comparison = "==" | "!=" | "<" | "<=" | ">" | ">=";
-
-/** A number or a truth where that prints the same; `3.10` and `007` stay texts. */
-export function typedValue(text: string): unknown {
-  if (text === "true" || text === "false") return text === "true";
-  return isNumeric(text) && String(Number(text)) === text ? Number(text) : text;
-}
+export type Comparison = "==" | "!=" | "<" | "<=" | ">" | ">=";
 
 /** To Liquid itself all of these would be true. */
 export function isTrue(given: unknown): boolean {
@@ -37,22 +31,24 @@ export function compare(operator: Comparison, left: unknown, right: unknown, ctx
   return toValueSync(theirs(a, b, ctx));
 }
 
-export const operators: Operators = {
-  ...Object.fromEntries(
-    (["==", "!=", "<", "<=", ">", ">="] as const).map((operator) => [
-      operator,
-      (left: unknown, right: unknown, ctx: Context) => compare(operator, left, right, ctx),
-    ]),
-  ),
-  contains: (whole: unknown, part: unknown, ctx: Context) => {
-    if (Array.isArray(whole)) return whole.some((item) => compare("==", item, part, ctx));
-    if (!isScalar(part)) return false;
-    return isScalar(whole) ? String(whole).includes(String(part)) : Object.hasOwn(whole ?? {}, String(part));
-  },
-  not: (value: unknown) => !isTrue(value),
-  and: (left: unknown, right: unknown) => isTrue(left) && isTrue(right),
-  or: (left: unknown, right: unknown) => isTrue(left) || isTrue(right),
-};
+export function operatorsBy(holds: typeof compare): Operators {
+  return {
+    ...Object.fromEntries(
+      (["==", "!=", "<", "<=", ">", ">="] as const).map((operator) => [
+        operator,
+        (left: unknown, right: unknown, ctx: Context) => holds(operator, left, right, ctx),
+      ]),
+    ),
+    contains: (whole: unknown, part: unknown, ctx: Context) => {
+      if (Array.isArray(whole)) return whole.some((item) => holds("==", item, part, ctx));
+      if (!isScalar(part)) return false;
+      return isScalar(whole) ? String(whole).includes(String(part)) : Object.hasOwn(whole ?? {}, String(part));
+    },
+    not: (value: unknown) => !isTrue(value),
+    and: (left: unknown, right: unknown) => isTrue(left) && isTrue(right),
+    or: (left: unknown, right: unknown) => isTrue(left) || isTrue(right),
+  };
+}
 
 /** The longest beginning of a path that is a variable: names may have dots, which Liquid takes for keys. */
 export function variableOf(path: readonly unknown[], isVariable: (name: string) => boolean): string | undefined {
@@ -71,7 +67,7 @@ export class VariableContext extends Context {
   }
 }
 
-function isScalar(value: unknown): value is string | number | boolean {
+export function isScalar(value: unknown): value is string | number | boolean {
   return typeof value === "string" || typeof value === "number" || typeof value === "boolean";
 }
 

@@ -3,8 +3,10 @@ import { createContext, Script } from "node:vm";
 import { analyzeSync, LiquidError } from "liquidjs";
 import type { Template as Part } from "liquidjs";
 import { unpackValue } from "../../core/policy/variable-value.ts";
-import { liquid, parseParts, templateLimits, tooMuchOutput } from "./template-engine.ts";
-import { typedValue, VariableContext } from "./template-values.ts";
+import { engines, parseParts, stepsOf, templateLimits, tooMuchOutput } from "./template-engine.ts";
+import type { Rendering } from "./template-engine.ts";
+import { ExactContext } from "./template-exact.ts";
+import { VariableContext } from "./template-values.ts";
 
 /** In a template; both count from 1. */
 export interface Place {
@@ -18,6 +20,9 @@ export interface Use extends Place {
   /** The template sets this name itself, though perhaps only in some branch. */
   readonly isOwn: boolean;
 }
+
+/** A variable as a policy has it. The first rendering knows no notation. */
+export type GivenVariable = readonly [name: string, value: string, notation?: string | undefined];
 
 const beginning: Place = { line: 1, column: 1 };
 
@@ -38,12 +43,16 @@ const hiddenBraces = "\ufdd0\ufdd1\ufdd2\ufdd3";
 /** All of it throws `TemplateFault`. */
 export class Template {
   readonly #parts: Part[];
+  readonly #rendering: Rendering;
+  /** The work of all its renderings so far; the same on every computer. */
+  steps: number = 0;
 
-  constructor(text: string) {
+  constructor(text: string, rendering: Rendering) {
+    this.#rendering = rendering;
     if (Buffer.byteLength(text) > templateLimits.bytes) {
       throw new TemplateFault(`it has more than ${templateLimits.bytes} bytes`);
     }
-    this.#parts = bounded(() => parseParts(text.replaceAll("{{{{", hiddenBraces)));
+    this.#parts = bounded(() => parseParts(text.replaceAll("{{{{", hiddenBraces), rendering));
   }
 
   /** Also those in branches that are not taken. */
@@ -60,12 +69,20 @@ export class Template {
       }));
   }
 
-  /** `variables`: names, with their values as a policy has them. */
-  render(variables: readonly (readonly [string, string])[]): string {
+  render(variables: readonly GivenVariable[]): string {
+    const isExact = this.#rendering === "exact";
+    const liquid = engines[this.#rendering];
+    const options = isWatched() ? { sync: true, renderLimit: templateLimits.timeS * 1_000 } : { sync: true };
     const output = bounded(() => {
-      const scope = Object.fromEntries(variables.map(([name, value]) => [name, unpackValue(value, typedValue)]));
-      const context = new VariableContext(scope, liquid.options, { sync: true }, { liquid });
-      return String(liquid.renderSync(this.#parts, context)).replaceAll(hiddenBraces, "{{");
+      const scope = Object.fromEntries(
+        variables.map(([name, value, notation]) => [name, unpackValue(value, isExact ? notation : undefined)]),
+      );
+      const context = new (isExact ? ExactContext : VariableContext)(scope, liquid.options, options, { liquid });
+      try {
+        return String(liquid.renderSync(this.#parts, context)).replaceAll(hiddenBraces, "{{");
+      } finally {
+        this.steps += stepsOf(context);
+      }
     });
     if (Buffer.byteLength(output) > templateLimits.bytes) throw new TemplateFault(tooMuchOutput);
     return output;
@@ -76,24 +93,47 @@ const call = new Script("work()");
 const caller = createContext();
 
 /** Only Node can end work in the middle of one filter; the library looks at its clock between two parts. */
-function bounded<T>(work: () => T): T {
+function runFor<T>(ms: number, work: () => T): T {
   caller["work"] = work;
   try {
-    return call.runInContext(caller, { timeout: templateLimits.timeS * 1_000 }) as T;
+    return call.runInContext(caller, { timeout: Math.ceil(ms) }) as T;
+  } finally {
+    caller["work"] = undefined;
+  }
+}
+
+/**
+ * Does work of many renderings under one watch, since each watch starts a thread. Null when the time was not enough.
+ * A single rendering is still ended between two of its parts.
+ */
+export function renderMany<T>(ms: number, work: () => T): T | null {
+  try {
+    return ms > 0 ? runFor(ms, work) : null;
+  } catch (caught) {
+    if ((caught as NodeJS.ErrnoException).code === "ERR_SCRIPT_EXECUTION_TIMEOUT") return null;
+    throw caught;
+  }
+}
+
+function isWatched(): boolean {
+  return caller["work"] !== undefined;
+}
+
+function bounded<T>(work: () => T): T {
+  try {
+    return isWatched() ? work() : runFor(templateLimits.timeS * 1_000, work);
   } catch (caught) {
     const { message } = caught as Error;
     const [line = 1, column = 1] = LiquidError.is(caught) ? caught.token.getPosition() : [];
     const own = ownWords.reduce((text, [theirs, ours]) => text.replace(theirs, ours), message);
     throw new TemplateFault(own, { line, column });
-  } finally {
-    caller["work"] = undefined;
   }
 }
 
 /** Where the words of the library do not help, or quote more of a file than a run may tell (RS-6). */
 const ownWords: readonly (readonly [RegExp, string])[] = [
   [/(?:, line:\d+, col:\d+)+$/u, ""],
-  [/^Script execution timed out.*/u, `it takes more than ${templateLimits.timeS} seconds`],
+  [/^(?:Script execution timed out|template render limit).*/u, `it takes more than ${templateLimits.timeS} seconds`],
   [/^memory alloc limit.*/u, `its ranges and filters make more than ${templateLimits.memory} items and characters`],
   [/^Maximum call stack.*/u, "it is nested too deeply"],
   [/^tag "(include|render|layout)" not found/u, "there is no tag $1, because a template reads no other files"],

@@ -5,9 +5,10 @@ import { allChanges } from "./difference.ts";
 import { filesOf } from "./file-source.ts";
 import { fillAll, namesIn, unescapeBraces } from "./fill.ts";
 import type { Policy, Variables } from "./policy.ts";
-import type { Resource } from "./resource.ts";
+import type { FileResource, Resource } from "./resource.ts";
 import { resourceId } from "./resource.ts";
 import { hiddenText, maskOf, secretsOf } from "./secrets.ts";
+import { isNotationName, notationName, shownValue } from "./variable-value.ts";
 
 /** Empty where there is none. Of a file the texts are its digest and size, with a space between. */
 export interface ChangedText extends PolicyChange {
@@ -34,12 +35,17 @@ export function changedTexts(
       const key = `${change.of} ${change.name}`;
       const [was, is] = [old.get(key) ?? [], next.get(key) ?? []];
       const known = new Map(was.flatMap(({ variables = [] }) => variables));
-      const shown = ([name, value]: Variables[number]): string =>
+      const shown = ([name, value]: Variables[number], all: ReadonlyMap<string, string>): string =>
         isSecret(name)
           ? `${name}: ${hiddenText}${(known.get(name) ?? value) === value ? "" : ", another value"}\n`
-          : field(name, value);
+          : field(name, shownValue(value, all.get(notationName(name))));
       const textOf = (parts: readonly Part[]): string =>
-        parts.map(({ text, variables = [] }) => text() + variables.map(shown).join("")).join("");
+        parts
+          .map(({ text, variables = [] }) => {
+            const all = new Map(variables);
+            return text() + variables.map((one) => (isNotationName(one[0]) ? "" : shown(one, all))).join("");
+          })
+          .join("");
       const texts = { before: textOf(was), after: textOf(is) };
       if (change.of === "file") return { ...change, ...texts, isPrivate: closed.has(change.name) };
       const size = texts.before.length + texts.after.length;
@@ -73,10 +79,19 @@ function partsOf(policy: Policy | null): ReadonlyMap<string, readonly Part[]> {
     add(`line ${match}`, { text: () => field("crates", crates.join(", ")), variables });
   for (const { name, variables, resources } of policy.crates) {
     add(`crate ${name}`, { text: () => resources.map((one) => `${resourceId(one)}\n`).join(""), variables });
-    for (const one of resources) add(`resource ${name}: ${resourceId(one)}`, { text: () => resourceText(one) });
+    for (const one of resources) {
+      add(`resource ${name}: ${resourceId(one)}`, { text: () => resourceText(one) });
+      if (one.kind === "file" && one.template !== undefined)
+        add(`rendering ${name}: ${resourceId(one)}`, { text: () => renderingText(one) });
+    }
   }
   for (const { path, digest, size } of filesOf(policy)) add(`file ${path}`, { text: () => `${digest} ${size}` });
   return parts;
+}
+
+function renderingText({ notations }: FileResource): string {
+  if (notations === undefined) return "as before level 5\n";
+  return "exact: quotes, the order of keys and numbers count as written, so the file may come out differently\n";
 }
 
 /** The id tells these. */
@@ -85,10 +100,12 @@ const inId: ReadonlySet<string> = new Set(["kind", "path", "name"]);
 function resourceText(resource: Resource): string {
   const { source, template, content } = resource.kind === "file" ? resource : {};
   const rendered = template === undefined ? {} : { template: true, content: unescapeBraces(content ?? "") };
-  const fields = Object.entries({ ...resource, source: source?.path, ...rendered }).map(([name, value]) => {
-    const text = Array.isArray(value) ? value.join("\n") : String(value ?? "");
-    return inId.has(name) || text === "" ? "" : field(name.replace(/[A-Z]/gu, "_$&").toLowerCase(), text);
-  });
+  const fields = Object.entries({ ...resource, source: source?.path, notations: "", ...rendered }).map(
+    ([name, value]) => {
+      const text = Array.isArray(value) ? value.join("\n") : String(value ?? "");
+      return inId.has(name) || text === "" ? "" : field(name.replace(/[A-Z]/gu, "_$&").toLowerCase(), text);
+    },
+  );
   return fields.sort().join("");
 }
 

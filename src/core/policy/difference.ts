@@ -8,7 +8,7 @@ import { filesOf } from "./file-source.ts";
 
 export interface PolicyChange {
   readonly what: "added" | "removed" | "changed";
-  readonly of: "line" | "crate" | "resource" | "file";
+  readonly of: "line" | "crate" | "resource" | "file" | "rendering";
   /** A pattern, the name of a crate, `crate: resource`, or a path below stacks/. */
   readonly name: string;
 }
@@ -21,9 +21,10 @@ export interface PolicyDifference {
   readonly more: number;
 }
 
-/** Lines first, then crates, each with its resources, then the files that are their sources. */
+/** Templates that are rendered in another way, which no edit shows; then lines, then crates, each with its resources, then the files that are their sources. */
 export function allChanges(before: Policy | null, after: Policy): PolicyChange[] {
   return [
+    ...changesOf("rendering", templatesOf(before), templatesOf(after), String).filter(({ what }) => what === "changed"),
     ...lineChanges(before?.lines ?? [], after.lines),
     ...crateChanges(before?.crates ?? [], after.crates),
     ...changesOf("file", filesByPath(before), filesByPath(after), ({ digest }) => digest),
@@ -93,6 +94,18 @@ function resourcesOf(crate: Crate | undefined): ReadonlyMap<string, readonly Res
     byId.set(resourceId(one), all);
   }
   return byId;
+}
+
+/** For each template, whether it is rendered exactly. */
+function templatesOf(policy: Policy | null): ReadonlyMap<string, boolean> {
+  const templates = new Map<string, boolean>();
+  for (const { name, resources } of policy?.crates ?? []) {
+    for (const one of resources) {
+      if (one.kind === "file" && one.template !== undefined)
+        templates.set(`${name}: ${resourceId(one)}`, one.notations !== undefined);
+    }
+  }
+  return templates;
 }
 
 function filesByPath(policy: Policy | null): ReadonlyMap<string, FileSource> {

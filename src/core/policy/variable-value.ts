@@ -1,11 +1,33 @@
 /**
  * Lists and maps as values of variables. Every release stores and fills a variable as one text, so they are JSON behind
  * a mark, which only templates look into.
+ *
+ * That text has lost the quotes around numbers and the order of keys that are numbers. Where a template needs them,
+ * they travel as the notation of the variable, in a second variable, so that the first stays what all releases read.
  */
 
 export type VariableValue = string | readonly VariableValue[] | { readonly [key: string]: VariableValue };
 
+/**
+ * How a value was written. 0 says nothing, and 1 says that it is a text, whatever it looks like. A list has the
+ * notations of its items. A map has a pair for each key in the written order: its place in the packed map, and the
+ * notation of its value.
+ */
+export type Notation = number | readonly Notation[];
+
 const mark = "\u0000json\u0000";
+
+/** No variable of an operator begins with `envoy.`. */
+const notationPrefix = "envoy.notation.";
+
+/** The variable that holds the notation of this one, as JSON. */
+export function notationName(name: string): string {
+  return `${notationPrefix}${name}`;
+}
+
+export function isNotationName(name: string): boolean {
+  return name.startsWith(notationPrefix);
+}
 
 export function packValue(value: VariableValue): string {
   return typeof value === "string" ? value : `${mark}${JSON.stringify(value)}`;
@@ -15,8 +37,39 @@ export function isCollection(text: string): boolean {
   return text.startsWith(mark);
 }
 
-/** The value with each of its texts converted. Throws for a marked text that `packValue` did not make. */
-export function unpackValue(text: string, convert: (text: string) => unknown): unknown {
-  if (!isCollection(text)) return convert(text);
-  return JSON.parse(text.slice(mark.length), (_key, one: unknown) => (typeof one === "string" ? convert(one) : one));
+/** A number or a truth where that prints the same; `3.10` and `007` stay texts. */
+export function typedValue(text: string): string | number | boolean {
+  if (text === "true" || text === "false") return text === "true";
+  return /^-?\d+(?:\.\d+)?$/u.test(text) && String(Number(text)) === text ? Number(text) : text;
+}
+
+/** The value as a template gets it. Throws for a marked text that `packValue` did not make, or a broken notation. */
+export function unpackValue(text: string, notation: string = "0"): unknown {
+  return restored(isCollection(text) ? JSON.parse(text.slice(mark.length)) : text, JSON.parse(notation) as Notation);
+}
+
+function restored(value: unknown, notation: Notation = 0): unknown {
+  if (typeof value === "string") return notation === 1 ? value : typedValue(value);
+  if (typeof value !== "object" || value === null) return value;
+  const parts = typeof notation === "number" ? [] : notation;
+  if (Array.isArray(value)) return value.map((item, at) => restored(item, parts[at]));
+  const entries = Object.entries(value);
+  const pairs = parts as readonly (readonly [at: number, notation: Notation])[];
+  const inner = new Map(pairs);
+  const map = Object.fromEntries(entries.map(([key, item], at) => [key, restored(item, inner.get(at))]));
+  if (pairs.length !== entries.length) return map;
+  const keys = pairs.map(([at]) => entries[at]?.[0] ?? "");
+  // An object lists the keys that are whole numbers first, and in rising order. Only a proxy can say otherwise.
+  return new Proxy(map, { ownKeys: () => keys });
+}
+
+/** The value for people to read: lists and maps as JSON, and a text in quotes where its notation says that they count. */
+export function shownValue(text: string, notation: string = "0"): string {
+  if (!isCollection(text)) return notation === "1" ? JSON.stringify(text) : text;
+  try {
+    return JSON.stringify(unpackValue(text, notation));
+  } catch {
+    // A policy of another bolt may hold any text.
+    return text.slice(mark.length);
+  }
 }

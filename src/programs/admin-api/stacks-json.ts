@@ -31,7 +31,7 @@ export type PreviewJson = {
   /** Without secrets; of a file its digest and size. */
   readonly texts: readonly {
     readonly what: "added" | "removed" | "changed";
-    readonly of: "line" | "crate" | "resource" | "file";
+    readonly of: "line" | "crate" | "resource" | "file" | "rendering";
     readonly name: string;
     readonly before: string;
     readonly after: string;

@@ -3,12 +3,19 @@ import type { FileResource } from "../../../core/policy/resource.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 
 /** The file with the content that its template makes. Throws `Refused` (TEMPLATE_FAILED). */
-export async function rendered({ template = [], values = [], ...file }: FileResource): Promise<FileResource> {
+export async function rendered({
+  template = [],
+  values = [],
+  notations,
+  ...file
+}: FileResource): Promise<FileResource> {
   const { Template, TemplateFault } = await import("../../../adapters/template/template.ts");
   try {
     return {
       ...file,
-      content: new Template(file.content).render(template.map((name, at) => [name, values[at] ?? ""])),
+      content: new Template(file.content, notations === undefined ? "first" : "exact").render(
+        template.map((name, at) => [name, values[at] ?? "", notations?.[at]]),
+      ),
     };
   } catch (caught) {
     if (!(caught instanceof TemplateFault)) throw caught;

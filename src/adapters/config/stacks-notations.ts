@@ -1,0 +1,92 @@
+/**
+ * How the variables of stacks/ were written: what stood in quotes, and the order of keys. The values that the schema
+ * gives have lost both, so the files are parsed once more, and only when a template asks.
+ */
+import { isMap, isScalar, isSeq, parseDocument } from "yaml";
+import type { Crate, PolicyLine, SourceFile } from "../../core/policy/policy.ts";
+import { cratesFolder } from "../../core/policy/validity.ts";
+import { isCollection, typedValue } from "../../core/policy/variable-value.ts";
+import type { Notation } from "../../core/policy/variable-value.ts";
+
+export interface WrittenVariable {
+  /** A `Notation` as JSON. */
+  readonly notation: string;
+  /** Its numbers and truths that are texts although they have no quotes, such as 1.0 and True. */
+  readonly untyped: readonly string[];
+}
+
+export const plainly: WrittenVariable = { notation: "0", untyped: [] };
+
+type ByName = ReadonlyMap<string, WrittenVariable>;
+
+export class StacksNotations {
+  readonly #lines: readonly PolicyLine[];
+  readonly #sources: readonly SourceFile[];
+  readonly #found = new Map<Crate | PolicyLine, ByName>();
+
+  /** `lines`: those of all `sources`, in their order. */
+  constructor(lines: readonly PolicyLine[], sources: readonly SourceFile[]) {
+    this.#lines = lines;
+    this.#sources = sources;
+  }
+
+  of(owner: Crate | PolicyLine, name: string): WrittenVariable {
+    const value = owner.variables.find(([one]) => one === name)?.[1] ?? "";
+    if (!isCollection(value) && !/^(?:true|false|-?\d[\d.e+-]*)$/iu.test(value)) return plainly;
+    if (!this.#found.has(owner)) this.#read(owner);
+    return this.#found.get(owner)?.get(name) ?? plainly;
+  }
+
+  #read(owner: Crate | PolicyLine): void {
+    if ("name" in owner) {
+      const source = this.#sources.find(({ path }) => path === `${cratesFolder}/${owner.name}.vgo`);
+      this.#found.set(owner, variablesIn(treeOf(source?.text ?? "")));
+      return;
+    }
+    const all = this.#sources.flatMap(({ path, text }) => {
+      const tree = path.startsWith(`${cratesFolder}/`) ? null : treeOf(text);
+      return isSeq(tree) ? tree.items.map(variablesIn) : [];
+    });
+    for (const [at, line] of this.#lines.entries()) this.#found.set(line, all[at] ?? new Map());
+  }
+}
+
+/** Of a file that was read without a problem before, so it is within all bounds. */
+function treeOf(text: string): unknown {
+  const lines = text.includes("\n") ? text : text.replaceAll("\r", "\n");
+  return parseDocument(lines, { stringKeys: true, uniqueKeys: false, prettyErrors: false, logLevel: "silent" })
+    .contents;
+}
+
+function entriesOf(node: unknown): (readonly [string, unknown])[] {
+  return isMap(node) ? node.items.map(({ key, value }) => [String(isScalar(key) ? key.value : ""), value]) : [];
+}
+
+function variablesIn(owner: unknown): ByName {
+  const sections = new Map(entriesOf(owner));
+  const found = new Map<string, WrittenVariable>();
+  for (const [name, node] of entriesOf(sections.get("variables"))) {
+    const untyped: string[] = [];
+    found.set(name, { notation: JSON.stringify(notationOf(node, untyped)), untyped });
+  }
+  // A secret is a text, also without quotes.
+  for (const [name] of entriesOf(sections.get("secrets"))) found.set(name, { notation: "1", untyped: [] });
+  return found;
+}
+
+function notationOf(node: unknown, untyped: string[]): Notation {
+  if (isScalar(node)) {
+    const { value, source = "" } = node;
+    if (typeof value === "string") return typeof typedValue(value) === "string" ? 0 : 1;
+    if (typeof typedValue(source) === "string") untyped.push(source);
+    return 0;
+  }
+  if (isSeq(node)) {
+    const items = node.items.map((item) => notationOf(item, untyped));
+    return items.every((item) => item === 0) ? 0 : items;
+  }
+  const entries = entriesOf(node);
+  const packed = Object.keys(Object.fromEntries(entries));
+  const pairs = entries.map(([key, value]) => [packed.indexOf(key), notationOf(value, untyped)] as const);
+  return pairs.every(([place, inner], at) => place === at && inner === 0) ? 0 : pairs;
+}

@@ -1,0 +1,241 @@
+/**
+ * Tries a template with the values of its lines before a publish (RS-40), and finds whether it needs exact rendering.
+ * One that makes the same file both ways is published as before level 5, so that older bolts and agents take it.
+ *
+ * That choice is a part of the policy's bytes, which must be the same wherever a folder is read. So the trials are
+ * bounded by counting their work, and the clock ends only what that count would miss.
+ */
+import { isHostname } from "../../core/pattern/hostname.ts";
+import { envoyVariables, fillText, namesIn, unescapeBraces } from "../../core/policy/fill.ts";
+import type { EnvoyVariable } from "../../core/policy/fill.ts";
+import type { Crate, PolicyLine } from "../../core/policy/policy.ts";
+import { isCollection, typedValue } from "../../core/policy/variable-value.ts";
+import { numberFilters } from "../template/template-numbers.ts";
+import { renderMany, Template, TemplateFault } from "../template/template.ts";
+import type { GivenVariable, Place } from "../template/template.ts";
+import { plainly } from "./stacks-notations.ts";
+import type { StacksNotations } from "./stacks-notations.ts";
+
+/** Sets of values that are tried whatever they are. Further ones are tried if they differ in more than digits. */
+const setsMax = 100;
+/** In `Template.steps`: what each template may use, what all together may use beyond, and what a trial itself costs. */
+const steps = { own: 20_000, shared: 400_000, trial: 10 };
+const timeMs = { all: 60_000, afterRefusal: 5_000 };
+
+/** The values of `envoy.arch` on the machines that Node is built for. */
+const architectures = ["x64", "arm64", "arm", "ia32", "loong64", "ppc64", "riscv64", "s390x"];
+
+export interface Verdict {
+  /** The two renderings differ, or not all values could be tried. */
+  readonly isExact: boolean;
+  /** What fails on machines of some kind, which the fleet may not have. */
+  readonly doubt: TemplateFault | null;
+  /** A value without quotes that `json` writes in quotes. */
+  readonly quoted: string | null;
+}
+
+/** The variables of one line. */
+interface ValueSet {
+  readonly match: string;
+  readonly given: readonly GivenVariable[];
+  readonly untyped: readonly string[];
+}
+
+type Machine = Readonly<Record<EnvoyVariable, string>>;
+
+/** The trials of all templates of a policy. */
+export class Trials {
+  readonly #notations: StacksNotations;
+  #stepsLeft = steps.shared;
+  #spentMs = 0;
+  #limitMs = timeMs.all;
+
+  constructor(notations: StacksNotations) {
+    this.#notations = notations;
+  }
+
+  /** `names`: the variables that it uses. Throws `TemplateFault` where every machine of a line would. */
+  judge(text: string, names: readonly string[], crate: Crate, lines: readonly PolicyLine[]): Verdict {
+    const trial = new Trial(text);
+    const startedAt = performance.now();
+    const sets = this.#setsOf(text, names, crate, lines);
+    const run = (set: ValueSet): boolean => trial.run(set, steps.own + this.#stepsLeft);
+    const runRest = (): boolean => {
+      for (const set of sets) if (!run(set)) return false;
+      return true;
+    };
+    try {
+      // The first is watched by itself, so that a filter that takes too long is refused as on a machine.
+      const first = sets.next();
+      const isWhole =
+        first.done === true ||
+        (this.#spentMs < this.#limitMs &&
+          run(first.value) &&
+          renderMany(this.#limitMs - this.#spentMs, runRest) === true);
+      return isWhole || printsOnly(text) ? trial.verdict : { ...trial.verdict, isExact: true };
+    } catch (caught) {
+      this.#limitMs = timeMs.afterRefusal;
+      throw caught;
+    } finally {
+      this.#spentMs += performance.now() - startedAt;
+      this.#stepsLeft = Math.max(0, this.#stepsLeft - Math.max(0, trial.steps - steps.own));
+    }
+  }
+
+  *#setsOf(text: string, names: readonly string[], crate: Crate, lines: readonly PolicyLine[]): Generator<ValueSet> {
+    const own = names.filter((name) => !name.startsWith("envoy."));
+    const computes =
+      /[<>]/u.test(tagsIn(text).join()) || [...numberFilters, "sum", "sort"].some((name) => text.includes(name));
+    const isPlain = printsOnly(text);
+    const asksHostname = withoutPrinted(text).includes("envoy.hostname");
+    const defaults = new Map(crate.variables);
+    const [tried, kinds] = [new Set<string>(), new Set<string>()];
+    for (const line of lines) {
+      const ofLine = new Map(line.variables);
+      // A value that is missing is told with those of other texts.
+      if (own.some((name) => !ofLine.has(name) && !defaults.has(name))) continue;
+      const written = own.map((name) =>
+        isPlain ? plainly : this.#notations.of(ofLine.has(name) ? line : crate, name),
+      );
+      const given = own.map(
+        (name, at) => [name, ofLine.get(name) ?? defaults.get(name) ?? "", written[at]?.notation] as const,
+      );
+      const isFew = tried.size < setsMax;
+      const match = isFew && asksHostname ? line.match : "*";
+      const key = JSON.stringify([match, given]);
+      const kind = JSON.stringify([match, given.map(([, value, notation]) => [kindOf(value, computes), notation])]);
+      if (tried.has(key) || (!isFew && kinds.has(kind))) continue;
+      tried.add(key);
+      kinds.add(kind);
+      yield { match, given, untyped: written.flatMap(({ untyped }) => untyped) };
+    }
+  }
+}
+
+/** The trials of one template. */
+class Trial {
+  verdict: Verdict = { isExact: false, doubt: null, quoted: null };
+  readonly #text: string;
+  readonly #exact: Template;
+  readonly #first: Template;
+  readonly #asksMachine: boolean;
+  /** What the machine knows may reach a filter under another name. */
+  readonly #passesOn: boolean;
+  #count = 0;
+
+  constructor(text: string) {
+    this.#text = text;
+    this.#asksMachine = withoutPrinted(text).includes("envoy.");
+    this.#passesOn =
+      tagsIn(text).some((tag) => /^\{%-?\s*(?:assign.*envoy\.|capture)/su.test(tag)) && text.includes("envoy.");
+    this.#exact = new Template(text, "exact");
+    this.#first = new Template(text, "first");
+  }
+
+  get steps(): number {
+    return this.#exact.steps + this.#first.steps + this.#count * steps.trial;
+  }
+
+  /** False when it had to stop early. */
+  run(set: ValueSet, stepsMax: number): boolean {
+    const text = this.#text;
+    const isPassedOn = this.#passesOn || set.given.some(([, value]) => namesIn(value).length > 0);
+    const isAlike = !isPassedOn && !this.#asksMachine;
+    const machines = isAlike ? [machine("", "")] : machinesFor(text, set);
+    const faults: TemplateFault[] = [];
+    for (const one of machines) {
+      if (this.steps > stepsMax) return false;
+      this.#count++;
+      const variables = variablesOn(one, set);
+      const exact = outcomeOf(this.#exact, variables);
+      if (isAlike && exact instanceof TemplateFault) throw exact;
+      if (typeof exact === "string") this.#noteQuoted(exact, set);
+      if (typeof exact === "string" && this.verdict.isExact) continue;
+      const first = outcomeOf(this.#first, variables);
+      if (first === exact || (typeof first !== "string" && typeof exact !== "string")) continue;
+      this.verdict = { ...this.verdict, isExact: true };
+      if (exact instanceof TemplateFault) faults.push(exact);
+    }
+    const [fault] = faults;
+    if (fault === undefined) return true;
+    const isEverywhere = faults.length === machines.length;
+    // The machines here are made up, so a fault that their names cause says little about real ones.
+    const isOfValues = !isPassedOn && !restOfTag(text, fault.place).includes("envoy.");
+    if (isEverywhere && isOfValues) throw fault;
+    if (isEverywhere || isOfValues) this.verdict = { ...this.verdict, doubt: this.verdict.doubt ?? fault };
+    return true;
+  }
+
+  #noteQuoted(output: string, { untyped }: ValueSet): void {
+    if (!/\|\s*json/u.test(this.#text)) return;
+    // JSON has no number such as 007 or 0644, so a text is all that these can mean.
+    const quoted = untyped.find((one) => !/^0[\dxo]/u.test(one) && output.includes(`"${one}"`));
+    if (quoted !== undefined) this.verdict = { ...this.verdict, quoted };
+  }
+}
+
+/** Whether a template has no tag, no filter and no `size`, so that both renderings make the same of it. */
+function printsOnly(text: string): boolean {
+  return !tagsIn(text).some((tag) => /^\{%|\||size|[<>=]|contains/u.test(tag));
+}
+
+/** The template without the variables that it merely prints. */
+function withoutPrinted(text: string): string {
+  return fillText(text, () => "");
+}
+
+function restOfTag(text: string, { line, column }: Place): string {
+  const [rest = ""] = (text.split("\n")[line - 1] ?? "").slice(column - 1).split(/[%}]\}/u, 1);
+  return rest;
+}
+
+/** Thousands of lines may differ only in an address, or in a number with which the template does not compute. */
+function kindOf(value: string, computes: boolean): string {
+  return value.replace(computes ? /\d+(?:\.\d+){3}/gu : /[1-9]\d*/gu, "1");
+}
+
+function outcomeOf(template: Template, variables: readonly GivenVariable[]): string | TemplateFault {
+  try {
+    return template.render(variables);
+  } catch (caught) {
+    if (caught instanceof TemplateFault) return caught;
+    throw caught;
+  }
+}
+
+function machine(hostname: string, arch: string): Machine {
+  return { "envoy.hostname": hostname, "envoy.os": "linux", "envoy.arch": arch };
+}
+
+/** As the agent completes them. */
+function variablesOn(known: Readonly<Record<string, string>>, { given }: ValueSet): GivenVariable[] {
+  const filled = (value: string): string => unescapeBraces(fillText(value, (name) => known[name]));
+  return [
+    ...envoyVariables.map((name) => [name, known[name] ?? ""] as const),
+    ...given.map(([name, value, notation]) => [name, filled(value), notation] as const),
+  ];
+}
+
+function tagsIn(text: string): readonly string[] {
+  return text.split(/(?=\{[{%])/u).flatMap((piece) => (/^\{[{%]/u.test(piece) ? piece.split(/[%}]\}/u, 1) : []));
+}
+
+/**
+ * Machines that take the branches of a template. It can tell them apart only by the texts that it has, in its tags
+ * and its values, so each of these is tried as a hostname.
+ */
+function machinesFor(text: string, { match, given }: ValueSet): readonly Machine[] {
+  const textsIn = (code: string): string[] => [...code.matchAll(/["']([\w.-]+)["']/gu)].map(([, inner = ""]) => inner);
+  const written = tagsIn(text).flatMap(textsIn);
+  const texts = [...written, ...given.flatMap(([, value]) => (isCollection(value) ? textsIn(value) : value))];
+  const all = text + given.join();
+  const hostnames = isHostname(match)
+    ? [match]
+    : [match.replaceAll("*", "1"), `h${"1".repeat(12)}`, written.join("-"), ...texts].map((one) =>
+        typedValue(one) === one ? one : `h${one}`,
+      );
+  const archs = architectures.filter((one, at) => at < 2 || texts.includes(one));
+  return [...new Set(all.includes("envoy.hostname") ? hostnames : [""])].flatMap((hostname) =>
+    (all.includes("envoy.arch") ? archs : [""]).map((arch) => machine(hostname, arch)),
+  );
+}

@@ -1,0 +1,193 @@
+/**
+ * Exact rendering, which came with level 5 (RS-39). The library makes something of every value: 0 of a text, nothing of
+ * a number in a loop, the count of its keys of a map without `size`. Here each of these is what was meant, or refused.
+ *
+ * A file without `notations` is rendered without any of this, as its policy was when it was published.
+ */
+import { Drop, evalToken, ForTag, toValue, toValueSync, TypeGuards } from "liquidjs";
+import type { Context, Operators, Template, Token } from "liquidjs";
+import { compareText } from "../../core/kernel/collections.ts";
+import { typedValue } from "../../core/policy/variable-value.ts";
+import { compute, isNumber, numberFilters, numberOrder, sumOf, wholeNumber } from "./template-numbers.ts";
+import { compare, isScalar, isTrue, operatorsBy, VariableContext } from "./template-values.ts";
+import type { Comparison } from "./template-values.ts";
+
+/**
+ * The `size` of a map without that key. It is a missing key in a condition and before `default`, and refused where it
+ * may be meant as a count, since that would else turn to nothing without a word.
+ */
+class MissingSize extends Drop {
+  override valueOf(): null {
+    return null;
+  }
+}
+const missingSize = new MissingSize();
+
+export function requireSize(value: unknown): void {
+  if (value === missingSize) throw new Error("this map has no key size; to count its keys use the filter size");
+}
+
+function isMap(value: unknown): value is Readonly<Record<string, unknown>> {
+  return typeof value === "object" && value !== null && !Array.isArray(value) && !(value instanceof Drop);
+}
+
+export class ExactContext extends VariableContext {
+  override readProperty(...[owner, key]: Parameters<Context["readProperty"]>): unknown {
+    if (key === "size" && isMap(owner) && !Object.hasOwn(owner, key)) return missingSize;
+    if (owner === missingSize) return undefined;
+    return key === "size" && isScalar(owner) ? String(owner).length : super.readProperty(owner, key);
+  }
+}
+
+/** As `compare`, but what cannot be ordered is refused, and no digit of a long number is lost. */
+export function compareExactly(operator: Comparison, left: unknown, right: unknown, ctx: Context): boolean {
+  if (isNumber(left)) requireSize(right);
+  if (isNumber(right)) requireSize(left);
+  const [a, b] = [withoutQuotes(left), withoutQuotes(right)];
+  const isEmpty = [a, b].some((one) => (toValue(one) ?? "") === "");
+  if (operator === "==" || operator === "!=" || isEmpty) return compare(operator, a, b, ctx);
+  return compare(operator, numberOrder(a, b) ?? textOrder(a, b), 0, ctx);
+}
+
+export const exactOperators: Operators = operatorsBy(compareExactly);
+
+function withoutQuotes(value: unknown): unknown {
+  if (value === missingSize) return null;
+  if (Array.isArray(value)) return value.map(withoutQuotes);
+  return typeof value === "string" ? typedValue(value) : value;
+}
+
+/** By the alphabet, unless the numbers in the texts would be misread so: 8G is not above 16G, nor 512M above 4G. */
+function textOrder(left: unknown, right: unknown): number {
+  if (!isScalar(left) || !isScalar(right)) throw new Error("a list or map has no order; compare its size");
+  const [a, b] = [String(left), String(right)];
+  const order = Math.sign(compareText(a, b));
+  const isSound =
+    wordsOf(a) === wordsOf(b)
+      ? order === Math.sign(compareText(padded(a), padded(b)))
+      : !isNumber(a) && !isNumber(b) && !(/^\d/u.test(a) && /^\d/u.test(b));
+  if (isSound) return order;
+  throw new Error("these values are not both numbers, and the alphabet would order them wrongly; compare numbers");
+}
+
+function wordsOf(text: string): string {
+  return text.replace(/\d[\d.]*/gu, "0");
+}
+
+function padded(text: string): string {
+  return text.replace(/\d+/gu, (digits) => digits.padStart(40, "0"));
+}
+
+/** A filter of the library, or one that stands in for it. */
+export type Apply = (value: unknown, ...args: unknown[]) => unknown;
+
+/** The filter of this name as exact templates have it; `first` is the filter as the first rendering has it. */
+export function applyExactly(name: string, first: Apply, given: readonly unknown[], ctx: Context): unknown {
+  if (name === "default") return first(given[0] === missingSize ? null : given[0], given[1]);
+  given.forEach(requireSize);
+  const [value, ...args] = given.map((one): unknown => toValue(one));
+  const [key] = args;
+  const single = (one: unknown): unknown => singleValue(one, name);
+  if (numberFilters.includes(name)) return compute(name, single(value), args.map(single), ctx);
+  switch (name) {
+    case "json":
+      return first(value ?? null, isNumber(key) ? Number(key) : key);
+    case "size":
+      return isScalar(value) ? String(value).length : Object.keys(value ?? {}).length;
+    case "first":
+    case "last":
+      if (isMap(value) || (isScalar(value) && typeof value !== "string")) throw needsList(name);
+      return first(value);
+    case "map":
+      return listOf(value).map((item) => keyOf(item, key, ctx));
+    case "where":
+    case "reject":
+      return listOf(value).filter((item) => {
+        const found = keyOf(isMap(item) ? item : null, key, ctx);
+        return (args.length < 2 ? isTrue(found) : compareExactly("==", found, args[1], ctx)) === (name === "where");
+      });
+    case "sum":
+      return sumOf(
+        listOf(value).flatMap((item) => single(keyOf(item, key, ctx)) ?? []),
+        ctx,
+      );
+    case "join":
+      return first(listOf(value).flat(Infinity).map(single), single(key));
+    case "sort":
+      if (isMap(value)) throw needsList(name);
+      return sorted(listOf(value), (item) => keyOf(item, key, ctx));
+    case "uniq":
+      return unique(listOf(value), (item) => keyOf(item, key, ctx));
+    case "reverse":
+      if (isMap(value)) throw needsList(name);
+      return first(value);
+    case "compact":
+    case "concat":
+      return first(value, ...args);
+    case "slice":
+      return first(Array.isArray(value) ? value : single(value), ...args.map((one) => wholeNumber(one, name)));
+    case "truncate":
+      return first(single(value), ...args.map((one, at) => (at === 0 ? wholeNumber(one, name) : single(one))));
+    default:
+      return first(single(value), ...args.map(single));
+  }
+}
+
+function needsList(name: string): Error {
+  return new Error(`${name} needs a list here`);
+}
+
+function listOf(value: unknown): readonly unknown[] {
+  return Array.isArray(value) ? value : [value ?? []].flat();
+}
+
+/** The library would run the items of a list together, and write a map as [object Object]. */
+function singleValue(value: unknown, name: string): unknown {
+  // That is what `slice` gives for one item.
+  if (Array.isArray(value) && value.length <= 1) return singleValue(value[0], name);
+  if (typeof value !== "object" || value === null) return value;
+  throw new Error(`${name} needs single values, and gets a list or map; use a for loop, or the filter map or join`);
+}
+
+/** The item itself without a key. Dots in a key lead into inner maps. */
+function keyOf(item: unknown, key: unknown, ctx: Context): unknown {
+  if (!isScalar(key)) return item;
+  const path = isMap(item) && Object.hasOwn(item, String(key)) ? [String(key)] : String(key).split(".");
+  const found: unknown = toValueSync(ctx._getFromScope(item, path, false));
+  return found === missingSize ? undefined : found;
+}
+
+/** Numbers by their size, then texts by the alphabet, then the items without the key. */
+function sorted(items: readonly unknown[], by: (item: unknown) => unknown): unknown[] {
+  const keyed = items.map((item) => {
+    const key = by(item) ?? null;
+    if (isMap(key)) throw new Error('sort needs the key by which maps are ordered, as in sort: "name"');
+    return { item, key, rank: key === null ? 2 : Number(!isNumber(key)) };
+  });
+  const textOf = (key: unknown): string => [key].flat().join();
+  keyed.sort((a, b) => a.rank - b.rank || (numberOrder(a.key, b.key) ?? compareText(textOf(a.key), textOf(b.key))));
+  return keyed.map(({ item }) => item);
+}
+
+function unique(items: readonly unknown[], by: (item: unknown) => unknown): unknown[] {
+  const seen = new Set<unknown>();
+  return items.filter((item) => seen.size < seen.add(JSON.stringify(withoutQuotes(by(item)))).size);
+}
+
+/** Called before each rendering of a part; `ends` are those of the ranges in it. */
+export function prepareExactly(part: Template, ends: readonly Token[], ctx: Context): void {
+  const valueOf = (token: Token): unknown => toValueSync(evalToken(token, ctx));
+  for (const end of ends) wholeNumber(valueOf(end), "a range");
+  if (!(part instanceof ForTag)) return;
+  for (const word of ["limit", "offset"]) {
+    const token = part.hash.hash[word];
+    if (token !== undefined && token.getText() !== "continue") wholeNumber(valueOf(token), word);
+  }
+  const { collection } = part;
+  if (!TypeGuards.isPropertyAccessToken(collection) && !TypeGuards.isNumberToken(collection)) return;
+  // The library takes the `content` of a token for its value, and loops over a text once, but over a number never.
+  if (TypeGuards.isPropertyAccessToken(collection)) Reflect.deleteProperty(collection, "content");
+  const value = valueOf(collection);
+  if (value === false) throw new Error("a loop over false may mean once or never; write [] for no items");
+  if (typeof value === "number" || value === true) Object.assign(collection, { content: [value] });
+}
