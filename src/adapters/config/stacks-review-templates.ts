@@ -2,6 +2,7 @@
 import { namesIn, unescapeBraces } from "../../core/policy/fill.ts";
 import type { Resource } from "../../core/policy/resource.ts";
 import { textsOf } from "./stacks-check.ts";
+import type { StacksFiles } from "./stacks-files.ts";
 import type { Remark, Reviewer } from "./stacks-reviewer.ts";
 
 const tag = /\{%-?\s*(?:if|unless|case|for|assign|capture|set|include|raw|comment|#)\s(?:[^%\n]|%(?!\})){0,500}%\}/u;
@@ -14,17 +15,23 @@ function isTemplate(resource: Resource): boolean {
 }
 
 /** What a resource puts into a file, and the key that says it. */
-function writtenBy(resource: Resource): { readonly text: string; readonly key: string } {
-  if (resource.kind === "line" && resource.ensure === "present") return { text: resource.line, key: "line" };
-  if (resource.kind !== "file" || resource.ensure === "absent") return { text: "", key: "" };
-  return { text: resource.content, key: resource.source === undefined ? "content" : "source" };
+function writtenBy(resource: Resource, files: StacksFiles): { readonly text: string; readonly key: string } {
+  if (resource.kind === "line") return { text: resource.line, key: "line" };
+  if (resource.kind !== "file") return { text: "", key: "" };
+  const { content, source, template } = resource;
+  if (source === undefined) return { text: content, key: "content" };
+  return { text: template === undefined ? files.textOf(source) : content, key: "source" };
+}
+
+function mayHaveBraces(resource: Resource): boolean {
+  if ((resource.kind !== "file" && resource.kind !== "line") || resource.ensure === "absent") return false;
+  return "source" in resource || textsOf(resource).some((text) => /\{[%#]/u.test(text));
 }
 
 /** The remarks quote nothing, since the file may be private. */
-function braceRemarks(resource: Resource): Remark[] {
-  const { text, key } = writtenBy(resource);
+function braceRemarks(resource: Resource, files: StacksFiles): Remark[] {
+  const { text, key } = writtenBy(resource, files);
   const remark = (message: string): Remark[] => [{ message, field: [key] }];
-  if (!text.includes("{%") && !text.includes("{#")) return [];
   if (isTemplate(resource)) {
     if (!jinjaComment.test(unescapeBraces(text).replace(verbatim, ""))) return [];
     return remark(
@@ -52,9 +59,6 @@ const archRemark: Remark = {
 };
 
 export const templateReviewers: readonly Reviewer[] = [
-  {
-    concerns: (written) => braceRemarks(written).length > 0,
-    review: (_resource, { written }) => braceRemarks(written),
-  },
+  { concerns: mayHaveBraces, review: (_resource, { written, files }) => braceRemarks(written, files) },
   { concerns: mayMistakeArch, review: (resource) => (mayMistakeArch(resource) ? [archRemark] : []) },
 ];

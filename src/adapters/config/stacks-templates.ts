@@ -161,9 +161,8 @@ class StacksTemplates {
       this.#added.set(owner, added.set(notationName(name), this.#notations.of(owner, name).notation));
       if (owner.variables.length + added.size <= policyLimits.variables) continue;
       const full = "name" in owner ? "its crate" : `the line ${owner.match}`;
-      throw new TemplateFault(
-        `keeping the quotes or order of ${name} takes one more variable, and ${full} has ${policyLimits.variables}; join some into a map`,
-      );
+      const why = `keeping the quotes or order of ${name} takes one more variable`;
+      throw new TemplateFault(`${why}, and ${full} has no room for it; join some variables into a map`);
     }
     return `{{ ${notationName(name)} }}`;
   }

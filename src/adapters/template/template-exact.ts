@@ -13,8 +13,8 @@ import { compare, isScalar, isTrue, operatorsBy, VariableContext } from "./templ
 import type { Comparison } from "./template-values.ts";
 
 /**
- * The `size` of a map without that key. It is a missing key in a condition and before `default`, and refused where it
- * may be meant as a count, since that would else turn to nothing without a word.
+ * The `size` of a map without that key, or of a number. It is a missing key in a condition and before `default`, and
+ * refused where it may be meant as a count, since that would else turn to nothing without a word.
  */
 class MissingSize extends Drop {
   override valueOf(): null {
@@ -24,7 +24,8 @@ class MissingSize extends Drop {
 const missingSize = new MissingSize();
 
 export function requireSize(value: unknown): void {
-  if (value === missingSize) throw new Error("this map has no key size; to count its keys use the filter size");
+  if (value === missingSize)
+    throw new Error("this value has no key size; to count its keys or characters, use the filter size");
 }
 
 function isMap(value: unknown): value is Readonly<Record<string, unknown>> {
@@ -33,9 +34,9 @@ function isMap(value: unknown): value is Readonly<Record<string, unknown>> {
 
 export class ExactContext extends VariableContext {
   override readProperty(...[owner, key]: Parameters<Context["readProperty"]>): unknown {
-    if (key === "size" && isMap(owner) && !Object.hasOwn(owner, key)) return missingSize;
     if (owner === missingSize) return undefined;
-    return key === "size" && isScalar(owner) ? String(owner).length : super.readProperty(owner, key);
+    const hasNoSize = isMap(owner) ? !Object.hasOwn(owner, "size") : isScalar(owner) && typeof owner !== "string";
+    return key === "size" && hasNoSize ? missingSize : super.readProperty(owner, key);
   }
 }
 

@@ -21,7 +21,10 @@ export interface PolicyDifference {
   readonly more: number;
 }
 
-/** Templates that are rendered in another way, which no edit shows; then lines, then crates, each with its resources, then the files that are their sources. */
+/**
+ * First the templates that are rendered in another way, which no edit shows. Then lines, then crates, each with its
+ * resources, then the files that are their sources.
+ */
 export function allChanges(before: Policy | null, after: Policy): PolicyChange[] {
   return [
     ...changesOf("rendering", templatesOf(before), templatesOf(after), String).filter(({ what }) => what === "changed"),

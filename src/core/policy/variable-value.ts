@@ -63,7 +63,7 @@ function restored(value: unknown, notation: Notation = 0): unknown {
   return new Proxy(map, { ownKeys: () => keys });
 }
 
-/** The value for people to read: lists and maps as JSON, and a text in quotes where its notation says that they count. */
+/** The value for people to read: lists and maps as JSON, and a text in quotes where the quotes count. */
 export function shownValue(text: string, notation: string = "0"): string {
   if (!isCollection(text)) return notation === "1" ? JSON.stringify(text) : text;
   try {

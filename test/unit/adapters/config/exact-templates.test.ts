@@ -1,4 +1,4 @@
-/** Exact rendering from a folder into a file: what it writes and refuses, and that nothing changes without a publish. */
+/** Exact rendering from a folder into a file: what it writes and refuses, and that only a publish changes it. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";

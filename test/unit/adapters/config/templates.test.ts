@@ -124,6 +124,10 @@ test("RS-38 RS-41 a source may be a template, and its mistakes are told in its o
   };
   expect(await contentBy(read("\ufeffü {% if port %}{{ version }}{% endif %}"))).toBe("\ufeffü 3.10");
   expect(problemsOf(read("\n{{ prot }}"))).toEqual([expect.stringMatching(/^s\/files\/t:2:4 /u)]);
+  read("{% if port %}{% endif %}");
+  expect(stacks("{file: /f, source: files/t}", "", folder)).toMatchObject({
+    warnings: [{ path: "resources[0].source" }],
+  });
   for (const bytes of [Buffer.from([255]), Buffer.alloc(262_145)])
     expect(problemsOf(read(bytes))).toEqual([expect.stringContaining("in UTF-8 of at most")]);
 });
