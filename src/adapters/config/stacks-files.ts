@@ -71,6 +71,12 @@ export class StacksFiles {
     return { path, digest: digestOfOpen(descriptor, size), size };
   }
 
+  /** Empty for a source that is too large for a template, or is no text. */
+  textOf({ path, size }: FileSource): string {
+    const bytes = size > resourceLimits.contentBytes ? null : this.#withFile(path, (open) => readFileSync(open));
+    return Buffer.isBuffer(bytes) && isUtf8(bytes) ? bytes.toString("utf8") : "";
+  }
+
   #withFile<T>(path: string, use: (descriptor: number) => T): T | Complaint {
     if (this.#folder === null) return { message: missing };
     try {

@@ -88,6 +88,7 @@ interface ReadFiles {
   /** Names of the crates with problems. */
   readonly unread: Set<string>;
   readonly secrets: StacksSecrets;
+  readonly warnings: Problem[];
   hasAllLines: boolean;
 }
 
@@ -128,7 +129,8 @@ export function readStacks(
     read.secrets.isEmpty ? policy : asComposed(policy, secretsLevel),
     isSplit || found.hasMerged,
   );
-  if (whole.bytes.length <= policyLimits.bytes) return { ok: true, ...whole, warnings: shown(review.warnings) };
+  if (whole.bytes.length <= policyLimits.bytes)
+    return { ok: true, ...whole, warnings: shown([...read.warnings, ...review.warnings]) };
   const size = `${whole.bytes.length} bytes; at most ${policyLimits.bytes} are published`;
   addProblem(linesPath, `All files together make a policy of ${size}. ${smallerPolicy}`);
   return refusal();
@@ -159,6 +161,7 @@ function readFiles(
     crates: new Map(),
     unread: new Set(),
     secrets: new StacksSecrets(),
+    warnings: [],
     hasAllLines: true,
   };
   for (const { path, text } of sources) {
@@ -212,8 +215,8 @@ function lineProblem({ problemAt, at }: PlacedLine, path: Path, complaint: Compl
 /** Finds the problems between lines and crates; unreadable crates are left out. */
 function checkTogether(files: ReadFiles, sources: readonly SourceFile[], found: Findings): void {
   const { crates } = files;
+  found.add(resolveTemplates(files, sources));
   const lines = files.lines.map(({ line }) => line);
-  found.add(resolveTemplates(files, lines, sources));
   found.add(files.secrets.resolve(crates));
   const readsOf = (names: readonly string[]): readonly LoadedCrate[] =>
     [...new Set(names)].flatMap((name) => crates.get(name) ?? []);

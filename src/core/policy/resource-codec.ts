@@ -72,6 +72,7 @@ const forms: { readonly [K in Resource["kind"]]: K extends "user" | "group" ? La
       source: { number: 2, level: 3, codec: fileSource },
       template: { number: 4, level: 3, codec: ofVariables },
       values: { number: 5, level: 3, codec: ofVariables },
+      notations: { number: 10, level: 5, codec: ofVariables },
       inPlace: { number: 6, level: 3, codec: said },
       secrets,
     },

@@ -51,6 +51,8 @@ export interface FileResource extends Relations, Ownership, UsesSecrets {
   readonly template?: readonly string[];
   /** Their values: `{{ name }}` until they are filled in. */
   readonly values?: readonly string[];
+  /** How each value was written (`Notation`). With this field the template is rendered exactly. */
+  readonly notations?: readonly string[];
   /** A file that is mounted, and so cannot be replaced, is written over. */
   readonly inPlace?: true;
 }

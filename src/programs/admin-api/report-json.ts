@@ -130,7 +130,7 @@ export type VersionJson = {
 /** What one version of the policy has and another has not, or has otherwise. */
 export type ChangeJson = {
   readonly what: "added" | "removed" | "changed";
-  readonly of: "line" | "crate" | "resource" | "file";
+  readonly of: "line" | "crate" | "resource" | "file" | "rendering";
   /** A pattern, the name of a crate, `crate: resource`, or a path below stacks/. */
   readonly name: string;
 };
