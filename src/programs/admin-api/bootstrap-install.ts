@@ -1,13 +1,21 @@
 /** The functions with which the script of `/bootstrap` chooses, fetches and installs an agent (PK-4 to PK-6). */
 
-const choosing = `# Prints the path of a Node that the agent can run on, or fails with the reason.
+/** How long a busy server has machines wait, in seconds. */
+export const retryAfterS = 10;
+
+/** The releases of `engines` in package.json; a test holds the two together. */
+const supported = "a >= 24 || (a === 22 && b >= 13) || (a === 20 && b >= 19)";
+/** Nobody tests the agent on these, but it starts. They are taken where the only other choice is no agent. */
+const tolerated = `${supported} || a === 23 || (a === 22 && b >= 3)`;
+
+const choosing = `# Prints the path of a Node whose version a.b meets the condition $1, or fails with the reason.
 find_node() {
-  advice="install the package nodejs, version 20.19 or newer, and have its folder first in PATH"
+  wanted="20.19, 22.13, 24 or a later release of those"
+  advice="install the package nodejs, version $wanted, and have its folder first in PATH"
   found=$(command -v node) || fail "node is not in PATH; $advice"
   hold "$(absolute "$found")" "$advice"
-  node -e 'const [a, b] = process.versions.node.split(".").map(Number)
-process.exit(a > 20 || (a === 20 && b >= 19) ? 0 : 1)' 2>/dev/null ||
-    fail "node 20.19 or newer is needed; this is $(node --version)"
+  node -e "const [a, b] = process.versions.node.split('.').map(Number); process.exit($1 ? 0 : 1)" 2>/dev/null ||
+    fail "node $wanted is needed; this is $(node --version)"
   # What is found may be a script that starts another one.
   hold "$(node -p process.execPath 2>/dev/null)" "$advice"
   absolute "$found"
@@ -22,7 +30,12 @@ choose_agent() {
   # An agent that needed no Node does not come to depend on one.
   if [ "$runtime" = auto ] && [ -f "$prefix/current/vigo" ] && offers "$kind"; then runtime=bundled; fi
   node=
-  if [ "$runtime" != bundled ] && node=$(find_node 2>&1); then
+  fits='${tolerated}'
+  if [ "$runtime" = auto ] && offers "$kind"; then fits='${supported}'; fi
+  if [ "$runtime" != bundled ] && node=$(find_node "$fits" 2>&1); then
+    if [ "$runtime" = auto ] && offers "$kind" && "$node" --version | grep -q '^v20[.]'; then
+      echo "bootstrap: Node 20 is past its end of life; --runtime bundled installs an agent with its own Node" >&2
+    fi
     offers script
     main=app/src/agent/main.js
   elif [ "$runtime" != node ] && offers "$kind"; then
@@ -48,9 +61,11 @@ download() {
   while had=$(fetched) && [ "$had" -lt "$size" ]; do
     code=0
     said=$(curl -fsSk --connect-timeout 10 --speed-limit 1 --speed-time 60 --max-filesize "$size" \\
-      --pinnedpubkey "$pin" -C - -D - -o "$part" "$server$path" 2>&1) || code=$?
+      --pinnedpubkey "$pin" -C - -D - -w '\\nstatus: %{http_code}\\n' -o "$part" "$server$path" 2>&1) || code=$?
     why=$(printf '%s\\n' "$said" | sed -n 's/^curl: ([0-9]*) //p')
     pause=$(printf '%s\\n' "$said" | sed -n 's/^retry-after: \\([1-9][0-9]*\\).*/\\1/p')
+    # Before 7.75, curl shows no headers of an answer that it fails at.
+    case "$code:$pause:$said" in 22::*"status: 503"*) pause=${retryAfterS} ;; esac
     [ "$code" != 0 ] || break
     [ "$code" != 23 ] || fail "the agent cannot be written; see: df -h $prefix"
     if [ -n "$pause" ]; then
@@ -105,6 +120,7 @@ fetch_release() {
   mkdir "$work/release"
   tar -xzf "$part" -C "$work/release" || fail "the agent cannot be unpacked; see: df -h $prefix"
   advice="without Node (--runtime node) it needs glibc 2.28, libstdc++ and a --prefix that is not mounted noexec"
+  [ -z "$node" ] || advice="install another release of Node, or do without it: --runtime bundled"
   starts "$work/release" || fail "the agent does not start here; $advice"
   find "$work/release" -type f -exec sync {} +
   discard "$release"

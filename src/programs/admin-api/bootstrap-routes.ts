@@ -7,6 +7,7 @@ import type { Refusal } from "../../core/kernel/refusal.ts";
 import { softwareVersion } from "../../core/kernel/software-version.ts";
 import { agentFileName, agentKinds, routeOf } from "./agent-files.ts";
 import type { AgentFile, AgentKind, AgentManifest } from "./agent-files.ts";
+import { retryAfterS } from "./bootstrap-install.ts";
 import { bootstrapScript } from "./bootstrap-script.ts";
 import { Downloads, rangeOf } from "./downloads.ts";
 import { isIpv4 } from "../../adapters/yaml/ip-address.ts";
@@ -23,7 +24,6 @@ type Refuse = (reply: FastifyReply, status: number, refusal: Refusal) => Fastify
 
 /** A name or address with an optional port, as curl sends it. */
 const hostForm = /^(?:\[[0-9A-Fa-f:.]{2,45}\]|[A-Za-z0-9._-]{1,253})(?::\d{1,5})?$/u;
-const retryAfterS = 10;
 
 export function addBootstrap(
   app: FastifyInstance,

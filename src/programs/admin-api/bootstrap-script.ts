@@ -21,6 +21,7 @@ export function bootstrapScript({ url, tlsPin, version, files }: BootstrapFacts)
   }
   const pin = Buffer.from(tlsPin, "hex").toString("base64");
   return `#!/bin/sh
+{ # In braces, a script that arrives in part is a syntax error, and nothing of it runs.
 # Installs vigo, the agent of Vigo Spanner, from ${url} and enrolls this machine.
 #
 #   ${installCommand(url, tlsPin)} TEXT
@@ -37,16 +38,17 @@ ${files.map(({ kind, path, size, sha256 }) => `${kind}) path=${path} size=${size
 *) return 1 ;;
 esac
 }
-# In braces, nothing runs of a script that arrives in part.
-{
 ${body}}
 `;
 }
 
-/** The line for a new machine, up to its token. */
+/**
+ * The line for a new machine, up to its token. A pipe ends as its last program does, and sh without input ends with 0,
+ * so sh is told to fail when nothing has come. Scripts find the line by its first and its last word.
+ */
 export function installCommand(url: string, tlsPin: string): string {
   const pin = Buffer.from(tlsPin, "hex").toString("base64");
-  return `curl -fsSk --pinnedpubkey 'sha256//${pin}' ${url}/bootstrap | sh -s -- --token`;
+  return `curl -fsSk --pinnedpubkey 'sha256//${pin}' ${url}/bootstrap | (grep '^' || echo exit 1) | sh -s -- --token`;
 }
 
 const body = `prefix=

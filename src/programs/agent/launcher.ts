@@ -2,6 +2,7 @@
  * Where the built vigo begins: sets V8 up for a program that is short or idle, then runs main.ts, which .ci/bundle.mjs
  * has joined into one script.
  */
+import "./require-node.ts";
 import { createRequire } from "node:module";
 import { CachedScript } from "../../adapters/os/cached-script.ts";
 import { tuneEngine } from "./engine.ts";

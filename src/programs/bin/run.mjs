@@ -6,18 +6,28 @@ import module from "node:module";
 import { fileURLToPath } from "node:url";
 
 // An import would load all that node:fs otherwise loads on demand.
-const { existsSync } = module.createRequire(import.meta.url)("node:fs");
+const { existsSync, readFileSync } = module.createRequire(import.meta.url)("node:fs");
 const top = new URL("../../../", import.meta.url);
 const parentPollMs = 200;
 
 /** `main`: a file below .build/run. */
 export async function run(main) {
+  requireNode();
   const ready = new URL(".ci/ready.mjs", top);
   if (existsSync(ready)) await (await import(ready.href)).ready();
   if (process.env.npm_lifecycle_event === "npx") endWithParent();
   // From Node 22.1 on; the older ones compile at every start.
   module.enableCompileCache?.(fileURLToPath(new URL(".build/compiled", top)));
   await import(new URL(`.build/run/${main}`, top).href);
+}
+
+/** npm only warns of a Node outside of `engines`. Before 20.16, in 21 and before 22.3 the programs would crash. */
+function requireNode() {
+  if ("getBuiltinModule" in process) return;
+  const { engines } = JSON.parse(readFileSync(new URL("package.json", top), "utf8"));
+  const message = `This program does not run on Node ${process.versions.node}; install one of ${engines.node}.`;
+  process.stderr.write(`NODE_UNSUPPORTED: ${message}\n`);
+  process.exit(1);
 }
 
 /**

@@ -2,8 +2,9 @@
 import { execFile, execFileSync } from "node:child_process";
 import { createHash, randomBytes } from "node:crypto";
 import { once } from "node:events";
-import { existsSync, mkdirSync, readdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import semver from "semver";
 import { expect, onTestFinished, test } from "vitest";
 import { openTls } from "../../../../src/adapters/crypto/tls.ts";
 import { required } from "../../../../src/core/kernel/assert.ts";
@@ -11,13 +12,15 @@ import { softwareVersion } from "../../../../src/core/kernel/software-version.ts
 import { agentFileName, agentFileOf, agentKinds } from "../../../../src/programs/admin-api/agent-files.ts";
 import type { AgentFile, AgentKind } from "../../../../src/programs/admin-api/agent-files.ts";
 import { addBootstrap } from "../../../../src/programs/admin-api/bootstrap-routes.ts";
+import { installCommand } from "../../../../src/programs/admin-api/bootstrap-script.ts";
 import { Downloads } from "../../../../src/programs/admin-api/downloads.ts";
 import { createApp, listen } from "../../../../src/programs/admin-api/https-app.ts";
 import { Installation } from "../../../../src/programs/agent/upgrade/installation.ts";
 import { AgentFiles } from "../../../../src/programs/server/agent-files.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
 
-const tools = "cat chmod curl cut find flock getent grep gzip id ln ls mkdir mktemp mv od rm sed sha256sum sync tar wc";
+const tools =
+  "cat chmod curl cut find flock getent grep gzip id ln ls mkdir mktemp mv od rm sed sh sha256sum sync tar wc";
 const whole = { start: 0, end: 600_000 };
 const nat = "192.0.2.1";
 
@@ -61,7 +64,13 @@ async function site(files: AgentFile[], downloads = new Downloads(), onRefused =
       execFile("/bin/sh", [...words, "--token-file", "t"], { env }, (_error, out, err) => resolve(out + err));
     });
   };
-  return { app, at, give, run };
+  /** The exit code of the bootstrap line. */
+  const runLine = (from = url(), key = pin): Promise<number | null> =>
+    new Promise((resolve) => {
+      const line = `${installCommand(from, key)} TEXT --root ${folder}`;
+      const child = execFile("/bin/sh", ["-c", line], { env: { PATH: at("bin") } }, () => resolve(child.exitCode));
+    });
+  return { app, at, give, run, runLine, url };
 }
 
 test("PK-1 a server hands out the files of its own version as they are now", async () => {
@@ -143,12 +152,58 @@ test("PK-4 a machine gets the script if its Node will do, else the file for its 
   rmSync(at("bin/node"));
   give("node", '[ "$1" = --version ] && echo v18.0.0');
   give("uname", "echo Linux aarch64");
-  expect(await run(["--runtime", "node"])).toBe("bootstrap: node 20.19 or newer is needed; this is v18.0.0\n");
+  expect(await run(["--runtime", "node"])).toBe(
+    "bootstrap: node 20.19, 22.13, 24 or a later release of those is needed; this is v18.0.0\n",
+  );
   expect(await run()).toContain("linux-arm64 enrol");
   files.pop();
   expect(await run()).toContain(`copy ${agentFileName(softwareVersion, "linux-arm64")} of the release`);
   give("uname", "echo Linux riscv64");
   expect(await run()).toContain("on Linux riscv64 the agent needs Node");
+});
+
+test("PK-4 a Node outside of engines is taken only where it works and there is no other agent", async () => {
+  const { engines } = JSON.parse(readFileSync("package.json", "utf8")) as { engines: { node: string } };
+  const files = [agentOf("script"), agentOf("linux-x64")];
+  const { at, give, run } = await site(files);
+  // Only the choice is of interest.
+  give("curl", 'for url; do :; done; echo "curl: (22) $url"; exit 22');
+  const isTaken = async (version: string): Promise<boolean> => {
+    writeFileSync(at("as.cjs"), `Object.defineProperty(process.versions, "node", { value: "${version}" })`);
+    give("node", `[ "$1" != -p ] || exec echo "$0"; exec ${process.execPath} -r ${at("as.cjs")} "$@"`);
+    return (await run()).includes("/agent.tgz");
+  };
+  for (const version of ["20.18.3", "20.19.0", "21.7.3", "22.12.0", "22.13.0", "23.11.0", "24.0.0"])
+    expect([version, await isTaken(version)]).toEqual([version, semver.satisfies(version, engines.node)]);
+  files.pop();
+  expect([await isTaken("21.7.3"), await isTaken("22.2.0"), await isTaken("22.3.0")]).toEqual([false, false, true]);
+});
+
+test("PK-13 the line ends with 0 only when the machine is enrolled", async () => {
+  const files = [agentOf("linux-x64", '[ "$1" != enrol ] || exit 5')];
+  const { app, at, give, runLine, url } = await site(files);
+  expect(await runLine()).toBe(5);
+  files[0] = agentOf("linux-x64");
+  expect(await runLine()).toBe(0);
+  expect(await runLine(url(), "ab".repeat(32))).toBe(1);
+  expect(await runLine(`${url()}/nothing`)).toBe(1);
+  rmSync(at("bin/curl"));
+  expect(await runLine()).toBe(1);
+  const { body } = await app.inject("/bootstrap");
+  give("curl", `cat ${at("part")}; exit 18`);
+  for (const end of [20, body.indexOf("set -eu"), body.indexOf("prefix="), -3]) {
+    writeFileSync(at("part"), body.slice(0, end));
+    expect(await runLine()).toBe(2);
+  }
+});
+
+test("PK-5 a curl that shows no headers of a refusal waits at a busy server too", async () => {
+  const agent = agentOf("linux-x64");
+  const downloads = new Downloads({ atOnce: 1, stallMs: 600_000 });
+  const other = downloads.open(agent, whole, nat);
+  const { give, run } = await site([agent], downloads, () => other?.destroy());
+  give("curl", 'said=$(/usr/bin/curl "$@"); code=$?; echo "$said" | grep -v retry-after; exit $code');
+  expect(await run()).toMatch(/linux-x64 enrol.*busy; going on in 1\d s/su);
 });
 
 test("PK-5 the script comes back when it is told to, and goes on where a download broke off", async () => {

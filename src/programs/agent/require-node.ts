@@ -1,0 +1,9 @@
+/**
+ * Ends the agent with advice on a Node that lacks what its launcher is made of: before 20.16, all of 21, and 22 before
+ * 22.3. The launcher imports this first. An upgrade reports the sentence and keeps the agent that runs.
+ */
+if (!("getBuiltinModule" in (process as object))) {
+  const advice = "install Node 24, or run the bootstrap line again with --runtime bundled";
+  process.stderr.write(`vigo: NODE_UNSUPPORTED: The agent does not run on Node ${process.versions.node}; ${advice}.\n`);
+  process.exit(1);
+}
