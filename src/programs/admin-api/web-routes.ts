@@ -47,7 +47,7 @@ const pages = [
   ...["/policy", "/license", "/spanner/bolts/:bolt/drain", "/enrollment", "/access", "/audit"],
 ];
 /** The browser keeps it for this host alone, sends it over TLS alone, and shows it to no script. */
-const cookieName = "__Host-vigo";
+const cookiePrefix = "__Host-vigo";
 const cookieTraits = "Path=/; Secure; HttpOnly; SameSite=Strict";
 const hidden = { hide: true };
 
@@ -158,7 +158,7 @@ function addSessionRoutes(app: FastifyInstance, { sessions, hosts, tokens, recor
     const by = `by ${isCode ? "a link of " : ""}${caller.actor.credential}`;
     await record({ verb: "sign-in", actor, input: [] }, by);
     const longestS = webSessionLimits.longestMs / 1_000;
-    void reply.header("set-cookie", `${cookieName}=${secret}; ${cookieTraits}; Max-Age=${longestS}`);
+    void reply.header("set-cookie", `${cookieName(request)}=${secret}; ${cookieTraits}; Max-Age=${longestS}`);
     return reply.send({ answer: "signed-in" });
   });
   app.get(path, { schema: hidden }, (request, reply) => {
@@ -174,7 +174,8 @@ function addSessionRoutes(app: FastifyInstance, { sessions, hosts, tokens, recor
     const caller = secret === null ? null : sessions.use(secret, request.ip);
     if (caller !== null) await record({ verb: "sign-out", actor: caller.actor, input: [] }, "");
     if (secret !== null) sessions.signOut(secret);
-    return reply.header("set-cookie", `${cookieName}=; ${cookieTraits}; Max-Age=0`).send({ answer: "signed-out" });
+    void reply.header("set-cookie", `${cookieName(request)}=; ${cookieTraits}; Max-Age=0`);
+    return reply.send({ answer: "signed-out" });
   });
 }
 
@@ -221,9 +222,18 @@ const codeSpent: Refusal = {
   next: "run vigocli web again",
 };
 
+/**
+ * Browsers keep cookies by host and not by port (RFC 6265, 8.5), so the name tells the servers of one host apart. The
+ * port is the one that the browser asked at: behind two tunnels, both servers may listen at the same.
+ */
+function cookieName({ headers }: Pick<IncomingMessage, "headers">): string {
+  return `${cookiePrefix}-${/:(\d{1,5})$/u.exec(headers.host ?? "")?.[1] ?? "443"}`;
+}
+
 function secretIn({ headers }: Pick<IncomingMessage, "headers">): string | null {
-  const found = (headers.cookie ?? "").split("; ").find((one) => one.startsWith(`${cookieName}=`));
-  return found === undefined ? null : found.slice(cookieName.length + 1);
+  const start = `${cookieName({ headers })}=`;
+  const found = (headers.cookie ?? "").split("; ").find((one) => one.startsWith(start));
+  return found === undefined ? null : found.slice(start.length);
 }
 
 function sendFile(request: FastifyRequest, reply: FastifyReply, file: WebFile): FastifyReply {

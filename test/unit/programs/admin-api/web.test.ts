@@ -11,7 +11,7 @@ test("AM-14 T39 a session reads, founds nothing, and its cookie alone opens noth
   const signedIn = await ask("POST", "/api/v1/web/session", own, { token });
   expect(signedIn.status).toBe(200);
   expect(signedIn.headers["set-cookie"]?.[0]).toMatch(
-    /^__Host-vigo=[\w-]{43}; Path=\/; Secure; HttpOnly; SameSite=Strict; Max-Age=43200$/u,
+    /^__Host-vigo-\d+=[\w-]{43}; Path=\/; Secure; HttpOnly; SameSite=Strict; Max-Age=43200$/u,
   );
   const cookie = cookieIn(signedIn);
   expect((await ask("GET", "/api/v1/spanner/status", { ...own, cookie })).status).toBe(200);
@@ -24,6 +24,21 @@ test("AM-14 T39 a session reads, founds nothing, and its cookie alone opens noth
   expect((await ask("DELETE", "/api/v1/web/session", { ...own, cookie })).status).toBe(200);
   expect((await ask("GET", "/api/v1/web/session", { ...own, cookie })).status).toBe(401);
   expect((await ask("GET", "/api/v1/spanner/status", { ...own, cookie })).status).toBe(401);
+});
+
+test("AM-14 a browser is signed in at two servers of one host, and out of one alone", async () => {
+  const servers = [await serveWeb(), await serveWeb()];
+  const jar = new Map<string, string>();
+  const visit = async (at: number, method: string, body?: object): Promise<number> => {
+    const headers = { ...own, cookie: [...jar.values()].join("; ") };
+    const reply = await (servers[at] ?? expect.fail()).ask(method, "/api/v1/web/session", headers, body);
+    if (method !== "GET") jar.set(cookieIn(reply).replace(/=.*/u, ""), cookieIn(reply));
+    return reply.status;
+  };
+  for (const at of [0, 1]) await visit(at, "POST", { token });
+  expect([await visit(0, "GET"), await visit(1, "GET")]).toEqual([200, 200]);
+  await visit(1, "DELETE");
+  expect([await visit(0, "GET"), await visit(1, "GET")]).toEqual([200, 401]);
 });
 
 test("AM-14 a link signs one browser in, and an admin sees and ends what it began", async () => {
