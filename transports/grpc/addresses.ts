@@ -1,6 +1,7 @@
 /** From `host:port` to the IP addresses that bolts and agents dial. */
 import { lookup } from "node:dns/promises";
 import { isIP } from "node:net";
+import { alternating } from "../../src/adapters/os/first-connection.ts";
 import { isLinkLocal } from "../../src/adapters/yaml/ip-address.ts";
 
 /** Addresses of one name that are tried. */
@@ -20,7 +21,7 @@ export async function addressesOf(host: string, timeoutMs: number): Promise<stri
   const all = isIP(host) === 0 ? await withinMs(timeoutMs, lookup(host, { all: true })) : [{ address: host }];
   const allowed = all.map(({ address }) => address).filter((address) => !isLinkLocal(address));
   if (all.length > 0 && allowed.length === 0) throw new Error("its address is link-local");
-  return allowed;
+  return alternating(allowed);
 }
 
 function withinMs<T>(limitMs: number, work: Promise<T>): Promise<T> {

@@ -7,11 +7,9 @@
  *               unreachable                 wrong-identity         refused
  */
 import { X509Certificate, createHash } from "node:crypto";
-import { lookup } from "node:dns";
 import type { IncomingMessage } from "node:http";
 import { request } from "node:https";
 import { isIP } from "node:net";
-import type { LookupFunction } from "node:net";
 import { connect } from "node:tls";
 import type { TLSSocket } from "node:tls";
 import type { CarrierOutcome } from "../../src/core/driver/ports.ts";
@@ -21,6 +19,7 @@ import type { Micros } from "../../src/core/kernel/time.ts";
 import type { JoinAddress } from "../../src/core/rooms/context.ts";
 import { frameBytesMax } from "../../src/core/wire/frame.ts";
 import { connectionErrorText } from "../../src/adapters/os/connection-error.ts";
+import { connectByName } from "../../src/adapters/os/first-connection.ts";
 
 /** The pin is the SHA-256 of the public key, hex; null asks whoever answers there. */
 export interface JoinCall extends JoinAddress {
@@ -66,20 +65,23 @@ function urlOf(text: string): URL | undefined {
 }
 
 /** A connection after its TLS handshake, or why not. The name is looked up once; what was judged is connected to. */
-function connected(url: URL, allowsLinkLocal: boolean, deadline: AbortSignal): Promise<TLSSocket | string> {
+async function connected(url: URL, allowsLinkLocal: boolean, deadline: AbortSignal): Promise<TLSSocket | string> {
   const host = url.hostname.replace(/^\[|\]$/gu, "");
-  if (isIP(host) !== 0 && isLinkLocal(host) && !allowsLinkLocal) return Promise.resolve("a link-local address");
+  if (isIP(host) !== 0 && isLinkLocal(host) && !allowsLinkLocal) return "a link-local address";
+  const allows = (address: string): boolean => allowsLinkLocal || !isLinkLocal(address);
+  const port = Number(url.port === "" ? "443" : url.port);
+  const line = await connectByName(host, port, deadline, allows).catch(connectionErrorText);
+  if (typeof line === "string") return line;
   return new Promise((resolve) => {
     const socket = connect({
       host,
-      port: Number(url.port === "" ? "443" : url.port),
-      lookup: guardedLookup(allowsLinkLocal),
+      socket: line,
       // Nobody vouches for a stranger's certificate: the pin does, or the signatures in the answer.
       rejectUnauthorized: false,
       ...(isIP(host) === 0 ? { servername: host } : {}),
     });
     const fail = (error: unknown): void => {
-      resolve(deadline.aborted && !socket.connecting ? handshakeHangs : connectionErrorText(error));
+      resolve(deadline.aborted ? handshakeHangs : connectionErrorText(error));
       socket.destroy();
     };
     deadline.addEventListener("abort", fail, { once: true });
@@ -90,20 +92,6 @@ function connected(url: URL, allowsLinkLocal: boolean, deadline: AbortSignal): P
       resolve(socket);
     });
   });
-}
-
-/** Looks a name up and leaves link-local addresses out. */
-function guardedLookup(allowsLinkLocal: boolean): LookupFunction {
-  return (hostname, options, told) => {
-    lookup(hostname, { ...options, all: true }, (error, found) => {
-      // With an error there is no list at all, whatever the types say.
-      if (error !== null) return told(error, []);
-      const [first, ...others] = found.filter(({ address }) => allowsLinkLocal || !isLinkLocal(address));
-      if (first === undefined) return told(new Error("no address that may be called"), []);
-      if (options.all === true) told(null, [first, ...others]);
-      else told(null, first.address, first.family);
-    });
-  };
 }
 
 function exchange(url: URL, socket: TLSSocket, frame: Uint8Array, deadline: AbortSignal): Promise<CarrierOutcome> {

@@ -10,6 +10,7 @@ import { X509Certificate, createHash } from "node:crypto";
 import { connect as connectTls } from "node:tls";
 import type { TLSSocket } from "node:tls";
 import type { Refusal } from "../../core/kernel/refusal.ts";
+import { connectByName } from "../../adapters/os/first-connection.ts";
 import { connectionErrorText } from "../../adapters/os/connection-error.ts";
 import type { AnswerJson } from "./answer-json.ts";
 import { connectLocally, userHeader } from "./local-socket.ts";
@@ -144,15 +145,21 @@ export class AdminClient {
   }
 
   /** A connection whose certificate is the trusted one. */
-  #connect({ trust, server }: TlsTarget, deadline: AbortSignal): Promise<TLSSocket> {
+  async #connect({ trust, server }: TlsTarget, deadline: AbortSignal): Promise<TLSSocket> {
     const url = new URL(server);
     const host = url.hostname.replace(/^\[|\]$/gu, "");
-    const ca = "caPem" in trust ? { ca: trust.caPem } : {};
+    // A copy of tls/ca may hold an intermediate without its root.
+    const ca = "caPem" in trust ? { ca: trust.caPem, allowPartialTrustChain: true } : {};
+    const line = await connectByName(host, Number(url.port === "" ? "443" : url.port), deadline).catch(
+      (error: Error) => {
+        throw unreachable(server, error, deadline.aborted);
+      },
+    );
     return new Promise((resolve, reject) => {
       const isName = !/^[\d.]+$|:/u.test(host);
       const socket = connectTls({
         host,
-        port: Number(url.port === "" ? "443" : url.port),
+        socket: line,
         rejectUnauthorized: "caPem" in trust,
         ...(isName ? { servername: host } : {}),
         ...ca,

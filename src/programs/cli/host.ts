@@ -1,7 +1,7 @@
 /** The host of vigocli: the streams of this process, its files, and connections to bolts over TLS. */
-import { connect as connectTcp } from "node:net";
 import { homedir, hostname } from "node:os";
 import { setTimeout } from "node:timers/promises";
+import { connectByName } from "../../adapters/os/first-connection.ts";
 import { workingFolder } from "../../adapters/os/working-folder.ts";
 import type { AnswerJson } from "../admin-api/answer-json.ts";
 import type { Target } from "../admin-api/client.ts";
@@ -37,17 +37,10 @@ export const processHost: CliHost = {
   pause,
 };
 
-function dial(host: string, port: number, timeoutMs: number): Promise<boolean> {
-  return new Promise((resolve) => {
-    const socket = connectTcp({ host, port });
-    const end = (isOpen: boolean): void => {
-      socket.destroy();
-      resolve(isOpen);
-    };
-    socket.setTimeout(timeoutMs, () => end(false));
-    socket.once("connect", () => end(true));
-    socket.once("error", () => end(false));
-  });
+async function dial(host: string, port: number, timeoutMs: number): Promise<boolean> {
+  const socket = await connectByName(host, port, AbortSignal.timeout(timeoutMs)).catch(() => null);
+  socket?.destroy();
+  return socket !== null;
 }
 
 /** The first pause takes over Ctrl-C, which then ends the watching in order. */

@@ -3,7 +3,7 @@ import { CachedScript } from "../../adapters/os/cached-script.ts";
 
 const load = process.getBuiltinModule("node:module").createRequire(import.meta.url);
 /** Modules of Node that few commands use: they are loaded when something of them is first read. */
-const rare = /^(?:node:)?(?:child_process|fs\/promises|https|tls|worker_threads|zlib)$/u;
+const rare = /^(?:node:)?(?:child_process|dns|fs\/promises|https|tls|worker_threads|zlib)$/u;
 
 function loadLate(name: string): unknown {
   if (!rare.test(name)) return load(name);
