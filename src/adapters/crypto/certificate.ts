@@ -21,6 +21,8 @@ import {
   cryptoProvider,
 } from "@peculiar/x509";
 import { required } from "../../core/kernel/assert.ts";
+import { validityOf } from "./chain.ts";
+import type { Validity } from "./chain.ts";
 import { dayMs, signingAlgorithmOf, tidyPem } from "./tls-key.ts";
 import type { SigningAlgorithm } from "./tls-key.ts";
 
@@ -33,7 +35,6 @@ const caDays = 7_300;
 const backdatedMs = dayMs;
 /** No right clock shows less. A CA covers the twenty years from here on, whatever the clock said when it was made. */
 const earliestMs = Date.UTC(2026, 0, 1);
-const nameConstraintsOid = "2.5.29.30";
 
 /** A self-signed CA certificate in PEM, valid for twenty years, that may sign server and client certificates only. */
 export async function issueCa(name: string, key: KeyObject, nowMs: number): Promise<string> {
@@ -59,20 +60,25 @@ export interface LeafOptions {
   readonly key: KeyObject;
   readonly caPem: string;
   readonly caKey: KeyObject;
+  /** The time of the CA and of those above it; that of the CA alone unless given. */
+  readonly within?: Validity;
   readonly nowMs: number;
 }
 
-/** A server certificate in PEM for host names and addresses, for 825 days but never past its CA. */
+/** A server certificate in PEM for host names and addresses, for 825 days but only `within` its CAs' time. */
 export async function issueLeaf(options: LeafOptions): Promise<string> {
   // Node finds the first certificate among the comments that tools write around it.
-  const ca = new X509Certificate(new ParsedCertificate(options.caPem).raw);
-  const [firstMs, lastMs] = [ca.notBefore.getTime(), ca.notAfter.getTime()];
+  const parsed = new ParsedCertificate(options.caPem);
+  const ca = new X509Certificate(parsed.raw);
+  const { beginsMs: firstMs, endsMs: lastMs } = options.within ?? validityOf([parsed]);
   const beginsMs = Math.max(Math.min(options.nowMs, lastMs) - backdatedMs, firstMs);
   const endsMs = Math.min(beginsMs + leafDaysMax * dayMs, lastMs);
   const keyId = ca.getExtension(SubjectKeyIdentifierExtension)?.keyId;
   const names = options.names.map((value) => ({ type: isIP(value) === 0 ? ("dns" as const) : ("ip" as const), value }));
+  // Without any host name, OpenSSL would hold a bare address in the subject against constraints on host names.
+  const commonName = `${names.some(({ type }) => type === "dns") ? "" : "vigo "}${options.names[0] ?? "localhost"}`;
   const certificate = await X509CertificateGenerator.create({
-    subject: [{ CN: [(options.names[0] ?? "localhost").slice(0, 64)] }],
+    subject: [{ CN: [commonName.slice(0, 64)] }],
     // Clients find the CA by the very bytes of its name and of its key identifier (RFC 5280, 4.1.2.6 and 4.2.1.2).
     issuer: ca.subjectName,
     notBefore: new Date(beginsMs),
@@ -98,11 +104,6 @@ export async function issueLeaf(options: LeafOptions): Promise<string> {
 export function namesIssuerExactly(certificate: Uint8Array, ca: Uint8Array): boolean {
   const issuer = new X509Certificate(certificate).issuerName.toArrayBuffer();
   return Buffer.from(issuer).equals(Buffer.from(new X509Certificate(ca).subjectName.toArrayBuffer()));
-}
-
-/** Whether a CA may vouch for certain names only. */
-export function hasNameConstraints(ca: Uint8Array): boolean {
-  return new X509Certificate(ca).getExtension(nameConstraintsOid) !== null;
 }
 
 async function signerOf(

@@ -1,22 +1,42 @@
-/** The checks of a server's certificate and CA: their ends, and whether the files on disk would serve (CK-4). */
+/** The checks of a server's certificate along its whole chain, and whether the files on disk would serve (CK-4). */
 import { X509Certificate } from "node:crypto";
 import { wallText } from "../../core/kernel/time.ts";
 import { Refused } from "../os/refused.ts";
 import { failedBy, ok, reloadCommand } from "../terminal/finding.ts";
 import type { Finding } from "../terminal/finding.ts";
+import { certificatesIn, chainFault, chainOf, forbidderOf, isAmong, isRoot, subjectOf, validityOf } from "./chain.ts";
+import type { Chain } from "./chain.ts";
 import { pinOf } from "./pin.ts";
 import { renewBeforeMs } from "./tls-key.ts";
-import { inspectTls } from "./tls.ts";
+import { inspectTls, isImplied } from "./tls.ts";
 import type { TlsMaterial, TlsPaths } from "./tls.ts";
 
-export type Certificates = Pick<TlsMaterial, "certPem" | "caPem">;
+export type Certificates = Pick<TlsMaterial, "certPem" | "caPem" | "sans">;
+
+type Problem = Pick<Finding, "result" | "title" | "says" | "next">;
+
+const harm = "browsers and monitoring refuse it";
 
 export function endOf(pem: string): number {
   return Date.parse(new X509Certificate(pem).validTo);
 }
 
-/** `inUse`: what the server runs with; null while it does not run. Empty when there is no certificate at all. */
-export function tlsFindings(paths: TlsPaths, inUse: Certificates | null, nowMs: number): Finding[] {
+/** When the server's certificate ends, and the first of the CAs above it and of tls/ca. Unix time in ms. */
+export function certificateEnds({ certPem, caPem }: Certificates, nowMs: number): { server: number; ca: number } {
+  const cas = [...chainOf(certPem, nowMs, caPem).slice(1), ...chainOf(caPem, nowMs)];
+  return { server: endOf(certPem), ca: validityOf(cas).endsMs };
+}
+
+/**
+ * `inUse`: what the server runs with; null while it does not run, and then `sans` are the further names that it would
+ * ask for. Empty when there is no certificate at all.
+ */
+export function tlsFindings(
+  paths: TlsPaths,
+  inUse: Certificates | null,
+  nowMs: number,
+  sans: readonly string[] = [],
+): Finding[] {
   let onDisk: Certificates | undefined;
   try {
     onDisk = inspectTls(paths);
@@ -25,20 +45,16 @@ export function tlsFindings(paths: TlsPaths, inUse: Certificates | null, nowMs: 
     const ca = inUse === null ? [] : caFindings(paths, inUse, nowMs);
     return [failedBy("certificate", caught.refusal, "The TLS files would not start the server"), ...ca];
   }
-  const used = inUse ?? onDisk;
+  const used = inUse ?? (onDisk && { ...onDisk, sans });
   if (used === undefined) return [];
   const isChanged = onDisk?.certPem !== used.certPem || onDisk.caPem !== used.caPem;
   return [certificateFinding(paths, used, isChanged, nowMs), ...caFindings(paths, used, nowMs)];
 }
 
-function certificateFinding(
-  paths: TlsPaths,
-  { certPem, caPem }: Certificates,
-  isChanged: boolean,
-  nowMs: number,
-): Finding {
+function certificateFinding(paths: TlsPaths, used: Certificates, isChanged: boolean, nowMs: number): Finding {
   const check = "certificate";
-  const dated = dateProblem("The certificate", certPem, nowMs);
+  const chain = chainOf(used.certPem, nowMs, used.caPem);
+  const dated = dateProblem("The certificate", chain[0], nowMs);
   if (isChanged) {
     const old = dated === null ? "" : `; the one in use ${dated.says}`;
     const says = `the TLS files were changed on disk but are not in use${old}`;
@@ -50,30 +66,80 @@ function certificateFinding(
       next: reloadCommand,
     };
   }
-  const [endMs, caEndMs] = [endOf(certPem), endOf(caPem)];
-  if (dated === null)
-    return ok(check, `ends at ${wallText(endMs)}, the CA at ${wallText(caEndMs)}; pin ${pinOf(certPem)}`);
-  const cure = endMs === caEndMs ? "renew the CA" : `replace ${paths.certFile}, or remove it to have one issued`;
-  return { check, ...dated, next: `${cure}; then ${reloadCommand}` };
+  const ends = certificateEnds(used, nowMs);
+  const isEndOfCa = chain.slice(1).some(({ validTo }) => validTo === chain[0].validTo);
+  const cure = isEndOfCa ? "renew the CA" : `replace ${paths.certFile}, or remove it to have one issued`;
+  const problem = worstOf([
+    dated && { ...dated, next: cure },
+    refusal(paths, used, chain),
+    omission(paths, used, chain),
+  ]);
+  if (problem !== undefined) return { check, ...problem, next: `${problem.next}; then ${reloadCommand}` };
+  return ok(check, `ends at ${wallText(ends.server)}, the CA at ${wallText(ends.ca)}; pin ${pinOf(used.certPem)}`);
 }
 
-function caFindings({ caFile }: TlsPaths, { certPem, caPem }: Certificates, nowMs: number): Finding[] {
-  const dated = dateProblem("The CA", caPem, nowMs);
-  if (dated === null) return [];
-  const isIssuer = new X509Certificate(certPem).verify(new X509Certificate(caPem).publicKey);
-  const next = `renew ${caFile} under the same key, to which the license is bound; then ${reloadCommand}`;
-  return [{ check: "CA certificate", ...dated, result: isIssuer ? dated.result : "warning", next }];
+function refusal({ certFile, caFile }: TlsPaths, { caPem }: Certificates, chain: Chain): Problem | null {
+  const fault = chainFault(chain);
+  if (fault === undefined) return null;
+  const { certificate } = fault;
+  const who = certificate === chain[0] ? "it" : `the CA ${subjectOf(certificate)}`;
+  const file = isAmong(certificate, certificatesIn(caPem)) ? caFile : certFile;
+  const replace = `put certificates without that fault into ${file}`;
+  const next = fault.says.startsWith("does not allow the name")
+    ? `set server.hostname to a name that the CA allows, or ${replace}`
+    : replace;
+  return { result: "failed", title: "Clients refuse the certificate", says: `${who} ${fault.says}; ${harm}`, next };
 }
 
-function dateProblem(what: string, pem: string, nowMs: number): Pick<Finding, "result" | "title" | "says"> | null {
-  const [beginMs, endMs] = [Date.parse(new X509Certificate(pem).validFrom), endOf(pem)];
-  const harm = "browsers and monitoring refuse it";
-  if (endMs <= nowMs)
-    return { result: "failed", title: `${what} has expired`, says: `ended at ${wallText(endMs)}; ${harm}` };
-  if (beginMs > nowMs) {
-    const says = `begins only at ${wallText(beginMs)}; ${harm}, unless this clock is wrong`;
+/** What only some clients miss: a name that they ask for, or an intermediate that they do not have. */
+function omission({ certFile }: TlsPaths, { certPem, sans = [] }: Certificates, [, ...cas]: Chain): Problem | null {
+  for (const name of sans) {
+    const forbidder = isImplied(name) ? undefined : forbidderOf(name, cas);
+    if (forbidder === undefined) continue;
+    const says = `it lacks ${name}, which the CA ${subjectOf(forbidder)} does not allow (nameConstraints)`;
+    const next = "take the name out of server.yaml, or have the CA allow it";
+    return { result: "warning", title: "The certificate lacks a name", says, next };
+  }
+  const unsent = cas.find((ca) => !isRoot(ca) && !isAmong(ca, certificatesIn(certPem)));
+  if (unsent === undefined) return null;
+  const says = `the CA ${subjectOf(unsent)} is not sent with it, so clients that know only the root refuse it`;
+  const next = `add that CA's certificate to the end of ${certFile}`;
+  return { result: "warning", title: "The certificate lacks an intermediate", says, next };
+}
+
+/** One for the CA that is worst off. Clients never see those of tls/ca that are not above the server's certificate. */
+function caFindings({ caFile, certFile }: TlsPaths, { certPem, caPem }: Certificates, nowMs: number): Finding[] {
+  const [, ...above] = chainOf(certPem, nowMs, caPem);
+  const own = chainOf(caPem, nowMs);
+  const cas = [...above, ...own].sort((a, b) => validityOf([a]).endsMs - validityOf([b]).endsMs);
+  const problems = cas.map((ca): Problem | null => {
+    const dated = dateProblem("The CA", ca, nowMs);
+    if (dated === null) return null;
+    const result = isAmong(ca, above) || isAmong(ca, [new X509Certificate(certPem)]) ? dated.result : "warning";
+    if (isAmong(ca, [own[0]]))
+      return { ...dated, result, next: `renew ${caFile} under the same key, to which the license is bound` };
+    const file = isAmong(ca, certificatesIn(caPem)) ? caFile : certFile;
+    const next = `put a valid certificate of that CA in its place in ${file}`;
+    return { ...dated, result, says: `${subjectOf(ca)} ${dated.says}`, next };
+  });
+  const problem = worstOf(problems);
+  if (problem === undefined) return [];
+  return [{ check: "CA certificate", ...problem, next: `${problem.next}; then ${reloadCommand}` }];
+}
+
+function worstOf(problems: readonly (Problem | null)[]): Problem | undefined {
+  const found = problems.filter((problem) => problem !== null);
+  return found.find(({ result }) => result === "failed") ?? found[0];
+}
+
+function dateProblem(what: string, certificate: X509Certificate, nowMs: number): Omit<Problem, "next"> | null {
+  const { beginsMs, endsMs } = validityOf([certificate]);
+  if (endsMs <= nowMs)
+    return { result: "failed", title: `${what} has expired`, says: `ended at ${wallText(endsMs)}; ${harm}` };
+  if (beginsMs > nowMs) {
+    const says = `begins only at ${wallText(beginsMs)}; ${harm}, unless this clock is wrong`;
     return { result: "failed", title: `${what} is not valid yet`, says };
   }
-  if (endMs - nowMs > renewBeforeMs) return null;
-  return { result: "warning", title: `${what} expires soon`, says: `ends at ${wallText(endMs)}` };
+  if (endsMs - nowMs > renewBeforeMs) return null;
+  return { result: "warning", title: `${what} expires soon`, says: `ends at ${wallText(endsMs)}` };
 }

@@ -11,6 +11,10 @@ import { dirname } from "node:path";
 import { createSecureContext } from "node:tls";
 import { profileLimits } from "../../core/roster/profile.ts";
 import { loadText, makeFolder, openFileMode, saveFile, secretFileMode, secretFolderMode } from "../os/files.ts";
+import { oids, termsOf } from "./certificate-terms.ts";
+import { allows, certificatesIn, chainOf, forbidderOf, hostInSubject, isAmong } from "./chain.ts";
+import { isRoot, isValidAt, subjectOf, validityOf, weaknessOf } from "./chain.ts";
+import type { Chain, Validity } from "./chain.ts";
 import { pinOf, pinOfKey } from "./pin.ts";
 import { Refused } from "../os/refused.ts";
 import { requireSecretMode } from "../os/secrets.ts";
@@ -18,7 +22,15 @@ import { createTlsKey, keyPem, pemLimitBytes, renewBeforeMs, signingAlgorithmOf,
 import { quoted } from "../../core/kernel/text.ts";
 import { formAdvice, orderAdvice } from "./pem-slips.ts";
 
-const certificateBlock = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/gu;
+/** Those of every certificate that `issueLeaf` makes, in its order. */
+const ownExtensions = [
+  oids.basicConstraints,
+  oids.keyUsage,
+  oids.extendedKeyUsage,
+  oids.alternativeNames,
+  oids.subjectKeyId,
+  oids.authorityKeyId,
+];
 const loopbackNames = ["localhost", "127.0.0.1", "::1"];
 
 /** Absolute paths. */
@@ -36,6 +48,8 @@ export interface TlsMaterial {
   readonly caPem: string;
   readonly pin: string;
   readonly caPin: string;
+  /** As they were asked for; the certificate lacks those that a CA forbids. */
+  readonly sans?: readonly string[];
   readonly notes: readonly string[];
 }
 
@@ -58,26 +72,42 @@ export async function openTls(paths: TlsPaths, options: TlsOptions): Promise<Tls
     makeFolder(dirname(path), secretFolderMode);
   for (const path of [paths.keyFile, paths.caKeyFile]) requireSecretMode(path);
   const ca = await openCa(paths, options, notes);
-  // One name outside of its constraints would make the whole certificate invalid.
-  const isImplied = (name: string): boolean => loopbackNames.includes(name) || !/[.:]/u.test(name);
-  const names = ca.isConstrained ? wanted.filter((name, at) => at === 0 || !isImplied(name)) : wanted;
+  // One name outside of the constraints of any CA would make the whole certificate invalid.
+  const isLeftOut = (name: string): boolean =>
+    (isImplied(name) && isConstrained(ca.certificate)) || forbidderOf(name, ca.chain) !== undefined;
+  const names = wanted.filter((name, at) => at === 0 || !isLeftOut(name));
   const key = openLeafKey(paths);
   const existing = loadCertificate(paths, "certFile");
-  const why =
-    existing === undefined ? "there was none" : await reasonToIssue(existing, ca, names, options.nowMs, notes);
   let certPem = loadText(paths.certFile, pemLimitBytes) ?? "";
+  const why = existing === undefined ? "there was none" : await reasonToIssue(certPem, ca, names, options.nowMs, notes);
   if (why !== undefined) {
     if (ca.key === undefined) throw cannotIssue(paths, why);
     const { issueLeaf } = await import("./certificate.ts");
-    certPem = await issueLeaf({ names, key, caPem: ca.pem, caKey: ca.key, nowMs: options.nowMs });
+    const { nowMs } = options;
+    certPem = await issueLeaf({ names, key, caPem: ca.pem, caKey: ca.key, within: limitsOf(ca, nowMs), nowMs });
     // Clients know the root alone.
-    if (ca.certificate.issuer !== ca.certificate.subject)
-      certPem += tidyPem(ca.pem.match(certificateBlock)?.join("\n") ?? "");
+    if (!isRoot(ca.certificate)) certPem += tidyPem(certificatesIn(ca.pem).join("\n"));
     saveFile(paths.certFile, Buffer.from(certPem), openFileMode);
     notes.push(`a server certificate was issued, because ${why}`);
   }
   requirePair(paths, certPem, key);
-  return { certPem, keyPem: keyPem(key), caPem: ca.pem, pin: pinOf(certPem), caPin: pinOf(ca.pem), notes };
+  const { sans } = options;
+  return { certPem, keyPem: keyPem(key), caPem: ca.pem, pin: pinOf(certPem), caPin: pinOf(ca.pem), sans, notes };
+}
+
+/** Whether a server would add such a name by itself, so that nobody misses it. */
+export function isImplied(name: string): boolean {
+  return loopbackNames.includes(name) || !/[.:]/u.test(name);
+}
+
+function isConstrained(ca: X509Certificate): boolean {
+  return termsOf(ca).extensions.includes(oids.nameConstraints);
+}
+
+/** A CA further up that is out of its time sets no limit: clients may well have a renewed copy of it. */
+function limitsOf({ chain }: Authority, nowMs: number): Validity {
+  const [issuer, ...above] = chain;
+  return validityOf(isValidAt(issuer, nowMs) ? [issuer, ...above.filter((ca) => isValidAt(ca, nowMs))] : [issuer]);
 }
 
 /** Both certificates as they are on disk; undefined while one is missing. Changes nothing; throws as `openTls`. */
@@ -96,7 +126,22 @@ function requirePair(paths: TlsPaths, certPem: string, key: KeyObject): void {
   const next = `lay the two of one pair there, or rm ${quoted(paths.certFile)} to have one issued for this key`;
   if (pinOf(certPem) !== pinOfKey(createPublicKey(key))) throw mismatch(paths.certFile, paths.keyFile, next);
   // The check above reads only the first certificate of a chain; a listening server needs all.
-  parsed(paths, "certFile", () => createSecureContext({ cert: certPem, key: keyPem(key) }));
+  parsed(paths, "certFile", () => {
+    try {
+      createSecureContext({ cert: certPem, key: keyPem(key) });
+    } catch (caught) {
+      throw tooWeak(paths, certPem) ?? caught;
+    }
+  });
+}
+
+/** OpenSSL does not even serve the weakest chains, although their files are whole. */
+function tooWeak({ certFile, caFile }: TlsPaths, certPem: string): Refused | undefined {
+  const weak = certificatesIn(certPem).find((one) => weaknessOf(one) !== undefined);
+  if (weak === undefined) return undefined;
+  const message = `The certificate ${subjectOf(weak)} ${weaknessOf(weak)}, which is too weak for TLS.`;
+  const next = `put a stronger one in its place there, and in ${quoted(caFile)} if that has it too`;
+  return new Refused({ code: "TLS_CORRUPT", message, value: certFile, next });
 }
 
 /** Whether the server could make its certificate again. Throws `Refused` TLS_CORRUPT. */
@@ -112,7 +157,8 @@ interface Authority {
   readonly certificate: X509Certificate;
   /** Undefined when the operator keeps the CA's key elsewhere. */
   readonly key: KeyObject | undefined;
-  readonly isConstrained: boolean;
+  /** It and the CAs above it, as far as its file has them. */
+  readonly chain: Chain;
 }
 
 async function openCa(paths: TlsPaths, options: TlsOptions, notes: string[]): Promise<Authority> {
@@ -134,9 +180,7 @@ async function openCa(paths: TlsPaths, options: TlsOptions, notes: string[]): Pr
       notes.push(`the certificate authority was renewed under the same key, because ${why}`);
       return saveCa(paths, name, key, options.nowMs);
     }
-    const isOperators = key !== undefined && name === undefined;
-    const isConstrained = isOperators && (await import("./certificate.ts")).hasNameConstraints(existing.raw);
-    return { pem, certificate: existing, key, isConstrained };
+    return { pem, certificate: existing, key, chain: chainOf(pem, options.nowMs) };
   }
   if (key === undefined && loadCertificate(paths, "certFile") !== undefined) {
     const message = "There is a server certificate, but the CA it was issued by is missing.";
@@ -157,7 +201,7 @@ async function saveCa(paths: TlsPaths, name: string, key: KeyObject, nowMs: numb
   const { issueCa } = await import("./certificate.ts");
   const pem = await issueCa(name, key, nowMs);
   saveFile(paths.caFile, Buffer.from(pem), openFileMode);
-  return { pem, certificate: new X509Certificate(pem), key, isConstrained: false };
+  return { pem, certificate: new X509Certificate(pem), key, chain: chainOf(pem, nowMs) };
 }
 
 /** The name of a CA that a server made for itself; undefined for an operator's. */
@@ -176,34 +220,37 @@ function openLeafKey(paths: TlsPaths): KeyObject {
 
 /** Why the certificate must be re-issued, or undefined. One that is not from our CA only gets a note. */
 async function reasonToIssue(
-  existing: X509Certificate,
+  certPem: string,
   ca: Authority,
   names: readonly string[],
   nowMs: number,
   notes: string[],
 ): Promise<string | undefined> {
+  const existing = new X509Certificate(certPem);
   const why = hasNames(existing, names)
     ? curableTimeFault(existing, ca, nowMs)
     : `its names are not ${names.join(", ")}`;
-  if (isLookedAfter(existing, ca, names, nowMs)) return why ?? (await issuerFault(existing, ca));
+  if (isLookedAfter(existing, ca, names, nowMs))
+    return why ?? curableChainFault(certPem, ca) ?? (await issuerFault(existing, ca));
   if (why !== undefined) notes.push(`the server certificate was not issued here and is left alone, although ${why}`);
   return undefined;
 }
 
 /**
  * Under a CA of P-256, as servers make them, all that it signed is looked after. Other CAs sign elsewhere too: there it
- * is what was issued here, as its names tell, and what ends soon and loses no name by a renewal.
+ * is what was issued here, as its names tell or under name constraints its extensions, and what ends soon and loses no name by a renewal.
  */
 function isLookedAfter(
   existing: X509Certificate,
-  { key, certificate }: Authority,
+  { key, certificate, chain }: Authority,
   names: readonly string[],
   nowMs: number,
 ): boolean {
   if (key === undefined || !existing.verify(certificate.publicKey)) return false;
   if (signingAlgorithmOf(key)?.namedCurve === "P-256") return true;
   const hasLoopback = existing.checkHost("localhost") !== undefined && existing.checkIP("::1") !== undefined;
-  if (hasLoopback && /^CN=[^\n]+$/u.test(existing.subject)) return true;
+  const isAsIssued = chain.some(isConstrained) && termsOf(existing).extensions.join() === ownExtensions.join();
+  if ((hasLoopback || isAsIssued) && /^CN=[^\n]+$/u.test(existing.subject)) return true;
   return timeFault(existing, nowMs) !== undefined && countNames(existing, names).others === 0;
 }
 
@@ -214,14 +261,23 @@ async function issuerFault(existing: X509Certificate, { certificate: ca }: Autho
   return isExact && (existing.checkIssued(ca) || !ca.ca) ? undefined : "not all clients would find its CA by it";
 }
 
-/** A certificate lies within the time of its CA, so at the ends of that a new one would be no better. */
-function curableTimeFault(
-  existing: X509Certificate,
-  { certificate: ca }: Authority,
-  nowMs: number,
-): string | undefined {
-  const isEarly = Date.parse(existing.validFrom) > nowMs;
-  const isAtLimit = isEarly ? existing.validFrom === ca.validFrom : existing.validTo === ca.validTo;
+/** The file of a certificate has copies of the CAs, which do not follow when an operator renews or adds one. */
+function curableChainFault(certPem: string, { pem, certificate, chain }: Authority): string | undefined {
+  const [sent, laid] = [certificatesIn(certPem).slice(1), certificatesIn(pem)];
+  const isMissing = (ca: X509Certificate): boolean => !isRoot(ca) && !isAmong(ca, sent);
+  const isReplaced = (ca: X509Certificate): boolean =>
+    !isAmong(ca, laid) && chain.some(({ subject }) => subject === ca.subject);
+  if (chain.some(isMissing) || (!isRoot(certificate) && sent.some(isReplaced)))
+    return "the CAs that are sent with it have changed";
+  const host = hostInSubject(new X509Certificate(certPem));
+  const isAllowed = host === undefined || chain.every((ca) => allows(ca, { form: "dns", host }));
+  return isAllowed ? undefined : "clients would take its subject for a host name that its CA does not allow";
+}
+
+/** A certificate lies within the time of its CAs, so at the ends of that a new one would be no better. */
+function curableTimeFault(existing: X509Certificate, ca: Authority, nowMs: number): string | undefined {
+  const [own, limits] = [validityOf([existing]), limitsOf(ca, nowMs)];
+  const isAtLimit = own.beginsMs > nowMs ? own.beginsMs <= limits.beginsMs : own.endsMs >= limits.endsMs;
   return isAtLimit ? undefined : timeFault(existing, nowMs);
 }
 
@@ -267,6 +323,7 @@ function parsed<T>(paths: TlsPaths, file: keyof TlsPaths, parse: () => T): T {
   try {
     return parse();
   } catch (caught) {
+    if (caught instanceof Refused) throw caught;
     const message = "The file does not hold the expected certificate or key in PEM form.";
     // The least that helps: the license is bound to the key of the CA, and pins to that of the server.
     const cure = {

@@ -159,7 +159,7 @@ function localFindings(session: Session): { readonly findings: Finding[]; readon
     throw new Refused({ ...first, next });
   });
   findings.push(...tokenFileFindings(found.dataDir));
-  const certificates = tlsFindings(found.tls, null, host.nowMs());
+  const certificates = tlsFindings(found.tls, null, host.nowMs(), found.tlsSans);
   findings.push(...certificates);
   if (certificates.length === 0) look("certificate", () => `pin ${localPin(found)}`);
   if (existsSync(`${found.dataDir}/stacks`)) look("stacks", () => inspectStacks(found.dataDir));

@@ -6,7 +6,7 @@ import { statSync } from "node:fs";
 import { claimsOf, loadLastSeen, overlapsOf, saveLastSeen } from "../../adapters/config/last-seen.ts";
 import type { Claims, LastSeen } from "../../adapters/config/last-seen.ts";
 import type { ServerConfig } from "../../adapters/config/server-config.ts";
-import { endOf, tlsFindings } from "../../adapters/crypto/tls-findings.ts";
+import { certificateEnds, tlsFindings } from "../../adapters/crypto/tls-findings.ts";
 import type { Certificates } from "../../adapters/crypto/tls-findings.ts";
 import type { Log } from "../../adapters/os/log.ts";
 import { Refused, systemCode } from "../../adapters/os/refused.ts";
@@ -84,7 +84,7 @@ export class Monitor {
   }
 
   certificateEnds(): { readonly server: number; readonly ca: number } {
-    return { server: endOf(this.#tls.certPem), ca: endOf(this.#tls.caPem) };
+    return certificateEnds(this.#tls, this.#options.clockMs());
   }
 
   setTls(tls: Certificates): void {

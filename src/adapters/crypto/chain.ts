@@ -1,0 +1,195 @@
+/**
+ * The way from a certificate up to its root, and what clients refuse along it (RFC 5280, 6.1), as far as the files of a
+ * server show it: a root that only clients have cannot be judged. Nothing here touches the disk (SY-21, CK-4).
+ */
+import { X509Certificate } from "node:crypto";
+import { isIPv4, isIPv6 } from "node:net";
+import { termsOf } from "./certificate-terms.ts";
+import type { Name } from "./certificate-terms.ts";
+
+/** A certificate, then its issuer, and so on. */
+export type Chain = readonly [X509Certificate, ...X509Certificate[]];
+
+/** Unix time in ms. */
+export interface Validity {
+  readonly beginsMs: number;
+  readonly endsMs: number;
+}
+
+export interface ChainFault {
+  readonly certificate: X509Certificate;
+  /** Goes on from the name of the certificate. */
+  readonly says: string;
+}
+
+const certificateBlock = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/gu;
+const serverAuth = "1.3.6.1.5.5.7.3.1";
+/** Bits of the key usage: keyCertSign; and digitalSignature, keyEncipherment or keyAgreement. */
+const [signsCertificates, servesTls] = [0x04, 0xa8];
+const rsaBitsMin = 2_048;
+
+/** In their order; a damaged one is passed over, as it vouches for nothing. */
+export function certificatesIn(pem: string): X509Certificate[] {
+  return (pem.match(certificateBlock) ?? []).flatMap((block) => {
+    try {
+      return [new X509Certificate(block)];
+    } catch {
+      return [];
+    }
+  });
+}
+
+/**
+ * From the first certificate of `pem` up. Clients take intermediates as they are sent and have a root of their own, so
+ * an intermediate of `pem` counts before a copy in `otherPem`. Else, of two copies of a CA, the better one counts.
+ */
+export function chainOf(pem: string, nowMs: number, otherPem = ""): Chain {
+  const sent = certificatesIn(pem);
+  const all = [...sent, ...certificatesIn(otherPem)];
+  const rankOf = (ca: X509Certificate): number => {
+    const isValid = isValidAt(ca, nowMs);
+    if (isRoot(ca)) return isValid ? 5 : 0;
+    return (sent.includes(ca) ? 3 : 1) + Number(isValid);
+  };
+  const above = (chain: Chain, last: X509Certificate): Chain => {
+    const issuers = isRoot(last) ? [] : all.filter((one) => !isAmong(one, chain) && hasSigned(one, last));
+    const [best] = issuers.sort((a, b) => rankOf(b) - rankOf(a) || Date.parse(b.validTo) - Date.parse(a.validTo));
+    return best === undefined ? chain : above([...chain, best], best);
+  };
+  const first = new X509Certificate(pem);
+  return above([first], first);
+}
+
+/** Not `checkIssued`, which denies an issuer that may not sign, and would hide just that fault. */
+function hasSigned(issuer: X509Certificate, certificate: X509Certificate): boolean {
+  const isNamed = issuer.subject === certificate.issuer || certificate.checkIssued(issuer);
+  return isNamed && certificate.verify(issuer.publicKey);
+}
+
+export function isRoot(certificate: X509Certificate): boolean {
+  return hasSigned(certificate, certificate);
+}
+
+export function isAmong({ raw }: X509Certificate, others: readonly X509Certificate[]): boolean {
+  return others.some((other) => other.raw.equals(raw));
+}
+
+/** The time in which all of them are valid. */
+export function validityOf(certificates: readonly X509Certificate[]): Validity {
+  return {
+    beginsMs: Math.max(...certificates.map(({ validFrom }) => Date.parse(validFrom))),
+    endsMs: Math.min(...certificates.map(({ validTo }) => Date.parse(validTo))),
+  };
+}
+
+export function isValidAt(certificate: X509Certificate, nowMs: number): boolean {
+  const { beginsMs, endsMs } = validityOf([certificate]);
+  return beginsMs <= nowMs && nowMs < endsMs;
+}
+
+/** The CA whose name constraints rule this host name or address out, if there is one. */
+export function forbidderOf(host: string, cas: readonly X509Certificate[]): X509Certificate | undefined {
+  return cas.find((ca) => !allows(ca, nameOfHost(host)));
+}
+
+/** The first reason, other than dates, for which clients refuse the chain of a server. */
+export function chainFault(chain: Chain): ChainFault | undefined {
+  for (const [at, certificate] of chain.entries()) {
+    const says = (at === 0 ? serverFault(certificate) : caFault(certificate, chain.slice(0, at))) ?? flaw(certificate);
+    if (says !== undefined) return { certificate, says };
+  }
+  return undefined;
+}
+
+function serverFault(certificate: X509Certificate): string | undefined {
+  return (termsOf(certificate).usage & servesTls) === 0 ? "has a key usage that does not allow TLS" : undefined;
+}
+
+function caFault(ca: X509Certificate, below: readonly X509Certificate[]): string | undefined {
+  const { isCa, extensions, usage, pathLength } = termsOf(ca);
+  // A root of X.509 version 1 has no extension to say it with.
+  if (!isCa && (extensions.length > 0 || !isRoot(ca))) return "is not marked as a CA (basicConstraints)";
+  if ((usage & signsCertificates) === 0) return "may not sign certificates (keyUsage)";
+  // One that a CA has issued to itself, for a new key, does not count.
+  const counted = below.filter(({ subject, issuer }, at) => at === 0 || subject !== issuer);
+  if (counted.length - 1 > pathLength) return `allows ${pathLength} CAs below it (pathlen), not ${counted.length - 1}`;
+  const forbidden = counted.flatMap((one, at) => namesIn(one, at === 0)).find(({ name }) => !allows(ca, name));
+  return forbidden && `does not allow ${forbidden.text} (nameConstraints)`;
+}
+
+function flaw(certificate: X509Certificate): string | undefined {
+  // What Node calls so is the extended key usage, and missing where there is none.
+  const purposes = certificate.keyUsage as readonly string[] | undefined;
+  if (purposes?.includes(serverAuth) === false) return "is not for TLS servers (extendedKeyUsage)";
+  if (termsOf(certificate).hasUnknownCritical) return "has a critical extension that clients do not know";
+  return weaknessOf(certificate);
+}
+
+/** Goes on from the name of the certificate. Nobody relies on the signature of a root. */
+export function weaknessOf(certificate: X509Certificate): string | undefined {
+  if (termsOf(certificate).hasWeakSignature && !isRoot(certificate)) return "is signed with SHA-1 or MD5";
+  const bits = certificate.publicKey.asymmetricKeyDetails?.modulusLength ?? rsaBitsMin;
+  return bits < rsaBitsMin ? `has a key of only ${bits} bits` : undefined;
+}
+
+/** All that constraints apply to, each with its words for people. */
+function namesIn(certificate: X509Certificate, isServer: boolean): { readonly name: Name; readonly text: string }[] {
+  const { subject, alternativeNames } = termsOf(certificate);
+  const host = isServer ? hostInSubject(certificate) : undefined;
+  const names: Name[] = host === undefined ? [...alternativeNames] : [...alternativeNames, { form: "dns", host }];
+  const named = names.map((name) => ({ name, text: `the name ${textOf(name)}` }));
+  const hasSubject = subject.form === "directory" && subject.parts.length > 0;
+  return hasSubject ? [...named, { name: subject, text: `the subject ${subjectOf(certificate)}` }] : named;
+}
+
+/** Where a certificate has no host names, OpenSSL takes a common name with a dot for one, even an address. */
+export function hostInSubject(certificate: X509Certificate): string | undefined {
+  if (termsOf(certificate).alternativeNames.some(({ form }) => form === "dns")) return undefined;
+  return /^CN=([\w-]+(?:\.[\w-]+)+)$/mu.exec(certificate.subject)?.[1]?.toLowerCase();
+}
+
+/** On one line; Node has escaped the control characters in it. */
+export function subjectOf(certificate: X509Certificate): string {
+  return (certificate.subject as string | undefined)?.replaceAll("\n", ", ") ?? "";
+}
+
+/** Constraints bind only names of their own form. */
+export function allows(ca: X509Certificate, name: Name): boolean {
+  const { permitted, excluded } = termsOf(ca);
+  const ofForm = permitted.filter(({ form }) => form === name.form);
+  const holds = (subtree: Name): boolean => isWithin(name, subtree);
+  return !excluded.some(holds) && (ofForm.length === 0 || ofForm.some(holds));
+}
+
+function isWithin(name: Name, subtree: Name): boolean {
+  if (name.form === "dns" && subtree.form === "dns") {
+    const { host } = subtree;
+    return host === "" || name.host === host || name.host.endsWith(host.startsWith(".") ? host : `.${host}`);
+  }
+  if (name.form === "ip" && subtree.form === "ip") {
+    const [size, range] = [name.bytes.length, subtree.bytes];
+    const fits = (byte: number, at: number): boolean =>
+      ((byte ^ range.readUInt8(at)) & range.readUInt8(size + at)) === 0;
+    return range.length === 2 * size && name.bytes.every(fits);
+  }
+  if (name.form !== "directory" || subtree.form !== "directory") return false;
+  return subtree.parts.every((part, at) => part === name.parts[at]);
+}
+
+function nameOfHost(host: string): Name {
+  if (isIPv4(host)) return { form: "ip", bytes: Buffer.from(host.split(".").map(Number)) };
+  if (!isIPv6(host)) return { form: "dns", host: host.toLowerCase() };
+  // A URL writes every address as groups in hex, with at most one gap.
+  const [before = [], after = []] = new URL(`https://[${host.replace(/%.*/u, "")}]`).hostname
+    .slice(1, -1)
+    .split("::")
+    .map((half) => half.split(":"));
+  const groups = [...before, ...Array.from({ length: 8 - before.length - after.length }, () => ""), ...after];
+  return { form: "ip", bytes: Buffer.from(groups.map((group) => group.padStart(4, "0")).join(""), "hex") };
+}
+
+function textOf(name: Name): string {
+  if (name.form === "dns") return name.host.replace(/[^!-~]/gu, "?");
+  if (name.form === "directory") return "of a directory";
+  return name.bytes.length === 4 ? name.bytes.join(".") : name.bytes.toString("hex").replace(/(.{4})(?!$)/gu, "$1:");
+}
