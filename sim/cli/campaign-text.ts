@@ -60,7 +60,7 @@ export function campaignJunit(summary: Summary): string {
   const failures = causes.length + Math.min(unfinished.length, 1);
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
-    `<testsuite name="vigosim campaign" tests="${causes.length + 1}" failures="${failures}">`,
+    `<testsuite name="vigosim campaign" tests="${causes.length + 1}" failures="${failures}" errors="0">`,
     testcase("all seeds are played", unfinished.length === 0 ? "" : failure("unfinished", summaryText(summary))),
     ...causes.map(({ file, message, scenario }) => testcase(file, failure(message, scenario))),
     "</testsuite>\n",

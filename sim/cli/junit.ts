@@ -13,7 +13,7 @@ export function junitOf(runs: readonly RunReport[]): string {
   const failures = runs.filter(({ ok }) => !ok).length;
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
-    `<testsuites name="vigosim" tests="${runs.length}" failures="${failures}">`,
+    `<testsuites name="vigosim" tests="${runs.length}" failures="${failures}" errors="0">`,
     ...suites,
     "</testsuites>",
     "",
@@ -23,7 +23,8 @@ export function junitOf(runs: readonly RunReport[]): string {
 function suiteOf(name: string, runs: readonly RunReport[]): string {
   const failures = runs.filter(({ ok }) => !ok).length;
   const seconds = runs.reduce((sum, run) => sum + run.wall_ms, 0) / 1_000;
-  const head = `name="${escaped(name)}" tests="${runs.length}" failures="${failures}" time="${seconds.toFixed(3)}"`;
+  const counts = `tests="${runs.length}" failures="${failures}" errors="0"`;
+  const head = `name="${escaped(name)}" ${counts} time="${seconds.toFixed(3)}"`;
   return [`  <testsuite ${head}>`, ...runs.map(caseOf), "  </testsuite>"].join("\n");
 }
 

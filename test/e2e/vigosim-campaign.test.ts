@@ -78,7 +78,9 @@ test("CP-3 CP-4 one bug in two shards is one cause, with a file that fails", () 
     /^unfinished, 2 seeds left: .* --shard 3\/3 .* --out campaign\n[^]*^4 seeds .* 4 failed, 1 cause$/mu,
   );
   expect(stdout).toContain("seeds: 1 (membership), 2 (membership), 3 (membership), 4 (membership)\n");
-  expect(readFileSync(join(cwd, "merged.xml"), "utf8").match(/<failure /gu)).toHaveLength(2);
+  const xml = readFileSync(join(cwd, "merged.xml"), "utf8");
+  expect(xml.match(/<failure /gu)).toHaveLength(2);
+  expect(xml).toContain('failures="2" errors="0"');
   expect(vigosim(cwd, /again: vigosim (.*)/u.exec(stdout)?.[1] ?? "", cwd).stdout).toMatch(/^ +I9 /mu);
 });
 

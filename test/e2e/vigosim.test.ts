@@ -133,7 +133,7 @@ test("SM-4 SM-6 SM-8 a violation: exit 1, the reason, a JUnit report; what prove
   expect(texts).toHaveLength(2);
   expect(texts.join("\n")).toContain("does not hold at the end");
   const xml = readFileSync(junit, "utf8");
-  expect(xml).toContain('<testsuite name="wrong &amp; &lt;odd&gt;" tests="1" failures="1"');
+  expect(xml).toContain('<testsuite name="wrong &amp; &lt;odd&gt;" tests="1" failures="1" errors="0"');
   expect(xml.match(/<failure /gu)).toHaveLength(2);
 });
 
