@@ -8,7 +8,7 @@ import { Refused } from "../../../adapters/os/refused.ts";
 import type { Namespace } from "../../../core/authors/ssh-signature.ts";
 import { parseSshKey, signingKey } from "../../../core/authors/ssh-signature.ts";
 import type { CliHost } from "../host.ts";
-import { sanitizeForTerminal } from "../../../core/kernel/text.ts";
+import { quoted, sanitizeForTerminal } from "../../../core/kernel/text.ts";
 
 export interface OwnKey {
   /** Type and base64. */
@@ -105,6 +105,10 @@ function sshKeygen({ environment: env, canConfirm }: CliHost, args: readonly str
   });
   if (ended.status === 0) return ended.stdout;
   if (ended.error !== undefined) throw signingFailed("it cannot be started", "install openssh-client, 8.2 or newer");
+  // It says so in the middle of a warning, and ends with a line that blames something else.
+  const [, mode, file] = /^Permissions (\d+) for '(.*)' are too open/mu.exec(ended.stderr) ?? [];
+  if (file !== undefined && (loadText(file, keyBytesMax) ?? "").includes("PRIVATE KEY-----"))
+    throw signingFailed(`the key ${file} has mode ${mode}, which is open to others`, `chmod 600 ${quoted(file)}`);
   throw signingFailed(ended.stderr.trim().split("\n").at(-1) ?? "");
 }
 
