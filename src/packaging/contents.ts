@@ -1,6 +1,7 @@
 /** What is inside a release: its licenses, its bill of materials (CycloneDX), and the checksums of its files. */
+import { createHash } from "node:crypto";
 import { readdirSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { put, runTool } from "./build.ts";
 import type { Build } from "./build.ts";
 import { nodeVersion } from "./pinned.ts";
@@ -11,6 +12,8 @@ interface Locked {
   readonly license?: string;
   readonly integrity: string;
 }
+
+type Component = Readonly<Record<string, unknown>> & { readonly "bom-ref": string };
 
 export function makeLicenses(build: Build): void {
   const node = readFileSync(join(ownNode(build), "LICENSE"), "utf8");
@@ -25,12 +28,21 @@ export function makeSbom(build: Build, debianPackages: readonly string[]): void 
     ...{ type: "platform", name: "node", version: nodeVersion, purl: `pkg:generic/node@${nodeVersion}` },
     ...{ cpe: `cpe:2.3:a:nodejs:node.js:${nodeVersion}:*:*:*:*:*:*:*`, licenses: [{ expression: "MIT" }] },
   };
-  const all = [node, ...librariesOf(build), ...debianPackages.map(debianComponent)];
-  const sbom = {
-    ...{ bomFormat: "CycloneDX", specVersion: "1.5", version: 1 },
-    metadata: { timestamp: time.toISOString(), component: { type: "application", name: "vigo-spanner", version } },
-    components: [...new Map(all.map((one) => [one.purl, one])).values()],
+  const carried = [node, ...librariesOf(build)].map((one) => ({ "bom-ref": one.purl, ...one }));
+  const inImage = debianComponents(debianPackages);
+  const product = { "bom-ref": "vigo-spanner", type: "application", name: "vigo-spanner", version };
+  const refsOf = (some: readonly Component[]): string[] => [...new Set(some.map((one) => one["bom-ref"]))];
+  const [system, ...packages] = refsOf(inImage);
+  const content = {
+    metadata: { timestamp: time.toISOString(), component: product },
+    components: [...new Map([...carried, ...inImage].map((one) => [one["bom-ref"], one])).values()],
+    dependencies: [
+      { ref: product["bom-ref"], dependsOn: refsOf([...carried, ...inImage.slice(0, 1)]) },
+      ...(system === undefined ? [] : [{ ref: system, dependsOn: packages }]),
+    ],
   };
+  const serialNumber = serialNumberOf(content);
+  const sbom = { bomFormat: "CycloneDX", specVersion: "1.5", serialNumber, version: 1, ...content };
   put(join(build.out, "sbom.cdx.json"), `${JSON.stringify(sbom, null, 2)}\n`);
 }
 
@@ -54,9 +66,41 @@ function librariesOf({ checkout, run }: Build): { readonly purl: string }[] {
     });
 }
 
-function debianComponent(file: string): Record<string, string> & { readonly purl: string } {
-  const fields = runTool(["dpkg-deb", `--showformat=\${Package} \${Version} \${Architecture}`, "--show", file]);
-  const [name = "", version = "", architecture = ""] = fields.split(" ");
-  const purl = `pkg:deb/debian/${name}@${encodeURIComponent(version)}?arch=${architecture}`;
-  return { type: "library", name, version, purl, description: "In the image; its license is below /usr/share/doc." };
+/** The system that the packages are of, and they. Without the former, scanners pass over the latter. */
+function debianComponents(files: readonly string[]): Component[] {
+  const base = files.find((file) => basename(file).startsWith("base-files_"));
+  if (base === undefined) return [];
+  const osRelease = runTool(["sh", "-c", 'dpkg-deb --fsys-tarfile "$0" | tar -xO ./usr/lib/os-release', base]);
+  const valueOf = (key: string): string | undefined => new RegExp(`^${key}="?([\\w.-]+)`, "mu").exec(osRelease)?.[1];
+  // Debian's testing has no number yet.
+  const [name, version] = [valueOf("ID") ?? "debian", valueOf("VERSION_ID") ?? valueOf("VERSION_CODENAME") ?? "sid"];
+  const system = { "bom-ref": `${name}-${version}`, type: "operating-system", name, version };
+  return [system, ...files.map((file) => debianComponent(file, name, system["bom-ref"]))];
+}
+
+/** Advisories name source packages, as glibc for libc6: Grype reads that from the purl, Trivy from properties. */
+function debianComponent(file: string, vendor: string, distro: string): Component {
+  const fields = ["Package", "Version", "Architecture", "source:Package", "source:Version"];
+  const shown = runTool([
+    "dpkg-deb",
+    `--showformat=${fields.map((field) => `\${${field}}`).join(" ")}`,
+    "--show",
+    file,
+  ]);
+  const [name = "", version = "", arch = "", source = "", sourceVersion = ""] = shown.split(" ");
+  const upstream = sourceVersion === version ? source : `${source}@${sourceVersion}`;
+  const qualifiers = new URLSearchParams({ arch, distro, upstream }).toString();
+  const purl = `pkg:deb/${vendor}/${name}@${encodeURIComponent(version)}?${qualifiers}`;
+  const properties = [
+    { name: "aquasecurity:trivy:SrcName", value: source },
+    { name: "aquasecurity:trivy:SrcVersion", value: sourceVersion },
+  ];
+  const description = "In the image; its license is below /usr/share/doc.";
+  return { "bom-ref": purl, type: "library", name, version, purl, description, properties };
+}
+
+/** A UUID of version 8 (RFC 9562) made of the content, so that two builds of one commit stay equal. */
+function serialNumberOf(content: object): string {
+  const hex = createHash("sha256").update(JSON.stringify(content)).digest("hex");
+  return hex.replace(/^(.{8})(.{4})(.{3})(.{3})(.{12}).*/u, "urn:uuid:$1-$2-8$3-8$4-$5");
 }

@@ -9,6 +9,8 @@ import { putServer } from "./server-tree.ts";
 
 const applets = "cat chmod cp df env grep head hostname id kill ln ls mkdir mv ps rm sed sh sleep tail tar tr vi";
 const user = 1530;
+/** A new volume gets the owner of the folder that it is first mounted on. */
+const volumes = ["srv/bolt1", "srv/bolt2", "srv/bolt3", "srv/vigo"];
 
 /** Paths of the Debian packages in the image, from this machine's sources of apt, whose state is left alone. */
 export function basePackages({ cache }: Build, processor: Processor): string[] {
@@ -49,7 +51,9 @@ export function makeImage(build: Build, processor: Processor): void {
   putServer(build, processor, root);
   runTar(build, root, ["--mode=a+rX,go-w", "-cf", layer, "etc", "usr", "var", "bin", "lib", "lib64"]);
   runTar(build, root, ["--mode=1777", "-rf", layer, "tmp"]);
-  runTar(build, root, ["--mode=0700", "-rf", layer, "srv"], user);
+  // Whoever owns a mounted folder has to get through /srv.
+  runTar(build, root, ["--mode=0755", "--no-recursion", "-rf", layer, "srv"]);
+  runTar(build, root, ["--mode=0700", "-rf", layer, ...volumes], user);
   const image = ["--image", `layout:${tagOf(build)}`];
   const config = {
     ...{ user: [`${user}:${user}`], workingdir: ["/srv/vigo"], volume: ["/srv/vigo"], env: ["PATH=/usr/bin"] },
@@ -92,8 +96,7 @@ function putBase(build: Build, processor: Processor, root: string): void {
   put(join(root, "etc/group"), `root:x:0:\nvigosrv:x:${user}:\n`);
   symlinkSync("/srv/vigo/machine-id", join(root, "etc/machine-id"));
   cpSync(join(build.out, "LICENSES"), join(root, "usr/share/doc/vigosrv/copyright"));
-  // A new volume gets the owner of the folder that it is first mounted on.
-  for (const name of ["vigo", "bolt1", "bolt2", "bolt3"]) mkdirSync(join(root, "srv", name), { recursive: true });
+  for (const volume of volumes) mkdirSync(join(root, volume), { recursive: true });
 }
 
 interface Blob {

@@ -1,7 +1,7 @@
 /** The files for arm64 under qemu-user, and the image in namespaces, with the services of its compose file. */
 import { execFileSync, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { chownSync, mkdirSync, readFileSync } from "node:fs";
+import { chownSync, mkdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { beforeEach, expect, onTestFinished, test } from "vitest";
 import { parse } from "yaml";
@@ -34,6 +34,12 @@ test("PK-7 the single files for arm64 start, on the libraries of its image", () 
     runTool(["tar", "-xzf", join(releases.first, `${name}-${version}-linux-arm64.tgz`)], bundle);
     expect(runTool(["qemu-aarch64", "-L", join(bundle, "rootfs"), name, "--version"], bundle)).toBe(`${version}\n`);
   }
+});
+
+test("PK-12 any user gets to a folder that is mounted in the image, and a new volume is the server's alone", () => {
+  const root = join(unpackImage(ownProcessor), "rootfs");
+  expect(statSync(join(root, "srv"))).toMatchObject({ uid: 0, mode: 0o40755 });
+  expect(statSync(join(root, "srv/vigo"))).toMatchObject({ uid: 1530, mode: 0o40700 });
 });
 
 test("PK-12 the services of the compose file make a spanner of three, and again change nothing", async () => {

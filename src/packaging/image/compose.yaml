@@ -1,10 +1,12 @@
 # Three bolts on one host, licensed, founded and joined:
 #
-#   VIGO_HOST=$(hostname -f) docker compose up -d
+#   echo "VIGO_HOST=$(hostname -f)" >> .env
+#   docker compose up -d
 #   docker compose exec bolt1 vigocli spanner status
 #
-# VIGO_HOST is the name under which agents and the bolts reach this host; without it, only containers can enroll.
-# It is written once to server.yaml in each bolt's volume. The volume "keys" has the authority and the recovery key.
+# VIGO_HOST is the name or IPv4 address at which agents and bolts reach this host; without it, only containers enroll.
+# It is written once to server.yaml in each bolt's volume, and needed at every "up", so keep it in .env.
+# The volume "keys" has the authority and the recovery key.
 name: vigo
 
 x-image: &image
@@ -13,6 +15,8 @@ x-image: &image
   read_only: true
   tmpfs: [/tmp]
   cap_drop: [ALL]
+  # Containers do not see the host's /etc/hosts, which is often the only place that knows its name.
+  extra_hosts: ["${VIGO_HOST:-host.docker.internal}:host-gateway"]
 
 x-bolt: &bolt
   <<: *image

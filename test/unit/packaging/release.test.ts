@@ -3,7 +3,11 @@ import { execFileSync } from "node:child_process";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { parse } from "yaml";
+import { put } from "../../../src/packaging/build.ts";
+import type { Build } from "../../../src/packaging/build.ts";
 import { completionScript } from "../../../src/packaging/completion-scripts.ts";
+import { makeSbom } from "../../../src/packaging/contents.ts";
 import { helpTree } from "../../../src/packaging/help-tree.ts";
 import { manPage } from "../../../src/packaging/man-page.ts";
 import { buildRelease } from "../../support/built-release.ts";
@@ -15,6 +19,36 @@ test("PK-7 a release replaces no other files, and one that fails leaves nothing"
   await expect(buildRelease(folder)).rejects.toThrow("holds notes, which is of no release");
   await expect(buildRelease(join(folder, "out"), { run: tempFolder(), parts: [] })).rejects.toThrow("VERSION");
   expect(readdirSync(folder)).toEqual(["notes"]);
+});
+
+test("PK-7 the bill of materials has a serial number, and names the system and the sources of its packages", () => {
+  const out = tempFolder();
+  const packages = Object.entries({ "base-files": "", libc6: "Source: glibc (2.36-9)\n" }).map(([name, source]) => {
+    const fields = `Package: ${name}\n${source}Version: 2.36-9+b1\nArchitecture: amd64\nMaintainer: x\nDescription: x\n`;
+    put(join(out, name, "DEBIAN/control"), fields);
+    put(join(out, name, "usr/lib/os-release"), 'VERSION_ID="12"\nID=debian\n');
+    execFileSync("dpkg-deb", ["--nocheck", "--build", name, `${name}_1.deb`], { cwd: out, stdio: "pipe" });
+    return join(out, `${name}_1.deb`);
+  });
+  const sbomOf = (version: string): { serialNumber: string; components: object[] } => {
+    makeSbom({ out, checkout: ".", run: ".build/run", version, time: new Date(0) } as Build, packages);
+    return JSON.parse(readFileSync(join(out, "sbom.cdx.json"), "utf8")) as ReturnType<typeof sbomOf>;
+  };
+  const { serialNumber, components } = sbomOf("1");
+  expect(serialNumber).toMatch(/^urn:uuid:[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/u);
+  expect([sbomOf("1"), sbomOf("2")].map((one) => one.serialNumber === serialNumber)).toEqual([true, false]);
+  expect(components.slice(-3)).toMatchObject([
+    { type: "operating-system", name: "debian", version: "12" },
+    { name: "base-files" },
+    { purl: "pkg:deb/debian/libc6@2.36-9%2Bb1?arch=amd64&distro=debian-12&upstream=glibc%402.36-9" },
+  ]);
+});
+
+test("PK-12 every service of the compose file finds the host by its name", () => {
+  const text = readFileSync("src/packaging/image/compose.yaml", "utf8");
+  const { services } = parse(text, { merge: true }) as { services: Record<string, { extra_hosts?: string[] }> };
+  for (const service of Object.values(services))
+    expect(service.extra_hosts?.join()).toMatch(/^\$\{VIGO_HOST:-.+\}:host-gateway$/u);
 });
 
 test("PK-8 man page and completion have the commands and options of the help", async () => {
