@@ -51,6 +51,17 @@ test("PK-12 every service of the compose file finds the host by its name", () =>
     expect(service.extra_hosts?.join()).toMatch(/^\$\{VIGO_HOST:-.+\}:host-gateway$/u);
 });
 
+test("PK-12 the entrypoint closes what fsGroup has opened, and nothing that was opened otherwise", () => {
+  const cwd = tempFolder();
+  const text = readFileSync("src/packaging/image/entrypoint", "utf8").replaceAll("/srv/vigo", cwd);
+  const modeAfter = (opening: string): string => {
+    execFileSync("sh", ["-ec", `umask 077; mkdir -p secrets; : > secrets/key; ${opening}`], { cwd });
+    return execFileSync("sh", ["-c", text, "sh", "stat", "-c%a", "secrets/key"], { cwd, stdio: "pipe" }).toString();
+  };
+  expect(modeAfter("chmod -R g+rwX .")).toBe("660\n");
+  expect(modeAfter("chmod g+s . secrets")).toBe("600\n");
+});
+
 test("PK-8 man page and completion have the commands and options of the help", async () => {
   const tree = await helpTree("", "vigocli", ["envoys", "token"]);
   const odd = { words: ["odd"], text: ".so a\\b 'c'", commands: [], options: [] };
