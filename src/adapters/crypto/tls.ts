@@ -238,7 +238,8 @@ async function reasonToIssue(
 
 /**
  * Under a CA of P-256, as servers make them, all that it signed is looked after. Other CAs sign elsewhere too: there it
- * is what was issued here, as its names tell or under name constraints its extensions, and what ends soon and loses no name by a renewal.
+ * is what was issued here, as its names tell or under name constraints its extensions, and what ends
+ * soon and loses no name by a renewal.
  */
 function isLookedAfter(
   existing: X509Certificate,

@@ -24,7 +24,7 @@ test("PK-7 a release replaces no other files, and one that fails leaves nothing"
 test("PK-7 the bill of materials has a serial number, and names the system and the sources of its packages", () => {
   const out = tempFolder();
   const packages = Object.entries({ "base-files": "", libc6: "Source: glibc (2.36-9)\n" }).map(([name, source]) => {
-    const fields = `Package: ${name}\n${source}Version: 2.36-9+b1\nArchitecture: amd64\nMaintainer: x\nDescription: x\n`;
+    const fields = `Package: ${name}\n${source}Version: 2.36-9+b1\nArchitecture: amd64\n`;
     put(join(out, name, "DEBIAN/control"), fields);
     put(join(out, name, "usr/lib/os-release"), 'VERSION_ID="12"\nID=debian\n');
     execFileSync("dpkg-deb", ["--nocheck", "--build", name, `${name}_1.deb`], { cwd: out, stdio: "pipe" });

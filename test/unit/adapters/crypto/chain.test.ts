@@ -31,7 +31,8 @@ function site(root: Order = {}, middle: Order = {}) {
   const issue = (name: string, by: string, { extensions = isCa, days = 3_000, curve, options = "" }: Order): string =>
     shell(
       `cat > extensions
-      [ -f ${name}.key ] || openssl genpkey -algorithm ec -pkeyopt ec_paramgen_curve:${curve ?? "P-256"} -out ${name}.key
+      [ -f ${name}.key ] ||
+        openssl genpkey -algorithm ec -pkeyopt ec_paramgen_curve:${curve ?? "P-256"} -out ${name}.key
       openssl req -new -key ${name}.key -subj /CN=${name} -out request
       openssl x509 -req -in request -days ${days} -extfile extensions -out ${name} ${options} \\
         ${name === by ? `-key ${by}.key` : `-CA ${by} -CAkey ${by}.key`}`,
@@ -171,7 +172,8 @@ test("CK-4 an operator's own certificate is judged with the chain in its file", 
 test("CK-4 a root whose time has not begun fails", async () => {
   const { shell, open, problems, isTaken } = site();
   const dates = `-startdate ${new Date().getUTCFullYear() + 2}0101000000Z -days 3000`;
-  shell(`printf '[ca]\\ndefault_ca=it\\n[it]\\ndatabase=index\\npolicy=any\\nrand_serial=yes\\n[any]\\nCN=supplied\\n' > conf
+  shell(`printf '[ca]\\ndefault_ca=it\\n[it]\\ndatabase=index\\npolicy=any\\nrand_serial=yes\\n' > conf
+    printf '[any]\\nCN=supplied\\n' >> conf
     : > index; echo ${isCa} > extensions; openssl req -new -key root.key -subj /CN=root -out request
     openssl ca -batch -config conf -selfsign -keyfile root.key -md sha256 -outdir . -extfile extensions \\
       ${dates} -in request -out root; cat middle root > ca`);
