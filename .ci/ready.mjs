@@ -55,6 +55,10 @@ export async function ready({ modulesOnly = false } = {}) {
       const wanted = `${oldestNode.major}.${oldestNode.minor}`;
       throw new NotReady(`Node ${wanted} or newer is needed; this is ${process.versions.node}.`);
     }
+    // Node 21, and 22 before 22.3, lack what all programs begin with.
+    if (!("getBuiltinModule" in process)) {
+      throw new NotReady(`The programs do not run on Node ${process.versions.node}; install Node 24.`);
+    }
     if (isModulesReady() && (modulesOnly || (isBuildReady() && isVersionReady()))) return;
     await locked(async () => {
       if (!isModulesReady()) await install();
