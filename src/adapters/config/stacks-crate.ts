@@ -3,7 +3,7 @@ import { assertNever } from "../../core/kernel/assert.ts";
 import { compareText } from "../../core/kernel/collections.ts";
 import { escapeBraces } from "../../core/policy/fill.ts";
 import type { Crate, Variables } from "../../core/policy/policy.ts";
-import type { Relations, Resource } from "../../core/policy/resource.ts";
+import type { FileResource, Relations, Resource } from "../../core/policy/resource.ts";
 import type { CrateFile, ResourceForm } from "./stacks-schema.ts";
 
 export function crateOf(name: string, { variables, secrets, resources }: CrateFile): Crate {
@@ -25,7 +25,7 @@ function resourceOf(form: ResourceForm): Resource {
       ensure: form.ensure,
       ...ownerOf(form),
       ...relations,
-      ...(form.check === undefined ? {} : { check: form.check }),
+      ...checkOf(form),
       ...(form.template && form.ensure === "present" ? { template: [] } : {}),
       ...(form.in_place ? { inPlace: true } : {}),
     };
@@ -37,12 +37,13 @@ function resourceOf(form: ResourceForm): Resource {
     return { kind: "symlink", path: form.symlink, target: form.target, ensure: form.ensure, ...relations };
   }
   if ("line" in form) {
-    const { after, before, section, check } = form;
+    const { after, before, section, continued } = form;
     return {
       ...{ kind: "line", path: form.in, line: form.line, replaces: form.replaces ?? null, ensure: form.ensure },
       ...relations,
       ...(form.multiple ? { multiple: true } : {}),
-      ...given({ after, before, section, check, inPlace: form.in_place || undefined }),
+      ...given({ after, before, section, continued, inPlace: form.in_place || undefined }),
+      ...checkOf(form),
     };
   }
   if ("command" in form) return commandOf(form, relations);
@@ -64,6 +65,12 @@ function resourceOf(form: ResourceForm): Resource {
     return { kind: "group", name, ensure, ...relations, ...given({ gid, system: form.system || undefined }) };
   }
   return assertNever(form);
+}
+
+/** Two fields, as an older agent would run a check without %s before the change, where it proves nothing. */
+function checkOf({ check }: { readonly check?: string | undefined }): Pick<FileResource, "check" | "wholeCheck"> {
+  if (check === undefined) return {};
+  return check.includes("%s") ? { check } : { wholeCheck: check };
 }
 
 function userOf(form: Extract<ResourceForm, { exclusive_keys: boolean }>, relations: Relations): Resource {

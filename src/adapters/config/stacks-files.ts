@@ -1,13 +1,15 @@
 /** Gives each `source:` of a crate the digest and size of its file in stacks/files. Other files there are not read. */
 import { isUtf8 } from "node:buffer";
-import { closeSync, fstatSync, readdirSync, readFileSync } from "node:fs";
+import { closeSync, constants, fstatSync, lstatSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { closestWord } from "../../core/kernel/text.ts";
 import { fileLimits } from "../../core/policy/file-source.ts";
 import { escapeBraces } from "../../core/policy/fill.ts";
 import type { Crate } from "../../core/policy/policy.ts";
+import { holdsPrivateKey } from "../../core/policy/private-keys.ts";
 import { resourceLimits } from "../../core/policy/resource.ts";
 import type { FileResource, FileSource, Resource } from "../../core/policy/resource.ts";
+import { linesPath } from "../../core/policy/validity.ts";
 import { digestOfOpen } from "../os/files.ts";
 import { NotPlain, openPlainFile } from "../os/plain-file.ts";
 import { systemCode } from "../os/refused.ts";
@@ -17,9 +19,13 @@ import type { CrateFile } from "./stacks-schema.ts";
 
 const missing = "There is no such file in stacks/.";
 
+/** `key`: it holds a private key. `closed`: other users may not read it. */
+type Privacy = "key" | "closed" | "open";
+
 export class StacksFiles {
   readonly #folder: string | null;
   readonly #found = new Map<string, FileSource | Complaint>();
+  readonly #privacies = new Map<string, Privacy>();
   #totalBytes = 0;
 
   /** `folder`: stacks/; null for crates that lie on no disk. */
@@ -42,6 +48,21 @@ export class StacksFiles {
       return resource;
     });
     return { ...crate, resources };
+  }
+
+  /** What a source shows of being private. Its mode says nothing where envoys.vgo is closed too, as by a umask. */
+  privacyOf({ path }: FileSource): Privacy {
+    const isClosed = (status?: { readonly mode: number }): boolean =>
+      status !== undefined && (status.mode & constants.S_IROTH) === 0;
+    const look = (descriptor: number): Privacy => {
+      if (holdsPrivateKey(readFileSync(descriptor))) return "key";
+      const lines = lstatSync(join(this.#folder ?? "", linesPath), { throwIfNoEntry: false });
+      return isClosed(fstatSync(descriptor)) && !isClosed(lines) ? "closed" : "open";
+    };
+    const found = this.#privacies.get(path) ?? this.#withFile(path, look);
+    const privacy = typeof found === "string" ? found : "open";
+    this.#privacies.set(path, privacy);
+    return privacy;
   }
 
   /** The text of a template goes into the policy, as if it stood in the crate. */

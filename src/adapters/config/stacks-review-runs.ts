@@ -1,4 +1,99 @@
-/** Reviews guards, checks and private files before a publish. */
-import type { Reviewer } from "./stacks-reviewer.ts";
+/**
+ * Reviews guards, checks and private files before a publish. These are warnings: /bin/sh is bash on some machines, and
+ * a key may be meant for all.
+ */
+import { spawnSync } from "node:child_process";
+import { unescapeBraces } from "../../core/policy/fill.ts";
+import { privateKeysIn } from "../../core/policy/private-keys.ts";
+import type { FileResource, LineResource, Resource } from "../../core/policy/resource.ts";
+import { bashWordsIn } from "../os/bash-words.ts";
+import type { StacksFiles } from "./stacks-files.ts";
+import type { Remark, Reviewer } from "./stacks-reviewer.ts";
 
-export const runReviewers: readonly Reviewer[] = [];
+/** Each costs a process. Agents find the others before they do harm. */
+const parsedTextsMax = 300;
+const parseTimeoutMs = 5_000;
+/** For each folder that is reviewed, what sh has said of a text. */
+const complaints = new WeakMap<StacksFiles, Map<string, string | null>>();
+
+const shellTexts: Reviewer = {
+  concerns: (written) => shellTextsOf(written).length > 0,
+  review: (resource, { files }) =>
+    shellTextsOf(resource).flatMap(([field, written]): Remark[] => {
+      const text = unescapeBraces(written);
+      const given = resource.kind === "command" ? (resource.env ?? []) : [];
+      const found = bashWordsIn(text).find(({ word }) => !given.some((pair) => `$${pair}`.startsWith(`${word}=`)));
+      if (found !== undefined) {
+        const message =
+          `\`${found.word}\` is a word of bash, and this is run by /bin/sh: where that is dash, as on Debian, the ` +
+          `resource fails, and older agents take a wrong answer. Write ${found.instead}.`;
+        return [{ field: [field], message, value: text }];
+      }
+      const complaint = syntaxComplaint(text, files);
+      if (complaint === null) return [];
+      const message = `/bin/sh cannot parse this (${complaint}): the resource fails, and older agents read a no.`;
+      return [{ field: [field], message, value: text }];
+    }),
+};
+
+/** By their keys in a crate. */
+function shellTextsOf(resource: Resource): readonly (readonly [string, string])[] {
+  const guards = resource.kind === "command" ? { unless: resource.unless, only_if: resource.onlyIf } : {};
+  const isChecked = resource.kind === "file" || resource.kind === "line";
+  const texts = { ...guards, check: isChecked ? (resource.check ?? resource.wholeCheck) : null };
+  return Object.entries(texts).flatMap(([key, text]) => (typeof text === "string" ? [[key, text] as const] : []));
+}
+
+/** With `-n` the shell reads and runs nothing. Null also where there is no shell to ask. */
+function syntaxComplaint(text: string, files: StacksFiles): string | null {
+  if (/^[\w ./=:,@%+-]*$/u.test(text) && !/^ *(?:if|then|elif|else|fi|for|while|until|do|done|case|esac)\b/u.test(text))
+    return null;
+  const known = complaints.get(files) ?? new Map<string, string | null>();
+  complaints.set(files, known);
+  if (known.has(text) || known.size >= parsedTextsMax) return known.get(text) ?? null;
+  const { status, stderr } = spawnSync("/bin/sh", ["-n"], {
+    input: text,
+    env: {},
+    encoding: "utf8",
+    timeout: parseTimeoutMs,
+  });
+  const isRefused = status !== null && status !== 0;
+  known.set(text, isRefused ? stderr.replace(/^\S+ (?:line )?\d+: /u, "").replace(/\n[^]*/u, "") : null);
+  return known.get(text) ?? null;
+}
+
+const privateFiles: Reviewer = {
+  concerns: (written) =>
+    (written.kind === "line" || (written.kind === "file" && written.mode === null)) && written.ensure === "present",
+  review: (resource, { files }) => {
+    if (resource.kind === "line") return lineRemarks(resource);
+    return resource.kind === "file" ? fileRemarks(resource, files) : [];
+  },
+};
+
+const sayMode = 'Say `mode: "0600"`, or the mode that it is to have.';
+
+function fileRemarks({ content, values = [], source, secrets }: FileResource, files: StacksFiles): Remark[] {
+  // Every agent that takes a secret makes its file private.
+  if (secrets !== undefined) return [];
+  const privacy = source === undefined ? null : files.privacyOf(source);
+  if (privacy === "key" || [content, ...values].some((text) => privateKeysIn(text).length > 0)) {
+    const message =
+      "This file holds a private key and has no mode. A new one gets 0600, but from older agents 0644, and one that " +
+      `exists keeps the mode that it has. ${sayMode}`;
+    return [{ field: ["file"], message }];
+  }
+  if (privacy !== "closed") return [];
+  const message = `Others cannot read this source, but its mode does not travel: a new file gets 0644. ${sayMode}`;
+  return [{ field: ["source"], message, value: source?.path }];
+}
+
+function lineRemarks({ line, secrets }: LineResource): Remark[] {
+  if (secrets !== undefined || privateKeysIn(line).length === 0) return [];
+  const message =
+    "This line holds a private key, which older agents tell in their runs and write to a new file of mode 0644. " +
+    "Write the key below `secrets`, and give the line `replaces`.";
+  return [{ field: ["line"], message }];
+}
+
+export const runReviewers: readonly Reviewer[] = [shellTexts, privateFiles];

@@ -87,9 +87,11 @@ const ownership = {
 };
 
 const check = word
-  .refine((command) => command.includes("%s"), "The command needs %s, which stands for the path of the new file.")
   .optional()
-  .describe("A command that has to accept the new file before it replaces the old one; %s is its path.");
+  .describe(
+    "A command that has to accept the change. With %s it gets the path of the new file before that replaces the old " +
+      "one; without, it runs with the change made, and the old file is put back if it fails.",
+  );
 const inPlace = z
   .boolean()
   .default(false)
@@ -121,8 +123,8 @@ const file = z
     error: "A file has its content or a source, not both.",
     path: ["source"],
   })
-  .refine((value) => value.ensure === "present" || value.check === undefined, {
-    error: "There is nothing to check when the file should be absent.",
+  .refine((value) => value.ensure === "present" || value.check?.includes("%s") !== true, {
+    error: "A file that should be absent has no path for %s; without it the check runs once the file is removed.",
     path: ["check"],
   })
   .describe("A file and all that is in it.");
@@ -151,6 +153,10 @@ const line = z
       .optional()
       .describe("The line that begins with these words is replaced; when none does, the line is added."),
     multiple: z.boolean().default(false).describe("Replaces all lines that begin so; else several are refused."),
+    continued: z
+      .boolean()
+      .optional()
+      .describe("Whether the lines below are the rest of the setting and go with it, where the file leaves that open."),
     after: oneLine
       .optional()
       .describe("The line belongs below the first one that begins with these words, and is added right there."),

@@ -4,6 +4,7 @@
  */
 import { namesIn, unescapeBraces } from "../../core/policy/fill.ts";
 import type { SourceFile, Variables } from "../../core/policy/policy.ts";
+import { hidePrivateKeys } from "../../core/policy/private-keys.ts";
 import type { Resource } from "../../core/policy/resource.ts";
 import { maskOf } from "../../core/policy/secrets.ts";
 import type { Complaint, Path, Position, Problem } from "../yaml/problem.ts";
@@ -66,7 +67,8 @@ export class StacksSecrets {
   hideIn(problems: readonly Problem[], sources: readonly SourceFile[]): readonly Problem[] {
     const values = this.#secrets.flatMap(([, value]) => [value, unescapeBraces(value)]);
     // A secret of a letter or two would only spoil the sentences.
-    const mask = maskOf(values.filter(({ length }) => length > 2));
+    const hideValues = maskOf(values.filter(({ length }) => length > 2));
+    const mask = (text: string): string => hideValues(hidePrivateKeys(text));
     const linesOf = new Map<string, readonly string[]>();
     return problems.map(({ value, suggestion, ...problem }) => {
       const { file, path, message } = problem;

@@ -42,6 +42,7 @@ const ofVariables = listOf(text, 2 * policyLimits.variables + envoyVariables.len
 const related = { dependsOn: listOf(text, relations), notify: listOf(text, relations) };
 const owned = { mode: nullable(text), owner: nullable(text), group: nullable(text) };
 const secrets = { number: 7, level: 4, codec: ofVariables };
+const wholeCheck = { number: 8, level: 5, codec: text };
 const account = {
   name: { number: 1, level: 3, codec: text, isRequired: true },
   ensure: { number: 2, level: 3, codec: ensure, isRequired: true },
@@ -74,6 +75,7 @@ const forms: { readonly [K in Resource["kind"]]: K extends "user" | "group" ? La
       values: { number: 5, level: 3, codec: ofVariables },
       inPlace: { number: 6, level: 3, codec: said },
       secrets,
+      wholeCheck,
     },
   },
   directory: { fields: { path: text, ensure, ...owned, ...related }, later: {} },
@@ -88,6 +90,8 @@ const forms: { readonly [K in Resource["kind"]]: K extends "user" | "group" ? La
       section: { number: 5, level: 3, codec: text },
       inPlace: { number: 6, level: 3, codec: said },
       secrets,
+      wholeCheck,
+      continued: { number: 9, level: 5, codec: flag },
     },
   },
   command: {

@@ -47,6 +47,8 @@ export interface FileResource extends Relations, Ownership, UsesSecrets {
   readonly source?: FileSource;
   /** A shell command that has to accept the new file before it replaces the old one; `%s` is its path. */
   readonly check?: string;
+  /** A shell command that has to accept the machine with the change made; else the old file is put back. */
+  readonly wholeCheck?: string;
   /** The content is a template, with its braces escaped, that uses the variables of these names. */
   readonly template?: readonly string[];
   /** Their values: `{{ name }}` until they are filled in. */
@@ -81,8 +83,11 @@ export interface LineResource extends Relations, UsesSecrets {
   readonly before?: string;
   /** The line belongs to this section, `mysqld` or `Match Group sftp`; other sections are not looked at. */
   readonly section?: string;
-  /** As the `check` of a file. */
+  /** Whether the lines below the one that is meant are the rest of its setting; left out: as the file shows it. */
+  readonly continued?: boolean;
+  /** As the two checks of a file. */
   readonly check?: string;
+  readonly wholeCheck?: string;
   /** As that of a file. */
   readonly inPlace?: true;
 }

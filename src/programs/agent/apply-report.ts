@@ -2,6 +2,7 @@
  * The outcomes of a run, cut to the size limit of a run (RS-6). All are counted; without room for all of them, failures
  * stay first, then changes, and long details are cut before short ones.
  */
+import type { DryRunResult } from "../../core/fleet-model/dry-run.ts";
 import type { ResourceOutcome, ResourceResult, RunCounts } from "../../core/fleet-model/run.ts";
 import { runLimits } from "../../core/fleet-model/run.ts";
 
@@ -9,6 +10,19 @@ import { runLimits } from "../../core/fleet-model/run.ts";
 const headBytes = 2_048;
 const eachBytes = 8;
 const cutMark = "...";
+
+/** What became of one resource, or would. */
+export interface Verdict {
+  readonly result: DryRunResult;
+  readonly detail: string;
+  /** Left as a whole run would leave it, so what depends on it goes on. */
+  readonly isHeld?: true;
+}
+
+/** Of a resource with nothing to do. Runs only count those that are ok, so one with a remark is told as skipped. */
+export function okWith({ remark }: { readonly remark?: string }): Verdict {
+  return remark === undefined ? { result: "ok", detail: "" } : { result: "skipped", detail: remark, isHeld: true };
+}
 
 export class ApplyReport {
   readonly #counts: Record<ResourceResult, number> = { ok: 0, changed: 0, failed: 0, skipped: 0 };

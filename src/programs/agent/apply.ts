@@ -2,8 +2,10 @@
  * Brings a machine to the state that its catalog describes: the engine of `vigo`. Start here, then
  * resources/context.ts.
  *
- *   fill in the machine's own variables -> remove cron jobs that left long ago -> for each resource, in order:
+ *   fill in the machine's own variables -> put back files whose check was cut off -> remove cron jobs that left long
+ *   ago -> for each resource, in order:
  *     a dependency failed or was skipped  -> skipped
+ *     so did one that notifies it         -> no refresh, which stays owed
  *     another resource would undo it      -> failed; nothing is touched (undoing.ts)
  *     a dry run                           -> dry-run/forecast.ts; nothing is touched
  *     check -> as wanted                  -> ok
@@ -14,12 +16,15 @@
  */
 import { setImmediate } from "node:timers/promises";
 import type { DryRunResult } from "../../core/fleet-model/dry-run.ts";
-import type { AppliedRun } from "../../core/fleet-model/run.ts";
+import type { AppliedRun, ResourceOutcome } from "../../core/fleet-model/run.ts";
 import { runLimits } from "../../core/fleet-model/run.ts";
+import { escapeUnsafe } from "../../core/kernel/text.ts";
 import type { EnvoyVariable } from "../../core/policy/fill.ts";
+import { hidePrivateKeys } from "../../core/policy/private-keys.ts";
 import type { Resource } from "../../core/policy/resource.ts";
 import { resourceId } from "../../core/policy/resource.ts";
-import { ApplyReport, cutBytes } from "./apply-report.ts";
+import { ApplyReport, cutBytes, okWith } from "./apply-report.ts";
+import type { Verdict } from "./apply-report.ts";
 import { fillCatalog } from "./apply-values.ts";
 import { Forecast } from "./dry-run/forecast.ts";
 import { sweepJobs } from "./left-jobs.ts";
@@ -39,6 +44,7 @@ import type { CheckResult, ResourceContext } from "./resources/context.ts";
 import { refusalOf, refusalLine } from "./resources/resource-refusal.ts";
 import { SourceCache } from "./resources/source-cache.ts";
 import type { Download } from "./resources/source-cache.ts";
+import { UncheckedFiles } from "./resources/unchecked-files.ts";
 import { sourcesIn } from "../../core/policy/file-source.ts";
 import { RunSecrets } from "./run-secrets.ts";
 
@@ -76,13 +82,6 @@ export type DeferredStep = () => Promise<void>;
 /** The part of a run that the machine decides. */
 export type ApplyResult = Pick<AppliedRun, "counts" | "outcomes" | "error">;
 
-interface Verdict {
-  readonly result: DryRunResult;
-  readonly detail: string;
-  /** Left as a whole run would leave it, so what depends on it goes on. */
-  readonly isHeld?: true;
-}
-
 /** A long catalog must not block the rest of this process for longer. */
 const sliceMs = 20;
 
@@ -95,7 +94,7 @@ export async function apply(resources: readonly Resource[], options: ApplyOption
     tree = FileTree.open(options.root, options.stateFolder);
     const ordered = fillCatalog(resources, options.values);
     const run = new ApplyRun(options, tree, refreshes, ordered);
-    for (const { id, result, detail } of sweepJobs(ordered, options)) {
+    for (const { id, result, detail } of [...run.putBack(), ...sweepJobs(ordered, options)]) {
       report.add(id, result, detail);
       options.onResult?.(id, result, detail);
     }
@@ -103,8 +102,10 @@ export async function apply(resources: readonly Resource[], options: ApplyOption
     for (const resource of ordered) {
       const id = resourceId(resource);
       const { result, detail } = await run.apply(id, resource);
-      report.add(id, result === "unknown" ? "changed" : result, detail);
-      options.onResult?.(id, result, detail);
+      // The id of a line holds its text.
+      const shown = result === "ok" ? id : hidePrivateKeys(id);
+      report.add(shown, result === "unknown" ? "changed" : result, detail);
+      options.onResult?.(shown, result, detail);
       if (performance.now() < sliceEnd) continue;
       tree.release();
       await setImmediate();
@@ -128,6 +129,8 @@ class ApplyRun {
   readonly #ctx: ResourceContext;
   readonly #forecast: Forecast | null;
   readonly #results = new Map<string, DryRunResult>();
+  /** By the id of a resource, why a refresh of it would meet half a change. */
+  readonly #unready = new Map<string, string>();
   readonly #undoing: Undoing | null;
 
   constructor(options: ApplyOptions, tree: FileTree, refreshes: PendingRefreshes, catalog: readonly Resource[]) {
@@ -140,9 +143,15 @@ class ApplyRun {
     const sources = { cache, download: options.dryRun ? null : (options.download ?? null) };
     const secrets = new RunSecrets(catalog, options.stateFolder);
     if (!options.dryRun) secrets.save();
-    this.#ctx = { tree, run, accounts: new Accounts(run), apt: new Apt(run), catalog, sources, secrets };
+    const unchecked = new UncheckedFiles(tree, options.stateFolder);
+    this.#ctx = { tree, run, accounts: new Accounts(run), apt: new Apt(run), catalog, sources, secrets, unchecked };
     this.#forecast = options.dryRun ? new Forecast(this.#ctx, refreshes, options.isRemote === true) : null;
     this.#undoing = options.undoing === undefined ? null : new Undoing(options.undoing, this.#ctx);
+  }
+
+  putBack(): readonly ResourceOutcome[] {
+    const forecast = this.#forecast;
+    return this.#ctx.unchecked.putBackAll(forecast === null ? undefined : (change) => forecast.assume(change));
   }
 
   finish(report: ApplyReport): void {
@@ -153,14 +162,29 @@ class ApplyRun {
   }
 
   async apply(id: string, resource: Resource): Promise<Verdict> {
-    const verdict: Verdict =
-      this.#skipped(resource) ??
-      (await this.#held(id)) ??
-      (await (this.#forecast?.foresee(id, this.#muted(id, resource)) ?? this.#try(id, resource)));
-    this.#results.set(id, verdict.isHeld === true ? "ok" : verdict.result);
+    const unready = isRefreshable(resource) ? this.#unready.get(id) : undefined;
+    const verdict = this.#skipped(resource) ?? (await this.#held(id)) ?? (await this.#applyOne(id, resource, unready));
+    const result = verdict.isHeld === true ? "ok" : verdict.result;
+    this.#results.set(id, result);
+    // A command that waits for a refresh passes on what it waits for, as from a unit by daemon-reload to its service.
+    const passed = resource.kind === "command" ? unready : undefined;
+    const cause = passed ?? (result === "failed" ? `${id} failed` : result === "skipped" ? `${id} was skipped` : null);
+    for (const other of resource.notify)
+      if (cause !== null && !this.#unready.has(other)) this.#unready.set(other, cause);
     const { secrets } = this.#ctx;
     if (verdict.result === "ok" || verdict.result === "changed") secrets.onApplied(resource);
     return verdict.detail === "" ? verdict : { ...verdict, detail: secrets.hide(verdict.detail) };
+  }
+
+  /** `unready`: why it is not refreshed now. A service is still started, stopped and enabled as the policy says. */
+  async #applyOne(id: string, resource: Resource, unready: string | undefined): Promise<Verdict> {
+    const mayRefresh = unready === undefined;
+    const verdict = await (this.#forecast?.foresee(id, this.#muted(id, resource), mayRefresh) ??
+      this.#try(id, resource, mayRefresh));
+    if (mayRefresh || !this.#refreshes.has(id)) return verdict;
+    const waits = escapeUnsafe(`its refresh stays owed, since ${unready}`);
+    if (verdict.result === "ok") return { result: "skipped", detail: waits };
+    return verdict.result === "changed" ? { ...verdict, detail: `${verdict.detail}; ${waits}` } : verdict;
   }
 
   #skipped({ dependsOn }: Resource): Verdict | null {
@@ -178,18 +202,19 @@ class ApplyRun {
     return detail === null ? null : { result: "failed", detail, isHeld: true };
   }
 
-  async #try(id: string, resource: Resource): Promise<Verdict> {
+  async #try(id: string, resource: Resource, mayRefresh: boolean): Promise<Verdict> {
     // Other kinds run programs even to look.
     if ("path" in resource) this.#tree.hold();
     else this.#tree.release();
     try {
-      const check = await checkResource(resource, this.#ctx, this.#refreshes.has(id));
+      if ("path" in resource) this.#ctx.unchecked.requireSettled(resource.path);
+      const check = await checkResource(resource, this.#ctx, mayRefresh && this.#refreshes.has(id));
       if (check.type === "ok") {
-        this.#refreshes.remove(id);
-        return { result: "ok", detail: "" };
+        if (mayRefresh) this.#refreshes.remove(id);
+        return okWith(check);
       }
       this.#tree.release();
-      return await this.#change(id, resource, check);
+      return await this.#change(id, resource, check, mayRefresh);
     } catch (caught) {
       if (caught instanceof StillRunning) return { result: "skipped", detail: caught.message };
       return this.#failed(resource, caught);
@@ -200,6 +225,7 @@ class ApplyRun {
     id: string,
     resource: Resource,
     { summary, apply: change, deferred, finalSummary }: CheckResult & { type: "differs" },
+    mayRefresh: boolean,
   ): Promise<Verdict> {
     const added = this.#refreshes.add(this.#muted(id, resource).notify);
     // Dpkg has more to do when the package already looks as wanted (RS-71).
@@ -207,7 +233,7 @@ class ApplyRun {
     try {
       await (this.#undoing === null ? change() : this.#undoing.watch(id, change));
     } catch (caught) {
-      if (caught instanceof LongJob) this.#refreshes.remove(id);
+      if (caught instanceof LongJob && mayRefresh) this.#refreshes.remove(id);
       // Its notifications stay pending: the next run finds it changed.
       if (caught instanceof StillRunning) return { result: "skipped", detail: caught.message };
       const verdict = this.#failed(resource, caught);
@@ -216,8 +242,8 @@ class ApplyRun {
         for (const other of added) this.#refreshes.remove(other);
       return verdict;
     }
-    if (deferred === undefined) this.#refreshes.remove(id);
-    else this.#options.defer(() => this.#runDeferred(id, deferred));
+    if (deferred !== undefined) this.#options.defer(() => this.#runDeferred(id, deferred));
+    else if (mayRefresh) this.#refreshes.remove(id);
     return { result: "changed", detail: finalSummary?.() ?? summary };
   }
 
@@ -252,4 +278,9 @@ class ApplyRun {
   #failed(resource: Resource, caught: unknown): Verdict {
     return { result: "failed", detail: refusalLine(refusalOf(subjectOf(resource), caught)) };
   }
+}
+
+/** Whether a notification makes it do what it would not do anyway. */
+function isRefreshable(resource: Resource): boolean {
+  return resource.kind === "service" ? resource.running !== false : resource.kind === "command" && resource.refreshOnly;
 }

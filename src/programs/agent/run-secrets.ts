@@ -1,22 +1,61 @@
-/** What a run must not tell: the secrets of its catalog, and the lines of files that hold or held one (SC-4, SC-5). */
+/**
+ * What a run must not tell: the secrets of its catalog, private keys, and the lines of files that hold or held a secret
+ * (SC-4, SC-5, SC-10).
+ */
 import { escapeUnsafe } from "../../core/kernel/text.ts";
+import { fillAll } from "../../core/policy/fill.ts";
+import { hidePrivateKeys, privateKeysIn } from "../../core/policy/private-keys.ts";
 import type { Resource } from "../../core/policy/resource.ts";
-import { maskOf, secretsOf } from "../../core/policy/secrets.ts";
+import { hiddenText, maskOf, secretsOf } from "../../core/policy/secrets.ts";
 import { pathOf } from "../../core/policy/subject.ts";
 import { RunNotes } from "./run-notes.ts";
 
+/** So many characters of a secret in Base64 give it away; fewer than the shortest stand in other words by chance. */
+const encodedPiece = { longest: 8, shortest: 4 } as const;
+/** Keys of one kind begin alike, and hold their public key. */
+const keyPiece = 24;
+
 export class RunSecrets {
-  readonly hide: (text: string) => string;
+  readonly #hideSecrets: (text: string) => string;
+  readonly #catalog: readonly Resource[];
+  readonly #keys = new Set<string>();
+  /** Made when there first is something to tell, so that a run without a change does not search its catalog. */
+  #hideKeys: ((text: string) => string) | null = null;
+  #isSearched = false;
   readonly #notes: RunNotes<{ readonly path: string }> | null;
   readonly #paths: Set<string>;
 
   constructor(catalog: readonly Resource[], stateFolder: string | null) {
     const users = catalog.filter((resource) => secretsOf(resource).length > 0);
-    this.hide = maskOf([...new Set(users.flatMap(secretsOf))].flatMap(spellingsOf));
+    const values = [...new Set(users.flatMap(secretsOf))];
+    const [hidePlain, hideEncoded] = [maskOf(values.flatMap(spellingsOf)), base64MaskOf(values)];
+    this.#hideSecrets = (text) => hidePlain(hideEncoded(text));
+    this.#catalog = catalog;
     this.#notes =
       stateFolder === null ? null : new RunNotes(stateFolder, "secret-files", ({ path }) => typeof path === "string");
     const earlier = this.#notes?.entries.map(({ path }) => path) ?? [];
     this.#paths = new Set([...earlier, ...users.flatMap((resource) => pathOf(resource) ?? [])]);
+  }
+
+  hide(text: string): string {
+    if (text === "") return text;
+    if (!this.#isSearched) fillAll(this.#catalog, (one) => this.#addKeysIn(one));
+    this.#isSearched = true;
+    this.#hideKeys ??= maskOf([...this.#keys], keyPiece);
+    return this.#hideSecrets(this.#hideKeys(hidePrivateKeys(text)));
+  }
+
+  /** For a content that the catalog may lack: a check that refuses a file is apt to quote a line of it. */
+  addKeysOf(content: Uint8Array): void {
+    if (!content.includes(0)) this.#addKeysIn(Buffer.from(content).toString("latin1"));
+  }
+
+  #addKeysIn(text: string): string {
+    for (const line of privateKeysIn(text).flatMap((key) => key.match(/[A-Za-z0-9+/]{16,}/gu) ?? [])) {
+      if (!this.#keys.has(line)) this.#hideKeys = null;
+      this.#keys.add(line);
+    }
+    return text;
   }
 
   /** Whether the file of this resource may hold a secret, of this policy or of an earlier one. */
@@ -39,4 +78,49 @@ export class RunSecrets {
 function spellingsOf(value: string): readonly string[] {
   const base64 = Buffer.from(value).toString("base64");
   return [value, escapeUnsafe(value), JSON.stringify(value).slice(1, -1), encodeURIComponent(value), base64];
+}
+
+/**
+ * A function that hides each word of Base64 in which one of the values is encoded, whatever stands around it: three
+ * bytes make four characters, so a value has three spellings. The word goes whole, since the characters at the edges of
+ * a value hold some of its bits.
+ */
+function base64MaskOf(values: readonly string[]): (text: string) => string {
+  const pieces = new Set<string>();
+  for (const value of values) {
+    const bytes = Buffer.from(value);
+    for (const before of [0, 1, 2]) {
+      const all = Buffer.concat([Buffer.alloc(before), bytes]).toString("base64");
+      const own = all.slice(Math.ceil((before * 4) / 3), Math.floor(((before + bytes.length) * 4) / 3));
+      const length = Math.max(encodedPiece.shortest, Math.min(own.length, encodedPiece.longest));
+      for (let at = 0; at + length <= own.length; at++) pieces.add(own.slice(at, at + length));
+    }
+  }
+  if (pieces.size === 0) return (text) => text;
+  return (text) => text.replace(wrappedBase64, (words) => hideWords(words, pieces));
+}
+
+/** Base64 is wrapped at any width, also indented, in JSON, or behind the `>` of a trace. */
+const wrap = String.raw`(?:\r?\n|(?:\\r)?\\n|\\u000a)[ \t]*(?:[<>] )?`;
+const base64Word = String.raw`(?:[\w+/-]|%2[BbFf]|\\/)+(?:=|%3[Dd]){0,2}`;
+const wrappedBase64 = new RegExp(`${base64Word}(?:${wrap}${base64Word})*`, "gu");
+const atWraps = new RegExp(`(${wrap})`, "u");
+
+function hideWords(wrapped: string, pieces: ReadonlySet<string>): string {
+  // Words have the even places, and what stands between them the odd ones.
+  const parts = wrapped.split(atWraps);
+  const words = parts.map((part, at) =>
+    at % 2 === 1 ? "" : part.replaceAll(/-|%2b/giu, "+").replaceAll(/_|%2f|\\\//giu, "/"),
+  );
+  const joined = words.join("");
+  const isHidden = new Uint8Array(joined.length);
+  for (let at = 0; at < joined.length; at++) {
+    for (let length = encodedPiece.shortest; length <= encodedPiece.longest; length++)
+      if (pieces.has(joined.slice(at, at + length))) isHidden.fill(1, at, at + length);
+  }
+  let end = 0;
+  const shown = words.map(({ length }, at) =>
+    isHidden.subarray(end, (end += length)).includes(1) ? hiddenText : parts[at],
+  );
+  return shown.join("");
 }

@@ -19,6 +19,7 @@ import type { Machine } from "./catalog-run.ts";
 import { ContactRecorder, observeConnections } from "./contact.ts";
 import { sweepJobs } from "./left-jobs.ts";
 import { DryRunJobs } from "./dry-run/jobs.ts";
+import { notFoundText } from "./resources/guard.ts";
 import { refusalOf, refusalLine } from "./resources/resource-refusal.ts";
 import type { StateDir } from "./state-dir.ts";
 import { AuthorsGate } from "./authors/gate.ts";
@@ -169,6 +170,7 @@ export function placeIn(state: StateDir): SavedEnrollment {
 function logRun(log: Log, { trigger, counts, outcomes, error, tookMs, policyVersion }: AppliedRun): void {
   for (const { id, result, detail } of outcomes) {
     if (result === "failed") log.warn("failed", { resource: id, why: detail });
+    else if (detail.includes(notFoundText)) log.warn(detail, { resource: id });
   }
   const { ok, changed, failed, skipped } = counts;
   const why: { readonly trigger: "interval" | "policy" | "push" | "operator" } = { trigger };

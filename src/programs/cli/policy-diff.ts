@@ -5,6 +5,7 @@ import { shortId } from "../../adapters/terminal/amount-text.ts";
 import { sha256Hex } from "../../core/kernel/digest.ts";
 import { escapeUnsafe } from "../../core/kernel/text.ts";
 import type { ChangedText } from "../../core/policy/changed-texts.ts";
+import { hidePrivateKeys, holdsPrivateKey } from "../../core/policy/private-keys.ts";
 import { resourceLimits } from "../../core/policy/resource.ts";
 import { bytesOfHex } from "../admin-api/stacks-verbs.ts";
 import type { Session } from "./session.ts";
@@ -28,8 +29,9 @@ export async function diffText(changes: readonly ChangedText[], readFile: FileRe
   let text = "";
   for (const change of changes) {
     const { what, of, name } = change;
+    // An older server leaves private keys in its texts.
     const shown = async (side: string): Promise<string> =>
-      of === "file" && side !== "" ? fileText(change, side, readFile) : side;
+      of === "file" && side !== "" ? fileText(change, side, readFile) : hidePrivateKeys(side);
     // What goes has its name; its lines may be on their way into a secret.
     const [before, after] = what === "removed" ? ["", ""] : [await shown(change.before), await shown(change.after)];
     const patch = structuredPatch("", "", before, after, "", "", { context: 2, maxEditLength: editsMax });
@@ -46,6 +48,8 @@ async function fileText({ name: path, isPrivate }: ChangedText, named: string, r
   const [digest = "", size = ""] = named.split(" ");
   const isShown = isPrivate !== true && Number(size) <= resourceLimits.contentBytes;
   const bytes = isShown ? await readFile({ path, digest }) : null;
-  if (bytes === null || bytes.includes(0) || !isUtf8(bytes)) return `${size} bytes, SHA-256 ${shortId(digest)}\n`;
+  const measures = `${size} bytes, SHA-256 ${shortId(digest)}`;
+  if (bytes !== null && holdsPrivateKey(bytes)) return `${measures}, with a private key\n`;
+  if (bytes === null || bytes.includes(0) || !isUtf8(bytes)) return `${measures}\n`;
   return Buffer.from(bytes).toString("utf8");
 }

@@ -13,7 +13,7 @@ import type { PlannedTree } from "./planned-tree.ts";
 import { isConstant, pathsIn, readsOnlyNamed, wordsIn } from "./shell-text.ts";
 
 /** Failures that lie in the policy or in how the agent is run, so that nothing earlier in a run mends them. */
-const lasting = /_IN_ROOT$|NEEDS_ROOT$|_NAME$|^TEMPLATE_|^(?:MODE|LINE|CRON|TARGET|ACCOUNT)_BAD$/u;
+const lasting = /_IN_ROOT$|NEEDS_ROOT$|_NAME$|^TEMPLATE_|^(?:MODE|LINE|CRON|GUARD|TARGET|ACCOUNT)_BAD$/u;
 const alsoLasting: ReadonlySet<string> = new Set(["PATH_OWN", "LINK_LEAVES_ROOT", "NO_APT", "NO_SYSTEMD", "INTERNAL"]);
 /** Failures for want of something that a package may bring. */
 const wanting = /^NO_|_UNKNOWN$|^SERVICE_|^(?:LINE_NO_PLACE|PACKAGE_FAILED|PACKAGE_VIRTUAL|NAME_SERVICE)$/u;

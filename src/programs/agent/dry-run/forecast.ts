@@ -5,12 +5,13 @@
  *   check --ok, differs, fails--> anything earlier that only a run shows, and that bears on it? --no--> as checked
  *                                                                                               --yes-> unknown
  */
-import type { DryRunResult } from "../../../core/fleet-model/dry-run.ts";
 import { escapeUnsafe } from "../../../core/kernel/text.ts";
 import type { Resource } from "../../../core/policy/resource.ts";
+import { okWith } from "../apply-report.ts";
+import type { Verdict } from "../apply-report.ts";
 import { checkResource, subjectOf } from "../resources/check-resource.ts";
 import { ok } from "../resources/context.ts";
-import type { CheckResult, ResourceContext } from "../resources/context.ts";
+import type { CheckResult, EntryChange, ResourceContext } from "../resources/context.ts";
 import { MissingFolder } from "../resources/file-tree.ts";
 import { parentRights } from "../resources/parent-folders.ts";
 import type { PendingRefreshes } from "../resources/pending-refreshes.ts";
@@ -20,12 +21,7 @@ import { Doubts, mayDo } from "./doubts.ts";
 import { PlannedPackages } from "./planned-packages.ts";
 import { PlannedTree } from "./planned-tree.ts";
 
-export interface Foreseen {
-  readonly result: DryRunResult;
-  readonly detail: string;
-}
-
-const asWanted: Foreseen = { result: "ok", detail: "" };
+const asWanted: Verdict = { result: "ok", detail: "" };
 const withheld = "its lines are shown on the machine only, as not everybody there may read them";
 const secret = "its lines are not shown, as a secret may be among them";
 
@@ -48,11 +44,16 @@ export class Forecast {
     this.#isRemote = isRemote;
   }
 
-  /** To be called in the order of the run. */
-  async foresee(id: string, resource: Resource): Promise<Foreseen> {
+  /** Takes a change as made that no resource makes. */
+  assume(change: EntryChange): void {
+    this.#tree.plan(change, null);
+  }
+
+  /** To be called in the order of the run. `mayRefresh`: false while its refresh has to wait. */
+  async foresee(id: string, resource: Resource, mayRefresh: boolean): Promise<Verdict> {
     this.#tree.takeDoubt();
     try {
-      return await this.#judge(id, resource);
+      return await this.#judge(id, resource, mayRefresh);
     } catch (caught) {
       if (caught instanceof Unforeseeable) return this.#unknown(id, resource, caught.message, null);
       if (caught instanceof StillRunning) return { result: "skipped", detail: caught.message };
@@ -63,14 +64,15 @@ export class Forecast {
     }
   }
 
-  async #judge(id: string, resource: Resource): Promise<Foreseen> {
+  async #judge(id: string, resource: Resource, mayRefresh: boolean): Promise<Verdict> {
     const notifier = this.#refreshes.has(id) ? undefined : this.#perhapsNotified.get(id);
-    const isRefreshed = this.#refreshes.has(id) || notifier !== undefined;
+    const isRefreshed = mayRefresh && (this.#refreshes.has(id) || notifier !== undefined);
     const waitsForRefresh = resource.kind === "command" && resource.refreshOnly;
     if (waitsForRefresh && !isRefreshed) return asWanted;
     const check = await this.#check(resource, isRefreshed);
     let doubt = this.#tree.takeDoubt() ?? this.#doubts.ofCheck(resource, check.type === "differs");
-    if (check.type === "ok") return doubt === null ? asWanted : this.#unknown(id, resource, doubt, "nothing to do");
+    if (check.type === "ok")
+      return doubt === null ? okWith(check) : this.#unknown(id, resource, doubt, check.remark ?? "nothing to do");
     const { summary, preview = "", leaves = [], packages } = check;
     if (waitsForRefresh || (resource.kind === "service" && summary.includes("restart"))) {
       doubt ??= mayDo(notifier, "notify it");
@@ -107,7 +109,7 @@ export class Forecast {
     }
   }
 
-  #unknown(id: string, resource: Resource, doubt: string, seen: string | null): Foreseen {
+  #unknown(id: string, resource: Resource, doubt: string, seen: string | null): Verdict {
     this.#doubts.add(resource);
     for (const other of resource.notify) this.#perhapsNotified.set(other, id);
     const why = escapeUnsafe(doubt);

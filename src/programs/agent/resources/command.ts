@@ -8,6 +8,8 @@ import { Refused } from "../../../adapters/os/refused.ts";
 import { escapeUnsafe } from "../../../core/kernel/text.ts";
 import { statusOf } from "./entry.ts";
 import { MissingFolder } from "./file-tree.ts";
+import { askGuard } from "./guard.ts";
+import type { Shell } from "./guard.ts";
 import type { ProgramResult } from "./program.ts";
 import { resultText, requireEnded } from "./program-result.ts";
 import { ok } from "./context.ts";
@@ -22,16 +24,31 @@ export async function checkCommand(
   isRefreshed: boolean,
 ): Promise<CheckResult> {
   if (resource.refreshOnly && !isRefreshed) return ok;
-  if (!(await isNeeded(resource, ctx))) return ok;
-  const summary = escapeUnsafe(`run: ${resource.run}`);
-  return { type: "differs", summary, finalSummary: () => "ran", apply: () => runCommand(resource, ctx) };
+  if (resource.creates !== null && exists(resource.creates, ctx)) return ok;
+  const { isNeeded, remarks } = await askGuards(resource, ctx);
+  if (!isNeeded) return remarks.length === 0 ? ok : { type: "ok", remark: ["not run", ...remarks].join("; ") };
+  const summary = [escapeUnsafe(ctx.secrets.hide(`run: ${resource.run}`)), ...remarks].join("; ");
+  const finalSummary = (): string => ["ran", ...remarks].join("; ");
+  return { type: "differs", summary, finalSummary, apply: () => runCommand(resource, ctx) };
 }
 
-async function isNeeded(resource: CommandResource, ctx: ResourceContext): Promise<boolean> {
-  const { creates, onlyIf, unless } = resource;
-  if (creates !== null && exists(creates, ctx)) return false;
-  if (onlyIf !== null && !(await succeeds("only_if", onlyIf, resource, ctx))) return false;
-  return unless === null || !(await succeeds("unless", unless, resource, ctx));
+async function askGuards(
+  resource: CommandResource,
+  ctx: ResourceContext,
+): Promise<{ readonly isNeeded: boolean; readonly remarks: readonly string[] }> {
+  const guards = [
+    { field: "only_if", text: resource.onlyIf, mustHold: true },
+    { field: "unless", text: resource.unless, mustHold: false },
+  ];
+  const shell: Shell = (text) => runInFolder(text, resource, ctx, false);
+  const remarks: string[] = [];
+  for (const { field, text, mustHold } of guards) {
+    if (text === null) continue;
+    const { holds, remark } = await askGuard(field, text, resource.name, shell);
+    if (remark !== null) remarks.push(remark);
+    if (holds !== mustHold) return { isNeeded: false, remarks };
+  }
+  return { isNeeded: true, remarks };
 }
 
 function exists(path: string, ctx: ResourceContext): boolean {
@@ -41,13 +58,6 @@ function exists(path: string, ctx: ResourceContext): boolean {
     if (caught instanceof MissingFolder) return false;
     throw caught;
   }
-}
-
-async function succeeds(guard: string, run: string, resource: CommandResource, ctx: ResourceContext): Promise<boolean> {
-  const result = await runInFolder(run, resource, ctx, false);
-  if (result.type === "exit") return result.code === 0;
-  const message = `Its guard \`${guard}\` ${resultText(result)}; whether it is needed is not known.`;
-  throw new Refused({ code: "GUARD_FAILED", message, value: resource.name });
 }
 
 async function runCommand(resource: CommandResource, ctx: ResourceContext): Promise<void> {

@@ -14,6 +14,7 @@ import { MissingFolder } from "./file-tree.ts";
 import type { FileTree, EntryLocation } from "./file-tree.ts";
 import type { RunProgram } from "./program.ts";
 import type { Download, SourceCache } from "./source-cache.ts";
+import type { UncheckedFiles } from "./unchecked-files.ts";
 import type { RunSecrets } from "../run-secrets.ts";
 
 /** The files of the machine; in a dry run as earlier resources would have left them. */
@@ -27,6 +28,7 @@ export interface ResourceContext {
   readonly catalog: readonly Resource[];
   readonly apt: Apt;
   readonly secrets: RunSecrets;
+  readonly unchecked: UncheckedFiles;
   /** Where files with a `source` come from. Without `download`, as in a dry run, the cache is only read. */
   readonly sources: { readonly cache: SourceCache | null; readonly download: Download | null };
 }
@@ -45,7 +47,8 @@ export type PackageEffects = Readonly<
 >;
 
 export type CheckResult =
-  | { readonly type: "ok" }
+  /** `remark`: why it may only seem so. */
+  | { readonly type: "ok"; readonly remark?: string }
   | {
       readonly type: "differs";
       /** The difference on one line; never the content of a file. */

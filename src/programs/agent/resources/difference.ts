@@ -1,6 +1,7 @@
 /** The difference of two contents as a dry run shows it: a unified diff, bounded, each line harmless (RS-4). */
 import { createTwoFilesPatch, diffLines } from "diff";
 import { escapeUnsafe } from "../../../core/kernel/text.ts";
+import { hidePrivateKeys } from "../../../core/policy/private-keys.ts";
 
 /** With more changed lines a diff costs more than it is worth. */
 const editsMax = 2_000;
@@ -22,6 +23,8 @@ export function contentSummary(before: Uint8Array | null, after: Uint8Array): st
 export function contentDiff(path: string, before: Uint8Array | null, after: Uint8Array): string {
   const texts = bothTexts(before, after);
   if (texts === null) return `${before?.length ?? 0} bytes -> ${after.length} bytes, not text`;
+  if (Object.values(texts).some((text) => hidePrivateKeys(text) !== text))
+    return "its lines are not shown, as a private key is among them";
   const patch = createTwoFilesPatch(before === null ? "/dev/null" : path, path, texts.before, texts.after, "", "", {
     context: 3,
     maxEditLength: editsMax,

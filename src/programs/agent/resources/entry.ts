@@ -94,9 +94,9 @@ export function digestOfEntry(location: EntryLocation, size: number): string {
   return withEntry(location, constants.O_RDONLY, (descriptor) => digestOfOpen(descriptor, size));
 }
 
-/** Writes a whole file or nothing; on disk when this returns. */
-export function writeEntry(location: EntryLocation, bytes: Uint8Array, rights: Rights): void {
-  replaceEntry(location, (temporary) => makeNew(location, temporary, bytes, rights));
+/** Writes a whole file or nothing; on disk when this returns. `like`: a file whose attributes it gets instead. */
+export function writeEntry(location: EntryLocation, bytes: Uint8Array, rights: Rights, like?: string): void {
+  replaceEntry(location, (temporary) => makeNew(location, temporary, bytes, rights, like));
 }
 
 /** As `writeEntry`, but a mount point, which cannot be replaced, is written over (RS-56). */
@@ -126,7 +126,7 @@ export function writeMountedEntry(location: EntryLocation, bytes: Uint8Array, ri
 
 /** Writes the new file beside the entry, for a program to judge, and returns its path. */
 export function writeCandidate(location: EntryLocation, bytes: Uint8Array, rights: Rights): string {
-  const name = temporaryName(location.name);
+  const name = candidateName(location.name);
   clear(location.systemPath(name));
   try {
     makeNew(location, location.systemPath(name), bytes, rights);
@@ -138,11 +138,11 @@ export function writeCandidate(location: EntryLocation, bytes: Uint8Array, right
 }
 
 export function removeCandidate(location: EntryLocation): void {
-  discard(location.systemPath(temporaryName(location.name)));
+  discard(location.systemPath(candidateName(location.name)));
 }
 
-function makeNew(location: EntryLocation, temporary: string, bytes: Uint8Array, rights: Rights): void {
-  const old = openFile(location);
+function makeNew(location: EntryLocation, temporary: string, bytes: Uint8Array, rights: Rights, like?: string): void {
+  const old = like === undefined ? openFile(location) : openSync(like, constants.O_RDONLY | safeFlags);
   const model = old === null ? null : openModel(old, rights.mode, temporary, location.path);
   try {
     makeFile(temporary, 0o600, (descriptor) => {
@@ -161,7 +161,7 @@ function makeNew(location: EntryLocation, temporary: string, bytes: Uint8Array, 
 }
 
 /** The open file of this entry; null when there is none. */
-function openFile(location: EntryLocation): number | null {
+export function openFile(location: EntryLocation): number | null {
   if (statusOfKind(location, "file") === null) return null;
   return openSync(location.systemPath(location.name), constants.O_RDONLY | safeFlags);
 }
@@ -229,6 +229,7 @@ function isEmptyFolder(location: EntryLocation, descriptor: number): boolean {
 export function removeEntry(location: EntryLocation, kind: "file" | "directory" | "symlink"): void {
   if (kind === "directory") rmdirSync(location.systemPath(location.name));
   else unlinkSync(location.systemPath(location.name));
+  removeCandidate(location);
   location.sync();
 }
 
@@ -260,6 +261,7 @@ function replaceEntry(location: EntryLocation, make: (temporary: string) => void
   const temporary = location.systemPath(temporaryName(location.name));
   // It may be left by a crash, or be a link that another user put there: never write through it.
   clear(temporary);
+  removeCandidate(location);
   try {
     make(temporary);
     renameSync(temporary, location.systemPath(location.name));
@@ -273,6 +275,11 @@ function replaceEntry(location: EntryLocation, make: (temporary: string) => void
 /** Hidden and with a dot inside, so that cron.d and sudoers.d ignore it; equally short for any name. */
 function temporaryName(name: string): string {
   return `.vigo-${sha256Hex(name, 16)}.new`;
+}
+
+/** With the extension, by which programs tell what kind of file they check. `*.conf` passes over a hidden name. */
+function candidateName(name: string): string {
+  return `${temporaryName(name)}${/(?<=.)(?:\.tar)?\.[\w+-]{1,32}$/u.exec(name)?.[0] ?? ""}`;
 }
 
 /** Throws the system's error; a folder at this path is not removed. */

@@ -2,9 +2,10 @@
 import type { Stats } from "node:fs";
 import type { FileResource, UsesSecrets } from "../../../core/policy/resource.ts";
 import { resourceLimits } from "../../../core/policy/resource.ts";
+import { holdsPrivateKey } from "../../../core/policy/private-keys.ts";
 import { escapeUnsafe } from "../../../core/kernel/text.ts";
 import { defaultCheckOf, requireNoSlip } from "./default-check.ts";
-import { requireAccepted } from "./file-check.ts";
+import { changeChecked, requireAccepted } from "./file-check.ts";
 import { contentDiff, contentSummary } from "./difference.ts";
 import { holdsShortText, readEntry, removeEntry, statusOfKind, writeEntry, writeMountedEntry } from "./entry.ts";
 import type { Rights } from "./entry.ts";
@@ -14,13 +15,15 @@ import type { CheckResult, ResourceContext } from "./context.ts";
 
 export const newFileMode = 0o644;
 
-/** A new file with a secret is for its owner alone, unless it is given a mode. */
-export function newModeOf({ secrets }: UsesSecrets): number {
-  return secrets === undefined ? newFileMode : 0o600;
+/** A new file with a secret or a private key is for its owner alone, unless it is given a mode. */
+export function newModeOf({ secrets }: UsesSecrets, content: Uint8Array): number {
+  return secrets === undefined && !holdsPrivateKey(content) ? newFileMode : 0o600;
 }
 
+type Checks = Pick<FileResource, "check" | "wholeCheck">;
+
 export async function checkFile(resource: FileResource, ctx: ResourceContext): Promise<CheckResult> {
-  if (resource.ensure === "absent") return checkAbsentFile(resource.path, ctx);
+  if (resource.ensure === "absent") return checkAbsentFile(resource.path, ctx, resource);
   const wanted = await wantedRights(resource, ctx);
   return checkPath(ctx, resource.path, "present", (location) => {
     const current = location === null ? null : statusOfKind(location, "file");
@@ -29,7 +32,7 @@ export async function checkFile(resource: FileResource, ctx: ResourceContext): P
     if (location !== null && hasRights && holdsShortText(location, resource.content)) return ok;
     const content = Buffer.from(resource.content, "utf8");
     const before = location === null || current === null ? null : readEntry(location, resourceLimits.contentBytes);
-    const rights = rightsFor(wanted, before?.status ?? null, newModeOf(resource));
+    const rights = rightsFor(wanted, before?.status ?? null, newModeOf(resource, content));
     const differences = fileDifferences(before, content, rights);
     if (differences.length === 0) return ok;
     requireSettableRights(resource.path, rights, before?.status ?? null);
@@ -41,10 +44,11 @@ export async function checkFile(resource: FileResource, ctx: ResourceContext): P
 
 /** The step that writes the whole file once its check accepts it, with what a dry run shows. */
 export function writingOf(
-  { path, check, inPlace }: Pick<FileResource, "path" | "check" | "inPlace">,
+  resource: Pick<FileResource, "path" | "inPlace"> & Checks,
   { content, rights, diff }: { readonly content: Uint8Array; readonly rights: Rights; readonly diff: string },
   ctx: ResourceContext,
 ): Pick<CheckResult & { type: "differs" }, "preview" | "leaves" | "apply"> {
+  const { path, check, wholeCheck, inPlace } = resource;
   const write = (): void =>
     ctx.tree.within(path, (at) => {
       // It may have become another kind of entry since the first look.
@@ -52,26 +56,34 @@ export function writingOf(
       (inPlace === true ? writeMountedEntry : writeEntry)(at, content, rights);
     });
   const leaves = [{ kind: "file", path, rights, bytes: content }] as const;
-  const usual = check === undefined ? defaultCheckOf(path, ctx) : undefined;
-  if (usual !== undefined) {
-    return { preview: diff, leaves, apply: () => requireNoSlip(usual, path, { content, rights }, ctx).then(write) };
-  }
-  if (check === undefined) return { preview: diff, leaves, apply: write };
-  const apply = (): Promise<void> => requireAccepted(check, path, { content, rights }, ctx).then(write);
-  return { preview: previewOf({ check }, diff), leaves, apply };
+  const usual = (check ?? wholeCheck) === undefined ? defaultCheckOf(path, ctx) : undefined;
+  const apply = async (): Promise<void> => {
+    ctx.secrets.addKeysOf(content);
+    if (usual !== undefined) await requireNoSlip(usual, path, { content, rights }, ctx);
+    if (check !== undefined) await requireAccepted(check, path, { content, rights }, ctx);
+    await changeChecked(resource, content, write, ctx);
+  };
+  return { preview: previewOf(resource, diff), leaves, apply };
 }
 
-export function previewOf({ check }: { readonly check?: string }, diff: string): string {
-  if (check === undefined) return diff;
-  return [escapeUnsafe(`first has to be accepted by: ${check}`), diff].filter((part) => part !== "").join("\n");
+export function previewOf({ check, wholeCheck }: Checks, diff: string): string {
+  const before = check === undefined ? "" : `first has to be accepted by: ${check}`;
+  const after = wholeCheck === undefined ? "" : `is taken back unless then accepted by: ${wholeCheck}`;
+  return [escapeUnsafe(before), escapeUnsafe(after), diff].filter((part) => part !== "").join("\n");
 }
 
-export function checkAbsentFile(path: string, ctx: ResourceContext): CheckResult {
+export function checkAbsentFile(path: string, ctx: ResourceContext, checks: Checks = {}): CheckResult {
   return checkPath(ctx, path, "absent", (location) => {
     const current = location === null ? null : statusOfKind(location, "file");
     if (current === null) return ok;
-    const apply = (): void => ctx.tree.within(path, (at) => removeEntry(at, "file"));
-    return { type: "differs", summary: `removed, ${current.size} bytes`, leaves: [{ kind: "absent", path }], apply };
+    const remove = (): void => ctx.tree.within(path, (at) => removeEntry(at, "file"));
+    return {
+      type: "differs",
+      summary: `removed, ${current.size} bytes`,
+      preview: previewOf(checks, ""),
+      leaves: [{ kind: "absent", path }],
+      apply: () => changeChecked({ ...checks, path }, null, remove, ctx),
+    };
   });
 }
 

@@ -1,10 +1,11 @@
-/** One line of a text file; every other byte of the file stays as it is (RS-13). */
+/** One line of a text file, with the rest of its setting (RS-91); every other byte stays as it is (RS-13). */
 import { quoted } from "../../../core/kernel/text.ts";
 import type { LineResource, Resource } from "../../../core/policy/resource.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { contentDiff, contentSummary } from "./difference.ts";
 import { readEntry, statusOfKind } from "./entry.ts";
 import { newModeOf, writingOf } from "./file.ts";
+import { Settings } from "./line-continuation.ts";
 import { lineTests, partFor } from "./line-place.ts";
 import { unchangedRights, requireSettableRights, rightsFor } from "./ownership.ts";
 import { ok, checkPath } from "./context.ts";
@@ -28,7 +29,7 @@ export function checkLine(resource: LineResource, ctx: ResourceContext): CheckRe
     const after = bytesWith(file, withLine(file.lines, resource, ctx.catalog));
     if (before.equals(after)) return ok;
     if (after.length > editedFileBytesMax) throw tooLarge(path);
-    const rights = rightsFor(unchangedRights, current?.status ?? null, newModeOf(resource));
+    const rights = rightsFor(unchangedRights, current?.status ?? null, newModeOf(resource, after));
     requireSettableRights(path, rights, current?.status ?? null);
     const summary = current === null ? "new file with the line" : contentSummary(before, after);
     const diff = contentDiff(ctx.tree.shown(path), current?.bytes ?? null, after);
@@ -49,24 +50,31 @@ function withLine(
   const { isWanted, isReplaced } = lineTests(lines, resource);
   const fits = (line: TextLine): boolean => isWanted(line) || isReplaced(line);
   const part = partFor(lines, resource, fits, catalog);
-  const fitting = lines.flatMap((line, at) => (part.has(at) && fits(line) ? [{ line, at }] : []));
-  if (resource.ensure === "absent") return without(lines, fitting);
-  const replaced = fitting.filter(({ line }) => isReplaced(line));
-  if (replaced.every(({ line }) => isWanted(line))) {
-    if (fitting.length > 0) return lines;
-    const end = [lines[part.at - 1], lines[part.at]].find((line) => line?.end.endsWith("\n"))?.end ?? "";
+  const settings = new Settings(lines, resource, catalog);
+  const found = lines.flatMap((line, at) => (part.has(at) && fits(line) ? [{ line, at }] : []));
+  if (resource.ensure === "absent") return without(lines, settings.removedWith(found.map(({ at }) => at)));
+  const fitting = found.filter(({ at }) => !settings.isLookalike(at));
+  if (fitting.length === 0) {
+    const at = settings.placeFor(part.at);
+    const end = [lines[at - 1], lines[at]].find((line) => line?.end.endsWith("\n"))?.end ?? "";
     const added = part.heading === undefined ? [wanted] : [part.heading, wanted];
-    return lines.toSpliced(part.at, 0, ...added.map((text) => ({ text, end })));
+    return lines.toSpliced(at, 0, ...added.map((text) => ({ text, end })));
   }
+  const replaced = fitting.filter(({ line }) => isReplaced(line));
+  const places = replaced.map(({ at }) => at);
+  const rests = (): readonly number[] => places.flatMap((at) => settings.replacedWith(at));
+  // A first line that is as wanted may stand above the rest of a former value.
+  if (replaced.every(({ line }) => isWanted(line))) return without(lines, rests());
   if (replaced.length > 1 && resource.multiple !== true) throw unclear(resource.path, replaced);
   // A line that is there already keeps its position, which may be in another section of the file.
-  if (replaced.length < fitting.length) return without(lines, replaced);
-  const places = new Set(replaced.map(({ at }) => at));
-  return lines.map((line, at) => (places.has(at) ? { ...line, text: wanted } : line));
+  if (replaced.length < fitting.length) return without(lines, settings.removedWith(places));
+  const firsts = new Set(places);
+  const changed = lines.map((line, at) => (firsts.has(at) ? { ...line, text: wanted } : line));
+  return without(changed, rests());
 }
 
-function without(lines: readonly TextLine[], removed: readonly { readonly at: number }[]): readonly TextLine[] {
-  const places = new Set(removed.map(({ at }) => at));
+function without(lines: readonly TextLine[], removed: readonly number[]): readonly TextLine[] {
+  const places = new Set(removed);
   return lines.filter((_line, at) => !places.has(at));
 }
 

@@ -12,7 +12,7 @@ import type { CheckResult, ResourceContext } from "./context.ts";
 import { contentDiff, contentSummary } from "./difference.ts";
 import { digestOfEntry, readEntry, statusOfKind } from "./entry.ts";
 import type { EntryLocation } from "./file-tree.ts";
-import { newFileMode, previewOf, writingOf } from "./file.ts";
+import { newFileMode, newModeOf, previewOf, writingOf } from "./file.ts";
 import { modeText, requireSettableRights, rightsDifferences, rightsFor, wantedRights } from "./ownership.ts";
 import { isContentOf } from "./source-cache.ts";
 
@@ -35,18 +35,23 @@ export async function checkSourcedFile(
   const wanted = await wantedRights(resource, ctx);
   return checkPath(ctx, path, "present", (location) => {
     const found = location === null ? null : lookAt(location, source, ctx);
-    const rights = rightsFor(wanted, found?.status ?? null, newFileMode);
+    let rights = rightsFor(wanted, found?.status ?? null, newFileMode);
     const others = found === null ? [] : rightsDifferences(rights, found.status);
     const isSame = found?.isSame === true;
     if (isSame && others.length === 0) return ok;
     requireSettableRights(path, rights, found?.status ?? null);
     let content = isSame || source.size > comparedBytes ? null : heldContent(source, ctx);
+    // Only its bytes tell whether a new file is a private key.
+    const isModeOpen = found === null && wanted.mode === null;
+    if (isModeOpen && content !== null) rights = { ...rights, mode: newModeOf(resource, content) };
     const summary = (): string => {
-      if (found === null) return `new file, ${source.size} bytes, mode ${modeText(rights.mode)}`;
+      const doubt = isModeOpen && content === null ? " unless it holds a private key" : "";
+      if (found === null) return `new file, ${source.size} bytes, mode ${modeText(rights.mode)}${doubt}`;
       return [...(isSame ? [] : [contentText(found, source, content)]), ...others].join("; ");
     };
     const apply = async (): Promise<void> => {
       content ??= (isSame ? ownContent(path, source, ctx) : null) ?? (await contentOf(source, ctx));
+      if (isModeOpen) rights = { ...rights, mode: newModeOf(resource, content) };
       await writingOf(resource, { content, rights, diff: "" }, ctx).apply();
     };
     const diff = isSame ? "" : diffText(ctx.tree.shown(path), found, source, content);

@@ -1,0 +1,95 @@
+/**
+ * Private keys in texts and files, told by their form, so that they are kept from diffs and from other users even where
+ * nobody has marked them as secrets (SC-10). Known are PEM of every kind (RFC 7468, OpenSSH, ssh.com, OpenVPN), PGP
+ * (RFC 9580), PuTTY, age, WireGuard, DNSSEC and JSON Web Keys, PEM once more in Base64, and the binary DER and PGP.
+ */
+import { fillText, namesIn } from "./fill.ts";
+
+/** What is shown in place of a key. */
+const hiddenKey = "(private key)";
+
+const labels = ["PRIVATE KEY(?: BLOCK)?", "SECRET KEY BLOCK", "OpenVPN Static key V1", "OpenVPN tls-crypt-v2 \\w+ key"];
+const edge = (word: string): string => `-{4,5} ?${word} (?:[A-Z0-9.-]{1,20} ){0,4}(?:${labels.join("|")}) ?-{4,5}`;
+const [begin, end] = [edge("BEGIN"), edge("END")];
+/** Also as JSON and a run write it. */
+const lineBreak = String.raw`(?:[\r\n]|\\{1,2}[rn]|\\u000[ad])`;
+const base64 = "[A-Za-z0-9+/=]";
+
+/** A first line that nothing like a key follows stands in a script or a manual. */
+const beginning = String.raw`${begin}(?=(?:[ \t]*${lineBreak})+[ \t]*(?:${base64}|\{\{)|[^]{0,200}?${base64}{40})`;
+const armored = new RegExp(String.raw`${beginning}[^]*?(?:${end}|$)`, "gu");
+/** The end of what a program printed may begin in the middle of a key. */
+const lastLines = new RegExp(String.raw`^(?:[ \t]*${base64}+\r?\n){1,400}[ \t]*${end}`, "gmu");
+const edges = new RegExp(`${begin}|${end}`, "gu");
+const keyLine = new RegExp(String.raw`(${lineBreak}[ \t]*)${base64}+(?=[ \t]*(?:${lineBreak}|$))`, "gu");
+const keyWord = new RegExp(String.raw`(?<!\\)${base64}{16,}(?:(?: ${base64}+){1,2}(?= ?\(private))?`, "gu");
+const hiddenKeys = new RegExp(String.raw`\(private key\)(?:(?:\s|${lineBreak})*\(private key\))+`, "gu");
+
+const rsaParts = "PrivateExponent|Prime[12]|Exponent[12]|Coefficient";
+const webKeyPart = String.raw`(?<="(?:d|p|q|dp|dq|qi)": ?")[\w-]{43,}`;
+/** "-----BEGIN", and soon "PRIVATE KEY" at one of its three alignments. */
+const encodedBeginning = `LS0tLS1CRUdJTi${base64}{0,20}(?:UFJJVkFURSBLRV|BSSVZBVEUgS0VZ|QUklWQVRFIEtFW)`;
+
+/** Keys without such lines around them, each with a word that is quick to look for. */
+const bare: readonly (readonly [sign: RegExp, form: RegExp])[] = [
+  [/Private-Lines/u, new RegExp(String.raw`(?<=Private-Lines: \d{1,3})(?:\s+${base64}+$)+`, "gmu")],
+  [/AGE-SECRET/u, /AGE-SECRET-KEY-(?:PQ-)?1[A-Z0-9]{50,}/gu],
+  [
+    /PrivateKey|PresharedKey|PrivateExponent/u,
+    new RegExp(
+      String.raw`(?<=\b(?:PrivateKey|PresharedKey|${rsaParts})[ \t]{0,8}[=:] ?)${base64}{43,}(?![\w./+=-])`,
+      "gu",
+    ),
+  ],
+  [/"kty"/u, new RegExp(webKeyPart, "gu")],
+  // As in a kubeconfig, also wrapped.
+  [/LS0tLS1CRUdJTi/u, new RegExp(String.raw`${encodedBeginning}${base64}+(?:\r?\n[ \t]*${base64}+$)*`, "gmu")],
+];
+
+function bareFormsFor(text: string): readonly RegExp[] {
+  return bare.flatMap(([sign, form]) => (sign.test(text) ? [form] : []));
+}
+
+/** The text with `(private key)` for each. What is no Base64 stays, so that no command hides in a key. */
+export function hidePrivateKeys(text: string): string {
+  const hideLines = (key: string): string =>
+    key.replace(edges, hiddenKey).replace(keyLine, `$1${hiddenKey}`).replace(keyWord, hiddenKey);
+  const plain = text.includes("----") ? text.replace(armored, hideLines) : text;
+  const rest = plain.search(edges) < 0 ? plain : plain.replace(lastLines, hiddenKey);
+  const hidden = bareFormsFor(text).reduce((shown, form) => shown.replace(form, hiddenKey), rest);
+  return hidden === text ? text : hidden.replace(hiddenKeys, hiddenKey);
+}
+
+/** The keys in a text, as they stand there. */
+export function privateKeysIn(text: string): readonly string[] {
+  return [armored, ...bareFormsFor(text)].flatMap((form) => text.match(form) ?? []);
+}
+
+/** The variables of a text that stand where a key does, so that their bare values are one. */
+export function namesOfKeysIn(text: string): readonly string[] {
+  const names = namesIn(text);
+  if (names.length === 0) return [];
+  const standIns = new Map(names.map((name, at) => [name, `Key${at}`.padEnd(44, "X")]));
+  const keys = privateKeysIn(fillText(text, (name) => standIns.get(name))).join();
+  return [...standIns].flatMap(([name, standIn]) => (keys.includes(standIn) ? [name] : []));
+}
+
+/** A sequence that begins with version 0 or 1: PKCS #1, PKCS #8 and SEC 1. */
+const derKey = String.raw`\x30(?:[\x20-\x7f]|\x81.|\x82..)\x02\x01[\x00\x01][\x02\x04\x30]`;
+/** A secret key packet of version 4, with its time and its algorithm. */
+const pgpKey = String.raw`(?:\x94.|\x95..|\xc5..?)\x04....[\x01\x11\x13\x16]`;
+const binaryKey = new RegExp(`^(?:${derKey}|${pgpKey})`, "su");
+
+/** Whether a file is or holds a key. One inside a program or an archive does not count: all may have to read those. */
+export function holdsPrivateKey(bytes: Uint8Array): boolean {
+  if (binaryKey.test(inCharacters(bytes.subarray(0, 16)))) return true;
+  return !bytes.includes(0) && privateKeysIn(inCharacters(bytes)).length > 0;
+}
+
+/** One character for each byte. */
+function inCharacters(bytes: Uint8Array): string {
+  const atOnce = 8_192;
+  let text = "";
+  for (let at = 0; at < bytes.length; at += atOnce) text += String.fromCharCode(...bytes.subarray(at, at + atOnce));
+  return text;
+}
