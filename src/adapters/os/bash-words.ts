@@ -69,8 +69,8 @@ const forms: readonly (BashWord & { readonly form: RegExp })[] = [
     probe: "set -o pipefail",
     form: new RegExp(String.raw`${start}set [-\w ]{1,40} pipefail`, "u"),
   },
-  { word: "${NAME/a/b}", instead: "`sed` or `cut`", probe: ': "${PATH/a/b}"', form: /\$\{\w+(?:\/|:[\d ])/u },
-  { word: "${NAME[0]}", instead: "`bash -c '...'`", probe: ': "${PATH[0]}"', form: /\$\{(?:!\w|#?\w+[[^,])/u },
+  { word: `\${NAME/a/b}`, instead: "`sed` or `cut`", probe: `: "\${PATH/a/b}"`, form: /\$\{\w+(?:\/|:[\d ])/u },
+  { word: `\${NAME[0]}`, instead: "`bash -c '...'`", probe: `: "\${PATH[0]}"`, form: /\$\{(?:!\w|#?\w+[[^,])/u },
   // Only in paths and as ranges: to grep, awk and curl such braces mean something of their own.
   {
     word: "{a,b}",

@@ -31,7 +31,7 @@ const ofBash = [
   "grep -q data <<< data",
   "cmp db <(echo data)",
   "set -o pipefail; test -s db",
-  '[ "${PATH:0:1}" = / ]',
+  `[ "\${PATH:0:1}" = / ]`,
   "[ $'a' = a ]",
   '[ -n "$EUID" ]',
   "ls ./{db,db}",
@@ -75,7 +75,7 @@ test.each([
   ['[ "==" = "==" ] && [ $((1 == 1)) = 1 ] && ((true) || (false))', "ok"],
   ["case source in\nsource) true;; esac", "ok"],
   ["grep -q x <<END\n[[ x ]]\nEND", "ok"],
-  ['HOSTNAME=a; [ "$HOSTNAME" = "${UNSET:-a}" ]', "ok"],
+  [`HOSTNAME=a; [ "$HOSTNAME" = "\${UNSET:-a}" ]`, "ok"],
 ])("RS-14 the guard %j is an answer: %s", async (unless, result) => {
   const outcome = await outcomeIn(rootWithData(), a("command", { unless }), withShell("dash"));
   expect(outcome).toEqual(result === "ok" ? null : { id: "command command", result, detail: "ran" });
