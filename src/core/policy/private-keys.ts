@@ -11,8 +11,9 @@ const hiddenKey = "(private key)";
 const labels = ["PRIVATE KEY(?: BLOCK)?", "SECRET KEY BLOCK", "OpenVPN Static key V1", "OpenVPN tls-crypt-v2 \\w+ key"];
 const edge = (word: string): string => `-{4,5} ?${word} (?:[A-Z0-9.-]{1,20} ){0,4}(?:${labels.join("|")}) ?-{4,5}`;
 const [begin, end] = [edge("BEGIN"), edge("END")];
-/** Also as JSON and a run write it. */
-const lineBreak = String.raw`(?:[\r\n]|\\{1,2}[rn]|\\u000[ad])`;
+/** As JSON and a run write it. */
+const escapedBreak = String.raw`\\{1,2}[rn]|\\u000[ad]`;
+const lineBreak = String.raw`(?:[\r\n]|${escapedBreak})`;
 const base64 = "[A-Za-z0-9+/=]";
 
 /** A first line that nothing like a key follows stands in a script or a manual. */
@@ -23,7 +24,7 @@ const lastLines = new RegExp(String.raw`^(?:[ \t]*${base64}+\r?\n){1,400}[ \t]*$
 const edges = new RegExp(`${begin}|${end}`, "gu");
 const keyLine = new RegExp(String.raw`(${lineBreak}[ \t]*)${base64}+(?=[ \t]*(?:${lineBreak}|$))`, "gu");
 const keyWord = new RegExp(String.raw`(?<!\\)${base64}{16,}(?:(?: ${base64}+){1,2}(?= ?\(private))?`, "gu");
-const hiddenKeys = new RegExp(String.raw`\(private key\)(?:(?:\s|${lineBreak})*\(private key\))+`, "gu");
+const hiddenKeys = new RegExp(String.raw`\(private key\)(?:(?:\s|${escapedBreak})*\(private key\))+`, "gu");
 
 const rsaParts = "PrivateExponent|Prime[12]|Exponent[12]|Coefficient";
 const webKeyPart = String.raw`(?<="(?:d|p|q|dp|dq|qi)": ?")[\w-]{43,}`;
@@ -90,6 +91,8 @@ export function holdsPrivateKey(bytes: Uint8Array): boolean {
 function inCharacters(bytes: Uint8Array): string {
   const atOnce = 8_192;
   let text = "";
-  for (let at = 0; at < bytes.length; at += atOnce) text += String.fromCharCode(...bytes.subarray(at, at + atOnce));
+  // Spreading the bytes takes several times as long, and a source has up to 16 MiB.
+  for (let at = 0; at < bytes.length; at += atOnce)
+    text += Reflect.apply(String.fromCharCode, null, bytes.subarray(at, at + atOnce)) as string;
   return text;
 }

@@ -31,6 +31,7 @@ test.each([
   pem.replaceAll("\n", "\n    "),
   pem.replaceAll("\n", " "),
   pem.slice(0, 100),
+  `${pem}${"\n".repeat(60)}`,
   JSON.stringify({ private_key: pem }),
   `PuTTY-User-Key-File-3: ssh-rsa\nPrivate-Lines: 2\n${long}\nQQQ=\nPrivate-MAC: 00\n`,
   `AGE-SECRET-KEY-1${"Q".repeat(58)}\n`,
