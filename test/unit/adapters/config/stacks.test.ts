@@ -308,7 +308,7 @@ test("CO-20 what is valid can be published, and no machine refuses it", () => {
     `{line: "${"\u00fc".repeat(3_000)}", in: /etc/x}`,
     '{file: /etc/x, content: x, mode: "00644"}',
     '{directory: /srv/x, owner: "root:root"}',
-    '{file: /etc/x, content: x, check: "sshd -t"}',
+    '{file: /etc/x, ensure: absent, check: "sshd -t -f %s"}',
     "{line: a, in: /etc/x, multiple: true}",
     '{line: a, in: /etc/x, after: ""}',
     "{package: NetworkManager}",
