@@ -5,6 +5,7 @@ import { allChanges } from "./difference.ts";
 import { filesOf } from "./file-source.ts";
 import { fillAll, namesIn, unescapeBraces } from "./fill.ts";
 import type { Policy, Variables } from "./policy.ts";
+import { hidePrivateKeys, namesOfKeysIn } from "./private-keys.ts";
 import type { FileResource, Resource } from "./resource.ts";
 import { resourceId } from "./resource.ts";
 import { hiddenText, maskOf, secretsOf } from "./secrets.ts";
@@ -49,11 +50,13 @@ export function changedTexts(
       const texts = { before: textOf(was), after: textOf(is) };
       if (change.of === "file") return { ...change, ...texts, isPrivate: closed.has(change.name) };
       const size = texts.before.length + texts.after.length;
-      if (size > left) return { ...change, before: "", after: "(too much to show)\n" };
+      // The name of a line holds its text.
+      const named = { ...change, name: hidePrivateKeys(change.name) };
+      if (size > left) return { ...named, before: "", after: "(too much to show)\n" };
       left -= size;
       const [from, to] = [mask(texts.before), mask(texts.after)];
       const isHidden = from === to && texts.before !== texts.after;
-      return { ...change, before: from, after: isHidden ? `${to}(what is hidden here has changed)\n` : to };
+      return { ...named, before: from, after: isHidden ? `${to}(what is hidden here has changed)\n` : to };
     });
 }
 
@@ -135,5 +138,10 @@ function secrecyOf(policies: readonly Policy[]): {
       if (marked.has(name) || !used.has(name)) names.add(name);
     }
   }
-  return { isSecret: (name) => names.has(name), mask: maskOf(values) };
+  for (const one of policies.flatMap(({ crates }) => crates).flatMap(({ resources }) => resources)) {
+    const text = one.kind === "file" ? unescapeBraces(one.content) : one.kind === "line" ? one.line : "";
+    for (const name of namesOfKeysIn(text)) names.add(name);
+  }
+  const hideValues = maskOf(values);
+  return { isSecret: (name) => names.has(name), mask: (text) => hideValues(hidePrivateKeys(text)) };
 }

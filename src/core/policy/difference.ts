@@ -2,6 +2,7 @@
 import { encodeCatalog } from "./codec.ts";
 import { catalogFingerprint } from "./live.ts";
 import type { Crate, Policy, PolicyLine } from "./policy.ts";
+import { hidePrivateKeys } from "./private-keys.ts";
 import type { FileSource, Resource } from "./resource.ts";
 import { resourceId } from "./resource.ts";
 import { filesOf } from "./file-source.ts";
@@ -36,7 +37,9 @@ export function allChanges(before: Policy | null, after: Policy): PolicyChange[]
 
 export function policyDifference(before: Policy | null, after: Policy): PolicyDifference {
   const changes = allChanges(before, after);
-  return { changes: changes.slice(0, changesMax), more: Math.max(0, changes.length - changesMax) };
+  // The name of a line holds its text.
+  const listed = changes.slice(0, changesMax).map((change) => ({ ...change, name: hidePrivateKeys(change.name) }));
+  return { changes: listed, more: Math.max(0, changes.length - changesMax) };
 }
 
 function lineChanges(before: readonly PolicyLine[], after: readonly PolicyLine[]): PolicyChange[] {

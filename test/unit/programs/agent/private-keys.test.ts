@@ -7,6 +7,7 @@ import { readStacksFolder } from "../../../../src/adapters/config/stacks-folder.
 import { stacksReader } from "../../../../src/adapters/config/stacks-pull.ts";
 import { problemText, warningText } from "../../../../src/adapters/yaml/problem.ts";
 import { changedTexts } from "../../../../src/core/policy/changed-texts.ts";
+import { policyDifference } from "../../../../src/core/policy/difference.ts";
 import { lineResources } from "../../../../src/core/policy/live.ts";
 import { hidePrivateKeys, holdsPrivateKey } from "../../../../src/core/policy/private-keys.ts";
 import { RunSecrets } from "../../../../src/programs/agent/run-secrets.ts";
@@ -134,6 +135,20 @@ test("SC-10 a mode that is given or found stays, and a line or a command does no
   expect(["found", "given", "env"].map((name) => statSync(join(root, name)).mode & 0o777)).toEqual([
     0o640, 0o644, 0o600,
   ]);
+});
+
+test("SC-10 the server gives pages and scripts no key, also none that a variable holds bare", () => {
+  const resources = [
+    { file: "/a", content: pem },
+    { file: "/b", content: "{{ whole }}" },
+    { file: "/c", content: "-----BEGIN PRIVATE KEY-----\n{{ body }}\n-----END PRIVATE KEY-----\n", template: true },
+    { line: "PrivateKey = {{ tunnel }}", in: "/d" },
+    { line: `KEY=${JSON.stringify(pem)}`, in: "/e" },
+  ];
+  const { policy } = read(stacksWith({ variables: { whole: pem, body: long, tunnel: long }, resources }));
+  const empty = read(stacksWith({})).policy;
+  const told = [changedTexts(empty, policy), changedTexts(policy, empty), policyDifference(empty, policy)];
+  expect(JSON.stringify(told)).not.toContain("QQQ");
 });
 
 test("SC-10 no problem of stacks/ quotes a key", () => {
