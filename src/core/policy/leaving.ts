@@ -1,10 +1,13 @@
 /**
  * What machines get by one policy and not by the next (PO-22). Nothing takes it off them but a declaration that says
- * so, except for cron jobs, which agents remove after a while.
+ * so, except for cron jobs, which agents remove after a while. The groups and keys of a user count as things of their
+ * own (grants.ts), unless the whole account is told of.
  */
 import { compareText } from "../kernel/collections.ts";
 import { escapeUnsafe } from "../kernel/text.ts";
 import type { Hostname } from "../pattern/hostname.ts";
+import { grantId, grantsKeptBy, grantsOf, isOfSystem, keepersOfGrant, leaveCommand } from "./grants.ts";
+import type { Grant } from "./grants.ts";
 import { fillResource, LivePolicy } from "./live.ts";
 import { isAbsent } from "./merge.ts";
 import type { Crate, Policy, PolicyLine, Variables } from "./policy.ts";
@@ -37,6 +40,8 @@ export interface Leaving {
 
 const listedMax = 200;
 
+type Thing = Resource | Grant;
+
 /** False when nothing can leave any machine, whatever it is called. */
 export function mayLeave(before: Policy, after: Policy): boolean {
   const kept = keptCrates(before, after);
@@ -56,9 +61,11 @@ function keptCrates(before: Policy, after: Policy): ReadonlySet<string> {
   const crates = cratesByName(after);
   const isKept = ({ name, variables, resources }: Crate): boolean => {
     const next = crates.get(name);
-    const ids = new Set(next?.resources.map(resourceId));
+    const ids = new Set(thingsOf(next?.resources ?? []).map(idOf));
     const hasSameValues = JSON.stringify(variables) === JSON.stringify(next?.variables);
-    return resources.map(resourceId).every((id) => ids.has(id) && (hasSameValues || !id.includes("{{")));
+    return thingsOf(resources)
+      .map(idOf)
+      .every((id) => ids.has(id) && (hasSameValues || !id.includes("{{")));
   };
   return new Set(before.crates.filter(isKept).map(({ name }) => name));
 }
@@ -70,19 +77,20 @@ export function leavingOf(before: LivePolicy, after: Policy, machines: ReadonlyM
   for (const moves of movesByCrates(before, new LivePolicy(after, 0, ""), machines)) {
     const [had, gets] = [partsOf(old, moves[0]?.from), partsOf(next, moves[0]?.to)];
     const kept = keptBy(gets.fixed);
-    const gone = [...distinct(had.fixed.filter((one) => leaves(one, kept)))];
+    const gone = [...distinct(thingsOf(had.fixed).filter((one) => leaves(one, kept)))];
     const keepers = new Set(gone.flatMap(([, one]) => keepersOf(one)));
     // Lines seldom keep any of `gone` by their values, so it is gone through once for all that keep the same.
     const shares = new Map<string, Share>();
     for (const { from, to, count, removesJobs } of moves) {
       const alsoKept = keptBy(gets.filledFor(to));
-      const own = [...distinct(had.filledFor(from).filter((one) => leaves(one, kept) && leaves(one, alsoKept)))];
+      const filled = thingsOf(had.filledFor(from)).filter((one) => leaves(one, kept) && leaves(one, alsoKept));
+      const own = withoutCovered([...distinct(filled)]);
       for (const tally of [stays, jobs]) {
         const belongs = ([, { kind }]: Left): boolean => (removesJobs && kind === "cron") === (tally === jobs);
         const key = JSON.stringify([tally === jobs, removesJobs, [...alsoKept].filter((name) => keepers.has(name))]);
         const share = shares.get(key) ?? {
           tally,
-          left: new Map(gone.filter((one) => belongs(one) && leaves(one[1], alsoKept))),
+          left: new Map(withoutCovered(gone.filter((one) => belongs(one) && leaves(one[1], alsoKept)))),
           count: 0,
         };
         shares.set(key, share);
@@ -97,12 +105,26 @@ export function leavingOf(before: LivePolicy, after: Policy, machines: ReadonlyM
   return { stays: stays.group(), jobs: jobs.group() };
 }
 
-type Left = readonly [removeWith: string, Resource];
+type Left = readonly [removeWith: string, Thing];
+
+function thingsOf(resources: readonly Resource[]): readonly Thing[] {
+  return resources.flatMap((one) => [one, ...grantsOf(one)]);
+}
+
+function idOf(one: Thing): string {
+  return one.kind === "grant" ? grantId(one) : resourceId(one);
+}
+
+/** The removal of an account takes its groups and keys along. */
+function withoutCovered(left: readonly Left[]): readonly Left[] {
+  const users = new Set(left.flatMap(([, one]) => (one.kind === "user" ? [one.name] : [])));
+  return left.filter(([, one]) => one.kind !== "grant" || !users.has(one.user));
+}
 
 /** What leaves `count` machines alike. */
 interface Share {
   readonly tally: Tally;
-  readonly left: ReadonlyMap<string, Resource>;
+  readonly left: ReadonlyMap<string, Thing>;
   count: number;
 }
 
@@ -145,7 +167,8 @@ function partsOf(
   readonly filledFor: (line: PolicyLine | undefined) => Resource[];
 } {
   const crates = line?.crates.flatMap((name) => byName.get(name) ?? []) ?? [];
-  const varies = (one: Resource): boolean => `${resourceId(one)}${removalOf(one)}`.includes("{{");
+  const varies = (one: Resource): boolean =>
+    thingsOf([one]).some((thing) => `${idOf(thing)}${removalOf(thing)}`.includes("{{"));
   const varying = crates.flatMap(({ variables, resources }) =>
     resources.filter(varies).map((one) => ({ variables, one })),
   );
@@ -169,30 +192,36 @@ function keptBy(resources: readonly Resource[]): ReadonlySet<string> {
     const key = subjectKey(one);
     kept.add(key).add(resourceId(one));
     kept.add(one.kind === "line" ? `text ${key} ${one.line}` : `whole ${key}`);
-    for (const needed of neededBy(one)) kept.add(needed);
+    for (const needed of [...neededBy(one), ...grantsKeptBy(one)]) kept.add(needed);
   }
   return kept;
 }
 
 /** Whether a resource has left something on its machine that nothing keeps any more. */
-function leaves(one: Resource, kept: ReadonlySet<string>): boolean {
-  if (isAbsent(one) || one.kind === "command") return false;
+function leaves(one: Thing, kept: ReadonlySet<string>): boolean {
+  if (one.kind !== "grant" && (isAbsent(one) || one.kind === "command" || isOfSystem(one))) return false;
   if (one.kind === "service" && one.running !== true && one.enabled !== true) return false;
   return !keepersOf(one).some((name) => kept.has(name));
 }
 
 /** The entries of `keptBy` of which each keeps this resource. */
-function keepersOf(one: Resource): readonly string[] {
+function keepersOf(one: Thing): readonly string[] {
+  if (one.kind === "grant") return keepersOfGrant(one);
   const key = subjectKey(one);
   return one.kind === "line" ? [resourceId(one), `text ${key} ${one.line}`, `whole ${key}`] : [key];
 }
 
 /** By the line that takes each away. */
-function distinct(resources: readonly Resource[]): ReadonlyMap<string, Resource> {
-  return new Map(resources.map((one) => [removalOf(one), one]));
+function distinct(things: readonly Thing[]): ReadonlyMap<string, Thing> {
+  return new Map(things.map((one) => [removalOf(one), one]));
 }
 
-function removalOf(one: Resource): string {
+function removalOf(one: Thing): string {
+  if (one.kind === "grant") {
+    if (one.group === null) return `- {user: ${scalar(one.user)}, authorized_keys: []}`;
+    const { name, run, onlyIf } = leaveCommand(one.user, one.group);
+    return `- {command: ${scalar(name)}, run: ${scalar(run)}, only_if: ${scalar(onlyIf)}}`;
+  }
   if (one.kind === "service")
     return `- {service: ${scalar(one.name)}, running: false${one.enabled === true ? ", enabled: false" : ""}}`;
   if (one.kind !== "line")
@@ -221,7 +250,7 @@ class Tally {
   add(left: Iterable<Left>, machines: number): void {
     for (const [removeWith, one] of left) {
       const counted = this.#resources.get(removeWith);
-      if (counted === undefined) this.#resources.set(removeWith, { resource: resourceId(one), machines, removeWith });
+      if (counted === undefined) this.#resources.set(removeWith, { resource: idOf(one), machines, removeWith });
       else counted.machines += machines;
     }
   }

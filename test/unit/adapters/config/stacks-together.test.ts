@@ -164,3 +164,45 @@ test("PO-2 of a pattern and a plain hostname the earlier line counts", () => {
   const first = (envoys: string): unknown => served(read("", "", envoys)).lineFor(host)?.match;
   expect([first("[{match: h*}, {match: h1}]"), first("[{match: H1}, {match: h*}]")]).toEqual(["h*", "h1"]);
 });
+
+const key = "'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEB'";
+const admin = `{user: al, groups: [sudo, adm], authorized_keys: [${key}]}`;
+const [inSudo, inAdm, keys] = ["user al in group sudo", "user al in group adm", "authorized keys of user al"];
+
+test.for<[string, before: string, after: string, other: string, stay: string[]]>([
+  ["a group leaves the list", admin, admin.replace("sudo, ", ""), "", [inSudo]],
+  ["both fields are deleted", admin, "{user: al}", "", [inAdm, inSudo, keys]],
+  ["the keys are taken away", admin, "{user: al, groups: [sudo, adm], authorized_keys: []}", "", []],
+  ["another crate says part of it", admin, "", "{user: al, group: adm, authorized_keys: []}", [inSudo]],
+  ["the user is still needed", admin, "", "{directory: /x, owner: al}", [inAdm, inSudo, keys]],
+  ["the whole user leaves", admin, "", "", ["user al"]],
+  ["the user is absent", admin, "{user: al, ensure: absent}", "", []],
+  ["the group is absent", "{user: al, groups: [x]}", "{user: al}, {group: x, ensure: absent}", "", []],
+  [
+    "accounts of the system leave",
+    `{user: root, authorized_keys: [${key}]}, {user: www-data, groups: [adm]}, {user: nobody}, {group: sudo}`,
+    "",
+    "",
+    ["user www-data in group adm", "authorized keys of user root"],
+  ],
+])("PO-22 groups and keys that stay are told when %s", ([, a, next, b, stay]) => {
+  const before = served(read(a, b));
+  const staying = (crate: string) => leavingOf(before, served(read(crate, b)).policy, new Map([[host, true]])).stays;
+  const { resources } = staying(next);
+  expect(resources.map(({ resource }) => resource)).toEqual(stay);
+  if (stay.length === 0) return;
+  expect(mayLeave(before.policy, served(read(next, b)).policy)).toBe(true);
+  const advice = resources.map(({ removeWith }) => removeWith.slice(2));
+  expect(staying([...advice, next].join()).count).toBe(0);
+});
+
+test("PO-22 a group that a variable names stays where its value changes", () => {
+  const crate = "{user: al, groups: ['{{ v }}']}";
+  const before = served(read(crate, "", withValues("sudo", "sudo")));
+  const next = served(read(crate, "", withValues("sudo", "adm"))).policy;
+  expect(mayLeave(before.policy, next)).toBe(true);
+  const machines = new Map(["h0", "h1"].map((name) => [name as Hostname, true]));
+  const removeWith =
+    '- {command: "al leaves sudo", run: "gpasswd -d al sudo", only_if: "id -Gnz al | grep -qzxF sudo"}';
+  expect(leavingOf(before, next, machines).stays.resources).toEqual([{ resource: inSudo, machines: 1, removeWith }]);
+});
