@@ -1,4 +1,135 @@
 /** Reviews users, their keys and the files that give them rights before a publish. */
-import type { Reviewer } from "./stacks-reviewer.ts";
+import { pathOf } from "../../core/policy/subject.ts";
+import { isAbsent } from "../../core/policy/merge.ts";
+import type { Resource } from "../../core/policy/resource.ts";
+import { keyForm, readKey } from "../os/authorized-key.ts";
+import { optionsFault, typeFault } from "../os/key-faults.ts";
+import type { Remark, Reviewer } from "./stacks-reviewer.ts";
 
-export const accessReviewers: readonly Reviewer[] = [];
+const keys: Reviewer = {
+  concerns: (written) => written.kind === "user" && written.ensure === "present",
+  review: (resource) => (resource.kind === "user" ? (resource.authorizedKeys ?? []).flatMap(keyRemarks) : []),
+};
+
+/** None quotes the line: it may be a private key. */
+function keyRemarks(line: string, at: number): readonly Remark[] {
+  const field = ["authorized_keys", at];
+  const key = readKey(line.trim());
+  // Only a variable brings such a line this far, and its value may be a stand-in that no machine gets.
+  if (key === null)
+    return line.includes("{{") ? [] : [{ field, message: `With its variables filled in, this is no key. ${keyForm}` }];
+  return [optionsFault(key), typeFault(key)].flatMap((fault): readonly Remark[] => {
+    if (fault === null) return [];
+    const message = `This key ${fault.isCertain ? "would" : "may"} let nobody in. ${fault.message}`;
+    return [fault.isCertain ? { field, message, refuses: true } : { field, message }];
+  });
+}
+
+/** Only warnings: a file that was copied from a machine may have had dead lines for years. */
+const keyFiles: Reviewer = {
+  concerns: (written) => !isAbsent(written) && /\/authorized_keys2?$/u.test(pathOf(written) ?? ""),
+  review: (resource) => {
+    const [field, text] =
+      resource.kind === "file" ? ["content", resource.content] : ["line", "line" in resource ? resource.line : ""];
+    const lines = text.split("\n").filter((line) => readKey(line.trim()) !== null);
+    return lines.flatMap(keyRemarks).map(({ message }) => ({ field: [field], message }));
+  },
+};
+
+interface ReadFolder {
+  readonly folder: RegExp;
+  readonly reader: string;
+  /** The names that it reads, and the same in words. */
+  readonly reads: RegExp;
+  readonly rule: string;
+  /** The bits of a mode for which it passes over a file; it does so too for an owner other than root. */
+  readonly unsafeBits?: number;
+}
+
+function endingIn(folder: RegExp, reader: string, ...endings: readonly string[]): ReadFolder {
+  const reads = new RegExp(`\\.(?:${endings.join("|")})$`, "u");
+  return { folder, reader, reads, rule: `that end in ${endings.map((ending) => `.${ending}`).join(" or ")}` };
+}
+
+const plainNames = { reads: /^[\w-]+$/u, rule: "of letters, digits, _ and -" };
+const readFolders: readonly ReadFolder[] = [
+  {
+    folder: /^\/etc\/sudoers\.d$/u,
+    reader: "Sudo",
+    reads: /^[^.]*[^.~]$/u,
+    rule: "without a dot, and without a ~ at the end",
+    unsafeBits: 0o002,
+  },
+  { folder: /^\/etc\/cron\.d$/u, reader: "Debian's cron", ...plainNames, unsafeBits: 0o022 },
+  { folder: /^\/etc\/cron\.(?:hourly|daily|weekly|monthly)$/u, reader: "Debian's cron", ...plainNames },
+  endingIn(/^\/etc\/ssh\/sshd?_config\.d$/u, "OpenSSH", "conf"),
+  endingIn(/^\/etc\/security\/(?:limits|access)\.d$/u, "PAM", "conf"),
+  endingIn(/^\/etc\/polkit-1\/rules\.d$/u, "Polkit", "rules"),
+  endingIn(/^\/etc\/profile\.d$/u, "A login shell", "sh", "csh"),
+  endingIn(
+    /^\/etc\/(?:(?:sysctl|modules-load|tmpfiles|sysusers)\.d|systemd\/(?:system\/)?[^/]+\.d)$/u,
+    "Systemd",
+    "conf",
+  ),
+  endingIn(/^\/etc\/modprobe\.d$/u, "Modprobe", "conf"),
+  endingIn(/^\/etc\/udev\/rules\.d$/u, "Udev", "rules"),
+  endingIn(/^\/etc\/apt\/sources\.list\.d$/u, "Apt", "list", "sources"),
+  endingIn(/^\/etc\/apt\/trusted\.gpg\.d$/u, "Apt", "gpg", "asc"),
+  {
+    folder: /^\/etc\/apt\/apt\.conf\.d$/u,
+    reader: "Apt",
+    reads: /^[^.]+$|\.conf$/u,
+    rule: "without a dot, or that end in .conf",
+  },
+  {
+    folder: /^\/etc\/apt\/preferences\.d$/u,
+    reader: "Apt",
+    reads: /^[^.]+$|\.pref$/u,
+    rule: "without a dot, or that end in .pref",
+  },
+];
+
+/** Only warnings: another file may include it by name, and a note may lie there on purpose. */
+const unreadFiles: Reviewer = {
+  concerns: (written) =>
+    ["file", "line", "symlink"].includes(written.kind) &&
+    !isAbsent(written) &&
+    /\.d\/|\/cron\.|\{\{/u.test(pathOf(written) ?? ""),
+  review: (resource) => {
+    const path = pathOf(resource) ?? "";
+    const slash = path.lastIndexOf("/");
+    // Most hostnames have dots.
+    const name = path
+      .slice(slash + 1)
+      .replace(/\{\{\s*envoy\.(\w+)\s*\}\}/gu, (_, what) => (what === "hostname" ? "a.b" : "a"));
+    const read = readFolders.find(({ folder }) => folder.test(path.slice(0, slash)));
+    if (read === undefined || /^README|^\.placeholder$|\{\{/u.test(name)) return [];
+    if (read.reads.test(name)) return rightsRemarks(resource, read);
+    const message = `${read.reader} passes over this file: it reads only names ${read.rule}. Rename it.`;
+    return [{ field: [resource.kind === "line" ? "in" : resource.kind], message, value: path }];
+  },
+};
+
+function rightsRemarks(resource: Resource, { reader, unsafeBits }: ReadFolder): readonly Remark[] {
+  if (resource.kind !== "file" || unsafeBits === undefined) return [];
+  const { owner, mode } = resource;
+  if (owner !== null && owner !== "root" && owner !== "0") {
+    return [
+      {
+        field: ["owner"],
+        message: `${reader} passes over a file that is not root's; write \`owner: root\`.`,
+        value: owner,
+      },
+    ];
+  }
+  if ((Number.parseInt(mode ?? "0", 8) & unsafeBits) === 0) return [];
+  return [
+    {
+      field: ["mode"],
+      message: `${reader} passes over a file that others can write; let only root write it.`,
+      value: mode,
+    },
+  ];
+}
+
+export const accessReviewers: readonly Reviewer[] = [keys, keyFiles, unreadFiles];
