@@ -9,7 +9,8 @@ import { codeTexts, hasWords } from "./code-texts.mjs";
 
 /** For codes whose sentence is put together at run time, so that the source does not show it. */
 const summaries = {
-  ACCOUNT_CONFLICT: "The number or name of a user or group conflicts with an account here, or root would be harmed.",
+  ACCOUNT_CONFLICT:
+    "A user or group conflicts with an account here or in a directory service, or root would be harmed.",
   ADDRESS_REFUSED: "A URL is not https, has a user in it, or is link-local without --allow-address.",
   ALREADY_MEMBER: "This server, key or successor belongs or belonged to a spanner.",
   CLAIM_INVALID: "A name, pattern or address of server.yaml cannot go into the member list.",
@@ -17,10 +18,11 @@ const summaries = {
   FILE_NOT_WRITTEN: "The file exists, or cannot be written.",
   HOSTNAME_INVALID: "This is not a hostname.",
   IDENTITY_CORRUPT: "The bolt's key is damaged, or does not open with this master key.",
-  KEYS_UNSAFE: "The home, .ssh or authorized_keys belongs to another user, or everybody can write in the home.",
+  KEYS_UNSAFE: "The home, .ssh or authorized_keys belongs to another user, or others can write in the home.",
   LICENSE_LIMIT: "The license allows no more envoys.",
   LICENSE_NOT_YET: "The network interface or machine id that the license is bound to is missing.",
   MUTANT_INVALID: "The catalog of planted bugs has a mistake, or no longer fits the sources.",
+  NAME_SERVICE: "A directory service does not answer, or no longer tells of a user or group that it had.",
   NOT_ARRIVED: "The envoy was handed over, and has not checked in at its new bolt.",
   NO_FOLDER: "The folder does not exist, and no resource makes it.",
   PATH_BAD: "The path is not absolute, holds .., or leads through a file or a loop of links.",

@@ -22,7 +22,7 @@ export function startTypescriptThread(url: URL, workerData: unknown): Worker {
 }
 
 /** The source and all it imports in one file, made once: to load sources in each thread takes ten times as long. */
-function joinedFile(source: string): string {
+export function joinedFile(source: string): string {
   const known = joined.get(source);
   if (known !== undefined) return known;
   const outfile = join(folder, `${process.pid}-${threadId}.mjs`);

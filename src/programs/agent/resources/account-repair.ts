@@ -22,8 +22,9 @@ const copyTimeoutS = 600;
 /** What a local user lacks of a whole account. */
 export async function checkUserRest(resource: UserResource, user: User, ctx: ResourceContext): Promise<CheckResult> {
   const { name, home } = user;
-  const password = shadowOf("user", name);
-  if (password === undefined) return ok;
+  const shadow = shadowOf("user", name);
+  if (shadow === undefined) return ok;
+  const password = shadow?.password ?? null;
   const isOwnHome = home !== noHome && home === newHome(resource);
   const lacksHome = password === null ? isOwnHome && homeStatus(home, ctx) === null : password === homePending;
   return inTurn([
@@ -43,10 +44,18 @@ export function checkRemovalRest(user: string, ctx: ResourceContext): CheckResul
   // A group of that name stays: nothing tells any more whether it was the user's own.
   const options = ["--no-user-group", "--no-create-home", "--shell=/usr/sbin/nologin"];
   if (isLeftInShadow("user", user)) return removalAnew("user", user, options, ctx);
-  const groups = ctx.accounts.localGroups().filter(({ members }) => members.includes(user));
-  return inTurn(
-    groups.map(({ name }) => changeBy({ tool: "gpasswd", options: [`--delete=${user}`], name }, `leaves ${name}`, ctx)),
-  );
+  return checkNoGroups(user, ctx);
+}
+
+/** Takes a user out of all local groups but its primary one. */
+export function checkNoGroups(user: string, ctx: ResourceContext): CheckResult {
+  const leave = (name: string): CheckResult =>
+    changeBy({ tool: "gpasswd", options: [`--delete=${user}`], name }, `leaves ${name}`, ctx);
+  return inTurn(localGroupsOf(user, ctx).map(leave));
+}
+
+export function localGroupsOf(user: string, { accounts }: ResourceContext): readonly string[] {
+  return accounts.localGroups().flatMap(({ name, members }) => (members.includes(user) ? [name] : []));
 }
 
 export function checkGroupRemovalRest(name: string, ctx: ResourceContext): CheckResult {
@@ -80,6 +89,8 @@ async function checkOwnGroup({ name, gid }: User, ctx: ResourceContext): Promise
   if (group !== null) return group.name === name ? checkGroupRest(name, ctx) : ok;
   const isShared = accounts.localUsers().some((one) => one.gid === gid && one.name !== name);
   if (isShared || (await accounts.group(name)) !== null) return ok;
+  // Its group may be one of a directory service that is down.
+  for (const key of [String(gid), name]) if ((await accounts.doubtOfMissing("group", key)) !== null) return ok;
   return {
     ...changeBy({ tool: "groupadd", options: [`--gid=${gid}`], name }, `new group ${name} for its gid ${gid}`, ctx),
     pretend: () => accounts.pretendGroup(name, { name, gid, members: [] }),

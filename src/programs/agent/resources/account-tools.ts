@@ -16,7 +16,7 @@ const locksMax = 6;
 const lockAgeMaxS = 600;
 
 export interface ToolCall {
-  readonly tool: `${AccountKind}${"add" | "mod" | "del"}` | "gpasswd";
+  readonly tool: `${AccountKind}${"add" | "mod" | "del"}` | "gpasswd" | "chage";
   readonly options: readonly string[];
   readonly name: string;
 }
@@ -37,7 +37,7 @@ export function changeBy(
     for (let left = locksMax; left > 0 && removeStaleLock(result); left--) result = await run();
     ctx.accounts.forget();
     const isBusy = "output" in result && /used by process|logged in/u.test(result.output);
-    const next = isBusy ? `ps -fu ${name}` : `getent ${tool.startsWith("user") ? "passwd" : "group"} ${name}`;
+    const next = isBusy ? `ps -fu ${name}` : `getent ${tool.startsWith("g") ? "group" : "passwd"} ${name}`;
     requireSuccess(result, "ACCOUNT_FAILED", `${tool} failed`, name, next);
   };
   return { type: "differs", summary, apply };
@@ -76,6 +76,10 @@ export function inTurn(checks: readonly CheckResult[]): CheckResult {
       for (const { apply } of differences) await apply();
     },
   };
+}
+
+export async function settle(check: CheckResult): Promise<void> {
+  if (check.type === "differs") await check.apply();
 }
 
 /** Throws `Refused`: ACCOUNT_BAD, ACCOUNT_IN_ROOT. */

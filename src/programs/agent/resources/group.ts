@@ -15,6 +15,7 @@ export async function checkGroup(resource: GroupResource, ctx: ResourceContext):
   if (resource.ensure === "absent") return current === null ? checkGroupRemovalRest(name, ctx) : removal(current, ctx);
   await requireNumber(resource, { wanted: gid, current: current?.gid }, ctx);
   if (current !== null) return checkGroupRest(name, ctx);
+  await ctx.accounts.requireMissing("group", name, system);
   const options = [
     ...(await numberOptions(resource, gid ?? comingNumber, ctx)),
     ...(system === true ? ["--system"] : []),
@@ -27,6 +28,9 @@ export async function checkGroup(resource: GroupResource, ctx: ResourceContext):
 
 function removal({ name, gid, members }: Group, ctx: ResourceContext): CheckResult {
   if (gid === 0) throw conflict("The group of root is never removed; take this resource out.", name);
+  if (!ctx.accounts.isLocal("group", name)) {
+    throw conflict("This is a group of a directory service; remove it there, and take this resource out.", name);
+  }
   const user = ctx.accounts.localUsers().find((one) => one.gid === gid);
   if (user !== undefined) {
     throw conflict(`It is the primary group of ${user.name}; remove that user, or give it another \`group\`.`, name);

@@ -1,41 +1,10 @@
 /** Users, groups and authorized keys, by the real useradd and its kin on a throw-away copy of /etc. */
-import { execFileSync, spawn } from "node:child_process";
-import { once } from "node:events";
 import { existsSync, readFileSync, statSync } from "node:fs";
-import { expect, onTestFinished, test } from "vitest";
-import type { Resource } from "../../../../src/core/policy/resource.ts";
-import { createProgramRunner } from "../../../../src/programs/agent/resources/program.ts";
-import type { RunProgram } from "../../../../src/programs/agent/resources/program.ts";
+import { expect, test } from "vitest";
+import { accountsMachine as machine, keyOf as key } from "../../../support/accounts-machine.ts";
 import { a, resultsIn } from "../../../support/apply-catalog.ts";
 import { canMount, tempFolder } from "../../../support/temp-folder.ts";
 
-interface Machine {
-  readonly folder: string;
-  readonly home: string;
-  readonly apply: (resources: readonly Resource[], dryRun?: boolean) => Promise<string[]>;
-  readonly sh: (script: string) => string;
-}
-
-/** Its programs see their own /etc and /var; homes lie in a folder of the test. */
-async function machine(): Promise<Machine> {
-  const [layers, folder] = [tempFolder(), tempFolder()];
-  const script = `mount -t tmpfs tmpfs "$0"; cd "$0"; mkdir up work; mount -t tmpfs tmpfs /var/log
-    mount -t overlay overlay -o lowerdir=/etc,upperdir=up,workdir=work /etc; echo ready; read -r _`;
-  const holder = spawn("unshare", ["--mount", "--propagation=private", "sh", "-ec", script, layers]);
-  onTestFinished(() => void holder.kill());
-  const [first] = (await Promise.race([once(holder.stdout, "data"), once(holder.stderr, "data")])) as [Buffer];
-  expect(String(first)).toBe("ready\n");
-  const enter = ["--mount", `--target=${holder.pid}`];
-  const run: RunProgram = (words, options) => createProgramRunner(null)(["nsenter", ...enter, ...words], options);
-  return {
-    ...{ folder, home: `${folder}/alice` },
-    apply: (resources, dryRun = false) => resultsIn(null, resources, { run, dryRun }),
-    sh: (text) =>
-      execFileSync("nsenter", [...enter, "sh", "-ec", `cd "$0"; ${text}`, folder], { encoding: "utf8" }).trim(),
-  };
-}
-
-const key = (letter: string): string => `ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIA${letter.repeat(42)} ${letter}@laptop`;
 const keysIn = (home: string): string[] =>
   readFileSync(`${home}/.ssh/authorized_keys`, "utf8").match(/^[^#\n].*/gmu) ?? [];
 
@@ -126,4 +95,133 @@ test.skipIf(!canMount)("RS-84 keys in a home that everybody can write in are kep
     ["failed KEYS_UNSAFE"],
     [key("b")],
   ]);
+});
+
+const gone = a("user", { ensure: "absent" });
+/** Its password, the day on which it ends, and its groups. */
+const account = "getent shadow vt-alice | cut -d: -f2,8; id -Gn vt-alice";
+
+test.skipIf(!canMount)(
+  "RS-43 an absent user with a process is closed, and is as before when it is put back",
+  async () => {
+    const { home, run, sh, occupy } = await machine();
+    const alice = a("user", { home, groups: ["sudo"], authorizedKeys: [key("a")] });
+    await run(alice);
+    sh(`usermod -p '$6$salt$hash' -e 40000 -aG adm vt-alice; echo '${key("b")}' >> alice/.ssh/authorized_keys`);
+    const open = sh(account);
+    const end = await occupy("vt-alice");
+    expect([await run(gone), await run(gone)]).toEqual(Array(2).fill(["failed ACCOUNT_FAILED"]));
+    expect([sh(account), keysIn(home)]).toEqual(["!$6$salt$hash:2\nvt-alice", [key("b")]]);
+    expect([await run(alice), await run(alice)]).toEqual([["changed"], ["ok"]]);
+    expect([sh(account), keysIn(home)]).toEqual([open, [key("b"), key("a")]]);
+
+    sh("usermod -L -e 1 vt-alice");
+    const shutByHand = sh(account);
+    expect(await run(alice)).toEqual(["ok"]);
+    await run(gone);
+    await run(alice);
+    expect(sh(account)).toBe(shutByHand);
+
+    await run(gone);
+    await end();
+    expect([await run(gone), await run(gone), keysIn(home)]).toEqual([["changed"], ["ok"], []]);
+  },
+);
+
+test.skipIf(!canMount)("RS-45 the next user of a name gets no key of the last one, and none is lost", async () => {
+  const { home, run, sh } = await machine();
+  const [alice, other] = [a("user", { home, authorizedKeys: [key("a")] }), a("user", { home })];
+  const read = "cat alice/.ssh/authorized_keys alice/.ssh/authorized_keys2";
+  const addOwn = `echo '${key("b")}' | tee -a alice/.ssh/authorized_keys > alice/.ssh/authorized_keys2`;
+  await run(alice);
+  sh(addOwn);
+  expect([await run(gone), await run(other), sh(read)]).toEqual([["changed"], ["changed"], ""]);
+  expect(sh("cat alice/.ssh/*.removed")).toBe(`${key("b")}\n${key("b")}`);
+
+  await run(alice);
+  sh(`${addOwn}; userdel vt-alice`);
+  expect([await run({ ...gone, home }), await run({ ...gone, home }), sh(read)]).toEqual([["changed"], ["ok"], ""]);
+  expect(sh("ls alice/.ssh/*.removed* | wc -l")).toBe("4");
+
+  // Without `absent` nothing says that the home is not the new user's own, as on a disk that was moved here.
+  await run(alice);
+  sh(`${addOwn}; userdel vt-alice`);
+  expect([await run(other), keysIn(home)]).toEqual([["changed"], [key("b")]]);
+
+  sh("mv alice/.ssh alice/keys; ln -s keys alice/.ssh");
+  expect([await run(gone), existsSync(`${home}/.ssh`), sh("cat alice/keys/authorized_keys")]).toEqual([
+    ["changed"],
+    false,
+    key("b"),
+  ]);
+});
+
+test.skipIf(!canMount)("RS-45 the keys in a home stay while another user has it", async () => {
+  const { home, run, sh } = await machine();
+  await run(a("user", { home, uid: 4_711, authorizedKeys: [key("a")] }));
+  sh(`useradd -o -u 4711 -d ${home} vt-bob`);
+  expect([await run(a("user", { name: "vt-bob", ensure: "absent" })), keysIn(home)]).toEqual([["changed"], [key("a")]]);
+});
+
+test.skipIf(!canMount)("RS-46 a key that goes or is restricted goes from authorized_keys2 too", async () => {
+  const { home, run, sh } = await machine();
+  const second = "alice/.ssh/authorized_keys2";
+  await run(a("user", { home, authorizedKeys: [key("a"), key("b")] }));
+  sh(`printf '%s\\n' '${key("a")}' '${key("b")}' '${key("c")}' > ${second}`);
+  const next = a("user", { authorizedKeys: [`restrict ${key("b")}`] });
+  expect([await run(next), await run(next), sh(`cat ${second}`)]).toEqual([["changed"], ["ok"], key("c")]);
+  const only = a("user", { authorizedKeys: [], exclusiveKeys: true });
+  expect([await run(only), await run(only), sh(`cat ${second}`)]).toEqual([["changed"], ["ok"], ""]);
+  sh(`ln -sf authorized_keys ${second}`);
+  expect(await run(only)).toEqual(["ok"]);
+  sh(`echo '${key("c")}' > alice/mine; ln -sf ../mine ${second}`);
+  expect([await run(only), sh("ls alice/.ssh; cat alice/mine")]).toEqual([["changed"], `authorized_keys\n${key("c")}`]);
+});
+
+test.skipIf(!canMount)("RS-84 a line that works is not replaced by one that sshd passes over", async () => {
+  const { home, run, sh } = await machine();
+  await run(a("user", { home, authorizedKeys: [key("a"), key("b")] }));
+  const unquoted = a("user", { authorizedKeys: [`from=10.0.0.1 ${key("a")}`] });
+  expect([await run(unquoted), await run(unquoted), keysIn(home)]).toEqual([
+    ["changed"],
+    ["failed ACCOUNT_BAD"],
+    [key("a")],
+  ]);
+  const unknown = a("user", { authorizedKeys: [`no-such ${key("a")}`] });
+  sh("echo OpenSSH_9.2p1 > /usr/local/sbin/sshd");
+  expect(await run(unknown)).toEqual(["failed ACCOUNT_BAD"]);
+  sh("echo OpenSSH_99.0p1 > /usr/local/sbin/sshd");
+  expect([await run(unknown), keysIn(home)]).toEqual([["changed"], unknown.authorizedKeys]);
+});
+
+test.skipIf(!canMount)("RS-84 a home is unsafe as sshd judges it", async () => {
+  const { home, run, sh } = await machine();
+  const alice = a("user", { home, authorizedKeys: [key("a")] });
+  await run(alice);
+  sh("mkdir -p /etc/ssh; rm -rf /etc/ssh/sshd_config*");
+  for (const [script, result] of [
+    ["chmod 770 alice", "ok"],
+    ["chown root alice", "ok"],
+    ["useradd -G vt-alice vt-bob", "failed KEYS_UNSAFE"],
+    ["usermod -G '' -g vt-alice vt-bob", "failed KEYS_UNSAFE"],
+    ["chgrp adm alice", "failed KEYS_UNSAFE"],
+    ["echo StrictModes no > /etc/ssh/sshd_config", "ok"],
+    ["chmod 700 alice", "failed KEYS_UNSAFE"],
+  ] as const) {
+    sh(script);
+    expect(await run(alice), script).toEqual([result]);
+  }
+});
+
+test.skipIf(!canMount)("RS-43 a user without a password has none that could run out", async () => {
+  const { home, run, sh } = await machine();
+  const maxDays = "getent shadow vt-alice | cut -d: -f5";
+  sh("echo PASS_MAX_DAYS 60 >> /etc/login.defs");
+  expect([await run(a("user", { home })), sh(maxDays)]).toEqual([["changed"], ""]);
+  const alice = a("user", { authorizedKeys: [key("a")] });
+  await run(alice);
+  sh("chage -M 60 vt-alice");
+  expect([await run(alice), sh(maxDays)]).toEqual([["changed"], ""]);
+  sh("usermod -p '$6$salt$hash' vt-alice; chage -M 60 vt-alice");
+  expect([await run(alice), sh(maxDays)]).toEqual([["ok"], "60"]);
 });
