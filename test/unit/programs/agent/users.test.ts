@@ -105,7 +105,8 @@ test.skipIf(!canMount)(
   "RS-43 an absent user with a process is closed, and is as before when it is put back",
   async () => {
     const { home, run, sh, occupy } = await machine();
-    const alice = a("user", { home, groups: ["sudo"], authorizedKeys: [key("a")] });
+    // Userdel sees the processes of tests that run meanwhile, so no other test has this number.
+    const alice = a("user", { home, uid: 47_113, groups: ["sudo"], authorizedKeys: [key("a")] });
     await run(alice);
     sh(`usermod -p '$6$salt$hash' -e 40000 -aG adm vt-alice; echo '${key("b")}' >> alice/.ssh/authorized_keys`);
     const open = sh(account);
