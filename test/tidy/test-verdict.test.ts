@@ -17,7 +17,10 @@ const serviceTests = "test/unit/programs/agent/service.test.ts";
 test.each(["skipped", "pending", "todo"])("in CI a test that is %s fails the run, and is named", (status) => {
   const { lines, isGood } = verdictOf(reportWithSkipped(serviceTests, "it mounts a disk", status), inCi);
   expect(isGood).toBe(false);
-  expect(lines).toEqual([expect.stringMatching(/^FAILED.*service\.test\.ts > it mounts a disk$/u), "1 passed, 1 failed"]);
+  expect(lines).toEqual([
+    expect.stringMatching(/^FAILED.*service\.test\.ts > it mounts a disk$/u),
+    "1 passed, 1 failed",
+  ]);
 });
 
 test("in CI a listed test may be skipped, and its reason is printed", () => {

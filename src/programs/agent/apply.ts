@@ -144,7 +144,8 @@ class ApplyRun {
     const secrets = new RunSecrets(catalog, options.stateFolder);
     if (!options.dryRun) secrets.save();
     const unchecked = new UncheckedFiles(tree, options.stateFolder);
-    this.#ctx = { tree, run, accounts: new Accounts(run), apt: new Apt(run), catalog, sources, secrets, unchecked };
+    const accounts = new Accounts(run, options);
+    this.#ctx = { tree, run, accounts, apt: new Apt(run), catalog, sources, secrets, unchecked };
     this.#forecast = options.dryRun ? new Forecast(this.#ctx, refreshes, options.isRemote === true) : null;
     this.#undoing = options.undoing === undefined ? null : new Undoing(options.undoing, this.#ctx);
   }

@@ -80,10 +80,13 @@ export class Doubts {
   /** Why a failure may be gone when its turn comes. */
   ofFailure(resource: Resource, code: string): string | null {
     if (lasting.test(code) || alsoLasting.has(code)) return null;
-    const { any, command, install, removal } = this.#last;
+    const { any, command, install, removal, service } = this.#last;
     if (code === "GUARD_FAILED") return mayDo(any, "change what its guard says");
     const byPackage = wanting.test(code) ? (install ?? removal) : removal;
-    const other = this.#related(resource, "path" in resource ? resource.path : null) ?? byPackage ?? command;
+    // A service may be the directory that is down, or have the processes that keep a user from going.
+    const byService = code === "NAME_SERVICE" || code === "ACCOUNT_FAILED" ? service : undefined;
+    const related = this.#related(resource, "path" in resource ? resource.path : null);
+    const other = related ?? byPackage ?? command ?? byService;
     return this.#ofSettings(code.split("_")[0] ?? "") ?? mayDo(other, "change what it finds");
   }
 
