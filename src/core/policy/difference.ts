@@ -2,13 +2,14 @@
 import { encodeCatalog } from "./codec.ts";
 import { catalogFingerprint } from "./live.ts";
 import type { Crate, Policy, PolicyLine } from "./policy.ts";
+import { hidePrivateKeys } from "./private-keys.ts";
 import type { FileSource, Resource } from "./resource.ts";
 import { resourceId } from "./resource.ts";
 import { filesOf } from "./file-source.ts";
 
 export interface PolicyChange {
   readonly what: "added" | "removed" | "changed";
-  readonly of: "line" | "crate" | "resource" | "file";
+  readonly of: "line" | "crate" | "resource" | "file" | "rendering";
   /** A pattern, the name of a crate, `crate: resource`, or a path below stacks/. */
   readonly name: string;
 }
@@ -21,9 +22,13 @@ export interface PolicyDifference {
   readonly more: number;
 }
 
-/** Lines first, then crates, each with its resources, then the files that are their sources. */
+/**
+ * First the templates that are rendered in another way, which no edit shows. Then lines, then crates, each with its
+ * resources, then the files that are their sources.
+ */
 export function allChanges(before: Policy | null, after: Policy): PolicyChange[] {
   return [
+    ...changesOf("rendering", templatesOf(before), templatesOf(after), String).filter(({ what }) => what === "changed"),
     ...lineChanges(before?.lines ?? [], after.lines),
     ...crateChanges(before?.crates ?? [], after.crates),
     ...changesOf("file", filesByPath(before), filesByPath(after), ({ digest }) => digest),
@@ -32,7 +37,9 @@ export function allChanges(before: Policy | null, after: Policy): PolicyChange[]
 
 export function policyDifference(before: Policy | null, after: Policy): PolicyDifference {
   const changes = allChanges(before, after);
-  return { changes: changes.slice(0, changesMax), more: Math.max(0, changes.length - changesMax) };
+  // The name of a line holds its text.
+  const listed = changes.slice(0, changesMax).map((change) => ({ ...change, name: hidePrivateKeys(change.name) }));
+  return { changes: listed, more: Math.max(0, changes.length - changesMax) };
 }
 
 function lineChanges(before: readonly PolicyLine[], after: readonly PolicyLine[]): PolicyChange[] {
@@ -93,6 +100,18 @@ function resourcesOf(crate: Crate | undefined): ReadonlyMap<string, readonly Res
     byId.set(resourceId(one), all);
   }
   return byId;
+}
+
+/** For each template, whether it is rendered exactly. */
+function templatesOf(policy: Policy | null): ReadonlyMap<string, boolean> {
+  const templates = new Map<string, boolean>();
+  for (const { name, resources } of policy?.crates ?? []) {
+    for (const one of resources) {
+      if (one.kind === "file" && one.template !== undefined)
+        templates.set(`${name}: ${resourceId(one)}`, one.notations !== undefined);
+    }
+  }
+  return templates;
 }
 
 function filesByPath(policy: Policy | null): ReadonlyMap<string, FileSource> {

@@ -13,7 +13,7 @@ import type { PlannedTree } from "./planned-tree.ts";
 import { isConstant, pathsIn, readsOnlyNamed, wordsIn } from "./shell-text.ts";
 
 /** Failures that lie in the policy or in how the agent is run, so that nothing earlier in a run mends them. */
-const lasting = /_IN_ROOT$|NEEDS_ROOT$|_NAME$|^TEMPLATE_|^(?:MODE|LINE|CRON|TARGET|ACCOUNT)_BAD$/u;
+const lasting = /_IN_ROOT$|NEEDS_ROOT$|_NAME$|^TEMPLATE_|^(?:MODE|LINE|CRON|GUARD|TARGET|ACCOUNT)_BAD$/u;
 const alsoLasting: ReadonlySet<string> = new Set(["PATH_OWN", "LINK_LEAVES_ROOT", "NO_APT", "NO_SYSTEMD", "INTERNAL"]);
 /** Failures for want of something that a package may bring. */
 const wanting = /^NO_|_UNKNOWN$|^SERVICE_|^(?:LINE_NO_PLACE|PACKAGE_FAILED|PACKAGE_VIRTUAL|NAME_SERVICE)$/u;
@@ -80,10 +80,13 @@ export class Doubts {
   /** Why a failure may be gone when its turn comes. */
   ofFailure(resource: Resource, code: string): string | null {
     if (lasting.test(code) || alsoLasting.has(code)) return null;
-    const { any, command, install, removal } = this.#last;
+    const { any, command, install, removal, service } = this.#last;
     if (code === "GUARD_FAILED") return mayDo(any, "change what its guard says");
     const byPackage = wanting.test(code) ? (install ?? removal) : removal;
-    const other = this.#related(resource, "path" in resource ? resource.path : null) ?? byPackage ?? command;
+    // A service may be the directory that is down, or have the processes that keep a user from going.
+    const byService = code === "NAME_SERVICE" || code === "ACCOUNT_FAILED" ? service : undefined;
+    const related = this.#related(resource, "path" in resource ? resource.path : null);
+    const other = related ?? byPackage ?? command ?? byService;
     return this.#ofSettings(code.split("_")[0] ?? "") ?? mayDo(other, "change what it finds");
   }
 
