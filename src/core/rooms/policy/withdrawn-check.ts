@@ -12,6 +12,7 @@ import { ofMs } from "../../kernel/time.ts";
 import { decodePolicy } from "../../policy/codec.ts";
 import type { Policy } from "../../policy/policy.ts";
 import { policyLimits } from "../../policy/policy.ts";
+import { hidePrivateKeys } from "../../policy/private-keys.ts";
 import { returningChanges } from "../../policy/returning.ts";
 import type { LoadPage } from "../../protocol/durable.ts";
 import { entryOf, fieldText } from "../../protocol/journal-chain.ts";
@@ -176,7 +177,11 @@ function askName(
   ctx: PolicyContext,
 ): boolean {
   const { world } = ctx;
-  const named = { changes: changes.slice(0, namedMax), more: Math.max(0, changes.length - namedMax) };
+  // The id of a line holds its text.
+  const named = {
+    changes: changes.slice(0, namedMax).map(hidePrivateKeys),
+    more: Math.max(0, changes.length - namedMax),
+  };
   check.found = { ...elsewhereOf(rollback, world), withdrew: { version: version.version, by: null, ...named } };
   const query = { ...entriesSince(rollback, rollback.tree), beforeMs: Math.floor(rollback.wallMs) + 1 };
   const { author } = rollback;
