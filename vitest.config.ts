@@ -1,7 +1,7 @@
 /**
  * How tests run: in threads that share their modules, because a process per file costs ten times the wall time.
- * Tests that start real processes form a project of their own and run after everything else. No test fails for being
- * slow: the time limits only end what hangs.
+ * Tests that start real processes form projects of their own and run after the fast ones. The time limits only end
+ * what hangs; a test that is long by nature names its own.
  */
 import { fileURLToPath } from "node:url";
 import { defineConfig } from "vitest/config";
@@ -10,73 +10,67 @@ import type { TestSpecification } from "vitest/node";
 import { patienceMs } from "./test/support/patience.ts";
 
 const shared = {
-  ...{ pool: "threads", isolate: false, maxWorkers: 2 },
-  ...{ testTimeout: 1_800_000, hookTimeout: 1_800_000, expect: { poll: { timeout: patienceMs } } },
-} as const;
+  pool: "threads" as const,
+  isolate: false,
+  testTimeout: patienceMs + 60_000,
+  hookTimeout: patienceMs + 60_000,
+  expect: { poll: { timeout: patienceMs } },
+  setupFiles: [fileURLToPath(new URL("./test/support/property-seeds.ts", import.meta.url))],
+};
+const inProcess = { ...shared, maxWorkers: 2, sequence: { groupOrder: 0 } };
+/** There are more workers than cores, since each waits half of its time for what its processes do. */
+const withProcesses = { ...shared, globalSetup: [".ci/ready-to-test.mjs"], maxWorkers: 3, sequence: { groupOrder: 1 } };
+/** These projects share their workers when they run together, so that one computes while another waits. */
+const slow = { ...withProcesses, maxWorkers: 4, sequence: { groupOrder: 2 } };
+
 /** Those with real apt, systemd or useradd, which wait for long. */
 const machines = [
   "test/machines/**/*.test.ts",
   "test/unit/programs/agent/{package-sources,package-removal,service-systemd,system-files,users}.test.ts",
 ];
-const setupFiles = [fileURLToPath(new URL("./test/support/property-seeds.ts", import.meta.url))];
-const withProcesses = {
-  ...shared,
-  setupFiles,
-  globalSetup: [".ci/ready-to-test.mjs"],
-  // More than there are cores: each waits half of its time for what its processes do.
-  maxWorkers: 3,
-  sequence: { groupOrder: 1 },
-};
-/** Those for which the ten minutes of `npm test` have no room. */
+/** Those for which the six minutes of `npm test` have no room. */
 const long = [
   "test/e2e/{bad-*,completion,fuzz,new-identity,npm-start,placement,ready}.test.ts",
   "test/e2e/{vigosim,vigosim-{jobs,campaign,mutants}}.test.ts",
 ];
+/** These begin first, in this order, or one of them would run alone at the end. */
+const longest = ["machines/two-worlds", "e2e/vigosim"];
 
-/** A fresh clone begins with the largest files, which would leave the longest test to run alone at the end. */
 class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const isLongest = ({ moduleId }: TestSpecification): number => Number(moduleId.endsWith("/two-worlds.test.ts"));
-    return (await super.sort(files)).toSorted((a, b) => isLongest(b) - isLongest(a));
+    const rankOf = ({ moduleId }: TestSpecification): number =>
+      longest.toReversed().findIndex((name) => moduleId.endsWith(`/${name}.test.ts`));
+    return (await super.sort(files)).toSorted((a, b) => rankOf(b) - rankOf(a));
   }
 }
 
 export default defineConfig({
   test: {
-    ...shared,
     sequence: { sequencer: LongestFirst },
     projects: [
+      { test: { ...inProcess, name: "tidy", include: ["test/tidy/*.test.ts"] } },
       {
         test: {
-          ...shared,
-          setupFiles,
+          ...inProcess,
           name: "fast",
           include: ["test/**/*.test.ts"],
-          exclude: ["test/e2e/**", "test/browser/**", "test/bare/**", "test/released/**", ...machines],
-          sequence: { groupOrder: 0 },
+          exclude: ["test/{tidy,e2e,browser,bare,released}/**", ...machines],
         },
       },
       { test: { ...withProcesses, name: "e2e", include: ["test/e2e/**/*.test.ts"], exclude: long } },
-      { test: { ...withProcesses, name: "long", include: long } },
-      { test: { ...shared, setupFiles, name: "machines", include: machines, sequence: { groupOrder: 2 } } },
-      {
-        test: { ...shared, name: "bare", include: ["test/bare/*.test.ts"], maxWorkers: 1, sequence: { groupOrder: 4 } },
-      },
-      {
-        test: {
-          ...shared,
-          name: "browser",
-          globalSetup: [".ci/ready-to-test.mjs"],
-          include: ["test/browser/**/*.test.ts"],
-          sequence: { groupOrder: 2 },
-        },
-      },
+      { test: { ...slow, name: "long", include: long } },
+      { test: { ...slow, name: "machines", include: machines } },
+      { test: { ...slow, name: "browser", include: ["test/browser/**/*.test.ts"] } },
+      { test: { ...slow, name: "released", include: ["test/released/**/*.test.ts"] } },
       {
         test: {
           ...shared,
-          name: "released",
-          globalSetup: [".ci/ready-to-test.mjs"],
-          include: ["test/released/**/*.test.ts"],
+          name: "bare",
+          include: ["test/bare/*.test.ts"],
+          // They build the packages and install whole machines.
+          testTimeout: 1_800_000,
+          hookTimeout: 1_800_000,
+          maxWorkers: 1,
           sequence: { groupOrder: 3 },
         },
       },

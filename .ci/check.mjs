@@ -22,5 +22,5 @@ await runSteps("check", [
     name: "format",
     run: () => node([bin("prettier/bin/prettier.cjs"), "--check", "--log-level=warn", ".", ...cache]),
   },
-  { name: "tidy", run: () => node([bin("vitest/vitest.mjs"), "run", "--project=fast", "test/tidy"]) },
+  { name: "tidy", run: () => node([join(root, ".ci", "test.mjs"), "--project=tidy"]) },
 ]);
