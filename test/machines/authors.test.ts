@@ -116,6 +116,8 @@ test("AU-7 AU-9 AU-22 a second author signs from an ssh-agent, and the spare rep
   expect(await cli("authors need 2")).toMatch(/^2 .*takes 3 authors/u);
   expect(await cli("authors add bob bob.pub")).toMatch(/^0 /u);
   expect(await cli(waitingIn(await cli("authors need 2")), "east", asBob)).toMatch(/^0 .*is published/su);
+  expect(await cli("config propose")).toMatch(/^6 .*STACKS_BEHIND: Version 4 was rolled back/su);
+  write(home("stacks"), "three, corrected");
   const overtaken = waitingIn(await cli("config propose"));
   write(home("stacks"), "four");
   const waiting = waitingIn(await cli("config publish"));

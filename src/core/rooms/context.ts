@@ -18,7 +18,7 @@ import type { Hostname } from "../pattern/hostname.ts";
 import type { LivePolicy } from "../policy/live.ts";
 import type { ServiceState, SignedProfile } from "../roster/profile.ts";
 import type { Roster } from "../roster/roster.ts";
-import type { SignedRow } from "../roster/row.ts";
+import type { Rollback, SignedRow } from "../roster/row.ts";
 import type { AdminAnswer } from "../protocol/admin.ts";
 import type { LiveSettings } from "../protocol/membership.ts";
 import type { ReadSource } from "../protocol/envoys.ts";
@@ -104,6 +104,8 @@ export interface World {
   standingOf(envoy: FleetKey): AgentStanding;
   /** The envoys here whose agents are older than this build, after so many. */
   oldAgents(from: number): OldAgentsPage;
+  /** The numbers of the recent versions that rollbacks have withdrawn. */
+  withdrawnVersions(): readonly number[];
   /** The envoys of all bolts whose key two machines use. */
   duplicates(): readonly DuplicateEnvoy[];
   /** The envoys of all bolts that are between two of them. */
@@ -172,7 +174,10 @@ export type Fact =
       readonly comment: string;
       /** A version that the new one must exceed too. */
       readonly above: number;
+      readonly rollback?: Rollback | undefined;
     }
+  /** The policy served from now on is a rollback that pushes, or comes after one; `before` was served until now. */
+  | { readonly type: "rolled-back"; readonly before: LivePolicy }
   /** The outcome of `publish`. */
   | {
       readonly type: "published";

@@ -106,6 +106,9 @@ export type MovesJson = {
 };
 
 /** One version of the policy that was published. */
+/** `to`: the version that a rollback goes back to. `push`: whether the machines that it changes are pushed. */
+export type RollbackJson = { readonly to: number; readonly push: boolean };
+
 export type VersionJson = {
   /** Null on a server that shares its fleet with nobody. */
   readonly row: string | null;
@@ -115,6 +118,7 @@ export type VersionJson = {
   readonly tree: string;
   readonly comment: string;
   readonly wallMs: number;
+  readonly rollback?: RollbackJson;
   /** Of those that this bolt accepts and may serve it is the last. */
   readonly isLive: boolean;
   /** Whether its bytes and files are here: then one can go back to it. */
@@ -262,6 +266,7 @@ export type RowJson = {
       | { readonly kind: "takeover"; readonly target: string }
       | { readonly kind: "return"; readonly takeovers: readonly string[] }
       | { readonly kind: "policy"; readonly version: number; readonly tree: string; readonly comment: string }
+      | ({ readonly kind: "rollback"; readonly tree: string } & RollbackJson)
       | { readonly kind: "pin"; readonly hostname: string; readonly bolt: string | null }
       | { readonly kind: "standby"; readonly standby: string | null; readonly primaries: readonly string[] }
       | { readonly kind: "inert"; readonly code: number; readonly why: string };
@@ -318,6 +323,7 @@ export interface PublishedChangesJson {
   readonly on?: MachineDryRunJson;
   /** Of a dry run. */
   readonly preview?: PreviewJson;
+  readonly rollback?: RollbackJson;
   readonly changes: readonly ChangeJson[];
   readonly more: number;
   /** Versions whose files give way to those of this one, so that one cannot go back to them. */

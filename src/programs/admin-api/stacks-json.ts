@@ -38,8 +38,21 @@ export type PreviewJson = {
     /** A file whose lines are not to be shown. */
     readonly isPrivate?: boolean;
   }[];
-  /** What was published at another bolt since this server's last publish or pull. */
-  readonly elsewhere: { readonly version: number; readonly bolt: string; readonly comment: string } | null;
+  /** A version that the publish would undo, so that it needs a pull or force. */
+  readonly elsewhere: {
+    readonly version: number;
+    readonly bolt: string;
+    readonly comment: string;
+    /** Of a rollback: the version that it withdrew, the person if known, and the changes that would come back. */
+    readonly withdrew?: {
+      readonly version: number;
+      readonly by: string | null;
+      readonly changes: readonly string[];
+      readonly more: number;
+    };
+    /** It came after the backup that this server was restored from. */
+    readonly isAfterBackup?: boolean;
+  } | null;
   /** The digests of its files that the bolt does not hold. */
   readonly lacking: readonly string[];
 };

@@ -64,6 +64,8 @@ export interface ApplyOptions extends Pick<JobOptions, "uptime"> {
   readonly shutdown: AbortSignal | null;
   /** Ends the run early: the program under way is ended, what is left is skipped. */
   readonly cancel: AbortSignal | null;
+  /** Ends the run before its next resource; the one under way is finished, and refreshes stay owed (PO-33). */
+  readonly withdrawn?: AbortSignal;
   /** Gets the steps that end this very agent, to be taken once the run is reported (RS-26). */
   readonly defer: (step: DeferredStep) => void;
   /** Fetches the files that resources name by `source`; a dry run fetches none. */
@@ -190,6 +192,7 @@ class ApplyRun {
 
   #skipped({ dependsOn }: Resource): Verdict | null {
     if (this.#options.cancel?.aborted === true) return { result: "skipped", detail: "the agent stops" };
+    if (this.#options.withdrawn?.aborted === true) return { result: "skipped", detail: "this version was rolled back" };
     for (const id of dependsOn) {
       const result = this.#results.get(id);
       if (result === "failed") return { result: "skipped", detail: `depends on ${id}, which failed` };

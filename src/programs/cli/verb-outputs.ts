@@ -238,6 +238,7 @@ type Published = MutationOutput<
   | "changes"
   | "more"
   | "preview"
+  | "rollback"
 > & { readonly signatures?: Signatures };
 type Pinned = { readonly pin: string; readonly dryRun: boolean; readonly would: string | null };
 

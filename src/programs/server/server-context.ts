@@ -36,6 +36,7 @@ import { requireSecretModes, openMasterKey } from "../../adapters/os/secrets.ts"
 import { openTls } from "../../adapters/crypto/tls.ts";
 import type { TlsMaterial } from "../../adapters/crypto/tls.ts";
 import { dataDirRefusal } from "./data-dir-owner.ts";
+import { readFormerState, withFormerState } from "./former-database.ts";
 import { FileStore } from "./file-store.ts";
 
 /** The files, keys and settings of a running server. */
@@ -103,6 +104,7 @@ async function openLocked(options: OpenServerOptions, lock: DataDirLock): Promis
   const identity = openOwnIdentity(dataDir, signatures, log);
   const databaseFile = join(dataDir, "db", "vigo.db");
   makeFolder(join(dataDir, "db"), secretFolderMode);
+  const former = await readFormerState(databaseFile, signatures);
   if (adoptRestored(databaseFile))
     log.warn("the database was taken back from the standby; any older one is vigo.db.previous");
   const isFresh = identity.wasMade || consumeFreshMark(dataDir);
@@ -112,8 +114,9 @@ async function openLocked(options: OpenServerOptions, lock: DataDirLock): Promis
     tell(tookMs, failure);
   };
   const files = new FileStore(dataDir);
-  const database = await openSqliteStore(databaseFile, { verifier: signatures, onCommitted });
+  const opened = await openSqliteStore(databaseFile, { verifier: signatures, onCommitted });
   const self = boltIdOf(identity.key.publicKey);
+  const database = withFormerState(opened, former);
   const copies = new SqliteCopies({ folder: join(dataDir, "copies"), self, databaseFile, verifier: signatures });
   const close = async (): Promise<void> => {
     await copies.close();

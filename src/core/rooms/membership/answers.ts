@@ -100,7 +100,10 @@ const own = "own";
 
 /** The refusal of an order above the pace; null when it may be written. */
 export function checkPace(order: LogOrder, { statements }: MembershipState, now: Micros): Outcome<never> | null {
-  const waitUs = canWait.has(order.type) ? rateLimitWait(statements, own, statementPace, now) : 0;
+  // A ROLLBACK row waits with the POLICY row after it, and only that one is counted.
+  const waitUs = canWait.has(order.type === "rollback" ? "policy" : order.type)
+    ? rateLimitWait(statements, own, statementPace, now)
+    : 0;
   return waitUs === 0 ? null : refused(refusals.tooManyStatements(Math.ceil(waitUs / secondUs)));
 }
 
