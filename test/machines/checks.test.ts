@@ -20,10 +20,11 @@ async function restart(one: TrialServer): Promise<void> {
   one.start([], programs.vigosrv);
 }
 
-test("CK-12 promtool finds fault with the old name of one metric alone", async () => {
+test("CK-12 promtool finds no fault with the metrics, which keep the old name of one", async () => {
   const input = await server("east").client().get("/metrics");
-  const { stderr } = spawnSync("promtool", ["check", "metrics"], { input, encoding: "utf8" });
-  expect(stderr.trim().split("\n")).toEqual([expect.stringMatching(/^vigo_nodes_total /u)]);
+  const { status, stderr } = spawnSync("promtool", ["check", "metrics"], { input, encoding: "utf8" });
+  expect({ status, stderr }).toEqual({ status: 0, stderr: "" });
+  expect(input).toContain('vigo_nodes_total{state="all"} 0');
   expect(input).toContain('vigo_nodes{state="all"} 0');
 });
 

@@ -100,8 +100,9 @@ export class Metrics {
   /** The text for /metrics. */
   async text(): Promise<string> {
     this.#status = this.#source?.status();
-    // prom-client has three gauges with the name of a counter; without a type they keep their names and mislead nobody.
-    return (await this.#registry.metrics()).replace(/^(# TYPE vigo_nodejs_\w+_total) gauge$/gmu, "$1 untyped");
+    // `vigo_nodes_total` and three gauges of prom-client have the name of a counter. Without a type they keep their
+    // names and mislead nobody.
+    return (await this.#registry.metrics()).replace(/^(# TYPE \w+_total) gauge$/gmu, "$1 untyped");
   }
 
   #addChecks(registers: Registry[]): void {
