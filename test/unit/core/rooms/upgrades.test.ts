@@ -47,6 +47,13 @@ test("UP-2 an upgrade ends with a check-in, its agent's word, a lost push, or si
   expect([ask(), ask("b")]).toEqual(["upgraded failed skipped failed", "started"]);
 });
 
+test("UP-2 a dry run of an upgrade pushes nothing, and leaves no upgrade under way", () => {
+  const { west, ask, tell } = spanner();
+  tell("a", older);
+  expect(ask("a", true)).toBe("started");
+  expect([west.pushes, ask()]).toEqual([[], ""]);
+});
+
 test("UP-2 UP-7 nothing is pushed to agents that are too old, newer or unknown, nor to more than 50", () => {
   const { west, ask, tell } = spanner();
   tell("old", "0.1.0");

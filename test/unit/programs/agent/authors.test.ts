@@ -18,6 +18,7 @@ import { statusText } from "../../../../src/programs/agent/status.ts";
 import { bolt, door, east, same, servedAgent } from "../../../support/agent-bench.ts";
 import type { Offer } from "../../../support/authors.ts";
 import {
+  anna,
   bob,
   db1,
   eve,
@@ -99,6 +100,15 @@ test("AU-2 AU-4 AU-6 AU-14 T13 whatever a bolt puts together, the machine stays 
   expect(machine.state.loadWork()?.last?.outcomes[0]?.detail).toContain("POLICY_NOT_SIGNED");
   expect(await machine.after(served(offerOf(released(51, today))))).toBe("web 51");
   expect(machine.status()).not.toContain("refused");
+});
+
+test("AU-2 under a list that needs two signatures, one author is not enough, also when signing twice", async () => {
+  const machine = await Machine.holding();
+  const lists = [...today.lists, listOf([secondList], [anna, bob, spare], [bob], 2)];
+  const offer = (number: number, ...by: (typeof bob)[]): AgentReply => served(offerOf(released(number, { lists, by })));
+  expect(await machine.after(offer(60, bob, spare))).toBe("web 60");
+  for (const by of [[bob], [bob, bob], [bob, eve]]) expect(await machine.after(offer(61, ...by))).toBe("web 60");
+  expect(machine.status()).toContain("1 of 2 signatures");
 });
 
 test("AU-7 AU-17 after 40 changes of the list one check-in makes a machine current, and one turns it off", async () => {

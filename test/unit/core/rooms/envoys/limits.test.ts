@@ -27,6 +27,18 @@ test("PL-23 T24 envoys that are gone take no room from those that come; those th
   expect(room()).toEqual([0, 1]);
 });
 
+test("PL-5 while the record of an envoy is being written, it is told to come back and no second one is", () => {
+  const bench = new Bench("north");
+  const north = bench.bolt("north");
+  const replies: AgentReply[] = [];
+  north.disk.slowUs = 1_000_000;
+  for (let asked = 0; asked < 2; asked++)
+    north.sendAsAgent(envoyOf("web"), checkInOf(north, "web"), (reply) => replies.push(reply));
+  expect(replies).toMatchObject([{ type: "wait", refusal: { code: "BUSY" } }]);
+  bench.run(5_000);
+  expect(replies).toMatchObject([{ type: "wait" }, { type: "same" }]);
+});
+
 test("PL-5 T24 while a disk keeps too many waiting, who is served is served on and others come back", () => {
   const targets = Array.from({ length: 41 }, (_, at) => `bolt${at}`);
   const { bench, bolt } = boltAfterHandOvers(targets.length * envoysLimits.arrivals, targets);
