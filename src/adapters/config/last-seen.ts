@@ -1,7 +1,8 @@
 /**
  * What a server last saw of its spanner, in `last-seen.json` of its data directory: who claims which patterns, so that
- * server.yaml can be checked while the server is down (CK-10), and since when bolts are drained (CK-6). Only checks
- * read it, so one that is lost or damaged counts as none.
+ * server.yaml can be checked while the server is down (CK-10), since when bolts are drained (CK-6), and which warnings
+ * about envoys the journal has not heard the end of (CK-2). Only checks read it, so one that is lost or damaged counts
+ * as none.
  */
 import { join } from "node:path";
 import { z } from "zod";
@@ -16,6 +17,7 @@ const patterns = z.array(z.string()).readonly();
 const lastSeen = z.object({
   claims: z.object({ own: patterns, others: z.array(z.object({ name: z.string(), patterns })) }).nullable(),
   drains: z.record(z.string(), z.object({ sinceMs: z.number(), incarnation: z.number().nullable() })),
+  unended: z.array(z.string()).optional(),
 });
 
 export type LastSeen = z.output<typeof lastSeen>;

@@ -11,7 +11,7 @@ import type { Finding } from "./finding.ts";
 import { timeAdvice, timeWarning } from "./license-time.ts";
 import { clockFindings, spannerFindings } from "./spanner-checks.ts";
 import type { SpannerFacts } from "./spanner-checks.ts";
-import type { StatusJson } from "./status-json.ts";
+import type { BoltJson, StatusJson } from "./status-json.ts";
 import { diskText, isDead, lackText, refusedAbove, shortNameWarning } from "./trouble-text.ts";
 import type { VersionState } from "./trouble-text.ts";
 import { slipFindings } from "./slip-checks.ts";
@@ -145,18 +145,42 @@ function nameFindings({ bolts }: StatusJson): Finding[] {
   return warning === null ? [] : [{ check: "hostname", result: "warning", title: "Short hostname", ...warning }];
 }
 
-function fleetFindings({ bolts }: StatusJson, { offline = [] }: CheckFacts): Finding[] {
+/** The envoys of all bolts, by their last heartbeats. Those of a dead bolt count again where they are adopted. */
+function fleetFindings({ bolts }: StatusJson, facts: CheckFacts): Finding[] {
   const living = bolts.filter((bolt) => !isDead(bolt));
-  const sumOf = (name: "envoys" | "offline"): number => living.reduce((sum, { counters }) => sum + counters[name], 0);
-  const [all, count] = [sumOf("envoys"), sumOf("offline")];
-  if (all === 0) return [];
-  if (count === 0) return [ok("fleet", `${countText(all, "envoy")}, none known to be offline`)];
-  const places = living.flatMap(({ name, counters }) =>
-    counters.offline > 0 ? [`${counters.offline} at ${name}`] : [],
-  );
-  const where = places.length > boltsNamed ? `at ${places.length} bolts` : places.join(", ");
+  return sumOf(living, "envoys") === 0 ? [] : [offlineFinding(living, facts), convergenceFinding(living)];
+}
+
+function offlineFinding(bolts: readonly BoltJson[], { offline = [] }: CheckFacts): Finding {
+  const [all, count] = [countText(sumOf(bolts, "envoys"), "envoy"), sumOf(bolts, "offline")];
+  if (count === 0) return ok("fleet", `${all}, none known to be offline`);
   const names = offline.length === 0 ? "" : `; last here: ${offline.join(", ")}`;
-  const says = `${count} of ${countText(all, "envoy")} offline (${where})${names}`;
+  const says = `${count} of ${all} offline (${placesOf(bolts, "offline")})${names}`;
   const next = "vigocli envoys list --reachability offline";
-  return [{ check: "fleet", result: "warning", title: "Envoys are offline", says, next, count }];
+  return { check: "fleet", result: "warning", title: "Envoys are offline", says, next, count };
+}
+
+/** A check of its own, because in a large fleet some machine is always offline. */
+function convergenceFinding(bolts: readonly BoltJson[]): Finding {
+  const check = "convergence";
+  const all = countText(sumOf(bolts, "envoys"), "envoy");
+  const states = (["failed", "degraded"] as const).filter((state) => sumOf(bolts, state) > 0);
+  if (states.length === 0) return ok(check, `${sumOf(bolts, "converged")} of ${all} converged`);
+  const count = sumOf(bolts, "failed") + sumOf(bolts, "degraded");
+  const parts = states.map((state) => `${sumOf(bolts, state)} ${state} (${placesOf(bolts, state)})`);
+  const says = `${count} of ${all} could not apply the policy: ${parts.join(", ")}`;
+  return { check, result: "warning", title: "Envoys are failing", says, next: "vigocli runs failures", count };
+}
+
+type Counter = keyof BoltJson["counters"];
+
+function sumOf(bolts: readonly BoltJson[], counter: Counter): number {
+  return bolts.reduce((sum, { counters }) => sum + counters[counter], 0);
+}
+
+function placesOf(bolts: readonly BoltJson[], counter: Counter): string {
+  const places = bolts.flatMap(({ name, counters }) =>
+    counters[counter] > 0 ? [`${counters[counter]} at ${name}`] : [],
+  );
+  return places.length > boltsNamed ? `at ${places.length} bolts` : places.join(", ");
 }

@@ -3,6 +3,7 @@ import type { Log } from "../../adapters/os/log.ts";
 import { ageText } from "../../adapters/terminal/amount-text.ts";
 import { problemsOf, checkName, quotesPolicy } from "../../adapters/terminal/finding.ts";
 import type { Finding } from "../../adapters/terminal/finding.ts";
+import { FleetEvents, fleetChecks } from "./fleet-events.ts";
 
 interface Problem {
   readonly finding: Finding;
@@ -14,27 +15,31 @@ interface Problem {
 const growthEveryMs = 10_000;
 const dayMs = 86_400_000;
 
-/** Gets each line as an event for the journal. */
+/** Gets the events for the journal: one for each line, but fewer of the checks that count envoys. */
 export type OnEvent = (verb: string, detail: string) => void;
 
 export class FindingLog {
   readonly #log: Log;
   readonly #onEvent: OnEvent | undefined;
   readonly #open = new Map<string, Problem>();
+  readonly fleet: FleetEvents;
 
-  constructor(log: Log, onEvent?: OnEvent) {
+  /** `unended`: as for `FleetEvents`. */
+  constructor(log: Log, onEvent?: OnEvent, unended: readonly string[] = []) {
+    this.fleet = new FleetEvents(onEvent, unended);
     this.#onEvent = onEvent;
     this.#log = log;
   }
 
   /** `nowMs` never falls. */
-  follow(findings: readonly Finding[], nowMs: number): void {
+  follow(findings: readonly Finding[], nowMs: number, isAllHeard = true): void {
+    this.fleet.follow(findings, nowMs, isAllHeard);
     const problems = new Map(problemsOf(findings).map((one) => [`${one.check} ${one.bolt ?? ""}`, one]));
     for (const [key, { finding, sinceMs }] of this.#open) {
       if (problems.has(key)) continue;
       this.#open.delete(key);
       const { check } = finding;
-      this.#onEvent?.("check-ok", `${check} is ok again`);
+      this.#tell(check, "check-ok", `${check} is ok again`);
       this.#log.info(`${checkName(check)} is ok again`, { check, after: ageText(nowMs - sinceMs) });
     }
     for (const [key, finding] of problems) {
@@ -46,9 +51,13 @@ export class FindingLog {
     }
   }
 
+  #tell(check: string, verb: string, detail: string): void {
+    if (!fleetChecks.includes(check)) this.#onEvent?.(verb, detail);
+  }
+
   /** A server that does not run as its server.yaml says is an error; all else befalls it. */
   #write({ check, result, title = check, says, next }: Finding): void {
-    this.#onEvent?.(`check-${result}`, quotesPolicy({ check, result }) ? title : `${title}: ${says}`);
+    this.#tell(check, `check-${result}`, quotesPolicy({ check, result }) ? title : `${title}: ${says}`);
     this.#log[check === "patterns" ? "error" : "warn"](`${title}: ${says}`, { check, result, next });
   }
 }

@@ -1,6 +1,6 @@
 /** `/`: is anything wrong? */
 import type { JSX } from "preact";
-import { envoyNotices, noticesOf } from "./attention.ts";
+import { noticesOf } from "./attention.ts";
 import type { Notice } from "./attention.ts";
 import { Axes, countsOf, sumOf } from "./counters.tsx";
 import { Failures } from "./failures.tsx";
@@ -27,7 +27,7 @@ export function Overview(): JSX.Element {
         cli="vigocli spanner status"
         about={status}
       />
-      <Notices notices={noticesOf(current, envoyNotices(total))} />
+      <Notices notices={noticesOf(current)} />
       {total.failed + total.degraded > 0 && <Failures />}
       {total.envoys === 0 ? <NoEnvoys /> : <Axes counts={countsOf(total)} at="/envoys" />}
       <Pair status={current} />

@@ -24,8 +24,10 @@ import { hangs } from "../../../../transports/grpc/service.ts";
 import { boltReport, east, run, runAt, statusReport, west } from "../../../support/cli-world.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
 
-const own = boltReport({ id: east, name: "east-1", marks: ["this bolt"], patterns: ["*.east.example.com"] });
-const beside = (...peers: Partial<BoltReport>[]): Partial<StatusReport> => ({ bolts: [own, ...peers.map(boltReport)] });
+const well = (changes: Partial<BoltReport>): BoltReport =>
+  boltReport({ counters: { ...noEnvoys, envoys: 12, converged: 12 }, ...changes });
+const own = well({ id: east, name: "east-1", marks: ["this bolt"], patterns: ["*.east.example.com"] });
+const beside = (...peers: Partial<BoltReport>[]): Partial<StatusReport> => ({ bolts: [own, ...peers.map(well)] });
 const license = (stage: StatusReport["licence"]["stage"]): Partial<StatusReport> => ({
   licence: { ...statusReport().licence, stage, why: "Nodes are counted." },
 });
@@ -76,7 +78,13 @@ test("CK-1 CK-11 doctor, status, log, metrics and the overview have the same pro
   const shown = async (line: string): Promise<string> => (await runAt(line, () => ({ answer: "status", status }))).out;
   const [doctor, table, text] = [await shown("doctor -o json"), await shown("spanner status"), await metrics.text()];
   const problems = problemsOf(status.findings);
-  expect(problems.map(({ check }) => check)).toEqual(["licence", "patterns", `clock of ${peer.name}`, "fleet"]);
+  expect(problems.map(({ check }) => check)).toEqual([
+    "licence",
+    "patterns",
+    `clock of ${peer.name}`,
+    "fleet",
+    "convergence",
+  ]);
   expect(problemsOf((JSON.parse(doctor) as { findings: Finding[] }).findings)).toEqual(problems);
   expect(noticesOf(status).map(({ title }) => title)).toEqual(problems.map(({ title }) => title));
   for (const { check, result, says } of problems) {
@@ -84,6 +92,7 @@ test("CK-1 CK-11 doctor, status, log, metrics and the overview have the same pro
     expect(lines.filter((line) => line.includes(says))).toHaveLength(1);
     expect(text).toContain(`vigo_check_result{check="${check}"} ${result === "failed" ? 2 : 1}`);
   }
+  expect(text.match(/^# TYPE \w+_total gauge$/gmu)).toBeNull();
   expect(table).toContain(east);
   expect(table).toMatch(/ENVOYS +CONVERGED +DEGRADED +FAILED\n.*\nfrankfurt.* 9 +4 +3 +2$/mu);
   expect(table.split("\n").filter((line) => line.length > 100)).toEqual([]);

@@ -1,0 +1,89 @@
+/** Machines that fail their policy: the warning, and what the journal hears of it. */
+import { expect, test } from "vitest";
+import { createLoggers } from "../../../../src/adapters/os/log.ts";
+import { runChecks } from "../../../../src/adapters/terminal/checks.ts";
+import type { Finding } from "../../../../src/adapters/terminal/finding.ts";
+import { noEnvoys } from "../../../../src/core/protocol/fleet.ts";
+import type { Counters } from "../../../../src/core/protocol/fleet.ts";
+import type { BoltReport } from "../../../../src/core/protocol/status.ts";
+import { FindingLog } from "../../../../src/programs/server/finding-log.ts";
+import { noticesOf } from "../../../../src/programs/web/attention.ts";
+import { boltReport, east, statusReport } from "../../../support/cli-world.ts";
+
+const minuteMs = 60_000;
+
+function here(counters: Partial<Counters>): BoltReport {
+  const all = { ...noEnvoys, envoys: 5_000, ...counters };
+  return boltReport({ id: east, name: "east-1", marks: ["this bolt"], counters: all });
+}
+
+function there(counters: Partial<Counters>, marks: BoltReport["marks"] = []): BoltReport {
+  return boltReport({ marks, counters: { ...noEnvoys, envoys: 10, ...counters } });
+}
+
+function convergenceOf(...bolts: BoltReport[]): Finding | undefined {
+  const status = statusReport({ bolts, mode: bolts.length === 1 ? "standalone" : "spanner" });
+  return runChecks(status, {}).find(({ check }) => check === "convergence");
+}
+
+function journal(unended: readonly string[] = []) {
+  const events: string[] = [];
+  const logs = createLoggers({ level: "error", format: "pretty", destination: { write: () => undefined } });
+  const log = new FindingLog(logs.of("bolt"), (verb, detail) => events.push(`${verb} ${detail}`), unended);
+  const see = (nowMs: number, counters: Partial<Counters>, isAllHeard = true): void =>
+    log.follow(runChecks(statusReport({ bolts: [here(counters)] }), {}), nowMs, isAllHeard);
+  return { events, see, unended: () => log.fleet.unended() };
+}
+
+test("CK-1 failed and degraded envoys are a warning, at a server alone and at whichever bolt they are", () => {
+  expect(convergenceOf(here({ converged: 4_000, offline: 3 }))).toMatchObject({ result: "ok" });
+  expect(convergenceOf(here({ degraded: 1 }))).toMatchObject({ result: "warning", count: 1 });
+  expect(convergenceOf(here({ envoys: 0 }), there({ failed: 2 }, ["stale"]))).toMatchObject({ count: 2 });
+  expect(convergenceOf(here({}), there({ failed: 2 }, ["stale", "fenced"]))).toMatchObject({ result: "ok" });
+  expect(convergenceOf(here({ failed: 1 }), there({ failed: 2, degraded: 4 }))?.says).toBe(
+    "7 of 5010 envoys could not apply the policy: 3 failed (1 at east-1, 2 at west-1), 4 degraded (4 at west-1)",
+  );
+});
+
+test.each(["failed", "degraded"])("CK-1 the pages lead from the warning to the envoys that are %s", (state) => {
+  const status = statusReport({ bolts: [here({}), there({ [state]: 1 })] });
+  const notices = noticesOf({ ...status, findings: runChecks(status, {}) });
+  expect(notices).toMatchObject([{ title: "Envoys are failing", link: { to: `/envoys?status=${state}` } }]);
+});
+
+test("CK-2 the journal hears that envoys begin to fail, that twice as many do, and that it has ended", () => {
+  const { events, see } = journal();
+  for (const [step, failed] of [0, 2, 3, 4, 1, 2, 0, 0].entries()) see(step * minuteMs, { failed });
+  expect(events.map((event) => event.replace(/ of 5000.*/u, ""))).toEqual([
+    ...[2, 4, 2].map((count) => `check-warning Envoys are failing: ${count}`),
+    "check-ok convergence is ok again",
+  ]);
+});
+
+test.each([
+  ["failed", "convergence"],
+  ["offline", "fleet"],
+])("CK-2 envoys that are %s on and off for hours make few events, and the last one is true", (state, check) => {
+  const { events, see } = journal();
+  for (let step = 0; step < 1_080; step++) see(step * 10_000, { [state]: [0, 1, 40, 3_000][step % 4] });
+  // Three hours: three at once and six more, each of beginnings, doublings and ends.
+  expect(events.length).toBeLessThanOrEqual(28);
+  expect(events.at(-1)).toMatch(/^check-warning/u);
+  for (let minute = 180; minute <= 210; minute++) see(minute * minuteMs, {});
+  expect(events.at(-1)).toMatch(`check-ok ${check} is ok again, and has been for`);
+  see(211 * minuteMs, { [state]: 1 });
+  expect(events.at(-1)).toMatch(/^check-warning/u);
+});
+
+test("CK-2 a restart neither repeats the event nor ends it before all bolts are heard, and its end still comes", () => {
+  const before = journal();
+  before.see(0, { failed: 9 });
+  const { events, see, unended } = journal(before.unended());
+  see(0, {}, false);
+  see(1, { failed: 2 }, false);
+  see(2, { failed: 9 });
+  expect(events).toEqual([]);
+  const later = journal(unended());
+  later.see(0, {});
+  expect([later.events, later.unended()]).toEqual([["check-ok convergence is ok again"], []]);
+});
