@@ -19,6 +19,23 @@ export type AccessTokenJson = {
   readonly lastUsedFrom: string | null;
 };
 
+/** An invite or token that goes back to a revoked token, and was valid until then. */
+export type MadeJson = {
+  readonly kind: "access-token" | "invite" | "envoy-token";
+  readonly id: string;
+  /** The name of an access token, the hostnames of an envoy token, or the server that an invite is bound to. */
+  readonly name: string;
+  readonly createdBy: string | null;
+  /** Where it was made. */
+  readonly boltName: string;
+  /** After this order; in a dry run, as it would be. */
+  readonly state: "valid" | "revoked";
+  /** Why `cascade` leaves it valid. */
+  readonly why: string | null;
+  /** How to end one that is valid. */
+  readonly next: string | null;
+};
+
 export type WebSessionJson = {
   readonly id: string;
   /** Of the token that it signed in with; left out by servers without roles. */
@@ -54,6 +71,12 @@ export type AccessAnswerJson =
       readonly answer: "auth-token-revoked";
       readonly info: AccessTokenJson;
       readonly created: readonly string[];
+      /** Those, and invites and envoy tokens. Servers of earlier releases leave this and the next two out. */
+      readonly made?: readonly MadeJson[];
+      /** Names of the members that joined by its invites. */
+      readonly admitted?: readonly string[];
+      /** Why `made` may lack something, in sentences. */
+      readonly gaps?: readonly string[];
       readonly dryRun: boolean;
     }
   /** `url` holds a code that signs one browser in. */

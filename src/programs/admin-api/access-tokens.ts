@@ -95,13 +95,9 @@ export class AccessTokens {
     return [text, ...(text.match(/[\da-f]{64}/gu) ?? [])].some((part) => hashOf(part) === this.#adminHash);
   }
 
-  /** Names of the active tokens that were made or rotated with this one, or with one that was. */
-  madeWith(name: string): readonly string[] {
-    const { tokens } = this.#file;
-    const makers = new Set([name]);
-    for (const maker of makers) for (const one of tokens) if (one.createdBy === maker) makers.add(one.name);
-    makers.delete(name);
-    return tokens.filter((one) => makers.has(one.name) && this.#stateOf(one) === "active").map((one) => one.name);
+  /** The time by which tokens end. */
+  nowMs(): number {
+    return this.#now();
   }
 
   /** The admin token first, then the oldest first. */

@@ -95,7 +95,7 @@ export type AnswerJson =
       readonly code: string | null;
       readonly dryRun: boolean;
     }
-  | { readonly answer: "invites"; readonly invites: readonly InviteJson[] }
+  | { readonly answer: "invites"; readonly invites: readonly (InviteJson & MakerJson)[] }
   | { readonly answer: "revoked"; readonly invite: InviteJson; readonly dryRun: boolean }
   | {
       readonly answer: "joined";
@@ -227,7 +227,8 @@ export type AnswerJson =
         readonly used: number | null;
         readonly madeMs: number;
         readonly isRevoked: boolean;
-      } & VoucherJson)[];
+      } & VoucherJson &
+        MakerJson)[];
     } & PartialList)
   | ({
       readonly answer: "expected";
@@ -294,6 +295,11 @@ export type RefusalJson = {
 /** One bolt of several that were asked; `missing`: why it has no answer. */
 type Missing = { readonly bolt: string; readonly name: string; readonly missing: string | null };
 /** `missing`: names of bolts that did not tell theirs. `more`: there are others. */
+type MakerJson = {
+  /** The name that ordered it; null when the journal of its bolt does not tell, or that bolt does not answer. */
+  readonly createdBy?: string | null;
+};
+
 type PartialList = { readonly more: boolean; readonly missing: readonly string[] };
 
 export function answerJson(answer: AdminAnswer): AnswerJson {

@@ -14,6 +14,8 @@ import { buildRequest } from "./build-request.ts";
 import type { Caller } from "./caller.ts";
 import type { AskBolt } from "./journaling.ts";
 import { eventsOnly, isJournaled, orderOf, pastedSecretRefusal, recordOrder } from "./journaling.ts";
+import { withWhatItMade } from "./made-with.ts";
+import type { Makers } from "./makers.ts";
 import { verbs } from "./verbs.ts";
 import type { VerbName } from "./verbs.ts";
 import { answerWebVerb, isWebVerb } from "./web-verbs.ts";
@@ -26,6 +28,7 @@ import { unauthorized } from "./guard.ts";
 export interface Answerer extends RequestTools {
   readonly ask: AskBolt;
   readonly tokens: AccessTokens;
+  readonly makers: Makers;
   readonly web: WebParts;
   readonly bootstrap: BootstrapOptions;
 }
@@ -55,6 +58,20 @@ export async function answerVerb(
   answerer: Answerer,
   caller: Caller,
 ): Promise<AnswerJson> {
+  const answer = await answerAlone(name, input, answerer, caller);
+  if (answer.answer !== "auth-token-revoked") return answerer.makers.addTo(answer);
+  // Callers may revoke their own token, and what was made with it still has to follow.
+  const lasting = { ...caller, isValid: () => true };
+  return withWhatItMade(answer, {
+    ask: answerer.ask,
+    tokens: answerer.tokens,
+    cascade: "cascade" in input && input.cascade === true,
+    by: caller.actor.name,
+    order: (verb, given) => answerAlone(verb, given, answerer, lasting),
+  });
+}
+
+async function answerAlone(name: VerbName, input: object, answerer: Answerer, caller: Caller): Promise<AnswerJson> {
   const { actor } = caller;
   const forbidden = roleRefusal(actor.role, verbs[name].role);
   const order =

@@ -32,7 +32,11 @@ export const authInputs = {
     dryRun,
   }),
   "auth-token-list": z.strictObject({}),
-  "auth-token-revoke": z.strictObject({ name: known, dryRun }),
+  "auth-token-revoke": z.strictObject({
+    name: known,
+    cascade: z.boolean().default(false).describe("Also revokes the invites and tokens that were made with it here."),
+    dryRun,
+  }),
   "auth-token-rotate": z.strictObject({
     name: known,
     ttl: ttl.optional().describe("How long from now on; null: without end; left out: as long as the last time."),
@@ -56,7 +60,7 @@ export const authVerbs: { readonly [Name in AuthVerb]: Verb } = {
     method: "POST",
     path: "/auth/tokens/{name}/revoke",
     role: "owner",
-    about: "Ends a token, and signs its browsers out.",
+    about: "Ends a token, signs its browsers out, and names or revokes what was made with it.",
   },
   "auth-token-rotate": {
     method: "POST",
@@ -86,7 +90,7 @@ const answers: { readonly [Name in AuthVerb]: Answering<z.output<(typeof authInp
   "auth-token-list": (_input, tokens) => ({ answer: "auth-tokens", tokens: tokens.list() }),
   "auth-token-revoke": (input, tokens) => {
     const info = tokens.revoke(input);
-    return { answer: "auth-token-revoked", info, created: tokens.madeWith(info.name), dryRun: input.dryRun };
+    return { answer: "auth-token-revoked", info, created: [], dryRun: input.dryRun };
   },
   "auth-token-rotate": (input, tokens, { actor }) => {
     const ttlMs = input.ttl === null || input.ttl === undefined ? input.ttl : wholeMs(input.ttl);

@@ -26,6 +26,7 @@ import { broken, httpStatusOf } from "./http-errors.ts";
 import type { VerbName } from "./verbs.ts";
 import { verbs } from "./verbs.ts";
 import { answerVerb } from "./answer-verb.ts";
+import { Makers } from "./makers.ts";
 import { describeRoutes, verbSchema } from "./verb-schema.ts";
 import type { WebFiles } from "./web-files.ts";
 import { addLive } from "./web-live.ts";
@@ -68,6 +69,7 @@ interface Guarded extends AdminServerOptions {
   readonly hosts: WebHosts;
   readonly live: LivePages[];
   readonly plans: WebPlans;
+  readonly makers: Makers;
 }
 
 export interface AdminServer extends Listening {
@@ -89,7 +91,8 @@ export async function openAdminServer(options: AdminServerOptions): Promise<Admi
   const live: LivePages[] = [];
   const hosts = new WebHosts(options.tls.cert);
   const guard = new Guard({ ...options, sessions: options.web.sessions, hosts });
-  const guarded = { ...options, guard, hosts, live, plans: new WebPlans(() => options.web.sessions.nowMs()) };
+  const plans = new WebPlans(() => options.web.sessions.nowMs());
+  const guarded = { ...options, guard, hosts, live, plans, makers: new Makers(options.ask) };
   addJoin(app, options);
   addBootstrap(app, options.bootstrap, (reply, status, refusal) => reply.status(status).send(refusedJson(refusal)));
   const { place } = options.web;
@@ -252,7 +255,7 @@ function addVerb(app: FastifyInstance, name: VerbName, options: Guarded, opens: 
 }
 
 /** Answers a question of a page as its route would; never rejects. */
-async function answerQuestion(address: string, options: AdminServerOptions, caller: Caller): Promise<AnswerJson> {
+async function answerQuestion(address: string, options: Guarded, caller: Caller): Promise<AnswerJson> {
   const question = readQuestion(address);
   if (!question.ok) return refusedJson(question.refusal);
   // Not for the journal: the server repeats it every second, in the name of any page of that role.

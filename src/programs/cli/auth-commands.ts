@@ -3,10 +3,12 @@ import { Option } from "commander";
 import type { Command } from "commander";
 import { Refused } from "../../adapters/os/refused.ts";
 import type { Column } from "../../adapters/terminal/listing.ts";
+import { admittedText, madeText } from "../../adapters/terminal/made-text.ts";
+import type { Refusal } from "../../core/kernel/refusal.ts";
 import { wallText } from "../../core/kernel/time.ts";
 import { roles } from "../../core/protocol/access.ts";
 import type { Role } from "../../core/protocol/access.ts";
-import type { AccessTokenJson } from "../admin-api/access-json.ts";
+import type { AccessTokenJson, MadeJson } from "../admin-api/access-json.ts";
 import type { AnswerJson } from "../admin-api/answer-json.ts";
 import { tokenLifetime, tokenName } from "../admin-api/auth-verbs.ts";
 import { ageColumn, endColumn } from "../../adapters/terminal/moments.ts";
@@ -94,22 +96,61 @@ function addRevoke(group: Command, host: CliHost): void {
   const revoke = asMutation(
     group
       .command("revoke")
-      .description("End a token at once, and sign its browsers out.")
-      .argument(...nameArgument),
+      .description(
+        "End a token at once, sign its browsers out, and name the invites and tokens that were made with it.",
+      )
+      .argument(...nameArgument)
+      .option("--cascade", "revoke those too, also after the token itself; exit 3 when something may be left", false),
   );
-  withExample(revoke, "vigocli auth token revoke alice");
-  attach<MutationOptions>(revoke, host, async (session, { dryRun }, args) => {
+  withExample(revoke, "vigocli auth token revoke alice", "vigocli auth token revoke alice --cascade --dry-run");
+  attach<MutationOptions & { readonly cascade: boolean }>(revoke, host, async (session, { cascade, dryRun }, args) => {
     const name = nameIn(args);
-    await session.confirm(`Revoke the token ${name} for good?`, dryRun);
-    const { info, created } = answerOf(await session.ask("auth-token-revoke", { name, dryRun }), "auth-token-revoked");
+    const also = cascade ? " and what was made with it" : "";
+    await session.confirm(`Revoke the token ${name}${also} for good?`, dryRun);
+    // Servers of earlier releases refuse a field that they do not know.
+    const input = cascade ? { name, cascade, dryRun } : { name, dryRun };
+    const revoked = answerOf(await session.ask("auth-token-revoke", input), "auth-token-revoked");
+    const { info, created, made, admitted, gaps } = revoked;
     showOutcome(session, {
       isDryRun: dryRun,
-      would: `revoke the token ${info.name}`,
+      would: `revoke the token ${info.name}${also}`,
       done: `The token ${info.name} opens nothing any more. Tokens of that name at other servers are their own.`,
-      ...{ facts: factsOf(info), json: { info, created }, name: info.name },
+      facts: factsOf(info),
+      json: made === undefined ? { info, created } : { info, created, made, admitted, gaps },
+      name: info.name,
     });
-    if (created.length > 0) session.note(`These were made with it and stay valid: ${created.join(", ")}.`);
+    for (const line of madeLines(revoked)) session.note(line);
+    const isLeft = made?.some(({ state }) => state === "valid") === true || (gaps ?? []).length > 0;
+    if (cascade && isLeft && !dryRun) throw new Refused(incomplete(info.name));
   });
+}
+
+function madeLines(revoked: Extract<AnswerJson, { answer: "auth-token-revoked" }>): string[] {
+  const { info, created, made, admitted = [], gaps = [], dryRun } = revoked;
+  if (made === undefined) {
+    const named = created.length === 0 ? [] : [`These were made with it and stay valid: ${created.join(", ")}.`];
+    return [...named, "This server's release does not name the invites and envoy tokens that were made with it."];
+  }
+  const under = (heading: string, lines: readonly string[]): string[] =>
+    lines.length === 0 ? [] : [heading, ...lines.map((line) => `  ${line}`)];
+  const valid = made.filter(({ state }) => state === "valid");
+  const ended = made.filter(({ state }) => state === "revoked");
+  const validText = (one: MadeJson): string =>
+    one.why === null ? madeText(one) : `${madeText(one)}. ${one.why} Next: ${one.next ?? ""}`;
+  return [
+    ...under(`These were made with it and ${dryRun ? "would be" : "are"} revoked too:`, ended.map(madeText)),
+    ...under("These stay valid:", valid.map(validText)),
+    ...(valid.some(({ why }) => why === null)
+      ? [`To revoke them: vigocli auth token revoke ${info.name} --cascade`]
+      : []),
+    ...(admitted.length === 0 ? [] : [admittedText(admitted)]),
+    ...under("This may not be all that was made with it:", gaps),
+  ];
+}
+
+function incomplete(value: string): Refusal {
+  const message = "The token is revoked, but something that was made with it may still be valid.";
+  return { code: "REVOKE_INCOMPLETE", message, value, next: "see to what is named above, then the same command again" };
 }
 
 function addRotate(group: Command, host: CliHost): void {

@@ -72,9 +72,14 @@ const columns: readonly Column<Token>[] = [
   { name: "HOSTNAMES", of: ({ pattern }) => pattern },
   { name: "COUNT", of: ({ count }) => String(count), sortKey: ({ count }) => count },
   { name: "USED", of: ({ used }) => String(used ?? "-"), sortKey: ({ used }) => used },
-  { name: "MADE BY", of: ({ issuerName }) => issuerName },
+  {
+    name: "BOLT",
+    of: ({ issuerName }) => issuerName,
+    released: { name: "MADE BY", of: ({ issuerName }) => issuerName },
+  },
   endColumn("EXPIRES", ({ expiresMs }) => expiresMs),
   { name: "MADE", wide: true, of: ({ madeMs }) => wallText(madeMs), sortKey: ({ madeMs }) => madeMs },
+  { name: "CREATED BY", of: ({ createdBy }) => createdBy ?? "?" },
 ];
 
 function addList(group: Command, host: CliHost): void {

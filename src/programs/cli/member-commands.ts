@@ -226,7 +226,9 @@ function addConsent(spanner: Command, host: CliHost): void {
 
 /* `spanner invite`: list, show, revoke. Minting is `spanner bolt invite`. */
 
-const columns: readonly Column<InviteJson>[] = [
+type Invite = InviteJson & { readonly createdBy?: string | null };
+
+const columns: readonly Column<Invite>[] = [
   { name: "ID", of: ({ id }) => shortId(id) },
   { name: "STATE", of: ({ state }) => state, tone: ({ state }) => (state === "open" ? "good" : "quiet") },
   { name: "MODE", of: ({ mode }) => mode },
@@ -235,6 +237,7 @@ const columns: readonly Column<InviteJson>[] = [
   endColumn("EXPIRES", ({ expiresMs }) => expiresMs),
   { name: "MINTED", wide: true, of: ({ mintedMs }) => wallText(mintedMs), sortKey: ({ mintedMs }) => mintedMs },
   { name: "ADMITTED", wide: true, of: ({ admitted }) => shortId(admitted) },
+  { name: "CREATED BY", of: ({ createdBy }) => createdBy ?? "?" },
 ];
 
 export function addInviteCommands(spanner: Command, host: CliHost): void {
@@ -255,7 +258,7 @@ export function addInviteCommands(spanner: Command, host: CliHost): void {
     const [found] = answerOf(await session.ask("invite-show", { invite }), "invites").invites;
     if (found === undefined)
       throw new Refused({ code: "INVITE_UNKNOWN", message: "There is no such invite.", value: invite });
-    session.showFacts(factsOf(found), found, found.id);
+    session.showFacts([...factsOf(found), ["created by", found.createdBy ?? "?"]], found, found.id);
   });
   addRevoke(group, host);
 }

@@ -193,7 +193,7 @@ export interface VerbOutputs {
   readonly "auth whoami": Omit<AnswerFields<"whoami">, "signInAgeMs">;
   readonly "auth token create": MutationOutput<"auth-token", "info" | "token">;
   readonly "auth token list": Answer<"auth-tokens">["tokens"];
-  readonly "auth token revoke": MutationOutput<"auth-token-revoked", "info" | "created">;
+  readonly "auth token revoke": MutationOutput<"auth-token-revoked", "info" | "created" | "made" | "admitted" | "gaps">;
   readonly "auth token rotate": MutationOutput<"auth-token", "info" | "token">;
   readonly logins: readonly {
     readonly server: string;

@@ -1,5 +1,6 @@
 /** `/access`: who may give orders at this server, and who is signed in? */
 import type { JSX } from "preact";
+import { admittedText, madeText } from "../../adapters/terminal/made-text.ts";
 import { roles } from "../../core/protocol/access.ts";
 import type { Role } from "../../core/protocol/access.ts";
 import { ask } from "./ask.ts";
@@ -8,7 +9,7 @@ import { commandFor, optionText } from "./command.ts";
 import { live } from "./live.ts";
 import { Action } from "./orders/action.tsx";
 import { ShownOnce, ttlField } from "./orders/shown-once.tsx";
-import type { Order } from "./orders/use-order.ts";
+import type { Field, Order, Values } from "./orders/use-order.ts";
 import { Age, Facts, Head, momentText, State } from "./parts.tsx";
 import { session } from "./session.ts";
 import { status } from "./shell.tsx";
@@ -69,13 +70,12 @@ const tokenColumns: readonly Column<Token>[] = [
   ["Created by", ({ createdBy }) => createdBy ?? "–", "mid"],
   [
     "Actions",
-    (token) =>
-      token.state !== "revoked" && (
-        <span class="acts">
-          <Action order={rotate(token)} />
-          <Action order={revoke(token)} />
-        </span>
-      ),
+    (token) => (
+      <span class="acts">
+        {token.state !== "revoked" && <Action order={rotate(token)} />}
+        <Action order={revoke(token)} />
+      </span>
+    ),
     "end",
   ],
 ];
@@ -133,22 +133,75 @@ function rotate({ id, name }: Token): Order<"auth-token-rotate"> {
   };
 }
 
-function revoke({ name, createdMs }: Token): Order<"auth-token-revoke"> {
+const cascadeField: Field = {
+  name: "cascade",
+  label: "Invites and tokens made with it",
+  choices: [
+    ["no", "Keep them"],
+    ["yes", "Revoke them too"],
+  ],
+};
+
+/** Of a token that is revoked already, only what it made is left to revoke. */
+function revoke({ name, state, createdMs }: Token): Order<"auth-token-revoke"> {
+  const isRevoked = state === "revoked";
+  const cascade = (value: Values): boolean => isRevoked || value("cascade") === "yes";
   return {
     verb: "auth-token-revoke",
-    label: "Revoke",
+    label: isRevoked ? "Clean up" : "Revoke",
     subject: name,
     off: createdMs === null ? "Rotate it" : null,
-    input: () => ({ name }),
-    command: () => commandFor("vigocli auth token revoke", name),
-    preview: ({ created }) => (
-      <p>
-        {name} will open nothing any more, and its browsers will be signed out.
-        {created.length > 0 && <b> Tokens that it created go on: {created.join(", ")}.</b>}
-      </p>
+    fields: isRevoked ? [] : [cascadeField],
+    input: (value) => ({ name, cascade: cascade(value) }),
+    command: (value) => commandFor(`vigocli auth token revoke${cascade(value) ? " --cascade" : ""}`, name),
+    preview: (answer) => (
+      <>
+        <p>
+          {isRevoked
+            ? `${name} is revoked already.`
+            : `${name} will open nothing any more, and its browsers will be signed out.`}
+        </p>
+        <Made {...answer} />
+      </>
     ),
-    done: () => `${name} is revoked.`,
+    done: (answer) => (
+      <>
+        <p>{name} is revoked.</p>
+        <Made {...answer} />
+      </>
+    ),
   };
+}
+
+function Made({ made = [], admitted = [], gaps = [], dryRun }: Answer<"auth-token-revoked">): JSX.Element {
+  const textsOf = (wanted: string): string[] =>
+    made
+      .filter(({ state }) => state === wanted)
+      .map((one) => (one.why === null ? madeText(one) : `${madeText(one)}. ${one.why}`));
+  const lists = [
+    [dryRun ? "These will be revoked too:" : "These are revoked too:", textsOf("revoked")],
+    ["These stay valid:", textsOf("valid")],
+    ["This may not be all that was made with it:", gaps],
+  ] as const;
+  return (
+    <>
+      {lists.map(
+        ([heading, lines]) =>
+          lines.length > 0 && (
+            <div key={heading}>
+              <b>{heading}</b>
+              <ul>
+                {lines.map((line) => (
+                  <li key={line}>{line}</li>
+                ))}
+              </ul>
+            </div>
+          ),
+      )}
+      {admitted.length > 0 && <p>{admittedText(admitted)}</p>}
+      {made.length + gaps.length === 0 && <p>No invite or token that was made with it is valid.</p>}
+    </>
+  );
 }
 
 function end({ id, name = "", source }: Browser): Order<"web-sessions-end"> {

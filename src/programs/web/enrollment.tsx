@@ -87,6 +87,7 @@ export function Enrollment(): JSX.Element {
 
 const stateOf = (word: string): JSX.Element => <State shape={word === "open" ? "good" : "none"}>{word}</State>;
 const expires: Column<Invite | Token> = ["Expires (UTC)", ({ expiresMs }) => momentText(expiresMs), "mid"];
+const createdBy: Column<Invite | Token> = ["Created by", (one) => one.createdBy ?? "unknown", "mid"];
 const id: Column<Invite | Token> = ["ID", (one) => <code>{shortId(one.id)}</code>, "mid"];
 
 const inviteColumns: readonly Column<Invite>[] = [
@@ -94,6 +95,7 @@ const inviteColumns: readonly Column<Invite>[] = [
   id,
   ["State", ({ state }) => stateOf(state), "word"],
   expires,
+  createdBy,
   ["Created on", ({ minterName }) => minterName, "mid"],
   ["Actions", (invite) => invite.state === "open" && <RevokeInvite of={invite} />, "end"],
 ];
@@ -104,6 +106,7 @@ const tokenColumns: readonly Column<Token>[] = [
   ["State", ({ isRevoked }) => stateOf(isRevoked ? "revoked" : "open"), "word"],
   ["Used", ({ used, count }) => `${used ?? "–"} of ${count}`, "mid"],
   expires,
+  createdBy,
   ["Created on", ({ issuerName }) => issuerName, "mid"],
   ["Actions", (token) => !token.isRevoked && <Action order={revokeToken(token)} />, "end"],
 ];

@@ -5,6 +5,7 @@ import { expect, test } from "vitest";
 import { loadAdminToken } from "../../../../src/adapters/os/admin-token.ts";
 import { accessTokensMax } from "../../../../src/programs/admin-api/access-tokens.ts";
 import type { AccessTokens } from "../../../../src/programs/admin-api/access-tokens.ts";
+import { Lineage } from "../../../../src/programs/admin-api/lineage.ts";
 import { loadTokenFile, saveTokenFile, tokenFilePath } from "../../../../src/programs/admin-api/token-file.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
 import { accessTokens } from "../../../support/web-options.ts";
@@ -116,5 +117,6 @@ test("AC-4 a token that came from another is found through a revoked one, and af
   tokens.create({ ...alice, name: "dave" });
   tokens.rotate({ ...alice, name: "carol", by: "carol" });
   tokens.revoke({ name: "bob", dryRun: false });
-  expect(tokens.madeWith("alice")).toEqual(["carol"]);
+  const line = new Lineage("alice", [], tokens.list());
+  expect(tokens.list().flatMap((one) => (line.has(one, 0) ? [one.name] : []))).toEqual(["alice", "bob", "carol"]);
 });
