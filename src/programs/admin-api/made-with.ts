@@ -63,7 +63,10 @@ export async function withWhatItMade(revoked: Revoked, revocation: Revocation): 
   const bolt = { id: status?.self ?? "", name: here };
   const own = { bolt, entries: entries ?? [], line: new Lineage(search.root, entries ?? [], tokens.list()) };
   const peers = status?.bolts.filter(({ id }) => id !== status.self) ?? [];
-  const [lists, journals] = await Promise.all([listsOf(ask), inTurns(peers, (peer) => journalOf(peer, search))]);
+  const [lists, journals] = await Promise.all([
+    listsOf(ask, status),
+    inTurns(peers, (peer) => journalOf(peer, search)),
+  ]);
   const others = journals.filter((journal) => journal !== null);
   const madeHere = await inTurns(await enrollmentOf(own, lists, search), (one) => end(one, search));
   const elsewhere = await inTurns(others, (journal) => madeElsewhere(journal, lists, search));
@@ -102,11 +105,15 @@ async function accessTokensHere(search: Search): Promise<{ made: MadeJson[]; ent
   }
 }
 
-async function listsOf(ask: AskBolt): Promise<Lists> {
+/** A server alone has no invites, and one in no spanner has no envoy tokens either; both refuse the question. */
+async function listsOf(ask: AskBolt, status: StatusJson | null): Promise<Lists> {
+  if (status?.phase === "unadmitted")
+    return { invites: [], envoyTokens: { answer: "vouchers", vouchers: [], more: false, missing: [] } };
   const invites = answerJson(await ask("journal", { type: "invite-list" }));
   const envoyTokens = answerJson(await ask("journal", { type: "token-list" }));
+  const isAlone = invites.answer === "refused" && invites.refusal.code === "NOT_IN_SPANNER_MODE";
   return {
-    invites: invites.answer === "invites" ? invites.invites : null,
+    invites: invites.answer === "invites" ? invites.invites : isAlone ? [] : null,
     envoyTokens: envoyTokens.answer === "vouchers" ? envoyTokens : null,
   };
 }

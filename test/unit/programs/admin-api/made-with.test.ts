@@ -15,8 +15,7 @@ import { runAt } from "../../../support/cli-world.ts";
 import { accessTokens } from "../../../support/web-options.ts";
 
 /** The API of one bolt. Each order is given with the newest text of the token that is named. */
-function serverOf(bench: Bench, name: string) {
-  const bolt = bench.bolt(name);
+function serverOf(bench: Bench, name: string, bolt = bench.bolt(name)) {
   const tokens = accessTokens("break-glass", { nowMs: () => bench.wallMs });
   const texts = new Map([["admin", "break-glass"]]);
   const ask: AskBolt = (user, request, order) =>
@@ -109,7 +108,7 @@ test("AC-4 a token is in the line for as long as a text that the line drew opens
   expect(await east.made()).toEqual(lasting);
 });
 
-test("AC-4 a cascade leaves the caller's token and the admin token, and goes on after the caller's own end", async () => {
+test("AC-4 a cascade leaves the caller's token and the admin token, and outlasts a caller who ends", async () => {
   const { east } = await spanner();
   await east.owner("alice", "bob");
   await east.order("alice", "auth-token-rotate", { name: "admin" });
@@ -131,6 +130,15 @@ test("AC-4 what the name has at another bolt is named and left, and a bolt that 
   expect(await east.made()).toEqual([]);
   bench.setLink(east.bolt, west.bolt, false);
   expect((await east.revoke()).gaps).toEqual([expect.stringMatching(/^west did not answer/u)]);
+});
+
+test.each(["standalone", "spanner"] as const)("AC-4 a new server in %s mode misses no list", async (mode) => {
+  const bench = new Bench("east");
+  const alone = serverOf(bench, "alone", bench.bolt("alone", { mode }, []));
+  await alone.owner("admin", "alice");
+  await alone.envoyToken("alice", "*");
+  const { made, gaps } = await alone.revoke({ cascade: true });
+  expect([made?.map(({ state }) => state), gaps]).toEqual([mode === "standalone" ? ["revoked"] : [], []]);
 });
 
 test("AC-4 what has no entry in the journal is named as unknown, and is not revoked", async () => {
