@@ -104,7 +104,7 @@ test("AU-2 AU-4 AU-6 AU-14 T13 whatever a bolt puts together, the machine stays 
 
 test("AU-2 under a list that needs two signatures, one author is not enough, also when signing twice", async () => {
   const machine = await Machine.holding();
-  const lists = [...today.lists, listOf([secondList], [anna, bob, spare], [bob], 2)];
+  const lists = [...today.lists, listOf([secondList], [anna, bob, spare], [bob, spare], 2)];
   const offer = (number: number, ...by: (typeof bob)[]): AgentReply => served(offerOf(released(number, { lists, by })));
   expect(await machine.after(offer(60, bob, spare))).toBe("web 60");
   for (const by of [[bob], [bob, bob], [bob, eve]]) expect(await machine.after(offer(61, ...by))).toBe("web 60");
