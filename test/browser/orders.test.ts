@@ -222,7 +222,7 @@ test("OR-4 tokens, invites and sessions are ended", async () => {
   await ann.order("Rotate", "The token of carol", { name: "carol", row: "carol" });
   await ann.order("Revoke", "carol is revoked", { name: "carol", row: "carol" });
   await expectSaid("auth token list", /carol.*revoked/u);
-  await ann.order("Clean up", "No invite or token that was made with it is valid", { name: "carol", row: "carol" });
+  await ann.order("Clean up", "carol is revoked.", { name: "carol", row: "carol" });
   await ann.order("End session", "The session has ended", { row: "publisher" });
   expect(await said("web sessions")).not.toContain("publisher");
   await ann.expectSound();
