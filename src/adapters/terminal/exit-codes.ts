@@ -62,6 +62,7 @@ const byCode: Readonly<Record<string, ExitCode>> = {
   ANSWER_INVALID: failed,
   ANSWERS_MISSING: partial,
   UPGRADE_INCOMPLETE: partial,
+  REVOKE_INCOMPLETE: partial,
   UNAUTHORISED: refused,
   FORBIDDEN: refused,
   AUTH_TOKEN_EXISTS: conflict,

@@ -92,8 +92,9 @@ async function allFindings(session: Session): Promise<Finding[]> {
   const rest = told.filter(({ check }) => local.every((one) => one.check !== check));
   const at = rest.findIndex(({ check }) => check === "roster") + 1;
   const all = [...merged, ok("server", `${status.name} answers`), ...rest.toSpliced(at, 0, ...clocks, ...ports)];
-  // The checks of the first release keep their places in JSON (RL-2).
-  return all.sort((a, b) => Number(a.check === "stacks") - Number(b.check === "stacks"));
+  // The checks of each release keep their places in JSON, so later ones stand behind them, in this order (RL-2).
+  const later = ["stacks", "convergence"];
+  return all.sort((a, b) => later.indexOf(a.check) - later.indexOf(b.check));
 }
 
 /** A server of an earlier release makes no findings itself. */

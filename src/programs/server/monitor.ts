@@ -15,6 +15,7 @@ import type { CheckFacts } from "../../adapters/terminal/checks.ts";
 import { failedBy, reloadCommand } from "../../adapters/terminal/finding.ts";
 import type { Finding } from "../../adapters/terminal/finding.ts";
 import type { StatusJson } from "../../adapters/terminal/status-json.ts";
+import { isDead } from "../../adapters/terminal/trouble-text.ts";
 import type { Refusal } from "../../core/kernel/refusal.ts";
 import { FindingLog } from "./finding-log.ts";
 import type { OnEvent } from "./finding-log.ts";
@@ -48,8 +49,8 @@ export class Monitor {
 
   constructor(options: MonitorOptions) {
     this.#options = options;
-    this.#log = new FindingLog(options.log, options.onEvent);
     this.#seen = loadLastSeen(options.config.dataDir);
+    this.#log = new FindingLog(options.log, options.onEvent, this.#seen.unended);
     this.#tls = options.tls;
     this.#patterns = options.config.patterns;
   }
@@ -64,7 +65,9 @@ export class Monitor {
       ...patterns,
       ...this.#reloadFindings(patterns.length > 0),
     ];
-    this.#log.follow(findings, performance.now());
+    const isAllHeard = status.bolts.every((bolt) => bolt.ageMs !== null || isDead(bolt));
+    this.#log.follow(findings, performance.now(), isAllHeard);
+    this.remember(status);
     return { findings, reloads: this.#reloads };
   }
 
@@ -139,7 +142,7 @@ export class Monitor {
     return [{ ...failedBy("reload", refusal, "The last reload changed nothing"), result: "warning", next }];
   }
 
-  /** Writes down what has changed of claims and drains. */
+  /** Writes down what has changed of claims, drains and warnings about envoys. */
   remember(status: StatusJson): void {
     const { config, clockMs, log } = this.#options;
     const drains = status.bolts
@@ -154,7 +157,7 @@ export class Monitor {
           },
         ] as const;
       });
-    const seen = { claims: claimsOf(status), drains: Object.fromEntries(drains) };
+    const seen = { claims: claimsOf(status), drains: Object.fromEntries(drains), unended: this.#log.fleet.unended() };
     if (JSON.stringify(seen) === JSON.stringify(this.#seen)) return;
     this.#seen = seen;
     try {

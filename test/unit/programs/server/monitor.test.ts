@@ -45,9 +45,11 @@ async function server(pattern = "*.east.example.com") {
   const tls = await openConfiguredTls(config, clock.ms);
   const lines: string[] = [];
   const logs = createLoggers({ level: "info", format: "pretty", destination: { write: (line) => lines.push(line) } });
+  const events: string[] = [];
   const start = (): Monitor =>
     new Monitor({
       ...{ config, tls, log: logs.of("bolt"), clockMs: () => clock.ms, hasInherited: () => false },
+      onEvent: (verb) => events.push(verb),
       facts: (status) => links.facts(status, clock.ms),
     });
   const monitor = start();
@@ -55,7 +57,7 @@ async function server(pattern = "*.east.example.com") {
     problemsOf(by.check(statusReport({ ...beside({}), ...changes })).findings).map(
       ({ check, result, says, next }) => `${check} ${result}: ${says}; ${next}`,
     );
-  return { folder, config, tls, clock, links, lines, logs, start, monitor, problems };
+  return { folder, config, tls, clock, links, lines, events, logs, start, monitor, problems };
 }
 
 const like = (...forms: RegExp[]): unknown[] => forms.map((form): unknown => expect.stringMatching(form));
@@ -130,6 +132,19 @@ test("CK-2 more machines are logged, fewer are not; a certificate is logged ever
     log.follow([certificate, { ...certificate, check: "fleet", says: String(count), count }], nowMs);
   }
   expect(lines).toEqual(like(/ends/u, /fleet: 1/u, /fleet: 3/u, /fleet: 2/u, /ends/u));
+});
+
+test("CK-2 the journal hears once of envoys that fail across restarts, and of the end once all are heard", async () => {
+  const { problems, events, start } = await server();
+  const failing = beside({ counters: { ...noEnvoys, envoys: 2, failed: 1 } });
+  problems(failing);
+  const restarted = start();
+  problems(beside({ ageMs: null, counters: noEnvoys }), restarted);
+  problems(failing, restarted);
+  expect(events).toEqual(["check-warning"]);
+  problems({}, start());
+  problems({}, start());
+  expect(events).toEqual(["check-warning", "check-ok"]);
 });
 
 test("CK-4 the ends of certificate and CA warn and then fail, and so do files that are not in use", async () => {
