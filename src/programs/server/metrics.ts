@@ -124,7 +124,7 @@ export class Metrics {
     );
     add(
       "vigo_certificate_expires_seconds",
-      "When the certificate in use (server) and its CA (ca) end, in Unix time.",
+      "When the certificate in use (server) and the first of its CAs (ca) end, in Unix time.",
       "certificate",
       () =>
         Object.entries(this.#source?.monitor.certificateEnds() ?? {}).map(([which, endMs]) => [which, endMs / 1_000]),
