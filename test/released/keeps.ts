@@ -36,8 +36,12 @@ export function lost(then: Json, now: Json, place = ""): string[] {
   // Of the program that answers, where it is text; of a policy it is a number.
   const isBuild = key === "version" && typeof then === "string";
   if (isFree || isBuild) return now === undefined ? [`${place} is missing`] : [];
+  // What a build reads only rises.
+  if (place.endsWith(".sight.level") && Number(now) >= Number(then)) return [];
   if (isRecord(then) && isRecord(now)) {
-    return Object.keys(then).flatMap((name) => lost(then[name], now[name], `${place}.${name}`));
+    // No agent runs, so how many envoys count as offline depends on how long their servers have waited.
+    const kept = then["check"] === "fleet" && "count" in then ? { ...then, count: "~number" } : then;
+    return Object.entries(kept).flatMap(([name, value]) => lost(value, now[name], `${place}.${name}`));
   }
   // Checks that came later stand behind those of the release.
   if (Array.isArray(then) && Array.isArray(now) && (then.length === now.length || key === "findings")) {
