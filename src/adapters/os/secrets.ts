@@ -10,6 +10,7 @@ import { join } from "node:path";
 import type { Refusal } from "../../core/kernel/refusal.ts";
 import { invariant } from "../../core/kernel/assert.ts";
 import { quoted } from "../../core/kernel/text.ts";
+import { asUser, ownCommandLine } from "./as-user.ts";
 import { Refused, storageRefusal, systemCode } from "./refused.ts";
 import { loadFile, makeFolder, saveFile, secretFileMode, secretFolderMode } from "./files.ts";
 
@@ -106,6 +107,13 @@ export function requireSecretModes(dataDir: string): void {
   const isClosed = ((statusOf(dataDir, statSync)?.mode ?? 0) & 0o011) === 0;
   const [first, ...others] = isClosed ? inspectKeys(dataDir) : inspectSecrets(dataDir);
   if (first === undefined) return;
+  const owner = statusOf(join(dataDir, "secrets"));
+  // Root has started what a service runs as its own user; giving the secrets to root would lock that service out.
+  if (process.getuid?.() === 0 && owner !== undefined && owner.uid !== 0) {
+    const message = `This server's secrets belong to user ${owner.uid}, but this program runs as root.`;
+    const next = `start its service; or ${asUser(owner)} ${ownCommandLine()}`;
+    throw new Refused({ code: "SECRET_MODE", message, value: dataDir, next });
+  }
   const next = [first, ...others].flatMap((refusal) => refusal.next ?? []).join(" && ");
   throw new Refused({ ...first, next });
 }

@@ -13,6 +13,7 @@ import { refusalText } from "../../adapters/terminal/refusal-text.ts";
 import { quoted, sanitizeForTerminal } from "../../core/kernel/text.ts";
 import { parseDuration } from "../../adapters/yaml/units.ts";
 import { toMs } from "../../core/kernel/time.ts";
+import type { Refusal } from "../../core/kernel/refusal.ts";
 import { softwareVersion } from "../../core/kernel/software-version.ts";
 import { createLoggers } from "../../adapters/os/log.ts";
 import type { Log, LogLevel } from "../../adapters/os/log.ts";
@@ -76,7 +77,7 @@ addCommonFlags(program.command("enroll").alias("enrol"))
   .option("--again", "although it is enrolled: its bolts got other addresses or TLS keys while it was away")
   .option("--new-key", "on a copy of an enrolled machine: become an envoy of its own, under another hostname")
   .option("--no-next", "do not say what to do next, for scripts that do it")
-  .action((options: EnrollFlags) => runCommand(() => enrollHere(options)));
+  .action((options: EnrollFlags) => runCommand(options, () => enrollHere(options)));
 
 addCommonFlags(program.command("rename"))
   .description("Give this machine another hostname, and that name's policy. It keeps its key and its runs.")
@@ -86,30 +87,34 @@ addCommonFlags(program.command("rename"))
   .option("--server <address>", "HOST:1530 of the bolt that serves it, instead of the known addresses")
   .option("--timeout <duration>", "how long to try", "60s")
   .option("--no-next", "do not say what to do next, for scripts that do it")
-  .action((hostname: string | undefined, options: EnrollFlags) => runCommand(() => renameHere(hostname, options)));
+  .action((hostname: string | undefined, options: EnrollFlags) =>
+    runCommand(options, () => renameHere(hostname, options)),
+  );
 
 addCommonFlags(program.command("run"))
   .description("Check in, apply the policy, report; again and again.")
   .option("--once", "one check-in, one run, its report: 0 when all is as it should be")
   .option("--dry-run", "show what the live policy would change here; change nothing")
   .option("--policy <version>", "with --dry-run: this version instead, by its number in vigocli config history")
-  .action((options: RunFlags) => runCommand(() => runHere(options)));
+  .action((options: RunFlags) => runCommand(options, () => runHere(options)));
 
 addCommonFlags(program.command("status"))
   .description("What this agent holds: its place, its policy, its last run.")
   .option("-o, --output <form>", "table, wide, json, jsonl, yaml or name", "table")
-  .action((options: StatusFlags) => runCommand(() => statusHere(options)));
+  .action((options: StatusFlags) => runCommand(options, () => statusHere(options)));
 
 const authorsGroup = program.command("authors").description("Whose signed policies this machine takes.");
 
 addCommonFlags(authorsGroup.command("show", { isDefault: true }))
   .description("The list of authors and the release that it holds.")
-  .action((options: CommonFlags) => runCommand(() => showAuthors(options)));
+  .action((options: CommonFlags) => runCommand(options, () => showAuthors(options)));
 
 addCommonFlags(authorsGroup.command("reset"))
   .description("Trust another list of authors, when their keys or this machine's list are lost. Stop the agent first.")
   .requiredOption("--authors <pin>", "as vigocli authors shows it on the machine of an author")
-  .action((options: CommonFlags & { authors: string }) => runCommand(() => resetAuthors(options.authors, options)));
+  .action((options: CommonFlags & { authors: string }) =>
+    runCommand(options, () => resetAuthors(options.authors, options)),
+  );
 
 ignoreClosedOutput();
 readTypedValues(program);
@@ -260,14 +265,22 @@ function fileMissing(path: string): never {
   throw new Refused({ code: "FILE_MISSING", message: "There is no such file.", value: path, next });
 }
 
+/** A command in the advice would act on the state of another agent without the folders that this one was given. */
+function withFolders(refusal: Refusal, options: CommonFlags): Refusal {
+  const [folders, { next = "" }] = [folderFlagsText(options), refusal];
+  return /\bvigo [a-z]/u.test(next) && !next.includes(folders)
+    ? { ...refusal, next: `${next} (vigo with${folders})` }
+    : refusal;
+}
+
 /** Runs a command; a refusal goes to stderr. */
-async function runCommand(command: () => Promise<number>): Promise<void> {
+async function runCommand(options: CommonFlags, command: () => Promise<number>): Promise<void> {
   try {
     process.exitCode = await command();
   } catch (caught) {
     if (!(caught instanceof Refused)) throw caught;
     const paint = paintFor("auto", { isTerminal: process.stderr.isTTY === true, environment: process.env });
-    process.stderr.write(refusalText(caught.refusal, paint));
+    process.stderr.write(refusalText(withFolders(caught.refusal, options), paint));
     process.exitCode = exitCodeOf(caught.refusal.code);
   }
 }

@@ -107,7 +107,7 @@ function whyNoCopy({ target, withoutCopy }: PromotionProbe, world: World): Refus
   return {
     code: "COPY_NONE",
     message: `There is no whole copy of ${name} here: runs would be missing, and removed machines could come back.`,
-    next: `start ${name} if you can; else vigocli server promote ${name} --without-copy`,
+    next: `start ${name} if you can; else the same command with --without-copy`,
   };
 }
 

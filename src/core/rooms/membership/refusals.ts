@@ -135,7 +135,7 @@ export function pinMismatch(url: string): Refusal {
     code: "PIN_MISMATCH",
     message: "The server at this address does not hold the certificate that the invite names; nothing was sent to it.",
     value: url,
-    next: "vigocli spanner bolt join --from URL-OF-ANOTHER-MEMBER",
+    next: "the same command with --from URL-OF-ANOTHER-MEMBER",
   };
 }
 
@@ -196,7 +196,7 @@ export function removeNeedsElder(target: BoltId, name: string): Refusal {
     code: "REMOVE_NEEDS_ELDER",
     message: `Only a bolt older than ${name} can remove it, and none is reachable.`,
     value: target,
-    next: `vigocli spanner bolt remove ${target} --recovery-key-file FILE`,
+    next: "the same command with --recovery-key-file FILE",
   };
 }
 

@@ -101,6 +101,9 @@ test.skipIf(!isRoot)("SY-5 root finds nothing wrong with secrets of the user tha
     expect.stringContaining("chown 0 "),
     expect.stringContaining("chown 0 "),
   ]);
+  // A start as root is sent to that user, and takes nothing away from the service.
+  const { next } = refusalOf(() => requireSecretModes(dataDir));
+  expect(next).toMatch(/^start its service; or setpriv --reuid 4711 --regid 4711 --clear-groups \S/u);
 });
 
 test("SY-4 a lost master key is not replaced while an identity needs it", () => {

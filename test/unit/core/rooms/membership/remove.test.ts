@@ -83,8 +83,8 @@ test("AD-17 an elder whose disk takes no writes is passed over for the next", ()
 });
 
 test("AD-17 nobody older is linked: REMOVE_NEEDS_ELDER with the recovery line", () => {
-  const [east, west] = spanner(new Bench(), "east", "west");
-  const next = `vigocli spanner bolt remove ${east.id} --recovery-key-file FILE`;
+  const [, west] = spanner(new Bench(), "east", "west");
+  const next = "the same command with --recovery-key-file FILE";
   expect(west.execute(remove("east"))).toMatchObject({ refusal: { code: "REMOVE_NEEDS_ELDER", next } });
 });
 
