@@ -91,7 +91,7 @@ function pauseMs(random: ScenarioRandom): number {
   return 1_000 * (kind <= 8 ? random.between(1, 15) : random.between(15, 90));
 }
 
-/** The founding and the admissions. A bolt that loses its disk later gets an invite of its own, its only way back. */
+/** The founding and the admissions. A bolt that loses its disk later gets an invite of its own, to use again. */
 function admissions({ members, eventGroups: groups }: GeneratedScenario): EventGroup {
   const joiners = Array.from({ length: members - 1 }, (_, at) => `b${at + 2}`);
   const emptied = new Set(

@@ -67,16 +67,17 @@ const succession: EventGenerator = (context) => {
   ];
 };
 
-/** A lost disk: the bolt joins again with its key and its old invite. The founder has none. */
+/** A lost disk: the bolt joins again with its key, and with its old invite or by a new one (AD-29). */
 const emptied: EventGenerator = (context) => {
   const { actors, random, nowMs, faultsEndMs } = context;
   const server = random.pickAny(actors.removable(nowMs).filter(({ name, sinceMs }) => name !== "b1" && sinceMs === 0));
   if (server === undefined) return null;
   const { name: bolt } = server;
   const again = { do: "join", bolt, with: inviteOf(bolt), via: actors.anchor.name, retry: "5s" } as const;
+  const first = nowMs % 2 === 0 ? again : ({ do: "admit", bolts: bolt, by: actors.anchor.name } as const);
   return [
     { atMs: nowMs, event: { fault: "wipe", bolt } },
-    { atMs: momentAfter(context, 100, 60_000), event: again },
+    { atMs: momentAfter(context, 100, 60_000), event: first },
     { atMs: faultsEndMs + joinAgainMs, event: again },
   ];
 };

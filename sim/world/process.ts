@@ -18,7 +18,8 @@ import type { DriverParts, Observer } from "../../src/core/driver/driver.ts";
 import type { CarrierOutcome, FilePort, Ports, StorePort } from "../../src/core/driver/ports.ts";
 import type { Signer } from "../../src/core/wire/signatures.ts";
 import { noteTexts } from "../../src/core/rooms/context.ts";
-import type { BoltConfig, Note } from "../../src/core/rooms/context.ts";
+import type { Belonging, BoltConfig, Note } from "../../src/core/rooms/context.ts";
+import { belongingIn } from "../../src/core/rooms/membership/lost-database.ts";
 import { SimClock } from "./clock.ts";
 import { randomStreams } from "./sim-random.ts";
 import { DiskStore } from "./disk-store.ts";
@@ -66,6 +67,7 @@ export class SimProcess implements Endpoint {
   readonly #inbox: ((driver: Driver) => void)[] = [];
   readonly #exitListeners: (() => void)[] = [];
   #state: State = { phase: "down" };
+  #former: Belonging | null = null; // Beside the key, so it outlives the disk (AD-28).
   #epoch = 0;
   /** The life in which a write failed last, and the earliest moment at which this one may recover (SV-33). */
   #failedEpoch = 0;
@@ -135,11 +137,12 @@ export class SimProcess implements Endpoint {
     this.#epoch++;
     loop.mark(marks.start, this.index, nobody, this.#epoch);
     if (this.config.peers !== undefined) this.copies.openDatabase(this.id);
+    const saved = this.disk.saved();
     const boot: Boot = {
       seed: random.word(randomStreams.machine, this.index),
       key: this.id,
-      config: this.config,
-      saved: this.disk.saved(),
+      config: this.#former !== null && saved.rows.length === 0 ? { ...this.config, former: this.#former } : this.config,
+      saved,
       files: [...this.disk.files.held.keys()],
       wallMs: this.clock.wallMs(loop.nowUs),
     };
@@ -230,6 +233,7 @@ export class SimProcess implements Endpoint {
 
   #end(withPower: boolean): void {
     const bolt = this.#state.phase === "down" ? null : this.#state.running.bolt;
+    if (bolt !== null) this.#former = belongingIn(bolt.roster.view(), this.id) ?? this.#former;
     this.#state = { phase: "down" };
     this.#epoch++;
     this.#actions++;

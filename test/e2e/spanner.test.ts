@@ -110,7 +110,8 @@ test("SV-15 a server founded anew under the same name shows as foreign at the ol
   fleet = await TrialFleet.founded({ names: ["east", "west"], multicast: "off" });
   const [east, west] = [fleet.server("east"), fleet.server("west")];
   await west.end("SIGTERM");
-  rmSync(join(west.dataDir, "db"), { recursive: true });
+  // As under a release that did not remember its membership.
+  for (const name of ["db", "bolt/member.json"]) rmSync(join(west.dataDir, name), { recursive: true });
   await fleet.start("west");
   expectAnswer(await west.ask("init", {}), "founded");
   const foreign = async (at: TrialServer): Promise<readonly { readonly from: string }[]> =>

@@ -172,7 +172,7 @@ test("AU-23 a server that has lost its database gets its authors back, and machi
   expect((await machine().vigo("run", "--once")).code).toBe(0);
   expect(await cli("authors restore --key new")).toMatch(/^6 AUTHORS_ON/u);
   await Promise.all([east.end(), server("west").end()]);
-  rmSync(join(east.dataDir, "db"), { recursive: true });
+  for (const name of ["db", "bolt/member.json"]) rmSync(join(east.dataDir, name), { recursive: true });
   writeFileSync(east.configFile, readFileSync(east.configFile, "utf8").replace("*.east", "*.west"));
   east.start([], programs.vigosrv);
   await east.ready();

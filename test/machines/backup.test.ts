@@ -1,17 +1,21 @@
 /** Two real servers; one is backed up under load, lost and restored. Each test goes on from the one before. */
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { closeSync, existsSync, mkdirSync, openSync, readdirSync, readFileSync, renameSync, rmSync } from "node:fs";
+import { statSync, writeFileSync, writeSync } from "node:fs";
+import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
 import { LoadAgent } from "../../sim/real/load-agent.ts";
 import { eachOf } from "../../sim/real/loaded-server.ts";
+import { collect } from "../../src/adapters/backup/collect.ts";
+import { Passphrase } from "../../src/adapters/backup/encryption.ts";
 import { createEd25519 } from "../../src/adapters/crypto/ed25519.ts";
 import { inspectSecrets } from "../../src/adapters/os/secrets.ts";
 import { decodeToken } from "../../src/core/wire/token-text.ts";
 import { expectAnswer, readConfig, seeEachOther } from "../../src/programs/trial/trial.ts";
 import type { TrialServer } from "../../src/programs/trial/trial.ts";
 import { patienceMs } from "../support/patience.ts";
-import { cli, expectRefused, programs, runProgram } from "../support/run-program.ts";
+import { cli, expectRefused, programs, runProgram, vigocli } from "../support/run-program.ts";
 import type { Ended } from "../support/run-program.ts";
 import { tempFolder } from "../support/temp-folder.ts";
 import { sharedFleet } from "../support/trial-fleet.ts";
@@ -119,10 +123,61 @@ test("BK-1 BK-5 BK-7 data gives way only with --replace, and an interrupted rest
   await done("restore two");
   expect([east.dataDir, keptIn].map((folder) => readdirSync(join(folder, "db/files")).length)).toEqual([2, 2]);
   expect(readFileSync(join(east.dataDir, "stacks/files/motd"), "utf8")).toBe("from east");
+});
 
-  writeFileSync(join(east.dataDir, "db/vigo.db"), "x".repeat(8_192));
-  await done("create bad");
+/** Changes a letter of the newest policy in the file, as a disk might. */
+function rot({ dataDir }: TrialServer): void {
+  const path = join(dataDir, "db/vigo.db");
+  const descriptor = openSync(path, "r+");
+  const bytes = readFileSync(descriptor);
+  for (let at = bytes.indexOf("/etc/motd"); at >= 0; at = bytes.indexOf("/etc/motd", at + 1))
+    writeSync(descriptor, "!", at);
+  closeSync(descriptor);
+}
+
+async function databaseCheck(at: TrialServer): Promise<string | undefined> {
+  return /^database +failed +(.*)$/mu.exec((await vigocli(at, ["doctor"])).out)?.[1];
+}
+
+test("BK-13 a damaged database gives no backup, running or stopped, and doctor names the ways back", async () => {
+  const east = server("east");
+  for (const name of readdirSync(join(east.dataDir, "db/files"))) rmSync(join(east.dataDir, "db/files", name));
+  const sound = await backup("create sound");
+  expect([sound.code, sound.err]).toEqual([0, expect.stringContaining("was damaged or missing on the server")]);
+  east.start([], programs.vigosrv);
+  await east.ready();
+  rot(east);
+  const advice = /^DATABASE_DAMAGED: .*vigocli backup restore .*spanner bolt join --again$/u;
+  expectRefused(await backup("create bad"), "DATABASE_DAMAGED", 1);
+  expect(await databaseCheck(east)).toMatch(advice);
+  await east.end();
+  expectRefused(await backup("create bad --quiet"), "DATABASE_DAMAGED", 1);
+  expect(await databaseCheck(east)).toMatch(advice);
+  expect(readdirSync(server("west").folder).filter((name) => /bad|vigo-backup/u.test(name))).toEqual([]);
+
+  // What an earlier release would have written.
+  const archive = collect(readConfig(east.configFile), join(east.dataDir, "db"), 0);
+  await writeFile(pathOf("bad"), new Passphrase("a long passphrase").encrypt(archive));
   expectRefused(await backup("verify bad"), "BACKUP_DAMAGED", 1);
+});
+
+test("AD-28 AD-29 SV-34 a founder without db/ gives no backup, joins again, and ends if db/ is replaced", async () => {
+  const [east, west] = [server("east"), server("west")];
+  rmSync(join(east.dataDir, "db"), { recursive: true });
+  expect(await databaseCheck(east)).toMatch(/^DATABASE_LOST/u);
+  east.start([], programs.vigosrv);
+  await expect.poll(() => east.log(), patiently).toContain("The database is lost");
+  expect((await vigocli(east, ["spanner", "status"])).out).not.toContain("spanner init");
+  expectRefused(await vigocli(east, ["spanner", "init"]), "DATABASE_LOST", 1);
+  expectRefused(await backup("create empty"), "DATABASE_LOST", 1);
+  expect((await vigocli(east, ["spanner", "bolt", "join", "--again"])).code).toBe(0);
+  await expect.poll(() => seeEachOther([east, west]), patiently).toBe(true);
+  expect((await cli(west, ["spanner", "status"])).out).not.toMatch(/forked|duplicate/u);
+
+  renameSync(join(east.dataDir, "db"), join(east.dataDir, "below"));
+  mkdirSync(join(east.dataDir, "db"));
+  await expect.poll(() => east.exitCode, patiently).toBe(1);
+  expect(east.log()).toContain("DATA_DIR_REPLACED");
 });
 
 test("BK-6 BK-8 BK-9 BK-10 a crashed server goes to another place and user, and lacks a license there", async () => {

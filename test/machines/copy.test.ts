@@ -155,6 +155,13 @@ test("SB-7 SB-24 a primary whose db/ is old, or gone, has everything again befor
     await pair.servedBy(pair.primary);
     await expectEqualCopy(pair);
   }
+  // While its standby is away this primary writes nothing, so it could mint no invite (AD-29).
+  await pair.kill(pair.standby);
+  pair.loseDatabase(pair.standby);
+  pair.standby.start([], programs.vigosrv);
+  await until("the standby knows its loss", () => pair.standby.log().includes("vigocli peer join --again"));
+  await order(pair.standby, "peer join --again");
+  await expectEqualCopy(pair);
 });
 
 test("SB-10 an old db/ that wrote on alone leaves the copy as it is, until peer reseed", rounds, async () => {

@@ -1,15 +1,21 @@
 /** Unpacks a backup into a private folder, and checks that a server could start from it (BK-5). */
-import { chmodSync, constants, existsSync, mkdirSync, readdirSync, rmSync } from "node:fs";
-import { copyFile, open, writeFile } from "node:fs/promises";
+import { chmodSync, existsSync, mkdirSync, readdirSync } from "node:fs";
+import { open, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
+import { Malformed } from "../../core/kernel/bytes.ts";
 import { toHex } from "../../core/kernel/hex.ts";
+import { decodePolicy } from "../../core/policy/codec.ts";
+import { filesOf } from "../../core/policy/file-source.ts";
+import type { SavedState } from "../../core/protocol/durable.ts";
+import { loadMemberMark } from "../config/member-mark.ts";
 import { createEd25519 } from "../crypto/ed25519.ts";
 import { hasIdentity, openIdentity } from "../crypto/identity.ts";
 import { digestOfOpen, openFileMode, secretFileMode, secretFolderMode, syncFolder } from "../os/files.ts";
 import { Refused } from "../os/refused.ts";
 import { openMasterKey } from "../os/secrets.ts";
-import { openSqliteStore, StoreRefused } from "../sqlite/store.ts";
+import { StoreRefused } from "../sqlite/store.ts";
 import type { Archive, Contents, Entry } from "./archive.ts";
+import { loadCopyOf } from "./database-health.ts";
 import { damaged } from "./frames.ts";
 
 /** The folder must be empty. All is on disk when this resolves. Rejects with `Refused`, or the system's error. */
@@ -42,44 +48,44 @@ export interface Checked {
   readonly envoys: number;
   /** Versions of the policy. */
   readonly policies: number;
-  /** Digests of policy files that the server's disk had damaged; a server fetches or imports them again. */
+  /** Digests of policy files that the server's disk had damaged or lost; a server fetches or imports them again. */
   readonly damagedFiles: readonly string[];
 }
 
-/** Opens key and database as a start does. Rejects with `Refused`: BACKUP_DAMAGED, BACKUP_NEWER, storage. */
+/**
+ * Opens key and database as a start does. Rejects with `Refused`: BACKUP_DAMAGED, whose cause is the refusal of that
+ * start if there is one; BACKUP_NEWER; storage.
+ */
 export async function checkUnpacked(folder: string): Promise<Checked> {
   const missing = ["db/vigo.db", "tls/cert", "tls/key", "tls/ca"].find((path) => !existsSync(join(folder, path)));
   if (missing !== undefined || !hasIdentity(folder)) throw damaged(`it lacks ${missing ?? "the server's key"}`);
   try {
     const { key } = openIdentity(folder, openMasterKey(folder).bytes, createEd25519());
-    const damagedFiles = await findDamaged(join(folder, "db", "files"));
-    return { key: toHex(key.publicKey), ...(await checkDatabase(folder)), damagedFiles };
+    const saved = await loadCopyOf(join(folder, "db"), join(folder, "check"));
+    if (saved.rows.length === 0 && loadMemberMark(folder)?.key === toHex(key.publicKey))
+      throw new Refused({ code: "DATABASE_LOST", message: "This server has lost its database." });
+    const files = join(folder, "db", "files");
+    const absent = new Set(filesNamedBy(saved).filter((digest) => !existsSync(join(files, digest))));
+    const served = saved.envoys.filter(({ record }) => record.state.type === "held");
+    const damagedFiles = [...(await findDamaged(files)), ...absent];
+    return { key: toHex(key.publicKey), envoys: served.length, policies: saved.policies.length, damagedFiles };
   } catch (caught) {
     if (!(caught instanceof Refused || caught instanceof StoreRefused)) throw caught;
     const { code, message } = caught.refusal;
     if (code.startsWith("STORAGE_")) throw new Refused(caught.refusal);
     if (code === "DATABASE_NEWER")
       throw new Refused({ code: "BACKUP_NEWER", message, next: "install the version that created it" });
-    throw new Refused({ code: "BACKUP_DAMAGED", message, next: "take an earlier backup: the server had this damage" });
+    const next = "take an earlier backup: the server had this damage";
+    throw new Refused({ code: "BACKUP_DAMAGED", message, next }, new Refused(caught.refusal));
   }
 }
 
-/** On a copy: opening brings a database to this version's layout, and the backup may be for an older server. */
-async function checkDatabase(folder: string): Promise<Pick<Checked, "envoys" | "policies">> {
-  const scratch = join(folder, "check");
-  mkdirSync(scratch);
-  try {
-    for (const name of ["vigo.db", "vigo.db-wal"]) {
-      const path = join(folder, "db", name);
-      if (existsSync(path)) await copyFile(path, join(scratch, name), constants.COPYFILE_FICLONE);
-    }
-    const { saved, close } = await openSqliteStore(join(scratch, "vigo.db"), { verifier: createEd25519() });
-    await close();
-    const served = saved.envoys.filter(({ record }) => record.state.type === "held");
-    return { envoys: served.length, policies: saved.policies.length };
-  } finally {
-    rmSync(scratch, { recursive: true, force: true });
-  }
+/** The digests of the files that the kept policies name. */
+function filesNamedBy({ policies }: SavedState): string[] {
+  return policies.flatMap(({ bytes }) => {
+    const policy = decodePolicy(bytes);
+    return policy instanceof Malformed ? [] : filesOf(policy).map(({ digest }) => digest);
+  });
 }
 
 async function findDamaged(folder: string): Promise<string[]> {

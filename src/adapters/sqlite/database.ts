@@ -148,7 +148,7 @@ export class Database {
     }
   }
 
-  runs(query: StoredRunQuery): LoadPage {
+  runs(query: StoredRunQuery): ReturnType<typeof loadRuns> {
     return loadRuns(this.#connection, query);
   }
 

@@ -56,8 +56,8 @@ export function openRefusal(caught: unknown, path: string): Refusal {
 
 /** The file is damaged. It stays unchanged, and no empty database replaces it. */
 export function damagedRefusal(path: string, why: string): Refusal {
-  const message = `The database is damaged (${why}); it was not opened, and no empty one replaces it.`;
-  const next = `keep a copy of ${quoted(path)} and of the -wal file beside it, then put the last backup in its place`;
+  const message = `The database is damaged (${why}); no server starts on it, and no empty one replaces it.`;
+  const next = `vigocli backup restore FILE --replace, which sets ${quoted(path)} aside`;
   return { code: "DATABASE_DAMAGED", message, value: path, next };
 }
 
@@ -70,7 +70,7 @@ export function foreignRefusal(path: string): Refusal {
 /** The file was written by a newer version. */
 export function newerRefusal(path: string, found: number, known: number): Refusal {
   const message = `The database was written by a newer version (layout ${found}, this one knows ${known}).`;
-  const next = "start the newer version, or put a backup taken by this version in its place";
+  const next = "start the newer version, or vigocli backup restore FILE --replace with a backup of this version";
   return { code: "DATABASE_NEWER", message, value: path, next };
 }
 

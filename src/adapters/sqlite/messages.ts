@@ -139,6 +139,8 @@ export interface WorkerOptions {
   readonly path: string;
   /** How long to wait for another process to close the file, ms. */
   readonly busyMs: number;
+  /** The thread reads all that a start would, and ends; it answers only with a refusal. */
+  readonly isCheck?: boolean;
 }
 
 export type StoreRequest =
@@ -162,5 +164,5 @@ export type StoreResponse =
   | { readonly type: "committed"; readonly batches: number; readonly failed: CommitFailure | null }
   | { readonly type: "evidence"; readonly evidence: readonly PlainEvidence[] }
   | { readonly type: "scanned"; readonly records: ScannedRecords }
-  | { readonly type: "page"; readonly page: LoadPage }
+  | { readonly type: "page"; readonly page: LoadPage; readonly hasDamagedRuns?: boolean }
   | { readonly type: "check-recovery" | "freeze"; readonly why: string | null };

@@ -63,8 +63,10 @@ function check(connection: Connection, path: string): Outcome<Connection> {
   connection.exec("PRAGMA journal_size_limit = 4194304");
   const fault = faultIn(connection);
   if (fault !== null) return refused(damagedRefusal(path, fault));
-  const found = connection.prepare("SELECT sql FROM sqlite_schema WHERE sql IS NOT NULL ORDER BY rowid").all();
-  if (found.map(firstColumn).join(";") !== [...tables, logTable].slice(0, older).join(";")) {
+  // VACUUM puts the statements in another order, and ANALYZE adds tables of SQLite's own.
+  const found = connection.prepare("SELECT sql FROM sqlite_schema WHERE name NOT GLOB 'sqlite_*'").all();
+  const wanted = [...tables, logTable].slice(0, older);
+  if (found.map(firstColumn).map(String).sort().join(";") !== wanted.sort().join(";")) {
     return refused(damagedRefusal(path, "its tables are not those of its layout"));
   }
   // Takes the lock for writing now, so that a second process is refused here and not at its first commit.

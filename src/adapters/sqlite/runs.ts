@@ -10,13 +10,14 @@ import { DamagedRecord } from "./columns.ts";
 import { readRun } from "./records.ts";
 
 /** A page of runs. Damaged records are left out (ST-15). */
-export function loadRuns(connection: Connection, query: StoredRunQuery): LoadPage {
+export function loadRuns(
+  connection: Connection,
+  query: StoredRunQuery,
+): { readonly page: LoadPage; readonly hasDamagedRuns: boolean } {
   const { sql, values } = selection(query);
   const found = connection.prepare(sql).all(...values);
-  return runPage(
-    found.flatMap((columns) => heldRun(columns)),
-    query,
-  );
+  const runs = found.flatMap((columns) => heldRun(columns));
+  return { page: runPage(runs, query), hasDamagedRuns: runs.length < found.length };
 }
 
 /** Nothing for a damaged record. */

@@ -55,6 +55,8 @@ export interface StoreStats {
   readonly failure: StoreFailure | null;
   /** The cause in words, for the log; null while commits succeed. */
   readonly why: string | null;
+  /** Whether a query has left out a run that is damaged (ST-15). */
+  readonly hasDamagedRuns: boolean;
 }
 
 export interface SqliteStore {
@@ -98,6 +100,20 @@ export async function openSqliteStore(path: string, options: SqliteOptions): Pro
     await store.close();
     throw new StoreRefused(openRefusal(caught, path));
   }
+}
+
+/** Why a start would refuse this file, which nobody else may use; null when it would not. This thread reads nothing. */
+export function inspectDatabase(path: string): Promise<Refusal | null> {
+  return new Promise((resolve, reject) => {
+    let refusal: Refusal | null = null;
+    const thread = startCompiled(threadUrl(), { path, busyMs: 0, isCheck: true });
+    thread.once(
+      "message",
+      (response: StoreResponse) => (refusal = response.type === "refused" ? response.refusal : null),
+    );
+    thread.once("error", reject);
+    thread.once("exit", () => resolve(refusal));
+  });
 }
 
 /** Node 22 warns that its SQLite is experimental; operators can do nothing about it. */
@@ -153,6 +169,7 @@ class ThreadStore implements StorePort {
   readonly #late: Entry[] = [];
   #isEnding = false;
   #failed: CommitFailure | null = null;
+  #hasDamagedRuns = false;
   #batches = 0;
   #writes = 0;
   #transactions = 0;
@@ -208,6 +225,7 @@ class ThreadStore implements StorePort {
       waiting: this.#pending.length + this.#late.length,
       failure: this.#failed?.failure ?? null,
       why: this.#failed?.why ?? null,
+      hasDamagedRuns: this.#hasDamagedRuns,
     };
   }
 
@@ -233,6 +251,7 @@ class ThreadStore implements StorePort {
       case "scanned":
         return this.#settle(this.#next(), null, scanPage(response.records, this.#verifier));
       case "page":
+        this.#hasDamagedRuns ||= response.hasDamagedRuns === true;
         return this.#settle(this.#next(), null, response.page);
       case "freeze":
       case "check-recovery": {

@@ -16,13 +16,15 @@ const groupWritesMax = 4_096;
 
 const port = required(parentPort, "the store worker runs outside a worker thread");
 
-async function run({ path, busyMs }: WorkerOptions): Promise<void> {
+async function run({ path, busyMs, isCheck }: WorkerOptions): Promise<void> {
   const opened = openDatabase(await loadBinding(), path, busyMs);
   if (!opened.ok) return send({ type: "refused", refusal: opened.refusal });
   let database: Database;
   try {
     database = new Database(opened.value, path);
-    send({ type: "opened", contents: database.contents() });
+    const contents = database.contents();
+    if (isCheck === true) return database.close();
+    send({ type: "opened", contents });
   } catch (caught) {
     opened.value.close();
     return send({ type: "refused", refusal: openRefusal(caught, path) });
@@ -61,7 +63,7 @@ function serve(database: Database, first: StoreRequest): void {
         break;
       case "runs":
         commit();
-        send({ type: "page", page: database.runs(request.query) });
+        send({ type: "page", ...database.runs(request.query) });
         break;
       case "policy":
         commit();

@@ -12,7 +12,8 @@ const lagMaxMs = 60_000;
 
 export function pairFindings(status: StatusJson, facts: SpannerFacts): Finding[] {
   const { pair, self } = status;
-  if (pair === undefined) return [];
+  // Without a database it knows nobody, and the advice for a new pair would mislead.
+  if (pair === undefined || status.lostDatabase !== undefined) return [];
   const { standby, primaries, sending } = pair;
   const own = standby === null ? [] : [linkFinding("standby", standby, status, facts), ...roleFindings(self, status)];
   return [

@@ -125,7 +125,7 @@ function peerFindings({ id, name, marks }: BoltJson, { troubles, awaited }: Span
 
 export function peerAdvice(name: string): string {
   const repoint = `vigocli spanner bolt repoint ${name} --address HOST:PORT`;
-  return `is vigosrv running there, and the port open? If it moved: ${repoint}`;
+  return `is vigosrv running there, and the port open? vigocli doctor there tells. If it moved: ${repoint}`;
 }
 
 function standingFindings({ id, name, marks }: BoltJson): Finding[] {

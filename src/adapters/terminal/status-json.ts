@@ -85,6 +85,8 @@ export type StatusJson = {
   };
   /** Envoys between two bolts, which no bolt counts; left out without any. */
   readonly moving?: number;
+  /** What has happened and what helps; left out unless this server has lost its database. */
+  readonly lostDatabase?: { readonly code: string; readonly message: string; readonly next?: string };
 };
 
 export type BoltJson = {

@@ -180,7 +180,7 @@ function headingOf(status: StatusJson, isWide: boolean): readonly HeadingLine[] 
   if (phase === "left" || phase === "removed") {
     lines.push(["next", "stop vigosrv, then vigocli spanner identity --new, to join again under a new key"]);
   }
-  if (phase === "unadmitted") {
+  if (phase === "unadmitted" && status.lostDatabase === undefined) {
     lines.push(["next", "vigocli spanner init                               founds a new spanner"]);
     lines.push(["or", "vigocli spanner bolt join --code-file invite.txt   joins one"]);
   }

@@ -131,6 +131,8 @@ export interface StatusReport {
   readonly unconfirmed?: readonly string[];
   /** Envoys between two bolts, which no bolt counts; left out without any. */
   readonly moving?: number;
+  /** What has happened and what helps; left out unless this server has lost its database. */
+  readonly lostDatabase?: { readonly code: string; readonly message: string; readonly next?: string };
 }
 
 /** The state of one bolt in the view of another. */

@@ -64,6 +64,15 @@ export interface BoltConfig {
   readonly licenseMode: "local" | "aggregate";
   /** `noPeers` unless given. */
   readonly peers?: PeerSettings;
+  /** Where the key belonged before; given only at a start without rows, which means that the database is lost. */
+  readonly former?: Belonging;
+}
+
+/** The spanner of a key, as its host remembers it outside of the database. */
+export interface Belonging {
+  readonly genesis: RowId;
+  /** `alone`: its only member, as every standalone server without a standby is. `out`: it left or was removed. */
+  readonly was: "alone" | "member" | "out";
 }
 
 /** An envoy of this bolt, with its software once it has checked in; of any other what its agent is to be told. */

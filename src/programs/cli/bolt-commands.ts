@@ -32,7 +32,8 @@ import type { CliHost } from "./host.ts";
 import { noteShortName } from "./short-name.ts";
 import { nameOf } from "../../adapters/terminal/trouble-text.ts";
 import type { InviteJson } from "../admin-api/report-json.ts";
-import type { VerbInput } from "../admin-api/verbs.ts";
+import type { AnswerJson } from "../admin-api/answer-json.ts";
+import { joinAgain } from "./join-again.ts";
 import type { Removed } from "./recovery-key.ts";
 
 export function addBoltCommands(spanner: Command, host: CliHost): void {
@@ -197,6 +198,7 @@ export interface JoinOptions extends MutationOptions {
   readonly allowAddress: boolean;
   readonly code?: string;
   readonly codeFile?: string;
+  readonly again: boolean;
 }
 
 export function withJoinOptions(command: Command): Command {
@@ -206,14 +208,24 @@ export function withJoinOptions(command: Command): Command {
       .option("--from <url>", "a member to ask instead of those in the invite; may be repeated", collect, [])
       .option("--allow-address", "ask also link-local addresses, where clouds answer with a machine's secrets", false)
       .option("--code <text>", "the invite")
-      .option("--code-file <file>", "a file with the invite, - for stdin"),
+      .option("--code-file <file>", "a file with the invite, - for stdin")
+      .option("--again", "without an invite, for a member that has lost its database; on its own host", false),
   );
 }
 
-/** `words`: the command, for refusals. */
-export async function joinInput(session: Session, options: JoinOptions, words: string): Promise<VerbInput<"join">> {
-  const { from, allowAddress, dryRun } = options;
-  return { code: await codeOf(session, options, words), from: from.map(memberUrl), allowAddress, dryRun };
+/** Reads the invite, and returns the join itself. `words`: the command, for refusals. */
+export async function prepareJoin(
+  session: Session,
+  options: JoinOptions,
+  words: string,
+): Promise<() => Promise<AnswerJson>> {
+  const { from, allowAddress, dryRun, again } = options;
+  const input = { from: from.map(memberUrl), allowAddress, dryRun };
+  if (again && (options.code ?? options.codeFile) !== undefined)
+    throw badUsage("--again takes no invite.", words, "the same command with either of the two");
+  if (again) return () => joinAgain(session, input);
+  const code = await codeOf(session, options, words);
+  return () => session.ask("join", { code, ...input });
 }
 
 function addJoin(group: Command, host: CliHost): void {
@@ -227,8 +239,8 @@ function addJoin(group: Command, host: CliHost): void {
   );
   attach<JoinOptions>(command, host, async (session, options) => {
     const { dryRun } = options;
-    const input = await joinInput(session, options, "spanner bolt join");
-    const joined = answerOf(await session.ask("join", input), "joined");
+    const join = await prepareJoin(session, options, "spanner bolt join");
+    const joined = answerOf(await join(), "joined");
     const { bolt, sponsor, admit } = joined;
     const facts = [
       ["bolt", bolt],

@@ -8,6 +8,7 @@ import type { BoltId } from "../../core/kernel/id.ts";
 import type { Refusal } from "../../core/kernel/refusal.ts";
 import { Roster } from "../../core/roster/roster.ts";
 import type { RosterView } from "../../core/roster/view.ts";
+import { loadMemberMark } from "../../adapters/config/member-mark.ts";
 import { createEd25519 } from "../../adapters/crypto/ed25519.ts";
 import { StoreRefused, openSqliteStore } from "../../adapters/sqlite/store.ts";
 import { hasIdentity, openIdentity } from "../../adapters/crypto/identity.ts";
@@ -21,6 +22,8 @@ export interface KeyStatus {
   readonly phase: StatusJson["phase"] | "unreadable" | "set aside";
   /** One sentence. */
   readonly why: string;
+  /** Now, or once before. */
+  readonly hasLostDatabase?: boolean;
 }
 
 const damage = new Set(["IDENTITY_CORRUPT", "DATABASE_DAMAGED"]);
@@ -32,7 +35,10 @@ export async function readKeyStatus(dataDir: string): Promise<KeyStatus> {
     if (!hasIdentity(dataDir)) return { key, phase: "unadmitted", why: "It has no key yet; the next start makes one." };
     const { bytes } = openMasterKey(dataDir);
     key = boltIdOf(openIdentity(dataDir, bytes, createEd25519()).key.publicKey);
-    return { key, ...standingIn(await readView(dataDir), key) };
+    const [view, mark] = [await readView(dataDir), loadMemberMark(dataDir)];
+    if (mark?.key === key && view.genesis === null)
+      return { key, phase: "unadmitted", why: "It has lost its database.", hasLostDatabase: true };
+    return { key, ...standingIn(view, key), hasLostDatabase: mark?.key === key && mark.hasLostDatabase };
   } catch (caught) {
     const refusal = refusalOf(caught);
     if (refusal === null) throw caught;

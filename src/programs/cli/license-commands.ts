@@ -12,6 +12,7 @@ import { installLicense, openLicenses, parseLicenseFile } from "../../adapters/l
 import { requestClockTrust } from "../../adapters/os/clock-trust.ts";
 import { loadFile, loadText, makeFolder, secretFolderMode } from "../../adapters/os/files.ts";
 import { lockHolder } from "../../adapters/os/lockfile.ts";
+import { requireDisk } from "../../adapters/os/data-disk.ts";
 import { Refused } from "../../adapters/os/refused.ts";
 import { ageText, countText } from "../../adapters/terminal/amount-text.ts";
 import { timeAdvice, timeWarning } from "../../adapters/terminal/license-time.ts";
@@ -76,6 +77,7 @@ async function fingerprintOf(session: Session): Promise<string> {
 async function openCa(config: ServerConfig, host: CliHost, session: Session): Promise<string> {
   const existing = loadText(config.tls.caFile, pemLimitBytes);
   if (existing !== undefined) return existing;
+  requireDisk(config.dataDir);
   makeFolder(config.dataDir, secretFolderMode);
   const options = { hostname: config.hostname, sans: config.tlsSans, nowMs: host.nowMs() };
   const { caPem, notes } = await openTls(config.tls, options);

@@ -4,8 +4,11 @@
  * the server comes up unadmitted.
  */
 import { existsSync, statSync } from "node:fs";
+import { resolve } from "node:path";
 import type { ServerConfig } from "../../adapters/config/server-config.ts";
 import { toHex } from "../../core/kernel/hex.ts";
+import { quoted } from "../../core/kernel/text.ts";
+import { asUser } from "../../adapters/os/as-user.ts";
 import { createEd25519 } from "../../adapters/crypto/ed25519.ts";
 import { openIdentity } from "../../adapters/crypto/identity.ts";
 import { lockStopped } from "../../adapters/os/lockfile.ts";
@@ -31,24 +34,37 @@ export interface NewIdentityOptions extends MutationOptions {
   readonly yes: boolean;
 }
 
-const again = "vigocli spanner identity --new";
+/** The command as it was typed, for advice: without one of its options it would do something else. */
+function typedLine({ options, host }: Session, { lost, stolen, keep = [], dryRun }: NewIdentityOptions): string {
+  // Another user may have neither this environment nor this working folder.
+  const places = { "--config": options.config ?? host.environment["VIGO_CONFIG_FILE"], "--data-dir": options.dataDir };
+  const flags = { "--lost": lost, "--stolen": stolen, "--dry-run": dryRun, "--yes": options.yes };
+  return [
+    "vigocli spanner identity --new",
+    ...Object.entries(flags).flatMap(([flag, isGiven]) => (isGiven === true ? [flag] : [])),
+    ...(keep.length > 0 ? ["--keep", ...keep] : []),
+    ...Object.entries(places).flatMap(([flag, path = ""]) =>
+      path === "" ? [] : [flag, quoted(resolve(host.workingFolder, path))],
+    ),
+    ...(options.output === "table" ? [] : ["-o", options.output]),
+  ].join(" ");
+}
 
 /** Throws `Refused`; then key and roster are unchanged. */
-export async function newIdentity(
-  session: Session,
-  { dryRun, lost, stolen, keep = [] }: NewIdentityOptions,
-): Promise<void> {
+export async function newIdentity(session: Session, typed: NewIdentityOptions): Promise<void> {
+  const { dryRun, lost, stolen, keep = [] } = typed;
   const { options, host } = session;
+  const again = typedLine(session, typed);
   if (options.server !== undefined) {
     throw badUsage("--new works on a server's own files, so it is run on its host.", options.server, again);
   }
   const config = localConfig(options, host);
-  requireOwnDataDir(config, stolen);
+  requireOwnDataDir(config, stolen, again);
   const lock = lockStopped(config.dataDir, again);
   try {
     requireSecretModes(config.dataDir);
     const status = isRetiring(config.dataDir) ? unfinished : await readKeyStatus(config.dataDir);
-    if (!stolen) requireRetiredKey(status, lost);
+    if (!stolen) requireRetiredKey(status, lost, typedLine(session, { ...typed, lost: true }));
     const question = `Give this server a new key? Its old one is ${status.phase}: ${status.why}`;
     await session.confirm(question, dryRun);
     // What an earlier run has set aside is made anew at the next start, as that run had decided.
@@ -113,7 +129,7 @@ function freshKey(dataDir: string): string {
 }
 
 /** Files of another user would keep the server from starting. */
-function requireOwnDataDir({ mode, dataDir }: ServerConfig, isStolen: boolean): void {
+function requireOwnDataDir({ mode, dataDir }: ServerConfig, isStolen: boolean, again: string): void {
   if (mode === "standalone" && !isStolen) {
     const message = "This server is standalone and keeps its key: its envoys know it by that key.";
     throw new Refused({
@@ -126,21 +142,28 @@ function requireOwnDataDir({ mode, dataDir }: ServerConfig, isStolen: boolean): 
     const message = "No server has run here yet: there is no data directory.";
     throw new Refused({ code: "NO_LOCAL_SERVER", message, value: dataDir, next: "name its --config or --data-dir" });
   }
-  const [owner, self] = [statSync(dataDir).uid, process.getuid?.()];
-  if (self === undefined || owner === self) return;
-  const message = `The data directory belongs to user ${owner}, and this is user ${self}.`;
-  throw new Refused({ code: "STORAGE_DENIED", message, value: dataDir, next: `sudo -u '#${owner}' ${again}` });
+  const [owner, self] = [statSync(dataDir), process.getuid?.()];
+  if (self === undefined || owner.uid === self) return;
+  const message = `The data directory belongs to user ${owner.uid}, and this is user ${self}.`;
+  const line = owner.uid === 0 ? again : `${asUser(owner)} ${again}`;
+  throw new Refused({ code: "STORAGE_DENIED", message, value: dataDir, next: self === 0 ? line : `as root: ${line}` });
 }
 
-function requireRetiredKey({ phase, why, key }: KeyStatus, isLost: boolean): void {
+function requireRetiredKey({ phase, why, key, hasLostDatabase }: KeyStatus, isLost: boolean, withLost: string): void {
   if (phase === "left" || phase === "removed" || phase === "orphaned" || phase === "set aside") return;
   const isMember = phase === "member";
-  if (isLost && !isMember) return;
+  // One that came back from a lost database is renewed as it could have been then, also if it missed its removal.
+  if (isLost && (!isMember || hasLostDatabase === true)) return;
   const code = "KEY_STILL_GOOD";
   const message = `This server's key still counts in its spanner: it is ${phase}. ${why}`;
   const value = key === null ? {} : { value: key };
   const out = "vigocli spanner leave, or have it removed by an older bolt, first";
   const join = "vigocli spanner bolt join; with --lost if a join says that this key was removed or left";
-  const mend = `have this bolt removed, then ${again} --lost`;
-  throw new Refused({ code, message, ...value, next: isMember ? out : phase === "unreadable" ? mend : join });
+  const mend = `have this bolt removed, then ${withLost}`;
+  throw new Refused({
+    code,
+    message,
+    ...value,
+    next: isMember ? out : phase === "unreadable" || hasLostDatabase === true ? mend : join,
+  });
 }

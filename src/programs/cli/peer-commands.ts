@@ -1,5 +1,6 @@
 /** `peer`: making a pair, looking at it, and taking a server out of it. */
 import type { Command } from "commander";
+import { Refused } from "../../adapters/os/refused.ts";
 import { shortId } from "../../adapters/terminal/amount-text.ts";
 import { problemsOf } from "../../adapters/terminal/finding.ts";
 import { pairFindings } from "../../adapters/terminal/pair-checks.ts";
@@ -7,7 +8,7 @@ import { pairLines } from "../../adapters/terminal/pair-text.ts";
 import { sanitizeForTerminal } from "../../core/kernel/text.ts";
 import { asMutation, attach, attachShow, showOutcome, withExample } from "./actions.ts";
 import type { Action, MutationOptions } from "./actions.ts";
-import { invite, joinInput, removeBolt, withJoinOptions } from "./bolt-commands.ts";
+import { invite, prepareJoin, removeBolt, withJoinOptions } from "./bolt-commands.ts";
 import type { InviteOptions, JoinOptions } from "./bolt-commands.ts";
 import { addCopyCommands } from "./copy-commands.ts";
 import { addFailoverCommands } from "./failover-commands.ts";
@@ -40,7 +41,8 @@ function addStatus(peer: Command, host: CliHost): void {
   withExample(command, "vigocli peer status --watch", "vigocli peer status -o json | jq .sending.lagMs");
   attachShow(command, host, async (session) => {
     const status = await askPair(session);
-    const { name, pair } = status;
+    const { name, pair, lostDatabase } = status;
+    if (lostDatabase !== undefined) throw new Refused(lostDatabase);
     const own = pairFindings(status, {}).map((one) => status.findings?.find(({ check }) => check === one.check) ?? one);
     const problems = problemsOf(own);
     const lines = problems.flatMap(({ result, title = "", says, next }) => [
@@ -67,7 +69,8 @@ function addInvite(peer: Command, host: CliHost): void {
 }
 
 async function invitePeer(session: Session, options: PeerInviteOptions): Promise<void> {
-  const { mode, genesis, name, pair } = await askPair(session);
+  const { mode, genesis, name, pair, lostDatabase } = await askPair(session);
+  if (lostDatabase !== undefined) throw new Refused(lostDatabase);
   if (mode === "standalone" && genesis === null) {
     if (pair.standby === null)
       throw badUsage(
@@ -106,9 +109,9 @@ function addJoin(peer: Command, host: CliHost): void {
   const command = withJoinOptions(peer.command("join").description("Join the server that made the invite."));
   withExample(command, "vigocli peer join --code-file invite.txt");
   const join: Action<JoinOptions> = async (session, options) => {
-    const input = await joinInput(session, options, "peer join");
+    const send = await prepareJoin(session, options, "peer join");
     const { name } = await askPair(session);
-    const { bolt, sponsor, admit } = answerOf(await session.ask("join", input), "joined");
+    const { bolt, sponsor, admit } = answerOf(await send(), "joined");
     if (!options.dryRun) await awaitPairing(session);
     showOutcome(session, {
       isDryRun: options.dryRun,

@@ -6,10 +6,13 @@ import { existsSync, statSync } from "node:fs";
 import { copyFile, link, mkdir, readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { collect } from "../../adapters/backup/collect.ts";
+import { withWaysBack } from "../../adapters/backup/database-health.ts";
 import type { ServerConfig } from "../../adapters/config/server-config.ts";
 import { wallMs } from "../../adapters/os/clock.ts";
 import { hasRoomFor, secretFolderMode } from "../../adapters/os/files.ts";
 import { asRefusal, Refused, systemCode } from "../../adapters/os/refused.ts";
+import { damagedRefusal } from "../../adapters/sqlite/failure.ts";
+import { inspectDatabase } from "../../adapters/sqlite/store.ts";
 import type { SqliteStore } from "../../adapters/sqlite/store.ts";
 import type { Refusal } from "../../core/kernel/refusal.ts";
 import { fileStoreFolder, snapshotFolder, spareBytes } from "./file-store.ts";
@@ -17,24 +20,35 @@ import { fileStoreFolder, snapshotFolder, spareBytes } from "./file-store.ts";
 interface Server {
   readonly config: ServerConfig;
   readonly database: Pick<SqliteStore, "copyTo">;
+  /** Told what the check of the database found, for the findings; null when it is sound. */
+  readonly onChecked: (damage: Refusal | null) => void;
 }
 
 /** The archive; one at a time. Throws `Refused`. */
 export async function* backupOf(
-  { config, database }: Server,
-  whyNotStarted: Refusal | null,
+  { config, database, onChecked }: Server,
+  whyEmpty: Refusal | null,
 ): AsyncGenerator<Uint8Array> {
   // BK-11: its database may be empty, or older than what it has acknowledged.
-  if (whyNotStarted !== null) throw new Refused(whyNotStarted);
+  if (whyEmpty !== null) throw new Refused(whyEmpty);
+  const requireSound = (refusal: Refusal | null): void => {
+    const damage = refusal === null ? null : withWaysBack(refusal, config);
+    if (damage === null || damage.code.startsWith("DATABASE_")) onChecked(damage);
+    if (damage !== null) throw new Refused(damage);
+  };
   const { dataDir } = config;
   const [snapshot, nowMs] = [snapshotFolder(dataDir), wallMs()];
   try {
+    const file = join(dataDir, "db", "vigo.db");
+    if (!existsSync(file)) requireSound(damagedRefusal(file, "the file was deleted while the server ran"));
     requireRoom(join(dataDir, "db"));
     await mkdir(join(snapshot, "files"), { recursive: true, mode: secretFolderMode });
     // Before and after, for the files that a publish removes or adds meanwhile.
     await linkFiles(fileStoreFolder(dataDir), join(snapshot, "files"));
     await database.copyTo(join(snapshot, "vigo.db"));
     await linkFiles(fileStoreFolder(dataDir), join(snapshot, "files"));
+    // BK-13: the server answers from memory, so only this reading of the disk shows what a restore would meet.
+    requireSound(await inspectDatabase(join(snapshot, "vigo.db")));
     yield* collect(config, snapshot, nowMs);
   } catch (caught) {
     throw asRefusal(snapshot, caught);

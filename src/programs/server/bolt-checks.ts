@@ -10,6 +10,7 @@ import type { MonitorOptions } from "./monitor.ts";
 import type { PeerLinks } from "./peer-links.ts";
 import type { ServerContext } from "./server-context.ts";
 import type { BoltId } from "../../core/kernel/id.ts";
+import type { Refusal } from "../../core/kernel/refusal.ts";
 import type { AdminAnswer } from "../../core/protocol/admin.ts";
 
 const offlineNamed = 3;
@@ -20,8 +21,8 @@ const catchUpStepMs = 100;
 export function monitorOf(
   bolt: Bolt,
   links: PeerLinks,
-  { config, tls }: ServerContext,
-  outlets: Pick<MonitorOptions, "log" | "onEvent">,
+  { config, tls, database }: ServerContext,
+  { damage, ...outlets }: Pick<MonitorOptions, "log" | "onEvent"> & { readonly damage: () => Refusal | null },
 ): Monitor {
   return new Monitor({
     ...outlets,
@@ -31,6 +32,8 @@ export function monitorOf(
     facts: (status) => ({
       ...links.facts(status, performance.now()),
       ...bolt.checkFacts(),
+      damage: damage(),
+      hasDamagedRuns: database.stats().hasDamagedRuns,
       accept: config.acceptPolicyOf === "all" ? null : config.acceptPolicyOf,
       policyLines: bolt.policy?.policy.lines,
       offline: bolt.served.lastOffline(offlineNamed),

@@ -17,7 +17,8 @@ export interface Ports {
 }
 
 export function boltConfigOf(ctx: ServerContext, ports: Ports): BoltConfig {
-  const { config, tls } = ctx;
+  const { config, tls, mark, database } = ctx;
+  const isLost = mark !== null && database.saved.rows.length === 0;
   return {
     mode: config.mode,
     spannerId: config.spannerId,
@@ -37,6 +38,7 @@ export function boltConfigOf(ctx: ServerContext, ports: Ports): BoltConfig {
     license: ctx.licenseFile,
     licenseMode: config.licenseMode,
     peers: config.peers,
+    ...(isLost ? { former: { genesis: mark.genesis, was: mark.was } } : {}),
   };
 }
 

@@ -4,7 +4,7 @@
  */
 import { once } from "node:events";
 import { hostname } from "node:os";
-import { extname } from "node:path";
+import { extname, join } from "node:path";
 import { Command, CommanderError } from "commander";
 import { findServerConfig, loadServerConfig } from "../../adapters/config/find-config.ts";
 import type { ConfigSources } from "../../adapters/config/find-config.ts";
@@ -20,7 +20,7 @@ import { problemText, summaryOfProblems, warningText } from "../../adapters/yaml
 import { createEd25519 } from "../../adapters/crypto/ed25519.ts";
 import { createBoundedVerifier } from "../../adapters/crypto/bounded-verifier.ts";
 import { monotonicUs, wallMs } from "../../adapters/os/clock.ts";
-import { StoreRefused } from "../../adapters/sqlite/store.ts";
+import { HeldFolder } from "../../adapters/os/data-disk.ts";
 import { loadText } from "../../adapters/os/files.ts";
 import { connectionShares } from "../../adapters/os/descriptors.ts";
 import { collectForManyConnections } from "../../adapters/os/garbage-collector.ts";
@@ -48,6 +48,7 @@ interface Options {
 const configBytes = 1_048_576;
 /** How often the server checks whether its license or its certificate ends. */
 const licenseEveryMs = 10_000;
+const dataDirEveryMs = 250;
 /** Asked once: a reload neither waits for the resolver nor renames the server. */
 let nameAtStart: string | undefined;
 
@@ -99,7 +100,7 @@ async function main(options: Options): Promise<void> {
   try {
     await serve(config, options, logs);
   } catch (caught) {
-    const refusal = caught instanceof Refused || caught instanceof StoreRefused ? caught.refusal : null;
+    const refusal = caught instanceof Refused ? caught.refusal : null;
     if (refusal === null) throw caught;
     printRefusal(refusal);
     process.exitCode = refusal.code === "LICENSE_REFUSED" ? 4 : 1;
@@ -131,6 +132,7 @@ async function runOnce(config: ServerConfig, shared: SharedContext, isRestart: b
   const log = logs.of("server");
   const onCommitted = (tookMs: number, failure: string | null): void => metrics.committed(tookMs, failure !== null);
   const ctx = await openServer({ config, signatures, log, machine, onCommitted });
+  const stopWatching = watchDataDir(config.dataDir);
   const recordingFolder = options.record ?? null;
   const restored = new AbortController();
   const ends = Promise.race([signals.stop, once(restored.signal, "abort").then(() => undefined)]);
@@ -165,8 +167,29 @@ async function runOnce(config: ServerConfig, shared: SharedContext, isRestart: b
   else log.info(hasRecovered ? "the disk takes writes again; restarting with the state on it" : "stopping");
   await running.stop();
   await ctx.close();
+  stopWatching();
   if (next === null) log.info("stopped");
   return next;
+}
+
+/**
+ * Ends the process when a disk is mounted over its data, or taken from under it. It does not stop in order, which would
+ * write the state of this server into the files of another. Returns how to end the watching.
+ */
+function watchDataDir(dataDir: string): () => void {
+  const folders = [dataDir, join(dataDir, "db")].map((path) => new HeldFolder(path));
+  const timer = setInterval(() => {
+    const value = folders.find((folder) => folder.isReplaced())?.path;
+    if (value === undefined) return;
+    const message = "Another folder has taken the place of this server's data, as when its disk is mounted late.";
+    const next = "start vigosrv again; have it start after the mount, with systemd by RequiresMountsFor=";
+    printRefusal({ code: "DATA_DIR_REPLACED", message, value, next });
+    process.exit(1);
+  }, dataDirEveryMs).unref();
+  return () => {
+    clearInterval(timer);
+    for (const folder of folders) folder.close();
+  };
 }
 
 async function startOrClose(options: ServerOptions): Promise<RunningServer> {

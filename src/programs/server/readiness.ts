@@ -12,10 +12,11 @@ export interface Readiness {
 /** `failure`: the disk's; null while it takes writes. */
 export function readinessOf(
   failure: StoreFailure | null,
-  { mode, rows }: Pick<StatusReport, "mode" | "rows">,
+  { mode, rows, lostDatabase }: Pick<StatusReport, "mode" | "rows" | "lostDatabase">,
 ): Readiness {
   if (failure !== null)
     return { ready: false, why: `the disk failed: ${failure}; once it takes writes again, the server goes on` };
+  if (lostDatabase !== undefined) return { ready: false, why: lostDatabase.message };
   // A standalone server is the only member of a spanner of its own, which its first start founds (GR-1).
   if (mode === "standalone" && rows === 0) return { ready: false, why: "first start is not finished" };
   return { ready: true, why: "serving" };

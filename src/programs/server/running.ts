@@ -20,6 +20,7 @@ import type { Recorder } from "../../core/driver/recorder.ts";
 import type { SignatureScheme } from "../../core/driver/keys.ts";
 import type { SignatureCounts } from "../../adapters/crypto/ed25519.ts";
 import type { BoundedVerifier } from "../../adapters/crypto/bounded-verifier.ts";
+import type { Refusal } from "../../core/kernel/refusal.ts";
 import { ofMs } from "../../core/kernel/time.ts";
 import { AccessTokens } from "../admin-api/access-tokens.ts";
 import { localSocketPath } from "../admin-api/local-socket.ts";
@@ -43,6 +44,7 @@ import type { BootstrapOptions } from "../admin-api/bootstrap-routes.ts";
 import { apiUrlOf, boltConfigOf, liveSettingsOf, webUrlOf } from "./bolt-config.ts";
 import { bindRefused, hostOf } from "./listening.ts";
 import { LiveFolder } from "./live-folder.ts";
+import { MarkKeeper } from "./mark-keeper.ts";
 import type { DropLabel, Metrics } from "./metrics.ts";
 import type { AgentsStats } from "../../../transports/grpc/agents.ts";
 import type { Net } from "./net.ts";
@@ -92,9 +94,11 @@ export class RunningServer {
   readonly #timer = new WakeTimer(() => this.#driver.onDue());
   #wallTimer: NodeJS.Timeout | null = null;
   #isStopping = false;
+  #damage: Refusal | null = null;
   #tlsPin: string;
   readonly #notes: NoteLog;
   readonly #live: LiveFolder;
+  readonly #mark: MarkKeeper;
   readonly monitor: Monitor;
   #checkTimer: NodeJS.Timeout | undefined;
   #startTimer: NodeJS.Timeout | undefined;
@@ -103,6 +107,7 @@ export class RunningServer {
     const { ctx, signatures } = options;
     this.#options = options;
     this.#notes = new NoteLog(options);
+    this.#mark = new MarkKeeper(ctx, options.log);
     this.#net = net;
     this.#tlsPin = ctx.tls.pin;
     this.#live = new LiveFolder(ctx.config.dataDir, (why) => options.log.error(".live could not be written", { why }));
@@ -118,6 +123,7 @@ export class RunningServer {
       observer: recorder,
     });
     this.monitor = monitorOf(this.#bolt, net.links, ctx, {
+      damage: () => this.#damage,
       log: options.log,
       onEvent: (verb, detail) => recordEvent(this, verb, detail),
     });
@@ -171,6 +177,7 @@ export class RunningServer {
   /** With the findings of all checks. */
   status(): StatusReport & Checked {
     const status = this.#bolt.view(monotonicUs());
+    this.#mark.follow(this.#bolt.roster);
     return { ...status, ...this.monitor.check(status) };
   }
 
@@ -216,8 +223,11 @@ export class RunningServer {
     return drops;
   }
 
-  ask(user: string, request: AdminRequest, order?: Order): Promise<AdminAnswer> {
-    return new Promise((resolve) => this.#driver.onAdmin(user, request, resolve, order));
+  async ask(user: string, request: AdminRequest, order?: Order): Promise<AdminAnswer> {
+    const answer = await new Promise<AdminAnswer>((resolve) => this.#driver.onAdmin(user, request, resolve, order));
+    // Before anybody hears that this server has founded, joined or left.
+    this.#mark.follow(this.#bolt.roster);
+    return answer;
   }
 
   /** New connections at both ports get this certificate; open ones stay. */
@@ -290,7 +300,7 @@ export class RunningServer {
       connectionsMax: this.#options.connections.api,
       version: softwareVersion,
       signatures,
-      backup: () => backupOf(ctx, this.replication?.whyNotStarted() ?? null),
+      backup: () => this.#backup(),
       readStacks: () => readOwnStacks(config.dataDir),
       policyFiles: policyFilesOf(config.dataDir),
     });
@@ -305,6 +315,11 @@ export class RunningServer {
     this.#webPort = await this.#admin.openPages(at).catch((caught: unknown) => {
       throw bindRefused(webListen, "web_listen", caught);
     });
+  }
+
+  #backup(): ReturnType<typeof backupOf> {
+    const whyEmpty = this.replication?.whyNotStarted() ?? this.status().lostDatabase ?? null;
+    return backupOf({ ...this.#options.ctx, onChecked: (damage) => (this.#damage = damage) }, whyEmpty);
   }
 
   #serverFacts(): ReturnType<WebOptions["server"]> {

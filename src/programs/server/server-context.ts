@@ -4,6 +4,8 @@
  */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { loadMemberMark } from "../../adapters/config/member-mark.ts";
+import type { MemberMark } from "../../adapters/config/member-mark.ts";
 import type { ServerConfig } from "../../adapters/config/server-config.ts";
 import type { SignatureScheme } from "../../core/driver/keys.ts";
 import type { LicenseInForce } from "../../core/rooms/license/license-checks.ts";
@@ -12,12 +14,14 @@ import type { MachineFingerprint } from "../../core/rooms/license/machine.ts";
 import { toHex } from "../../core/kernel/hex.ts";
 import { boltIdOf } from "../../core/kernel/id.ts";
 import type { StoreFailure } from "../../core/protocol/durable.ts";
-import { openSqliteStore } from "../../adapters/sqlite/store.ts";
+import { openSqliteStore, StoreRefused } from "../../adapters/sqlite/store.ts";
 import type { SqliteStore } from "../../adapters/sqlite/store.ts";
 import { wallMs } from "../../adapters/os/clock.ts";
 
+import { withWaysBack } from "../../adapters/backup/database-health.ts";
 import { requireRestored } from "../../adapters/backup/swap.ts";
 import { openAdminToken } from "../../adapters/os/admin-token.ts";
+import { missingDiskRefusal, requireDisk } from "../../adapters/os/data-disk.ts";
 import { makeFolder, secretFolderMode } from "../../adapters/os/files.ts";
 import { gatherFingerprint } from "../../adapters/license/fingerprint.ts";
 import type { KnownMachine } from "../../adapters/license/fingerprint.ts";
@@ -49,6 +53,8 @@ export interface ServerContext {
   readonly isLicenseAwaited: boolean;
   readonly machine: Pick<KnownMachine, "fingerprints">;
   readonly identity: Identity;
+  /** Where this key belonged before this start; null when nothing says so. */
+  readonly mark: MemberMark | null;
   readonly database: SqliteStore;
   readonly files: FileStore;
   readonly copies: SqliteCopies;
@@ -69,13 +75,17 @@ export interface OpenServerOptions {
   readonly onCommitted: (tookMs: number, failure: StoreFailure | null) => void;
 }
 
-/** The server cannot tell this from a first start, so it warns. */
+/** Without a mark, which earlier releases did not write, the server cannot tell this from a first start. */
 const noDatabase =
-  "this key has no database: if the server was in a spanner or had envoys, stop it and restore db/ from a backup";
+  "this key has no database: if the server was in a spanner or had envoys, stop it, then vigocli backup restore";
 
-/** Opens all of it. Throws `Refused` or `StoreRefused`. */
+/** Opens all of it. Throws `Refused`. */
 export async function openServer(options: OpenServerOptions): Promise<ServerContext> {
-  const { config } = options;
+  const { config, log } = options;
+  requireDisk(config.dataDir);
+  const missing = missingDiskRefusal(join(config.dataDir, "db"));
+  // It has run like this before, so the entry may be an old one.
+  if (missing !== null) log.warn(missing.message, { code: missing.code, next: missing.next });
   makeFolder(config.dataDir, secretFolderMode);
   const lock = await lockDataDirSoon(config.dataDir);
   try {
@@ -105,15 +115,21 @@ async function openLocked(options: OpenServerOptions, lock: DataDirLock): Promis
   makeFolder(join(dataDir, "db"), secretFolderMode);
   if (adoptRestored(databaseFile))
     log.warn("the database was taken back from the standby; any older one is vigo.db.previous");
+  const self = boltIdOf(identity.key.publicKey);
+  const found = loadMemberMark(dataDir);
+  const mark = found?.key === self ? found : null;
   const isFresh = identity.wasMade || consumeFreshMark(dataDir);
-  if (!isFresh && !existsSync(databaseFile)) log.warn(noDatabase, { key: toHex(identity.key.publicKey) });
+  if (!isFresh && mark === null && !existsSync(databaseFile)) log.warn(noDatabase, { key: self });
   const onCommitted = (tookMs: number, failure: StoreFailure | null): void => {
     if (failure === "full") giveUp(reserve, log);
     tell(tookMs, failure);
   };
   const files = new FileStore(dataDir);
-  const database = await openSqliteStore(databaseFile, { verifier: signatures, onCommitted });
-  const self = boltIdOf(identity.key.publicKey);
+  const database = await openSqliteStore(databaseFile, { verifier: signatures, onCommitted }).catch(
+    (caught: unknown) => {
+      throw caught instanceof StoreRefused ? new Refused(withWaysBack(caught.refusal, config)) : caught;
+    },
+  );
   const copies = new SqliteCopies({ folder: join(dataDir, "copies"), self, databaseFile, verifier: signatures });
   const close = async (): Promise<void> => {
     await copies.close();
@@ -132,7 +148,7 @@ async function openLocked(options: OpenServerOptions, lock: DataDirLock): Promis
     throw new Refused(refusal);
   }
   const licensed = { license, licenseFile, isLicenseAwaited, machine };
-  return { config, tls, ...licensed, identity, database, files, copies, adminToken, hasRecovered, close };
+  return { config, tls, ...licensed, identity, mark, database, files, copies, adminToken, hasRecovered, close };
 }
 
 /** Space that is set aside for a full disk (T52); a server without it runs all the same. */

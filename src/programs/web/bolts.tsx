@@ -58,7 +58,9 @@ export function Bolts(): JSX.Element {
 }
 
 /** A server that shares its fleet with nobody, and could. */
-function Outside({ status: { name, phase } }: { status: StatusJson }): JSX.Element {
+function Outside({ status }: { status: StatusJson }): JSX.Element {
+  const { name, phase, lostDatabase } = status;
+  if (lostDatabase !== undefined) return <Notices notices={noticesOf(status)} />;
   const isNew = phase === "unadmitted";
   return (
     <div class="blank">

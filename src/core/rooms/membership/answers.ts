@@ -3,7 +3,7 @@
  *
  * The answer to an admitted key is its ADMIT with all ancestry in row order, cut into pages of at most 64 KiB. The
  * ancestry of a row is fixed by the row, so every holder cuts the same pages, and each may come from another one
- * (AD-9).
+ * (AD-9). A member that returns gets all rows: with less it would write its own log anew from the middle (AD-29).
  */
 import type { RateLimit, RateLimits } from "../../kernel/rate-limit.ts";
 import { refundLimit, takeFromLimit, rateLimitWait } from "../../kernel/rate-limit.ts";
@@ -16,6 +16,8 @@ import type { PeerReply } from "../../protocol/peer.ts";
 import { ancestryOf, rowBytes } from "../../roster/exchange.ts";
 import type { Roster } from "../../roster/roster.ts";
 import type { SignedRow } from "../../roster/row.ts";
+import { compareSignedRows } from "../../roster/row-index.ts";
+import { isReturn } from "./claim-check.ts";
 import { rateLimited } from "./refusals.ts";
 import * as refusals from "./refusals.ts";
 import type { MembershipState, MembershipContext, Redemption, MembershipRoom, LogOrder } from "./state.ts";
@@ -25,8 +27,8 @@ import { membershipLimits } from "./state.ts";
 const pageBytes = 60 * 1024;
 
 /** One page; a page past the last is empty and says how many there are. */
-export function admittedPage(roster: Roster, admit: RowId, page: number): PeerReply {
-  const pages = pagesOf(ancestryOf(roster, admit));
+export function admittedPage(roster: Roster, admit: RowId, page: number, isWhole = false): PeerReply {
+  const pages = pagesOf(isWhole ? roster.index.all().toSorted(compareSignedRows) : ancestryOf(roster, admit));
   return { type: "admitted", admit, rows: pages[page] ?? [], page, pages: pages.length };
 }
 
@@ -57,7 +59,8 @@ export function answerAdmitted(
   ctx: MembershipContext,
 ): void {
   if (redemption.source !== null) returnAttempt(room.state.attempts, redemption.source);
-  ctx.respond(redemption.call, admittedPage(ctx.world.roster, admit, redemption.page));
+  const isWhole = isReturn(redemption.proof.message.claim);
+  ctx.respond(redemption.call, admittedPage(ctx.world.roster, admit, redemption.page, isWhole));
 }
 
 /** Refuses the join, with a note for the audit. */

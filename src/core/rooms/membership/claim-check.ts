@@ -31,6 +31,14 @@ export type Verdict =
   /** All checks passed, and this bolt may write the ADMIT. */
   | { readonly type: "admit"; readonly invite: Invite };
 
+/**
+ * Whether a key asks as a member, without an invite (AD-29). It names the founding row in the place of a MINT, which a
+ * bolt of an earlier release answers with ALREADY_MEMBER.
+ */
+export function isReturn({ genesis, mint }: Pick<JoinClaim, "genesis" | "mint">): boolean {
+  return mint === genesis;
+}
+
 /** Checks one claim with valid signatures. */
 export function checkClaim(claim: JoinClaim, world: World, neighbors: Neighbors): Verdict {
   const view = world.roster.view();
@@ -43,6 +51,7 @@ export function checkClaim(claim: JoinClaim, world: World, neighbors: Neighbors)
   const seated = seatOf(claim, view, invite, world);
   if (seated !== null) return seated;
   if (!isMember(world)) return rejected(refusals.notAMember(world.phase));
+  if (isReturn(claim)) return rejected(refusals.keyRejected(claim.key, "it is no member, so it needs an invite"));
   if (invite === undefined) return { type: "unknown" };
   const dead = closedInviteRefusal(claim, view, invite, world);
   if (dead !== null) return rejected(dead);
@@ -71,7 +80,8 @@ function seatOf(claim: JoinClaim, view: RosterView, invite: Invite | undefined, 
   }
   const own = invite?.admits.find((admit) => admit.key === claim.key && admit.counts);
   if (own !== undefined) return { type: "admitted", row: own.row };
-  if (isSuccessor(member, world)) return { type: "admitted", row: member.admittedBy };
+  if (isSuccessor(member, world) || (isReturn(claim) && isMember(world)))
+    return { type: "admitted", row: member.admittedBy };
   const row = world.roster.get(member.admittedBy) ?? null;
   const next = "run the join with the invite that admitted it, or remove it and join with a new key";
   return rejected(

@@ -19,6 +19,7 @@ import type { CallId, World } from "../context.ts";
 import { followableMax } from "../incarnation.ts";
 import { failedWrite, whyNoWrites } from "../storage.ts";
 import { claimRefusal, sameTexts } from "./claim-check.ts";
+import { whyLost } from "./lost-database.ts";
 import * as refusals from "./refusals.ts";
 import { isMember, standingOf } from "./standing.ts";
 import type { MembershipContext, MembershipRoom, LogOrder } from "./state.ts";
@@ -56,7 +57,7 @@ function foundingRefusal(room: MembershipRoom, world: World): Refusal | null {
   if (phase === "removed") return refusals.removedKey(required(world.self, "a removed bolt has no key"));
   if (phase !== "unadmitted" && hasPeers(world))
     return refusals.alreadyMember(`This server belongs to a spanner already (${phase}).`);
-  return claimRefusal(world.config) ?? whyNoWrites(world);
+  return whyLost(world) ?? claimRefusal(world.config) ?? whyNoWrites(world);
 }
 
 /** The recovery key is there: write the GENESIS row. */
@@ -73,9 +74,10 @@ export function draftGenesis(order: GenesisOrder, world: World): Genesis {
 }
 
 /** Founds the spanner of a standalone server, which no other server can join: it takes every hostname (GR-1). */
-export function foundStandalone(room: MembershipRoom, { config, self, roster, storeFailed }: World): void {
+export function foundStandalone(room: MembershipRoom, world: World): void {
+  const { config, self, roster, storeFailed } = world;
   if (config.mode !== "standalone" || self === null || roster.size() > 0 || storeFailed !== null) return;
-  queueRow(room.state, { type: "standalone" });
+  if (whyLost(world) === null) queueRow(room.state, { type: "standalone" });
 }
 
 /**

@@ -9,7 +9,8 @@
  *                        |                            `--disk failed--> idle, refused; the same key may ask again
  *
  * Carries AD-11. The joiner's clock plays no part (T6). After a lost answer the pair of invite and key is uncertain,
- * until an ADMIT or a refusal that settles it.
+ * until an ADMIT or a refusal that settles it. A member that has lost its database, and whose invite is not the one
+ * that admitted it, asks once more: for the whole member list (AD-29).
  */
 import { required } from "../../kernel/assert.ts";
 import type { BoltId, RowId } from "../../kernel/id.ts";
@@ -25,7 +26,8 @@ import type { Row, SignedRow } from "../../roster/row.ts";
 import type { CallId, CallOutcome, World } from "../context.ts";
 import { failedWrite, whyNoWrites } from "../storage.ts";
 import { noAnswerText } from "../context.ts";
-import { claimRefusal } from "./claim-check.ts";
+import { claimRefusal, isReturn } from "./claim-check.ts";
+import { whyBoundElsewhere, whyLost } from "./lost-database.ts";
 import { settlesInvite, rememberUncertain } from "./redeem.ts";
 import * as refusals from "./refusals.ts";
 import { isAlone, standingOf } from "./standing.ts";
@@ -105,10 +107,10 @@ function joinRefusal(bundle: Bundle, from: readonly string[], room: MembershipRo
     return {
       code: "NO_ADDRESS",
       message: "The invite names no address to ask.",
-      next: "vigocli spanner bolt join --from URL",
+      next: "the same command with --from URL",
     };
   }
-  return claimRefusal(world.config) ?? whyNoWrites(world);
+  return whyBoundElsewhere(bundle.genesis, world) ?? claimRefusal(world.config) ?? whyNoWrites(world);
 }
 
 /**
@@ -181,6 +183,12 @@ function onRefused(
   ctx: MembershipContext,
 ): void {
   const url = required(join.urls[join.urlIndex], "a join is past its last URL");
+  const { bundle } = join;
+  const isSeated = reply.refusal.code === "ALREADY_MEMBER" && reply.row !== null;
+  if (isSeated && whyLost(ctx.world) !== null && !isReturn(bundle)) {
+    const again = { bundle: { ...bundle, mint: bundle.genesis }, page: 0, announced: null, rows: [] };
+    return requestPage({ ...join, ...again }, room, ctx);
+  }
   const isForgotten = reply.refusal.code === "TOKEN_UNVERIFIABLE" && join.bundle.addresses.includes(url);
   // This is the minter, by its pin: it wrote the MINT before it gave the bundle out, and now does not hold it.
   const refusal = isForgotten ? refusals.inviteVoid(join.bundle.mint, mintForgotten) : reply.refusal;
@@ -298,7 +306,8 @@ export function onJoinNotStored(
 /**
  * The bolt that admitted this server, as proven by the rows alone, whoever sent them (AD-11, T8). Folded on their own
  * they must make its key a member of the spanner in the bundle: by an ADMIT for the invite of the bundle, in the log of
- * its minter unless it is key-bound, or by the LEAVE of a bolt that it consented to succeed.
+ * its minter unless it is key-bound, or by the LEAVE of a bolt that it consented to succeed. A member that returns has
+ * whatever row gave it its seat.
  */
 export function verifyAdmission(
   rows: readonly SignedRow[],
@@ -331,6 +340,7 @@ export function verifyAdmission(
 const unproven = "The server that was asked did not prove the admission it claims";
 
 function admits(row: Row, scratch: Roster, self: BoltId, bundle: Bundle): boolean {
+  if (isReturn(bundle)) return scratch.view().byId.get(self)?.admittedBy === row.id;
   const { body } = row;
   if (body.kind === "leave") return body.successor?.key === self;
   if (body.kind !== "admit" || body.key !== self || body.mint !== bundle.mint) return false;

@@ -14,6 +14,7 @@ import type { AdminRequest } from "../../protocol/admin.ts";
 import type { CallId, World } from "../context.ts";
 import { whyNoWrites } from "../storage.ts";
 import { queueRow } from "./state.ts";
+import { whyLost } from "./lost-database.ts";
 import * as refusals from "./refusals.ts";
 import { isMember, standingOf } from "./standing.ts";
 import type { MembershipContext, MembershipRoom, LogOrder, Successor } from "./state.ts";
@@ -98,7 +99,7 @@ function consentRefusal(leaver: BoltId, room: MembershipRoom, world: World): Ref
   if (phase !== "unadmitted")
     return refusals.alreadyMember("A successor must never have been a member of any spanner.");
   if (leaver === world.self) return refusals.keyRejected(leaver, "a bolt cannot succeed itself");
-  return whyNoWrites(world);
+  return whyLost(world) ?? whyNoWrites(world);
 }
 
 /** The consent is signed: answer it. */

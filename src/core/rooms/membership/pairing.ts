@@ -83,7 +83,9 @@ export function whyPairFull({ roster, config, self }: World): Refusal | null {
   return {
     code: "PAIR_FULL",
     message: `A pair has no third server, and this one has ${seated.map(({ name }) => name).join(" and ")}.`,
-    next: "to replace one: vigocli peer remove NAME; more need spanner.mode: spanner and a commercial license on all",
+    next:
+      "to replace one: vigocli peer remove NAME; on one that has lost its database: vigocli peer join --again; " +
+      "more need spanner.mode: spanner and a commercial license on all",
   };
 }
 

@@ -19,6 +19,7 @@ import { isStandalone } from "../../roster/view.ts";
 import type { Member, RosterView } from "../../roster/view.ts";
 import type { Phase } from "../../protocol/status.ts";
 import type { World } from "../context.ts";
+import { whyLost } from "./lost-database.ts";
 import type { MembershipChange } from "./state.ts";
 import { hasPeers } from "../../roster/pairs.ts";
 
@@ -30,6 +31,8 @@ export interface Standing {
 
 /** The standing of this server. */
 export function standingOf(world: World): Standing {
+  const lost = whyLost(world);
+  if (lost !== null) return { phase: "unadmitted", why: lost.message };
   const view = world.roster.view();
   if (!hasPeers(world)) return isStandalone(view) ? { ...standalone, phase: "member" } : standalone;
   return world.self === null ? unadmitted : (exitByWaitingRow(world) ?? standingIn(view, world.self));

@@ -303,6 +303,8 @@ export function startRecovery(room: QueryRoom, beacon: SignedBeacon, ctx: QueryC
   const { tree } = room.ownFleet.upToDate(ctx.world);
   room.beforeRestore = beacon;
   room.replicas.set(self, { history: FleetHistory.begin(versionZero, tree), proof: beacon, confirmedAt: now });
+  // One under way would put this off for an interval, in which the peers replace that fleet with the present one.
+  room.pull = null;
   room.nextPullAt = now;
 }
 

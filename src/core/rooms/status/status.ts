@@ -11,6 +11,7 @@ import type { BoltReport, Phase, ServedPolicy, StatusReport } from "../../protoc
 import { findBolt, ownName } from "../../roster/names.ts";
 import { isStandalone } from "../../roster/view.ts";
 import type { CallId, RoomContext, World } from "../context.ts";
+import { whyLost } from "../membership/lost-database.ts";
 import { countOpenInvites } from "../membership/invite.ts";
 import type { Neighbors } from "../membership/state.ts";
 import type { Room, Handlers } from "../room.ts";
@@ -60,7 +61,8 @@ export class Status implements Pick<Room<StatusContinuations, never>, "handlers"
   ): StatusReport {
     const view = world.roster.view();
     const isSpanner = world.config.mode === "spanner";
-    const shown = isSpanner ? phase : standalonePhase(phase, view.members.length);
+    const lostDatabase = whyLost(world);
+    const shown = isSpanner || lostDatabase !== null ? phase : standalonePhase(phase, view.members.length);
     const genesis = isStandalone(view) ? null : view.genesis;
     const moving = world.moving.count();
     const duplicates = world.duplicates().slice(0, duplicateLimits.named);
@@ -94,6 +96,7 @@ export class Status implements Pick<Room<StatusContinuations, never>, "handlers"
       ...(duplicates.length === 0 ? {} : { duplicates }),
       ...(view.standbys.size === 0 ? {} : { standbys: Object.fromEntries(view.standbys) }),
       ...(moving === 0 ? {} : { moving }),
+      ...(lostDatabase === null ? {} : { lostDatabase }),
     };
   }
 

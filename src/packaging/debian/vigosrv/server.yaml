@@ -7,8 +7,8 @@
 server:
   # The name under which machines and other servers reach this one; auto is what hostname -f prints.
   hostname: auto
-  # Keys, database and policy. Another folder must belong to the user vigosrv,
-  # and needs ReadWritePaths= below [Service] in: systemctl edit vigosrv
+  # Keys, database and policy. Another folder must belong to the user vigosrv, and needs
+  # RequiresMountsFor= below [Unit] and ReadWritePaths= below [Service] in: systemctl edit vigosrv
   data_dir: /srv/vigo
   # For agents and other servers.
   grpc_listen: ":1530"

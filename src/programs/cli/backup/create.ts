@@ -1,11 +1,14 @@
 /** `backup create`: fetches a server's archive and encrypts it here, so that no server learns the passphrase. */
 import { randomUUID } from "node:crypto";
-import { existsSync, lstatSync, renameSync } from "node:fs";
+import { existsSync, lstatSync, mkdirSync, renameSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
+import type { Archive } from "../../../adapters/backup/archive.ts";
 import { collect } from "../../../adapters/backup/collect.ts";
+import { withWaysBack } from "../../../adapters/backup/database-health.ts";
 import { requireRestored } from "../../../adapters/backup/swap.ts";
-import { secretFileMode, syncFolder } from "../../../adapters/os/files.ts";
+import { unpack } from "../../../adapters/backup/unpack.ts";
+import { secretFileMode, secretFolderMode, syncFolder } from "../../../adapters/os/files.ts";
 import { asRefusal, Refused } from "../../../adapters/os/refused.ts";
 import { AdminClient } from "../../admin-api/client.ts";
 import { localConfig } from "../local-server.ts";
@@ -14,11 +17,12 @@ import type { Session } from "../session.ts";
 import { targetOf } from "../target.ts";
 import { existingFile, openBackup, readPassphrase, reportOf, takeDataDir, withScratch } from "./backup-file.ts";
 import type { PassphraseOptions } from "./backup-file.ts";
+import { checkUnpackedBackup, temporaryFolder } from "./restore.ts";
 
 /** For the whole download, unless --timeout is given. */
 const patienceMs = 3_600_000;
 
-/** The file gets its name only when it has been read back whole (BK-3). */
+/** The file gets its name only when it has been read back whole, and a restore would take it (BK-3, BK-13). */
 export async function createBackup(session: Session, file: string, options: PassphraseOptions): Promise<void> {
   if (file === "-") throw badUsage("A backup is read back, so it goes to a file.", file, "vigocli backup create FILE");
   const path = resolve(session.host.workingFolder, file);
@@ -29,14 +33,44 @@ export async function createBackup(session: Session, file: string, options: Pass
   const { facts, json } = await withScratch(partial, async () => {
     await writeFile(partial, passphrase.encrypt(archiveOf(session)), { flag: "wx", mode: secretFileMode, flush: true });
     const written = await openBackup(partial, passphrase);
-    const contents = await written.read();
+    const report = reportOf(session, path, written.manifest, await written.read());
+    await requireRestorable(session, await openBackup(partial, passphrase), report);
     requireFree(path);
     renameSync(partial, path);
     syncFolder(folder);
-    return reportOf(session, path, written.manifest, contents);
+    return report;
   });
   session.showFacts(facts, json, path);
   session.note("Keep the backup and its passphrase away from the server. Without the passphrase it cannot be opened.");
+}
+
+/** Does what `verify` does. A backup that cannot be checked here is kept: it may be sound, and the only one. */
+async function requireRestorable(
+  session: Session,
+  archive: Archive,
+  report: ReturnType<typeof reportOf>,
+): Promise<void> {
+  const folder = temporaryFolder();
+  try {
+    await withScratch(folder, async () => {
+      mkdirSync(folder, { mode: secretFolderMode });
+      await unpack(archive, folder);
+      await checkUnpackedBackup(session, folder, report);
+    });
+  } catch (caught) {
+    const { code, message } = refusalIn(caught);
+    if (code === "BACKUP_DAMAGED") throw damageAtServer(session, caught);
+    const remedy = code === "BACKUP_NEWER" ? "of the server's version" : "with room in TMPDIR";
+    session.complain(`Warning: this backup was not checked. ${message} Next: vigocli backup verify, ${remedy}`);
+  }
+}
+
+/** The archive has just been read whole, so the damage is the server's own. */
+function damageAtServer({ options, host }: Session, caught: unknown): Refused {
+  const { code, message } = refusalIn(caught instanceof Refused ? (caught.cause ?? caught) : caught);
+  const next = "vigocli doctor on that server; keep its earlier backups, for vigocli backup restore";
+  const refusal = { code, message: `${message} No backup was written.`, next };
+  return new Refused(options.server === undefined ? withWaysBack(refusal, localConfig(options, host)) : refusal);
 }
 
 function requireFree(path: string): void {
@@ -74,7 +108,12 @@ async function* archiveOfStopped(session: Session): AsyncGenerator<Uint8Array> {
     requireRestored(config.dataDir);
     if (!existsSync(join(folder, "vigo.db"))) {
       const message = "No server runs here, and there is no database.";
-      throw new Refused({ code: "NO_LOCAL_SERVER", message, value: folder, next: "name its --config" });
+      throw new Refused({
+        code: "NO_LOCAL_SERVER",
+        message,
+        value: folder,
+        next: "vigocli doctor; or name its --config",
+      });
     }
     session.note("The server is stopped, so its files are read directly.");
     if (config.file === null)

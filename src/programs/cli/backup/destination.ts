@@ -107,7 +107,7 @@ function ownerOf(dataDir: string, asked: string | undefined, former: string): Us
   }
   if (self !== 0 && self !== owner.uid) {
     const message = `Only root can restore for another user (${owner.name}).`;
-    throw new Refused({ code: "STORAGE_DENIED", message, value: dataDir, next: "the same command with sudo" });
+    throw new Refused({ code: "STORAGE_DENIED", message, value: dataDir, next: "the same command as root" });
   }
   const folder = statSync(dataDir, { throwIfNoEntry: false });
   return folder?.uid === owner.uid ? { ...owner, gid: folder.gid } : owner;

@@ -12,6 +12,7 @@ import { createEd25519 } from "../../../adapters/crypto/ed25519.ts";
 import { pinOf } from "../../../adapters/crypto/pin.ts";
 import { KnownMachine } from "../../../adapters/license/fingerprint.ts";
 import { openLicenses } from "../../../adapters/license/license-files.ts";
+import { requireDisk } from "../../../adapters/os/data-disk.ts";
 import { makeFolder, openFileMode, saveFile, secretFolderMode } from "../../../adapters/os/files.ts";
 import type { DataDirLock } from "../../../adapters/os/lockfile.ts";
 import { asRefusal, Refused } from "../../../adapters/os/refused.ts";
@@ -50,7 +51,7 @@ interface Backup extends Archive {
   readonly file: string;
 }
 
-interface Unpacked {
+export interface Unpacked {
   readonly folder: string;
   readonly pin: string;
   readonly facts: Facts;
@@ -75,6 +76,7 @@ export async function restoreBackup(session: Session, file: string, options: Res
   try {
     const destination = destinationOf(session, backup.manifest, options);
     const { dataDir } = destination.config;
+    requireDisk(dataDir);
     requireMovable(dataDir);
     if (!options.dryRun) lock = takeDataDir(dataDir);
     const isReplacing = checkInUse(destination, options);
@@ -99,7 +101,7 @@ async function open(session: Session, name: string, options: PassphraseOptions):
   return { file, ...(await openBackup(file, await readPassphrase(session, options, false))) };
 }
 
-function temporaryFolder(): string {
+export function temporaryFolder(): string {
   return join(tmpdir(), `vigo-backup-${randomUUID()}`);
 }
 
@@ -108,9 +110,20 @@ async function unpackChecked(session: Session, backup: Backup, folder: string): 
   rmSync(folder, { recursive: true, force: true });
   mkdirSync(folder, { mode: secretFolderMode });
   const { facts, json } = reportOf(session, backup.file, backup.manifest, await unpack(backup, folder));
+  return checkUnpackedBackup(session, folder, { facts, json });
+}
+
+/** Rejects with `Refused` when no server could be restored from the folder; warns of policy files that it lacks. */
+export async function checkUnpackedBackup(
+  session: Session,
+  folder: string,
+  { facts, json }: ReturnType<typeof reportOf>,
+): Promise<Unpacked> {
   const checked = await checkUnpacked(folder);
   for (const digest of checked.damagedFiles)
-    session.note(`Warning: policy file ${digest} was damaged on the server; publishing it again brings it back.`);
+    session.note(
+      `Warning: policy file ${digest} was damaged or missing on the server; publishing it again brings it back.`,
+    );
   const [pin = ""] = ["cert", "ca"].map((name) => pinIn(folder, name));
   const more = (["key", "envoys", "policies"] as const).map((name) => [name, String(checked[name])] as const);
   return { folder, pin, facts: [...facts, ...more], json: { ...json, ...checked } };

@@ -130,7 +130,7 @@ test("BK-11 a server that waits for its database gives no backup", async () => {
   const folder = folderWith({ "db/vigo.db": "", "server.yaml": "server: {data_dir: ., hostname: a.test}\n" });
   const database = await openDatabaseAt(join(tempFolder(), "vigo.db"));
   onTestFinished(() => database.close());
-  const server = { config: readConfig(join(folder, "server.yaml")), database };
+  const server = { config: readConfig(join(folder, "server.yaml")), database, onChecked: () => undefined };
   const archive = backupOf(server, startAwaits("two", null, false));
   expect((await refusalOfAsync(() => archive.next())).code).toBe("STANDBY_AWAITED");
 });

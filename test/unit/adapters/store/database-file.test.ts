@@ -63,6 +63,13 @@ test("ST-15 a run that is not as it was written is left out of answers, and the 
   );
   await opened.close();
   expect(page).toMatchObject({ type: "runs", runs: [{ run: runOf(1) }], more: false });
+  expect(opened.stats().hasDamagedRuns).toBe(true);
+});
+
+test.each(["VACUUM", "ANALYZE", "ANALYZE; VACUUM; REINDEX"])("ST-8 %s is no damage", async (sql) => {
+  const path = await madeDatabase();
+  withFile(path, sql);
+  expect((await contentsOf(path)).rows).toEqual(rows);
 });
 
 test("ST-8 a payload that rotted on the disk is found", async () => {

@@ -122,3 +122,11 @@ test("CL-12 the options of --new without it are bad usage", async () => {
     expect([code, asked, err.includes("belong to --new")]).toEqual([2, [], true]);
   }
 });
+
+test("CL-12 the advice repeats the command with all its options", async () => {
+  const { folder, dataDir, type } = await stopped();
+  const lock = lockDataDir(dataDir);
+  const { err } = await type("spanner identity --new --stolen --keep ca tls --dry-run --config server.yaml");
+  lock.release();
+  expect(err).toContain(`identity --new --stolen --dry-run --keep ca tls --config ${join(folder, "server.yaml")}`);
+});

@@ -1,0 +1,54 @@
+/** Whether the database of a server that is not running would open, and the ways back from one that is damaged. */
+import { constants, existsSync, mkdirSync, rmSync } from "node:fs";
+import { copyFile } from "node:fs/promises";
+import { join } from "node:path";
+import type { Refusal } from "../../core/kernel/refusal.ts";
+import { quoted } from "../../core/kernel/text.ts";
+import type { SavedState } from "../../core/protocol/durable.ts";
+import { loadMemberMark } from "../config/member-mark.ts";
+import type { ServerConfig } from "../config/server-config.ts";
+import { createEd25519 } from "../crypto/ed25519.ts";
+import { secretFolderMode } from "../os/files.ts";
+import { openSqliteStore } from "../sqlite/store.ts";
+
+/**
+ * What a start would load from this `db/`. It opens a copy in `scratch`, a folder that it makes and removes: opening
+ * brings a database to this version's layout, and it may be that of an older server. Rejects with `StoreRefused`, or
+ * the system's error.
+ */
+export async function loadCopyOf(folder: string, scratch: string): Promise<SavedState> {
+  mkdirSync(scratch, { mode: secretFolderMode });
+  try {
+    for (const name of ["vigo.db", "vigo.db-wal"]) {
+      const path = join(folder, name);
+      if (existsSync(path)) await copyFile(path, join(scratch, name), constants.COPYFILE_FICLONE);
+    }
+    const { saved, close } = await openSqliteStore(join(scratch, "vigo.db"), { verifier: createEd25519() });
+    await close();
+    return saved;
+  } finally {
+    rmSync(scratch, { recursive: true, force: true });
+  }
+}
+
+/** Whether a start without a database would take it back from a standby (SB-24). */
+export function hasStandby({ dataDir, peers }: ServerConfig): boolean {
+  return peers.standby !== null && existsSync(join(dataDir, "bolt", "standby.json"));
+}
+
+/** A refusal of this server's own database, with each way back that it has; other refusals stay as they are. */
+export function withWaysBack(refusal: Refusal, config: ServerConfig): Refusal {
+  const { dataDir, mode, peers } = config;
+  if (refusal.code !== "DATABASE_DAMAGED") return refusal;
+  const folder = join(dataDir, "db");
+  const value = join(folder, "vigo.db");
+  const restore = "vigocli backup restore FILE --replace";
+  const aside = `mv -T ${quoted(folder)} ${quoted(`${folder}.damaged`)}, and start it`;
+  if (hasStandby(config)) {
+    const next = `stop vigosrv, ${aside}: it takes its database back from its standby ${peers.standby}; or ${restore}`;
+    return { ...refusal, value, next };
+  }
+  const again = `vigocli ${mode === "spanner" ? "spanner bolt" : "peer"} join --again`;
+  const otherwise = loadMemberMark(dataDir)?.was === "member" ? `; without a backup: ${aside}, then ${again}` : "";
+  return { ...refusal, value, next: `stop vigosrv, then ${restore}${otherwise}` };
+}

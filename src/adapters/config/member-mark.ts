@@ -1,0 +1,46 @@
+/**
+ * `bolt/member.json`: where the key beside it belongs, and how to reach the other members. It outlives `db/`, so a
+ * server can tell a lost database from a first start (AD-28). It lies in the key's folder because that is backed up,
+ * restored and retired as a whole, also by earlier releases, which pass over the file.
+ */
+import { join } from "node:path";
+import { z } from "zod";
+import { fromHex } from "../../core/kernel/hex.ts";
+import { boltIdOf, rowIdOf } from "../../core/kernel/id.ts";
+import { loadText, saveFile, secretFileMode } from "../os/files.ts";
+import { Refused } from "../os/refused.ts";
+
+const hex = z.string().regex(/^[0-9a-f]{64}$/u);
+const key = hex.transform((text) => boltIdOf(fromHex(text)));
+const markSchema = z.object({
+  key,
+  genesis: hex.transform((text) => rowIdOf(fromHex(text))),
+  was: z.enum(["alone", "member", "out"]),
+  /** Some of the other members. */
+  others: z.array(z.object({ key, api: z.array(z.string()).readonly(), pin: hex })).readonly(),
+  /** This key has come back from a lost database. */
+  hasLostDatabase: z.boolean(),
+});
+export type MemberMark = z.output<typeof markSchema>;
+
+const limitBytes = 262_144;
+
+function markPath(dataDir: string): string {
+  return join(dataDir, "bolt", "member.json");
+}
+
+/** Null without one, and for one that is damaged: a server with a database writes it anew. */
+export function loadMemberMark(dataDir: string): MemberMark | null {
+  try {
+    return markSchema.safeParse(JSON.parse(loadText(markPath(dataDir), limitBytes) ?? "")).data ?? null;
+  } catch (caught) {
+    const isDenied = caught instanceof Refused && caught.refusal.code === "STORAGE_DENIED";
+    if (caught instanceof SyntaxError || (caught instanceof Refused && !isDenied)) return null;
+    throw caught;
+  }
+}
+
+/** Throws `Refused` with the codes of storage. */
+export function saveMemberMark(dataDir: string, mark: MemberMark): void {
+  saveFile(markPath(dataDir), Buffer.from(`${JSON.stringify(mark)}\n`), secretFileMode);
+}

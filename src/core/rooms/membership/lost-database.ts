@@ -1,0 +1,49 @@
+/**
+ * A server that has lost its database. Its host keeps beside the key where that key belongs, and says so at a start
+ * without rows. Such a server founds nothing, so that its machines never enter a new, empty spanner (AD-28).
+ *
+ *   member --its database is gone--> lost --a backup, its standby's copy, or a join that proves its key--> member
+ */
+import type { BoltId, RowId } from "../../kernel/id.ts";
+import type { Refusal } from "../../kernel/refusal.ts";
+import { noPeers } from "../../protocol/pair.ts";
+import type { RosterView } from "../../roster/view.ts";
+import type { Belonging, World } from "../context.ts";
+
+/** What a host has to remember of this roster; null while the key has never been in it. */
+export function belongingIn(view: RosterView, self: BoltId): Belonging | null {
+  const own = view.byId.get(self);
+  if (view.genesis === null || own === undefined) return null;
+  const { status } = own.standing;
+  if (status === "left" || status === "removed") return { genesis: view.genesis, was: "out" };
+  return { genesis: view.genesis, was: view.members.some(({ id }) => id !== self) ? "member" : "alone" };
+}
+
+/** Why this server serves nothing, and what helps; null unless it has lost its database. */
+export function whyLost({ config, roster }: Pick<World, "config" | "roster">): Refusal | null {
+  if (config.former === undefined || roster.size() > 0) return null;
+  const { was } = config.former;
+  const isSpanner = config.mode === "spanner";
+  const group = isSpanner ? "a spanner" : "a pair";
+  const past = { alone: "has run with this key before", member: `is a member of ${group}`, out: `was in ${group}` };
+  return { code: "DATABASE_LOST", message: `This server has lost its database; it ${past[was]}.`, next: adviceFor() };
+
+  function adviceFor(): string {
+    if (was === "out")
+      return isSpanner
+        ? "stop vigosrv, then vigocli spanner identity --new --lost"
+        : "start it on an empty data directory";
+    const { standby, standbyOf } = config.peers ?? noPeers;
+    const canAsk = was === "member" && (isSpanner || standby !== null || standbyOf.length > 0);
+    const otherwise = canAsk
+      ? `vigocli ${isSpanner ? "spanner bolt" : "peer"} join --again`
+      : "to begin empty, delete bolt/member.json in its data directory and restart vigosrv";
+    return `stop vigosrv, then vigocli backup restore FILE --replace; without a backup: ${otherwise}`;
+  }
+}
+
+/** Only a server that leaves no other member behind may enter another spanner, as with its database (GR-4). */
+export function whyBoundElsewhere(genesis: RowId, world: World): Refusal | null {
+  const { former } = world.config;
+  return former?.was === "alone" || former?.genesis === genesis ? null : whyLost(world);
+}

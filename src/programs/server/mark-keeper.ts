@@ -1,0 +1,57 @@
+/** Keeps `bolt/member.json` in step with the roster of a running server (AD-28). */
+import { saveMemberMark } from "../../adapters/config/member-mark.ts";
+import type { MemberMark } from "../../adapters/config/member-mark.ts";
+import type { Log } from "../../adapters/os/log.ts";
+import { Refused } from "../../adapters/os/refused.ts";
+import type { Bolt } from "../../core/bolt/bolt.ts";
+import { boltIdOf } from "../../core/kernel/id.ts";
+import { belongingIn } from "../../core/rooms/membership/lost-database.ts";
+import type { ServerContext } from "./server-context.ts";
+
+const othersMax = 16;
+
+export class MarkKeeper {
+  readonly #ctx: ServerContext;
+  readonly #log: Log;
+  #written: string;
+  #hasWarned = false;
+
+  constructor(ctx: ServerContext, log: Log) {
+    this.#ctx = ctx;
+    this.#log = log;
+    this.#written = JSON.stringify(ctx.mark);
+  }
+
+  /** Writes the file when it has to change. A write that fails is tried again at the next call. */
+  follow(roster: Bolt["roster"]): void {
+    const mark = this.#markOf(roster);
+    const text = JSON.stringify(mark);
+    if (mark === null || text === this.#written) return;
+    try {
+      saveMemberMark(this.#ctx.config.dataDir, mark);
+      this.#written = text;
+    } catch (caught) {
+      if (!(caught instanceof Refused)) throw caught;
+      const { value: path, message: why } = caught.refusal;
+      if (!this.#hasWarned) this.#log.warn("without this file a lost database looks like a first start", { path, why });
+      this.#hasWarned = true;
+    }
+  }
+
+  #markOf(roster: Bolt["roster"]): MemberMark | null {
+    const { identity, mark, database } = this.#ctx;
+    const [key, view] = [boltIdOf(identity.key.publicKey), roster.view()];
+    const belonging = belongingIn(view, key);
+    if (belonging === null) return null;
+    const living = view.members.filter(({ id }) => id !== key && !view.fenced.has(id)).slice(0, othersMax);
+    // Those that count as dead come last: in a pair the other one is all there is.
+    const dead = view.members.filter(({ id }) => id !== key && view.fenced.has(id));
+    const others = [...living, ...dead].slice(0, othersMax).flatMap(({ id }) => {
+      const profile = roster.profile(id)?.message;
+      return profile === undefined ? [] : [{ key: id, api: profile.addresses.api, pin: profile.tlsPin }];
+    });
+    const hasLostDatabase = mark !== null && (mark.hasLostDatabase || database.saved.rows.length === 0);
+    const { genesis, was } = belonging;
+    return { key, genesis, was, others, hasLostDatabase };
+  }
+}

@@ -1,0 +1,82 @@
+/** A server that starts without rows under a key that belonged somewhere: what it refuses, and how it comes back. */
+import { expect, test } from "vitest";
+import { emptyDisk } from "../../../../../sim/world/disk.ts";
+import { required } from "../../../../../src/core/kernel/assert.ts";
+import { belongingIn } from "../../../../../src/core/rooms/membership/lost-database.ts";
+import { readinessOf } from "../../../../../src/programs/server/readiness.ts";
+import type { BenchBolt } from "../../../../support/bench-bolt.ts";
+import { codeOf, found, invite, joinRequest, spanner } from "../../../../support/bench-membership.ts";
+import { Bench } from "../../../../support/bench.ts";
+
+const init = { type: "init", dryRun: false } as const;
+
+function loseDatabase(bolt: BenchBolt): void {
+  const former = required(belongingIn(bolt.roster.view(), bolt.id) ?? undefined, "it never was a member");
+  bolt.crash();
+  bolt.disk.restore(emptyDisk);
+  bolt.config = { ...bolt.config, former };
+  bolt.boot();
+}
+
+test("AD-28 a member without its database founds nothing, succeeds nobody and enters no other spanner", () => {
+  const bench = new Bench();
+  const [east, west] = spanner(bench, "east", "west");
+  const other = found(bench, "other");
+  loseDatabase(west);
+  const genesis = required(east.roster.view().genesis ?? undefined, "there is no spanner");
+  const orders = [init, { type: "consent", genesis, leaver: east.id } as const, joinRequest(invite(other), other)];
+  expect(orders.map((order) => codeOf(west.execute(order)))).toEqual(orders.map(() => "DATABASE_LOST"));
+  expect(west.status().lostDatabase?.next).toMatch(/backup restore .* vigocli spanner bolt join --again$/u);
+  expect(readinessOf(null, west.status()).ready).toBe(false);
+});
+
+test("AD-28 a standalone server without its database does not found itself anew", () => {
+  const bench = new Bench();
+  const solo = bench.bolt("solo", { mode: "standalone" });
+  bench.settle();
+  loseDatabase(solo);
+  bench.settle();
+  expect(solo.rows()).toEqual([]);
+  expect(solo.status().lostDatabase?.next).toContain("delete bolt/member.json");
+});
+
+test("AD-28 one that had left is sent to a new key, and one that was alone may enter another spanner", () => {
+  const bench = new Bench();
+  const [east, west] = spanner(bench, "east", "west");
+  const alone = found(bench, "alone");
+  west.execute({ type: "leave", successor: null, dryRun: false });
+  for (const bolt of [west, alone]) loseDatabase(bolt);
+  expect(west.status().lostDatabase?.next).toContain("identity --new --lost");
+  expect(codeOf(alone.execute(joinRequest(invite(east), east)))).toBe("joined");
+});
+
+test.each([0, 1])("AD-29 member %i gets all rows back by any invite, which stays open, and forks nothing", (at) => {
+  const bench = new Bench();
+  const members = spanner(bench, "east", "west");
+  const [lost, asked] = at === 0 ? members : ([members[1], members[0]] as const);
+  invite(lost);
+  bench.gossip();
+  const ticket = invite(asked);
+  loseDatabase(lost);
+  expect(codeOf(lost.execute(joinRequest(ticket, asked)))).toBe("joined");
+  const idsOf = (bolt: BenchBolt): string[] =>
+    bolt.roster.index
+      .all()
+      .map(({ message }) => message.id)
+      .sort();
+  expect(idsOf(lost)).toEqual(idsOf(asked));
+  expect(lost.status()).toMatchObject({ phase: "member", alarms: [] });
+  expect(lost.status().lostDatabase).toBeUndefined();
+  expect(codeOf(bench.bolt("new").execute(joinRequest(ticket, asked)))).toBe("joined");
+});
+
+test("AD-29 without an invite only a member is answered: not a stranger, nor one that was removed", () => {
+  const bench = new Bench();
+  const [east, west, north] = spanner(bench, "east", "west", "north");
+  const { bundle, tokenSeed } = invite(east);
+  const request = joinRequest({ bundle: { ...bundle, mint: bundle.genesis }, tokenSeed }, east);
+  for (const bolt of [west, north]) loseDatabase(bolt);
+  east.execute({ type: "remove", bolt: "north", cut: null, recovery: null, dryRun: false });
+  const answers = [west, north, bench.bolt("stranger")].map((bolt) => codeOf(bolt.execute(request)));
+  expect(answers).toEqual(["joined", "REMOVED", "KEY_REJECTED"]);
+});
