@@ -1,7 +1,7 @@
 name: founder without its database
 about: >-
   The founder loses its database. It refuses to found a second spanner, and gets the member list back by an invite of
-  the other bolt. It fetches its fleet before that bolt forgets it, so its machine is served at its next check-in.
+  the other bolt. Its machine is served by it again.
 rules: [AD-28, AD-29]
 bolts: {count: 2, tier1: 30s, checkin: 5s}
 steps:

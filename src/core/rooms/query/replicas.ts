@@ -59,7 +59,7 @@ export function updateFromBeacons(room: QueryRoom, ctx: QueryContext): BoltId[] 
   for (const { id } of world.roster.view().members) {
     const beacon = id === world.self ? null : room.beacons.newestOf(id);
     if (beacon === null && id !== world.self && !world.links.has(id)) silent.push(id);
-    if (beacon === null || keepsNewerCopy(room, beacon, ctx)) continue;
+    if (beacon === null || keepsNewerCopy(room, beacon, ctx) || isStillEmpty(room, beacon)) continue;
     const replica = room.replicas.get(id);
     replica?.history.prune(world.now);
     if (replica !== undefined && isRejected(room, id, beacon, ctx)) continue;
@@ -113,6 +113,19 @@ function keepsNewerCopy({ replicas, lastFleets }: QueryRoom, { message }: Signed
     ctx.tell(author, { type: "newest", beacon: proof });
   } else if (now - since >= jumpIntervals * config.tier1Us) replicas.delete(author);
   return replicas.has(author);
+}
+
+/** The first beacons of an incarnation, regular ones and those after a change. */
+const firstBeacons = 8;
+
+/**
+ * Whether the author has just begun anew without any envoy, as after a lost database. The copy stays for these first
+ * beacons: the author fetches its fleet from it, and should the author go again, its envoys are judged by it (PL-21).
+ */
+function isStillEmpty({ replicas }: QueryRoom, { message }: SignedBeacon): boolean {
+  const held = replicas.get(message.author)?.history;
+  if (held === undefined || held.tree.size === 0 || message.fleet.root !== noFleet.root) return false;
+  return message.incarnation > held.version.incarnation && message.number < firstBeacons;
 }
 
 /** The moment of a wall time, which is not after now. */
@@ -303,8 +316,6 @@ export function startRecovery(room: QueryRoom, beacon: SignedBeacon, ctx: QueryC
   const { tree } = room.ownFleet.upToDate(ctx.world);
   room.beforeRestore = beacon;
   room.replicas.set(self, { history: FleetHistory.begin(versionZero, tree), proof: beacon, confirmedAt: now });
-  // One under way would put this off for an interval, in which the peers replace that fleet with the present one.
-  room.pull = null;
   room.nextPullAt = now;
 }
 

@@ -172,6 +172,12 @@ test("FT-5 the same rows under another version, or none, are taken over without 
   expect(ground.held()).toHaveLength(3);
   ground.tells({ incarnation: 10, version: 1 }, noFleet.root);
   ground.round();
+  // An author that begins empty may have lost its database, and first gets the time to fetch its fleet (PL-21).
+  expect(ground.held()).toHaveLength(3);
+  for (let beacons = 0; beacons < 8; beacons++) {
+    ground.tells({ incarnation: 10, version: 1 }, noFleet.root);
+    ground.round();
+  }
   expect(ground.held()).toEqual([]);
   expect(ground.asked).toEqual([]);
 });
