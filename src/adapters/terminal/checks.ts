@@ -5,6 +5,8 @@
 import { quoted } from "../../core/kernel/text.ts";
 import { wallText } from "../../core/kernel/time.ts";
 import { countText } from "./amount-text.ts";
+import { databaseFindings } from "./database-checks.ts";
+import type { DatabaseFacts } from "./database-checks.ts";
 import { duplicateAdvice, duplicateText } from "./duplicate-text.ts";
 import { ok } from "./finding.ts";
 import type { Finding } from "./finding.ts";
@@ -19,7 +21,7 @@ import type { SlipFacts } from "./slip-checks.ts";
 import { pairFindings } from "./pair-checks.ts";
 
 /** What a status does not hold. A check whose facts are missing says less, or nothing. */
-export interface CheckFacts extends SpannerFacts, SlipFacts {
+export interface CheckFacts extends SpannerFacts, SlipFacts, DatabaseFacts {
   readonly dataDir?: string | undefined;
   readonly versions?: readonly VersionState[] | undefined;
   readonly time?: Parameters<typeof timeWarning>[0] | undefined;
@@ -39,12 +41,13 @@ export function runChecks(status: StatusJson, facts: CheckFacts): Finding[] {
   return [
     licenseFinding(status.licence),
     diskFinding(status, facts),
+    ...databaseFindings(status, facts),
     ...(facts.versions === undefined ? [] : [policyFinding(facts.versions)]),
     ...slipFindings(status, facts),
     ...timeFindings(facts),
     ...duplicateFindings(status),
     ...unconfirmedFindings(status),
-    phaseFinding(status),
+    ...(status.lostDatabase === undefined ? [phaseFinding(status)] : []),
     ...nameFindings(status),
     ...(status.mode === "spanner" ? spannerFindings(status, facts) : clockFindings(status.bolts)),
     ...pairFindings(status, facts),

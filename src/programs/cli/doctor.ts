@@ -74,8 +74,11 @@ async function allFindings(session: Session): Promise<Finding[]> {
     options.server === undefined ? localFindings(session) : { findings: [], config: null };
   const status = await askStatus(session).catch(refusalIn);
   if ("code" in status) {
-    const stopped = config === null ? [] : [await portFinding(config, host), ...patternFindings(config)];
-    return [...local, failedBy("server", status), ...stopped];
+    if (config === null) return [...local, failedBy("server", status)];
+    const stopped = [failedBy("server", status), await portFinding(config, host), ...patternFindings(config)];
+    // Imported on demand: it brings SQLite along.
+    const { withDatabaseFindings } = await import("./stopped-database.ts");
+    return [...local, ...(await withDatabaseFindings(stopped, config))];
   }
   const told = status.findings ?? (await checkOldServer(session, status, config));
   const toldOf = (check: string): Finding | undefined => told.find((one) => one.check === check);
