@@ -58,7 +58,7 @@ function* variantsOf(
   names: readonly string[],
   ofCrate: ReadonlyMap<string, string>,
   ofLines: readonly Variables[],
-): Generator<Resource> {
+): Generator<Resource, void, void> {
   if (names.length === 0) return yield written;
   const seen = new Set<string>();
   const defaults = [...ofCrate].filter(([name]) => names.includes(name));

@@ -120,6 +120,7 @@ test("IN-9 the checks warn of ranges that are in use, and of names that no membe
     { check: "policy.accept", says: expect.stringMatching(/key wset-1$/u) as unknown },
     { check: "patterns of west-1", says: expect.stringContaining("n1[0-9]") as unknown },
     { check: "policy patterns", says: expect.stringContaining("db0[1-9]") as unknown },
+    { check: "convergence" },
   ]);
 });
 
