@@ -5,7 +5,7 @@
  *   it ends in a backslash                               -> whole
  *   indented lines follow, in a file that continues so   -> whole
  *   indented lines follow that are settings themselves   -> one line, as in smb.conf or below `Match`
- *   other indented lines follow, or a bracket stays open -> unclear, until the resource says `continued`
+ *   other indented lines follow, or it is not closed     -> unclear, until the resource says `continued`
  */
 import { Refused } from "../../../adapters/os/refused.ts";
 import { quoted } from "../../../core/kernel/text.ts";
@@ -19,6 +19,9 @@ const continuesByIndent: readonly RegExp[] = [
   /\/(?:fail2ban|supervisor)\/.+\.(?:conf|local)$/u,
   /\/(?:jail\.(?:conf|local)|(?:ansible|setup)\.cfg|tox\.ini)$/u,
 ];
+
+/** Files of OpenSSH and Samba, where indentation means nothing. */
+const ignoresIndent = /\/(?:sshd?_config(?:\.d\/[^/]+)?|\.ssh\/config|smb\.conf)$/u;
 
 /** `name = value` or `name: value`. */
 const setting = /^\s*[\w.-]+(?: [\w.-]+){0,8}\s*(?:=|:(?=\s|$))/u;
@@ -124,9 +127,13 @@ export class Settings {
     const first = this.#text(at);
     const isCertain = this.#resource.continued === true;
     if (endsInBackslash(first)) return { to: endOfJoined(this.#lines, at), isCertain };
-    const closed = setting.test(first) ? endOfOpen(this.#lines, at, first.replace(setting, "").trim()) : null;
+    const closed = endOfOpen(this.#lines, at, openPartOf(first));
     const to = closed ?? endOfIndented(this.#lines, at);
     if (isCertain || closed !== null) return { to, isCertain };
+    // As for nginx, where only a semicolon ends a setting.
+    const lacksEnd = !first.includes(";") && [this.#wanted, this.#text(to - 1)].every((text) => /;\s*$/u.test(text));
+    if (lacksEnd) return { to, isCertain: false };
+    if (ignoresIndent.test(this.#resource.path)) return { to: at + 1, isCertain: true };
     const next = this.#lines.slice(at + 1, to).find(({ text }) => !isBlank(text) && !isComment(text))?.text;
     const isNeighbor = next === undefined || (!isOpen(first) && (setting.test(next) || heading.test(next)));
     return isNeighbor || !setting.test(first) ? { to: at + 1, isCertain: true } : { to, isCertain: false };
@@ -165,8 +172,14 @@ function endsInBackslash(text: string): boolean {
 
 /** Whether a setting asks for more lines by itself. */
 function isOpen(text: string): boolean {
-  const value = text.replace(setting, "").trim();
-  return setting.test(text) && (/^(?:[|>][+-]?)?$|,$/u.test(value) || closerOf(value) !== null);
+  if (closerOf(openPartOf(text)) !== null || text.lastIndexOf("{") > text.lastIndexOf("}")) return true;
+  return setting.test(text) && /^(?:[|>][+-]?)?$|,$/u.test(text.replace(setting, "").trim());
+}
+
+/** A value that begins with a bracket or a quote and lacks its end; else the bracket that the line ends in, if any. */
+function openPartOf(text: string): string {
+  const value = setting.test(text) ? text.replace(setting, "").trim() : "";
+  return closerOf(value) === null ? (/[([{]$/u.exec(text.trimEnd())?.[0] ?? "") : value;
 }
 
 function endOfJoined(lines: readonly TextLine[], at: number): number {

@@ -41,7 +41,12 @@ test.each<[string, Says, string]>([
   ["[S]\nB=x \\\n  Exec=y\n", { ...unit, section: "S" }, "[S]\nB=x \\\n  Exec=y\nExec=new\n"],
   ["a = 1\n  2\nb = 1\n", { ...other, continued: true }, "a = 9\nb = 1\n"],
   ["a = [\n[1],\n]\nb = 1\n", { ...other, continued: true }, "a = 9\nb = 1\n"],
-  ["Host a\n  User x\nHost b\n", { line: "Host a", continued: true, ...absent }, "Host b\n"],
+  ["acl {\n  b { 1; };\n};\nc;\n", { line: "acl { 9; };", replaces: "acl", continued: true }, "acl { 9; };\nc;\n"],
+  [
+    "Host a\n  User x\nHost b\n",
+    { path: "/etc/ssh/ssh_config", line: "Host a", continued: true, ...absent },
+    "Host b\n",
+  ],
 ])("RS-91 a setting is taken whole: %j %j", async (before, says, wanted) => {
   expect(await after(before, says)).toBe(wanted);
 });
@@ -53,6 +58,11 @@ test.each<[string, Says, string]>([
   ["a = 9\n  2\n", other, "a = 9\n  2\n"],
   ["a = 1\n  2\n", { ...other, continued: false }, "a = 9\n  2\n"],
   ["iface e dhcp\n  mtu 1\n", { line: "iface e manual", replaces: "iface e" }, "iface e manual\n  mtu 1\n"],
+  ["location = /a {\n  x;\n}\n", { line: "location = /b {", replaces: "location" }, "location = /b {\n  x;\n}\n"],
+  ["server {\n  x;\n}\n", { line: "server { # ours", replaces: "server" }, "server { # ours\n  x;\n}\n"],
+  ["port 1; # why\n  x;\n", { line: "port 9;", replaces: "port" }, "port 9;\n  x;\n"],
+  ["a = 1\n  fruit:x = 2\n", { ...other, path: "/etc/samba/smb.conf" }, "a = 9\n  fruit:x = 2\n"],
+  ["a=1\n  User x\n", { ...other, path: "/etc/ssh/ssh_config" }, "a = 9\n  User x\n"],
   ["old:\n  a: 1\n", { line: "new:", replaces: "old" }, "new:\n  a: 1\n"],
   ["Exec=old \\\n  -a\n", { ...unit, line: "Exec=new \\" }, "Exec=new \\\n  -a\n"],
   ["Exec=old \\\\\nUser=x\n", unit, "Exec=new\nUser=x\n"],
@@ -70,6 +80,10 @@ test.each<[string, Says]>([
   ["a:\n- 1\n", { line: "a: []", replaces: "a" }],
   ['a="1\n2"\n', other],
   ["a=(\n1\n)\n", other],
+  ["names a\n  b;\n", { line: "names c;", replaces: "names" }],
+  ["acl {\n  1;\n};\n", { line: "acl { 9; };", replaces: "acl" }],
+  ["$a = array(\n  1,\n);\n", { line: "$a = array();", replaces: "$a" }],
+  ["acl {\n  1;\n};\n", { line: "acl {", ...absent }],
   ["a=C:\\\nb=1\n", other],
   ["Exec=x \\\n  -a \\\n  -b\n", { line: "  -a 1", replaces: "  -a" }],
   ["Exec=x \\\n  -a\nUser=x\n", { line: "  -a", ...absent }],
