@@ -3,7 +3,7 @@
  * report.
  */
 import { setImmediate as nextTurn } from "node:timers/promises";
-import type { AppliedRun } from "../../core/fleet-model/run.ts";
+import type { AppliedRun, ResourceOutcome } from "../../core/fleet-model/run.ts";
 import type { AgentReply } from "../../core/fleet-model/agent.ts";
 import { exitCodeOf, exitCodes } from "../../adapters/terminal/exit-codes.ts";
 import type { ExitCode } from "../../adapters/terminal/exit-codes.ts";
@@ -19,8 +19,10 @@ import type { Machine } from "./catalog-run.ts";
 import { ContactRecorder, observeConnections } from "./contact.ts";
 import { sweepJobs } from "./left-jobs.ts";
 import { DryRunJobs } from "./dry-run/jobs.ts";
+import { FileTree } from "./resources/file-tree.ts";
 import { notFoundText } from "./resources/guard.ts";
 import { refusalOf, refusalLine } from "./resources/resource-refusal.ts";
+import { UncheckedFiles } from "./resources/unchecked-files.ts";
 import type { StateDir } from "./state-dir.ts";
 import { AuthorsGate } from "./authors/gate.ts";
 
@@ -119,11 +121,19 @@ async function runUntilStopped(options: RunOptions, atStart: Machine, log: Log):
   return options.state.loadRefusedPolicy() === null ? exitOf(progress) : exitCodes.failed;
 }
 
-/** A machine without a policy has no runs, and its jobs go all the same (RS-64). */
-function sweepWithoutPolicy(machine: Machine, log: Log): void {
-  for (const { id, result, detail } of sweepJobs([], { ...machine, dryRun: false })) {
+/** A machine without a policy has no runs; unchecked files are put back and its jobs go all the same (RS-64, RS-92). */
+export function sweepWithoutPolicy(machine: Machine, log: Pick<Log, "info" | "warn">): void {
+  for (const { id, result, detail } of [...putBackIn(machine), ...sweepJobs([], { ...machine, dryRun: false })]) {
     if (result === "failed") log.warn("failed", { resource: id, why: detail });
     else log.info(detail, { resource: id });
+  }
+}
+
+function putBackIn({ root, stateFolder }: Machine): readonly ResourceOutcome[] {
+  try {
+    return new UncheckedFiles(FileTree.open(root, stateFolder), stateFolder).putBackAll();
+  } catch (caught) {
+    return [{ id: "policy", result: "failed", detail: refusalLine(refusalOf(root ?? "/", caught)) }];
   }
 }
 

@@ -6,6 +6,7 @@ import { expect, test } from "vitest";
 import { readStacks } from "../../../../src/adapters/config/stacks.ts";
 import { decodeCatalog, encodeCatalog, levelOf } from "../../../../src/core/policy/codec.ts";
 import type { Resource } from "../../../../src/core/policy/resource.ts";
+import { sweepWithoutPolicy } from "../../../../src/programs/agent/run.ts";
 import { a, applyIn, outcomeIn, refreshesInMemory, resultsIn } from "../../../support/apply-catalog.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
 
@@ -71,6 +72,14 @@ test.each(changes)(
 );
 
 const changed = (wholeCheck: string): Resource => a("file", { path, content: "new\n", wholeCheck });
+
+test("RS-92 a machine that has lost its policy since puts the file back too", async () => {
+  const { root, stateFolder } = await cutOff(changed);
+  const logged: string[] = [];
+  const log = (text: string): void => void logged.push(text);
+  sweepWithoutPolicy({ root, stateFolder, hostname: "web-1", refreshesFile: "" }, { info: log, warn: log });
+  expect([filesOf(root), logged]).toEqual([filesOf(machine().root), [expect.stringContaining("put back")]]);
+});
 
 test("RS-92 a file that was mended by hand since is not put back", async () => {
   const { root, stateFolder } = await cutOff(changed);
