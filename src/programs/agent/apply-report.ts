@@ -19,9 +19,13 @@ export interface Verdict {
   readonly isHeld?: true;
 }
 
-/** Of a resource with nothing to do. Runs only count those that are ok, so one with a remark is told as skipped. */
-export function okWith({ remark }: { readonly remark?: string }): Verdict {
-  return remark === undefined ? { result: "ok", detail: "" } : { result: "skipped", detail: remark, isHeld: true };
+/** Null: it is only counted. Lists have no word for ok, so one that is ok with a remark stands there as skipped. */
+export function listedAs<R extends DryRunResult>(
+  result: R | "ok",
+  detail: string,
+): Exclude<R, "ok"> | "skipped" | null {
+  if (result !== "ok") return result as Exclude<R, "ok">;
+  return detail === "" ? null : "skipped";
 }
 
 export class ApplyReport {
@@ -31,9 +35,10 @@ export class ApplyReport {
 
   add(id: string, result: ResourceResult, detail: string): void {
     this.#counts[result]++;
-    if (result === "ok") return;
+    const listed = listedAs(result, detail);
+    if (listed === null) return;
     this.#places.set(id, this.#outcomes.length);
-    this.#outcomes.push({ id: cutBytes(id, runLimits.idBytes), result, detail });
+    this.#outcomes.push({ id: cutBytes(id, runLimits.idBytes), result: listed, detail });
   }
 
   /** Turns a resource that was ok or changed into a failure. */

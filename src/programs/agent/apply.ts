@@ -23,7 +23,7 @@ import type { EnvoyVariable } from "../../core/policy/fill.ts";
 import { hidePrivateKeys } from "../../core/policy/private-keys.ts";
 import type { Resource } from "../../core/policy/resource.ts";
 import { resourceId } from "../../core/policy/resource.ts";
-import { ApplyReport, cutBytes, okWith } from "./apply-report.ts";
+import { ApplyReport, cutBytes } from "./apply-report.ts";
 import type { Verdict } from "./apply-report.ts";
 import { fillCatalog } from "./apply-values.ts";
 import { Forecast } from "./dry-run/forecast.ts";
@@ -215,7 +215,7 @@ class ApplyRun {
       const check = await checkResource(resource, this.#ctx, mayRefresh && this.#refreshes.has(id));
       if (check.type === "ok") {
         if (mayRefresh) this.#refreshes.remove(id);
-        return okWith(check);
+        return { result: "ok", detail: check.remark ?? "" };
       }
       this.#tree.release();
       return await this.#change(id, resource, check, mayRefresh);

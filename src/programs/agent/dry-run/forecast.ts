@@ -7,7 +7,6 @@
  */
 import { escapeUnsafe } from "../../../core/kernel/text.ts";
 import type { Resource } from "../../../core/policy/resource.ts";
-import { okWith } from "../apply-report.ts";
 import type { Verdict } from "../apply-report.ts";
 import { checkResource, subjectOf } from "../resources/check-resource.ts";
 import { ok } from "../resources/context.ts";
@@ -71,8 +70,10 @@ export class Forecast {
     if (waitsForRefresh && !isRefreshed) return asWanted;
     const check = await this.#check(resource, isRefreshed);
     let doubt = this.#tree.takeDoubt() ?? this.#doubts.ofCheck(resource, check.type === "differs");
-    if (check.type === "ok")
-      return doubt === null ? okWith(check) : this.#unknown(id, resource, doubt, check.remark ?? "nothing to do");
+    if (check.type === "ok") {
+      if (doubt === null) return { result: "ok", detail: check.remark ?? "" };
+      return this.#unknown(id, resource, doubt, check.remark ?? "nothing to do");
+    }
     const { summary, preview = "", leaves = [], packages } = check;
     if (waitsForRefresh || (resource.kind === "service" && summary.includes("restart"))) {
       doubt ??= mayDo(notifier, "notify it");

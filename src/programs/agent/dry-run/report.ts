@@ -4,7 +4,7 @@ import { dryRunLimits } from "../../../core/fleet-model/dry-run.ts";
 import { runLimits } from "../../../core/fleet-model/run.ts";
 import { encodeCatalog } from "../../../core/policy/codec.ts";
 import { catalogFingerprint } from "../../../core/policy/live.ts";
-import { cutBytes, fairShare } from "../apply-report.ts";
+import { cutBytes, fairShare, listedAs } from "../apply-report.ts";
 import { runCatalog } from "../catalog-run.ts";
 import type { Machine } from "../catalog-run.ts";
 
@@ -34,9 +34,11 @@ export async function lookAt(
     onResult: (id, result, detail) => {
       if (cancel.aborted) cutAt ??= cutBytes(id, runLimits.idBytes);
       counts[cancel.aborted ? "unknown" : result]++;
-      if (cancel.aborted || result === "ok") return;
-      outcomes.push({ id, result, detail });
-      onOutcome?.({ id, result, detail });
+      const listed = listedAs(result, detail);
+      if (cancel.aborted || listed === null) return;
+      const outcome = { id, result: listed, detail };
+      outcomes.push(outcome);
+      onOutcome?.(outcome);
     },
   });
   if (cutAt === undefined) return { counts, outcomes, error };

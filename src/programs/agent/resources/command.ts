@@ -10,7 +10,7 @@ import { statusOf } from "./entry.ts";
 import { MissingFolder } from "./file-tree.ts";
 import { askGuard } from "./guard.ts";
 import type { Shell } from "./guard.ts";
-import type { ProgramResult } from "./program.ts";
+import type { ProgramOptions, ProgramResult } from "./program.ts";
 import { resultText, requireEnded } from "./program-result.ts";
 import { ok } from "./context.ts";
 import type { CheckResult, ResourceContext } from "./context.ts";
@@ -40,11 +40,12 @@ async function askGuards(
     { field: "only_if", text: resource.onlyIf, mustHold: true },
     { field: "unless", text: resource.unless, mustHold: false },
   ];
-  const shell: Shell = (text) => runInFolder(text, resource, ctx, false);
+  // What a guard prints may be the lines of a log, in which other shells have complained.
+  const shell: Shell = (text) => runInFolder(text, resource, ctx, { isErrorsOnly: true });
   const remarks: string[] = [];
   for (const { field, text, mustHold } of guards) {
     if (text === null) continue;
-    const { holds, remark } = await askGuard(field, text, resource.name, shell);
+    const { holds, remark } = await askGuard(field, text, resource, shell);
     if (remark !== null) remarks.push(remark);
     if (holds !== mustHold) return { isNeeded: false, remarks };
   }
@@ -61,7 +62,7 @@ function exists(path: string, ctx: ResourceContext): boolean {
 }
 
 async function runCommand(resource: CommandResource, ctx: ResourceContext): Promise<void> {
-  const result = await runInFolder(resource.run, resource, ctx, true);
+  const result = await runInFolder(resource.run, resource, ctx, { isChange: true });
   // It restarts this very agent, which happens once the run has ended (RS-26).
   if (result.type === "awaits-agent") return;
   requireEnded(result);
@@ -75,14 +76,14 @@ export async function runInFolder(
   run: string,
   { cwd, timeoutS, env: own = [] }: Pick<CommandResource, "cwd" | "timeoutS" | "env">,
   ctx: ResourceContext,
-  isChange: boolean,
+  options: Pick<ProgramOptions, "isChange" | "isErrorsOnly"> = {},
 ): Promise<ProgramResult> {
   const { root } = ctx.tree;
   const home = root === null ? { HOME: homedir() } : { HOME: root, VIGO_ROOT: root };
   const pairs = own.map((pair) => [pair.slice(0, pair.indexOf("=")), pair.slice(pair.indexOf("=") + 1)] as const);
   const env = { ...home, ...Object.fromEntries(pairs), VIGO_COMMAND: run };
   const result = await ctx.tree.inFolder(cwd ?? "/", (folder) =>
-    ctx.run(shell, { timeoutS, cwd: folder, env, isChange }),
+    ctx.run(shell, { ...options, timeoutS, cwd: folder, env }),
   );
   return "output" in result ? { ...result, output: ctx.secrets.hide(result.output) } : result;
 }

@@ -53,7 +53,7 @@ export async function changeChecked(
 }
 
 async function runCheck(command: string, message: string, path: string, ctx: ResourceContext): Promise<void> {
-  const shell: Shell = (text) => runInFolder(text, { cwd: null, timeoutS }, ctx, false);
+  const shell: Shell = (text) => runInFolder(text, { cwd: null, timeoutS }, ctx);
   // With `&>` or `! [[` it would accept anything.
   const foreign = await foreignWordIn(command, shell);
   if (foreign === null) return void requireSuccess(await shell(command), "CHECK_FAILED", message, path);

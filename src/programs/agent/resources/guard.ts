@@ -9,6 +9,7 @@
 import { bashWordsIn, isBashCommand } from "../../../adapters/os/bash-words.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { escapeUnsafe, quoted } from "../../../core/kernel/text.ts";
+import type { CommandResource } from "../../../core/policy/resource.ts";
 import { resultText } from "./program-result.ts";
 import type { ProgramResult } from "./program.ts";
 
@@ -39,8 +40,13 @@ const badText = new RegExp(
 const notExecuted = new RegExp(String.raw`${byShell}(?!cannot )[^:\n]+: Permission denied$`, "mu");
 const killed = /^(?:Killed|Segmentation fault|Bus error|Illegal instruction)(?: \(core dumped\))?$/mu;
 
-/** `field`: `unless` or `only_if`. Throws `Refused`, naming the command `name`, when the guard gives no answer. */
-export async function askGuard(field: string, text: string, name: string, shell: Shell): Promise<GuardAnswer> {
+/** `field`: `unless` or `only_if`. Throws `Refused` when the guard gives no answer. */
+export async function askGuard(
+  field: string,
+  text: string,
+  { name, run }: CommandResource,
+  shell: Shell,
+): Promise<GuardAnswer> {
   const refusal = (code: string, what: string, next: string): Refused => {
     const message = `Its guard \`${field}\` ${what}; whether it is needed is not known.`;
     return new Refused({ code, message, value: name, next });
@@ -56,17 +62,26 @@ export async function askGuard(field: string, text: string, name: string, shell:
   // `[-s file]` is a slip, and no program that a command could install.
   if (badText.test(output) || missing.some((program) => isBashCommand(program) || program.startsWith("[")))
     throw refusal("GUARD_BAD", `is not understood by /bin/sh: it ${resultText(result)}`, correct);
-  if (code === codes.notExecutable || isKilled(code) || notExecuted.test(output) || killed.test(output))
-    throw failure();
+  // A code that the guard itself ends with is no trouble of the shell.
+  const trouble = new RegExp(String.raw`\bexit +${code}\b`, "u").test(text) ? 0 : code;
+  if (isKilled(trouble) || killed.test(output)) throw failure();
+  if ((trouble === codes.notExecutable || notExecuted.test(output)) && !makesExecutable(run, text)) throw failure();
   // The guard may have sent the complaint of the shell elsewhere.
   const parsed = code === codes.syntax ? await shell(`printf %s ${quoted(text)} | /bin/sh -n`) : null;
   if (parsed?.type === "exit" && parsed.code === codes.syntax)
     throw refusal("GUARD_BAD", `is not understood by /bin/sh: it ${resultText(parsed)}`, correct);
   // Asking whether a program is there ends with the same code.
-  const isSilent = code === codes.notFound && !/(?:^|[\s;&|(])(?:command -\w*[vV]|type|hash)\s/u.test(text);
+  const isSilent = trouble === codes.notFound && !/(?:^|[\s;&|(])(?:command -\w*[vV]|type|hash)\s/u.test(text);
   const named = missing.length === 0 ? "" : ` (${[...new Set(missing)].join(", ")})`;
   const remark = isSilent || missing.length > 0 ? escapeUnsafe(`its guard \`${field}\` ${notFoundText}${named}`) : null;
   return { holds: code === 0, remark };
+}
+
+/** Whether the command installs the program that its guard begins with, and so mends a download that was cut off. */
+function makesExecutable(run: string, guard: string): boolean {
+  const namesIn = (text: string): readonly string[] => text.match(/[\w.+-]+(?![\w./+-])/gu) ?? [];
+  const [[program = ""], names] = [namesIn(guard), namesIn(run)];
+  return names.includes(program) && (names.includes("chmod") || names.includes("install"));
 }
 
 /**

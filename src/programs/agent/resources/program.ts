@@ -37,6 +37,8 @@ export interface ProgramOptions {
   readonly outputBytesMax?: number;
   /** It changes the machine, so it may have to outlive this process. */
   readonly isChange?: boolean;
+  /** Only what it writes to its standard error is kept. Not for a change, whose streams are one. */
+  readonly isErrorsOnly?: boolean;
 }
 
 export type ProgramResult =
@@ -60,7 +62,7 @@ export const plainEnvironment = {
 
 /** `cancel` ends programs at once; `shutdown`: the agent was asked to end, and may still take a while. */
 export function createProgramRunner(cancel: AbortSignal | null, shutdown: AbortSignal | null = null): RunProgram {
-  return ([file, ...args], { timeoutS, cwd, env, outputBytesMax: bytesMax = outputBytesDefault, isChange = false }) =>
+  return ([file, ...args], { timeoutS, cwd, env, isChange = false, ...kept }) =>
     new Promise((resolve) => {
       if (cancel?.aborted === true) return void resolve({ type: "canceled", output: "" });
       const relay = isChange ? startRelay() : null;
@@ -79,7 +81,7 @@ export function createProgramRunner(cancel: AbortSignal | null, shutdown: AbortS
         // The relay ends once all writers have closed its input.
         relay?.stdin?.destroy();
       }
-      watch(child, outputOf(relay ?? child, bytesMax), { timeoutS, isChange, cancel, shutdown }, resolve);
+      watch(child, outputOf(relay ?? child, kept), { timeoutS, isChange, cancel, shutdown }, resolve);
     });
 }
 
@@ -174,10 +176,17 @@ interface ProgramOutput {
 }
 
 /** Keeps the end of both streams, in the order of arrival. */
-function outputOf(source: ChildProcess, bytesMax: number): ProgramOutput {
+function outputOf(
+  source: ChildProcess,
+  {
+    outputBytesMax = outputBytesDefault,
+    isErrorsOnly = false,
+  }: Pick<ProgramOptions, "outputBytesMax" | "isErrorsOnly">,
+): ProgramOutput {
   let tail = Buffer.alloc(0);
-  const append = (chunk: Buffer): void => void (tail = Buffer.concat([tail, chunk]).subarray(-bytesMax));
-  source.stdout?.on("data", append);
+  const append = (chunk: Buffer): void => void (tail = Buffer.concat([tail, chunk]).subarray(-outputBytesMax));
+  if (isErrorsOnly) source.stdout?.resume();
+  else source.stdout?.on("data", append);
   source.stderr?.on("data", append);
   return {
     text: () => tail.toString("utf8"),

@@ -46,6 +46,7 @@ test.each([
   ["dash -c '[[ -s db ]]'", "GUARD_BAD"],
   ["./db 2>/dev/null", "GUARD_FAILED"],
   ["./db | grep -q x", "GUARD_FAILED"],
+  ["./db | cat; seq 20000", "GUARD_FAILED"],
   ["sh -c 'kill -TERM $$'", "GUARD_FAILED"],
   ["! sh -c 'kill -KILL $$'", "GUARD_FAILED"],
 ])("RS-14 the guard %j gives no answer, and nothing is run: %s", async (guard, code) => {
@@ -69,6 +70,12 @@ test.each([
   ["[ $(cat missing) = x ]", "changed"],
   ["command -v no-such-program", "changed"],
   ["exit 255", "changed"],
+  ["test -s missing || exit 126", "changed"],
+  ["test -s missing || exit 127", "changed"],
+  ["test -s missing || exit 130", "changed"],
+  ["echo 'Segmentation fault' | grep fault", "ok"],
+  ["echo 'sh: 1: Syntax error: in a log' | grep error", "ok"],
+  ["echo 'cron: 3: source: not found' | grep found", "ok"],
   ["bash -c '[[ -s db ]] &>/dev/null'", "ok"],
   ['grep -q "^[[:alpha:]]*$" db # not [[ this ]]; source it', "ok"],
   ["grep -qE 'a$' db && echo \"x$\"'' \"$(echo 'a &> b')\" \\; source x", "ok"],
@@ -93,6 +100,20 @@ test.each([true, false])("RS-14 a program that is not found is told, and counts 
     "skipped: not run; its guard `only_if` asks for a program that was not found",
     `changed: ${dryRun ? "run: true" : "ran"}; its guard \`unless\` asks for a program that was not found (tool)`,
   ]);
+});
+
+test("RS-14 a command that is not run for want of that program is counted as ok", async () => {
+  const { counts, outcomes } = await applyIn(tempFolder(), [a("command", { onlyIf: "gerp" })]);
+  expect([counts, outcomes.length]).toEqual([{ ok: 1, changed: 0, failed: 0, skipped: 0 }, 1]);
+});
+
+test("RS-14 a program that may not be executed counts as no where the command makes it executable", async () => {
+  const root = tempFolder();
+  writeFileSync(join(root, "tool"), "#!/bin/sh\n");
+  const other = a("command", { name: "other", run: "chmod +x toolbox", unless: "./tool --version" });
+  const own = a("command", { run: "chmod +x tool", unless: "./tool --version" });
+  expect(await resultsIn(root, [other, own])).toEqual(["failed GUARD_FAILED", "changed"]);
+  expect(await resultsIn(root, [own])).toEqual(["ok"]);
 });
 
 test("RS-28 a check in the words of bash accepts nothing", async () => {
