@@ -16,6 +16,8 @@ export interface AccountsMachine {
   readonly apply: (resources: readonly Resource[], dryRun?: boolean) => Promise<string[]>;
   /** The same, after a dry run that has to foretell them. */
   readonly run: (...resources: readonly Resource[]) => Promise<string[]>;
+  /** The results of a run with what it tells of each. */
+  readonly details: (...resources: readonly Resource[]) => Promise<readonly Told[]>;
   /** Runs a script in `folder`. */
   readonly sh: (script: string) => string;
   /** Starts a process of this user, and returns what ends it. */
@@ -37,9 +39,13 @@ export async function accountsMachine(): Promise<AccountsMachine> {
   const next = async (): Promise<unknown> => (await Promise.race([once(agent, "message"), ended]))[0];
   expect(await next()).toBe("ready");
   const enter = ["--mount", `--target=${agent.pid}`];
-  const apply: AccountsMachine["apply"] = async (resources, dryRun = false) => {
+  const order = async (resources: readonly Resource[], dryRun: boolean): Promise<readonly Told[]> => {
     agent.send({ resources, dryRun, stateFolder } satisfies Order);
-    const told = (await next()) as readonly Told[];
+    return (await next()) as readonly Told[];
+  };
+  const details: AccountsMachine["details"] = (...resources) => order(resources, false);
+  const apply: AccountsMachine["apply"] = async (resources, dryRun = false) => {
+    const told = await order(resources, dryRun);
     return told.map(({ result, detail }) => (result === "failed" ? `failed ${detail.split(":")[0]}` : result));
   };
   const sh = (text: string): string =>
@@ -61,7 +67,7 @@ export async function accountsMachine(): Promise<AccountsMachine> {
       await once(held, "exit");
     };
   };
-  return { folder, home: `${folder}/alice`, apply, run, sh, occupy };
+  return { folder, home: `${folder}/alice`, apply, run, details, sh, occupy };
 }
 
 export function keyOf(letter: string): string {

@@ -4,7 +4,7 @@
  */
 import { existsSync, lstatSync, readdirSync } from "node:fs";
 import type { GroupResource, UserResource } from "../../../core/policy/resource.ts";
-import { comingNumber, textOf } from "./accounts.ts";
+import { comingNumber, loginNumber } from "./accounts.ts";
 import type { ResourceContext } from "./context.ts";
 import { homes } from "./user-home.ts";
 
@@ -52,10 +52,7 @@ function formerOwners(ctx: ResourceContext): readonly number[] {
 /** Narrows the range that numbers are taken from to its widest part without a reserved one. */
 function rangeOptions(id: "UID" | "GID", isSystem: boolean, reserved: readonly number[]): readonly string[] {
   const [key, usual] = isSystem ? [`SYS_${id}`, ranges.system] : [id, ranges.ordinary];
-  const settings = textOf("/etc/login.defs");
-  const setting = (end: string): string | undefined =>
-    new RegExp(`^\\s*${key}_${end}\\s+(\\d+)`, "mu").exec(settings)?.[1];
-  const [min, max] = [Number(setting("MIN") ?? usual.min), Number(setting("MAX") ?? usual.max)];
+  const [min, max] = [loginNumber(`${key}_MIN`) ?? usual.min, loginNumber(`${key}_MAX`) ?? usual.max];
   const inside = reserved.filter((one) => one >= min && one <= max).sort((one, other) => one - other);
   if (inside.length === 0) return [];
   const parts = [min - 1, ...inside].map((below, at) => ({ from: below + 1, to: (inside[at] ?? max + 1) - 1 }));

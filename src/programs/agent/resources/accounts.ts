@@ -146,7 +146,9 @@ export class Accounts {
     const asked = isSystem ? [] : sources.filter(isSetUp);
     for (const source of asked) {
       if (await this.#answers(kind, source)) continue;
-      const message = `The directory service (${source}) does not answer, and this may be a ${kind} of it; start it.`;
+      const message =
+        `The directory service (${source}) does not answer, and this may be a ${kind} of it; ` +
+        "start it, or take it out of /etc/nsswitch.conf if the machine has left it.";
       return nameService(message, kind, key);
     }
     // It may have come up since the name was asked for.
@@ -238,6 +240,12 @@ function sourcesOf(kind: AccountKind): readonly string[] {
 function isSetUp(source: string): boolean {
   const directory = directories.get(source);
   return directory?.paths.some((path) => directory.setUp.test(textOf(path))) === true;
+}
+
+/** A number that /etc/login.defs sets. The last line that sets it counts. */
+export function loginNumber(key: string): number | undefined {
+  const last = [...textOf("/etc/login.defs").matchAll(new RegExp(`^[ \\t]*${key}[ \\t]+(\\d+)`, "gmu"))].at(-1);
+  return last === undefined ? undefined : Number(last[1]);
 }
 
 /** From a line of a shadow file. A group has only a password there. */

@@ -1,8 +1,11 @@
 /** What the sshd of this machine is sure to pass over: a line with a fault, and all keys in an unsafe home (RS-84). */
 import { readdirSync } from "node:fs";
 import type { Stats } from "node:fs";
+import { resolve } from "node:path";
 import { readKey } from "../../../adapters/os/authorized-key.ts";
 import { optionsFault, optionsKnownUpTo } from "../../../adapters/os/key-faults.ts";
+import { escapeUnsafe } from "../../../core/kernel/text.ts";
+import type { UserResource } from "../../../core/policy/resource.ts";
 import { unlessRefused } from "../dry-run/planned-tree.ts";
 import { textOf } from "./accounts.ts";
 import type { User } from "./accounts.ts";
@@ -31,7 +34,7 @@ export function homeFault(home: Stats, user: User, ctx: ResourceContext): string
     return `The user cannot enter this home, ${advice}`;
   const isOpenToAll = (home.mode & 0o002) !== 0;
   const isOpenToGroup = (home.mode & 0o020) !== 0 && !isOwnGroup(home, user, ctx);
-  if (!(isOpenToAll || isOpenToGroup) || !hasStrictModes()) return null;
+  if (!(isOpenToAll || isOpenToGroup) || valuesOf("StrictModes")[0]?.toLowerCase() === "no") return null;
   return `${isOpenToAll ? "Everybody" : "A group that is not the user's alone"} can write in this home, ${advice}`;
 }
 
@@ -45,9 +48,24 @@ function isOwnGroup({ gid }: Stats, user: User, { accounts }: ResourceContext): 
   return listed.length === 0 ? gid === user.gid : listed.every((name) => name === user.name);
 }
 
-function hasStrictModes(): boolean {
+/** Only a remark: a `Match` section may say otherwise for this user, and another resource may keep those files. */
+export function keyFilesRemark({ authorizedKeys = [], exclusiveKeys }: UserResource, user: User): string | null {
+  if (authorizedKeys.length === 0 && exclusiveKeys !== true) return null;
+  const named = valuesOf("AuthorizedKeysFile");
+  const pathOf = (file: string): string =>
+    resolve(user.home, file.replace(/^(?:%h|~)\//u, "").replaceAll("%u", user.name));
+  const kept = resolve(user.home, ".ssh/authorized_keys");
+  const others = named.filter((file) => ![kept, `${kept}2`].includes(pathOf(file)));
+  if (others.length === 0) return null;
+  const files = escapeUnsafe(others.join(", "));
+  if (!named.map(pathOf).includes(kept)) return `sshd reads keys from ${files}, and not those of the policy`;
+  return exclusiveKeys === true ? `sshd also reads keys from ${files}, which stay` : null;
+}
+
+/** What the settings of sshd say for all users. The first line counts, and Debian includes the fragments first. */
+function valuesOf(keyword: string): readonly string[] {
   const fragments = (unlessRefused(() => readdirSync(`${settings}.d`)) ?? []).filter((name) => name.endsWith(".conf"));
-  // The first value counts, and Debian includes the fragments first.
-  const text = [...fragments.toSorted().map((name) => `${settings}.d/${name}`), settings].map(textOf).join("\n");
-  return /^\s*StrictModes[\s=]+"?(\w+)/imu.exec(text)?.[1]?.toLowerCase() !== "no";
+  const paths = [...fragments.toSorted().map((name) => `${settings}.d/${name}`), settings];
+  const text = paths.map((path) => textOf(path).replace(/^[ \t]*Match\s[^]*/imu, "")).join("\n");
+  return new RegExp(String.raw`^[ \t]*${keyword}[ \t=]+([^#\n]*)`, "imu").exec(text)?.[1]?.match(/[^\s"]+/gu) ?? [];
 }

@@ -10,12 +10,13 @@ import { Refused } from "../../../adapters/os/refused.ts";
 import { numberOptions } from "./account-numbers.ts";
 import { checkUserRest, homePending, noPassword, passwordChange } from "./account-repair.ts";
 import { changeBy, conflict, inTurn, requireManageable, requireNumber, settle } from "./account-tools.ts";
-import { comingNumber, shadowOf, unknownRefusal } from "./accounts.ts";
+import { comingNumber, loginNumber, shadowOf, unknownRefusal } from "./accounts.ts";
 import type { User } from "./accounts.ts";
 import { checkKeys, keysObjection } from "./authorized-keys.ts";
 import { ok } from "./context.ts";
 import type { CheckResult, ResourceContext } from "./context.ts";
 import { checkPolicyKeysGone } from "./former-keys.ts";
+import { keyFilesRemark } from "./sshd-refusals.ts";
 import { checkReopened, checkRemoval } from "./user-removal.ts";
 import { checkHome, homeStatus, newHome, noHome } from "./user-home.ts";
 
@@ -48,14 +49,15 @@ export async function checkUser(resource: UserResource, ctx: ResourceContext): P
   const home = isHomeTold ? ok : checkHome(current === null ? { ...resource, home: user.home } : resource, user, ctx);
   const all = inTurn([rest, account, home, checkKeys(resource, user, ctx)]);
   const objection = keysObjection(resource, user, ctx) ?? groups.objection;
+  const remark = keyFilesRemark(resource, user);
   if (all.type === "ok") {
     if (objection !== null) throw objection;
-    return ok;
+    return remark === null ? ok : { type: "ok", remark };
   }
+  const wrong = objection === null ? null : `still wrong: ${escapeUnsafe(objection.refusal.message)}`;
   return {
     ...all,
-    summary:
-      objection === null ? all.summary : `${all.summary}; still wrong: ${escapeUnsafe(objection.refusal.message)}`,
+    summary: [all.summary, wrong, remark].filter((part) => part !== null).join("; "),
     pretend: () => {
       if (current === null || ctx.accounts.isLocal("user", name)) ctx.accounts.pretendUser(name, user);
       all.pretend?.();
@@ -116,10 +118,15 @@ async function groupsToJoin(
   return { names, objection };
 }
 
-/** When a password runs out, keys are refused too until it is changed, which nobody can who has none. */
+/**
+ * When a password runs out, keys are refused too until it is changed, which nobody can who has none. Only the ageing
+ * that useradd gives by default goes: another was set on purpose, perhaps to end an access.
+ */
 function checkAgeing({ authorizedKeys = [] }: UserResource, name: string, ctx: ResourceContext): CheckResult {
   const { password = "", maxDays = "" } = (authorizedKeys.length === 0 ? null : shadowOf("user", name)) ?? {};
-  if (!/^[!*]+$/u.test(password) || !/^\d+$/u.test(maxDays) || Number(maxDays) >= agelessDays) return ok;
+  if (!/^[!*]+$/u.test(password) || maxDays === "" || Number(maxDays) >= agelessDays) return ok;
+  const isOfPolicy = ctx.catalog.some((one) => one.kind === "command" && /\bchage\b.* (?:-M|--maxdays)/u.test(one.run));
+  if (isOfPolicy || Number(maxDays) !== loginNumber("PASS_MAX_DAYS")) return ok;
   return changeBy({ tool: "chage", options: ["--maxdays=-1"], name }, "no ageing, as it has no password", ctx);
 }
 

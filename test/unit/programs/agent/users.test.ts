@@ -214,6 +214,24 @@ test.skipIf(!canMount)("RS-84 a home is unsafe as sshd judges it", async () => {
   }
 });
 
+test.skipIf(!canMount)("RS-84 it is told where sshd reads keys from other files than the policy keeps", async () => {
+  const { home, run, details, sh } = await machine();
+  const alice = a("user", { home, authorizedKeys: [key("a")] });
+  await run(alice);
+  sh("mkdir -p /etc/ssh; rm -rf /etc/ssh/sshd_config*");
+  const both = "AuthorizedKeysFile %h/.ssh/authorized_keys /etc/keys/%u";
+  for (const [settings, resource, told] of [
+    ["AuthorizedKeysFile /etc/keys/%u", alice, "sshd reads keys from /etc/keys/%u, and not those of the policy"],
+    ["AuthorizedKeysFile /etc/keys/%u", a("user"), ""],
+    ["Match Group sftp\nAuthorizedKeysFile /etc/keys/%u", alice, ""],
+    [both, alice, ""],
+    [both, { ...alice, exclusiveKeys: true }, "sshd also reads keys from /etc/keys/%u, which stay"],
+  ] as const) {
+    sh(`echo '${settings}' > /etc/ssh/sshd_config`);
+    expect(await details(resource), settings).toEqual([{ result: "ok", detail: told }]);
+  }
+});
+
 test.skipIf(!canMount)("RS-43 a user without a password has none that could run out", async () => {
   const { home, run, sh } = await machine();
   const maxDays = "getent shadow vt-alice | cut -d: -f5";
@@ -223,6 +241,11 @@ test.skipIf(!canMount)("RS-43 a user without a password has none that could run 
   await run(alice);
   sh("chage -M 60 vt-alice");
   expect([await run(alice), sh(maxDays)]).toEqual([["changed"], ""]);
+  const own = a("command", { run: "chage -M 60 vt-alice", onlyIf: "false" });
+  sh("chage -M 60 vt-alice");
+  expect([await run(alice, own), sh(maxDays)], "the policy's own").toEqual([["ok", "ok"], "60"]);
+  sh("chage -M 30 vt-alice");
+  expect([await run(alice), sh(maxDays)], "an administrator's own").toEqual([["ok"], "30"]);
   sh("usermod -p '$6$salt$hash' vt-alice; chage -M 60 vt-alice");
   expect([await run(alice), sh(maxDays)]).toEqual([["ok"], "60"]);
 });
