@@ -21,7 +21,7 @@ const inProcess = { ...shared, maxWorkers: 2, sequence: { groupOrder: 0 } };
 /** There are more workers than cores, since each waits half of its time for what its processes do. */
 const withProcesses = { ...shared, globalSetup: [".ci/ready-to-test.mjs"], maxWorkers: 3, sequence: { groupOrder: 1 } };
 /** These projects share their workers when they run together, so that one computes while another waits. */
-const slow = { ...withProcesses, maxWorkers: 4, sequence: { groupOrder: 2 } };
+const slow = { ...withProcesses, maxWorkers: 4, sequence: { groupOrder: 2 }, testTimeout: patienceMs + 240_000 };
 
 /** Those with real apt, systemd or useradd, which wait for long. */
 const machines = [
@@ -33,8 +33,27 @@ const long = [
   "test/e2e/{bad-*,completion,fuzz,new-identity,npm-start,placement,ready}.test.ts",
   "test/e2e/{vigosim,vigosim-{jobs,campaign,mutants}}.test.ts",
 ];
-/** These begin first, in this order, or one of them would run alone at the end. */
-const longest = ["machines/two-worlds", "e2e/vigosim"];
+/**
+ * These begin first, in this order. They are long, and would run alone at the end. Those that mostly wait stand beside
+ * the twelve scenarios on real servers, and keep the browsers, which need the processor, away from them.
+ */
+const longest = [
+  "machines/two-worlds",
+  "agent/service-systemd",
+  "agent/package-sources",
+  "machines/power-cut",
+  "machines/pair",
+  "machines/copy",
+  "e2e/vigosim",
+  "machines/testbed",
+  "browser/orders",
+  "machines/packages",
+  "released/released",
+  "machines/failover",
+  "browser/pages",
+  "e2e/fuzz",
+  "released/neighbors",
+];
 
 class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {

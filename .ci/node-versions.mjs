@@ -2,7 +2,7 @@
  * Runs the tests of the store and `npm start -- --once` on the oldest and a recent release of each line of Node that
  * `engines` in package.json promises. SQLite comes with Node, so both differ from release to release.
  *
- *   node .ci/node-versions.mjs                  all of them
+ *   node .ci/node-versions.mjs                  all of them but the one that runs this, which the other tests try
  *   node .ci/node-versions.mjs 22.13.0 ...      these
  *
  * The releases are pinned, so that a commit that passed goes on passing. To move a pin, try the new release as an
@@ -23,7 +23,7 @@ const storeTests = ["run", "--project=fast", "test/unit/adapters/store", "test/c
 
 await ready();
 const named = process.argv.slice(2);
-const versions = named.length > 0 ? named : pinned;
+const versions = named.length > 0 ? named : pinned.filter((version) => version !== process.versions.node);
 await locked(() => fetchAll(versions));
 await runSteps(
   "node",

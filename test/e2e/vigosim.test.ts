@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import { execFile } from "node:child_process";
 import { existsSync, readdirSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { longTest } from "../support/patience.ts";
 import { tempFolder } from "../support/temp-folder.ts";
 import { TrialFleet } from "../support/trial-fleet.ts";
 
@@ -52,39 +53,43 @@ function everyOtherScenario(): string[] {
   return paths.sort().flatMap((name, at) => (at % 2 === 0 ? [join("scenarios", name)] : []));
 }
 
-test("SM-1 SM-2 SM-4 every scenario passes, and equally in two processes that differ in everything else", async () => {
-  const [one, two] = await Promise.all([
-    vigosim(["run", "scenarios", "-o", "json"], ["--random-seed=1", "--hash-seed=1"], { TZ: "UTC", LC_ALL: "C" }),
-    vigosim(["run", ...everyOtherScenario(), "-o", "json"], ["--random-seed=987654", "--hash-seed=4711"], {
-      TZ: "Asia/Kathmandu",
-      LC_ALL: "tr_TR.UTF-8",
-      LANG: "tr_TR.UTF-8",
-    }),
-  ]);
-  const [first, second] = [runsOf(one), runsOf(two)];
-  expect(first.filter(({ ok }) => !ok)).toEqual([]);
-  expect(first.length).toBeGreaterThanOrEqual(20);
-  expect(second.length).toBeGreaterThanOrEqual(40);
-  const told = new Map(first.map(({ scenario, fingerprint }) => [scenario, fingerprint]));
-  const odd = second.find(({ scenario, fingerprint }) => told.get(scenario) !== fingerprint);
-  const where = odd === undefined ? "" : (await vigosim(["compare", odd.file])).stdout;
-  expect(
-    second.map(({ fingerprint }) => fingerprint),
-    where,
-  ).toEqual(second.map(({ scenario }) => told.get(scenario)));
-  expect([one.code, two.code]).toEqual([0, 0]);
-  for (const run of first) {
-    const { scenario, seed, ok, violations, events, simulated_ms, wall_ms, fingerprint } = run;
-    expect([typeof scenario, typeof seed, typeof ok, Array.isArray(violations)]).toEqual([
-      "string",
-      "number",
-      "boolean",
-      true,
+test(
+  "SM-1 SM-2 SM-4 every scenario passes, and equally in two processes that differ in everything else",
+  longTest,
+  async () => {
+    const [one, two] = await Promise.all([
+      vigosim(["run", "scenarios", "-o", "json"], ["--random-seed=1", "--hash-seed=1"], { TZ: "UTC", LC_ALL: "C" }),
+      vigosim(["run", ...everyOtherScenario(), "-o", "json"], ["--random-seed=987654", "--hash-seed=4711"], {
+        TZ: "Asia/Kathmandu",
+        LC_ALL: "tr_TR.UTF-8",
+        LANG: "tr_TR.UTF-8",
+      }),
     ]);
-    expect([typeof events, typeof simulated_ms, typeof wall_ms]).toEqual(["number", "number", "number"]);
-    expect(fingerprint).toMatch(/^[0-9a-f]{16}$/u);
-  }
-});
+    const [first, second] = [runsOf(one), runsOf(two)];
+    expect(first.filter(({ ok }) => !ok)).toEqual([]);
+    expect(first.length).toBeGreaterThanOrEqual(20);
+    expect(second.length).toBeGreaterThanOrEqual(40);
+    const told = new Map(first.map(({ scenario, fingerprint }) => [scenario, fingerprint]));
+    const odd = second.find(({ scenario, fingerprint }) => told.get(scenario) !== fingerprint);
+    const where = odd === undefined ? "" : (await vigosim(["compare", odd.file])).stdout;
+    expect(
+      second.map(({ fingerprint }) => fingerprint),
+      where,
+    ).toEqual(second.map(({ scenario }) => told.get(scenario)));
+    expect([one.code, two.code]).toEqual([0, 0]);
+    for (const run of first) {
+      const { scenario, seed, ok, violations, events, simulated_ms, wall_ms, fingerprint } = run;
+      expect([typeof scenario, typeof seed, typeof ok, Array.isArray(violations)]).toEqual([
+        "string",
+        "number",
+        "boolean",
+        true,
+      ]);
+      expect([typeof events, typeof simulated_ms, typeof wall_ms]).toEqual(["number", "number", "number"]);
+      expect(fingerprint).toMatch(/^[0-9a-f]{16}$/u);
+    }
+  },
+);
 
 test("RP-7 compare names the first event that differs, with the inputs of both runs", async () => {
   const [log, compare] = [join(tempFolder(), "log.jsonl"), ["compare", "scenarios/admission/found-and-join.yaml"]];

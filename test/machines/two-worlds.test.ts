@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { shippedFolder } from "../../sim/cli/files.ts";
 import type { RunReport } from "../../sim/cli/report.ts";
+import { longTest } from "../support/patience.ts";
 import { programs } from "../support/run-program.ts";
 
 /** The longest first, since each waits for its own timers most of the time. */
@@ -22,7 +23,7 @@ const scenarios = {
   "admission/minter-from-old-backup": "loopback",
 };
 
-test("RW-1 RW-9 twelve shipped scenarios pass in both worlds, and end alike", async () => {
+test("RW-1 RW-9 twelve shipped scenarios pass in both worlds, and end alike", longTest, async () => {
   const files = Object.keys(scenarios).map((name) => join(shippedFolder(), `${name}.yaml`));
   const args = [programs.vigosim, "real", ...files, "--jobs", "6", "--grace", "2m", "-o", "json"];
   const [out, err] = await new Promise<string[]>((resolve) => {

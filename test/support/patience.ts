@@ -4,3 +4,6 @@
  */
 export const patienceMs = 1_000 * Number(process.env["VIGO_PATIENCE_S"] ?? 120);
 if (!(patienceMs > 0)) throw new Error("VIGO_PATIENCE_S is a number of seconds.");
+
+/** Options of a test that works for minutes. Each of its waits still ends after `patienceMs`. */
+export const longTest = { timeout: patienceMs + 780_000 };
