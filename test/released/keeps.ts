@@ -48,6 +48,8 @@ export function lost(then: Json, now: Json, place = ""): string[] {
     return then.flatMap((item, at) => lost(item, now[at], `${place}[${at}]`));
   }
   const isKept = typeof then === "string" && then.startsWith("~") ? kindOf(now) === then : same(then, now);
+  // The line for a new machine ended with 0 when its download failed; all else of it stays.
+  if (key === "install" && String(now).replace("(grep '^' || echo exit 1) | ", "") === then) return [];
   const areMachines = [then, now].every((text) => typeof text === "string" && machineText.test(text));
   return isKept || areMachines ? [] : [`${place} was ${JSON.stringify(then)} and is ${JSON.stringify(now)}`];
 }
