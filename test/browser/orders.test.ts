@@ -2,7 +2,7 @@
 import { execFileSync } from "node:child_process";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
 import { allows } from "../../src/core/protocol/access.ts";
 import { verbs } from "../../src/programs/admin-api/verbs.ts";
 import type { VerbName } from "../../src/programs/admin-api/verbs.ts";
@@ -33,6 +33,9 @@ beforeAll(async () => {
   ann = await PageAdmin.signIn(await open(), server("east"), "ann", "owner");
   const phone = await open({ viewport: { width: 390, height: 800 }, colorScheme: "dark" });
   bob = await PageAdmin.signIn(phone, server("west"), "bob", "owner");
+});
+beforeEach(async () => {
+  for (const admin of [ann, bob]) await admin.keepSignInRecent();
 });
 afterAll(async () => void (await agent.end("SIGKILL")));
 

@@ -38,14 +38,14 @@ function violationsIn(out: string): string[][] {
 }
 
 /** The vigosim of a copy of all built programs, in which one text is replaced. */
-function withBug(text: string, replacement: string): string {
+function withBug(text: RegExp, replacement: string): string {
   const built = dirname(dirname(programs.vigosim));
   const copy = tempFolder();
   cpSync(built, join(copy, "run"), { recursive: true });
   for (const name of ["node_modules", "package.json"]) symlinkSync(join(built, "..", "..", name), join(copy, name));
   const shared = join(copy, "run", "shared");
   const files = readdirSync(shared).map((name) => join(shared, name));
-  const [file = "", ...others] = files.filter((one) => readFileSync(one, "utf8").includes(text));
+  const [file = "", ...others] = files.filter((one) => text.test(readFileSync(one, "utf8")));
   expect(others).toEqual([]);
   writeFileSync(file, readFileSync(file, "utf8").replace(text, replacement));
   return join(copy, "run", "sim", "main.js");
@@ -159,7 +159,8 @@ test("RW-11 a server that cannot start on its full disk starts when there is roo
 });
 
 test("RW-3 a bug in the core fails in both worlds", async () => {
-  const vigosim = withBug("if (!isOlder && !recoveryRowCounts(", "if (!recoveryRowCounts(");
+  // The bundler numbers a name that two files use.
+  const vigosim = withBug(/if \(!isOlder\d* && !recoveryRowCounts\(/u, "if (!recoveryRowCounts(");
   const { code, out } = await start(removal, ["--grace", "5s", "-o", "json"], vigosim).ended;
   const failure: unknown = expect.arrayContaining([
     expect.stringContaining("does not hold at the end: bolt b2, is removed"),
@@ -168,7 +169,7 @@ test("RW-3 a bug in the core fails in both worlds", async () => {
 });
 
 test("RW-3 RW-7 a bug in a carrier fails in the real world alone, whose logs are kept", async () => {
-  const vigosim = withBug("sender.send(bytes, port,", "sender.send(bytes.subarray(1), port,");
+  const vigosim = withBug(/sender\.send\(bytes, port,/u, "sender.send(bytes.subarray(1), port,");
   const { code, out } = await start(removal, ["--grace", "5s", "-o", "json"], vigosim).ended;
   const failure: unknown = expect.arrayContaining(["expect: does not hold then: on b1, multicast works"]);
   expect([code, violationsIn(out)]).toEqual([1, [[], failure]]);

@@ -19,9 +19,11 @@ export function sharedBrowser(): {
   readonly open: (options?: BrowserContextOptions) => Promise<OpenPage>;
   readonly signedIn: (at: TrialServer, options?: BrowserContextOptions) => Promise<OpenPage>;
 } {
+  // Without a graphics card, the processor would emulate one.
+  const args = ["--no-sandbox", "--disable-gpu", "--disable-software-rasterizer"];
   let browser: Browser | null = null;
   beforeAll(async () => {
-    browser = await chromium.launch({ executablePath: "/usr/bin/chromium", args: ["--no-sandbox"] });
+    browser = await chromium.launch({ executablePath: "/usr/bin/chromium", args });
   });
   afterAll(async () => {
     await browser?.close();
@@ -52,7 +54,7 @@ export function sharedBrowser(): {
 
 /** What axe-core finds on the page, with where. */
 export async function faultsOf(page: Page): Promise<string[]> {
-  await page.evaluate(axe.source);
+  if (await page.evaluate<boolean>('typeof axe === "undefined"')) await page.evaluate(axe.source);
   const { violations } = await page.evaluate<{ violations: { id: string; nodes: { html: string }[] }[] }>("axe.run()");
   return violations.flatMap(({ id, nodes }) => nodes.map(({ html }) => `${id}: ${html.slice(0, 200)}`));
 }

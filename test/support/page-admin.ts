@@ -2,6 +2,7 @@
 import type { Locator, Page } from "playwright-core";
 import { expect } from "vitest";
 import type { Role } from "../../src/core/protocol/access.ts";
+import { recentSignInMs } from "../../src/programs/admin-api/page-orders.ts";
 import { expectAnswer } from "../../src/programs/trial/trial.ts";
 import type { TrialServer } from "../../src/programs/trial/trial.ts";
 import { faultsOf } from "./browser.ts";
@@ -13,6 +14,7 @@ export class PageAdmin {
   readonly #troubles: readonly string[];
   readonly #url: string;
   #token = "";
+  #signedInMs = 0;
 
   constructor({ page, troubles }: OpenPage, { url }: TrialServer) {
     this.page = page;
@@ -24,11 +26,26 @@ export class PageAdmin {
   static async signIn(opened: OpenPage, at: TrialServer, name: string, role: Role): Promise<PageAdmin> {
     const admin = new PageAdmin(opened, at);
     admin.#token = expectAnswer(await at.ask("auth-token-create", { name, role }), "auth-token").token ?? "";
-    await admin.visit("/sign-in");
-    await admin.page.locator("#token").fill(admin.#token);
-    await admin.page.keyboard.press("Enter");
-    await admin.page.getByRole("heading", { name: "Overview" }).waitFor();
+    await admin.#enterToken();
     return admin;
+  }
+
+  /** Some orders need a recent sign-in, and on a busy machine a file of tests outlasts that. */
+  async keepSignInRecent(): Promise<void> {
+    if (Date.now() - this.#signedInMs < recentSignInMs / 2) return;
+    const shown = this.page.url();
+    await this.page.goto("about:blank");
+    await this.page.context().clearCookies();
+    await this.#enterToken();
+    await this.page.goto(shown);
+  }
+
+  async #enterToken(): Promise<void> {
+    this.#signedInMs = Date.now();
+    await this.visit("/sign-in");
+    await this.page.locator("#token").fill(this.#token);
+    await this.page.keyboard.press("Enter");
+    await this.page.getByRole("heading", { name: "Overview" }).waitFor();
   }
 
   async visit(path: string): Promise<void> {

@@ -162,11 +162,11 @@ test.skipIf(!canRunSystemd)("RS-3 a service is started, but not restarted, while
   const notify = ["service pair"];
   const pair = (key: string, check: string) => [
     a("file", { path: unitPath("pair"), content: unit("/bin/sleep 600", "Type=exec\n") }),
-    a("file", { path: "/etc/pair.key", content: key, notify }),
-    a("file", { path: "/etc/pair.crt", check: `${check} %s`, notify }),
+    a("file", { path: "/run/pair.key", content: key, notify }),
+    a("file", { path: "/run/pair.crt", check: `${check} %s`, notify }),
     a("service", { name: "pair", running: true }),
   ];
-  const owed = "its refresh stays owed, since file /etc/pair.crt failed";
+  const owed = "its refresh stays owed, since file /run/pair.crt failed";
   expect(machine.apply(pair("one", "false"))[3]).toBe(`changed: start; ${owed}`);
   expect(machine.apply(pair("two", "false"))[3]).toBe(`skipped: ${owed}`);
   expect(machine.apply(pair("two", "true"))[3]).toBe("changed: restart");
