@@ -36,6 +36,8 @@ export function scanRecords(connection: Connection, query: ScanQuery): ScannedRe
   const { table, after, limit } = query;
   if (table === "runs") return scanRuns(connection, query);
   if (table === "evidence") {
+    // A walk through all tables begins here. It is to see the file, and not the pages that SQLite remembers of it.
+    connection.exec("PRAGMA shrink_memory");
     const found = connection.prepare(queries.evidence).all(evidenceLimit).map(records.readEvidence).reverse();
     return { writes: records.pageOf(found).evidence.map((one) => ({ type: "evidence", ...one })), next: null };
   }

@@ -7,6 +7,8 @@ import { loadBinding } from "../../../../src/adapters/sqlite/binding.ts";
 import type { Connection } from "../../../../src/adapters/sqlite/binding.ts";
 import { openDatabase } from "../../../../src/adapters/sqlite/open.ts";
 import { StoreRefused } from "../../../../src/adapters/sqlite/store.ts";
+import { copiedTables } from "../../../../src/core/protocol/copy.ts";
+import type { CopiedTable } from "../../../../src/core/protocol/copy.ts";
 import type { LoadPage } from "../../../../src/core/protocol/durable.ts";
 import { evidenceWrite, markWrite, presenceWrite, profileOf, rowWrite } from "../../../support/durable-writes.ts";
 import { runOf, runWrite } from "../../../support/durable-writes.ts";
@@ -321,6 +323,20 @@ test("ST-14 only the owner may read the file, and leftovers of an interrupted ma
   for (const name of readdirSync(folder)) expect(statSync(join(folder, name)).mode & 0o777, name).toBe(0o600);
   await opened.close();
   expect(readdirSync(folder)).toEqual(["vigo.db"]);
+});
+
+test("SB-27 a walk through the tables reads the file, and finds what has changed there since the start", async () => {
+  const path = join(tempFolder(), "vigo.db");
+  const made = await openDatabaseAt(path);
+  made.store.commit([settingWrite("a", "sound text")], () => undefined);
+  await made.close();
+  const { store, close } = await openDatabaseAt(path);
+  writeFileSync(path, readFileSync(path, "latin1").replace("sound text", "round text"), "latin1");
+  const scan = (table: CopiedTable): Promise<LoadPage> =>
+    new Promise((done) => store.load({ type: "scan", table, after: "", limit: 9, heldSinceMs: 0 }, done));
+  await scan(copiedTables[0]);
+  expect(await scan("settings")).toEqual({ type: "unreadable" });
+  await close();
 });
 
 /** A database with something in every table. */
