@@ -15,7 +15,7 @@ export function webOptions(nowMs?: () => number): WebOptions {
   return {
     place: { at: "api", files: webFiles },
     url: () => "https://east:8443",
-    sessions: new WebSessions(nowMs),
+    sessions: new WebSessions("ea57".repeat(16), nowMs),
     fingerprint: () => "ab".repeat(32),
     server: () => ({ name: "east-1", spannerId: null, tlsPin: "ab", tokenFile: "/srv/vigo/secrets/admin.token" }),
   };

@@ -46,8 +46,7 @@ const pages = [
   ...["/", "/sign-in", "/spanner", "/spanner/bolts/:bolt", "/envoys", "/envoys/:envoy", "/runs", "/runs/:run"],
   ...["/policy", "/license", "/spanner/bolts/:bolt/drain", "/enrollment", "/access", "/audit"],
 ];
-/** The browser keeps it for this host alone, sends it over TLS alone, and shows it to no script. */
-const cookiePrefix = "__Host-vigo";
+/** The browser shows the cookie to no script, and sends it with no request of another site. */
 const cookieTraits = "Path=/; Secure; HttpOnly; SameSite=Strict";
 const hidden = { hide: true };
 
@@ -89,7 +88,7 @@ export function callerOfPage(request: FastifyRequest, sessions: WebSessions, hos
   // Browsers name the origin of all that is no GET.
   const lacksOrigin = request.method !== "GET" && request.headers.origin === undefined;
   if (lacksOrigin || originRefusal(request, hosts) !== null) return null;
-  const secret = secretIn(request);
+  const secret = secretIn(request, sessions);
   return secret === null ? null : sessions.use(secret, request.ip);
 }
 
@@ -152,13 +151,13 @@ function addSessionRoutes(app: FastifyInstance, { sessions, hosts, tokens, recor
     if (forbidden !== null) await record({ verb: "sign-in", actor: caller.actor, input: [] }, forbidden);
     if (forbidden !== null) return reply.status(403).send(refusedJson(forbidden));
     const browser = String(request.headers["user-agent"] ?? "").slice(0, 200);
-    sessions.signOut(secretIn(request) ?? "");
+    sessions.signOut(secretIn(request, sessions) ?? "");
     const secret = sessions.begin(caller, request.ip, browser);
     const { actor } = sessions.use(secret, request.ip) ?? caller;
     const by = `by ${isCode ? "a link of " : ""}${caller.actor.credential}`;
     await record({ verb: "sign-in", actor, input: [] }, by);
     const longestS = webSessionLimits.longestMs / 1_000;
-    void reply.header("set-cookie", `${cookieName(request)}=${secret}; ${cookieTraits}; Max-Age=${longestS}`);
+    void reply.header("set-cookie", `${sessions.cookieName}=${secret}; ${cookieTraits}; Max-Age=${longestS}`);
     return reply.send({ answer: "signed-in" });
   });
   app.get(path, { schema: hidden }, (request, reply) => {
@@ -170,11 +169,11 @@ function addSessionRoutes(app: FastifyInstance, { sessions, hosts, tokens, recor
   app.delete(path, { schema: hidden }, async (request, reply) => {
     const refusal = originRefusal(request, hosts);
     if (refusal !== null) return reply.status(403).send(refusedJson(refusal));
-    const secret = secretIn(request);
+    const secret = secretIn(request, sessions);
     const caller = secret === null ? null : sessions.use(secret, request.ip);
     if (caller !== null) await record({ verb: "sign-out", actor: caller.actor, input: [] }, "");
     if (secret !== null) sessions.signOut(secret);
-    void reply.header("set-cookie", `${cookieName(request)}=; ${cookieTraits}; Max-Age=0`);
+    void reply.header("set-cookie", `${sessions.cookieName}=; ${cookieTraits}; Max-Age=0`);
     return reply.send({ answer: "signed-out" });
   });
 }
@@ -188,7 +187,7 @@ export function admitSocket(
   if (url !== "/api/v1/web/live") return nothingHere;
   if (!hosts.isOwn(host)) return hostRefusal(host);
   if (headers.origin === undefined || !isOwnOrigin(headers, host)) return foreignPage(headers);
-  const secret = secretIn({ headers });
+  const secret = secretIn({ headers }, sessions);
   return (secret === null ? null : sessions.use(secret, socket.remoteAddress ?? "")) ?? tokenWrong;
 }
 
@@ -222,16 +221,8 @@ const codeSpent: Refusal = {
   next: "run vigocli web again",
 };
 
-/**
- * Browsers keep cookies by host and not by port (RFC 6265, 8.5), so the name tells the servers of one host apart. The
- * port is the one that the browser asked at: behind two tunnels, both servers may listen at the same.
- */
-function cookieName({ headers }: Pick<IncomingMessage, "headers">): string {
-  return `${cookiePrefix}-${/:(\d{1,5})$/u.exec(headers.host ?? "")?.[1] ?? "443"}`;
-}
-
-function secretIn({ headers }: Pick<IncomingMessage, "headers">): string | null {
-  const start = `${cookieName({ headers })}=`;
+function secretIn({ headers }: Pick<IncomingMessage, "headers">, { cookieName }: WebSessions): string | null {
+  const start = `${cookieName}=`;
   const found = (headers.cookie ?? "").split("; ").find((one) => one.startsWith(start));
   return found === undefined ? null : found.slice(start.length);
 }

@@ -45,12 +45,18 @@ interface OpenSession extends Grant, Pick<WebSession, "id" | "source" | "browser
 }
 
 export class WebSessions {
+  /**
+   * With its prefix the browser keeps it for this host alone and sends it over TLS alone. Browsers do not keep cookies
+   * apart by port (RFC 6265, 8.5), and one address may lead to several servers in turn, so it has the server's key.
+   */
+  readonly cookieName: string;
   readonly #now: () => number;
   readonly #sessions = new Map<string, OpenSession>();
   readonly #codes = new Map<string, Grant>();
 
-  /** `now`: a clock that is never set, ms. */
-  constructor(now: () => number = () => performance.now()) {
+  /** `key`: the server's. `now`: a clock that is never set, ms. */
+  constructor(key: string, now: () => number = () => performance.now()) {
+    this.cookieName = `__Host-vigo-${key.slice(0, 12)}`;
     this.#now = now;
   }
 

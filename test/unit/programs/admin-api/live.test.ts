@@ -120,7 +120,7 @@ test("AM-19 T39 T40 only a page of this server with a session opens a socket, wh
   const cookie = await signedIn(server);
   const live = "/api/v1/web/live";
   await expect(open(server, {})).rejects.toThrow("401");
-  await expect(open(server, { cookie: `__Host-vigo-${server.port}=guessed` })).rejects.toThrow("401");
+  await expect(open(server, { cookie: "__Host-vigo-ea57ea57ea57=guessed" })).rejects.toThrow("401");
   await expect(open(server, { cookie }, live, "")).rejects.toThrow("403");
   await expect(open(server, { cookie }, live, "https://evil.example.com")).rejects.toThrow("403");
   await expect(open(server, { cookie, "sec-fetch-site": "cross-site" })).rejects.toThrow("403");

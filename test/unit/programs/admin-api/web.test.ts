@@ -11,7 +11,7 @@ test("AM-14 T39 a session reads, founds nothing, and its cookie alone opens noth
   const signedIn = await ask("POST", "/api/v1/web/session", own, { token });
   expect(signedIn.status).toBe(200);
   expect(signedIn.headers["set-cookie"]?.[0]).toMatch(
-    /^__Host-vigo-\d+=[\w-]{43}; Path=\/; Secure; HttpOnly; SameSite=Strict; Max-Age=43200$/u,
+    /^__Host-vigo-ea57ea57ea57=[\w-]{43}; Path=\/; Secure; HttpOnly; SameSite=Strict; Max-Age=43200$/u,
   );
   const cookie = cookieIn(signedIn);
   expect((await ask("GET", "/api/v1/spanner/status", { ...own, cookie })).status).toBe(200);
@@ -26,11 +26,11 @@ test("AM-14 T39 a session reads, founds nothing, and its cookie alone opens noth
   expect((await ask("GET", "/api/v1/spanner/status", { ...own, cookie })).status).toBe(401);
 });
 
-test("AM-14 a browser is signed in at two servers of one host, and out of one alone", async () => {
-  const servers = [await serveWeb(), await serveWeb()];
+test("AM-14 a browser is signed in at two servers behind one address, and out of one alone", async () => {
+  const servers = [await serveWeb(), await serveWeb(undefined, { web: { sessions: new WebSessions("be57") } })];
   const jar = new Map<string, string>();
   const visit = async (at: number, method: string, body?: object): Promise<number> => {
-    const headers = { ...own, cookie: [...jar.values()].join("; ") };
+    const headers = { ...own, host: "east.example.com:8443", cookie: [...jar.values()].join("; ") };
     const reply = await (servers[at] ?? expect.fail()).ask(method, "/api/v1/web/session", headers, body);
     if (method !== "GET") jar.set(cookieIn(reply).replace(/=.*/u, ""), cookieIn(reply));
     return reply.status;
@@ -91,7 +91,7 @@ test("AM-16 T42 pages and their files are served by exact names, compressed, und
 
 test("AM-14 T49 sessions and codes end by their time, and the one used longest ago gives way", () => {
   let nowMs = 0;
-  const sessions = new WebSessions(() => nowMs);
+  const sessions = new WebSessions("ea57", () => nowMs);
   const by = accessTokens(token).local(null);
   const opens = (secret: string): boolean => sessions.use(secret, "a") !== null;
   const idle = sessions.begin(by, "a", "");
