@@ -233,7 +233,7 @@ export class SimProcess implements Endpoint {
 
   #end(withPower: boolean): void {
     const bolt = this.#state.phase === "down" ? null : this.#state.running.bolt;
-    if (bolt !== null) this.#former = belongingIn(bolt.roster.view(), this.id) ?? this.#former;
+    if (bolt !== null) this.#former = belongingIn(bolt.roster, this.id) ?? this.#former;
     this.#state = { phase: "down" };
     this.#epoch++;
     this.#actions++;

@@ -16,6 +16,7 @@ const markSchema = z.object({
   key,
   genesis: hex.transform((text) => rowIdOf(fromHex(text))),
   was: z.enum(["alone", "member", "out"]),
+  revoked: z.array(hex).readonly(),
   /** Some of the other members. */
   others: z.array(z.object({ key, api: z.array(z.string()).readonly(), pin: hex })).readonly(),
   /** This key has come back from a lost database. */

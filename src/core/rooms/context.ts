@@ -73,6 +73,8 @@ export interface Belonging {
   readonly genesis: RowId;
   /** `alone`: its only member, as every standalone server without a standby is. `out`: it left or was removed. */
   readonly was: "alone" | "member" | "out";
+  /** The enrollment tokens that its PROFILE names as revoked; the next PROFILE would else make them valid again. */
+  readonly revoked: readonly string[];
 }
 
 /** An envoy of this bolt, with its software once it has checked in; of any other what its agent is to be told. */

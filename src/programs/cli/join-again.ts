@@ -36,17 +36,18 @@ export async function joinAgain(session: Session, input: Omit<VerbInput<"join">,
   let first = null;
   for (const member of hasFrom || mark.others.length === 0 ? [anybody] : mark.others) {
     try {
-      return await session.ask("join", {
-        ...input,
-        code: inviteTo(member, mark, mode === "spanner" ? spannerId : pairId),
-      });
+      const code = inviteTo(member, mark, mode === "spanner" ? spannerId : pairId);
+      const joined = await session.ask("join", { ...input, code });
+      session.note("Warning: machines that were removed from this server may come back; see vigocli envoys list.");
+      return joined;
     } catch (caught) {
       if (!ofOneMember.test(refusalIn(caught).code)) throw caught;
       first ??= refusalIn(caught);
     }
   }
   const message = `No member gave this server the member list. ${first?.message.replace(/ The invite.*/u, "") ?? ""}`;
-  const next = "start or upgrade another member, or name one with --from https://HOST:PORT; else restore a backup";
+  const another = "start or upgrade another member, or name one with --from https://HOST:PORT; else restore a backup";
+  const next = (first?.code === "BUSY" ? first.next : undefined) ?? another;
   throw new Refused({ code: first?.code ?? "NO_ADDRESS", message, next });
 }
 

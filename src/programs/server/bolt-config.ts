@@ -38,7 +38,7 @@ export function boltConfigOf(ctx: ServerContext, ports: Ports): BoltConfig {
     license: ctx.licenseFile,
     licenseMode: config.licenseMode,
     peers: config.peers,
-    ...(isLost ? { former: { genesis: mark.genesis, was: mark.was } } : {}),
+    ...(isLost ? { former: { genesis: mark.genesis, was: mark.was, revoked: mark.revoked } } : {}),
   };
 }
 

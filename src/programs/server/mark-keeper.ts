@@ -41,9 +41,9 @@ export class MarkKeeper {
   #markOf(roster: Bolt["roster"]): MemberMark | null {
     const { identity, mark, database } = this.#ctx;
     const [key, view] = [boltIdOf(identity.key.publicKey), roster.view()];
-    const belonging = belongingIn(view, key);
+    const belonging = belongingIn(roster, key);
     if (belonging === null) return null;
-    const living = view.members.filter(({ id }) => id !== key && !view.fenced.has(id)).slice(0, othersMax);
+    const living = view.members.filter(({ id }) => id !== key && !view.fenced.has(id));
     // Those that count as dead come last: in a pair the other one is all there is.
     const dead = view.members.filter(({ id }) => id !== key && view.fenced.has(id));
     const others = [...living, ...dead].slice(0, othersMax).flatMap(({ id }) => {
@@ -51,7 +51,6 @@ export class MarkKeeper {
       return profile === undefined ? [] : [{ key: id, api: profile.addresses.api, pin: profile.tlsPin }];
     });
     const hasLostDatabase = mark !== null && (mark.hasLostDatabase || database.saved.rows.length === 0);
-    const { genesis, was } = belonging;
-    return { key, genesis, was, others, hasLostDatabase };
+    return { key, ...belonging, others, hasLostDatabase };
   }
 }

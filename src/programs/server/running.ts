@@ -248,6 +248,7 @@ export class RunningServer {
     recordEvent(this, "stopping", "");
     this.#driver.stop(ofMs(graceMs));
     await this.#stopped;
+    this.#mark.follow(this.#bolt.roster);
     this.#timer.set(undefined);
     if (this.#wallTimer !== null) clearInterval(this.#wallTimer);
     await Promise.all([this.#admin?.close(), this.#net.close(), this.#live.settled()]);
@@ -292,7 +293,8 @@ export class RunningServer {
       web: {
         place: webPlaceOf(config, log),
         url: () => webUrlOf(config, { api: this.apiPort, web: this.#webPort }),
-        ...{ sessions: new WebSessions(), server: () => this.#serverFacts() },
+        sessions: new WebSessions(server),
+        server: () => this.#serverFacts(),
         fingerprint: () => fingerprintOf(tls.caPem),
       },
       onBroken: (error) => log.error("a request failed", { err: error }),

@@ -333,6 +333,17 @@ export function onRevoked(
   answerRevoked(caller, token, false, ctx);
 }
 
+/**
+ * At a start, takes back the revocations that were lost with the database (AD-28): from its host, and later from the
+ * PROFILE that names them again. Only their ids are known, so they are kept as expired ones are.
+ */
+export function recallRevoked(room: EnvoysRoom, { config, roster, self }: World): void {
+  const named = (self === null ? undefined : roster.profile(self)?.message) ?? config.former;
+  const lost = named?.revoked.filter((id) => room.tokens.every((token) => token.id !== id)) ?? [];
+  const recalled = lost.map((id) => ({ id, pattern: "", count: 0, madeMs: 0, expiresMs: 0, isRevoked: true }));
+  room.tokens = [...recalled, ...room.tokens];
+}
+
 /** Gives the revoked tokens to the PROFILE. */
 export function offerRevoked(room: EnvoysRoom, ctx: EnvoysContext): void {
   const revoked = rememberedTokens(room, ctx.world).flatMap(({ id, isRevoked }) => (isRevoked ? [id] : []));

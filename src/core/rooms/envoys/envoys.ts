@@ -123,6 +123,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
     followFence(this.#room, ctx);
     followPairs(this.#room, ctx.world);
     notices.retellMoves(this.#room, null);
+    tokens.recallRevoked(this.#room, ctx.world);
     tokens.offerRevoked(this.#room, ctx);
     if (drain !== null) applyDrain(this.#room, drain, ctx);
     if (rebalance !== null) moving.applyRebalance(this.#room, rebalance, ctx);

@@ -80,7 +80,9 @@ function seatOf(claim: JoinClaim, view: RosterView, invite: Invite | undefined, 
   }
   const own = invite?.admits.find((admit) => admit.key === claim.key && admit.counts);
   if (own !== undefined) return { type: "admitted", row: own.row };
-  if (isSuccessor(member, world) || (isReturn(claim) && isMember(world)))
+  // The proof of a return never grows old, so whoever has seen one could read the member list with it for ever.
+  if (isReturn(claim) && world.links.has(claim.key)) return rejected(refusals.keyInUse(member.name));
+  if (isReturn(claim) ? isMember(world) : isSuccessor(member, world))
     return { type: "admitted", row: member.admittedBy };
   const row = world.roster.get(member.admittedBy) ?? null;
   const next = "run the join with the invite that admitted it, or remove it and join with a new key";

@@ -7,16 +7,18 @@
 import type { BoltId, RowId } from "../../kernel/id.ts";
 import type { Refusal } from "../../kernel/refusal.ts";
 import { noPeers } from "../../protocol/pair.ts";
-import type { RosterView } from "../../roster/view.ts";
+import type { Roster } from "../../roster/roster.ts";
 import type { Belonging, World } from "../context.ts";
 
 /** What a host has to remember of this roster; null while the key has never been in it. */
-export function belongingIn(view: RosterView, self: BoltId): Belonging | null {
+export function belongingIn(roster: Pick<Roster, "view" | "profile">, self: BoltId): Belonging | null {
+  const view = roster.view();
   const own = view.byId.get(self);
   if (view.genesis === null || own === undefined) return null;
   const { status } = own.standing;
-  if (status === "left" || status === "removed") return { genesis: view.genesis, was: "out" };
-  return { genesis: view.genesis, was: view.members.some(({ id }) => id !== self) ? "member" : "alone" };
+  const seat = view.members.some(({ id }) => id !== self) ? "member" : "alone";
+  const was = status === "left" || status === "removed" ? "out" : seat;
+  return { genesis: view.genesis, was, revoked: roster.profile(self)?.message.revoked ?? [] };
 }
 
 /** Why this server serves nothing, and what helps; null unless it has lost its database. */

@@ -20,6 +20,14 @@ export const busy: Refusal = {
   retryAfterS: 5,
 };
 
+export function keyInUse(name: string): Refusal {
+  return {
+    code: "BUSY",
+    message: `The bolt that was asked is connected to a running ${name}, which has this key.`,
+    next: "stop that server; if it has just crashed, ask again in a minute",
+  };
+}
+
 export function changeUnderWay(phase: string): Refusal {
   return {
     code: "CEREMONY_UNDER_WAY",

@@ -11,7 +11,7 @@ import { Bench } from "../../../../support/bench.ts";
 const init = { type: "init", dryRun: false } as const;
 
 function loseDatabase(bolt: BenchBolt): void {
-  const former = required(belongingIn(bolt.roster.view(), bolt.id) ?? undefined, "it never was a member");
+  const former = required(belongingIn(bolt.roster, bolt.id) ?? undefined, "it never was a member");
   bolt.crash();
   bolt.disk.restore(emptyDisk);
   bolt.config = { ...bolt.config, former };
@@ -79,4 +79,37 @@ test("AD-29 without an invite only a member is answered: not a stranger, nor one
   east.execute({ type: "remove", bolt: "north", cut: null, recovery: null, dryRun: false });
   const answers = [west, north, bench.bolt("stranger")].map((bolt) => codeOf(bolt.execute(request)));
   expect(answers).toEqual(["joined", "REMOVED", "KEY_REJECTED"]);
+});
+
+test("AD-29 T8 the proof of a return is worth nothing while its member is connected", () => {
+  const bench = new Bench();
+  const [east, west] = spanner(bench, "east", "west");
+  const { bundle, tokenSeed } = invite(east);
+  const request = joinRequest({ bundle: { ...bundle, mint: bundle.genesis }, tokenSeed }, east);
+  loseDatabase(west);
+  east.linked(west.id, true);
+  expect(codeOf(west.execute(request))).toBe("BUSY");
+  east.linked(west.id, false);
+  expect(codeOf(west.execute(request))).toBe("joined");
+});
+
+test("AD-28 EN-7 a token that it had revoked stays revoked when it is back, and after its next start", () => {
+  const bench = new Bench();
+  const [east, west] = spanner(bench, "east", "west");
+  west.execute({ type: "token-create", pattern: "*", count: 1, ttlMs: 600_000, dryRun: false });
+  const answer = west.execute({ type: "token-revoke", token: "", terms: null, dryRun: false });
+  const id = answer.type === "token-revoked" ? answer.token.id : expect.fail(codeOf(answer));
+  const revokedByWest = (): readonly string[] | undefined => {
+    bench.settle();
+    return west.roster.profile(west.id)?.message.revoked;
+  };
+  const { config } = west;
+  expect(revokedByWest()).toEqual([id]);
+  loseDatabase(west);
+  west.execute(joinRequest(invite(east), east));
+  expect(revokedByWest()).toEqual([id]);
+  west.crash();
+  west.config = config;
+  west.boot();
+  expect(revokedByWest()).toEqual([id]);
 });
