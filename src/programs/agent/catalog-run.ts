@@ -2,7 +2,7 @@
 import { arch, platform } from "node:os";
 import { Malformed } from "../../core/kernel/bytes.ts";
 import type { AppliedRun, RunTrigger } from "../../core/fleet-model/run.ts";
-import { runLimits } from "../../core/fleet-model/run.ts";
+import { runLimits, withFailure } from "../../core/fleet-model/run.ts";
 import { decodeCatalog } from "../../core/policy/codec.ts";
 import type { Catalog } from "../../core/policy/live.ts";
 import { wallMs } from "../../adapters/os/clock.ts";
@@ -32,6 +32,12 @@ export interface CatalogRunOptions extends Pick<
   readonly trigger: RunTrigger;
 }
 
+const versionWithdrawn: Refusal = {
+  code: "POLICY_WITHDRAWN",
+  message: "This version was rolled back during the run, so only a part of it was applied.",
+  next: "wait for the run of the rollback, which follows unless that leaves this machine without a policy",
+};
+
 /** With a refusal nothing is applied, and the run tells it. */
 export async function runCatalog(
   machine: Machine,
@@ -54,7 +60,10 @@ export async function runCatalog(
           undoing: { stateFolder: machine.stateFolder, fingerprint: catalog.fingerprint, isRetry: trigger === "push" },
         });
   const tookMs = Math.min(runLimits.tookMs, Math.round(performance.now() - startedAt));
-  return { trigger, fingerprint: catalog.fingerprint, policyVersion: version, startedMs, tookMs, ...result };
+  const run = { trigger, fingerprint: catalog.fingerprint, policyVersion: version, startedMs, tookMs, ...result };
+  // Skipped resources alone would read as converged.
+  const isPartial = options.withdrawn?.aborted === true && result.counts.skipped > 0;
+  return isPartial ? withFailure(run, "policy", refusalLine(versionWithdrawn)) : run;
 }
 
 /** Or why there are none. */

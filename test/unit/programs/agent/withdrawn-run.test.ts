@@ -30,7 +30,11 @@ test("PO-33 it ends before its next resource, says why, and the next run makes t
   const guards = { unless: null, onlyIf: null, creates: null, cwd: null, timeoutS: 60 };
   const restart = { kind: "command", name: "restart", run: "touch restarted", refreshOnly: true } as const;
   const conf = file("/conf", ["command restart"]);
-  const run = (resources: readonly Resource[], onResult: () => void, withdrawn: AbortSignal): Promise<AppliedRun> => {
+  const run = (
+    resources: readonly Resource[],
+    onResult: (id: string) => void,
+    withdrawn: AbortSignal,
+  ): Promise<AppliedRun> => {
     const catalog = catalogOf([...resources, { ...restart, ...guards, ...usual }]);
     const host = { shutdown: null, cancel: null, defer: () => undefined, onResult, withdrawn };
     return runCatalog(machine, { catalog, version: 2, trigger: "policy", dryRun: false, ...host });
@@ -38,11 +42,19 @@ test("PO-33 it ends before its next resource, says why, and the next run makes t
   const withdrawal = new AbortController();
   const skipped = { result: "skipped", detail: "this version was rolled back" };
   expect(await run([conf, file("/harm")], () => withdrawal.abort(), withdrawal.signal)).toMatchObject({
-    counts: { ok: 0, changed: 1, failed: 0, skipped: 2 },
-    outcomes: [{ result: "changed" }, skipped, skipped],
+    counts: { ok: 0, changed: 1, failed: 1, skipped: 2 },
+    outcomes: [
+      { id: "policy", detail: expect.stringMatching(/^POLICY_WITHDRAWN/u) as string },
+      { result: "changed" },
+      skipped,
+      skipped,
+    ],
     error: null,
   });
   expect(readdirSync(root)).toEqual(["conf"]);
-  await run([conf], () => undefined, new AbortController().signal);
+  // This one is withdrawn during its last resource, so it is whole.
+  const late = new AbortController();
+  const whole = await run([conf], (id) => id === "command restart" && late.abort(), late.signal);
+  expect(whole.counts).toEqual({ ok: 1, changed: 1, failed: 0, skipped: 0 });
   expect(readdirSync(root).sort()).toEqual(["conf", "restarted"]);
 });
