@@ -22,6 +22,7 @@ import { isStranded, Placements } from "./placements.ts";
 import type { HandOver } from "./placements.ts";
 import { policyFindings } from "./policies.ts";
 import { Restarts } from "./restarts.ts";
+import { RollbackPushes } from "./rollback-pushes.ts";
 import type { Finding } from "./roster-checks.ts";
 import { memberFindings, setName, tokenFindings } from "./roster-checks.ts";
 import type { Violation } from "./violation.ts";
@@ -52,6 +53,7 @@ export class Checker {
   readonly #contacts = new Contacts();
   readonly #logs = new Logs();
   readonly #restarts = new Restarts();
+  readonly #rollbackPushes = new RollbackPushes();
   readonly #placements = new Placements();
   readonly #fleets = new Fleets();
   readonly #acknowledged: Acknowledged[] = [];
@@ -73,11 +75,13 @@ export class Checker {
   #checks = 0;
 
   /** The `watch` option of the world. */
-  readonly watch: Watch<SimProcess> = (process, input, _now, effects) => {
+  readonly watch: Watch<SimProcess> = (process, input, now, effects) => {
     const world = required(this.#world, "the checker is not attached to a world");
     this.#report(process, this.#logs.watch(process, input));
     if (input.type === "start") this.#report(process, this.#restarts.onStart(process));
     this.#ages.watch(process, world.loop.nowUs, input, effects);
+    const bolt = process.bolt();
+    if (bolt !== null) this.#report(process, this.#rollbackPushes.watch(bolt, world.envoys, now, effects));
   };
 
   attach(world: SimWorld): void {

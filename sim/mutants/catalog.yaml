@@ -202,6 +202,12 @@ policy:
     in: src/core/rooms/envoys/check-in.ts
     replace: seen.fingerprint === fingerprint
     with: Boolean(fingerprint)
+  rollback-pushed-at-home:
+    bug: Only the bolt at which a rollback was made pushes its machines.
+    about: policy
+    in: src/core/rooms/policy/rollbacks.ts
+    replace: one.rollback?.push === true
+    with: one.rollback?.push === true && one.author === ctx.world.self
 
 standby:
   sb-1-serves-from-copy:

@@ -25,6 +25,7 @@ test("MU-2 MU-3 SM-9 SM-34 oracles kill planted bugs, which reach no file", () =
     // The hardest to find: it shows first when an oracle excuses too much.
     "past-beacon-ignored": "I8",
     "oldest-policy-served": "I17",
+    "rollback-pushed-at-home": "I18",
     "sb-1-serves-from-copy": "I16",
     "sb-4-sent-before-sync": "I14",
     "sb-6-falls-back": "I15",

@@ -1,0 +1,54 @@
+/** I18: a bolt that comes to serve a rollback with a push pushes its online agents whose catalog that changes. */
+import type { Bolt } from "../../src/core/bolt/bolt.ts";
+import type { Effect } from "../../src/core/bolt/machine.ts";
+import type { EnvoyId } from "../../src/core/kernel/id.ts";
+import type { Micros } from "../../src/core/kernel/time.ts";
+import type { LivePolicy } from "../../src/core/policy/live.ts";
+import type { SimEnvoy } from "../world/envoy.ts";
+import type { Finding } from "./roster-checks.ts";
+
+/** A bolt with nothing to do for so long has ended its push. Unlike a time limit, this holds for a paused one too. */
+const restUs = 100_000;
+
+interface Watched {
+  policy: LivePolicy | null;
+  /** The hostnames of the agents that are still to be pushed. */
+  readonly owed: Map<EnvoyId, string>;
+}
+
+export class RollbackPushes {
+  readonly #bolts = new WeakMap<Bolt, Watched>();
+
+  /** After every step of a bolt. */
+  watch(bolt: Bolt, envoys: readonly SimEnvoy[], now: Micros, effects: readonly Effect[]): Finding[] {
+    const watched = this.#bolts.get(bolt);
+    if (watched === undefined) this.#bolts.set(bolt, { policy: bolt.policy, owed: new Map() });
+    if (watched === undefined) return [];
+    if (watched.policy !== bolt.policy) onServed(watched, bolt, envoys);
+    const { owed } = watched;
+    if (owed.size === 0) return [];
+    for (const effect of effects) if (effect.type === "push") owed.delete(effect.to);
+    for (const envoy of owed.keys()) if (bolt.served.get(envoy)?.isOffline !== false) owed.delete(envoy);
+    if ((bolt.deadline()?.at ?? Infinity) < now + restUs) return [];
+    const left = [...owed.values()];
+    owed.clear();
+    return left.map((hostname) => [
+      "I18",
+      `has not pushed version ${bolt.policy?.version}, a rollback, to ${hostname}`,
+    ]);
+  }
+}
+
+/** A further version may give a machine its former catalog back, so what was owed before is forgotten. */
+function onServed(watched: Watched, bolt: Bolt, envoys: readonly SimEnvoy[]): void {
+  const [before, live] = [watched.policy, bolt.policy];
+  watched.policy = live;
+  watched.owed.clear();
+  if (before === null || live === null) return;
+  if (bolt.roster.view().policies.find(({ row }) => row === live.row)?.rollback?.push !== true) return;
+  for (const { id } of envoys) {
+    const hostname = bolt.served.get(id)?.hostname;
+    if (hostname !== undefined && before.fingerprintFor(hostname) !== live.fingerprintFor(hostname))
+      watched.owed.set(id, hostname);
+  }
+}
