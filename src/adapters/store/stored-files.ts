@@ -34,6 +34,11 @@ export class StoredFiles {
         const bytes = this.held.get(operation.digest)?.slice(operation.from, operation.from + fileLimits.partBytes);
         return bytes === undefined ? missing : { type: "done", bytes };
       }
+      case "read-source": {
+        const { digest, path } = operation.file;
+        const bytes = this.held.get(digest) ?? this.stacks.get(path);
+        return bytes !== undefined && sha256Hex(bytes) === digest ? { type: "done", bytes } : missing;
+      }
       case "find-program":
       case "read-program":
         return missing;

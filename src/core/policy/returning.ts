@@ -6,15 +6,17 @@
  * out is not. So an edit beside it does not hide it, and an edit of it counts as its correction. A new crate with the
  * lines that name it is one change, as is a resource with the changed variables that it uses.
  */
+import { decodeUtf8 } from "../kernel/utf8.ts";
 import { namesIn } from "./fill.ts";
 import type { Policy, Variables } from "./policy.ts";
-import type { Resource } from "./resource.ts";
+import type { FileSource, Resource } from "./resource.ts";
 import { resourceId } from "./resource.ts";
+import { isNotationName, notationName } from "./variable-value.ts";
 
 interface Part {
   /** `crate NAME` or `line PATTERN`; empty for the order of the lines. */
   readonly owner: string;
-  readonly kind: "resource" | "variable" | "crates" | "order";
+  readonly kind: "resource" | "variable" | "notation" | "crates" | "order";
   readonly name: string;
   /** The declarations of a resource, or lines of text. */
   readonly items: (Resource | string)[];
@@ -29,17 +31,89 @@ interface Change {
   readonly keys: readonly string[];
 }
 
-/** The names of the changes from `kept` to `withdrawn` that `next` has and `live` has not. */
-export function returningChanges(kept: Policy, withdrawn: Policy, next: Policy, live: Policy | null): string[] {
-  const [before, after] = [partsOf(kept), partsOf(withdrawn)];
-  const changes = changesBetween(before, after);
-  const inNext = changes.filter(isIn(next, before, after));
+export interface Compared {
+  /** What the rollback went back to. */
+  readonly kept: Policy;
+  readonly withdrawn: Policy;
+  readonly next: Policy;
+  readonly live: Policy | null;
+}
+
+/** The bytes of the files that are read for one comparison. */
+const comparedBytesMax = 2_097_152;
+
+/**
+ * The names of the changes from `kept` to `withdrawn` that `next` has and `live` has not. `read`: the bytes of
+ * `filesToCompare`, by digest. Other files are compared as a whole.
+ */
+export function returningChanges(compared: Compared, read: ReadonlyMap<string, Uint8Array> = new Map()): string[] {
+  const { kept, withdrawn, next, live } = compared;
+  const texts = textsOf(compared, read);
+  const [before, after] = [partsOf(kept, texts), partsOf(withdrawn, texts)];
+  const inNext = changesBetween(before, after).filter(isIn(partsOf(next, texts), before, after));
   if (live === null || inNext.length === 0) return inNext.map(({ name }) => name);
-  const isLive = isIn(live, before, after);
+  const isLive = isIn(partsOf(live, texts), before, after);
   return inNext.filter((change) => !isLive(change)).map(({ name }) => name);
 }
 
-function partsOf({ lines, crates }: Policy): Parts {
+/** Only their lines tell whether an edit is a correction. */
+export function filesToCompare(compared: Compared): FileSource[] {
+  const files = new Map<string, FileSource>();
+  let left = comparedBytesMax;
+  for (const versions of editedSources(compared).values()) {
+    const size = versions.reduce((sum, one) => sum + (files.has(one.digest) ? 0 : one.size), 0);
+    if (size > left) continue;
+    left -= size;
+    for (const one of versions) files.set(one.digest, one);
+  }
+  return [...files.values()];
+}
+
+/** By the path on the machine, the versions of each source that was changed, withdrawn, and is a third by now. */
+function editedSources({ kept, withdrawn, next, live }: Compared): ReadonlyMap<string, readonly FileSource[]> {
+  const edited = new Map<string, readonly FileSource[]>();
+  const all = [kept, withdrawn, next, live].map(sourcesByPath);
+  for (const path of all[1]?.keys() ?? []) {
+    const [was, is, ...later] = all.map((sources) => sources.get(path) ?? []);
+    const digests = (sources: readonly FileSource[] = []): string => sources.map(({ digest }) => digest).join();
+    const isThird = later.some((one) => ![digests(was), digests(is)].includes(digests(one)));
+    const versions = new Map([was ?? [], is ?? [], ...later].flat().map((one) => [one.digest, one]));
+    if (isThird && digests(was) !== digests(is)) edited.set(path, [...versions.values()]);
+  }
+  return edited;
+}
+
+function sourcesByPath(policy: Policy | null): ReadonlyMap<string, readonly FileSource[]> {
+  const sources = new Map<string, FileSource[]>();
+  for (const one of policy?.crates.flatMap(({ resources }) => resources) ?? [])
+    if (one.kind === "file" && one.source !== undefined && one.template === undefined)
+      append(sources, one.path, one.source);
+  return sources;
+}
+
+/** By `PATH DIGEST`. The versions of a file are compared by lines only if all of them are texts, and were read. */
+function textsOf(compared: Compared, read: ReadonlyMap<string, Uint8Array>): ReadonlyMap<string, string> {
+  const texts = new Map<string, string>();
+  for (const [path, versions] of editedSources(compared)) {
+    const found = versions.flatMap(({ digest }) => {
+      const bytes = read.get(digest);
+      const text = bytes === undefined || bytes.includes(0) ? undefined : decodeUtf8(bytes);
+      return text === undefined ? [] : [[`${path} ${digest}`, text] as const];
+    });
+    if (found.length === versions.length) for (const [key, text] of found) texts.set(key, text);
+  }
+  return texts;
+}
+
+/** A file whose text is known counts as if that stood in the crate; a template has it there anyway. */
+function withText(resource: Resource, texts: ReadonlyMap<string, string>): Resource {
+  if (resource.kind !== "file" || resource.source === undefined) return resource;
+  const { source, ...inline } = resource;
+  const content = resource.template === undefined ? texts.get(`${resource.path} ${source.digest}`) : resource.content;
+  return content === undefined ? resource : { ...inline, content };
+}
+
+function partsOf({ lines, crates }: Policy, texts: ReadonlyMap<string, string>): Parts {
   const parts = new Map<string, Part>();
   const add = (owner: string, kind: Part["kind"], name: string, items: Part["items"]): void => {
     const key = owner === "" ? name : `${owner}: ${name}`;
@@ -48,7 +122,8 @@ function partsOf({ lines, crates }: Policy): Parts {
     else for (const item of items) known.items.push(item);
   };
   const addVariables = (owner: string, variables: Variables): void => {
-    for (const [name, value] of variables) add(owner, "variable", variableName(name), value.split("\n"));
+    for (const [name, value] of variables)
+      add(owner, isNotationName(name) ? "notation" : "variable", variableName(name), value.split("\n"));
   };
   const patterns = lines.map(({ match }) => match);
   add("", "order", "the order of the lines", patterns);
@@ -59,13 +134,14 @@ function partsOf({ lines, crates }: Policy): Parts {
   for (const { name, variables, resources } of crates) {
     add(`crate ${name}`, "order", "the order of its resources", resources.map(resourceId));
     addVariables(`crate ${name}`, variables);
-    for (const resource of resources) add(`crate ${name}`, "resource", resourceId(resource), [resource]);
+    for (const resource of resources)
+      add(`crate ${name}`, "resource", resourceId(resource), [withText(resource, texts)]);
   }
   return parts;
 }
 
 function variableName(name: string): string {
-  return `variable ${name}`;
+  return isNotationName(name) ? `how variable ${name.slice(notationName("").length)} is written` : `variable ${name}`;
 }
 
 function changesBetween(before: Parts, after: Parts): Change[] {
@@ -73,7 +149,7 @@ function changesBetween(before: Parts, after: Parts): Change[] {
   const owners = ownersOf(before);
   const [ofNewOwners, variables] = [new Map<string, string[]>(), new Map<string, string[]>()];
   for (const [key, { owner, kind, name }] of changed) {
-    if (kind === "variable") append(variables, name, key);
+    if (kind === "variable" || kind === "notation") append(variables, name, key);
     if (!owners.has(owner)) append(ofNewOwners, owner, key);
   }
   const alone: [string, Part][] = [];
@@ -82,7 +158,7 @@ function changesBetween(before: Parts, after: Parts): Change[] {
     const ownKeys = ofNewOwners.get(part.owner) ?? [key];
     for (const crate of newCrates) for (const own of ownKeys) append(ofNewOwners, crate, own);
     if (newCrates.length > 0) ofNewOwners.delete(part.owner);
-    else if (owners.has(part.owner) && !isNewDefault(part, before.get(key))) alone.push([key, part]);
+    else if (owners.has(part.owner) && !needsResource(part, before.has(key), after.has(key))) alone.push([key, part]);
   }
   const withVariables = ([key, { kind, items }]: [string, Part]): Change => {
     const used = kind === "resource" ? namesIn(JSON.stringify(items)) : [];
@@ -91,9 +167,10 @@ function changesBetween(before: Parts, after: Parts): Change[] {
   return [...[...ofNewOwners].map(([name, keys]) => ({ name, keys })), ...alone.map(withVariables)];
 }
 
-/** It does nothing until a resource uses it, and is then a part of that change. */
-function isNewDefault({ kind, owner }: Part, before: Part | undefined): boolean {
-  return kind === "variable" && before === undefined && owner.startsWith("crate ");
+/** A new default does nothing until a resource uses it, and notations come and go with the templates that need them. */
+function needsResource({ kind, owner }: Part, isBefore: boolean, isAfter: boolean): boolean {
+  if (kind === "notation") return isBefore !== isAfter;
+  return kind === "variable" && !isBefore && owner.startsWith("crate ");
 }
 
 function crateOwners(line: Part | undefined): string[] {
@@ -104,22 +181,28 @@ function ownersOf(parts: Parts): ReadonlySet<string> {
   return new Set([...parts.values()].map(({ owner }) => owner));
 }
 
-function append(lists: Map<string, string[]>, name: string, key: string): void {
+function append<T>(lists: Map<string, T[]>, name: string, item: T): void {
   const list = lists.get(name);
-  if (list === undefined) lists.set(name, [key]);
-  else list.push(key);
+  if (list === undefined) lists.set(name, [item]);
+  else list.push(item);
 }
 
 function differs(before: Part | undefined, after: Part | undefined): boolean {
   if (JSON.stringify(before?.items) === JSON.stringify(after?.items)) return false;
   const [was, is] = [factsOf(before), factsOf(after)];
   if ((before ?? after)?.kind === "order") return !isSame(among(was, is), among(is, was));
-  return before === undefined || after === undefined || !isSame(was, is);
+  return before === undefined || after === undefined || !isSame(was, is) || renderingOf(before) !== renderingOf(after);
+}
+
+/** The publish chooses it, also for a template that nobody has edited, so it counts only as a change of its own. */
+function renderingOf({ items }: Part): string {
+  return JSON.stringify(
+    items.map((item) => (typeof item !== "string" && item.kind === "file" ? item.notations : null)),
+  );
 }
 
 /** A test of whether a policy has a change. */
-function isIn(policy: Policy, before: Parts, after: Parts): (change: Change) => boolean {
-  const parts = partsOf(policy);
+function isIn(parts: Parts, before: Parts, after: Parts): (change: Change) => boolean {
   const [owners, formerOwners] = [ownersOf(parts), ownersOf(after)];
   const ofNewCrates = [...parts.values()].filter(({ owner }) => owner.startsWith("crate ") && !formerOwners.has(owner));
   const renamed = new Map(ofNewCrates.map((part) => [part.name, part]));
@@ -137,6 +220,8 @@ function hasChange(before: Part | undefined, after: Part | undefined, part: Part
   const [was, is, found] = [factsOf(before), factsOf(after), factsOf(part)];
   // What is new may be corrected by a field more, such as a guard.
   if (before === undefined && after.kind !== "crates") return isSame(is, found);
+  if (after.kind === "resource" && isSame(was, is))
+    return isSame(is, found) && renderingOf(after) === renderingOf(part);
   const [added, removed] = [without(is, was), without(was, is)];
   if (after.kind !== "order" && added.length + removed.length > 0)
     return without(added, found).length === 0 && among(removed, found).length === 0;
@@ -149,7 +234,7 @@ function hasChange(before: Part | undefined, after: Part | undefined, part: Part
 function factsOf(part: Part | undefined): string[] {
   return (part?.items ?? []).flatMap((item) => {
     if (typeof item === "string") return [item];
-    const fields = { ...item, source: item.kind === "file" ? item.source?.digest : undefined };
+    const fields = { ...item, source: item.kind === "file" ? item.source?.digest : undefined, notations: undefined };
     return Object.entries(fields).flatMap(([field, value]) => {
       const lines = linesOf(value);
       return lines.length === 0 ? [] : [field, ...lines.map((line) => `${field} ${line}`)];

@@ -26,6 +26,8 @@ export type FileOperation =
   /** Drops the parts of the file that was arriving. */
   | { readonly type: "discard" }
   | { readonly type: "read"; readonly digest: string; readonly from: number }
+  /** A whole file, and so a small one: from the store, or from where an import would take it. */
+  | { readonly type: "read-source"; readonly file: FileSource }
   /** The agents that the server was installed with are not in the store, and are only read. */
   | { readonly type: "find-program"; readonly kind: string }
   | { readonly type: "read-program"; readonly digest: string; readonly from: number }

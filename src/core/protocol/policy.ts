@@ -254,7 +254,7 @@ export function stacksBehind({ version, bolt, comment, withdrew, isAfterBackup }
       message: `Version ${withdrew.version} was rolled back ${who}, and stacks/ would bring back what it changed.`,
       ...value,
       details: [...changes.map((name) => `withdrawn: ${name}`), ...(more === 0 ? [] : [`and ${more} more`])],
-      next: "correct stacks/, or vigocli config pull and make your change again; --force publishes it as it is",
+      next: "correct or undo each of these in stacks/; vigocli config pull undoes all, and --force publishes them",
     };
   }
   const since =

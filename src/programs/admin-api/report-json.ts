@@ -105,10 +105,10 @@ export type MovesJson = {
   readonly stragglers: readonly { readonly envoy: string; readonly hostname: string; readonly why: string }[];
 };
 
-/** One version of the policy that was published. */
 /** `to`: the version that a rollback goes back to. `push`: whether the machines that it changes are pushed. */
 export type RollbackJson = { readonly to: number; readonly push: boolean };
 
+/** One version of the policy that was published. */
 export type VersionJson = {
   /** Null on a server that shares its fleet with nobody. */
   readonly row: string | null;

@@ -110,7 +110,7 @@ function rollbackOf({ rollback }: Published): readonly HeadingLine[] {
   const push = rollback.push ? "the machines that it changes" : "none; vigocli force-push is sooner than a check-in";
   return [
     ["push", push],
-    ["stacks/", "is not changed and still holds the withdrawn version; correct it, or run vigocli config pull"],
+    ["stacks/", "is not changed; if it still holds the withdrawn version, correct it or run vigocli config pull"],
   ];
 }
 

@@ -1,6 +1,6 @@
 /**
  * A server's file store: `db/files/DIGEST`, one plain file for each source of a kept policy. The server's loop never
- * waits for their bytes, and no file is in memory as a whole.
+ * waits for the bytes of a large file, and none is in memory as a whole.
  *
  *   written under a hidden name --digest holds--> fsync --> renamed --> fsync of the folder
  */
@@ -8,6 +8,7 @@ import { createHash } from "node:crypto";
 import { createReadStream, existsSync, readdirSync, rmSync } from "node:fs";
 import { open, rename, rm, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { readWithDigest } from "../../adapters/config/stacks-pull.ts";
 import { hasRoomFor, makeFolder, secretFileMode, secretFolderMode } from "../../adapters/os/files.ts";
 import { NotPlain, openPlainFile } from "../../adapters/os/plain-file.ts";
 import { Refused, storageRefusal, systemCode } from "../../adapters/os/refused.ts";
@@ -92,6 +93,8 @@ export class FileStore implements FilePort {
         return this.#inTurn(() => this.#remove([arriving]));
       case "read":
         return this.#read(operation);
+      case "read-source":
+        return this.#inTurn(() => Promise.resolve(this.#readSource(operation.file)));
       case "find-program":
       case "read-program":
         return this.agents.list().then((files) => performOnPrograms(files, operation));
@@ -182,6 +185,14 @@ export class FileStore implements FilePort {
     } finally {
       await file.close();
     }
+  }
+
+  #readSource({ path, digest }: FileSource): FileOutcome {
+    const bytes =
+      readWithDigest(this.#folder, digest, digest) ??
+      readWithDigest(this.#uploads, digest, digest) ??
+      readWithDigest(this.#stacks, path, digest);
+    return bytes === null ? missing : { type: "done", bytes: new Uint8Array(bytes) };
   }
 
   #isKnownSound(digest: string, stamp: string | null, ageMs: number): boolean {

@@ -167,7 +167,7 @@ const pushChoices = [
   ["later", "at their next check-in"],
 ] as const;
 
-const stacksNote = "stacks/ still holds the withdrawn version: correct it, or run vigocli config pull.";
+const stacksNote = "If stacks/ still holds the withdrawn version, correct it or run vigocli config pull.";
 
 function rollBack({ version: number, row, isLive, isHeld }: Version): Order<"config-rollback"> {
   const version = row?.slice(0, 12) ?? String(number);

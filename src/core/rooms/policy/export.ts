@@ -49,6 +49,6 @@ export function notePull(
   const answer = { type: "pulled", ...report, isLive } as const;
   if (wantsLive && !isLive) return refuse(call, planChanged("another version came during the pull"), ctx);
   if (!isLive || report.dryRun) return ctx.respond(call, answer);
-  const base = baseOf(room, policy.policy, ctx.world);
+  const base = baseOf(policy.policy, ctx.world);
   ctx.store([baseWrite(base)], [], { type: "pulled", forCall: call, call, base, answer });
 }

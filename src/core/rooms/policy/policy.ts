@@ -270,6 +270,7 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
 
   #onFileDone(outcome: FileOutcome, continuation: FileContinuation, ctx: PolicyContext): void {
     const { files } = this.#room;
+    if (continuation.step === "compared") return onChecking(this.#room, continuation.call, outcome, ctx);
     if (continuation.step === "imported") onImported(this.#room, continuation.call, outcome, ctx);
     if (continuation.step === "written") onPartWritten(files, outcome, ctx);
     if (continuation.step === "read") onPartRead(files, outcome, continuation, ctx);

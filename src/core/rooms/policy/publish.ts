@@ -51,7 +51,7 @@ import { baseOf, saveBase } from "./stacks-base.ts";
 import { answerPublished } from "./standby-files.ts";
 import { findVersion } from "./versions.ts";
 import { previewOf, whyBehind, whyNotAsMeant } from "./preview.ts";
-import type { PeerReply } from "../../protocol/peer.ts";
+import type { CheckInput } from "./withdrawn-check.ts";
 import { checkWithdrawn, onCheckStep } from "./withdrawn-check.ts";
 import type { Rollback } from "../../roster/row.ts";
 import { authorNeeded } from "../../protocol/policy.ts";
@@ -120,7 +120,7 @@ function finish(room: PolicyRoom, call: CallId, request: PublishRequest, checked
   const { tree, policy, census, isLive, unseen, behind } = checked;
   const { world } = ctx;
   const [live, history] = [world.policy, historyOf(world, room.standaloneHistory)];
-  const base = request.stacks === undefined || dryRun ? null : baseOf(room, policy, world, request.stacks === "forced");
+  const base = request.stacks === undefined || dryRun ? null : baseOf(policy, world);
   const displaced = displacedBy(room, acceptedOf(world, history), filesOf(policy));
   const difference = {
     ...policyDifference(live?.policy ?? null, policy),
@@ -154,13 +154,8 @@ function finish(room: PolicyRoom, call: CallId, request: PublishRequest, checked
 }
 
 /** Takes what the comparison with withdrawn versions waited for, and goes on with the publish once that is over. */
-export function onChecking(
-  room: PolicyRoom,
-  call: CallId,
-  page: LoadPage | PeerReply | null,
-  ctx: PolicyContext,
-): void {
-  const request = onCheckStep(room, call, page, ctx);
+export function onChecking(room: PolicyRoom, call: CallId, came: CheckInput, ctx: PolicyContext): void {
+  const request = onCheckStep(room, call, came, ctx);
   if (request !== null) publish(room, call, request, ctx);
 }
 

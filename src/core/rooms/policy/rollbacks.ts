@@ -17,7 +17,7 @@ export function targetOf({ rollback, comment }: PolicyVersion): number | undefin
 }
 
 /** What is withdrawn after the last of these versions, the oldest first. */
-export function withdrawalsIn(versions: readonly PolicyVersion[]): readonly Withdrawal[] {
+export function withdrawalsIn(versions: readonly PolicyVersion[]): Withdrawal[] {
   const after: (readonly Withdrawal[])[] = [];
   for (const [at, rollback] of versions.entries()) {
     const to = targetOf(rollback) ?? Infinity;

@@ -11,7 +11,6 @@ import { nameOf } from "../../roster/names.ts";
 import type { SignedRow } from "../../roster/row.ts";
 import type { World } from "../context.ts";
 import type { PolicyVersion } from "./history.ts";
-import { historyOf, nextVersion } from "./history.ts";
 import { recentVersions, servedVersions, withdrawalsIn } from "./rollbacks.ts";
 import type { PolicyContext, PolicyRoom, StacksBase } from "./state.ts";
 import { countingVersions } from "./versions.ts";
@@ -41,15 +40,13 @@ export function saveRestoredBase({ base }: PolicyRoom, ctx: PolicyContext): void
   if (base?.restoredAt !== undefined && ctx.world.storeFailed === null) ctx.store([baseWrite(base)], [], null);
 }
 
-export function baseWrite({ rows, body, forcedAfter, restoredAt }: StacksBase): Extract<Write, { type: "setting" }> {
-  return { type: "setting", name: setting, value: JSON.stringify({ rows, body, forcedAfter, restoredAt }) };
+export function baseWrite({ rows, body, restoredAt }: StacksBase): Extract<Write, { type: "setting" }> {
+  return { type: "setting", name: setting, value: JSON.stringify({ rows, body, restoredAt }) };
 }
 
 /** The base of stacks/ that say what `policy` says, and were made with all known versions in sight. */
-export function baseOf(room: PolicyRoom, policy: Policy, world: World, isForced = false): StacksBase {
-  const base = { rows: lastRows(world.roster), body: signedBody(policy) };
-  const forcedAfter = isForced ? nextVersion(historyOf(world, room.standaloneHistory)) - 1 : room.base?.forcedAfter;
-  return forcedAfter === undefined ? base : { ...base, forcedAfter };
+export function baseOf(policy: Policy, world: World): StacksBase {
+  return { rows: lastRows(world.roster), body: signedBody(policy) };
 }
 
 function lastRows(roster: World["roster"]): readonly string[] {

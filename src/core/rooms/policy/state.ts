@@ -69,8 +69,11 @@ export interface WithdrawnCheck {
   readonly at: string;
   /** Those still to be compared with, the last one next. */
   left: Withdrawal[];
-  /** The bytes of the rollback of that one, once they are loaded. */
-  kept: Uint8Array | null;
+  /** The bytes of the rollback of that one and then its own, as far as they are loaded. */
+  policies: Uint8Array[];
+  /** The files whose lines that comparison needs and that are still to be read, the last one next. */
+  unread: FileSource[];
+  read: { readonly digest: string; readonly bytes: Uint8Array }[];
   found: Elsewhere | null;
 }
 
@@ -154,7 +157,7 @@ export interface FilesState {
 
 export type FileContinuation = { readonly type: "file" } & (
   | { readonly step: "written" | "removed" }
-  | { readonly step: "imported"; readonly call: CallId }
+  | { readonly step: "imported" | "compared"; readonly call: CallId }
   | ({ readonly step: "read" } & FileRead)
 );
 
@@ -206,8 +209,6 @@ export interface StacksBase {
   readonly rows: readonly string[];
   /** Of a signed policy: its digest without the signatures. */
   readonly body: string | null;
-  /** The highest version before the last forced publish, which overruled the rollbacks up to it. */
-  readonly forcedAfter?: number | undefined;
   /** The server came back from a backup, whose stacks/ knows no version above this one. */
   readonly restoredAt?: number | undefined;
 }

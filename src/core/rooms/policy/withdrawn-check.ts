@@ -1,10 +1,11 @@
 /**
  * Finds out whether a publish from a folder would bring back what a rollback has withdrawn, and who gave that order
- * (PO-30). One version is decoded in a step, so check-ins go on in between.
+ * (PO-30). One version is compared in a step, so check-ins go on in between.
  *
  *   asked --a version may be a rollback of an earlier release--> the own journal tells --> as below
- *         --for each withdrawn version--> it and the rollback are loaded --nothing returns--> the publish goes on
- *                                           '--a change returns--> the journal of its bolt names the person --> ditto
+ *         --for each withdrawn version--> it and the rollback are loaded, and files that were edited since are read
+ *             --nothing returns--> the publish goes on
+ *             --a change returns--> the journal of its bolt names the person --> ditto
  */
 import { required } from "../../kernel/assert.ts";
 import { Malformed } from "../../kernel/bytes.ts";
@@ -13,10 +14,12 @@ import { decodePolicy } from "../../policy/codec.ts";
 import type { Policy } from "../../policy/policy.ts";
 import { policyLimits } from "../../policy/policy.ts";
 import { hidePrivateKeys } from "../../policy/private-keys.ts";
-import { returningChanges } from "../../policy/returning.ts";
+import type { Compared } from "../../policy/returning.ts";
+import { filesToCompare, returningChanges } from "../../policy/returning.ts";
 import type { LoadPage } from "../../protocol/durable.ts";
 import { entryOf, fieldText } from "../../protocol/journal-chain.ts";
 import type { JournalEntry, JournalQuery } from "../../protocol/journal.ts";
+import type { FileOutcome } from "../../protocol/files.ts";
 import type { PeerReply } from "../../protocol/peer.ts";
 import type { Elsewhere } from "../../protocol/policy.ts";
 import type { CallId, World } from "../context.ts";
@@ -24,11 +27,14 @@ import type { PolicyVersion } from "./history.ts";
 import { keptPolicies } from "./history.ts";
 import { recentVersions, targetOf, withdrawalsIn } from "./rollbacks.ts";
 import { elsewhereOf } from "./stacks-base.ts";
-import type { PolicyContext, PolicyRoom, PublishRequest, Withdrawal, WithdrawnCheck } from "./state.ts";
+import type { PolicyContext, PolicyRoom, PublishRequest, WithdrawnCheck } from "./state.ts";
 
 const nameTimeout = ofMs(2_000);
 /** Changes that a refusal names. */
 const namedMax = 20;
+
+/** What a check waits for; null when a bolt has not replied. */
+export type CheckInput = LoadPage | PeerReply | FileOutcome | null;
 
 /** False when the publish has to wait; `onCheckStep` gives its request back. */
 export function checkWithdrawn(
@@ -42,9 +48,9 @@ export function checkWithdrawn(
   const versions = recentVersions(room, ctx.world);
   if (versions.at(-1)?.tree === tree || request.checked?.at === momentOf(room, ctx.world)) return true;
   const [suspect] = versions.filter((one) => earlierTwin(one, versions, ctx.world) !== undefined);
-  const left = openWithdrawals(room, versions);
+  const left = withdrawalsIn(versions);
   if (suspect === undefined && left.length === 0) return true;
-  const check = { request, tree, at: momentOf(room, ctx.world), left, kept: null, found: null };
+  const check = { request, tree, at: momentOf(room, ctx.world), left, policies: [], unread: [], read: [], found: null };
   room.withdrawnChecks.set(call, check);
   if (suspect === undefined) loadNext(call, check, ctx);
   else ctx.load(entriesSince(suspect, fieldText("verb", "config-rollback")), { type: "withdrawn", call });
@@ -59,11 +65,6 @@ export function returningOf(room: PolicyRoom, { checked }: PublishRequest, world
 function momentOf(room: PolicyRoom, world: World): string {
   const newest = recentVersions(room, world).at(-1);
   return `${newest?.version} ${newest?.row} ${world.policy?.digest}`;
-}
-
-/** What was overruled by force is withdrawn no longer. */
-function openWithdrawals({ base }: PolicyRoom, versions: readonly PolicyVersion[]): Withdrawal[] {
-  return withdrawalsIn(versions).filter(({ rollback }) => rollback.version > (base?.forcedAfter ?? 0));
 }
 
 /** The version that an own one repeats: by a publish, or by a rollback with a message at an earlier release. */
@@ -83,7 +84,7 @@ function entriesSince({ wallMs }: PolicyVersion, piece: string): JournalQuery {
 }
 
 /** A version and the entry of its order are made in one step. */
-function entryFor(version: PolicyVersion, page: LoadPage | PeerReply | null): JournalEntry | undefined {
+function entryFor(version: PolicyVersion, page: CheckInput): JournalEntry | undefined {
   const entries = page?.type === "journal" ? page.records.flatMap((record) => entryOf(record) ?? []) : [];
   return entries.find(({ wallMs, detail }) => wallMs === Math.floor(version.wallMs) && detail.endsWith(version.tree));
 }
@@ -92,7 +93,7 @@ function entryFor(version: PolicyVersion, page: LoadPage | PeerReply | null): Jo
 export function onCheckStep(
   room: PolicyRoom,
   call: CallId,
-  page: LoadPage | PeerReply | null,
+  page: CheckInput,
   ctx: PolicyContext,
 ): PublishRequest | null {
   const check = required(room.withdrawnChecks.get(call), "a withdrawn version was loaded for no publish");
@@ -102,7 +103,7 @@ export function onCheckStep(
   return { ...check.request, checked: { at: check.at, found: check.found } };
 }
 
-function takeName(check: WithdrawnCheck, page: LoadPage | PeerReply | null): true {
+function takeName(check: WithdrawnCheck, page: CheckInput): true {
   const { rollback } = required(check.left.at(-1), "a person was asked for without a rollback");
   const by = entryFor(rollback, page)?.actor?.name;
   if (by !== undefined && check.found?.withdrew !== undefined)
@@ -115,31 +116,35 @@ function compareNext(
   room: PolicyRoom,
   call: CallId,
   check: WithdrawnCheck,
-  page: LoadPage | PeerReply | null,
+  page: CheckInput,
   ctx: PolicyContext,
 ): boolean {
-  if (page?.type !== "policy") {
-    check.left = openWithdrawals(room, withJournaled(recentVersions(room, ctx.world), page, ctx.world));
-    return loadNext(call, check, ctx);
-  }
-  const withdrawal = required(check.left.at(-1), "a policy was loaded without a withdrawal");
-  if (check.kept === null && page.bytes !== null) {
-    check.kept = page.bytes;
-    return loadNext(call, check, ctx);
-  }
-  const changes = changesOf(room, check, page.bytes, ctx.world);
-  check.kept = null;
-  if (changes.length > 0) return askName(call, check, withdrawal, changes, ctx);
+  const file = check.unread.pop();
+  if (file !== undefined) {
+    if (page?.type === "done" && page.bytes !== undefined) check.read.push({ digest: file.digest, bytes: page.bytes });
+  } else if (page?.type === "policy") {
+    if (page.bytes === null) return goOn(call, check, ctx);
+    check.policies.push(page.bytes);
+  } else check.left = withdrawalsIn(withJournaled(recentVersions(room, ctx.world), page, ctx.world));
+  if (check.policies.length < 2 || check.unread.length > 0) return loadNext(call, check, ctx);
+  const compared = comparedIn(room, check, ctx.world);
+  if (compared === null) return goOn(call, check, ctx);
+  if (file === undefined) check.unread = filesToCompare(compared);
+  if (check.unread.length > 0) return loadNext(call, check, ctx);
+  const changes = returningChanges(compared, new Map(check.read.map(({ digest, bytes }) => [digest, bytes])));
+  return changes.length === 0 ? goOn(call, check, ctx) : askName(call, check, changes, ctx);
+}
+
+/** Leaves a withdrawn version of which nothing returns, or which this bolt cannot read. */
+function goOn(call: CallId, check: WithdrawnCheck, ctx: PolicyContext): boolean {
   check.left.pop();
+  check.policies = [];
+  check.read = [];
   return loadNext(call, check, ctx);
 }
 
 /** With the rollbacks that only the journal knows as such. */
-function withJournaled(
-  versions: readonly PolicyVersion[],
-  page: LoadPage | PeerReply | null,
-  world: World,
-): PolicyVersion[] {
+function withJournaled(versions: readonly PolicyVersion[], page: CheckInput, world: World): PolicyVersion[] {
   return versions.map((one) => {
     const twin = earlierTwin(one, versions, world);
     if (twin === undefined || entryFor(one, page) === undefined) return one;
@@ -147,36 +152,30 @@ function withJournaled(
   });
 }
 
-function loadNext(call: CallId, { left, kept }: WithdrawnCheck, ctx: PolicyContext): boolean {
-  const next = left.at(-1);
+function loadNext(call: CallId, { left, policies, unread }: WithdrawnCheck, ctx: PolicyContext): boolean {
+  const [next, file] = [left.at(-1), unread.at(-1)];
   if (next === undefined) return true;
-  const { tree: digest } = kept === null ? next.rollback : next.version;
-  ctx.load({ type: "policy", digest, from: 0, limit: policyLimits.bytes }, { type: "withdrawn", call });
+  const { tree: digest } = policies.length === 0 ? next.rollback : next.version;
+  if (file !== undefined) ctx.file({ type: "read-source", file }, { type: "file", step: "compared", call });
+  else ctx.load({ type: "policy", digest, from: 0, limit: policyLimits.bytes }, { type: "withdrawn", call });
   return false;
 }
 
-function changesOf(room: PolicyRoom, check: WithdrawnCheck, bytes: Uint8Array | null, world: World): string[] {
-  const [kept, withdrawn] = [policyIn(check.kept), policyIn(bytes)];
-  const next = room.cache.read(check.tree, check.request.bytes);
-  if (kept === null || withdrawn === null || next instanceof Malformed) return [];
+function comparedIn(room: PolicyRoom, check: WithdrawnCheck, world: World): Compared | null {
+  const read = [
+    ...check.policies.map((bytes) => decodePolicy(bytes)),
+    room.cache.read(check.tree, check.request.bytes),
+  ];
+  const [kept, withdrawn, next] = read.filter((one): one is Policy => !(one instanceof Malformed));
+  if (kept === undefined || withdrawn === undefined || next === undefined) return null;
   // Until this bolt serves the rollback, what it serves is the withdrawn version itself.
   const live = recentVersions(room, world).at(-1)?.tree === world.policy?.digest ? world.policy : null;
-  return returningChanges(kept, withdrawn, next, live?.policy ?? null);
+  return { kept, withdrawn, next, live: live?.policy ?? null };
 }
 
-function policyIn(bytes: Uint8Array | null): Policy | null {
-  const policy = bytes === null ? null : decodePolicy(bytes);
-  return policy instanceof Malformed ? null : policy;
-}
-
-function askName(
-  call: CallId,
-  check: WithdrawnCheck,
-  { version, rollback }: Withdrawal,
-  changes: readonly string[],
-  ctx: PolicyContext,
-): boolean {
+function askName(call: CallId, check: WithdrawnCheck, changes: readonly string[], ctx: PolicyContext): boolean {
   const { world } = ctx;
+  const { version, rollback } = required(check.left.at(-1), "a change returns without a withdrawal");
   // The id of a line holds its text.
   const named = {
     changes: changes.slice(0, namedMax).map(hidePrivateKeys),

@@ -27,6 +27,10 @@ const web = (...resources: readonly Resource[]): Policy => policy([crate("web", 
 const [a, b, motd] = [file("/a", "a"), file("/b", "b"), file("/motd", "hello")];
 const sourced = (digit: string, path = "files/a"): File =>
   file("/a", "", { source: { path, digest: digit.repeat(64), size: 1 } });
+const template = (content: string, more: Partial<File> = {}): File =>
+  file("/a", content, { template: [], values: [], ...more });
+const sourcedTemplate = (digit: string, content: string): File => template(content, { ...sourced(digit), content });
+const exact = { notations: ["{{ envoy.notation.port }}"] };
 const usingPort = file("/a", "{{port}}");
 const withPort = (port: string, ...more: Variables): Policy =>
   policy([crate("web", [usingPort], [["port", port], ...more])]);
@@ -97,6 +101,34 @@ const stories: Readonly<Record<string, Story>> = {
     stale: [web(sourced("2"), motd), web(sourced("2", "files/moved"))],
     corrected: [web(sourced("3"))],
   },
+  "a template of files/": {
+    good: web(sourcedTemplate("1", "one\ngood")),
+    bad: web(sourcedTemplate("2", "one\nbad")),
+    named: "crate web: file /a",
+    stale: [web(sourcedTemplate("3", "two\nbad"))],
+    corrected: [web(sourcedTemplate("3", "one\nbetter"))],
+  },
+  "a template that an earlier release added": {
+    good: web(b),
+    bad: web(b, template("bad")),
+    named: "crate web: file /a",
+    stale: [web(b, template("bad", exact))],
+    corrected: [web(b, template("better", exact))],
+  },
+  "the exact rendering of a template": {
+    good: policy([crate("web", [template("a")])], [line("*", "web")]),
+    bad: policy([crate("web", [template("a", exact)])], [line("*", "web", [["envoy.notation.port", "1"]])]),
+    named: "crate web: file /a",
+    stale: [policy([crate("web", [template("a", exact), b])], [line("*", "web", [["envoy.notation.port", "1"]])])],
+    corrected: [policy([crate("web", [template("b", exact)])], [line("*", "web", [["envoy.notation.port", "1"]])])],
+  },
+  "the quotes of a variable": {
+    good: withPort("80", ["envoy.notation.port", "0"]),
+    bad: withPort("80", ["envoy.notation.port", "1"]),
+    named: "crate web: how variable port is written",
+    stale: [withPort("80", ["envoy.notation.port", "1"], ["user", "www"])],
+    corrected: [withPort("80")],
+  },
   "a variable of a crate": {
     good: withPort("80"),
     bad: withPort("8o"),
@@ -156,8 +188,10 @@ const stories: Readonly<Record<string, Story>> = {
 
 test.each(Object.entries(stories))("PO-30 %s is back until it is corrected, or live again", (_, story) => {
   const { good, bad, named, stale, corrected } = story;
-  expect(returningChanges(good, bad, bad, good)).toContain(named);
-  for (const next of stale) expect(returningChanges(good, bad, next, good)).toEqual([named]);
-  for (const next of [good, ...corrected]) expect(returningChanges(good, bad, next, good)).toEqual([]);
-  for (const next of stale) expect(returningChanges(good, bad, next, bad)).toEqual([]);
+  const returning = (next: Policy, live = good): string[] =>
+    returningChanges({ kept: good, withdrawn: bad, next, live });
+  expect(returning(bad)).toContain(named);
+  for (const next of stale) expect(returning(next)).toEqual([named]);
+  for (const next of [good, ...corrected]) expect(returning(next)).toEqual([]);
+  for (const next of stale) expect(returning(next, bad)).toEqual([]);
 });

@@ -31,9 +31,11 @@ test("FI-11 disk and memory answer alike, and only whole files outlast a restart
   const operations: FileOperation[] = [
     { type: "import", files: [one.source, far.source] },
     readOne,
+    ...[one, far].map(({ source }) => ({ type: "read-source", file: source }) as const),
     { type: "import", files: [one.source, empty.source] },
     ...[readOne, { ...readOne, from: 200 }, write(0), readFar, write(10, one), readFar],
     ...[write(0), { type: "discard" } as const, write(0), write(0), write(10), readFar],
+    { type: "read-source", file: far.source },
     { type: "remove", digests: [one.source.digest] },
     ...[readOne, write(0)],
   ];

@@ -7,10 +7,12 @@ import type { AdminAnswer, AdminRequest } from "../../../../../src/core/protocol
 import type { PublishOptions } from "../../../../../src/core/protocol/policy.ts";
 import { historyWrite, savedHistory } from "../../../../../src/core/rooms/policy/publish.ts";
 import { savedBase, withFormerBase } from "../../../../../src/core/rooms/policy/stacks-base.ts";
+import { a } from "../../../../support/apply-catalog.ts";
 import { policySaying, released } from "../../../../support/authors.ts";
 import { checkIn, checkInOf } from "../../../../support/bench-agents.ts";
 import type { BenchBolt } from "../../../../support/bench-bolt.ts";
 import { Bench } from "../../../../support/bench.ts";
+import { testFile } from "../../../../support/file-sources.ts";
 import { envoyOf } from "../../../../support/toy-signatures.ts";
 
 const real = { comment: "", dryRun: false } as const;
@@ -84,7 +86,37 @@ test("PO-30 what was withdrawn is refused after a restart, a pull and a correcti
   expect([publish(bolt, saying("better")), publish(bolt, saying("bad"))]).toEqual(["published", byAnn]);
   expect(publish(bolt, saying("bad"), { stacks: "forced" })).toBe("published");
   bolt.restart();
-  for (const says of ["good", "bad", "good", "bad"]) expect(publish(bolt, saying(says))).toBe("published");
+  expect(publish(bolt, saying("bad", "edited"))).toBe("published");
+});
+
+test("PO-30 force lets through the changes that it publishes, and not the one that was corrected", () => {
+  const { bench, bolt } = standalone();
+  publish(bolt, saying("bad", "harmless"));
+  rollBack(bench, bolt, 1);
+  expect(publish(bolt, saying("better", "harmless"))).toBe(refusedFor(3, "by ann at this server"));
+  expect(publish(bolt, saying("better", "harmless"), { stacks: "forced" })).toBe("published");
+  expect(publish(bolt, saying("best", "harmless"))).toBe("published");
+  expect(publish(bolt, saying("bad", "harmless"))).toBe(refusedFor(3, "by ann at this server"));
+});
+
+test("PO-30 an edit of a file in files/ is a correction only where it meets the withdrawn lines", () => {
+  const bench = new Bench();
+  const bolt = bench.bolt("east", { mode: "standalone" });
+  bench.settle();
+  const publishFile = (text: string, options: Partial<PublishOptions> = {}): string => {
+    const { source, bytes } = testFile("app.conf", text);
+    bolt.disk.files.stacks.set(source.path, bytes);
+    const crates = [{ name: "web", variables: [], resources: [a("file", { path: "/app.conf", source })] }];
+    return publish(bolt, { lines: [{ match: "*", crates: ["web"], variables: [] }], crates, sources: [] }, options);
+  };
+  for (const text of ["one\ngood\n", "one\nbad\n"]) publishFile(text);
+  rollBack(bench, bolt, 1);
+  expect(publishFile("two\nbad\n")).toBe(byAnn);
+  expect([publishFile("two\nbetter\n"), publishFile("\0\nbad\n")]).toEqual(["published", "published"]);
+  expect([publishFile("two\nbad\n", { stacks: "forced" }), publishFile("one\nbad\n")]).toEqual([
+    "published",
+    "published",
+  ]);
 });
 
 test("PO-30 a rollback withdraws all versions that it passes, and a rollback of it gives them back", () => {
@@ -105,6 +137,16 @@ test.each(["", "nginx is down"])("PO-30 a rollback of an earlier release counts,
   bolt.write([historyWrite(savedHistory(bolt.disk.saved().settings).map(({ rollback: _mark, ...rest }) => rest))]);
   bolt.boot();
   expect([publish(bolt, saying("bad", "edited")), publish(bolt, saying("better"))]).toEqual([byAnn, "published"]);
+});
+
+test("PO-30 a rollback at a bolt of an earlier release is known by its comment", () => {
+  const { bench, east, west } = spanner();
+  publish(west, saying("good"), { stacks: undefined, comment: "back to version 1" });
+  bench.run(1_000);
+  expect([publish(east, saying("bad")), publish(east, saying("better"))]).toEqual([
+    refusedFor(2, "at west"),
+    "published",
+  ]);
 });
 
 test("PO-30 a rollback holds in the spanner that its server founds", () => {
@@ -196,13 +238,15 @@ test("PO-32 a bolt that hears of a rollback only with a later version pushes all
   const { bench, east, west } = spanner();
   checkIn(west, "web2");
   west.crash();
-  rollBack(bench, east, 1);
+  // It would serve a rollback to a version that it holds at once.
+  for (const says of ["fine", "worse"]) publish(east, saying(says));
+  rollBack(bench, east, 3);
   publish(east, saying("better"));
   bench.run(1_000);
   west.boot();
   bench.link(east, west);
   bench.run(60_000);
-  expect([west.machine.policy?.version, west.pushes.map(({ to }) => to)]).toEqual([4, [envoyOf("web2")]]);
+  expect([west.machine.policy?.version, west.pushes.map(({ to }) => to)]).toEqual([6, [envoyOf("web2")]]);
 });
 
 test("PO-32 the push goes at 1,500 agents a second, whether they acknowledge or not", () => {
