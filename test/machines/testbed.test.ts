@@ -127,7 +127,10 @@ expect:
 });
 
 test("RW-7 RW-10 a query that a member refuses fails the run, and what was on a small disk is kept", async () => {
-  const vigosim = withBug('done({ type: "evidence", bolt, limit })', 'done({ type: "evidence", bolt: "zz", limit })');
+  const vigosim = withBug(
+    /done\(\{ type: "evidence", bolt, limit \}\)/u,
+    'done({ type: "evidence", bolt: "zz", limit })',
+  );
   const scenario = `${pair}  - {at: 2s, fault: disk-full, bolt: b2, until: 3s}
 expect: [{at: 4s, expect: {on: b1, evidence: false}}]
 `;
