@@ -19,9 +19,16 @@ function runOf(report: ApplyReport, error: string | null = null): Run {
 test("RS-6 all are counted, the ok ones are not listed, the order is the run's", () => {
   const report = new ApplyReport();
   const results: readonly ResourceResult[] = ["ok", "skipped", "failed", "ok", "changed"];
-  for (const [at, result] of results.entries()) report.add(`r${at}`, result, `d${at}`);
+  for (const [at, result] of results.entries()) report.add(`r${at}`, result, result === "ok" ? "" : `d${at}`);
   expect(report.counts()).toEqual({ ok: 2, changed: 1, failed: 1, skipped: 1 });
   expect(report.outcomes().map(({ id }) => id)).toEqual(["r1", "r2", "r4"]);
+});
+
+test("RS-6 one that is ok with a remark is counted as ok, and listed for its remark", () => {
+  const report = new ApplyReport();
+  report.add("command fill", "ok", "tool was not found");
+  expect(report.counts()).toMatchObject({ ok: 1, skipped: 0 });
+  expect(report.outcomes()).toEqual([{ id: "command fill", result: "skipped", detail: "tool was not found" }]);
 });
 
 test("RS-6 of too many outcomes failures stay first, then changes, then skips", () => {
