@@ -3,23 +3,26 @@
  * Tests that start real processes form projects of their own and run after the fast ones. The time limits only end
  * what hangs; a test that is long by nature names its own.
  */
+import { dirname, join, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { defineConfig } from "vitest/config";
 import { BaseSequencer } from "vitest/node";
 import type { TestSpecification } from "vitest/node";
 import { patienceMs } from "./test/support/patience.ts";
 
+const top = fileURLToPath(new URL(".", import.meta.url));
 const shared = {
   pool: "threads" as const,
   isolate: false,
   testTimeout: patienceMs + 60_000,
   hookTimeout: patienceMs + 60_000,
+  server: { deps: { external: [/\/\.build\/src\/core\//u] } },
   expect: { poll: { timeout: patienceMs } },
-  setupFiles: [fileURLToPath(new URL("./test/support/property-seeds.ts", import.meta.url))],
+  setupFiles: [join(top, "test/support/property-seeds.ts")],
 };
-const inProcess = { ...shared, maxWorkers: 2, sequence: { groupOrder: 0 } };
-/** There are more workers than cores, since each waits half of its time for what its processes do. */
-const withProcesses = { ...shared, globalSetup: [".ci/ready-to-test.mjs"], maxWorkers: 3, sequence: { groupOrder: 1 } };
+/** There are more workers than cores, since tests also wait for sockets, disks and processes. */
+const inProcess = { ...shared, maxWorkers: 3, sequence: { groupOrder: 0 } };
+const withProcesses = { ...inProcess, globalSetup: [".ci/ready-to-test.mjs"], sequence: { groupOrder: 1 } };
 /** These projects share their workers when they run together, so that one computes while another waits. */
 const slow = { ...withProcesses, maxWorkers: 4, sequence: { groupOrder: 2 }, testTimeout: patienceMs + 240_000 };
 
@@ -31,7 +34,8 @@ const machines = [
 /** Those for which the six minutes of `npm test` have no room. */
 const long = [
   "test/e2e/{bad-*,completion,fuzz,new-identity,npm-start,placement,ready}.test.ts",
-  "test/e2e/{vigosim,vigosim-{jobs,campaign,mutants}}.test.ts",
+  "test/e2e/{growing,namespaces,own-service,server-refusals,vigolicense}.test.ts",
+  "test/e2e/{vigosim,vigosim-{jobs,campaign,mutants,replay}}.test.ts",
 ];
 /**
  * These begin first, in this order. They are long, and would run alone at the end. Those that mostly wait stand beside
@@ -63,11 +67,33 @@ class LongestFirst extends BaseSequencer {
   }
 }
 
+/**
+ * Gives tests the core as the compiler wrote it. Node then loads it directly, which saves an eighth of the processor
+ * time of simulations. .ci/test.mjs asks for this once it has compiled; `npx vitest` by itself reads the sources.
+ */
+const compiledCore = {
+  name: "compiled-core",
+  enforce: "pre" as const,
+  resolveId(id: string, importer: string | undefined): string | null {
+    if (process.env["VIGO_CORE_IS_COMPILED"] !== "1" || importer === undefined || !id.startsWith(".")) return null;
+    const path = relative(top, resolve(dirname(importer), id));
+    return /^src\/core\/.*\.ts$/u.test(path) ? join(top, ".build", path.replace(/ts$/u, "js")) : null;
+  },
+};
+
 export default defineConfig({
   test: {
     sequence: { sequencer: LongestFirst },
     projects: [
-      { test: { ...inProcess, name: "tidy", include: ["test/tidy/*.test.ts"] } },
+      {
+        test: {
+          ...inProcess,
+          maxWorkers: 2,
+          sequence: { groupOrder: 4 },
+          name: "tidy",
+          include: ["test/tidy/*.test.ts"],
+        },
+      },
       {
         test: {
           ...inProcess,
@@ -93,6 +119,6 @@ export default defineConfig({
           sequence: { groupOrder: 3 },
         },
       },
-    ],
+    ].map((project) => ({ ...project, plugins: [compiledCore] })),
   },
 });

@@ -6,7 +6,7 @@
 import { spawnSync } from "node:child_process";
 import { mkdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { root } from "./ready.mjs";
+import { ready, root } from "./ready.mjs";
 import { verdictOf } from "./test-verdict.mjs";
 
 const report = join(root, ".build", "test-report.json");
@@ -16,8 +16,13 @@ const vitest = join(root, "node_modules", "vitest", "vitest.mjs");
 const reporters = ["--reporter=default", "--reporter=json", `--outputFile.json=${report}`];
 const given = process.argv.slice(2);
 const chosen = given.length > 0 ? given : ["--project=fast", "--project=e2e"];
-const done = spawnSync(process.execPath, [vitest, "run", ...reporters, ...chosen], {
+// The rules of the house read sources only, and are checked while the compiler runs.
+const isCompiled = chosen.join(" ") !== "--project=tidy";
+if (isCompiled) await ready();
+// Simulations make much short-lived garbage, which a larger young generation collects less often.
+const done = spawnSync(process.execPath, ["--max-semi-space-size=64", vitest, "run", ...reporters, ...chosen], {
   cwd: root,
+  env: { ...process.env, VIGO_CORE_IS_COMPILED: isCompiled ? "1" : "0" },
   stdio: ["ignore", "inherit", "inherit"],
 });
 
