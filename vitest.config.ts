@@ -18,7 +18,7 @@ const shared = {
   hookTimeout: patienceMs + 60_000,
   server: { deps: { external: [/\/\.build\/src\/core\//u] } },
   expect: { poll: { timeout: patienceMs } },
-  setupFiles: [join(top, "test/support/property-seeds.ts")],
+  setupFiles: [fileURLToPath(new URL("./test/support/property-seeds.ts", import.meta.url))],
 };
 /** There are more workers than cores, since tests also wait for sockets, disks and processes. */
 const inProcess = { ...shared, maxWorkers: 3, sequence: { groupOrder: 0 } };
