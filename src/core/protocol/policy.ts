@@ -254,7 +254,7 @@ export function stacksBehind({ version, bolt, comment, withdrew, isAfterBackup }
       message: `Version ${withdrew.version} was rolled back ${who}, and stacks/ would bring back what it changed.`,
       ...value,
       details: [...changes.map((name) => `withdrawn: ${name}`), ...(more === 0 ? [] : [`and ${more} more`])],
-      next: "correct or undo each of these in stacks/; --force publishes them; vigocli config pull undoes all your edits",
+      next: "correct or undo these in stacks/; --force publishes them; vigocli config pull undoes all your edits",
     };
   }
   const since =
