@@ -39,15 +39,20 @@ test("RW-2 faults of links are refused on loopback alone", () => {
 test("RW-4 actions keep their order however long each takes, and lost time is not made up for", async () => {
   const schedule = new Schedule(new AbortController().signal);
   const done: string[] = [];
-  let faultBeganMs = 0;
-  schedule.at(1_000, () => schedule.pause(80).then(() => done.push("slow")));
+  let slowEndedMs = 0;
+  schedule.at(1_000, async () => {
+    await schedule.pause(80);
+    done.push("slow");
+    slowEndedMs = performance.now();
+  });
   schedule.at(1_000, () => schedule.first(() => done.push("at once")));
   schedule.at(1_000, () => done.push(`next at ${schedule.nowUs}`));
-  schedule.at(2_000, () => (faultBeganMs = performance.now()));
+  schedule.at(2_000, () => done.push("later"));
   schedule.at(62_001, () => done.push("too late"));
   await schedule.advance(62_000);
-  expect(done).toEqual(["slow", "at once", "next at 1000"]);
-  expect(performance.now() - faultBeganMs).toBeGreaterThan(50);
+  expect(done).toEqual(["slow", "at once", "next at 1000", "later"]);
+  // This reading was taken before the schedule counted its last 60 ms, so a busy machine can only add to it.
+  expect(performance.now() - slowEndedMs).toBeGreaterThan(50);
 });
 
 test("RW-4 work is waited for without the scenario's time passing, and its failure ends the run", async () => {
