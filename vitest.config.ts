@@ -6,8 +6,7 @@
 import { dirname, join, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { defineConfig } from "vitest/config";
-import { BaseSequencer } from "vitest/node";
-import type { TestSpecification } from "vitest/node";
+import { BaseSequencer, type TestSpecification } from "vitest/node";
 import { patienceMs } from "./test/support/patience.ts";
 
 const top = fileURLToPath(new URL(".", import.meta.url));

@@ -11,19 +11,24 @@ import { build, stop } from "esbuild";
 /** Where processes and threads begin. */
 const programs = [
   "sim/main.js",
-  ...["src/programs/server/main.js", "src/programs/trial/main.js", "src/programs/vigolicense/main.js"],
-  ...[
-    "src/programs/server/stacks-worker.js",
-    "src/adapters/sqlite/worker.js",
-    "sim/cli/play-worker.js",
-    "sim/cli/campaign-worker.js",
-    "sim/cli/compare-process.js",
-    "sim/cli/bench-worker.js",
-  ],
-  ...["sim/real/admission-bench.js", "sim/real/agents-bench.js", "sim/real/soak-bench.js"],
-  ...["sim/real/bare-server.js", "sim/real/bootstrap-bench.js"],
-  ...["sim/real/power-cut-bench.js", "sim/real/herd-process.js"],
-  ...["sim/real/testbed/main.js", "sim/real/testbed/preload.js"],
+  "src/programs/server/main.js",
+  "src/programs/trial/main.js",
+  "src/programs/vigolicense/main.js",
+  "src/programs/server/stacks-worker.js",
+  "src/adapters/sqlite/worker.js",
+  "sim/cli/play-worker.js",
+  "sim/cli/campaign-worker.js",
+  "sim/cli/compare-process.js",
+  "sim/cli/bench-worker.js",
+  "sim/real/admission-bench.js",
+  "sim/real/agents-bench.js",
+  "sim/real/soak-bench.js",
+  "sim/real/bare-server.js",
+  "sim/real/bootstrap-bench.js",
+  "sim/real/power-cut-bench.js",
+  "sim/real/herd-process.js",
+  "sim/real/testbed/main.js",
+  "sim/real/testbed/preload.js",
 ];
 
 /** Programs that have to start quickly. */
@@ -51,8 +56,15 @@ export async function bundle(root) {
     logLevel: "error",
   };
   const together = {
-    ...{ entryPoints, outbase: buildDir, outdir, chunkNames: "shared/[hash]", splitting: true, format: "esm" },
-    ...{ external: apart, banner: { js: banner }, plugins: [keepPlaces(buildDir)] },
+    entryPoints,
+    outbase: buildDir,
+    outdir,
+    chunkNames: "shared/[hash]",
+    splitting: true,
+    format: "esm",
+    external: apart,
+    banner: { js: banner },
+    plugins: [keepPlaces(buildDir)],
   };
   const scripts = scriptFolders.flatMap((folder) => scriptBuilds(buildDir, outdir, folder));
   const builds = [together, ...scripts, ...viewerBuilds(root, outdir)].map((options) =>
@@ -74,9 +86,13 @@ function scriptBuilds(buildDir, outdir, folder) {
   const [from, to] = [buildDir, outdir].map((top) => join(top, folder));
   if (!existsSync(from)) return [];
   const script = {
-    ...{ format: "cjs", banner: { js: '(function (require, launcherUrl) {"use strict";' }, footer: { js: "})" } },
-    ...{ supported: { "dynamic-import": false }, logOverride: { "empty-import-meta": "error" } },
-    ...{ define: { "import.meta.url": "launcherUrl" }, plugins: [keepPlaces(buildDir)] },
+    format: "cjs",
+    banner: { js: '(function (require, launcherUrl) {"use strict";' },
+    footer: { js: "})" },
+    supported: { "dynamic-import": false },
+    logOverride: { "empty-import-meta": "error" },
+    define: { "import.meta.url": "launcherUrl" },
+    plugins: [keepPlaces(buildDir)],
   };
   return [
     { entryPoints: [join(from, "launcher.js")], outfile: join(to, "main.js"), format: "esm" },
@@ -86,7 +102,8 @@ function scriptBuilds(buildDir, outdir, folder) {
 
 /** The script that vigosim puts into each report. */
 function viewerBuilds(root, outdir) {
-  const [entry, outfile] = [join(root, "sim/report/viewer/main.tsx"), join(outdir, "sim/report/viewer.js")];
+  const entry = join(root, "sim/report/viewer/main.tsx");
+  const outfile = join(outdir, "sim/report/viewer.js");
   if (!existsSync(entry)) return [];
   return [{ entryPoints: [entry], outfile, platform: "browser", target: "es2022", format: "iife", minify: true }];
 }

@@ -15,7 +15,10 @@ const root = dirname(dirname(fileURLToPath(import.meta.url)));
 const outDir = join(root, ".build", "run", "web");
 
 const { output } = await build({
-  ...{ root: join(root, "src", "programs", "web"), configFile: false, publicDir: false, logLevel: "error" },
+  root: join(root, "src", "programs", "web"),
+  configFile: false,
+  publicDir: false,
+  logLevel: "error",
   oxc: { jsx: { runtime: "automatic", importSource: "preact" } },
   build: { outDir, emptyOutDir: true, assetsInlineLimit: 0, target: "es2022", modulePreload: { polyfill: false } },
 });

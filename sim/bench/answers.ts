@@ -11,20 +11,22 @@ import type { Hostname } from "../../src/core/pattern/hostname.ts";
 import { Roster } from "../../src/core/roster/roster.ts";
 import type { FleetVersion } from "../../src/core/fleet-model/fleet-history.ts";
 import { diffRows } from "../../src/core/fleet-model/fleet-patch.ts";
-import { decodeRows, encodeRows, fleetRow } from "../../src/core/fleet-model/fleet-row.ts";
-import type { FleetRow } from "../../src/core/fleet-model/fleet-row.ts";
+import { decodeRows, encodeRows, fleetRow, type FleetRow } from "../../src/core/fleet-model/fleet-row.ts";
 import { chunkDigest, chunkRowsMax, FleetTree, rootOf } from "../../src/core/fleet-model/fleet-tree.ts";
 import { rowMatcher, scanStart, pageOf, continueScan } from "../../src/core/rooms/query/envoy-scan.ts";
-import type { EnvoyPage } from "../../src/core/protocol/envoys.ts";
+import {
+  allEnvoys,
+  envoyPageMax,
+  type EnvoyPage,
+  type EnvoyFilter,
+  type EnvoyQuery,
+  type EnvoySort,
+} from "../../src/core/protocol/envoys.ts";
 import { mergePages } from "../../src/core/rooms/query/merging.ts";
-import { groupingOf, nextStep, pageAt } from "../../src/core/rooms/query/offset-search.ts";
-import type { Counted } from "../../src/core/rooms/query/offset-search.ts";
+import { groupingOf, nextStep, pageAt, type Counted } from "../../src/core/rooms/query/offset-search.ts";
 import { continueTally, countsOf } from "../../src/core/rooms/query/row-tally.ts";
-import { allEnvoys, envoyPageMax } from "../../src/core/protocol/envoys.ts";
-import type { EnvoyFilter, EnvoyQuery, EnvoySort } from "../../src/core/protocol/envoys.ts";
 import { encodeFrame } from "../../src/core/wire/frames.ts";
-import { medianOf } from "./figure.ts";
-import type { Figure, NowMs } from "./figure.ts";
+import { medianOf, type Figure, type NowMs } from "./figure.ts";
 
 const bolts = 100;
 const rowsOfBolt = 5_000;
@@ -72,7 +74,12 @@ function pageMs(fleets: ReadonlyMap<BoltId, FleetTree>, filter: EnvoyFilter, now
 }
 
 const firstPage: EnvoyQuery = {
-  ...{ filter: allEnvoys, sort: "hostname", descending: false, after: null, limit: envoyPageMax, at: null },
+  filter: allEnvoys,
+  sort: "hostname",
+  descending: false,
+  after: null,
+  limit: envoyPageMax,
+  at: null,
 };
 
 function makePage(fleets: ReadonlyMap<BoltId, FleetTree>, query: EnvoyQuery): void {
@@ -143,7 +150,8 @@ function exchangeBytes(
     );
   });
   const part = { type: "changes", proof: null, rows: [], patches, removed: [], next: null } as const;
-  const [held, requested] = [fleetVersion(1), fleetVersion(2)];
+  const held = fleetVersion(1);
+  const requested = fleetVersion(2);
   const requests = Array.from({ length: fleets }, (_, at) => {
     return { author: keyOf(`bolt ${at}`) as BoltId, held, requested, after: null };
   });
@@ -197,8 +205,16 @@ function rowOf(number: number, lastRun: number): FleetRow {
   return fleetRow({
     envoy: keyOf(`envoy ${number}`) as EnvoyId,
     hostname: `web${number}.example.com` as Hostname,
-    ...{ fence: 0, generation: 1, placedBy: "route", status: "converged", drift: "none", reachability: "online" },
-    ...{ policyVersion: 7, fingerprint: "ab".repeat(16), lastRun, lastRunMs: 1_800_000_000_000 + number },
+    fence: 0,
+    generation: 1,
+    placedBy: "route",
+    status: "converged",
+    drift: "none",
+    reachability: "online",
+    policyVersion: 7,
+    fingerprint: "ab".repeat(16),
+    lastRun,
+    lastRunMs: 1_800_000_000_000 + number,
   });
 }
 

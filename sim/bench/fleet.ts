@@ -7,11 +7,12 @@ import { loadScenario } from "../scenario/load.ts";
 import { play } from "../scenario/play.ts";
 import { required } from "../../src/core/kernel/assert.ts";
 import { secondUs } from "../../src/core/kernel/time.ts";
-import { medianOf } from "./figure.ts";
-import type { Figure, NowMs } from "./figure.ts";
+import { medianOf, type Figure, type NowMs } from "./figure.ts";
 
 /** The start of the first span, the length of each, and their number. */
-const [settledMin, spanMin, spans] = [60, 20, 9];
+const settledMin = 60;
+const spanMin = 20;
+const spans = 9;
 
 const seven = `
 name: bench

@@ -1,8 +1,7 @@
 /** The event rate of the loop: 64 nodes, 1,024 messages in flight, each hashed into the trace. */
 import { mix32 } from "../../src/core/kernel/random.ts";
 import { Loop } from "../loop/loop.ts";
-import type { Figure, NowMs } from "./figure.ts";
-import { medianOf } from "./figure.ts";
+import { medianOf, type Figure, type NowMs } from "./figure.ts";
 
 const nodes = 64;
 const inFlight = 1_024;

@@ -4,12 +4,9 @@
  */
 import type { Figure } from "./figure.ts";
 import type { Outcome } from "../../src/core/kernel/refusal.ts";
-import { parsePattern } from "../../src/core/pattern/glob.ts";
-import type { Pattern } from "../../src/core/pattern/glob.ts";
-import { parseHostname } from "../../src/core/pattern/hostname.ts";
-import type { Hostname } from "../../src/core/pattern/hostname.ts";
-import { buildTable } from "../../src/core/pattern/table.ts";
-import type { PatternTable } from "../../src/core/pattern/table.ts";
+import { parsePattern, type Pattern } from "../../src/core/pattern/glob.ts";
+import { parseHostname, type Hostname } from "../../src/core/pattern/hostname.ts";
+import { buildTable, type PatternTable } from "../../src/core/pattern/table.ts";
 
 /** A table of one shape, with names to look up (some matched late or by nobody) and patterns that overlap nothing. */
 export interface PatternWorkload {

@@ -1,8 +1,7 @@
 /** The speed of whole simulated spanners over real time: real bolts, default intervals, oracles on. */
 import { loadScenario } from "../scenario/load.ts";
 import { play } from "../scenario/play.ts";
-import type { Figure, NowMs } from "./figure.ts";
-import { medianOf } from "./figure.ts";
+import { medianOf, type Figure, type NowMs } from "./figure.ts";
 
 const runs = 3;
 const bolts = Array.from({ length: 8 }, (_, at) => `b${at + 1}`);

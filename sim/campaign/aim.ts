@@ -2,16 +2,13 @@
  * Adds one short fault to a scenario that was played, where the table of coverage is thinnest (CP-6). Up to that fault
  * the second run repeats the first, so it strikes in the very phase that it was aimed at.
  */
-import { momentText } from "../fuzz/event-group.ts";
-import type { EventInput } from "../fuzz/event-group.ts";
+import { momentText, type EventInput } from "../fuzz/event-group.ts";
 import type { GeneratedScenario } from "../fuzz/generated-scenario.ts";
 import { ScenarioRandom } from "../fuzz/scenario-random.ts";
 import { endOfFault } from "../scenario/bounds.ts";
 import type { Scenario } from "../scenario/grammar.ts";
-import { canStrike, cellOf } from "./coverage.ts";
-import type { Coverage } from "./coverage.ts";
-import { phases } from "./phases.ts";
-import type { Moment } from "./phases.ts";
+import { canStrike, cellOf, type Coverage } from "./coverage.ts";
+import { phases, type Moment } from "./phases.ts";
 
 const lastsMs = 6_000;
 

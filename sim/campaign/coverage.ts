@@ -1,7 +1,6 @@
 /** The table of fault kind by protocol phase: in how many runs the two met (CP-5). */
 import { endOfFault } from "../scenario/bounds.ts";
-import { faultForms } from "../scenario/fault-forms.ts";
-import type { Fault } from "../scenario/fault-forms.ts";
+import { faultForms, type Fault } from "../scenario/fault-forms.ts";
 import type { Scenario } from "../scenario/grammar.ts";
 import type { Moment, Phase } from "./phases.ts";
 
@@ -24,7 +23,9 @@ export function cellsMet({ steps }: Pick<Scenario, "steps">, moments: readonly M
   const cells = new Set<string>();
   for (const event of steps) {
     if (!("fault" in event) || harmless.has(event.fault) || !canStrike(event, event.at, steps)) continue;
-    const [fromUs, toUs, struck] = [event.at - atWorkUs, endOfFault(event), boltsOf(event)];
+    const fromUs = event.at - atWorkUs;
+    const toUs = endOfFault(event);
+    const struck = boltsOf(event);
     for (const { phase, bolt, atUs } of moments) {
       if (atUs >= fromUs && atUs < toUs && struck?.includes(bolt) !== false) cells.add(cellOf(event.fault, phase));
     }

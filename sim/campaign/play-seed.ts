@@ -1,16 +1,19 @@
 /** Plays one seed of a campaign, perhaps once more with an aimed fault, and shrinks a failure of a new cause. */
-import { generateScenario, loadGenerated, loadShrunk, scenarioText } from "../fuzz/generated-scenario.ts";
-import type { GeneratedScenario, Topic } from "../fuzz/generated-scenario.ts";
+import {
+  generateScenario,
+  loadGenerated,
+  loadShrunk,
+  scenarioText,
+  type GeneratedScenario,
+  type Topic,
+} from "../fuzz/generated-scenario.ts";
 import { failureKeyOf, shrink } from "../fuzz/shrink.ts";
 import type { Scenario } from "../scenario/grammar.ts";
 import { play } from "../scenario/play.ts";
 import { aim } from "./aim.ts";
-import { findCause, kindsOf } from "./causes.ts";
-import type { Cause } from "./causes.ts";
-import { cellsMet } from "./coverage.ts";
-import type { Coverage } from "./coverage.ts";
-import { phaseOf, phaseOfCopy } from "./phases.ts";
-import type { Moment } from "./phases.ts";
+import { findCause, kindsOf, type Cause } from "./causes.ts";
+import { cellsMet, type Coverage } from "./coverage.ts";
+import { phaseOf, phaseOfCopy, type Moment } from "./phases.ts";
 
 export interface SeedOrder {
   readonly topic: Topic;
@@ -58,7 +61,10 @@ function playOnce(scenario: Scenario, { seed, inBytes }: SeedOrder): Played {
     found === undefined ? null : { key: failureKeyOf([found]) ?? "", message: `${found.oracle}: ${found.text}` };
   try {
     const { violations } = play(scenario, {
-      ...{ seed, inBytes, realCrypto: false, keepRecords: 0 },
+      seed,
+      inBytes,
+      realCrypto: false,
+      keepRecords: 0,
       onRequest: (bolt, request, atUs) => {
         const phase = phaseOf(request);
         if (phase !== undefined) moments.push({ phase, bolt, atUs });

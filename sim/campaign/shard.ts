@@ -1,8 +1,7 @@
 /** A shard of a campaign: its seeds, and all that it has found so far, as it is kept in a file. */
 import { z } from "zod";
 import { required } from "../../src/core/kernel/assert.ts";
-import { topics } from "../fuzz/generated-scenario.ts";
-import type { Topic } from "../fuzz/generated-scenario.ts";
+import { topics, type Topic } from "../fuzz/generated-scenario.ts";
 import { causeSchema } from "./causes.ts";
 
 export const shardsMax = 10_000;

@@ -1,11 +1,8 @@
 /** The sum of shards, of one campaign or of several (CP-4). */
 import { topics } from "../fuzz/generated-scenario.ts";
-import { mergeCauses } from "./causes.ts";
-import type { Cause } from "./causes.ts";
-import { addCoverage } from "./coverage.ts";
-import type { Coverage } from "./coverage.ts";
-import { newShard, optionsOf, seedsOf, topicOf } from "./shard.ts";
-import type { Shard } from "./shard.ts";
+import { mergeCauses, type Cause } from "./causes.ts";
+import { addCoverage, type Coverage } from "./coverage.ts";
+import { newShard, optionsOf, seedsOf, topicOf, type Shard } from "./shard.ts";
 
 /** A shard with the folder in which it goes on. */
 export type LocatedShard = Shard & { readonly folder: string };

@@ -18,15 +18,12 @@ import { Fleets } from "./fleets.ts";
 import { loadFindings, stateFindings } from "./bounds.ts";
 import { Logs } from "./logs.ts";
 import { ownersOf, probesOf, scanFindings } from "./owners.ts";
-import { isStranded, Placements } from "./placements.ts";
-import type { HandOver } from "./placements.ts";
+import { isStranded, Placements, type HandOver } from "./placements.ts";
 import { policyFindings } from "./policies.ts";
 import { Restarts } from "./restarts.ts";
 import { RollbackPushes } from "./rollback-pushes.ts";
-import type { Finding } from "./roster-checks.ts";
-import { memberFindings, setName, tokenFindings } from "./roster-checks.ts";
-import type { Violation } from "./violation.ts";
-import { Violations } from "./violation.ts";
+import { memberFindings, setName, tokenFindings, type Finding } from "./roster-checks.ts";
+import { Violations, type Violation } from "./violation.ts";
 import { hasDeparted } from "../../src/core/roster/view.ts";
 
 /** A row that a bolt acknowledged to its operator. */

@@ -5,8 +5,7 @@
 import { isDeepStrictEqual } from "node:util";
 import type { StoredState } from "../../src/adapters/store/stored-state.ts";
 import { required } from "../../src/core/kernel/assert.ts";
-import { copiedTables } from "../../src/core/protocol/copy.ts";
-import type { CopiedTable, Position } from "../../src/core/protocol/copy.ts";
+import { copiedTables, type CopiedTable, type Position } from "../../src/core/protocol/copy.ts";
 import type { LoadPage, Write } from "../../src/core/protocol/durable.ts";
 import type { DiskImage } from "../world/disk.ts";
 

@@ -55,8 +55,10 @@ export class CopiedRecords {
 
   #whatIsWrong(by: SimProcess, record: EnvoyRecord): string | null {
     const { envoy, hostname, state } = record;
-    const [bolt, isStandby] = [by.bolt(), by === this.#standby];
-    const [view, before] = [bolt?.roster.view(), bolt?.ledger.get(envoy)?.record];
+    const bolt = by.bolt();
+    const isStandby = by === this.#standby;
+    const view = bolt?.roster.view();
+    const before = bolt?.ledger.get(envoy)?.record;
     if (view?.standbys.get(this.#primary.id) !== this.#standby.id || before === record) return null;
     if (isStandby && state.type === "granted" && state.how === "enrolled" && record.token !== null)
       return this.#isNameTaken(record) ? `enrolls ${hostname}, which is another key` : null;

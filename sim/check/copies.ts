@@ -13,8 +13,7 @@ import type { DiskImage } from "../world/disk.ts";
 import type { SimProcess } from "../world/process.ts";
 import type { SimWorld } from "../world/world.ts";
 import type { Checker } from "./checker.ts";
-import { differingTables, includes, positionIn } from "./commits.ts";
-import type { Commit } from "./commits.ts";
+import { differingTables, includes, positionIn, type Commit } from "./commits.ts";
 import { CopiedRecords } from "./copied-records.ts";
 
 export const copyStates = ["none", "behind", "current", "diverged"] as const;
@@ -69,7 +68,8 @@ export class PairCheck {
     const onDurable = (writes: readonly Write[], disk: DiskImage): void => {
       const position = positionIn(writes);
       if (position === undefined) return void (needsImage ||= writes.some(({ type }) => type !== "fleet-copy"));
-      const [parent, image] = [this.#heads.get(writer) ?? null, needsImage ? disk.copy() : null];
+      const parent = this.#heads.get(writer) ?? null;
+      const image = needsImage ? disk.copy() : null;
       const commit = { position, atUs: this.#world.loop.nowUs, parent, writes, image };
       needsImage = false;
       this.#commits.set(position.digest, commit);
@@ -134,7 +134,8 @@ export class PairCheck {
   #onPerformed(bolt: BoltId, operation: CopyOperation, isSynced: boolean): void {
     if (bolt !== this.primary.id) return;
     const { whole, previous } = this.standby.copies.stored;
-    const [state, before] = [whole.get(bolt), this.#copy];
+    const state = whole.get(bolt);
+    const before = this.#copy;
     const fail = (what: string): void =>
       this.#checker.fail("I14", this.standby.name, `its copy of ${this.primary.name} ${what}`);
     if (state === undefined) return before === null ? undefined : fail("is gone");

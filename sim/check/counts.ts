@@ -3,10 +3,8 @@
  * reference is on the agents' disks: an envoy is its key, and it counts at the owner of the highest placement on any
  * machine with that key.
  */
-import type { Placement } from "../../src/core/fleet-model/placement.ts";
-import { comparePlacements, isSamePlacement } from "../../src/core/fleet-model/placement.ts";
-import { placementOf } from "../../src/core/fleet-model/record.ts";
-import type { EnvoyRecord } from "../../src/core/fleet-model/record.ts";
+import { comparePlacements, isSamePlacement, type Placement } from "../../src/core/fleet-model/placement.ts";
+import { placementOf, type EnvoyRecord } from "../../src/core/fleet-model/record.ts";
 import type { BoltId, EnvoyId } from "../../src/core/kernel/id.ts";
 import type { SimEnvoy } from "../world/envoy.ts";
 import type { SimProcess } from "../world/process.ts";

@@ -3,10 +3,8 @@
  * come from the patterns of the roster, so that every claim is covered, and from similar names.
  */
 import { memoizedByText } from "../../src/core/kernel/collections.ts";
-import { matches, parsePattern } from "../../src/core/pattern/glob.ts";
-import type { Pattern } from "../../src/core/pattern/glob.ts";
-import { isHostname } from "../../src/core/pattern/hostname.ts";
-import type { Hostname } from "../../src/core/pattern/hostname.ts";
+import { matches, parsePattern, type Pattern } from "../../src/core/pattern/glob.ts";
+import { isHostname, type Hostname } from "../../src/core/pattern/hostname.ts";
 import type { BoltId } from "../../src/core/kernel/id.ts";
 import type { Roster } from "../../src/core/roster/roster.ts";
 import { compareRows } from "../../src/core/roster/row.ts";
@@ -110,7 +108,8 @@ function claimsOf(roster: Roster): Claim[] {
   const takers = takersOf(roster);
   const claims = roster.view().members.flatMap(({ id, patterns }) =>
     patterns.flatMap(({ pattern, age }): Claim[] => {
-      const [parsed, bolt] = [parsePattern(pattern), takers.get(id)];
+      const parsed = parsePattern(pattern);
+      const bolt = takers.get(id);
       return parsed.ok && bolt !== undefined ? [{ bolt, age, pattern: parsed.value }] : [];
     }),
   );

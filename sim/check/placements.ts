@@ -8,14 +8,13 @@ import {
   comparePlacements,
   handedTo,
   isSamePlacement,
+  type Placement,
 } from "../../src/core/fleet-model/placement.ts";
-import type { Placement } from "../../src/core/fleet-model/placement.ts";
-import { placementOf } from "../../src/core/fleet-model/record.ts";
+import { placementOf, type EnvoyRecord } from "../../src/core/fleet-model/record.ts";
 import type { BoltId, EnvoyId } from "../../src/core/kernel/id.ts";
 import type { SimEnvoy } from "../world/envoy.ts";
 import type { SimProcess } from "../world/process.ts";
 import type { Finding } from "./roster-checks.ts";
-import type { EnvoyRecord } from "../../src/core/fleet-model/record.ts";
 
 /** A hand-over that was acknowledged to an operator. */
 export interface HandOver {
@@ -186,7 +185,8 @@ export function waitsByRule(
   return (owners.length > 0 ? owners : fallback).every((process) => {
     const bolt = process.bolt();
     if (bolt === null) return true;
-    const [view, record] = [bolt.roster.view(), bolt.ledger.get(envoy)?.record];
+    const view = bolt.roster.view();
+    const record = bolt.ledger.get(envoy)?.record;
     const rows = view.admitted.flatMap(({ id }) => bolt.replicaOf(id)?.tree.get({ envoy, hostname }) ?? []);
     const isInFleet = rows.length > 0 && rows.every(({ placedBy }) => placedBy !== "nobody");
     const isKnown = record === undefined ? isInFleet : record.hostname === hostname && record.state.type !== "removed";

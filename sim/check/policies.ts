@@ -18,7 +18,8 @@ export function policyFindings(
 ): (readonly [SimProcess, Finding])[] {
   const members = healthy.filter((process) => process.status()?.phase === "member");
   return members.flatMap((process): (readonly [SimProcess, Finding])[] => {
-    const [bolt, { tier1Us, checkinUs, policyAccept }] = [process.bolt(), process.config];
+    const bolt = process.bolt();
+    const { tier1Us, checkinUs, policyAccept } = process.config;
     const spareUs = quietUs - redialUs - spreadIntervals * tier1Us;
     if (bolt === null || policyAccept !== null || spareUs < 0) return [];
     const { policies, byId } = bolt.roster.view();

@@ -10,7 +10,9 @@ export class Restarts {
   readonly #last = new Map<SimProcess, { readonly bolt: Bolt; readonly restores: number }>();
 
   onStart(process: SimProcess): Finding[] {
-    const [before, bolt, { restores }] = [this.#last.get(process), process.bolt(), process.disk];
+    const before = this.#last.get(process);
+    const bolt = process.bolt();
+    const { restores } = process.disk;
     if (bolt === null) return [];
     this.#last.set(process, { bolt, restores });
     if (before?.restores !== restores || before.bolt.roster.view().genesis !== bolt.roster.view().genesis) return [];

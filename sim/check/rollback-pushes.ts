@@ -41,7 +41,8 @@ export class RollbackPushes {
 
 /** A further version may give a machine its former catalog back, so what was owed before is forgotten. */
 function onServed(watched: Watched, bolt: Bolt, envoys: readonly SimEnvoy[]): void {
-  const [before, live] = [watched.policy, bolt.policy];
+  const before = watched.policy;
+  const live = bolt.policy;
   watched.policy = live;
   watched.owed.clear();
   if (before === null || live === null) return;

@@ -6,8 +6,7 @@
 import { memoized } from "../../src/core/kernel/collections.ts";
 import { hashText, mix32 } from "../../src/core/kernel/random.ts";
 import type { Roster } from "../../src/core/roster/roster.ts";
-import { profileHash } from "../../src/core/roster/profile.ts";
-import type { SignedProfile } from "../../src/core/roster/profile.ts";
+import { profileHash, type SignedProfile } from "../../src/core/roster/profile.ts";
 import type { Row } from "../../src/core/roster/row.ts";
 import type { RosterView } from "../../src/core/roster/view.ts";
 

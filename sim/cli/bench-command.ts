@@ -2,8 +2,7 @@
 import { once } from "node:events";
 import { performance } from "node:perf_hooks";
 import { Worker } from "node:worker_threads";
-import { Option } from "commander";
-import type { Command } from "commander";
+import { Option, type Command } from "commander";
 import type { Figure, NowMs } from "../bench/figure.ts";
 import { benchAnswers } from "../bench/answers.ts";
 import { benchHundred } from "../bench/fleet.ts";

@@ -3,26 +3,20 @@ import { existsSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { performance } from "node:perf_hooks";
-import { InvalidArgumentError, Option } from "commander";
-import type { Command } from "commander";
+import { InvalidArgumentError, Option, type Command } from "commander";
 import { refusalText } from "../../src/adapters/terminal/refusal-text.ts";
 import type { Refusal } from "../../src/core/kernel/refusal.ts";
 import { softwareVersion } from "../../src/core/kernel/software-version.ts";
 import { quoted } from "../../src/core/kernel/text.ts";
 import { findCause, mergeCauses } from "../campaign/causes.ts";
 import { addCoverage } from "../campaign/coverage.ts";
-import { lostSeed } from "../campaign/play-seed.ts";
-import type { SeedOrder, SeedResult } from "../campaign/play-seed.ts";
-import { isAimed, newShard, optionsOf, seedsOf, shardsMax, topicOf } from "../campaign/shard.ts";
-import type { Shard } from "../campaign/shard.ts";
-import { topics } from "../fuzz/generated-scenario.ts";
-import type { Topic } from "../fuzz/generated-scenario.ts";
+import { lostSeed, type SeedOrder, type SeedResult } from "../campaign/play-seed.ts";
+import { isAimed, newShard, optionsOf, seedsOf, shardsMax, topicOf, type Shard } from "../campaign/shard.ts";
+import { topics, type Topic } from "../fuzz/generated-scenario.ts";
 import { causeText } from "./campaign-text.ts";
 import { refuse } from "./failures.ts";
-import { reportShards, withReportOptions } from "./merge-command.ts";
-import type { ReportOptions } from "./merge-command.ts";
-import { interval, workers } from "./option-values.ts";
-import type { Interval } from "./option-values.ts";
+import { reportShards, withReportOptions, type ReportOptions } from "./merge-command.ts";
+import { interval, workers, type Interval } from "./option-values.ts";
 import { canWrite, unwrittenText, writePieces } from "./out-file.ts";
 import { withProgress } from "./progress.ts";
 import { readShard, shardPath, writeShard } from "./shard-files.ts";
@@ -101,7 +95,8 @@ async function playShard(shard: Shard, { out, jobs }: CampaignOptions, isOver: (
   const { first, end } = seedsOf(shard);
   const program = new URL("./campaign-worker.js", import.meta.url);
   const results = inThreads(program, null, orders(shard, isOver), jobs, { afterMs: hangMs, resultOf: lostSeed });
-  let [countedMs, savedMs] = [performance.now(), performance.now()];
+  let countedMs = performance.now();
+  let savedMs = performance.now();
   for await (const result of withProgress(results, end - first - shard.played, true)) {
     const nowMs = performance.now();
     shard.wall_ms += nowMs - countedMs;
@@ -115,7 +110,8 @@ async function playShard(shard: Shard, { out, jobs }: CampaignOptions, isOver: (
 }
 
 function* orders(shard: Shard, isOver: () => boolean): Generator<SeedOrder> {
-  const [{ plan }, { first, end }] = [shard, seedsOf(shard)];
+  const { plan } = shard;
+  const { first, end } = seedsOf(shard);
   for (let seed = first + shard.played; seed < end && !isOver(); seed++) {
     const aimBy = isAimed(plan, seed) ? shard.coverage : null;
     yield { topic: topicOf(plan, seed), seed, inBytes: plan.bytes, aimBy, known: shard.causes };

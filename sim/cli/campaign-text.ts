@@ -2,8 +2,7 @@
 import { join } from "node:path";
 import { quoted, sanitizeForTerminal } from "../../src/core/kernel/text.ts";
 import type { Cause } from "../campaign/causes.ts";
-import { cellOf, faultKinds } from "../campaign/coverage.ts";
-import type { Coverage } from "../campaign/coverage.ts";
+import { cellOf, faultKinds, type Coverage } from "../campaign/coverage.ts";
 import { phases } from "../campaign/phases.ts";
 import type { Summary } from "../campaign/summary.ts";
 import { escaped } from "./junit.ts";

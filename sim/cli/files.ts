@@ -1,14 +1,12 @@
 /** Scenario files on disk: named one by one, or all below a folder. */
-import { existsSync, lstatSync, readdirSync, readFileSync, statSync } from "node:fs";
-import type { Stats } from "node:fs";
+import { existsSync, lstatSync, readdirSync, readFileSync, statSync, type Stats } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { required } from "../../src/core/kernel/assert.ts";
 import { sanitizeForTerminal } from "../../src/core/kernel/text.ts";
 import type { Problem } from "../../src/adapters/yaml/problem.ts";
 import type { Scenario } from "../scenario/grammar.ts";
-import { loadScenario } from "../scenario/load.ts";
-import type { ScenarioCheck } from "../scenario/load.ts";
+import { loadScenario, type ScenarioCheck } from "../scenario/load.ts";
 import { decodeText, notUtf8, undecoded } from "../../src/adapters/input/text.ts";
 import { rangeSlip } from "../../src/core/pattern/number-range.ts";
 

@@ -5,24 +5,26 @@
 import { join } from "node:path";
 import { performance } from "node:perf_hooks";
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { Option } from "commander";
-import type { Command } from "commander";
+import { Option, type Command } from "commander";
 import { jsonLine, jsonText } from "../../src/adapters/terminal/output-formats.ts";
-import { generateScenario, scenarioText, loadGenerated, loadShrunk, topics } from "../fuzz/generated-scenario.ts";
-import type { Topic } from "../fuzz/generated-scenario.ts";
+import {
+  generateScenario,
+  scenarioText,
+  loadGenerated,
+  loadShrunk,
+  topics,
+  type Topic,
+} from "../fuzz/generated-scenario.ts";
 import { shrink, failureKeyOf } from "../fuzz/shrink.ts";
 import { play } from "../scenario/play.ts";
 import { junitOf } from "./junit.ts";
-import { format, interval, whole, workers } from "./option-values.ts";
-import type { Interval, OutputFormat } from "./option-values.ts";
+import { format, interval, whole, workers, type Interval, type OutputFormat } from "./option-values.ts";
 import { canWrite, unwrittenText, writePieces } from "./out-file.ts";
 import { playInThreads } from "./play-all.ts";
 import type { PlayOrder } from "./play-order.ts";
 import { withProgress } from "./progress.ts";
-import { repeatCommand, linesOf, reportOf, summaryOf } from "./report.ts";
-import type { RunReport } from "./report.ts";
-import { watchSignals } from "./signals.ts";
-import type { StopRequest } from "./signals.ts";
+import { repeatCommand, linesOf, reportOf, summaryOf, type RunReport } from "./report.ts";
+import { watchSignals, type StopRequest } from "./signals.ts";
 
 interface FuzzOptions {
   readonly about: Topic;

@@ -38,7 +38,8 @@ function heapLimitMb(): number {
 /** A refusal that names the command with enough memory; null when the scenario fits. */
 export function tooLarge(scenario: Scenario, command: string): Refusal | null {
   const { name, heap = 0 } = scenario;
-  const [needsMb, hereMb] = [Math.ceil(Math.max(heap, agentCount(scenario) * agentBytes) / mebibyte), heapLimitMb()];
+  const needsMb = Math.ceil(Math.max(heap, agentCount(scenario) * agentBytes) / mebibyte);
+  const hereMb = heapLimitMb();
   if (needsMb <= hereMb) return null;
   const message = `Left out: it takes at least ${needsMb} MiB of memory, and this process may use ${hereMb} MiB.`;
   const next = `NODE_OPTIONS=--max-old-space-size=${needsMb} ${command}`;

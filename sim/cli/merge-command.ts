@@ -2,12 +2,10 @@
 import { dirname, join } from "node:path";
 import type { Command } from "commander";
 import { jsonLine, jsonText } from "../../src/adapters/terminal/output-formats.ts";
-import { allShards, summaryOf } from "../campaign/summary.ts";
-import type { LocatedShard } from "../campaign/summary.ts";
+import { allShards, summaryOf, type LocatedShard } from "../campaign/summary.ts";
 import { campaignJunit, causeText, coverageText, summaryText } from "./campaign-text.ts";
 import { refuse } from "./failures.ts";
-import { format } from "./option-values.ts";
-import type { OutputFormat } from "./option-values.ts";
+import { format, type OutputFormat } from "./option-values.ts";
 import { canWrite, unwrittenText, writePieces } from "./out-file.ts";
 import { readShard, shardPaths } from "./shard-files.ts";
 

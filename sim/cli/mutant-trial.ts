@@ -5,8 +5,7 @@ import { buildMutant } from "../mutants/build.ts";
 import type { Mutant } from "../mutants/catalog.ts";
 import type { Interval } from "./option-values.ts";
 import type { WorkerStart } from "./play-all.ts";
-import { playOrder } from "./play-order.ts";
-import type { PlayOrder, PlayResult } from "./play-order.ts";
+import { playOrder, type PlayOrder, type PlayResult } from "./play-order.ts";
 import { playingThread } from "./thread-limits.ts";
 import { askThread, hangMs } from "./threads.ts";
 

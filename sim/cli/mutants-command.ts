@@ -1,20 +1,15 @@
 /** `vigosim mutants`: scores the oracles by how many random scenarios they need to find each planted bug. */
 import { dirname, join } from "node:path";
-import { Option } from "commander";
-import type { Command } from "commander";
+import { Option, type Command } from "commander";
 import { jsonLine, jsonText } from "../../src/adapters/terminal/output-formats.ts";
 import { problemText } from "../../src/adapters/yaml/problem.ts";
 import { closestWord, quoted, sanitizeForTerminal } from "../../src/core/kernel/text.ts";
-import { topics } from "../fuzz/generated-scenario.ts";
-import type { Topic } from "../fuzz/generated-scenario.ts";
+import { topics, type Topic } from "../fuzz/generated-scenario.ts";
 import { isCheckout } from "../mutants/build.ts";
-import { readCatalog, shippedCatalog } from "../mutants/catalog.ts";
-import type { Mutant } from "../mutants/catalog.ts";
+import { readCatalog, shippedCatalog, type Mutant } from "../mutants/catalog.ts";
 import { shippedFolder } from "./files.ts";
-import { tryMutant } from "./mutant-trial.ts";
-import type { MutantReport } from "./mutant-trial.ts";
-import { format, interval, workers } from "./option-values.ts";
-import type { Interval, OutputFormat } from "./option-values.ts";
+import { tryMutant, type MutantReport } from "./mutant-trial.ts";
+import { format, interval, workers, type Interval, type OutputFormat } from "./option-values.ts";
 
 interface MutantsOptions {
   readonly list: boolean;

@@ -26,7 +26,8 @@ export function interval(text: string): Interval {
   const [, first, last] = /^(\d+)\.\.(\d+)$/u.exec(text) ?? [];
   if (first === undefined || last === undefined)
     throw new InvalidArgumentError("Seeds are A..B, such as 1..3; one alone is 3..3.");
-  const [from, to] = [whole(first), whole(last)];
+  const from = whole(first);
+  const to = whole(last);
   if (to < from) throw new InvalidArgumentError("The smaller seed comes first, as in 1..100.");
   if (to - from >= 10_000_000) throw new InvalidArgumentError("At most 10,000,000 seeds are played by one command.");
   return [from, to];

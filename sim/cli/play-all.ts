@@ -6,8 +6,7 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import type { ScenarioFile } from "./files.ts";
 import { isLarge } from "./heap.ts";
 import type { RunMode } from "./run-mode.ts";
-import type { PlayOrder, PlayResult } from "./play-order.ts";
-import { playOrder } from "./play-order.ts";
+import { playOrder, type PlayOrder, type PlayResult } from "./play-order.ts";
 import { inThreads } from "./threads.ts";
 
 /** The data that a worker starts with. */

@@ -2,16 +2,13 @@
 import { performance } from "node:perf_hooks";
 import { gzipSync } from "node:zlib";
 import { required } from "../../src/core/kernel/assert.ts";
-import { generateScenario, loadGenerated } from "../fuzz/generated-scenario.ts";
-import type { Topic } from "../fuzz/generated-scenario.ts";
+import { generateScenario, loadGenerated, type Topic } from "../fuzz/generated-scenario.ts";
 import { recordHistory } from "../report/record-history.ts";
-import { timelineOf } from "../report/timeline.ts";
-import type { RunTimeline } from "../report/timeline.ts";
+import { timelineOf, type RunTimeline } from "../report/timeline.ts";
 import { play } from "../scenario/play.ts";
 import type { ScenarioFile } from "./files.ts";
 import type { RunMode } from "./run-mode.ts";
-import type { RunReport } from "./report.ts";
-import { reportOf } from "./report.ts";
+import { reportOf, type RunReport } from "./report.ts";
 import { writeTrace } from "./trace-text.ts";
 
 /** One run: a scenario by its place among the files or the topic of a random one, and a seed. */

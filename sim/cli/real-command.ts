@@ -1,10 +1,7 @@
 /** `vigosim real`: its options. What plays lies in sim/real/testbed, which alone may touch sockets and disks. */
-import { Option } from "commander";
-import type { Command } from "commander";
-import { format, moment, whole, workers } from "./option-values.ts";
-import type { OutputFormat } from "./option-values.ts";
-import { realNetworks } from "./report.ts";
-import type { RealNetwork } from "./report.ts";
+import { Option, type Command } from "commander";
+import { format, moment, whole, workers, type OutputFormat } from "./option-values.ts";
+import { realNetworks, type RealNetwork } from "./report.ts";
 
 export interface RealOptions {
   readonly on?: RealNetwork;

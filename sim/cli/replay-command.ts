@@ -2,14 +2,12 @@
 import { readFileSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import type { Command } from "commander";
-import { Bolt } from "../../src/core/bolt/bolt.ts";
-import type { BoltImage } from "../../src/core/bolt/bolt.ts";
-import { countText } from "../../src/adapters/terminal/amount-text.ts";
-import { replay } from "../../src/core/driver/replay.ts";
+import { Bolt, type BoltImage } from "../../src/core/bolt/bolt.ts";
+import { countText } from "../../src/adapters/wording/amount-text.ts";
+import { replay, type ReplayResult } from "../../src/core/driver/replay.ts";
 import { sanitizeForTerminal } from "../../src/core/kernel/text.ts";
 import { createEd25519 } from "../../src/adapters/crypto/ed25519.ts";
 import { unsealWith } from "../../src/adapters/crypto/recording-key.ts";
-import type { ReplayResult } from "../../src/core/driver/replay.ts";
 import { Malformed } from "../../src/core/kernel/bytes.ts";
 
 const advice = " Next: record one with vigosrv --record FOLDER, stop the server, then vigosim replay FOLDER";

@@ -1,11 +1,9 @@
 /** `vigosim run`: plays scenarios and prints their verdicts. */
 import type { Command } from "commander";
 import { problemText } from "../../src/adapters/yaml/problem.ts";
-import { openScenarios, warningsOf } from "./files.ts";
-import type { ScenarioFile } from "./files.ts";
+import { openScenarios, warningsOf, type ScenarioFile } from "./files.ts";
 import { fittingFiles } from "./heap.ts";
-import { format, interval, moment, whole, workers } from "./option-values.ts";
-import type { Interval, OutputFormat } from "./option-values.ts";
+import { format, interval, moment, whole, workers, type Interval, type OutputFormat } from "./option-values.ts";
 import { showStatus } from "./show-status.ts";
 import { playAll } from "./play-all.ts";
 import type { PlayOrder } from "./play-order.ts";

@@ -1,8 +1,7 @@
 /** What a command makes of its runs: lines as they come; at the end a summary, report files and the exit code. */
 import { readFileSync } from "node:fs";
 import { jsonLine, jsonText } from "../../src/adapters/terminal/output-formats.ts";
-import { reportPage } from "../report/page.ts";
-import type { ReportedRun } from "../report/page.ts";
+import { reportPage, type ReportedRun } from "../report/page.ts";
 import { junitOf } from "./junit.ts";
 import type { OutputFormat } from "./option-values.ts";
 import { unwrittenText, whyUnwritable, writePieces } from "./out-file.ts";

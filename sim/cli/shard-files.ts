@@ -4,8 +4,7 @@ import { randomUUID } from "node:crypto";
 import { join } from "node:path";
 import type { Refusal } from "../../src/core/kernel/refusal.ts";
 import { quoted } from "../../src/core/kernel/text.ts";
-import { seedsOf, shardSchema } from "../campaign/shard.ts";
-import type { Shard } from "../campaign/shard.ts";
+import { seedsOf, shardSchema, type Shard } from "../campaign/shard.ts";
 import { whyNot } from "./out-file.ts";
 
 const bytesMax = 64 * 1_048_576;

@@ -1,8 +1,7 @@
 /** Events of fleets: enrollments, hand-overs, removals, drains, takeovers, and failing agents. */
 import type { Actors } from "./actors.ts";
 import type { ScenarioRandom } from "./scenario-random.ts";
-import { momentText, momentAfter } from "./event-group.ts";
-import type { EventInput, EventGenerator, TimedEvent } from "./event-group.ts";
+import { momentText, momentAfter, type EventInput, type EventGenerator, type TimedEvent } from "./event-group.ts";
 
 /** Repairs after the last fault: the return of fenced bolts, and the activation of drained ones. */
 const returnMs = 30_000;
@@ -38,7 +37,9 @@ const handOver: EventGenerator = (context) => {
 
 const drain: EventGenerator = (context) => {
   const { actors, random, nowMs, faultsEndMs } = context;
-  const [on, bolt, to] = [random.pick(actors.members()), random.pick(actors.members()), random.pick(actors.members())];
+  const on = random.pick(actors.members());
+  const bolt = random.pick(actors.members());
+  const to = random.pick(actors.members());
   const where = random.percent(40) ? { to: to.name } : {};
   const rate = random.pick([1, 50]);
   const events: TimedEvent[] = [{ atMs: nowMs, event: { do: "drain", on: on.name, bolt: bolt.name, rate, ...where } }];
@@ -85,7 +86,8 @@ const rebalance: EventGenerator = ({ actors, random, nowMs }) => [
 const pinned: EventGenerator = ({ actors, random, nowMs }) => {
   const hostname = random.pickAny([...actors.envoys.keys()]);
   if (hostname === undefined) return null;
-  const [on, to] = [random.pick(actors.members()).name, random.pick(actors.members()).name];
+  const on = random.pick(actors.members()).name;
+  const to = random.pick(actors.members()).name;
   return [{ atMs: nowMs, event: { do: "pin", on, hostname, ...(random.percent(70) ? { to } : {}) } }];
 };
 
@@ -115,7 +117,10 @@ const agentsFail: EventGenerator = (context) => {
       says: random.pick(["enrolled", "same", "policy", "placed", "noted"] as const),
     },
     {
-      ...{ fault: "agent-crash-at-write", envoys, until, number: random.between(0, 3) },
+      fault: "agent-crash-at-write",
+      envoys,
+      until,
+      number: random.between(0, 3),
       moment: random.percent(50) ? "before" : "after",
     },
   ]);
@@ -134,8 +139,19 @@ const agentsPutBack: EventGenerator = ({ actors, random, nowMs }) => {
 };
 
 export const fleetEvents: readonly EventGenerator[] = [
-  ...[handOver, handOver, handOver, drain, drain, fencing, newEnvoys, rebalance],
-  ...[pinned, takenOut, agentsFail, agentsFail, agentsPutBack],
+  handOver,
+  handOver,
+  handOver,
+  drain,
+  drain,
+  fencing,
+  newEnvoys,
+  rebalance,
+  pinned,
+  takenOut,
+  agentsFail,
+  agentsFail,
+  agentsPutBack,
 ];
 
 /** A hostname pattern for one agent, for those of one bolt, or for all. */

@@ -3,8 +3,7 @@
  * is fair (SM-23): any violation is a fault of the bolts and not of the scenario.
  */
 import { Document, visit } from "yaml";
-import { scenarioSchema } from "../scenario/grammar.ts";
-import type { Scenario } from "../scenario/grammar.ts";
+import { scenarioSchema, type Scenario } from "../scenario/grammar.ts";
 import { loadScenario } from "../scenario/load.ts";
 import { Actors } from "./actors.ts";
 import { ScenarioRandom } from "./scenario-random.ts";
@@ -12,10 +11,8 @@ import { fleetEvents } from "./fleet-events.ts";
 import { inviteEvents } from "./invite-events.ts";
 import { inviteOf, membershipEvents } from "./membership-events.ts";
 import { policyEvents } from "./policy-events.ts";
-import { momentText } from "./event-group.ts";
-import type { EventGroup, EventGenerator, TimedEvent } from "./event-group.ts";
-import { standbyWorld } from "./standby-world.ts";
-import type { Setup } from "./standby-world.ts";
+import { momentText, type EventGroup, type EventGenerator, type TimedEvent } from "./event-group.ts";
+import { standbyWorld, type Setup } from "./standby-world.ts";
 import { temporaryFaults } from "./temporary-faults.ts";
 
 /** The generators of each topic; temporary faults belong to all of them. */
@@ -50,10 +47,8 @@ const beginMs = 60_000;
 export function generateScenario(about: Topic, seed: number): GeneratedScenario {
   const random = new ScenarioRandom(seed);
   if (about === "standby") return { about, seed, ...standbyWorld(random) };
-  const [members, spares] = [
-    random.between(3, 5),
-    about === "membership" || about === "all" ? random.between(0, 2) : about === "invites" ? 4 : 0,
-  ];
+  const members = random.between(3, 5);
+  const spares = about === "membership" || about === "all" ? random.between(0, 2) : about === "invites" ? 4 : 0;
   const actors = new Actors(members, spares, random.between(0, members - 1));
   const faultsEndMs = beginMs + 1_000 * random.between(30, 400);
   const kinds = [temporaryFaults, ...generatorsByTopic[about]];

@@ -1,13 +1,13 @@
 /** Events of invites: several servers try one invite, which may be revoked, expired or void by then. */
-import { momentAfter } from "./event-group.ts";
-import type { EventGenerator, TimedEvent } from "./event-group.ts";
+import { momentAfter, type EventGenerator, type TimedEvent } from "./event-group.ts";
 
 const contested: EventGenerator = (context) => {
   const { actors, random, nowMs } = context;
   const minter = random.pickAny(actors.idle(nowMs));
   if (minter === undefined) return null;
   const strangers = actors.servers.filter(({ phase }) => phase === "out").map(({ name }) => name);
-  const [on, invite] = [minter.name, `at-${nowMs}-${random.between(0, 999)}`];
+  const on = minter.name;
+  const invite = `at-${nowMs}-${random.between(0, 999)}`;
   const bound = random.percent(25) ? { for: random.pick(strangers) } : {};
   const events: TimedEvent[] = [{ atMs: nowMs, event: { do: "invite", on, as: invite, ttl: "1m", ...bound } }];
   const usedMs = momentAfter(context, 100, 90_000);
@@ -15,7 +15,8 @@ const contested: EventGenerator = (context) => {
   if (random.percent(30)) events.push({ atMs: aroundUse(), event: { do: "revoke", on, invite } });
   if (random.percent(20)) events.push({ atMs: aroundUse(), event: { fault: "restart", bolt: on } });
   for (let left = random.between(1, 3); left > 0; left--) {
-    const [bolt, via] = [random.pick(strangers), random.pick(actors.members()).name];
+    const bolt = random.pick(strangers);
+    const via = random.pick(actors.members()).name;
     events.push({ atMs: aroundUse(), event: { do: "join", bolt, with: invite, via, retry: "5s" } });
   }
   return events;

@@ -1,7 +1,6 @@
 /** Events of membership: admissions, removals, departures, and lost or restored disks. */
 import type { Server } from "./actors.ts";
-import { momentAfter } from "./event-group.ts";
-import type { EventGenerator, GeneratorContext, TimedEvent } from "./event-group.ts";
+import { momentAfter, type EventGenerator, type GeneratorContext, type TimedEvent } from "./event-group.ts";
 
 /** The name of the invite of a bolt that needs it again later. */
 export const inviteOf = (bolt: string): string => `for-${bolt}`;

@@ -1,13 +1,13 @@
 /** Events of policies: publications, edited machines, failing resources, and compared answers. */
-import { momentText, momentAfter } from "./event-group.ts";
-import type { EventGenerator } from "./event-group.ts";
+import { momentText, momentAfter, type EventGenerator } from "./event-group.ts";
 
 const published: EventGenerator = ({ actors, random, nowMs }) => [
   { atMs: nowMs, event: { do: "publish", on: random.pick(actors.members()).name, says: `at ${momentText(nowMs)}` } },
 ];
 
 const rolledBack: EventGenerator = ({ actors, random, nowMs }) => {
-  const [on, version] = [random.pick(actors.members()).name, random.between(1, 4)];
+  const on = random.pick(actors.members()).name;
+  const version = random.between(1, 4);
   return [{ atMs: nowMs, event: { do: "rollback", on, version: `${version}`, push: version < 4 } }];
 };
 

@@ -1,9 +1,17 @@
 /** Events of a primary, b1, and its standby, b2: failovers, lost and restored disks, and writes around them. */
-import { momentAfter, momentText } from "./event-group.ts";
-import type { EventGenerator, EventGroup, EventInput, GeneratorContext, TimedEvent } from "./event-group.ts";
+import {
+  momentAfter,
+  momentText,
+  type EventGenerator,
+  type EventGroup,
+  type EventInput,
+  type GeneratorContext,
+  type TimedEvent,
+} from "./event-group.ts";
 import { inviteOf } from "./membership-events.ts";
 
-const [primary, standby] = ["b1", "b2"];
+const primary = "b1";
+const standby = "b2";
 /** By then the pair stands and its copy is whole. */
 export const pairedMs = 8_000;
 /** Repairs after the last fault, once streams are open again. */
@@ -43,7 +51,8 @@ const failover: EventGenerator = (context) => {
   const { actors, random, nowMs, faultsEndMs } = context;
   const endMs = book(primary, context, 15_000, 45_000);
   if (endMs === null) return null;
-  const [until, promotedMs] = [momentText(endMs), momentAfter(context, 3_500, 8_000)];
+  const until = momentText(endMs);
+  const promotedMs = momentAfter(context, 3_500, 8_000);
   const known = (): string => random.pick([...actors.envoys.keys()]);
   const last = actors.servers.at(-1)?.name ?? standby;
   const fault = random.pick(["power-cut", "crash", "pause", "isolate"] as const);
@@ -117,7 +126,8 @@ const putBack: EventGenerator = (context) => {
   const bolt = random.pick([primary, standby]);
   if (book(bolt, context, 300, 300) === null) return null;
   const fault = bolt === standby && random.percent(70) ? "copy-old-image" : "old-image";
-  const [image, keptMs] = [`${bolt}-at-${nowMs}`, random.between(pairedMs, nowMs)];
+  const image = `${bolt}-at-${nowMs}`;
+  const keptMs = random.between(pairedMs, nowMs);
   const mayDiverge = fault === "copy-old-image" || keptMs <= (context.actors.diskLostMs.get(bolt) ?? 0);
   if (fault === "old-image") context.actors.diskLostMs.set(bolt, nowMs);
   return [
@@ -177,8 +187,20 @@ function withRestart(generate: EventGenerator): EventGenerator {
 export function standbyEvents(loser: string): readonly EventGenerator[] {
   const [back, fork] = loser === standby ? [withRestart(putBack), withRestart(forked)] : [putBack, forked];
   return [
-    ...[failover, failover, failover, stumble, stumble, stumble, stumble, back, back, back],
-    ...[switchover, reseeded, resynced, fork],
+    failover,
+    failover,
+    failover,
+    stumble,
+    stumble,
+    stumble,
+    stumble,
+    back,
+    back,
+    back,
+    switchover,
+    reseeded,
+    resynced,
+    fork,
     (context) => writesAt(context.nowMs, context),
     (context) => diskLost(loser, context),
   ];

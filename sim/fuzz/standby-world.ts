@@ -23,14 +23,16 @@ interface StandbyWorld {
 
 export function standbyWorld(random: ScenarioRandom): StandbyWorld {
   const servers = random.percent(35) ? 3 : 2;
-  const [isMutual, standalone] = [random.percent(15), servers === 2 && random.percent(30)];
+  const isMutual = random.percent(15);
+  const standalone = servers === 2 && random.percent(30);
   const peers = (standby: string): object => {
     return { peers: { standby, sync: random.pick(["none", "one"]), journal: random.pick(["2KiB", "64MiB"]) } };
   };
   const each = { b1: { standalone, ...peers("b2") }, b2: { standalone, ...(isMutual ? peers("b1") : {}) } };
   const actors = new Actors(servers, 0, 1);
   const eventGroups = Array.from({ length: random.between(1, 3) }, (_, at): EventGroup => {
-    const [hostname, beside] = [`web${at + 1}.b1.example.com`, random.pick(actors.servers).name];
+    const hostname = `web${at + 1}.b1.example.com`;
+    const beside = random.pick(actors.servers).name;
     actors.envoys.set(hostname, "b1");
     return [{ atMs: 4_000, event: { do: "enrol", on: "b1", hostname, beside } }];
   });

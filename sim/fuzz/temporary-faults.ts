@@ -1,6 +1,12 @@
 /** Faults of networks and machines that end by themselves. */
-import { momentText, momentAfter } from "./event-group.ts";
-import type { EventInput, EventGroup, EventGenerator, GeneratorContext } from "./event-group.ts";
+import {
+  momentText,
+  momentAfter,
+  type EventInput,
+  type EventGroup,
+  type EventGenerator,
+  type GeneratorContext,
+} from "./event-group.ts";
 
 /** The shortest and longest duration of most faults. */
 const shortMs = 2_000;

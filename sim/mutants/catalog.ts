@@ -4,8 +4,7 @@ import { join } from "node:path";
 import { z } from "zod";
 import type { Problem } from "../../src/adapters/yaml/problem.ts";
 import { readYaml } from "../../src/adapters/yaml/read-yaml.ts";
-import { topics } from "../fuzz/generated-scenario.ts";
-import type { Topic } from "../fuzz/generated-scenario.ts";
+import { topics, type Topic } from "../fuzz/generated-scenario.ts";
 import { name } from "../scenario/fields.ts";
 
 /** The catalog that ships, from the top of a checkout. */

@@ -87,7 +87,7 @@ gossip:
   fleet-version-stays:
     bug: A changed fleet is announced under its old version.
     about: fleet
-    in: src/core/rooms/envoys/own-fleet.ts
+    in: src/core/rooms/envoys/records/own-fleet.ts
     replace: "version: version.version + 1"
     with: "version: version.version"
 
@@ -115,13 +115,13 @@ placement:
   serves-any-placement:
     bug: An agent on record is served whatever placement it presents.
     about: fleet
-    in: src/core/rooms/envoys/check-in.ts
+    in: src/core/rooms/envoys/check-in/check-in.ts
     replace: "|| !isSamePlacement(served.placement, held)"
     with: ""
   adopts-from-the-living:
     bug: A bolt adopts the envoy of one that nobody declared dead.
     about: fleet
-    in: src/core/rooms/envoys/placement-transitions.ts
+    in: src/core/rooms/envoys/records/placement-transitions.ts
     replace: "|| !context.mayAdopt(held.owner)"
     with: ""
   adoption-keeps-fence:
@@ -199,7 +199,7 @@ policy:
   agent-keeps-first-catalog:
     bug: An agent that has any catalog is told that nothing is new.
     about: policy
-    in: src/core/rooms/envoys/check-in.ts
+    in: src/core/rooms/envoys/check-in/check-in.ts
     replace: seen.fingerprint === fingerprint
     with: Boolean(fingerprint)
   rollback-pushed-at-home:
@@ -213,13 +213,13 @@ standby:
   sb-1-serves-from-copy:
     bug: The standby takes the records of the copy for its own.
     about: standby
-    in: src/core/rooms/envoys/copy-lookup.ts
+    in: src/core/rooms/envoys/standby/copy-lookup.ts
     replace: if (latest === undefined) return false;
     with: if (!latest) return false; if (!mustWait(room, envoy)) writeRecords(room, [latest], ctx); return true;
   sb-2-takes-over-as-primary:
     bug: A promoted standby serves under the key of its primary.
     about: standby
-    in: src/core/rooms/envoys/placement-transitions.ts
+    in: src/core/rooms/envoys/records/placement-transitions.ts
     replace: 'const state: Granted = { type: "granted", how: "adopted"'
     with: 'return acceptReceipt(undefined, presented); const state = { how: "adopted"'
   sb-3-number-alone:
@@ -295,18 +295,18 @@ standby:
   sb-15-third-bolt-adopts:
     bug: A bolt without the copy adopts the machines of a dead primary.
     about: standby
-    in: src/core/rooms/envoys/send-on.ts
+    in: src/core/rooms/envoys/check-in/send-on.ts
     replace: view.standbys.get(state.base.owner)
     with: undefined
   sb-16-removals-ignored:
     bug: The standby does not ask its copy who was taken out.
     about: standby
-    in: src/core/rooms/envoys/copy-lookup.ts
+    in: src/core/rooms/envoys/standby/copy-lookup.ts
     replace: 'state.type === "removed" ? state : null'
     with: "null"
   sb-17-names-ignored:
     bug: The standby does not ask its copy who has a hostname.
     about: standby
-    in: src/core/rooms/envoys/copy-lookup.ts
+    in: src/core/rooms/envoys/standby/copy-lookup.ts
     replace: return state.type !== "removed";
     with: return false;

@@ -9,13 +9,12 @@ import type { Figure } from "../bench/figure.ts";
 import type { BoltId } from "../../src/core/kernel/id.ts";
 import type { Hostname } from "../../src/core/pattern/hostname.ts";
 import { encodeAgentRequest } from "../../src/core/wire/agent-frames.ts";
-import { withBareServer } from "./bare-clients.ts";
-import type { BareServer } from "./bare-clients.ts";
-import type { LoadedServer } from "./loaded-server.ts";
-import { eachOf, settled, usageOf, withAgents } from "./loaded-server.ts";
+import { withBareServer, type BareServer } from "./bare-clients.ts";
+import { eachOf, settled, usageOf, withAgents, type LoadedServer } from "./loaded-server.ts";
 
 const atOnce = 64;
-const [warmRounds, rounds] = [5, 20];
+const warmRounds = 5;
+const rounds = 20;
 const timeoutMs = 60_000;
 
 type How = "stream" | "unary";

@@ -3,8 +3,13 @@
  * to it is the bolt's own work for a check-in. Prints its port and the pin of its key; ends with its parent.
  */
 import { X509Certificate } from "node:crypto";
-import { Server, ServerCredentials } from "@grpc/grpc-js";
-import type { ServerDuplexStream, ServerUnaryCall, sendUnaryData } from "@grpc/grpc-js";
+import {
+  Server,
+  ServerCredentials,
+  type ServerDuplexStream,
+  type ServerUnaryCall,
+  type sendUnaryData,
+} from "@grpc/grpc-js";
 import { createEd25519 } from "../../src/adapters/crypto/ed25519.ts";
 import { envoyTlsOf } from "../../src/adapters/crypto/envoy-certificate.ts";
 import { encodeAgentReply } from "../../src/core/wire/agent-frames.ts";
@@ -18,7 +23,9 @@ const unary = (_call: ServerUnaryCall<Buffer, Buffer>, done: sendUnaryData<Buffe
 const { cert, key } = envoyTlsOf(createEd25519().generate(new Uint8Array(32).fill(7)));
 const server = new Server();
 server.addService(agentServiceDefinition, {
-  ...{ Enroll: unary, CheckIn: unary, ReportRun: unary },
+  Enroll: unary,
+  CheckIn: unary,
+  ReportRun: unary,
   Stream: (call: ServerDuplexStream<Buffer, Buffer>) => {
     call.on("data", () => call.write(reply)).on("error", () => undefined);
   },

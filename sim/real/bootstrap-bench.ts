@@ -10,10 +10,9 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { softwareVersion } from "../../src/core/kernel/software-version.ts";
-import { agentFileName, routeOf } from "../../src/programs/admin-api/agent-files.ts";
+import { agentFileName, routeOf } from "../../src/programs/admin-api/bootstrap/agent-files.ts";
 import type { Figure } from "../bench/figure.ts";
-import { usageOf, withAgents } from "./loaded-server.ts";
-import type { LoadedServer } from "./loaded-server.ts";
+import { usageOf, withAgents, type LoadedServer } from "./loaded-server.ts";
 import { checkInSteadily } from "./steady-load.ts";
 
 const [machines = 200, perS = 300, megabytes = 44] = process.argv.slice(2).map(Number);
@@ -32,8 +31,10 @@ async function measure({ server, agents }: LoadedServer): Promise<Figure[]> {
   mkdirSync(join(server.dataDir, "agents"));
   writeFileSync(join(server.dataDir, "agents", agentFileName(softwareVersion, "linux-x64")), randomBytes(size));
   const alone = await checkInSteadily(agents, perS, () => 5 * perS);
-  const [before, beganAt] = [usageOf(server), performance.now()];
-  let [total, mostKb] = [Infinity, before.rssKb];
+  const before = usageOf(server);
+  const beganAt = performance.now();
+  let total = Infinity;
+  let mostKb = before.rssKb;
   const watch = setInterval(() => (mostKb = Math.max(mostKb, usageOf(server).rssKb)), 500);
   const [fetched, tally] = await Promise.all([
     fetchAll(server.url).finally(() => (total = Math.floor(((performance.now() - beganAt) * perS) / 1_000))),

@@ -1,7 +1,6 @@
 /** A herd in a process of its own, with its own limit of open files. It ends with its parent. */
 import { collectForManyConnections } from "../../src/adapters/os/garbage-collector.ts";
-import { Herd } from "./herd.ts";
-import type { HerdOptions, LastAnswer } from "./herd.ts";
+import { Herd, type HerdOptions, type LastAnswer } from "./herd.ts";
 
 collectForManyConnections();
 process.once("disconnect", () => process.exit(0));

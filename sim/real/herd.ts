@@ -8,22 +8,18 @@ import { monotonicUs, wallMs } from "../../src/adapters/os/clock.ts";
 import { createLoggers } from "../../src/adapters/os/log.ts";
 import type { HeldPolicy, SavedEnrollment } from "../../src/core/agent/machine.ts";
 import type { AppliedRun } from "../../src/core/fleet-model/run.ts";
-import type { KeyPair } from "../../src/core/driver/keys.ts";
-import { signerOf } from "../../src/core/driver/keys.ts";
+import { signerOf, type KeyPair } from "../../src/core/driver/keys.ts";
 import { firstPlacement } from "../../src/core/fleet-model/placement.ts";
 import type { BoltEndpoint, SignedFallback, SignedReceipt } from "../../src/core/fleet-model/statement.ts";
-import type { RowId } from "../../src/core/kernel/id.ts";
-import { envoyIdOf } from "../../src/core/kernel/id.ts";
+import { envoyIdOf, type RowId } from "../../src/core/kernel/id.ts";
 import { ofMs } from "../../src/core/kernel/time.ts";
 import type { Hostname } from "../../src/core/pattern/hostname.ts";
 import type { Signer } from "../../src/core/wire/signatures.ts";
 import { signAssignment, signReceipt } from "../../src/core/wire/statements.ts";
-import { AgentProcess } from "../../src/programs/agent/agent-process.ts";
-import type { BoltRequest, BoltResponse } from "../../src/programs/agent/agent-process.ts";
+import { AgentProcess, type BoltRequest, type BoltResponse } from "../../src/programs/agent/agent-process.ts";
 import { jitterSeedOf } from "../../src/programs/agent/state-dir.ts";
 import { AgentConnections } from "../../transports/grpc/agent-connections.ts";
-import { preparedTls } from "../../transports/grpc/client.ts";
-import type { ClientOptions } from "../../transports/grpc/client.ts";
+import { preparedTls, type ClientOptions } from "../../transports/grpc/client.ts";
 
 export interface HerdOptions {
   readonly genesis: RowId;
@@ -111,9 +107,11 @@ export class Herd {
     { key, signer, saved, localAddress, tls }: Member,
     { nextMs, spreadMs, policy, fallback }: LastAnswer,
   ): void {
-    const [result, { streamsMax }] = [this.#result, this.#options];
+    const result = this.#result;
+    const { streamsMax } = this.#options;
     let lines: AgentConnections | null = null;
-    let [isBack, hangsUp] = [false, false];
+    let isBack = false;
+    let hangsUp = false;
     const applied = quietRun(policy);
     const send = async (request: BoltRequest): Promise<BoltResponse> => {
       const beganMs = performance.now();

@@ -11,12 +11,12 @@ import type { TrialServer } from "../../src/programs/trial/trial.ts";
 import { envoyTlsOf } from "../../src/adapters/crypto/envoy-certificate.ts";
 import { decodeAgentReply, encodeAgentRequest } from "../../src/core/wire/agent-frames.ts";
 import { signReceipt } from "../../src/core/wire/statements.ts";
-import { AgentConnection } from "../../transports/grpc/agent-connection.ts";
-import type { AgentCallOutcome } from "../../transports/grpc/agent-connection.ts";
+import { AgentConnection, type AgentCallOutcome } from "../../transports/grpc/agent-connection.ts";
 
 const connectMs = 30_000;
 const timeoutMs = 60_000;
-const [triesMax, againMs] = [20, 500];
+const triesMax = 20;
+const againMs = 500;
 const signatures = createEd25519();
 
 /** The outcome of a check-in: served, refused until later, or neither. */

@@ -3,8 +3,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createEd25519 } from "../../src/adapters/crypto/ed25519.ts";
-import type { TrialServer } from "../../src/programs/trial/trial.ts";
-import { expectAnswer, foundTrial, freePort, prepareTrial } from "../../src/programs/trial/trial.ts";
+import { expectAnswer, foundTrial, freePort, prepareTrial, type TrialServer } from "../../src/programs/trial/trial.ts";
 import { decodeToken } from "../../src/core/wire/token-text.ts";
 import { LoadAgent } from "./load-agent.ts";
 

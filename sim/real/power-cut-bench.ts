@@ -4,8 +4,7 @@
  *
  *   node .build/run/sim/real/power-cut-bench.js 30000
  */
-import { fork } from "node:child_process";
-import type { ChildProcess } from "node:child_process";
+import { fork, type ChildProcess } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -21,12 +20,10 @@ import type { BoltId, RowId } from "../../src/core/kernel/id.ts";
 import type { Write } from "../../src/core/protocol/durable.ts";
 import { decodeAgentReply, encodeAgentRequest } from "../../src/core/wire/agent-frames.ts";
 import { writeTrialStacks } from "../../src/programs/trial/trial-policy.ts";
-import type { TrialServer } from "../../src/programs/trial/trial.ts";
-import { expectAnswer, foundTrial, freePort, prepareTrial } from "../../src/programs/trial/trial.ts";
+import { expectAnswer, foundTrial, freePort, prepareTrial, type TrialServer } from "../../src/programs/trial/trial.ts";
 import type { Figure } from "../bench/figure.ts";
 import { AgentConnections } from "../../transports/grpc/agent-connections.ts";
-import type { HerdOptions, HerdResult, LastAnswer } from "./herd.ts";
-import { keyOf } from "./herd.ts";
+import { keyOf, type HerdOptions, type HerdResult, type LastAnswer } from "./herd.ts";
 import { usageOf } from "./loaded-server.ts";
 
 /** Small herds have short pauses for garbage, which would count as the server's. */
@@ -59,9 +56,11 @@ async function measure(server: TrialServer, herds: readonly ChildProcess[], coun
   await restart(server);
   const herdsCpuMs = (): number => herds.reduce((all, { pid }) => all + usageOf({ pid }).cpuMs, 0);
   const herdsBefore = herdsCpuMs();
-  const [before, beganMs] = [usageOf(server), performance.now()];
+  const before = usageOf(server);
+  const beganMs = performance.now();
   const results = await Promise.all(herds.map((herd) => ask<HerdResult>(herd, last)));
-  const [after, endedMs] = [usageOf(server), performance.now()];
+  const after = usageOf(server);
+  const endedMs = performance.now();
   const streams = /^vigo_agent_streams (\d+)/mu.exec(await server.client().get("/metrics"))?.[1];
   const took = Float64Array.from(results.flatMap(({ tookMs }) => tookMs)).sort();
   const quantile = (share: number): number => took[Math.ceil(took.length * share) - 1] ?? NaN;
@@ -121,8 +120,17 @@ async function lastAnswer(endpoint: BoltEndpoint, { message }: SignedReceipt): P
     onLost: ignore,
   });
   const bytes = encodeAgentRequest({
-    ...{ type: "check-in", hostname: message.hostname, held: message.placement, software: ownSoftware },
-    ...{ receipt: null, assignment: null, adoptionRequest: null, fingerprint: "", reported: 0, fallback: 0, push: 0 },
+    type: "check-in",
+    hostname: message.hostname,
+    held: message.placement,
+    software: ownSoftware,
+    receipt: null,
+    assignment: null,
+    adoptionRequest: null,
+    fingerprint: "",
+    reported: 0,
+    fallback: 0,
+    push: 0,
   });
   // The fallback list is signed when the first agent lacks it, and comes with a later answer.
   for (;;) {

@@ -9,8 +9,7 @@ import { required } from "../../src/core/kernel/assert.ts";
 import type { Figure } from "../bench/figure.ts";
 import { workQueueLimits } from "../../transports/grpc/work-queue.ts";
 import type { LoadAgent } from "./load-agent.ts";
-import type { LoadedServer } from "./loaded-server.ts";
-import { settled, usageOf, withAgents } from "./loaded-server.ts";
+import { settled, usageOf, withAgents, type LoadedServer } from "./loaded-server.ts";
 import { checkInSteadily, Tally } from "./steady-load.ts";
 
 const agentCount = 1_000;

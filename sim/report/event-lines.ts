@@ -61,7 +61,8 @@ export function differenceLines(first: EventLine | null, second: EventLine | nul
 
 function valueLines(first: unknown, second: unknown, path: readonly string[]): string[] {
   if (first instanceof Object && second instanceof Object) {
-    const [a, b] = [first as Record<string, unknown>, second as Record<string, unknown>];
+    const a = first as Record<string, unknown>;
+    const b = second as Record<string, unknown>;
     const key = Object.keys({ ...a, ...b }).find((one) => JSON.stringify(a[one]) !== JSON.stringify(b[one]));
     if (key !== undefined) return valueLines(a[key], b[key], [...path, key]);
   }

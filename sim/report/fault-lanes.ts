@@ -4,8 +4,7 @@ import type { LoopEvent } from "../loop/probe.ts";
 import { eventText } from "../scenario/event-text.ts";
 import type { Fault } from "../scenario/fault-forms.ts";
 import type { ScenarioRun } from "../scenario/scenario-run.ts";
-import { holdsOn } from "../world/link-conditions.ts";
-import type { LinkRule } from "../world/link-conditions.ts";
+import { holdsOn, type LinkRule } from "../world/link-conditions.ts";
 import type { FaultLane } from "./history.ts";
 import { lasting } from "./timeline.ts";
 

@@ -9,8 +9,7 @@ import type { Verdict } from "../scenario/play.ts";
 import type { ScenarioRun } from "../scenario/scenario-run.ts";
 import { events, nobody } from "../world/kinds.ts";
 import { FaultLanes } from "./fault-lanes.ts";
-import { secondsText } from "./history.ts";
-import type { AgentChange, History, HistoryEvent, HistoryMessage } from "./history.ts";
+import { secondsText, type AgentChange, type History, type HistoryEvent, type HistoryMessage } from "./history.ts";
 import { MessageLog, messagesMax } from "./message-log.ts";
 import { StateLog } from "./state-log.ts";
 import { recordText } from "./trace-index.ts";
@@ -84,7 +83,8 @@ export class HistoryProbe implements Probe {
     const text = outcome.ok ? `the answer ${this.#wording.contentText(outcome.reply)}` : `no answer: ${outcome.why}`;
     this.#phrases.push(`agent ${hostname} gets ${text}`);
     const outcomes = this.#agents.get(hostname) ?? [];
-    const [bolt, failed] = [this.#askedLast.get(hostname) ?? nobody, !outcome.ok || "refusal" in outcome.reply];
+    const bolt = this.#askedLast.get(hostname) ?? nobody;
+    const failed = !outcome.ok || "refusal" in outcome.reply;
     outcomes.push([loop.nowUs, loop.event(), this.#wording.intern(text), bolt, failed ? 1 : 0]);
     this.#agents.set(hostname, outcomes);
   }
@@ -159,7 +159,8 @@ export class HistoryProbe implements Probe {
   #quietText(event: LoopEvent): string {
     if (event.kind === events.timeout) return `${this.#name(event.bolt)} has no more need of a timeout`;
     if (this.#arriving === undefined) return recordText(event, (bolt) => this.#name(bolt));
-    const [{ from, to, text, lost }, { texts }] = [this.#arriving, this.#wording];
+    const { from, to, text, lost } = this.#arriving;
+    const { texts } = this.#wording;
     const fate = lost === null ? "" : `, but ${texts[lost] ?? ""}`;
     return `${texts[text] ?? ""} from ${this.#name(from)} reaches ${this.#name(to)}${fate}`;
   }

@@ -80,7 +80,8 @@ export interface BoltHistory {
 
 /** The number of items, which are in order of time, up to and including a moment. */
 export function countUntil<Item>(items: readonly Item[], atUs: number, timeOf: (item: Item) => number): number {
-  let [low, high] = [0, items.length];
+  let low = 0;
+  let high = items.length;
   while (low < high) {
     const middle = (low + high) >> 1;
     if (timeOf(items[middle] as Item) <= atUs) low = middle + 1;

@@ -10,8 +10,7 @@ import type { Delivery } from "../world/connection.ts";
 import { events, nobody } from "../world/kinds.ts";
 import type { LinkRule } from "../world/link-conditions.ts";
 import type { SimWorld } from "../world/world.ts";
-import { cutsStreams } from "./fault-lanes.ts";
-import type { FaultLanes } from "./fault-lanes.ts";
+import { cutsStreams, type FaultLanes } from "./fault-lanes.ts";
 import type { HistoryMessage } from "./history.ts";
 import type { Content, Wording } from "./wording.ts";
 
@@ -114,7 +113,8 @@ export class MessageLog implements NetworkProbe {
   }
 
   #whyIgnored({ from, to }: HistoryMessage): string {
-    const [sender, keyring] = [this.#world.processes[from], this.#world.processes[to]?.keyring()];
+    const sender = this.#world.processes[from];
+    const keyring = this.#world.processes[to]?.keyring();
     if ((keyring?.genesis ?? null) === null) return "the receiver was in no spanner";
     if (sender?.isUp() === true && sender.genesis() !== keyring?.genesis) return "the receiver was in another spanner";
     if (sender !== undefined && keyring?.authors.has(sender.id) !== true)
@@ -137,7 +137,8 @@ export class MessageLog implements NetworkProbe {
   }
 
   #add(from: number, to: number, prefix: string, content: Content, lost: string): HistoryMessage {
-    const [{ loop }, wording] = [this.#world, this.#wording];
+    const { loop } = this.#world;
+    const wording = this.#wording;
     const message: HistoryMessage = {
       atUs: loop.nowUs,
       event: loop.event(),

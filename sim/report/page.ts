@@ -1,7 +1,6 @@
 /** The report that `vigosim run --report` writes: one HTML file that needs nothing else, and no network. */
 import { createHash } from "node:crypto";
-import type { RunReport } from "../cli/report.ts";
-import { repeatCommand, spanText } from "../cli/report.ts";
+import { repeatCommand, spanText, type RunReport } from "../cli/report.ts";
 import type { RunMode } from "../cli/run-mode.ts";
 import { Markup, markup } from "./markup.ts";
 import { preciseText, spaceTime } from "./space-time.ts";

@@ -1,8 +1,7 @@
 /** Plays a run again with a probe, for its report. Of a long run, the stretch around its first violation is kept. */
 import { required } from "../../src/core/kernel/assert.ts";
 import type { Scenario } from "../scenario/grammar.ts";
-import { play } from "../scenario/play.ts";
-import type { PlayOptions, Verdict } from "../scenario/play.ts";
+import { play, type PlayOptions, type Verdict } from "../scenario/play.ts";
 import { HistoryProbe } from "./history-probe.ts";
 import type { History } from "./history.ts";
 

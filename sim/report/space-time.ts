@@ -3,8 +3,7 @@
  */
 import { spanText } from "../cli/report.ts";
 import type { Violation } from "../check/violation.ts";
-import type { Markup } from "./markup.ts";
-import { markup } from "./markup.ts";
+import { markup, type Markup } from "./markup.ts";
 import type { RunTimeline } from "./timeline.ts";
 import { TimeAxis } from "./time-axis.ts";
 
@@ -43,7 +42,8 @@ function frameOf(timeline: RunTimeline): Frame {
     ...timeline.processEvents.map(({ atUs }) => atUs),
     ...violationsIn(timeline).map(({ atUs }) => atUs),
     ...timeline.faults.flatMap((fault) => [Math.max(fault.fromUs, fromUs), Math.min(fault.untilUs, untilUs)]),
-    ...[fromUs, untilUs],
+    fromUs,
+    untilUs,
   ]);
   const lanesTop = 24 + timeline.faults.length * bandHeight;
   return {
@@ -69,7 +69,8 @@ function ticks({ axis, bottom }: Frame): Markup[] {
 
 function faults(timeline: RunTimeline, { x }: Frame): Markup[] {
   return timeline.faults.map(({ fromUs, untilUs, text }, at) => {
-    const [from, y] = [x(fromUs), 20 + at * bandHeight];
+    const from = x(fromUs);
+    const y = 20 + at * bandHeight;
     const width = Math.max(2, x(untilUs) - from);
     return markup`<rect class="fault" x="${from}" y="${y}" width="${width}" height="14"><title>${text}</title></rect>
 <text class="fault" x="${from + 3}" y="${y + 11}">${text}</text>`;

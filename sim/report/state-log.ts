@@ -5,8 +5,7 @@ import { policyText } from "../scenario/publish.ts";
 import type { SimProcess } from "../world/process.ts";
 import type { SimWorld } from "../world/world.ts";
 import type { FaultLanes } from "./fault-lanes.ts";
-import { acceptField } from "./history.ts";
-import type { BoltHistory, Changes } from "./history.ts";
+import { acceptField, type BoltHistory, type Changes } from "./history.ts";
 import type { Wording } from "./wording.ts";
 
 /** Ages are whole milliseconds, so the moment of one beacon seems to move by this much. */

@@ -30,7 +30,8 @@ export class TimeAxis {
 
   /** The place of a moment, or that of the next known one. */
   place(moment: number): number {
-    let [low, high] = [0, this.#moments.length - 1];
+    let low = 0;
+    let high = this.#moments.length - 1;
     while (low < high) {
       const middle = (low + high) >> 1;
       if ((this.#moments[middle] ?? 0) < moment) low = middle + 1;

@@ -73,7 +73,8 @@ export function recordText(
   { kind, bolt, peer }: Pick<TraceRecord, "kind" | "bolt" | "peer">,
   nameOf: (bolt: number) => string,
 ): string {
-  const [who, other] = [nameOf(bolt), nameOf(peer)];
+  const who = nameOf(bolt);
+  const other = nameOf(peer);
   switch (kind) {
     case events.action:
       return "the story goes on";

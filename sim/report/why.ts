@@ -1,6 +1,17 @@
 /** Answers "why did X not get Y by this moment" from the history of a run. */
-import { acceptField, changeAt, countUntil, isInForce, secondsText, textAt } from "./history.ts";
-import type { AgentChange, Change, History, HistoryMessage, Topic } from "./history.ts";
+import {
+  acceptField,
+  changeAt,
+  countUntil,
+  isInForce,
+  secondsText,
+  textAt,
+  type AgentChange,
+  type Change,
+  type History,
+  type HistoryMessage,
+  type Topic,
+} from "./history.ts";
 
 /** A sentence, and the event that shows it or 0. */
 export interface Finding {
@@ -26,7 +37,8 @@ const groupsMax = 8;
 
 /** The first finding says whether it came; the others say why. */
 export function why(history: History, question: Question): Finding[] {
-  const [bolt, subject] = [history.bolts.indexOf(question.who), history.topics[question.topic]];
+  const bolt = history.bolts.indexOf(question.who);
+  const subject = history.topics[question.topic];
   if (bolt < 0) return whyOfAgent(history, question);
   if (subject === undefined) return [];
   const inquiry = { ...question, history, bolt, subject };
@@ -71,10 +83,8 @@ function servedVersion(history: History, bolt: number, atUs: number): number {
 function whyNotServed(inquiry: Inquiry, sinceUs: number, event: number): Finding[] {
   const { history, who, bolt, subject, atUs } = inquiry;
   const verdict = { text: `${who} does not serve ${subject.text} at ${secondsText(atUs)}.`, event: 0 };
-  const [accepted, author] = [
-    textAt(history, history.states[bolt]?.fields[acceptField], atUs),
-    history.bolts[subject.author],
-  ];
+  const accepted = textAt(history, history.states[bolt]?.fields[acceptField], atUs);
+  const author = history.bolts[subject.author];
   if (accepted !== "" && author !== undefined && !accepted.split(", ").includes(author)) {
     const text = `It has the row, but by its setting "accept" it takes only policies of ${accepted}, not of ${author}.`;
     return [verdict, { text, event }];
@@ -278,7 +288,8 @@ function grouped<Item>(items: readonly Item[], keyOf: (item: Item) => string): [
 }
 
 function periodText(moments: readonly number[]): string {
-  const [first, last] = [secondsText(moments[0] ?? 0), secondsText(moments.at(-1) ?? 0)];
+  const first = secondsText(moments[0] ?? 0);
+  const last = secondsText(moments.at(-1) ?? 0);
   return first === last ? `at ${first}` : `from ${first} to ${last}`;
 }
 

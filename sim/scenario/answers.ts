@@ -3,11 +3,9 @@
  * byte for byte (I13).
  */
 import type { AdminAnswer, AdminRequest } from "../../src/core/protocol/admin.ts";
-import { allEnvoys, envoyPageMax } from "../../src/core/protocol/envoys.ts";
-import type { ReadSource } from "../../src/core/protocol/envoys.ts";
+import { allEnvoys, envoyPageMax, type ReadSource } from "../../src/core/protocol/envoys.ts";
 import type { SimProcess } from "../world/process.ts";
-import { codeOf } from "./scenario-run.ts";
-import type { ScenarioRun, OperatorAnswer } from "./scenario-run.ts";
+import { codeOf, type ScenarioRun, type OperatorAnswer } from "./scenario-run.ts";
 import type { Step } from "./steps.ts";
 
 type Envoys = Extract<AdminAnswer, { type: "envoys" }>;
@@ -18,7 +16,9 @@ function listRequest(at: string | null, source: ReadSource): AdminRequest {
   return {
     type: "envoys",
     ...which,
-    ...{ cursor: null, offset: null, limit: envoyPageMax },
+    cursor: null,
+    offset: null,
+    limit: envoyPageMax,
     at,
     readPreference: { source, maxAgeMs: null, fresh: false },
   };

@@ -10,8 +10,7 @@ import type { SimProcess } from "../world/process.ts";
 import { applyAgentFault } from "./apply-agent-fault.ts";
 import type { Fault } from "./fault-forms.ts";
 import { floodDisk } from "./flood.ts";
-import { applyLinkFault, isLinkFault } from "./link-faults.ts";
-import type { Links } from "./link-faults.ts";
+import { applyLinkFault, isLinkFault, type Links } from "./link-faults.ts";
 import type { ScenarioRun } from "./scenario-run.ts";
 
 /** Time limit of an orderly stop. */

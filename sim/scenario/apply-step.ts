@@ -1,16 +1,14 @@
 /** Performs the steps of operators: sends requests to bolts, and records the answers that expectations refer to. */
 import { assertNever } from "../../src/core/kernel/assert.ts";
-import { ofMs, toMs } from "../../src/core/kernel/time.ts";
-import type { Micros } from "../../src/core/kernel/time.ts";
+import { ofMs, toMs, type Micros } from "../../src/core/kernel/time.ts";
 import type { AdminRequest } from "../../src/core/protocol/admin.ts";
 import { noPeers } from "../../src/core/protocol/pair.ts";
 import type { SimProcess } from "../world/process.ts";
-import type { HeldInvite, ScenarioRun, OperatorAnswer } from "./scenario-run.ts";
+import { codeOf, type HeldInvite, type ScenarioRun, type OperatorAnswer } from "./scenario-run.ts";
 import { queryFleet } from "./answers.ts";
 import { agentsOf, enroll, rename } from "./enroll.ts";
 import { moveRequest } from "./move.ts";
 import { publishRequest } from "./publish.ts";
-import { codeOf } from "./scenario-run.ts";
 import type { Step } from "./steps.ts";
 
 /** Retries of `admit`, and the pause between two. */

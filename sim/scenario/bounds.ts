@@ -27,7 +27,8 @@ export function endOf(scenario: Scenario): number {
 export function checkTimes(scenario: Scenario, complain: Complain, warn: Complain): void {
   const endUs = endOf(scenario);
   scenario.expect.forEach((expectation, at) => {
-    const [state, checkedUs] = [stateOf(expectation), "at" in expectation ? expectation.at : endUs];
+    const state = stateOf(expectation);
+    const checkedUs = "at" in expectation ? expectation.at : endUs;
     if (checkedUs > endUs) {
       const message = `The run ends at ${endUs / 1e6}s, before this is checked; raise settle or check earlier.`;
       warn(["expect", at, "at"], { message, value: `${checkedUs / 1e6}s` });

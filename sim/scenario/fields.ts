@@ -42,7 +42,8 @@ const rangeForm = "A range is two durations, the shorter first, such as 1ms..20m
 /** `200us..2ms`, or one duration for both ends. */
 export const range: z.ZodType<Range, string> = z.string({ error: rangeForm }).transform((text, context) => {
   const [first = "", last = first, ...more] = text.split("..");
-  const [min, max] = [parseDuration(first), parseDuration(last)];
+  const min = parseDuration(first);
+  const max = parseDuration(last);
   if (min !== undefined && max !== undefined && min <= max && more.length === 0) return { min, max };
   context.addIssue({ code: "custom", message: rangeForm });
   return z.NEVER;

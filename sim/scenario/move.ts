@@ -29,7 +29,8 @@ const real = { dryRun: false } as const;
 export function moveRequest(run: ScenarioRun, step: Move): AdminRequest {
   switch (step.do) {
     case "reassign": {
-      const [from, to] = [run.bolt(step.from).id, run.bolt(step.to).id];
+      const from = run.bolt(step.from).id;
+      const to = run.bolt(step.to).id;
       return { type: "reassign", envoy: step.envoy, from, to, ...real };
     }
     case "take-out":

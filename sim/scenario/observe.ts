@@ -7,8 +7,7 @@ import { servingBolts } from "../check/placements.ts";
 import type { SimProcess } from "../world/process.ts";
 import type { ObservedBolt, ObservedRun, Serving } from "./observed.ts";
 import { policyText } from "./publish.ts";
-import type { ScenarioRun } from "./scenario-run.ts";
-import { codeOf } from "./scenario-run.ts";
+import { codeOf, type ScenarioRun } from "./scenario-run.ts";
 
 export function observe(run: ScenarioRun): ObservedRun {
   const boltOf = memoized((process: SimProcess) => observeBolt(run, process));
@@ -65,8 +64,15 @@ function servingOf(process: SimProcess, envoy: EnvoyId): Serving {
     },
     runsOnDisk: () => {
       const page = process.disk.load({
-        ...{ type: "runs", envoy, number: null, status: null, sinceMs: null, beforeMs: null, after: null },
-        ...{ outcomes: false, limit: runPageMax },
+        type: "runs",
+        envoy,
+        number: null,
+        status: null,
+        sinceMs: null,
+        beforeMs: null,
+        after: null,
+        outcomes: false,
+        limit: runPageMax,
       });
       return page.type === "runs" ? page.runs.length : 0;
     },

@@ -1,6 +1,5 @@
 /** The `peers` of a scenario's bolts: their settings, and the mistakes in them. */
-import type { PeerSettings } from "../../src/core/protocol/pair.ts";
-import { noPeers } from "../../src/core/protocol/pair.ts";
+import { noPeers, type PeerSettings } from "../../src/core/protocol/pair.ts";
 import type { Complaint, Path } from "../../src/adapters/yaml/problem.ts";
 import type { State } from "./expectation-forms.ts";
 import type { Scenario, ScenarioEvent } from "./grammar.ts";

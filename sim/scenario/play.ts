@@ -13,8 +13,7 @@ import type { Probe } from "../loop/probe.ts";
 import type { TraceRecord } from "../loop/trace.ts";
 import type { SignatureScheme } from "../../src/core/driver/keys.ts";
 import { simLicense } from "../world/licenses.ts";
-import type { SimConfig } from "../world/world.ts";
-import { SimWorld } from "../world/world.ts";
+import { SimWorld, type SimConfig } from "../world/world.ts";
 import { applyStep } from "./apply-step.ts";
 import { applyFault } from "./apply-fault.ts";
 import { endOf, healedAt } from "./bounds.ts";
@@ -26,8 +25,7 @@ import { segmentRules, segmentsOf } from "./link-faults.ts";
 import { boltNames, patternsOf } from "./load.ts";
 import { observe } from "./observe.ts";
 import { peersOf } from "./pairs.ts";
-import { refusalsOf, strictViolations } from "./refusals.ts";
-import type { RunRefusal } from "./refusals.ts";
+import { refusalsOf, strictViolations, type RunRefusal } from "./refusals.ts";
 import { whyUnjudged } from "./unjudged.ts";
 import { ScenarioRun } from "./scenario-run.ts";
 
@@ -116,7 +114,8 @@ export function play(scenario: Scenario, options: PlayOptions): Verdict {
 
 function verdictOf(run: ScenarioRun, options: PlayOptions, refusals: readonly RunRefusal[], endUs: number): Verdict {
   const { scenario, world, checker } = run;
-  const [{ trace }, violations] = [world.loop, checker.violations()];
+  const { trace } = world.loop;
+  const violations = checker.violations();
   if (options.keepRecords === 0) keepSome(run);
   return {
     scenario: scenario.name,

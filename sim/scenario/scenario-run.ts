@@ -17,8 +17,7 @@ import type { AgentDisk, SimEnvoy } from "../world/envoy.ts";
 import type { SimProcess } from "../world/process.ts";
 import { answerWords, orderWords } from "../world/order-words.ts";
 import type { SimWorld } from "../world/world.ts";
-import type { LogEntry } from "./event-log.ts";
-import { EventLog } from "./event-log.ts";
+import { EventLog, type LogEntry } from "./event-log.ts";
 import type { Scenario } from "./grammar.ts";
 import { CheckInCounter } from "./check-in-counter.ts";
 

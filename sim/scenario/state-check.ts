@@ -2,7 +2,7 @@
  * Whether an expected state holds now. Reads the status reports of bolts and the answers to steps, in the words of the
  * JSON output, which scenarios use too.
  */
-import type { BoltJson, StatusJson } from "../../src/adapters/terminal/status-json.ts";
+import type { BoltJson, StatusJson } from "../../src/adapters/status/status-json.ts";
 import { assertNever } from "../../src/core/kernel/assert.ts";
 import type { BoltId } from "../../src/core/kernel/id.ts";
 import type { State, spannerStates } from "./expectation-forms.ts";

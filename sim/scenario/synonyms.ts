@@ -5,11 +5,30 @@
 import type { Problem } from "../../src/adapters/yaml/problem.ts";
 
 const faults: Readonly<Record<string, string>> = {
-  ...{ netsplit: "partition", split: "partition", "network-partition": "partition", "split-brain": "partition" },
-  ...{ disconnect: "isolate", "cut-off": "isolate", "packet-loss": "loss", drop: "loss" },
-  ...{ latency: "delay", lag: "delay", slow: "delay", kill: "crash", sigkill: "crash", die: "crash" },
-  ...{ reboot: "restart", "power-off": "power-cut", poweroff: "power-cut", sigterm: "stop", shutdown: "stop" },
-  ...{ hang: "pause", freeze: "pause", sigstop: "pause", "clock-skew": "clock-jump", enospc: "disk-full" },
+  netsplit: "partition",
+  split: "partition",
+  "network-partition": "partition",
+  "split-brain": "partition",
+  disconnect: "isolate",
+  "cut-off": "isolate",
+  "packet-loss": "loss",
+  drop: "loss",
+  latency: "delay",
+  lag: "delay",
+  slow: "delay",
+  kill: "crash",
+  sigkill: "crash",
+  die: "crash",
+  reboot: "restart",
+  "power-off": "power-cut",
+  poweroff: "power-cut",
+  sigterm: "stop",
+  shutdown: "stop",
+  hang: "pause",
+  freeze: "pause",
+  sigstop: "pause",
+  "clock-skew": "clock-jump",
+  enospc: "disk-full",
 };
 const steps: Readonly<Record<string, string>> = { init: "found", create: "found", add: "admit", evict: "remove" };
 

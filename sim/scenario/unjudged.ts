@@ -4,8 +4,16 @@ import type { ScenarioRun } from "./scenario-run.ts";
 
 /** Faults that keep bolts apart or stopped while they last; under all others everything has to settle. */
 const blockingFaults: ReadonlySet<string> = new Set([
-  ...["partition", "isolate", "one-way", "bridge", "stream-cut"],
-  ...["disk-full", "disk-read-only", "disk-fsync", "copy-full", "pause"],
+  "partition",
+  "isolate",
+  "one-way",
+  "bridge",
+  "stream-cut",
+  "disk-full",
+  "disk-read-only",
+  "disk-fsync",
+  "copy-full",
+  "pause",
 ]);
 
 /** Scenarios of releases that judged nothing after a `heal` may leave less time than bolts need. */

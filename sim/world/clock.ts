@@ -2,8 +2,7 @@
  * The clocks of one simulated bolt: a monotonic one that may drift, and a wall clock with an offset that may jump.
  * Both are functions of simulated time, so a clock needs no events of its own.
  */
-import { micros } from "../../src/core/kernel/time.ts";
-import type { Micros } from "../../src/core/kernel/time.ts";
+import { micros, type Micros } from "../../src/core/kernel/time.ts";
 
 /** Simulated time 0 as wall time: 2026-01-01T00:00:00Z. */
 export const epochMs = 1_767_225_600_000;

@@ -6,22 +6,17 @@
  */
 import type { BoltId } from "../../src/core/kernel/id.ts";
 import { required } from "../../src/core/kernel/assert.ts";
-import { micros } from "../../src/core/kernel/time.ts";
-import type { Micros } from "../../src/core/kernel/time.ts";
-import type { Packet, Received } from "../../src/core/driver/codec.ts";
-import { packet as packetOf } from "../../src/core/driver/codec.ts";
-import { frameBytesMax } from "../../src/core/wire/frame.ts";
-import type { Frame } from "../../src/core/wire/frame.ts";
+import { micros, type Micros } from "../../src/core/kernel/time.ts";
+import { packet as packetOf, type Packet, type Received } from "../../src/core/driver/codec.ts";
+import { frameBytesMax, type Frame } from "../../src/core/wire/frame.ts";
 import { encodeFrame } from "../../src/core/wire/frames.ts";
 import { busyRefusal, servedCallsMax } from "../../src/core/wire/stream-refusals.ts";
 import type { CarrierOutcome } from "../../src/core/driver/ports.ts";
 import type { Loop } from "../loop/loop.ts";
-import { randomStreams } from "./sim-random.ts";
-import type { SimRandom } from "./sim-random.ts";
+import { randomStreams, type SimRandom } from "./sim-random.ts";
 import type { Endpoint } from "./endpoint.ts";
 import { events } from "./kinds.ts";
-import { boltsMax } from "./link-conditions.ts";
-import type { LinkConditions } from "./link-conditions.ts";
+import { boltsMax, type LinkConditions } from "./link-conditions.ts";
 
 /** The time without an answer after which a stream counts as dead, µs. */
 export const keepaliveUs = 3_000_000;
@@ -248,7 +243,7 @@ export class Connection {
   }
 
   #endCallsOf(side: 0 | 1): void {
-    for (const [id, call] of [...this.#calls]) {
+    for (const [id, call] of Array.from(this.#calls)) {
       if (call.side === side) this.#end(id, { ok: false, why: "unreachable", perhapsDone: true });
     }
   }

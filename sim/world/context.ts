@@ -11,12 +11,10 @@ import type { BoltId, EnvoyId } from "../../src/core/kernel/id.ts";
 import type { Micros } from "../../src/core/kernel/time.ts";
 import type { Note } from "../../src/core/rooms/context.ts";
 import type { Loop } from "../loop/loop.ts";
-import { randomStreams } from "./sim-random.ts";
-import type { SimRandom } from "./sim-random.ts";
+import { randomStreams, type SimRandom } from "./sim-random.ts";
 import type { Catalogs } from "./machine.ts";
 import type { Streams } from "./streams.ts";
-import { boltsMax } from "./link-conditions.ts";
-import type { LinkConditions } from "./link-conditions.ts";
+import { boltsMax, type LinkConditions } from "./link-conditions.ts";
 
 /** A call to a join port. */
 export interface JoinCall {

@@ -5,15 +5,13 @@
  *   up --due--> asks a bolt --answer or timeout--> up        up --crash--> down --start--> up, from its disk
  */
 import type { EnvoyId } from "../../src/core/kernel/id.ts";
-import type { Micros } from "../../src/core/kernel/time.ts";
-import { micros, ofMs, toMs } from "../../src/core/kernel/time.ts";
+import { micros, ofMs, toMs, type Micros } from "../../src/core/kernel/time.ts";
 import type { Bolt } from "../../src/core/bolt/bolt.ts";
-import type { AgentReply, AgentRequest } from "../../src/core/fleet-model/agent.ts";
+import { envoyUnconfirmed, type AgentReply, type AgentRequest } from "../../src/core/fleet-model/agent.ts";
 import type { Placement } from "../../src/core/fleet-model/placement.ts";
 import type { BoltEndpoint } from "../../src/core/fleet-model/statement.ts";
 import type { AgentBoot, AgentOutcome, SavedEnrollment, SavedWork } from "../../src/core/agent/machine.ts";
-import { AgentDriver } from "../../src/core/driver/agent-driver.ts";
-import type { AgentPorts, ApplyRequest } from "../../src/core/driver/agent-driver.ts";
+import { AgentDriver, type AgentPorts, type ApplyRequest } from "../../src/core/driver/agent-driver.ts";
 import type { Packet, Received } from "../../src/core/driver/codec.ts";
 import { Malformed } from "../../src/core/kernel/bytes.ts";
 import { decodeAgentReply, encodeAgentRequest } from "../../src/core/wire/agent-frames.ts";
@@ -23,9 +21,7 @@ import { epochMs } from "./clock.ts";
 import { events, nobody } from "./kinds.ts";
 import { appliedRun, SimMachine } from "./machine.ts";
 import type { SimProcess } from "./process.ts";
-import type { EnvoyContext } from "./context.ts";
-import { agentDelayUs } from "./context.ts";
-import { envoyUnconfirmed } from "../../src/core/fleet-model/agent.ts";
+import { agentDelayUs, type EnvoyContext } from "./context.ts";
 
 const timeout = ofMs(10_000);
 /** The duration of a sync of its disk, µs. */
@@ -171,7 +167,9 @@ export class SimEnvoy implements AgentPorts {
 
   /** Its bolt notices at once; no later check-in of this agent overtakes that. */
   #endStream(): void {
-    const [{ loop }, bolt, there] = [this.#context, this.servedBy, this.#servedAt];
+    const { loop } = this.#context;
+    const bolt = this.servedBy;
+    const there = this.#servedAt;
     if (bolt === null || there === null) return;
     loop.schedule(loop.nowUs, events.envoy, there.index, this.site, () => {
       if (there.isUp() && there.bolt() === bolt) there.run((driver) => driver.onVanished(this.id));
@@ -257,7 +255,8 @@ export class SimEnvoy implements AgentPorts {
     this.#later(syncUs, () => {
       this.#write(() => {
         // Sent on by another bolt than its owner, which may learn of that only later (PL-27).
-        const [held, { issuer, placement }] = [this.placement(), saved.assignment.message];
+        const held = this.placement();
+        const { issuer, placement } = saved.assignment.message;
         const isRaised = held?.fence === placement.fence && held.generation < placement.generation;
         if (isRaised && issuer !== held.owner) this.servedPlacement = null;
         this.saved = saved;

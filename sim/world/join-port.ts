@@ -4,8 +4,7 @@
  */
 import type { SimProcess } from "./process.ts";
 import { randomStreams } from "./sim-random.ts";
-import { connectTimeoutUs } from "./connection.ts";
-import type { NetworkContext } from "./connection.ts";
+import { connectTimeoutUs, type NetworkContext } from "./connection.ts";
 import { events, nobody } from "./kinds.ts";
 import type { JoinCall } from "./context.ts";
 import { boltsMax } from "./link-conditions.ts";

@@ -1,7 +1,6 @@
 /** Licenses of simulated bolts, issued by one authority that all of them have installed. */
 import type { SignatureScheme } from "../../src/core/driver/keys.ts";
-import { licenseBytes, licenseFile } from "../../src/core/rooms/license/terms.ts";
-import type { LicenseTerms } from "../../src/core/rooms/license/terms.ts";
+import { licenseBytes, licenseFile, type LicenseTerms } from "../../src/core/rooms/license/terms.ts";
 import { epochMs } from "./clock.ts";
 
 /** The terms of a bolt's license in a scenario. */

@@ -4,11 +4,9 @@
  */
 import type { DatagramMessage, Packet, Received } from "../../src/core/driver/codec.ts";
 import type { Loop } from "../loop/loop.ts";
-import { randomStreams } from "./sim-random.ts";
-import type { SimRandom } from "./sim-random.ts";
+import { randomStreams, type SimRandom } from "./sim-random.ts";
 import { events } from "./kinds.ts";
-import { boltsMax } from "./link-conditions.ts";
-import type { LinkState, LinkConditions } from "./link-conditions.ts";
+import { boltsMax, type LinkState, type LinkConditions } from "./link-conditions.ts";
 
 /** A datagram captured for a replay. */
 export interface Captured {

@@ -2,17 +2,14 @@
  * A simulated spanner: machines with their processes, the network between them, and the event loop. A run follows from
  * the seed and the scheduled actions alone.
  */
-import type { Bug } from "../../src/core/kernel/assert.ts";
-import { required } from "../../src/core/kernel/assert.ts";
+import { required, type Bug } from "../../src/core/kernel/assert.ts";
 import { sha256Hex } from "../../src/core/kernel/digest.ts";
 import type { BoltId, EnvoyId } from "../../src/core/kernel/id.ts";
 import { encodeUtf8 } from "../../src/core/kernel/utf8.ts";
 import type { Observer } from "../../src/core/driver/driver.ts";
-import type { DatagramMessage, Packet, Received } from "../../src/core/driver/codec.ts";
+import { packet, type DatagramMessage, type Packet, type Received } from "../../src/core/driver/codec.ts";
 import type { Frame } from "../../src/core/wire/frame.ts";
-import { packet } from "../../src/core/driver/codec.ts";
-import { signerOf } from "../../src/core/driver/keys.ts";
-import type { SignatureScheme } from "../../src/core/driver/keys.ts";
+import { signerOf, type SignatureScheme } from "../../src/core/driver/keys.ts";
 import type { Keyring } from "../../src/core/bolt/machine.ts";
 import type { AdminAnswer, AdminRequest } from "../../src/core/protocol/admin.ts";
 import type { BoltConfig, Note } from "../../src/core/rooms/context.ts";
@@ -30,8 +27,7 @@ import { events, marks, nobody } from "./kinds.ts";
 import { Multicast } from "./multicast.ts";
 import { answerWords, simulatedOrder } from "./order-words.ts";
 import { SimProcess } from "./process.ts";
-import { Streams } from "./streams.ts";
-import type { Directory } from "./streams.ts";
+import { Streams, type Directory } from "./streams.ts";
 import type { EnvoyContext, JoinCall, ProcessContext, Watch } from "./context.ts";
 import { LinkConditions } from "./link-conditions.ts";
 

@@ -2,8 +2,7 @@
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { put, runTool } from "./build.ts";
-import type { Build } from "./build.ts";
+import { put, runTool, type Build } from "./build.ts";
 import { nodeVersion } from "./pinned.ts";
 import { ownNode } from "./single-file.ts";
 
@@ -25,8 +24,12 @@ export function makeLicenses(build: Build): void {
 export function makeSbom(build: Build, debianPackages: readonly string[]): void {
   const { version, time } = build;
   const node = {
-    ...{ type: "platform", name: "node", version: nodeVersion, purl: `pkg:generic/node@${nodeVersion}` },
-    ...{ cpe: `cpe:2.3:a:nodejs:node.js:${nodeVersion}:*:*:*:*:*:*:*`, licenses: [{ expression: "MIT" }] },
+    type: "platform",
+    name: "node",
+    version: nodeVersion,
+    purl: `pkg:generic/node@${nodeVersion}`,
+    cpe: `cpe:2.3:a:nodejs:node.js:${nodeVersion}:*:*:*:*:*:*:*`,
+    licenses: [{ expression: "MIT" }],
   };
   const carried = [node, ...librariesOf(build)].map((one) => ({ "bom-ref": one.purl, ...one }));
   const inImage = debianComponents(debianPackages);
@@ -59,7 +62,10 @@ function librariesOf({ checkout, run }: Build): { readonly purl: string }[] {
     .map(([folder, { version, license, integrity }]) => {
       const name = folder.replace(/.*node_modules\//u, "");
       return {
-        ...{ type: "library", name, version, purl: `pkg:npm/${name.replace("@", "%40")}@${version}` },
+        type: "library",
+        name,
+        version,
+        purl: `pkg:npm/${name.replace("@", "%40")}@${version}`,
         licenses: license === undefined ? [] : [{ expression: license }],
         hashes: [{ alg: "SHA-512", content: Buffer.from(integrity.replace("sha512-", ""), "base64").toString("hex") }],
       };
@@ -73,7 +79,8 @@ function debianComponents(files: readonly string[]): Component[] {
   const osRelease = runTool(["sh", "-c", 'dpkg-deb --fsys-tarfile "$0" | tar -xO ./usr/lib/os-release', base]);
   const valueOf = (key: string): string | undefined => new RegExp(`^${key}="?([\\w.-]+)`, "mu").exec(osRelease)?.[1];
   // Debian's testing has no number yet.
-  const [name, version] = [valueOf("ID") ?? "debian", valueOf("VERSION_ID") ?? valueOf("VERSION_CODENAME") ?? "sid"];
+  const name = valueOf("ID") ?? "debian";
+  const version = valueOf("VERSION_ID") ?? valueOf("VERSION_CODENAME") ?? "sid";
   const system = { "bom-ref": `${name}-${version}`, type: "operating-system", name, version };
   return [system, ...files.map((file) => debianComponent(file, name, system["bom-ref"]))];
 }

@@ -2,10 +2,9 @@
 import { cpSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
-import type { Processor } from "../programs/admin-api/agent-files.ts";
-import { agentUnit } from "../programs/admin-api/agent-unit.ts";
-import { architectures, programFolders, put, runTool, sourceText } from "./build.ts";
-import type { Build, Program } from "./build.ts";
+import type { Processor } from "../programs/admin-api/bootstrap/agent-files.ts";
+import { agentUnit } from "../programs/admin-api/bootstrap/agent-unit.ts";
+import { architectures, programFolders, put, runTool, sourceText, type Build, type Program } from "./build.ts";
 import { completionScript } from "./completion-scripts.ts";
 import { helpTree } from "./help-tree.ts";
 import { manPage } from "./man-page.ts";
@@ -15,7 +14,8 @@ type Package = "vigosrv" | "vigo";
 
 /** What is the same for all processors; before the packages are made. */
 export async function preparePackages(build: Build): Promise<void> {
-  const [server, agent] = [sharedFolder(build, "vigosrv"), sharedFolder(build, "vigo")];
+  const server = sharedFolder(build, "vigosrv");
+  const agent = sharedFolder(build, "vigo");
   const units = "usr/lib/systemd/system";
   const ifEnrolled = "ConditionPathExistsGlob=/var/lib/vigo/place*\n";
   put(join(agent, units, "vigo.service"), agentUnit("/usr/bin/vigo run --log-format json", ifEnrolled));
@@ -64,7 +64,9 @@ function makePackage(build: Build, name: Package, processor: Processor, fill: (r
   fill(root);
   const sizes = runTool(["find", root, "-type", "f", "-printf", "%s "]).split(" ");
   const fields = [
-    ...[`Package: ${name}`, `Version: ${build.version}`, `Architecture: ${architecture}`],
+    `Package: ${name}`,
+    `Version: ${build.version}`,
+    `Architecture: ${architecture}`,
     `Maintainer: ${process.env["DEBFULLNAME"] ?? "Vigo Spanner"} <${process.env["DEBEMAIL"] ?? "root@localhost"}>`,
     `Installed-Size: ${sizes.reduce((sum, size) => sum + Math.ceil(Number(size) / 1_024), 0)}`,
   ];
@@ -78,8 +80,15 @@ function makePackage(build: Build, name: Package, processor: Processor, fill: (r
   }
   runTool(["chmod", "-R", "u=rwX,go=rX,g-s", root]);
   runTool([
-    ...["env", `SOURCE_DATE_EPOCH=${build.time.getTime() / 1_000}`],
-    ...["dpkg-deb", "--root-owner-group", "-Zzstd", build.quick ? "-z1" : "-z12", "--build", root, build.out],
+    "env",
+    `SOURCE_DATE_EPOCH=${build.time.getTime() / 1_000}`,
+    "dpkg-deb",
+    "--root-owner-group",
+    "-Zzstd",
+    build.quick ? "-z1" : "-z12",
+    "--build",
+    root,
+    build.out,
   ]);
   rmSync(root, { recursive: true });
 }

@@ -2,8 +2,7 @@
 import { join } from "node:path";
 import { processHost } from "../programs/cli/host.ts";
 import { runCli } from "../programs/cli/program.ts";
-import { programFolders, runTool } from "./build.ts";
-import type { Program } from "./build.ts";
+import { programFolders, runTool, type Program } from "./build.ts";
 
 export interface Help {
   /** After the name of the program. */

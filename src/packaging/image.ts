@@ -1,9 +1,8 @@
 /** The server as an OCI image, made with umoci: no engine, no root, no base image. Debian gives libc and a shell. */
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
-import type { Processor } from "../programs/admin-api/agent-files.ts";
-import { architectures, cached, put, runTar, runTool, sourceText } from "./build.ts";
-import type { Build } from "./build.ts";
+import type { Processor } from "../programs/admin-api/bootstrap/agent-files.ts";
+import { architectures, cached, put, runTar, runTool, sourceText, type Build } from "./build.ts";
 import { withoutInternet } from "./pinned.ts";
 import { putServer } from "./server-tree.ts";
 
@@ -19,9 +18,15 @@ export function basePackages({ cache }: Build, processor: Processor): string[] {
     const state = join(into, "state");
     mkdirSync(join(state, "partial"), { recursive: true });
     const settings = [
-      ...[`APT::Architecture=${architecture}`, `APT::Architectures=${architecture}`, "APT::Sandbox::User=root"],
-      ...[`Dir::State::Lists=${state}`, `Dir::Cache=${state}`, "Dir::State::Status=/dev/null"],
-      ...["Acquire::Retries=0", "Acquire::http::Timeout=20", "Acquire::Languages=none"],
+      `APT::Architecture=${architecture}`,
+      `APT::Architectures=${architecture}`,
+      "APT::Sandbox::User=root",
+      `Dir::State::Lists=${state}`,
+      `Dir::Cache=${state}`,
+      "Dir::State::Status=/dev/null",
+      "Acquire::Retries=0",
+      "Acquire::http::Timeout=20",
+      "Acquire::Languages=none",
     ];
     const apt = (...words: string[]): string =>
       runTool(["apt-get", "-qq", ...settings.flatMap((one) => ["-o", one]), ...words], into, withoutInternet);
@@ -46,7 +51,9 @@ export function makeCompose(build: Build): void {
 
 export function makeImage(build: Build, processor: Processor): void {
   const folder = join(build.work, `image-${processor}`);
-  const [root, layer, layout] = [join(folder, "root"), join(folder, "layer.tar"), join(folder, "layout")];
+  const root = join(folder, "root");
+  const layer = join(folder, "layer.tar");
+  const layout = join(folder, "layout");
   putBase(build, processor, root);
   putServer(build, processor, root);
   runTar(build, root, ["--mode=a+rX,go-w", "-cf", layer, "etc", "usr", "var", "bin", "lib", "lib64"]);
@@ -56,8 +63,13 @@ export function makeImage(build: Build, processor: Processor): void {
   runTar(build, root, ["--mode=0700", "-rf", layer, ...volumes], user);
   const image = ["--image", `layout:${tagOf(build)}`];
   const config = {
-    ...{ user: [`${user}:${user}`], workingdir: ["/srv/vigo"], volume: ["/srv/vigo"], env: ["PATH=/usr/bin"] },
-    ...{ entrypoint: ["/usr/bin/entrypoint"], cmd: ["vigosrv"], exposedports: ["1530/tcp", "8443/tcp"] },
+    user: [`${user}:${user}`],
+    workingdir: ["/srv/vigo"],
+    volume: ["/srv/vigo"],
+    env: ["PATH=/usr/bin"],
+    entrypoint: ["/usr/bin/entrypoint"],
+    cmd: ["vigosrv"],
+    exposedports: ["1530/tcp", "8443/tcp"],
     label: [`org.opencontainers.image.version=${build.version}`],
   };
   const flags = Object.entries(config).flatMap(([key, values]) => values.map((value) => `--config.${key}=${value}`));

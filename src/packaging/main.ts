@@ -5,9 +5,8 @@ import { fileURLToPath } from "node:url";
 import { Command, Option } from "commander";
 import { Refused, storageRefusal, systemCode } from "../adapters/os/refused.ts";
 import { refusalText } from "../adapters/terminal/refusal-text.ts";
-import { processors } from "../programs/admin-api/agent-files.ts";
-import { makeRelease, parts } from "./release.ts";
-import type { ReleaseOptions } from "./release.ts";
+import { processors } from "../programs/admin-api/bootstrap/agent-files.ts";
+import { makeRelease, parts, type ReleaseOptions } from "./release.ts";
 
 const checkout = fileURLToPath(new URL("../../..", import.meta.url));
 const built = join(checkout, ".build");
@@ -30,7 +29,11 @@ process.umask(0o022);
 process.on("SIGINT", () => undefined);
 try {
   await makeRelease({
-    ...{ ...flags, checkout, out, cache: resolve(typedIn, flags.cache), run: join(built, "run") },
+    ...flags,
+    checkout,
+    out,
+    cache: resolve(typedIn, flags.cache),
+    run: join(built, "run"),
     onStep: (step) => void process.stderr.write(`release: ${step}\n`),
   });
   for (const name of readdirSync(out)) process.stdout.write(`${join(out, name)}\n`);

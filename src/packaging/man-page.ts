@@ -1,6 +1,5 @@
 /** The man page of a program, made of its help (PK-8). */
-import { programFolders } from "./build.ts";
-import type { Build, Program } from "./build.ts";
+import { programFolders, type Build, type Program } from "./build.ts";
 import type { Help } from "./help-tree.ts";
 
 export function manPage(build: Pick<Build, "version" | "time">, program: Program, tree: readonly Help[]): string {
@@ -11,7 +10,9 @@ export function manPage(build: Pick<Build, "version" | "time">, program: Program
     `.TH ${program.toUpperCase()} 1 ${date} "${build.version}" "Vigo Spanner"\n.nh\n.ad l`,
     `.SH NAME\n${program} \\- ${escaped(about.replaceAll("\n", " ").replace(/[.:;](?: .*)?$/u, ""))}`,
     `.SH SYNOPSIS\n${escaped(usage.replace("Usage: ", ""))}`,
-    ...[".SH DESCRIPTION", ...[about, ...rest].map(paragraph), ".SH COMMANDS"],
+    ".SH DESCRIPTION",
+    ...[about, ...rest].map(paragraph),
+    ".SH COMMANDS",
     ...tree.slice(1).flatMap(({ words, text }) => {
       return [`.SS ${escaped([program, ...words].join(" "))}`, ...paragraphsOf(text).map(paragraph)];
     }),

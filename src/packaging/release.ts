@@ -1,11 +1,9 @@
 /** Makes the files of a release. They appear together, or not at all (PK-7). */
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { agentFileName } from "../programs/admin-api/agent-files.ts";
-import type { Processor } from "../programs/admin-api/agent-files.ts";
+import { agentFileName, type Processor } from "../programs/admin-api/bootstrap/agent-files.ts";
 import { makeAgentPackage } from "../programs/server/agent-package.ts";
-import { buildFailed, put, runTool } from "./build.ts";
-import type { Build } from "./build.ts";
+import { buildFailed, put, runTool, type Build } from "./build.ts";
 import { makeChecksums, makeLicenses, makeSbom } from "./contents.ts";
 import { makeAgentDeb, makeServerDeb, preparePackages } from "./debian-package.ts";
 import { basePackages, makeCompose, makeImage } from "./image.ts";
@@ -30,7 +28,8 @@ export async function makeRelease(options: ReleaseOptions): Promise<void> {
   const work = mkdtempSync(`${options.out}.new-`);
   try {
     // A copy, because a checkout builds its programs anew whenever a source changes.
-    const [run, out] = [join(work, "run"), join(work, "out")];
+    const run = join(work, "run");
+    const out = join(work, "out");
     cpSync(options.run, run, { recursive: true });
     put(join(work, "package.json"), '{ "type": "module" }');
     const version = readFileSync(join(run, "VERSION"), "utf8").trim();

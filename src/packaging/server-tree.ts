@@ -1,10 +1,8 @@
 /** The programs of a server below /usr, with their Node and the agents, for the package and the image. */
 import { cpSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import { agentFileName, agentKinds } from "../programs/admin-api/agent-files.ts";
-import type { Processor } from "../programs/admin-api/agent-files.ts";
-import { programFolders, put } from "./build.ts";
-import type { Build, Program } from "./build.ts";
+import { agentFileName, agentKinds, type Processor } from "../programs/admin-api/bootstrap/agent-files.ts";
+import { programFolders, put, type Build, type Program } from "./build.ts";
 import { pinned } from "./pinned.ts";
 
 export const serverPrograms: readonly Program[] = ["vigosrv", "vigocli", "vigolicense", "vigosim"];

@@ -2,9 +2,8 @@
 import { chmodSync, copyFileSync } from "node:fs";
 import { join } from "node:path";
 import { buildSync } from "esbuild";
-import type { Processor } from "../programs/admin-api/agent-files.ts";
-import { programFolders, put, runTar, runTool } from "./build.ts";
-import type { Build } from "./build.ts";
+import type { Processor } from "../programs/admin-api/bootstrap/agent-files.ts";
+import { programFolders, put, runTar, runTool, type Build } from "./build.ts";
 import { pinned } from "./pinned.ts";
 
 /** In a process of its own: postject keeps some GiB. */
@@ -23,11 +22,16 @@ export function makeSingleFile(build: Build, name: "vigo" | "vigocli", processor
   const node = join(ownNode(build), "bin", "node");
   put(join(folder, "name"), name);
   buildSync({
-    ...{ absWorkingDir: build.checkout, entryPoints: ["src/packaging/single-launcher.ts"] },
-    ...{ outfile: join(folder, "main.cjs"), bundle: true, platform: "node" },
+    absWorkingDir: build.checkout,
+    entryPoints: ["src/packaging/single-launcher.ts"],
+    outfile: join(folder, "main.cjs"),
+    bundle: true,
+    platform: "node",
   });
   const config = {
-    ...{ main: "main.cjs", output: "blob", disableExperimentalSEAWarning: true },
+    main: "main.cjs",
+    output: "blob",
+    disableExperimentalSEAWarning: true,
     // NODE_OPTIONS is meant for the machine's own Node.
     execArgvExtension: "none",
     assets: {
@@ -52,8 +56,13 @@ export function makeSingleFile(build: Build, name: "vigo" | "vigocli", processor
 function joinSqliteThread({ run, work }: Build): string {
   const outfile = join(work, "sqlite.mjs");
   buildSync({
-    ...{ absWorkingDir: run, entryPoints: ["src/adapters/sqlite/worker.js"], outfile },
-    ...{ bundle: true, platform: "node", format: "esm", define: { "import.meta.url": "process.execPath" } },
+    absWorkingDir: run,
+    entryPoints: ["src/adapters/sqlite/worker.js"],
+    outfile,
+    bundle: true,
+    platform: "node",
+    format: "esm",
+    define: { "import.meta.url": "process.execPath" },
   });
   return outfile;
 }

@@ -3,8 +3,14 @@ import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { beforeEach, describe, expect, test } from "vitest";
 import { pinned } from "../../src/packaging/pinned.ts";
-import { bootstrapLine, downloads, ownProcessor, runningAgents, versionIn } from "../support/built-release.ts";
-import type { RootShell } from "../support/built-release.ts";
+import {
+  bootstrapLine,
+  downloads,
+  ownProcessor,
+  runningAgents,
+  versionIn,
+  type RootShell,
+} from "../support/built-release.ts";
 import { releases, requireReleases, Site } from "./site.ts";
 
 const slowly = { interval: 2_000 };
@@ -42,7 +48,8 @@ describe.each(["bookworm", "trixie"] as const)("%s", (suite) => {
   test("PK-9 PK-10 founded, joined, enrolled, upgraded, backed up, lost, restored, downgraded", async () => {
     const site = new Site(["east", "west", "web1.east"]);
     let east = await site.boot("east", suite);
-    const [west, web] = [await site.boot("west", suite), await site.boot("web1.east", suite)];
+    const west = await site.boot("west", suite);
+    const web = await site.boot("web1.east", suite);
     expect(web("for tool in node npm cc; do command -v $tool || true; done; cat /proc/1/comm")).toBe("systemd");
     makeBolt(east, "east");
     makeBolt(west, "west");

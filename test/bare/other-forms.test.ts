@@ -22,14 +22,16 @@ beforeEach(requireReleases);
 
 /** A folder with rootfs/ and config.json, as an engine would have them. */
 function unpackImage(processor: string): string {
-  const [folder, version] = [tempFolder(), versionIn(releases.first)];
+  const folder = tempFolder();
+  const version = versionIn(releases.first);
   runTool(["tar", "-xf", join(releases.first, `vigosrv-${version}-image-${processor}.tar`)], folder);
   runTool(["umoci", "unpack", "--image", `.:${version.replace("+", "-")}`, "bundle"], folder);
   return join(folder, "bundle");
 }
 
 test("PK-7 the single files for arm64 start, on the libraries of its image", () => {
-  const [bundle, version] = [unpackImage("arm64"), versionIn(releases.first)];
+  const bundle = unpackImage("arm64");
+  const version = versionIn(releases.first);
   for (const name of ["vigo", "vigocli"]) {
     runTool(["tar", "-xzf", join(releases.first, `${name}-${version}-linux-arm64.tgz`)], bundle);
     expect(runTool(["qemu-aarch64", "-L", join(bundle, "rootfs"), name, "--version"], bundle)).toBe(`${version}\n`);

@@ -28,10 +28,16 @@ const files = Array.from({ length: 950 }, (_, at) => ({
 const state = ["--state", join(folder, "state")];
 const env = {
   PATH: `${dirname(process.execPath)}:/usr/sbin:/usr/bin:/sbin:/bin`,
-  ...{ HOME: folder, LANG: "C.UTF-8" },
+  HOME: folder,
+  LANG: "C.UTF-8",
 };
 const servers = await prepareTrial({
-  ...{ folder, names: ["east"], interval: "10s", multicast: "off", checkin: "1s", multicastPort: await freePort() },
+  folder,
+  names: ["east"],
+  interval: "10s",
+  multicast: "off",
+  checkin: "1s",
+  multicastPort: await freePort(),
 });
 const server = required(servers[0], "a server");
 

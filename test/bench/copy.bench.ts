@@ -57,7 +57,9 @@ async function benchCommits(underWay: number): Promise<void> {
 }
 
 async function commitUs(store: Pick<StorePort, "commit">, underWay: number): Promise<Took> {
-  const [writes, beganUs, used] = [runOfEach(), monotonicUs(), process.cpuUsage()];
+  const writes = runOfEach();
+  const beganUs = monotonicUs();
+  const used = process.cpuUsage();
   const commitAll = async (): Promise<void> => {
     while (writes.length > 0) await new Promise((done) => store.commit(writes.splice(-1), done));
   };
@@ -74,7 +76,8 @@ async function benchSeed(): Promise<void> {
     interval: "5s",
     checkin: "1h",
   });
-  const [primary, agents] = [fleet.server("one"), [] as MemoryAgent[]];
+  const primary = fleet.server("one");
+  const agents = [] as MemoryAgent[];
   const state = async (): Promise<string | undefined> => (await statusOf(primary)).pair?.sending?.state;
   const whole = (): Promise<void> => until("the copy is whole", async () => (await state()) === "following");
   try {
@@ -95,7 +98,8 @@ async function benchSeed(): Promise<void> {
     await checkInsPerSecond(agents);
     const pairs: [number, number][] = [];
     for (let round = 0; round < rounds; round++) {
-      const [before, beganMs] = [await checkInsPerSecond(agents), performance.now()];
+      const before = await checkInsPerSecond(agents);
+      const beganMs = performance.now();
       await primary.ask("peer-reseed", {});
       await sleep(1_000);
       pairs.push([before, await checkInsPerSecond(agents)]);
@@ -123,6 +127,8 @@ async function checkInsPerSecond(agents: readonly MemoryAgent[]): Promise<number
 function print(what: string, pairs: readonly (readonly [number, number])[]): void {
   const median = (of: (pair: readonly [number, number]) => number): number =>
     pairs.map(of).sort((a, b) => a - b)[pairs.length >> 1] ?? 0;
-  const [without, within, ratio] = [median(([a]) => a), median(([, b]) => b), median(([a, b]) => b / a)];
+  const without = median(([a]) => a);
+  const within = median(([, b]) => b);
+  const ratio = median(([a, b]) => b / a);
   console.log(`${what}: ${without.toFixed(0)}, ${within.toFixed(0)}; ${ratio.toFixed(2)} times`);
 }

@@ -9,13 +9,18 @@
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { chromium } from "playwright-core";
-import type { Browser, Page } from "playwright-core";
+import { chromium, type Browser, type Page } from "playwright-core";
 import { LoadAgent } from "../../sim/real/load-agent.ts";
 import { eachOf, usageOf } from "../../sim/real/loaded-server.ts";
 import { createEd25519 } from "../../src/adapters/crypto/ed25519.ts";
-import { TrialServer } from "../../src/programs/trial/trial.ts";
-import { eventually, expectAnswer, foundTrial, freePort, prepareTrial } from "../../src/programs/trial/trial.ts";
+import {
+  TrialServer,
+  eventually,
+  expectAnswer,
+  foundTrial,
+  freePort,
+  prepareTrial,
+} from "../../src/programs/trial/trial.ts";
 import { decodeToken } from "../../src/core/wire/token-text.ts";
 import { fillStore } from "../support/filled-store.ts";
 import { cli, programs } from "../support/run-program.ts";
@@ -26,7 +31,8 @@ const agentCount = 1_000;
 const consoles = 10;
 const watchedMs = 60_000;
 /** Between two clicks, and between two keys. */
-const [readingMs, typingMs] = [1_000, 150];
+const readingMs = 1_000;
+const typingMs = 150;
 /** Runs in the page: the time until the first frame in which something holds has been drawn. */
 const untilText = `(holds) => new Promise((resolve) => {
   const begin = performance.now();
@@ -38,8 +44,13 @@ const filledFile = join(folder, "filled.json");
 const servers = existsSync(filledFile)
   ? keptServers()
   : await prepareTrial({
-      ...{ folder, names: ["east", "west", "north"], interval: "2s", multicast: "on", checkin: "1h" },
-      ...{ multicastPort: await freePort(), nodes: 1_000_000 },
+      folder,
+      names: ["east", "west", "north"],
+      interval: "2s",
+      multicast: "on",
+      checkin: "1h",
+      multicastPort: await freePort(),
+      nodes: 1_000_000,
     });
 
 try {

@@ -8,8 +8,14 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { usageOf } from "../../sim/real/loaded-server.ts";
 import { required } from "../../src/core/kernel/assert.ts";
-import { eventually, expectAnswer, foundTrial, freePort, prepareTrial } from "../../src/programs/trial/trial.ts";
-import type { TrialServer } from "../../src/programs/trial/trial.ts";
+import {
+  eventually,
+  expectAnswer,
+  foundTrial,
+  freePort,
+  prepareTrial,
+  type TrialServer,
+} from "../../src/programs/trial/trial.ts";
 
 const programOf = (name: string): string => join(import.meta.dirname, "../../.build/run/src/programs", name, "main.js");
 const hostOf = (at: number): string => `h${at}.east.example.com`;
@@ -73,7 +79,8 @@ for (const times of [1, 10]) {
     server.start([], programOf("server"));
     await server.ready();
     await foundTrial([server]);
-    const [stacks, root] = [join(server.dataDir, "stacks"), join(folder, "machine")];
+    const stacks = join(server.dataDir, "stacks");
+    const root = join(folder, "machine");
     writeStacks(stacks, times);
     mkdirSync(root);
     const { token } = expectAnswer(await server.ask("token-create", { pattern: hostOf(0), count: 1 }), "voucher");

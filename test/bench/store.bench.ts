@@ -43,7 +43,9 @@ async function benchCommits(underWay: number): Promise<void> {
  * must be new: SQLite writes nothing, and syncs nothing, where a value is overwritten by its equal.
  */
 function commitMany({ store }: SqliteStore, underWay: number): Promise<number> {
-  let [asked, told, inLoopMs] = [0, 0, 0];
+  let asked = 0;
+  let told = 0;
+  let inLoopMs = 0;
   return new Promise((resolve) => {
     const next = (): void => {
       const begin = performance.now();

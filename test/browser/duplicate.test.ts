@@ -12,7 +12,8 @@ const { signedIn } = sharedBrowser();
 
 test("HN-6 the page of a duplicate has both addresses and the command for the copy", async () => {
   const east = server("east");
-  const [agent, copy] = [new TrialAgent(hostname), new TrialAgent(hostname)];
+  const agent = new TrialAgent(hostname);
+  const copy = new TrialAgent(hostname);
   await agent.enrollHere(await tokenOf(east, hostname), patienceMs);
   cpSync(agent.state, copy.state, { recursive: true });
   for (const machine of [agent, copy]) machine.start();

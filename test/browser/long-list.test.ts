@@ -3,8 +3,7 @@ import type { Page } from "playwright-core";
 import { expect, test } from "vitest";
 import { expectAnswer } from "../../src/programs/trial/trial.ts";
 import { sharedBrowser } from "../support/browser.ts";
-import { fillStore } from "../support/filled-store.ts";
-import type { Filled } from "../support/filled-store.ts";
+import { fillStore, type Filled } from "../support/filled-store.ts";
 import { programs } from "../support/run-program.ts";
 import { sharedFleet } from "../support/trial-fleet.ts";
 

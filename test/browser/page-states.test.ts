@@ -3,8 +3,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Page } from "playwright-core";
 import { expect, test } from "vitest";
-import type { TrialServer } from "../../src/programs/trial/trial.ts";
-import { expectAnswer } from "../../src/programs/trial/trial.ts";
+import { expectAnswer, type TrialServer } from "../../src/programs/trial/trial.ts";
 import { faultsOf, sharedBrowser } from "../support/browser.ts";
 import { patienceMs } from "../support/patience.ts";
 import { cli } from "../support/run-program.ts";
@@ -45,7 +44,8 @@ const looks = [
 ] as const;
 
 test("PG-5 PG-6 every page is for everyone on any screen, and names a command that gives the same", async () => {
-  const [east, west] = [server("east"), server("west")];
+  const east = server("east");
+  const west = server("west");
   await publish(east);
   const envoy = await someEnvoy(west);
   const { page, troubles } = await signedIn(east);
@@ -94,7 +94,8 @@ test("PG-4 keys lead to pages, are listed, and stay switched off", async () => {
 });
 
 test("PG-1 PG-2 who is missing is named, and without any connection all stays with its time", async () => {
-  const [east, west] = [server("east"), server("west")];
+  const east = server("east");
+  const west = server("west");
   const { page } = await signedIn(east);
   await open(page, "/policy");
   await page.getByText("Version 1 is current on 2 of 2 bolts.").waitFor();

@@ -3,8 +3,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Page } from "playwright-core";
 import { expect, test } from "vitest";
-import { expectAnswer } from "../../src/programs/trial/trial.ts";
-import type { TrialServer } from "../../src/programs/trial/trial.ts";
+import { expectAnswer, type TrialServer } from "../../src/programs/trial/trial.ts";
 import { sharedBrowser } from "../support/browser.ts";
 import { patienceMs } from "../support/patience.ts";
 import { cli } from "../support/run-program.ts";
@@ -70,9 +69,32 @@ test("PG-3 T41 what a policy says and a command prints is text, also where it me
 const harm = `${markup}${rightToLeft}\u0000\u001b[2J${"W".repeat(300)}`;
 /** What people, machines and other servers name or say; the rest are words and numbers that pages know. */
 const told = new Set([
-  ...["name", "hostname", "boltName", "authorName", "spannerId", "comment", "message", "why", "says", "detail"],
-  ...["error", "missing", "version", "patterns", "witness", "winnerPattern", "loserPattern", "from", "tokenFile"],
-  ...["fingerprint", "trigger", "grpc", "pattern", "issuerName", "browser", "createdBy"],
+  "name",
+  "hostname",
+  "boltName",
+  "authorName",
+  "spannerId",
+  "comment",
+  "message",
+  "why",
+  "says",
+  "detail",
+  "error",
+  "missing",
+  "version",
+  "patterns",
+  "witness",
+  "winnerPattern",
+  "loserPattern",
+  "from",
+  "tokenFile",
+  "fingerprint",
+  "trigger",
+  "grpc",
+  "pattern",
+  "issuerName",
+  "browser",
+  "createdBy",
 ]);
 
 /** The same answer with harmful text wherever somebody's text may stand. */

@@ -3,8 +3,7 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Page } from "playwright-core";
 import { expect, test } from "vitest";
-import { expectAnswer } from "../../src/programs/trial/trial.ts";
-import type { TrialServer } from "../../src/programs/trial/trial.ts";
+import { expectAnswer, type TrialServer } from "../../src/programs/trial/trial.ts";
 import { faultsOf, sharedBrowser } from "../support/browser.ts";
 import { patienceMs } from "../support/patience.ts";
 import { cli } from "../support/run-program.ts";
@@ -17,7 +16,8 @@ const server = sharedFleet({ names: ["east", "west", "north"] });
 const { open, signedIn } = sharedBrowser();
 
 test("AM-14 AM-16 a link opens the pages, whose numbers are those of the REST API", async () => {
-  const [east, west] = [server("east"), server("west")];
+  const east = server("east");
+  const west = server("west");
   const agent = new TrialAgent(hostname);
   await agent.enrollHere(await tokenOf(west, hostname), patienceMs);
   agent.start();
@@ -70,7 +70,9 @@ async function toldCounts(at: TrialServer): Promise<Record<string, number>> {
 }
 
 test("PG-1 what happens on a machine is told by page, REST and vigocli of each bolt, in equal numbers", async () => {
-  const [east, west, north] = [server("east"), server("west"), server("north")];
+  const east = server("east");
+  const west = server("west");
+  const north = server("north");
   const stacks = join(east.dataDir, "stacks");
   mkdirSync(join(stacks, "configcrates"), { recursive: true });
   writeFileSync(join(stacks, "envoys.vgo"), '- match: "*"\n  crates: [motd]\n');

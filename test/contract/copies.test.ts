@@ -2,8 +2,7 @@
 import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import type { CopiesOptions } from "../../src/adapters/sqlite/copies.ts";
-import { adoptRestored, SqliteCopies } from "../../src/adapters/sqlite/copies.ts";
+import { adoptRestored, SqliteCopies, type CopiesOptions } from "../../src/adapters/sqlite/copies.ts";
 import { StoredCopies } from "../../src/adapters/store/stored-copies.ts";
 import { StoredState } from "../../src/adapters/store/stored-state.ts";
 import { cursorAfter, firstCursor } from "../../src/core/copy/sender-state.ts";
@@ -40,7 +39,8 @@ test.each([memoryDisk, simulatedDisk, sqliteDisk])("ST-25 ST-26 store %#: log an
   expect(await load(log, ...[1, 2, 3, 4].map((at) => logWrite(at)))).toEqual(entries(1, 2, 3));
   expect(await load({ ...log, to: 3 }, logWrite(5, 2), logWrite(6))).toEqual(entries(2, 3));
   expect(await load(log, logWrite(7, 2, 100_001))).toEqual(entries(6, 7));
-  const [scanned, written] = [new StoredState(), new StoredState()];
+  const scanned = new StoredState();
+  const written = new StoredState();
   written.apply(writesOfAllKinds());
   for (let cursor: ScanCursor | null = firstCursor; cursor !== null;) {
     const page = await load({ type: "scan", ...cursor, limit: 2, heldSinceMs: 0 });

@@ -11,8 +11,18 @@ import { keyOf, signerOf } from "../support/toy-signatures.ts";
 
 const author = keyOf("west");
 const beacon = {
-  ...{ genesis: "9e".repeat(32) as RowId, author, incarnation: 1, number: 1, intervalMs: 5_000, wallMs: 1 },
-  ...{ digest: "00".repeat(16), head: null, rank: 0, counters: noEnvoys, fleet: noFleet, stopping: false },
+  genesis: "9e".repeat(32) as RowId,
+  author,
+  incarnation: 1,
+  number: 1,
+  intervalMs: 5_000,
+  wallMs: 1,
+  digest: "00".repeat(16),
+  head: null,
+  rank: 0,
+  counters: noEnvoys,
+  fleet: noFleet,
+  stopping: false,
 };
 const head = { proof: signBeacon(beacon, signerOf(author)), seenMs: 7 };
 const one = { digest: "01".repeat(16), rows: [fleetRow(envoyReport(1))] };

@@ -24,11 +24,9 @@ export function signatureContract(name: string, create: () => SignatureScheme): 
 
   test(`SE-6 ${name}: equal seeds give equal keys and equal signatures; other seeds give others`, () => {
     const signatures = create();
-    const [one, again, other] = [
-      signatures.generate(seedOf(1)),
-      signatures.generate(seedOf(1)),
-      signatures.generate(seedOf(2)),
-    ];
+    const one = signatures.generate(seedOf(1));
+    const again = signatures.generate(seedOf(1));
+    const other = signatures.generate(seedOf(2));
     expect(again).toEqual(one);
     expect(other.publicKey).not.toEqual(one.publicKey);
     expect(signatures.sign(again, text("x"))).toEqual(signatures.sign(one, text("x")));
@@ -60,7 +58,8 @@ export function signatureContract(name: string, create: () => SignatureScheme): 
 
   test(`SE-5 ${name}: the signature of one key is refused under another`, () => {
     const signatures = create();
-    const [mine, other] = [signatures.generate(seedOf(4)), signatures.generate(seedOf(5))];
+    const mine = signatures.generate(seedOf(4));
+    const other = signatures.generate(seedOf(5));
     expect(signatures.verify(other.publicKey, text("x"), signatures.sign(mine, text("x")))).toBe(false);
   });
 

@@ -16,11 +16,25 @@ import type {
 } from "../../src/core/protocol/durable.ts";
 import { StoredState } from "../../src/adapters/store/stored-state.ts";
 import { chainEntry, entriesAfter, fieldText } from "../../src/core/protocol/journal-chain.ts";
-import { emptyHead } from "../../src/core/protocol/journal.ts";
-import type { JournalQuery, JournalRecord } from "../../src/core/protocol/journal.ts";
-import { envoyIdOfName, evidenceIn, policyWrite, presenceWrite, runOf, runWrite } from "../support/durable-writes.ts";
-import { envoyWrites, evidenceWrite, genesisOf, idOf, markWrite, profileOf } from "../support/durable-writes.ts";
-import { rowWrite, settingWrite, someRows, unprovenAdmit } from "../support/durable-writes.ts";
+import { emptyHead, type JournalQuery, type JournalRecord } from "../../src/core/protocol/journal.ts";
+import {
+  envoyIdOfName,
+  evidenceIn,
+  policyWrite,
+  presenceWrite,
+  runOf,
+  runWrite,
+  envoyWrites,
+  evidenceWrite,
+  genesisOf,
+  idOf,
+  markWrite,
+  profileOf,
+  rowWrite,
+  settingWrite,
+  someRows,
+  unprovenAdmit,
+} from "../support/durable-writes.ts";
 
 /** One life of a store. */
 export interface OpenedStore {
@@ -210,7 +224,8 @@ export function storeContract(name: string, createDisk: () => StoreDisk, faults:
   test(`ST-17 ${name}: policies are kept by digest until they are dropped, and read in parts`, async () => {
     const disk = createDisk();
     const opened = await openOn(disk);
-    const [first, second] = [policyWrite(1, 70_000), policyWrite(2, 5)];
+    const first = policyWrite(1, 70_000);
+    const second = policyWrite(2, 5);
     commitAll(opened.store, [first, second], [policyWrite(3, 9)], [{ ...second, bytes: null }, policyWrite(4, 0)]);
     const part = { type: "policy", digest: first.digest, from: 65_536, limit: 65_536 } as const;
     const bytes = first.bytes?.slice(65_536) ?? null;
@@ -366,8 +381,15 @@ export function storeContract(name: string, createDisk: () => StoreDisk, faults:
 
 /** The query for all runs, without their outcomes. */
 const anyRuns: StoredRunQuery = {
-  ...{ type: "runs", envoy: null, number: null, status: null, sinceMs: null, beforeMs: null, after: null },
-  ...{ outcomes: false, limit: 200 },
+  type: "runs",
+  envoy: null,
+  number: null,
+  status: null,
+  sinceMs: null,
+  beforeMs: null,
+  after: null,
+  outcomes: false,
+  limit: 200,
 };
 
 function runsIn(page: LoadPage): readonly StoredRun[] {

@@ -1,8 +1,7 @@
 /** Runs the contract of stores over every store there is. */
 import { canMount, smallDisk } from "../support/temp-folder.ts";
 import { memoryDisk, simulatedDisk, sqliteDisk } from "../support/store-disks.ts";
-import { storeContract } from "./store.contract.ts";
-import type { StoreDisk } from "./store.contract.ts";
+import { storeContract, type StoreDisk } from "./store.contract.ts";
 
 storeContract("memory", memoryDisk, []);
 storeContract("simulated disk", simulatedDisk, ["full", "read-only", "fsync"]);

@@ -3,8 +3,7 @@ import { randomBytes } from "node:crypto";
 import { cpSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { expectAnswer } from "../../src/programs/trial/trial.ts";
-import type { TrialServer } from "../../src/programs/trial/trial.ts";
+import { expectAnswer, type TrialServer } from "../../src/programs/trial/trial.ts";
 import { patienceMs } from "../support/patience.ts";
 import { TrialAgent, metricOf, tokenOf } from "../support/trial-agent.ts";
 import { cli, expectRefused } from "../support/run-program.ts";
@@ -24,7 +23,8 @@ async function streams(at: TrialServer, count: number): Promise<void> {
 }
 
 test("AG-3 AG-14 EN-1 PL-3 an agent enrolls at one bolt and is served by the one that owns it", async () => {
-  const [east, west] = [server("east"), server("west")];
+  const east = server("east");
+  const west = server("west");
   const agent = new TrialAgent("web1.west.example.com");
   const { code, out, err } = await agent.enroll(await tokenOf(east, "*.west.example.com"));
   expect({ code, out }).toMatchObject({ code: 0, out: expect.stringContaining("is enrolled at") as string });

@@ -6,10 +6,8 @@ import { expect, onTestFinished, test } from "vitest";
 import { cpSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import type { TrialServer } from "../../src/programs/trial/trial.ts";
-import { expectAnswer } from "../../src/programs/trial/trial.ts";
-import { decodeBundle, encodeBundle } from "../../src/core/wire/bundle.ts";
-import type { OpenBundle } from "../../src/core/wire/bundle.ts";
+import { expectAnswer, type TrialServer } from "../../src/programs/trial/trial.ts";
+import { decodeBundle, encodeBundle, type OpenBundle } from "../../src/core/wire/bundle.ts";
 import { newSigner } from "../support/peer-ends.ts";
 import { cli, expectRefused, programs, vigocli } from "../support/run-program.ts";
 import { tempFolder } from "../support/temp-folder.ts";
@@ -58,7 +56,8 @@ async function expectUntouched(east: TrialServer, west: TrialServer, invites: re
 }
 
 test("SV-12 T6 an expired bundle tells both times, also when its minter's clock was set back", async () => {
-  const [east, west] = [server("east"), server("west")];
+  const east = server("east");
+  const west = server("west");
   const { key } = expectAnswer(await west.ask("identity", {}), "identity");
   const bound = { key: key ?? "", name: "west", patterns: ["*.west.example.com"] };
   const code = expectAnswer(await east.ask("invite", { ttl: "1m", bound }), "invited").code ?? "";
@@ -74,7 +73,8 @@ test("SV-12 T6 an expired bundle tells both times, also when its minter's clock 
 });
 
 test("SV-12 T4 a bearer bundle does not survive its minter's restart or restoring: TOKEN_VOID", async () => {
-  const [east, west] = [server("east"), server("west")];
+  const east = server("east");
+  const west = server("west");
   const before = await invite(east);
   await east.end();
   const backup = join(tempFolder(), "data");
@@ -91,7 +91,8 @@ test("SV-12 T4 a bearer bundle does not survive its minter's restart or restorin
 });
 
 test("SV-12 T5 a closed port is named, and text that is no whole bundle is BUNDLE_CORRUPT", async () => {
-  const [east, west] = [server("east"), server("west")];
+  const east = server("east");
+  const west = server("west");
   const code = await invite(east);
   const closed = await joinWith(west, code, "--from", "127.0.0.1:1");
   expect(closed.err).toMatch(/Cannot reach https:\/\/127.0.0.1:1 \(connection refused.*still good/u);
@@ -117,7 +118,8 @@ test("SV-12 T5 a closed port is named, and text that is no whole bundle is BUNDL
 });
 
 test("SV-12 T7 T8 a bundle of another spanner, another founding or with a wrong pin spends nothing", async () => {
-  const [east, west] = [server("east"), server("west")];
+  const east = server("east");
+  const west = server("west");
   const [far, twin] = await Promise.all([another("far", "elsewhere"), another("twin", "trial")]);
   const code = await invite(east);
   const wrong = await joinWith(west, await invite(far));
@@ -132,7 +134,8 @@ test("SV-12 T7 T8 a bundle of another spanner, another founding or with a wrong 
 });
 
 test("SV-12 T9 a join asks no address that may not be asked, and nothing that nobody listens at", async () => {
-  const [east, west] = [server("east"), server("west")];
+  const east = server("east");
+  const west = server("west");
   const code = await invite(east);
   const urls = ["http://127.0.0.1:1", "file:///etc/passwd", "https://u:p@127.0.0.1:1", "https://169.254.169.254"];
   for (const url of urls) {
@@ -143,7 +146,8 @@ test("SV-12 T9 a join asks no address that may not be asked, and nothing that no
 });
 
 test("SV-12 T1 a revoked bundle, one for a key that is another's, a good one, and that one again", async () => {
-  const [east, west] = [server("east"), server("west")];
+  const east = server("east");
+  const west = server("west");
   const revoked = expectAnswer(await east.ask("invite", {}), "invited");
   expectAnswer(await east.ask("invite-revoke", { invite: revoked.invite?.id ?? "" }), "revoked");
   expectRefused(await joinWith(west, revoked.code ?? ""), "TOKEN_REVOKED", 4);

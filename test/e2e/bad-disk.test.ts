@@ -1,11 +1,27 @@
 /** Disks that are full, read-only or open to others, under real servers. Needs the right to mount a small disk. */
 import { afterEach, expect, test } from "vitest";
-import { chmodSync, cpSync, existsSync, lstatSync, readdirSync, renameSync, rmSync } from "node:fs";
-import { readFileSync, statSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+  chmodSync,
+  cpSync,
+  existsSync,
+  lstatSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  readFileSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
-import type { TrialServer } from "../../src/programs/trial/trial.ts";
-import { eventually, expectAnswer, foundTrial, seeEachOther } from "../../src/programs/trial/trial.ts";
+import {
+  eventually,
+  expectAnswer,
+  foundTrial,
+  seeEachOther,
+  type TrialServer,
+} from "../../src/programs/trial/trial.ts";
 import { patienceMs } from "../support/patience.ts";
 import { cli, expectRefusalLine, expectRefused, programs } from "../support/run-program.ts";
 import { refusedOpening } from "../support/refused-opening.ts";
@@ -72,7 +88,9 @@ async function inviteCount(server: TrialServer): Promise<number> {
 
 test.skipIf(!canMount)("SV-13 T52 a disk that fills up under a running server", async () => {
   fleet = await TrialFleet.prepare({ names: ["east", "west", "north"] });
-  const [east, west, north] = [fleet.server("east"), fleet.server("west"), fleet.server("north")];
+  const east = fleet.server("east");
+  const west = fleet.server("west");
+  const north = fleet.server("north");
   const disk = moveToDisk(east, "6m");
   await fleet.start();
   expectAnswer(await east.ask("init", {}), "founded");
@@ -113,7 +131,8 @@ test.skipIf(!canMount)("SV-13 T52 a disk that fills up under a running server", 
 
 test.skipIf(!canMount)("SV-33 T52 T53 disks that take writes again: the servers go on, and lost nothing", async () => {
   fleet = await TrialFleet.prepare({ names: ["east", "west"] });
-  const [east, west] = [fleet.server("east"), fleet.server("west")];
+  const east = fleet.server("east");
+  const west = fleet.server("west");
   const disk = moveToDisk(east, "6m");
   await fleet.start();
   await foundTrial(fleet.servers);

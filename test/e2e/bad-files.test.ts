@@ -3,12 +3,10 @@ import { afterEach, expect, test } from "vitest";
 import { execFileSync } from "node:child_process";
 import { mkdirSync, readFileSync, readdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { TrialServer } from "../../src/programs/trial/trial.ts";
-import { eventually, expectAnswer } from "../../src/programs/trial/trial.ts";
-import type { StatusJson } from "../../src/adapters/terminal/status-json.ts";
+import { eventually, expectAnswer, type TrialServer } from "../../src/programs/trial/trial.ts";
+import type { StatusJson } from "../../src/adapters/status/status-json.ts";
 import { patienceMs } from "../support/patience.ts";
-import { cliHere, expectRefusalLine, runProgram } from "../support/run-program.ts";
-import type { Ended } from "../support/run-program.ts";
+import { cliHere, expectRefusalLine, runProgram, type Ended } from "../support/run-program.ts";
 import { tempFolder } from "../support/temp-folder.ts";
 import { TrialFleet } from "../support/trial-fleet.ts";
 

@@ -8,10 +8,8 @@ import { readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { join } from "node:path";
 import type { RowId } from "../../src/core/kernel/id.ts";
-import type { TrialServer } from "../../src/programs/trial/trial.ts";
-import { eventually, expectAnswer, freePort, seeEachOther } from "../../src/programs/trial/trial.ts";
-import { datagramKeys, frameDatagram, unframeDatagram } from "../../src/core/wire/datagram.ts";
-import type { DatagramKeys } from "../../src/core/wire/datagram.ts";
+import { eventually, expectAnswer, freePort, seeEachOther, type TrialServer } from "../../src/programs/trial/trial.ts";
+import { datagramKeys, frameDatagram, unframeDatagram, type DatagramKeys } from "../../src/core/wire/datagram.ts";
 import { decodeFrame, encodeFrame } from "../../src/core/wire/frames.ts";
 import { drawProcess, makeHello } from "../../transports/grpc/hello.ts";
 import { patienceMs } from "../support/patience.ts";
@@ -48,7 +46,8 @@ const server = sharedFleet({ names: ["east", "west"] });
 
 /** The two of them, calm after what was done to them before. */
 async function calmPair(): Promise<readonly [TrialServer, TrialServer]> {
-  const [east, west] = [server("east"), server("west")];
+  const east = server("east");
+  const west = server("west");
   await allFresh([east, west]);
   // Profiles are part of the digest and take a moment.
   await eventually(
@@ -108,7 +107,7 @@ test("SV-14 T15 T23 datagrams of noise and of every wrong length are dropped and
   const keys = await keysOf(east);
   const stranger = await MulticastClient.at(groupPort());
   const before = await stateOf(east);
-  const [real] = [await stranger.received.first((bytes) => bytes.length > 85, "a beacon")];
+  const real = await stranger.received.first((bytes) => bytes.length > 85, "a beacon");
   const tagged = (at: number): Uint8Array => real.map((byte, index) => (index === at ? byte ^ 1 : byte));
   const strange = frameDatagram("beacon", { signature: noise(64, 1), payload: noise(80, 2) }, keys);
   await countsRise(east, ["truncated", "magic", "oversize", "foreign", "foreign-spanner", "malformed"], async () => {
@@ -153,7 +152,8 @@ test("SV-14 T15 T16 forged and replayed beacons of a member are dropped and coun
 test("SV-14 T21 T22 a flood is cut and counted, never answered, and answers keep coming meanwhile", async () => {
   const [east, west] = await calmPair();
   const stranger = await MulticastClient.at(groupPort());
-  const [one, two] = [await sender(), await sender()];
+  const one = await sender();
+  const two = await sender();
   let answered = 0;
   for (const socket of [one, two]) socket.on("message", () => answered++);
   await countsRise(east, ["over-budget"], async () => {

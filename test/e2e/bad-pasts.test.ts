@@ -4,8 +4,7 @@ import { cpSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } f
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { fingerprintOf } from "../../src/programs/server/server-context.ts";
-import { issueLicense, makeAuthority } from "../../src/programs/vigolicense/license-work.ts";
-import type { IssueOptions } from "../../src/programs/vigolicense/license-work.ts";
+import { issueLicense, makeAuthority, type IssueOptions } from "../../src/programs/vigolicense/license-work.ts";
 import { TrialServer, eventually, expectAnswer, freePort, seeEachOther } from "../../src/programs/trial/trial.ts";
 import { createEd25519 } from "../../src/adapters/crypto/ed25519.ts";
 import { patienceMs } from "../support/patience.ts";
@@ -171,7 +170,8 @@ const dayMs = 86_400_000;
 
 test("SV-2 T28 T56 an expired license, then a clock set back: the server starts and serves", async () => {
   fleet = await TrialFleet.founded({ names: ["east", "west"], multicast: "off" });
-  const [east, west] = [fleet.server("east"), fleet.server("west")];
+  const east = fleet.server("east");
+  const west = fleet.server("west");
   const before = expectAnswer(await west.ask("status", {}), "status").status;
   for (const ahead of [40 * dayMs, -2 * dayMs]) {
     await west.end();
@@ -230,7 +230,8 @@ async function agree(asked: TrialServer, all: readonly TrialServer[]): Promise<v
 
 test("SV-4 T55 a server put back from a backup learns what it wrote since, and is no double", async () => {
   fleet = await TrialFleet.founded({ names: ["east", "west"], multicast: "off" });
-  const [east, west] = [fleet.server("east"), fleet.server("west")];
+  const east = fleet.server("east");
+  const west = fleet.server("west");
   await east.end();
   const backup = join(tempFolder(), "data");
   cpSync(east.dataDir, backup, { recursive: true });
@@ -253,7 +254,8 @@ test("SV-4 T55 a server put back from a backup learns what it wrote since, and i
 
 test("SV-4 T12 one identity that runs twice shows as duplicate on every bolt, and nothing is cut", async () => {
   fleet = await TrialFleet.founded({ names: ["east", "west"] });
-  const [east, west] = [fleet.server("east"), fleet.server("west")];
+  const east = fleet.server("east");
+  const west = fleet.server("west");
   await east.end();
   const folder = join(dirname(east.folder), "clone");
   mkdirSync(folder);

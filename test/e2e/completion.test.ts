@@ -2,12 +2,11 @@
 import { done } from "../../src/core/kernel/refusal.ts";
 import { execFile } from "node:child_process";
 import { chmodSync, mkdirSync, writeFileSync } from "node:fs";
-import { createServer } from "node:net";
-import type { AddressInfo } from "node:net";
+import { createServer, type AddressInfo } from "node:net";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { openAdminServer } from "../../src/programs/admin-api/server.ts";
-import { loginPath, storeLogin } from "../../src/programs/cli/logins.ts";
+import { loginPath, storeLogin } from "../../src/programs/cli/access/logins.ts";
 import { createStandInSignatures } from "../../src/adapters/crypto/stand-in.ts";
 import { openTls } from "../../src/adapters/crypto/tls.ts";
 import { accessTokens, webOptions } from "../support/web-options.ts";
@@ -50,15 +49,13 @@ async function homeWithServer(): Promise<Home & { readonly server: string }> {
   const own = boltReport({ id: east, name: "east-1", marks: ["this bolt"] });
   const bolts = [own, boltReport(), boltReport({ name: "we$(touch harm)" })];
   const open = await openAdminServer({
-    ...{
-      host: "127.0.0.1",
-      port: 0,
-      tokens: accessTokens("a-token"),
-      version: "test",
-      signatures: createStandInSignatures(1),
-      policyFiles: policyFilesOf("/nonexistent"),
-      readStacks: () => Promise.resolve(done(new Uint8Array(0))),
-    },
+    host: "127.0.0.1",
+    port: 0,
+    tokens: accessTokens("a-token"),
+    version: "test",
+    signatures: createStandInSignatures(1),
+    policyFiles: policyFilesOf("/nonexistent"),
+    readStacks: () => Promise.resolve(done(new Uint8Array(0))),
     tls: { cert: tls.certPem, key: tls.keyPem },
     ask: () => Promise.resolve({ type: "status", status: statusReport({ bolts }) }),
     join: (frame) => Promise.resolve(frame),

@@ -3,8 +3,7 @@ import { execFileSync } from "node:child_process";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import type { TrialServer } from "../../src/programs/trial/trial.ts";
-import { expectAnswer } from "../../src/programs/trial/trial.ts";
+import { expectAnswer, type TrialServer } from "../../src/programs/trial/trial.ts";
 import { patienceMs } from "../support/patience.ts";
 import { cli } from "../support/run-program.ts";
 import { TrialAgent, tokenOf } from "../support/trial-agent.ts";
@@ -23,7 +22,8 @@ function write({ dataDir }: TrialServer, greeting: string): void {
 }
 
 test("DY-6 DY-7 DY-8 DY-9 a machine tells what live, kept and unpublished policies would do, and stays", async () => {
-  const [east, west] = [server("east"), server("west")];
+  const east = server("east");
+  const west = server("west");
   const agent = new TrialAgent("web1.west.example.com");
   const askOn = (on: string, dryRun = true): Promise<unknown> => east.ask("config-publish", { dryRun, on });
   const files = (): string => execFileSync("find", [agent.root, "-printf", "%p %T@\\n"]).toString();

@@ -2,8 +2,13 @@
 import { afterEach, expect, test } from "vitest";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { eventually, expectAnswer, foundTrial, seeEachOther } from "../../src/programs/trial/trial.ts";
-import type { TrialServer } from "../../src/programs/trial/trial.ts";
+import {
+  eventually,
+  expectAnswer,
+  foundTrial,
+  seeEachOther,
+  type TrialServer,
+} from "../../src/programs/trial/trial.ts";
 import { managedFile, writeTrialStacks } from "../../src/programs/trial/trial-policy.ts";
 import { patienceMs } from "../support/patience.ts";
 import { cli, expectRefusalLine } from "../support/run-program.ts";
@@ -59,7 +64,8 @@ test("GR-1 GR-3 GR-7 a standalone server keeps its key in a spanner, and server.
 
 test("GR-2 GR-5 PO-16 from one server to two: agents and policy come along, and go where they belong", async () => {
   fleet = await TrialFleet.prepare({ names: ["east", "west"], interval: "1s", multicast: "off", checkin: "1s" });
-  const [east, west] = [fleet.server("east"), fleet.server("west")];
+  const east = fleet.server("east");
+  const west = fleet.server("west");
   edit(east, "mode: spanner", "mode: standalone");
   await fleet.start("east");
   const agents = ["web1.west.example.com", "db1.anywhere.example.org"].map((hostname) => new TrialAgent(hostname));

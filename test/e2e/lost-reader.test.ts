@@ -1,7 +1,6 @@
 /** The programs when whoever reads their output goes away. */
 import { afterEach, expect, test } from "vitest";
-import { spawn, spawnSync } from "node:child_process";
-import type { ChildProcess } from "node:child_process";
+import { spawn, spawnSync, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
 import { eventually } from "../../src/programs/trial/trial.ts";

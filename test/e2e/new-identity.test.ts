@@ -2,8 +2,7 @@
 import { afterEach, expect, test } from "vitest";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { eventually, expectAnswer } from "../../src/programs/trial/trial.ts";
-import type { TrialServer } from "../../src/programs/trial/trial.ts";
+import { eventually, expectAnswer, type TrialServer } from "../../src/programs/trial/trial.ts";
 import { patienceMs } from "../support/patience.ts";
 import { cli, expectRefused, vigocli } from "../support/run-program.ts";
 import { TrialAgent, tokenOf } from "../support/trial-agent.ts";
@@ -35,7 +34,8 @@ const renew = ["spanner", "identity", "--new", "--yes"];
 
 test("CL-12 SY-14 PL-26 a removed server gets a new key, is unadmitted and joins; a member is refused", async () => {
   fleet = await TrialFleet.founded({ names: ["east", "west"] });
-  const [east, west] = [fleet.server("east"), fleet.server("west")];
+  const east = fleet.server("east");
+  const west = fleet.server("west");
   const old = await keyOf(west);
   const agent = new TrialAgent("web1.west.example.com");
   await agent.enrollHere(await tokenOf(east, agent.hostname), patienceMs);

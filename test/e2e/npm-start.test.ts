@@ -1,7 +1,6 @@
 /** `npm start` as a new user runs it. */
 import { expect, test } from "vitest";
-import { spawn, spawnSync } from "node:child_process";
-import type { ChildProcess } from "node:child_process";
+import { spawn, spawnSync, type ChildProcess } from "node:child_process";
 import { readFileSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { eventually } from "../../src/programs/trial/trial.ts";

@@ -2,15 +2,12 @@
  * Publishing with real processes: one bolt reads its stacks/, all serve it with the same files, and machines are kept
  * by it: while somebody edits them, and while no server runs.
  */
-import { existsSync, mkdirSync, readdirSync, readFileSync } from "node:fs";
-import { rmdirSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
-import type { TrialServer } from "../../src/programs/trial/trial.ts";
-import { eventually, expectAnswer, seeEachOther } from "../../src/programs/trial/trial.ts";
+import { eventually, expectAnswer, seeEachOther, type TrialServer } from "../../src/programs/trial/trial.ts";
 import { patienceMs } from "../support/patience.ts";
-import { cli } from "../support/run-program.ts";
-import type { Ended } from "../support/run-program.ts";
+import { cli, type Ended } from "../support/run-program.ts";
 import { TrialAgent, tokenOf } from "../support/trial-agent.ts";
 import { TrialFleet } from "../support/trial-fleet.ts";
 
@@ -145,7 +142,9 @@ async function healsAlone(agent: TrialAgent, all: TrialFleet, owner: TrialServer
 
 test("SV-30 SV-31 CV-2 CL-17 AG-14 EV-6 QU-2 one publishes, all serve it; machines heal, server or not", async () => {
   fleet = await TrialFleet.founded({ names: ["east", "west", "north"], checkin: "1s" });
-  const [east, west, north] = [fleet.server("east"), fleet.server("west"), fleet.server("north")];
+  const east = fleet.server("east");
+  const west = fleet.server("west");
+  const north = fleet.server("north");
   await eventually(
     () => seeEachOther([east, west, north]),
     patienceMs,

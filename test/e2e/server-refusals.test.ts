@@ -7,8 +7,7 @@ import { once } from "node:events";
 import { join } from "node:path";
 import { connect } from "node:tls";
 import { AdminClient } from "../../src/programs/admin-api/client.ts";
-import { eventually, expectAnswer } from "../../src/programs/trial/trial.ts";
-import type { TrialServer } from "../../src/programs/trial/trial.ts";
+import { eventually, expectAnswer, type TrialServer } from "../../src/programs/trial/trial.ts";
 import { patienceMs } from "../support/patience.ts";
 import { expectRefusalLine, programs } from "../support/run-program.ts";
 import { TrialFleet, sharedFleet } from "../support/trial-fleet.ts";
@@ -93,7 +92,8 @@ test("SV-2 spanner mode without a license, and with one for another machine", as
 
 test("SV-1 a data directory in use", async () => {
   fleet = await TrialFleet.prepare({ names: ["east", "west"] });
-  const [east, west] = [fleet.server("east"), fleet.server("west")];
+  const east = fleet.server("east");
+  const west = fleet.server("west");
   await fleet.start("east");
   const text = readFileSync(west.configFile, "utf8");
   writeFileSync(west.configFile, text.replace("data_dir: data", `data_dir: ${east.dataDir}`));
@@ -216,7 +216,9 @@ test("SV-5 T56 SIGHUP: whatever is wrong with TLS or license is logged with code
       () => server.log(),
     );
     expect(JSON.parse(told() ?? "")).toMatchObject({
-      ...{ level: "error", code, msg: expect.stringMatching(message) as string },
+      level: "error",
+      code,
+      msg: expect.stringMatching(message) as string,
       next: expect.stringMatching(/\S/u) as string,
     });
     writeFileSync(path, good);

@@ -12,7 +12,8 @@ import { TrialFleet } from "../support/trial-fleet.ts";
 test("FI-10 a file reaches a machine with its publisher gone, and is repaired with all bolts gone", async () => {
   const fleet = await TrialFleet.founded({ names: ["east", "west"] });
   onTestFinished(() => fleet.end());
-  const [east, west] = [fleet.server("east"), fleet.server("west")];
+  const east = fleet.server("east");
+  const west = fleet.server("west");
   const { source, bytes } = testFile("image", 20 * fileLimits.partBytes + 1);
   const stacks = join(east.dataDir, "stacks");
   for (const inner of ["configcrates", "files"]) mkdirSync(join(stacks, inner), { recursive: true });

@@ -2,13 +2,11 @@
 import { afterEach, expect, test } from "vitest";
 import { readFileSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { Bolt } from "../../src/core/bolt/bolt.ts";
-import type { BoltImage } from "../../src/core/bolt/bolt.ts";
+import { Bolt, type BoltImage } from "../../src/core/bolt/bolt.ts";
 import { replay } from "../../src/core/driver/replay.ts";
 import { createEd25519 } from "../../src/adapters/crypto/ed25519.ts";
 import type { BoltReport } from "../../src/core/protocol/status.ts";
-import type { TrialServer } from "../../src/programs/trial/trial.ts";
-import { eventually, expectAnswer, seeEachOther } from "../../src/programs/trial/trial.ts";
+import { eventually, expectAnswer, seeEachOther, type TrialServer } from "../../src/programs/trial/trial.ts";
 import { patienceMs } from "../support/patience.ts";
 import { programs } from "../support/run-program.ts";
 import { TrialFleet } from "../support/trial-fleet.ts";
@@ -36,7 +34,8 @@ async function seen(by: TrialServer, name: string): Promise<BoltReport> {
 
 test("SV-3 SV-4 SV-6 found, join, kill -9, stale, back with the same key, orderly stop", async () => {
   fleet = await TrialFleet.founded({ names: ["east", "west", "north"] });
-  const [east, north] = [fleet.server("east"), fleet.server("north")];
+  const east = fleet.server("east");
+  const north = fleet.server("north");
   await fresh(fleet.servers);
   await expect.poll(() => seen(east, "north")).toMatchObject({ heardBy: "multicast", linkUp: true });
   const before = await seen(east, "north");
@@ -75,7 +74,9 @@ test("SV-3 SV-4 SV-6 found, join, kill -9, stale, back with the same key, orderl
 test("SV-7 one bundle used by two servers at once admits exactly one", async () => {
   fleet = await TrialFleet.prepare({ names: ["east", "one", "two"] });
   await fleet.start();
-  const [east, one, two] = [fleet.server("east"), fleet.server("one"), fleet.server("two")];
+  const east = fleet.server("east");
+  const one = fleet.server("one");
+  const two = fleet.server("two");
   expectAnswer(await east.ask("init", {}), "founded");
   const { code } = expectAnswer(await east.ask("invite", { ttl: "1h" }), "invited");
   const answers = await Promise.all([one.ask("join", { code: code ?? "" }), two.ask("join", { code: code ?? "" })]);
@@ -88,7 +89,9 @@ test("SV-7 one bundle used by two servers at once admits exactly one", async () 
 test("SV-8 SV-9 without multicast, and through a member that is not the minter", async () => {
   fleet = await TrialFleet.prepare({ names: ["east", "west", "north"], multicast: "off" });
   await fleet.start();
-  const [east, west, north] = [fleet.server("east"), fleet.server("west"), fleet.server("north")];
+  const east = fleet.server("east");
+  const west = fleet.server("west");
+  const north = fleet.server("north");
   expectAnswer(await east.ask("init", {}), "founded");
   const first = expectAnswer(await east.ask("invite", {}), "invited");
   expectAnswer(await west.ask("join", { code: first.code ?? "" }), "joined");
@@ -108,7 +111,8 @@ test("SV-8 SV-9 without multicast, and through a member that is not the minter",
 
 test("SV-15 a server founded anew under the same name shows as foreign at the old member and there", async () => {
   fleet = await TrialFleet.founded({ names: ["east", "west"], multicast: "off" });
-  const [east, west] = [fleet.server("east"), fleet.server("west")];
+  const east = fleet.server("east");
+  const west = fleet.server("west");
   await west.end("SIGTERM");
   // As under a release that did not remember its membership.
   for (const name of ["db", "bolt/member.json"]) rmSync(join(west.dataDir, name), { recursive: true });
@@ -140,7 +144,8 @@ test("SV-1 a folder that cannot hold a recording is refused before any port is o
 
 test("SV-11 a recording of a real server replays without divergence and holds no secret", async () => {
   fleet = await TrialFleet.prepare({ names: ["east", "west"] });
-  const [east, west] = [fleet.server("east"), fleet.server("west")];
+  const east = fleet.server("east");
+  const west = fleet.server("west");
   const folder = join(east.folder, "recording");
   east.start(["--record", folder], programs.vigosrv);
   await Promise.all([east.ready(), fleet.start("west")]);

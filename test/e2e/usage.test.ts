@@ -1,6 +1,5 @@
 /** What each program says to a command line that it does not understand. */
-import { spawnSync } from "node:child_process";
-import { execFileSync } from "node:child_process";
+import { spawnSync, execFileSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { expectRefusalLine, expectRefused, programs, runProgram } from "../support/run-program.ts";
@@ -36,7 +35,8 @@ test("CN-10 a value that is none of an option's choices, and a bench that is non
 });
 
 test("CL-1 CO-2 a shell that stands in a folder that was removed is told what is missing, not where it broke", () => {
-  const [program, args] = [programs.vigocli, ["--data-dir", "/nowhere", "spanner", "status"]];
+  const program = programs.vigocli;
+  const args = ["--data-dir", "/nowhere", "spanner", "status"];
   const script = 'rmdir "$PWD" && exec "$@"';
   const command = ["-c", script, "sh", process.execPath, program, ...args];
   const { status, stderr } = spawnSync("sh", command, { cwd: tempFolder(), encoding: "utf8" });

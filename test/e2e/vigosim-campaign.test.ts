@@ -51,7 +51,8 @@ test("CP-2 CP-4 a shard does not overwrite another campaign that came meanwhile,
   const other = readFileSync(join(cwd, "other", "shard-1-of-1.json"), "utf8");
   const args = "campaign --about standby --jobs 1 --seeds 1..999999 --out out".split(" ");
   const child = spawn(process.execPath, [programIn(root), ...args], { cwd });
-  const [ended, err] = [once(child, "exit"), text(child.stderr)];
+  const ended = once(child, "exit");
+  const err = text(child.stderr);
   await expect.poll(() => existsSync(file)).toBe(true);
   // Again and again, since a save that is under way replaces it.
   const replace = (): number | null => (writeFileSync(`${file}~`, other), renameSync(`${file}~`, file), child.exitCode);
@@ -97,7 +98,8 @@ function seedsPlayedBy(line: string, variable: string, values: readonly number[]
 test("CP-7 the Job fits the API of Kubernetes, which one with a misspelled field does not", () => {
   const cwd = tempFolder();
   symlinkSync(join(root, "node_modules"), join(cwd, "node_modules"));
-  const [job, api] = [JSON.stringify(shipped("kubernetes-job.yaml")), "kubernetes-types/batch/v1"];
+  const job = JSON.stringify(shipped("kubernetes-job.yaml"));
+  const api = "kubernetes-types/batch/v1";
   const files = { "shipped.ts": job, "misspelled.ts": job.replace("onExitCodes", "onExitCode") };
   for (const [name, json] of Object.entries(files))
     writeFileSync(join(cwd, name), `export const job: import("${api}").Job = ${json};`);

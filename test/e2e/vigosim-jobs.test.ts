@@ -70,7 +70,8 @@ test.each(["1", "2"])("SM-26 Ctrl-C ends fuzz in order, with %s at once: what wa
   const junit = join(folder, "fuzz.xml");
   const args = ["fuzz", "--seeds", "1..1000000", "--jobs", jobs, "--out", folder, "--junit", junit, "-o", "jsonl"];
   const child = spawn(process.execPath, [program, ...args], { cwd: root, stdio: ["ignore", "pipe", "pipe"] });
-  let [out, err] = ["", ""];
+  let out = "";
+  let err = "";
   child.stdout.setEncoding("utf8").on("data", (text: string) => (out += text));
   child.stderr.setEncoding("utf8").on("data", (text: string) => (err += text));
   await once(child.stdout, "data");

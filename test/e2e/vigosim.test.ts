@@ -65,7 +65,8 @@ test(
         LANG: "tr_TR.UTF-8",
       }),
     ]);
-    const [first, second] = [runsOf(one), runsOf(two)];
+    const first = runsOf(one);
+    const second = runsOf(two);
     expect(first.filter(({ ok }) => !ok)).toEqual([]);
     expect(first.length).toBeGreaterThanOrEqual(20);
     expect(second.length).toBeGreaterThanOrEqual(40);
@@ -92,7 +93,8 @@ test(
 );
 
 test("RP-7 compare names the first event that differs, with the inputs of both runs", async () => {
-  const [log, compare] = [join(tempFolder(), "log.jsonl"), ["compare", "scenarios/admission/found-and-join.yaml"]];
+  const log = join(tempFolder(), "log.jsonl");
+  const compare = ["compare", "scenarios/admission/found-and-join.yaml"];
   const [twice] = await Promise.all([vigosim(compare), vigosim([...compare, "--save", log])]);
   expect([twice.code, twice.stdout.slice(0, 4)]).toEqual([0, "same"]);
   const saved = readFileSync(log, "utf8");
@@ -164,7 +166,8 @@ test("SM-5 a bad scenario: exit 2, every problem with its line", async () => {
 
 test("SM-25 a scenario that takes more memory than there is: left out of its folder, refused by its name", async () => {
   const folder = tempFolder();
-  const [small, large] = [join(folder, "small.yaml"), join(folder, "large.yaml")];
+  const small = join(folder, "small.yaml");
+  const large = join(folder, "large.yaml");
   const text = "bolts: {count: 1}\nsteps:\n  - {at: 0s, do: found, on: b1}\nsettle: 1s\n";
   writeFileSync(small, `name: small\n${text}`);
   writeFileSync(large, `name: large\nheap: 600MiB\n${text}`);

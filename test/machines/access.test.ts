@@ -1,15 +1,11 @@
 /** Roles and tokens at two real servers, through vigocli. */
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { allows, roles } from "../../src/core/protocol/access.ts";
-import type { Role } from "../../src/core/protocol/access.ts";
+import { allows, roles, type Role } from "../../src/core/protocol/access.ts";
 import { AdminClient } from "../../src/programs/admin-api/client.ts";
-import { verbs } from "../../src/programs/admin-api/verbs.ts";
-import type { VerbName } from "../../src/programs/admin-api/verbs.ts";
-import { processHost } from "../../src/programs/cli/host.ts";
-import type { CliHost } from "../../src/programs/cli/host.ts";
-import { seeEachOther } from "../../src/programs/trial/trial.ts";
-import type { TrialServer } from "../../src/programs/trial/trial.ts";
+import { verbs, type VerbName } from "../../src/programs/admin-api/verbs.ts";
+import { processHost, type CliHost } from "../../src/programs/cli/host.ts";
+import { seeEachOther, type TrialServer } from "../../src/programs/trial/trial.ts";
 import { run } from "../support/cli-world.ts";
 import { sampleLines } from "../support/command-tree.ts";
 import { patienceMs } from "../support/patience.ts";
@@ -21,7 +17,8 @@ const server = sharedFleet({ names: ["east", "west"], multicast: "off" });
 
 /** A user who is logged in at east with a new token, and whose verbs are noted. */
 async function userWith(role: Role, name: string, asked: VerbName[] = []): Promise<Partial<CliHost>> {
-  const [east, homeFolder] = [server("east"), tempFolder()];
+  const east = server("east");
+  const homeFolder = tempFolder();
   const connect: CliHost["connect"] = (target) => (verb, input) => {
     asked.push(verb);
     return processHost.connect(target, patienceMs)(verb, input);
@@ -55,7 +52,8 @@ test("AC-1 without a login no command asks anything", async () => {
 });
 
 test("AC-4 AC-7 AC-8 who rotates the token of a login stays logged in, and the socket needs none", async () => {
-  const [east, host] = [server("east"), await userWith("owner", "alice")];
+  const east = server("east");
+  const host = await userWith("owner", "alice");
   const before = east.client();
   for (const name of ["alice", "admin"]) {
     expect(await run(`auth token rotate ${name} --yes -o json`, undefined, host)).toMatchObject({ code: 0 });
@@ -66,7 +64,8 @@ test("AC-4 AC-7 AC-8 who rotates the token of a login stays logged in, and the s
 });
 
 test("AC-6 T44 a token revoked at one bolt opens nothing at another, also after a split and a crash", async () => {
-  const [east, west] = [server("east"), server("west")];
+  const east = server("east");
+  const west = server("west");
   const token = (await cli(east, ["auth", "token", "create", "bob", "--role", "owner"])).out.trim();
   const opens = async (at: TrialServer): Promise<boolean> => {
     const client = new AdminClient({ server: at.url, trust: { pin: at.pin() }, token, timeoutMs: patienceMs });

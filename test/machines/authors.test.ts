@@ -3,8 +3,7 @@ import { execFileSync, spawn } from "node:child_process";
 import { chmodSync, cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import type { CliHost } from "../../src/programs/cli/host.ts";
-import { processHost } from "../../src/programs/cli/host.ts";
+import { processHost, type CliHost } from "../../src/programs/cli/host.ts";
 import { json, run } from "../support/cli-world.ts";
 import { patienceMs } from "../support/patience.ts";
 import { programs } from "../support/run-program.ts";
@@ -132,7 +131,8 @@ test("AU-7 AU-9 AU-22 a second author signs from an ssh-agent, and the spare rep
 });
 
 test("AU-18 lists that were changed on both sides of a split are merged", async () => {
-  const [east, west] = [server("east"), server("west")];
+  const east = server("east");
+  const west = server("west");
   cpSync(home(".config"), home("bobs", ".config"), { recursive: true });
   await west.end();
   expect(await cli("authors remove anne --key bob")).toMatch(/^0 /u);

@@ -1,6 +1,17 @@
 /** Two real servers; one is backed up under load, lost and restored. Each test goes on from the one before. */
-import { closeSync, existsSync, mkdirSync, openSync, readdirSync, readFileSync, renameSync, rmSync } from "node:fs";
-import { statSync, writeFileSync, writeSync } from "node:fs";
+import {
+  closeSync,
+  existsSync,
+  mkdirSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+  writeSync,
+} from "node:fs";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
@@ -12,11 +23,9 @@ import { Passphrase } from "../../src/adapters/backup/encryption.ts";
 import { createEd25519 } from "../../src/adapters/crypto/ed25519.ts";
 import { inspectSecrets } from "../../src/adapters/os/secrets.ts";
 import { decodeToken } from "../../src/core/wire/token-text.ts";
-import { expectAnswer, readConfig, seeEachOther } from "../../src/programs/trial/trial.ts";
-import type { TrialServer } from "../../src/programs/trial/trial.ts";
+import { expectAnswer, readConfig, seeEachOther, type TrialServer } from "../../src/programs/trial/trial.ts";
 import { patienceMs } from "../support/patience.ts";
-import { cli, expectRefused, programs, runProgram, vigocli } from "../support/run-program.ts";
-import type { Ended } from "../support/run-program.ts";
+import { cli, expectRefused, programs, runProgram, vigocli, type Ended } from "../support/run-program.ts";
 import { tempFolder } from "../support/temp-folder.ts";
 import { sharedFleet } from "../support/trial-fleet.ts";
 import { expectPublished } from "../support/verb-schemas.ts";
@@ -24,7 +33,9 @@ import { expectPublished } from "../support/verb-schemas.ts";
 const server = sharedFleet({ names: ["east", "west"], multicast: "off", checkin: "1h" });
 const patiently = { timeout: patienceMs, interval: 200 };
 /** A bolt takes 40 runs of an envoy in a burst. */
-const [agentCount, perSecond, runsMax] = [100, 200, 40];
+const agentCount = 100;
+const perSecond = 200;
+const runsMax = 40;
 const pathOf = (name: string): string => join(server("west").folder, name);
 
 async function backup(line: string, config = server("east").configFile): Promise<Ended> {
@@ -55,7 +66,9 @@ async function enrollAgents(at: TrialServer): Promise<LoadAgent[]> {
 
 /** Each check-in is followed by a run. Returns the runs that were acknowledged before `work` began. */
 async function underLoad(agents: readonly LoadAgent[], work: () => Promise<unknown>): Promise<string[]> {
-  const [acknowledged, startMs, stop] = [[] as string[], performance.now(), new AbortController()];
+  const acknowledged = [] as string[];
+  const startMs = performance.now();
+  const stop = new AbortController();
   const load = agents.map(async (agent, at) => {
     for (let number = 1; number <= runsMax && !stop.signal.aborted; number++) {
       const dueMs = startMs + (((number - 1) * agentCount + at) * 1_000) / perSecond;
@@ -88,7 +101,8 @@ async function publish(at: TrialServer, text: string): Promise<void> {
 }
 
 test("BK-2 BK-9 a bolt backed up under 200 runs a second comes back with all it had acknowledged", async () => {
-  const [east, west] = [server("east"), server("west")];
+  const east = server("east");
+  const west = server("west");
   const before = await underLoad(await enrollAgents(east), () => done("create one"));
   const client = east.client();
   expectRefused(await backup("restore one --replace --yes"), "DATA_DIR_BUSY", 6);
@@ -162,7 +176,8 @@ test("BK-13 a damaged database gives no backup, running or stopped, and doctor n
 });
 
 test("AD-28 AD-29 SV-34 a founder without db/ gives no backup, joins again, and ends if db/ is replaced", async () => {
-  const [east, west] = [server("east"), server("west")];
+  const east = server("east");
+  const west = server("west");
   rmSync(join(east.dataDir, "db"), { recursive: true });
   expect(await databaseCheck(east)).toMatch(/^DATABASE_LOST/u);
   east.start([], programs.vigosrv);
@@ -188,7 +203,8 @@ test("BK-6 BK-8 BK-9 BK-10 a crashed server goes to another place and user, and 
   // Its license is bound to its own CA.
   writeFileSync(pathOf("ca.pem"), readFileSync(join(server("east").dataDir, "tls/ca")));
   await done("create three", west.configFile);
-  const [config, dataDir] = [join(tempFolder(), "server.yaml"), join(tempFolder(), "srv/vigo")];
+  const config = join(tempFolder(), "server.yaml");
+  const dataDir = join(tempFolder(), "srv/vigo");
   writeFileSync(config, `server: {data_dir: ${dataDir}}\n`);
   const self = process.getuid?.();
   const owner = self === 0 ? 54_321 : self;

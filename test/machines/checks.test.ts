@@ -29,7 +29,8 @@ test("CK-12 promtool finds no fault with the metrics, which keep the old name of
 });
 
 test("CK-9 CK-10 LI-21 with patterns that overlap a bolt serves on, or does not start if it has nobody", async () => {
-  const [east, west] = [server("east"), server("west")];
+  const east = server("east");
+  const west = server("west");
   setPatterns(west, "db*.east.example.com");
   expect((await cli(west, ["config", "validate"])).err).toContain("PATTERN_OVERLAP");
   expectRefused(await vigocli(west, ["license", "update"]), "RELOAD_REFUSED", 4);

@@ -15,8 +15,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { loadBinding } from "../../src/adapters/sqlite/binding.ts";
-import { expectAnswer, foundTrial } from "../../src/programs/trial/trial.ts";
-import type { TrialServer } from "../../src/programs/trial/trial.ts";
+import { expectAnswer, foundTrial, type TrialServer } from "../../src/programs/trial/trial.ts";
 import { createEd25519 } from "../../src/adapters/crypto/ed25519.ts";
 import { identityPath, openIdentity } from "../../src/adapters/crypto/identity.ts";
 import { openMasterKey } from "../../src/adapters/os/secrets.ts";
@@ -131,7 +130,8 @@ test(
 
 /** Takes an image of the primary's db/, and lets it write on. Returns how to put the image back. */
 async function outliveImage(pair: Pair): Promise<() => void> {
-  const [db, image] = [join(pair.primary.dataDir, "db"), tempFolder()];
+  const db = join(pair.primary.dataDir, "db");
+  const image = tempFolder();
   await pair.kill(pair.primary);
   cpSync(db, image, { recursive: true });
   await pair.fleet.start("one");
@@ -225,7 +225,8 @@ test.skipIf(!canMount)(
     await pair.form();
     const own = new MemoryAgent("web.two.example.com", await tokenOf(standby, "*", 1));
     pair.agents.push(own);
-    const [filler, { bavail, bsize }] = [join(standby.dataDir, "filler"), statfsSync(standby.dataDir)];
+    const filler = join(standby.dataDir, "filler");
+    const { bavail, bsize } = statfsSync(standby.dataDir);
     writeFileSync(filler, new Uint8Array(bavail * bsize - 6_000_000));
     own.start();
     await problemAt(primary, "COPY_PAUSED");

@@ -1,9 +1,8 @@
 /** Users and groups of a directory service, which a `getent` of the test's own stands for. */
 import { writeFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { agentUnit } from "../../src/programs/admin-api/agent-unit.ts";
-import { accountsMachine, keyOf } from "../support/accounts-machine.ts";
-import type { AccountsMachine } from "../support/accounts-machine.ts";
+import { agentUnit } from "../../src/programs/admin-api/bootstrap/agent-unit.ts";
+import { accountsMachine, keyOf, type AccountsMachine } from "../support/accounts-machine.ts";
 import { a } from "../support/apply-catalog.ts";
 import { canMount } from "../support/temp-folder.ts";
 

@@ -62,7 +62,8 @@ test("SB-22 so does that of a standalone server on the free tier, and a third se
 test("SB-16 SB-35 a machine that was said to be out stays out, whether its agent runs or not", rounds, async () => {
   const pair = await Pair.start({ sync: "one", agents: 24 });
   const { primary, standby, agents } = pair;
-  const [kept, doomed] = [agents.slice(0, 4), agents.slice(4)];
+  const kept = agents.slice(0, 4);
+  const doomed = agents.slice(4);
   const asleep = doomed.filter((_, at) => at % 2 === 0);
   const listed = async (): Promise<string[]> => (await cli(standby, ["envoys", "list", "-o", "name"])).out.split("\n");
   await until("the standby lists all", async () => (await listed()).length > agents.length);

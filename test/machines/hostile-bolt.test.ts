@@ -28,7 +28,9 @@ const any = <T>(items: readonly T[]): T => required(items[random.below(items.len
 
 /** The one bolt of a spanner of its own. */
 async function hostileBolt(digit: string) {
-  const [port, signer, genesis] = [await AgentPort.open(), newSigner(), digit.repeat(64) as RowId];
+  const port = await AgentPort.open();
+  const signer = newSigner();
+  const genesis = digit.repeat(64) as RowId;
   const { addresses, tlsPin } = port.door;
   const terms = { genesis, issuer: signer.id, nonce: new Uint8Array(16), pattern: "*", count: 1, expiresMs: 2 ** 45 };
   const token = encodeToken({
@@ -69,7 +71,9 @@ test(
   "AU-2 AU-3 AU-16 T13 hostile bolts change no byte, through moves, a removal and another spanner",
   { timeout: 3 * timeout },
   async () => {
-    const [first, second, agent] = [await hostileBolt("a"), await hostileBolt("b"), new TrialAgent(web1)];
+    const first = await hostileBolt("a");
+    const second = await hostileBolt("b");
+    const agent = new TrialAgent(web1);
     const path = join(agent.root, "motd");
     const motd = (): readonly unknown[] => [readFileSync(path, "utf8"), statSync(path).ctimeMs];
     expect((await agent.enroll(first.token, "--authors", `${secondList.hash}:50`)).code).toBe(0);

@@ -1,6 +1,5 @@
 /** The network of `vigosim real --on netns`, with real sockets in its hosts. */
-import { execFileSync, spawn } from "node:child_process";
-import type { ChildProcessWithoutNullStreams } from "node:child_process";
+import { execFileSync, spawn, type ChildProcessWithoutNullStreams } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, readlinkSync } from "node:fs";
 import { connect } from "node:net";
@@ -9,10 +8,10 @@ import { fileURLToPath } from "node:url";
 import { expect, onTestFinished, test } from "vitest";
 import { Network } from "../../sim/real/network/network.ts";
 import { networkRefusal, thisSystem } from "../../sim/real/network/preflight.ts";
-import { LinkConditions } from "../../sim/world/link-conditions.ts";
-import type { LinkRule } from "../../sim/world/link-conditions.ts";
+import { LinkConditions, type LinkRule } from "../../sim/world/link-conditions.ts";
 
-const [group, port] = ["239.7.7.7", 7_000];
+const group = "239.7.7.7";
+const port = 7_000;
 const always = 1_000_000;
 const cut = { type: "cut", carries: "all" } as const;
 const numbers = Array.from({ length: 60 }, (_, at) => String(at).padStart(2, "0"));

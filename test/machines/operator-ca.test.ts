@@ -29,12 +29,10 @@ async function authority(script: string) {
   const cwd = tempFolder();
   const shell = (line: string): Promise<unknown> => promisify(exec)(`set -e; ${line}`, { cwd });
   await shell(`${script}; chmod 600 ca_key; [ -f root ] || cp ca root`);
-  const [certFile, keyFile, caFile, caKeyFile] = [
-    join(cwd, "cert"),
-    join(cwd, "key"),
-    join(cwd, "ca"),
-    join(cwd, "ca_key"),
-  ];
+  const certFile = join(cwd, "cert");
+  const keyFile = join(cwd, "key");
+  const caFile = join(cwd, "ca");
+  const caKeyFile = join(cwd, "ca_key");
   const open = (nowMs = Date.now()): ReturnType<typeof openTls> =>
     openTls({ certFile, keyFile, caFile, caKeyFile }, { hostname: "east.example.com", sans: ["127.0.0.2"], nowMs });
   return { shell, open };

@@ -38,7 +38,8 @@ test.skipIf(!hasApt).each([
 
 test.skipIf(!hasApt)("RS-71 a change that was cut off when its own package was done is finished too", async () => {
   const machine = new AptMachine({ "shop 1.0": "Depends: lib", "lib 1.0": "" });
-  const [{ run }, refreshes] = [machine, refreshesInMemory()];
+  const { run } = machine;
+  const refreshes = refreshesInMemory();
   let owed: readonly string[] = [];
   machine.onRun = () => (owed = refreshes.ids());
   await resultsIn(null, [shop], { run, refreshes });

@@ -2,8 +2,7 @@
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { expectAnswer } from "../../src/programs/trial/trial.ts";
-import type { TrialServer } from "../../src/programs/trial/trial.ts";
+import { expectAnswer, type TrialServer } from "../../src/programs/trial/trial.ts";
 import { Workshop } from "../released/spanner.ts";
 import { order, Pair, statusOf, until } from "../support/pair.ts";
 import { patienceMs } from "../support/patience.ts";
@@ -128,7 +127,8 @@ test("SB-17 SB-35 hostnames and uses of tokens count as far as the copy goes; on
 
 test("SB-20 SB-30 a third bolt lists runs from the copy; with the copy lost, a promotion has to say so", async () => {
   const pair = await Pair.prepare({ mode: "spanner", sync: "one", agents: 2, others: ["three"] });
-  const [{ primary, standby }, third] = [pair, pair.fleet.server("three")];
+  const { primary, standby } = pair;
+  const third = pair.fleet.server("three");
   await pair.fleet.start();
   await pair.form();
   const { code } = expectAnswer(await primary.ask("invite", {}), "invited");

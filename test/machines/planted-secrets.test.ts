@@ -3,8 +3,7 @@ import { mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 
 import { dirname, join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { verbs } from "../../src/programs/admin-api/verbs.ts";
-import { expectAnswer } from "../../src/programs/trial/trial.ts";
-import type { TrialServer } from "../../src/programs/trial/trial.ts";
+import { expectAnswer, type TrialServer } from "../../src/programs/trial/trial.ts";
 import { cliHere, expectRefused, programs, runProgram } from "../support/run-program.ts";
 import { tempFolder } from "../support/temp-folder.ts";
 import { tokenOf, TrialAgent } from "../support/trial-agent.ts";
@@ -86,7 +85,8 @@ test("SC-8 SC-7 T60 no secret is in what the programs write, and their recording
   const folder = tempFolder();
   const fleet = await TrialFleet.prepare({ names: ["east", "west"], folder, interval: "1s" });
   onTestFinished(() => fleet.end());
-  const [east, west] = [fleet.server("east"), fleet.server("west")];
+  const east = fleet.server("east");
+  const west = fleet.server("west");
   const start = (server: TrialServer): void => server.start(["--record", join(server.folder, "rec")], programs.vigosrv);
   for (const { configFile } of fleet.servers)
     writeFileSync(configFile, readFileSync(configFile, "utf8").replace("level: info", "level: trace"));
@@ -121,7 +121,8 @@ test("SC-8 SC-7 T60 no secret is in what the programs write, and their recording
   expect(readFileSync(join(west.dataDir, ".live", "envoys.vgo"), "utf8")).toContain("two: (secret)");
 
   expect((await runProgram("vigosim", ["replay", join(east.folder, "rec")])).out).toMatch(/^same .* 2 segments/u);
-  const [replay, key] = [["replay", join(west.folder, "rec")], join(folder, "key")];
+  const replay = ["replay", join(west.folder, "rec")];
+  const key = join(folder, "key");
   renameSync(join(west.dataDir, "secrets", "recording.key"), key);
   expectRefused(await runProgram("vigosim", replay), "RECORDING_SEALED", 2);
   expect((await runProgram("vigosim", [...replay, "--key", key])).out).toMatch(/^same/u);

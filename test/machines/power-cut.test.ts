@@ -13,8 +13,7 @@ import { MachineDisk } from "../support/machine-disk.ts";
 import { patienceMs } from "../support/patience.ts";
 import { cli } from "../support/run-program.ts";
 import { offerShop, shopFacts, shopResources } from "../support/shop-machine.ts";
-import { canRunSystemd } from "../support/systemd-machine.ts";
-import type { SystemdMachine } from "../support/systemd-machine.ts";
+import { canRunSystemd, type SystemdMachine } from "../support/systemd-machine.ts";
 import { tokenOf } from "../support/trial-agent.ts";
 import { sharedFleet } from "../support/trial-fleet.ts";
 

@@ -9,7 +9,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
 import type { EnvoyJson } from "../../src/adapters/terminal/envoy-listing.ts";
-import type { StatusJson } from "../../src/adapters/terminal/status-json.ts";
+import type { StatusJson } from "../../src/adapters/status/status-json.ts";
 import { required } from "../../src/core/kernel/assert.ts";
 import { foundSpanner, runOn, Site, startOn } from "../support/namespace-site.ts";
 import { Network } from "../support/namespaces.ts";

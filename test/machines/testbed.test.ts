@@ -19,13 +19,15 @@ steps:
 /** Starts it on one scenario; its temporary files go to `tmp`. */
 function start(scenario: string, args: readonly string[], vigosim: string = programs.vigosim) {
   const folder = tempFolder();
-  const [file, tmp] = [join(folder, "scenario.yaml"), join(folder, "tmp")];
+  const file = join(folder, "scenario.yaml");
+  const tmp = join(folder, "tmp");
   writeFileSync(file, scenario);
   mkdirSync(tmp);
   const env = { ...process.env, TMPDIR: tmp, VIGO_SERVER: "127.0.0.1:1" };
   const child = spawn(process.execPath, [vigosim, "real", file, ...args], { env, cwd: folder });
   onTestFinished(() => void child.kill());
-  let [out, err] = ["", ""];
+  let out = "";
+  let err = "";
   child.stdout.on("data", (text) => (out += text));
   child.stderr.on("data", (text) => (err += text));
   const ended = once(child, "close").then(([code]) => ({ code: code as number | null, out, err }));

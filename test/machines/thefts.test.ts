@@ -96,7 +96,8 @@ test("KE-10 KE-14 an envoy token gives free hostnames that it matches; those tha
 });
 
 test("KE-10 an agent's key gives the policy of its machine, shows as a duplicate, and is replaced", async () => {
-  const [own, thief] = [machine("db.east"), machine("db.east", "copy")];
+  const own = machine("db.east");
+  const thief = machine("db.east", "copy");
   cpSync(own.state, thief.state, { recursive: true });
   for (const agent of [own, thief]) agent.start();
   await expect.poll(() => existsSync(join(thief.root, "password"))).toBe(true);
@@ -109,7 +110,8 @@ test("KE-10 an agent's key gives the policy of its machine, shows as a duplicate
 });
 
 test("KE-10 KE-2 T61 the TLS key commands no agent", async () => {
-  const [west, agent] = [server("west"), machine("web.west")];
+  const west = server("west");
+  const agent = machine("web.west");
   expect(await troubleOf(agent)).toBeNull();
   await expect.poll(() => type("envoys list --source local")).toContain(agent.hostname);
   await west.end();
@@ -138,7 +140,9 @@ test("KE-10 KE-12 T62 the recovery key removes bolts until it is replaced", asyn
 });
 
 test("KE-10 KE-4 T11 of a backup nothing opens anything once the bolt is removed and has new keys", async () => {
-  const [west, own, thief] = [server("west"), machine("web.west"), machine("vault.west")];
+  const west = server("west");
+  const own = machine("web.west");
+  const thief = machine("vault.west");
   const stolen = signerOf(signatures, openIdentity(west.dataDir, openMasterKey(west.dataDir).bytes, signatures).key);
   const secrets = (): string[] =>
     ["secrets/admin.token", "tls/key", "tls/ca_key"].map((name) => readFileSync(join(west.dataDir, name), "utf8"));
@@ -151,7 +155,8 @@ test("KE-10 KE-4 T11 of a backup nothing opens anything once the bolt is removed
   mkdirSync(thief.state, { mode: 0o700 });
   const key = stateOf(thief).openKey(signatures);
   const made = { ...place.assignment.message, envoy: envoyIdOf(key.publicKey), hostname: thief.hostname as Hostname };
-  const [assignment, receipt] = [signAssignment(made, stolen), signReceipt(made, signerOf(signatures, key))];
+  const assignment = signAssignment(made, stolen);
+  const receipt = signReceipt(made, signerOf(signatures, key));
   stateOf(thief).savePlace({ ...place, assignment, receipt });
   expect(await troubleOf(thief)).toContain("ENVOY_UNCONFIRMED");
   expect([existsSync(join(thief.root, "password")), await troubleOf(own)]).toEqual([false, null]);

@@ -4,7 +4,7 @@ import { createHash } from "node:crypto";
 import { cpSync, mkdirSync, readdirSync, readFileSync, readlinkSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { agentFileName } from "../../src/programs/admin-api/agent-files.ts";
+import { agentFileName } from "../../src/programs/admin-api/bootstrap/agent-files.ts";
 import { TrialMachine } from "../../src/programs/trial/trial-agent.ts";
 import { writeTrialStacks } from "../../src/programs/trial/trial-policy.ts";
 import { patienceMs } from "../support/patience.ts";
@@ -16,7 +16,8 @@ import { metricOf, tokenOf, TrialAgent } from "../support/trial-agent.ts";
 import { TrialFleet } from "../support/trial-fleet.ts";
 
 const version = readFileSync(".build/run/VERSION", "utf8").trim();
-const [older, first] = ["0.0.9+20260101000000.g00000000", `releases/${"0".repeat(64)}`];
+const older = "0.0.9+20260101000000.g00000000";
+const first = `releases/${"0".repeat(64)}`;
 
 function copyAgent(to: string, change: (program: string) => string): void {
   const program = join(to, "app/src/agent/program.cjs");
@@ -28,7 +29,10 @@ function copyAgent(to: string, change: (program: string) => string): void {
 test("UP-1 UP-2 UP-4 UP-5 UP-6 an agent outlives broken and unsigned programs, and takes a sound one", async () => {
   const fleet = await TrialFleet.founded({ names: ["east", "west"], checkin: "2s" });
   onTestFinished(() => fleet.end());
-  const [east, west, prefix, home] = [fleet.server("east"), fleet.server("west"), tempFolder(), tempFolder()];
+  const east = fleet.server("east");
+  const west = fleet.server("west");
+  const prefix = tempFolder();
+  const home = tempFolder();
   const { connect, pause, nowMs } = processHost;
   const host = {
     connect,

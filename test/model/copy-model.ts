@@ -48,7 +48,9 @@ interface State extends CopyBounds {
 }
 
 const letters = "abcdef";
-const [nothing, diverged, torn] = ["-", "!", "?"];
+const nothing = "-";
+const diverged = "!";
+const torn = "?";
 
 export class CopyModel implements Model<State> {
   readonly initial: State;
@@ -60,9 +62,20 @@ export class CopyModel implements Model<State> {
     this.#without = without;
     this.initial = {
       ...bounds,
-      ...{ disk: "", hasDatabase: true, dropped: 0, timelines: "", early: "", phase: "serving", heard: nothing },
-      ...{ isSeeding: false, copy: "", messages: [], acknowledged: "", everCopied: "" },
-      ...{ mayLack: false, mayDiverge: false },
+      disk: "",
+      hasDatabase: true,
+      dropped: 0,
+      timelines: "",
+      early: "",
+      phase: "serving",
+      heard: nothing,
+      isSeeding: false,
+      copy: "",
+      messages: [],
+      acknowledged: "",
+      everCopied: "",
+      mayLack: false,
+      mayDiverge: false,
     };
   }
 

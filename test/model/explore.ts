@@ -29,7 +29,8 @@ export function explore<State extends object>(model: Model<State>): Exploration 
         const key = keyOf(to);
         if (seen.has(key)) continue;
         seen.add(key);
-        const [violation, path] = [model.violation(to), { label, before }];
+        const violation = model.violation(to);
+        const path = { label, before };
         if (violation !== null) return { violation, trace: traceOf(path), states: seen.size };
         frontier.push([to, path]);
       }

@@ -50,7 +50,8 @@ export function checkModel(isKept: boolean): Model<Check> {
   return {
     initial: { log: "", copyAt: 0, compared: 0, readAt: null, differs: false },
     *steps(s) {
-      const [{ log, copyAt, readAt }, page] = [s, pages[s.compared]];
+      const { log, copyAt, readAt } = s;
+      const page = pages[s.compared];
       if (page === undefined) return;
       yield* commits(s);
       if (copyAt < ((isKept ? readAt : null) ?? log.length)) yield ["a commit is copied", { ...s, copyAt: copyAt + 1 }];

@@ -57,9 +57,17 @@ export class ServingModel implements Model<State> {
     this.#without = without;
     const first: Entry = { is: "held", at: "01P" };
     this.initial = {
-      ...{ ...bounds, records: { P: first, S: null, T: null }, written: first, copy: first, agent: first.at },
-      ...{ pastRecords: [], pastPlacements: [], rows: { P: 0, S: 0, T: 0 } },
-      ...{ isOut: false, hasNamesake: false, broken: null },
+      ...bounds,
+      records: { P: first, S: null, T: null },
+      written: first,
+      copy: first,
+      agent: first.at,
+      pastRecords: [],
+      pastPlacements: [],
+      rows: { P: 0, S: 0, T: 0 },
+      isOut: false,
+      hasNamesake: false,
+      broken: null,
     };
   }
 
@@ -67,8 +75,19 @@ export class ServingModel implements Model<State> {
     const entries = [s.records.P, s.records.S, s.records.T, s.written, s.copy, ...(s.boltImages ? s.pastRecords : [])];
     return [
       ...entries.map((entry) => (entry === null ? "" : `${entry.is}${entry.at}${entry.base ?? ""}`)),
-      ...[s.agent, s.agentImages && s.pastPlacements, s.rows.P, s.rows.S, s.rows.T, s.isOut, s.hasNamesake, s.broken],
-      ...[s.takeovers, s.handOvers, s.lostAnswers, s.boltImages, s.agentImages],
+      s.agent,
+      s.agentImages && s.pastPlacements,
+      s.rows.P,
+      s.rows.S,
+      s.rows.T,
+      s.isOut,
+      s.hasNamesake,
+      s.broken,
+      s.takeovers,
+      s.handOvers,
+      s.lostAnswers,
+      s.boltImages,
+      s.agentImages,
     ].join();
   }
 
@@ -131,7 +150,8 @@ export class ServingModel implements Model<State> {
 
   /** For the machines that never ask, S puts on its own record who is out and who is another bolt's. */
   #walk(s: State): State {
-    const [own, { copy }] = [s.records.S, s];
+    const own = s.records.S;
+    const { copy } = s;
     const isElsewhere = copy.is === "held" && (own === null || (own.is === "moved" && own.at < copy.at));
     const learned: Entry | null = isElsewhere ? { is: "moved", at: copy.at } : isNewRemoval(own, copy) ? copy : null;
     const to = this.#without === "the walk through the copy" ? s : this.#write(s, "S", learned);
@@ -140,7 +160,8 @@ export class ServingModel implements Model<State> {
   }
 
   #decide(s: State, bolt: Bolt): Decision {
-    const [shown, record] = [s.agent, this.#recordAt(s, bolt)];
+    const shown = s.agent;
+    const record = this.#recordAt(s, bolt);
     const isOwn = ownerOf(shown) === this.#keyOf(bolt);
     const serve: Decision = ["serve", { is: "held", at: shown }];
     if (record === null) return isOwn ? serve : this.#adopt(s, bolt, null);
@@ -177,7 +198,8 @@ export class ServingModel implements Model<State> {
     const record = s.records[from];
     if (record?.is !== "held") return;
     for (const to of bolts) {
-      const [at, there] = [handedTo(record.at, to), s.records[to]];
+      const at = handedTo(record.at, to);
+      const there = s.records[to];
       if (isFenced(s, to, to) || there?.is === "removed") continue;
       // What the walk has noted does not stand in the way.
       if (there !== null && (there.is === "moved" ? there.at > record.at : (there.base ?? there.at) >= record.at))

@@ -4,8 +4,7 @@
  */
 import { expect, test } from "vitest";
 import { CopyModel } from "./copy-model.ts";
-import { explore } from "./explore.ts";
-import type { Model } from "./explore.ts";
+import { explore, type Model } from "./explore.ts";
 import { newcomersModel, pairingModel, publishModel, standbysModel } from "./order-models.ts";
 import { checkModel, seedModel } from "./page-models.ts";
 import { ServingModel } from "./serving-model.ts";
@@ -15,8 +14,12 @@ const everyFault = { writes: 2 + 2 * more, crashes: 1, breaks: 1, overflows: 1, 
 /** Two histories have to differ before the log begins. */
 const longFork = { ...everyFault, writes: 3, crashes: 0, breaks: 0, standbyImages: 0 };
 const servingBounds = {
-  ...{ takeovers: 1 + 2 * more, fences: 2 + more },
-  ...{ handOvers: more, lostAnswers: 0, boltImages: 0, agentImages: 0 },
+  takeovers: 1 + 2 * more,
+  fences: 2 + more,
+  handOvers: more,
+  lostAnswers: 0,
+  boltImages: 0,
+  agentImages: 0,
 };
 
 function expectFinding<State extends object>(model: Model<State>, wanted: string | null): void {

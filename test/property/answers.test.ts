@@ -2,8 +2,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { allEnvoys, envoySorts } from "../../src/core/protocol/envoys.ts";
-import { fanOut, listOf, local, threeBolts } from "../support/sim-fleet.ts";
-import type { ListOrder } from "../support/sim-fleet.ts";
+import { fanOut, listOf, local, threeBolts, type ListOrder } from "../support/sim-fleet.ts";
 import { playLines } from "../support/play-lines.ts";
 
 const names = ["b1", "b2", "b3"];
@@ -20,9 +19,12 @@ const questions: fc.Arbitrary<Partial<ListOrder>> = fc.record({
   falling: fc.boolean(),
   limit: fc.integer({ min: 1, max: 130 }),
   filter: fc.record({
-    ...{ hostname: fc.constantFrom(null, "*1*", "web*", "db7.b3.example.com"), status: fc.constant(null) },
-    ...{ drift: fc.constant(null), reachability: fc.constantFrom(null, "online", "offline") },
-    ...{ misplaced: fc.constantFrom(null, false, true), policyVersion: fc.constant(null) },
+    hostname: fc.constantFrom(null, "*1*", "web*", "db7.b3.example.com"),
+    status: fc.constant(null),
+    drift: fc.constant(null),
+    reachability: fc.constantFrom(null, "online", "offline"),
+    misplaced: fc.constantFrom(null, false, true),
+    policyVersion: fc.constant(null),
   }),
 });
 

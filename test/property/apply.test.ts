@@ -6,8 +6,7 @@ import { basename, dirname, join } from "node:path";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { sortResources } from "../../src/core/policy/order.ts";
-import type { Resource } from "../../src/core/policy/resource.ts";
-import { resourceId } from "../../src/core/policy/resource.ts";
+import { resourceId, type Resource } from "../../src/core/policy/resource.ts";
 import { a, applyIn } from "../support/apply-catalog.ts";
 
 const name = fc.constantFrom("a", "b", "c", "ü");

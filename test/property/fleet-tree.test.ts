@@ -3,10 +3,8 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { FleetHistory } from "../../src/core/fleet-model/fleet-history.ts";
 import { decodePatches, encodePatches, applyPatch, diffRows } from "../../src/core/fleet-model/fleet-patch.ts";
-import { compareKeys, decodeRows, encodeRows, fleetRow } from "../../src/core/fleet-model/fleet-row.ts";
-import type { FleetRow } from "../../src/core/fleet-model/fleet-row.ts";
-import { Chunk, chunkRowsMax, FleetTree } from "../../src/core/fleet-model/fleet-tree.ts";
-import type { RowChange } from "../../src/core/fleet-model/fleet-tree.ts";
+import { compareKeys, decodeRows, encodeRows, fleetRow, type FleetRow } from "../../src/core/fleet-model/fleet-row.ts";
+import { Chunk, chunkRowsMax, FleetTree, type RowChange } from "../../src/core/fleet-model/fleet-tree.ts";
 import { Malformed } from "../../src/core/kernel/bytes.ts";
 import { micros } from "../../src/core/kernel/time.ts";
 import type { EnvoyId } from "../../src/core/kernel/id.ts";
@@ -20,8 +18,16 @@ function rowOf(number: number, lastRun: number): FleetRow {
   return fleetRow({
     envoy: key as EnvoyId,
     hostname: `web${number % 50}.example.com` as Hostname,
-    ...{ fence: 0, generation: 1, placedBy: "route", status: "converged", drift: "none", reachability: "online" },
-    ...{ policyVersion: 3, fingerprint: "ab".repeat(16), lastRun, lastRunMs: 1_700_000_000_000 },
+    fence: 0,
+    generation: 1,
+    placedBy: "route",
+    status: "converged",
+    drift: "none",
+    reachability: "online",
+    policyVersion: 3,
+    fingerprint: "ab".repeat(16),
+    lastRun,
+    lastRunMs: 1_700_000_000_000,
   });
 }
 

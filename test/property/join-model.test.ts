@@ -8,18 +8,23 @@
  */
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { emptyDisk } from "../../sim/world/disk.ts";
-import type { DiskImage } from "../../sim/world/disk.ts";
+import { emptyDisk, type DiskImage } from "../../sim/world/disk.ts";
 import { Bug, invariant, required } from "../../src/core/kernel/assert.ts";
 import type { RowId } from "../../src/core/kernel/id.ts";
 import { Roster } from "../../src/core/roster/roster.ts";
 import type { SignedRow } from "../../src/core/roster/row.ts";
 import type { AdminAnswer } from "../../src/core/protocol/admin.ts";
-import { BenchBolt } from "../support/bench-bolt.ts";
-import type { BenchCall, PendingEvent } from "../support/bench-bolt.ts";
+import { BenchBolt, type BenchCall, type PendingEvent } from "../support/bench-bolt.ts";
 import { Bench } from "../support/bench.ts";
-import type { Invite } from "../support/bench-membership.ts";
-import { codeOf, invite, inviteFor, joinRequest, keysAdmittedBy, spanner } from "../support/bench-membership.ts";
+import {
+  codeOf,
+  invite,
+  inviteFor,
+  joinRequest,
+  keysAdmittedBy,
+  spanner,
+  type Invite,
+} from "../support/bench-membership.ts";
 
 declare const process: { readonly env: Readonly<Record<string, string | undefined>> };
 const schedules = Number(process.env["JOIN_SCHEDULES"] ?? "500");
@@ -90,7 +95,9 @@ class Model {
 
   step(word: number): void {
     const kind = word % 32;
-    const [a, b, c] = [(word >>> 5) & 0xff, (word >>> 13) & 0xff, (word >>> 21) & 0xff];
+    const a = (word >>> 5) & 0xff;
+    const b = (word >>> 13) & 0xff;
+    const c = (word >>> 21) & 0xff;
     if (kind < 18) this.#perform(a);
     else if (kind < 22) this.#join(a, b, c);
     else if (kind < 24) this.#lose(a);

@@ -5,8 +5,7 @@ import { concat, decodeWhole, Malformed, Writer } from "../../src/core/kernel/by
 import { softwareLevel } from "../../src/core/kernel/software-version.ts";
 import { decodeCatalog, decodePolicy, encodeCatalog, encodePolicy, levelOf } from "../../src/core/policy/codec.ts";
 import { textOf } from "../../src/core/policy/fields.ts";
-import { growingCodec } from "../../src/core/policy/later-fields.ts";
-import type { GrowingCodec, KindForm } from "../../src/core/policy/later-fields.ts";
+import { growingCodec, type GrowingCodec, type KindForm } from "../../src/core/policy/later-fields.ts";
 import type { Policy } from "../../src/core/policy/policy.ts";
 import type { FileResource } from "../../src/core/policy/resource.ts";
 import { a } from "../support/apply-catalog.ts";

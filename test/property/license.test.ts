@@ -2,8 +2,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { isPrintable } from "../../src/core/kernel/text.ts";
-import type { LicenseTerms } from "../../src/core/rooms/license/terms.ts";
-import { parseLicense, termsFault } from "../../src/core/rooms/license/terms.ts";
+import { parseLicense, termsFault, type LicenseTerms } from "../../src/core/rooms/license/terms.ts";
 import { machineFingerprint } from "../../src/core/rooms/license/machine.ts";
 import { authorityKey, licenseSignatures, signedFile } from "../support/licenses.ts";
 

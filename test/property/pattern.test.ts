@@ -3,8 +3,7 @@ import fc from "fast-check";
 import { JS, NFA, isDisjointWith } from "refa";
 import { expect, test } from "vitest";
 import { dotPlace, hasCharacter, hyphenPlace } from "../../src/core/pattern/alphabet.ts";
-import { matches, parsePattern } from "../../src/core/pattern/glob.ts";
-import type { Pattern } from "../../src/core/pattern/glob.ts";
+import { matches, parsePattern, type Pattern } from "../../src/core/pattern/glob.ts";
 import { parseHostname } from "../../src/core/pattern/hostname.ts";
 import { overlap } from "../../src/core/pattern/overlap.ts";
 import { buildTable } from "../../src/core/pattern/table.ts";
@@ -86,7 +85,8 @@ test("PA-6 overlap agrees with brute force over all short names, and the witness
   let asked = 0;
   fc.assert(
     fc.property(smallPattern, smallPattern, (one, other) => {
-      const [a, b] = [regexOf(one.text), regexOf(other.text)];
+      const a = regexOf(one.text);
+      const b = regexOf(other.text);
       const shortest = names.find((name) => a.test(name) && b.test(name));
       const witness = overlap(one, other);
       asked++;
@@ -152,7 +152,8 @@ function reachOf({ steps }: Pattern, places: readonly number[]): { next: number[
 /** Length of the shortest shared name by keeping every (position, position, label, last character) of each length. */
 function shortestByLayers(one: Pattern, other: Pattern): number | undefined {
   const places = [0, 1, hyphenPlace, dotPlace];
-  const [a, b] = [reachOf(one, places), reachOf(other, places)];
+  const a = reachOf(one, places);
+  const b = reachOf(other, places);
   const width = b.ends.length;
   let layer = new Set([0]);
   for (let length = 0; length <= 253; length++) {

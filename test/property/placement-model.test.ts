@@ -5,10 +5,8 @@
  */
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { comparePlacements, isSamePlacement } from "../../src/core/fleet-model/placement.ts";
-import type { Placement } from "../../src/core/fleet-model/placement.ts";
-import { placementOf } from "../../src/core/fleet-model/record.ts";
-import type { EnvoyRecord, TakeOutKind } from "../../src/core/fleet-model/record.ts";
+import { comparePlacements, isSamePlacement, type Placement } from "../../src/core/fleet-model/placement.ts";
+import { placementOf, type EnvoyRecord, type TakeOutKind } from "../../src/core/fleet-model/record.ts";
 import type {
   Assignment,
   AdoptionRequest,
@@ -23,7 +21,7 @@ import {
   decideCheckIn,
   onOffer,
   removedRecord,
-} from "../../src/core/rooms/envoys/placement-transitions.ts";
+} from "../../src/core/rooms/envoys/records/placement-transitions.ts";
 import type { BoltId, EnvoyId, RowId } from "../../src/core/kernel/id.ts";
 import type { Hostname } from "../../src/core/pattern/hostname.ts";
 import { unsigned } from "../support/verified.ts";

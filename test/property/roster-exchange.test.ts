@@ -7,8 +7,7 @@ import type { SignedRow } from "../../src/core/roster/row.ts";
 import { headsBytes, vectorOf } from "../../src/core/roster/vector.ts";
 import { exchange } from "../support/exchange-runner.ts";
 import { makeProfile } from "../support/roster-builder.ts";
-import { closedPart, grownRosters } from "../support/roster-growth.ts";
-import type { GrownRoster } from "../support/roster-growth.ts";
+import { closedPart, grownRosters, type GrownRoster } from "../support/roster-growth.ts";
 
 /** Two bolts that hold parts of one world and some profiles each. */
 const pairs = grownRosters(90).chain((grown) => {

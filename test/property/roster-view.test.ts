@@ -10,8 +10,7 @@ import type { Alarm, Contest, Member, PublishedPolicy, UndoneRow } from "../../s
 import { hostname, regexOf } from "../support/patterns.ts";
 import { makeProfile } from "../support/roster-builder.ts";
 import { keyOf } from "../support/toy-signatures.ts";
-import { grow } from "../support/roster-growth.ts";
-import type { GrownRoster } from "../support/roster-growth.ts";
+import { grow, type GrownRoster } from "../support/roster-growth.ts";
 import { mergeable } from "../support/mergeable.ts";
 import { ReferenceView } from "../support/reference-view.ts";
 

@@ -7,7 +7,8 @@ test("BO-1 what is short-lived is found as in a map, in whatever order it ends",
   const steps = fc.array(fc.record({ key: fc.nat(6), isTaken: fc.boolean() }), { maxLength: 40 });
   fc.assert(
     fc.property(steps, (given) => {
-      const [found, model] = [new InFlightMap<number, string>(), new Map<number, string>()];
+      const found = new InFlightMap<number, string>();
+      const model = new Map<number, string>();
       for (const [at, { key, isTaken }] of given.entries()) {
         if (isTaken) {
           expect(found.take(key)).toBe(model.get(key));

@@ -1,15 +1,19 @@
 /** Placements, statements and what agents say: orders, bytes and signatures. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { adoptedBy, comparePlacements, handedTo, placementMax } from "../../src/core/fleet-model/placement.ts";
-import type { Placement } from "../../src/core/fleet-model/placement.ts";
+import {
+  adoptedBy,
+  comparePlacements,
+  handedTo,
+  placementMax,
+  type Placement,
+} from "../../src/core/fleet-model/placement.ts";
 import { boxSecret } from "../../src/core/driver/keys.ts";
 import { Malformed } from "../../src/core/kernel/bytes.ts";
 import type { BoltId, EnvoyId, RowId } from "../../src/core/kernel/id.ts";
 import type { Hostname } from "../../src/core/pattern/hostname.ts";
-import type { AgentReply, AgentRequest } from "../../src/core/fleet-model/agent.ts";
+import { ownSoftware, type AgentReply, type AgentRequest } from "../../src/core/fleet-model/agent.ts";
 import type { Run } from "../../src/core/fleet-model/run.ts";
-import { ownSoftware } from "../../src/core/fleet-model/agent.ts";
 import { catalogOf } from "../../src/core/policy/live.ts";
 import {
   decodeAgentReply,
@@ -139,7 +143,12 @@ test("WI-15 WI-12 requests and replies of agents come back from their bytes, and
     owner,
   );
   const run: Run = {
-    ...{ number: 7, trigger: "policy", fingerprint: "0f".repeat(16), policyVersion: 3, startedMs: 5, tookMs: 6 },
+    number: 7,
+    trigger: "policy",
+    fingerprint: "0f".repeat(16),
+    policyVersion: 3,
+    startedMs: 5,
+    tookMs: 6,
     counts: { ok: 1, changed: 1, failed: 1, skipped: 0 },
     outcomes: [
       { id: "file /etc/motd", result: "changed", detail: "content" },

@@ -8,17 +8,20 @@ import type { Hostname } from "../../src/core/pattern/hostname.ts";
 import { micros } from "../../src/core/kernel/time.ts";
 import type { Secret } from "../../src/core/kernel/verified.ts";
 import type { Profile, SignedProfile } from "../../src/core/roster/profile.ts";
-import type { RowDraft, SignedRow } from "../../src/core/roster/row.ts";
-import { rowLimits } from "../../src/core/roster/row.ts";
-import type { Beacon, SignedBeacon } from "../../src/core/protocol/fleet.ts";
-import { noEnvoys } from "../../src/core/protocol/fleet.ts";
+import { rowLimits, type RowDraft, type SignedRow } from "../../src/core/roster/row.ts";
+import { noEnvoys, type Beacon, type SignedBeacon } from "../../src/core/protocol/fleet.ts";
 import type { JoinClaim, PeerReply, PeerRequest, PeerNotification } from "../../src/core/protocol/peer.ts";
-import { allMarks, allPhases, beaconSources } from "../../src/core/protocol/status.ts";
-import type { PeerView } from "../../src/core/protocol/status.ts";
-import { decodeBundle, encodeBundle } from "../../src/core/wire/bundle.ts";
-import type { OpenBundle } from "../../src/core/wire/bundle.ts";
-import { checkBeacon, datagramKeys, datagramOf, isMacRight, signedBytesOf } from "../../src/core/wire/datagram.ts";
-import { signBeacon, unframeDatagram } from "../../src/core/wire/datagram.ts";
+import { allMarks, allPhases, beaconSources, type PeerView } from "../../src/core/protocol/status.ts";
+import { decodeBundle, encodeBundle, type OpenBundle } from "../../src/core/wire/bundle.ts";
+import {
+  checkBeacon,
+  datagramKeys,
+  datagramOf,
+  isMacRight,
+  signedBytesOf,
+  signBeacon,
+  unframeDatagram,
+} from "../../src/core/wire/datagram.ts";
 import type { Frame } from "../../src/core/wire/frame.ts";
 import { decodeFrame, encodeFrame } from "../../src/core/wire/frames.ts";
 import { DatagramGate } from "../../src/core/wire/gate.ts";
@@ -68,23 +71,46 @@ const row: fc.Arbitrary<SignedRow> = fc
 
 const profile: fc.Arbitrary<SignedProfile> = fc
   .record<Profile>({
-    ...{ genesis: rowId, origin: boltId, term: count, incarnation: count, seq: count, addresses, tlsPin: hexOf(32) },
-    ...{ caCertificate: fc.uint8Array({ maxLength: 40 }), license: fc.uint8Array({ maxLength: 40 }) },
-    ...{ softwareVersion: text, state: fc.constantFrom("active", "draining", "leaving"), revoked: few(hexOf(32)) },
+    genesis: rowId,
+    origin: boltId,
+    term: count,
+    incarnation: count,
+    seq: count,
+    addresses,
+    tlsPin: hexOf(32),
+    caCertificate: fc.uint8Array({ maxLength: 40 }),
+    license: fc.uint8Array({ maxLength: 40 }),
+    softwareVersion: text,
+    state: fc.constantFrom("active", "draining", "leaving"),
+    revoked: few(hexOf(32)),
   })
   .map((given) => signProfile(given, signerOf(given.origin)));
 
 const counters = fc.tuple(...Object.keys(noEnvoys).map((name) => fc.tuple(fc.constant(name), count)));
 const plainBeacon: fc.Arbitrary<Beacon> = fc.record({
-  ...{ genesis: rowId, author: boltId, incarnation: count, number: count, intervalMs: count, wallMs: count },
-  ...{ digest: hexOf(16), head: fc.option(rowId), rank: count, stopping: flag },
+  genesis: rowId,
+  author: boltId,
+  incarnation: count,
+  number: count,
+  intervalMs: count,
+  wallMs: count,
+  digest: hexOf(16),
+  head: fc.option(rowId),
+  rank: count,
+  stopping: flag,
   fleet: fc.record({ version: count, root: hexOf(16) }),
   counters: counters.map((all) => Object.fromEntries(all) as unknown as Beacon["counters"]),
 });
 const beacon: fc.Arbitrary<SignedBeacon> = plainBeacon.map((given) => signBeacon(given, signerOf(given.author)));
 
 const claim: fc.Arbitrary<JoinClaim> = fc.record({
-  ...{ genesis: rowId, mint: rowId, tokenKey: boltId, key: boltId, name: text, patterns: texts, addresses },
+  genesis: rowId,
+  mint: rowId,
+  tokenKey: boltId,
+  key: boltId,
+  name: text,
+  patterns: texts,
+  addresses,
 });
 const proof = claim.map((given) => signJoin(given, signerOf(given.key), signerOf(given.tokenKey)));
 
@@ -101,18 +127,29 @@ const toldBy = fc.option(beacon);
 const fleetPart = fc.oneof(
   fc.record({
     type: as("changes"),
-    ...{ proof: toldBy, rows: few(envoyRow), patches: rowPatches, removed: few(fleetKey), next: fc.option(fleetKey) },
+    proof: toldBy,
+    rows: few(envoyRow),
+    patches: rowPatches,
+    removed: few(fleetKey),
+    next: fc.option(fleetKey),
   }),
   fc.record({ type: as("outdated"), proof: toldBy }),
   fc.record({ type: as("none") }),
 );
 const takeOut = fc.record({
-  ...{ envoy: boltId.map((id) => id as string as EnvoyId), hostname: fc.constant("web1.example.com" as Hostname) },
+  envoy: boltId.map((id) => id as string as EnvoyId),
+  hostname: fc.constant("web1.example.com" as Hostname),
   last: fc.record({ fence: small, generation: small, owner: boltId }),
-  ...{ kind: fc.constantFrom("remove" as const, "replace" as const), dryRun: flag },
+  kind: fc.constantFrom("remove" as const, "replace" as const),
+  dryRun: flag,
 });
 const issuedEnrollmentToken = fc.record({
-  ...{ id: hexOf(32), pattern: text, count: small, madeMs: count, expiresMs: count, isRevoked: flag },
+  id: hexOf(32),
+  pattern: text,
+  count: small,
+  madeMs: count,
+  expiresMs: count,
+  isRevoked: flag,
 });
 const request: fc.Arbitrary<PeerRequest> = fc.oneof(
   fc.record({
@@ -169,15 +206,13 @@ const sight: fc.Arbitrary<PeerView> = fc.record({
 const reply: fc.Arbitrary<PeerReply> = fc.oneof(
   fc.record({
     type: as("reconcile"),
-    ...{
-      rows: few(row),
-      profiles: few(profile),
-      behind: heads,
-      ahead: heads,
-      missingProfiles: few(boltId),
-      more: flag,
-      ...span,
-    },
+    rows: few(row),
+    profiles: few(profile),
+    behind: heads,
+    ahead: heads,
+    missingProfiles: few(boltId),
+    more: flag,
+    ...span,
   }),
   fc.record({ type: fc.constantFrom("fetch", "heads"), rows: few(row), more: flag }),
   fc.record({ type: as("accepted") }),
@@ -308,8 +343,14 @@ test("WI-1 WI-2 T15 T23 a cut or flipped datagram is dropped for a reason, whate
 
 const bundle: fc.Arbitrary<OpenBundle> = fc.record({
   bundle: fc.record({
-    ...{ genesis: rowId, spannerId: text, mint: rowId, minter: boltId, tokenKey: boltId, expiresMs: count },
-    ...{ pin: hexOf(32), addresses: fc.array(text, { maxLength: rowLimits.addresses }) },
+    genesis: rowId,
+    spannerId: text,
+    mint: rowId,
+    minter: boltId,
+    tokenKey: boltId,
+    expiresMs: count,
+    pin: hexOf(32),
+    addresses: fc.array(text, { maxLength: rowLimits.addresses }),
   }),
   tokenSeed: bytesOf(32),
 });
@@ -337,7 +378,13 @@ const box = (label: string): Secret => Object.freeze({ label }) as Secret;
 
 test("WI-12 what is recorded is read back as it was, maps, sets, bytes and signed messages too", () => {
   const value = fc.record({
-    ...{ frame, proof, profile, bytes: bytesOf(9), nothing: fc.constant(null), number: fc.integer(), plain: text },
+    frame,
+    proof,
+    profile,
+    bytes: bytesOf(9),
+    nothing: fc.constant(null),
+    number: fc.integer(),
+    plain: text,
     map: fc
       .array(
         fc.tuple(
@@ -365,8 +412,13 @@ test("WI-12 a damaged line of a recording is read as something or is Malformed, 
   const change = fc.tuple(fc.nat(), fc.constantFrom("", "0", "z", '"', "}", "[", '"$":', "null"));
   const tagged = fc.record({
     $: fc.constantFrom("bytes", "map", "set", "secret", "row", "profile", "beacon", "join", "other"),
-    ...{ hex: fc.jsonValue(), of: fc.jsonValue(), claim: fc.jsonValue(), payload: fc.jsonValue() },
-    ...{ signature: fc.constantFrom("", "00", "zz", 7), tokenProof: fc.constant("00"), genesis: fc.jsonValue() },
+    hex: fc.jsonValue(),
+    of: fc.jsonValue(),
+    claim: fc.jsonValue(),
+    payload: fc.jsonValue(),
+    signature: fc.constantFrom("", "00", "zz", 7),
+    tokenProof: fc.constant("00"),
+    genesis: fc.jsonValue(),
   });
   const changed = fc.tuple(line, fc.array(change, { minLength: 1, maxLength: 3 })).map(([whole, all]) => {
     let damagedLine = whole;

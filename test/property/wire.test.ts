@@ -9,12 +9,10 @@ import { encodeUtf8 } from "../../src/core/kernel/utf8.ts";
 import { noEnvoys, noFleet } from "../../src/core/protocol/fleet.ts";
 import { memberLimit } from "../../src/core/roster/row.ts";
 import type { JoinClaim } from "../../src/core/protocol/peer.ts";
-import { allMarks, beaconSources } from "../../src/core/protocol/status.ts";
-import type { PeerView, BoltView } from "../../src/core/protocol/status.ts";
+import { allMarks, beaconSources, type PeerView, type BoltView } from "../../src/core/protocol/status.ts";
 import { decodeBundle, encodeBundle } from "../../src/core/wire/bundle.ts";
 import { datagramKeys, frameDatagram, signBeacon } from "../../src/core/wire/datagram.ts";
-import { frameBytesMax } from "../../src/core/wire/frame.ts";
-import type { Frame } from "../../src/core/wire/frame.ts";
+import { frameBytesMax, type Frame } from "../../src/core/wire/frame.ts";
 import { decodeFrame, encodeFrame, isPresenting } from "../../src/core/wire/frames.ts";
 import { DatagramGate } from "../../src/core/wire/gate.ts";
 import { checkJoin, signJoin } from "../../src/core/wire/join.ts";
@@ -23,23 +21,43 @@ import { asking, presenting, removal } from "../support/peer-ends.ts";
 import { keyOf, signerOf, toySignatures } from "../support/toy-signatures.ts";
 
 const id = (name: string): RowId => toHex(sha256(encodeUtf8(name))) as RowId;
-const [east, west, token] = [signerOf(keyOf("east")), signerOf(keyOf("west")), signerOf(keyOf("token"))];
+const east = signerOf(keyOf("east"));
+const west = signerOf(keyOf("west"));
+const token = signerOf(keyOf("token"));
 const row = removal(west.id, east);
 const beacon = signBeacon(
   {
-    ...{ genesis: id("genesis"), author: east.id, incarnation: 3, number: 4, intervalMs: 200, wallMs: 5 },
-    ...{ digest: "0f".repeat(16), head: id("head"), rank: 9, counters: noEnvoys, fleet: noFleet, stopping: false },
+    genesis: id("genesis"),
+    author: east.id,
+    incarnation: 3,
+    number: 4,
+    intervalMs: 200,
+    wallMs: 5,
+    digest: "0f".repeat(16),
+    head: id("head"),
+    rank: 9,
+    counters: noEnvoys,
+    fleet: noFleet,
+    stopping: false,
   },
   east,
 );
 const claim: JoinClaim = {
-  ...{ genesis: id("genesis"), mint: id("mint"), tokenKey: token.id, key: west.id, name: "west" },
-  ...{ patterns: ["*.west.example.com"], addresses: { grpc: ["west:1530"], api: ["https://west:8443"] } },
+  genesis: id("genesis"),
+  mint: id("mint"),
+  tokenKey: token.id,
+  key: west.id,
+  name: "west",
+  patterns: ["*.west.example.com"],
+  addresses: { grpc: ["west:1530"], api: ["https://west:8443"] },
 };
 const proof = signJoin(claim, west, token);
 
 const sight: PeerView = {
-  ...{ phase: "member", digest: "0f".repeat(16), rows: 3, isolated: false },
+  phase: "member",
+  digest: "0f".repeat(16),
+  rows: 3,
+  isolated: false,
   policy: { version: 2, row: id("policy"), tree: "ab".repeat(32) },
   level: 2,
   bolts: [
@@ -76,7 +94,7 @@ function mangled(whole: readonly Uint8Array[]): fc.Arbitrary<Uint8Array> {
     let bytes = [...(whole[which % whole.length] ?? [])];
     for (const { at, byte, take, of } of all) {
       const place = at % (bytes.length + 1);
-      const piece = how === 2 ? [...(whole[of % whole.length] ?? []).slice(0, take)] : [byte];
+      const piece = how === 2 ? Array.from(whole[of % whole.length] ?? []).slice(0, take) : [byte];
       if (how === 3) bytes = bytes.slice(0, place);
       else bytes.splice(place, how === 0 ? 1 : 0, ...piece);
     }
@@ -151,8 +169,14 @@ test("WI-7 WI-11 how a bolt sees a full roster fits one message and comes back a
 
 test("WI-8 T5 a bundle survives white space, and a changed text is the same bundle or BUNDLE_CORRUPT", () => {
   const bundle = {
-    ...{ genesis: id("genesis"), spannerId: "prod", mint: id("mint"), minter: east.id, tokenKey: token.id as BoltId },
-    ...{ expiresMs: 1_900_000_000_000, pin: "0f".repeat(32), addresses: ["https://east:8443"] },
+    genesis: id("genesis"),
+    spannerId: "prod",
+    mint: id("mint"),
+    minter: east.id,
+    tokenKey: token.id as BoltId,
+    expiresMs: 1_900_000_000_000,
+    pin: "0f".repeat(32),
+    addresses: ["https://east:8443"],
   };
   const open = { bundle, tokenSeed: sha256(Uint8Array.of(9)) };
   const code = encodeBundle(open);

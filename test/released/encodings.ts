@@ -5,8 +5,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { SavedEnrollment, SavedWork } from "../../src/core/agent/machine.ts";
-import { noHealth } from "../../src/core/fleet-model/run.ts";
-import type { Health, Run } from "../../src/core/fleet-model/run.ts";
+import { noHealth, type Health, type Run } from "../../src/core/fleet-model/run.ts";
 import type { FleetRowFields } from "../../src/core/fleet-model/fleet-row.ts";
 import type {
   AdoptionRequest,
@@ -38,19 +37,40 @@ const resources: readonly Resource[] = [
   { kind: "line", path: "/etc/hosts", ensure: "present", line: "10.0.0.7 db", replaces: "10.0.0.7", ...related },
   { kind: "line", path: "/etc/hosts", ensure: "absent", line: "10.0.0.8 web", replaces: null, ...alone },
   {
-    ...{ kind: "command", name: "make swap", run: "fallocate -l 1G /swap", unless: "test -e /swap", onlyIf: "true" },
-    ...{ creates: "/swap", cwd: "/", timeoutS: 3_600, refreshOnly: true, ...related },
+    kind: "command",
+    name: "make swap",
+    run: "fallocate -l 1G /swap",
+    unless: "test -e /swap",
+    onlyIf: "true",
+    creates: "/swap",
+    cwd: "/",
+    timeoutS: 3_600,
+    refreshOnly: true,
+    ...related,
   },
   {
-    ...{ kind: "command", name: "date", run: "date", unless: null, onlyIf: null, creates: null, cwd: null },
-    ...{ timeoutS: 1, refreshOnly: false, ...alone },
+    kind: "command",
+    name: "date",
+    run: "date",
+    unless: null,
+    onlyIf: null,
+    creates: null,
+    cwd: null,
+    timeoutS: 1,
+    refreshOnly: false,
+    ...alone,
   },
   { kind: "package", name: "nginx", ensure: "present", version: "1.22.1-9+deb12u1", ...related },
   { kind: "package", name: "telnet", ensure: "absent", version: null, ...alone },
   { kind: "service", name: "nginx", running: true, enabled: false, ...related },
   { kind: "service", name: "cups", running: null, enabled: null, ...alone },
   {
-    ...{ kind: "cron", name: "clean", ensure: "present", schedule: "17 3 * * *", user: "nobody", command: "true" },
+    kind: "cron",
+    name: "clean",
+    ensure: "present",
+    schedule: "17 3 * * *",
+    user: "nobody",
+    command: "true",
     ...related,
   },
   { kind: "cron", name: "gone", ensure: "absent", schedule: "@daily", user: "root", command: "x", ...alone },
@@ -73,7 +93,12 @@ const policies: readonly Policy[] = [
 
 const fingerprint = "0123456789abcdef".repeat(2);
 const run: Run = {
-  ...{ number: 300, trigger: "push", fingerprint, policyVersion: 41, startedMs: 1_766_246_400_001, tookMs: 129 },
+  number: 300,
+  trigger: "push",
+  fingerprint,
+  policyVersion: 41,
+  startedMs: 1_766_246_400_001,
+  tookMs: 129,
   counts: { ok: 7, changed: 1, failed: 200, skipped: 0 },
   outcomes: [
     { id: "file /etc/motd", result: "changed", detail: "content +1 -1 lines" },
@@ -89,8 +114,13 @@ const runs: readonly Run[] = [
 ];
 
 const health: Health = {
-  ...{ status: "degraded", drift: "diverged", changedInRow: 3, lastNumber: 300, lastRunMs: 1_766_246_400_001 },
-  ...{ policyVersion: 41, fingerprint },
+  status: "degraded",
+  drift: "diverged",
+  changedInRow: 3,
+  lastNumber: 300,
+  lastRunMs: 1_766_246_400_001,
+  policyVersion: 41,
+  fingerprint,
 };
 const healths: readonly Health[] = [
   noHealth,
@@ -100,15 +130,26 @@ const healths: readonly Health[] = [
 ];
 
 const genesis = keyOf("genesis") as string as RowId;
-const [east, west] = [keyOf("east"), keyOf("west")];
+const east = keyOf("east");
+const west = keyOf("west");
 const envoy = envoyOf("web1");
 const hostname = "web1.example.com" as Hostname;
 const placement = { fence: 0, generation: 200, owner: east };
 const tlsPin = "ab".repeat(32);
 
 const rowFields: FleetRowFields = {
-  ...{ hostname, envoy, fence: 1, generation: 200, placedBy: "route", status: "converged", drift: "none" },
-  ...{ reachability: "online", policyVersion: 41, fingerprint, lastRun: 300, lastRunMs: 1_766_246_400_001 },
+  hostname,
+  envoy,
+  fence: 1,
+  generation: 200,
+  placedBy: "route",
+  status: "converged",
+  drift: "none",
+  reachability: "online",
+  policyVersion: 41,
+  fingerprint,
+  lastRun: 300,
+  lastRunMs: 1_766_246_400_001,
 };
 const fleetRows: readonly FleetRowFields[] = [
   rowFields,
@@ -155,7 +196,9 @@ export interface Values {
 
 /** The values of each encoding. `catalog`: one for the agent's work. */
 export function valuesWith(catalog: Catalog): Values {
-  const [assignment, receipt, fallback] = [assignments[0], receipts[0], fallbacks[1]];
+  const assignment = assignments[0];
+  const receipt = receipts[0];
+  const fallback = fallbacks[1];
   if (assignment === undefined || receipt === undefined || fallback === undefined) throw new Error("no statements");
   return {
     catalog: [[], resources],

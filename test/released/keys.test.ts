@@ -12,7 +12,9 @@ test("KE-2 KE-11 KE-13 a released bolt serves by its pin, follows a signed remov
   using workshop = new Workshop();
   const fleet = await TrialFleet.prepare({ names: ["old", "new", "late"], multicast: "off" });
   onTestFinished(() => fleet.end());
-  const [old, ours, late] = [fleet.server("old"), fleet.server("new"), fleet.server("late")];
+  const old = fleet.server("old");
+  const ours = fleet.server("new");
+  const late = fleet.server("late");
   const { vigosrv } = workshop.releasedPrograms();
   for (const server of [old, late]) server.start([], vigosrv);
   await fleet.start("new");

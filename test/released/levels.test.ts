@@ -3,8 +3,7 @@ import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { afterEach, expect, onTestFinished, test } from "vitest";
-import { expectAnswer, foundTrial } from "../../src/programs/trial/trial.ts";
-import type { TrialServer } from "../../src/programs/trial/trial.ts";
+import { expectAnswer, foundTrial, type TrialServer } from "../../src/programs/trial/trial.ts";
 import { TrialMachine } from "../../src/programs/trial/trial-agent.ts";
 import { managedFile, writeTrialStacks } from "../../src/programs/trial/trial-policy.ts";
 import type { Hostname } from "../../src/core/pattern/hostname.ts";
@@ -69,7 +68,8 @@ test("SK-8 a bolt of a release reads a run with later fields, and has the neares
 /** east runs this build, west that program. */
 async function mixedSpanner(old: string): Promise<readonly [TrialServer, TrialServer]> {
   fleet = await TrialFleet.prepare({ names: ["east", "west"], checkin: "1s" });
-  const [east, west] = [fleet.server("east"), fleet.server("west")];
+  const east = fleet.server("east");
+  const west = fleet.server("west");
   east.start([], programs.vigosrv);
   west.start([], old);
   await fleet.ready();
@@ -110,7 +110,8 @@ test("SK-4 SK-6 SK-7 SK-9 DY-7 DY-9 old bolts and agents keep their policy, are 
   using workshop = new Workshop();
   const then = workshop.releasedPrograms();
   fleet = await TrialFleet.prepare({ names: ["east", "west"], checkin: "1s" });
-  const [east, west] = [fleet.server("east"), fleet.server("west")];
+  const east = fleet.server("east");
+  const west = fleet.server("west");
   east.start([], programs.vigosrv);
   west.start([], then.vigosrv);
   await Promise.all([east.ready(), west.ready()]);
@@ -142,7 +143,10 @@ test("SK-4 SK-6 SK-7 SK-9 DY-7 DY-9 old bolts and agents keep their policy, are 
   expect(JSON.stringify(refused)).toContain("BOLTS_BEHIND");
   const published = expectAnswer(await east.ask("config-publish", { leaveBehind: true }), "published");
   expect(published.behind).toEqual({
-    ...{ bolts: ["west"], machines: ["old.east.example.com"], more: false, unknown: [] },
+    bolts: ["west"],
+    machines: ["old.east.example.com"],
+    more: false,
+    unknown: [],
   });
   await greet(machines, "Now This This");
   const { envoys } = expectAnswer(await east.ask("envoys", { source: "fanout" }), "envoys");

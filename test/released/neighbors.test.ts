@@ -7,15 +7,13 @@ import { expect, onTestFinished, test } from "vitest";
 import { loadText } from "../../src/adapters/os/files.ts";
 import { TrialMachine } from "../../src/programs/trial/trial-agent.ts";
 import { managedFile, writeTrialStacks } from "../../src/programs/trial/trial-policy.ts";
-import { foundTrial } from "../../src/programs/trial/trial.ts";
-import type { TrialServer } from "../../src/programs/trial/trial.ts";
+import { foundTrial, type TrialServer } from "../../src/programs/trial/trial.ts";
 import { cli, programs, runProgram } from "../support/run-program.ts";
 import { tempFolder } from "../support/temp-folder.ts";
 import { tokenOf } from "../support/trial-agent.ts";
 import { TrialFleet } from "../support/trial-fleet.ts";
 import { git, lastRelease, programsOf, releases } from "./releases.ts";
-import { Workshop } from "./spanner.ts";
-import type { Programs } from "./spanner.ts";
+import { Workshop, type Programs } from "./spanner.ts";
 
 async function restart(server: TrialServer, { vigosrv }: Programs): Promise<void> {
   await server.end();
@@ -31,7 +29,8 @@ test("UP-8 UP-9 bolts and agents go up from the last release and back, either fi
   const before = programsOf(lastRelease());
   const fleet = await TrialFleet.prepare({ names: ["east", "west"], checkin: "2s" });
   onTestFinished(() => fleet.end());
-  const [east, west] = [fleet.server("east"), fleet.server("west")];
+  const east = fleet.server("east");
+  const west = fleet.server("west");
   await Promise.all(fleet.servers.map((server) => restart(server, before)));
   await foundTrial(fleet.servers);
   const machines = ["east", "west"].map((name) => new TrialMachine(`db1.${name}.example.com`, tempFolder()));
@@ -59,7 +58,8 @@ test("UP-8 UP-9 bolts and agents go up from the last release and back, either fi
     writeFileSync(crate, readFileSync(crate, "utf8").replace(/greeting: .*/u, `greeting: Stage ${at}`));
     node(stage[1].vigocli, "--config", east.configFile, "config", "publish", "--yes");
     const envoys = [stage[1], stage[0]].map(({ vigo }) => ({
-      ...{ status: "converged", policyVersion: at + 1 },
+      status: "converged",
+      policyVersion: at + 1,
       agent: { version: node(vigo, "--version").trim() },
     }));
     for (const server of fleet.servers) {
@@ -76,7 +76,8 @@ test("SK-4 SK-6 PO-30 PO-32 a release of level 4 follows a rollback, and is name
   const before = programsOf("ab8d57b");
   const fleet = await TrialFleet.prepare({ names: ["east", "west"], checkin: "1h" });
   onTestFinished(() => fleet.end());
-  const [east, west] = [fleet.server("east"), fleet.server("west")];
+  const east = fleet.server("east");
+  const west = fleet.server("west");
   await Promise.all([restart(east, programs), restart(west, before)]);
   await foundTrial(fleet.servers);
   const crate = join(writeTrialStacks(east.dataDir), "configcrates", "welcome.vgo");

@@ -14,7 +14,8 @@ import { story } from "./story.mjs";
 
 const [dir = "", programs = ""] = process.argv.slice(2);
 const mains = JSON.parse(programs);
-const [patienceMs, pollMs] = [120_000, 250];
+const patienceMs = 120_000;
+const pollMs = 250;
 const apis = { east: 25_102, west: 25_112, south: 25_122 };
 const kept = new Map([["dir", dir]]);
 

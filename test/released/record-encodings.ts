@@ -5,8 +5,15 @@
  */
 import { writeFileSync } from "node:fs";
 import { keyOf, signerOf } from "../support/toy-signatures.ts";
-import { recordedFile, releasedStacks, stacksHostnames, valuesWith } from "./encodings.ts";
-import type { EnrollmentValues, ReleasedBytes, Values } from "./encodings.ts";
+import {
+  recordedFile,
+  releasedStacks,
+  stacksHostnames,
+  valuesWith,
+  type EnrollmentValues,
+  type ReleasedBytes,
+  type Values,
+} from "./encodings.ts";
 import { Workshop } from "./spanner.ts";
 
 type Encode = (value: unknown) => Uint8Array;
@@ -42,25 +49,24 @@ function hexOf(...parts: readonly Uint8Array[]): string {
   return Buffer.concat(parts).toString("hex");
 }
 
-const [signAssignment, signReceipt, signPlea, signVoucher, signFallback] = [
-  await released<Sign>("signAssignment"),
-  await released<Sign>("signReceipt"),
-  await released<Sign>("signPlea"),
-  await released<Sign>("signVoucher"),
-  await released<Sign>("signFallback"),
-];
+const signAssignment = await released<Sign>("signAssignment");
+const signReceipt = await released<Sign>("signReceipt");
+const signPlea = await released<Sign>("signPlea");
+const signVoucher = await released<Sign>("signVoucher");
+const signFallback = await released<Sign>("signFallback");
 const signer = signerOf(keyOf("east"));
 const signed = (sign: Sign, value: unknown): string => {
   const { bytes, signature } = sign(renamed(value), signer);
   return hexOf(bytes, signature);
 };
-const [encodeCatalog, encodePolicy] = [await released<Encode>("encodeCatalog"), await released<Encode>("encodePolicy")];
-const [encodeRun, encodeHealth] = [await released<Encode>("encodeRun"), await released<Encode>("encodeHealth")];
-const [encodePlace, encodeWork] = [await released<Encode>("encodePlace"), await released<Encode>("encodeWork")];
-const [fleetRow, encodeRows] = [
-  await released<(fields: unknown) => { readonly digest: string }>("fleetRow"),
-  await released<Encode>("encodeRows"),
-];
+const encodeCatalog = await released<Encode>("encodeCatalog");
+const encodePolicy = await released<Encode>("encodePolicy");
+const encodeRun = await released<Encode>("encodeRun");
+const encodeHealth = await released<Encode>("encodeHealth");
+const encodePlace = await released<Encode>("encodePlace");
+const encodeWork = await released<Encode>("encodeWork");
+const fleetRow = await released<(fields: unknown) => { readonly digest: string }>("fleetRow");
+const encodeRows = await released<Encode>("encodeRows");
 const readStacks =
   await released<(files: unknown, name: string) => { readonly policy: unknown; readonly bytes: Uint8Array }>(
     "readStacks",

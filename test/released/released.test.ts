@@ -4,14 +4,12 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from "node
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, expect, onTestFinished, test } from "vitest";
-import { expectAnswer } from "../../src/programs/trial/trial.ts";
-import type { TrialServer } from "../../src/programs/trial/trial.ts";
+import { expectAnswer, type TrialServer } from "../../src/programs/trial/trial.ts";
 import { TrialMachine } from "../../src/programs/trial/trial-agent.ts";
 import { managedFile, writeTrialStacks } from "../../src/programs/trial/trial-policy.ts";
 import { lost } from "./keeps.ts";
 import { releases } from "./releases.ts";
-import { Workshop } from "./spanner.ts";
-import type { Answer } from "./spanner.ts";
+import { Workshop, type Answer } from "./spanner.ts";
 import { story } from "./story.mjs";
 import { commandsOf } from "../support/command-tree.ts";
 import { programs, runProgram } from "../support/run-program.ts";
@@ -66,7 +64,8 @@ function changedSince(commit: string, now: readonly Answer[]): string[] {
   const then = JSON.parse(read(commit, "answers.json")) as readonly Answer[];
   expect(then).toHaveLength(story.length);
   return story.flatMap((step, at) => {
-    const [before, after] = [then[at] as Answer, now[at] as Answer];
+    const before = then[at] as Answer;
+    const after = now[at] as Answer;
     const places = step.path?.endsWith("/openapi.json")
       ? lostRequests(before.json as Api, after.json as Api)
       : [...lost({ ...before, series: null }, { ...after, series: null }), ...lostSeries(before, after)];
@@ -103,7 +102,8 @@ function lostRequests(then: Api, now: Api): string[] {
     Object.entries(methods).flatMap(([method, before]) => {
       const after = now.paths[path]?.[method];
       if (after === undefined) return [`${method} ${path} is missing`];
-      const [was, is] = [wordsOf(before), wordsOf(after)];
+      const was = wordsOf(before);
+      const is = wordsOf(after);
       const missing = was.known.filter((word) => !is.known.includes(word));
       const demanded = is.required.filter((word) => !was.required.includes(word));
       return [
@@ -133,7 +133,8 @@ test.each(["the release", "today"] as const)(
     const then = workshop.releasedPrograms();
     const vigo = { east: then.vigo, west: programs.vigo };
     fleet = await TrialFleet.prepare({ names: ["east", "west"], checkin: "1s" });
-    const [east, west] = [fleet.server("east"), fleet.server("west")];
+    const east = fleet.server("east");
+    const west = fleet.server("west");
     east.start([], then.vigosrv);
     west.start([], programs.vigosrv);
     await Promise.all([east.ready(), west.ready()]);
@@ -173,7 +174,8 @@ test.each(["the release", "today"] as const)(
 );
 
 test("RL-5 a server and its commands start through links to where a release had the programs", async () => {
-  const [top, links] = [join(import.meta.dirname, "..", ".."), mkdtempSync(join(tmpdir(), "vigo-links-"))];
+  const top = join(import.meta.dirname, "..", "..");
+  const links = mkdtempSync(join(tmpdir(), "vigo-links-"));
   onTestFinished(() => rmSync(links, { recursive: true, force: true }));
   for (const name of Object.keys(programs)) symlinkSync(join(top, `.ci/bin/${name}.mjs`), join(links, name));
   fleet = await TrialFleet.prepare({ names: ["east"], checkin: "1s" });

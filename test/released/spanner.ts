@@ -99,7 +99,8 @@ export class Workshop implements Disposable {
     writeFileSync(config, readFileSync(config, "utf8").replaceAll("@DIR@", dir));
     const vigocli = (...words: string[]): string =>
       this.inside(process.execPath, programs.vigocli, "--config", config, "license", ...words);
-    const [fingerprint, licence] = [join(dir, name, "new.fp"), join(dir, name, "new.lic")];
+    const fingerprint = join(dir, name, "new.fp");
+    const licence = join(dir, name, "new.lic");
     writeFileSync(fingerprint, vigocli("fingerprint"));
     const terms = `--customer Fixture --tier commercial --nodes 100 --expires 3000d --id ${name}-2`.split(" ");
     const files = ["--authority", join(dir, "authority.key"), "--fingerprint", fingerprint, "--out", licence];

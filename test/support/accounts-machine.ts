@@ -26,7 +26,9 @@ export interface AccountsMachine {
 
 /** Its /etc, /var/log and /usr/local/sbin are its own; `folder` is seen by the test too. */
 export async function accountsMachine(): Promise<AccountsMachine> {
-  const [layers, folder, stateFolder] = [tempFolder(), tempFolder(), tempFolder()];
+  const layers = tempFolder();
+  const folder = tempFolder();
+  const stateFolder = tempFolder();
   chmodSync(folder, 0o755);
   const script = `mount -t tmpfs tmpfs "$0"; cd "$0"; mkdir up work
     mount -t overlay overlay -o lowerdir=/etc,upperdir=up,workdir=work /etc

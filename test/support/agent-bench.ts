@@ -3,8 +3,7 @@
  * one (`answer`, `end`) or by a function (`respond`).
  */
 import type { AgentReply, AgentRequest } from "../../src/core/fleet-model/agent.ts";
-import { firstPlacement } from "../../src/core/fleet-model/placement.ts";
-import type { Placement } from "../../src/core/fleet-model/placement.ts";
+import { firstPlacement, type Placement } from "../../src/core/fleet-model/placement.ts";
 import type { AppliedRun } from "../../src/core/fleet-model/run.ts";
 import type {
   Assignment,
@@ -21,12 +20,10 @@ import type {
   SavedEnrollment,
   SavedWork,
 } from "../../src/core/agent/machine.ts";
-import { AgentDriver } from "../../src/core/driver/agent-driver.ts";
-import type { AgentPorts, ApplyRequest } from "../../src/core/driver/agent-driver.ts";
+import { AgentDriver, type AgentPorts, type ApplyRequest } from "../../src/core/driver/agent-driver.ts";
 import { required } from "../../src/core/kernel/assert.ts";
 import type { BoltId, EnvoyId, RowId } from "../../src/core/kernel/id.ts";
-import { after, micros, ofMs } from "../../src/core/kernel/time.ts";
-import type { Micros } from "../../src/core/kernel/time.ts";
+import { after, micros, ofMs, type Micros } from "../../src/core/kernel/time.ts";
 import type { Hostname } from "../../src/core/pattern/hostname.ts";
 import { encodeCatalog } from "../../src/core/policy/codec.ts";
 import type { Catalog } from "../../src/core/policy/live.ts";
@@ -46,7 +43,9 @@ const token: SignedEnrollmentToken = unsigned(
   bytes,
 );
 export const door = (bolt: BoltId): { bolt: BoltId; addresses: string[]; tlsPin: string } => ({
-  ...{ bolt, addresses: [`${bolt.slice(0, 2)}:1530`], tlsPin: "" },
+  bolt,
+  addresses: [`${bolt.slice(0, 2)}:1530`],
+  tlsPin: "",
 });
 export const fallback: SignedFallback = unsigned(
   { genesis, issuer: east, rank: 1, endpoints: [door(east), door(west), door(north)] },

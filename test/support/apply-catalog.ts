@@ -1,7 +1,6 @@
 /** Applies resources in a root of the test's own, and makes resources with nothing in them but what is said. */
 import type { ResourceOutcome } from "../../src/core/fleet-model/run.ts";
-import { apply } from "../../src/programs/agent/apply.ts";
-import type { ApplyOptions, ApplyResult } from "../../src/programs/agent/apply.ts";
+import { apply, type ApplyOptions, type ApplyResult } from "../../src/programs/agent/apply.ts";
 import type { RefreshStore } from "../../src/programs/agent/resources/pending-refreshes.ts";
 import type { Resource } from "../../src/core/policy/resource.ts";
 
@@ -16,13 +15,26 @@ const plain: { readonly [K in Kind]: Of<K> } = {
   symlink: { kind: "symlink", path: "/link", ensure: "present", target: "file", ...relations },
   line: { kind: "line", path: "/file", ensure: "present", line: "line", replaces: null, ...relations },
   command: {
-    ...{ kind: "command", name: "command", run: "true", unless: null, onlyIf: null, creates: null, cwd: null },
-    ...{ timeoutS: 60, refreshOnly: false, ...relations },
+    kind: "command",
+    name: "command",
+    run: "true",
+    unless: null,
+    onlyIf: null,
+    creates: null,
+    cwd: null,
+    timeoutS: 60,
+    refreshOnly: false,
+    ...relations,
   },
   package: { kind: "package", name: "package", ensure: "present", version: null, ...relations },
   service: { kind: "service", name: "service", running: null, enabled: null, ...relations },
   cron: {
-    ...{ kind: "cron", name: "job", ensure: "present", schedule: "0 3 * * *", user: "root", command: "true" },
+    kind: "cron",
+    name: "job",
+    ensure: "present",
+    schedule: "0 3 * * *",
+    user: "root",
+    command: "true",
     ...relations,
   },
   user: { kind: "user", name: "vt-alice", ensure: "present", ...relations },

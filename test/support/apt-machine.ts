@@ -8,8 +8,7 @@ import { once } from "node:events";
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { onTestFinished } from "vitest";
-import { createProgramRunner } from "../../src/programs/agent/resources/program.ts";
-import type { RunProgram } from "../../src/programs/agent/resources/program.ts";
+import { createProgramRunner, type RunProgram } from "../../src/programs/agent/resources/commands/program.ts";
 import type { Resource } from "../../src/core/policy/resource.ts";
 import { applyIn } from "./apply-catalog.ts";
 import { tempFolder } from "./temp-folder.ts";
@@ -19,8 +18,12 @@ export const hasApt: boolean =
 if (!hasApt) process.stderr.write("\n*** SKIPPED: no apt here, or not root; what apt removes was NOT tested ***\n\n");
 
 const folders = [
-  ...["etc/apt/apt.conf.d", "etc/apt/preferences.d", "etc/apt/sources.list.d", "repo"],
-  ...["var/cache/apt/archives/partial", "var/lib/apt/lists/partial"],
+  "etc/apt/apt.conf.d",
+  "etc/apt/preferences.d",
+  "etc/apt/sources.list.d",
+  "repo",
+  "var/cache/apt/archives/partial",
+  "var/lib/apt/lists/partial",
 ];
 
 /** An architecture other than the machine's own. */

@@ -8,13 +8,11 @@ import { concat } from "../../src/core/kernel/bytes.ts";
 import { sha256 } from "../../src/core/kernel/digest.ts";
 import { encodeUtf8 } from "../../src/core/kernel/utf8.ts";
 import type { Hostname } from "../../src/core/pattern/hostname.ts";
-import { LivePolicy } from "../../src/core/policy/live.ts";
-import type { Catalog } from "../../src/core/policy/live.ts";
+import { LivePolicy, type Catalog } from "../../src/core/policy/live.ts";
 import type { Crate, Policy } from "../../src/core/policy/policy.ts";
 import type { Resource } from "../../src/core/policy/resource.ts";
 import type { SignedText, Signing } from "../../src/core/policy/signing.ts";
-import type { Draft } from "../../src/programs/cli/authors/draft.ts";
-import { draftOf } from "../../src/programs/cli/authors/draft.ts";
+import { draftOf, type Draft } from "../../src/programs/cli/authors/draft.ts";
 import { listAfter } from "../../src/programs/cli/authors/list-changes.ts";
 
 const scheme = createEd25519();
@@ -39,7 +37,10 @@ export function author(name: string, seed = name, flags?: number): TestAuthor {
   return { name, key: `${type} ${Buffer.from(blob).toString("base64")}`, sign };
 }
 
-export const [anna, bob, spare, eve] = [author("anna"), author("bob"), author("spare"), author("eve")];
+export const anna = author("anna");
+export const bob = author("bob");
+export const spare = author("spare");
+export const eve = author("eve");
 
 export function signed(bytes: Uint8Array, namespace: string, by: readonly TestAuthor[]): SignedText {
   return { bytes, signatures: by.map(({ sign }) => sign(bytes, namespace)) };

@@ -25,10 +25,17 @@ export function checkInOf(bolt: BenchBolt, name: string, over: Partial<CheckIn> 
   const taken = { genesis, envoy: envoyOf(name), hostname: hostOf(name), placement: held };
   const said = { ...taken, issuer: bolt.id, addresses: [], tlsPin: "" };
   return {
-    ...{ type: "check-in", hostname: hostOf(name), held, adoptionRequest: null },
+    type: "check-in",
+    hostname: hostOf(name),
+    held,
+    adoptionRequest: null,
     receipt: signReceipt(taken, signerOf(keyOf(name))),
     assignment: signAssignment(said, signerOf(bolt.id)),
-    ...{ fingerprint: "", reported: 0, fallback: 0, push: 0, ...over },
+    fingerprint: "",
+    reported: 0,
+    fallback: 0,
+    push: 0,
+    ...over,
   };
 }
 
@@ -52,7 +59,8 @@ export function boltAfterHandOvers(
   const writes = Array.from({ length: count }, (_, at): Write => {
     const target = required(targets[at % targets.length], "an envoy is sent to nobody");
     const state = { type: "moved", to: handedTo(firstPlacement(bolt.id), keyOf(target)), agent: "underway" } as const;
-    const [envoy, hostname] = [envoyOf(`web${at}`), hostOf(`web${at}`)];
+    const envoy = envoyOf(`web${at}`);
+    const hostname = hostOf(`web${at}`);
     return { type: "envoy", record: { envoy, hostname, placedBy: "drain", token: null, state }, assignment: null };
   });
   bolt.write(writes);

@@ -5,20 +5,16 @@ import { Bolt } from "../../src/core/bolt/bolt.ts";
 import type { Boot } from "../../src/core/bolt/machine.ts";
 import type { AgentReply, AgentRequest } from "../../src/core/fleet-model/agent.ts";
 import { Codec } from "../../src/core/driver/codec.ts";
-import { Driver } from "../../src/core/driver/driver.ts";
-import type { Observer } from "../../src/core/driver/driver.ts";
+import { Driver, type Observer } from "../../src/core/driver/driver.ts";
 import type { CarrierOutcome, NetPort, Ports } from "../../src/core/driver/ports.ts";
 import { required } from "../../src/core/kernel/assert.ts";
-import type { BoltId, EnvoyId } from "../../src/core/kernel/id.ts";
-import { idBytes } from "../../src/core/kernel/id.ts";
-import { after, micros, ofMs, toMs } from "../../src/core/kernel/time.ts";
-import type { Micros } from "../../src/core/kernel/time.ts";
+import { idBytes, type BoltId, type EnvoyId } from "../../src/core/kernel/id.ts";
+import { after, micros, ofMs, toMs, type Micros } from "../../src/core/kernel/time.ts";
 import type { SignedProfile } from "../../src/core/roster/profile.ts";
 import type { Roster } from "../../src/core/roster/roster.ts";
 import type { RowDraft, SignedRow } from "../../src/core/roster/row.ts";
 import type { AdminAnswer, AdminRequest } from "../../src/core/protocol/admin.ts";
-import { noEnvoys, noFleet } from "../../src/core/protocol/fleet.ts";
-import type { Beacon, SignedBeacon } from "../../src/core/protocol/fleet.ts";
+import { noEnvoys, noFleet, type Beacon, type SignedBeacon } from "../../src/core/protocol/fleet.ts";
 import type { StoreFailure, Write } from "../../src/core/protocol/durable.ts";
 import type { PeerReply, PeerRequest, PeerNotification } from "../../src/core/protocol/peer.ts";
 import type { PeerCaller } from "../../src/core/rooms/room.ts";
@@ -381,7 +377,10 @@ export class BenchBolt {
     this.#note("url" in to ? to.url : to.bolt, request.type, null);
     const tell = this.#whileAlive(done);
     this.#bench.call({
-      ...{ caller: this, to, request, endsAt: after(this.#bench.now, timeout) },
+      caller: this,
+      to,
+      request,
+      endsAt: after(this.#bench.now, timeout),
       end: (outcome) =>
         tell(outcome.ok ? { ok: true, reply: { message: { type: "reply", reply: outcome.reply } } } : outcome),
     });

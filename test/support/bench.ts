@@ -5,13 +5,11 @@
  */
 import { required } from "../../src/core/kernel/assert.ts";
 import type { BoltId } from "../../src/core/kernel/id.ts";
-import { after, micros, ofMs, toMs } from "../../src/core/kernel/time.ts";
-import type { Micros } from "../../src/core/kernel/time.ts";
+import { after, micros, ofMs, toMs, type Micros } from "../../src/core/kernel/time.ts";
 import type { SignedRow } from "../../src/core/roster/row.ts";
 import type { PeerNotification } from "../../src/core/protocol/peer.ts";
 import type { BoltConfig, CallOutcome } from "../../src/core/rooms/context.ts";
-import { BenchBolt } from "./bench-bolt.ts";
-import type { BenchCall, BenchContext, PendingEvent } from "./bench-bolt.ts";
+import { BenchBolt, type BenchCall, type BenchContext, type PendingEvent } from "./bench-bolt.ts";
 import { RosterScript } from "./roster-builder.ts";
 import { keyOf } from "./toy-signatures.ts";
 

@@ -1,7 +1,6 @@
 /** A real browser for one test file, and pages of real servers in it. */
 import axe from "axe-core";
-import { chromium } from "playwright-core";
-import type { Browser, BrowserContextOptions, Page } from "playwright-core";
+import { chromium, type Browser, type BrowserContextOptions, type Page } from "playwright-core";
 import { afterAll, beforeAll } from "vitest";
 import { required } from "../../src/core/kernel/assert.ts";
 import type { TrialServer } from "../../src/programs/trial/trial.ts";

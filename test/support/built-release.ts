@@ -1,8 +1,7 @@
 /** Releases of this checkout, compressed little, and a shell on the machines that they are installed on. */
 import { cpSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { makeRelease } from "../../src/packaging/release.ts";
-import type { ReleaseOptions } from "../../src/packaging/release.ts";
+import { makeRelease, type ReleaseOptions } from "../../src/packaging/release.ts";
 import type { SystemdMachine } from "./systemd-machine.ts";
 import { tempFolder } from "./temp-folder.ts";
 

@@ -7,17 +7,14 @@ import { DiskStore } from "../../sim/world/disk-store.ts";
 import { Bolt } from "../../src/core/bolt/bolt.ts";
 import type { Boot } from "../../src/core/bolt/machine.ts";
 import { Codec } from "../../src/core/driver/codec.ts";
-import { Driver } from "../../src/core/driver/driver.ts";
-import type { Observer } from "../../src/core/driver/driver.ts";
+import { Driver, type Observer } from "../../src/core/driver/driver.ts";
 import type { CarrierOutcome } from "../../src/core/driver/ports.ts";
 import type { SignatureScheme } from "../../src/core/driver/keys.ts";
 import type { BoltId } from "../../src/core/kernel/id.ts";
 import type { Random } from "../../src/core/kernel/random.ts";
-import { micros, ofMs } from "../../src/core/kernel/time.ts";
-import type { Micros } from "../../src/core/kernel/time.ts";
+import { micros, ofMs, type Micros } from "../../src/core/kernel/time.ts";
 import type { AdminAnswer, AdminRequest } from "../../src/core/protocol/admin.ts";
-import type { Frame } from "../../src/core/wire/frame.ts";
-import { frameBytesMax } from "../../src/core/wire/frame.ts";
+import { frameBytesMax, type Frame } from "../../src/core/wire/frame.ts";
 import { MemoryStore } from "../../src/adapters/store/memory.ts";
 
 /** Recorded messages between bolts, and requests of operators. */
@@ -144,7 +141,10 @@ export class TargetBolt {
         note: () => undefined,
         stopped: () => undefined,
       },
-      ...{ signatures, self: signer, codec: new Codec(signatures, config.spannerId), observer: null },
+      signatures,
+      self: signer,
+      codec: new Codec(signatures, config.spannerId),
+      observer: null,
     });
     this.driver.start(boot);
   }

@@ -1,13 +1,11 @@
 /** vigocli in this process: a world whose answers, terminal and clock the test decides, and what was written to it. */
-import { loginPath, storeLogin } from "../../src/programs/cli/logins.ts";
+import { loginPath, storeLogin } from "../../src/programs/cli/access/logins.ts";
 import { runCli } from "../../src/programs/cli/program.ts";
 import type { Target } from "../../src/programs/admin-api/client.ts";
 import type { CliHost } from "../../src/programs/cli/host.ts";
-import type { AnswerJson } from "../../src/programs/admin-api/answer-json.ts";
+import { answerJson, type AnswerJson } from "../../src/programs/admin-api/answer-json.ts";
 import type { VerbName } from "../../src/programs/admin-api/verbs.ts";
-import { answerJson } from "../../src/programs/admin-api/answer-json.ts";
-import { boltIdOf, rowIdOf } from "../../src/core/kernel/id.ts";
-import type { BoltId, EnvoyId, RowId } from "../../src/core/kernel/id.ts";
+import { boltIdOf, rowIdOf, type BoltId, type EnvoyId, type RowId } from "../../src/core/kernel/id.ts";
 import type { AdminAnswer } from "../../src/core/protocol/admin.ts";
 import type { InviteReport } from "../../src/core/protocol/membership.ts";
 import type { EnvoyReport } from "../../src/core/protocol/envoys.ts";
@@ -146,7 +144,11 @@ export function statusAnswer(changes: Partial<StatusReport> = {}): AnswerJson {
 export const standingBy: Required<Pick<StatusReport, "pair" | "standbys">> = {
   standbys: { [west]: east },
   pair: {
-    ...{ standby: null, sending: null, sync: "none", informed: 0, conflicts: [] },
+    standby: null,
+    sending: null,
+    sync: "none",
+    informed: 0,
+    conflicts: [],
     primaries: [{ name: "west-1", bolt: west, state: "paired", asking: 0, copy: null }],
   },
 };
@@ -180,9 +182,19 @@ export function envoyReport(number: number, over: Partial<EnvoyReport> = {}): En
   return {
     envoy: number.toString(16).padStart(64, "0") as EnvoyId,
     hostname: `web-${number}.east.example.com` as Hostname,
-    ...{ bolt: east, boltName: "east-1", status: "converged", drift: "none", reachability: "online" },
-    ...{ misplaced: false, placedBy: "route", fence: 0, generation: 1, policyVersion: 3 },
-    ...{ fingerprint: "ab".repeat(16), lastRun: 4, lastRunMs: Date.UTC(2026, 2, 1) },
+    bolt: east,
+    boltName: "east-1",
+    status: "converged",
+    drift: "none",
+    reachability: "online",
+    misplaced: false,
+    placedBy: "route",
+    fence: 0,
+    generation: 1,
+    policyVersion: 3,
+    fingerprint: "ab".repeat(16),
+    lastRun: 4,
+    lastRunMs: Date.UTC(2026, 2, 1),
     ...over,
   };
 }
@@ -203,14 +215,21 @@ export const envoyCounts = {
 export function runReport(number: number, over: Partial<RunReport> = {}): RunReport {
   const { envoy, hostname } = envoyReport(1);
   return {
-    ...{ envoy, hostname, bolt: east, boltName: "east-1", number, status: "converged", trigger: "interval" },
-    ...{ startedMs: Date.UTC(2026, 2, 1), tookMs: 40, heldMs: Date.UTC(2026, 2, 1), policyVersion: 3 },
-    ...{
-      fingerprint: "ab".repeat(16),
-      counts: { ok: 4, changed: 1, failed: 0, skipped: 0 },
-      error: null,
-      outcomes: [],
-    },
+    envoy,
+    hostname,
+    bolt: east,
+    boltName: "east-1",
+    number,
+    status: "converged",
+    trigger: "interval",
+    startedMs: Date.UTC(2026, 2, 1),
+    tookMs: 40,
+    heldMs: Date.UTC(2026, 2, 1),
+    policyVersion: 3,
+    fingerprint: "ab".repeat(16),
+    counts: { ok: 4, changed: 1, failed: 0, skipped: 0 },
+    error: null,
+    outcomes: [],
     ...over,
   };
 }

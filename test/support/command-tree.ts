@@ -24,7 +24,10 @@ function below(command: Command, path: string): CommandAt[] {
 const samples: Readonly<Record<string, string>> = { genesis: "9e".repeat(32), leaver: "ea".repeat(32) };
 /** What a command needs although its usage does not say so. */
 const extras: Readonly<Record<string, string>> = {
-  ...{ "spanner bolt join": "--code x", "envoys remove": "web-1", "envoys push": "web-1", "force-push": "web-1" },
+  "spanner bolt join": "--code x",
+  "envoys remove": "web-1",
+  "envoys push": "web-1",
+  "force-push": "web-1",
   "web end": "--all",
 };
 

@@ -9,11 +9,9 @@ import { required } from "../../src/core/kernel/assert.ts";
 import type { BoltId } from "../../src/core/kernel/id.ts";
 import type { Refusal } from "../../src/core/kernel/refusal.ts";
 import { ofMs } from "../../src/core/kernel/time.ts";
-import type { CopyAnswer, CopyRequest, SendingStatus } from "../../src/core/protocol/copy.ts";
-import { copiedTables } from "../../src/core/protocol/copy.ts";
+import { copiedTables, type CopyAnswer, type CopyRequest, type SendingStatus } from "../../src/core/protocol/copy.ts";
 import type { Write } from "../../src/core/protocol/durable.ts";
-import { noPeers } from "../../src/core/protocol/pair.ts";
-import type { PeerSettings } from "../../src/core/protocol/pair.ts";
+import { noPeers, type PeerSettings } from "../../src/core/protocol/pair.ts";
 import type { CopyPart, Frame } from "../../src/core/wire/frame.ts";
 import { decodeFrame, encodeFrame } from "../../src/core/wire/frames.ts";
 import { benchConfig } from "./bolt-config.ts";
@@ -143,8 +141,13 @@ export class CopyEnds {
     const addresses = known.map((bolt) => ({ bolt, grpc: [], tlsPin: null, caCertificate: new Uint8Array(0) }));
     const keyring = { self: id, genesis: genesisOf("pair"), authors: new Map(), departed: new Map(), version: 0 };
     return {
-      ...{ peers, standby: known[0] ?? null, primaries: peers.standbyOf.map(idOf), former: [] },
-      ...{ links: new Set(), retentionUs: ofMs(1e9), keyring: () => ({ ...keyring, peers: addresses }) },
+      peers,
+      standby: known[0] ?? null,
+      primaries: peers.standbyOf.map(idOf),
+      former: [],
+      links: new Set(),
+      retentionUs: ofMs(1e9),
+      keyring: () => ({ ...keyring, peers: addresses }),
     };
   }
 }

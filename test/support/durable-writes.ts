@@ -1,15 +1,12 @@
 /** Writes for tests of stores: real rows and profiles, with stand-in signatures. */
 import { createStandInSignatures } from "../../src/adapters/crypto/stand-in.ts";
-import { signerOf } from "../../src/core/driver/keys.ts";
-import type { SignatureScheme } from "../../src/core/driver/keys.ts";
+import { signerOf, type SignatureScheme } from "../../src/core/driver/keys.ts";
 import { required } from "../../src/core/kernel/assert.ts";
 import { toHex } from "../../src/core/kernel/hex.ts";
-import { rowIdOf } from "../../src/core/kernel/id.ts";
-import type { BoltId, EnvoyId, RowId } from "../../src/core/kernel/id.ts";
+import { rowIdOf, type BoltId, type EnvoyId, type RowId } from "../../src/core/kernel/id.ts";
 import type { EnvoyState } from "../../src/core/fleet-model/record.ts";
 import type { Hostname } from "../../src/core/pattern/hostname.ts";
-import { healthAfter, noHealth } from "../../src/core/fleet-model/run.ts";
-import type { Run } from "../../src/core/fleet-model/run.ts";
+import { healthAfter, noHealth, type Run } from "../../src/core/fleet-model/run.ts";
 import type { LoadPage, Write } from "../../src/core/protocol/durable.ts";
 import type { Profile, SignedProfile } from "../../src/core/roster/profile.ts";
 import type { RowDraft, SignedRow } from "../../src/core/roster/row.ts";
@@ -119,7 +116,8 @@ export function markWrite(author: string, incarnation: number, number: number): 
 
 /** A record of an envoy in each of its states, with and without an assignment. */
 export function envoyWrites(): readonly Extract<Write, { type: "envoy" }>[] {
-  const [agent, owner] = [boltOf("agent"), boltOf("owner")];
+  const agent = boltOf("agent");
+  const owner = boltOf("owner");
   const envoy = agent.id as string as EnvoyId;
   const genesis = genesisOf("test");
   const hostname = "web1.example.com" as Hostname;
@@ -192,8 +190,13 @@ export function policyWrite(number: number, lengthBytes: number): Extract<Write,
 /** Writes of every kind that reaches a standby, some records of each table. */
 export function writesOfAllKinds(): readonly Write[] {
   const ofEach = ["a", "b", "c", "d", "e"].flatMap((name, at): Write[] => [
-    ...[markWrite(name, 1, at), settingWrite(name, `ä\0${at}`), evidenceWrite(name, at), presenceWrite(name, at)],
-    ...[runWrite(name, runOf(1), at), runWrite(name, runOf(2), at), policyWrite(at, 10)],
+    markWrite(name, 1, at),
+    settingWrite(name, `ä\0${at}`),
+    evidenceWrite(name, at),
+    presenceWrite(name, at),
+    runWrite(name, runOf(1), at),
+    runWrite(name, runOf(2), at),
+    policyWrite(at, 10),
     { type: "profile", profile: profileOf(name) },
     { type: "journal", record: { seq: at + 1, wallMs: at, text: name, hash: "ab".repeat(32) }, forgetUpTo: at - 3 },
   ]);

@@ -10,8 +10,11 @@ import {
   planAfterReconcile,
   profileBytes,
   rowBytes,
+  type FetchRequest,
+  type OfferPage,
+  type ReconcileRequest,
+  type ReconcileReply,
 } from "../../src/core/roster/exchange.ts";
-import type { FetchRequest, OfferPage, ReconcileRequest, ReconcileReply } from "../../src/core/roster/exchange.ts";
 import type { SignedProfile } from "../../src/core/roster/profile.ts";
 import type { Roster } from "../../src/core/roster/roster.ts";
 import type { SignedRow } from "../../src/core/roster/row.ts";

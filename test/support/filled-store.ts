@@ -56,8 +56,13 @@ function healthOf(number: number, envoy: EnvoyId, nowMs: number): Write[] {
   const failed = status === "failed" ? 12 : status === "degraded" ? 1 : 0;
   const fingerprint = "";
   const health: Health = {
-    ...{ status, drift: part === 50 ? "changed" : "none", changedInRow: part === 50 ? 1 : 0 },
-    ...{ lastNumber: 1, lastRunMs: startedMs, policyVersion: 1, fingerprint },
+    status,
+    drift: part === 50 ? "changed" : "none",
+    changedInRow: part === 50 ? 1 : 0,
+    lastNumber: 1,
+    lastRunMs: startedMs,
+    policyVersion: 1,
+    fingerprint,
   };
   const outcomes = failed === 0 ? [] : [{ id: "package nginx", result: "failed", detail: "no such package" } as const];
   const counts = { ok: 12 - failed, changed: part === 50 ? 1 : 0, failed, skipped: 0 };

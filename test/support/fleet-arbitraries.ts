@@ -1,17 +1,14 @@
 /** Arbitrary rows of fleets, questions about them, and runs. */
 import fc from "fast-check";
-import { fleetRow, reachabilities } from "../../src/core/fleet-model/fleet-row.ts";
-import type { FleetKey, FleetRow } from "../../src/core/fleet-model/fleet-row.ts";
-import { diffRows } from "../../src/core/fleet-model/fleet-patch.ts";
-import type { RowPatch } from "../../src/core/fleet-model/fleet-patch.ts";
+import { fleetRow, reachabilities, type FleetKey, type FleetRow } from "../../src/core/fleet-model/fleet-row.ts";
+import { diffRows, type RowPatch } from "../../src/core/fleet-model/fleet-patch.ts";
 import type { FleetVersion } from "../../src/core/fleet-model/fleet-history.ts";
 import { placedByAll } from "../../src/core/fleet-model/record.ts";
 import { drifts, statuses } from "../../src/core/fleet-model/run-codec.ts";
 import { toHex } from "../../src/core/kernel/hex.ts";
 import type { EnvoyId } from "../../src/core/kernel/id.ts";
 import type { Hostname } from "../../src/core/pattern/hostname.ts";
-import { envoySorts } from "../../src/core/protocol/envoys.ts";
-import type { EnvoyQuery } from "../../src/core/protocol/envoys.ts";
+import { envoySorts, type EnvoyQuery } from "../../src/core/protocol/envoys.ts";
 import type { ChunksPart, ChunksRequest } from "../../src/core/protocol/fleet.ts";
 import type { RunQuery, PeerRun } from "../../src/core/protocol/runs.ts";
 
@@ -34,9 +31,17 @@ const hostname = fc.constantFrom(
 export const fleetKey: fc.Arbitrary<FleetKey> = fc.record({ hostname, envoy: envoyId });
 export const envoyRow: fc.Arbitrary<FleetRow> = fc
   .record({
-    ...{ hostname, envoy: envoyId, fence: small, generation: small, placedBy: fc.constantFrom(...placedByAll) },
-    ...{ status: fc.constantFrom(...statuses), drift: fc.constantFrom(...drifts), lastRun: count, lastRunMs: count },
-    ...{ reachability: fc.constantFrom(...reachabilities), policyVersion: count },
+    hostname,
+    envoy: envoyId,
+    fence: small,
+    generation: small,
+    placedBy: fc.constantFrom(...placedByAll),
+    status: fc.constantFrom(...statuses),
+    drift: fc.constantFrom(...drifts),
+    lastRun: count,
+    lastRunMs: count,
+    reachability: fc.constantFrom(...reachabilities),
+    policyVersion: count,
     fingerprint: fc.oneof(fc.constant(""), hexOf(16)),
   })
   .map(fleetRow);
@@ -61,29 +66,42 @@ const groups = [
 ];
 export const envoyQuery: fc.Arbitrary<EnvoyQuery> = fc.record({
   filter: fc.record({
-    ...{ hostname: fc.option(text), status: fc.option(fc.constantFrom(...statuses)), misplaced: fc.option(flag) },
-    ...{ drift: fc.option(fc.constantFrom(...drifts)), reachability: fc.option(fc.constantFrom(...reachabilities)) },
+    hostname: fc.option(text),
+    status: fc.option(fc.constantFrom(...statuses)),
+    misplaced: fc.option(flag),
+    drift: fc.option(fc.constantFrom(...drifts)),
+    reachability: fc.option(fc.constantFrom(...reachabilities)),
     policyVersion: fc.option(count),
   }),
-  ...{ sort: fc.constantFrom(...envoySorts), descending: flag, limit: fc.integer({ min: 1, max: 500 }) },
+  sort: fc.constantFrom(...envoySorts),
+  descending: flag,
+  limit: fc.integer({ min: 1, max: 500 }),
   after: fc.option(fc.record({ value: count, hostname, envoy: envoyId })),
   at: fc.option(stand),
 });
 export const runsAsk: fc.Arbitrary<RunQuery> = fc.record({
-  ...{ envoy: fc.option(text), number: fc.option(count), status: fc.option(fc.constantFrom(...statuses)) },
-  ...{ sinceMs: fc.option(count), beforeMs: fc.option(count), outcomes: flag, limit: fc.integer({ min: 1, max: 200 }) },
+  envoy: fc.option(text),
+  number: fc.option(count),
+  status: fc.option(fc.constantFrom(...statuses)),
+  sinceMs: fc.option(count),
+  beforeMs: fc.option(count),
+  outcomes: flag,
+  limit: fc.integer({ min: 1, max: 200 }),
   after: fc.option(fc.record({ startedMs: count, envoy: envoyId, number: count })),
 });
 const share = fc.nat(1_000);
 export const toldRun: fc.Arbitrary<PeerRun> = fc.record({
-  ...{ envoy: envoyId, hostname: fc.option(hostname), heldMs: count },
+  envoy: envoyId,
+  hostname: fc.option(hostname),
+  heldMs: count,
   run: fc.record({
-    ...{ number: fc.integer({ min: 1, max: 9_999 }), fingerprint: hexOf(16), policyVersion: count, startedMs: count },
-    ...{
-      trigger: fc.constantFrom("interval" as const, "push" as const),
-      tookMs: fc.nat(1_000),
-      error: fc.option(text),
-    },
+    number: fc.integer({ min: 1, max: 9_999 }),
+    fingerprint: hexOf(16),
+    policyVersion: count,
+    startedMs: count,
+    trigger: fc.constantFrom("interval" as const, "push" as const),
+    tookMs: fc.nat(1_000),
+    error: fc.option(text),
     counts: fc.record({ ok: share, changed: share, failed: share, skipped: share }),
     outcomes: few(
       fc.record({ id: text, result: fc.constantFrom("failed" as const, "skipped" as const), detail: text }),

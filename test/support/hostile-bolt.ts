@@ -1,8 +1,7 @@
 /** What a bolt that is in other hands can put together for an agent that holds `held`, under the second list. */
 import type { AgentReply } from "../../src/core/fleet-model/agent.ts";
 import { same } from "./agent-bench.ts";
-import type { Offer } from "./authors.ts";
-import { anna, bob, db1, eve, firstList, listOf, offerOf, released, spare } from "./authors.ts";
+import { anna, bob, db1, eve, firstList, listOf, offerOf, released, spare, type Offer } from "./authors.ts";
 
 /** anna was removed, and the bolt has her key. */
 export const secondList = listOf([firstList], [bob, spare], [spare]);
@@ -15,7 +14,9 @@ export function served(offer: Pick<Offer, "catalog"> & Partial<Offer>): AgentRep
 
 /** By what is wrong with each. */
 export function wrongOffers(): Readonly<Record<string, Pick<Offer, "catalog"> & Partial<Offer>>> {
-  const [own, older, newer] = [offerOf(held), offerOf(released(49, today)), offerOf(released(51, today))];
+  const own = offerOf(held);
+  const older = offerOf(released(49, today));
+  const newer = offerOf(released(51, today));
   const byEve = (...lists: (typeof firstList)[]): Offer => offerOf(released(99, { lists, by: [eve] }));
   const { bytes = new Uint8Array(0), signatures = [] } = newer.signing.release ?? {};
   const withRelease = (release: Offer["signing"]["release"]): Offer => ({

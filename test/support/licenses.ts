@@ -1,7 +1,12 @@
 /** Licenses for tests: an authority with a fixed seed, a machine, and a builder of signed files. */
 import type { SignatureScheme } from "../../src/core/driver/keys.ts";
-import type { License, LicenseTerms } from "../../src/core/rooms/license/terms.ts";
-import { licenseBytes, licenseFile, parseLicense } from "../../src/core/rooms/license/terms.ts";
+import {
+  licenseBytes,
+  licenseFile,
+  parseLicense,
+  type License,
+  type LicenseTerms,
+} from "../../src/core/rooms/license/terms.ts";
 import type { LicenseContext } from "../../src/core/rooms/license/license-checks.ts";
 import { machineFingerprint } from "../../src/core/rooms/license/machine.ts";
 import { toHex } from "../../src/core/kernel/hex.ts";

@@ -2,12 +2,10 @@
 import { Bolt } from "../../src/core/bolt/bolt.ts";
 import type { Boot } from "../../src/core/bolt/machine.ts";
 import { Codec } from "../../src/core/driver/codec.ts";
-import { Driver } from "../../src/core/driver/driver.ts";
-import type { Observer } from "../../src/core/driver/driver.ts";
+import { Driver, type Observer } from "../../src/core/driver/driver.ts";
 import { signerOf } from "../../src/core/driver/keys.ts";
 import type { Ports } from "../../src/core/driver/ports.ts";
-import { after, micros } from "../../src/core/kernel/time.ts";
-import type { Micros } from "../../src/core/kernel/time.ts";
+import { after, micros, type Micros } from "../../src/core/kernel/time.ts";
 import { createStandInSignatures } from "../../src/adapters/crypto/stand-in.ts";
 import { MemoryStore } from "../../src/adapters/store/memory.ts";
 import type { AdminAnswer, AdminRequest } from "../../src/core/protocol/admin.ts";

@@ -9,12 +9,25 @@ import { smallDisk } from "./temp-folder.ts";
 
 /** Folders in which the machine sees nothing of this one. */
 const ownFolders = [
-  ...["/etc/systemd", "/lib/systemd/system", "/etc/apt", "/var/lib/apt", "/var/cache/apt", "/var/lib/dpkg"],
-  ...["/var/lib/vigo", "/var/log", "/srv"],
+  "/etc/systemd",
+  "/lib/systemd/system",
+  "/etc/apt",
+  "/var/lib/apt",
+  "/var/cache/apt",
+  "/var/lib/dpkg",
+  "/var/lib/vigo",
+  "/var/log",
+  "/srv",
 ];
 const neededFolders = [
-  ...["/etc/systemd/system", "/etc/apt/apt.conf.d", "/etc/apt/preferences.d", "/var/log/apt"],
-  ...["/var/lib/dpkg/info", "/var/lib/dpkg/updates", "/var/lib/apt/lists/partial", "/var/cache/apt/archives/partial"],
+  "/etc/systemd/system",
+  "/etc/apt/apt.conf.d",
+  "/etc/apt/preferences.d",
+  "/var/log/apt",
+  "/var/lib/dpkg/info",
+  "/var/lib/dpkg/updates",
+  "/var/lib/apt/lists/partial",
+  "/var/cache/apt/archives/partial",
 ];
 
 export class MachineDisk {

@@ -9,12 +9,10 @@ import type { ApplyRequest } from "../../src/core/driver/agent-driver.ts";
 import { signerOf } from "../../src/core/driver/keys.ts";
 import type { AgentReply } from "../../src/core/fleet-model/agent.ts";
 import type { Placement } from "../../src/core/fleet-model/placement.ts";
-import type { EnvoyId } from "../../src/core/kernel/id.ts";
-import { envoyIdOf } from "../../src/core/kernel/id.ts";
+import { envoyIdOf, type EnvoyId } from "../../src/core/kernel/id.ts";
 import { ofMs } from "../../src/core/kernel/time.ts";
 import { decodeToken } from "../../src/core/wire/token-text.ts";
-import { AgentProcess } from "../../src/programs/agent/agent-process.ts";
-import type { AgentHost, ApplyOutcome } from "../../src/programs/agent/agent-process.ts";
+import { AgentProcess, type AgentHost, type ApplyOutcome } from "../../src/programs/agent/agent-process.ts";
 import { jitterSeedOf } from "../../src/programs/agent/state-dir.ts";
 import { AgentConnections } from "../../transports/grpc/agent-connections.ts";
 import { preparedTls } from "../../transports/grpc/client.ts";
@@ -63,12 +61,18 @@ export class MemoryAgent {
   start(): void {
     let by = "";
     const lines = new AgentConnections({
-      ...{ tls: preparedTls(envoyTlsOf(this.#key)), stays: true, connectMs: 5_000 },
+      tls: preparedTls(envoyTlsOf(this.#key)),
+      stays: true,
+      connectMs: 5_000,
       onPush: () => agent.onPush(),
       onLost: () => agent.onLost(),
     });
     const host: AgentHost = {
-      ...{ now: monotonicUs, log, saveUnfinished: ignore, saveRefusedPolicy: ignore, apply },
+      now: monotonicUs,
+      log,
+      saveUnfinished: ignore,
+      saveRefusedPolicy: ignore,
+      apply,
       savePlace: (saved) => void (this.#saved = saved),
       saveWork: (work) => void (this.#work = work),
       send: (request) => {
@@ -81,7 +85,11 @@ export class MemoryAgent {
     const disk = { saved: this.#saved, work: this.#work, unfinished: 0, interval: ofMs(1_000), spreadMs: 1_000 };
     const identity = { envoy: this.envoy, seed: jitterSeedOf(this.#key), isNew, isOnce: false };
     const agent: AgentProcess = new AgentProcess({
-      ...{ host, gate: null, signer: signerOf(signatures, this.#key), verifier: signatures, onApplied: ignore },
+      host,
+      gate: null,
+      signer: signerOf(signatures, this.#key),
+      verifier: signatures,
+      onApplied: ignore,
       boot: { ...identity, ...disk, enrollment: isNew ? this.#enrollment : null },
       onStep: (reply) => (reply === null ? undefined : this.#note(reply, by)),
       onFailed: (caught) => this.refusals.push(caught.message),

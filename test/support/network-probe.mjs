@@ -3,7 +3,8 @@ import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { connect, createServer } from "node:net";
 
-const [group, port] = [process.argv[2], Number(process.argv[3])];
+const group = process.argv[2];
+const port = Number(process.argv[3]);
 const udp = createSocket("udp4").on("message", (bytes) => process.send({ heard: bytes.toString("latin1") }));
 const server = createServer((socket) => socket.on("error", () => undefined).pipe(socket));
 await Promise.all([once(udp.bind(port), "listening"), once(server.listen(port, "0.0.0.0"), "listening")]);

@@ -2,11 +2,9 @@
 import type { Locator, Page } from "playwright-core";
 import { expect } from "vitest";
 import type { Role } from "../../src/core/protocol/access.ts";
-import { recentSignInMs } from "../../src/programs/admin-api/page-orders.ts";
-import { expectAnswer } from "../../src/programs/trial/trial.ts";
-import type { TrialServer } from "../../src/programs/trial/trial.ts";
-import { faultsOf } from "./browser.ts";
-import type { OpenPage } from "./browser.ts";
+import { recentSignInMs } from "../../src/programs/admin-api/web/page-orders.ts";
+import { expectAnswer, type TrialServer } from "../../src/programs/trial/trial.ts";
+import { faultsOf, type OpenPage } from "./browser.ts";
 
 export class PageAdmin {
   readonly page: Page;

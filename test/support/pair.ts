@@ -5,11 +5,10 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, onTestFinished } from "vitest";
 import { runsOfEnvoyMax } from "../../src/adapters/store/stored-runs.ts";
-import type { StatusJson } from "../../src/adapters/terminal/status-json.ts";
+import type { StatusJson } from "../../src/adapters/status/status-json.ts";
 import type { AnswerJson } from "../../src/programs/admin-api/answer-json.ts";
 import { writeTrialStacks } from "../../src/programs/trial/trial-policy.ts";
-import { eventually, expectAnswer } from "../../src/programs/trial/trial.ts";
-import type { TrialServer } from "../../src/programs/trial/trial.ts";
+import { eventually, expectAnswer, type TrialServer } from "../../src/programs/trial/trial.ts";
 import { MemoryAgent } from "./memory-agent.ts";
 import { patienceMs } from "./patience.ts";
 import { cli } from "./run-program.ts";
@@ -139,7 +138,8 @@ export class Pair {
 
   /** Starts so many more agents, and waits until they are served. */
   async enroll(count: number, at: TrialServer = this.primary): Promise<readonly MemoryAgent[]> {
-    const [token, first] = [await tokenOf(at, "*", count + 1), this.agents.length];
+    const token = await tokenOf(at, "*", count + 1);
+    const first = this.agents.length;
     const added = Array.from({ length: count }, (_, n) => this.startAgent(`web${first + n}`, token));
     await until("all are enrolled", () => added.every(({ server }) => server !== undefined));
     return added;
@@ -172,7 +172,8 @@ export class Pair {
 
   /** Waits until this server has answered a further check-in of each. */
   async servedBy(server: TrialServer, agents: readonly MemoryAgent[] = this.agents): Promise<void> {
-    const [{ self }, before] = [await statusOf(server), agents.map(({ served }) => served.length)];
+    const { self } = await statusOf(server);
+    const before = agents.map(({ served }) => served.length);
     await until(`${server.name} serves all`, () =>
       agents.every((agent, at) => agent.server === self && agent.served.length !== before[at]),
     );

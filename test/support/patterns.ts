@@ -1,9 +1,7 @@
 /** Patterns and hostnames for tests: short ways to make valid ones, a slow twin of each rule, and generators. */
 import fc from "fast-check";
-import type { Pattern } from "../../src/core/pattern/glob.ts";
-import { parsePattern } from "../../src/core/pattern/glob.ts";
-import type { Hostname } from "../../src/core/pattern/hostname.ts";
-import { parseHostname } from "../../src/core/pattern/hostname.ts";
+import { parsePattern, type Pattern } from "../../src/core/pattern/glob.ts";
+import { parseHostname, type Hostname } from "../../src/core/pattern/hostname.ts";
 
 /** The pattern of a text that must be one. */
 export function pattern(text: string): Pattern {

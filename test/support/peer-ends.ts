@@ -13,8 +13,7 @@ import type { BoltId, RowId } from "../../src/core/kernel/id.ts";
 import { encodeUtf8 } from "../../src/core/kernel/utf8.ts";
 import type { SignedRow } from "../../src/core/roster/row.ts";
 import { createEd25519 } from "../../src/adapters/crypto/ed25519.ts";
-import { openTls } from "../../src/adapters/crypto/tls.ts";
-import type { TlsMaterial } from "../../src/adapters/crypto/tls.ts";
+import { openTls, type TlsMaterial } from "../../src/adapters/crypto/tls.ts";
 import { encodeFrame } from "../../src/core/wire/frames.ts";
 import type { Signer } from "../../src/core/wire/signatures.ts";
 import { signRow } from "../../src/core/wire/rows.ts";
@@ -34,7 +33,7 @@ export class EventRecorder<T> {
 
   add(one: T): void {
     this.all.push(one);
-    for (const look of [...this.#waiters]) look();
+    for (const look of Array.from(this.#waiters)) look();
   }
 
   /** The first event that fits, past or future; rejects after a timeout. */
@@ -184,7 +183,8 @@ export function newSigner(): Signer {
 
 /** Two fresh keys, the smaller first. */
 export function twoSigners(): [Signer, Signer] {
-  const [a, b] = [newSigner(), newSigner()];
+  const a = newSigner();
+  const b = newSigner();
   return a.id < b.id ? [a, b] : [b, a];
 }
 

@@ -1,11 +1,9 @@
 /** Raw clients of a running server: datagrams to its group, bytes to its ports, HTTP requests, and its metrics. */
-import { createSocket } from "node:dgram";
-import type { Socket as UdpSocket } from "node:dgram";
+import { createSocket, type Socket as UdpSocket } from "node:dgram";
 import { once } from "node:events";
 import { connect as connectHttp2, constants } from "node:http2";
 import { request } from "node:https";
-import { connect } from "node:net";
-import type { Socket } from "node:net";
+import { connect, type Socket } from "node:net";
 import { connect as connectTls } from "node:tls";
 import { onTestFinished } from "vitest";
 import type { TrialServer } from "../../src/programs/trial/trial.ts";

@@ -3,15 +3,18 @@
  * what comes back. And machines between two ends that pass on, change, or swallow.
  */
 import { once } from "node:events";
-import { connect, createServer } from "node:net";
-import type { AddressInfo, Socket } from "node:net";
+import { connect, createServer, type AddressInfo, type Socket } from "node:net";
 import { onTestFinished } from "vitest";
 import { create } from "@bufbuild/protobuf";
-import { Client } from "@grpc/grpc-js";
-import type { ServerDuplexStream } from "@grpc/grpc-js";
+import { Client, type ServerDuplexStream } from "@grpc/grpc-js";
 import type { TlsMaterial } from "../../src/adapters/crypto/tls.ts";
-import type { Hello, PeerMessage } from "../../src/core/wire/gen/spanner_pb.ts";
-import { CarriedSchema, HelloProofSchema, PeerMessageSchema } from "../../src/core/wire/gen/spanner_pb.ts";
+import {
+  CarriedSchema,
+  HelloProofSchema,
+  PeerMessageSchema,
+  type Hello,
+  type PeerMessage,
+} from "../../src/core/wire/gen/spanner_pb.ts";
 import type { Signer } from "../../src/core/wire/signatures.ts";
 import { pinOf } from "../../transports/grpc/certificate.ts";
 import { drawProcess, makeHello, signHello } from "../../transports/grpc/hello.ts";

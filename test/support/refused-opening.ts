@@ -2,8 +2,7 @@
 import type { Refusal } from "../../src/core/kernel/refusal.ts";
 import { createEd25519 } from "../../src/adapters/crypto/ed25519.ts";
 import { openServer } from "../../src/programs/server/server-context.ts";
-import { readConfig } from "../../src/programs/trial/trial.ts";
-import type { TrialServer } from "../../src/programs/trial/trial.ts";
+import { readConfig, type TrialServer } from "../../src/programs/trial/trial.ts";
 import { KnownMachine } from "../../src/adapters/license/fingerprint.ts";
 import { createLoggers } from "../../src/adapters/os/log.ts";
 import { Refused } from "../../src/adapters/os/refused.ts";

@@ -9,9 +9,8 @@ import { closureOf } from "../../src/core/roster/ancestry.ts";
 import { RowIndex } from "../../src/core/roster/row-index.ts";
 import type { Body, Inert, SignedRow } from "../../src/core/roster/row.ts";
 import { hostname } from "./patterns.ts";
-import { RosterScript } from "./roster-builder.ts";
+import { RosterScript, type Place } from "./roster-builder.ts";
 import { keyOf } from "./toy-signatures.ts";
-import type { Place } from "./roster-builder.ts";
 
 /** The action of a step, and three numbers for its choices. */
 type Step = readonly [deed: number, a: number, b: number, c: number];

@@ -59,10 +59,13 @@ export async function cli(server: TrialServer, args: readonly string[], input = 
 
 /** A command line of vigocli, run in this process. */
 export async function cliHere(args: readonly string[], input = ""): Promise<Ended> {
-  let [out, err] = ["", ""];
+  let out = "";
+  let err = "";
   const code = await runCli(args, {
     ...processHost,
-    ...{ outIsTerminal: false, canConfirm: false, input: Readable.from([Buffer.from(input)]) },
+    outIsTerminal: false,
+    canConfirm: false,
+    input: Readable.from([Buffer.from(input)]),
     out: (text) => void (out += text),
     err: (text) => void (err += text),
   });

@@ -67,7 +67,8 @@ ${depends === undefined ? "" : `Depends: ${depends}\n`}Description: made for a t
 
 /** The resources of a round, as in a configcrate. The first one tells that its run has begun. */
 export function shopResources(round: number): readonly object[] {
-  const [turn, other] = [round % 2, 1 - (round % 2)];
+  const turn = round % 2;
+  const other = 1 - (round % 2);
   const content = `round ${round}\n`;
   return [
     { file: `/srv/begun-${round}`, content },

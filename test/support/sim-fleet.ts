@@ -3,8 +3,7 @@ import { servingBolts } from "../../sim/check/placements.ts";
 import type { Verdict } from "../../sim/scenario/play.ts";
 import type { SimEnvoy } from "../../sim/world/envoy.ts";
 import type { SavedEnrollment } from "../../src/core/agent/machine.ts";
-import { allEnvoys } from "../../src/core/protocol/envoys.ts";
-import type { ReadPreference } from "../../src/core/protocol/envoys.ts";
+import { allEnvoys, type ReadPreference } from "../../src/core/protocol/envoys.ts";
 import type { AdminAnswer, AdminRequest } from "../../src/core/protocol/admin.ts";
 
 export type ListOrder = Extract<AdminRequest, { type: "envoys" }>;

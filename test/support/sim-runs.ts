@@ -7,7 +7,11 @@ import type { Hostname } from "../../src/core/pattern/hostname.ts";
 
 export function runOf(number: number, over: Partial<Run> = {}): Run {
   return {
-    ...{ number, trigger: "interval", fingerprint: "ab".repeat(16), policyVersion: 1, tookMs: 40 },
+    number,
+    trigger: "interval",
+    fingerprint: "ab".repeat(16),
+    policyVersion: 1,
+    tookMs: 40,
     startedMs: 1_800_000_000_000 + number * 1_000,
     counts: { ok: 5, changed: 1, failed: 0, skipped: 0 },
     outcomes: [{ id: "file:/etc/motd", result: "changed", detail: "content" }],

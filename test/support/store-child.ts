@@ -5,8 +5,7 @@
  */
 import { writeSync } from "node:fs";
 import type { StoreFailure } from "../../src/core/protocol/durable.ts";
-import { StoreRefused } from "../../src/adapters/sqlite/store.ts";
-import type { SqliteStore } from "../../src/adapters/sqlite/store.ts";
+import { StoreRefused, type SqliteStore } from "../../src/adapters/sqlite/store.ts";
 import { rowWrite, settingWrite, someRows } from "./durable-writes.ts";
 import { openDatabaseAt } from "./store-disks.ts";
 

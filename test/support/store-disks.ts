@@ -1,12 +1,10 @@
 /** Disks for the contract of stores: memory, a real file, the simulated disk; each can be opened again and again. */
 import { join } from "node:path";
 import { DiskStore } from "../../sim/world/disk-store.ts";
-import { SimDisk } from "../../sim/world/disk.ts";
-import type { DiskFault } from "../../sim/world/disk.ts";
+import { SimDisk, type DiskFault } from "../../sim/world/disk.ts";
 import type { StorePort } from "../../src/core/driver/ports.ts";
 import { MemoryStore } from "../../src/adapters/store/memory.ts";
-import { openSqliteStore } from "../../src/adapters/sqlite/store.ts";
-import type { SqliteOptions, SqliteStore } from "../../src/adapters/sqlite/store.ts";
+import { openSqliteStore, type SqliteOptions, type SqliteStore } from "../../src/adapters/sqlite/store.ts";
 import type { OpenedStore, StoreDisk } from "../contract/store.contract.ts";
 import { signatures } from "./durable-writes.ts";
 import { tempFolder } from "./temp-folder.ts";

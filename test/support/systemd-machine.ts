@@ -3,8 +3,7 @@
  * those that a test writes. It shares the file system except /run, /etc/systemd and where distributions put their
  * units, and a control group of its own; everything goes with the test. Needs root, systemd and cgroup v2.
  */
-import { execFileSync, spawn, spawnSync } from "node:child_process";
-import type { ChildProcess } from "node:child_process";
+import { execFileSync, spawn, spawnSync, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdtempSync, readFileSync, readdirSync, rmdirSync } from "node:fs";
 import { join } from "node:path";
@@ -63,7 +62,7 @@ export class SystemdMachine {
    */
   apply(resources: readonly Resource[], dryRun = false, changeS = 3_600): string[] {
     const support = new URL("./apply-catalog.ts", import.meta.url).href;
-    const programs = new URL("../../src/programs/agent/resources/program.ts", import.meta.url).href;
+    const programs = new URL("../../src/programs/agent/resources/commands/program.ts", import.meta.url).href;
     const program = `const { applyIn } = await import(${JSON.stringify(support)});
       const [resources, dryRun] = JSON.parse(process.argv[1]);
       const real = (await import(${JSON.stringify(programs)})).createProgramRunner(null);

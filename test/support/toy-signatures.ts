@@ -1,10 +1,8 @@
 /** Signatures whose keys and secrets anyone can compute: for tests of what bolts do, not of signatures. */
-import type { SignatureScheme } from "../../src/core/driver/keys.ts";
-import { boxSecret, openSecret } from "../../src/core/driver/keys.ts";
+import { boxSecret, openSecret, type SignatureScheme } from "../../src/core/driver/keys.ts";
 import { equalBytes } from "../../src/core/kernel/bytes.ts";
 import { sha256 } from "../../src/core/kernel/digest.ts";
-import { boltIdOf, idBytes } from "../../src/core/kernel/id.ts";
-import type { BoltId, EnvoyId } from "../../src/core/kernel/id.ts";
+import { boltIdOf, idBytes, type BoltId, type EnvoyId } from "../../src/core/kernel/id.ts";
 import { hashText } from "../../src/core/kernel/random.ts";
 import { encodeUtf8 } from "../../src/core/kernel/utf8.ts";
 import type { Secret } from "../../src/core/kernel/verified.ts";

@@ -2,14 +2,11 @@
 import { join } from "node:path";
 import { onTestFinished } from "vitest";
 import { StateDir } from "../../src/programs/agent/state-dir.ts";
-import { statusText } from "../../src/programs/agent/status.ts";
-import type { AgentStatus } from "../../src/programs/agent/status.ts";
-import type { TrialServer } from "../../src/programs/trial/trial.ts";
-import { eventually, expectAnswer } from "../../src/programs/trial/trial.ts";
+import { statusText, type AgentStatus } from "../../src/programs/agent/status.ts";
+import { eventually, expectAnswer, type TrialServer } from "../../src/programs/trial/trial.ts";
 import { TrialMachine } from "../../src/programs/trial/trial-agent.ts";
 import { patienceMs } from "./patience.ts";
-import { programs, runProgram } from "./run-program.ts";
-import type { Ended } from "./run-program.ts";
+import { programs, runProgram, type Ended } from "./run-program.ts";
 import { readAgentStatus } from "./verb-schemas.ts";
 import { tempFolder } from "./temp-folder.ts";
 

@@ -4,8 +4,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll } from "vitest";
 import { required } from "../../src/core/kernel/assert.ts";
-import type { TrialOptions, TrialServer } from "../../src/programs/trial/trial.ts";
-import { foundTrial, freePort, prepareTrial } from "../../src/programs/trial/trial.ts";
+import {
+  foundTrial,
+  freePort,
+  prepareTrial,
+  type TrialOptions,
+  type TrialServer,
+} from "../../src/programs/trial/trial.ts";
 import { programs } from "./run-program.ts";
 import { tempFolder } from "./temp-folder.ts";
 

@@ -27,8 +27,13 @@ export function joinedFile(source: string): string {
   if (known !== undefined) return known;
   const outfile = join(folder, `${process.pid}-${threadId}.mjs`);
   buildSync({
-    ...{ entryPoints: [source], outfile, bundle: true, packages: "external" },
-    ...{ platform: "node", format: "esm", logLevel: "error" },
+    entryPoints: [source],
+    outfile,
+    bundle: true,
+    packages: "external",
+    platform: "node",
+    format: "esm",
+    logLevel: "error",
   });
   // Others may be reading the one before.
   const file = join(folder, `${basename(source, ".ts")}.mjs`);

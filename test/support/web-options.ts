@@ -1,10 +1,9 @@
 /** Pages and tokens for a REST server under test: small files, and clocks that the test may hold. */
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { AccessTokens } from "../../src/programs/admin-api/access-tokens.ts";
-import type { AccessTokensOptions } from "../../src/programs/admin-api/access-tokens.ts";
-import type { WebOptions } from "../../src/programs/admin-api/web-routes.ts";
-import { WebSessions } from "../../src/programs/admin-api/web-sessions.ts";
+import { AccessTokens, type AccessTokensOptions } from "../../src/programs/admin-api/access/access-tokens.ts";
+import type { WebOptions } from "../../src/programs/admin-api/web/web-routes.ts";
+import { WebSessions } from "../../src/programs/admin-api/web/web-sessions.ts";
 import { tempFolder } from "./temp-folder.ts";
 
 const file = { type: "text/plain", plain: Buffer.from("a page"), gzip: Buffer.from("gz"), brotli: Buffer.from("br") };

@@ -1,7 +1,6 @@
 /** A REST server with pages on a real TLS socket, whose bolt answers as the test says. */
 import type { IncomingHttpHeaders } from "node:http";
-import { request } from "node:https";
-import type { Agent } from "node:https";
+import { request, type Agent } from "node:https";
 import { join } from "node:path";
 import { expect, onTestFinished } from "vitest";
 import { createStandInSignatures } from "../../src/adapters/crypto/stand-in.ts";
@@ -10,10 +9,9 @@ import { done } from "../../src/core/kernel/refusal.ts";
 import type { Role } from "../../src/core/protocol/access.ts";
 import type { AdminAnswer, AdminRequest } from "../../src/core/protocol/admin.ts";
 import type { EntryDraft } from "../../src/core/protocol/journal.ts";
-import type { AccessTokens } from "../../src/programs/admin-api/access-tokens.ts";
-import type { AdminServerOptions } from "../../src/programs/admin-api/server.ts";
-import { openAdminServer } from "../../src/programs/admin-api/server.ts";
-import type { WebOptions } from "../../src/programs/admin-api/web-routes.ts";
+import type { AccessTokens } from "../../src/programs/admin-api/access/access-tokens.ts";
+import { openAdminServer, type AdminServerOptions } from "../../src/programs/admin-api/server.ts";
+import type { WebOptions } from "../../src/programs/admin-api/web/web-routes.ts";
 import { statusReport } from "./cli-world.ts";
 import { tempFolder } from "./temp-folder.ts";
 import { accessTokens, webOptions } from "./web-options.ts";
@@ -63,7 +61,11 @@ export async function serveWeb(
   const entries: EntryDraft[] = [];
   const tokens = accessTokens(token);
   const open = await openAdminServer({
-    ...{ host: "127.0.0.1", port: 0, tokens, version: "test", connectionsMax },
+    host: "127.0.0.1",
+    port: 0,
+    tokens,
+    version: "test",
+    connectionsMax,
     tls: { cert: tls.certPem, key: tls.keyPem },
     ask: (_user, asked) => {
       if (asked.type === "journal-record") {

@@ -1,7 +1,6 @@
 /** What the imports say together: files that nothing reaches (TI-15), and circles (TI-16). */
 import ts from "typescript";
-import { importsOf, resolve, walk } from "./source.ts";
-import type { Source } from "./source.ts";
+import { importsOf, resolve, walk, type Source } from "./source.ts";
 
 /** Where processes, workers and pages begin. */
 export const mains: readonly string[] = [

@@ -2,8 +2,7 @@
  * The ladder of rooms: imports point only down, and rooms on one rung do not know each other (TI-1).
  * The table below is the law; what is not in it is refused too.
  */
-import { importsOf } from "./source.ts";
-import type { Source } from "./source.ts";
+import { importsOf, type Source } from "./source.ts";
 
 /** Rooms from the bottom up. A room is the longest path here that a file's path begins with. */
 export const ladder: readonly (readonly string[])[] = [
@@ -15,8 +14,14 @@ export const ladder: readonly (readonly string[])[] = [
   ["src/core/protocol"],
   ["src/core/rooms"],
   [
-    ...["src/core/rooms/membership", "src/core/rooms/gossip", "src/core/rooms/envoys", "src/core/rooms/policy"],
-    ...["src/core/rooms/query", "src/core/rooms/license", "src/core/rooms/journal", "src/core/agent"],
+    "src/core/rooms/membership",
+    "src/core/rooms/gossip",
+    "src/core/rooms/envoys",
+    "src/core/rooms/policy",
+    "src/core/rooms/query",
+    "src/core/rooms/license",
+    "src/core/rooms/journal",
+    "src/core/agent",
     "src/core/rooms/upgrades",
   ],
   ["src/core/rooms/status"],
@@ -24,7 +29,9 @@ export const ladder: readonly (readonly string[])[] = [
   ["src/core/wire"],
   ["src/core/copy"],
   ["src/core/driver"],
-  ["src/adapters/input"],
+  ["src/adapters/input", "src/adapters/wording"],
+  ["src/adapters/status"],
+  ["src/adapters/checks"],
   ["src/adapters/os", "src/adapters/store", "src/adapters/template", "src/adapters/terminal", "src/adapters/yaml"],
   ["src/adapters/config", "src/adapters/crypto", "src/adapters/sqlite"],
   ["src/adapters/backup", "src/adapters/license", "transports/grpc", "transports/join", "transports/udp-multicast"],

@@ -3,8 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { subset } from "semver";
 import { expect, test } from "vitest";
-import { unnamed, usageFindings } from "./packages.ts";
-import type { Manifest } from "./packages.ts";
+import { unnamed, usageFindings, type Manifest } from "./packages.ts";
 import { loadProject, loadSources, loadTestConfig } from "./source.ts";
 
 interface Locked {
@@ -87,9 +86,9 @@ test("TI-20 a package nobody imports, a needless exception and an import of some
   expect(usageFindings(manifest, [uses])).toEqual(["TI-20 pinned and not used: tool"]);
   expect(usageFindings(manifest, [uses], new Map([["tool", "later"]]))).toEqual([]);
   expect(usageFindings(manifest, [uses, script], new Map([["tool", "later"]]))).toHaveLength(1);
-  expect(usageFindings(manifest, [script])).toEqual([
-    ...["a", "@s/b", "@types/a"].map((name) => `TI-20 pinned and not used: ${name}`),
-  ]);
+  expect(usageFindings(manifest, [script])).toEqual(
+    ["a", "@s/b", "@types/a"].map((name) => `TI-20 pinned and not used: ${name}`),
+  );
   const greedy = { path: "src/z.ts", text: 'await import("tool");\nimport type { A } from "@s/c/deep";' };
   expect(usageFindings(manifest, [uses, script, greedy])).toEqual(["TI-20 imported and not pinned: @s/c in src/z.ts"]);
   const inTest = { path: "test/z.ts", text: 'import "tool";' };

@@ -1,7 +1,6 @@
 /** Whether what is pinned is used, and what is used is pinned (TI-20). */
 import ts from "typescript";
-import { importsOf, walk } from "./source.ts";
-import type { Source } from "./source.ts";
+import { importsOf, walk, type Source } from "./source.ts";
 
 export interface Manifest {
   readonly dependencies: Readonly<Record<string, string>>;

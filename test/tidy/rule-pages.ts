@@ -3,8 +3,7 @@
  * rule named by a title exists. And how tests may not be written (TI-18).
  */
 import ts from "typescript";
-import { lineOf, walk } from "./source.ts";
-import type { Source } from "./source.ts";
+import { lineOf, walk, type Source } from "./source.ts";
 
 /** What a test is called, and its file and line. */
 export interface Title {

@@ -1,16 +1,31 @@
 /** Files look as agreed, and the checkers see when one does not. */
 import { expect, test } from "vitest";
-import { exportFindings, headerFindings, holeFindings, lateFindings, nameFindings, verifiedFindings } from "./shape.ts";
+import {
+  exportFindings,
+  headerFindings,
+  holeFindings,
+  lateFindings,
+  nameFindings,
+  pairFindings,
+  verifiedFindings,
+} from "./shape.ts";
 import { loadProject, loadSources } from "./source.ts";
 
 const file = (text: string, path = "src/programs/admin-api/a.ts"): { path: string; text: string }[] => [{ path, text }];
 
-test("TI-10 TI-11 TI-12 TI-13 TI-14 TI-21 hold in this tree", () => {
+test("TI-9 TI-10 TI-11 TI-12 TI-13 TI-14 TI-21 hold in this tree", () => {
   const sources = loadProject();
   const scripts = loadSources([".ci", "src/programs/bin"], [".mjs"]);
   expect([...headerFindings(sources), ...headerFindings(scripts)]).toEqual([]);
-  expect([...nameFindings(sources), ...exportFindings(sources)]).toEqual([]);
+  expect([...nameFindings(sources), ...exportFindings(sources), ...pairFindings(sources)]).toEqual([]);
   expect([...holeFindings(sources), ...verifiedFindings(sources), ...lateFindings(sources)]).toEqual([]);
+});
+
+test("TI-9 a paired declaration is found, and one that takes a real list apart is not", () => {
+  expect(pairFindings(file("const [a, b] = [x, y];"))).toEqual([
+    "TI-9 each declaration declares one thing: src/programs/admin-api/a.ts:1",
+  ]);
+  expect(pairFindings(file("const [a, b] = pair;\nconst [first] = [...set];\n[c, d] = [d, c];"))).toEqual([]);
 });
 
 test("TI-10 a file without an opening comment is found, and one with a treatise", () => {

@@ -1,11 +1,10 @@
 /**
  * How a file looks: it opens by saying its job (TI-10), its name says something (TI-11), it exports by name and only
- * what it defines (TI-12), it has no `any` and no `!` (TI-13), only wire says that something is verified (TI-14), and a
- * program defines nothing below the place where it waits (TI-21).
+ * what it defines (TI-12), it has no `any` and no `!` (TI-13), only wire says that something is verified (TI-14), a
+ * declaration declares one thing (TI-9), and a program defines nothing below the place where it waits (TI-21).
  */
 import ts from "typescript";
-import { lineOf, parse, walk } from "./source.ts";
-import type { Source } from "./source.ts";
+import { lineOf, parse, walk, type Source } from "./source.ts";
 
 const headerLines = { min: 1, max: 14 };
 const emptyWords = new Set(
@@ -71,6 +70,20 @@ export function holeFindings(sources: readonly Source[]): string[] {
       if (ts.isPropertyDeclaration(node) && node.exclamationToken !== undefined) {
         found.push(`TI-13 no definite assignment: ${at}`);
       }
+    });
+    return found;
+  });
+}
+
+/** Declarations that pack values into a list only to unpack them, which the linter has no rule for. */
+export function pairFindings(sources: readonly Source[]): string[] {
+  return sources.flatMap((source) => {
+    const found: string[] = [];
+    walk(source, (node) => {
+      if (!ts.isVariableDeclaration(node) || !ts.isArrayBindingPattern(node.name)) return;
+      const list = node.initializer;
+      if (list === undefined || !ts.isArrayLiteralExpression(list) || list.elements.some(ts.isSpreadElement)) return;
+      found.push(`TI-9 each declaration declares one thing: ${source.path}:${lineOf(source, node)}`);
     });
     return found;
   });

@@ -3,8 +3,7 @@
  * In the core the compiler refuses most of it; this says it with the rule's id, and says what the compiler lets by.
  */
 import ts from "typescript";
-import { importsOf, lineOf, walk } from "./source.ts";
-import type { Source } from "./source.ts";
+import { importsOf, lineOf, walk, type Source } from "./source.ts";
 
 /** What compiles without Node and DOM and holds every decision. */
 export const core = "src/core/";

@@ -5,8 +5,7 @@ import { connect as connectTls } from "node:tls";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { expect, onTestFinished, test } from "vitest";
-import { Client, Metadata, status } from "@grpc/grpc-js";
-import type { ServiceError } from "@grpc/grpc-js";
+import { Client, Metadata, status, type ServiceError } from "@grpc/grpc-js";
 import { decodeAgentReply, encodeAgentRequest } from "../../src/core/wire/agent-frames.ts";
 import { agentPath, raw } from "../../transports/grpc/agent-service.ts";
 import type { AgentConnection } from "../../transports/grpc/agent-connection.ts";
@@ -14,8 +13,7 @@ import type { ConnectionTimes } from "../../transports/grpc/connections.ts";
 import { VerifyingCredentials } from "../../transports/grpc/verifying-credentials.ts";
 import type { GrpcPort } from "../../transports/grpc/port.ts";
 import { WorkQueue } from "../../transports/grpc/work-queue.ts";
-import { AgentPort, TestAgent, checkIn, enrollment, same } from "../support/agent-port.ts";
-import type { ReceivedRequest } from "../support/agent-port.ts";
+import { AgentPort, TestAgent, checkIn, enrollment, same, type ReceivedRequest } from "../support/agent-port.ts";
 import { patienceMs } from "../support/patience.ts";
 import { newTls, signatures } from "../support/peer-ends.ts";
 import type { Hostname } from "../../src/core/pattern/hostname.ts";
@@ -23,8 +21,10 @@ import { freePort } from "../../src/programs/trial/trial.ts";
 
 test("TR-19 T30 who asks is the key that its certificate proves, on a stream and in a unary call", async () => {
   const port = await AgentPort.open();
-  const [one, two] = [new TestAgent(1), new TestAgent(2)];
-  const [ofOne, ofTwo] = [await port.lineOf(one), await port.lineOf(two)];
+  const one = new TestAgent(1);
+  const two = new TestAgent(2);
+  const ofOne = await port.lineOf(one);
+  const ofTwo = await port.lineOf(two);
   expect(await ofOne.unary("CheckIn", checkIn(), patienceMs)).toMatchObject({ ok: true, reply: same() });
   expect(await ofTwo.ask(checkIn(), patienceMs)).toMatchObject({ ok: true });
   expect(await ofOne.ask(checkIn(), patienceMs)).toMatchObject({ ok: true });
@@ -157,7 +157,8 @@ async function portAndLines(
   times: ConnectionTimes,
 ): Promise<{ readonly port: GrpcPort; readonly held: AgentConnection }> {
   const opened = await AgentPort.open({}, times);
-  const [unary, held] = [await opened.lineOf(new TestAgent(7)), await opened.lineOf(new TestAgent(8))];
+  const unary = await opened.lineOf(new TestAgent(7));
+  const held = await opened.lineOf(new TestAgent(8));
   expect(await held.ask(checkIn(), patienceMs)).toMatchObject({ ok: true });
   expect(await unary.unary("CheckIn", checkIn(), patienceMs)).toMatchObject({ ok: true });
   return { port: opened.port, held };
@@ -233,7 +234,8 @@ test("TR-23 an enrollment, two fields in one message, and bytes that are none en
 
 test("TR-23 T45 who asks and does not read what it is told makes nothing grow", async () => {
   const port = await AgentPort.open();
-  const [greedy, other] = [new TestAgent(15), await port.lineOf(new TestAgent(16))];
+  const greedy = new TestAgent(15);
+  const other = await port.lineOf(new TestAgent(16));
   const large = new Uint8Array(1_000_000);
   port.respondWith(({ envoy, answer }) => answer(envoy === greedy.id ? large : same(), "same"));
   const { client } = clientOf(port, greedy.tls);

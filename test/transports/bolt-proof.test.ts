@@ -18,7 +18,8 @@ const refused = { ok: false, why: "wrong-identity" };
 async function ask(at: BoltEndpoint, proven: Set<BoltId>, method: "CheckIn" | "Enrol"): Promise<AgentCallOutcome> {
   const ignore = (): void => undefined;
   const lines = new AgentConnections({ tls, proven, connectMs: patienceMs, onPush: ignore, onLost: ignore });
-  const [endpoint, isToOwner] = [{ ...at, bolt: self.id }, method === "CheckIn"];
+  const endpoint = { ...at, bolt: self.id };
+  const isToOwner = method === "CheckIn";
   const bytes = isToOwner ? checkIn() : enrollment();
   return lines.send({ endpoint, method, bytes, timeoutMs: patienceMs, isToOwner }).finally(() => lines.close());
 }
@@ -49,7 +50,8 @@ test("KE-3 T61 a server without the proof gets no token, and without the pin no 
 });
 
 test("KE-1 T61 a proxy with the pinned TLS key cannot pass the proof on", async () => {
-  const [real, { certPem, keyPem, pin }] = [await AgentPort.open({ self }), await newTls()];
+  const real = await AgentPort.open({ self });
+  const { certPem, keyPem, pin } = await newTls();
   const options = { ALPNProtocols: ["h2"], rejectUnauthorized: false };
   const proxy = createServer({ ...options, cert: certPem, key: keyPem }, (near) => {
     const far = connect({ ...options, ...tls, host: "127.0.0.1", port: real.port.port });

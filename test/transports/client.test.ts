@@ -1,14 +1,10 @@
 /** The agents' own side of gRPC against a bare HTTP/2 server that answers in odd ways. */
 import { once } from "node:events";
-import { createSecureServer } from "node:http2";
-import type { ServerHttp2Stream } from "node:http2";
-import { connect, createServer } from "node:net";
-import type { AddressInfo, Server, Socket } from "node:net";
+import { createSecureServer, type ServerHttp2Stream } from "node:http2";
+import { connect, createServer, type AddressInfo, type Server, type Socket } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
-import { GrpcClient } from "../../transports/grpc/client.ts";
-import type { ClientOptions } from "../../transports/grpc/client.ts";
-import { connectionLost, statusCodes } from "../../transports/grpc/client-call.ts";
-import type { CallStatus } from "../../transports/grpc/client-call.ts";
+import { GrpcClient, type ClientOptions } from "../../transports/grpc/client.ts";
+import { connectionLost, statusCodes, type CallStatus } from "../../transports/grpc/client-call.ts";
 import { TestAgent } from "../support/agent-port.ts";
 import { patienceMs } from "../support/patience.ts";
 

@@ -1,7 +1,6 @@
 /** Both ports on loopback with few slots, and more silent connections than that. */
 import { EventEmitter, once } from "node:events";
-import { connect } from "node:net";
-import type { Socket } from "node:net";
+import { connect, type Socket } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
 import { Greetings } from "../../transports/grpc/greetings.ts";
 import { AgentPort, TestAgent, checkIn } from "../support/agent-port.ts";

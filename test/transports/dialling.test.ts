@@ -3,10 +3,8 @@ import { expect, test } from "vitest";
 import { PeerEnd, newSigner } from "../support/peer-ends.ts";
 
 test("TR-17 all addresses are tried, and a new one at once", async () => {
-  const [east, west] = [
-    await PeerEnd.open({ times: { firstWait: 60_000, longestWait: 60_000 } }),
-    await PeerEnd.open(),
-  ];
+  const east = await PeerEnd.open({ times: { firstWait: 60_000, longestWait: 60_000 } });
+  const west = await PeerEnd.open();
   west.keep([]);
   const nobody = await PeerEnd.open();
   await nobody.close();

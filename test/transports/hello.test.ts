@@ -17,14 +17,14 @@ import {
   twoSigners,
   unknownTls,
 } from "../support/peer-ends.ts";
-import { dialRaw, listenRaw } from "../support/raw-peer.ts";
-import type { RawPeer } from "../support/raw-peer.ts";
+import { dialRaw, listenRaw, type RawPeer } from "../support/raw-peer.ts";
 import { genesisTagOf } from "../../src/core/wire/datagram.ts";
 
 const otherGenesis = rowIdOf(sha256(bytesOf("another genesis")));
 
 test("TR-1 two bolts greet each other and talk both ways", async () => {
-  const [east, west] = [await PeerEnd.open(), await PeerEnd.open()];
+  const east = await PeerEnd.open();
+  const west = await PeerEnd.open();
   east.keep([west.address()]);
   west.keep([east.address()]);
   await Promise.all([east.linked(west.id), west.linked(east.id)]);
@@ -35,7 +35,8 @@ test("TR-1 two bolts greet each other and talk both ways", async () => {
 });
 
 test("TR-1 a proof by another key than the one claimed is refused", async () => {
-  const [east, member] = [await PeerEnd.open(), newSigner()];
+  const east = await PeerEnd.open();
+  const member = newSigner();
   east.keep([]);
   const raw = await dialRaw(east.port);
   await raw.handshake(member, { signer: newSigner() });
@@ -45,7 +46,8 @@ test("TR-1 a proof by another key than the one claimed is refused", async () => 
 });
 
 test("TR-1 a recorded proof does not serve again: the nonce of the other side is new", async () => {
-  const [east, member] = [await PeerEnd.open(), newSigner()];
+  const east = await PeerEnd.open();
+  const member = newSigner();
   east.keep([]);
   const first = await dialRaw(east.port);
   const own = makeHello(member.id, genesis, spannerId, drawProcess());
@@ -62,7 +64,8 @@ test("TR-1 a recorded proof does not serve again: the nonce of the other side is
 });
 
 test("TR-1 a signature made for the other role, or reflected, opens nothing", async () => {
-  const [east, member] = [await PeerEnd.open(), newSigner()];
+  const east = await PeerEnd.open();
+  const member = newSigner();
   east.keep([]);
   const raw = await dialRaw(east.port);
   const own = makeHello(member.id, genesis, spannerId, drawProcess());
@@ -73,7 +76,8 @@ test("TR-1 a signature made for the other role, or reflected, opens nothing", as
 });
 
 test("TR-1 T8 a machine in the middle that passes the hellos on gets no stream on either side", async () => {
-  const [east, west] = [await PeerEnd.open(), await PeerEnd.open()];
+  const east = await PeerEnd.open();
+  const west = await PeerEnd.open();
   const mallory = await listenRaw(await newTls(), (near) => void relay(near, west.port));
   west.keep([]);
   // East holds no PROFILE of west yet, so only the hello can tell.
@@ -86,7 +90,8 @@ test("TR-1 T8 a machine in the middle that passes the hellos on gets no stream o
 
 async function relay(near: RawPeer, port: number): Promise<void> {
   const far = await dialRaw(port);
-  let [nearAt, farAt] = [0, 0];
+  let nearAt = 0;
+  let farAt = 0;
   const pass = (): void => {
     for (const one of near.received.all.slice(nearAt)) if (one.case !== "ended") far.send(one);
     nearAt = near.received.all.length;
@@ -98,7 +103,9 @@ async function relay(near: RawPeer, port: number): Promise<void> {
 }
 
 test("TR-1 another bolt at a peer's address is not taken for it", async () => {
-  const [east, west, north] = [await PeerEnd.open(), await PeerEnd.open(), await PeerEnd.open()];
+  const east = await PeerEnd.open();
+  const west = await PeerEnd.open();
+  const north = await PeerEnd.open();
   north.keep([]);
   east.keep([unknownTls({ ...west.address(), grpc: [`127.0.0.1:${north.port}`] })]);
   const trouble = await east.events.first((one) => one.type === "trouble", "trouble");
@@ -115,7 +122,9 @@ test("TR-1 T27 a hello of a version that is not spoken any more is refused and n
 });
 
 test("TR-2 a server with a foreign certificate gets no byte inside TLS", async () => {
-  const [east, west, imposter] = [await PeerEnd.open(), await PeerEnd.open(), await newTls()];
+  const east = await PeerEnd.open();
+  const west = await PeerEnd.open();
+  const imposter = await newTls();
   let bytes = 0;
   let connections = 0;
   const options = { key: imposter.keyPem, cert: imposter.certPem, ALPNProtocols: ["h2"] };
@@ -135,7 +144,8 @@ test("TR-2 a server with a foreign certificate gets no byte inside TLS", async (
 });
 
 test("TR-2 the pin alone and the CA alone are each enough, neither is needed before a PROFILE is held", async () => {
-  const [east, west] = [await PeerEnd.open(), await PeerEnd.open()];
+  const east = await PeerEnd.open();
+  const west = await PeerEnd.open();
   west.keep([]);
   const other = await newTls();
   const shown = [
@@ -153,7 +163,8 @@ test("TR-2 the pin alone and the CA alone are each enough, neither is needed bef
 });
 
 test("TR-3 a removed key is shown the row, once it has proven itself", async () => {
-  const [east, west] = [await PeerEnd.open(), await PeerEnd.open()];
+  const east = await PeerEnd.open();
+  const west = await PeerEnd.open();
   const row = removal(west.id, east.self);
   east.keep([], { departed: new Map([[west.id, row]]) });
   west.keep([east.address()]);
@@ -168,7 +179,8 @@ test("TR-3 a removed key is shown the row, once it has proven itself", async () 
 });
 
 test("TR-3 a bolt that is removed while its stream is open is shown the row and loses the stream", async () => {
-  const [east, west] = [await PeerEnd.open(), await PeerEnd.open()];
+  const east = await PeerEnd.open();
+  const west = await PeerEnd.open();
   east.keep([west.address()]);
   west.keep([east.address()]);
   await Promise.all([east.linked(west.id), west.linked(east.id)]);
@@ -180,7 +192,9 @@ test("TR-3 a bolt that is removed while its stream is open is shown the row and 
 });
 
 test("TR-3 a bolt of another spanner is refused; of the same name, both sides are told", async () => {
-  const [east, west, north] = [await PeerEnd.open(), await PeerEnd.open(), await PeerEnd.open({ spannerId: "other" })];
+  const east = await PeerEnd.open();
+  const west = await PeerEnd.open();
+  const north = await PeerEnd.open({ spannerId: "other" });
   east.keep([]);
   west.keep([east.address()], { genesis: otherGenesis });
   await west.events.first((one) => one.type === "foreign" && one.tag === genesisTagOf(genesis), "told");
@@ -199,7 +213,8 @@ test("TR-30 T15 who knows the name of a spanner does not learn its genesis from 
 });
 
 test("TR-3 a server in no spanner refuses, and does not call", async () => {
-  const [east, west] = [await PeerEnd.open(), await PeerEnd.open()];
+  const east = await PeerEnd.open();
+  const west = await PeerEnd.open();
   west.keep([east.address()]);
   await west.events.first((one) => one.type === "trouble" && one.why.includes("NOT_A_MEMBER"), "refused");
   expect(east.peers.stats()).toMatchObject({ open: 0, greetings: 0 });
@@ -207,7 +222,8 @@ test("TR-3 a server in no spanner refuses, and does not call", async () => {
 
 test("TR-1 any first message that is no hello ends the stream, and only that one", async () => {
   const [small, large] = twoSigners();
-  const [east, west] = [await PeerEnd.open({ self: small }), await PeerEnd.open({ self: large })];
+  const east = await PeerEnd.open({ self: small });
+  const west = await PeerEnd.open({ self: large });
   east.keep([west.address()]);
   west.keep([east.address()]);
   await Promise.all([east.linked(west.id), west.linked(east.id)]);

@@ -2,8 +2,7 @@
 import { createServer } from "node:https";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { createServer as createTls } from "node:tls";
-import { createServer as createTcp } from "node:net";
-import type { AddressInfo, Server, Socket } from "node:net";
+import { createServer as createTcp, type AddressInfo, type Server, type Socket } from "node:net";
 import { once } from "node:events";
 import { expect, onTestFinished, test } from "vitest";
 import { ofMs } from "../../src/core/kernel/time.ts";

@@ -1,7 +1,6 @@
 /** Which ends of streams tell a bolt that a machine may be gone. */
 import { once } from "node:events";
-import { connect, createServer } from "node:net";
-import type { AddressInfo, Socket } from "node:net";
+import { connect, createServer, type AddressInfo, type Socket } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
 import { LostStreams } from "../../transports/grpc/lost-streams.ts";
 import { AgentPort, TestAgent, checkIn } from "../support/agent-port.ts";

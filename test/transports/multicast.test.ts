@@ -3,11 +3,14 @@ import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { expect, onTestFinished, test } from "vitest";
 import type { Refusal } from "../../src/core/kernel/refusal.ts";
-import { MulticastGroup } from "../../transports/udp-multicast/group.ts";
-import type { GroupOptions } from "../../transports/udp-multicast/group.ts";
+import { MulticastGroup, type GroupOptions } from "../../transports/udp-multicast/group.ts";
 import { Intake, intakeLimits } from "../../transports/udp-multicast/intake.ts";
-import type { OwnAddress } from "../../transports/udp-multicast/interface-address.ts";
-import { candidates, hasInterface, interfaceAddress } from "../../transports/udp-multicast/interface-address.ts";
+import {
+  candidates,
+  hasInterface,
+  interfaceAddress,
+  type OwnAddress,
+} from "../../transports/udp-multicast/interface-address.ts";
 import { EventRecorder, bytesOf, textOf } from "../support/peer-ends.ts";
 
 type Seen = { readonly text: string; readonly source: string } | { readonly isJoined: boolean; readonly code: string };
@@ -61,7 +64,8 @@ test("TR-13 T29 three bolts on one host share the group, and nobody hears itself
 
 test("TR-13 two bolts may send the very same bytes: they hear each other all the same", async () => {
   const port = nextPort++;
-  const [a, b] = [newGroup(port), newGroup(port)];
+  const a = newGroup(port);
+  const b = newGroup(port);
   await joined(a.seen);
   await joined(b.seen);
   a.group.send(bytesOf("the same row"));

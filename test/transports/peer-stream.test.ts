@@ -1,13 +1,10 @@
 /** One stream over a connection that takes nothing. */
 import { create } from "@bufbuild/protobuf";
 import { expect, test } from "vitest";
-import { CarriedSchema, PeerMessageSchema } from "../../src/core/wire/gen/spanner_pb.ts";
-import type { PeerMessage } from "../../src/core/wire/gen/spanner_pb.ts";
+import { CarriedSchema, PeerMessageSchema, type PeerMessage } from "../../src/core/wire/gen/spanner_pb.ts";
 import { busyReply, strangerReply } from "../../transports/grpc/peers-options.ts";
-import { PeerStream } from "../../transports/grpc/peer-stream.ts";
-import type { StreamEvents } from "../../transports/grpc/peer-stream.ts";
-import { Pipe } from "../../transports/grpc/pipe.ts";
-import type { Duplex } from "../../transports/grpc/pipe.ts";
+import { PeerStream, type StreamEvents } from "../../transports/grpc/peer-stream.ts";
+import { Pipe, type Duplex } from "../../transports/grpc/pipe.ts";
 import { keyOf } from "../support/toy-signatures.ts";
 
 const outbox = { handedBytesMax: 1_000, waitingBytesMax: 1_000_000, waitingMax: 10 };

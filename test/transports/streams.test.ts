@@ -20,15 +20,15 @@ import {
   textOf,
   twoSigners,
   unknownTls,
+  type PeerEndOptions,
 } from "../support/peer-ends.ts";
-import type { PeerEndOptions } from "../support/peer-ends.ts";
-import { Wire, dialRaw } from "../support/raw-peer.ts";
-import type { RawPeer } from "../support/raw-peer.ts";
+import { Wire, dialRaw, type RawPeer } from "../support/raw-peer.ts";
 
 const timeout = ofMs(10_000);
 
 async function pair(a: PeerEndOptions = {}, b: PeerEndOptions = {}): Promise<[PeerEnd, PeerEnd]> {
-  const [east, west] = [await PeerEnd.open(a), await PeerEnd.open(b)];
+  const east = await PeerEnd.open(a);
+  const west = await PeerEnd.open(b);
   east.keep([west.address()]);
   west.keep([east.address()]);
   await Promise.all([east.linked(west.id), west.linked(east.id)]);
@@ -189,7 +189,8 @@ test("TR-6 a killed peer's link is down as soon as its connection is", async () 
 });
 
 test("TR-6 a peer that falls silent is noticed though its connection stands", async () => {
-  const [east, west] = [await PeerEnd.open({ times: { silence: 600 } }), await PeerEnd.open()];
+  const east = await PeerEnd.open({ times: { silence: 600 } });
+  const west = await PeerEnd.open();
   const wire = await Wire.to(west.port);
   west.keep([unknownTls({ ...east.address(), grpc: [] })]);
   east.keep([{ ...west.address(), grpc: [`127.0.0.1:${wire.port}`] }]);
@@ -373,7 +374,8 @@ test("TR-10 a swapped certificate is shown to new connections, and open streams 
 });
 
 test("TR-10 an unusable certificate is refused and changes nothing", async () => {
-  const [east, fresh] = [await PeerEnd.open(), await newTls()];
+  const east = await PeerEnd.open();
+  const fresh = await newTls();
   east.keep([]);
   expect(() => east.peers.swapTls({ certChain: fresh.certPem, key: east.tls.keyPem })).toThrow();
   expect(() => east.peers.swapTls({ certChain: "rubbish", key: fresh.keyPem })).toThrow();

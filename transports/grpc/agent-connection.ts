@@ -9,14 +9,11 @@ import type { IncomingHttpHeaders } from "node:http2";
 import { isIP } from "node:net";
 import type { BoltEndpoint } from "../../src/core/fleet-model/statement.ts";
 import { agentFrameOf, agentReplyBytesMax, encodePush } from "../../src/core/wire/agent-frames.ts";
-import type { AgentMethod } from "./agent-service.ts";
-import { agentPath, replacedHeader, staysHeader } from "./agent-service.ts";
+import { agentPath, replacedHeader, staysHeader, type AgentMethod } from "./agent-service.ts";
 import { addressesMax, addressesOf, split } from "./addresses.ts";
 import { pinOfDer } from "./certificate.ts";
-import { GrpcClient } from "./client.ts";
-import type { ClientOptions } from "./client.ts";
-import { connectionLost, statusCodes } from "./client-call.ts";
-import type { CallStatus, ClientCall } from "./client-call.ts";
+import { GrpcClient, type ClientOptions } from "./client.ts";
+import { connectionLost, statusCodes, type CallStatus, type ClientCall } from "./client-call.ts";
 import { isProofBy, proofHeader } from "./bolt-proof.ts";
 import type { ProvenBolts } from "../../src/core/agent/machine.ts";
 
@@ -215,7 +212,11 @@ async function connectAt(
   const remote = at.one.includes(":") ? `[${at.one}]:${at.port}` : `${at.one}:${at.port}`;
   const made = await GrpcClient.connect({
     from,
-    ...{ host: at.one, port: at.port, tls, connectMs, ping },
+    host: at.one,
+    port: at.port,
+    tls,
+    connectMs,
+    ping,
     servername: isIP(at.host) === 0 ? at.host : undefined,
     accepts: (certificate) => {
       seen.isPinned = pinOfDer(certificate) === door.tlsPin;

@@ -3,8 +3,12 @@
  * it; any other bolt is called once and let go, or for as long as it sends parts of files.
  */
 import type { BoltEndpoint } from "../../src/core/fleet-model/statement.ts";
-import { AgentConnection } from "./agent-connection.ts";
-import type { ConnectionEnd, AgentConnectionOptions, AgentCallOutcome } from "./agent-connection.ts";
+import {
+  AgentConnection,
+  type ConnectionEnd,
+  type AgentConnectionOptions,
+  type AgentCallOutcome,
+} from "./agent-connection.ts";
 import type { AgentMethod } from "./agent-service.ts";
 
 export interface AgentConnectionsOptions extends Pick<

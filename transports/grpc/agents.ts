@@ -4,15 +4,12 @@
  *
  *   unary call or stream --key? kind? room? attempts left?--> queue --> onRequest --> answer
  */
-import type { ServerDuplexStream, ServerUnaryCall, sendUnaryData } from "@grpc/grpc-js";
-import { Metadata, status } from "@grpc/grpc-js";
+import { Metadata, status, type ServerDuplexStream, type ServerUnaryCall, type sendUnaryData } from "@grpc/grpc-js";
 import type { AgentReply, AgentRequest } from "../../src/core/fleet-model/agent.ts";
 import type { EnvoyId } from "../../src/core/kernel/id.ts";
-import type { RateLimit, RateLimits } from "../../src/core/kernel/rate-limit.ts";
-import { rateLimitWait, takeFromLimit } from "../../src/core/kernel/rate-limit.ts";
+import { rateLimitWait, takeFromLimit, type RateLimit, type RateLimits } from "../../src/core/kernel/rate-limit.ts";
 import { agentFrameOf, encodeAgentReply, encodePush } from "../../src/core/wire/agent-frames.ts";
-import type { AgentMethod } from "./agent-service.ts";
-import { agentServiceDefinition, replacedHeader, staysHeader } from "./agent-service.ts";
+import { agentServiceDefinition, replacedHeader, staysHeader, type AgentMethod } from "./agent-service.ts";
 import type { GrpcPort } from "./port.ts";
 import { ReplacedStreams, plainAddress, sourceOf } from "./replaced-streams.ts";
 import { WorkQueue } from "./work-queue.ts";
@@ -121,7 +118,7 @@ export class Agents {
   close(): void {
     this.#isClosed = true;
     clearInterval(this.#ticker);
-    for (const stream of [...this.#streams.values()]) stream.end(status.UNAVAILABLE, "this bolt stops");
+    for (const stream of Array.from(this.#streams.values())) stream.end(status.UNAVAILABLE, "this bolt stops");
   }
 
   #onCall(method: AgentMethod, call: Unary, done: sendUnaryData<Buffer>): void {
@@ -165,7 +162,8 @@ export class Agents {
     }
     const { connections } = this.#port;
     const release = connections.hold(remote);
-    const [stays, openedMs] = [call.metadata.get(staysHeader)[0]?.toString(), performance.now()];
+    const stays = call.metadata.get(staysHeader)[0]?.toString();
+    const openedMs = performance.now();
     let unvouch: (() => void) | null = null;
     const stream: AgentStream = new AgentStream({
       envoy,
@@ -365,7 +363,7 @@ export class AgentStream {
     this.#isEnded = true;
     if (this.#firstTimer !== null) clearTimeout(this.#firstTimer);
     this.#ahead.length = 0;
-    for (const number of [...this.#pushes.keys()]) this.#settle(number, false);
+    for (const number of Array.from(this.#pushes.keys())) this.#settle(number, false);
     this.#options.onEnded(this);
   }
 }

@@ -45,7 +45,7 @@ export class Calls {
 
   /** Ends all of ours; those in `unsent` have certainly not arrived. */
   settleAll(why: CallFailure["why"], unsent: ReadonlySet<bigint>): void {
-    for (const id of [...this.#asked.keys()]) this.settle(id, { ok: false, why, perhapsDone: !unsent.has(id) });
+    for (const id of Array.from(this.#asked.keys())) this.settle(id, { ok: false, why, perhapsDone: !unsent.has(id) });
     this.#served.clear();
   }
 

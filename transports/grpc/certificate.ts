@@ -5,8 +5,7 @@
  */
 import { X509Certificate, createHash } from "node:crypto";
 import type { PeerAddress } from "../../src/core/bolt/machine.ts";
-import { envoyIdOf } from "../../src/core/kernel/id.ts";
-import type { EnvoyId } from "../../src/core/kernel/id.ts";
+import { envoyIdOf, type EnvoyId } from "../../src/core/kernel/id.ts";
 
 /** The pin of a certificate: SHA-256 of its public key (SPKI), hex. */
 export function pinOf(certificate: X509Certificate): string {

@@ -2,8 +2,7 @@
  * One call of gRPC on a stream of HTTP/2 (AG-21). A message is a zero (not compressed), its length in four bytes, and
  * its bytes; the status comes in the trailers, or in the headers of a call without any message.
  */
-import { constants } from "node:http2";
-import type { ClientHttp2Stream, IncomingHttpHeaders } from "node:http2";
+import { constants, type ClientHttp2Stream, type IncomingHttpHeaders } from "node:http2";
 
 /** The codes of gRPC that callers tell apart. */
 export const statusCodes = {

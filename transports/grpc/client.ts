@@ -2,12 +2,9 @@
  * The calling side of gRPC on one connection, by node:http2 alone (decision 15): agents do without grpc-js, which would
  * take much of their start and their memory. It never connects a second time, and repeats no call.
  */
-import { connect as connectHttp2 } from "node:http2";
-import type { ClientHttp2Session } from "node:http2";
-import { connect as connectTls, createSecureContext } from "node:tls";
-import type { SecureContext, TLSSocket } from "node:tls";
-import { ClientCall } from "./client-call.ts";
-import type { CallOptions } from "./client-call.ts";
+import { connect as connectHttp2, type ClientHttp2Session } from "node:http2";
+import { connect as connectTls, createSecureContext, type SecureContext, type TLSSocket } from "node:tls";
+import { ClientCall, type CallOptions } from "./client-call.ts";
 import { proofBytes } from "./bolt-proof.ts";
 
 interface PemTls {

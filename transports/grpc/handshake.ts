@@ -15,16 +15,27 @@ import { create } from "@bufbuild/protobuf";
 import { assertNever } from "../../src/core/kernel/assert.ts";
 import { Malformed } from "../../src/core/kernel/bytes.ts";
 import { toHex } from "../../src/core/kernel/hex.ts";
-import { parseRowId } from "../../src/core/kernel/id.ts";
-import type { BoltId, RowId } from "../../src/core/kernel/id.ts";
+import { parseRowId, type BoltId, type RowId } from "../../src/core/kernel/id.ts";
 import type { Keyring } from "../../src/core/bolt/machine.ts";
 import type { SignedRow } from "../../src/core/roster/row.ts";
-import type { Hello, PeerMessage } from "../../src/core/wire/gen/spanner_pb.ts";
-import { HelloProofSchema, PeerMessageSchema } from "../../src/core/wire/gen/spanner_pb.ts";
+import {
+  HelloProofSchema,
+  PeerMessageSchema,
+  type Hello,
+  type PeerMessage,
+} from "../../src/core/wire/gen/spanner_pb.ts";
 import type { Signer, Verifier } from "../../src/core/wire/signatures.ts";
 import { packRefusal, unpackRefusal } from "../../src/core/wire/replies.ts";
-import { boltOf, genesisOf, helloVersionMin, isHelloProven, makeHello, signHello, spannersOf } from "./hello.ts";
-import type { HelloPair } from "./hello.ts";
+import {
+  boltOf,
+  genesisOf,
+  helloVersionMin,
+  isHelloProven,
+  makeHello,
+  signHello,
+  spannersOf,
+  type HelloPair,
+} from "./hello.ts";
 import type { Pipe } from "./pipe.ts";
 import { genesisTagOf } from "../../src/core/wire/datagram.ts";
 

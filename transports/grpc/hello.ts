@@ -7,12 +7,10 @@ import { create } from "@bufbuild/protobuf";
 import { VerificationDeferred, Writer, equalBytes } from "../../src/core/kernel/bytes.ts";
 import { inDomain } from "../../src/core/kernel/digest.ts";
 import { fromHex } from "../../src/core/kernel/hex.ts";
-import { boltIdOf, idBytes, rowIdOf } from "../../src/core/kernel/id.ts";
-import type { BoltId, RowId } from "../../src/core/kernel/id.ts";
+import { boltIdOf, idBytes, rowIdOf, type BoltId, type RowId } from "../../src/core/kernel/id.ts";
 import { rowLimits } from "../../src/core/roster/row.ts";
 import type { Signer, Verifier } from "../../src/core/wire/signatures.ts";
-import { HelloSchema } from "../../src/core/wire/gen/spanner_pb.ts";
-import type { Hello } from "../../src/core/wire/gen/spanner_pb.ts";
+import { HelloSchema, type Hello } from "../../src/core/wire/gen/spanner_pb.ts";
 
 /** What this build speaks, and the oldest that it still understands. */
 export const helloVersion = 1;

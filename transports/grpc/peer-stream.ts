@@ -6,17 +6,20 @@
  */
 import { create } from "@bufbuild/protobuf";
 import type { BoltId } from "../../src/core/kernel/id.ts";
-import { ofMs, toMs } from "../../src/core/kernel/time.ts";
-import type { Micros } from "../../src/core/kernel/time.ts";
+import { ofMs, toMs, type Micros } from "../../src/core/kernel/time.ts";
 import type { CarrierOutcome } from "../../src/core/driver/ports.ts";
 import { frameBytesMax } from "../../src/core/wire/frame.ts";
 import { isPresenting } from "../../src/core/wire/frames.ts";
-import type { Carried, PeerMessage, Refusal } from "../../src/core/wire/gen/spanner_pb.ts";
-import { CarriedSchema, PeerMessageSchema } from "../../src/core/wire/gen/spanner_pb.ts";
+import {
+  CarriedSchema,
+  PeerMessageSchema,
+  type Carried,
+  type PeerMessage,
+  type Refusal,
+} from "../../src/core/wire/gen/spanner_pb.ts";
 import { servedCallsMax } from "../../src/core/wire/stream-refusals.ts";
 import { Calls, failSoon } from "./calls.ts";
-import { Outbox } from "./outbox.ts";
-import type { OutboxLimits } from "./outbox.ts";
+import { Outbox, type OutboxLimits } from "./outbox.ts";
 import type { Pipe, Reader } from "./pipe.ts";
 import { hangs, keepalive } from "./service.ts";
 

@@ -14,19 +14,30 @@ import type { CarrierOutcome } from "../../src/core/driver/ports.ts";
 import type { PeerMessage } from "../../src/core/wire/gen/spanner_pb.ts";
 import { failSoon } from "./calls.ts";
 import { dial } from "./dial.ts";
-import { failed, handshakeAsAcceptor, handshakeAsDialler, refused, outMessage } from "./handshake.ts";
-import type { HandshakeResult, HandshakeContext } from "./handshake.ts";
+import {
+  failed,
+  handshakeAsAcceptor,
+  handshakeAsDialler,
+  refused,
+  outMessage,
+  type HandshakeResult,
+  type HandshakeContext,
+} from "./handshake.ts";
 import { drawProcess } from "./hello.ts";
 import { endsOlderStream, resolveDuplicate } from "./duplicate-streams.ts";
 import { outboxLimits } from "./outbox.ts";
-import { PeerStream } from "./peer-stream.ts";
-import type { StreamEvents } from "./peer-stream.ts";
-import { busyReply, strangerReply, timesDefault } from "./peers-options.ts";
-import type { PeersOptions, PeersStats, PeerTimes } from "./peers-options.ts";
+import { PeerStream, type StreamEvents } from "./peer-stream.ts";
+import {
+  busyReply,
+  strangerReply,
+  timesDefault,
+  type PeersOptions,
+  type PeersStats,
+  type PeerTimes,
+} from "./peers-options.ts";
 import { Greetings, refuseGreeting } from "./greetings.ts";
 import { Pipe } from "./pipe.ts";
-import { GrpcPort } from "./port.ts";
-import type { ServerTls } from "./port.ts";
+import { GrpcPort, type ServerTls } from "./port.ts";
 import { reflectionDefinition, reflectionService } from "./reflection.ts";
 import { serviceDefinition, hangs } from "./service.ts";
 
@@ -104,10 +115,11 @@ export class Peers {
     if (this.#isClosed) return;
     this.#keyring = keyring;
     const wanted = new Map(keyring.peers.map((peer) => [peer.bolt, peer]));
-    for (const slot of [...this.#slots.values()]) {
+    for (const slot of Array.from(this.#slots.values())) {
       if (slot.address !== null && !wanted.has(slot.peer)) this.#unwant(slot, keyring.departed.get(slot.peer));
     }
-    if (keyring.genesis === null) for (const { current } of [...this.#slots.values()]) current?.end("not in a spanner");
+    if (keyring.genesis === null)
+      for (const { current } of Array.from(this.#slots.values())) current?.end("not in a spanner");
     for (const address of wanted.values()) this.#want(this.#slotOf(address.bolt), address);
   }
 
@@ -144,7 +156,7 @@ export class Peers {
     clearInterval(this.#ticker);
     for (const { timer } of this.#slots.values()) if (timer !== null) clearTimeout(timer);
     for (const stream of this.#fading.keys()) stream.end("this bolt stops");
-    for (const { current } of [...this.#slots.values()]) current?.end("this bolt stops");
+    for (const { current } of Array.from(this.#slots.values())) current?.end("this bolt stops");
     return this.#port.close();
   }
 
@@ -368,7 +380,7 @@ export class Peers {
       if (isLate) stream.forgiveSilence();
       stream.tend();
     }
-    for (const [stream, untilMs] of [...this.#fading]) {
+    for (const [stream, untilMs] of Array.from(this.#fading)) {
       const isOurs = endsOlderStream(this.#options.self.id, stream.identity.peer);
       if (nowMs > untilMs + (isOurs ? 0 : fadeMs) || (isOurs && stream.isIdle)) stream.end("another stream stays");
     }

@@ -4,22 +4,25 @@
  * is read as soon as the handshake has proven it (TR-19). The certificate can be swapped while it listens (TR-10).
  */
 import { X509Certificate, constants } from "node:crypto";
-import { createServer } from "node:net";
-import type { Server as TcpServer, Socket } from "node:net";
-import { createSecureContext, createServer as createTlsServer } from "node:tls";
-import type { Server as TlsServer, TLSSocket } from "node:tls";
-import { Server, ServerCredentials } from "@grpc/grpc-js";
-import type {
-  ChannelOptions,
-  ConnectionInjector,
-  ServiceDefinition,
-  UntypedServiceImplementation,
+import { createServer, type Server as TcpServer, type Socket } from "node:net";
+import {
+  createSecureContext,
+  createServer as createTlsServer,
+  type Server as TlsServer,
+  type TLSSocket,
+} from "node:tls";
+import {
+  Server,
+  ServerCredentials,
+  type ChannelOptions,
+  type ConnectionInjector,
+  type ServiceDefinition,
+  type UntypedServiceImplementation,
 } from "@grpc/grpc-js";
 import { ConnectionSlots, endsOf } from "../../src/adapters/os/connection-slots.ts";
 import type { EnvoyId } from "../../src/core/kernel/id.ts";
 import { envoyOf, pinOf } from "./certificate.ts";
-import { Connections, connectionTimes } from "./connections.ts";
-import type { ConnectionTimes } from "./connections.ts";
+import { Connections, connectionTimes, type ConnectionTimes } from "./connections.ts";
 import { listenOptions } from "./service.ts";
 
 /** What the server shows, in PEM; the chain begins with its own certificate. */

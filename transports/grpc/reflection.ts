@@ -3,12 +3,15 @@
  * their descriptors, as grpcurl and its like ask for them. It tells what the published .proto says and nothing else, so
  * it asks nobody who they are. The messages are few and small, and are read and written by hand.
  */
-import { toBinary } from "@bufbuild/protobuf";
-import type { DescFile } from "@bufbuild/protobuf";
+import { toBinary, type DescFile } from "@bufbuild/protobuf";
 import { BinaryReader, BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
 import { FileDescriptorProtoSchema } from "@bufbuild/protobuf/wkt";
-import { status } from "@grpc/grpc-js";
-import type { ServerDuplexStream, ServiceDefinition, UntypedServiceImplementation } from "@grpc/grpc-js";
+import {
+  status,
+  type ServerDuplexStream,
+  type ServiceDefinition,
+  type UntypedServiceImplementation,
+} from "@grpc/grpc-js";
 import { file_agent } from "../../src/core/wire/gen/agent_pb.ts";
 import { file_spanner } from "../../src/core/wire/gen/spanner_pb.ts";
 

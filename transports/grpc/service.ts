@@ -3,8 +3,7 @@ import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
 import type { ChannelOptions, ServiceDefinition } from "@grpc/grpc-js";
 import { agentReplyBytesMax } from "../../src/core/wire/agent-frames.ts";
 import { frameBytesMax } from "../../src/core/wire/frame.ts";
-import type { PeerMessage } from "../../src/core/wire/gen/spanner_pb.ts";
-import { CarriedSchema, PeerMessageSchema } from "../../src/core/wire/gen/spanner_pb.ts";
+import { CarriedSchema, PeerMessageSchema, type PeerMessage } from "../../src/core/wire/gen/spanner_pb.ts";
 
 /** The largest message on a stream: a frame and a little head. */
 export const messageBytesMax: number = frameBytesMax + 1_024;

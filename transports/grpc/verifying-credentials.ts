@@ -6,8 +6,7 @@
 import type { X509Certificate } from "node:crypto";
 import type { Socket } from "node:net";
 import { connect } from "node:tls";
-import { ChannelCredentials, credentials } from "@grpc/grpc-js";
-import type { CallCredentials, experimental } from "@grpc/grpc-js";
+import { ChannelCredentials, credentials, type CallCredentials, type experimental } from "@grpc/grpc-js";
 
 /** Judges a certificate: an error refuses the connection. */
 export type CertificateCheck = (certificate: X509Certificate) => Error | undefined;

@@ -6,13 +6,10 @@
  *   joining --joined--> joined --error, or the interface went away--> waiting, longer each time --> joining
  *      '------------------------- refused by the system ----------------^
  */
-import { createSocket } from "node:dgram";
-import type { RemoteInfo, Socket } from "node:dgram";
+import { createSocket, type RemoteInfo, type Socket } from "node:dgram";
 import type { Refusal } from "../../src/core/kernel/refusal.ts";
-import { Intake, intakeLimits } from "./intake.ts";
-import type { DatagramHandler } from "./intake.ts";
-import { candidates, ownAddresses } from "./interface-address.ts";
-import type { OwnAddress } from "./interface-address.ts";
+import { Intake, intakeLimits, type DatagramHandler } from "./intake.ts";
+import { candidates, ownAddresses, type OwnAddress } from "./interface-address.ts";
 
 export interface GroupOptions {
   readonly group: string;

@@ -2,8 +2,7 @@
 import { readFileSync } from "node:fs";
 import { isIPv4 } from "node:net";
 import { networkInterfaces } from "node:os";
-import type { Outcome } from "../../src/core/kernel/refusal.ts";
-import { done, refused } from "../../src/core/kernel/refusal.ts";
+import { done, refused, type Outcome } from "../../src/core/kernel/refusal.ts";
 
 /** An IPv4 address of this machine. */
 export interface OwnAddress {

@@ -1,6 +1,5 @@
 /** Runs switch.py, and pairs its answers with the commands that it was given. */
-import { spawn } from "node:child_process";
-import type { ChildProcessWithoutNullStreams } from "node:child_process";
+import { spawn, type ChildProcessWithoutNullStreams } from "node:child_process";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import { Refused } from "../../../src/adapters/os/refused.ts";

@@ -4,10 +4,8 @@ import { dirname, join } from "node:path";
 import type { SavedEnrollment } from "../../../src/core/agent/machine.ts";
 import { StateDir } from "../../../src/programs/agent/state-dir.ts";
 import { resourceIds } from "../../scenario/publish.ts";
-import type { MachineContext } from "./machine-context.ts";
-import { reportEnd } from "./machine-context.ts";
-import { kill, pause } from "./programs.ts";
-import type { LogLine, Running } from "./programs.ts";
+import { reportEnd, type MachineContext } from "./machine-context.ts";
+import { kill, pause, type LogLine, type Running } from "./programs.ts";
 import { copyFolder } from "./server.ts";
 
 /** What `vigo enroll` is given. */
@@ -163,7 +161,9 @@ export class RealAgent {
   #vigo([command = "", ...args]: readonly string[], onLog: (line: LogLine) => void = () => undefined): Running {
     const { programs, site } = this.#ctx;
     this.#running = programs.start({
-      ...{ program: "vigo", args: [command, "--root", this.root, "--log-format", "json", ...args], onLog },
+      program: "vigo",
+      args: [command, "--root", this.root, "--log-format", "json", ...args],
+      onLog,
       enter: (line) => site.besideServer(this.beside, line),
       logFile: join(this.root, "vigo.log"),
     });

@@ -1,6 +1,6 @@
 /** A real run as expectations see it: what its servers answered at the last look, and what its agents' disks hold. */
 import type { EnvoyJson } from "../../../src/adapters/terminal/envoy-listing.ts";
-import type { StatusJson } from "../../../src/adapters/terminal/status-json.ts";
+import type { StatusJson } from "../../../src/adapters/status/status-json.ts";
 import { Bug } from "../../../src/core/kernel/assert.ts";
 import { Malformed } from "../../../src/core/kernel/bytes.ts";
 import { fromHex } from "../../../src/core/kernel/hex.ts";
@@ -88,7 +88,8 @@ export class RealObserver implements ObservedRun {
       lastJoinAnswer: () => this.#run.joinAnswers.get(name),
       hasEvidence: () => view?.hasEvidence === true,
       copyState: () => this.#copyState(server),
-      ...{ rowsOf: unobservable, busiestSecond: unobservable },
+      rowsOf: unobservable,
+      busiestSecond: unobservable,
     };
   }
 
@@ -153,7 +154,10 @@ export class RealObserver implements ObservedRun {
       envoys: own?.envoys.filter(({ moving }) => moving === undefined) ?? [],
       invites: invites?.invites ?? [],
       hasEvidence: (evidence?.evidence.length ?? 0) > 0,
-      ...{ owners: new Map(), runs: new Map(), holds: new Map(), unanswered },
+      owners: new Map(),
+      runs: new Map(),
+      holds: new Map(),
+      unanswered,
     };
     for (const state of this.#states) await this.#askFor(state, server, ask, view);
     if (isAsked("noted")) await this.#readNotes(server);

@@ -12,8 +12,7 @@ import { performFault } from "./faults.ts";
 import { differences, factsOf } from "./final-state.ts";
 import { RealObserver, needsEveryLook } from "./observe.ts";
 import { RealRun } from "./real-run.ts";
-import { stepIds } from "./rehearsal.ts";
-import type { Rehearsal } from "./rehearsal.ts";
+import { stepIds, type Rehearsal } from "./rehearsal.ts";
 import { Schedule } from "./schedule.ts";
 import { Site } from "./site.ts";
 import { performStep } from "./steps.ts";
@@ -144,9 +143,17 @@ function verdictOf(run: RealRun, { seed, isStrict }: RealPlay): RealVerdict {
   const { scenario, schedule } = run;
   const refusals = refusalsOf(run, schedule.nowUs);
   if (isStrict) for (const text of strictViolations(scenario, refusals)) run.fail("strict", "", text);
-  const [violations, logEntries] = [run.violations.list(), run.eventLog.entries()];
+  const violations = run.violations.list();
+  const logEntries = run.eventLog.entries();
   return {
-    ...{ scenario: scenario.name, seed, ok: violations.length === 0, violations, refusals, logEntries },
-    ...{ events: logEntries.length, simulatedMs: Math.round(schedule.nowUs / 1_000), fingerprint: "" },
+    scenario: scenario.name,
+    seed,
+    ok: violations.length === 0,
+    violations,
+    refusals,
+    logEntries,
+    events: logEntries.length,
+    simulatedMs: Math.round(schedule.nowUs / 1_000),
+    fingerprint: "",
   };
 }

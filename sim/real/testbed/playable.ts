@@ -5,8 +5,7 @@ import type { RealNetwork } from "../../cli/report.ts";
 import { agentsStartedBy, endOf } from "../../scenario/bounds.ts";
 import { stateOf } from "../../scenario/expectations.ts";
 import type { Fault } from "../../scenario/fault-forms.ts";
-import { lan } from "../../scenario/grammar.ts";
-import type { Scenario, ScenarioEvent } from "../../scenario/grammar.ts";
+import { lan, type Scenario, type ScenarioEvent } from "../../scenario/grammar.ts";
 import { isLinkFault } from "../../scenario/link-faults.ts";
 import { boltNames } from "../../scenario/load.ts";
 import type { Step } from "../../scenario/steps.ts";
@@ -24,9 +23,15 @@ const disk = "Real disks can be filled, lost and put back, but do not fail in th
 const misbehaving = "The real programs do not misbehave on request.";
 
 const unplayable: Readonly<Partial<Record<Fault["fault"] | Step["do"], string>>> = {
-  ...{ "crash-at-effect": aimed, "crash-at-write": aimed, "agent-crash-at-write": aimed },
-  ...{ "disk-read-only": disk, "disk-fsync": disk, "disk-slow": disk, "copy-full": disk },
-  ...{ flood: misbehaving, "agent-deaf": misbehaving },
+  "crash-at-effect": aimed,
+  "crash-at-write": aimed,
+  "agent-crash-at-write": aimed,
+  "disk-read-only": disk,
+  "disk-fsync": disk,
+  "disk-slow": disk,
+  "copy-full": disk,
+  flood: misbehaving,
+  "agent-deaf": misbehaving,
   "lost-answer": "The network cannot pick one answer out of a TLS stream.",
   "agent-rename": "All agents share the hostname of this machine; use the step rename.",
   mark: "No command tells the last row of a bolt.",

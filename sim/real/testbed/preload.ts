@@ -2,8 +2,7 @@
  * Loaded before a program of the testbed. The process ends when the testbed does, and its wall clock is the one that
  * the testbed sets.
  */
-import { clockVariable, wallTime } from "./wall-clock.ts";
-import type { WallClock } from "./wall-clock.ts";
+import { clockVariable, wallTime, type WallClock } from "./wall-clock.ts";
 
 const trueNow = Date.now.bind(Date);
 let clock = JSON.parse(process.env[clockVariable] ?? "null") as WallClock | null;

@@ -1,6 +1,5 @@
 /** The processes of one real run: vigosrv, vigo and vigocli, each in the namespaces of its machine. */
-import { spawn } from "node:child_process";
-import type { ChildProcess } from "node:child_process";
+import { spawn, type ChildProcess } from "node:child_process";
 import { appendFileSync } from "node:fs";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
@@ -58,7 +57,8 @@ export class Programs {
       env: { ...ownEnvironment(), ...environment },
       stdio: ["ignore", "pipe", "pipe", "ipc"],
     });
-    let [out, err] = ["", ""];
+    let out = "";
+    let err = "";
     child.stdout?.setEncoding("utf8").on("data", (text: string) => (out += text));
     if (child.stderr !== null) {
       createInterface(child.stderr).on("line", (line) => {

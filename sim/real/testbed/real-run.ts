@@ -4,20 +4,17 @@ import { required } from "../../../src/core/kernel/assert.ts";
 import type { RowId } from "../../../src/core/kernel/id.ts";
 import { trialLicenses } from "../../../src/programs/trial/trial.ts";
 import { Violations } from "../../check/violation.ts";
-import { EventLog } from "../../scenario/event-log.ts";
-import type { LogEntry } from "../../scenario/event-log.ts";
+import { EventLog, type LogEntry } from "../../scenario/event-log.ts";
 import type { Scenario } from "../../scenario/grammar.ts";
 import { boltNames } from "../../scenario/load.ts";
 import type { RefusedOrder } from "../../scenario/scenario-run.ts";
-import { RealAgent } from "./agent.ts";
-import type { Enrollment } from "./agent.ts";
+import { RealAgent, type Enrollment } from "./agent.ts";
 import type { MachineContext } from "./machine-context.ts";
 import { Programs } from "./programs.ts";
 import type { Schedule } from "./schedule.ts";
 import { settingsOf } from "./server-settings.ts";
 import { RealServer } from "./server.ts";
-import { serverNames } from "./site.ts";
-import type { Site } from "./site.ts";
+import { serverNames, type Site } from "./site.ts";
 
 export interface RealInvite {
   readonly code: string;

@@ -3,8 +3,7 @@ import type { Scenario, ScenarioEvent } from "../../scenario/grammar.ts";
 import { observe } from "../../scenario/observe.ts";
 import { play } from "../../scenario/play.ts";
 import type { ScenarioRun } from "../../scenario/scenario-run.ts";
-import { commonFacts, factsOf } from "./final-state.ts";
-import type { Facts } from "./final-state.ts";
+import { commonFacts, factsOf, type Facts } from "./final-state.ts";
 
 export interface Rehearsal {
   /** The moments at which expectations are checked. `isIdle`: all orders had their answer, and all agents too. */

@@ -5,8 +5,7 @@ import type { PeerSettings } from "../../../src/core/protocol/pair.ts";
 import type { Scenario } from "../../scenario/grammar.ts";
 import { patternsOf } from "../../scenario/load.ts";
 import { peersOf } from "../../scenario/pairs.ts";
-import { multicastGroup } from "./site.ts";
-import type { ServerAddress } from "./site.ts";
+import { multicastGroup, type ServerAddress } from "./site.ts";
 
 /** What steps can change. */
 export interface ServerSettings {
@@ -30,14 +29,17 @@ export function serverYaml({ bolts }: Scenario, settings: ServerSettings, addres
   const spanner = {
     mode: isStandalone ? "standalone" : "spanner",
     spanner_id: own?.spanner_id ?? bolts.spanner_id,
-    ...{ name, patterns },
+    name,
+    patterns,
     snapshot: {
       tier1_interval: durationText(own?.tier1 ?? bolts.tier1),
       tier2_interval: durationText(own?.tier2 ?? bolts.tier2),
     },
     transport: {
       multicast: (own?.multicast ?? bolts.multicast) ? "on" : "off",
-      ...{ multicast_group: multicastGroup, multicast_port: multicastPort, interface: host },
+      multicast_group: multicastGroup,
+      multicast_port: multicastPort,
+      interface: host,
     },
     freshness: staleAfter && { stale_after: durationText(staleAfter) },
   };

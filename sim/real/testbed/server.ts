@@ -8,23 +8,17 @@ import { markFresh } from "../../../src/adapters/os/retire.ts";
 import { openMasterKey } from "../../../src/adapters/os/secrets.ts";
 import { durationText } from "../../../src/adapters/yaml/units.ts";
 import { required } from "../../../src/core/kernel/assert.ts";
-import { boltIdOf } from "../../../src/core/kernel/id.ts";
-import type { BoltId } from "../../../src/core/kernel/id.ts";
+import { boltIdOf, type BoltId } from "../../../src/core/kernel/id.ts";
 import type { AnswerJson } from "../../../src/programs/admin-api/answer-json.ts";
 import { AdminClient, ClientRefused } from "../../../src/programs/admin-api/client.ts";
-import { localSocketPath } from "../../../src/programs/admin-api/local-socket.ts";
+import { localSocketPath } from "../../../src/programs/admin-api/http/local-socket.ts";
 import type { VerbInput, VerbName } from "../../../src/programs/admin-api/verbs.ts";
-import { readConfig } from "../../../src/programs/trial/trial.ts";
-import type { Licenser } from "../../../src/programs/trial/trial.ts";
-import type { MachineContext } from "./machine-context.ts";
-import { reportEnd } from "./machine-context.ts";
-import { kill, pause } from "./programs.ts";
-import type { CommandLine, Ended, LogLine, Running } from "./programs.ts";
-import { serverYaml } from "./server-settings.ts";
-import type { ServerSettings } from "./server-settings.ts";
+import { readConfig, type Licenser } from "../../../src/programs/trial/trial.ts";
+import { reportEnd, type MachineContext } from "./machine-context.ts";
+import { kill, pause, type CommandLine, type Ended, type LogLine, type Running } from "./programs.ts";
+import { serverYaml, type ServerSettings } from "./server-settings.ts";
 import { SmallDisk } from "./small-disk.ts";
-import { changedClock, clockVariable, trueClock } from "./wall-clock.ts";
-import type { ClockChange } from "./wall-clock.ts";
+import { changedClock, clockVariable, trueClock, type ClockChange } from "./wall-clock.ts";
 
 /** The folders of a data directory that faults replace. */
 export type DiskPart = "db" | "copies";
@@ -142,7 +136,9 @@ export class RealServer {
     await this.#ctx.site.setPower(this.index, true);
     if (this.isUp) return;
     const running = this.#ctx.programs.start({
-      ...{ program: "vigosrv", args: ["--config", this.#writeSettings()], logFile: join(this.folder, "vigosrv.log") },
+      program: "vigosrv",
+      args: ["--config", this.#writeSettings()],
+      logFile: join(this.folder, "vigosrv.log"),
       environment: { [clockVariable]: JSON.stringify(this.#clock) },
       enter: (line) => this.#enter(line),
       onLog: (line) => this.#note(line),

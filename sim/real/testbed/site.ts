@@ -5,8 +5,7 @@ import type { RealNetwork } from "../../cli/report.ts";
 import type { Scenario } from "../../scenario/grammar.ts";
 import { segmentRules, segmentsOf } from "../../scenario/link-faults.ts";
 import { boltNames } from "../../scenario/load.ts";
-import { LinkConditions } from "../../world/link-conditions.ts";
-import type { LinkState } from "../../world/link-conditions.ts";
+import { LinkConditions, type LinkState } from "../../world/link-conditions.ts";
 import { Network } from "../network/network.ts";
 import type { CommandLine } from "./programs.ts";
 
@@ -94,7 +93,8 @@ export class Site {
   }
 
   #link(from: number, to: number): LinkState {
-    const [sender, receiver] = [from % this.#addresses.length, to % this.#addresses.length];
+    const sender = from % this.#addresses.length;
+    const receiver = to % this.#addresses.length;
     const link = sender === receiver ? clearLink : this.conditions.link(sender, receiver);
     const isDead = this.#powerless.has(from) || this.#powerless.has(to);
     return isDead ? { ...link, cutsMulticast: true, cutsStreams: true } : link;

@@ -2,8 +2,7 @@
  * A small disk that can be filled: a tmpfs in a mount namespace of its own. A process holds the namespace while its
  * input is open, so no mount outlives the testbed.
  */
-import { spawn, spawnSync } from "node:child_process";
-import type { ChildProcess } from "node:child_process";
+import { spawn, spawnSync, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { appendFileSync, rmSync } from "node:fs";
 import { join } from "node:path";

@@ -11,13 +11,11 @@ import { agentsOf } from "../../scenario/enroll.ts";
 import { stacksContaining } from "../../scenario/publish.ts";
 import type { Step } from "../../scenario/steps.ts";
 import { compareAnswers, enroll, rename } from "./fleet-steps.ts";
-import { giveOrder, noteOrder } from "./orders.ts";
-import type { Answer } from "./orders.ts";
+import { giveOrder, noteOrder, type Answer } from "./orders.ts";
 import { jsonIn } from "./programs.ts";
 import type { RealInvite, RealRun } from "./real-run.ts";
 import type { RealServer } from "./server.ts";
-import { commandOf, orderOf, typed } from "./step-commands.ts";
-import type { CommandStep } from "./step-commands.ts";
+import { commandOf, orderOf, typed, type CommandStep } from "./step-commands.ts";
 
 type Of<Verb extends Step["do"]> = Extract<Step, { do: Verb }>;
 

@@ -1,10 +1,8 @@
 /** The diagram of a run with its controls: zooming, panning, and choosing a moment or an event. */
 import type { JSX } from "preact";
 import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
-import { countUntil, secondsText } from "../history.ts";
-import type { History, HistoryEvent } from "../history.ts";
-import { Layout, gutter, paint } from "./painter.tsx";
-import type { View } from "./painter.tsx";
+import { countUntil, secondsText, type History, type HistoryEvent } from "../history.ts";
+import { Layout, gutter, paint, type View } from "./painter.tsx";
 import type { Selection } from "./selection.tsx";
 
 const spanMinUs = 1_000;

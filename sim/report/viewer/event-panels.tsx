@@ -1,11 +1,9 @@
 /** Lists of events: those around the chosen moment, and the causes and consequences of the chosen one. */
 import type { JSX } from "preact";
 import { useMemo, useState } from "preact/hooks";
-import { countUntil, secondsText } from "../history.ts";
-import type { History, HistoryEvent, HistoryMessage } from "../history.ts";
+import { countUntil, secondsText, type History, type HistoryEvent, type HistoryMessage } from "../history.ts";
 import { fateText } from "../why.ts";
-import { EventLink } from "./selection.tsx";
-import type { Selection } from "./selection.tsx";
+import { EventLink, type Selection } from "./selection.tsx";
 
 const linesMax = 14;
 

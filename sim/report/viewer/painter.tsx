@@ -2,8 +2,7 @@
  * Paints lanes of faults and bolts on a canvas. The work is bounded by its pixels: where messages are too many to tell
  * apart, only the marks of events and losses are drawn, each pixel once.
  */
-import { countUntil } from "../history.ts";
-import type { History, HistoryEvent } from "../history.ts";
+import { countUntil, type History, type HistoryEvent } from "../history.ts";
 
 export interface View {
   readonly fromUs: number;
@@ -74,7 +73,8 @@ export function paint(
   layout: Layout,
   chain: readonly HistoryEvent[],
 ): void {
-  const [pen, scale] = [canvas.getContext("2d"), Math.min(2, devicePixelRatio)];
+  const pen = canvas.getContext("2d");
+  const scale = Math.min(2, devicePixelRatio);
   if (pen === null) return;
   canvas.width = layout.width * scale;
   canvas.height = layout.height * scale;
@@ -149,7 +149,8 @@ function marker({ pen, history, layout }: Scene, top: number, width: number): (u
 }
 
 function paintEvents(scene: Scene): void {
-  const [{ events }, { fromUs, spanUs }] = [scene.history, scene.layout.view];
+  const { events } = scene.history;
+  const { fromUs, spanUs } = scene.layout.view;
   const mark = marker(scene, -2, 2);
   const [first, end] = [fromUs - 1, fromUs + spanUs].map((us) => countUntil(events, us, (event) => event[0]));
   scene.pen.fillStyle = "#808890";

@@ -1,15 +1,14 @@
 /** The state of one bolt at the chosen moment, each line with the event that made it so. */
 import type { JSX } from "preact";
-import { changeAt, secondsText, textAt } from "../history.ts";
-import type { Change } from "../history.ts";
-import { EventLink } from "./selection.tsx";
-import type { Selection } from "./selection.tsx";
+import { changeAt, secondsText, textAt, type Change } from "../history.ts";
+import { EventLink, type Selection } from "./selection.tsx";
 
 export function StatePanel({ history, atUs, bolt, setBolt, choose }: Selection): JSX.Element {
   const { fields = {}, peers = {}, heard = {} } = history.states[bolt] ?? {};
   const process = textAt(history, fields["process"], atUs);
   const line = (name: string, changes: readonly Change[], more = ""): JSX.Element | null => {
-    const [text, [sinceUs = 0, event = 0] = []] = [textAt(history, changes, atUs), changeAt(changes, atUs)];
+    const text = textAt(history, changes, atUs);
+    const [sinceUs = 0, event = 0] = changeAt(changes, atUs) ?? [];
     if (text === "") return null;
     return (
       <tr>

@@ -3,8 +3,7 @@ import type { JSX } from "preact";
 import { useMemo, useState } from "preact/hooks";
 import { secondsText } from "../history.ts";
 import { openQuestions, why } from "../why.ts";
-import { EventLink } from "./selection.tsx";
-import type { Selection } from "./selection.tsx";
+import { EventLink, type Selection } from "./selection.tsx";
 
 const suggestionsMax = 5;
 const groups = { row: "Rows of the roster", beacons: "Beacons", messages: "Messages" };

@@ -7,8 +7,7 @@
  * broken into writes nowhere else (BK-6).
  */
 import { z } from "zod";
-import { damaged, frameOf, FrameReader } from "./frames.ts";
-import type { Bytes } from "./frames.ts";
+import { damaged, frameOf, FrameReader, type Bytes } from "./frames.ts";
 
 /** The folders of a data directory that a backup holds. */
 export const parts: readonly string[] = ["bolt", "secrets", "tls", "license", "stacks", "db"];

@@ -9,8 +9,7 @@ import { loadText } from "../os/files.ts";
 import { findUser } from "../os/group-members.ts";
 import { NotPlain, openPlainFile } from "../os/plain-file.ts";
 import { Refused, storageRefusal, systemCode } from "../os/refused.ts";
-import { parts, tlsNames, writeArchive } from "./archive.ts";
-import type { Entry, Manifest } from "./archive.ts";
+import { parts, tlsNames, writeArchive, type Entry, type Manifest } from "./archive.ts";
 
 const configBytes = 1_048_576;
 /** Of `db/`; the rest there is temporary. */
@@ -62,7 +61,8 @@ function* tlsEntries({ tls }: ServerConfig): Generator<Entry, void> {
 
 /** `root` may be a link to another disk; no link below it is followed. */
 function* entriesAt(root: string, part: string, below: string): Generator<Entry, void> {
-  const [source, path] = [join(root, below), join(part, below)];
+  const source = join(root, below);
+  const path = join(part, below);
   if (part === "db" && !ofDatabase.test(path)) return;
   try {
     const status = below === "" ? statSync(source) : lstatSync(source);

@@ -7,13 +7,11 @@
  * can be changed, moved or left out. The first tells a wrong passphrase from damage.
  */
 import { randomBytes, scrypt } from "node:crypto";
-import { pipeline } from "node:stream";
-import type { Duplex } from "node:stream";
+import { pipeline, type Duplex } from "node:stream";
 import { createGunzip, createGzip } from "node:zlib";
 import { Refused, systemCode } from "../os/refused.ts";
 import { unwrap, wrap } from "../os/secrets.ts";
-import { damaged, frameOf, FrameReader } from "./frames.ts";
-import type { Bytes } from "./frames.ts";
+import { damaged, frameOf, FrameReader, type Bytes } from "./frames.ts";
 
 const family = "vigo-backup-";
 const magic = `${family}1\n`;

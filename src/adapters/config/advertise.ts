@@ -29,7 +29,8 @@ function parseAdvertised(text: string): AdvertisedAddress | string {
   const [whole, six, name, digits] =
     /^(?:\[(.+)\]|([^:[\]]+))?(?::(\d+))?$/u.exec(isIpv6(text) ? `[${text}]` : text) ?? [];
   if (whole === undefined || whole === "") return "An advertised address is HOST:PORT, HOST or :PORT.";
-  const [host, port] = [six ?? name ?? null, digits === undefined ? null : Number(digits)];
+  const host = six ?? name ?? null;
+  const port = digits === undefined ? null : Number(digits);
   if (port !== null && (port < 1 || port > 65_535)) return "A port is 1 to 65535.";
   if (host === null) return { host, port };
   if (/^[0.:]+$/u.test(host)) return "This stands for all addresses of a machine, and leads nobody to it.";

@@ -4,11 +4,9 @@
  */
 import { posix } from "node:path";
 import { sanitizeForTerminal } from "../../core/kernel/text.ts";
-import type { Problem } from "../yaml/problem.ts";
-import { createProblem } from "../yaml/problem.ts";
+import { createProblem, type Problem } from "../yaml/problem.ts";
 import { pathSlip } from "../input/path.ts";
-import type { ConfigResult } from "./server-config.ts";
-import { readServerConfig } from "./server-config.ts";
+import { readServerConfig, type ConfigResult } from "./server-config.ts";
 
 /** The parts of the process that the loader needs. */
 export interface ConfigSources {

@@ -1,6 +1,5 @@
 /** The files of a policy as `.live/` shows them: without the values of secrets (SC-3). */
-import { isMap, isNode, isScalar, isSeq, parseDocument } from "yaml";
-import type { YAMLMap } from "yaml";
+import { isMap, isNode, isScalar, isSeq, parseDocument, type YAMLMap } from "yaml";
 import type { SourceFile } from "../../core/policy/policy.ts";
 import { hiddenText, maskOf } from "../../core/policy/secrets.ts";
 
@@ -27,7 +26,8 @@ export function hideSecrets(files: readonly SourceFile[]): readonly SourceFile[]
     copiedPiece,
   );
   const hide = ({ path, text, secrets }: ReadFile): SourceFile => {
-    let [shown, end] = ["", 0];
+    let shown = "";
+    let end = 0;
     for (const { from, to } of secrets) {
       shown += `${mask(text.slice(end, from))}${hiddenText}`;
       end = to;

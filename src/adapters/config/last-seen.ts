@@ -11,7 +11,7 @@ import { parsePattern } from "../../core/pattern/glob.ts";
 import { overlap } from "../../core/pattern/overlap.ts";
 import { loadText, saveFile, secretFileMode } from "../os/files.ts";
 import { Refused } from "../os/refused.ts";
-import type { StatusJson } from "../terminal/status-json.ts";
+import type { StatusJson } from "../status/status-json.ts";
 
 const patterns = z.array(z.string()).readonly();
 const lastSeen = z.object({

@@ -5,8 +5,16 @@
 import { z } from "zod";
 import { duration } from "../yaml/amounts.ts";
 import { rowLimits } from "../../core/roster/row.ts";
-import { filePath, textMatching, boltNameForm, hostAddress, listenAddress } from "./value-types.ts";
-import { multicastGroup, networkInterface, pattern } from "./value-types.ts";
+import {
+  filePath,
+  textMatching,
+  boltNameForm,
+  hostAddress,
+  listenAddress,
+  multicastGroup,
+  networkInterface,
+  pattern,
+} from "./value-types.ts";
 import { advertisedAddress } from "./advertise.ts";
 import { peersSection } from "./peers.ts";
 

@@ -12,14 +12,12 @@ import { fillResource } from "../../core/policy/live.ts";
 import { mergeResources } from "../../core/policy/merge.ts";
 import { sortResources } from "../../core/policy/order.ts";
 import type { Crate, PolicyLine, Variables } from "../../core/policy/policy.ts";
-import { packageName, resourceId, resourceLimits, serviceName } from "../../core/policy/resource.ts";
-import type { Resource } from "../../core/policy/resource.ts";
+import { packageName, resourceId, resourceLimits, serviceName, type Resource } from "../../core/policy/resource.ts";
 import { accountsOf } from "../../core/policy/subject.ts";
 import { isNotationName } from "../../core/policy/variable-value.ts";
 import { excessOf } from "../../core/policy/weight.ts";
 import type { Complaint, Path, Problem } from "../yaml/problem.ts";
-import { Declarations, sectionedFiles } from "./stacks-conflicts.ts";
-import type { Declaration } from "./stacks-conflicts.ts";
+import { Declarations, sectionedFiles, type Declaration } from "./stacks-conflicts.ts";
 import { twoFieldsText } from "./stacks-schema.ts";
 
 /** Problems reported at once. */
@@ -41,7 +39,9 @@ export function loadCrate(crate: Crate, problemAt: LoadedCrate["problemAt"]): Lo
   const { variables, resources } = crate;
   const names = resources.map((resource) => [...new Set(textsOf(resource).flatMap(namesIn))]);
   return {
-    ...{ crate, problemAt, names },
+    crate,
+    problemAt,
+    names,
     strayBraces: braceProblems(crate, problemAt),
     variableNames: new Set([...variables.map(([name]) => name), ...names.flat()]),
   };

@@ -39,7 +39,11 @@ function resourceOf(form: ResourceForm): Resource {
   if ("line" in form) {
     const { after, before, section, continued } = form;
     return {
-      ...{ kind: "line", path: form.in, line: form.line, replaces: form.replaces ?? null, ensure: form.ensure },
+      kind: "line",
+      path: form.in,
+      line: form.line,
+      replaces: form.replaces ?? null,
+      ensure: form.ensure,
       ...relations,
       ...(form.multiple ? { multiple: true } : {}),
       ...given({ after, before, section, continued, inPlace: form.in_place || undefined }),
@@ -76,7 +80,10 @@ function checkOf({ check }: { readonly check?: string | undefined }): Pick<FileR
 function userOf(form: Extract<ResourceForm, { exclusive_keys: boolean }>, relations: Relations): Resource {
   const { user: name, ensure, uid, group, groups, home, shell, comment, authorized_keys: authorizedKeys } = form;
   return {
-    ...{ kind: "user", name, ensure, ...relations },
+    kind: "user",
+    name,
+    ensure,
+    ...relations,
     ...given({ uid, group, groups, home, shell, comment, authorizedKeys }),
     ...given({ system: form.system || undefined, exclusiveKeys: form.exclusive_keys || undefined }),
   };

@@ -4,13 +4,10 @@
  */
 import { lstatSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { SourceFile } from "../../core/policy/policy.ts";
-import { policyLimits } from "../../core/policy/policy.ts";
+import { policyLimits, type SourceFile } from "../../core/policy/policy.ts";
 import { cratesFolder, linesFolder, linesPath } from "../../core/policy/validity.ts";
-import type { Problem } from "../yaml/problem.ts";
-import { createProblem } from "../yaml/problem.ts";
-import { readStacks, smallerPolicy } from "./stacks.ts";
-import type { StacksReadResult } from "./stacks.ts";
+import { createProblem, type Problem } from "../yaml/problem.ts";
+import { readStacks, smallerPolicy, type StacksReadResult } from "./stacks.ts";
 import { StacksFiles } from "./stacks-files.ts";
 import { filesFolder } from "../../core/policy/file-source.ts";
 import { decodeText, notUtf8 } from "../input/text.ts";

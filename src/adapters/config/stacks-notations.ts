@@ -5,8 +5,7 @@
 import { isMap, isScalar, isSeq, parseDocument } from "yaml";
 import type { Crate, PolicyLine, SourceFile } from "../../core/policy/policy.ts";
 import { cratesFolder } from "../../core/policy/validity.ts";
-import { isCollection, typedValue } from "../../core/policy/variable-value.ts";
-import type { Notation } from "../../core/policy/variable-value.ts";
+import { isCollection, typedValue, type Notation } from "../../core/policy/variable-value.ts";
 
 export interface WrittenVariable {
   /** A `Notation` as JSON. */

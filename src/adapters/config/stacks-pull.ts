@@ -135,7 +135,8 @@ async function stage(
     const message = "This bolt lacks a file of that version; nothing was changed.";
     throw new Refused({ code: "VERSION_GONE", message, value: path, next: "pull at another bolt, or another version" });
   }
-  const [staged, old] = [join(work, "new", path), statusOf(join(folder, path))];
+  const staged = join(work, "new", path);
+  const old = statusOf(join(folder, path));
   mkdirSync(dirname(staged), { recursive: true });
   await writeFile(staged, bytes, { flag: "wx", flush: true, mode: fileMode });
   if (old?.isFile() === true) await chmod(staged, old.mode & widestMode);

@@ -8,8 +8,7 @@ import { hidePrivateKeys } from "../../core/policy/private-keys.ts";
 import type { Resource } from "../../core/policy/resource.ts";
 import { maskOf } from "../../core/policy/secrets.ts";
 import type { Complaint, Path, Position, Problem } from "../yaml/problem.ts";
-import { loadCrate, textsOf } from "./stacks-check.ts";
-import type { LoadedCrate } from "./stacks-check.ts";
+import { loadCrate, textsOf, type LoadedCrate } from "./stacks-check.ts";
 
 /** A crate or a line as it was written. */
 interface Owner {
@@ -81,7 +80,8 @@ export class StacksSecrets {
         return { ...problem, message: "This is not YAML; write each secret as name: 'its value', in single quotes." };
       }
       return {
-        ...{ ...problem, message: mask(message) },
+        ...problem,
+        message: mask(message),
         ...(value === undefined || /"secrets"/u.test(value) ? {} : { value: mask(value) }),
         ...(suggestion === undefined ? {} : { suggestion: mask(suggestion) }),
       };

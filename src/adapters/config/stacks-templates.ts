@@ -5,22 +5,17 @@
  */
 import { closestWord } from "../../core/kernel/text.ts";
 import { envoyVariables, escapeBraces, namesIn, unescapeBraces } from "../../core/policy/fill.ts";
-import { policyLimits } from "../../core/policy/policy.ts";
-import type { Crate, PolicyLine, SourceFile } from "../../core/policy/policy.ts";
+import { policyLimits, type Crate, type PolicyLine, type SourceFile } from "../../core/policy/policy.ts";
 import type { FileResource, Resource } from "../../core/policy/resource.ts";
 import { cratesFolder } from "../../core/policy/validity.ts";
 import { isCollection, notationName } from "../../core/policy/variable-value.ts";
-import { Template, TemplateFault } from "../template/template.ts";
-import type { Place } from "../template/template.ts";
+import { Template, TemplateFault, type Place } from "../template/template.ts";
 import { variableOf } from "../template/template-values.ts";
-import { createProblem } from "../yaml/problem.ts";
-import type { Complaint, Problem } from "../yaml/problem.ts";
-import { loadCrate } from "./stacks-check.ts";
-import type { LoadedCrate } from "./stacks-check.ts";
+import { createProblem, type Complaint, type Problem } from "../yaml/problem.ts";
+import { loadCrate, type LoadedCrate } from "./stacks-check.ts";
 import { variablesOf } from "./stacks-crate.ts";
 import { plainly, StacksNotations } from "./stacks-notations.ts";
-import { Trials } from "./stacks-trials.ts";
-import type { Verdict } from "./stacks-trials.ts";
+import { Trials, type Verdict } from "./stacks-trials.ts";
 
 /** Unknown names that are told of one template. */
 const unknownMax = 20;

@@ -6,15 +6,12 @@
  * bounded by counting their work, and the clock ends only what that count would miss.
  */
 import { isHostname } from "../../core/pattern/hostname.ts";
-import { envoyVariables, fillText, namesIn, unescapeBraces } from "../../core/policy/fill.ts";
-import type { EnvoyVariable } from "../../core/policy/fill.ts";
+import { envoyVariables, fillText, namesIn, unescapeBraces, type EnvoyVariable } from "../../core/policy/fill.ts";
 import type { Crate, PolicyLine } from "../../core/policy/policy.ts";
 import { isCollection, typedValue } from "../../core/policy/variable-value.ts";
 import { numberFilters } from "../template/template-numbers.ts";
-import { renderMany, Template, TemplateFault } from "../template/template.ts";
-import type { GivenVariable, Place } from "../template/template.ts";
-import { plainly } from "./stacks-notations.ts";
-import type { StacksNotations } from "./stacks-notations.ts";
+import { renderMany, Template, TemplateFault, type GivenVariable, type Place } from "../template/template.ts";
+import { plainly, type StacksNotations } from "./stacks-notations.ts";
 
 /** Sets of values that are tried whatever they are. Further ones are tried if they differ in more than digits. */
 const setsMax = 100;
@@ -89,7 +86,8 @@ export class Trials {
     const isPlain = printsOnly(text);
     const asksHostname = withoutPrinted(text).includes("envoy.hostname");
     const defaults = new Map(crate.variables);
-    const [tried, kinds] = [new Set<string>(), new Set<string>()];
+    const tried = new Set<string>();
+    const kinds = new Set<string>();
     for (const line of lines) {
       const ofLine = new Map(line.variables);
       // A value that is missing is told with those of other texts.

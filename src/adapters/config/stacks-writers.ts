@@ -1,6 +1,5 @@
 /** Who can write in stacks/ decides what runs as root on every machine, so not everybody may (PO-29). */
-import { lstatSync, readdirSync, statSync } from "node:fs";
-import type { Stats } from "node:fs";
+import { lstatSync, readdirSync, statSync, type Stats } from "node:fs";
 import { join } from "node:path";
 import type { Refusal } from "../../core/kernel/refusal.ts";
 import { quoted } from "../../core/kernel/text.ts";

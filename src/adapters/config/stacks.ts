@@ -7,15 +7,12 @@ import { required } from "../../core/kernel/assert.ts";
 import { closestWord } from "../../core/kernel/text.ts";
 import { compareText } from "../../core/kernel/collections.ts";
 import { asComposed, encodePolicy } from "../../core/policy/codec.ts";
-import type { Policy, PolicyLine, SourceFile } from "../../core/policy/policy.ts";
-import { firstLimits, policyLimits } from "../../core/policy/policy.ts";
+import { firstLimits, policyLimits, type Policy, type PolicyLine, type SourceFile } from "../../core/policy/policy.ts";
 import { resourceId } from "../../core/policy/resource.ts";
 import { crateName, cratesFolder, linesFolder, linesPath } from "../../core/policy/validity.ts";
 import { excessOf } from "../../core/policy/weight.ts";
-import type { Complaint, Path, Problem } from "../yaml/problem.ts";
-import { createProblem } from "../yaml/problem.ts";
-import { readYaml } from "../yaml/read-yaml.ts";
-import type { YamlFile } from "../yaml/read-yaml.ts";
+import { createProblem, type Complaint, type Path, type Problem } from "../yaml/problem.ts";
+import { readYaml, type YamlFile } from "../yaml/read-yaml.ts";
 import type { IsText, YamlLimits } from "../yaml/yaml-source.ts";
 import {
   loadCrate,
@@ -25,12 +22,12 @@ import {
   problemsMax,
   strayVariables,
   unusedCrateProblems,
+  type Findings,
+  type LoadedCrate,
 } from "./stacks-check.ts";
-import type { Findings, LoadedCrate } from "./stacks-check.ts";
 import { append } from "./stacks-conflicts.ts";
 import { crateOf, variablesOf } from "./stacks-crate.ts";
-import { crateFile, envoysFile } from "./stacks-schema.ts";
-import type { EnvoysFile } from "./stacks-schema.ts";
+import { crateFile, envoysFile, type EnvoysFile } from "./stacks-schema.ts";
 import { StacksFiles } from "./stacks-files.ts";
 import { reviewStacks } from "./stacks-review.ts";
 import { resolveTemplates } from "./stacks-templates.ts";

@@ -1,12 +1,10 @@
 /** Single values of server.yaml as zod types, each with a sentence for wrong ones. */
 import { z } from "zod";
 import { parsePattern } from "../../core/pattern/glob.ts";
-import { isHostname } from "../../core/pattern/hostname.ts";
-import { parseHostname } from "../../core/pattern/hostname.ts";
-import type { ListenAddress } from "./listen.ts";
+import { isHostname, parseHostname } from "../../core/pattern/hostname.ts";
+import { parseListen, type ListenAddress } from "./listen.ts";
 import { isIpv4, isIpv6, isMulticastGroup } from "../yaml/ip-address.ts";
 import { rangeSlip } from "../../core/pattern/number-range.ts";
-import { parseListen } from "./listen.ts";
 
 /** `:1530`, `127.0.0.1:1530` or `[::1]:1530`. */
 export function listenAddress(): z.ZodType<ListenAddress, string> {

@@ -9,8 +9,7 @@
 import { VerificationDeferred } from "../../core/kernel/bytes.ts";
 import type { Verifier } from "../../core/wire/signatures.ts";
 import { secondUs } from "../../core/kernel/time.ts";
-import { createEd25519 } from "./ed25519.ts";
-import type { SignatureCounts } from "./ed25519.ts";
+import { createEd25519, type SignatureCounts } from "./ed25519.ts";
 
 /** A slow check takes 1.4 ms: so at most 7 % of a core go into them. */
 const slowPerKey = 10;

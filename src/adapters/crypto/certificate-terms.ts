@@ -113,7 +113,8 @@ function inside(element: Element | undefined): Element[] {
 function elementsOf(der: Buffer): Element[] {
   const elements: Element[] = [];
   for (let at = 0; at + 2 <= der.length;) {
-    const [tag, size] = [der.readUInt8(at), der.readUInt8(at + 1)];
+    const tag = der.readUInt8(at);
+    const size = der.readUInt8(at + 1);
     const start = at + 2 + (size < 0x80 ? 0 : size - 0x80);
     at = start + (size < 0x80 ? size : numberOf(der.subarray(at + 2, start)));
     elements.push({ tag, body: der.subarray(start, at) });

@@ -4,8 +4,7 @@
  * only when something is to be issued.
  */
 import "reflect-metadata"; // @peculiar/x509 needs it loaded before itself
-import { X509Certificate as ParsedCertificate, createPublicKey, webcrypto } from "node:crypto";
-import type { KeyObject } from "node:crypto";
+import { X509Certificate as ParsedCertificate, createPublicKey, webcrypto, type KeyObject } from "node:crypto";
 import { isIP } from "node:net";
 import {
   AuthorityKeyIdentifierExtension,
@@ -21,10 +20,8 @@ import {
   cryptoProvider,
 } from "@peculiar/x509";
 import { required } from "../../core/kernel/assert.ts";
-import { validityOf } from "./chain.ts";
-import type { Validity } from "./chain.ts";
-import { dayMs, signingAlgorithmOf, tidyPem } from "./tls-key.ts";
-import type { SigningAlgorithm } from "./tls-key.ts";
+import { validityOf, type Validity } from "./chain.ts";
+import { dayMs, signingAlgorithmOf, tidyPem, type SigningAlgorithm } from "./tls-key.ts";
 
 cryptoProvider.set(webcrypto);
 

@@ -4,8 +4,7 @@
  */
 import { X509Certificate } from "node:crypto";
 import { isIPv4, isIPv6 } from "node:net";
-import { termsOf } from "./certificate-terms.ts";
-import type { Name } from "./certificate-terms.ts";
+import { termsOf, type Name } from "./certificate-terms.ts";
 
 /** A certificate, then its issuer, and so on. */
 export type Chain = readonly [X509Certificate, ...X509Certificate[]];
@@ -25,7 +24,8 @@ export interface ChainFault {
 const certificateBlock = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/gu;
 const serverAuth = "1.3.6.1.5.5.7.3.1";
 /** Bits of the key usage: keyCertSign; and digitalSignature, keyEncipherment or keyAgreement. */
-const [signsCertificates, servesTls] = [0x04, 0xa8];
+const signsCertificates = 0x04;
+const servesTls = 0xa8;
 const rsaBitsMin = 2_048;
 
 /** In their order; a damaged one is passed over, as it vouches for nothing. */
@@ -167,7 +167,8 @@ function isWithin(name: Name, subtree: Name): boolean {
     return host === "" || name.host === host || name.host.endsWith(host.startsWith(".") ? host : `.${host}`);
   }
   if (name.form === "ip" && subtree.form === "ip") {
-    const [size, range] = [name.bytes.length, subtree.bytes];
+    const size = name.bytes.length;
+    const range = subtree.bytes;
     const fits = (byte: number, at: number): boolean =>
       ((byte ^ range.readUInt8(at)) & range.readUInt8(size + at)) === 0;
     return range.length === 2 * size && name.bytes.every(fits);

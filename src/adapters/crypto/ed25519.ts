@@ -9,8 +9,7 @@
  *                                                      budget left -> noble -> valid or invalid
  *                                                      budget spent -> deferred (SE-4)
  */
-import { createPrivateKey, createPublicKey, sign as nodeSign, verify as nodeVerify } from "node:crypto";
-import type { KeyObject } from "node:crypto";
+import { createPrivateKey, createPublicKey, sign as nodeSign, verify as nodeVerify, type KeyObject } from "node:crypto";
 import { hashes, verify as nobleVerify } from "@noble/ed25519";
 import { sha512 } from "@noble/hashes/sha2.js";
 import { invariant } from "../../core/kernel/assert.ts";

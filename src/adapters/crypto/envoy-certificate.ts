@@ -20,7 +20,8 @@ const spkiHead = Buffer.from("302a300506032b6570032100", "hex");
 /** The certificate of a key pair, and its private key; the same for the same pair at any time. */
 export function envoyTlsOf(pair: KeyPair): EnvoyTls {
   // OpenSSL takes milliseconds to read and write a key as DER.
-  const [d, x] = [Buffer.from(pair.seed).toString("base64url"), Buffer.from(pair.publicKey).toString("base64url")];
+  const d = Buffer.from(pair.seed).toString("base64url");
+  const x = Buffer.from(pair.publicKey).toString("base64url");
   const key = createPrivateKey({ key: { kty: "OKP", crv: "Ed25519", d, x }, format: "jwk" });
   const name = der(0x30, der(0x31, der(0x30, commonName, der(0x0c, Buffer.from("vigo envoy")))));
   // Valid whatever the clock says: the end is RFC 5280's value for "no expiry".

@@ -1,7 +1,6 @@
 /** Gives the core Node's own SHA-256, two to seven times as fast as JavaScript; once in every process and worker. */
 import { hash } from "node:crypto";
-import { setSha256 } from "../../core/kernel/digest.ts";
-import type { Sha256 } from "../../core/kernel/digest.ts";
+import { setSha256, type Sha256 } from "../../core/kernel/digest.ts";
 
 export const nodeSha256: Sha256 = {
   bytes: (input) => new Uint8Array(hash("sha256", input, "buffer")),

@@ -12,7 +12,8 @@ const limitBytes = 256 * 1_024;
 export function formAdvice(path: string): Advice | undefined {
   const bytes = Buffer.from(loadFile(path, limitBytes) ?? []);
   const convert = (message: string, command: string): Advice => {
-    const [file, plain] = [quoted(path), quoted(`${path}.pem`)];
+    const file = quoted(path);
+    const plain = quoted(`${path}.pem`);
     return { message, next: `openssl ${command} -in ${file} -out ${plain} && mv -b ${plain} ${file}` };
   };
   if (bytes.includes("ENCRYPTED")) return convert("The key has a passphrase, which a server cannot ask for.", "pkey");

@@ -1,6 +1,5 @@
 /** Pins: the SHA-256 of a certificate's public key (SPKI), which re-issued certificates keep. */
-import { X509Certificate, createHash } from "node:crypto";
-import type { KeyObject } from "node:crypto";
+import { X509Certificate, createHash, type KeyObject } from "node:crypto";
 
 /** The pin of a certificate in PEM or DER: 64 hex digits. Throws what node throws on bytes that are none. */
 export function pinOf(certificate: string | Uint8Array): string {

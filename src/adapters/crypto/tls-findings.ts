@@ -2,14 +2,21 @@
 import { X509Certificate } from "node:crypto";
 import { wallText } from "../../core/kernel/time.ts";
 import { Refused } from "../os/refused.ts";
-import { failedBy, ok, reloadCommand } from "../terminal/finding.ts";
-import type { Finding } from "../terminal/finding.ts";
-import { certificatesIn, chainFault, chainOf, forbidderOf, isAmong, isRoot, subjectOf, validityOf } from "./chain.ts";
-import type { Chain } from "./chain.ts";
+import { failedBy, ok, reloadCommand, type Finding } from "../status/finding.ts";
+import {
+  certificatesIn,
+  chainFault,
+  chainOf,
+  forbidderOf,
+  isAmong,
+  isRoot,
+  subjectOf,
+  validityOf,
+  type Chain,
+} from "./chain.ts";
 import { pinOf } from "./pin.ts";
 import { renewBeforeMs } from "./tls-key.ts";
-import { inspectTls, isImplied } from "./tls.ts";
-import type { TlsMaterial, TlsPaths } from "./tls.ts";
+import { inspectTls, isImplied, type TlsMaterial, type TlsPaths } from "./tls.ts";
 
 export type Certificates = Pick<TlsMaterial, "certPem" | "caPem" | "sans">;
 

@@ -1,6 +1,5 @@
 /** Private keys of TLS, P-256, and PEM as OpenSSL takes it. Nothing here touches the disk. */
-import { generateKeyPairSync } from "node:crypto";
-import type { KeyObject } from "node:crypto";
+import { generateKeyPairSync, type KeyObject } from "node:crypto";
 
 export const dayMs = 86_400_000;
 /** A certificate is renewed, or warned of, so long before its end. */

@@ -4,17 +4,28 @@
  *
  *   ca key -> ca -> key -> cert     in this order, so that a crash anywhere leaves something the next boot continues
  */
-import { X509Certificate, createPrivateKey, createPublicKey } from "node:crypto";
-import type { KeyObject } from "node:crypto";
+import { X509Certificate, createPrivateKey, createPublicKey, type KeyObject } from "node:crypto";
 import { isIP } from "node:net";
 import { dirname } from "node:path";
 import { createSecureContext } from "node:tls";
 import { profileLimits } from "../../core/roster/profile.ts";
 import { loadText, makeFolder, openFileMode, saveFile, secretFileMode, secretFolderMode } from "../os/files.ts";
 import { oids, termsOf } from "./certificate-terms.ts";
-import { allows, certificatesIn, chainOf, forbidderOf, hostInSubject, isAmong } from "./chain.ts";
-import { isRoot, isValidAt, subjectOf, validityOf, weaknessOf } from "./chain.ts";
-import type { Chain, Validity } from "./chain.ts";
+import {
+  allows,
+  certificatesIn,
+  chainOf,
+  forbidderOf,
+  hostInSubject,
+  isAmong,
+  isRoot,
+  isValidAt,
+  subjectOf,
+  validityOf,
+  weaknessOf,
+  type Chain,
+  type Validity,
+} from "./chain.ts";
 import { pinOf, pinOfKey } from "./pin.ts";
 import { Refused } from "../os/refused.ts";
 import { requireSecretMode } from "../os/secrets.ts";
@@ -112,7 +123,8 @@ function limitsOf({ chain }: Authority, nowMs: number): Validity {
 
 /** Both certificates as they are on disk; undefined while one is missing. Changes nothing; throws as `openTls`. */
 export function inspectTls(paths: TlsPaths): Pick<TlsMaterial, "certPem" | "caPem"> | undefined {
-  const [ca, caKey] = [loadCertificate(paths, "caFile"), loadKey(paths, "caKeyFile")];
+  const ca = loadCertificate(paths, "caFile");
+  const caKey = loadKey(paths, "caKeyFile");
   if (ca !== undefined && caKey !== undefined && !ca.checkPrivateKey(caKey)) throw caMismatch(paths);
   if (loadCertificate(paths, "certFile") === undefined) return undefined;
   const certPem = loadText(paths.certFile, pemLimitBytes) ?? "";
@@ -146,7 +158,8 @@ function tooWeak({ certFile, caFile }: TlsPaths, certPem: string): Refused | und
 
 /** Whether the server could make its certificate again. Throws `Refused` TLS_CORRUPT. */
 export function isIssuedHere(paths: TlsPaths): boolean {
-  const [leaf, ca] = [loadCertificate(paths, "certFile"), loadCertificate(paths, "caFile")];
+  const leaf = loadCertificate(paths, "certFile");
+  const ca = loadCertificate(paths, "caFile");
   const key = loadKey(paths, "caKeyFile");
   if (ca === undefined || key === undefined || signingAlgorithmOf(key) === undefined) return false;
   return leaf?.verify(ca.publicKey) ?? true;
@@ -264,7 +277,8 @@ async function issuerFault(existing: X509Certificate, { certificate: ca }: Autho
 
 /** The file of a certificate has copies of the CAs, which do not follow when an operator renews or adds one. */
 function curableChainFault(certPem: string, { pem, certificate, chain }: Authority): string | undefined {
-  const [sent, laid] = [certificatesIn(certPem).slice(1), certificatesIn(pem)];
+  const sent = certificatesIn(certPem).slice(1);
+  const laid = certificatesIn(pem);
   const isMissing = (ca: X509Certificate): boolean => !isRoot(ca) && !isAmong(ca, sent);
   const isReplaced = (ca: X509Certificate): boolean =>
     !isAmong(ca, laid) && chain.some(({ subject }) => subject === ca.subject);
@@ -277,7 +291,8 @@ function curableChainFault(certPem: string, { pem, certificate, chain }: Authori
 
 /** A certificate lies within the time of its CAs, so at the ends of that a new one would be no better. */
 function curableTimeFault(existing: X509Certificate, ca: Authority, nowMs: number): string | undefined {
-  const [own, limits] = [validityOf([existing]), limitsOf(ca, nowMs)];
+  const own = validityOf([existing]);
+  const limits = limitsOf(ca, nowMs);
   const isAtLimit = own.beginsMs > nowMs ? own.beginsMs <= limits.beginsMs : own.endsMs >= limits.endsMs;
   return isAtLimit ? undefined : timeFault(existing, nowMs);
 }

@@ -6,7 +6,8 @@ const form = /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d)(?:(:\d\d)(?:[.,](\d{1,9}))?)?
 /** Milliseconds since 1970 of a date or moment in RFC 3339; seconds may be missing, and without a zone it is UTC. */
 export function parseMoment(text: string): number | undefined {
   const [, day = "", clock = "00:00", seconds = ":00", fraction = "", zone = "Z"] = form.exec(text.trim()) ?? [];
-  const [ms, aheadMs] = [parseWallText(`${day}T${clock}${seconds}Z`), offsetMs(zone)];
+  const ms = parseWallText(`${day}T${clock}${seconds}Z`);
+  const aheadMs = offsetMs(zone);
   if (ms === undefined || aheadMs === undefined) return undefined;
   return ms + Number(fraction.padEnd(3, "0").slice(0, 3)) - aheadMs;
 }

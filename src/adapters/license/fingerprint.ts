@@ -4,12 +4,10 @@
  * of them. Carries SY-7 and SY-17.
  */
 import { readFileSync, readdirSync, realpathSync } from "node:fs";
-import { networkInterfaces } from "node:os";
-import type { NetworkInterfaceInfo } from "node:os";
+import { networkInterfaces, type NetworkInterfaceInfo } from "node:os";
 import { basename, join } from "node:path";
 import { compareText } from "../../core/kernel/collections.ts";
-import { machineFingerprint } from "../../core/rooms/license/machine.ts";
-import type { MachineFingerprint } from "../../core/rooms/license/machine.ts";
+import { machineFingerprint, type MachineFingerprint } from "../../core/rooms/license/machine.ts";
 import { loadText } from "../os/files.ts";
 import { Refused } from "../os/refused.ts";
 import { pinOf } from "../crypto/pin.ts";

@@ -5,14 +5,17 @@
 import { lstatSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { compareText } from "../../core/kernel/collections.ts";
-import type { Outcome, Refusal } from "../../core/kernel/refusal.ts";
-import { done, refused } from "../../core/kernel/refusal.ts";
+import { done, refused, type Outcome, type Refusal } from "../../core/kernel/refusal.ts";
 import type { SignatureScheme } from "../../core/driver/keys.ts";
 import { parseAuthority } from "../../core/rooms/license/authority.ts";
-import type { LicenseContext, LicenseInForce, LicenseVerdict } from "../../core/rooms/license/license-checks.ts";
-import { checkLicense, licenseInForce } from "../../core/rooms/license/license-checks.ts";
-import type { License } from "../../core/rooms/license/terms.ts";
-import { licenseLimitBytes, parsePastedLicense } from "../../core/rooms/license/terms.ts";
+import {
+  checkLicense,
+  licenseInForce,
+  type LicenseContext,
+  type LicenseInForce,
+  type LicenseVerdict,
+} from "../../core/rooms/license/license-checks.ts";
+import { licenseLimitBytes, parsePastedLicense, type License } from "../../core/rooms/license/terms.ts";
 import { loadFile, loadText, makeFolder, openFileMode, saveFile, secretFolderMode } from "../os/files.ts";
 import { Refused, storageRefusal, systemCode } from "../os/refused.ts";
 import { decodeText, notUtf8, undecoded } from "../input/text.ts";

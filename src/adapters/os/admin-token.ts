@@ -2,8 +2,7 @@
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
 import { toHex } from "../../core/kernel/hex.ts";
-import { loadText, saveFile, secretFileMode } from "./files.ts";
-import type { StatusCheck } from "./files.ts";
+import { loadText, saveFile, secretFileMode, type StatusCheck } from "./files.ts";
 import { quoted } from "../../core/kernel/text.ts";
 import { decodeText } from "../input/text.ts";
 import { Refused } from "./refused.ts";

@@ -1,6 +1,5 @@
 /** The two clocks of a real machine: one that never goes back, one for people. */
-import { micros } from "../../core/kernel/time.ts";
-import type { Micros } from "../../core/kernel/time.ts";
+import { micros, type Micros } from "../../core/kernel/time.ts";
 
 const startedNs = process.hrtime.bigint();
 

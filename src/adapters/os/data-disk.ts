@@ -112,7 +112,8 @@ export class HeldFolder {
   /** Whether its path leads to another folder now, as after a mount. One that cannot be looked at is not replaced. */
   isReplaced(): boolean {
     try {
-      const [held, now] = [fstatSync(this.#descriptor, { bigint: true }), statSync(this.path, { bigint: true })];
+      const held = fstatSync(this.#descriptor, { bigint: true });
+      const now = statSync(this.path, { bigint: true });
       return held.dev !== now.dev || held.ino !== now.ino;
     } catch {
       return false;

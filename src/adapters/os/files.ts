@@ -7,9 +7,21 @@
  * retried (T53). One process writes a data directory, see lockfile.ts.
  */
 import { createHash } from "node:crypto";
-import { closeSync, constants, fstatSync, fsyncSync, ftruncateSync, mkdirSync, openSync, readSync } from "node:fs";
-import { renameSync, rmSync, statfsSync, writeSync } from "node:fs";
-import type { Stats } from "node:fs";
+import {
+  closeSync,
+  constants,
+  fstatSync,
+  fsyncSync,
+  ftruncateSync,
+  mkdirSync,
+  openSync,
+  readSync,
+  renameSync,
+  rmSync,
+  statfsSync,
+  writeSync,
+  type Stats,
+} from "node:fs";
 import { dirname, join, basename } from "node:path";
 import { quoted } from "../../core/kernel/text.ts";
 import { decodeText } from "../input/text.ts";

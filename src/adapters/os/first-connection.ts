@@ -3,8 +3,7 @@
  * last 250 ms, which a distant host cannot meet; here the next one is begun then, and the earlier ones go on.
  */
 import { lookup } from "node:dns";
-import { connect, isIPv6 } from "node:net";
-import type { Socket } from "node:net";
+import { connect, isIPv6, type Socket } from "node:net";
 import { systemCode } from "./refused.ts";
 
 const headStartMs = 250;
@@ -14,7 +13,8 @@ const noWay = ["ENETUNREACH", "EADDRNOTAVAIL", "EAFNOSUPPORT"];
 /** IPv6 and IPv4 in turn, beginning as the system orders them, so that one dead family does not use up all tries. */
 export function alternating(addresses: readonly string[]): string[] {
   const isLikeFirst = (address: string): boolean => isIPv6(address) === isIPv6(addresses[0] ?? "");
-  const [first, second] = [addresses.filter(isLikeFirst), addresses.filter((address) => !isLikeFirst(address))];
+  const first = addresses.filter(isLikeFirst);
+  const second = addresses.filter((address) => !isLikeFirst(address));
   return addresses.flatMap((_, at) => [first[at], second[at]]).filter((address) => address !== undefined);
 }
 

@@ -2,7 +2,8 @@
 import { setFlagsFromString } from "node:v8";
 
 /** The releases of V8, those of Node 24 to 26, that are known to have the flag; others complain of it on stderr. */
-const [firstV8, lastV8] = [13, 14];
+const firstV8 = 13;
+const lastV8 = 14;
 
 /**
  * TLS and HTTP/2 keep about 140 KB of each connection outside the heap. For each 64 MB of that V8 marks the whole heap

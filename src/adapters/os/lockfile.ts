@@ -234,7 +234,8 @@ function isAlive(text: string, path: string): boolean {
 
 /** This boot and the process's start in ticks since it; undefined where /proc does not say. */
 function startedAt(pid: number): string | undefined {
-  const [ticks, boot] = [statusOf(pid)?.[19], bootId()];
+  const ticks = statusOf(pid)?.[19];
+  const boot = bootId();
   return ticks === undefined || boot === undefined ? undefined : `${boot}/${ticks}`;
 }
 

@@ -2,8 +2,7 @@
  * Structured logs through pino, one logger for each module: JSON lines, or short lines for people. All values go
  * through log-text.ts first (T43), so no hostname can forge a line and no secret reaches a file.
  */
-import { pino, stdTimeFunctions } from "pino";
-import type { DestinationStream } from "pino";
+import { pino, stdTimeFunctions, type DestinationStream } from "pino";
 import { sanitizeForTerminal } from "../../core/kernel/text.ts";
 import { sanitizeFields } from "./log-text.ts";
 

@@ -1,6 +1,5 @@
 /** All entries that lead to a path: each folder and link on the way, and the entry itself. */
-import { lstatSync, readlinkSync } from "node:fs";
-import type { Stats } from "node:fs";
+import { lstatSync, readlinkSync, type Stats } from "node:fs";
 
 const linksMax = 40;
 

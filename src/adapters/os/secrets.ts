@@ -4,8 +4,7 @@
  * machine's master key by AES-256-GCM, each bound to a domain.
  */
 import { createCipheriv, createDecipheriv, randomBytes } from "node:crypto";
-import { lstatSync, readdirSync, statSync } from "node:fs";
-import type { Stats } from "node:fs";
+import { lstatSync, readdirSync, statSync, type Stats } from "node:fs";
 import { join } from "node:path";
 import type { Refusal } from "../../core/kernel/refusal.ts";
 import { invariant } from "../../core/kernel/assert.ts";

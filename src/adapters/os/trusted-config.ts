@@ -5,8 +5,7 @@
  */
 import { quoted } from "../../core/kernel/text.ts";
 import { Refused } from "./refused.ts";
-import { firstWritable } from "./writers.ts";
-import type { Writers } from "./writers.ts";
+import { firstWritable, type Writers } from "./writers.ts";
 
 /** `owner`: a further trusted user besides root and this process's user. Throws `Refused` (CONFIG_UNSAFE). */
 export function requireTrustedConfig(path: string, writers: Writers, owner: number | null): void {

@@ -7,8 +7,7 @@
 import { lstatSync } from "node:fs";
 import { membersOf } from "./group-members.ts";
 import { storageRefusal } from "./refused.ts";
-import { entriesOfPath } from "./path-entries.ts";
-import type { PathEntry } from "./path-entries.ts";
+import { entriesOfPath, type PathEntry } from "./path-entries.ts";
 
 export interface Writers {
   /** Other users, each with the first path that they can write. */

@@ -12,8 +12,7 @@ import type { CopyOperation, CopyOutcome, LoadPage, Write } from "../../core/pro
 import { hasRoomFor, makeFolder, secretFolderMode, syncFolder } from "../os/files.ts";
 import { storageRefusal } from "../os/refused.ts";
 import { reserveBytesFor } from "../os/reserve.ts";
-import type { SqliteOptions, SqliteStore } from "./store.ts";
-import { openSqliteStore, StoreRefused } from "./store.ts";
+import { openSqliteStore, StoreRefused, type SqliteOptions, type SqliteStore } from "./store.ts";
 
 export interface CopiesOptions extends SqliteOptions {
   /** Made with the first seed. */

@@ -9,8 +9,7 @@ import { trustBeacon } from "../../core/wire/datagram.ts";
 import type { Connection, Statement, Value } from "./binding.ts";
 import { Columns, DamagedRecord, withChecksum } from "./columns.ts";
 import type { PlainFleetCopy, PlainFleetCopyWrite, PlainFleetHead } from "./messages.ts";
-import { queries } from "./schema.ts";
-import type { statements } from "./schema.ts";
+import { queries, type statements } from "./schema.ts";
 
 export function plainFleetCopy({ type, author, head, added, dropped }: FleetCopyWrite): PlainFleetCopyWrite {
   return {
@@ -46,7 +45,8 @@ function headColumns(author: Uint8Array, { genesis, seenMs, payload, signature }
 
 /** Throws `DamagedRecord`. */
 export function readFleetCopies(connection: Connection): PlainFleetCopy[] {
-  const [heads, chunks] = [connection.prepare(queries.fleetCopies), connection.prepare(queries.fleetChunks)];
+  const heads = connection.prepare(queries.fleetCopies);
+  const chunks = connection.prepare(queries.fleetChunks);
   return heads.all().map((found) => {
     const columns = new Columns("fleet_copy", found);
     const { bytes, whole } = columns;

@@ -4,8 +4,7 @@
  */
 import { toHex } from "../../core/kernel/hex.ts";
 import { isMoment } from "../../core/protocol/journal-chain.ts";
-import type { JournalPage, JournalQuery, JournalRecord } from "../../core/protocol/journal.ts";
-import { journalLimits } from "../../core/protocol/journal.ts";
+import { journalLimits, type JournalPage, type JournalQuery, type JournalRecord } from "../../core/protocol/journal.ts";
 import { journalPage } from "../store/stored-journal.ts";
 import type { Connection } from "./binding.ts";
 

@@ -4,8 +4,7 @@
  *   checkpoint, then no more of them --the file stands still, commits go on--> copied --> checkpoints again
  */
 import { createWriteStream } from "node:fs";
-import { open } from "node:fs/promises";
-import type { FileHandle } from "node:fs/promises";
+import { open, type FileHandle } from "node:fs/promises";
 import { pipeline } from "node:stream/promises";
 import { chunksOf } from "../os/file-chunks.ts";
 import { secretFileMode } from "../os/files.ts";

@@ -7,8 +7,7 @@
  */
 import { closeSync, fsyncSync, linkSync, openSync, readdirSync, rmSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import type { Outcome } from "../../core/kernel/refusal.ts";
-import { done, refused } from "../../core/kernel/refusal.ts";
+import { done, refused, type Outcome } from "../../core/kernel/refusal.ts";
 import type { Connect, Connection } from "./binding.ts";
 import { damagedRefusal, foreignRefusal, newerRefusal, openRefusal } from "./failure.ts";
 import { applicationId, loggedVersion, logTable, schemaVersion, tables, tablesOfLayout } from "./schema.ts";

@@ -1,6 +1,5 @@
 /** The replication log in the database. Its entries have a digest in place of a checksum, which the standby checks. */
-import type { LogEntry, LogQuery, Position } from "../../core/protocol/copy.ts";
-import { loggedBytes, logPageBytes } from "../../core/protocol/copy.ts";
+import { loggedBytes, logPageBytes, type LogEntry, type LogQuery, type Position } from "../../core/protocol/copy.ts";
 import type { SavedState, Write } from "../../core/protocol/durable.ts";
 import type { Connection, Statement } from "./binding.ts";
 import { layoutOf } from "./open.ts";

@@ -2,8 +2,7 @@
 import { Malformed } from "../../core/kernel/bytes.ts";
 import { envoyIdOf, idBytes } from "../../core/kernel/id.ts";
 import { decodeRun, statuses } from "../../core/fleet-model/run-codec.ts";
-import { runPageMax } from "../../core/protocol/durable.ts";
-import type { StoredRun, LoadPage, StoredRunQuery } from "../../core/protocol/durable.ts";
+import { runPageMax, type StoredRun, type LoadPage, type StoredRunQuery } from "../../core/protocol/durable.ts";
 import { runPage } from "../store/stored-runs.ts";
 import type { Connection, Value } from "./binding.ts";
 import { DamagedRecord } from "./columns.ts";

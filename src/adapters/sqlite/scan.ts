@@ -27,8 +27,15 @@ const keyed = {
 } as const satisfies Record<Keyed, readonly [keyof StoredRecords, string, unknown]>;
 
 const nothing: StoredRecords = {
-  ...{ rows: [], profiles: [], marks: [], fleetCopies: [], settings: [] },
-  ...{ envoys: [], health: [], presence: [], policies: [] },
+  rows: [],
+  profiles: [],
+  marks: [],
+  fleetCopies: [],
+  settings: [],
+  envoys: [],
+  health: [],
+  presence: [],
+  policies: [],
 };
 
 /** Throws `DamagedRecord`, and SQLite's errors. */

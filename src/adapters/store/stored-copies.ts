@@ -30,7 +30,8 @@ export class StoredCopies {
   }
 
   perform(bolt: BoltId, operation: CopyOperation): CopyOutcome {
-    const [copy, seed] = [this.whole.get(bolt), this.#seeds.get(bolt)];
+    const copy = this.whole.get(bolt);
+    const seed = this.#seeds.get(bolt);
     if (this.isFull && (operation.type === "commit" || operation.type === "begin-seed"))
       return { type: "failed", why: "full" };
     switch (operation.type) {

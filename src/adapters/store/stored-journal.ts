@@ -1,7 +1,6 @@
 /** Pages of the journal, cut alike by every store, and their selection from records in memory (ST-21). */
 import { encodeUtf8 } from "../../core/kernel/utf8.ts";
-import type { JournalPage, JournalQuery, JournalRecord } from "../../core/protocol/journal.ts";
-import { journalLimits } from "../../core/protocol/journal.ts";
+import { journalLimits, type JournalPage, type JournalQuery, type JournalRecord } from "../../core/protocol/journal.ts";
 
 /** Bytes of a record in a message besides its text. */
 const overheadBytes = 64;

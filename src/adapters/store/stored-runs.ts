@@ -7,10 +7,14 @@ import { required } from "../../core/kernel/assert.ts";
 import type { EnvoyId } from "../../core/kernel/id.ts";
 import { compareRunPositions, statusOfRun } from "../../core/fleet-model/run.ts";
 import { encodeRun } from "../../core/fleet-model/run-codec.ts";
-import type { KeyedWrites } from "./stored-scan.ts";
-import { numberKey } from "./stored-scan.ts";
-import { runPageBytes, runPageMax } from "../../core/protocol/durable.ts";
-import type { StoredRun, LoadPage, StoredRunQuery } from "../../core/protocol/durable.ts";
+import { numberKey, type KeyedWrites } from "./stored-scan.ts";
+import {
+  runPageBytes,
+  runPageMax,
+  type StoredRun,
+  type LoadPage,
+  type StoredRunQuery,
+} from "../../core/protocol/durable.ts";
 
 /** Runs of one envoy that are kept. */
 export const runsOfEnvoyMax = 100;

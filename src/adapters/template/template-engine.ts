@@ -2,12 +2,36 @@
  * Liquid as templates of a policy have it (RS-40): only tags and filters that compute a text from the variables, so no
  * file, clock or chance has a say, and all of them within bounds.
  */
-import { CaseTag, evalToken, Expression, Filter, ForTag, IfTag, Liquid, Output, Token, toValueSync } from "liquidjs";
-import { ParseError, TypeGuards, UnlessTag, Value } from "liquidjs";
-import type { Context, Emitter, FilterImplOptions, RangeToken, Template } from "liquidjs";
+import {
+  CaseTag,
+  evalToken,
+  Expression,
+  Filter,
+  ForTag,
+  IfTag,
+  Liquid,
+  Output,
+  Token,
+  toValueSync,
+  ParseError,
+  TypeGuards,
+  UnlessTag,
+  Value,
+  type Context,
+  type Emitter,
+  type FilterImplOptions,
+  type RangeToken,
+  type Template,
+} from "liquidjs";
 import { resourceLimits } from "../../core/policy/resource.ts";
-import { applyExactly, compareExactly, exactOperators, prepareExactly, requireSize } from "./template-exact.ts";
-import type { Apply } from "./template-exact.ts";
+import {
+  applyExactly,
+  compareExactly,
+  exactOperators,
+  prepareExactly,
+  requireSize,
+  type Apply,
+} from "./template-exact.ts";
 import { compare, isTrue, operatorsBy, printable } from "./template-values.ts";
 
 export const templateLimits = {

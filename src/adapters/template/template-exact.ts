@@ -4,13 +4,22 @@
  *
  * A file without `notations` is rendered without any of this, as its policy was when it was published.
  */
-import { Drop, evalToken, ForTag, toValue, toValueSync, TypeGuards } from "liquidjs";
-import type { Context, Operators, Template, Token } from "liquidjs";
+import {
+  Drop,
+  evalToken,
+  ForTag,
+  toValue,
+  toValueSync,
+  TypeGuards,
+  type Context,
+  type Operators,
+  type Template,
+  type Token,
+} from "liquidjs";
 import { compareText } from "../../core/kernel/collections.ts";
 import { typedValue } from "../../core/policy/variable-value.ts";
 import { compute, isNumber, numberFilters, numberOrder, sumOf, wholeNumber } from "./template-numbers.ts";
-import { compare, isScalar, isTrue, operatorsBy, VariableContext } from "./template-values.ts";
-import type { Comparison } from "./template-values.ts";
+import { compare, isScalar, isTrue, operatorsBy, VariableContext, type Comparison } from "./template-values.ts";
 
 /**
  * The `size` of a map without that key, or of a number. It is a missing key in a condition and before `default`, and
@@ -44,7 +53,8 @@ export class ExactContext extends VariableContext {
 export function compareExactly(operator: Comparison, left: unknown, right: unknown, ctx: Context): boolean {
   if (isNumber(left)) requireSize(right);
   if (isNumber(right)) requireSize(left);
-  const [a, b] = [withoutQuotes(left), withoutQuotes(right)];
+  const a = withoutQuotes(left);
+  const b = withoutQuotes(right);
   const isEmpty = [a, b].some((one) => (toValue(one) ?? "") === "");
   if (operator === "==" || operator === "!=" || isEmpty) return compare(operator, a, b, ctx);
   return compare(operator, numberOrder(a, b) ?? textOrder(a, b), 0, ctx);
@@ -61,7 +71,8 @@ function withoutQuotes(value: unknown): unknown {
 /** By the alphabet, unless the numbers in the texts would be misread so: 8G is not above 16G, nor 512M above 4G. */
 function textOrder(left: unknown, right: unknown): number {
   if (!isScalar(left) || !isScalar(right)) throw new Error("a list or map has no order; compare its size");
-  const [a, b] = [String(left), String(right)];
+  const a = String(left);
+  const b = String(right);
   const order = Math.sign(compareText(a, b));
   const isSound =
     wordsOf(a) === wordsOf(b)

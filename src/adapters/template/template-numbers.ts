@@ -21,7 +21,8 @@ const largest = 10n ** BigInt(digitsMax);
 const zero = fraction(0n);
 
 function fraction(above: bigint, below: bigint = 1n): Fraction {
-  let [divisor, rest] = [magnitude(above), magnitude(below)];
+  let divisor = magnitude(above);
+  let rest = magnitude(below);
   while (rest > 0n) [divisor, rest] = [rest, divisor % rest];
   if (below < 0n) divisor = -divisor;
   return { above: above / divisor, below: below / divisor };
@@ -84,7 +85,8 @@ function signOf(a: Fraction, b: Fraction): number {
 /** -1, 0 or 1; null unless both are numbers. */
 export function numberOrder(left: unknown, right: unknown): number | null {
   if (typeof left === "number" && typeof right === "number") return Math.sign(left - right);
-  const [a, b] = [fractionOf(left), fractionOf(right)];
+  const a = fractionOf(left);
+  const b = fractionOf(right);
   return a === null || b === null ? null : signOf(a, b);
 }
 

@@ -2,8 +2,7 @@
  * What the variables of a policy, which are texts, mean to a template (RS-39): each prints as it was written, and
  * counts in conditions as what it says.
  */
-import { Context, defaultOperators, toValue, toValueSync } from "liquidjs";
-import type { Operators } from "liquidjs";
+import { Context, defaultOperators, toValue, toValueSync, type Operators } from "liquidjs";
 
 export type Comparison = "==" | "!=" | "<" | "<=" | ">" | ">=";
 

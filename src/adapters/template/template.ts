@@ -1,10 +1,8 @@
 /** A template of a file: read when a policy is published, and rendered on the machine (RS-38). */
 import { createContext, Script } from "node:vm";
-import { analyzeSync, LiquidError } from "liquidjs";
-import type { Template as Part } from "liquidjs";
+import { analyzeSync, LiquidError, type Template as Part } from "liquidjs";
 import { unpackValue } from "../../core/policy/variable-value.ts";
-import { engines, parseParts, stepsOf, templateLimits, tooMuchOutput } from "./template-engine.ts";
-import type { Rendering } from "./template-engine.ts";
+import { engines, parseParts, stepsOf, templateLimits, tooMuchOutput, type Rendering } from "./template-engine.ts";
 import { ExactContext } from "./template-exact.ts";
 import { VariableContext } from "./template-values.ts";
 

@@ -1,8 +1,8 @@
 /** Envoys as table rows, with lines below the table for the sources of an answer. */
-import { ageText, countText, shortId } from "./amount-text.ts";
+import { ageText, countText, shortId } from "../wording/amount-text.ts";
 import type { Tone } from "./colors.ts";
 import type { Column, HeadingLine } from "./listing.ts";
-import type { DuplicateJson } from "./duplicate-text.ts";
+import type { DuplicateJson } from "../wording/duplicate-text.ts";
 import { ageColumn } from "./moments.ts";
 
 /** An envoy as it leaves the process, written out as a status is. */

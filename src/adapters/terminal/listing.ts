@@ -2,8 +2,7 @@
  * The output of a command: plain rows, the columns of its table, a name for each row, and the JSON value of the whole.
  * Any listing can be printed in any format (CN-1); sorting and filtering come first (CN-2).
  */
-import type { Outcome } from "../../core/kernel/refusal.ts";
-import { done, refused } from "../../core/kernel/refusal.ts";
+import { done, refused, type Outcome } from "../../core/kernel/refusal.ts";
 import { closestWord } from "../../core/kernel/text.ts";
 import { compareText } from "../../core/kernel/collections.ts";
 import type { Tone } from "./colors.ts";
@@ -80,7 +79,8 @@ function holds(text: string, wanted: string): boolean {
 
 function compareBy<Row>({ of, sortKey }: Column<Row>, a: Row, b: Row): number {
   if (sortKey === undefined) return compareText(of(a), of(b));
-  const [left, right] = [sortKey(a), sortKey(b)];
+  const left = sortKey(a);
+  const right = sortKey(b);
   if (left === null || right === null) return Number(left === null) - Number(right === null);
   return left - right;
 }

@@ -1,6 +1,6 @@
 /** Moments in output: as ages in tables (CL-27), and in RFC 3339 beside the milliseconds in JSON (CL-28). */
 import { wallText } from "../../core/kernel/time.ts";
-import { ageText } from "./amount-text.ts";
+import { ageText } from "../wording/amount-text.ts";
 import type { Column } from "./listing.ts";
 
 /** Clocks that differ by less do not put what has happened into the future. */

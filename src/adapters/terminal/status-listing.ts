@@ -1,15 +1,15 @@
 /**
  * A status report as rows and heading lines. People look here first, so it says what to do about problems.
  */
-import { ageText, countText, shortId } from "./amount-text.ts";
-import { boltState } from "./bolt-state.ts";
+import { ageText, countText, shortId } from "../wording/amount-text.ts";
+import { boltState } from "../status/bolt-state.ts";
 import type { Tone } from "./colors.ts";
 import type { Column, HeadingLine, Listing } from "./listing.ts";
-import { findingsOf } from "./checks.ts";
-import { problemsOf, checkName } from "./finding.ts";
-import { diskText, isDead, rosterTroubles, nameOf } from "./trouble-text.ts";
+import { findingsOf } from "../checks/checks.ts";
+import { problemsOf, checkName } from "../status/finding.ts";
+import { diskText, isDead, rosterTroubles, nameOf } from "../status/trouble-text.ts";
 import { noEnvoys } from "../../core/protocol/fleet.ts";
-import type { BoltJson, SightingJson, StatusJson } from "./status-json.ts";
+import type { BoltJson, SightingJson, StatusJson } from "../status/status-json.ts";
 
 /** Columns of bolts, wherever they are listed. */
 export const boltColumns: readonly Column<BoltJson>[] = [
@@ -99,7 +99,8 @@ export function statusText(bolt: SightingJson): string {
 
 /** The marks as in JSON; without any `fresh`, or `unknown` for a bolt that never connected. */
 function releasedStatus({ marks, linkUp, ageMs }: SightingJson): string {
-  const [self, others] = [marks.filter((mark) => mark === "this bolt"), marks.filter((mark) => mark !== "this bolt")];
+  const self = marks.filter((mark) => mark === "this bolt");
+  const others = marks.filter((mark) => mark !== "this bolt");
   const isKnown = self.length > 0 || linkUp !== null || ageMs !== null;
   return [...self, ...(others.length > 0 ? others : [isKnown ? "fresh" : "unknown"])].join(", ");
 }

@@ -54,7 +54,8 @@ function missingKind(issues: readonly Issue[], value: unknown): string | undefin
 }
 
 function slipsIn(issues: readonly Issue[], known: KnownKeys): { readonly strange: number; readonly wrong: number } {
-  let [strange, wrong] = [0, 0];
+  let strange = 0;
+  let wrong = 0;
   for (const issue of issues) {
     if (issue.code === "invalid_value") wrong++;
     if (issue.code !== "unrecognized_keys") continue;

@@ -6,8 +6,7 @@ import { z } from "zod";
 import { assertNever } from "../../core/kernel/assert.ts";
 import { compareText } from "../../core/kernel/collections.ts";
 import { closestWord } from "../../core/kernel/text.ts";
-import type { KnownKeys } from "./closest-form.ts";
-import { closestForm } from "./closest-form.ts";
+import { closestForm, type KnownKeys } from "./closest-form.ts";
 import type { Complaint, Path } from "./problem.ts";
 
 /** A complaint about one path; `isKey` when it is about the key and not about its value. */

@@ -4,12 +4,17 @@
  */
 import type { z } from "zod";
 import { Bug } from "../../core/kernel/assert.ts";
-import type { PathComplaint } from "./complaints.ts";
-import { validateValue } from "./complaints.ts";
-import type { Complaint, Path, Position, Problem } from "./problem.ts";
-import { createProblem } from "./problem.ts";
-import type { IsText, YamlLimits, YamlOutcome } from "./yaml-source.ts";
-import { complaintLimit, ordinaryLimits, parseYaml, noBreakSpace } from "./yaml-source.ts";
+import { validateValue, type PathComplaint } from "./complaints.ts";
+import { createProblem, type Complaint, type Path, type Position, type Problem } from "./problem.ts";
+import {
+  complaintLimit,
+  ordinaryLimits,
+  parseYaml,
+  noBreakSpace,
+  type IsText,
+  type YamlLimits,
+  type YamlOutcome,
+} from "./yaml-source.ts";
 
 /** How to read one kind of file. */
 export interface YamlOptions<T> {

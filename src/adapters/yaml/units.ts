@@ -2,8 +2,7 @@
  * Amounts as people write them, with their unit: `90s`, `1h30m`, `200ms`; `20%`; `64KiB`. A number without a unit is
  * refused, because the next reader would guess another one than the writer. Plain functions: agents start without zod.
  */
-import type { Micros } from "../../core/kernel/time.ts";
-import { micros } from "../../core/kernel/time.ts";
+import { micros, type Micros } from "../../core/kernel/time.ts";
 
 const unitsUs: Readonly<Record<string, number>> = {
   us: 1,

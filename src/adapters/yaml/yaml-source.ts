@@ -6,8 +6,20 @@
  *
  * Bounds come before the tree is built: the composer is recursive, and deep nesting would end the stack.
  */
-import { Composer, CST, isMap, isPair, isScalar, isSeq, Lexer, LineCounter, Parser } from "yaml";
-import type { Node, Pair, YAMLMap } from "yaml";
+import {
+  Composer,
+  CST,
+  isMap,
+  isPair,
+  isScalar,
+  isSeq,
+  Lexer,
+  LineCounter,
+  Parser,
+  type Node,
+  type Pair,
+  type YAMLMap,
+} from "yaml";
 import { notUtf8 } from "../input/text.ts";
 import type { Complaint, Path, Position } from "./problem.ts";
 

@@ -12,25 +12,38 @@
  * then each time it also sends an adoption request to the next bolt of its fallback list. Its owner, once back, serves
  * it again within an interval, also from another address, which that other bolt knows (EV-11).
  */
-import type { Micros } from "../kernel/time.ts";
-import { ofMs, toMs } from "../kernel/time.ts";
+import { ofMs, toMs, type Micros } from "../kernel/time.ts";
 import { Random } from "../kernel/random.ts";
-import { boltGone, enrollmentUncertain, envoyTakenOut, notAMember, retryMsMax } from "../fleet-model/agent.ts";
-import type { AgentReply } from "../fleet-model/agent.ts";
+import {
+  boltGone,
+  enrollmentUncertain,
+  envoyTakenOut,
+  notAMember,
+  retryMsMax,
+  type AgentReply,
+} from "../fleet-model/agent.ts";
 import type { BoltEndpoint, AdoptionRequest } from "../fleet-model/statement.ts";
-import { afterRequest, scheduleReconnect } from "./reconnect.ts";
-import type { Reconnect } from "./reconnect.ts";
+import { afterRequest, scheduleReconnect, type Reconnect } from "./reconnect.ts";
 import { OwnerEndpoints } from "./owner-endpoints.ts";
-import { isUnchanged, makeCheckIn } from "./check-in.ts";
-import type { UsualCheckIn } from "./check-in.ts";
-import { enrollmentAtStart, idle } from "./contact.ts";
-import type { Contact, Enrollment, Requesting } from "./contact.ts";
-import type { AgentBoot, AgentEffect, AgentInput, AgentMachine, AgentOutcome } from "./machine.ts";
-import type { EnrollmentSettings, SavedEnrollment } from "./machine.ts";
-import { backoff, delayMin, intervalDefault, jittered, msUntil, offlineSpan } from "./delays.ts";
-import type { Delay } from "./delays.ts";
-import { enrollmentAfterCheckIn, enrollmentAfterMove, enrollmentFrom, isSameEnrollment } from "./assignments.ts";
-import type { NewEnrollment } from "./assignments.ts";
+import { isUnchanged, makeCheckIn, type UsualCheckIn } from "./check-in.ts";
+import { enrollmentAtStart, idle, type Contact, type Enrollment, type Requesting } from "./contact.ts";
+import type {
+  AgentBoot,
+  AgentEffect,
+  AgentInput,
+  AgentMachine,
+  AgentOutcome,
+  EnrollmentSettings,
+  SavedEnrollment,
+} from "./machine.ts";
+import { backoff, delayMin, intervalDefault, jittered, msUntil, offlineSpan, type Delay } from "./delays.ts";
+import {
+  enrollmentAfterCheckIn,
+  enrollmentAfterMove,
+  enrollmentFrom,
+  isSameEnrollment,
+  type NewEnrollment,
+} from "./assignments.ts";
 import { planStart } from "./start.ts";
 import { Work } from "./work.ts";
 
@@ -350,7 +363,8 @@ export class Agent implements AgentMachine {
   }
 
   #onEnrolled(reply: Enrolled, { bolt }: BoltEndpoint, now: Micros): readonly AgentEffect[] {
-    const [{ envoy }, current] = [this.#boot, this.#enrollment];
+    const { envoy } = this.#boot;
+    const current = this.#enrollment;
     const enrollment = current.phase === "enrolled" ? null : enrollmentFrom(current.settings, envoy, reply, bolt);
     if (enrollment === null) return this.#retryLater(now);
     this.#failures = 0;

@@ -5,8 +5,7 @@
  */
 import type { BoltId, EnvoyId, RowId } from "../kernel/id.ts";
 import type { Hostname } from "../pattern/hostname.ts";
-import { comparePlacements, isSamePlacement } from "../fleet-model/placement.ts";
-import type { Placement } from "../fleet-model/placement.ts";
+import { comparePlacements, isSamePlacement, type Placement } from "../fleet-model/placement.ts";
 import type { Assignment, SignedAssignment, SignedFallback } from "../fleet-model/statement.ts";
 import type { SavedEnrollment, EnrollmentSettings } from "./machine.ts";
 

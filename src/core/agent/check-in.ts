@@ -1,7 +1,6 @@
 /** The check-in request of an agent. Nearly always it is the same as the last one, and then that object is reused. */
 import { extended } from "../kernel/collections.ts";
-import type { CheckIn } from "../fleet-model/agent.ts";
-import { ownSoftware } from "../fleet-model/agent.ts";
+import { ownSoftware, type CheckIn } from "../fleet-model/agent.ts";
 import type { BoltEndpoint } from "../fleet-model/statement.ts";
 import type { SavedEnrollment } from "./machine.ts";
 import type { Work } from "./work.ts";

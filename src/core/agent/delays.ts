@@ -2,8 +2,7 @@
  * Delays between two contacts of an agent (EV-2, EV-4): a random moment of a span, so that agents with one interval do
  * not come at once.
  */
-import type { Micros } from "../kernel/time.ts";
-import { millisecondUs, ofMs } from "../kernel/time.ts";
+import { millisecondUs, ofMs, type Micros } from "../kernel/time.ts";
 
 /** A moment no sooner than `leastUs` from now and at most `spanUs` later than that. */
 export interface Delay {

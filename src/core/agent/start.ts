@@ -2,12 +2,10 @@
  * When an agent first asks after a start, and how long it applies nothing meanwhile: what it holds may be outdated
  * (EV-17), or what ended it (EV-15).
  */
-import type { Micros } from "../kernel/time.ts";
-import { toMs } from "../kernel/time.ts";
+import { toMs, type Micros } from "../kernel/time.ts";
 import type { Random } from "../kernel/random.ts";
 import type { AgentBoot } from "./machine.ts";
-import type { Reconnect } from "./reconnect.ts";
-import { scheduleReconnect } from "./reconnect.ts";
+import { scheduleReconnect, type Reconnect } from "./reconnect.ts";
 
 /** `heldUntilMs`, instead of a moment: until the bolt has answered. */
 export const untilAnswered = -1;

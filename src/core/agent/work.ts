@@ -9,11 +9,9 @@
  *        --no answer in time--> idle                  unless the start follows an unfinished run (EV-15)
  */
 import { extended } from "../kernel/collections.ts";
-import type { Micros } from "../kernel/time.ts";
-import { after, ofMs } from "../kernel/time.ts";
+import { after, ofMs, type Micros } from "../kernel/time.ts";
 import { Malformed } from "../kernel/bytes.ts";
-import { withFailure } from "../fleet-model/run.ts";
-import type { AppliedRun, Run, RunTrigger } from "../fleet-model/run.ts";
+import { withFailure, type AppliedRun, type Run, type RunTrigger } from "../fleet-model/run.ts";
 import { decodeCatalog } from "../policy/codec.ts";
 import type { AgentBoot, AgentEffect, HeldPolicy, RefusedPolicy, SavedWork } from "./machine.ts";
 import { untilAnswered } from "./start.ts";

@@ -3,10 +3,8 @@ import { sha256 } from "../kernel/digest.ts";
 import type { Hostname } from "../pattern/hostname.ts";
 import { LineTable } from "../policy/line-table.ts";
 import type { SignedText, Signing } from "../policy/signing.ts";
-import type { AuthorList } from "./list.ts";
-import { follows, parseLists, shortfall, signersOf } from "./list.ts";
-import type { Position } from "./release.ts";
-import { isOlder, parseHead, parseLines, saltedHash } from "./release.ts";
+import { follows, parseLists, shortfall, signersOf, type AuthorList } from "./list.ts";
+import { isOlder, parseHead, parseLines, saltedHash, type Position } from "./release.ts";
 
 /** The list that a machine holds, and the oldest release that it takes under it. */
 export interface Trust extends Position {

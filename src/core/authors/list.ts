@@ -10,10 +10,8 @@
 import { sha256Hex } from "../kernel/digest.ts";
 import { toHex } from "../kernel/hex.ts";
 import { decodeUtf8, encodeUtf8 } from "../kernel/utf8.ts";
-import type { SignedText } from "../policy/signing.ts";
-import { signingLimits } from "../policy/signing.ts";
-import type { Namespace } from "./ssh-signature.ts";
-import { parseSshKey, signingKey } from "./ssh-signature.ts";
+import { signingLimits, type SignedText } from "../policy/signing.ts";
+import { parseSshKey, signingKey, type Namespace } from "./ssh-signature.ts";
 
 /** A name may have several keys. */
 export interface Author {

@@ -4,8 +4,7 @@ import type { Hostname } from "../pattern/hostname.ts";
 import type { LivePolicy } from "../policy/live.ts";
 import type { Signing } from "../policy/signing.ts";
 import { parseLists } from "./list.ts";
-import { parseHead, parseLines, parsePin, pinText, saltedHash, saltOf } from "./release.ts";
-import type { Pin } from "./release.ts";
+import { parseHead, parseLines, parsePin, pinText, saltedHash, saltOf, type Pin } from "./release.ts";
 
 const made = new WeakMap<LivePolicy, ServedRelease>();
 

@@ -2,8 +2,7 @@
 import { base64Decode, base64Encode } from "@bufbuild/protobuf/wire";
 import { hashes, verify } from "@noble/ed25519";
 import { sha512 } from "@noble/hashes/sha2.js";
-import { concat, decodeWhole, equalBytes, Malformed } from "../kernel/bytes.ts";
-import type { Reader } from "../kernel/bytes.ts";
+import { concat, decodeWhole, equalBytes, Malformed, type Reader } from "../kernel/bytes.ts";
 import { sha256, sha256Hex } from "../kernel/digest.ts";
 import { decodeUtf8, encodeUtf8 } from "../kernel/utf8.ts";
 
@@ -19,7 +18,8 @@ export interface SshKey {
   readonly application: Uint8Array | null;
 }
 
-const [plainType, fidoType] = ["ssh-ed25519", "sk-ssh-ed25519@openssh.com"];
+const plainType = "ssh-ed25519";
+const fidoType = "sk-ssh-ed25519@openssh.com";
 const magic = encodeUtf8("SSHSIG");
 const touched = 1;
 const applicationBytesMax = 100;
@@ -33,7 +33,8 @@ export function parseSshKey(text: string): SshKey | null {
 
 function keyOf(blob: Uint8Array): SshKey | null {
   const key = decodeWhole(blob, (from): SshKey | null => {
-    const [type, point] = [word(from), field(from)];
+    const type = word(from);
+    const point = field(from);
     const application = type === fidoType ? field(from) : null;
     const isKnown = application === null ? type === plainType : application.length <= applicationBytesMax;
     return isKnown && point.length === 32 ? { text: `${type} ${base64Encode(blob)}`, point, application } : null;
@@ -54,7 +55,11 @@ export function signingKey(
 ): string | null {
   const found = decodeWhole(signature, (from) => {
     const isSshsig = equalBytes(from.fixed(magic.length), magic) && uint32(from) === 1;
-    const [key, space, reserved, hash, proof] = [keyOf(field(from)), word(from), field(from), word(from), field(from)];
+    const key = keyOf(field(from));
+    const space = word(from);
+    const reserved = field(from);
+    const hash = word(from);
+    const proof = field(from);
     if (!isSshsig || key === null || !keys.includes(key.text) || space !== namespace) return null;
     if (reserved.length > 0 || (hash !== "sha512" && hash !== "sha256")) return null;
     const name = sha256Hex(concat(sha256(bytes), signature));
@@ -73,11 +78,13 @@ export function signedData(bytes: Uint8Array, namespace: string, hash: "sha256" 
 
 function proves(proof: Uint8Array, { point, application }: SshKey, data: Uint8Array): boolean {
   const isValid = decodeWhole(proof, (from) => {
-    const [type, signature] = [word(from), field(from)];
+    const type = word(from);
+    const signature = field(from);
     if (type !== (application === null ? plainType : fidoType) || signature.length !== 64) return false;
     const holds = (signed: Uint8Array): boolean => verify(signature, signed, point, { zip215: false });
     if (application === null) return holds(data);
-    const [flags, counter] = [from.byte(), from.fixed(4)];
+    const flags = from.byte();
+    const counter = from.fixed(4);
     return (flags & touched) !== 0 && holds(concat(sha256(application), Uint8Array.of(flags), counter, sha256(data)));
   });
   return isValid === true;

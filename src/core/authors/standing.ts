@@ -1,8 +1,7 @@
 /** Where a signed version stands among others, for bolts and vigocli, which hold whole policies (AU-15, AU-19). */
 import type { Signing } from "../policy/signing.ts";
 import { lineage, parseLists, shortfall, signersOf } from "./list.ts";
-import type { Pin, Position } from "./release.ts";
-import { isOlder, parseHead } from "./release.ts";
+import { isOlder, parseHead, type Pin, type Position } from "./release.ts";
 
 /** These names are on disk. */
 export interface Standing extends Position {
@@ -29,7 +28,12 @@ export function standingOf({ lists: texts, release }: Signing): VersionStanding 
   const deciding = [last, ...lists.filter(({ hash }) => last.after.includes(hash))];
   const signers = release === null ? [] : signersOf(release, "vigo-release", last);
   return {
-    ...{ list: head.list, number: head.number, id: head.id, isOn: last.need > 0, signers, after: last.after },
+    list: head.list,
+    number: head.number,
+    id: head.id,
+    isOn: last.need > 0,
+    signers,
+    after: last.after,
     lists: lineage(lists).map(({ hash }) => hash),
     missing: Math.max(last.need - signers.length, ...deciding.map((list) => shortfall(last, "vigo-authors", list))),
   };

@@ -8,14 +8,13 @@
  * Carries BO-1 to BO-9 (docs/rules/BOLT.md).
  */
 import { assertNever, Bug, required } from "../kernel/assert.ts";
-import { after, sooner, wallText, isDue } from "../kernel/time.ts";
-import type { Deadline, Micros } from "../kernel/time.ts";
+import { after, sooner, wallText, isDue, type Deadline, type Micros } from "../kernel/time.ts";
 import type { BoltId } from "../kernel/id.ts";
 import { Random } from "../kernel/random.ts";
 import { inviteReport } from "../rooms/membership/invite.ts";
 import type { FleetHistory } from "../fleet-model/fleet-history.ts";
-import type { Ledger } from "../rooms/envoys/ledger.ts";
-import type { ServedEnvoys } from "../rooms/envoys/presence.ts";
+import type { Ledger } from "../rooms/envoys/records/ledger.ts";
+import type { ServedEnvoys } from "../rooms/envoys/records/presence.ts";
 import type { Counters, SignedBeacon } from "../protocol/fleet.ts";
 import type { LivePolicy } from "../policy/live.ts";
 import type { Signed, StoreFailure } from "../protocol/durable.ts";
@@ -25,18 +24,22 @@ import type { StatusReport } from "../protocol/status.ts";
 import { drawIncarnation } from "../rooms/incarnation.ts";
 import { followCopy, showsPrimaryAway, whyNoRows } from "./copy-status.ts";
 import type { Fact } from "../rooms/context.ts";
-import { JournalWriter } from "./journal-writer.ts";
-import type { JournalWriterImage } from "./journal-writer.ts";
+import { JournalWriter, type JournalWriterImage } from "./journal-writer.ts";
 import { refusedAnswer } from "./room-context.ts";
-import { SharedWorld, bootWorld } from "./world.ts";
-import { Outbox, PendingOperations, nothingPending } from "./pending.ts";
-import type { NewRows, Operation, PendingOperationsImage, PendingTicket } from "./pending.ts";
+import { SharedWorld, bootWorld, type WorldImage } from "./world.ts";
+import {
+  Outbox,
+  PendingOperations,
+  nothingPending,
+  type NewRows,
+  type Operation,
+  type PendingOperationsImage,
+  type PendingTicket,
+} from "./pending.ts";
 import { Intake } from "./intake.ts";
 import { changesKeyring, copyPlanOf, KeyringCache } from "./keyring.ts";
 import type { Boot, CopyPlan, Effect, Input, Keyring, Machine, Ticket } from "./machine.ts";
-import { initialContexts, initialStates, Rooms } from "./rooms.ts";
-import type { ContextImages, RoomStates } from "./rooms.ts";
-import type { WorldImage } from "./world.ts";
+import { initialContexts, initialStates, Rooms, type ContextImages, type RoomStates } from "./rooms.ts";
 
 /** Plain state of a whole bolt. */
 export interface BoltImage {

@@ -8,7 +8,8 @@ import type { AnyRequest, Input } from "./machine.ts";
 import type { SharedWorld } from "./world.ts";
 
 export function followCopy(status: CopyStatus, world: SharedWorld, journal: JournalWriter): void {
-  const [before, wasAwaited] = [world.copy, whyStandbyAwaited(world) !== null];
+  const before = world.copy;
+  const wasAwaited = whyStandbyAwaited(world) !== null;
   world.copy = status;
   const awaited = whyStandbyAwaited(world);
   if (awaited !== null && !wasAwaited) {

@@ -7,12 +7,10 @@
 import { invariant } from "../kernel/assert.ts";
 import { clonePlain } from "../kernel/collections.ts";
 import type { BoltId } from "../kernel/id.ts";
-import type { Micros } from "../kernel/time.ts";
-import { ofMs } from "../kernel/time.ts";
+import { ofMs, type Micros } from "../kernel/time.ts";
 import type { PeerRequest } from "../protocol/peer.ts";
 import type { CallId, Tagged, World } from "../rooms/context.ts";
-import type { GatherKind, MemberReply, Question } from "../rooms/gather.ts";
-import { gatherLimits } from "../rooms/gather.ts";
+import { gatherLimits, type GatherKind, type MemberReply, type Question } from "../rooms/gather.ts";
 
 interface Gathering {
   readonly kind: GatherKind;

@@ -2,10 +2,8 @@
  * The pace of entries that anybody can cause (JO-5): refusals, events, and what viewers do. The rest are counted,
  * and one entry tells the counts, so that a flood neither fills the disk nor pushes orders out of the journal.
  */
-import type { RateLimit, RateLimits } from "../kernel/rate-limit.ts";
-import { rateLimitWait, takeFromLimit } from "../kernel/rate-limit.ts";
-import type { Micros } from "../kernel/time.ts";
-import { after, ofMs, secondUs } from "../kernel/time.ts";
+import { rateLimitWait, takeFromLimit, type RateLimit, type RateLimits } from "../kernel/rate-limit.ts";
+import { after, ofMs, secondUs, type Micros } from "../kernel/time.ts";
 import type { EntryDraft } from "../protocol/journal.ts";
 
 /** For one source and verb, and for all sources of a group: strangers, known callers, events. */

@@ -12,16 +12,20 @@ import type { Deadline } from "../kernel/time.ts";
 import { roleRefusal } from "../protocol/access.ts";
 import type { Draft, Write } from "../protocol/durable.ts";
 import { chainEntry } from "../protocol/journal-chain.ts";
-import type { EntryDraft, JournalHead, JournalRecord, Order } from "../protocol/journal.ts";
-import { emptyHead, journalLimits } from "../protocol/journal.ts";
+import {
+  emptyHead,
+  journalLimits,
+  type EntryDraft,
+  type JournalHead,
+  type JournalRecord,
+  type Order,
+} from "../protocol/journal.ts";
 import { whyStandbyAwaited } from "../rooms/storage.ts";
 import type { PeerRequest } from "../protocol/peer.ts";
 import { relayedOrderOf, roleFor } from "../protocol/relayed-orders.ts";
-import type { CallId, Note, World } from "../rooms/context.ts";
-import { noteTexts } from "../rooms/context.ts";
+import { noteTexts, type CallId, type Note, type World } from "../rooms/context.ts";
 import { encodeRow, rowIdOfPayload } from "../roster/row-codec.ts";
-import type { JournalPace } from "./journal-pace.ts";
-import { admitEntry, freshPace, takeCounts } from "./journal-pace.ts";
+import { admitEntry, freshPace, takeCounts, type JournalPace } from "./journal-pace.ts";
 import type { Effect, Input, Ticket } from "./machine.ts";
 import type { Outbox, PendingOperations, PendingTicket } from "./pending.ts";
 

@@ -5,9 +5,8 @@
 import type { BoltId } from "../kernel/id.ts";
 import { required } from "../kernel/assert.ts";
 import type { SignedRow } from "../roster/row.ts";
-import type { Member } from "../roster/view.ts";
+import { hasDeparted, type Member } from "../roster/view.ts";
 import type { Phase } from "../protocol/status.ts";
-import { hasDeparted } from "../roster/view.ts";
 import type { Fact } from "../rooms/context.ts";
 import { noPeers } from "../protocol/pair.ts";
 import type { CopyPlan, Keyring, PeerAddress } from "./machine.ts";
@@ -69,7 +68,8 @@ export function copyPlanOf(world: SharedWorld, source: KeyringSource): CopyPlan 
 }
 
 function keyringOf(world: SharedWorld, source: KeyringSource, listens: boolean, version: number): Keyring {
-  const [view, repointed] = [world.roster.view(), source.repointed()];
+  const view = world.roster.view();
+  const repointed = source.repointed();
   const out = new Map<BoltId, SignedRow>();
   for (const member of view.admitted) {
     if (member.standing.status !== "removed" && member.standing.status !== "left") continue;

@@ -4,8 +4,7 @@
  */
 import type { AgentReply } from "../fleet-model/agent.ts";
 import type { BoltId, EnvoyId } from "../kernel/id.ts";
-import { Random } from "../kernel/random.ts";
-import type { RandomState } from "../kernel/random.ts";
+import { Random, type RandomState } from "../kernel/random.ts";
 import type { Refusal } from "../kernel/refusal.ts";
 import type { Micros } from "../kernel/time.ts";
 import type { AdminAnswer } from "../protocol/admin.ts";
@@ -29,10 +28,8 @@ import type { EventHandlers, RequestHandlers } from "../rooms/room.ts";
 import type { SignedProfile } from "../roster/profile.ts";
 import { Roster } from "../roster/roster.ts";
 import type { SignedRow } from "../roster/row.ts";
-import type { AnyHandlers } from "./dispatch.ts";
-import { handlerOf, resume, inOneShape } from "./dispatch.ts";
-import type { GatheringsImage } from "./gatherings.ts";
-import { Gatherings } from "./gatherings.ts";
+import { handlerOf, resume, inOneShape, type AnyHandlers } from "./dispatch.ts";
+import { Gatherings, type GatheringsImage } from "./gatherings.ts";
 import type { FileOperation } from "../protocol/files.ts";
 import type { JournalWriter } from "./journal-writer.ts";
 import type { Operation, Outbox, PendingOperations, RoomName } from "./pending.ts";

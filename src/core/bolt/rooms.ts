@@ -2,51 +2,51 @@
  * The rooms of a bolt in their fixed order, each with a random generator and a context of its own. A new room is added
  * here and in `RoomName`.
  */
-import { isDue, sooner } from "../kernel/time.ts";
-import type { Deadline } from "../kernel/time.ts";
+import { isDue, sooner, type Deadline } from "../kernel/time.ts";
 import type { Random } from "../kernel/random.ts";
-import { noAnswerText } from "../rooms/context.ts";
+import {
+  noAnswerText,
+  type AgentStanding,
+  type CallId,
+  type Fact,
+  type CallOutcome,
+  type Tagged,
+  type World,
+} from "../rooms/context.ts";
 import { Journal } from "../rooms/journal/journal.ts";
 import type { JournalState } from "../rooms/journal/state.ts";
 import { Membership } from "../rooms/membership/membership.ts";
 import type { MembershipState } from "../rooms/membership/state.ts";
 import { Envoys } from "../rooms/envoys/envoys.ts";
-import { headOf } from "../rooms/envoys/own-fleet.ts";
-import { standingOf } from "../rooms/envoys/standing.ts";
+import { headOf } from "../rooms/envoys/records/own-fleet.ts";
+import { standingOf } from "../rooms/envoys/check-in/standing.ts";
 import type { EnvoysState } from "../rooms/envoys/state.ts";
 import { Gossip } from "../rooms/gossip/gossip.ts";
 import type { GossipState } from "../rooms/gossip/state.ts";
 import { PolicyPublishing } from "../rooms/policy/policy.ts";
 import type { PolicyState } from "../rooms/policy/state.ts";
-import { Licensing } from "../rooms/license/licensing.ts";
-import type { LicenseState, PeerReports } from "../rooms/license/licensing.ts";
+import { Licensing, type LicenseState, type PeerReports } from "../rooms/license/licensing.ts";
 import { Query } from "../rooms/query/query.ts";
 import type { QueryState } from "../rooms/query/state.ts";
 import type { FleetTree } from "../fleet-model/fleet-tree.ts";
-import { Upgrades } from "../rooms/upgrades/upgrades.ts";
-import type { UpgradesState } from "../rooms/upgrades/upgrades.ts";
+import { Upgrades, type UpgradesState } from "../rooms/upgrades/upgrades.ts";
 import type { FleetHead } from "../protocol/fleet.ts";
-import type { OldAgentsPage } from "../protocol/policy.ts";
+import type { OldAgentsPage, VersionReport } from "../protocol/policy.ts";
 import type { EnvoyLocation } from "../protocol/peer.ts";
 import type { SavedState } from "../protocol/durable.ts";
 import type { Table } from "../rooms/room.ts";
-import type { AgentStanding, CallId, Fact, CallOutcome, Tagged } from "../rooms/context.ts";
 import type { StatusReport } from "../protocol/status.ts";
-import { offerFact, offerRequest, resume } from "./dispatch.ts";
-import type { AnyHandlers } from "./dispatch.ts";
+import { offerFact, offerRequest, resume, type AnyHandlers } from "./dispatch.ts";
 import type { Input } from "./machine.ts";
 import type { Operation, RoomName, PendingCall } from "./pending.ts";
 import { Status } from "../rooms/status/status.ts";
-import { BoltRoomContext } from "./room-context.ts";
-import type { ContextDependencies, ContextImage } from "./room-context.ts";
+import { BoltRoomContext, type ContextDependencies, type ContextImage } from "./room-context.ts";
 import type { SharedWorld } from "./world.ts";
 import type { AgentRequest } from "../fleet-model/agent.ts";
 import type { EnvoyId } from "../kernel/id.ts";
-import { hostnameInFleet } from "../rooms/envoys/lookup.ts";
+import { hostnameInFleet } from "../rooms/envoys/records/lookup.ts";
 import type { DuplicateEnvoy } from "../protocol/duplicates.ts";
 import type { LicenseReport } from "../protocol/license.ts";
-import type { VersionReport } from "../protocol/policy.ts";
-import type { World } from "../rooms/context.ts";
 
 /** The rooms as plain state. */
 export interface RoomStates {

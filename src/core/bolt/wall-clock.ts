@@ -8,8 +8,7 @@
  * After six hours the floor rises by the smallest lead of that time. The hours are summed up on disk, so frequent
  * restarts change nothing.
  */
-import { micros, toMs } from "../kernel/time.ts";
-import type { Micros } from "../kernel/time.ts";
+import { micros, toMs, type Micros } from "../kernel/time.ts";
 import type { Write } from "../protocol/durable.ts";
 
 /** How far the floor may run before it is written again, ms. */

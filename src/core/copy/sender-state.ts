@@ -1,9 +1,15 @@
 /** The state of the primary's end of a copy, what it may read, and what it can ask for. */
 import type { Refusal } from "../kernel/refusal.ts";
-import type { Micros } from "../kernel/time.ts";
-import { micros } from "../kernel/time.ts";
-import type { CheckedTable, CopiedTable, LogQuery, Position, ScanCursor, ScanQuery } from "../protocol/copy.ts";
-import { copiedTables } from "../protocol/copy.ts";
+import { micros, type Micros } from "../kernel/time.ts";
+import {
+  copiedTables,
+  type CheckedTable,
+  type CopiedTable,
+  type LogQuery,
+  type Position,
+  type ScanCursor,
+  type ScanQuery,
+} from "../protocol/copy.ts";
 import type { CopyOperation } from "../protocol/durable.ts";
 import type { CopyHead, CopyMessage } from "../wire/copy-messages.ts";
 import type { Verifier } from "../wire/signatures.ts";

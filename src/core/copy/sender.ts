@@ -11,16 +11,14 @@
 import { assertNever, required } from "../kernel/assert.ts";
 import { concat, equalBytes, Malformed } from "../kernel/bytes.ts";
 import type { Refusal } from "../kernel/refusal.ts";
-import type { Micros } from "../kernel/time.ts";
-import { after, micros, ofMs } from "../kernel/time.ts";
+import { after, micros, ofMs, type Micros } from "../kernel/time.ts";
 import type { LogEntry, Position, ScanQuery } from "../protocol/copy.ts";
 import type { LoadPage, LoadQuery } from "../protocol/durable.ts";
 import type { CopyHead, CopyMessage } from "../wire/copy-messages.ts";
 import { decodeWrites, encodeWrites } from "../wire/writes.ts";
 import { leadsTo, parseHistory, positionWrite } from "./history.ts";
 import { copyDiverged, copyNewer, copyPaused, outOfStep, seedOverrun } from "./refusals.ts";
-import type { Sender, SenderAction, SenderView } from "./sender-state.ts";
-import { cursorAfter, firstCursor, scanAt } from "./sender-state.ts";
+import { cursorAfter, firstCursor, scanAt, type Sender, type SenderAction, type SenderView } from "./sender-state.ts";
 
 const heartbeatEvery = ofMs(10_000);
 /** Commits that nobody waits for go out together. */
@@ -188,7 +186,8 @@ function onScanned(sender: Sender, query: ScanQuery, { writes, next }: ScanPage,
   const bytes = encodeWrites(writes);
   if (phase.type === "scanning") {
     // A replay would repeat evidence, which has no key: all of it is in the first page.
-    const [base, cursor] = [phase.base ?? head, cursorAfter(query, next)];
+    const base = phase.base ?? head;
+    const cursor = cursorAfter(query, next);
     sender.phase = cursor === null ? { type: "replaying", at: base, end: head } : { type: "scanning", cursor, base };
     if (writes.length > 0) sender.queue.push(ask({ type: "seed", bytes }));
   } else if (check !== null) check.page = { at: head, query, bytes, records: writes.length, next };

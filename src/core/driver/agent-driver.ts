@@ -5,8 +5,15 @@
  *   host -> onX -> #feed -> agent.step -> effects -> ports        (inputs that come meanwhile wait)
  */
 import { Agent } from "../agent/agent.ts";
-import type { AgentBoot, AgentEffect, AgentInput, AgentOutcome } from "../agent/machine.ts";
-import type { RefusedPolicy, SavedEnrollment, SavedWork } from "../agent/machine.ts";
+import type {
+  AgentBoot,
+  AgentEffect,
+  AgentInput,
+  AgentOutcome,
+  RefusedPolicy,
+  SavedEnrollment,
+  SavedWork,
+} from "../agent/machine.ts";
 import type { AgentRequest } from "../fleet-model/agent.ts";
 import type { AppliedRun } from "../fleet-model/run.ts";
 import type { BoltEndpoint, AdoptionRequest } from "../fleet-model/statement.ts";

@@ -10,8 +10,15 @@ import type { BoltId, EnvoyId, RowId } from "../kernel/id.ts";
 import type { Micros } from "../kernel/time.ts";
 import type { PeerNotification } from "../protocol/peer.ts";
 import { decodeAgentRequest, encodeAgentReply } from "../wire/agent-frames.ts";
-import type { DatagramKeys, DropReason } from "../wire/datagram.ts";
-import { datagramKeys, datagramOf, foreignTag, frameDatagram, genesisTagOf } from "../wire/datagram.ts";
+import {
+  datagramKeys,
+  datagramOf,
+  foreignTag,
+  frameDatagram,
+  genesisTagOf,
+  type DatagramKeys,
+  type DropReason,
+} from "../wire/datagram.ts";
 import type { Frame } from "../wire/frame.ts";
 import { decodeFrame, encodeFrame } from "../wire/frames.ts";
 import { DatagramGate } from "../wire/gate.ts";

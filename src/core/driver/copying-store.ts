@@ -4,7 +4,6 @@
  *
  *   commit --> on this disk --acknowledged, or nothing has to be--> done, in order
  */
-import type { History } from "../copy/history.ts";
 import {
   historySetting,
   historyText,
@@ -12,13 +11,12 @@ import {
   positionAfter,
   positionWrite,
   timelinesMax,
+  type History,
 } from "../copy/history.ts";
 import { toHex } from "../kernel/hex.ts";
 import type { Micros } from "../kernel/time.ts";
-import type { LogEntry, LogQuery, Position } from "../protocol/copy.ts";
-import { logPage, loggedBytes } from "../protocol/copy.ts";
-import type { SavedState, StoreFailure, Write } from "../protocol/durable.ts";
-import { isCopied } from "../protocol/durable.ts";
+import { logPage, loggedBytes, type LogEntry, type LogQuery, type Position } from "../protocol/copy.ts";
+import { isCopied, type SavedState, type StoreFailure, type Write } from "../protocol/durable.ts";
 import type { PeerSettings } from "../protocol/pair.ts";
 import { encodeWrites } from "../wire/writes.ts";
 import type { Ports } from "./ports.ts";

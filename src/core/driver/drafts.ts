@@ -6,8 +6,7 @@ import { successionBytes, successionDomain } from "../roster/row-codec.ts";
 import { signProfile, signRow } from "../wire/rows.ts";
 import type { Signer } from "../wire/signatures.ts";
 import { signAssignment, signFallback, signEnrollmentToken } from "../wire/statements.ts";
-import type { SignatureScheme } from "./keys.ts";
-import { signerFromSecret } from "./keys.ts";
+import { signerFromSecret, type SignatureScheme } from "./keys.ts";
 
 export function signDraft(draft: Draft, self: Signer, signatures: SignatureScheme): Signed {
   switch (draft.type) {

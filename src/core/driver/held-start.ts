@@ -2,8 +2,7 @@
 import type { Boot, Input, Keyring, CopyPlan } from "../bolt/machine.ts";
 import { wallFloorOf } from "../bolt/wall-clock.ts";
 import type { BoltId } from "../kernel/id.ts";
-import type { Micros } from "../kernel/time.ts";
-import { after, ofMs } from "../kernel/time.ts";
+import { after, ofMs, type Micros } from "../kernel/time.ts";
 import type { StandbyContact } from "./ports.ts";
 
 const patience = ofMs(10_000);

@@ -1,12 +1,10 @@
 /** Drives the keeper of one copy: joins the parts of a message, and performs one operation on the disk at a time. */
-import type { Keeper } from "../copy/keeper.ts";
-import { newKeeper, onCopyMessage, onCopyOutcome } from "../copy/keeper.ts";
+import { newKeeper, onCopyMessage, onCopyOutcome, type Keeper } from "../copy/keeper.ts";
 import { joinPart, noPart, partsOf } from "../copy/parts.ts";
 import { Malformed } from "../kernel/bytes.ts";
 import type { BoltId } from "../kernel/id.ts";
 import type { CopyOperation } from "../protocol/durable.ts";
-import type { CopyMessage } from "../wire/copy-messages.ts";
-import { decodeCopyMessage, encodeCopyMessage } from "../wire/copy-messages.ts";
+import { decodeCopyMessage, encodeCopyMessage, type CopyMessage } from "../wire/copy-messages.ts";
 import type { CopyPart } from "../wire/frame.ts";
 import type { Verifier } from "../wire/signatures.ts";
 import type { CopiesPort, NetPort, Ports } from "./ports.ts";

@@ -3,8 +3,7 @@ import { copiedRecords, keptStatus } from "../copy/keeper.ts";
 import type { BoltId } from "../kernel/id.ts";
 import type { CopiedEnvoysQuery, KeptStatus, ScanQuery } from "../protocol/copy.ts";
 import type { LoadPage, StoredPolicyQuery, StoredRunQuery } from "../protocol/durable.ts";
-import type { CopyContext } from "./keeper-driver.ts";
-import { KeeperDriver } from "./keeper-driver.ts";
+import { KeeperDriver, type CopyContext } from "./keeper-driver.ts";
 
 export class KeptCopies {
   readonly keepers: Map<BoltId, KeeperDriver> = new Map();

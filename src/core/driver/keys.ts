@@ -1,7 +1,6 @@
 /** The keys a host signs with: the bolt's own, and those drawn or handed in during this process. */
 import { required } from "../kernel/assert.ts";
-import type { BoltId } from "../kernel/id.ts";
-import { boltIdOf } from "../kernel/id.ts";
+import { boltIdOf, type BoltId } from "../kernel/id.ts";
 import type { Secret } from "../kernel/verified.ts";
 import type { Signer } from "../wire/signatures.ts";
 

@@ -8,8 +8,7 @@
 import { sha256Hex } from "../kernel/digest.ts";
 import type { Micros } from "../kernel/time.ts";
 import type { Effect, Input, Machine } from "../bolt/machine.ts";
-import { recordedText } from "../wire/recorded.ts";
-import type { Cipher } from "../wire/recorded.ts";
+import { recordedText, type Cipher } from "../wire/recorded.ts";
 import type { Observer } from "./driver.ts";
 
 /**

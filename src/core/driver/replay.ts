@@ -2,11 +2,9 @@
 import type { Effect, Machine } from "../bolt/machine.ts";
 import { Malformed } from "../kernel/bytes.ts";
 import type { Verifier } from "../wire/signatures.ts";
-import { fromRecordedText, recordedText } from "../wire/recorded.ts";
+import { fromRecordedText, recordedText, type Cipher } from "../wire/recorded.ts";
 import { boxSecret } from "./keys.ts";
-import type { RecordedStep, SegmentHead } from "./recorder.ts";
-import { hashOf, recordingVersion, replayedBy } from "./recorder.ts";
-import type { Cipher } from "../wire/recorded.ts";
+import { hashOf, recordingVersion, replayedBy, type RecordedStep, type SegmentHead } from "./recorder.ts";
 import { sha256Hex } from "../kernel/digest.ts";
 import { fromHex } from "../kernel/hex.ts";
 
@@ -109,7 +107,8 @@ interface SegmentEnd {
 }
 
 function partedAt({ machine, line, image }: SegmentEnd): ReplayResult | null {
-  const [recorded, replayed] = [shown(image), shown(machine.image())];
+  const recorded = shown(image);
+  const replayed = shown(machine.image());
   if (recorded === replayed) return null;
   const parted = firstDifference(JSON.parse(recorded), JSON.parse(replayed));
   const { path, left, right } = parted ?? { path: "", left: recorded, right: replayed };

@@ -8,10 +8,8 @@ import { noStandby, notReady, startAwaits } from "../copy/refusals.ts";
 import type { SenderView } from "../copy/sender-state.ts";
 import type { AgentReply } from "../fleet-model/agent.ts";
 import type { BoltId } from "../kernel/id.ts";
-import type { Outcome, Refusal } from "../kernel/refusal.ts";
-import { refused } from "../kernel/refusal.ts";
-import type { Micros } from "../kernel/time.ts";
-import { after, between, earliest, micros, ofMs, toMs } from "../kernel/time.ts";
+import { refused, type Outcome, type Refusal } from "../kernel/refusal.ts";
+import { after, between, earliest, micros, ofMs, toMs, type Micros } from "../kernel/time.ts";
 import type { AdminAnswer } from "../protocol/admin.ts";
 import { whyStandbyAwaited } from "../rooms/storage.ts";
 import type { CopyPart } from "../wire/frame.ts";
@@ -193,10 +191,17 @@ export class Replication {
     const copies = { kept: this.kept.status(), isOpening: this.kept.isOpening() };
     if (this.store.peers.standby === null) return { sending: null, ...copies };
     const sending: SendingStatus = {
-      ...{ standby: null, isLinked: false, state: "unknown", problem: null, acknowledged: null, behindSinceMs: null },
+      standby: null,
+      isLinked: false,
+      state: "unknown",
+      problem: null,
+      acknowledged: null,
+      behindSinceMs: null,
       ...this.#sender?.status(),
-      ...{ isSynchronous: this.#isSynchronous(), asynchronousSinceMs: this.#asynchronousSinceMs },
-      ...{ waitingWrites: this.store.waitingCount(), stalledSinceMs: this.#stalledSinceMs },
+      isSynchronous: this.#isSynchronous(),
+      asynchronousSinceMs: this.#asynchronousSinceMs,
+      waitingWrites: this.store.waitingCount(),
+      stalledSinceMs: this.#stalledSinceMs,
       position: this.store.head?.number ?? 0,
     };
     return { sending, ...copies };
@@ -303,7 +308,11 @@ export class Replication {
     const { ports, copies, verifier } = this.#parts;
     const { head, history } = this.store;
     return {
-      ...{ now: ports.clock.now(), head, history, verifier, starting: this.#start },
+      now: ports.clock.now(),
+      head,
+      history,
+      verifier,
+      starting: this.#start,
       isAwaited: this.#start !== null || (this.#isSynchronous() && this.store.waitingCount() > 0),
       retainedSinceMs: Math.max(0, Math.ceil(ports.clock.wallMs() - toMs(this.#plan.retentionUs))),
       pageRecords: copies.pageRecords ?? pageRecords,

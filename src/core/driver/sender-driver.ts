@@ -1,20 +1,16 @@
 /** Drives the sender towards one standby: performs its actions one at a time, and answers `peer check` and `reseed`. */
 import { joinPart, noPart, partsOf } from "../copy/parts.ts";
 import { copyPaused, notReady } from "../copy/refusals.ts";
-import type { Sender, SenderAction, SenderView } from "../copy/sender-state.ts";
-import { firstCursor, newSender } from "../copy/sender-state.ts";
+import { firstCursor, newSender, type Sender, type SenderAction, type SenderView } from "../copy/sender-state.ts";
 import { greet, nextAction, onFailure, onLoaded, onReply } from "../copy/sender.ts";
 import { assertNever } from "../kernel/assert.ts";
 import { Malformed } from "../kernel/bytes.ts";
 import type { BoltId } from "../kernel/id.ts";
-import type { Outcome, Refusal } from "../kernel/refusal.ts";
-import { done, refused } from "../kernel/refusal.ts";
-import type { Micros } from "../kernel/time.ts";
-import { between, micros, ofMs } from "../kernel/time.ts";
+import { done, refused, type Outcome, type Refusal } from "../kernel/refusal.ts";
+import { between, micros, ofMs, type Micros } from "../kernel/time.ts";
 import type { CopyAnswer, CopyRequest, LogQuery, ScanQuery, SendingStatus } from "../protocol/copy.ts";
 import type { LoadPage } from "../protocol/durable.ts";
-import type { CopyMessage } from "../wire/copy-messages.ts";
-import { decodeCopyMessage, encodeCopyMessage } from "../wire/copy-messages.ts";
+import { decodeCopyMessage, encodeCopyMessage, type CopyMessage } from "../wire/copy-messages.ts";
 import type { Frame } from "../wire/frame.ts";
 import { decodeFrame, encodeFrame } from "../wire/frames.ts";
 import { packet } from "./codec.ts";
@@ -74,8 +70,12 @@ export class SenderDriver {
     const writtenMs = isBehind ? (this.#oldest ?? acknowledged).wallMs : Infinity;
     const sinceMs = Math.min(writtenMs, isHeard || acknowledged === null ? Infinity : this.#unlinkedMs);
     return {
-      ...{ standby: this.standby, isLinked: this.isLinked, state: this.stateName(), problem },
-      ...{ acknowledged: acknowledged?.number ?? null, behindSinceMs: sinceMs === Infinity ? null : sinceMs },
+      standby: this.standby,
+      isLinked: this.isLinked,
+      state: this.stateName(),
+      problem,
+      acknowledged: acknowledged?.number ?? null,
+      behindSinceMs: sinceMs === Infinity ? null : sinceMs,
     };
   }
 

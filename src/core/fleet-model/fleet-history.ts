@@ -5,10 +5,8 @@
  */
 import type { Micros } from "../kernel/time.ts";
 import { sorted } from "../kernel/collections.ts";
-import { compareKeys } from "./fleet-row.ts";
-import type { FleetKey, FleetRow } from "./fleet-row.ts";
-import { FleetTree } from "./fleet-tree.ts";
-import type { RowChange } from "./fleet-tree.ts";
+import { compareKeys, type FleetKey, type FleetRow } from "./fleet-row.ts";
+import { FleetTree, type RowChange } from "./fleet-tree.ts";
 
 /** Version of one author's fleet; the higher incarnation, then the higher version, is newer. */
 export interface FleetVersion {

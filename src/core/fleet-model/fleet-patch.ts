@@ -4,8 +4,7 @@
  */
 import { decoding, Malformed, Reader, Writer } from "../kernel/bytes.ts";
 import { fromHex, toHex } from "../kernel/hex.ts";
-import { fleetRow, reachabilities, rowPlacedByAll } from "./fleet-row.ts";
-import type { FleetRowFields, FleetRow } from "./fleet-row.ts";
+import { fleetRow, reachabilities, rowPlacedByAll, type FleetRowFields, type FleetRow } from "./fleet-row.ts";
 import type { FleetTree } from "./fleet-tree.ts";
 import { drifts, statuses } from "./run-codec.ts";
 import { readHeight } from "./statement.ts";
@@ -126,7 +125,8 @@ function after(
 
 function readState(code: number): Partial<FleetRowFields> {
   const placedBy = rowPlacedByAll[code >> 5];
-  const [status, drift] = [statuses[(code >> 3) & 3], drifts[(code >> 1) & 3]];
+  const status = statuses[(code >> 3) & 3];
+  const drift = drifts[(code >> 1) & 3];
   const reachability = reachabilities[code & 1];
   const isKnown = placedBy !== undefined && status !== undefined && drift !== undefined && reachability !== undefined;
   if (!isKnown) throw new Malformed("a state that this version does not know");

@@ -6,13 +6,11 @@
 import { decoding, Malformed, Reader, Writer } from "../kernel/bytes.ts";
 import { sha256Hex } from "../kernel/digest.ts";
 import { fromHex, toHex } from "../kernel/hex.ts";
-import { envoyIdOf } from "../kernel/id.ts";
-import type { EnvoyId } from "../kernel/id.ts";
+import { envoyIdOf, type EnvoyId } from "../kernel/id.ts";
 import { compareText } from "../kernel/collections.ts";
 import { encodeUtf8 } from "../kernel/utf8.ts";
 import type { Hostname } from "../pattern/hostname.ts";
-import { placedByAll } from "./record.ts";
-import type { PlacedBy } from "./record.ts";
+import { placedByAll, type PlacedBy } from "./record.ts";
 import { drifts, statuses } from "./run-codec.ts";
 import type { Drift, EnvoyStatus } from "./run.ts";
 import { readHeight, readHostname } from "./statement.ts";

@@ -11,8 +11,7 @@ import { Writer } from "../kernel/bytes.ts";
 import { shortDigest } from "../kernel/digest.ts";
 import { sorted } from "../kernel/collections.ts";
 import { encodeUtf8 } from "../kernel/utf8.ts";
-import { compareKeys, isMoved, isServedRow } from "./fleet-row.ts";
-import type { FleetKey, FleetRow } from "./fleet-row.ts";
+import { compareKeys, isMoved, isServedRow, type FleetKey, type FleetRow } from "./fleet-row.ts";
 
 export const chunkRowsMax = 64;
 
@@ -174,7 +173,8 @@ export class FleetTree {
 
   rowAt(place: number): FleetRow | undefined {
     const starts = this.#chunkStarts();
-    let [low, high] = [0, starts.length];
+    let low = 0;
+    let high = starts.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
       if (required(starts[middle], "no chunk at this place") <= place) low = middle + 1;
@@ -243,7 +243,8 @@ export class FleetTree {
 
   /** The last chunk that begins at or before this key; -1 when none does. */
   chunkOf(key: FleetKey): number {
-    let [low, high] = [0, this.chunks.length];
+    let low = 0;
+    let high = this.chunks.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
       const chunk = required(this.chunks[middle], "no chunk at this place");

@@ -7,8 +7,16 @@
  */
 import { concat, decodeWhole, decoding, equalBytes, Malformed, readOrThrow, Reader, Writer } from "../kernel/bytes.ts";
 import { fromHex, toHex } from "../kernel/hex.ts";
-import { runLimits } from "./run.ts";
-import type { Drift, EnvoyStatus, Health, ResourceOutcome, Run, RunCounts, RunTrigger } from "./run.ts";
+import {
+  runLimits,
+  type Drift,
+  type EnvoyStatus,
+  type Health,
+  type ResourceOutcome,
+  type Run,
+  type RunCounts,
+  type RunTrigger,
+} from "./run.ts";
 
 const triggers: readonly RunTrigger[] = ["interval", "policy", "push", "operator"];
 const results: readonly ResourceOutcome["result"][] = ["changed", "failed", "skipped"];

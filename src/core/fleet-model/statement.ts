@@ -4,16 +4,12 @@
  * its spanner and is invalid in any other. Each value has one encoding, each kind is signed in a domain of its own
  * (PL-2), and decoding never throws and accepts only canonical bytes.
  */
-import type { Reader } from "../kernel/bytes.ts";
-import { Malformed, Writer, decodeWhole } from "../kernel/bytes.ts";
+import { Malformed, Writer, decodeWhole, type Reader } from "../kernel/bytes.ts";
 import { sha256Hex } from "../kernel/digest.ts";
-import type { BoltId, EnvoyId, RowId } from "../kernel/id.ts";
-import { boltIdOf, envoyIdOf, rowIdOf } from "../kernel/id.ts";
+import { boltIdOf, envoyIdOf, rowIdOf, type BoltId, type EnvoyId, type RowId } from "../kernel/id.ts";
 import type { Verified } from "../kernel/verified.ts";
-import type { Hostname } from "../pattern/hostname.ts";
-import { hostnameLimit, isHostname } from "../pattern/hostname.ts";
-import type { Placement } from "./placement.ts";
-import { placementMax } from "./placement.ts";
+import { hostnameLimit, isHostname, type Hostname } from "../pattern/hostname.ts";
+import { placementMax, type Placement } from "./placement.ts";
 
 /** A placement given by a bolt. With another owner than its issuer it is a redirect. */
 export interface Assignment {
@@ -206,7 +202,8 @@ export function readPlacement(reader: Reader): Placement {
 
 /** Fence and generation of a placement, without its owner. */
 export function readHeight(reader: Reader): Pick<Placement, "fence" | "generation"> {
-  const [fence, generation] = [reader.varint(), reader.varint()];
+  const fence = reader.varint();
+  const generation = reader.varint();
   if (fence >= placementMax || generation >= placementMax) throw new Malformed("a placement out of bounds");
   return { fence, generation };
 }

@@ -4,8 +4,7 @@
  */
 import { sha256 as nobleSha256 } from "@noble/hashes/sha2.js";
 import { hmac } from "@noble/hashes/hmac.js";
-import { concat } from "./bytes.ts";
-import type { Writer } from "./bytes.ts";
+import { concat, type Writer } from "./bytes.ts";
 import { toHex } from "./hex.ts";
 import { encodeUtf8 } from "./utf8.ts";
 

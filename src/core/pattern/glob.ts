@@ -3,13 +3,10 @@
  * a misspelt one, because it would sit in the roster and own nothing. Carries PA-3, PA-4 and PA-5.
  */
 import { memoizedByText } from "../kernel/collections.ts";
-import type { Outcome, Refusal } from "../kernel/refusal.ts";
-import { done, refused } from "../kernel/refusal.ts";
+import { done, refused, type Outcome, type Refusal } from "../kernel/refusal.ts";
 import { alphabet, firstAlphanumeric, hasCharacter, onlyCharacter, placeOf } from "./alphabet.ts";
-import type { Hostname } from "./hostname.ts";
-import { isHostname } from "./hostname.ts";
-import type { Step } from "./steps.ts";
-import { anyName, tokenize } from "./steps.ts";
+import { isHostname, type Hostname } from "./hostname.ts";
+import { anyName, tokenize, type Step } from "./steps.ts";
 import { shortestHostname } from "./witness.ts";
 
 declare const patternBrand: unique symbol;

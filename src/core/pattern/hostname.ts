@@ -3,8 +3,7 @@
  * hyphens, no hyphen at either end of a label, 253 characters in all, no trailing dot. International names come in
  * their ASCII form (xn--...). Only what passes here is ever routed, stored or matched (T31). Carries PA-1 and PA-2.
  */
-import type { Outcome } from "../kernel/refusal.ts";
-import { done, refused } from "../kernel/refusal.ts";
+import { done, refused, type Outcome } from "../kernel/refusal.ts";
 import { dotPlace, nameCharacter, placeOf } from "./alphabet.ts";
 
 declare const hostnameBrand: unique symbol;

@@ -37,7 +37,8 @@ function globsOf(from: string, to: string): string[] {
   const globs: string[] = [];
   for (let number = Number(from); number < end;) {
     const digits = String(number).padStart(from.length, "0");
-    let [at, step] = [digits.length - 1, 1];
+    let at = digits.length - 1;
+    let step = 1;
     while (at > 0 && digits[at] === "0" && number + step * 10 <= end) [at, step] = [at - 1, step * 10];
     const first = Number(digits[at]);
     const count = Math.min(10 - first, Math.floor((end - number) / step));

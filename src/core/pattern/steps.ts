@@ -7,8 +7,15 @@
  *
  * Inside brackets stand characters and ranges of letters or of digits; a hyphen stands first or last. Carries PA-3.
  */
-import type { CharacterSet } from "./alphabet.ts";
-import { alphabet, areSameClass, everyCharacter, nameCharacter, placeOf, placesBetween } from "./alphabet.ts";
+import {
+  alphabet,
+  areSameClass,
+  everyCharacter,
+  nameCharacter,
+  placeOf,
+  placesBetween,
+  type CharacterSet,
+} from "./alphabet.ts";
 
 /** One step of a pattern: a run of any characters, or one character of a set. A run's set is every character. */
 export interface Step extends CharacterSet {

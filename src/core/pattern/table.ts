@@ -4,8 +4,7 @@
  */
 import { required } from "../kernel/assert.ts";
 import { AffixIndex } from "./affix-index.ts";
-import type { Pattern } from "./glob.ts";
-import { matches } from "./glob.ts";
+import { matches, type Pattern } from "./glob.ts";
 import type { Hostname } from "./hostname.ts";
 import { LiteralIndex } from "./literal-index.ts";
 import { overlap } from "./overlap.ts";

@@ -18,11 +18,10 @@ import {
   firstAlphanumeric,
   hyphenBit,
   hyphenPlace,
+  type CharacterSet,
 } from "./alphabet.ts";
-import type { CharacterSet } from "./alphabet.ts";
 import { invariant } from "../kernel/assert.ts";
-import type { Hostname } from "./hostname.ts";
-import { hostnameLimit, isHostname, labelLimit } from "./hostname.ts";
+import { hostnameLimit, isHostname, labelLimit, type Hostname } from "./hostname.ts";
 import type { Step } from "./steps.ts";
 
 /** The states of the hostname grammar. */

@@ -1,13 +1,11 @@
 /** What changed lines, crates and resources say before and after, as texts to compare, without secrets (PO-26). */
 import { hasSecrets } from "./codec.ts";
-import type { PolicyChange } from "./difference.ts";
-import { allChanges } from "./difference.ts";
+import { allChanges, type PolicyChange } from "./difference.ts";
 import { filesOf } from "./file-source.ts";
 import { fillAll, namesIn, unescapeBraces } from "./fill.ts";
 import type { Policy, Variables } from "./policy.ts";
 import { hidePrivateKeys, namesOfKeysIn } from "./private-keys.ts";
-import type { FileResource, Resource } from "./resource.ts";
-import { resourceId } from "./resource.ts";
+import { resourceId, type FileResource, type Resource } from "./resource.ts";
 import { hiddenText, maskOf, secretsOf } from "./secrets.ts";
 import { isNotationName, notationName, shownValue } from "./variable-value.ts";
 
@@ -27,14 +25,17 @@ export function changedTexts(
   bounds: Readonly<Record<"changes" | "characters", number>> = unbounded,
 ): ChangedText[] {
   const both = before === null ? [after] : [before, after];
-  const [{ isSecret, mask }, closed] = [secrecyOf(both), privateFiles(both)];
-  const [old, next] = [partsOf(before), partsOf(after)];
+  const { isSecret, mask } = secrecyOf(both);
+  const closed = privateFiles(both);
+  const old = partsOf(before);
+  const next = partsOf(after);
   let left = bounds.characters;
   return allChanges(before, after)
     .slice(0, bounds.changes)
     .map((change) => {
       const key = `${change.of} ${change.name}`;
-      const [was, is] = [old.get(key) ?? [], next.get(key) ?? []];
+      const was = old.get(key) ?? [];
+      const is = next.get(key) ?? [];
       const known = new Map(was.flatMap(({ variables = [] }) => variables));
       const shown = ([name, value]: Variables[number], all: ReadonlyMap<string, string>): string =>
         isSecret(name)
@@ -54,7 +55,8 @@ export function changedTexts(
       const named = { ...change, name: hidePrivateKeys(change.name) };
       if (size > left) return { ...named, before: "", after: "(too much to show)\n" };
       left -= size;
-      const [from, to] = [mask(texts.before), mask(texts.after)];
+      const from = mask(texts.before);
+      const to = mask(texts.after);
       const isHidden = from === to && texts.before !== texts.after;
       return { ...named, before: from, after: isHidden ? `${to}(what is hidden here has changed)\n` : to };
     });
@@ -124,7 +126,8 @@ function secrecyOf(policies: readonly Policy[]): {
   readonly isSecret: (name: string) => boolean;
   readonly mask: (text: string) => string;
 } {
-  const [names, values] = [new Set<string>(), [] as string[]];
+  const names = new Set<string>();
+  const values = [] as string[];
   for (const { lines, crates } of policies.filter(hasSecrets)) {
     const resources = crates.flatMap((crate) => crate.resources);
     const marked = new Set(resources.flatMap(secretsOf).flatMap(namesIn));

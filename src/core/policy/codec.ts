@@ -4,15 +4,19 @@
  */
 import { decodeWhole, decoding, Malformed, readOrThrow, Writer, equalBytes, Reader } from "../kernel/bytes.ts";
 import { fromEnvelope, intoEnvelope, isBareEnvelope, isEnvelope, bytesOf, latin1Of } from "./envelope.ts";
-import type { Codec } from "./fields.ts";
-import { listOf, record, textOf } from "./fields.ts";
-import type { Crate, Policy, PolicyLine, SourceFile, Variables } from "./policy.ts";
-import { composedLevel, policyLimits } from "./policy.ts";
+import { listOf, record, textOf, type Codec } from "./fields.ts";
+import {
+  composedLevel,
+  policyLimits,
+  type Crate,
+  type Policy,
+  type PolicyLine,
+  type SourceFile,
+  type Variables,
+} from "./policy.ts";
 import { resource } from "./resource-codec.ts";
-import type { Resource } from "./resource.ts";
-import { resourceLimits } from "./resource.ts";
-import type { Signing } from "./signing.ts";
-import { signedLevel, signingCodec, signingLimits } from "./signing.ts";
+import { resourceLimits, type Resource } from "./resource.ts";
+import { signedLevel, signingCodec, signingLimits, type Signing } from "./signing.ts";
 import { secretsLevel } from "./secrets.ts";
 
 const { textBytes } = resourceLimits;

@@ -3,8 +3,7 @@ import { encodeCatalog } from "./codec.ts";
 import { catalogFingerprint } from "./live.ts";
 import type { Crate, Policy, PolicyLine } from "./policy.ts";
 import { hidePrivateKeys } from "./private-keys.ts";
-import type { FileSource, Resource } from "./resource.ts";
-import { resourceId } from "./resource.ts";
+import { resourceId, type FileSource, type Resource } from "./resource.ts";
 import { filesOf } from "./file-source.ts";
 
 export interface PolicyChange {
@@ -54,7 +53,8 @@ function lineChanges(before: readonly PolicyLine[], after: readonly PolicyLine[]
 }
 
 function crateChanges(before: readonly Crate[], after: readonly Crate[]): PolicyChange[] {
-  const [old, now] = [byName(before, (crate) => crate.name), byName(after, (crate) => crate.name)];
+  const old = byName(before, (crate) => crate.name);
+  const now = byName(after, (crate) => crate.name);
   const changes = changesOf("crate", old, now, crateText);
   return changes.flatMap((change) => {
     const resources = changesOf(

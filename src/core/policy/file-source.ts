@@ -3,8 +3,7 @@ import { Malformed } from "../kernel/bytes.ts";
 import { fromHex, toHex } from "../kernel/hex.ts";
 import type { Codec } from "./fields.ts";
 import type { Policy } from "./policy.ts";
-import type { FileSource, Resource } from "./resource.ts";
-import { resourceLimits } from "./resource.ts";
+import { resourceLimits, type FileSource, type Resource } from "./resource.ts";
 
 /** The folder of stacks/ that they lie in. */
 export const filesFolder = "files";

@@ -8,10 +8,8 @@
  * A kind that came later has no field by position. An unknown kind or number makes the whole catalog unreadable: a file
  * without its check, or a command without its guard, would do harm.
  */
-import { decodeWhole, Malformed, readOrThrow, Writer } from "../kernel/bytes.ts";
-import type { Reader } from "../kernel/bytes.ts";
-import type { Codec, Fields } from "./fields.ts";
-import { record } from "./fields.ts";
+import { decodeWhole, Malformed, readOrThrow, Writer, type Reader } from "../kernel/bytes.ts";
+import { record, type Codec, type Fields } from "./fields.ts";
 
 interface AnyCodec {
   readonly write: (to: Writer, value: never) => void;

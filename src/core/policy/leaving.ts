@@ -6,13 +6,11 @@
 import { compareText } from "../kernel/collections.ts";
 import { escapeUnsafe } from "../kernel/text.ts";
 import type { Hostname } from "../pattern/hostname.ts";
-import { grantId, grantsKeptBy, grantsOf, isOfSystem, keepersOfGrant, leaveCommand } from "./grants.ts";
-import type { Grant } from "./grants.ts";
+import { grantId, grantsKeptBy, grantsOf, isOfSystem, keepersOfGrant, leaveCommand, type Grant } from "./grants.ts";
 import { fillResource, LivePolicy } from "./live.ts";
 import { isAbsent } from "./merge.ts";
 import type { Crate, Policy, PolicyLine, Variables } from "./policy.ts";
-import type { Resource } from "./resource.ts";
-import { resourceId } from "./resource.ts";
+import { resourceId, type Resource } from "./resource.ts";
 import { neededBy, subjectKey } from "./subject.ts";
 import { namesIn } from "./fill.ts";
 import { secretsOf } from "./secrets.ts";
@@ -72,10 +70,13 @@ function keptCrates(before: Policy, after: Policy): ReadonlySet<string> {
 
 /** `machines`: each with whether its agent removes jobs. */
 export function leavingOf(before: LivePolicy, after: Policy, machines: ReadonlyMap<Hostname, boolean>): Leaving {
-  const [old, next] = [cratesByName(before.policy), cratesByName(after)];
-  const [stays, jobs] = [new Tally(), new Tally()];
+  const old = cratesByName(before.policy);
+  const next = cratesByName(after);
+  const stays = new Tally();
+  const jobs = new Tally();
   for (const moves of movesByCrates(before, new LivePolicy(after, 0, ""), machines)) {
-    const [had, gets] = [partsOf(old, moves[0]?.from), partsOf(next, moves[0]?.to)];
+    const had = partsOf(old, moves[0]?.from);
+    const gets = partsOf(next, moves[0]?.to);
     const kept = keptBy(gets.fixed);
     const gone = [...distinct(thingsOf(had.fixed).filter((one) => leaves(one, kept)))];
     const keepers = new Set(gone.flatMap(([, one]) => keepersOf(one)));

@@ -1,9 +1,7 @@
 /** The first line of a policy that matches a hostname (PO-2). Of very many lines most name one machine. */
 import { parsePattern } from "../pattern/glob.ts";
-import { isHostname } from "../pattern/hostname.ts";
-import type { Hostname } from "../pattern/hostname.ts";
-import { buildTable } from "../pattern/table.ts";
-import type { Entry, PatternTable } from "../pattern/table.ts";
+import { isHostname, type Hostname } from "../pattern/hostname.ts";
+import { buildTable, type Entry, type PatternTable } from "../pattern/table.ts";
 import type { PolicyLine } from "./policy.ts";
 
 export class LineTable<Line extends Pick<PolicyLine, "match"> = PolicyLine> {

@@ -2,8 +2,7 @@
  * Several declarations of one resource as one (PO-20). Each may say what the others leave open; two values for one
  * field are a contradiction.
  */
-import type { FileSource, Resource } from "./resource.ts";
-import { resourceId } from "./resource.ts";
+import { resourceId, type FileSource, type Resource } from "./resource.ts";
 
 export type MergeResult =
   | { readonly ok: true; readonly resource: Resource }
@@ -33,7 +32,8 @@ export function mergePair(first: Resource, second: Resource): MergeResult {
   const merged = new Map<string, unknown>(Object.entries(first));
   const others = new Map<string, unknown>(Object.entries(second));
   for (const field of new Set([...merged.keys(), ...others.keys()])) {
-    const [one, other] = [merged.get(field) ?? null, others.get(field) ?? null];
+    const one = merged.get(field) ?? null;
+    const other = others.get(field) ?? null;
     if (field === "path" || field === "name" || isSame(field, one, other)) continue;
     if (additive.has(field)) merged.set(field, [...new Set([one ?? [], other ?? []].flat())]);
     else if (!neverOpen.has(field) && (one === null || other === null)) merged.set(field, one ?? other);

@@ -3,8 +3,7 @@
  * written (PO-4). Declarations of one resource are merged first.
  */
 import { mergeResources } from "./merge.ts";
-import type { Resource } from "./resource.ts";
-import { resourceId } from "./resource.ts";
+import { resourceId, type Resource } from "./resource.ts";
 
 export type SortResult =
   | { readonly ok: true; readonly resources: readonly Resource[] }

@@ -10,7 +10,8 @@ const hiddenKey = "(private key)";
 
 const labels = ["PRIVATE KEY(?: BLOCK)?", "SECRET KEY BLOCK", "OpenVPN Static key V1", "OpenVPN tls-crypt-v2 \\w+ key"];
 const edge = (word: string): string => `-{4,5} ?${word} (?:[A-Z0-9.-]{1,20} ){0,4}(?:${labels.join("|")}) ?-{4,5}`;
-const [begin, end] = [edge("BEGIN"), edge("END")];
+const begin = edge("BEGIN");
+const end = edge("END");
 /** As JSON and a run write it. */
 const escapedBreak = String.raw`\\{1,2}[rn]|\\u000[ad]`;
 const lineBreak = String.raw`(?:[\r\n]|${escapedBreak})`;

@@ -1,13 +1,10 @@
 /** The bytes of resources: each kind with its fields, in the order and with the numbers that they keep for ever. */
 import { Malformed } from "../kernel/bytes.ts";
-import type { Codec, Fields } from "./fields.ts";
-import { listOf, nullable, textOf } from "./fields.ts";
+import { listOf, nullable, textOf, type Codec, type Fields } from "./fields.ts";
 import { envoyVariables } from "./fill.ts";
-import { growingCodec } from "./later-fields.ts";
-import type { GrowingCodec, KindForm, LaterField } from "./later-fields.ts";
+import { growingCodec, type GrowingCodec, type KindForm, type LaterField } from "./later-fields.ts";
 import { policyLimits } from "./policy.ts";
-import type { Ensure, Resource } from "./resource.ts";
-import { resourceLimits } from "./resource.ts";
+import { resourceLimits, type Ensure, type Resource } from "./resource.ts";
 import { fileSource } from "./file-source.ts";
 
 const { textBytes, contentBytes, relations, removals, timeoutS } = resourceLimits;
@@ -97,8 +94,15 @@ const forms: { readonly [K in Resource["kind"]]: K extends "user" | "group" ? La
   },
   command: {
     fields: {
-      ...{ name: text, run: text, unless: nullable(text), onlyIf: nullable(text), creates: nullable(text) },
-      ...{ cwd: nullable(text), timeoutS: seconds, refreshOnly: flag, ...related },
+      name: text,
+      run: text,
+      unless: nullable(text),
+      onlyIf: nullable(text),
+      creates: nullable(text),
+      cwd: nullable(text),
+      timeoutS: seconds,
+      refreshOnly: flag,
+      ...related,
     },
     later: { env: { number: 1, level: 4, codec: listOf(text, policyLimits.variables) }, secrets },
   },

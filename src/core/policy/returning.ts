@@ -9,8 +9,7 @@
 import { decodeUtf8 } from "../kernel/utf8.ts";
 import { namesIn } from "./fill.ts";
 import type { Policy, Variables } from "./policy.ts";
-import type { FileSource, Resource } from "./resource.ts";
-import { resourceId } from "./resource.ts";
+import { resourceId, type FileSource, type Resource } from "./resource.ts";
 import { isNotationName, notationName } from "./variable-value.ts";
 
 interface Part {
@@ -49,7 +48,8 @@ const comparedBytesMax = 2_097_152;
 export function returningChanges(compared: Compared, read: ReadonlyMap<string, Uint8Array> = new Map()): string[] {
   const { kept, withdrawn, next, live } = compared;
   const texts = textsOf(compared, read);
-  const [before, after] = [partsOf(kept, texts), partsOf(withdrawn, texts)];
+  const before = partsOf(kept, texts);
+  const after = partsOf(withdrawn, texts);
   const inNext = changesBetween(before, after).filter(isIn(partsOf(next, texts), before, after));
   if (live === null || inNext.length === 0) return inNext.map(({ name }) => name);
   const isLive = isIn(partsOf(live, texts), before, after);
@@ -147,7 +147,8 @@ function variableName(name: string): string {
 function changesBetween(before: Parts, after: Parts): Change[] {
   const changed = [...new Map([...before, ...after])].filter(([key]) => differs(before.get(key), after.get(key)));
   const owners = ownersOf(before);
-  const [ofNewOwners, variables] = [new Map<string, string[]>(), new Map<string, string[]>()];
+  const ofNewOwners = new Map<string, string[]>();
+  const variables = new Map<string, string[]>();
   for (const [key, { owner, kind, name }] of changed) {
     if (kind === "variable" || kind === "notation") append(variables, name, key);
     if (!owners.has(owner)) append(ofNewOwners, owner, key);
@@ -189,7 +190,8 @@ function append<T>(lists: Map<string, T[]>, name: string, item: T): void {
 
 function differs(before: Part | undefined, after: Part | undefined): boolean {
   if (JSON.stringify(before?.items) === JSON.stringify(after?.items)) return false;
-  const [was, is] = [factsOf(before), factsOf(after)];
+  const was = factsOf(before);
+  const is = factsOf(after);
   if ((before ?? after)?.kind === "order") return !isSame(among(was, is), among(is, was));
   return before === undefined || after === undefined || !isSame(was, is) || renderingOf(before) !== renderingOf(after);
 }
@@ -203,11 +205,13 @@ function renderingOf({ items }: Part): string {
 
 /** A test of whether a policy has a change. */
 function isIn(parts: Parts, before: Parts, after: Parts): (change: Change) => boolean {
-  const [owners, formerOwners] = [ownersOf(parts), ownersOf(after)];
+  const owners = ownersOf(parts);
+  const formerOwners = ownersOf(after);
   const ofNewCrates = [...parts.values()].filter(({ owner }) => owner.startsWith("crate ") && !formerOwners.has(owner));
   const renamed = new Map(ofNewCrates.map((part) => [part.name, part]));
   const has = (key: string): boolean => {
-    const [was, is] = [before.get(key), after.get(key)];
+    const was = before.get(key);
+    const is = after.get(key);
     // A crate that got another name still has its resources.
     const isRenamed = is !== undefined && is.owner.startsWith("crate ") && !owners.has(is.owner);
     return hasChange(was, is, isRenamed ? renamed.get(is.name) : parts.get(key));
@@ -217,12 +221,15 @@ function isIn(parts: Parts, before: Parts, after: Parts): (change: Change) => bo
 
 function hasChange(before: Part | undefined, after: Part | undefined, part: Part | undefined): boolean {
   if (after === undefined || part === undefined) return after === part;
-  const [was, is, found] = [factsOf(before), factsOf(after), factsOf(part)];
+  const was = factsOf(before);
+  const is = factsOf(after);
+  const found = factsOf(part);
   // What is new may be corrected by a field more, such as a guard.
   if (before === undefined && after.kind !== "crates") return isSame(is, found);
   if (after.kind === "resource" && isSame(was, is))
     return isSame(is, found) && renderingOf(after) === renderingOf(part);
-  const [added, removed] = [without(is, was), without(was, is)];
+  const added = without(is, was);
+  const removed = without(was, is);
   if (after.kind !== "order" && added.length + removed.length > 0)
     return without(added, found).length === 0 && among(removed, found).length === 0;
   if (after.kind !== "order" && was.length !== is.length) return isSame(among(found, is), is);

@@ -39,7 +39,8 @@ export function maskOf(values: readonly string[], longestPiece: number = pieceLe
 }
 
 function without(byLength: ReadonlyMap<number, ReadonlySet<string>>, text: string): string {
-  let [shown, end] = ["", 0];
+  let shown = "";
+  let end = 0;
   for (let at = 0; at < text.length; at++) {
     for (const [length, pieces] of byLength) {
       if (!pieces.has(text.slice(at, at + length))) continue;

@@ -1,6 +1,5 @@
 /** What authors have signed, as it travels with a policy and to agents. src/core/authors says what it is worth. */
-import type { Codec } from "./fields.ts";
-import { listOf, nullable, record } from "./fields.ts";
+import { listOf, nullable, record, type Codec } from "./fields.ts";
 
 /** The level from which bolts carry signed policies, and agents check them. */
 export const signedLevel = 4;

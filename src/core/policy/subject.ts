@@ -1,7 +1,6 @@
 /** The thing on a machine that a resource is about. Resources with different ids may be about the same one. */
 import { isAbsent } from "./merge.ts";
-import type { CronResource, Resource } from "./resource.ts";
-import { resourceId } from "./resource.ts";
+import { resourceId, type CronResource, type Resource } from "./resource.ts";
 
 export const cronFolder = "/etc/cron.d";
 

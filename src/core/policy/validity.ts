@@ -5,10 +5,8 @@
 import { parsePattern } from "../pattern/glob.ts";
 import { isHostname } from "../pattern/hostname.ts";
 import { policyLevel } from "./codec.ts";
-import type { Policy } from "./policy.ts";
-import { composedLevel, firstLimits } from "./policy.ts";
-import { excessOf } from "./weight.ts";
-import type { Excess } from "./weight.ts";
+import { composedLevel, firstLimits, type Policy } from "./policy.ts";
+import { excessOf, type Excess } from "./weight.ts";
 import { filesFault } from "./file-source.ts";
 
 /** Valid names of crates and their files. */

@@ -6,10 +6,8 @@
 import { encodeUtf8 } from "../kernel/utf8.ts";
 import { encodeCatalog } from "./codec.ts";
 import { growthBytes } from "./fill.ts";
-import type { Crate, Policy } from "./policy.ts";
-import { policyLimits } from "./policy.ts";
-import type { FileResource, Resource } from "./resource.ts";
-import { resourceLimits } from "./resource.ts";
+import { policyLimits, type Crate, type Policy } from "./policy.ts";
+import { resourceLimits, type FileResource, type Resource } from "./resource.ts";
 
 /** A text or a line that is too large for a machine. */
 export type Excess =
@@ -52,7 +50,8 @@ export function excessOf(
   const weights = new Map<string, Weight>();
   for (const crate of crates) weights.set(crate.name, weigh(crate, longest, excess));
   for (const [at, line] of lines.entries()) {
-    let [bytes, resources] = [0, 0];
+    let bytes = 0;
+    let resources = 0;
     for (const name of line.crates) {
       const weight = weights.get(name);
       bytes += weight?.bytes ?? 0;

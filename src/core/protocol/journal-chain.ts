@@ -1,9 +1,15 @@
 /** The hash chain of a journal: how an entry is appended, read back, and held against the one before it (JO-6). */
 import { sha256Hex } from "../kernel/digest.ts";
-import { roles } from "./access.ts";
-import type { Actor } from "./access.ts";
-import type { EntryDraft, JournalBreak, JournalEntry, JournalHead, JournalQuery, JournalRecord } from "./journal.ts";
-import { journalLimits } from "./journal.ts";
+import { roles, type Actor } from "./access.ts";
+import {
+  journalLimits,
+  type EntryDraft,
+  type JournalBreak,
+  type JournalEntry,
+  type JournalHead,
+  type JournalQuery,
+  type JournalRecord,
+} from "./journal.ts";
 
 /** Characters of JSON for a name, for the detail, and for all values of the input together. */
 const widths = { name: 128, detail: 1_024, input: 8_192 } as const;

@@ -12,7 +12,8 @@ export function accepts({ config: { policyAccept }, self, roster }: World, bolt:
 /** Why no envoy goes to this bolt, or at its order (KE-8); null when it is accepted. */
 export function whyNotAccepted(bolt: BoltId, world: World): Refusal | null {
   if (accepts(world, bolt)) return null;
-  const [own, other] = [ownName(world), nameOf(world, bolt)];
+  const own = ownName(world);
+  const other = nameOf(world, bolt);
   return {
     code: "BOLT_NOT_ACCEPTED",
     message: `${own} does not accept the policy of ${other}, so it moves no envoy to that bolt or at its order.`,

@@ -4,8 +4,7 @@
  */
 import type { BoltId, RowId } from "../kernel/id.ts";
 import { parentsOf } from "./row-validation.ts";
-import { compareSignedRows } from "./row-index.ts";
-import type { RowIndex } from "./row-index.ts";
+import { compareSignedRows, type RowIndex } from "./row-index.ts";
 import type { SignedRow } from "./row.ts";
 
 /** The rows with all ancestors by prev, seen and named rows. */

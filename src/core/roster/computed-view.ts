@@ -19,8 +19,7 @@ import type {
   Invite,
   UndoneRow,
 } from "./view.ts";
-import { excludingRemove, isAuthorized, ownRowCounts, recoveryRowCounts } from "./walk.ts";
-import type { WalkResult } from "./walk.ts";
+import { excludingRemove, isAuthorized, ownRowCounts, recoveryRowCounts, type WalkResult } from "./walk.ts";
 import { walk } from "./recovery-keys.ts";
 import { agreedStandbys } from "./pairs.ts";
 

@@ -15,10 +15,8 @@
  */
 import type { BoltId, RowId } from "../kernel/id.ts";
 import { compareText, sorted } from "../kernel/collections.ts";
-import { compareProfiles } from "./profile.ts";
-import type { SignedProfile } from "./profile.ts";
-import { closureOf, isWithinHeads, missingFrom } from "./ancestry.ts";
-import type { KnownRows } from "./ancestry.ts";
+import { compareProfiles, type SignedProfile } from "./profile.ts";
+import { closureOf, isWithinHeads, missingFrom, type KnownRows } from "./ancestry.ts";
 import { compareSignedRows } from "./row-index.ts";
 import type { Roster } from "./roster.ts";
 import type { SignedRow } from "./row.ts";
@@ -31,8 +29,10 @@ import {
   profileStamp,
   saltOf,
   vectorOf,
+  type AuthorHeads,
+  type AuthorRange,
+  type VersionVector,
 } from "./vector.ts";
-import type { AuthorHeads, AuthorRange, VersionVector } from "./vector.ts";
 
 export interface ReconcileRequest {
   readonly vector: VersionVector;
@@ -301,7 +301,8 @@ function profilesToOffer(roster: Roster, reply: ReconcileReply): readonly Signed
 /** Rows first, for a profile is accepted only of a key that some row admits. */
 function offerPages(rows: readonly SignedRow[], profiles: readonly SignedProfile[]): readonly OfferPage[] {
   const pages: OfferPage[] = [];
-  let [rowsLeft, profilesLeft] = [rows, profiles];
+  let rowsLeft = rows;
+  let profilesLeft = profiles;
   while (rowsLeft.length + profilesLeft.length > 0) {
     const rowPage = firstPage(rowsLeft, exchangeLimits.pageBytes, rowBytes);
     const profilePage = rowPage.more

@@ -2,11 +2,9 @@
  * Updates the result of a walk for new rows, where that certainly equals a walk of the whole set. Most rows change
  * nothing, and an ADMIT that is the last row of the set admits its key last. Carries VI-19.
  */
-import { compareSignedRows } from "./row-index.ts";
-import type { RowIndex } from "./row-index.ts";
+import { compareSignedRows, type RowIndex } from "./row-index.ts";
 import type { Admit, SignedRow } from "./row.ts";
-import { isAuthorized, appendMember, ownRowCounts } from "./walk.ts";
-import type { WalkResult } from "./walk.ts";
+import { isAuthorized, appendMember, ownRowCounts, type WalkResult } from "./walk.ts";
 
 /**
  * The result for the set with these new rows, or undefined when the whole set must be walked again. `rows` are merged

@@ -1,11 +1,9 @@
 /** The names by which operators see bolts and refer to them. */
 import type { BoltId } from "../kernel/id.ts";
-import type { Outcome } from "../kernel/refusal.ts";
-import { done, refused } from "../kernel/refusal.ts";
+import { done, refused, type Outcome } from "../kernel/refusal.ts";
 import type { Roster } from "./roster.ts";
 import type { Pairing } from "./row.ts";
-import type { Member, RosterView } from "./view.ts";
-import { isStandalone } from "./view.ts";
+import { isStandalone, type Member, type RosterView } from "./view.ts";
 
 interface NamedWorld {
   readonly self: BoltId | null;

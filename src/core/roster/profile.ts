@@ -3,12 +3,10 @@
  * two the higher (term, incarnation, seq) wins, then the higher hash of the signed bytes. It is no row of a log.
  */
 import { assertNever, invariant } from "../kernel/assert.ts";
-import type { Reader } from "../kernel/bytes.ts";
-import { Malformed, Writer, decodeWhole } from "../kernel/bytes.ts";
+import { Malformed, Writer, decodeWhole, type Reader } from "../kernel/bytes.ts";
 import { sha256Hex } from "../kernel/digest.ts";
 import { toHex } from "../kernel/hex.ts";
-import type { BoltId, RowId } from "../kernel/id.ts";
-import { boltIdOf, rowIdOf } from "../kernel/id.ts";
+import { boltIdOf, rowIdOf, type BoltId, type RowId } from "../kernel/id.ts";
 import { compareText, memoized } from "../kernel/collections.ts";
 import type { Verified } from "../kernel/verified.ts";
 import { readAddresses, writeTexts } from "./row-body.ts";

@@ -7,8 +7,7 @@ import type { BoltId } from "../kernel/id.ts";
 import type { RowIndex } from "./row-index.ts";
 import type { ReplaceRecovery, SignedRow } from "./row.ts";
 import type { RecoveryKey, RecoveryKeys } from "./view.ts";
-import { ownRowCounts, walkWith } from "./walk.ts";
-import type { WalkResult } from "./walk.ts";
+import { ownRowCounts, walkWith, type WalkResult } from "./walk.ts";
 
 /** Recovery keys in the life of a spanner. */
 export const recoveryKeysMax = 32;
@@ -60,7 +59,8 @@ function isByOldest({ message: { id, origin, rank } }: SignedRow, { admitted }: 
 
 /** `cut`: of the new key, whose own rows have no say in whether it is the recovery key. */
 function keysAfter(keys: RecoveryKeys, row: SignedRow, cut: RecoveryKey["cut"]): RecoveryKeys {
-  const [{ id }, body] = [row.message, bodyOf(row)];
+  const { id } = row.message;
+  const body = bodyOf(row);
   const former = { since: keys.get(body.former)?.since ?? id, cut: body.cut, replacedBy: id };
   return new Map(keys).set(body.former, former).set(body.key, { since: id, cut, replacedBy: null });
 }

@@ -19,7 +19,7 @@ export class RosterDigest {
   }
 
   /** The digest, 64 hex digits. `hashOf`: the hash of the profile of a bolt, 64 hex digits. */
-  of({ countingHeads, admitted: admitted }: RosterView, hashOf: (bolt: BoltId) => string | undefined): string {
+  of({ countingHeads, admitted }: RosterView, hashOf: (bolt: BoltId) => string | undefined): string {
     const parts = [...countingHeads].map(([author, heads]) => this.#headPart(author, heads));
     if (this.#profilePart?.of !== admitted) this.#profilePart = { of: admitted, bytes: profilePart(admitted, hashOf) };
     const writer = new Writer();

@@ -4,12 +4,10 @@
  * What belongs to a bolt that is not active goes to its standby meanwhile (SB-14).
  */
 import type { BoltId } from "../kernel/id.ts";
-import type { Pattern } from "../pattern/glob.ts";
-import { parsePattern } from "../pattern/glob.ts";
+import { parsePattern, type Pattern } from "../pattern/glob.ts";
 import type { Hostname } from "../pattern/hostname.ts";
 import { nearest } from "../pattern/nearest.ts";
-import { buildTable } from "../pattern/table.ts";
-import type { EntryFilter, Entry, PatternTable } from "../pattern/table.ts";
+import { buildTable, type EntryFilter, type Entry, type PatternTable } from "../pattern/table.ts";
 import type { ServiceState } from "./profile.ts";
 import { compareRows } from "./row.ts";
 import type { Age, Contest, Member, HostnamePin } from "./view.ts";

@@ -3,13 +3,20 @@
  * cannot read is inert, with the reason (RO-5).
  */
 import { assertNever } from "../kernel/assert.ts";
-import { decodeWhole, Malformed, Writer } from "../kernel/bytes.ts";
-import type { Reader } from "../kernel/bytes.ts";
+import { decodeWhole, Malformed, Writer, type Reader } from "../kernel/bytes.ts";
 import { toHex } from "../kernel/hex.ts";
 import { boltIdOf, rowIdOf } from "../kernel/id.ts";
 import { hostnameLimit, isHostname } from "../pattern/hostname.ts";
-import { rowLimits } from "./row.ts";
-import type { Addresses, Body, MemberDetails, Inert, Leave, Mint, ReplaceRecovery } from "./row.ts";
+import {
+  rowLimits,
+  type Addresses,
+  type Body,
+  type MemberDetails,
+  type Inert,
+  type Leave,
+  type Mint,
+  type ReplaceRecovery,
+} from "./row.ts";
 
 type KnownBody = Exclude<Body, Inert>;
 
@@ -216,7 +223,8 @@ function readRemove(reader: Reader): KnownBody {
 }
 
 function readRecovery(reader: Reader): KnownBody {
-  const [former, key] = [boltIdOf(reader.fixed(32)), boltIdOf(reader.fixed(32))];
+  const former = boltIdOf(reader.fixed(32));
+  const key = boltIdOf(reader.fixed(32));
   const cut = reader.list(rowLimits.cutHeads, (from) => rowIdOf(from.fixed(32)));
   return { kind: "recovery", former, key, cut, consent: readFlag(reader) ? reader.fixed(64) : null };
 }

@@ -8,11 +8,18 @@
 import { assertNever, invariant, required } from "../kernel/assert.ts";
 import { decoding, Malformed, Reader, Writer } from "../kernel/bytes.ts";
 import { inDomain, sha256Hex } from "../kernel/digest.ts";
-import { boltIdOf, idBytes, rowIdOf } from "../kernel/id.ts";
-import type { BoltId, RowId } from "../kernel/id.ts";
+import { boltIdOf, idBytes, rowIdOf, type BoltId, type RowId } from "../kernel/id.ts";
 import { decodeBody, encodeBody, kindCodes, writeMemberDetails, writeReplacement } from "./row-body.ts";
-import { rowLimits } from "./row.ts";
-import type { Admit, Body, Inert, Leave, ReplaceRecovery, Row, RowHeader } from "./row.ts";
+import {
+  rowLimits,
+  type Admit,
+  type Body,
+  type Inert,
+  type Leave,
+  type ReplaceRecovery,
+  type Row,
+  type RowHeader,
+} from "./row.ts";
 
 /** The domain in which rows are signed and hashed. */
 export const rowDomain = "vigo.row.1";

@@ -5,8 +5,7 @@
  */
 import type { BoltId, RowId } from "../kernel/id.ts";
 import { compareText, sorted } from "../kernel/collections.ts";
-import { compareRows } from "./row.ts";
-import type { SignedRow } from "./row.ts";
+import { compareRows, type SignedRow } from "./row.ts";
 
 const noRows: readonly SignedRow[] = Object.freeze([]);
 const noIds: readonly RowId[] = Object.freeze([]);

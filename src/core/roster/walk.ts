@@ -14,10 +14,8 @@
 import { required } from "../kernel/assert.ts";
 import type { BoltId, RowId } from "../kernel/id.ts";
 import { isWithinHeads } from "./ancestry.ts";
-import { compareSignedRows } from "./row-index.ts";
-import type { RowIndex } from "./row-index.ts";
-import { memberLimit } from "./row.ts";
-import type { Addresses, Admit, MemberDetails, Remove, SignedRow } from "./row.ts";
+import { compareSignedRows, type RowIndex } from "./row-index.ts";
+import { memberLimit, type Addresses, type Admit, type MemberDetails, type Remove, type SignedRow } from "./row.ts";
 import type { Age, ClaimedPattern, Member, RecoveryKeys, Standing } from "./view.ts";
 
 /** A REMOVE that counts against a key. */

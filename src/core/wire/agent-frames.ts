@@ -9,11 +9,15 @@ import { Malformed, equalBytes, readOrThrow } from "../kernel/bytes.ts";
 import { softwareLevel } from "../kernel/software-version.ts";
 import { decodeUtf8, encodeUtf8 } from "../kernel/utf8.ts";
 import { hostnameLimit } from "../pattern/hostname.ts";
-import type { AgentReply, AgentRequest, ServedReply } from "../fleet-model/agent.ts";
+import {
+  parseSoftware,
+  versionBytesMax,
+  type AgentReply,
+  type AgentRequest,
+  type ServedReply,
+} from "../fleet-model/agent.ts";
 import { decodeRunParts, encodeRunParts } from "../fleet-model/run-codec.ts";
-import { parseSoftware, versionBytesMax } from "../fleet-model/agent.ts";
-import { statementLimits } from "../fleet-model/statement.ts";
-import type { Endpoint, SignedFallback, SignedReceipt } from "../fleet-model/statement.ts";
+import { statementLimits, type Endpoint, type SignedFallback, type SignedReceipt } from "../fleet-model/statement.ts";
 import { catalogFingerprint } from "../policy/live.ts";
 import { policyLimits } from "../policy/policy.ts";
 import { packUpgradeOffer, packUpgradeProgress, unpackUpgradeOffer, unpackUpgradeProgress } from "./upgrades.ts";
@@ -37,7 +41,7 @@ import {
 import { EmptySchema } from "./gen/spanner_pb.ts";
 import type * as wire from "./gen/agent_pb.ts";
 import type { Verifier } from "./signatures.ts";
-import { packRefusal as packRefusal, unpackRefusal } from "./replies.ts";
+import { packRefusal, unpackRefusal } from "./replies.ts";
 import { bytesOf, hexOf, requiredPart, packSigned, boundedText, packSigning, unpackSigning } from "./parts.ts";
 import {
   checkAssignment,

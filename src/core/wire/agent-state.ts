@@ -4,8 +4,7 @@
  */
 import { decoding, Malformed, readOrThrow, Reader, Writer } from "../kernel/bytes.ts";
 import { decodeRun, encodeRun } from "../fleet-model/run-codec.ts";
-import { runLimits } from "../fleet-model/run.ts";
-import type { Run } from "../fleet-model/run.ts";
+import { runLimits, type Run } from "../fleet-model/run.ts";
 import type { SavedEnrollment, HeldPolicy, SavedWork } from "../agent/machine.ts";
 import { queueMax } from "../agent/work.ts";
 import { catalogFingerprint } from "../policy/live.ts";

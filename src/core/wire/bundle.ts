@@ -4,12 +4,10 @@
 import { Malformed, Reader, Writer, decoding } from "../kernel/bytes.ts";
 import { fromHex, toHex } from "../kernel/hex.ts";
 import { boltIdOf, idBytes, rowIdOf } from "../kernel/id.ts";
-import type { Outcome } from "../kernel/refusal.ts";
-import { done, refused } from "../kernel/refusal.ts";
+import { done, refused, type Outcome } from "../kernel/refusal.ts";
 import { rowLimits } from "../roster/row.ts";
 import type { Bundle } from "../protocol/membership.ts";
-import { fromCheckedText, toCheckedText } from "./checked-text.ts";
-import type { TextKind } from "./checked-text.ts";
+import { fromCheckedText, toCheckedText, type TextKind } from "./checked-text.ts";
 
 /** A bundle with the seed of its token key. */
 export interface OpenBundle {

@@ -1,11 +1,9 @@
 /** What a primary asks its standby, and the replies, as protobuf and back. They travel in parts (`CopyPart`). */
-import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
-import type { MessageInitShape } from "@bufbuild/protobuf";
+import { create, fromBinary, toBinary, type MessageInitShape } from "@bufbuild/protobuf";
 import { assertNever } from "../kernel/assert.ts";
 import { Malformed } from "../kernel/bytes.ts";
 import type { Refusal } from "../kernel/refusal.ts";
-import type { LogEntry, Position, ScanQuery } from "../protocol/copy.ts";
-import { copiedTables, scanRecordsMax } from "../protocol/copy.ts";
+import { copiedTables, scanRecordsMax, type LogEntry, type Position, type ScanQuery } from "../protocol/copy.ts";
 import { isMoment } from "../protocol/journal-chain.ts";
 import type * as wire from "./gen/spanner_pb.ts";
 import { CopyMessageSchema, CopyPositionSchema } from "./gen/spanner_pb.ts";
@@ -121,7 +119,8 @@ function packPosition({ number, digest, timeline, wallMs }: Position): wire.Copy
 }
 
 function unpackPosition(position: wire.CopyPosition | undefined): Position {
-  const [number, wallMs] = [Number(position?.number), Number(position?.wallMs)];
+  const number = Number(position?.number);
+  const wallMs = Number(position?.wallMs);
   const { digest = "", timeline = "" } = position ?? {};
   const isWellFormed =
     number < 2 ** 52 && isMoment(wallMs) && /^[0-9a-f]{32} [0-9a-f]{16}$/u.test(`${digest} ${timeline}`);

@@ -7,13 +7,11 @@
 import { concat, decoding, equalBytes, Malformed, Reader, Writer } from "../kernel/bytes.ts";
 import { hmacSha256, inDomain, sha256 } from "../kernel/digest.ts";
 import { toHex } from "../kernel/hex.ts";
-import { boltIdOf, idBytes, rowIdOf } from "../kernel/id.ts";
-import type { BoltId, RowId } from "../kernel/id.ts";
+import { boltIdOf, idBytes, rowIdOf, type BoltId, type RowId } from "../kernel/id.ts";
 import { encodeUtf8 } from "../kernel/utf8.ts";
 import type { SignedRow } from "../roster/row.ts";
 import type { Beacon, Counters, SignedBeacon } from "../protocol/fleet.ts";
-import { asVerified } from "./signatures.ts";
-import type { Signer, Verifier } from "./signatures.ts";
+import { asVerified, type Signer, type Verifier } from "./signatures.ts";
 import type { SignedBytes } from "./rows.ts";
 
 /** The largest datagram sent or read. */

@@ -1,7 +1,6 @@
 /** The messages of dry runs as protobuf, and back with their bounds: between bolts, and between agent and bolt. */
 import { create } from "@bufbuild/protobuf";
-import type { DryRunCatalog, DryRunQuestion, DryRunReport } from "../fleet-model/dry-run.ts";
-import { dryRunLimits } from "../fleet-model/dry-run.ts";
+import { dryRunLimits, type DryRunCatalog, type DryRunQuestion, type DryRunReport } from "../fleet-model/dry-run.ts";
 import { runLimits } from "../fleet-model/run.ts";
 import { Malformed } from "../kernel/bytes.ts";
 import { idBytes } from "../kernel/id.ts";

@@ -2,15 +2,19 @@
  * The record of an envoy in a store, as bytes, with the assignment that its bolt signed last. Only own checksummed
  * disks are read, so signatures are not checked again (WI-14).
  */
-import { decodeWhole, Malformed, readOrThrow, Writer } from "../kernel/bytes.ts";
-import type { Reader } from "../kernel/bytes.ts";
+import { decodeWhole, Malformed, readOrThrow, Writer, type Reader } from "../kernel/bytes.ts";
 import { fromHex, toHex } from "../kernel/hex.ts";
 import { envoyIdOf, idBytes } from "../kernel/id.ts";
 import type { Placement } from "../fleet-model/placement.ts";
-import { earlierTokensMax, movedAgents, placedByAll } from "../fleet-model/record.ts";
-import type { EnvoyRecord, EnvoyState, Granted } from "../fleet-model/record.ts";
-import type { SignedAssignment } from "../fleet-model/statement.ts";
-import { readHostname, readPlacement, writePlacement } from "../fleet-model/statement.ts";
+import {
+  earlierTokensMax,
+  movedAgents,
+  placedByAll,
+  type EnvoyRecord,
+  type EnvoyState,
+  type Granted,
+} from "../fleet-model/record.ts";
+import { readHostname, readPlacement, writePlacement, type SignedAssignment } from "../fleet-model/statement.ts";
 import type { SavedState } from "../protocol/durable.ts";
 import type { SignedBytes } from "./rows.ts";
 import { trustAssignment, trustReceipt } from "./statements.ts";
@@ -39,8 +43,10 @@ export function encodeEnvoy({ record, assignment }: SavedEnvoy): Uint8Array {
 export function decodeEnvoy(bytes: Uint8Array): SavedEnvoy | Malformed {
   return decodeWhole(bytes, (reader) => {
     if (reader.byte() !== recordVersion) throw new Malformed("an envoy record of another version");
-    const [envoy, hostname] = [envoyIdOf(reader.fixed(32)), readHostname(reader)];
-    const [placedBy, is] = [reader.oneOf(placedByAll), reader.oneOf(states)];
+    const envoy = envoyIdOf(reader.fixed(32));
+    const hostname = readHostname(reader);
+    const placedBy = reader.oneOf(placedByAll);
+    const is = reader.oneOf(states);
     const token = readOptional(reader, (from) => toHex(from.fixed(32)));
     const record: EnvoyRecord = { envoy, hostname, placedBy, token, state: readState(is, reader) };
     const assignment = readOptional(reader, readAssignment);

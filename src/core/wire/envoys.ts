@@ -1,18 +1,13 @@
 /** Parts of messages about envoys, packed and unpacked with their bounds. */
 import { create } from "@bufbuild/protobuf";
-import type { Software } from "../fleet-model/agent.ts";
-import { parseSoftware, softwareKey } from "../fleet-model/agent.ts";
+import { parseSoftware, softwareKey, type Software } from "../fleet-model/agent.ts";
 import type { FleetRow } from "../fleet-model/fleet-row.ts";
-import type { Placement } from "../fleet-model/placement.ts";
-import { placementMax } from "../fleet-model/placement.ts";
-import type { PlacedBy } from "../fleet-model/record.ts";
-import { placedByAll } from "../fleet-model/record.ts";
+import { placementMax, type Placement } from "../fleet-model/placement.ts";
+import { placedByAll, type PlacedBy } from "../fleet-model/record.ts";
 import { Malformed, readOrThrow } from "../kernel/bytes.ts";
-import type { EnvoyId } from "../kernel/id.ts";
-import { envoyIdOf, idBytes } from "../kernel/id.ts";
+import { envoyIdOf, idBytes, type EnvoyId } from "../kernel/id.ts";
 import type { Verified } from "../kernel/verified.ts";
-import type { Hostname } from "../pattern/hostname.ts";
-import { hostnameLimit, isHostname } from "../pattern/hostname.ts";
+import { hostnameLimit, isHostname, type Hostname } from "../pattern/hostname.ts";
 import type { PageAgents } from "../protocol/envoys.ts";
 import type * as wire from "./gen/spanner_pb.ts";
 import { PlacementSchema, SoftwareSchema } from "./gen/spanner_pb.ts";

@@ -5,18 +5,27 @@ import { fromHex, toHex } from "../kernel/hex.ts";
 import { idBytes } from "../kernel/id.ts";
 import type { FleetVersion } from "../fleet-model/fleet-history.ts";
 import { decodePatches, encodePatches } from "../fleet-model/fleet-patch.ts";
-import { decodeRows, encodeRows, reachabilities } from "../fleet-model/fleet-row.ts";
-import type { FleetKey, FleetRow } from "../fleet-model/fleet-row.ts";
+import { decodeRows, encodeRows, reachabilities, type FleetKey, type FleetRow } from "../fleet-model/fleet-row.ts";
 import { chunkRowsMax } from "../fleet-model/fleet-tree.ts";
 import { drifts, statuses } from "../fleet-model/run-codec.ts";
-import { envoyPageMax, envoySorts, takenOutMax } from "../protocol/envoys.ts";
-import type { EnvoyDetail, EnvoyPosition, EnvoyQuery } from "../protocol/envoys.ts";
-import { fleetLimits } from "../protocol/fleet.ts";
+import {
+  envoyPageMax,
+  envoySorts,
+  takenOutMax,
+  type EnvoyDetail,
+  type EnvoyPosition,
+  type EnvoyQuery,
+} from "../protocol/envoys.ts";
+import {
+  fleetLimits,
+  type ChunksPart,
+  type ChunksRequest,
+  type FleetPart,
+  type FleetRequest,
+} from "../protocol/fleet.ts";
 import type { PeerReply } from "../protocol/peer.ts";
-import type { ChunksPart, ChunksRequest, FleetPart, FleetRequest } from "../protocol/fleet.ts";
 import { unpackAgents, unpackEnvoyId, unpackHostname, packAgents, packSoftware, unpackSoftware } from "./envoys.ts";
-import * as schemas from "./gen/spanner_pb.ts";
-import type * as wire from "./gen/spanner_pb.ts";
+import * as wire from "./gen/spanner_pb.ts";
 import type { Verifier } from "./signatures.ts";
 import { unpackBeacon, unpackBoltId, listOf, requiredPart, oneOf, packBeacon, boundedText } from "./parts.ts";
 
@@ -28,7 +37,7 @@ const digestBytes = 16;
 const parts: readonly FleetPart["type"][] = ["changes", "outdated", "none"];
 
 function packVersion({ incarnation, version }: FleetVersion): wire.Stand {
-  return create(schemas.StandSchema, { incarnation: BigInt(incarnation), version: BigInt(version) });
+  return create(wire.StandSchema, { incarnation: BigInt(incarnation), version: BigInt(version) });
 }
 
 function unpackVersion(packed: wire.Stand | undefined): FleetVersion {
@@ -43,7 +52,7 @@ export function unpackCount(value: bigint): number {
 }
 
 function packKey({ hostname: name, envoy }: FleetKey): wire.FleetKey {
-  return create(schemas.FleetKeySchema, { hostname: name, envoy: idBytes(envoy) });
+  return create(wire.FleetKeySchema, { hostname: name, envoy: idBytes(envoy) });
 }
 
 function unpackKey({ hostname: name, envoy }: wire.FleetKey): FleetKey {
@@ -57,21 +66,23 @@ function unpackFleetRows(bytes: Uint8Array, most: number): FleetRow[] {
 export function packEnvoysRequest(query: EnvoyQuery): wire.EnvoysAsk {
   const { filter, sort, descending: falling, after, limit, at } = query;
   const { status, drift, reachability, misplaced, policyVersion } = filter;
-  return create(schemas.EnvoysAskSchema, {
+  return create(wire.EnvoysAskSchema, {
     ...(filter.hostname === null ? {} : { hostname: filter.hostname }),
     ...(status === null ? {} : { status: statuses.indexOf(status) }),
     ...(drift === null ? {} : { drift: drifts.indexOf(drift) }),
     ...(reachability === null ? {} : { reachability: reachabilities.indexOf(reachability) }),
     ...(misplaced === null ? {} : { misplaced }),
     ...(policyVersion === null ? {} : { policyVersion: BigInt(policyVersion) }),
-    ...{ sort: envoySorts.indexOf(sort), falling, limit },
+    sort: envoySorts.indexOf(sort),
+    falling,
+    limit,
     ...(after === null ? {} : { after: packPlace(after) }),
     ...(at === null ? {} : { at: packVersion(at) }),
   });
 }
 
 function packPlace({ value, hostname: name, envoy }: EnvoyPosition): wire.EnvoyPlace {
-  return create(schemas.EnvoyPlaceSchema, { value: BigInt(value), hostname: name, envoy: idBytes(envoy) });
+  return create(wire.EnvoyPlaceSchema, { value: BigInt(value), hostname: name, envoy: idBytes(envoy) });
 }
 
 export function unpackEnvoysRequest(packed: wire.EnvoysAsk): EnvoyQuery {
@@ -106,7 +117,7 @@ type EnvoysReply = Omit<Extract<PeerReply, { type: "envoys" }>, "type">;
 export function packEnvoysReply({ version: at, rows, more, agents, seen, takenOut }: EnvoysReply): wire.EnvoysReply {
   const page = { stand: packVersion(at), rows: encodeRows(rows), more, ...packAgents(rows, agents) };
   const seenMs = seen === undefined ? [] : rows.map(({ envoy }) => BigInt(seen.get(envoy) ?? 0));
-  return create(schemas.EnvoysReplySchema, { ...page, seenMs, ...(takenOut && { takenOut: encodeRows(takenOut) }) });
+  return create(wire.EnvoysReplySchema, { ...page, seenMs, ...(takenOut && { takenOut: encodeRows(takenOut) }) });
 }
 
 export function unpackEnvoysReply(packed: wire.EnvoysReply): EnvoysReply {
@@ -116,14 +127,17 @@ export function unpackEnvoysReply(packed: wire.EnvoysReply): EnvoysReply {
     return seenMs === 0 ? [] : [[envoy, seenMs] as const];
   });
   return {
-    ...{ version: unpackVersion(packed.stand), rows, more: packed.more, agents: unpackAgents(packed, rows) },
+    version: unpackVersion(packed.stand),
+    rows,
+    more: packed.more,
+    agents: unpackAgents(packed, rows),
     seen: seen.length === 0 ? undefined : new Map(seen),
     takenOut: packed.takenOut.length === 0 ? undefined : unpackFleetRows(packed.takenOut, takenOutMax),
   };
 }
 
 export function packEnvoyDetails(at: FleetVersion, found: readonly EnvoyDetail[]): wire.EnvoyReply {
-  return create(schemas.EnvoyReplySchema, {
+  return create(wire.EnvoyReplySchema, {
     stand: packVersion(at),
     found: found.map(({ row, token, seenMs, agent }) => ({
       row: encodeRows([row]),
@@ -145,7 +159,7 @@ export function unpackEnvoyDetails(packed: wire.EnvoyReply): { version: FleetVer
 }
 
 export function packFleetRequest(wants: readonly FleetRequest[]): wire.FleetAsk {
-  return create(schemas.FleetAskSchema, {
+  return create(wire.FleetAskSchema, {
     wants: wants.map(({ author, held, requested: wanted, after }) => ({
       author: idBytes(author),
       ...(held === null ? {} : { held: packVersion(held) }),
@@ -166,19 +180,19 @@ export function unpackFleetRequest({ wants }: wire.FleetAsk): FleetRequest[] {
 }
 
 export function packFleetReply(fleets: readonly FleetPart[]): wire.FleetReply {
-  return create(schemas.FleetReplySchema, { parts: fleets.map(packPart) });
+  return create(wire.FleetReplySchema, { parts: fleets.map(packPart) });
 }
 
 function packPart(part: FleetPart): wire.FleetPart {
   const head = { part: parts.indexOf(part.type) };
-  if (part.type === "none") return create(schemas.FleetPartSchema, head);
+  if (part.type === "none") return create(wire.FleetPartSchema, head);
   const proof = part.proof === null ? {} : { proof: packBeacon(part.proof) };
   const known = { ...head, ...proof };
-  if (part.type === "outdated") return create(schemas.FleetPartSchema, known);
+  if (part.type === "outdated") return create(wire.FleetPartSchema, known);
   const next = part.next === null ? {} : { next: packKey(part.next) };
   const rows = { rows: encodeRows(part.rows), patches: encodePatches(part.patches) };
   const changes = { ...rows, removed: part.removed.map(packKey), ...next };
-  return create(schemas.FleetPartSchema, { ...known, ...changes });
+  return create(wire.FleetPartSchema, { ...known, ...changes });
 }
 
 export function unpackFleetReply(packed: wire.FleetReply, verifier: Verifier): FleetPart[] {
@@ -203,7 +217,7 @@ export function unpackFleetReply(packed: wire.FleetReply, verifier: Verifier): F
 
 export function packChunksRequest({ author, version: at, selection: what }: ChunksRequest): wire.ChunksAsk {
   const chosen = what.type === "digests" ? { from: what.from } : { places: [...what.places] };
-  return create(schemas.ChunksAskSchema, { author: idBytes(author), stand: packVersion(at), ...chosen });
+  return create(wire.ChunksAskSchema, { author: idBytes(author), stand: packVersion(at), ...chosen });
 }
 
 export function unpackChunksRequest({ author, stand: at, from, places }: wire.ChunksAsk): ChunksRequest {
@@ -215,10 +229,10 @@ export function unpackChunksRequest({ author, stand: at, from, places }: wire.Ch
 }
 
 export function packChunksReply(part: ChunksPart): wire.ChunksReply {
-  if (part.type === "chunks") return create(schemas.ChunksReplySchema, { chunks: part.chunks.map(encodeRows) });
+  if (part.type === "chunks") return create(wire.ChunksReplySchema, { chunks: part.chunks.map(encodeRows) });
   const { size, count: all, digests } = part;
-  return create(schemas.ChunksReplySchema, {
-    digests: create(schemas.DigestsSchema, { size, count: all, digests: concat(...digests.map(fromHex)) }),
+  return create(wire.ChunksReplySchema, {
+    digests: create(wire.DigestsSchema, { size, count: all, digests: concat(...digests.map(fromHex)) }),
   });
 }
 

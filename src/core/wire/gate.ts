@@ -6,11 +6,18 @@
 import { Malformed, VerificationDeferred } from "../kernel/bytes.ts";
 import { toHex } from "../kernel/hex.ts";
 import type { BoltId } from "../kernel/id.ts";
-import type { Micros } from "../kernel/time.ts";
-import { secondUs } from "../kernel/time.ts";
+import { secondUs, type Micros } from "../kernel/time.ts";
 import type { PeerNotification } from "../protocol/peer.ts";
-import { checkBeacon, isMacRight, readStamp, unframeDatagram } from "./datagram.ts";
-import type { DatagramKeys, DropReason, Framed, Stamp } from "./datagram.ts";
+import {
+  checkBeacon,
+  isMacRight,
+  readStamp,
+  unframeDatagram,
+  type DatagramKeys,
+  type DropReason,
+  type Framed,
+  type Stamp,
+} from "./datagram.ts";
 import type { Verifier } from "./signatures.ts";
 import { ProfileAssembly } from "./profile-parts.ts";
 import { checkProfile, checkRow } from "./rows.ts";

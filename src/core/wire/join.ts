@@ -7,8 +7,7 @@ import { inDomain } from "../kernel/digest.ts";
 import { idBytes } from "../kernel/id.ts";
 import { joinClaimBytes, joinDomain } from "../roster/row-codec.ts";
 import type { JoinClaim, JoinProof } from "../protocol/peer.ts";
-import { asVerified } from "./signatures.ts";
-import type { Signer, Verifier } from "./signatures.ts";
+import { asVerified, type Signer, type Verifier } from "./signatures.ts";
 
 /** Signs a claim with both keys. */
 export function signJoin(claim: JoinClaim, joiner: Signer, token: Signer): JoinProof {

@@ -2,17 +2,17 @@
 import { create } from "@bufbuild/protobuf";
 import { Malformed } from "../kernel/bytes.ts";
 import { idBytes } from "../kernel/id.ts";
-import type { Actor } from "../protocol/access.ts";
-import { roles } from "../protocol/access.ts";
+import { roles, type Actor } from "../protocol/access.ts";
 import { isMoment } from "../protocol/journal-chain.ts";
-import type {
-  JournalHead,
-  JournalPeerReply,
-  JournalPeerRequest,
-  JournalRecord,
-  Testimony,
+import {
+  journalFaults,
+  journalLimits,
+  type JournalHead,
+  type JournalPeerReply,
+  type JournalPeerRequest,
+  type JournalRecord,
+  type Testimony,
 } from "../protocol/journal.ts";
-import { journalFaults, journalLimits } from "../protocol/journal.ts";
 import type * as wire from "./gen/spanner_pb.ts";
 import {
   EmptySchema,

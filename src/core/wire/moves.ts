@@ -3,14 +3,10 @@ import { create } from "@bufbuild/protobuf";
 import { assertNever } from "../kernel/assert.ts";
 import { Malformed } from "../kernel/bytes.ts";
 import { idBytes } from "../kernel/id.ts";
-import type { MoveRequest, MoveReason, MoveReport, TakeOut } from "../protocol/moves.ts";
-import { drainLimits } from "../protocol/moves.ts";
-import type { EnvoyLocation, PeerReply, PeerRequest } from "../protocol/peer.ts";
-import { expectedMax, locationsMax } from "../protocol/peer.ts";
-import type { OldAgentsPage } from "../protocol/policy.ts";
-import { oldAgentsLimits } from "../protocol/policy.ts";
-import type { PushSelection, PushReport } from "../protocol/push.ts";
-import { pushLimits, pushResults } from "../protocol/push.ts";
+import { drainLimits, type MoveRequest, type MoveReason, type MoveReport, type TakeOut } from "../protocol/moves.ts";
+import { expectedMax, locationsMax, type EnvoyLocation, type PeerReply, type PeerRequest } from "../protocol/peer.ts";
+import { oldAgentsLimits, type OldAgentsPage } from "../protocol/policy.ts";
+import { pushLimits, pushResults, type PushSelection, type PushReport } from "../protocol/push.ts";
 import { enrollmentTokenLimits } from "../protocol/enrollment-tokens.ts";
 import {
   unpackEnvoyId,
@@ -128,7 +124,8 @@ export function unpackMoveReport({ bolt, state, left, underway, began, plan, str
 export function packLocations(found: readonly EnvoyLocation[]): wire.LocatedReply {
   return create(LocatedReplySchema, {
     found: found.map(({ envoy, hostname: name, state: is, placement: at, placedBy: by }) => {
-      const [placed, reason] = [packPlacement(at), packPlacedBy(by)];
+      const placed = packPlacement(at);
+      const reason = packPlacedBy(by);
       return { envoy: idBytes(envoy), hostname: name, is: standings.indexOf(is), placement: placed, placedBy: reason };
     }),
   });

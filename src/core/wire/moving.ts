@@ -3,8 +3,7 @@ import { create } from "@bufbuild/protobuf";
 import { decodeRows, encodeRows, isServedRow } from "../fleet-model/fleet-row.ts";
 import { Malformed, readOrThrow } from "../kernel/bytes.ts";
 import { idBytes } from "../kernel/id.ts";
-import type { MoveNotice } from "../protocol/moving.ts";
-import { moveStages, movingLimits } from "../protocol/moving.ts";
+import { moveStages, movingLimits, type MoveNotice } from "../protocol/moving.ts";
 import type { PeerRequest } from "../protocol/peer.ts";
 import * as envoys from "./envoys.ts";
 import { unpackCount } from "./fleet-parts.ts";
@@ -56,6 +55,7 @@ export function unpackMovingRequest(request: Packed): Request {
 function unpackNotice(packed: wire.MoveNotice): MoveNotice {
   const [row] = readOrThrow(decodeRows(packed.row, 1));
   if (row === undefined || !isServedRow(row)) throw new Malformed("a move without its envoy");
-  const [from, to] = [part.unpackBoltId(packed.from), part.unpackBoltId(packed.to)];
+  const from = part.unpackBoltId(packed.from);
+  const to = part.unpackBoltId(packed.to);
   return { stage: part.oneOf(moveStages, packed.stage), row, from, to, sinceMs: unpackCount(packed.sinceMs) };
 }

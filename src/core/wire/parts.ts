@@ -2,11 +2,9 @@
 import { create } from "@bufbuild/protobuf";
 import { Malformed, readOrThrow } from "../kernel/bytes.ts";
 import { fromHex, toHex } from "../kernel/hex.ts";
-import { boltIdOf, idBytes, rowIdOf } from "../kernel/id.ts";
-import type { BoltId, RowId } from "../kernel/id.ts";
+import { boltIdOf, idBytes, rowIdOf, type BoltId, type RowId } from "../kernel/id.ts";
 import type { SignedProfile } from "../roster/profile.ts";
-import type { Addresses, SignedRow } from "../roster/row.ts";
-import { rowLimits } from "../roster/row.ts";
+import { rowLimits, type Addresses, type SignedRow } from "../roster/row.ts";
 import type { AuthorHeads, AuthorRange } from "../roster/vector.ts";
 import type { SignedBeacon } from "../protocol/fleet.ts";
 import { checkBeacon } from "./datagram.ts";

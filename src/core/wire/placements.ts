@@ -2,12 +2,11 @@
 import { create } from "@bufbuild/protobuf";
 import { assertNever } from "../kernel/assert.ts";
 import { idBytes } from "../kernel/id.ts";
-import type { EnrollmentRequest, PeerReply, PeerRequest } from "../protocol/peer.ts";
+import { takenMax, type EnrollmentRequest, type PeerReply, type PeerRequest } from "../protocol/peer.ts";
 import type * as wire from "./gen/spanner_pb.ts";
 import type { Verifier } from "./signatures.ts";
 import * as part from "./parts.ts";
 import type { SignedReceipt } from "../fleet-model/statement.ts";
-import { takenMax } from "../protocol/peer.ts";
 import { packPlacedBy, packPlacement } from "./envoys.ts";
 import * as envoys from "./envoys.ts";
 import {
@@ -24,8 +23,7 @@ import {
 import { packSigned } from "./parts.ts";
 import { unpackPolicyReference, packPolicyReference } from "./queries.ts";
 import { checkAssignment, checkEnrollmentToken, checkReceipt } from "./statements.ts";
-import type { DuplicateNotice } from "../protocol/duplicates.ts";
-import { duplicateLimits } from "../protocol/duplicates.ts";
+import { duplicateLimits, type DuplicateNotice } from "../protocol/duplicates.ts";
 
 type Request = Extract<PeerRequest, { type: "offer-envoy" | "arrived" | "enroll" | "reconcile-envoys" | "duplicate" }>;
 type PackedRequest = Extract<wire.Request["request"], { case: "take" | "arrived" | "enrol" | "taken" | "duplicate" }>;
@@ -126,7 +124,8 @@ export function unpackPlacementReply(reply: PackedReply, verifier: Verifier): Re
       return unpackTaken(reply.value, verifier);
     case "reassigned": {
       const { envoy, hostname, placement } = reply.value;
-      const [id, name] = [envoys.unpackEnvoyId(envoy), envoys.unpackHostname(hostname)];
+      const id = envoys.unpackEnvoyId(envoy);
+      const name = envoys.unpackHostname(hostname);
       return { type: "reassigned", envoy: id, hostname: name, placement: envoys.unpackPlacement(placement) };
     }
     default:

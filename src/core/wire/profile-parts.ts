@@ -5,8 +5,7 @@
  */
 import { concat } from "../kernel/bytes.ts";
 import { toHex } from "../kernel/hex.ts";
-import type { SignedProfile } from "../roster/profile.ts";
-import { profileLimits, profileParts } from "../roster/profile.ts";
+import { profileLimits, profileParts, type SignedProfile } from "../roster/profile.ts";
 import type { SignedBytes } from "./rows.ts";
 
 /** Profiles of which parts are missing; the oldest makes room. */

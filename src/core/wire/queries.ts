@@ -7,8 +7,14 @@ import { policyLimits } from "../policy/policy.ts";
 import { runPageMax } from "../protocol/durable.ts";
 import type { PeerReply, PeerRequest, PolicyReference } from "../protocol/peer.ts";
 import type { RunQuery, PeerRun } from "../protocol/runs.ts";
-import type { ServedPolicy, PeerView, BoltView } from "../protocol/status.ts";
-import { allMarks, allPhases, beaconSources } from "../protocol/status.ts";
+import {
+  allMarks,
+  allPhases,
+  beaconSources,
+  type ServedPolicy,
+  type PeerView,
+  type BoltView,
+} from "../protocol/status.ts";
 import { unpackEnvoyId, unpackHostname } from "./envoys.ts";
 import * as fleet from "./fleet-parts.ts";
 import { unpackCount } from "./fleet-parts.ts";
@@ -104,7 +110,8 @@ export function packRunsRequest(query: RunQuery): wire.RunsAsk {
     ...(beforeMs === null ? {} : { beforeMs: BigInt(beforeMs) }),
     ...(after === null ? {} : { after: packPlace(after) }),
     ...(query.copyOf === undefined ? {} : { copyOf: idBytes(query.copyOf) }),
-    ...{ outcomes, limit },
+    outcomes,
+    limit,
   });
 }
 
@@ -130,7 +137,8 @@ export function unpackRunsRequest(packed: wire.RunsAsk): RunQuery {
     beforeMs: beforeMs === undefined ? null : unpackCount(beforeMs),
     after: after === undefined ? null : unpackPlace(after),
     ...(packed.copyOf === undefined ? {} : { copyOf: unpackBoltId(packed.copyOf) }),
-    ...{ outcomes, limit },
+    outcomes,
+    limit,
   };
 }
 

@@ -12,8 +12,7 @@ import type { Secret, Verified } from "../kernel/verified.ts";
 import { trustBeacon } from "./datagram.ts";
 import type { Verifier } from "./signatures.ts";
 import { trustJoin } from "./join.ts";
-import type { SignedBytes } from "./rows.ts";
-import { judgedTexts, trustProfile, trustRow } from "./rows.ts";
+import { judgedTexts, trustProfile, trustRow, type SignedBytes } from "./rows.ts";
 import {
   trustAssignment,
   trustFallback,

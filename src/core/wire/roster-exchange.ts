@@ -6,8 +6,7 @@ import type { PeerReply, PeerRequest } from "../protocol/peer.ts";
 import type * as wire from "./gen/spanner_pb.ts";
 import type { Verifier } from "./signatures.ts";
 import * as part from "./parts.ts";
-import type { FetchRequest, ReconcileRequest, ReconcileReply } from "../roster/exchange.ts";
-import { exchangeLimits } from "../roster/exchange.ts";
+import { exchangeLimits, type FetchRequest, type ReconcileRequest, type ReconcileReply } from "../roster/exchange.ts";
 import type { SignedRow } from "../roster/row.ts";
 import {
   BeaconReplySchema,
@@ -38,7 +37,8 @@ export function packExchangeRequest(request: Request): PackedRequest {
     case "fetch":
       return { case: "fetch", value: packFetch(request) };
     case "offer": {
-      const [rows, profiles] = [request.rows.map(packSigned), request.profiles.map(packSigned)];
+      const rows = request.rows.map(packSigned);
+      const profiles = request.profiles.map(packSigned);
       return { case: "offer", value: create(OfferSchema, { rows, profiles }) };
     }
     case "newest-beacon":

@@ -4,14 +4,11 @@
  */
 import { Malformed } from "../kernel/bytes.ts";
 import { inDomain } from "../kernel/digest.ts";
-import { idBytes } from "../kernel/id.ts";
-import type { BoltId } from "../kernel/id.ts";
-import type { Profile, SignedProfile } from "../roster/profile.ts";
-import { decodeProfile, encodeProfile, profileDomain } from "../roster/profile.ts";
+import { idBytes, type BoltId } from "../kernel/id.ts";
+import { decodeProfile, encodeProfile, profileDomain, type Profile, type SignedProfile } from "../roster/profile.ts";
 import { decodeRow, encodeRow, innerProofs, rowDomain } from "../roster/row-codec.ts";
 import type { Row, RowDraft, SignedRow } from "../roster/row.ts";
-import { asVerified } from "./signatures.ts";
-import type { Signer, Verifier } from "./signatures.ts";
+import { asVerified, type Signer, type Verifier } from "./signatures.ts";
 
 /** Bytes as signed, with the signature beside them. */
 export interface SignedBytes {

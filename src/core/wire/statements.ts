@@ -4,25 +4,23 @@
  */
 import { Malformed } from "../kernel/bytes.ts";
 import { inDomain } from "../kernel/digest.ts";
-import { idBytes } from "../kernel/id.ts";
-import type { BoltId, EnvoyId } from "../kernel/id.ts";
+import { idBytes, type BoltId, type EnvoyId } from "../kernel/id.ts";
 import type { Verified } from "../kernel/verified.ts";
 import * as codec from "../fleet-model/statement.ts";
-import { statementDomains } from "../fleet-model/statement.ts";
-import type {
-  Assignment,
-  Fallback,
-  AdoptionRequest,
-  Receipt,
-  SignedAssignment,
-  SignedFallback,
-  SignedAdoptionRequest,
-  SignedReceipt,
-  SignedEnrollmentToken,
-  EnrollmentToken,
+import {
+  statementDomains,
+  type Assignment,
+  type Fallback,
+  type AdoptionRequest,
+  type Receipt,
+  type SignedAssignment,
+  type SignedFallback,
+  type SignedAdoptionRequest,
+  type SignedReceipt,
+  type SignedEnrollmentToken,
+  type EnrollmentToken,
 } from "../fleet-model/statement.ts";
-import { asVerified } from "./signatures.ts";
-import type { Signer, Verifier } from "./signatures.ts";
+import { asVerified, type Signer, type Verifier } from "./signatures.ts";
 import type { SignedBytes } from "./rows.ts";
 
 /** The codec of one kind of statement, and the key that signs it. */

@@ -6,12 +6,9 @@
 import { decoding, Malformed, readOrThrow, Reader, Writer } from "../kernel/bytes.ts";
 import { fromHex, toHex } from "../kernel/hex.ts";
 import { boltIdOf, idBytes } from "../kernel/id.ts";
-import type { Outcome } from "../kernel/refusal.ts";
-import { done, refused } from "../kernel/refusal.ts";
-import type { BoltEndpoint, SignedEnrollmentToken } from "../fleet-model/statement.ts";
-import { statementLimits } from "../fleet-model/statement.ts";
-import { fromCheckedText, toCheckedText } from "./checked-text.ts";
-import type { TextKind } from "./checked-text.ts";
+import { done, refused, type Outcome } from "../kernel/refusal.ts";
+import { statementLimits, type BoltEndpoint, type SignedEnrollmentToken } from "../fleet-model/statement.ts";
+import { fromCheckedText, toCheckedText, type TextKind } from "./checked-text.ts";
 import type { Verifier } from "./signatures.ts";
 import { checkEnrollmentToken } from "./statements.ts";
 

@@ -1,8 +1,7 @@
 /** The messages of upgrades as protobuf, and back with their bounds: between bolts, and between agent and bolt. */
 import { create } from "@bufbuild/protobuf";
 import { versionBytesMax } from "../fleet-model/agent.ts";
-import type { UpgradeOffer, UpgradeProgress } from "../fleet-model/upgrade.ts";
-import { upgradeLimits, upgradeStates } from "../fleet-model/upgrade.ts";
+import { upgradeLimits, upgradeStates, type UpgradeOffer, type UpgradeProgress } from "../fleet-model/upgrade.ts";
 import { Malformed } from "../kernel/bytes.ts";
 import { idBytes } from "../kernel/id.ts";
 import { digestBytes } from "../policy/file-source.ts";

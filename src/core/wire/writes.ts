@@ -4,8 +4,7 @@
  */
 import { decodeHealth, decodeRun, encodeHealth, encodeRun } from "../fleet-model/run-codec.ts";
 import { assertNever } from "../kernel/assert.ts";
-import { decodeWhole, readOrThrow, Writer } from "../kernel/bytes.ts";
-import type { Malformed, Reader } from "../kernel/bytes.ts";
+import { decodeWhole, readOrThrow, Writer, type Malformed, type Reader } from "../kernel/bytes.ts";
 import { fromHex, toHex } from "../kernel/hex.ts";
 import { boltIdOf, envoyIdOf, idBytes } from "../kernel/id.ts";
 import type { CopiedWrite, StoredRun } from "../protocol/durable.ts";
@@ -15,8 +14,19 @@ import type { Verifier } from "./signatures.ts";
 
 /** In the order of their codes. */
 const kinds = [
-  ...["row", "profile", "reset", "high-water", "journal", "setting", "envoy", "run", "presence", "policy"],
-  ...["evidence", "past-run", "health"],
+  "row",
+  "profile",
+  "reset",
+  "high-water",
+  "journal",
+  "setting",
+  "envoy",
+  "run",
+  "presence",
+  "policy",
+  "evidence",
+  "past-run",
+  "health",
 ] as const;
 
 export function encodeWrites(writes: readonly CopiedWrite[]): Uint8Array {
@@ -104,8 +114,11 @@ function take(from: Reader, verifier: Verifier): CopiedWrite {
     case "health":
       return { type, envoy: envoyIdOf(from.fixed(32)), health: readOrThrow(decodeHealth(blob())) };
     case "presence": {
-      const [envoy, seenMs, cadenceMs] = [envoyIdOf(from.fixed(32)), from.varint(), from.varint()];
-      const [isOffline, isPushed] = [from.oneOf([false, true]), from.oneOf([false, true])];
+      const envoy = envoyIdOf(from.fixed(32));
+      const seenMs = from.varint();
+      const cadenceMs = from.varint();
+      const isOffline = from.oneOf([false, true]);
+      const isPushed = from.oneOf([false, true]);
       return { type, envoy, presence: { seenMs, cadenceMs, isOffline, isPushed } };
     }
     case "policy":

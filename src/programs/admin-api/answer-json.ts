@@ -9,7 +9,7 @@ import { toHex } from "../../core/kernel/hex.ts";
 import type { Refusal } from "../../core/kernel/refusal.ts";
 import { openSecret } from "../../core/driver/keys.ts";
 import type { EnvoyJson, EnvoyPageJson } from "../../adapters/terminal/envoy-listing.ts";
-import type { PolicyJson, SightJson, StatusJson } from "../../adapters/terminal/status-json.ts";
+import type { PolicyJson, SightJson, StatusJson } from "../../adapters/status/status-json.ts";
 import type { AdminAnswer } from "../../core/protocol/admin.ts";
 import type { PeerViewResult } from "../../core/protocol/status.ts";
 import type { WhereReport } from "../../core/protocol/moves.ts";
@@ -20,28 +20,27 @@ import type { CopyJson } from "./copy-json.ts";
 import type { UpgradesJson } from "./upgrade-verbs.ts";
 import { encodeToken } from "../../core/wire/token-text.ts";
 import type { AccessAnswerJson } from "./access-json.ts";
-import { journalJson, isJournalAnswer } from "./journal-json.ts";
-import type { JournalJson } from "./journal-json.ts";
-import type {
-  BundleJson,
-  ChangeJson,
-  PublishedChangesJson,
-  EnvoyCountsJson,
-  InviteJson,
-  LicenseJson,
-  MovesJson,
-  PinnedJson,
-  PlacementJson,
-  RouteJson,
-  RowJson,
-  RunFailuresJson,
-  RunJson,
-  SourcesJson,
-  VersionJson,
-  VoucherJson,
-  WhereJson,
+import { journalJson, isJournalAnswer, type JournalJson } from "./journal-json.ts";
+import {
+  sourceJson,
+  type BundleJson,
+  type ChangeJson,
+  type PublishedChangesJson,
+  type EnvoyCountsJson,
+  type InviteJson,
+  type LicenseJson,
+  type MovesJson,
+  type PinnedJson,
+  type PlacementJson,
+  type RouteJson,
+  type RowJson,
+  type RunFailuresJson,
+  type RunJson,
+  type SourcesJson,
+  type VersionJson,
+  type VoucherJson,
+  type WhereJson,
 } from "./report-json.ts";
-import { sourceJson } from "./report-json.ts";
 import type { StacksAnswerJson } from "./stacks-json.ts";
 import type { KeyAnswerJson } from "./key-json.ts";
 

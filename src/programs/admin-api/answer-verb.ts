@@ -1,29 +1,22 @@
 /** Answers one verb: the same for a REST request and for a question that a page follows. */
-import { quotesPolicy } from "../../adapters/terminal/finding.ts";
+import { quotesPolicy } from "../../adapters/status/finding.ts";
 import type { Refusal } from "../../core/kernel/refusal.ts";
-import { allows, roleRefusal } from "../../core/protocol/access.ts";
-import type { Role } from "../../core/protocol/access.ts";
-import type { AccessTokens } from "./access-tokens.ts";
-import { answerJson, refusedJson } from "./answer-json.ts";
-import type { AnswerJson } from "./answer-json.ts";
+import { allows, roleRefusal, type Role } from "../../core/protocol/access.ts";
+import { drawSecret, type AccessTokens } from "./access/access-tokens.ts";
+import { answerJson, refusedJson, type AnswerJson } from "./answer-json.ts";
 import { answerAuthVerb, isAuthVerb } from "./auth-verbs.ts";
-import type { BootstrapOptions } from "./bootstrap-routes.ts";
-import { installCommand } from "./bootstrap-script.ts";
-import type { RequestTools } from "./build-request.ts";
-import { buildRequest } from "./build-request.ts";
-import type { Caller } from "./caller.ts";
-import type { AskBolt } from "./journaling.ts";
-import { eventsOnly, isJournaled, orderOf, pastedSecretRefusal, recordOrder } from "./journaling.ts";
-import { withWhatItMade } from "./made-with.ts";
-import type { Makers } from "./makers.ts";
-import { verbs } from "./verbs.ts";
-import type { VerbName } from "./verbs.ts";
-import { answerWebVerb, isWebVerb } from "./web-verbs.ts";
-import type { WebParts } from "./web-verbs.ts";
+import type { BootstrapOptions } from "./bootstrap/bootstrap-routes.ts";
+import { installCommand } from "./bootstrap/bootstrap-script.ts";
+import { buildRequest, type RequestTools } from "./build-request.ts";
+import type { Caller } from "./access/caller.ts";
+import { eventsOnly, isJournaled, orderOf, pastedSecretRefusal, recordOrder, type AskBolt } from "./journaling.ts";
+import { withWhatItMade } from "./access/made-with.ts";
+import type { Makers } from "./access/makers.ts";
+import { verbs, type VerbName } from "./verbs.ts";
+import { answerWebVerb, isWebVerb, type WebParts } from "./web-verbs.ts";
 import { answerFileVerb, isFileVerb } from "./stacks-verbs.ts";
 import type { Order } from "../../core/protocol/journal.ts";
-import { drawSecret } from "./access-tokens.ts";
-import { unauthorized } from "./guard.ts";
+import { unauthorized } from "./access/guard.ts";
 
 export interface Answerer extends RequestTools {
   readonly ask: AskBolt;

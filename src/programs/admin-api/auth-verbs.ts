@@ -2,15 +2,12 @@
 import { z } from "zod";
 import { Refused } from "../../adapters/os/refused.ts";
 import { duration } from "../../adapters/yaml/amounts.ts";
-import { toMs } from "../../core/kernel/time.ts";
-import type { Micros } from "../../core/kernel/time.ts";
+import { toMs, type Micros } from "../../core/kernel/time.ts";
 import { roles } from "../../core/protocol/access.ts";
-import type { AccessTokens } from "./access-tokens.ts";
-import { refusedJson } from "./answer-json.ts";
-import type { AnswerJson } from "./answer-json.ts";
-import type { Caller } from "./caller.ts";
-import { dryRun } from "./words.ts";
-import type { Verb } from "./words.ts";
+import type { AccessTokens } from "./access/access-tokens.ts";
+import { refusedJson, type AnswerJson } from "./answer-json.ts";
+import type { Caller } from "./access/caller.ts";
+import { dryRun, type Verb } from "./words.ts";
 
 export const tokenLifetime = { min: "1s", max: "3650d", usual: "90d" } as const;
 /** Shorter than the text of any token, so that one which is pasted in its place is not written down as a name. */

@@ -1,19 +1,16 @@
 /** Turns a checked input into a request to the bolt. Secrets are boxed here and opened nowhere in the core. */
 import { isLinkLocal } from "../../adapters/yaml/ip-address.ts";
-import type { SignatureScheme } from "../../core/driver/keys.ts";
-import { boxSecret, drawKey } from "../../core/driver/keys.ts";
+import { boxSecret, drawKey, type SignatureScheme } from "../../core/driver/keys.ts";
 import { fromHex } from "../../core/kernel/hex.ts";
 import type { BoltId } from "../../core/kernel/id.ts";
-import type { Refusal } from "../../core/kernel/refusal.ts";
-import { done } from "../../core/kernel/refusal.ts";
+import { done, type Refusal } from "../../core/kernel/refusal.ts";
 import { toMs } from "../../core/kernel/time.ts";
 import type { AdminRequest } from "../../core/protocol/admin.ts";
 import { decodeBundle } from "../../core/wire/bundle.ts";
 import type { AuthVerb } from "./auth-verbs.ts";
 import { rangeRefusal } from "../../core/pattern/number-range.ts";
 import { copyRequests } from "./copy-verbs.ts";
-import { configRequests } from "./config-verbs.ts";
-import type { Warned } from "./config-verbs.ts";
+import { configRequests, type Warned } from "./config-verbs.ts";
 import { envoyRequests } from "./envoy-verbs.ts";
 import { journalRequests } from "./journal-verbs.ts";
 import { placementRequests } from "./placement-verbs.ts";
@@ -21,8 +18,7 @@ import { pushRequests } from "./push-verbs.ts";
 import { upgradeRequests } from "./upgrade-verbs.ts";
 import type { ParsedInput, VerbName } from "./verbs.ts";
 import type { WebVerb } from "./web-verbs.ts";
-import { stacksRequests } from "./stacks-verbs.ts";
-import type { FileVerb, StacksTools } from "./stacks-verbs.ts";
+import { stacksRequests, type FileVerb, type StacksTools } from "./stacks-verbs.ts";
 import { keyRequests, weakRecoveryKey } from "./key-verbs.ts";
 
 /** Verbs that a bolt answers. */

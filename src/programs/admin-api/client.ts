@@ -2,20 +2,17 @@
  * The client of a bolt's REST API. It checks the certificate against a pin or a CA before it sends the first byte, so a
  * token never reaches the wrong server (AM-5).
  */
-import { request as requestPlain } from "node:http";
+import { request as requestPlain, type IncomingMessage } from "node:http";
 import { request as requestTls } from "node:https";
 import type { Socket } from "node:net";
-import type { IncomingMessage } from "node:http";
 import { X509Certificate, createHash } from "node:crypto";
-import { connect as connectTls } from "node:tls";
-import type { TLSSocket } from "node:tls";
+import { connect as connectTls, type TLSSocket } from "node:tls";
 import type { Refusal } from "../../core/kernel/refusal.ts";
 import { connectByName } from "../../adapters/os/first-connection.ts";
 import { connectionErrorText } from "../../adapters/os/connection-error.ts";
 import type { AnswerJson } from "./answer-json.ts";
-import { connectLocally, userHeader } from "./local-socket.ts";
-import type { VerbInput, VerbName } from "./verbs.ts";
-import { verbs } from "./verbs.ts";
+import { connectLocally, userHeader } from "./http/local-socket.ts";
+import { verbs, type VerbInput, type VerbName } from "./verbs.ts";
 
 /** The trusted server: a pin (SHA-256 of the public key, hex), or a CA in PEM. */
 export type Trust = { readonly pin: string } | { readonly caPem: string };

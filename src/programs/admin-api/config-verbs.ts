@@ -1,14 +1,11 @@
 /** The verbs about the fleet's policy: their inputs, routes and requests, which join the tables of all verbs. */
 import { z } from "zod";
 import { Bug } from "../../core/kernel/assert.ts";
-import { done, refused } from "../../core/kernel/refusal.ts";
-import type { Outcome } from "../../core/kernel/refusal.ts";
+import { done, refused, type Outcome } from "../../core/kernel/refusal.ts";
 import { rowLimits } from "../../core/roster/row.ts";
 import type { AdminAnswer, AdminRequest } from "../../core/protocol/admin.ts";
-import type { DryRunTarget } from "../../core/protocol/policy.ts";
-import { dryRun } from "./words.ts";
-import type { Verb } from "./words.ts";
-import { authorNeeded } from "../../core/protocol/policy.ts";
+import { authorNeeded, type DryRunTarget } from "../../core/protocol/policy.ts";
+import { dryRun, type Verb } from "./words.ts";
 
 const message = z
   .string()

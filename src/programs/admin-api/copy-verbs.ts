@@ -1,11 +1,9 @@
 /** The verbs about the copy at a standby: inputs, routes and requests, which join the tables of all verbs. */
 import { z } from "zod";
-import { done } from "../../core/kernel/refusal.ts";
-import type { Outcome } from "../../core/kernel/refusal.ts";
+import { done, type Outcome } from "../../core/kernel/refusal.ts";
 import type { AdminRequest } from "../../core/protocol/admin.ts";
 import { copiedTables } from "../../core/protocol/copy.ts";
-import { dryRun } from "./words.ts";
-import type { Verb } from "./words.ts";
+import { dryRun, type Verb } from "./words.ts";
 
 export const copyInputs = {
   "peer-check": z.strictObject({

@@ -1,16 +1,13 @@
 /** The verbs about all envoys: their inputs, routes and requests, which join the tables of all verbs. */
 import { z } from "zod";
 import { envoyNaming } from "../../core/fleet-model/record.ts";
-import { done } from "../../core/kernel/refusal.ts";
-import type { Outcome } from "../../core/kernel/refusal.ts";
+import { done, type Outcome } from "../../core/kernel/refusal.ts";
 import { toMs } from "../../core/kernel/time.ts";
 import { duration } from "../../adapters/yaml/amounts.ts";
 import type { AdminRequest } from "../../core/protocol/admin.ts";
 import { runPageMax } from "../../core/protocol/durable.ts";
-import { envoyPageMax } from "../../core/protocol/envoys.ts";
-import type { ReadPreference } from "../../core/protocol/envoys.ts";
-import { bolt, envoy, envoyWords } from "./words.ts";
-import type { Verb } from "./words.ts";
+import { envoyPageMax, type ReadPreference } from "../../core/protocol/envoys.ts";
+import { bolt, envoy, envoyWords, type Verb } from "./words.ts";
 
 const maybe = <T extends z.ZodType>(given: T): z.ZodDefault<z.ZodNullable<T>> => given.nullable().default(null);
 const moment = z.coerce.number().int().min(0);

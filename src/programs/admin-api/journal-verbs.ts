@@ -1,11 +1,9 @@
 /** The verbs about journals: inputs, routes and requests, which join the tables of all verbs. */
 import { z } from "zod";
-import { done } from "../../core/kernel/refusal.ts";
-import type { Outcome } from "../../core/kernel/refusal.ts";
+import { done, type Outcome } from "../../core/kernel/refusal.ts";
 import type { AdminRequest } from "../../core/protocol/admin.ts";
 import { journalLimits } from "../../core/protocol/journal.ts";
-import { target } from "./words.ts";
-import type { Verb } from "./words.ts";
+import { target, type Verb } from "./words.ts";
 
 const moment = z.coerce.number().int().min(0).nullable().default(null);
 const word = z.string().min(1).max(128).nullable().default(null);

@@ -6,10 +6,9 @@ import type { Actor } from "../../core/protocol/access.ts";
 import type { AdminAnswer, AdminRequest } from "../../core/protocol/admin.ts";
 import type { Order } from "../../core/protocol/journal.ts";
 import { orderInput } from "../../core/protocol/relayed-orders.ts";
-import type { AccessTokens } from "./access-tokens.ts";
+import type { AccessTokens } from "./access/access-tokens.ts";
 import type { EntriesJson } from "./journal-json.ts";
-import { verbs } from "./verbs.ts";
-import type { VerbName } from "./verbs.ts";
+import { verbs, type VerbName } from "./verbs.ts";
 
 /** Asks the bolt, which writes an entry for a request that comes with an order. */
 export type AskBolt = (user: string, request: AdminRequest, order?: Order) => Promise<AdminAnswer>;

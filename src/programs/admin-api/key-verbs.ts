@@ -3,17 +3,14 @@ import { z } from "zod";
 import { Malformed } from "../../core/kernel/bytes.ts";
 import { inDomain } from "../../core/kernel/digest.ts";
 import { fromHex } from "../../core/kernel/hex.ts";
-import { idBytes } from "../../core/kernel/id.ts";
-import type { BoltId } from "../../core/kernel/id.ts";
-import { done, refused } from "../../core/kernel/refusal.ts";
-import type { Outcome } from "../../core/kernel/refusal.ts";
+import { idBytes, type BoltId } from "../../core/kernel/id.ts";
+import { done, refused, type Outcome } from "../../core/kernel/refusal.ts";
 import type { AdminRequest } from "../../core/protocol/admin.ts";
 import { replacementBytes, replacementDomain } from "../../core/roster/row-codec.ts";
 import { rowLimits } from "../../core/roster/row.ts";
 import { checkRow } from "../../core/wire/rows.ts";
 import type { Verifier } from "../../core/wire/signatures.ts";
-import { bolt, cut, dryRun, envoy, hex, key, rowId } from "./words.ts";
-import type { Verb } from "./words.ts";
+import { bolt, cut, dryRun, envoy, hex, key, rowId, type Verb } from "./words.ts";
 
 export const keyInputs = {
   "recovery-show": z.strictObject({}),

@@ -1,11 +1,9 @@
 /** The verbs about where envoys belong: their inputs, routes and requests, which join the tables of all verbs. */
 import { z } from "zod";
-import { done } from "../../core/kernel/refusal.ts";
-import type { Outcome } from "../../core/kernel/refusal.ts";
+import { done, type Outcome } from "../../core/kernel/refusal.ts";
 import type { AdminRequest } from "../../core/protocol/admin.ts";
 import { drainLimits } from "../../core/protocol/moves.ts";
-import { bolt, dryRun, envoy, target } from "./words.ts";
-import type { Verb } from "./words.ts";
+import { bolt, dryRun, envoy, target, type Verb } from "./words.ts";
 
 const hostname = z.string().min(1).max(1_000).describe("A hostname.");
 const rate = z

@@ -1,12 +1,10 @@
 /** The verbs that push envoys: inputs, routes and requests, which join the tables of all verbs. */
 import { z } from "zod";
 import { envoyNaming } from "../../core/fleet-model/record.ts";
-import { done } from "../../core/kernel/refusal.ts";
-import type { Outcome } from "../../core/kernel/refusal.ts";
+import { done, type Outcome } from "../../core/kernel/refusal.ts";
 import type { AdminRequest } from "../../core/protocol/admin.ts";
 import { pushLimits } from "../../core/protocol/push.ts";
-import { bolt, dryRun } from "./words.ts";
-import type { Verb } from "./words.ts";
+import { bolt, dryRun, type Verb } from "./words.ts";
 
 const name = z.string().min(1).max(pushLimits.nameBytes);
 

@@ -3,41 +3,30 @@
  * everything but join and health needs a credential and a role (AM-1 to AM-4, AC-1).
  */
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
-import { allows, roleRefusal } from "../../core/protocol/access.ts";
-import type { Role } from "../../core/protocol/access.ts";
+import { allows, roleRefusal, type Role } from "../../core/protocol/access.ts";
 import { frameBytesMax } from "../../core/wire/frame.ts";
-import type { AccessTokens } from "./access-tokens.ts";
-import { refusedJson } from "./answer-json.ts";
-import type { AnswerJson } from "./answer-json.ts";
-import type { BootstrapOptions } from "./bootstrap-routes.ts";
-import { addBootstrap } from "./bootstrap-routes.ts";
-import { addBackup } from "./backup-route.ts";
-import type { BackupSource } from "./backup-route.ts";
+import type { AccessTokens } from "./access/access-tokens.ts";
+import { refusedJson, type AnswerJson } from "./answer-json.ts";
+import { addBootstrap, type BootstrapOptions } from "./bootstrap/bootstrap-routes.ts";
+import { addBackup, type BackupSource } from "./http/backup-route.ts";
 import type { RequestTools } from "./build-request.ts";
-import type { Caller } from "./caller.ts";
-import { Guard, unauthorized } from "./guard.ts";
-import type { Credentials } from "./guard.ts";
-import type { AskBolt } from "./journaling.ts";
-import { isJournaled, orderOf, recordOrder } from "./journaling.ts";
-import { listenLocally } from "./local-socket.ts";
-import { createApp, listen, vouchFor } from "./https-app.ts";
-import type { Listening, TlsPair } from "./https-app.ts";
-import { broken, httpStatusOf } from "./http-errors.ts";
-import type { VerbName } from "./verbs.ts";
-import { verbs } from "./verbs.ts";
+import type { Caller } from "./access/caller.ts";
+import { Guard, unauthorized, type Credentials } from "./access/guard.ts";
+import { isJournaled, orderOf, recordOrder, type AskBolt } from "./journaling.ts";
+import { listenLocally } from "./http/local-socket.ts";
+import { createApp, listen, vouchFor, type Listening, type TlsPair } from "./http/https-app.ts";
+import { broken, httpStatusOf } from "./http/http-errors.ts";
+import { verbs, type VerbName } from "./verbs.ts";
 import { answerVerb } from "./answer-verb.ts";
-import { Makers } from "./makers.ts";
+import { Makers } from "./access/makers.ts";
 import { describeRoutes, verbSchema } from "./verb-schema.ts";
 import type { WebFiles } from "./web-files.ts";
-import { addLive } from "./web-live.ts";
-import type { LivePages } from "./web-live.ts";
-import { readQuestion } from "./question-address.ts";
-import { addSigns, addWebRoutes, admitSocket, WebHosts } from "./web-routes.ts";
-import type { WebOptions } from "./web-routes.ts";
-import { installCommand } from "./bootstrap-script.ts";
-import { isPageOrder, planHeader } from "./page-orders.ts";
-import { WebPlans } from "./web-plans.ts";
-import type { PageRequest } from "./web-plans.ts";
+import { addLive, type LivePages } from "./web/web-live.ts";
+import { readQuestion } from "./web/question-address.ts";
+import { addSigns, addWebRoutes, admitSocket, WebHosts, type WebOptions } from "./web/web-routes.ts";
+import { installCommand } from "./bootstrap/bootstrap-script.ts";
+import { isPageOrder, planHeader } from "./web/page-orders.ts";
+import { WebPlans, type PageRequest } from "./web/web-plans.ts";
 
 /** The parts behind the routes. */
 export interface AdminServerOptions extends RequestTools {
@@ -148,7 +137,10 @@ function isForPages(name: VerbName): boolean {
 function addPages(app: FastifyInstance, options: Guarded, files: WebFiles, socketsMax: number): void {
   const { web, hosts, tokens, guard } = options;
   addWebRoutes(app, {
-    ...{ ...web, hosts, files, tokens },
+    ...web,
+    hosts,
+    files,
+    tokens,
     install: () => installCommand(options.bootstrap.url(), options.bootstrap.tlsPin()),
     record: (order, outcome) => recordOrder(options.ask, order, outcome),
     holdBack: (request, reply) => guard.holdBack(request, reply),

@@ -6,20 +6,16 @@ import { dryRunLimits } from "../../core/fleet-model/dry-run.ts";
 import { Bug } from "../../core/kernel/assert.ts";
 import { Malformed } from "../../core/kernel/bytes.ts";
 import { sha256Hex } from "../../core/kernel/digest.ts";
-import type { Outcome } from "../../core/kernel/refusal.ts";
-import { done, refused } from "../../core/kernel/refusal.ts";
+import { done, refused, type Outcome } from "../../core/kernel/refusal.ts";
 import { decodeSigning } from "../../core/policy/codec.ts";
 import { policyDigest } from "../../core/policy/live.ts";
-import type { Policy } from "../../core/policy/policy.ts";
-import { policyLimits } from "../../core/policy/policy.ts";
+import { policyLimits, type Policy } from "../../core/policy/policy.ts";
 import type { AdminRequest } from "../../core/protocol/admin.ts";
 import { authorsOff, nothingPublished, versionNotHere } from "../../core/protocol/policy.ts";
 import { validPolicy } from "../../core/rooms/policy/policy-cache.ts";
 import { policyInvalid, versionUnreadable } from "../../core/rooms/policy/refusals.ts";
-import type { AnswerJson } from "./answer-json.ts";
-import { refusedJson } from "./answer-json.ts";
-import type { ConfigTools } from "./config-verbs.ts";
-import { configInputs, hasAuthors, targetOf } from "./config-verbs.ts";
+import { refusedJson, type AnswerJson } from "./answer-json.ts";
+import { configInputs, hasAuthors, targetOf, type ConfigTools } from "./config-verbs.ts";
 import type { Verb } from "./words.ts";
 
 export interface PolicyFiles {
@@ -53,7 +49,12 @@ export const stacksInputs = {
     dryRun,
   }),
   "config-release": z.strictObject({
-    ...{ policy, message, dryRun, leaveBehind, on, after },
+    policy,
+    message,
+    dryRun,
+    leaveBehind,
+    on,
+    after,
     onSigning: z
       .string()
       .max(2 * dryRunLimits.signingBytes)

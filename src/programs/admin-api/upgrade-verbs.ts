@@ -4,13 +4,11 @@ import { upgradeLimits } from "../../core/fleet-model/upgrade.ts";
 import { Malformed } from "../../core/kernel/bytes.ts";
 import { fromHex } from "../../core/kernel/hex.ts";
 import { envoyIdOf } from "../../core/kernel/id.ts";
-import { done, refused } from "../../core/kernel/refusal.ts";
-import type { Outcome } from "../../core/kernel/refusal.ts";
+import { done, refused, type Outcome } from "../../core/kernel/refusal.ts";
 import { parseHostname } from "../../core/pattern/hostname.ts";
 import { decodeSigning } from "../../core/policy/codec.ts";
 import type { UpgradeRequest } from "../../core/protocol/upgrades.ts";
-import { bolt, dryRun, hex } from "./words.ts";
-import type { Verb } from "./words.ts";
+import { bolt, dryRun, hex, type Verb } from "./words.ts";
 
 export const upgradeInputs = {
   upgrades: z.strictObject({ bolt }),
@@ -34,7 +32,10 @@ const path = "/spanner/bolts/{bolt}/upgrades";
 export const upgradeVerbs: Readonly<Record<keyof Inputs, Verb>> = {
   upgrades: { method: "GET", path, role: "operator", about: "How the latest upgrades of a bolt's agents went." },
   "envoy-upgrade": {
-    ...{ method: "POST", path, role: "publisher", secretInputs: ["signing"] },
+    method: "POST",
+    path,
+    role: "publisher",
+    secretInputs: ["signing"],
     about: "One agent begins to upgrade itself to the version of its bolt.",
   },
 };

@@ -5,12 +5,10 @@ import swagger from "@fastify/swagger";
 import type { FastifyInstance, FastifySchema } from "fastify";
 import { jsonSchemaTransform } from "fastify-type-provider-zod";
 import { z } from "zod";
-import type { PathComplaint } from "../../adapters/yaml/complaints.ts";
-import { validateValue } from "../../adapters/yaml/complaints.ts";
+import { validateValue, type PathComplaint } from "../../adapters/yaml/complaints.ts";
 import type { Refusal } from "../../core/kernel/refusal.ts";
-import { apiDescription } from "./http-errors.ts";
-import type { VerbName } from "./verbs.ts";
-import { inputs, verbs } from "./verbs.ts";
+import { apiDescription } from "./http/http-errors.ts";
+import { inputs, verbs, type VerbName } from "./verbs.ts";
 
 /** Carries a refusal through fastify's validation. */
 export class InputRefused extends Error {

@@ -15,8 +15,7 @@ import { pushInputs, pushVerbs } from "./push-verbs.ts";
 import { upgradeInputs, upgradeVerbs } from "./upgrade-verbs.ts";
 import { webInputs, webVerbs } from "./web-verbs.ts";
 import { keyInputs, keyVerbs } from "./key-verbs.ts";
-import { bolt, cut, dryRun, hex, key, rowId } from "./words.ts";
-import type { Verb } from "./words.ts";
+import { bolt, cut, dryRun, hex, key, rowId, type Verb } from "./words.ts";
 import { stacksInputs, stacksVerbs } from "./stacks-verbs.ts";
 
 const invite = z.string().min(1).max(64).describe("An invite: its id or the beginning of it.");

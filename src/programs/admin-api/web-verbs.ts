@@ -3,15 +3,12 @@
  * the fingerprint of its machine.
  */
 import { z } from "zod";
-import { refusedJson } from "./answer-json.ts";
-import type { AnswerJson } from "./answer-json.ts";
-import type { Caller } from "./caller.ts";
+import { refusedJson, type AnswerJson } from "./answer-json.ts";
+import type { Caller } from "./access/caller.ts";
 import type { Refusal } from "../../core/kernel/refusal.ts";
 import type { WebFiles } from "./web-files.ts";
-import type { WebSessions } from "./web-sessions.ts";
-import { webSessionLimits } from "./web-sessions.ts";
-import { dryRun } from "./words.ts";
-import type { Verb } from "./words.ts";
+import { webSessionLimits, type WebSessions } from "./web/web-sessions.ts";
+import { dryRun, type Verb } from "./words.ts";
 
 export const webInputs = {
   "web-link": z.strictObject({}),

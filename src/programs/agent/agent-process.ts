@@ -4,16 +4,19 @@
  *   started --due, replies, runs, pushes--> ... --stop--> ends the run under way --> stopped
  */
 import { Malformed } from "../../core/kernel/bytes.ts";
-import type { Micros } from "../../core/kernel/time.ts";
-import { toMs } from "../../core/kernel/time.ts";
-import { ownSoftware, replyTexts } from "../../core/fleet-model/agent.ts";
-import type { AgentReply, AgentRequest, CheckIn } from "../../core/fleet-model/agent.ts";
+import { toMs, type Micros } from "../../core/kernel/time.ts";
+import {
+  ownSoftware,
+  replyTexts,
+  type AgentReply,
+  type AgentRequest,
+  type CheckIn,
+} from "../../core/fleet-model/agent.ts";
 import type { AppliedRun } from "../../core/fleet-model/run.ts";
 import type { BoltEndpoint } from "../../core/fleet-model/statement.ts";
 import type { AgentBoot, AgentOutcome, RefusedPolicy, SavedEnrollment, SavedWork } from "../../core/agent/machine.ts";
-import { AgentDriver } from "../../core/driver/agent-driver.ts";
+import { AgentDriver, type AgentPorts, type ApplyRequest } from "../../core/driver/agent-driver.ts";
 import { softwareVersion } from "../../core/kernel/software-version.ts";
-import type { AgentPorts, ApplyRequest } from "../../core/driver/agent-driver.ts";
 import type { Log } from "../../adapters/os/log.ts";
 import { Refused } from "../../adapters/os/refused.ts";
 import { noAnswerText } from "../../core/rooms/context.ts";

@@ -3,8 +3,7 @@
  * stay first, then changes, and long details are cut before short ones.
  */
 import type { DryRunResult } from "../../core/fleet-model/dry-run.ts";
-import type { ResourceOutcome, ResourceResult, RunCounts } from "../../core/fleet-model/run.ts";
-import { runLimits } from "../../core/fleet-model/run.ts";
+import { runLimits, type ResourceOutcome, type ResourceResult, type RunCounts } from "../../core/fleet-model/run.ts";
 
 /** Bytes of a run for its numbers, its error, and the lengths of texts. */
 const headBytes = 2_048;

@@ -1,10 +1,9 @@
 /** Fills the machine's own variables into a catalog, unescapes braces, and checks the order (RS-18). */
-import { fillAll, fillText, namesIn, unescapeBraces } from "../../core/policy/fill.ts";
-import type { EnvoyVariable } from "../../core/policy/fill.ts";
+import { fillAll, fillText, namesIn, unescapeBraces, type EnvoyVariable } from "../../core/policy/fill.ts";
 import { sortResources } from "../../core/policy/order.ts";
 import type { Resource } from "../../core/policy/resource.ts";
 import { Refused } from "../../adapters/os/refused.ts";
-import { foldersFirst } from "./resources/folder-order.ts";
+import { foldersFirst } from "./resources/files/folder-order.ts";
 
 /**
  * The resources as they are applied. Throws `Refused` when a name has no value (VARIABLE_UNKNOWN) or the order does not

@@ -1,13 +1,11 @@
 /** One run: applies a catalog to this machine and returns the report for its bolt (CV-1). */
 import { arch, platform } from "node:os";
 import { Malformed } from "../../core/kernel/bytes.ts";
-import type { AppliedRun, RunTrigger } from "../../core/fleet-model/run.ts";
-import { runLimits, withFailure } from "../../core/fleet-model/run.ts";
+import { runLimits, withFailure, type AppliedRun, type RunTrigger } from "../../core/fleet-model/run.ts";
 import { decodeCatalog } from "../../core/policy/codec.ts";
 import type { Catalog } from "../../core/policy/live.ts";
 import { wallMs } from "../../adapters/os/clock.ts";
-import { apply } from "./apply.ts";
-import type { ApplyOptions } from "./apply.ts";
+import { apply, type ApplyOptions } from "./apply.ts";
 import { refreshesInFile } from "./resources/pending-refreshes.ts";
 import type { Refusal } from "../../core/kernel/refusal.ts";
 import type { Resource } from "../../core/policy/resource.ts";

@@ -7,7 +7,7 @@ import { wallMs } from "../../adapters/os/clock.ts";
 import type { Connections } from "./running-agent.ts";
 import type { BoltRequest } from "./agent-process.ts";
 import type { Contact, StateDir } from "./state-dir.ts";
-import { newKeyCommand } from "../../adapters/terminal/duplicate-text.ts";
+import { newKeyCommand } from "../../adapters/wording/duplicate-text.ts";
 
 /** The same connections, with a callback for requests without an answer. */
 export function observeConnections(

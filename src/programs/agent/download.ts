@@ -16,7 +16,7 @@ import type { FileSource } from "../../core/policy/resource.ts";
 import { decodeAgentReply, encodeAgentRequest } from "../../core/wire/agent-frames.ts";
 import type { Verifier } from "../../core/wire/signatures.ts";
 import type { AgentHost } from "./agent-process.ts";
-import { isContentOf } from "./resources/source-cache.ts";
+import { isContentOf } from "./resources/files/source-cache.ts";
 
 const timeoutMs = 10_000;
 /** How long a bolt may have the agent wait for one part. */

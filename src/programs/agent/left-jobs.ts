@@ -10,9 +10,9 @@ import { systemCode } from "../../adapters/os/refused.ts";
 import type { ResourceOutcome } from "../../core/fleet-model/run.ts";
 import type { Resource } from "../../core/policy/resource.ts";
 import { cronPath, pathOf } from "../../core/policy/subject.ts";
-import { cronHeading, jobName } from "./resources/cron.ts";
-import { readEntry, removeEntry, statusOf } from "./resources/entry.ts";
-import { FileTree, MissingFolder } from "./resources/file-tree.ts";
+import { cronHeading, jobName } from "./resources/services/cron.ts";
+import { readEntry, removeEntry, statusOf } from "./resources/files/entry.ts";
+import { FileTree, MissingFolder } from "./resources/files/file-tree.ts";
 import { refusalLine, refusalOf } from "./resources/resource-refusal.ts";
 import { RunNotes } from "./run-notes.ts";
 
@@ -76,7 +76,9 @@ function foretell(job: Job, leftMs: number, options: JobOptions): ResourceOutcom
 
 /** Null when it is gone already, or somebody has put a file of their own in its place. */
 function remove(job: Job, { root, stateFolder, dryRun }: JobOptions): ResourceOutcome | null {
-  const [id, path, heading] = [`cron ${job.name}`, cronPath(job), cronHeading(job)];
+  const id = `cron ${job.name}`;
+  const path = cronPath(job);
+  const heading = cronHeading(job);
   try {
     return FileTree.open(root, stateFolder).within(path, (location) => {
       if (statusOf(location)?.isFile() !== true) return null;

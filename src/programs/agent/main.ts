@@ -4,8 +4,7 @@
  */
 import { Command, CommanderError } from "commander";
 import { paintFor } from "../../adapters/terminal/colors.ts";
-import { exitCodeOf, exitCodes } from "../../adapters/terminal/exit-codes.ts";
-import type { ExitCode } from "../../adapters/terminal/exit-codes.ts";
+import { exitCodeOf, exitCodes, type ExitCode } from "../../adapters/terminal/exit-codes.ts";
 import { ignoreClosedOutput } from "../../adapters/terminal/closed-output.ts";
 import { endProcess } from "../../adapters/terminal/end-process.ts";
 import { usageText } from "../../adapters/terminal/usage-text.ts";
@@ -15,17 +14,23 @@ import { parseDuration } from "../../adapters/yaml/units.ts";
 import { toMs } from "../../core/kernel/time.ts";
 import type { Refusal } from "../../core/kernel/refusal.ts";
 import { softwareVersion } from "../../core/kernel/software-version.ts";
-import { createLoggers } from "../../adapters/os/log.ts";
-import type { Log, LogLevel } from "../../adapters/os/log.ts";
+import { createLoggers, type Log, type LogLevel } from "../../adapters/os/log.ts";
 import { loadText } from "../../adapters/os/files.ts";
 import { Refused } from "../../adapters/os/refused.ts";
 import { decodeText } from "../../adapters/input/text.ts";
 import { readTypedValues } from "../../adapters/input/command-line.ts";
 import type { Connections, ConnectionOptions } from "./running-agent.ts";
-import { enroll } from "./enroll.ts";
-import type { AskOptions } from "./enroll.ts";
-import { addCommonFlags, badUsage, hostnameOf, logFormatOf, foldersOf, folderFlagsText, startText } from "./options.ts";
-import type { CommonFlags } from "./options.ts";
+import { enroll, type AskOptions } from "./enroll.ts";
+import {
+  addCommonFlags,
+  badUsage,
+  hostnameOf,
+  logFormatOf,
+  foldersOf,
+  folderFlagsText,
+  startText,
+  type CommonFlags,
+} from "./options.ts";
 import { runUpgradable } from "./upgrade/upgradable-run.ts";
 import { StateDir } from "./state-dir.ts";
 import { pinOf, savePin } from "./authors/pin.ts";
@@ -164,7 +169,8 @@ async function enrollHere(options: EnrollFlags): Promise<ExitCode> {
   const isReenrollment = options.again === true;
   if (isReenrollment && (options.hostname !== undefined || options.newKey === true)) {
     const message = "With --again the machine keeps its key and hostname.";
-    const [name, rest] = [quoted(options.hostname ?? "NAME"), `--token TEXT${folderFlagsText(options)}`];
+    const name = quoted(options.hostname ?? "NAME");
+    const rest = `--token TEXT${folderFlagsText(options)}`;
     const next = `vigo rename ${name} ${rest}; on a cloned machine: vigo enroll --new-key --hostname ${name} ${rest}`;
     throw new Refused({ code: "BAD_USAGE", message, value: options.hostname ?? "--new-key", next });
   }
@@ -267,7 +273,8 @@ function fileMissing(path: string): never {
 
 /** A command in the advice would act on the state of another agent without the folders that this one was given. */
 function withFolders(refusal: Refusal, options: CommonFlags): Refusal {
-  const [folders, { next = "" }] = [folderFlagsText(options), refusal];
+  const folders = folderFlagsText(options);
+  const { next = "" } = refusal;
   return /\bvigo [a-z]/u.test(next) && !next.includes(folders)
     ? { ...refusal, next: `${next} (vigo with${folders})` }
     : refusal;

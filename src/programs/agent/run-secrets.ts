@@ -28,7 +28,8 @@ export class RunSecrets {
   constructor(catalog: readonly Resource[], stateFolder: string | null) {
     const users = catalog.filter((resource) => secretsOf(resource).length > 0);
     const values = [...new Set(users.flatMap(secretsOf))];
-    const [hidePlain, hideEncoded] = [maskOf(values.flatMap(spellingsOf)), base64MaskOf(values)];
+    const hidePlain = maskOf(values.flatMap(spellingsOf));
+    const hideEncoded = base64MaskOf(values);
     this.#hideSecrets = (text) => hidePlain(hideEncoded(text));
     this.#catalog = catalog;
     this.#notes =

@@ -2,31 +2,23 @@
  * The part that `vigo enroll` and `vigo run` share: opens state directory and key, starts the core over real
  * connections, and stops everything in order. Each command decides itself how long the agent runs.
  */
-import { withFailure } from "../../core/fleet-model/run.ts";
-import type { AppliedRun } from "../../core/fleet-model/run.ts";
+import { withFailure, type AppliedRun } from "../../core/fleet-model/run.ts";
 import type { AgentReply } from "../../core/fleet-model/agent.ts";
 import type { AgentBoot, EnrollmentSettings, ProvenBolts, RefusedPolicy, SavedWork } from "../../core/agent/machine.ts";
-import { signerOf } from "../../core/driver/keys.ts";
-import type { KeyPair } from "../../core/driver/keys.ts";
-import type { EnvoyId } from "../../core/kernel/id.ts";
-import { envoyIdOf } from "../../core/kernel/id.ts";
+import { signerOf, type KeyPair } from "../../core/driver/keys.ts";
+import { envoyIdOf, type EnvoyId } from "../../core/kernel/id.ts";
 import { quoted } from "../../core/kernel/text.ts";
 import { ofMs } from "../../core/kernel/time.ts";
 import { createEd25519 } from "../../adapters/crypto/ed25519.ts";
 import { monotonicUs } from "../../adapters/os/clock.ts";
-import { envoyTlsOf } from "../../adapters/crypto/envoy-certificate.ts";
-import type { EnvoyTls } from "../../adapters/crypto/envoy-certificate.ts";
+import { envoyTlsOf, type EnvoyTls } from "../../adapters/crypto/envoy-certificate.ts";
 import type { Log } from "../../adapters/os/log.ts";
-import { AgentProcess } from "./agent-process.ts";
-import type { AgentHost, BoltResponse, BoltRequest } from "./agent-process.ts";
-import { jitterSeedOf } from "./state-dir.ts";
-import type { Cadence, StateDir } from "./state-dir.ts";
-import { Downloads, endpointsFor } from "./download.ts";
-import { SourceCache } from "./resources/source-cache.ts";
-import type { Download } from "./resources/source-cache.ts";
+import { AgentProcess, type AgentHost, type BoltResponse, type BoltRequest } from "./agent-process.ts";
+import { jitterSeedOf, type Cadence, type StateDir } from "./state-dir.ts";
+import { Downloads, endpointsFor, type DownloadOptions } from "./download.ts";
+import { SourceCache, type Download } from "./resources/files/source-cache.ts";
 import { required } from "../../core/kernel/assert.ts";
-import type { DownloadOptions } from "./download.ts";
-import { duplicateAdvice } from "../../adapters/terminal/duplicate-text.ts";
+import { duplicateAdvice } from "../../adapters/wording/duplicate-text.ts";
 import { AuthorsGate } from "./authors/gate.ts";
 import { provenBoltsIn } from "./proven-bolts.ts";
 
@@ -194,7 +186,9 @@ function bootOf(
 ): Pick<AgentBoot, "hasAuthors" | "work" | "unfinished" | "isOnce" | "enrollment" | "interval" | "spreadMs"> {
   const interval = intervalMs === null ? null : ofMs(intervalMs);
   state.unsaved.save("the second copy of the authors", () => gate.repair());
-  const [work, unfinished, hasAuthors] = [gate.restore(state.loadWork()), state.loadUnfinished(), gate.isOn()];
+  const work = gate.restore(state.loadWork());
+  const unfinished = state.loadUnfinished();
+  const hasAuthors = gate.isOn();
   return { work, unfinished, hasAuthors, isOnce: isOnce || interval === null, enrollment, interval, spreadMs };
 }
 

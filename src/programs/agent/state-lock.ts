@@ -4,8 +4,7 @@
  */
 import { createHash } from "node:crypto";
 import { rmSync } from "node:fs";
-import { lockDataDir, lockHolder } from "../../adapters/os/lockfile.ts";
-import type { DataDirLock } from "../../adapters/os/lockfile.ts";
+import { lockDataDir, lockHolder, type DataDirLock } from "../../adapters/os/lockfile.ts";
 import { makeFolder, secretFolderMode } from "../../adapters/os/files.ts";
 import { Refused } from "../../adapters/os/refused.ts";
 import { requireSecretMode } from "../../adapters/os/secrets.ts";

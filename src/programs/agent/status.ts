@@ -9,8 +9,7 @@ import { softwareVersion } from "../../core/kernel/software-version.ts";
 import { badUsage } from "./options.ts";
 import type { Contact, StateDir } from "./state-dir.ts";
 import { AuthorsGate } from "./authors/gate.ts";
-import { authorsFacts, authorsStatus } from "./authors/status.ts";
-import type { AuthorsStatus } from "./authors/status.ts";
+import { authorsFacts, authorsStatus, type AuthorsStatus } from "./authors/status.ts";
 
 const formats = ["table", "wide", "json", "jsonl", "yaml", "name"] as const;
 export type StatusFormat = (typeof formats)[number];

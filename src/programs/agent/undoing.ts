@@ -9,15 +9,14 @@
  */
 import { statSync } from "node:fs";
 import { basename } from "node:path/posix";
-import type { Resource } from "../../core/policy/resource.ts";
-import { resourceId } from "../../core/policy/resource.ts";
+import { resourceId, type Resource } from "../../core/policy/resource.ts";
 import { pathOf } from "../../core/policy/subject.ts";
 import { escapeUnsafe } from "../../core/kernel/text.ts";
 import type { ApplyReport } from "./apply-report.ts";
 import { checkResource } from "./resources/check-resource.ts";
 import type { ResourceContext } from "./resources/context.ts";
 import { refusalLine } from "./resources/resource-refusal.ts";
-import { entryId } from "./resources/state-entries.ts";
+import { entryId } from "./resources/files/state-entries.ts";
 import { RunNotes } from "./run-notes.ts";
 
 /** Time for looking in one run: around changes that are new, and those that the run before made too. */
@@ -75,7 +74,8 @@ export class Undoing {
   async hold(id: string): Promise<string | null> {
     const { by, isFault } = this.#before.get(id) ?? {};
     if (by === undefined || isFault !== true || this.#options.isRetry) return null;
-    const [own, other] = [this.#entry(id), this.#entry(by)];
+    const own = this.#entry(id);
+    const other = this.#entry(by);
     if (own === undefined || other === undefined || other.at < own.at) return null;
     if (!this.#mayMeet(own, other) || (await this.#holds(own)) || !(await this.#holds(other))) return null;
     this.#undone.set(id, { by, isFault });

@@ -216,7 +216,8 @@ function ended<End extends string>(session: Session, end: End): End {
 }
 
 async function frameOf(session: Session, read: () => Promise<void> | void, isFirst: boolean): Promise<Frame> {
-  let [text, changeKey] = ["", ""];
+  let text = "";
+  let changeKey = "";
   session.divert((piece, same) => {
     text += piece;
     changeKey += same;

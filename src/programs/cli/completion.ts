@@ -4,8 +4,7 @@
  * options after any command, names of bolts and envoys, and places where the shell completes names of files.
  */
 import tab from "@bomb.sh/tab/commander";
-import { ShellCompDirective } from "@bomb.sh/tab";
-import type { RootCommand } from "@bomb.sh/tab";
+import { ShellCompDirective, type RootCommand } from "@bomb.sh/tab";
 import type { Command } from "commander";
 import { colorModes } from "../../adapters/terminal/colors.ts";
 import { formatTexts } from "../../adapters/terminal/output-formats.ts";
@@ -16,7 +15,7 @@ import { sanitizeForTerminal } from "../../core/kernel/text.ts";
 import { attach, withExample } from "./actions.ts";
 import { answerOf } from "./session.ts";
 import { targetOf } from "./target.ts";
-import type { LocalServerOptions } from "./local-server.ts";
+import type { LocalServerOptions } from "./server/local-server.ts";
 import type { CliHost, Ask } from "./host.ts";
 import { shortcuts, writtenOut } from "./help.ts";
 

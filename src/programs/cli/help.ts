@@ -1,6 +1,5 @@
 /** How the help of vigocli is laid out, and the short ways to common commands (CL-30). */
-import { Help } from "commander";
-import type { Command, HelpConfiguration, Option } from "commander";
+import { Help, type Command, type HelpConfiguration, type Option } from "commander";
 
 /** First words that stand for others. */
 export const shortcuts: ReadonlyMap<string, readonly string[]> = new Map([

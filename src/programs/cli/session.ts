@@ -3,12 +3,15 @@
  */
 import type { Command } from "commander";
 import { Refused } from "../../adapters/os/refused.ts";
-import type { ColorMode, Paint } from "../../adapters/terminal/colors.ts";
-import { paintFor } from "../../adapters/terminal/colors.ts";
-import type { OutputFormat } from "../../adapters/terminal/output-formats.ts";
-import { outputFormats, jsonText, listingText, yamlText } from "../../adapters/terminal/output-formats.ts";
-import type { Listing } from "../../adapters/terminal/listing.ts";
-import { select } from "../../adapters/terminal/listing.ts";
+import { paintFor, type ColorMode, type Paint } from "../../adapters/terminal/colors.ts";
+import {
+  outputFormats,
+  jsonText,
+  listingText,
+  yamlText,
+  type OutputFormat,
+} from "../../adapters/terminal/output-formats.ts";
+import { select, type Listing } from "../../adapters/terminal/listing.ts";
 import { textWithoutAges } from "../../adapters/terminal/redraw.ts";
 import { parseDuration } from "../../adapters/yaml/units.ts";
 import type { Refusal } from "../../core/kernel/refusal.ts";

@@ -2,9 +2,8 @@
 import { Refused } from "../../adapters/os/refused.ts";
 import type { Target, TlsTarget } from "../admin-api/client.ts";
 import type { CliHost } from "./host.ts";
-import { hasLocalServer, isLoopback, localKeys, localTarget } from "./local-server.ts";
-import type { LocalServerOptions } from "./local-server.ts";
-import { defaultServer, loginFor, noLogin, serverUrls } from "./logins.ts";
+import { hasLocalServer, isLoopback, localKeys, localTarget, type LocalServerOptions } from "./server/local-server.ts";
+import { defaultServer, loginFor, noLogin, serverUrls } from "./access/logins.ts";
 
 /** The command line, then VIGO_SERVER, then a server of this host, then the last login. Undefined: the local one. */
 export function chosenServer(options: LocalServerOptions, host: CliHost): string | undefined {

@@ -5,11 +5,11 @@
 import type { BackupJson } from "./backup/backup-file.ts";
 import type { RestoredJson, VerifiedJson } from "./backup/restore.ts";
 import type { AnswerJson } from "../admin-api/answer-json.ts";
-import type { Finding } from "../../adapters/terminal/finding.ts";
+import type { Finding } from "../../adapters/status/finding.ts";
 import type { AuthorsOutput } from "./authors/listing.ts";
-import type { UpgradeOutput } from "./envoy-upgrade.ts";
-import type { Signatures } from "./publish-output.ts";
-import type { PairJson, PrimaryJson } from "../../adapters/terminal/pair-json.ts";
+import type { UpgradeOutput } from "./envoys/envoy-upgrade.ts";
+import type { Signatures } from "./policy/publish-output.ts";
+import type { PairJson, PrimaryJson } from "../../adapters/status/pair-json.ts";
 
 type Answer<Kind extends AnswerJson["answer"]> = Extract<AnswerJson, { readonly answer: Kind }>;
 /** An answer without its `answer` field. */

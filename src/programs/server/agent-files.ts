@@ -8,8 +8,13 @@ import { open, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { systemCode } from "../../adapters/os/refused.ts";
 import { softwareVersion } from "../../core/kernel/software-version.ts";
-import { agentFileName, agentFileOf, agentKinds } from "../admin-api/agent-files.ts";
-import type { AgentFile, AgentKind } from "../admin-api/agent-files.ts";
+import {
+  agentFileName,
+  agentFileOf,
+  agentKinds,
+  type AgentFile,
+  type AgentKind,
+} from "../admin-api/bootstrap/agent-files.ts";
 import { installation, makeAgentPackage } from "./agent-package.ts";
 
 export class AgentFiles {

@@ -9,8 +9,7 @@ import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { gzip } from "node:zlib";
-import { tarOf } from "./tar.ts";
-import type { TarFile } from "./tar.ts";
+import { tarOf, type TarFile } from "./tar.ts";
 
 export interface AgentPackage {
   readonly bytes: Uint8Array;

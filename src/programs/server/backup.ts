@@ -12,8 +12,7 @@ import { wallMs } from "../../adapters/os/clock.ts";
 import { hasRoomFor, secretFolderMode } from "../../adapters/os/files.ts";
 import { asRefusal, Refused, systemCode } from "../../adapters/os/refused.ts";
 import { damagedRefusal } from "../../adapters/sqlite/failure.ts";
-import { inspectDatabase } from "../../adapters/sqlite/store.ts";
-import type { SqliteStore } from "../../adapters/sqlite/store.ts";
+import { inspectDatabase, type SqliteStore } from "../../adapters/sqlite/store.ts";
 import type { Refusal } from "../../core/kernel/refusal.ts";
 import { fileStoreFolder, snapshotFolder, spareBytes } from "./file-store.ts";
 
@@ -37,7 +36,8 @@ export async function* backupOf(
     if (damage !== null) throw new Refused(damage);
   };
   const { dataDir } = config;
-  const [snapshot, nowMs] = [snapshotFolder(dataDir), wallMs()];
+  const snapshot = snapshotFolder(dataDir);
+  const nowMs = wallMs();
   try {
     const file = join(dataDir, "db", "vigo.db");
     if (!existsSync(file)) requireSound(damagedRefusal(file, "the file was deleted while the server ran"));
@@ -68,7 +68,8 @@ function requireRoom(folder: string): void {
 
 async function linkFiles(from: string, to: string): Promise<void> {
   for (const name of existsSync(from) ? await readdir(from) : []) {
-    const [source, target] = [join(from, name), join(to, name)];
+    const source = join(from, name);
+    const target = join(to, name);
     if (name.startsWith(".") || existsSync(target)) continue;
     try {
       await link(source, target).catch(() => copyFile(source, target));

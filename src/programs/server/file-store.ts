@@ -26,7 +26,8 @@ export const spareBytes = 8_388_608;
 /** A file that is asked for from its start is hashed again after this time, also when it looks untouched. */
 const soundForMs = 60_000;
 const digestForm = /^[0-9a-f]{64}$/u;
-const [arriving, importing] = [".arriving", ".importing"];
+const arriving = ".arriving";
+const importing = ".importing";
 
 const done: FileOutcome = { type: "done" };
 const missing: FileOutcome = { type: "missing" };

@@ -1,8 +1,7 @@
 /** Findings in the log: one line when a problem begins or changes, also at a start, and one when it ends (CK-2). */
 import type { Log } from "../../adapters/os/log.ts";
-import { ageText } from "../../adapters/terminal/amount-text.ts";
-import { problemsOf, checkName, quotesPolicy } from "../../adapters/terminal/finding.ts";
-import type { Finding } from "../../adapters/terminal/finding.ts";
+import { ageText } from "../../adapters/wording/amount-text.ts";
+import { problemsOf, checkName, quotesPolicy, type Finding } from "../../adapters/status/finding.ts";
 import { FleetEvents, fleetChecks } from "./fleet-events.ts";
 
 interface Problem {

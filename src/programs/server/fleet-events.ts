@@ -3,10 +3,9 @@
  * change would use up the pace of the journal that other checks need. So the journal hears at once that such a problem
  * begins, and only now and then that it has doubled or ended. An end that has to wait hides the next beginning.
  */
-import { ageText } from "../../adapters/terminal/amount-text.ts";
-import type { Finding } from "../../adapters/terminal/finding.ts";
-import { rateLimitWait, takeFromLimit } from "../../core/kernel/rate-limit.ts";
-import type { RateLimit, RateLimits } from "../../core/kernel/rate-limit.ts";
+import { ageText } from "../../adapters/wording/amount-text.ts";
+import type { Finding } from "../../adapters/status/finding.ts";
+import { rateLimitWait, takeFromLimit, type RateLimit, type RateLimits } from "../../core/kernel/rate-limit.ts";
 
 export const fleetChecks: readonly string[] = ["fleet", "convergence"];
 

@@ -1,7 +1,6 @@
 /** What a primary keeps of its own database when that gives way to the copy from its standby (PO-31). */
 import { existsSync } from "node:fs";
-import { openSqliteStore, StoreRefused } from "../../adapters/sqlite/store.ts";
-import type { SqliteStore } from "../../adapters/sqlite/store.ts";
+import { openSqliteStore, StoreRefused, type SqliteStore } from "../../adapters/sqlite/store.ts";
 import type { SavedState } from "../../core/protocol/durable.ts";
 import { savedHistory } from "../../core/rooms/policy/publish.ts";
 import { withFormerBase } from "../../core/rooms/policy/stacks-base.ts";

@@ -1,6 +1,5 @@
 /** Listen addresses for sockets, and the refusal for a port in use. */
-import type { ListenAddress } from "../../adapters/config/listen.ts";
-import { listenText } from "../../adapters/config/listen.ts";
+import { listenText, type ListenAddress } from "../../adapters/config/listen.ts";
 import { Refused, systemCode } from "../../adapters/os/refused.ts";
 
 /** The host to bind to; every address of the machine when none is named. */

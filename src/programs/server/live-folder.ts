@@ -55,7 +55,8 @@ export class LiveFolder {
 
   async #write({ digest, policy }: LivePolicy): Promise<void> {
     const name = `.live-${digest.slice(0, 16)}`;
-    const [folder, fresh] = [join(this.#dataDir, name), join(this.#dataDir, `${name}.new`)];
+    const folder = join(this.#dataDir, name);
+    const fresh = join(this.#dataDir, `${name}.new`);
     if ((await linkedTo(join(this.#dataDir, linkName))) === name) {
       await this.#clear(name);
       return this.#addFiles(folder, policy);
@@ -81,7 +82,8 @@ export class LiveFolder {
   async #addFiles(folder: string, policy: LivePolicy["policy"]): Promise<void> {
     const copy = join(folder, ".copy");
     for (const { path, digest, size } of filesOf(policy)) {
-      const [stored, whole] = [join(fileStoreFolder(this.#dataDir), digest), join(folder, path)];
+      const stored = join(fileStoreFolder(this.#dataDir), digest);
+      const whole = join(folder, path);
       if ((await exists(whole)) || !(await exists(stored))) continue;
       if (!hasRoomFor(folder, size + spareBytes)) return this.#onFailed(`the disk has no room for ${path}`);
       if ((await digestAt(stored)) !== digest) continue;

@@ -6,8 +6,7 @@ import { once } from "node:events";
 import { hostname } from "node:os";
 import { extname, join } from "node:path";
 import { Command, CommanderError } from "commander";
-import { findServerConfig, loadServerConfig } from "../../adapters/config/find-config.ts";
-import type { ConfigSources } from "../../adapters/config/find-config.ts";
+import { findServerConfig, loadServerConfig, type ConfigSources } from "../../adapters/config/find-config.ts";
 import { withoutRestart } from "../../adapters/config/reload.ts";
 import type { ServerConfig } from "../../adapters/config/server-config.ts";
 import { ignoreClosedOutput } from "../../adapters/terminal/closed-output.ts";
@@ -25,8 +24,7 @@ import { loadText } from "../../adapters/os/files.ts";
 import { connectionShares } from "../../adapters/os/descriptors.ts";
 import { collectForManyConnections } from "../../adapters/os/garbage-collector.ts";
 import { KnownMachine } from "../../adapters/license/fingerprint.ts";
-import { createLoggers } from "../../adapters/os/log.ts";
-import type { Loggers } from "../../adapters/os/log.ts";
+import { createLoggers, type Loggers } from "../../adapters/os/log.ts";
 import { fullHostname } from "../../adapters/os/machine-name.ts";
 import { Refused } from "../../adapters/os/refused.ts";
 import { workingFolder } from "../../adapters/os/working-folder.ts";
@@ -35,8 +33,7 @@ import { Metrics } from "./metrics.ts";
 import { notifyReady } from "./notify.ts";
 import { openServer } from "./server-context.ts";
 import { waitForRecovery } from "./recovery.ts";
-import { followLicense, activeLicenseOf, reload, renewTls } from "./reload.ts";
-import type { ActiveSettings } from "./reload.ts";
+import { followLicense, activeLicenseOf, reload, renewTls, type ActiveSettings } from "./reload.ts";
 import type { RunningServer, ServerOptions } from "./running.ts";
 import { Signals } from "./signals.ts";
 
@@ -138,7 +135,11 @@ async function runOnce(config: ServerConfig, shared: SharedContext, isRestart: b
   const ends = Promise.race([signals.stop, once(restored.signal, "abort").then(() => undefined)]);
   const running = await startOrClose({
     onRestored: () => restored.abort(),
-    ...{ ctx, signatures, verifier, metrics, recordingFolder },
+    ctx,
+    signatures,
+    verifier,
+    metrics,
+    recordingFolder,
     log: logs.of("bolt"),
     connections: connectionShares(),
   });

@@ -1,6 +1,5 @@
 /** Keeps `bolt/member.json` in step with the roster of a running server (AD-28). */
-import { saveMemberMark } from "../../adapters/config/member-mark.ts";
-import type { MemberMark } from "../../adapters/config/member-mark.ts";
+import { saveMemberMark, type MemberMark } from "../../adapters/config/member-mark.ts";
 import type { Log } from "../../adapters/os/log.ts";
 import { Refused } from "../../adapters/os/refused.ts";
 import type { Bolt } from "../../core/bolt/bolt.ts";
@@ -40,7 +39,8 @@ export class MarkKeeper {
 
   #markOf(roster: Bolt["roster"]): MemberMark | null {
     const { identity, mark, database } = this.#ctx;
-    const [key, view] = [boltIdOf(identity.key.publicKey), roster.view()];
+    const key = boltIdOf(identity.key.publicKey);
+    const view = roster.view();
     const belonging = belongingIn(roster, key);
     if (belonging === null) return null;
     const living = view.members.filter(({ id }) => id !== key && !view.fenced.has(id));

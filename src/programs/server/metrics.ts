@@ -2,13 +2,11 @@
 import { Counter, Gauge, Histogram, Registry, collectDefaultMetrics } from "prom-client";
 import type { SignatureCounts } from "../../adapters/crypto/ed25519.ts";
 import { noEnvoys } from "../../core/protocol/fleet.ts";
-import { replyTexts } from "../../core/fleet-model/agent.ts";
-import type { AgentReply } from "../../core/fleet-model/agent.ts";
-import type { BoltJson, StatusJson } from "../../adapters/terminal/status-json.ts";
+import { replyTexts, type AgentReply } from "../../core/fleet-model/agent.ts";
+import type { BoltJson, StatusJson } from "../../adapters/status/status-json.ts";
 import { softwareVersion } from "../../core/kernel/software-version.ts";
 import type { AgentsStats } from "../../../transports/grpc/agents.ts";
-import { results } from "../../adapters/terminal/finding.ts";
-import type { Finding } from "../../adapters/terminal/finding.ts";
+import { results, type Finding } from "../../adapters/status/finding.ts";
 import type { Monitor } from "./monitor.ts";
 import { addPairGauges } from "./pair-metrics.ts";
 
@@ -108,7 +106,10 @@ export class Metrics {
   #addChecks(registers: Registry[]): void {
     const add = (name: string, help: string, label: string, read: () => Iterable<readonly [string, number]>): void => {
       new Gauge({
-        ...{ name, help, labelNames: [label], registers },
+        name,
+        help,
+        labelNames: [label],
+        registers,
         collect() {
           this.reset();
           for (const [key, value] of read()) this.set({ [label]: key }, value);

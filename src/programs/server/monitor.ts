@@ -3,22 +3,24 @@
  * through the log before anybody else sees it, so they all agree (CK-1).
  */
 import { statSync } from "node:fs";
-import { claimsOf, loadLastSeen, overlapsOf, saveLastSeen } from "../../adapters/config/last-seen.ts";
-import type { Claims, LastSeen } from "../../adapters/config/last-seen.ts";
+import {
+  claimsOf,
+  loadLastSeen,
+  overlapsOf,
+  saveLastSeen,
+  type Claims,
+  type LastSeen,
+} from "../../adapters/config/last-seen.ts";
 import type { ServerConfig } from "../../adapters/config/server-config.ts";
-import { certificateEnds, tlsFindings } from "../../adapters/crypto/tls-findings.ts";
-import type { Certificates } from "../../adapters/crypto/tls-findings.ts";
+import { certificateEnds, tlsFindings, type Certificates } from "../../adapters/crypto/tls-findings.ts";
 import type { Log } from "../../adapters/os/log.ts";
 import { Refused, systemCode } from "../../adapters/os/refused.ts";
-import { runChecks } from "../../adapters/terminal/checks.ts";
-import type { CheckFacts } from "../../adapters/terminal/checks.ts";
-import { failedBy, reloadCommand } from "../../adapters/terminal/finding.ts";
-import type { Finding } from "../../adapters/terminal/finding.ts";
-import type { StatusJson } from "../../adapters/terminal/status-json.ts";
-import { isDead } from "../../adapters/terminal/trouble-text.ts";
+import { runChecks, type CheckFacts } from "../../adapters/checks/checks.ts";
+import { failedBy, reloadCommand, type Finding } from "../../adapters/status/finding.ts";
+import type { StatusJson } from "../../adapters/status/status-json.ts";
+import { isDead } from "../../adapters/status/trouble-text.ts";
 import type { Refusal } from "../../core/kernel/refusal.ts";
-import { FindingLog } from "./finding-log.ts";
-import type { OnEvent } from "./finding-log.ts";
+import { FindingLog, type OnEvent } from "./finding-log.ts";
 
 export interface MonitorOptions {
   readonly config: Pick<ServerConfig, "dataDir" | "tls" | "patterns">;

@@ -1,8 +1,7 @@
 /** The network of a running bolt behind one NetPort: multicast group, peer streams, agents, join calls. */
 import type { Driver } from "../../core/driver/driver.ts";
 import type { NetPort } from "../../core/driver/ports.ts";
-import type { DatagramMessage, Packet } from "../../core/driver/codec.ts";
-import { packet } from "../../core/driver/codec.ts";
+import { packet, type DatagramMessage, type Packet } from "../../core/driver/codec.ts";
 import { idBytes } from "../../core/kernel/id.ts";
 import { toMs } from "../../core/kernel/time.ts";
 import type { Signer, Verifier } from "../../core/wire/signatures.ts";
@@ -12,8 +11,7 @@ import type { ServerConfig } from "../../adapters/config/server-config.ts";
 import type { Log } from "../../adapters/os/log.ts";
 import { Refused } from "../../adapters/os/refused.ts";
 import type { TlsMaterial } from "../../adapters/crypto/tls.ts";
-import { Agents } from "../../../transports/grpc/agents.ts";
-import type { AgentsStats } from "../../../transports/grpc/agents.ts";
+import { Agents, type AgentsStats } from "../../../transports/grpc/agents.ts";
 import { Peers } from "../../../transports/grpc/peers.ts";
 import type { GrpcPort, ServerTls } from "../../../transports/grpc/port.ts";
 import { callJoinPort } from "../../../transports/join/join-call.ts";
@@ -21,7 +19,7 @@ import { MulticastGroup } from "../../../transports/udp-multicast/group.ts";
 import { hasInterface, interfaceAddress } from "../../../transports/udp-multicast/interface-address.ts";
 import { hostOf } from "./listening.ts";
 import type { DropLabel } from "./metrics.ts";
-import { duplicateAdvice } from "../../adapters/terminal/duplicate-text.ts";
+import { duplicateAdvice } from "../../adapters/wording/duplicate-text.ts";
 import { PeerLinks } from "./peer-links.ts";
 
 /** What the network tells a driver. */

@@ -3,8 +3,7 @@ import { monotonicUs } from "../../adapters/os/clock.ts";
 import { LogRateLimit } from "../../adapters/os/log-rate-limit.ts";
 import type { Log } from "../../adapters/os/log.ts";
 import { toMs } from "../../core/kernel/time.ts";
-import type { Note } from "../../core/rooms/context.ts";
-import { noteTexts } from "../../core/rooms/context.ts";
+import { noteTexts, type Note } from "../../core/rooms/context.ts";
 import type { Metrics } from "./metrics.ts";
 import type { ServerContext } from "./server-context.ts";
 

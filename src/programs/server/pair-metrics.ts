@@ -1,7 +1,6 @@
 /** The gauges of a pair (SB-34). What is not known has no series, so it never reads as 0. */
-import { Gauge } from "prom-client";
-import type { Registry } from "prom-client";
-import type { PairJson, PrimaryJson } from "../../adapters/terminal/pair-json.ts";
+import { Gauge, type Registry } from "prom-client";
+import type { PairJson, PrimaryJson } from "../../adapters/status/pair-json.ts";
 
 type Series = readonly (readonly [bolt: string | null, value: number | null | undefined])[];
 
@@ -10,7 +9,10 @@ const seconds = (ms: number | null = null): number | null => (ms === null ? null
 export function addPairGauges(registers: Registry[], read: () => PairJson | undefined): void {
   const add = (name: string, help: string, seriesOf: (pair: PairJson) => Series): void => {
     new Gauge({
-      ...{ name, help, labelNames: ["bolt"], registers },
+      name,
+      help,
+      labelNames: ["bolt"],
+      registers,
       collect() {
         this.reset();
         const pair = read();

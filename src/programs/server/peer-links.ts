@@ -1,6 +1,6 @@
 /** What the streams to peers have shown lately: who cannot be reached and why, and who needs more time (CK-5). */
-import type { LinkTrouble, SpannerFacts } from "../../adapters/terminal/spanner-checks.ts";
-import type { StatusJson } from "../../adapters/terminal/status-json.ts";
+import type { LinkTrouble, SpannerFacts } from "../../adapters/checks/spanner-checks.ts";
+import type { StatusJson } from "../../adapters/status/status-json.ts";
 import { hangs } from "../../../transports/grpc/service.ts";
 
 interface Link {
@@ -34,7 +34,8 @@ export class PeerLinks {
   }
 
   facts({ bolts, self }: StatusJson, nowMs: number): SpannerFacts {
-    const [awaited, troubles] = [new Set<string>(), new Map<string, LinkTrouble>()];
+    const awaited = new Set<string>();
+    const troubles = new Map<string, LinkTrouble>();
     let isMulticastAwaited = true;
     for (const { id, linkUp, intervalMs } of bolts) {
       if (id === self) continue;

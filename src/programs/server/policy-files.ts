@@ -1,13 +1,11 @@
 /** The files of policies for the REST API: read by digest, sent by authors, and written to stacks/ by a pull. */
 import { readdir, rm, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { fillStacks, readWithDigest, stacksReader } from "../../adapters/config/stacks-pull.ts";
-import type { FileReader } from "../../adapters/config/stacks-pull.ts";
+import { fillStacks, readWithDigest, stacksReader, type FileReader } from "../../adapters/config/stacks-pull.ts";
 import { hasRoomFor, makeFolder, secretFileMode, secretFolderMode } from "../../adapters/os/files.ts";
 import { Refused, storageRefusal, systemCode } from "../../adapters/os/refused.ts";
 import { sha256Hex } from "../../core/kernel/digest.ts";
-import type { Outcome } from "../../core/kernel/refusal.ts";
-import { done, refused } from "../../core/kernel/refusal.ts";
+import { done, refused, type Outcome } from "../../core/kernel/refusal.ts";
 import { fileLimits } from "../../core/policy/file-source.ts";
 import { sourcesNotStored } from "../../core/rooms/policy/refusals.ts";
 import type { PolicyFiles } from "../admin-api/stacks-verbs.ts";

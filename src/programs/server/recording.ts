@@ -4,11 +4,10 @@
  */
 import { appendFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { RecordingSink } from "../../core/driver/recorder.ts";
+import { Recorder, type RecordingSink } from "../../core/driver/recorder.ts";
 import { makeFolder, secretFileMode, secretFolderMode } from "../../adapters/os/files.ts";
 import { namesIn, requireSecretMode } from "../../adapters/os/secrets.ts";
 import { openRecordingSeal } from "../../adapters/crypto/recording-key.ts";
-import { Recorder } from "../../core/driver/recorder.ts";
 
 /** Segments kept: about 32 MiB. */
 const segmentsMax = 8;

@@ -11,13 +11,11 @@ import type { LicenseInForce } from "../../core/rooms/license/license-checks.ts"
 import type { InstalledLicenses } from "../../adapters/license/license-files.ts";
 import type { Log, Loggers } from "../../adapters/os/log.ts";
 import { Refused } from "../../adapters/os/refused.ts";
-import type { TlsMaterial } from "../../adapters/crypto/tls.ts";
+import { inspectTls, timeFault, type TlsMaterial } from "../../adapters/crypto/tls.ts";
 import { liveSettingsOf } from "./bolt-config.ts";
-import type { ServerContext } from "./server-context.ts";
-import { judgeInstalledLicenses, openConfiguredTls } from "./server-context.ts";
+import { judgeInstalledLicenses, openConfiguredTls, type ServerContext } from "./server-context.ts";
 import type { RunningServer } from "./running.ts";
 import type { Monitor } from "./monitor.ts";
-import { inspectTls, timeFault } from "../../adapters/crypto/tls.ts";
 import { X509Certificate } from "node:crypto";
 import { recordEvent, recordRefusedReload, reloadOrder } from "./server-entries.ts";
 
@@ -115,7 +113,8 @@ export async function renewTls(options: ReloadOptions, active: ActiveSettings, n
   const { certPem, caPem } = active.tls;
   if (Math.abs(nowMs - (active.renewedMs ?? Infinity)) < renewEveryMs) return active;
   if ([certPem, caPem].every((pem) => timeFault(new X509Certificate(pem), nowMs) === undefined)) return active;
-  const [log, tried] = [logs.of("reload"), { ...active, renewedMs: nowMs }];
+  const log = logs.of("reload");
+  const tried = { ...active, renewedMs: nowMs };
   const renew = async (): Promise<ActiveSettings> => {
     const onDisk = inspectTls(ctx.config.tls);
     if (onDisk?.certPem !== certPem || onDisk.caPem !== caPem) return tried;

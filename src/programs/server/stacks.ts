@@ -1,8 +1,7 @@
 /** Reads and checks the policy in this server's stacks/ in a thread of its own. */
 import { Worker } from "node:worker_threads";
 import { join } from "node:path";
-import { done, refused } from "../../core/kernel/refusal.ts";
-import type { Refusal } from "../../core/kernel/refusal.ts";
+import { done, refused, type Refusal } from "../../core/kernel/refusal.ts";
 import type { Warned } from "../admin-api/config-verbs.ts";
 
 /** The folder below the data directory where operators edit the policy. */

@@ -42,7 +42,8 @@ function headOf({ name, bytes }: TarFile): Uint8Array {
 function split(name: string): readonly [prefix: string, rest: string] {
   if (Buffer.byteLength(name) <= 100) return ["", name];
   for (let at = name.indexOf("/"); at > 0; at = name.indexOf("/", at + 1)) {
-    const [prefix, rest] = [name.slice(0, at), name.slice(at + 1)];
+    const prefix = name.slice(0, at);
+    const rest = name.slice(at + 1);
     if (Buffer.byteLength(prefix) <= 155 && Buffer.byteLength(rest) <= 100) return [prefix, rest];
   }
   throw new Error(`a name that no tar takes: ${name.slice(0, 300)}`);

@@ -1,7 +1,6 @@
 /** The one timer of a driver. */
 import { monotonicUs } from "../../adapters/os/clock.ts";
-import { toMs } from "../../core/kernel/time.ts";
-import type { Micros } from "../../core/kernel/time.ts";
+import { toMs, type Micros } from "../../core/kernel/time.ts";
 
 /** The longest wait a Node timer takes. */
 const timerMaxMs = 2_147_483_647;

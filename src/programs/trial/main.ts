@@ -10,8 +10,15 @@ import { tmpdir } from "node:os";
 import { dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
-import type { TrialServer } from "./trial.ts";
-import { eventually, expectAnswer, foundTrial, freePort, prepareTrial, seeEachOther } from "./trial.ts";
+import {
+  eventually,
+  expectAnswer,
+  foundTrial,
+  freePort,
+  prepareTrial,
+  seeEachOther,
+  type TrialServer,
+} from "./trial.ts";
 import { TrialMachine } from "./trial-agent.ts";
 import { managedFile, writeTrialStacks } from "./trial-policy.ts";
 
@@ -45,8 +52,12 @@ try {
 async function main(): Promise<void> {
   say(`Three servers in ${folder}`);
   servers = await prepareTrial({
-    ...{ folder, names: ["east", "west", "north"], interval: "1s", checkin: "3s" },
-    ...{ multicast: "on", multicastPort: await freePort() },
+    folder,
+    names: ["east", "west", "north"],
+    interval: "1s",
+    checkin: "3s",
+    multicast: "on",
+    multicastPort: await freePort(),
   });
   for (const server of servers) server.start();
   await Promise.all(servers.map((server) => server.ready()));

@@ -2,8 +2,7 @@
  * Trial agents: real `vigo` processes, each on a folder that stands for a whole machine. For `npm start` and for
  * end-to-end tests.
  */
-import { spawn } from "node:child_process";
-import type { ChildProcess } from "node:child_process";
+import { spawn, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -43,15 +42,13 @@ export class TrialMachine {
   async enrollHere(token: string, timeoutMs: number): Promise<void> {
     const log = createLoggers({ level: "error", format: "pretty" }).of("agent");
     await enroll({
-      ...{
-        log,
-        token,
-        timeoutMs,
-        hostname: this.hostname,
-        server: undefined,
-        onDelay: () => undefined,
-        isReenrollment: false,
-      },
+      log,
+      token,
+      timeoutMs,
+      hostname: this.hostname,
+      server: undefined,
+      onDelay: () => undefined,
+      isReenrollment: false,
       state: new StateDir(this.state, (warning) => log.warn(warning)),
       openConnections: ({ tls, proven, onPush }) =>
         new AgentConnections({ tls, proven, connectMs, onPush, onLost: () => undefined }),

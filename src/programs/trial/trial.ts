@@ -2,11 +2,9 @@
  * Trial servers on this machine's loopback: real processes with data directories, licenses and ports of their own. For
  * `npm start` and for end-to-end tests.
  */
-import { spawn } from "node:child_process";
-import type { ChildProcess } from "node:child_process";
+import { spawn, type ChildProcess } from "node:child_process";
 import { randomInt } from "node:crypto";
-import { createServer } from "node:net";
-import type { Server } from "node:net";
+import { createServer, type Server } from "node:net";
 import { hostname } from "node:os";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -21,8 +19,7 @@ import { wallMs } from "../../adapters/os/clock.ts";
 import { loadText, makeFolder, openFileMode, saveFile, secretFolderMode } from "../../adapters/os/files.ts";
 import { installLicense } from "../../adapters/license/license-files.ts";
 import { pinOf } from "../../adapters/crypto/pin.ts";
-import { issueLicense, makeAuthority } from "../vigolicense/license-work.ts";
-import type { IssueOptions } from "../vigolicense/license-work.ts";
+import { issueLicense, makeAuthority, type IssueOptions } from "../vigolicense/license-work.ts";
 import { fingerprintOf, openConfiguredTls } from "../server/server-context.ts";
 
 /** How trial servers are made. */

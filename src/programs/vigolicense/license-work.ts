@@ -16,9 +16,7 @@ import {
   parseAuthority,
   parseAuthoritySecret,
 } from "../../core/rooms/license/authority.ts";
-import { checkLicense } from "../../core/rooms/license/license-checks.ts";
-import type { LicenseVerdict } from "../../core/rooms/license/license-checks.ts";
-import type { License, LicenseTerms, Tier } from "../../core/rooms/license/terms.ts";
+import { checkLicense, type LicenseVerdict } from "../../core/rooms/license/license-checks.ts";
 import {
   licenseBytes,
   licenseFile,
@@ -27,9 +25,11 @@ import {
   termsFault,
   nodesMax,
   tiers,
+  type License,
+  type LicenseTerms,
+  type Tier,
 } from "../../core/rooms/license/terms.ts";
-import type { MachineFingerprint } from "../../core/rooms/license/machine.ts";
-import { findMachineFingerprint } from "../../core/rooms/license/machine.ts";
+import { findMachineFingerprint, type MachineFingerprint } from "../../core/rooms/license/machine.ts";
 import { parseDuration } from "../../adapters/yaml/units.ts";
 import { loadFile, loadText, openFileMode, secretFileMode, syncFolder } from "../../adapters/os/files.ts";
 import { Refused, storageRefusal, systemCode } from "../../adapters/os/refused.ts";

@@ -3,7 +3,7 @@
  * Exit codes: 0 done, 1 failed, 2 bad usage or input, 4 the inspected license is not good.
  */
 import { Command, CommanderError } from "commander";
-import { countText } from "../../adapters/terminal/amount-text.ts";
+import { countText } from "../../adapters/wording/amount-text.ts";
 import { exitOnClosedOutput } from "../../adapters/terminal/closed-output.ts";
 import { usageText } from "../../adapters/terminal/usage-text.ts";
 import { sanitizeForTerminal } from "../../core/kernel/text.ts";
@@ -13,8 +13,14 @@ import { wallText } from "../../core/kernel/time.ts";
 import { createEd25519 } from "../../adapters/crypto/ed25519.ts";
 import { Refused } from "../../adapters/os/refused.ts";
 import { readTypedValues } from "../../adapters/input/command-line.ts";
-import type { Inspected, IssueOptions, LicenseTools } from "./license-work.ts";
-import { inspectLicense, issueLicense, makeAuthority } from "./license-work.ts";
+import {
+  inspectLicense,
+  issueLicense,
+  makeAuthority,
+  type Inspected,
+  type IssueOptions,
+  type LicenseTools,
+} from "./license-work.ts";
 
 const tools: LicenseTools = { signatures: createEd25519(), nowMs: Date.now() };
 
@@ -122,9 +128,17 @@ function reportOf({ license, isIntact, verdict }: Inspected): Report {
     : "The key that it names did not sign these bytes.";
   const checks = verdict?.checks ?? [{ check: "signature" as const, passed: isIntact, says }];
   return {
-    ...{ id, customer, tier, nodes, issued: wallText(issuedMs), expires: wallText(expiresMs) },
-    ...{ machine: machine ?? "any", authority },
-    ...{ good: checks.every(({ passed }) => passed), judged: verdict !== null, checks },
+    id,
+    customer,
+    tier,
+    nodes,
+    issued: wallText(issuedMs),
+    expires: wallText(expiresMs),
+    machine: machine ?? "any",
+    authority,
+    good: checks.every(({ passed }) => passed),
+    judged: verdict !== null,
+    checks,
   };
 }
 

@@ -1,10 +1,8 @@
 /** `/access`: who may give orders at this server, and who is signed in? */
 import type { JSX } from "preact";
-import { admittedText, madeText } from "../../adapters/terminal/made-text.ts";
-import { roles } from "../../core/protocol/access.ts";
-import type { Role } from "../../core/protocol/access.ts";
-import { ask } from "./ask.ts";
-import type { Answer } from "./ask.ts";
+import { admittedText, madeText } from "../../adapters/wording/made-text.ts";
+import { roles, type Role } from "../../core/protocol/access.ts";
+import { ask, type Answer } from "./ask.ts";
 import { commandFor, optionText } from "./command.ts";
 import { live } from "./live.ts";
 import { Action } from "./orders/action.tsx";
@@ -13,8 +11,7 @@ import type { Field, Order, Values } from "./orders/use-order.ts";
 import { Age, Facts, Head, momentText, State } from "./parts.tsx";
 import { session } from "./session.ts";
 import { status } from "./shell.tsx";
-import { Section, Table } from "./table.tsx";
-import type { Column } from "./table.tsx";
+import { Section, Table, type Column } from "./table.tsx";
 
 type Token = Answer<"auth-tokens">["tokens"][number];
 type Browser = Answer<"web-sessions">["sessions"][number];
@@ -32,7 +29,8 @@ const rights: Readonly<Record<Role, string>> = {
 };
 
 export function Access(): JSX.Element {
-  const [me, server] = [session.value.value, status.value.value?.name ?? "this server"];
+  const me = session.value.value;
+  const server = status.value.value?.name ?? "this server";
   return (
     <>
       <Head

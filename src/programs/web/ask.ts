@@ -1,8 +1,7 @@
 /** Asks this bolt over the same REST API as vigocli, by the session of this browser. */
 import type { AnswerJson } from "../admin-api/answer-json.ts";
 import { printable } from "./printable.ts";
-import { planHeader } from "../admin-api/page-orders.ts";
-import type { PageSession } from "../admin-api/page-orders.ts";
+import { planHeader, type PageSession } from "../admin-api/web/page-orders.ts";
 
 export type Answer<Kind extends AnswerJson["answer"]> = Extract<AnswerJson, { readonly answer: Kind }>;
 export type Query = Readonly<Record<string, string | number | null>>;

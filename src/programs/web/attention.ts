@@ -1,9 +1,8 @@
 /** What of a status needs a person: the worst first, each with why and what to do. */
-import { shapesByUrgency } from "../../adapters/terminal/bolt-state.ts";
-import type { Shape } from "../../adapters/terminal/bolt-state.ts";
-import type { Finding } from "../../adapters/terminal/finding.ts";
-import type { BoltJson, StatusJson } from "../../adapters/terminal/status-json.ts";
-import { isDead } from "../../adapters/terminal/trouble-text.ts";
+import { shapesByUrgency, type Shape } from "../../adapters/status/bolt-state.ts";
+import type { Finding } from "../../adapters/status/finding.ts";
+import type { BoltJson, StatusJson } from "../../adapters/status/status-json.ts";
+import { isDead } from "../../adapters/status/trouble-text.ts";
 
 export interface Notice {
   readonly shape: Shape;

@@ -1,16 +1,14 @@
 /** `/audit?actor=&verb=&since=`: who did that? */
 import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
-import { countText, shortId } from "../../adapters/terminal/amount-text.ts";
-import { ask } from "./ask.ts";
-import type { Answer } from "./ask.ts";
+import { countText, shortId } from "../../adapters/wording/amount-text.ts";
+import { ask, type Answer } from "./ask.ts";
 import { optionText } from "./command.ts";
 import { linkOf } from "./counters.tsx";
 import { boltName } from "./orders/moves.tsx";
 import { Head, momentText, State, Waiting } from "./parts.tsx";
 import { printable } from "./printable.ts";
-import { Table } from "./table.tsx";
-import type { Column } from "./table.tsx";
+import { Table, type Column } from "./table.tsx";
 import { useLive } from "./use-live.ts";
 import { follow, show, view } from "./view.ts";
 

@@ -1,6 +1,6 @@
 /** What the numbers of a page rest on: whose data is old, and who has not reported. */
 import type { JSX } from "preact";
-import type { StatusJson } from "../../adapters/terminal/status-json.ts";
+import type { StatusJson } from "../../adapters/status/status-json.ts";
 import { Age } from "./parts.tsx";
 import { status } from "./shell.tsx";
 

@@ -1,13 +1,12 @@
 /** `/spanner`: who serves the fleet, and what is known of each. */
 import type { JSX } from "preact";
-import { countText } from "../../adapters/terminal/amount-text.ts";
-import { boltState } from "../../adapters/terminal/bolt-state.ts";
-import type { BoltJson, StatusJson } from "../../adapters/terminal/status-json.ts";
+import { countText } from "../../adapters/wording/amount-text.ts";
+import { boltState } from "../../adapters/status/bolt-state.ts";
+import type { BoltJson, StatusJson } from "../../adapters/status/status-json.ts";
 import { boltPath, noticesOf } from "./attention.ts";
 import { Basis } from "./basis.tsx";
 import { Connectivity } from "./connectivity.tsx";
-import { linkOf, sumOf } from "./counters.tsx";
-import type { Counters } from "./counters.tsx";
+import { linkOf, sumOf, type Counters } from "./counters.tsx";
 import { Loading } from "./loading.tsx";
 import { Notices } from "./overview.tsx";
 import { Age, Cli, Definitions, Head, ShareBar, State, countOf } from "./parts.tsx";

@@ -1,11 +1,9 @@
 /** Which bolt reaches which: is it that bolt, or the network? Asks all bolts, so not often. */
 import type { JSX } from "preact";
-import { ageText } from "../../adapters/terminal/amount-text.ts";
-import { boltState } from "../../adapters/terminal/bolt-state.ts";
-import { ask } from "./ask.ts";
-import type { Answer } from "./ask.ts";
-import { live } from "./live.ts";
-import type { Live } from "./live.ts";
+import { ageText } from "../../adapters/wording/amount-text.ts";
+import { boltState } from "../../adapters/status/bolt-state.ts";
+import { ask, type Answer } from "./ask.ts";
+import { live, type Live } from "./live.ts";
 import { Age, State, Trouble, Waiting } from "./parts.tsx";
 
 const everyMs = 10_000;

@@ -1,7 +1,7 @@
 /** Envoys by state: as a bar on each axis, whose parts are filters. */
 import type { JSX } from "preact";
-import type { Shape } from "../../adapters/terminal/bolt-state.ts";
-import type { BoltJson } from "../../adapters/terminal/status-json.ts";
+import type { Shape } from "../../adapters/status/bolt-state.ts";
+import type { BoltJson } from "../../adapters/status/status-json.ts";
 import type { Answer } from "./ask.ts";
 import { Definitions, Mix, State, countOf } from "./parts.tsx";
 import { follow, view } from "./view.ts";
@@ -12,8 +12,14 @@ export type Counters = BoltJson["counters"];
 export function sumOf(all: readonly Counters[]): Counters {
   const add = (field: keyof Counters): number => all.reduce((sum, one) => sum + one[field], 0);
   return {
-    ...{ envoys: add("envoys"), converged: add("converged"), degraded: add("degraded"), failed: add("failed") },
-    ...{ noData: add("noData"), changed: add("changed"), diverged: add("diverged"), offline: add("offline") },
+    envoys: add("envoys"),
+    converged: add("converged"),
+    degraded: add("degraded"),
+    failed: add("failed"),
+    noData: add("noData"),
+    changed: add("changed"),
+    diverged: add("diverged"),
+    offline: add("offline"),
   };
 }
 

@@ -1,16 +1,15 @@
 /** `/spanner/bolts/{key}/drain`: where would they go, and then how far is it? */
 import type { JSX } from "preact";
-import { ageText, countText } from "../../adapters/terminal/amount-text.ts";
-import { boltState } from "../../adapters/terminal/bolt-state.ts";
-import type { BoltJson } from "../../adapters/terminal/status-json.ts";
+import { ageText, countText } from "../../adapters/wording/amount-text.ts";
+import { boltState } from "../../adapters/status/bolt-state.ts";
+import type { BoltJson } from "../../adapters/status/status-json.ts";
 import { ask } from "./ask.ts";
 import { boltPath } from "./attention.ts";
 import { commandFor, optionText } from "./command.ts";
 import { live } from "./live.ts";
 import { Action } from "./orders/action.tsx";
 import { drainStep, failOverText, FenceAction, isSilent } from "./orders/bolt-orders.tsx";
-import { boltName, Delayed, otherBolts, rateField, reasons, Remaining } from "./orders/moves.tsx";
-import type { Moves } from "./orders/moves.tsx";
+import { boltName, Delayed, otherBolts, rateField, reasons, Remaining, type Moves } from "./orders/moves.tsx";
 import { OrderForm } from "./orders/order-form.tsx";
 import type { Order } from "./orders/use-order.ts";
 import { countOf, Head, Mix, State, Waiting } from "./parts.tsx";

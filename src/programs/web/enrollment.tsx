@@ -1,8 +1,7 @@
 /** `/enrollment?state=open`: who may still join? */
 import type { JSX } from "preact";
-import { shortId } from "../../adapters/terminal/amount-text.ts";
-import { ask } from "./ask.ts";
-import type { Answer } from "./ask.ts";
+import { shortId } from "../../adapters/wording/amount-text.ts";
+import { ask, type Answer } from "./ask.ts";
 import { commandFor } from "./command.ts";
 import { live } from "./live.ts";
 import { Action } from "./orders/action.tsx";
@@ -10,8 +9,7 @@ import { addBolt, addMachine } from "./orders/enrollment-orders.tsx";
 import type { Order } from "./orders/use-order.ts";
 import { Head, momentText, State } from "./parts.tsx";
 import { apart, elsewhere, status } from "./shell.tsx";
-import { Section, Silent, Table } from "./table.tsx";
-import type { Column } from "./table.tsx";
+import { Section, Silent, Table, type Column } from "./table.tsx";
 import { follow, view } from "./view.ts";
 
 type Invite = Answer<"invites">["invites"][number];

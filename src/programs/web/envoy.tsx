@@ -1,16 +1,14 @@
 /** `/envoys/{key}`: what is wrong with it, and since when? */
 import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
-import { countText } from "../../adapters/terminal/amount-text.ts";
-import type { Shape } from "../../adapters/terminal/bolt-state.ts";
-import { ask } from "./ask.ts";
-import type { Answer } from "./ask.ts";
+import { countText } from "../../adapters/wording/amount-text.ts";
+import type { Shape } from "../../adapters/status/bolt-state.ts";
+import { ask, type Answer } from "./ask.ts";
 import { commandFor } from "./command.ts";
-import { live } from "./live.ts";
-import type { Live } from "./live.ts";
+import { live, type Live } from "./live.ts";
 import { Age, Cli, Facts, Head, Mix, State, Trouble, Waiting, momentText } from "./parts.tsx";
 import { EnvoyState } from "./roster.tsx";
-import { duplicateText, newKeyCommand } from "../../adapters/terminal/duplicate-text.ts";
+import { duplicateText, newKeyCommand } from "../../adapters/wording/duplicate-text.ts";
 import { EnvoyActions } from "./orders/envoy-orders.tsx";
 
 const historyRows = 20;

@@ -1,7 +1,7 @@
 /** Which resources fail now, on the most envoys first: one cause or many? Asks all bolts, so not often. */
 import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
-import { countText } from "../../adapters/terminal/amount-text.ts";
+import { countText } from "../../adapters/wording/amount-text.ts";
 import { ask } from "./ask.ts";
 import { live } from "./live.ts";
 import { Trouble, Waiting, countOf, momentText } from "./parts.tsx";

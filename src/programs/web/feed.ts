@@ -3,8 +3,7 @@
  * none. Without one, because there is no connection or a proxy lets none through, `live` asks by itself.
  */
 import type { AnswerJson } from "../admin-api/answer-json.ts";
-import { aged, applyChange } from "../admin-api/changes.ts";
-import type { Change, Json } from "../admin-api/changes.ts";
+import { aged, applyChange, type Change, type Json } from "../admin-api/web/changes.ts";
 
 type News =
   | { readonly of: number; readonly ageMs: number; readonly answer: Json }

@@ -1,13 +1,11 @@
 /** `/license`: may more machines come? */
 import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
-import type { Shape } from "../../adapters/terminal/bolt-state.ts";
-import { timeAdvice, timeWarning } from "../../adapters/terminal/license-time.ts";
-import { ask } from "./ask.ts";
-import type { Answer } from "./ask.ts";
+import type { Shape } from "../../adapters/status/bolt-state.ts";
+import { timeAdvice, timeWarning } from "../../adapters/wording/license-time.ts";
+import { ask, type Answer } from "./ask.ts";
 import { boltPath } from "./attention.ts";
-import { live } from "./live.ts";
-import type { Live } from "./live.ts";
+import { live, type Live } from "./live.ts";
 import { Age, Cli, Facts, Head, State, Trouble, Waiting, countOf, momentText } from "./parts.tsx";
 
 type License = Answer<"licence">["licence"];

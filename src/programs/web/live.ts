@@ -3,11 +3,9 @@
  * after each came, and later and later while the server cannot be reached; nothing is asked while the page is hidden.
  * What came last stays, with its age.
  */
-import { signal } from "@preact/signals";
-import type { ReadonlySignal } from "@preact/signals";
+import { signal, type ReadonlySignal } from "@preact/signals";
 import { RefusedByServer, askBy } from "./ask.ts";
-import { Feed } from "./feed.ts";
-import type { Followed } from "./feed.ts";
+import { Feed, type Followed } from "./feed.ts";
 
 export interface Live<Value> {
   /** Null before the first answer. Asking begins with the first look at it. */

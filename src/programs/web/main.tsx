@@ -1,6 +1,5 @@
 /** The pages of a bolt, by their addresses. Each is a document of its own; scripts and styles come from the cache. */
-import { render } from "preact";
-import type { JSX } from "preact";
+import { render, type JSX } from "preact";
 import { useEffect } from "preact/hooks";
 import { keepSession } from "./ask.ts";
 import { Bolt } from "./bolt.tsx";

@@ -1,6 +1,5 @@
 /** Rows stay in the order they were first shown in, until the reader asks for them to be sorted anew. */
-import { computed, signal } from "@preact/signals";
-import type { ReadonlySignal } from "@preact/signals";
+import { computed, signal, type ReadonlySignal } from "@preact/signals";
 
 interface Source<Value, Trouble> {
   readonly value: ReadonlySignal<Value | null>;

@@ -1,7 +1,6 @@
 /** `/`: is anything wrong? */
 import type { JSX } from "preact";
-import { noticesOf } from "./attention.ts";
-import type { Notice } from "./attention.ts";
+import { noticesOf, type Notice } from "./attention.ts";
 import { Axes, countsOf, sumOf } from "./counters.tsx";
 import { Failures } from "./failures.tsx";
 import { Loading } from "./loading.tsx";

@@ -1,8 +1,8 @@
 /** A server's standby and primaries, with the order that takes over (PG-9). */
 import type { JSX } from "preact";
-import type { PrimaryJson } from "../../adapters/terminal/pair-json.ts";
-import { boltIn, pairLines, primaryLines } from "../../adapters/terminal/pair-text.ts";
-import type { StatusJson } from "../../adapters/terminal/status-json.ts";
+import type { PrimaryJson } from "../../adapters/status/pair-json.ts";
+import { boltIn, pairLines, primaryLines } from "../../adapters/status/pair-text.ts";
+import type { StatusJson } from "../../adapters/status/status-json.ts";
 import { commandFor } from "./command.ts";
 import { Action } from "./orders/action.tsx";
 import type { Order } from "./orders/use-order.ts";

@@ -1,11 +1,10 @@
 /** The small parts that pages are made of. All text goes in as text (T41); widths are set through the style object. */
 import type { ComponentChildren, JSX, TargetedMouseEvent } from "preact";
 import { useState } from "preact/hooks";
-import { ageText } from "../../adapters/terminal/amount-text.ts";
-import type { Shape } from "../../adapters/terminal/bolt-state.ts";
+import { ageText } from "../../adapters/wording/amount-text.ts";
+import type { Shape } from "../../adapters/status/bolt-state.ts";
 import { wallText } from "../../core/kernel/time.ts";
-import { now } from "./live.ts";
-import type { Live } from "./live.ts";
+import { now, type Live } from "./live.ts";
 
 /** A word with its shape. */
 export function State({ shape, children }: { shape: Shape; children: ComponentChildren }): JSX.Element {

@@ -1,14 +1,12 @@
 /** `/policy?version=47`: what runs where, and what changed? */
 import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
-import { countText } from "../../adapters/terminal/amount-text.ts";
-import type { Shape } from "../../adapters/terminal/bolt-state.ts";
-import { ask } from "./ask.ts";
-import type { Answer } from "./ask.ts";
+import { countText } from "../../adapters/wording/amount-text.ts";
+import type { Shape } from "../../adapters/status/bolt-state.ts";
+import { ask, type Answer } from "./ask.ts";
 import { boltPath } from "./attention.ts";
 import { commandFor, optionText } from "./command.ts";
-import { live } from "./live.ts";
-import type { Live } from "./live.ts";
+import { live, type Live } from "./live.ts";
 import { Cli, Facts, Head, State, Trouble, Waiting, momentText } from "./parts.tsx";
 import { printable } from "./printable.ts";
 import { Action } from "./orders/action.tsx";
@@ -197,7 +195,8 @@ function rollBack({ version: number, row, isLive, isHeld }: Version): Order<"con
 }
 
 function RollbackPreview({ of }: { of: Answer<"published"> }): JSX.Element {
-  const [stays, behind] = [of.leaving?.stays.resources ?? [], of.behind?.machines ?? []];
+  const stays = of.leaving?.stays.resources ?? [];
+  const behind = of.behind?.machines ?? [];
   return (
     <>
       <p>

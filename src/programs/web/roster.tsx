@@ -5,14 +5,12 @@
 import type { JSX, RefObject } from "preact";
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import type { EnvoyJson } from "../../adapters/terminal/envoy-listing.ts";
-import type { Shape } from "../../adapters/terminal/bolt-state.ts";
-import { ask } from "./ask.ts";
-import type { Answer, Query } from "./ask.ts";
+import type { Shape } from "../../adapters/status/bolt-state.ts";
+import { ask, type Answer, type Query } from "./ask.ts";
 import { Axes, linkOf } from "./counters.tsx";
 import { useLive } from "./use-live.ts";
 import type { Live } from "./live.ts";
-import { order } from "./order.ts";
-import type { Ordered } from "./order.ts";
+import { order, type Ordered } from "./order.ts";
 import { Age, State, Trouble, Waiting, countOf, momentText } from "./parts.tsx";
 import { status as boltStatus } from "./shell.tsx";
 import { follow, view } from "./view.ts";
@@ -48,7 +46,16 @@ export function Roster({ bolt, label }: { bolt: string | null; label: string }):
         ) : total === 0 ? (
           <Empty chosen={chosen} />
         ) : (
-          <Rows {...{ seen, about, body, place, total, label, chosen }} withBolt={bolt === null} />
+          <Rows
+            seen={seen}
+            about={about}
+            body={body}
+            place={place}
+            total={total}
+            label={label}
+            chosen={chosen}
+            withBolt={bolt === null}
+          />
         )}
       </section>
     </>
@@ -234,8 +241,13 @@ function Columns({ chosen, withBolt }: { chosen: URLSearchParams; withBolt: bool
 }
 
 const shapes: Readonly<Record<string, Shape>> = {
-  ...{ converged: "good", degraded: "warn", failed: "fail", "no-data": "none" },
-  ...{ changed: "moves", diverged: "warn", offline: "gone" },
+  converged: "good",
+  degraded: "warn",
+  failed: "fail",
+  "no-data": "none",
+  changed: "moves",
+  diverged: "warn",
+  offline: "gone",
 };
 
 /** `no-data` of JSON is two words to people. */
@@ -294,7 +306,9 @@ function Row(props: { place: number; envoy: EnvoyJson | undefined; withBolt: boo
 }
 
 const placedTexts: Readonly<Record<EnvoyJson["placedBy"], string>> = {
-  ...{ route: "", operator: "placed by an operator", drain: "placed by a drain" },
+  route: "",
+  operator: "placed by an operator",
+  drain: "placed by a drain",
 };
 
 /** The bolt, where it is not that of the page, and why the envoy is there when its hostname is not the reason. */

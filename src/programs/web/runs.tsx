@@ -1,10 +1,9 @@
 /** `/runs`: what happened lately? Runs are kept by the bolts that took them, so all of them are asked. */
 import type { JSX } from "preact";
-import { countText } from "../../adapters/terminal/amount-text.ts";
+import { countText } from "../../adapters/wording/amount-text.ts";
 import { parseDuration } from "../../adapters/yaml/units.ts";
 import { toMs } from "../../core/kernel/time.ts";
-import { ask } from "./ask.ts";
-import type { Answer } from "./ask.ts";
+import { ask, type Answer } from "./ask.ts";
 import { optionText } from "./command.ts";
 import { linkOf } from "./counters.tsx";
 import { live } from "./live.ts";
@@ -24,8 +23,11 @@ const runs = live(() => {
   const ago = parseDuration(chosen.get("since") ?? "");
   const thisMinuteMs = Math.floor(Date.now() / 60_000) * 60_000;
   return ask("runs", "/runs", {
-    ...{ limit: pageRows, status: chosen.get("status"), cursor: chosen.get("cursor") },
-    ...{ bolt: chosen.get("bolt"), envoy: chosen.get("envoy") },
+    limit: pageRows,
+    status: chosen.get("status"),
+    cursor: chosen.get("cursor"),
+    bolt: chosen.get("bolt"),
+    envoy: chosen.get("envoy"),
     sinceMs: ago === undefined ? null : Math.max(0, thisMinuteMs - toMs(ago)),
   });
 });

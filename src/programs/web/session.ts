@@ -1,6 +1,6 @@
 /** Who is signed in, and which orders that allows. */
 import { allows } from "../../core/protocol/access.ts";
-import type { PageOrder } from "../admin-api/page-orders.ts";
+import type { PageOrder } from "../admin-api/web/page-orders.ts";
 import { askSession } from "./ask.ts";
 import { live } from "./live.ts";
 

@@ -1,7 +1,7 @@
 /** The frame of every page: the pages, the server one looks from, theme, and trouble of the server as a whole. */
 import type { ComponentChildren, JSX } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
-import type { StatusJson } from "../../adapters/terminal/status-json.ts";
+import type { StatusJson } from "../../adapters/status/status-json.ts";
 import { ask, signOut } from "./ask.ts";
 import { keepChoice, readChoice } from "./choices.ts";
 import { Shortcuts, showShortcuts } from "./keys.tsx";

@@ -29,7 +29,8 @@ export function agentsContract(newWorld: () => World): void {
 
     test("RW-47 a wrong or empty pin, a dead process and a missing answer each end a question", async () => {
       const world = newWorld();
-      const [bolt, dead] = [await CarriedBolt.start(world), await world.addHost()];
+      const bolt = await CarriedBolt.start(world);
+      const dead = await world.addHost();
       const whyOf = async (changes: Partial<BoltEndpoint>, isImpatient: boolean): Promise<unknown> => {
         const agent = world.addAgent(enrollmentAt(bolt, changes), isImpatient);
         const news = await entry(world, agent.news, 0);
@@ -45,7 +46,8 @@ export function agentsContract(newWorld: () => World): void {
 
     test("RW-47 an agent passes over an address at which no process runs", async () => {
       const world = newWorld();
-      const [bolt, dead] = [await CarriedBolt.start(world), await world.addHost()];
+      const bolt = await CarriedBolt.start(world);
+      const dead = await world.addHost();
       const addresses = [...dead.address.grpc, ...bolt.host.address.grpc];
       const agent = world.addAgent(enrollmentAt(bolt, { addresses }), false);
       await world.until("it asks or fails", () => bolt.questions.length + agent.news.length > 0);

@@ -1,7 +1,6 @@
 /** Messages and calls on a link (RW-37 to RW-42). */
 import { describe, expect, test } from "vitest";
-import { frameBytesMax } from "../../../src/core/wire/frame.ts";
-import type { Frame } from "../../../src/core/wire/frame.ts";
+import { frameBytesMax, type Frame } from "../../../src/core/wire/frame.ts";
 import { encodeFrame } from "../../../src/core/wire/frames.ts";
 import { CarriedBolt, brief, ended, entry, linkedPair, numbered, patient } from "./carried-bolt.ts";
 import type { World } from "./world.ts";
@@ -53,7 +52,8 @@ export function callsContract(newWorld: () => World): void {
 
     test("RW-40 without a link a call is not sent, and nothing is kept for a later link", async () => {
       const world = newWorld();
-      const [a, b] = [await CarriedBolt.start(world), await CarriedBolt.start(world)];
+      const a = await CarriedBolt.start(world);
+      const b = await CarriedBolt.start(world);
       const toUnknown = a.call(b, numbered(1));
       b.follow([a.withoutAddress]);
       a.follow([b.host.address]);

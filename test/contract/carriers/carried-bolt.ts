@@ -1,15 +1,13 @@
 /** One process of a bolt without its core: the test speaks through its port, and what arrives is written down. */
 import { expect } from "vitest";
 import type { Caller, Keyring, PeerAddress } from "../../../src/core/bolt/machine.ts";
-import { packet } from "../../../src/core/driver/codec.ts";
-import type { DatagramMessage, Packet, Received } from "../../../src/core/driver/codec.ts";
+import { packet, type DatagramMessage, type Packet, type Received } from "../../../src/core/driver/codec.ts";
 import type { CarrierOutcome, NetPort } from "../../../src/core/driver/ports.ts";
 import type { AgentReply, AgentRequest } from "../../../src/core/fleet-model/agent.ts";
 import { required } from "../../../src/core/kernel/assert.ts";
 import { Malformed } from "../../../src/core/kernel/bytes.ts";
 import type { BoltId, EnvoyId } from "../../../src/core/kernel/id.ts";
-import { ofMs } from "../../../src/core/kernel/time.ts";
-import type { Micros } from "../../../src/core/kernel/time.ts";
+import { ofMs, type Micros } from "../../../src/core/kernel/time.ts";
 import type { CallFailure, JoinAddress } from "../../../src/core/rooms/context.ts";
 import { decodeAgentRequest, encodeAgentReply } from "../../../src/core/wire/agent-frames.ts";
 import type { Frame } from "../../../src/core/wire/frame.ts";
@@ -164,7 +162,8 @@ export class CarriedBolt {
 
 /** Two bolts with a link. Only the first dials, so there is one stream from the beginning. */
 export async function linkedPair(world: World): Promise<[CarriedBolt, CarriedBolt]> {
-  const [a, b] = [await CarriedBolt.start(world), await CarriedBolt.start(world)];
+  const a = await CarriedBolt.start(world);
+  const b = await CarriedBolt.start(world);
   b.follow([a.withoutAddress]);
   a.follow([b.host.address]);
   await a.sees(b, "up");

@@ -1,7 +1,6 @@
 /** The multicast group (RW-30). */
 import { expect, test } from "vitest";
-import { packet } from "../../../src/core/driver/codec.ts";
-import type { DatagramMessage, Packet } from "../../../src/core/driver/codec.ts";
+import { packet, type DatagramMessage, type Packet } from "../../../src/core/driver/codec.ts";
 import { datagramBytesMax } from "../../../src/core/wire/datagram.ts";
 import { profileOf } from "../../support/durable-writes.ts";
 import { CarriedBolt } from "./carried-bolt.ts";

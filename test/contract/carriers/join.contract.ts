@@ -7,7 +7,8 @@ import type { World } from "./world.ts";
 export function joinContract(newWorld: () => World): void {
   test("RW-43 a join call arrives from an address and gets its answer, with the right pin or none", async () => {
     const world = newWorld();
-    const [a, b] = [await CarriedBolt.start(world), await CarriedBolt.start(world)];
+    const a = await CarriedBolt.start(world);
+    const b = await CarriedBolt.start(world);
     const calls = [];
     for (const [at, pin] of [b.host.joinPort.pin, null].entries()) {
       const outcomes = a.join({ ...b.host.joinPort, pin }, numbered(at));
@@ -23,7 +24,8 @@ export function joinContract(newWorld: () => World): void {
 
   test("RW-44 with a wrong pin, on a cut way and to a dead process a join call is not sent", async () => {
     const world = newWorld();
-    const [a, b] = [await CarriedBolt.start(world), await CarriedBolt.start(world)];
+    const a = await CarriedBolt.start(world);
+    const b = await CarriedBolt.start(world);
     const { joinPort } = b.host;
     const wrongPin = await ended(world, a.join({ ...joinPort, pin: a.host.joinPort.pin }, numbered(1)));
     expect(wrongPin).toEqual([{ why: "wrong-identity", perhapsDone: false }]);
@@ -40,7 +42,8 @@ export function joinContract(newWorld: () => World): void {
 
   test("RW-45 a join call that has arrived is perhaps done, when its time is over or the process dies", async () => {
     const world = newWorld();
-    const [a, b] = [await CarriedBolt.start(world), await CarriedBolt.start(world)];
+    const a = await CarriedBolt.start(world);
+    const b = await CarriedBolt.start(world);
     // The timeout grows until it is enough for a call to arrive.
     const calls = new Map<number, readonly unknown[]>();
     for (let ms = 100; b.requests.length === 0; ms *= 2)

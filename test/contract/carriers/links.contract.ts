@@ -13,7 +13,8 @@ export function linksContract(newWorld: () => World): void {
   describe("notices", () => {
     test("RW-31 both ends are told of a link before anything arrives on it", async () => {
       const world = newWorld();
-      const [a, b] = [await CarriedBolt.start(world), await CarriedBolt.start(world)];
+      const a = await CarriedBolt.start(world);
+      const b = await CarriedBolt.start(world);
       b.follow([a.withoutAddress]);
       a.follow([b.host.address]);
       await a.sees(b, "up");
@@ -25,7 +26,8 @@ export function linksContract(newWorld: () => World): void {
 
     test("RW-31 a peer that starts later is linked, and a keyring with the same peers changes nothing", async () => {
       const world = newWorld();
-      const [[a, other], host] = [await linkedPair(world), await world.addHost()];
+      const [a, other] = await linkedPair(world);
+      const host = await world.addHost();
       const peers = [other.host.address, host.address];
       a.follow(peers);
       // Time for a first attempt to fail.
@@ -98,7 +100,8 @@ export function linksContract(newWorld: () => World): void {
 
     test("RW-35 addresses that lead to another key or another spanner are passed over", async () => {
       const world = newWorld();
-      const [a, b] = [await CarriedBolt.start(world), await CarriedBolt.start(world)];
+      const a = await CarriedBolt.start(world);
+      const b = await CarriedBolt.start(world);
       const otherKey = await CarriedBolt.start(world);
       const otherSpanner = await CarriedBolt.start(world, await world.addHost(b.host));
       for (const bolt of [b, otherKey]) bolt.follow([a.withoutAddress]);
@@ -113,7 +116,8 @@ export function linksContract(newWorld: () => World): void {
 
     test("RW-36 a stranger may only present its admission, until the keyring makes its stream a link", async () => {
       const world = newWorld();
-      const [stranger, b] = [await CarriedBolt.start(world), await CarriedBolt.start(world)];
+      const stranger = await CarriedBolt.start(world);
+      const b = await CarriedBolt.start(world);
       stranger.follow([b.host.address]);
       await stranger.sees(b, "up");
       stranger.send(b, numbered(1));

@@ -13,12 +13,9 @@ import { signerOf } from "../../../src/core/driver/keys.ts";
 import { envoyIdOf } from "../../../src/core/kernel/id.ts";
 import { ofMs } from "../../../src/core/kernel/time.ts";
 import type { Signer } from "../../../src/core/wire/signatures.ts";
-import { openAdminServer } from "../../../src/programs/admin-api/server.ts";
-import type { AdminServer } from "../../../src/programs/admin-api/server.ts";
-import { AgentProcess } from "../../../src/programs/agent/agent-process.ts";
-import type { AgentHost } from "../../../src/programs/agent/agent-process.ts";
-import { openNet } from "../../../src/programs/server/net.ts";
-import type { Arrivals } from "../../../src/programs/server/net.ts";
+import { openAdminServer, type AdminServer } from "../../../src/programs/admin-api/server.ts";
+import { AgentProcess, type AgentHost } from "../../../src/programs/agent/agent-process.ts";
+import { openNet, type Arrivals } from "../../../src/programs/server/net.ts";
 import { policyFilesOf } from "../../../src/programs/server/policy-files.ts";
 import { AgentConnections } from "../../../transports/grpc/agent-connections.ts";
 import { patienceMs } from "../../support/patience.ts";
@@ -71,7 +68,8 @@ interface HostOptions {
 }
 
 async function openHost({ self, tls, way, groupPort, hasJoinPorts }: HostOptions): Promise<Host> {
-  const [grpc, api] = [await openRelay(way), await openRelay(way)];
+  const grpc = await openRelay(way);
+  const api = await openRelay(way);
   const multicast = { use: "on", group: "224.0.0.45", port: groupPort, interface: loopback } as const;
   const config = { mode: "spanner", spannerId, grpcListen: { host: loopback, port: 0 }, multicast } as const;
   const running: { close(): Promise<void> }[] = [];
@@ -104,13 +102,25 @@ async function openHost({ self, tls, way, groupPort, hasJoinPorts }: HostOptions
 
 function openJoinPort(tls: TlsMaterial, arrivals: Arrivals): Promise<AdminServer> {
   return openAdminServer({
-    ...{ host: loopback, port: 0, tls: { cert: tls.certPem, key: tls.keyPem }, connectionsMax: 64, version: "test" },
+    host: loopback,
+    port: 0,
+    tls: { cert: tls.certPem, key: tls.keyPem },
+    connectionsMax: 64,
+    version: "test",
     join: (bytes, source) =>
       new Promise((resolve) => {
         arrivals.onRequest({ type: "anonymous", source }, { bytes }, ofMs(20_000), (reply) => resolve(reply.bytes()));
       }),
-    ...{ tokens: accessTokens("unused"), web: webOptions(), signatures, policyFiles: policyFilesOf("/nonexistent") },
-    ...{ ask: unused, ready: unused, metrics: unused, readStacks: unused, onWrongToken: unused, onBroken: unused },
+    tokens: accessTokens("unused"),
+    web: webOptions(),
+    signatures,
+    policyFiles: policyFilesOf("/nonexistent"),
+    ask: unused,
+    ready: unused,
+    metrics: unused,
+    readStacks: unused,
+    onWrongToken: unused,
+    onBroken: unused,
     bootstrap: { url: unused, tlsPin: unused, agents: unused },
   });
 }
@@ -120,7 +130,10 @@ function startAgent(enrollment: EnrollmentSettings, isImpatient: boolean): Runni
   const id = envoyIdOf(key.publicKey);
   const news: AgentNews[] = [];
   const connections = new AgentConnections({
-    ...{ tls: envoyTlsOf(key), stays: true, proven: new Set(), connectMs: patienceMs },
+    tls: envoyTlsOf(key),
+    stays: true,
+    proven: new Set(),
+    connectMs: patienceMs,
     onPush: () => {
       news.push({ type: "pushed" });
       agent.onPush();
@@ -141,7 +154,11 @@ function startAgent(enrollment: EnrollmentSettings, isImpatient: boolean): Runni
   const agent: AgentProcess = new AgentProcess({
     boot: { seed: 1, envoy: id, isNew: true, isOnce: false, enrollment, ...empty },
     host: { now: monotonicUs, send, apply: unused, log, ...disk },
-    ...{ signer: signerOf(signatures, key), verifier: signatures, gate: null, onApplied: unused, onFailed: unused },
+    signer: signerOf(signatures, key),
+    verifier: signatures,
+    gate: null,
+    onApplied: unused,
+    onFailed: unused,
     onStep: (reply) => void (reply !== null && news.push({ type: "reply", outcome: { ok: true, reply } })),
   });
   const kill = (): void => {

@@ -1,7 +1,6 @@
 /** A port on loopback in front of another: it outlasts the processes behind it, and can hold back all that passes. */
 import { once } from "node:events";
-import { connect, createServer } from "node:net";
-import type { AddressInfo, Socket } from "node:net";
+import { connect, createServer, type AddressInfo, type Socket } from "node:net";
 import { onTestFinished } from "vitest";
 
 /** The way that all relays of a world share. */
@@ -32,7 +31,8 @@ export interface Relay {
 }
 
 export async function openRelay(way: Way): Promise<Relay> {
-  const [callers, inner] = [new Set<Socket>(), new Set<Socket>()];
+  const callers = new Set<Socket>();
+  const inner = new Set<Socket>();
   let target: number | null = null;
   const forward = (from: Socket, to: Socket): void => {
     from.on("data", (chunk: Buffer) => way.pass(() => to.write(chunk)));

@@ -4,10 +4,8 @@ import { mergeCauses } from "../../../sim/campaign/causes.ts";
 import { cellOf, cellsMet, faultKinds } from "../../../sim/campaign/coverage.ts";
 import { phases } from "../../../sim/campaign/phases.ts";
 import { playSeed } from "../../../sim/campaign/play-seed.ts";
-import { isAimed, newShard, seedsOf, topicOf } from "../../../sim/campaign/shard.ts";
-import type { Plan } from "../../../sim/campaign/shard.ts";
-import { allShards, summaryOf } from "../../../sim/campaign/summary.ts";
-import type { LocatedShard } from "../../../sim/campaign/summary.ts";
+import { isAimed, newShard, seedsOf, topicOf, type Plan } from "../../../sim/campaign/shard.ts";
+import { allShards, summaryOf, type LocatedShard } from "../../../sim/campaign/summary.ts";
 import { eventSchema } from "../../../sim/scenario/grammar.ts";
 
 const plan: Plan = { seeds: [100, 139], topics: ["fleet", "policy"], shards: 4, aim_every: 10, bytes: false };
@@ -62,7 +60,9 @@ test("CP-4 a seed counts once for each topic, and so does its failure", () => {
   const cause = { key: "I1", needs: [], message: "I1", file: "a.yaml", scenario: "", count: 1, seeds: [104] };
   const shardAbout = (topics: Plan["topics"], last: number, topic = "fleet"): LocatedShard => ({
     ...newShard({ ...plan, topics, seeds: [100, last], shards: 1 }, 1),
-    ...{ played: last - 99, folder: "out", causes: [{ ...cause, runs: [{ ...run, topic }] }] },
+    played: last - 99,
+    folder: "out",
+    causes: [{ ...cause, runs: [{ ...run, topic }] }],
   });
   const overlapping = [shardAbout(["fleet"], 299), shardAbout(["fleet", "policy"], 199)];
   expect(summaryOf(overlapping)).toMatchObject({ seeds: 250, failed: 1, causes: [{ seeds: [104] }] });

@@ -64,7 +64,8 @@ test("ST-1 no outcome reaches a process whose power went", () => {
 
 test("ST-1 a sync that takes long lets no later one pass, and each commit goes through its moments in order", () => {
   const due: { at: number; run: () => void }[] = [];
-  let [now, asked] = [0, 0];
+  let now = 0;
+  let asked = 0;
   const syncsUs = [900, 100, 1];
   const seen: string[] = [];
   const store = new DiskStore(

@@ -5,7 +5,10 @@ import { loadScenario } from "../../../sim/scenario/load.ts";
 import { playLines } from "../../support/play-lines.ts";
 
 const two = [
-  ...["name: two", "bolts: {count: 3, tier1: 5s}", "settle: 60s", "steps:"],
+  "name: two",
+  "bolts: {count: 3, tier1: 5s}",
+  "settle: 60s",
+  "steps:",
   "  - {at: 0s, do: found, on: b1}",
   "  - {at: 1s, do: admit, bolts: b2, by: b1}",
   '  - {at: 20s, do: enrol, on: b1, envoys: 2, hostname: "web{n}.{name}.example.com"}',

@@ -41,7 +41,8 @@ function fleetOf({ run }: Verdict, name: string): FleetHistory {
 
 test("SM-9 I13 another fleet under a version that its author told, or none where there is one, is reported", () => {
   const verdict = playLines(two);
-  const [b1, b2] = [verdict.run.bolt("b1"), verdict.run.bolt("b2")];
+  const b1 = verdict.run.bolt("b1");
+  const b2 = verdict.run.bolt("b2");
   const own = fleetOf(verdict, "b1");
   const fleets = new Fleets();
   expect(fleets.check(b1, 0)).toEqual([]);

@@ -1,7 +1,12 @@
 /** Random scenarios: fair, the same for the same seed, and small once they have failed. */
 import { expect, test } from "vitest";
-import { generateScenario, scenarioText, loadGenerated, topics } from "../../../sim/fuzz/generated-scenario.ts";
-import type { GeneratedScenario } from "../../../sim/fuzz/generated-scenario.ts";
+import {
+  generateScenario,
+  scenarioText,
+  loadGenerated,
+  topics,
+  type GeneratedScenario,
+} from "../../../sim/fuzz/generated-scenario.ts";
 import type { EventGroup } from "../../../sim/fuzz/event-group.ts";
 import { shrink, failureKeyOf } from "../../../sim/fuzz/shrink.ts";
 import { loadScenario } from "../../../sim/scenario/load.ts";

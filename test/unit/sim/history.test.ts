@@ -1,8 +1,7 @@
 /** The history of a run, and the answers that a report draws from it. */
 import { expect, test } from "vitest";
 import { shippedScenario } from "../../../sim/cli/files.ts";
-import { changeAt, textAt } from "../../../sim/report/history.ts";
-import type { History } from "../../../sim/report/history.ts";
+import { changeAt, textAt, type History } from "../../../sim/report/history.ts";
 import { recordHistory } from "../../../sim/report/record-history.ts";
 import { openQuestions, why } from "../../../sim/report/why.ts";
 import { play, playUntil } from "../../../sim/scenario/play.ts";
@@ -32,7 +31,8 @@ function answer(history: History, who: string, what: string, second: number): st
 const publish = "at: 12s, do: publish, on: b1, says: new";
 
 test("RP-1 a recorded run is the same run, and its history holds no secret", () => {
-  const [scenario, inBytes] = [shippedScenario("admission/minter-restarted.yaml"), { ...options, inBytes: true }];
+  const scenario = shippedScenario("admission/minter-restarted.yaml");
+  const inBytes = { ...options, inBytes: true };
   const first = play(scenario, inBytes);
   const { verdict, history } = recordHistory(scenario, inBytes, first);
   expect([verdict.fingerprint, verdict.violations]).toEqual([first.fingerprint, first.violations]);

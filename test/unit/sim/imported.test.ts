@@ -1,7 +1,6 @@
 /** A live spanner as a scenario. */
 import { expect, test } from "vitest";
-import { importedScenario, readStatus } from "../../../sim/scenario/imported.ts";
-import type { LiveStatus } from "../../../sim/scenario/imported.ts";
+import { importedScenario, readStatus, type LiveStatus } from "../../../sim/scenario/imported.ts";
 import { loadScenario } from "../../../sim/scenario/load.ts";
 import { play } from "../../../sim/scenario/play.ts";
 

@@ -95,7 +95,10 @@ test("SM-9 I2 a hand-over that was acknowledged and never reached its agent is r
 
 test("SM-9 I2 a row that only the disk of a switched off machine has is missed by nobody", () => {
   const off = [
-    ...["name: off", "bolts: {count: 3, tier1: 5s}", "settle: 60s", "steps:"],
+    "name: off",
+    "bolts: {count: 3, tier1: 5s}",
+    "settle: 60s",
+    "steps:",
     "  - {at: 0s, do: found, on: b1}",
     "  - {at: 1s, do: admit, bolts: [b2, b3], by: b1}",
     "  - {at: 30s, fault: isolate, bolts: b3, until: 60s}",
@@ -108,7 +111,8 @@ test("SM-9 I2 a row that only the disk of a switched off machine has is missed b
 
 test("SM-9 I8 a bolt that counts who is elsewhere, or does not count who is there, is reported by name", () => {
   const { run } = playLines(three);
-  const [b1, b2] = [run.bolt("b1"), run.bolt("b2")];
+  const b1 = run.bolt("b1");
+  const b2 = run.bolt("b2");
   const core = run.bolts(["b1", "b2", "b3"]);
   const { envoys } = run.world;
   const first = required(envoys[0], "no agent enrolled");

@@ -9,8 +9,7 @@ import { loadScenario } from "../../../sim/scenario/load.ts";
 import type { SimProcess } from "../../../sim/world/process.ts";
 import { Roster } from "../../../src/core/roster/roster.ts";
 import type { RosterView } from "../../../src/core/roster/view.ts";
-import { noEnvoys, noFleet } from "../../../src/core/protocol/fleet.ts";
-import type { Beacon } from "../../../src/core/protocol/fleet.ts";
+import { noEnvoys, noFleet, type Beacon } from "../../../src/core/protocol/fleet.ts";
 import { playLines } from "../../support/play-lines.ts";
 import { RosterScript } from "../../support/roster-builder.ts";
 import { keyOf } from "../../support/toy-signatures.ts";
@@ -83,7 +82,9 @@ test("SM-9 I6 sets have one name whatever their order, and another one when they
   const script = new RosterScript();
   script.found("east");
   for (const name of ["west", "north", "south"]) script.join("east", name);
-  const [forward, backward, less] = [Roster.create(), Roster.create(), Roster.create()];
+  const forward = Roster.create();
+  const backward = Roster.create();
+  const less = Roster.create();
   for (const row of script.rows) forward.merge([row]);
   for (const row of [...script.rows].reverse()) backward.merge([row]);
   less.merge(script.rows.slice(0, -1));
@@ -132,7 +133,9 @@ test("SM-9 I11 an age shown too young is reported, also where a relay made light
   };
   const found = (ageMs: number): string[] => {
     const ages = new Ages();
-    const [author, relay, asker] = [process("author", 0), process("relay", 0), process("asker", ageMs)];
+    const author = process("author", 0);
+    const relay = process("relay", 0);
+    const asker = process("asker", ageMs);
     const answer = { type: "beacon", beacon: signed, fresh: null, heldMs: 0 } as const;
     ages.watch(author, 0, { type: "due" }, [{ type: "beacon", beacon, multicast: true, to: [] }]);
     const say = { type: "beacon", beacon: signed } as const;

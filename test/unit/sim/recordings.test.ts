@@ -2,8 +2,7 @@
 import { expect, test } from "vitest";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { Bolt } from "../../../src/core/bolt/bolt.ts";
-import type { BoltImage } from "../../../src/core/bolt/bolt.ts";
+import { Bolt, type BoltImage } from "../../../src/core/bolt/bolt.ts";
 import { Recorder } from "../../../src/core/driver/recorder.ts";
 import { replay } from "../../../src/core/driver/replay.ts";
 import { createStandInSignatures } from "../../../src/adapters/crypto/stand-in.ts";
@@ -37,7 +36,8 @@ test("HO-6 BO-6 each segment leads to the image the next begins with, though ora
     "fleet/enrol-at-the-wrong-bolt",
   ];
   const signatures = createStandInSignatures(standInSalt);
-  let [bolts, segments] = [0, 0];
+  let bolts = 0;
+  let segments = 0;
   for (const file of files) {
     for (const [bolt, lines] of recorded(`${file}.yaml`)) {
       const replayed = replay(lines, (image) => Bolt.restore(image as BoltImage), signatures);

@@ -5,42 +5,45 @@
 import type { ContactRequest } from "../../fleet-model/agent.ts";
 import { assertNever } from "../../kernel/assert.ts";
 import { clonePlain } from "../../kernel/collections.ts";
-import type { Deadline, Micros } from "../../kernel/time.ts";
-import { NextDeadline } from "../../kernel/time.ts";
+import { NextDeadline, type Deadline, type Micros } from "../../kernel/time.ts";
 import type { EnvoyId } from "../../kernel/id.ts";
 import type { Counters } from "../../protocol/fleet.ts";
 import type { SavedState } from "../../protocol/durable.ts";
 import type { CallId, World } from "../context.ts";
 import type { Room, Handlers, OutcomeHandlers } from "../room.ts";
 import { failedWrite } from "../storage.ts";
-import * as checkIns from "./check-in.ts";
-import { applyDrain, continueDrain } from "./drain.ts";
-import { endpointsOf } from "./endpoints.ts";
-import * as tokens from "./enrollment-tokens.ts";
-import { enrollAgent } from "./enrollment.ts";
-import { markFallbackStale, onFallbackSigned, savedFallback } from "./fallback-list.ts";
-import * as handOver from "./hand-over.ts";
+import * as checkIns from "./check-in/check-in.ts";
+import { applyDrain, continueDrain } from "./moves/drain.ts";
+import { endpointsOf } from "./check-in/endpoints.ts";
+import * as tokens from "./enrollment/enrollment-tokens.ts";
+import { enrollAgent } from "./enrollment/enrollment.ts";
+import { markFallbackStale, onFallbackSigned, savedFallback } from "./check-in/fallback-list.ts";
+import * as handOver from "./moves/hand-over.ts";
 import { copyHandlers, lookUpNewcomer, replyHandlers, requestHandlers } from "./handlers.ts";
-import { nothingMoving } from "./known-moves.ts";
-import * as notices from "./move-notices.ts";
-import type { LedgerEntry } from "./ledger.ts";
-import { Ledger, PendingRecords } from "./ledger.ts";
-import { OwnRows } from "./lookup.ts";
-import { answerStored, answerNotStored } from "./outcomes.ts";
-import { OwnFleet } from "./own-fleet.ts";
-import { ServedEnvoys } from "./presence.ts";
-import * as pushes from "./push.ts";
-import * as moving from "./rebalance.ts";
+import { nothingMoving } from "./moves/known-moves.ts";
+import * as notices from "./moves/move-notices.ts";
+import { Ledger, PendingRecords, type LedgerEntry } from "./records/ledger.ts";
+import { OwnRows } from "./records/lookup.ts";
+import { answerStored, answerNotStored } from "./records/outcomes.ts";
+import { OwnFleet } from "./records/own-fleet.ts";
+import { ServedEnvoys } from "./records/presence.ts";
+import * as pushes from "./push/push.ts";
+import * as moving from "./moves/rebalance.ts";
 import * as refusals from "./refusals.ts";
-import type { EnvoysRoom, EnvoysState, EnvoysContext, EnvoysContinuations } from "./state.ts";
-import { noPushes } from "./state.ts";
-import { followFence, noReconciliation, continueReconciliation, reconcileOnce, reconcileUnheard } from "./take-out.ts";
-import { RollbackPush } from "./rollback-push.ts";
-import { Duplicates } from "./duplicates.ts";
-import { followRenames, renameAgent } from "./rename.ts";
-import { unconfirmedHere } from "./unconfirmed.ts";
-import { followPairs, onPairDue } from "./pair-duties.ts";
-import { pairReport, unpaired } from "./pair-state.ts";
+import { noPushes, type EnvoysRoom, type EnvoysState, type EnvoysContext, type EnvoysContinuations } from "./state.ts";
+import {
+  followFence,
+  noReconciliation,
+  continueReconciliation,
+  reconcileOnce,
+  reconcileUnheard,
+} from "./records/take-out.ts";
+import { RollbackPush } from "./push/rollback-push.ts";
+import { Duplicates } from "./check-in/duplicates.ts";
+import { followRenames, renameAgent } from "./check-in/rename.ts";
+import { unconfirmedHere } from "./check-in/unconfirmed.ts";
+import { followPairs, onPairDue } from "./standby/pair-duties.ts";
+import { pairReport, unpaired } from "./standby/pair-state.ts";
 import type { StatusReport } from "../../protocol/status.ts";
 
 const unconfirmedNamed = 3;

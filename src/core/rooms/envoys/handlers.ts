@@ -1,28 +1,28 @@
 /** The requests that the envoys room answers, and where the replies of other bolts go. */
 import type { OutcomeHandlers, RequestHandlers } from "../room.ts";
-import { keepDuplicate } from "./duplicates.ts";
-import * as tokens from "./enrollment-tokens.ts";
-import * as enrollment from "./enrollment.ts";
-import * as handOver from "./hand-over.ts";
-import { answerWhere, locatedReply, where } from "./lookup.ts";
-import { onMovesTold, takeNotices } from "./move-notices.ts";
-import * as pushes from "./push.ts";
-import * as moving from "./rebalance.ts";
+import { keepDuplicate } from "./check-in/duplicates.ts";
+import * as tokens from "./enrollment/enrollment-tokens.ts";
+import * as enrollment from "./enrollment/enrollment.ts";
+import * as handOver from "./moves/hand-over.ts";
+import { answerWhere, locatedReply, where } from "./records/lookup.ts";
+import { onMovesTold, takeNotices } from "./moves/move-notices.ts";
+import * as pushes from "./push/push.ts";
+import * as moving from "./moves/rebalance.ts";
 import * as refusals from "./refusals.ts";
-import { onRelayedRename, renameForPeer } from "./rename.ts";
+import { onRelayedRename, renameForPeer } from "./check-in/rename.ts";
 import type { EnvoysContext, EnvoysContinuations, EnvoysRoom } from "./state.ts";
-import { answerTaken, onTakeOutLookedUp, onTakeOutReply, onTaken, takeOut, takeOutHere } from "./take-out.ts";
-import { answerTokenEnvoys, listTokenEnvoys, tokenEnvoysReply } from "./token-envoys.ts";
-import * as unconfirmed from "./unconfirmed.ts";
+import { answerTaken, onTakeOutLookedUp, onTakeOutReply, onTaken, takeOut, takeOutHere } from "./records/take-out.ts";
+import { answerTokenEnvoys, listTokenEnvoys, tokenEnvoysReply } from "./enrollment/token-envoys.ts";
+import * as unconfirmed from "./check-in/unconfirmed.ts";
 import type { ContactRequest } from "../../fleet-model/agent.ts";
 import type { EnvoyId } from "../../kernel/id.ts";
 import { parseHostname } from "../../pattern/hostname.ts";
 import type { LoadPage } from "../../protocol/durable.ts";
 import type { CallId } from "../context.ts";
-import { waitReply } from "./check-in.ts";
-import { catchUp, foundIn, lookUpName, whyNotByCopies } from "./copy-lookup.ts";
-import { onCopyPage } from "./copy-walk.ts";
-import type { CopiedEnrollment } from "./pair-state.ts";
+import { waitReply } from "./check-in/check-in.ts";
+import { catchUp, foundIn, lookUpName, whyNotByCopies } from "./standby/copy-lookup.ts";
+import { onCopyPage } from "./standby/copy-walk.ts";
+import type { CopiedEnrollment } from "./standby/pair-state.ts";
 
 type Outcomes = OutcomeHandlers<EnvoysContinuations>;
 

@@ -7,8 +7,7 @@ import type { Health } from "../../fleet-model/run.ts";
 import type { SignedFallback } from "../../fleet-model/statement.ts";
 import type { BoltId, EnvoyId, RowId } from "../../kernel/id.ts";
 import type { Refusal } from "../../kernel/refusal.ts";
-import type { Micros } from "../../kernel/time.ts";
-import { after, ofMs } from "../../kernel/time.ts";
+import { after, ofMs, type Micros } from "../../kernel/time.ts";
 import type { Drain, MoveReason, Rebalance, TakeOut, TakeOutRequest } from "../../protocol/moves.ts";
 import type { EnrollmentRequest, OfferedEnvoy } from "../../protocol/peer.ts";
 import type { PushSelection, PushResult, PushedEnvoy } from "../../protocol/push.ts";
@@ -22,16 +21,16 @@ import type {
   EnrollmentTokenTerms,
 } from "../../protocol/enrollment-tokens.ts";
 import type { CallId, RoomContext } from "../context.ts";
-import type { MovingState } from "./known-moves.ts";
-import type { LedgerEntry, Ledger, PendingRecords } from "./ledger.ts";
-import type { OwnFleet, OwnFleetState } from "./own-fleet.ts";
-import type { ServedEnvoys, ServedEnvoysState } from "./presence.ts";
+import type { MovingState } from "./moves/known-moves.ts";
+import type { LedgerEntry, Ledger, PendingRecords } from "./records/ledger.ts";
+import type { OwnFleet, OwnFleetState } from "./records/own-fleet.ts";
+import type { ServedEnvoys, ServedEnvoysState } from "./records/presence.ts";
 import type { PolicyImage } from "../../policy/live.ts";
 import type { Placement } from "../../fleet-model/placement.ts";
 import type { KnownDuplicate } from "../../protocol/duplicates.ts";
 import type { FleetKey } from "../../fleet-model/fleet-row.ts";
 import type { RateLimits } from "../../kernel/rate-limit.ts";
-import type { CopyContinuation, PairState } from "./pair-state.ts";
+import type { CopyContinuation, PairState } from "./standby/pair-state.ts";
 
 /** A token that this bolt remembers until it expires: one it made, or revoked in place of its maker. */
 export interface KeptEnrollmentToken extends IssuedEnrollmentToken {

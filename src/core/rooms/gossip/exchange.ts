@@ -12,16 +12,30 @@ import { assertNever } from "../../kernel/assert.ts";
 import type { BoltId, RowId } from "../../kernel/id.ts";
 import { after, micros } from "../../kernel/time.ts";
 import type { PeerReply, PeerRequest } from "../../protocol/peer.ts";
-import type { OfferPage, ReconcileRequest, ReconcileReply } from "../../roster/exchange.ts";
-import { ancestryOf, exchangeLimits, fetchMissing, planAfterReconcile, rowBytes } from "../../roster/exchange.ts";
+import {
+  ancestryOf,
+  exchangeLimits,
+  fetchMissing,
+  planAfterReconcile,
+  rowBytes,
+  type OfferPage,
+  type ReconcileRequest,
+  type ReconcileReply,
+} from "../../roster/exchange.ts";
 import type { SignedRow } from "../../roster/row.ts";
 import { vectorOf } from "../../roster/vector.ts";
 import type { CallOutcome } from "../context.ts";
 import { dueExchanges, ownDigest, updateNextAt, retryMissingRows, retryExchange } from "./links.ts";
 import { jittered, sendsBeacons } from "./peer.ts";
 import { rowsWait } from "./serving.ts";
-import type { GossipRoom, GossipContinuation, GossipContext, Exchange } from "./state.ts";
-import { gossipLimits, gossipSpans } from "./state.ts";
+import {
+  gossipLimits,
+  gossipSpans,
+  type GossipRoom,
+  type GossipContinuation,
+  type GossipContext,
+  type Exchange,
+} from "./state.ts";
 
 type ExchangeContinuation = Extract<GossipContinuation, { type: "exchange" }>;
 
@@ -86,14 +100,13 @@ function askFrom(run: ExchangeRun, next: ReconcileRequest | null): void {
   call(run, { type: "reconcile", ...(next ?? { vector: vectorOf(roster, null, now), digest: roster.digest() }) });
 }
 
-function call({ room: room, peer, exchange: exchange, ctx: ctx }: ExchangeRun, request: PeerRequest): void {
-  if (++exchange.steps > gossipLimits.exchangeSteps)
-    return endExchange({ room: room, peer, exchange: exchange, ctx: ctx }, "broke-off");
+function call({ room, peer, exchange, ctx }: ExchangeRun, request: PeerRequest): void {
+  if (++exchange.steps > gossipLimits.exchangeSteps) return endExchange({ room, peer, exchange, ctx }, "broke-off");
   const continuation = { type: "exchange", peer, exchange: exchange.number } as const;
   ctx.call({ bolt: peer }, request, gossipSpans.exchangeTimeout, continuation);
 }
 
-function addRows({ peer, exchange: exchange, ctx: ctx }: ExchangeRun, page: OfferPage): void {
+function addRows({ peer, exchange, ctx }: ExchangeRun, page: OfferPage): void {
   ctx.addRows(page.rows, page.profiles, { type: "exchange", peer, exchange: exchange.number }, peer);
 }
 
@@ -108,7 +121,7 @@ export function onExchangeReply(
   if (run === null) return;
   if (!outcome.ok) return endExchange(run, "broke-off");
   if (outcome.reply.type === "refused") return onRefused(run, outcome.reply);
-  const { exchange: exchange } = run;
+  const { exchange } = run;
   const { reply } = outcome;
   switch (exchange.step.phase) {
     case "fetching-missing":
@@ -186,7 +199,7 @@ function runOf(
   ctx: GossipContext,
 ): ExchangeRun | null {
   const exchange = room.state.exchanges.running.get(peer);
-  return exchange?.number === number ? { room: room, peer, exchange: exchange, ctx: ctx } : null;
+  return exchange?.number === number ? { room, peer, exchange, ctx } : null;
 }
 
 /** `sizeBefore`: the number of rows before the last fetch; one that brought nothing is not repeated. */
@@ -210,7 +223,7 @@ function offerNext(run: ExchangeRun, pages: readonly OfferPage[], next: Reconcil
 
 /** Shows our admission to a peer that does not know this key; accepts a removal that the peer shows (GS-15). */
 function onRefused(run: ExchangeRun, { refusal, row }: Extract<PeerReply, { type: "refused" }>): void {
-  const { ctx: ctx, exchange: exchange } = run;
+  const { ctx, exchange } = run;
   const { step } = exchange;
   if (step.phase === "offering" && refusal.code === rowsWait.code) return offerNext(run, step.pages, step.next);
   if (row !== null) ctx.addRows([row], [], null, run.peer);
@@ -238,10 +251,7 @@ export function firstPage(rows: readonly SignedRow[]): Record<"page" | "left", r
 }
 
 /** Ends an exchange; its outcome decides when the next one may begin. */
-function endExchange(
-  { room: room, peer: id, exchange: exchange, ctx: ctx }: ExchangeRun,
-  how: "done" | "presented" | "broke-off",
-): void {
+function endExchange({ room, peer: id, exchange, ctx }: ExchangeRun, how: "done" | "presented" | "broke-off"): void {
   const { exchanges, peers } = room.state;
   const { world } = ctx;
   exchanges.running.delete(id);

@@ -9,14 +9,20 @@
  * All peers are checked together when the first may need it, so a beacon that comes in time costs nothing here.
  */
 import type { BoltId } from "../../kernel/id.ts";
-import { after, earliest, micros, toMs } from "../../kernel/time.ts";
-import type { Micros } from "../../kernel/time.ts";
+import { after, earliest, micros, toMs, type Micros } from "../../kernel/time.ts";
 import type { PeerReply } from "../../protocol/peer.ts";
 import type { CallOutcome, World } from "../context.ts";
 import { ageOf, intervalOf, isSeated, jittered, sendsBeacons, staleAfter } from "./peer.ts";
 import { hearsByMulticast, reportHearing } from "./links.ts";
-import { gossipSpans } from "./state.ts";
-import type { GossipRoom, GossipContinuation, GossipState, GossipContext, Peer, BeaconQuery } from "./state.ts";
+import {
+  gossipSpans,
+  type GossipRoom,
+  type GossipContinuation,
+  type GossipState,
+  type GossipContext,
+  type Peer,
+  type BeaconQuery,
+} from "./state.ts";
 import { nextBeacon } from "./own-beacons.ts";
 
 type QueryContinuation = Extract<GossipContinuation, { type: "query" }>;
@@ -96,7 +102,7 @@ export function onQueryReply(
 ): void {
   const peer = room.state.peers.get(continuation.author);
   if (peer === undefined) return;
-  const { query: query } = peer;
+  const { query } = peer;
   if (
     query.phase === "asking-author" &&
     query.round === continuation.round &&

@@ -8,8 +8,7 @@
  */
 import { assertNever } from "../../kernel/assert.ts";
 import { clonePlain } from "../../kernel/collections.ts";
-import { NextDeadline, after, between } from "../../kernel/time.ts";
-import type { Deadline, Micros } from "../../kernel/time.ts";
+import { NextDeadline, after, between, type Deadline, type Micros } from "../../kernel/time.ts";
 import type { BoltId } from "../../kernel/id.ts";
 import type { SavedState } from "../../protocol/durable.ts";
 import type { SignedBeacon } from "../../protocol/fleet.ts";
@@ -20,8 +19,16 @@ import type { CallOutcome, Fact, World } from "../context.ts";
 import { ageOf, markOf, sendsBeacons, staleAfter, writeMarks } from "./peer.ts";
 import { heldUs, onBeacon, onOwnBeacon } from "./received-beacons.ts";
 import { onExchangeNotStored, onExchangeReply, onExchangeStored, onExchangesDue } from "./exchange.ts";
-import { updatePeers, onAuditDue, onHearingReport, onLink, onMissingRows, ownDigest, planAudit } from "./links.ts";
-import { reportDisk } from "./links.ts";
+import {
+  updatePeers,
+  onAuditDue,
+  onHearingReport,
+  onLink,
+  onMissingRows,
+  ownDigest,
+  planAudit,
+  reportDisk,
+} from "./links.ts";
 import { onCheckDue, onQueryReply, beaconInReply } from "./freshness.ts";
 import {
   startFarewell,
@@ -35,17 +42,18 @@ import {
 } from "./hot-push.ts";
 import { onProfileMessage } from "./new-addresses.ts";
 import { onNotRepointed, onRepoint, onRepointed } from "./repoint.ts";
-import { isIsolated, multicastWorks, reportsOf } from "./report.ts";
-import type { PeerReport } from "./report.ts";
+import { isIsolated, multicastWorks, reportsOf, type PeerReport } from "./report.ts";
 import { onNotTaken, onOffered, peerHandlers } from "./serving.ts";
-import { emptyGossip, foreignFor, gossipLimits } from "./state.ts";
-import type {
-  GossipRoom,
-  GossipContinuation,
-  GossipState,
-  GossipContext,
-  HighWaterMark,
-  GossipContinuations,
+import {
+  emptyGossip,
+  foreignFor,
+  gossipLimits,
+  type GossipRoom,
+  type GossipContinuation,
+  type GossipState,
+  type GossipContext,
+  type HighWaterMark,
+  type GossipContinuations,
 } from "./state.ts";
 import {
   updateSender,
@@ -326,7 +334,7 @@ export class Gossip implements Room<GossipContinuations, GossipState> {
   deadline(): Deadline | undefined {
     const { state } = this.#room;
     if (state.phase !== "running") return undefined;
-    const { sender: sender, exchanges } = state;
+    const { sender, exchanges } = state;
     return this.#soonest
       .consider(sender.dueAt, "beacon")
       .consider(sender.soonAt, "beacon of a change")

@@ -15,8 +15,7 @@
  *   none --own LEAVE on disk, or found at start--> pending --a peer has it--> none
  */
 import type { BoltId } from "../../kernel/id.ts";
-import type { Micros } from "../../kernel/time.ts";
-import { after, earliest, micros, ofMs } from "../../kernel/time.ts";
+import { after, earliest, micros, ofMs, type Micros } from "../../kernel/time.ts";
 import { ancestryOf } from "../../roster/exchange.ts";
 import type { SignedRow } from "../../roster/row.ts";
 import type { RosterView } from "../../roster/view.ts";
@@ -24,8 +23,14 @@ import type { CallOutcome, World } from "../context.ts";
 import { streamReceivers } from "./own-beacons.ts";
 import { firstPage } from "./exchange.ts";
 import { sendsBeacons } from "./peer.ts";
-import type { GossipRoom, GossipContinuation, GossipContext, Push } from "./state.ts";
-import { gossipLimits, gossipSpans } from "./state.ts";
+import {
+  gossipLimits,
+  gossipSpans,
+  type GossipRoom,
+  type GossipContinuation,
+  type GossipContext,
+  type Push,
+} from "./state.ts";
 
 /** The longest row that fits a datagram of 1,200 bytes beside its head. */
 export const pushedRowBytesMax = 1_115;

@@ -14,14 +14,21 @@
  *   audit, missing rows                            -> requested: begins even when digests are equal
  */
 import type { BoltId } from "../../kernel/id.ts";
-import type { Micros } from "../../kernel/time.ts";
-import { after, earliest, micros } from "../../kernel/time.ts";
+import { after, earliest, micros, type Micros } from "../../kernel/time.ts";
 import type { Beacon } from "../../protocol/fleet.ts";
 import type { World } from "../context.ts";
 import { sendBeaconSoon } from "./own-beacons.ts";
 import { intervalOf, isSeated, jittered, sendsBeacons } from "./peer.ts";
-import type { GossipRoom, Exchanges, GossipContext, HighWaterMark, Peer, PendingExchange } from "./state.ts";
-import { gossipLimits, gossipSpans } from "./state.ts";
+import {
+  gossipLimits,
+  gossipSpans,
+  type GossipRoom,
+  type Exchanges,
+  type GossipContext,
+  type HighWaterMark,
+  type Peer,
+  type PendingExchange,
+} from "./state.ts";
 import type { PeerNotification } from "../../protocol/peer.ts";
 
 /** A stream has opened or closed; a closed one ends what was said on it. */
@@ -99,7 +106,7 @@ export function repeatHearing(id: BoltId, peer: Peer, ctx: GossipContext): void 
 export function updatePeers(room: GossipRoom, ctx: GossipContext): void {
   const { world } = ctx;
   const view = world.roster.view();
-  for (const id of [...room.state.peers.keys()]) if (!isSeated(view, id)) removePeer(room, id);
+  for (const id of Array.from(room.state.peers.keys())) if (!isSeated(view, id)) removePeer(room, id);
   for (const { id, standing } of view.admitted) {
     const hasSeat = standing.status === "member" || standing.status === "orphaned";
     if (hasSeat && id !== world.self && !room.state.peers.has(id)) addPeer(room, id, ctx);

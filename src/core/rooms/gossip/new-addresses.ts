@@ -3,8 +3,7 @@
  * address a peer may lack sends its PROFILE to the group, beside its beacon (GS-28).
  */
 import type { Beacon } from "../../protocol/fleet.ts";
-import type { SignedProfile } from "../../roster/profile.ts";
-import { profileParts } from "../../roster/profile.ts";
+import { profileParts, type SignedProfile } from "../../roster/profile.ts";
 import { clampInterval } from "./peer.ts";
 import type { GossipContext, GossipRoom } from "./state.ts";
 

@@ -13,13 +13,12 @@ import { after, micros, toMs } from "../../kernel/time.ts";
 import type { Beacon } from "../../protocol/fleet.ts";
 import type { World } from "../context.ts";
 import { jittered, sendsBeacons } from "./peer.ts";
-import type { GossipRoom, GossipContext, BeaconSender } from "./state.ts";
-import { gossipSpans } from "./state.ts";
+import { gossipSpans, type GossipRoom, type GossipContext, type BeaconSender } from "./state.ts";
 import { announceProfile } from "./new-addresses.ts";
 
 /** Starts or stops sending beacons, by the roster and the phase. */
 export function updateSender(room: GossipRoom, ctx: GossipContext): void {
-  const { sender: sender } = room.state;
+  const { sender } = room.state;
   if (!sendsBeacons(ctx.world)) {
     sender.dueAt = null;
     sender.soonAt = null;
@@ -47,7 +46,7 @@ function reserve(sender: BeaconSender, ctx: GossipContext): void {
  * if it later starts with a lower incarnation, it is shown its newest beacon and jumps.
  */
 export function onReserved(room: GossipRoom, incarnation: number, ctx: GossipContext): void {
-  const { sender: sender } = room.state;
+  const { sender } = room.state;
   if (sender.reservation.phase !== "storing" || sender.reservation.incarnation !== incarnation) return;
   sender.reservation = { phase: "held", incarnation };
   if (sendsBeacons(ctx.world) && room.state.phase === "running") sendBeacon(room, ctx);
@@ -55,7 +54,7 @@ export function onReserved(room: GossipRoom, incarnation: number, ctx: GossipCon
 
 /** Own state changed, or there is a new listener: a beacon within 200 ms, at most one such a second. */
 export function sendBeaconSoon({ state }: GossipRoom, ctx: GossipContext): void {
-  const { sender: sender } = state;
+  const { sender } = state;
   if (sender.soonAt !== null || state.phase !== "running" || !sendsBeacons(ctx.world)) return;
   const wanted = after(ctx.world.now, micros(ctx.random.below(gossipSpans.soonWait)));
   const earliest = sender.soonSentAt === null ? wanted : after(sender.soonSentAt, gossipSpans.soonGap);
@@ -64,7 +63,7 @@ export function sendBeaconSoon({ state }: GossipRoom, ctx: GossipContext): void 
 
 /** Sends a beacon if one is due. */
 export function onBeaconDue(room: GossipRoom, ctx: GossipContext): void {
-  const { sender: sender } = room.state;
+  const { sender } = room.state;
   const { now } = ctx.world;
   const isSoon = sender.soonAt !== null && sender.soonAt <= now;
   if (!isSoon && (sender.dueAt === null || sender.dueAt > now)) return;
@@ -85,7 +84,7 @@ export function sendLastBeacon(room: GossipRoom, ctx: GossipContext): void {
 }
 
 function sendBeacon(room: GossipRoom, ctx: GossipContext): void {
-  const { sender: sender } = room.state;
+  const { sender } = room.state;
   sender.soonAt = null;
   sender.dueAt = nextDue(ctx);
   const beacon = nextBeacon(room, ctx.world);
@@ -111,7 +110,7 @@ export function streamReceivers({ state }: GossipRoom, world: World): BoltId[] {
 
 /** The next beacon, under a number of its own; null while this bolt may not send any. */
 export function nextBeacon({ state }: GossipRoom, world: World): Beacon | null {
-  const { sender: sender } = state;
+  const { sender } = state;
   const { genesis } = world.roster.view();
   const { reservation } = sender;
   if (reservation.phase !== "held" || reservation.incarnation !== world.incarnation) return null;

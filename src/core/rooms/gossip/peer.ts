@@ -6,13 +6,11 @@
  * incarnation is written at once, because a replay after a restart could undo just that.
  */
 import type { BoltId } from "../../kernel/id.ts";
-import type { Micros } from "../../kernel/time.ts";
-import { after, between, micros, ofMs } from "../../kernel/time.ts";
+import { after, between, micros, ofMs, type Micros } from "../../kernel/time.ts";
 import type { Write } from "../../protocol/durable.ts";
 import type { RosterView } from "../../roster/view.ts";
 import type { World } from "../context.ts";
-import type { GossipRoom, GossipContext, HighWaterMark, Peer } from "./state.ts";
-import { gossipSpans } from "./state.ts";
+import { gossipSpans, type GossipRoom, type GossipContext, type HighWaterMark, type Peer } from "./state.ts";
 import { hasPeers } from "../../roster/pairs.ts";
 
 /** Negative, zero or positive as `a` is older than, the same as or newer than `b`. */

@@ -12,16 +12,21 @@
  * a clone. It jumps above them, but not again and again: once marked as a duplicate it stays, and an operator decides.
  */
 import type { BoltId } from "../../kernel/id.ts";
-import type { Micros } from "../../kernel/time.ts";
-import { after, micros, millisecondUs, secondUs } from "../../kernel/time.ts";
+import { after, micros, millisecondUs, secondUs, type Micros } from "../../kernel/time.ts";
 import type { Beacon, SignedBeacon } from "../../protocol/fleet.ts";
 import type { World } from "../context.ts";
 import { followableMax } from "../incarnation.ts";
 import { checkBy, pauseQuery } from "./freshness.ts";
 import { onDigest, reportHearing, repeatHearing } from "./links.ts";
 import { clampInterval, compareMarks, intervalOf, staleAfter, writeMarkLater, writeMarkNow } from "./peer.ts";
-import type { GossipRoom, GossipContext, Peer, DuplicateEvidence } from "./state.ts";
-import { gossipLimits, gossipSpans } from "./state.ts";
+import {
+  gossipLimits,
+  gossipSpans,
+  type GossipRoom,
+  type GossipContext,
+  type Peer,
+  type DuplicateEvidence,
+} from "./state.ts";
 
 /** The way of a beacon: `relay` is any other than from its author. */
 export type BeaconPath = "multicast" | "stream" | "relay";
@@ -188,7 +193,7 @@ export function onSameNumber(id: BoltId, peer: Peer, beacon: SignedBeacon, ctx: 
 
 /** Handles a beacon of this bolt's own key. */
 export function onOwnBeacon({ state }: GossipRoom, beacon: SignedBeacon, ctx: GossipContext): void {
-  const { sender: sender } = state;
+  const { sender } = state;
   const { world } = ctx;
   const { message } = beacon;
   if (message.genesis !== world.roster.view().genesis || world.self === null) return;

@@ -3,8 +3,7 @@
  * and the peer's PROFILE stay as they are, and the server at that address must prove the peer's key all the same.
  */
 import type { BoltId } from "../../kernel/id.ts";
-import type { Outcome, Refusal } from "../../kernel/refusal.ts";
-import { done, refused } from "../../kernel/refusal.ts";
+import { done, refused, type Outcome, type Refusal } from "../../kernel/refusal.ts";
 import { parseHostname } from "../../pattern/hostname.ts";
 import type { StoreFailure } from "../../protocol/durable.ts";
 import { findBolt } from "../../roster/names.ts";
@@ -12,8 +11,7 @@ import type { AdminRequest } from "../../protocol/admin.ts";
 import type { CallId, World } from "../context.ts";
 import { failedWrite, whyNoWrites } from "../storage.ts";
 import { isSeated } from "./peer.ts";
-import { repointSetting } from "./state.ts";
-import type { GossipRoom, GossipContinuation, GossipContext } from "./state.ts";
+import { repointSetting, type GossipRoom, type GossipContinuation, type GossipContext } from "./state.ts";
 
 type Repoint = Extract<AdminRequest, { type: "repoint" }>;
 const ipv6LengthMax = 45;
@@ -62,7 +60,8 @@ function check(request: Repoint, world: World): Outcome<{ readonly bolt: BoltId;
 /** HOST:PORT in one form: a hostname in lower case, an IPv4 address, or an IPv6 address in brackets. */
 function parseAddress(text: string): string | undefined {
   const at = text.lastIndexOf(":");
-  const [host, port] = [text.slice(0, Math.max(at, 0)), text.slice(at + 1)];
+  const host = text.slice(0, Math.max(at, 0));
+  const port = text.slice(at + 1);
   if (!/^[1-9]\d{0,4}$/.test(port) || Number(port) > 65_535) return undefined;
   if (host.startsWith("[")) {
     const isIpv6 = host.length <= ipv6LengthMax + 2 && /^\[[0-9a-fA-F:.]*:[0-9a-fA-F:.]*\]$/.test(host);

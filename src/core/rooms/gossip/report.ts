@@ -67,7 +67,7 @@ function disputedOf(world: World): Disputed {
 }
 
 function ownReport(room: GossipRoom, member: Member, disputed: Disputed, world: World): PeerReport {
-  const { sender: sender } = room.state;
+  const { sender } = room.state;
   const interval = clampInterval(world.config.tier1Us);
   const marks: Mark[] = ["this bolt"];
   if (room.state.phase === "stopping") marks.push("stopping");

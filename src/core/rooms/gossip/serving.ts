@@ -15,8 +15,7 @@ import type { CallId, World } from "../context.ts";
 import { failedWrite } from "../storage.ts";
 import { answerBeaconOf } from "./freshness.ts";
 import { isSeated } from "./peer.ts";
-import { gossipLimits } from "./state.ts";
-import type { GossipRoom, GossipContinuation, GossipContext } from "./state.ts";
+import { gossipLimits, type GossipRoom, type GossipContinuation, type GossipContext } from "./state.ts";
 
 type Present = Extract<PeerRequest, { type: "present-ancestry" }>;
 type Offer = Extract<PeerRequest, { type: "offer" }>;
@@ -81,7 +80,7 @@ function onNonMember(room: GossipRoom, call: CallId, from: BoltId, request: Peer
 function onPresent({ state }: GossipRoom, call: CallId, from: BoltId, request: Present, ctx: GossipContext): void {
   const { now } = ctx.world;
   const { presenters } = state;
-  for (const [id, { since }] of [...presenters]) if (now - since > presentingFor) presenters.delete(id);
+  for (const [id, { since }] of Array.from(presenters)) if (now - since > presentingFor) presenters.delete(id);
   const held = presenters.get(from) ?? { since: now, rows: [], bytes: 0 };
   const isFull = !presenters.has(from) && presenters.size >= gossipLimits.presenters;
   held.bytes += request.rows.reduce((sum, row) => sum + rowBytes(row), 0);

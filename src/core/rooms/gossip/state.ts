@@ -4,8 +4,7 @@
  * process but for high-water marks and repointed addresses, which are written to disk.
  */
 import type { BoltId, RowId } from "../../kernel/id.ts";
-import type { Micros } from "../../kernel/time.ts";
-import { ofMs } from "../../kernel/time.ts";
+import { ofMs, type Micros } from "../../kernel/time.ts";
 import type { SavedState } from "../../protocol/durable.ts";
 import type { OfferPage, ReconcileRequest, ReconcileReply } from "../../roster/exchange.ts";
 import type { SignedRow } from "../../roster/row.ts";

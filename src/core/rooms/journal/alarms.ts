@@ -1,8 +1,7 @@
 /** Journals that were found broken, as a witness or by a verify, until a verify finds them intact (JO-13). */
 import type { BoltId } from "../../kernel/id.ts";
 import type { World } from "../context.ts";
-import type { JournalContext, JournalState } from "./state.ts";
-import { boltName } from "./state.ts";
+import { boltName, type JournalContext, type JournalState } from "./state.ts";
 
 /** Keys, with blanks between them. */
 const setting = "journals-broken";

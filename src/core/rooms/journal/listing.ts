@@ -3,8 +3,7 @@
  * clocks say, paging gives every entry once and each bolt's entries in their order.
  */
 import { compareText } from "../../kernel/collections.ts";
-import type { BoltId } from "../../kernel/id.ts";
-import { parseBoltId } from "../../kernel/id.ts";
+import { parseBoltId, type BoltId } from "../../kernel/id.ts";
 import type { EnvoySource } from "../../protocol/envoys.ts";
 import { entryOf, fieldText } from "../../protocol/journal-chain.ts";
 import type {
@@ -16,10 +15,8 @@ import type {
   JournalRecord,
 } from "../../protocol/journal.ts";
 import type { CallId, World } from "../context.ts";
-import type { MemberReply } from "../gather.ts";
-import { whyMissing } from "../gather.ts";
-import type { JournalContext, Listing } from "./state.ts";
-import { askForPages, boltName, chosenBolts, keepsNoJournal } from "./state.ts";
+import { whyMissing, type MemberReply } from "../gather.ts";
+import { askForPages, boltName, chosenBolts, keepsNoJournal, type JournalContext, type Listing } from "./state.ts";
 
 /** The page of one bolt, and how many of its records are in the answer. */
 type Part = Extract<JournalPeerReply, { type: "journal" }> & { readonly bolt: BoltId; taken: number };

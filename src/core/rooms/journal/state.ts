@@ -1,7 +1,6 @@
 /** The state of the journal room, its continuations, and what its files share. */
 import type { BoltId } from "../../kernel/id.ts";
-import type { Outcome } from "../../kernel/refusal.ts";
-import { done } from "../../kernel/refusal.ts";
+import { done, type Outcome } from "../../kernel/refusal.ts";
 import type { Micros } from "../../kernel/time.ts";
 import type {
   JournalHead,

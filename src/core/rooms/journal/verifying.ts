@@ -7,14 +7,27 @@ import { required } from "../../kernel/assert.ts";
 import { compareText } from "../../kernel/collections.ts";
 import type { BoltId } from "../../kernel/id.ts";
 import { entriesAfter, faultAfter } from "../../protocol/journal-chain.ts";
-import type { JournalHead, JournalRecord, JournalRequest, JournalVerdict } from "../../protocol/journal.ts";
-import { emptyHead, journalLimits } from "../../protocol/journal.ts";
+import {
+  emptyHead,
+  journalLimits,
+  type JournalHead,
+  type JournalRecord,
+  type JournalRequest,
+  type JournalVerdict,
+} from "../../protocol/journal.ts";
 import type { PeerReply } from "../../protocol/peer.ts";
 import type { CallId } from "../context.ts";
-import type { MemberReply } from "../gather.ts";
-import { whyMissing } from "../gather.ts";
-import type { ChainCheck, JournalContext, JournalState, Verification } from "./state.ts";
-import { askForPages, boltName, chosenBolts, keepsNoJournal } from "./state.ts";
+import { whyMissing, type MemberReply } from "../gather.ts";
+import {
+  askForPages,
+  boltName,
+  chosenBolts,
+  keepsNoJournal,
+  type ChainCheck,
+  type JournalContext,
+  type JournalState,
+  type Verification,
+} from "./state.ts";
 import { setAlarm } from "./alarms.ts";
 
 /** Told of one journal. */

@@ -9,12 +9,16 @@
 import type { BoltId } from "../../kernel/id.ts";
 import { after, ofMs } from "../../kernel/time.ts";
 import { entriesAfter, faultAfter } from "../../protocol/journal-chain.ts";
-import type { JournalBreak, JournalHead, JournalRecord, Testimony } from "../../protocol/journal.ts";
-import { journalLimits } from "../../protocol/journal.ts";
+import {
+  journalLimits,
+  type JournalBreak,
+  type JournalHead,
+  type JournalRecord,
+  type Testimony,
+} from "../../protocol/journal.ts";
 import type { PeerReply } from "../../protocol/peer.ts";
 import type { CallOutcome, World } from "../context.ts";
-import type { JournalContext, JournalState } from "./state.ts";
-import { keepsNoJournal } from "./state.ts";
+import { keepsNoJournal, type JournalContext, type JournalState } from "./state.ts";
 import { setAlarm } from "./alarms.ts";
 
 const witnessCount = 3;

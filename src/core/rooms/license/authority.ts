@@ -3,8 +3,7 @@
  * installation, and the private key, which stays with the issuer of licenses.
  */
 import { fromHex, toHex } from "../../kernel/hex.ts";
-import type { Outcome } from "../../kernel/refusal.ts";
-import { done, refused } from "../../kernel/refusal.ts";
+import { done, refused, type Outcome } from "../../kernel/refusal.ts";
 import { digitsAfter } from "../../kernel/pasted-text.ts";
 
 const publicIn = (text: string): string | undefined => digitsAfter("vigo-authority-1", 64, text);

@@ -5,13 +5,11 @@
  *   authority, signature -> genuine        machine id, interface, TLS CA -> ours        issued, expires -> current
  */
 import { fromHex } from "../../kernel/hex.ts";
-import type { Outcome, Refusal } from "../../kernel/refusal.ts";
-import { done, refused } from "../../kernel/refusal.ts";
+import { done, refused, type Outcome, type Refusal } from "../../kernel/refusal.ts";
 import { compareText } from "../../kernel/collections.ts";
 import { wallText } from "../../kernel/time.ts";
 import type { License, Tier } from "./terms.ts";
-import type { MachineFingerprint } from "./machine.ts";
-import { compareMachines, interfacePartName, machinePartNames } from "./machine.ts";
+import { compareMachines, interfacePartName, machinePartNames, type MachineFingerprint } from "./machine.ts";
 
 /** One check of a license. */
 export interface LicenseCheck {

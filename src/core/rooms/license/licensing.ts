@@ -5,8 +5,7 @@
  *   PROFILE with a license of our authority --verify--> its limit        another or none --> the free tier
  */
 import { memoized } from "../../kernel/collections.ts";
-import { NextDeadline, after, ofMs } from "../../kernel/time.ts";
-import type { Deadline, Micros } from "../../kernel/time.ts";
+import { NextDeadline, after, ofMs, type Deadline, type Micros } from "../../kernel/time.ts";
 import { fromHex } from "../../kernel/hex.ts";
 import type { BoltId } from "../../kernel/id.ts";
 import type { Refusal } from "../../kernel/refusal.ts";
@@ -16,11 +15,9 @@ import type { LicenseAnswer, LicenseReport } from "../../protocol/license.ts";
 import type { BoltReport } from "../../protocol/status.ts";
 import type { RoomContext, World } from "../context.ts";
 import type { Room, Handlers } from "../room.ts";
-import { allowanceOf, enrollmentRefusal, nextFullSince, reportOf, countBolt } from "./counting.ts";
-import type { Count } from "./counting.ts";
+import { allowanceOf, enrollmentRefusal, nextFullSince, reportOf, countBolt, type Count } from "./counting.ts";
 import { freeNodes } from "./license-checks.ts";
-import type { License } from "./terms.ts";
-import { parseLicense } from "./terms.ts";
+import { parseLicense, type License } from "./terms.ts";
 
 /** The continuations of this room, by operation. */
 export interface LicenseContinuations {
@@ -149,7 +146,9 @@ export class Licensing implements Room<LicenseContinuations, LicenseState> {
   }
 
   image(): LicenseState {
-    const [fullSinceMs, clockLeadMs, nextCountAt] = [this.#fullSinceMs, this.#aheadMs, this.#nextCountAt];
+    const fullSinceMs = this.#fullSinceMs;
+    const clockLeadMs = this.#aheadMs;
+    const nextCountAt = this.#nextCountAt;
     return {
       limits: new Map(this.#limits),
       fullSinceMs,

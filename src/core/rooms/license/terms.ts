@@ -12,13 +12,11 @@
 import { inDomain } from "../../kernel/digest.ts";
 import { sanitizeForTerminal, isPrintable } from "../../kernel/text.ts";
 import { fromHex, toHex } from "../../kernel/hex.ts";
-import type { Outcome } from "../../kernel/refusal.ts";
-import { done, refused } from "../../kernel/refusal.ts";
+import { done, refused, type Outcome } from "../../kernel/refusal.ts";
 import { decodeUtf8, encodeUtf8 } from "../../kernel/utf8.ts";
 import { parseWallText, wallText } from "../../kernel/time.ts";
 import { digitsAfter, pastedLines } from "../../kernel/pasted-text.ts";
-import type { MachineFingerprint } from "./machine.ts";
-import { parseMachineFingerprint } from "./machine.ts";
+import { parseMachineFingerprint, type MachineFingerprint } from "./machine.ts";
 
 /** License tiers: `free` is also built in, and only `commercial` allows spanner mode. */
 export const tiers = ["free", "community", "commercial", "unlimited"] as const;

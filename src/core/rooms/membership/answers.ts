@@ -5,13 +5,10 @@
  * ancestry of a row is fixed by the row, so every holder cuts the same pages, and each may come from another one
  * (AD-9). A member that returns gets all rows: with less it would write its own log anew from the middle (AD-29).
  */
-import type { RateLimit, RateLimits } from "../../kernel/rate-limit.ts";
-import { refundLimit, takeFromLimit, rateLimitWait } from "../../kernel/rate-limit.ts";
+import { refundLimit, takeFromLimit, rateLimitWait, type RateLimit, type RateLimits } from "../../kernel/rate-limit.ts";
 import type { RowId } from "../../kernel/id.ts";
-import type { Outcome, Refusal } from "../../kernel/refusal.ts";
-import { refused } from "../../kernel/refusal.ts";
-import type { Micros } from "../../kernel/time.ts";
-import { secondUs } from "../../kernel/time.ts";
+import { refused, type Outcome, type Refusal } from "../../kernel/refusal.ts";
+import { secondUs, type Micros } from "../../kernel/time.ts";
 import type { PeerReply } from "../../protocol/peer.ts";
 import { ancestryOf, rowBytes } from "../../roster/exchange.ts";
 import type { Roster } from "../../roster/roster.ts";
@@ -20,8 +17,14 @@ import { compareSignedRows } from "../../roster/row-index.ts";
 import { isReturn } from "./claim-check.ts";
 import { rateLimited } from "./refusals.ts";
 import * as refusals from "./refusals.ts";
-import type { MembershipState, MembershipContext, Redemption, MembershipRoom, LogOrder } from "./state.ts";
-import { membershipLimits } from "./state.ts";
+import {
+  membershipLimits,
+  type MembershipState,
+  type MembershipContext,
+  type Redemption,
+  type MembershipRoom,
+  type LogOrder,
+} from "./state.ts";
 
 /** Bytes of rows in a page: 64 KiB less the message around them. */
 const pageBytes = 60 * 1024;

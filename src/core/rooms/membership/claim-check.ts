@@ -9,8 +9,7 @@ import { encodeUtf8 } from "../../kernel/utf8.ts";
 import { parsePattern } from "../../pattern/glob.ts";
 import type { JoinClaim } from "../../protocol/peer.ts";
 import { nameOf } from "../../roster/names.ts";
-import type { MemberDetails, SignedRow } from "../../roster/row.ts";
-import { memberLimit, rowLimits } from "../../roster/row.ts";
+import { memberLimit, rowLimits, type MemberDetails, type SignedRow } from "../../roster/row.ts";
 import type { Member, RosterView, Invite } from "../../roster/view.ts";
 import type { World } from "../context.ts";
 import { whyNoWrites } from "../storage.ts";
@@ -57,7 +56,7 @@ export function checkClaim(claim: JoinClaim, world: World, neighbors: Neighbors)
   if (dead !== null) return rejected(dead);
   if (invite.bound === null && invite.minter !== world.self) return { type: "minter", minter: invite.minter };
   const refusal = admissionRefusal(claim, invite, world, neighbors);
-  return refusal === null ? { type: "admit", invite: invite } : rejected(refusal);
+  return refusal === null ? { type: "admit", invite } : rejected(refusal);
 }
 
 function rejected(refusal: Refusal, row: SignedRow | null = null): Verdict {

@@ -7,22 +7,18 @@
  */
 import { required } from "../../kernel/assert.ts";
 import type { BoltId } from "../../kernel/id.ts";
-import type { Outcome, Refusal } from "../../kernel/refusal.ts";
-import { done, refused } from "../../kernel/refusal.ts";
-import type { Hostname } from "../../pattern/hostname.ts";
-import { parseHostname } from "../../pattern/hostname.ts";
+import { done, refused, type Outcome, type Refusal } from "../../kernel/refusal.ts";
+import { parseHostname, type Hostname } from "../../pattern/hostname.ts";
 import type { AdminRequest } from "../../protocol/admin.ts";
 import type { LiveSettings } from "../../protocol/membership.ts";
 import { findBolt, ownName } from "../../roster/names.ts";
-import type { Claim, Pin, SignedRow } from "../../roster/row.ts";
-import { pinLimit } from "../../roster/row.ts";
+import { pinLimit, type Claim, type Pin, type SignedRow } from "../../roster/row.ts";
 import type { CallId, World } from "../context.ts";
 import { whyNoWrites } from "../storage.ts";
 import { overlapRefusal, patternsRefusal, sameTexts } from "./claim-check.ts";
 import * as refusals from "./refusals.ts";
 import { isMember } from "./standing.ts";
-import type { MembershipState, MembershipContext, MembershipRoom, LogOrder } from "./state.ts";
-import { queueRow } from "./state.ts";
+import { queueRow, type MembershipState, type MembershipContext, type MembershipRoom, type LogOrder } from "./state.ts";
 
 type ClaimOrder = Extract<LogOrder, { type: "claim" }>;
 

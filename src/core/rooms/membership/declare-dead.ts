@@ -17,31 +17,28 @@
  */
 import { required } from "../../kernel/assert.ts";
 import type { BoltId, RowId } from "../../kernel/id.ts";
-import type { Outcome, Refusal } from "../../kernel/refusal.ts";
-import { done, refused } from "../../kernel/refusal.ts";
+import { done, refused, type Outcome, type Refusal } from "../../kernel/refusal.ts";
 import { ofMs, toMs } from "../../kernel/time.ts";
 import type { AdminAnswer, AdminRequest } from "../../protocol/admin.ts";
 import { fetchRow, fetchMissing } from "../../roster/exchange.ts";
 import { findBolt, nameOf } from "../../roster/names.ts";
-import type { Return, SignedRow, Takeover } from "../../roster/row.ts";
-import { rowLimits } from "../../roster/row.ts";
-import type { Member } from "../../roster/view.ts";
-import { hasDeparted } from "../../roster/view.ts";
+import { rowLimits, type Return, type SignedRow, type Takeover } from "../../roster/row.ts";
+import { hasDeparted, type Member } from "../../roster/view.ts";
 import type { CallId, CallOutcome, World } from "../context.ts";
 import type { MemberReply } from "../gather.ts";
 import { whyNoWrites } from "../storage.ts";
 import * as refusals from "./refusals.ts";
 import { isMember } from "./standing.ts";
-import type {
-  MembershipContinuation,
-  MembershipContext,
-  Requester,
-  RemoteOrder,
-  MembershipRoom,
-  LogOrder,
-  LivenessProbe,
+import {
+  queueRow,
+  type MembershipContinuation,
+  type MembershipContext,
+  type Requester,
+  type RemoteOrder,
+  type MembershipRoom,
+  type LogOrder,
+  type LivenessProbe,
 } from "./state.ts";
-import { queueRow } from "./state.ts";
 import { whyPairFull } from "./pairing.ts";
 
 type TakeoverOrder = Extract<LogOrder, { type: "takeover" }>;

@@ -22,8 +22,7 @@ import { claimRefusal, sameTexts } from "./claim-check.ts";
 import { whyLost } from "./lost-database.ts";
 import * as refusals from "./refusals.ts";
 import { isMember, standingOf } from "./standing.ts";
-import type { MembershipContext, MembershipRoom, LogOrder } from "./state.ts";
-import { queueRow } from "./state.ts";
+import { queueRow, type MembershipContext, type MembershipRoom, type LogOrder } from "./state.ts";
 import { hasPeers } from "../../roster/pairs.ts";
 import { ownSpannerId } from "./pairing.ts";
 
@@ -69,7 +68,8 @@ export function onRecoveryKey(call: CallId, publicKey: BoltId, secret: Secret | 
 /** The GENESIS row to write. */
 export function draftGenesis(order: GenesisOrder, world: World): Genesis {
   const { mode, name, addresses } = world.config;
-  const [spannerId, patterns] = [ownSpannerId(world), mode === "standalone" ? ["*"] : world.config.patterns];
+  const spannerId = ownSpannerId(world);
+  const patterns = mode === "standalone" ? ["*"] : world.config.patterns;
   return { kind: "genesis", spannerId, recoveryKey: order.recoveryKey, name, patterns, addresses };
 }
 

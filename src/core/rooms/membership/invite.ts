@@ -7,22 +7,27 @@
 import { required } from "../../kernel/assert.ts";
 import type { BoltId, RowId } from "../../kernel/id.ts";
 import { sorted } from "../../kernel/collections.ts";
-import type { Outcome, Refusal } from "../../kernel/refusal.ts";
-import { done, refused } from "../../kernel/refusal.ts";
+import { done, refused, type Outcome, type Refusal } from "../../kernel/refusal.ts";
 import type { Secret } from "../../kernel/verified.ts";
 import type { AdminAnswer, AdminRequest } from "../../protocol/admin.ts";
 import type { InviteReport, InviteState } from "../../protocol/membership.ts";
 import { nameOf } from "../../roster/names.ts";
-import type { Mint, Revoke, SignedRow } from "../../roster/row.ts";
-import { compareRows } from "../../roster/row.ts";
+import { compareRows, type Mint, type Revoke, type SignedRow } from "../../roster/row.ts";
 import type { RosterView, Invite } from "../../roster/view.ts";
 import type { CallId, World } from "../context.ts";
 import { whyNoWrites } from "../storage.ts";
 import { claimRefusal, overlapRefusal } from "./claim-check.ts";
 import * as refusals from "./refusals.ts";
 import { isMember } from "./standing.ts";
-import type { MembershipContext, InviteBound, Neighbors, MembershipRoom, LogOrder } from "./state.ts";
-import { membershipLimits, queueRow } from "./state.ts";
+import {
+  membershipLimits,
+  queueRow,
+  type MembershipContext,
+  type InviteBound,
+  type Neighbors,
+  type MembershipRoom,
+  type LogOrder,
+} from "./state.ts";
 import { ownSpannerId, whyPairFull } from "./pairing.ts";
 
 type MintOrder = Extract<LogOrder, { type: "mint" }>;

@@ -14,8 +14,7 @@
  */
 import { required } from "../../kernel/assert.ts";
 import type { BoltId, RowId } from "../../kernel/id.ts";
-import type { Outcome, Refusal } from "../../kernel/refusal.ts";
-import { done, refused } from "../../kernel/refusal.ts";
+import { done, refused, type Outcome, type Refusal } from "../../kernel/refusal.ts";
 import { ofMs } from "../../kernel/time.ts";
 import type { AdminRequest } from "../../protocol/admin.ts";
 import type { Bundle } from "../../protocol/membership.ts";
@@ -23,16 +22,20 @@ import type { StoreFailure } from "../../protocol/durable.ts";
 import type { PeerReply } from "../../protocol/peer.ts";
 import { Roster } from "../../roster/roster.ts";
 import type { Row, SignedRow } from "../../roster/row.ts";
-import type { CallId, CallOutcome, World } from "../context.ts";
+import { noAnswerText, type CallId, type CallOutcome, type World } from "../context.ts";
 import { failedWrite, whyNoWrites } from "../storage.ts";
-import { noAnswerText } from "../context.ts";
 import { claimRefusal, isReturn } from "./claim-check.ts";
 import { whyBoundElsewhere, whyLost } from "./lost-database.ts";
 import { settlesInvite, rememberUncertain } from "./redeem.ts";
 import * as refusals from "./refusals.ts";
 import { isAlone, standingOf } from "./standing.ts";
-import type { MembershipContext, PendingJoin, JoinFailure, MembershipRoom } from "./state.ts";
-import { membershipLimits } from "./state.ts";
+import {
+  membershipLimits,
+  type MembershipContext,
+  type PendingJoin,
+  type JoinFailure,
+  type MembershipRoom,
+} from "./state.ts";
 import { servedRelease } from "../../authors/served-release.ts";
 import { ownSpannerId } from "./pairing.ts";
 import { hasPeers } from "../../roster/pairs.ts";

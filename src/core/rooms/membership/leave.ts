@@ -6,18 +6,16 @@
  *                        `--disk failed--> member
  */
 import type { BoltId } from "../../kernel/id.ts";
-import { done, refused } from "../../kernel/refusal.ts";
-import type { Outcome, Refusal } from "../../kernel/refusal.ts";
+import { done, refused, type Outcome, type Refusal } from "../../kernel/refusal.ts";
 import type { Signed } from "../../protocol/durable.ts";
 import type { Leave, SignedRow } from "../../roster/row.ts";
 import type { AdminRequest } from "../../protocol/admin.ts";
 import type { CallId, World } from "../context.ts";
 import { whyNoWrites } from "../storage.ts";
-import { queueRow } from "./state.ts";
+import { queueRow, type MembershipContext, type MembershipRoom, type LogOrder, type Successor } from "./state.ts";
 import { whyLost } from "./lost-database.ts";
 import * as refusals from "./refusals.ts";
 import { isMember, standingOf } from "./standing.ts";
-import type { MembershipContext, MembershipRoom, LogOrder, Successor } from "./state.ts";
 
 type LeaveOrder = Extract<LogOrder, { type: "leave" }>;
 

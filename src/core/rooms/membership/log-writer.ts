@@ -3,8 +3,7 @@
  * answers its caller. The one place that knows every kind of order.
  */
 import { assertNever, required } from "../../kernel/assert.ts";
-import type { Outcome, Refusal } from "../../kernel/refusal.ts";
-import { done, refused } from "../../kernel/refusal.ts";
+import { done, refused, type Outcome, type Refusal } from "../../kernel/refusal.ts";
 import type { Secret } from "../../kernel/verified.ts";
 import type { Signed, StoreFailure, Write } from "../../protocol/durable.ts";
 import { genesisHeader } from "../../roster/roster.ts";
@@ -20,8 +19,14 @@ import { draftAdmit, onAdmitFailed, onAdmitSettled } from "./redeem.ts";
 import * as refusals from "./refusals.ts";
 import { draftRemove, onRemoveSettled } from "./remove.ts";
 import { isMember } from "./standing.ts";
-import type { MembershipContext, MembershipRoom, LogOrder } from "./state.ts";
-import { finishRow, queueRow, startNextRow } from "./state.ts";
+import {
+  finishRow,
+  queueRow,
+  startNextRow,
+  type MembershipContext,
+  type MembershipRoom,
+  type LogOrder,
+} from "./state.ts";
 import { draftReturn, draftTakeover, onFenced, onReturnSettled } from "./declare-dead.ts";
 import { draftRecovery, onRecoverySettled } from "./recovery-key.ts";
 import { draftStandby, onStandbyNamed } from "./pairing.ts";

@@ -21,16 +21,15 @@ import { onConsent, onConsented, onLeave } from "./leave.ts";
 import { onPublish, onRowFailed, onRowStored, writeNext } from "./log-writer.ts";
 import { onRelayNotStored, onRelayReply, onRelayed, redeem } from "./redeem.ts";
 import { onElderReply, onHeadsOf, onHeadsTaken, onPeerRemove, onRemove, onHeadsGathered, takeHeads } from "./remove.ts";
-import type { Standing } from "./standing.ts";
-import { phaseOf, standingOf } from "./standing.ts";
-import type {
-  MembershipState,
-  MembershipContext,
-  Neighbors,
-  MembershipRoom,
-  MembershipContinuations,
+import { phaseOf, standingOf, type Standing } from "./standing.ts";
+import {
+  emptyMembership,
+  type MembershipState,
+  type MembershipContext,
+  type Neighbors,
+  type MembershipRoom,
+  type MembershipContinuations,
 } from "./state.ts";
-import { emptyMembership } from "./state.ts";
 import {
   answerRemoteOrder,
   answerUncertain,
@@ -54,7 +53,7 @@ export class Membership implements Room<MembershipContinuations, MembershipState
   readonly #room: MembershipRoom;
 
   constructor(state?: MembershipState, neighbors: Neighbors = noNeighbors) {
-    this.#room = { state: state === undefined ? emptyMembership() : clonePlain(state), neighbors: neighbors };
+    this.#room = { state: state === undefined ? emptyMembership() : clonePlain(state), neighbors };
   }
 
   /** The state of a room that has not started. */

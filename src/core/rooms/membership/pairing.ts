@@ -14,8 +14,7 @@ import { accepts } from "../accepted-bolts.ts";
 import type { World } from "../context.ts";
 import { notInSpannerMode } from "./refusals.ts";
 import { isMember } from "./standing.ts";
-import type { LogOrder, MembershipContext, MembershipRoom } from "./state.ts";
-import { queueRow } from "./state.ts";
+import { queueRow, type LogOrder, type MembershipContext, type MembershipRoom } from "./state.ts";
 
 /** Queues the next row that server.yaml calls for; that row brings this bolt here again. */
 export function followPeers({ state }: MembershipRoom, world: World): void {

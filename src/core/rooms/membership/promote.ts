@@ -5,8 +5,7 @@
  *   requested --> the primary and two others are asked --no sign of life, a whole copy--> TAKEOVER
  */
 import type { BoltId } from "../../kernel/id.ts";
-import type { Outcome, Refusal } from "../../kernel/refusal.ts";
-import { done, refused } from "../../kernel/refusal.ts";
+import { done, refused, type Outcome, type Refusal } from "../../kernel/refusal.ts";
 import { ofMs } from "../../kernel/time.ts";
 import type { Promote } from "../../protocol/pair.ts";
 import { findBolt, nameOf, ownName } from "../../roster/names.ts";
@@ -19,8 +18,7 @@ import { whyNoWrites } from "../storage.ts";
 import { boltsToProbe } from "./declare-dead.ts";
 import * as refusals from "./refusals.ts";
 import { isMember } from "./standing.ts";
-import type { LogOrder, MembershipContext, MembershipRoom, PromotionProbe } from "./state.ts";
-import { queueRow } from "./state.ts";
+import { queueRow, type LogOrder, type MembershipContext, type MembershipRoom, type PromotionProbe } from "./state.ts";
 
 type PromoteOrder = Extract<LogOrder, { type: "promote" }>;
 
@@ -41,7 +39,8 @@ export function onPromote(call: CallId, request: Promote, ctx: MembershipContext
 function primaryOf(text: string | null, world: World): Outcome<BoltId> {
   const view = world.roster.view();
   const primaries = pairingOf(view, world.self).primaries.filter((bolt) => !hasDeparted(view, bolt));
-  const [own, names] = [ownName(world), primaries.map((bolt) => nameOf(world, bolt)).join(", ")];
+  const own = ownName(world);
+  const names = primaries.map((bolt) => nameOf(world, bolt)).join(", ");
   if (text === null && primaries.length > 1) {
     const message = `This server stands by for several servers: ${names}.`;
     return refused({ code: "BOLT_AMBIGUOUS", message, next: "vigocli server promote PRIMARY" });

@@ -5,22 +5,18 @@
  *   requested at the oldest bolt --all members tell their level--> RECOVERY queued --on disk--> answered
  */
 import type { BoltId } from "../../kernel/id.ts";
-import type { Outcome, Refusal } from "../../kernel/refusal.ts";
-import { done, refused } from "../../kernel/refusal.ts";
+import { done, refused, type Outcome, type Refusal } from "../../kernel/refusal.ts";
 import type { FormerRecoveryKey, RecoveryReplacement } from "../../protocol/recovery.ts";
 import { nameOf } from "../../roster/names.ts";
 import { recoveryKeysMax } from "../../roster/recovery-keys.ts";
-import type { ReplaceRecovery, SignedRow } from "../../roster/row.ts";
-import { rowLimits } from "../../roster/row.ts";
+import { rowLimits, type ReplaceRecovery, type SignedRow } from "../../roster/row.ts";
 import type { CallId, World } from "../context.ts";
-import type { MemberReply } from "../gather.ts";
-import { missingBolts } from "../gather.ts";
+import { missingBolts, type MemberReply } from "../gather.ts";
 import { whyNoWrites } from "../storage.ts";
 import { sameTexts } from "./claim-check.ts";
 import * as refusals from "./refusals.ts";
 import { isMember } from "./standing.ts";
-import type { LogOrder, MembershipContext, MembershipRoom } from "./state.ts";
-import { queueRow } from "./state.ts";
+import { queueRow, type LogOrder, type MembershipContext, type MembershipRoom } from "./state.ts";
 
 type RecoveryOrder = Extract<LogOrder, { type: "recovery" }>;
 

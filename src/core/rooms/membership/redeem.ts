@@ -20,8 +20,7 @@
 import { assertNever } from "../../kernel/assert.ts";
 import type { BoltId } from "../../kernel/id.ts";
 import type { Refusal } from "../../kernel/refusal.ts";
-import type { Micros } from "../../kernel/time.ts";
-import { micros, ofMs } from "../../kernel/time.ts";
+import { micros, ofMs, type Micros } from "../../kernel/time.ts";
 import type { StoreFailure } from "../../protocol/durable.ts";
 import type { JoinProof, PeerReply } from "../../protocol/peer.ts";
 import { nameOf } from "../../roster/names.ts";
@@ -31,15 +30,16 @@ import { isCleanFailure, storageRefusal } from "../storage.ts";
 import { answerAdmitted, answerRefused, returnAttempt } from "./answers.ts";
 import { checkClaim } from "./claim-check.ts";
 import * as refusals from "./refusals.ts";
-import type {
-  MembershipState,
-  MembershipContext,
-  Redemption,
-  MembershipRoom,
-  LogOrder,
-  PendingAdmission,
+import {
+  membershipLimits,
+  queueRow,
+  type MembershipState,
+  type MembershipContext,
+  type Redemption,
+  type MembershipRoom,
+  type LogOrder,
+  type PendingAdmission,
 } from "./state.ts";
-import { membershipLimits, queueRow } from "./state.ts";
 
 /** Answers one proof, or lets it wait for the ADMIT under way or for the minter. */
 export function redeem(redemption: Redemption, room: MembershipRoom, ctx: MembershipContext): void {
@@ -195,7 +195,7 @@ export function relay(redemption: Redemption, minter: BoltId, room: MembershipRo
   const request = { type: "redeem", proof: redemption.proof, page: redemption.page } as const;
   ctx.call({ bolt: minter }, request, relayTimeout(redemption.timeout), {
     type: "relay",
-    redemption: redemption,
+    redemption,
     minter,
   });
 }
@@ -216,8 +216,7 @@ export function onRelayReply(
   room.state.relays--;
   if (!outcome.ok) return onRelayLost(outcome.perhapsDone, redemption, minter, room, ctx);
   const { reply } = outcome;
-  if (reply.type === "admitted")
-    return ctx.addRows(reply.rows, [], { type: "relayed", redemption: redemption, reply }, minter);
+  if (reply.type === "admitted") return ctx.addRows(reply.rows, [], { type: "relayed", redemption, reply }, minter);
   if (reply.type !== "refused") return onRelayLost(true, redemption, minter, room, ctx);
   const pair = pairOf(redemption);
   if (settlesInvite(reply.refusal)) room.state.uncertain.delete(pair);

@@ -16,33 +16,30 @@
  */
 import { required } from "../../kernel/assert.ts";
 import type { BoltId, RowId } from "../../kernel/id.ts";
-import type { Outcome, Refusal } from "../../kernel/refusal.ts";
-import { done, refused } from "../../kernel/refusal.ts";
+import { done, refused, type Outcome, type Refusal } from "../../kernel/refusal.ts";
 import { ofMs } from "../../kernel/time.ts";
 import type { AdminAnswer, AdminRequest } from "../../protocol/admin.ts";
 import type { PeerRequest } from "../../protocol/peer.ts";
 import { fetchMissing, rowBytes } from "../../roster/exchange.ts";
 import { findBolt, nameOf } from "../../roster/names.ts";
 import type { Roster } from "../../roster/roster.ts";
-import type { Remove, SignedRow } from "../../roster/row.ts";
-import { rowLimits } from "../../roster/row.ts";
+import { rowLimits, type Remove, type SignedRow } from "../../roster/row.ts";
 import type { Member } from "../../roster/view.ts";
 import type { CallId, CallOutcome, World } from "../context.ts";
-import type { MemberReply } from "../gather.ts";
-import { missingBolts } from "../gather.ts";
+import { missingBolts, type MemberReply } from "../gather.ts";
 import { whyNoWrites } from "../storage.ts";
 import * as refusals from "./refusals.ts";
 import { isMember, standingOf } from "./standing.ts";
-import type {
-  MembershipContinuation,
-  MembershipContext,
-  Requester,
-  MembershipRoom,
-  LogOrder,
-  Recovery,
-  Removal,
+import {
+  queueRow,
+  type MembershipContinuation,
+  type MembershipContext,
+  type Requester,
+  type MembershipRoom,
+  type LogOrder,
+  type Recovery,
+  type Removal,
 } from "./state.ts";
-import { queueRow } from "./state.ts";
 import { answerRemoteOrder } from "./declare-dead.ts";
 import { encodeRow } from "../../roster/row-codec.ts";
 import { isWithinHeads } from "../../roster/ancestry.ts";

@@ -3,15 +3,20 @@
  * serves the highest release that is fully signed, whatever the order of rows (AU-4, AU-15).
  */
 import type { Pin } from "../../authors/release.ts";
-import type { Standing, VersionStanding } from "../../authors/standing.ts";
-import { comesAfter, pinned, relationOf, standingOf } from "../../authors/standing.ts";
+import {
+  comesAfter,
+  pinned,
+  relationOf,
+  standingOf,
+  type Standing,
+  type VersionStanding,
+} from "../../authors/standing.ts";
 import { Malformed } from "../../kernel/bytes.ts";
 import type { Refusal } from "../../kernel/refusal.ts";
 import { decodePolicy, encodePolicy, signingIn, unsigned, encodeSigning } from "../../policy/codec.ts";
 import type { Policy } from "../../policy/policy.ts";
 import type { SavedState, Write } from "../../protocol/durable.ts";
-import type { SignatureReport } from "../../protocol/policy.ts";
-import { authorNeeded, planChanged, authorsOff } from "../../protocol/policy.ts";
+import { authorNeeded, planChanged, authorsOff, type SignatureReport } from "../../protocol/policy.ts";
 import type { CallId, World } from "../context.ts";
 import type { PolicyVersion } from "./history.ts";
 import * as refusals from "./refusals.ts";

@@ -7,12 +7,10 @@
 import { Malformed } from "../../kernel/bytes.ts";
 import { decodePolicy } from "../../policy/codec.ts";
 import { policyDifference } from "../../policy/difference.ts";
-import type { Policy } from "../../policy/policy.ts";
-import { policyLimits } from "../../policy/policy.ts";
+import { policyLimits, type Policy } from "../../policy/policy.ts";
 import type { LoadPage } from "../../protocol/durable.ts";
 import type { CallId } from "../context.ts";
-import type { PolicyVersion } from "./history.ts";
-import { acceptedOf, historyOf } from "./history.ts";
+import { acceptedOf, historyOf, type PolicyVersion } from "./history.ts";
 import { refuse } from "./publish.ts";
 import * as refusals from "./refusals.ts";
 import type { Comparison, PolicyContext, PolicyRoom } from "./state.ts";

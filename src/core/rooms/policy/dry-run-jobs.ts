@@ -6,27 +6,22 @@
  *   a job at the owner:      last page --> push --> the agent takes the catalog --> its report --> answered
  *                                           '-- not acknowledged, or the time is up --> refused
  */
-import type { DryRunQuestion, DryRunReport } from "../../fleet-model/dry-run.ts";
-import { dryRunLevel, dryRunLimits } from "../../fleet-model/dry-run.ts";
+import { dryRunLevel, dryRunLimits, type DryRunQuestion, type DryRunReport } from "../../fleet-model/dry-run.ts";
 import { concat } from "../../kernel/bytes.ts";
 import type { BoltId, EnvoyId } from "../../kernel/id.ts";
-import type { Outcome, Refusal } from "../../kernel/refusal.ts";
-import { done, refused } from "../../kernel/refusal.ts";
-import type { Deadline } from "../../kernel/time.ts";
-import { after, ofMs, sooner } from "../../kernel/time.ts";
+import { done, refused, type Outcome, type Refusal } from "../../kernel/refusal.ts";
+import { after, ofMs, sooner, type Deadline } from "../../kernel/time.ts";
 import { LivePolicy } from "../../policy/live.ts";
 import type { Policy } from "../../policy/policy.ts";
-import type { DryRunPage } from "../../protocol/policy.ts";
+import { authorNeeded, type DryRunPage } from "../../protocol/policy.ts";
 import { nameOf } from "../../roster/names.ts";
-import type { CallId, CallOutcome, World } from "../context.ts";
-import { noAnswerText } from "../context.ts";
+import { noAnswerText, type CallId, type CallOutcome, type World } from "../context.ts";
 import { acceptedOf } from "./history.ts";
 import * as refusals from "./refusals.ts";
 import type { DryRunJob, DryRunOrder, DryRuns, PolicyContext } from "./state.ts";
 import { servedRelease } from "../../authors/served-release.ts";
 import { parsePin } from "../../authors/release.ts";
 import { signedLevel } from "../../policy/signing.ts";
-import { authorNeeded } from "../../protocol/policy.ts";
 
 /** For a page or a push to be acknowledged. Each who waits for the report allows this much more than the next. */
 const stepMs = 5_000;

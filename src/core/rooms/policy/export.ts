@@ -1,10 +1,8 @@
 /** Gives operators the bytes of a version, to sign it or to fill stacks/ from it, and takes note of a pull (PO-28). */
 import { policyLimits } from "../../policy/policy.ts";
-import type { PolicyRequest } from "../../protocol/policy.ts";
-import { planChanged } from "../../protocol/policy.ts";
+import { planChanged, type PolicyRequest } from "../../protocol/policy.ts";
 import type { CallId } from "../context.ts";
-import type { PolicyVersion } from "./history.ts";
-import { historyOf } from "./history.ts";
+import { historyOf, type PolicyVersion } from "./history.ts";
 import { refuse } from "./publish.ts";
 import * as refusals from "./refusals.ts";
 import { baseOf, baseWrite } from "./stacks-base.ts";
@@ -18,7 +16,8 @@ export function exportVersion(room: PolicyRoom, call: CallId, text: string | nul
     const { policy } = world;
     const newest = countingVersions(room, world).at(-1);
     const unseen = newest === undefined || newest.tree === policy?.digest ? null : newest.version;
-    const [version, bytes] = [policy?.version ?? 0, policy?.bytes() ?? null];
+    const version = policy?.version ?? 0;
+    const bytes = policy?.bytes() ?? null;
     return ctx.respond(call, { type: "policy-export", version, bytes, unseen });
   }
   const found = findVersion(historyOf(world, room.standaloneHistory), text);

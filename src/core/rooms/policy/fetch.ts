@@ -8,18 +8,16 @@
  */
 import { concat } from "../../kernel/bytes.ts";
 import type { BoltId } from "../../kernel/id.ts";
-import { after, micros, ofMs } from "../../kernel/time.ts";
+import { after, micros, ofMs, type Micros } from "../../kernel/time.ts";
 import { policyDigest } from "../../policy/live.ts";
 import { policyLimits } from "../../policy/policy.ts";
 import type { LoadPage } from "../../protocol/durable.ts";
 import { isStandalone } from "../../roster/view.ts";
 import type { CallOutcome, World } from "../context.ts";
-import type { PolicyVersion } from "./history.ts";
-import { treesToHold } from "./history.ts";
+import { treesToHold, type PolicyVersion } from "./history.ts";
 import { historyWrite } from "./publish.ts";
 import type { PolicyRoom, PolicyContext, PolicyFetch } from "./state.ts";
 import { learnFiles } from "./kept-files.ts";
-import type { Micros } from "../../kernel/time.ts";
 import { learnSigning } from "./authors.ts";
 import { baseWrite } from "./stacks-base.ts";
 
@@ -50,7 +48,8 @@ export function sources(tree: string, accepted: readonly PolicyVersion[], ctx: P
   const others = linked.filter((bolt) => !authors.has(bolt));
   for (let at = others.length - 1; at > 0; at--) {
     const other = ctx.random.below(at + 1);
-    const [a, b] = [others[at], others[other]];
+    const a = others[at];
+    const b = others[other];
     if (a !== undefined && b !== undefined) [others[at], others[other]] = [b, a];
   }
   return [...linked.filter((bolt) => authors.has(bolt)), ...others].slice(0, sourcesMax);

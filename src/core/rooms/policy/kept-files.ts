@@ -8,8 +8,7 @@ import { fileLimits, filesOf } from "../../policy/file-source.ts";
 import type { FileSource } from "../../policy/resource.ts";
 import type { SavedState } from "../../protocol/durable.ts";
 import { savedIndex } from "./file-index.ts";
-import type { PolicyVersion } from "./history.ts";
-import { keptPolicies, treesToHold } from "./history.ts";
+import { keptPolicies, treesToHold, type PolicyVersion } from "./history.ts";
 import { PolicyCache } from "./policy-cache.ts";
 import type { FilesState, PolicyContext, PolicyRoom } from "./state.ts";
 
@@ -22,8 +21,18 @@ export function initialFiles(
   const files: FilesState = {
     indexed: [...index.keys()],
     awaited: new Map(),
-    ...{ named: new Map(), held: new Set(held), importing: new Map(), wanted: new Map(), wantedFor: null },
-    ...{ fetch: null, queue: [], silent: new Set(), unavailable: new Map(), retryAt: null, rounds: 0, reads: 0 },
+    named: new Map(),
+    held: new Set(held),
+    importing: new Map(),
+    wanted: new Map(),
+    wantedFor: null,
+    fetch: null,
+    queue: [],
+    silent: new Set(),
+    unavailable: new Map(),
+    retryAt: null,
+    rounds: 0,
+    reads: 0,
   };
   for (const { digest, bytes } of policies) {
     const named = index.get(digest);

@@ -10,8 +10,7 @@
 import type { BoltId } from "../../kernel/id.ts";
 import { LivePolicy } from "../../policy/live.ts";
 import type { Policy } from "../../policy/policy.ts";
-import type { LeftBehind } from "../../protocol/policy.ts";
-import { oldAgentsLimits } from "../../protocol/policy.ts";
+import { oldAgentsLimits, type LeftBehind } from "../../protocol/policy.ts";
 import { nameOf } from "../../roster/names.ts";
 import type { CallId } from "../context.ts";
 import type { MemberReply } from "../gather.ts";

@@ -12,8 +12,7 @@ import { Bug, required } from "../../kernel/assert.ts";
 import { Malformed } from "../../kernel/bytes.ts";
 import { clonePlain } from "../../kernel/collections.ts";
 import type { EnvoyId } from "../../kernel/id.ts";
-import type { Deadline } from "../../kernel/time.ts";
-import { sooner } from "../../kernel/time.ts";
+import { sooner, type Deadline } from "../../kernel/time.ts";
 import { LivePolicy } from "../../policy/live.ts";
 import { policyLimits } from "../../policy/policy.ts";
 import type { LoadPage, SavedState, Write } from "../../protocol/durable.ts";
@@ -29,8 +28,7 @@ import { publishFirst, noteReplaced, onCopiedPolicy, onPage, fetchMissing, saveS
 import { saveIndex } from "./file-index.ts";
 import { PolicyCache } from "./policy-cache.ts";
 import { takeReader } from "./left-behind.ts";
-import type { PolicyVersion } from "./history.ts";
-import { acceptedOf, historyOf, newestServable, treesToHold } from "./history.ts";
+import { acceptedOf, historyOf, newestServable, treesToHold, type PolicyVersion } from "./history.ts";
 import {
   refuse,
   onChecking,
@@ -43,8 +41,14 @@ import {
   savedHistory,
 } from "./publish.ts";
 import * as refusals from "./refusals.ts";
-import type { FileContinuation, PolicyRoom, PolicyState, PolicyContext, PolicyContinuations } from "./state.ts";
-import { publishingLimits } from "./state.ts";
+import {
+  publishingLimits,
+  type FileContinuation,
+  type PolicyRoom,
+  type PolicyState,
+  type PolicyContext,
+  type PolicyContinuations,
+} from "./state.ts";
 import { fetchFiles, onFilePart, onPartWritten } from "./fetch-files.ts";
 import { beginRound, initialFiles, isAwaitingFiles, keepFiles } from "./kept-files.ts";
 import { givePart, giveToAgent, onPartRead } from "./serve-files.ts";

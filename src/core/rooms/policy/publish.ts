@@ -11,37 +11,33 @@
  */
 import { Malformed } from "../../kernel/bytes.ts";
 import type { BoltId, RowId } from "../../kernel/id.ts";
-import type { Outcome, Refusal } from "../../kernel/refusal.ts";
-import { done, refused } from "../../kernel/refusal.ts";
+import { done, refused, type Outcome, type Refusal } from "../../kernel/refusal.ts";
 import { policyLevel } from "../../policy/codec.ts";
 import { policyDifference } from "../../policy/difference.ts";
 import { mayLeave } from "../../policy/leaving.ts";
-import type { PolicyImage } from "../../policy/live.ts";
-import { policyDigest } from "../../policy/live.ts";
-import type { Policy } from "../../policy/policy.ts";
-import { policyLimits } from "../../policy/policy.ts";
+import { policyDigest, type PolicyImage } from "../../policy/live.ts";
+import { policyLimits, type Policy } from "../../policy/policy.ts";
 import type { LoadPage, SavedState, Write } from "../../protocol/durable.ts";
-import type { PolicyRequest, Published } from "../../protocol/policy.ts";
+import { authorNeeded, type PolicyRequest, type Published } from "../../protocol/policy.ts";
 import { isStandalone } from "../../roster/view.ts";
 import type { CallId, World } from "../context.ts";
 import { whyNoWrites } from "../storage.ts";
 import { leavingReport, startCensus } from "./census.ts";
 import { orderDryRun } from "./dry-run-jobs.ts";
-import type { PolicyVersion } from "./history.ts";
-import { acceptedOf, historyOf, nextVersion, keptPolicies } from "./history.ts";
+import { acceptedOf, historyOf, nextVersion, keptPolicies, type PolicyVersion } from "./history.ts";
 import { validPolicy } from "./policy-cache.ts";
 import * as refusals from "./refusals.ts";
 import { askReaders, leftBehind } from "./left-behind.ts";
-import type {
-  PendingReaders,
-  PolicyContext,
-  PolicyContinuation,
-  PolicyRoom,
-  PublishRequest,
-  Census,
-  PendingPublish,
+import {
+  publishingLimits,
+  type PendingReaders,
+  type PolicyContext,
+  type PolicyContinuation,
+  type PolicyRoom,
+  type PublishRequest,
+  type Census,
+  type PendingPublish,
 } from "./state.ts";
-import { publishingLimits } from "./state.ts";
 import { displacedBy, isAwaitingFiles, missingFiles } from "./kept-files.ts";
 import { filesOf } from "../../policy/file-source.ts";
 import type { FileOutcome } from "../../protocol/files.ts";
@@ -51,10 +47,8 @@ import { baseOf, saveBase } from "./stacks-base.ts";
 import { answerPublished } from "./standby-files.ts";
 import { findVersion } from "./versions.ts";
 import { previewOf, whyBehind, whyNotAsMeant } from "./preview.ts";
-import type { CheckInput } from "./withdrawn-check.ts";
-import { checkWithdrawn, onCheckStep } from "./withdrawn-check.ts";
+import { checkWithdrawn, onCheckStep, type CheckInput } from "./withdrawn-check.ts";
 import type { Rollback } from "../../roster/row.ts";
-import { authorNeeded } from "../../protocol/policy.ts";
 
 /**
  * Validates a policy and publishes it; a dry run only answers with the changes. `readers`: what bolts and agents read,
@@ -119,7 +113,8 @@ function finish(room: PolicyRoom, call: CallId, request: PublishRequest, checked
   const { bytes, comment, dryRun, rollback } = request;
   const { tree, policy, census, isLive, unseen, behind } = checked;
   const { world } = ctx;
-  const [live, history] = [world.policy, historyOf(world, room.standaloneHistory)];
+  const live = world.policy;
+  const history = historyOf(world, room.standaloneHistory);
   const base = request.stacks === undefined || dryRun ? null : baseOf(policy, world);
   const displaced = displacedBy(room, acceptedOf(world, history), filesOf(policy));
   const difference = {

@@ -6,8 +6,7 @@
 import type { LivePolicy } from "../../policy/live.ts";
 import type { World } from "../context.ts";
 import { mayServe } from "./authors.ts";
-import type { PolicyVersion } from "./history.ts";
-import { acceptedOf, historyOf, keptPolicies } from "./history.ts";
+import { acceptedOf, historyOf, keptPolicies, type PolicyVersion } from "./history.ts";
 import type { PolicyContext, PolicyRoom, Withdrawal } from "./state.ts";
 
 /** The number of the version that a rollback went back to. Earlier releases said that in its comment alone. */
@@ -50,7 +49,8 @@ export function servedVersions(
 
 /** The newest of them, as far back as their bytes are kept. */
 export function recentVersions(room: PolicyRoom, world: World): readonly PolicyVersion[] {
-  const [served, earlier] = [servedVersions(room, world), versionsBeforeFounding(room, world)];
+  const served = servedVersions(room, world);
+  const earlier = versionsBeforeFounding(room, world);
   return (earlier.length > 1 ? [...earlier, ...served.slice(1)] : served).slice(-keptPolicies);
 }
 

@@ -7,8 +7,7 @@
  */
 import { required } from "../../kernel/assert.ts";
 import type { Refusal } from "../../kernel/refusal.ts";
-import type { Deadline } from "../../kernel/time.ts";
-import { after, ofMs, sooner } from "../../kernel/time.ts";
+import { after, ofMs, sooner, type Deadline } from "../../kernel/time.ts";
 import type { Published } from "../../protocol/policy.ts";
 import type { CallId, CallOutcome } from "../context.ts";
 import type { AwaitedFiles, FilesState, PolicyContext } from "./state.ts";
@@ -27,7 +26,8 @@ export function answerPublished(files: FilesState, call: CallId, answer: Publish
 }
 
 function askStandby(files: FilesState, call: CallId, awaited: AwaitedFiles, ctx: PolicyContext): void {
-  const [file, sending] = [awaited.left.at(-1), ctx.world.copy?.sending];
+  const file = awaited.left.at(-1);
+  const sending = ctx.world.copy?.sending;
   files.awaited.delete(call);
   if (file === undefined || sending?.isSynchronous !== true) return ctx.respond(call, awaited.answer);
   if (sending.standby === null || ctx.world.now >= awaited.until)

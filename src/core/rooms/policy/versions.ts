@@ -1,12 +1,10 @@
 /** Finds the versions of the history, and reports what this bolt knows of each. */
-import type { Outcome } from "../../kernel/refusal.ts";
-import { done, refused } from "../../kernel/refusal.ts";
+import { done, refused, type Outcome } from "../../kernel/refusal.ts";
 import type { AdminAnswer } from "../../protocol/admin.ts";
 import type { VersionReport, SignatureReport } from "../../protocol/policy.ts";
 import { nameOf } from "../../roster/names.ts";
 import type { World } from "../context.ts";
-import type { PolicyVersion } from "./history.ts";
-import { acceptedOf, historyOf } from "./history.ts";
+import { acceptedOf, historyOf, type PolicyVersion } from "./history.ts";
 import * as refusals from "./refusals.ts";
 import type { PolicyRoom } from "./state.ts";
 import { missingFiles } from "./kept-files.ts";

@@ -11,11 +11,9 @@ import { required } from "../../kernel/assert.ts";
 import { Malformed } from "../../kernel/bytes.ts";
 import { ofMs } from "../../kernel/time.ts";
 import { decodePolicy } from "../../policy/codec.ts";
-import type { Policy } from "../../policy/policy.ts";
-import { policyLimits } from "../../policy/policy.ts";
+import { policyLimits, type Policy } from "../../policy/policy.ts";
 import { hidePrivateKeys } from "../../policy/private-keys.ts";
-import type { Compared } from "../../policy/returning.ts";
-import { filesToCompare, returningChanges } from "../../policy/returning.ts";
+import { filesToCompare, returningChanges, type Compared } from "../../policy/returning.ts";
 import type { LoadPage } from "../../protocol/durable.ts";
 import { entryOf, fieldText } from "../../protocol/journal-chain.ts";
 import type { JournalEntry, JournalQuery } from "../../protocol/journal.ts";
@@ -23,8 +21,7 @@ import type { FileOutcome } from "../../protocol/files.ts";
 import type { PeerReply } from "../../protocol/peer.ts";
 import type { Elsewhere } from "../../protocol/policy.ts";
 import type { CallId, World } from "../context.ts";
-import type { PolicyVersion } from "./history.ts";
-import { keptPolicies } from "./history.ts";
+import { keptPolicies, type PolicyVersion } from "./history.ts";
 import { recentVersions, targetOf, withdrawalsIn } from "./rollbacks.ts";
 import { elsewhereOf } from "./stacks-base.ts";
 import type { PolicyContext, PolicyRoom, PublishRequest, WithdrawnCheck } from "./state.ts";
@@ -153,7 +150,8 @@ function withJournaled(versions: readonly PolicyVersion[], page: CheckInput, wor
 }
 
 function loadNext(call: CallId, { left, policies, unread }: WithdrawnCheck, ctx: PolicyContext): boolean {
-  const [next, file] = [left.at(-1), unread.at(-1)];
+  const next = left.at(-1);
+  const file = unread.at(-1);
   if (next === undefined) return true;
   const { tree: digest } = policies.length === 0 ? next.rollback : next.version;
   if (file !== undefined) ctx.file({ type: "read-source", file }, { type: "file", step: "compared", call });

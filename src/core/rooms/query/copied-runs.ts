@@ -1,6 +1,5 @@
 /** The runs of a bolt that does not answer, from the copy at its standby: here, or at another bolt (SB-20). */
-import type { BoltId, EnvoyId } from "../../kernel/id.ts";
-import { parseEnvoyId } from "../../kernel/id.ts";
+import { parseEnvoyId, type BoltId, type EnvoyId } from "../../kernel/id.ts";
 import { ofMs } from "../../kernel/time.ts";
 import { isHostname } from "../../pattern/hostname.ts";
 import type { LoadPage } from "../../protocol/durable.ts";
@@ -25,10 +24,8 @@ function wholeUpTo(bolt: BoltId, { copy }: World): number | undefined {
 export function askCopy(call: CallId, query: RunQuery, bolt: BoltId, ctx: QueryContext): boolean {
   const keeper = keeperOf(bolt, ctx.world);
   if (keeper === null) return false;
-  const [request, timeout] = [
-    { type: "runs", query: { ...query, copyOf: bolt } } as const,
-    ofMs(gatherLimits.runs.timeoutMs),
-  ];
+  const request = { type: "runs", query: { ...query, copyOf: bolt } } as const;
+  const timeout = ofMs(gatherLimits.runs.timeoutMs);
   if (keeper === ctx.world.self) readCopy({ call, bolt, query, isForPeer: false }, ctx);
   else ctx.call({ bolt: keeper }, request, timeout, { type: "copied-runs", call, bolt });
   return true;

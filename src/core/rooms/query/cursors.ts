@@ -5,16 +5,12 @@
 import type { FleetVersion } from "../../fleet-model/fleet-history.ts";
 import type { RunPosition } from "../../fleet-model/run.ts";
 import { readHostname } from "../../fleet-model/statement.ts";
-import type { Reader } from "../../kernel/bytes.ts";
-import { Malformed, Writer, decodeWhole } from "../../kernel/bytes.ts";
+import { Malformed, Writer, decodeWhole, type Reader } from "../../kernel/bytes.ts";
 import { compareText, sorted } from "../../kernel/collections.ts";
 import { fromHex, toHex } from "../../kernel/hex.ts";
-import type { BoltId } from "../../kernel/id.ts";
-import { envoyIdOf, idBytes } from "../../kernel/id.ts";
-import type { Outcome } from "../../kernel/refusal.ts";
-import { done, refused } from "../../kernel/refusal.ts";
-import type { EnvoyPosition, EnvoySort } from "../../protocol/envoys.ts";
-import { envoySorts } from "../../protocol/envoys.ts";
+import { envoyIdOf, idBytes, type BoltId } from "../../kernel/id.ts";
+import { done, refused, type Outcome } from "../../kernel/refusal.ts";
+import { envoySorts, type EnvoyPosition, type EnvoySort } from "../../protocol/envoys.ts";
 import type { RosterView } from "../../roster/view.ts";
 import * as refusals from "./refusals.ts";
 

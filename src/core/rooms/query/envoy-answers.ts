@@ -5,15 +5,20 @@ import { invariant } from "../../kernel/assert.ts";
 import { ofMs } from "../../kernel/time.ts";
 import type { Hostname } from "../../pattern/hostname.ts";
 import type { AdminAnswer } from "../../protocol/admin.ts";
-import type { AgentReport, AnswerSources, EnvoyDetail, EnvoyQuery } from "../../protocol/envoys.ts";
-import type { EnvoyReport, EnvoySource } from "../../protocol/envoys.ts";
-import { envoyPageMax } from "../../protocol/envoys.ts";
+import {
+  envoyPageMax,
+  type AgentReport,
+  type AnswerSources,
+  type EnvoyDetail,
+  type EnvoyQuery,
+  type EnvoyReport,
+  type EnvoySource,
+} from "../../protocol/envoys.ts";
 import { nameOf } from "../../roster/names.ts";
 import type { World } from "../context.ts";
 import { boltPrefix, encodeEnvoyCursor, vectorText, versionText } from "./cursors.ts";
 import { isMisplaced } from "./envoy-scan.ts";
-import type { SourcedRow } from "./merging.ts";
-import { compareByPlacement, mergePages } from "./merging.ts";
+import { compareByPlacement, mergePages, type SourcedRow } from "./merging.ts";
 import * as refusals from "./refusals.ts";
 import { countsOf } from "./row-tally.ts";
 import type { Part, PendingQuery, QueryCaller, QueryContext, QueryRoom } from "./state.ts";

@@ -6,14 +6,26 @@ import { compareText } from "../../kernel/collections.ts";
 import type { BoltId } from "../../kernel/id.ts";
 import { matches as matchesPattern, parsePattern } from "../../pattern/glob.ts";
 import type { Routing } from "../../roster/routing.ts";
-import { compareKeys, isServedRow, reachabilities, rowSize } from "../../fleet-model/fleet-row.ts";
+import {
+  compareKeys,
+  isServedRow,
+  reachabilities,
+  rowSize,
+  type FleetKey,
+  type FleetRow,
+} from "../../fleet-model/fleet-row.ts";
 import { misplaced } from "../../fleet-model/record.ts";
-import type { FleetKey, FleetRow } from "../../fleet-model/fleet-row.ts";
 import type { Chunk, FleetTree } from "../../fleet-model/fleet-tree.ts";
 import { drifts, statuses } from "../../fleet-model/run-codec.ts";
-import type { EnvoyPage, EnvoyFilter, EnvoyPosition, EnvoyQuery, EnvoySort } from "../../protocol/envoys.ts";
+import {
+  takenOutMax,
+  type EnvoyPage,
+  type EnvoyFilter,
+  type EnvoyPosition,
+  type EnvoyQuery,
+  type EnvoySort,
+} from "../../protocol/envoys.ts";
 import { fleetLimits } from "../../protocol/fleet.ts";
-import { takenOutMax } from "../../protocol/envoys.ts";
 
 /** Progress of a scan. `kept` is one row longer than a page when others follow. */
 export interface ScanProgress {

@@ -2,8 +2,7 @@
  * Merges the pages of several bolts into one. Live and cached pages are merged alike, so the same versions give the
  * same answer (QU-2). An envoy in the fleets of two bolts, one of them outdated, is listed by its higher placement.
  */
-import type { FleetRow } from "../../fleet-model/fleet-row.ts";
-import { isMoved } from "../../fleet-model/fleet-row.ts";
+import { isMoved, type FleetRow } from "../../fleet-model/fleet-row.ts";
 import { comparePlacements } from "../../fleet-model/placement.ts";
 import type { BoltId, EnvoyId } from "../../kernel/id.ts";
 import type { EnvoyPage, EnvoyPosition, EnvoySort } from "../../protocol/envoys.ts";
@@ -97,7 +96,8 @@ function completeUntil(
 
 /** Inserts a head into the sorted heads. */
 function insert(heads: Head[], head: Head, compare: (a: Head, b: Head) => number): void {
-  let [low, high] = [0, heads.length];
+  let low = 0;
+  let high = heads.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
     const other = heads[middle];

@@ -6,17 +6,13 @@
  *
  * By hostname the search begins with the chunks. As soon as few rows are left, they are counted one by one and sorted.
  */
-import type { FleetRow } from "../../fleet-model/fleet-row.ts";
-import { compareKeys } from "../../fleet-model/fleet-row.ts";
-import type { FleetKey } from "../../fleet-model/fleet-row.ts";
-import { chunkRowsMax } from "../../fleet-model/fleet-tree.ts";
-import type { FleetTree } from "../../fleet-model/fleet-tree.ts";
+import { compareKeys, type FleetRow, type FleetKey } from "../../fleet-model/fleet-row.ts";
+import { chunkRowsMax, type FleetTree } from "../../fleet-model/fleet-tree.ts";
 import { required } from "../../kernel/assert.ts";
 import { sorted } from "../../kernel/collections.ts";
 import type { EnvoyFilter, EnvoyQuery, EnvoySort } from "../../protocol/envoys.ts";
 import { comparePositions, positionOf, sortValueOf } from "./envoy-scan.ts";
-import type { Grouping, GroupOf } from "./row-tally.ts";
-import { stateOf, withoutStates } from "./row-tally.ts";
+import { stateOf, withoutStates, type Grouping, type GroupOf } from "./row-tally.ts";
 import type { EnvoyRequest, OffsetStep } from "./state.ts";
 
 /** The rows of one fleet that a step has counted. */
@@ -30,7 +26,11 @@ type OffsetRequest = Extract<EnvoyRequest, { type: "offset" }>;
 
 /** Sort values that are counted together at first: of the times of runs there are as many as envoys. */
 const firstWidths: Readonly<Record<EnvoySort, OffsetStep["width"]>> = {
-  ...{ hostname: "chunk", status: 1, drift: 1, reachability: 1, policy: 1 },
+  hostname: "chunk",
+  status: 1,
+  drift: 1,
+  reachability: 1,
+  policy: 1,
   "last-run": 262_144,
 };
 
@@ -128,7 +128,8 @@ function rowAt({ query, rank, from, below }: OffsetRequest, fleets: readonly Cou
       return sum + (sums[place]?.[chunk] ?? 0) + (isAll ? end : before);
     }, 0);
   const starts = startsOf(fleets);
-  let [low, high] = [0, starts.length];
+  let low = 0;
+  let high = starts.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
     if (countBefore(required(starts[middle], "no chunk begins here")) <= index) low = middle + 1;
@@ -165,7 +166,8 @@ function rowsBetween(tree: FleetTree, from: FleetKey, below: FleetKey | null): r
 
 /** The number of these ordered rows before a key. */
 function placeIn(rows: readonly FleetRow[], key: FleetKey): number {
-  let [low, high] = [0, rows.length];
+  let low = 0;
+  let high = rows.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
     if (compareKeys(required(rows[middle], "no row at this place"), key) < 0) low = middle + 1;

@@ -6,33 +6,41 @@
  *   no scan left, no call open --> answered, or for a page at an offset the query of the next step
  */
 import type { FleetVersion } from "../../fleet-model/fleet-history.ts";
-import type { FleetRow } from "../../fleet-model/fleet-row.ts";
-import { isServedRow } from "../../fleet-model/fleet-row.ts";
+import { isServedRow, type FleetRow } from "../../fleet-model/fleet-row.ts";
 import type { FleetTree, RowChange } from "../../fleet-model/fleet-tree.ts";
 import { isKeyBeginning } from "../../fleet-model/record.ts";
 import type { Software } from "../../fleet-model/agent.ts";
 import { Bug } from "../../kernel/assert.ts";
-import type { BoltId, EnvoyId } from "../../kernel/id.ts";
-import { parseEnvoyId } from "../../kernel/id.ts";
+import { parseEnvoyId, type BoltId, type EnvoyId } from "../../kernel/id.ts";
 import { isHostname } from "../../pattern/hostname.ts";
-import type { EnvoyDetail, EnvoyFilter, EnvoyPage, EnvoySource } from "../../protocol/envoys.ts";
-import { allEnvoys } from "../../protocol/envoys.ts";
+import {
+  allEnvoys,
+  type EnvoyDetail,
+  type EnvoyFilter,
+  type EnvoyPage,
+  type EnvoySource,
+} from "../../protocol/envoys.ts";
 import type { PeerRequest } from "../../protocol/peer.ts";
 import { nameOf } from "../../roster/names.ts";
 import type { World } from "../context.ts";
-import type { MemberReply, Question } from "../gather.ts";
-import { whyMissing } from "../gather.ts";
+import { whyMissing, type MemberReply, type Question } from "../gather.ts";
 import { answer, talliesOf } from "./envoy-answers.ts";
-import { rowMatcher, pageOf, continueScan } from "./envoy-scan.ts";
-import type { RowMatcher } from "./envoy-scan.ts";
-import type { Counted } from "./offset-search.ts";
-import { groupingOf, nextStep } from "./offset-search.ts";
+import { rowMatcher, pageOf, continueScan, type RowMatcher } from "./envoy-scan.ts";
+import { groupingOf, nextStep, type Counted } from "./offset-search.ts";
 import { continueTally, countsOf } from "./row-tally.ts";
 import { readFailures } from "./run-failures.ts";
 import { takenOverFrom } from "./taken-over.ts";
 import { heldFleet, heldFleets, localScan } from "./replicas.ts";
-import type { QueryCaller, QueryRoom, PendingQuery, LocalScan, Part, QueryContext, EnvoyRequest } from "./state.ts";
-import { queryLimits } from "./state.ts";
+import {
+  queryLimits,
+  type QueryCaller,
+  type QueryRoom,
+  type PendingQuery,
+  type LocalScan,
+  type Part,
+  type QueryContext,
+  type EnvoyRequest,
+} from "./state.ts";
 
 /** A bolt whose fleet is queried, and at which version; null: the current one. */
 export interface Target {
@@ -77,7 +85,7 @@ export function startQuery(
 export function continueAll(room: QueryRoom, ctx: QueryContext): void {
   if (room.queries.size === 0) return;
   let budget: number = queryLimits.budget;
-  for (const [number, pending] of [...room.queries]) {
+  for (const [number, pending] of Array.from(room.queries)) {
     if (pending.scans.length > 0) budget = continueQuery(room, number, pending, budget, ctx);
     if (budget <= 0) return;
   }
@@ -263,7 +271,8 @@ function presenceOf(
   { ownFleet }: QueryRoom,
   world: World,
 ): Pick<EnvoyPage, "agents" | "seen"> {
-  const [agents, seen] = [new Map<EnvoyId, Software>(), new Map<EnvoyId, number>()];
+  const agents = new Map<EnvoyId, Software>();
+  const seen = new Map<EnvoyId, number>();
   for (const { envoy } of rows) {
     const { agent, seenMs } = ownFleet.detailOf(envoy, world);
     if (agent !== undefined) agents.set(envoy, agent);

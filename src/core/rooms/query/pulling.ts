@@ -8,17 +8,12 @@
  */
 import { extended } from "../../kernel/collections.ts";
 import type { BoltId } from "../../kernel/id.ts";
-import { after, micros, ofMs } from "../../kernel/time.ts";
-import type { Micros } from "../../kernel/time.ts";
-import { isMoved } from "../../fleet-model/fleet-row.ts";
-import type { FleetRow } from "../../fleet-model/fleet-row.ts";
-import { compareFleetVersions } from "../../fleet-model/fleet-history.ts";
-import type { FleetVersion } from "../../fleet-model/fleet-history.ts";
-import { applyPatch } from "../../fleet-model/fleet-patch.ts";
-import type { RowPatch } from "../../fleet-model/fleet-patch.ts";
+import { after, micros, ofMs, type Micros } from "../../kernel/time.ts";
+import { isMoved, type FleetRow } from "../../fleet-model/fleet-row.ts";
+import { compareFleetVersions, type FleetVersion } from "../../fleet-model/fleet-history.ts";
+import { applyPatch, type RowPatch } from "../../fleet-model/fleet-patch.ts";
 import { Chunk, chunkDigest, FleetTree, rootOf } from "../../fleet-model/fleet-tree.ts";
-import { fleetLimits } from "../../protocol/fleet.ts";
-import type { ChunksPart, FleetPart, FleetRequest } from "../../protocol/fleet.ts";
+import { fleetLimits, type ChunksPart, type FleetPart, type FleetRequest } from "../../protocol/fleet.ts";
 import type { PeerRequest } from "../../protocol/peer.ts";
 import type { CallOutcome } from "../context.ts";
 import {

@@ -3,8 +3,7 @@
  * fleets. Rules: docs/rules/QUERY.md and docs/rules/FLEET.md.
  */
 import { clonePlain } from "../../kernel/collections.ts";
-import { NextDeadline, toMs } from "../../kernel/time.ts";
-import type { Deadline, Micros } from "../../kernel/time.ts";
+import { NextDeadline, toMs, type Deadline, type Micros } from "../../kernel/time.ts";
 import type { BoltId } from "../../kernel/id.ts";
 import { comparePlacements } from "../../fleet-model/placement.ts";
 import { FleetHistory } from "../../fleet-model/fleet-history.ts";

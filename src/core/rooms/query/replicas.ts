@@ -3,17 +3,13 @@
  * so it does not matter which peer relayed the rows (FT-6).
  */
 import { sorted } from "../../kernel/collections.ts";
-import type { FleetVersion } from "../../fleet-model/fleet-history.ts";
-import { FleetHistory, compareFleetVersions } from "../../fleet-model/fleet-history.ts";
+import { FleetHistory, compareFleetVersions, type FleetVersion } from "../../fleet-model/fleet-history.ts";
 import type { FleetKey, FleetRow } from "../../fleet-model/fleet-row.ts";
-import type { RowChange } from "../../fleet-model/fleet-tree.ts";
-import { FleetTree } from "../../fleet-model/fleet-tree.ts";
+import { FleetTree, type RowChange } from "../../fleet-model/fleet-tree.ts";
 import { required } from "../../kernel/assert.ts";
 import type { BoltId } from "../../kernel/id.ts";
-import type { Micros } from "../../kernel/time.ts";
-import { micros, ofMs, toMs } from "../../kernel/time.ts";
-import type { SignedBeacon } from "../../protocol/fleet.ts";
-import { noFleet } from "../../protocol/fleet.ts";
+import { micros, ofMs, toMs, type Micros } from "../../kernel/time.ts";
+import { noFleet, type SignedBeacon } from "../../protocol/fleet.ts";
 import type { EnvoySource } from "../../protocol/envoys.ts";
 import { nameOf } from "../../roster/names.ts";
 import type { World } from "../context.ts";
@@ -137,7 +133,7 @@ export function momentOf(atMs: number, { now, wallMs }: World): Micros {
 export function reportFencedBolts({ replicas, fencedBolts }: QueryRoom, ctx: QueryContext): void {
   const fenced = new Set([...ctx.world.roster.view().fenced.keys(), ...lastDeparted(ctx.world)]);
   let hasChanged = false;
-  for (const bolt of [...fencedBolts.keys()]) if (!fenced.has(bolt)) hasChanged = fencedBolts.delete(bolt);
+  for (const bolt of Array.from(fencedBolts.keys())) if (!fenced.has(bolt)) hasChanged = fencedBolts.delete(bolt);
   for (const bolt of fenced.keys()) {
     const isHeld = replicas.has(bolt);
     if (fencedBolts.get(bolt) === isHeld) continue;

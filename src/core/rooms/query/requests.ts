@@ -1,19 +1,15 @@
 /** Validates the requests of operators and peers, and starts queries: from which bolts, and at which versions. */
 import type { BoltId } from "../../kernel/id.ts";
-import { ofMs } from "../../kernel/time.ts";
-import type { Micros } from "../../kernel/time.ts";
+import { ofMs, type Micros } from "../../kernel/time.ts";
 import { parsePattern } from "../../pattern/glob.ts";
 import { findBolt } from "../../roster/names.ts";
 import type { FleetVersion } from "../../fleet-model/fleet-history.ts";
-import { done } from "../../kernel/refusal.ts";
-import type { Outcome } from "../../kernel/refusal.ts";
+import { done, type Outcome } from "../../kernel/refusal.ts";
 import type { AdminRequest } from "../../protocol/admin.ts";
-import { allEnvoys, envoyPageMax } from "../../protocol/envoys.ts";
-import type { ReadPreference, EnvoyQuery } from "../../protocol/envoys.ts";
+import { allEnvoys, envoyPageMax, type ReadPreference, type EnvoyQuery } from "../../protocol/envoys.ts";
 import type { CallId, World } from "../context.ts";
 import { rowsAge } from "./replicas.ts";
-import { hasCapacity, startQuery } from "./pending-queries.ts";
-import type { Target } from "./pending-queries.ts";
+import { hasCapacity, startQuery, type Target } from "./pending-queries.ts";
 import { boltPrefix, decodeEnvoyCursor, parseVector, skippedReason } from "./cursors.ts";
 import { pageAt } from "./offset-search.ts";
 import * as refusals from "./refusals.ts";

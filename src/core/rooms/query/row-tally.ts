@@ -2,8 +2,7 @@
  * Rows of one fleet counted by their state, within the budget of a step (QU-4), and the counts of an answer made of
  * them: one look at each row is enough for all axes (QU-10).
  */
-import type { FleetRow } from "../../fleet-model/fleet-row.ts";
-import { reachabilities } from "../../fleet-model/fleet-row.ts";
+import { reachabilities, type FleetRow } from "../../fleet-model/fleet-row.ts";
 import type { FleetTree } from "../../fleet-model/fleet-tree.ts";
 import { drifts, statuses } from "../../fleet-model/run-codec.ts";
 import { required } from "../../kernel/assert.ts";
@@ -42,11 +41,13 @@ export function continueTally(
   const { counts } = tally;
   let left = budget;
   // Neighbors are mostly in the same group, so that they are added together.
-  let [group, size] = [0, 0];
+  let group = 0;
+  let size = 0;
   const groups = new Float64Array(slots);
   const sizes = new Uint32Array(slots);
   const empty = (slot: number): void => {
-    const [of = 0, count = 0] = [groups[slot], sizes[slot]];
+    const of = groups[slot] ?? 0;
+    const count = sizes[slot] ?? 0;
     if (count > 0) counts.set(of, (counts.get(of) ?? 0) + count);
     sizes[slot] = 0;
   };

@@ -7,8 +7,7 @@
  */
 import type { FleetRow } from "../../fleet-model/fleet-row.ts";
 import type { FleetTree } from "../../fleet-model/fleet-tree.ts";
-import type { RunPosition } from "../../fleet-model/run.ts";
-import { compareRunPositions } from "../../fleet-model/run.ts";
+import { compareRunPositions, type RunPosition } from "../../fleet-model/run.ts";
 import { compareText, sorted } from "../../kernel/collections.ts";
 import { runPageMax } from "../../protocol/durable.ts";
 import type { FailingResource, PeerRun, RunQuery } from "../../protocol/runs.ts";

@@ -8,24 +8,20 @@ import type { BoltId, EnvoyId } from "../../kernel/id.ts";
 import { done } from "../../kernel/refusal.ts";
 import { isHostname } from "../../pattern/hostname.ts";
 import { findBolt, nameOf } from "../../roster/names.ts";
-import { compareRunPositions, statusOfRun } from "../../fleet-model/run.ts";
+import { compareRunPositions, statusOfRun, type RunPosition } from "../../fleet-model/run.ts";
 import { encodeRun } from "../../fleet-model/run-codec.ts";
 import { isServedRow } from "../../fleet-model/fleet-row.ts";
-import { runPageMax } from "../../protocol/durable.ts";
-import type { RunPosition } from "../../fleet-model/run.ts";
-import type { LoadPage } from "../../protocol/durable.ts";
+import { runPageMax, type LoadPage } from "../../protocol/durable.ts";
 import type { AdminRequest } from "../../protocol/admin.ts";
 import type { EnvoySource } from "../../protocol/envoys.ts";
 import { fleetLimits } from "../../protocol/fleet.ts";
 import type { RunReport, RunQuery, PeerRun } from "../../protocol/runs.ts";
 import type { CallId, World } from "../context.ts";
-import type { MemberReply } from "../gather.ts";
-import { whyMissing } from "../gather.ts";
+import { whyMissing, type MemberReply } from "../gather.ts";
 import { heldFleet } from "./replicas.ts";
 import { boltPrefix, decodeRunCursor, encodeRunCursor, skippedReason } from "./cursors.ts";
 import { sourcesOf } from "./envoy-answers.ts";
-import type { SourcedRow } from "./merging.ts";
-import { compareByPlacement } from "./merging.ts";
+import { compareByPlacement, type SourcedRow } from "./merging.ts";
 import * as refusals from "./refusals.ts";
 import type { QueryRoom, QueryContext, PendingRunQuery, RunPart, QueryContinuations } from "./state.ts";
 import { keeperOf } from "./copied-runs.ts";
@@ -223,8 +219,21 @@ function reportOf({ envoy, hostname, heldMs, run }: PeerRun, bolt: BoltId, world
   const { number, trigger, startedMs, tookMs, policyVersion, fingerprint, counts, error, outcomes } = run;
   const { refusedPolicy } = run;
   return {
-    ...{ envoy, hostname, bolt, boltName: nameOf(world, bolt), number, status: statusOfRun(run), trigger },
-    ...{ startedMs, tookMs, heldMs, policyVersion, fingerprint, counts, error, outcomes },
+    envoy,
+    hostname,
+    bolt,
+    boltName: nameOf(world, bolt),
+    number,
+    status: statusOfRun(run),
+    trigger,
+    startedMs,
+    tookMs,
+    heldMs,
+    policyVersion,
+    fingerprint,
+    counts,
+    error,
+    outcomes,
     ...(refusedPolicy === undefined ? {} : { refusedPolicy }),
   };
 }

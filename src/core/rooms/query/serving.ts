@@ -1,15 +1,23 @@
 /** Serves the fleets held here to other bolts: changes when their version is recent, otherwise chunks (FT-5). */
 import { required } from "../../kernel/assert.ts";
 import { sorted } from "../../kernel/collections.ts";
-import { compareFleetVersions } from "../../fleet-model/fleet-history.ts";
-import type { Delta, FleetHistory, FleetVersion } from "../../fleet-model/fleet-history.ts";
-import { diffRows, patchSize } from "../../fleet-model/fleet-patch.ts";
-import type { RowPatch } from "../../fleet-model/fleet-patch.ts";
+import {
+  compareFleetVersions,
+  type Delta,
+  type FleetHistory,
+  type FleetVersion,
+} from "../../fleet-model/fleet-history.ts";
+import { diffRows, patchSize, type RowPatch } from "../../fleet-model/fleet-patch.ts";
 import type { FleetTree } from "../../fleet-model/fleet-tree.ts";
-import { compareKeys, rowSize } from "../../fleet-model/fleet-row.ts";
-import type { FleetKey, FleetRow } from "../../fleet-model/fleet-row.ts";
-import type { ChunksPart, ChunksRequest, FleetPart, FleetRequest, SignedBeacon } from "../../protocol/fleet.ts";
-import { fleetLimits } from "../../protocol/fleet.ts";
+import { compareKeys, rowSize, type FleetKey, type FleetRow } from "../../fleet-model/fleet-row.ts";
+import {
+  fleetLimits,
+  type ChunksPart,
+  type ChunksRequest,
+  type FleetPart,
+  type FleetRequest,
+  type SignedBeacon,
+} from "../../protocol/fleet.ts";
 import type { CallId, World } from "../context.ts";
 import { heldFleet } from "./replicas.ts";
 import { versionText } from "./cursors.ts";

@@ -3,8 +3,7 @@
  * known; many changes of status alone, which would rewrite most of a large fleet in each interval, once in tier 2.
  */
 import { FleetHistory } from "../../fleet-model/fleet-history.ts";
-import { compareKeys } from "../../fleet-model/fleet-row.ts";
-import type { FleetRow } from "../../fleet-model/fleet-row.ts";
+import { compareKeys, type FleetRow } from "../../fleet-model/fleet-row.ts";
 import { Chunk, FleetTree } from "../../fleet-model/fleet-tree.ts";
 import type { BoltId } from "../../kernel/id.ts";
 import { toMs } from "../../kernel/time.ts";

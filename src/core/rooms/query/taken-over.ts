@@ -4,8 +4,7 @@
  */
 import { FleetTree } from "../../fleet-model/fleet-tree.ts";
 import type { BoltId, EnvoyId } from "../../kernel/id.ts";
-import type { SourcedRow } from "./merging.ts";
-import { compareByPlacement } from "./merging.ts";
+import { compareByPlacement, type SourcedRow } from "./merging.ts";
 
 type Fleets = ReadonlyMap<BoltId, FleetTree>;
 

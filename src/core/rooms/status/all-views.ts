@@ -10,12 +10,10 @@ import type { AdminAnswer } from "../../protocol/admin.ts";
 import type { PeerView, PeerViewResult, ServedPolicy, StatusReport } from "../../protocol/status.ts";
 import type { ReconcileReply } from "../../roster/exchange.ts";
 import { nameOf, ownName } from "../../roster/names.ts";
-import type { SignedRow } from "../../roster/row.ts";
-import { compareRows } from "../../roster/row.ts";
+import { compareRows, type SignedRow } from "../../roster/row.ts";
 import { vectorOf } from "../../roster/vector.ts";
 import type { CallId, RoomContext, World } from "../context.ts";
-import type { MemberReply } from "../gather.ts";
-import { whyMissing } from "../gather.ts";
+import { whyMissing, type MemberReply } from "../gather.ts";
 
 interface ViewsQuestion {
   readonly type: "views";

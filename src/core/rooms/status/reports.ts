@@ -2,10 +2,8 @@
 import { assertNever } from "../../kernel/assert.ts";
 import type { BoltId, RowId } from "../../kernel/id.ts";
 import { compareText, sorted } from "../../kernel/collections.ts";
-import type { Outcome } from "../../kernel/refusal.ts";
-import { done, refused } from "../../kernel/refusal.ts";
-import type { Hostname } from "../../pattern/hostname.ts";
-import { parseHostname } from "../../pattern/hostname.ts";
+import { done, refused, type Outcome } from "../../kernel/refusal.ts";
+import { parseHostname, type Hostname } from "../../pattern/hostname.ts";
 import type { Entry } from "../../pattern/table.ts";
 import type { AdminAnswer } from "../../protocol/admin.ts";
 import type { PinReport, RouteReport } from "../../protocol/moves.ts";

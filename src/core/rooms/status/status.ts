@@ -4,8 +4,7 @@
  */
 import { extended } from "../../kernel/collections.ts";
 import type { BoltId } from "../../kernel/id.ts";
-import type { Outcome } from "../../kernel/refusal.ts";
-import { done } from "../../kernel/refusal.ts";
+import { done, type Outcome } from "../../kernel/refusal.ts";
 import type { AdminAnswer, AdminRequest } from "../../protocol/admin.ts";
 import type { BoltReport, Phase, ServedPolicy, StatusReport } from "../../protocol/status.ts";
 import { findBolt, ownName } from "../../roster/names.ts";
@@ -15,8 +14,7 @@ import { whyLost } from "../membership/lost-database.ts";
 import { countOpenInvites } from "../membership/invite.ts";
 import type { Neighbors } from "../membership/state.ts";
 import type { Room, Handlers } from "../room.ts";
-import type { ViewsContinuations } from "./all-views.ts";
-import { peerViewOf, askForViews, onViews, verifyAnswer } from "./all-views.ts";
+import { peerViewOf, askForViews, onViews, verifyAnswer, type ViewsContinuations } from "./all-views.ts";
 import { pinReports, routeReport, undoneReports } from "./reports.ts";
 import { duplicateLimits } from "../../protocol/duplicates.ts";
 import { FleetTree } from "../../fleet-model/fleet-tree.ts";

@@ -7,18 +7,21 @@
  *               '--not connected, or cannot upgrade itself--> skipped
  */
 import { servedRelease } from "../../authors/served-release.ts";
-import type { UpgradeProgress, UpgradeState } from "../../fleet-model/upgrade.ts";
-import { upgradeJob, upgradeLimits, whyNotUpgradable } from "../../fleet-model/upgrade.ts";
+import {
+  upgradeJob,
+  upgradeLimits,
+  whyNotUpgradable,
+  type UpgradeProgress,
+  type UpgradeState,
+} from "../../fleet-model/upgrade.ts";
 import { clonePlain } from "../../kernel/collections.ts";
 import type { EnvoyId } from "../../kernel/id.ts";
 import type { Refusal } from "../../kernel/refusal.ts";
-import type { Micros } from "../../kernel/time.ts";
-import { after, ofMs } from "../../kernel/time.ts";
+import { after, ofMs, type Micros } from "../../kernel/time.ts";
 import type { FileOutcome, FilePartRequest } from "../../protocol/files.ts";
 import type { UpgradeOrder, UpgradeReport, UpgradeRequest } from "../../protocol/upgrades.ts";
 import { findBolt, ownName } from "../../roster/names.ts";
-import type { CallId, CallOutcome, RoomContext, World } from "../context.ts";
-import { noAnswerText } from "../context.ts";
+import { noAnswerText, type CallId, type CallOutcome, type RoomContext, type World } from "../context.ts";
 import type { Handlers, Room } from "../room.ts";
 
 interface Upgrade extends UpgradeOrder {
@@ -131,7 +134,8 @@ export class Upgrades implements Room<Continuations, UpgradesState> {
   }
 
   #begin(order: UpgradeOrder, all: readonly Upgrade[], ctx: Context): UpgradeReport | Refusal {
-    const [{ world }, { envoy }] = [ctx, order];
+    const { world } = ctx;
+    const { envoy } = order;
     const { softwareVersion } = world.config;
     if (servedRelease(world.policy)?.isOn === true && order.signing === undefined) return unsigned;
     const standing = world.standingOf(order);

@@ -6,8 +6,7 @@ import { Refused } from "../../../adapters/os/refused.ts";
 import type { HeldPolicy, SavedWork } from "../../../core/agent/machine.ts";
 import { followLists, isOn, judgeCatalog, passesOff } from "../../../core/authors/judge.ts";
 import { parseHead, pinText } from "../../../core/authors/release.ts";
-import { ownSoftware } from "../../../core/fleet-model/agent.ts";
-import type { CheckIn, Served } from "../../../core/fleet-model/agent.ts";
+import { ownSoftware, type CheckIn, type Served } from "../../../core/fleet-model/agent.ts";
 import type { DryRunCatalog } from "../../../core/fleet-model/dry-run.ts";
 import { equalBytes, Malformed } from "../../../core/kernel/bytes.ts";
 import type { Refusal } from "../../../core/kernel/refusal.ts";
@@ -16,8 +15,7 @@ import { decodeCatalog } from "../../../core/policy/codec.ts";
 import { catalogFingerprint } from "../../../core/policy/live.ts";
 import type { SignedText } from "../../../core/policy/signing.ts";
 import { refusalLine } from "../resources/resource-refusal.ts";
-import type { SavedAuthors } from "./saved.ts";
-import { dryRunsKept, isSavedWhole, loadAuthors, saveAuthors } from "./saved.ts";
+import { dryRunsKept, isSavedWhole, loadAuthors, saveAuthors, type SavedAuthors } from "./saved.ts";
 
 /** Without an answer a run comes after five quarters of the interval: within a day. */
 const intervalMaxMs = 18 * 3_600_000;
@@ -74,7 +72,8 @@ export class AuthorsGate {
     const verdict = orRefusal(() => this.#take(reply, hostname, held));
     if (!this.isOn()) return reply;
     const { fallback, wantsRun, push } = reply;
-    const [nextMs, spreadMs] = [Math.min(reply.nextMs, intervalMaxMs), Math.min(reply.spreadMs, intervalMaxMs)];
+    const nextMs = Math.min(reply.nextMs, intervalMaxMs);
+    const spreadMs = Math.min(reply.spreadMs, intervalMaxMs);
     if (verdict === "pass") return { ...reply, nextMs, spreadMs, checked: { refused: null } };
     const version = reply.type === "policy" ? reply.version : (held?.version ?? 0);
     const refused = verdict === "behind" ? null : { version, why: refusalLine(verdict) };
@@ -129,7 +128,8 @@ export class AuthorsGate {
   whyNotHeld(catalog: Uint8Array | null, hostname: string): Refusal | null {
     if (this.#saved === "lost") return authorsLost;
     if (!this.isOn()) return null;
-    const [signed, none] = [this.#saved?.policy, new Uint8Array(0)];
+    const signed = this.#saved?.policy;
+    const none = new Uint8Array(0);
     if (signed?.hostname === hostname && equalBytes(signed.catalog ?? none, catalog ?? none)) return null;
     return notSigned(`No bolt has brought a release for ${hostname} yet, so the policy held is not used.`);
   }

@@ -1,7 +1,6 @@
 /** `--authors PIN`: root says whose policies this machine takes, and from which release on (AU-16). */
 import { Refused } from "../../../adapters/os/refused.ts";
-import type { Pin } from "../../../core/authors/release.ts";
-import { parsePin, pinInvalid } from "../../../core/authors/release.ts";
+import { parsePin, pinInvalid, type Pin } from "../../../core/authors/release.ts";
 import { isOn } from "../../../core/authors/judge.ts";
 import type { StateDir } from "../state-dir.ts";
 import { loadAuthors, saveAuthors } from "./saved.ts";

@@ -8,11 +8,9 @@ import { backupPathOf, loadWithBackup, saveBothCopies } from "../../../adapters/
 import { loadFile, saveFile, secretFileMode } from "../../../adapters/os/files.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import type { Trust } from "../../../core/authors/judge.ts";
-import { parseList } from "../../../core/authors/list.ts";
-import type { AuthorList } from "../../../core/authors/list.ts";
+import { parseList, type AuthorList } from "../../../core/authors/list.ts";
 import { decodeWhole, equalBytes, Malformed, readOrThrow, Writer } from "../../../core/kernel/bytes.ts";
-import type { Codec } from "../../../core/policy/fields.ts";
-import { listOf, nullable, record, textOf } from "../../../core/policy/fields.ts";
+import { listOf, nullable, record, textOf, type Codec } from "../../../core/policy/fields.ts";
 import { policyLimits } from "../../../core/policy/policy.ts";
 import { blobOf, signingLimits } from "../../../core/policy/signing.ts";
 
@@ -51,7 +49,10 @@ const codec = record<SavedAuthors>({
   isPinned: { write: (to, value) => to.byte(Number(value)), read: (from) => from.oneOf([false, true]) },
   policy: nullable(
     record<SignedPolicy>({
-      ...{ hostname: text, version: number, number, signers: listOf(text, signingLimits.keys) },
+      hostname: text,
+      version: number,
+      number,
+      signers: listOf(text, signingLimits.keys),
       catalog: nullable(blobOf(policyLimits.catalogBytes)),
     }),
   ),
@@ -83,7 +84,8 @@ export function saveAuthors(folder: string, saved: SavedAuthors): void {
 export function isSavedWhole(folder: string): boolean {
   const path = join(folder, "authors");
   try {
-    const [one, other] = [loadFile(path, bytesMax), loadFile(backupPathOf(path), bytesMax)];
+    const one = loadFile(path, bytesMax);
+    const other = loadFile(backupPathOf(path), bytesMax);
     return one !== undefined && other !== undefined && equalBytes(one, other) && existsSync(join(folder, "signed"));
   } catch (caught) {
     if (caught instanceof Refused) return false;

@@ -1,6 +1,6 @@
 /** What `vigo status` and `vigo authors` say of the list and the release that this machine holds (AU-14). */
 import { wallMs } from "../../../adapters/os/clock.ts";
-import { ageText } from "../../../adapters/terminal/amount-text.ts";
+import { ageText } from "../../../adapters/wording/amount-text.ts";
 import { isOn } from "../../../core/authors/judge.ts";
 import { namesOf } from "../../../core/authors/list.ts";
 import { pinText } from "../../../core/authors/release.ts";

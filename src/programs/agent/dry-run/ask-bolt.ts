@@ -10,8 +10,7 @@ import type { AgentReply } from "../../../core/fleet-model/agent.ts";
 import type { DryRunCatalog, DryRunQuestion } from "../../../core/fleet-model/dry-run.ts";
 import type { BoltEndpoint, Endpoint } from "../../../core/fleet-model/statement.ts";
 import { Malformed } from "../../../core/kernel/bytes.ts";
-import type { Outcome, Refusal } from "../../../core/kernel/refusal.ts";
-import { done, refused } from "../../../core/kernel/refusal.ts";
+import { done, refused, type Outcome, type Refusal } from "../../../core/kernel/refusal.ts";
 import { decodeAgentReply, encodeAgentRequest } from "../../../core/wire/agent-frames.ts";
 import type { BoltRequest, BoltResponse } from "../agent-process.ts";
 

@@ -5,14 +5,12 @@
 import { createEd25519 } from "../../../adapters/crypto/ed25519.ts";
 import { envoyTlsOf } from "../../../adapters/crypto/envoy-certificate.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
-import { countsText, outcomeText } from "../../../adapters/terminal/dry-run-text.ts";
-import { exitCodes } from "../../../adapters/terminal/exit-codes.ts";
-import type { ExitCode } from "../../../adapters/terminal/exit-codes.ts";
+import { countsText, outcomeText } from "../../../adapters/wording/dry-run-text.ts";
+import { exitCodes, type ExitCode } from "../../../adapters/terminal/exit-codes.ts";
 import type { DryRunCatalog } from "../../../core/fleet-model/dry-run.ts";
 import type { Machine } from "../catalog-run.ts";
 import { badUsage } from "../options.ts";
-import { machineOf, placeIn } from "../run.ts";
-import type { RunOptions } from "../run.ts";
+import { machineOf, placeIn, type RunOptions } from "../run.ts";
 import { fetchPublished } from "./ask-bolt.ts";
 import { lookAt } from "./report.ts";
 import { AuthorsGate } from "../authors/gate.ts";

@@ -4,12 +4,10 @@
  */
 import { readdirSync } from "node:fs";
 import { basename } from "node:path";
-import type { CommandResource, Resource } from "../../../core/policy/resource.ts";
-import { resourceId } from "../../../core/policy/resource.ts";
+import { resourceId, type CommandResource, type Resource } from "../../../core/policy/resource.ts";
 import type { CheckResult } from "../resources/context.ts";
 import { foldersAbove } from "../../../core/policy/subject.ts";
-import { unlessRefused } from "./planned-tree.ts";
-import type { PlannedTree } from "./planned-tree.ts";
+import { unlessRefused, type PlannedTree } from "./planned-tree.ts";
 import { isConstant, pathsIn, readsOnlyNamed, wordsIn } from "./shell-text.ts";
 
 /** Failures that lie in the policy or in how the agent is run, so that nothing earlier in a run mends them. */

@@ -6,13 +6,11 @@
  *      '--no turn in time, or the agent stops--> says that it is busy
  */
 import type { Log } from "../../../adapters/os/log.ts";
-import type { DryRunReport } from "../../../core/fleet-model/dry-run.ts";
-import { dryRunLimits } from "../../../core/fleet-model/dry-run.ts";
+import { dryRunLimits, type DryRunReport } from "../../../core/fleet-model/dry-run.ts";
 import type { BoltEndpoint } from "../../../core/fleet-model/statement.ts";
 import type { Machine } from "../catalog-run.ts";
 import type { ConnectionOptions, Connections } from "../running-agent.ts";
-import { askBolt } from "./ask-bolt.ts";
-import type { Send } from "./ask-bolt.ts";
+import { askBolt, type Send } from "./ask-bolt.ts";
 import { fitReport, lookAt } from "./report.ts";
 import type { AuthorsGate } from "../authors/gate.ts";
 import type { Hostname } from "../../../core/pattern/hostname.ts";

@@ -2,7 +2,7 @@
 import type { PackageResource } from "../../../core/policy/resource.ts";
 import { Unforeseeable } from "../resources/resource-refusal.ts";
 import type { PackageEffects } from "../resources/context.ts";
-import type { RunProgram } from "../resources/program.ts";
+import type { RunProgram } from "../resources/commands/program.ts";
 
 const timeoutS = 120;
 

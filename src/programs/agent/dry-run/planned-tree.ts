@@ -2,16 +2,19 @@
  * The files of the machine as a run would have left them by now (DY-1): planned entries in memory, over the real ones.
  * Paths are followed through both, by the same rules as in file-tree.ts. Nothing here writes.
  */
-import { accessSync, constants, lstatSync, readlinkSync } from "node:fs";
-import type { Stats } from "node:fs";
+import { accessSync, constants, lstatSync, readlinkSync, type Stats } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { Refused, systemCode } from "../../../adapters/os/refused.ts";
 import { Unforeseeable } from "../resources/resource-refusal.ts";
 import type { EntryChange, Tree } from "../resources/context.ts";
-import { MissingFolder, linksMax, requireInScope } from "../resources/file-tree.ts";
-import type { EntryLocation, PlannedEntry } from "../resources/file-tree.ts";
-import { isExposed, linkScopeOf } from "../resources/link-scope.ts";
-import type { LinkScope } from "../resources/link-scope.ts";
+import {
+  MissingFolder,
+  linksMax,
+  requireInScope,
+  type EntryLocation,
+  type PlannedEntry,
+} from "../resources/files/file-tree.ts";
+import { isExposed, linkScopeOf, type LinkScope } from "../resources/files/link-scope.ts";
 import { foldersAbove } from "../../../core/policy/subject.ts";
 
 interface Planned extends PlannedEntry {
@@ -105,7 +108,8 @@ export class PlannedTree implements Tree {
 
   /** Whether anything is planned at this path, on the way to it, behind it if it is a link, or below it. */
   isChanged(path: string): boolean {
-    const [met, doubt] = [this.#met, this.#doubt];
+    const met = this.#met;
+    const doubt = this.#doubt;
     const folder = unlessRefused(() => this.requireFolder(path));
     this.#doubt = doubt;
     return met !== this.#met || (folder !== null && this.#above.has(folder));

@@ -1,12 +1,10 @@
 /** One dry run of a catalog on this machine, and its report cut to the size of a message (DY-11). */
-import type { DryRunOutcome, DryRunReport } from "../../../core/fleet-model/dry-run.ts";
-import { dryRunLimits } from "../../../core/fleet-model/dry-run.ts";
+import { dryRunLimits, type DryRunOutcome, type DryRunReport } from "../../../core/fleet-model/dry-run.ts";
 import { runLimits } from "../../../core/fleet-model/run.ts";
 import { encodeCatalog } from "../../../core/policy/codec.ts";
 import { catalogFingerprint } from "../../../core/policy/live.ts";
 import { cutBytes, fairShare, listedAs } from "../apply-report.ts";
-import { runCatalog } from "../catalog-run.ts";
-import type { Machine } from "../catalog-run.ts";
+import { runCatalog, type Machine } from "../catalog-run.ts";
 
 /** Enough for the sentence of a failure. */
 const leastDetailBytes = 160;
@@ -29,8 +27,14 @@ export async function lookAt(
   const bytes = catalog ?? encodeCatalog([]);
   let cutAt: string | undefined;
   const { error } = await runCatalog(machine, {
-    ...{ catalog: { bytes, fingerprint: catalogFingerprint(bytes) }, version: 0, trigger: "operator" },
-    ...{ dryRun: true, isRemote, shutdown: null, cancel, defer: () => undefined },
+    catalog: { bytes, fingerprint: catalogFingerprint(bytes) },
+    version: 0,
+    trigger: "operator",
+    dryRun: true,
+    isRemote,
+    shutdown: null,
+    cancel,
+    defer: () => undefined,
     onResult: (id, result, detail) => {
       if (cancel.aborted) cutAt ??= cutBytes(id, runLimits.idBytes);
       counts[cancel.aborted ? "unknown" : result]++;

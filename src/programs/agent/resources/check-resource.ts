@@ -1,20 +1,20 @@
 /** Checks a resource of any kind. `isRefreshed`: a resource that notifies it has changed (RS-3). */
 import { assertNever } from "../../../core/kernel/assert.ts";
 import type { Resource } from "../../../core/policy/resource.ts";
-import { checkCommand } from "./command.ts";
-import { checkCron } from "./cron.ts";
-import { withDaemon } from "./cron-daemon.ts";
-import { checkDirectory } from "./directory.ts";
-import { checkFile } from "./file.ts";
-import { rendered } from "./file-template.ts";
-import { checkGroup } from "./group.ts";
-import { checkLine } from "./line.ts";
-import { checkPackage } from "./package.ts";
-import { checkService } from "./service.ts";
+import { checkCommand } from "./commands/command.ts";
+import { checkCron } from "./services/cron.ts";
+import { withDaemon } from "./services/cron-daemon.ts";
+import { checkDirectory } from "./files/directory.ts";
+import { checkFile } from "./files/file.ts";
+import { rendered } from "./files/file-template.ts";
+import { checkGroup } from "./accounts/group.ts";
+import { checkLine } from "./lines/line.ts";
+import { checkPackage } from "./packages/package.ts";
+import { checkService } from "./services/service.ts";
 import type { CheckResult, ResourceContext } from "./context.ts";
-import { checkSymlink } from "./symlink.ts";
-import { checkSourcedFile } from "./sourced-file.ts";
-import { checkUser } from "./user.ts";
+import { checkSymlink } from "./files/symlink.ts";
+import { checkSourcedFile } from "./files/sourced-file.ts";
+import { checkUser } from "./accounts/user.ts";
 
 export async function checkResource(
   resource: Resource,

@@ -7,14 +7,13 @@
  *     '-- throws `Refused` or an error of a system call: the resource failed
  */
 import type { Ensure, Resource } from "../../../core/policy/resource.ts";
-import type { Accounts } from "./accounts.ts";
-import type { Apt } from "./apt.ts";
-import type { Rights } from "./entry.ts";
-import { MissingFolder } from "./file-tree.ts";
-import type { FileTree, EntryLocation } from "./file-tree.ts";
-import type { RunProgram } from "./program.ts";
-import type { Download, SourceCache } from "./source-cache.ts";
-import type { UncheckedFiles } from "./unchecked-files.ts";
+import type { Accounts } from "./accounts/accounts.ts";
+import type { Apt } from "./packages/apt.ts";
+import type { Rights } from "./files/entry.ts";
+import { MissingFolder, type FileTree, type EntryLocation } from "./files/file-tree.ts";
+import type { RunProgram } from "./commands/program.ts";
+import type { Download, SourceCache } from "./files/source-cache.ts";
+import type { UncheckedFiles } from "./files/unchecked-files.ts";
 import type { RunSecrets } from "../run-secrets.ts";
 
 /** The files of the machine; in a dry run as earlier resources would have left them. */

@@ -43,7 +43,8 @@ export function refreshesInFile(path: string): RefreshStore {
 
 /** The ids by the paths of their empty files. */
 function markersOf(path: string): ReadonlyMap<string, string> {
-  const [folder, prefix] = [dirname(path), `${basename(path)}+`];
+  const folder = dirname(path);
+  const prefix = `${basename(path)}+`;
   const names = existsSync(folder) ? readdirSync(folder).filter((name) => name.startsWith(prefix)) : [];
   return new Map(
     names.map((name) => [join(folder, name), Buffer.from(name.slice(prefix.length), "base64url").toString()]),

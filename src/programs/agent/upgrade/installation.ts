@@ -44,7 +44,8 @@ export class Installation {
   /** A folder has its digest for a name only when it is whole and on disk. Returns the version that it tells. */
   async unpack(digest: string, archive: Uint8Array): Promise<string> {
     const work = this.#release(".upgrade");
-    const [file, folder] = [join(work, "agent.tgz"), join(work, "release")];
+    const file = join(work, "agent.tgz");
+    const folder = join(work, "release");
     try {
       rmSync(work, { recursive: true, force: true });
       await mkdir(folder, { recursive: true, mode: 0o700 });
@@ -83,7 +84,8 @@ export class Installation {
 
   /** Never what runs or would be started. Renamed first, since /bootstrap takes a folder that is there for whole. */
   discard(digest: string): void {
-    const [folder, gone] = [this.#release(digest), this.#release(".discarded")];
+    const folder = this.#release(digest);
+    const gone = this.#release(".discarded");
     if (digest === this.#own || !existsSync(folder) || realpathSync(join(this.#prefix, "current")) === folder) return;
     rmSync(gone, { recursive: true, force: true });
     renameSync(folder, gone);

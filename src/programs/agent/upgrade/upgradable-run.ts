@@ -8,11 +8,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { exitCodes } from "../../../adapters/terminal/exit-codes.ts";
 import type { BoltEndpoint } from "../../../core/fleet-model/statement.ts";
 import { upgradeJob } from "../../../core/fleet-model/upgrade.ts";
-import { run } from "../run.ts";
-import type { RunOptions } from "../run.ts";
+import { run, type RunOptions } from "../run.ts";
 import type { ConnectionOptions } from "../running-agent.ts";
-import { Installation, outputOf } from "./installation.ts";
-import type { CommandLine } from "./installation.ts";
+import { Installation, outputOf, type CommandLine } from "./installation.ts";
 import { trialVariable, upgrade } from "./upgrade.ts";
 
 /** Between such a parent and later versions, so both stay: it has one, and its exit code for being started anew. */
@@ -23,7 +21,8 @@ const trialsApartMs = 60_000;
 
 /** Resolves with the exit code. */
 export async function runUpgradable(options: RunOptions): Promise<number> {
-  const [version, hasParent] = [takeVariable(trialVariable), takeVariable(parentVariable) !== undefined];
+  const version = takeVariable(trialVariable);
+  const hasParent = takeVariable(parentVariable) !== undefined;
   if (options.once) return run({ ...options, version });
   // The pipe ends with the parent, however that ends.
   const ends = [options.stopRequested, ...(hasParent ? [once(process.stdin.resume(), "end")] : [])];

@@ -10,8 +10,12 @@ import type { Log } from "../../../adapters/os/log.ts";
 import { isOn } from "../../../core/authors/judge.ts";
 import { judgeProgram } from "../../../core/authors/programs.ts";
 import type { BoltEndpoint } from "../../../core/fleet-model/statement.ts";
-import type { UpgradeOffer, UpgradeState } from "../../../core/fleet-model/upgrade.ts";
-import { upgradeLimits, whyNotUpgradable } from "../../../core/fleet-model/upgrade.ts";
+import {
+  upgradeLimits,
+  whyNotUpgradable,
+  type UpgradeOffer,
+  type UpgradeState,
+} from "../../../core/fleet-model/upgrade.ts";
 import { Malformed } from "../../../core/kernel/bytes.ts";
 import { softwareVersion } from "../../../core/kernel/software-version.ts";
 import { decodeAgentReply, encodeAgentRequest } from "../../../core/wire/agent-frames.ts";

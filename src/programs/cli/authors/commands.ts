@@ -1,14 +1,11 @@
 /** The group `authors`: who signs the policy. */
 import type { Command } from "commander";
 import { Refused } from "../../../adapters/os/refused.ts";
-import type { Pin } from "../../../core/authors/release.ts";
-import { parsePin, pinInvalid, pinText } from "../../../core/authors/release.ts";
+import { parsePin, pinInvalid, pinText, type Pin } from "../../../core/authors/release.ts";
 import { pinned } from "../../../core/authors/standing.ts";
-import type { MutationOptions } from "../actions.ts";
-import { asMutation, attach, attachList, showOutcome, withExample } from "../actions.ts";
+import { asMutation, attach, attachList, showOutcome, withExample, type MutationOptions } from "../actions.ts";
 import type { CliHost } from "../host.ts";
-import type { PublishOptions } from "../publish-output.ts";
-import { asSigning } from "../publish-output.ts";
+import { asSigning, type PublishOptions } from "../policy/publish-output.ts";
 import type { InitOptions } from "./init.ts";
 import { remember, trustPin } from "./memory.ts";
 

@@ -2,18 +2,14 @@
 import { randomBytes } from "node:crypto";
 import { keyFingerprint } from "../../../adapters/os/authorized-key.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
-import type { AuthorList } from "../../../core/authors/list.ts";
-import { namesOf, parseLists, signersOf } from "../../../core/authors/list.ts";
+import { namesOf, parseLists, signersOf, type AuthorList } from "../../../core/authors/list.ts";
 import { parseHead, releaseOf } from "../../../core/authors/release.ts";
-import type { Namespace } from "../../../core/authors/ssh-signature.ts";
-import { signingKey } from "../../../core/authors/ssh-signature.ts";
+import { signingKey, type Namespace } from "../../../core/authors/ssh-signature.ts";
 import { required } from "../../../core/kernel/assert.ts";
 import type { Policy } from "../../../core/policy/policy.ts";
-import type { SignedText, Signing } from "../../../core/policy/signing.ts";
-import { signingLimits } from "../../../core/policy/signing.ts";
+import { signingLimits, type SignedText, type Signing } from "../../../core/policy/signing.ts";
 import type { CliHost } from "../host.ts";
-import type { OwnKey } from "./ssh-keygen.ts";
-import { namedKeys, sign, usualKeys } from "./ssh-keygen.ts";
+import { namedKeys, sign, usualKeys, type OwnKey } from "./ssh-keygen.ts";
 
 export type Draft = Policy & { readonly signing: Signing };
 
@@ -34,7 +30,8 @@ export function newSalt(): Uint8Array {
 
 /** The policy with a release under the last of the lists, which nobody has signed yet. */
 export function draftOf(policy: Policy, all: readonly AuthorList[], number: number): Draft {
-  const [lists, last] = [all.slice(-signingLimits.lists), required(all.at(-1), "a release needs a list")];
+  const lists = all.slice(-signingLimits.lists);
+  const last = required(all.at(-1), "a release needs a list");
   if (last.need === 0) return { ...policy, signing: { lists, release: null, salt: new Uint8Array(0) } };
   const size = policy.lines.reduce((sum, { match }) => sum + match.length + 66, 200);
   if (size > signingLimits.releaseBytes) {

@@ -11,20 +11,16 @@ import { changedTexts } from "../../../core/policy/changed-texts.ts";
 import { encodePolicy } from "../../../core/policy/codec.ts";
 import { versionNotHere } from "../../../core/protocol/policy.ts";
 import { hexOfBytes } from "../../admin-api/stacks-verbs.ts";
-import { diffText, serverReader } from "../policy-diff.ts";
-import type { Published, PublishOptions } from "../publish-output.ts";
-import { showPublished, reaches } from "../publish-output.ts";
-import type { Session } from "../session.ts";
-import { answerOf, refusalIn } from "../session.ts";
-import type { Draft } from "./draft.ts";
-import { draftOf, newSalt, signDraft } from "./draft.ts";
+import { diffText, serverReader } from "../policy/policy-diff.ts";
+import { showPublished, reaches, type Published, type PublishOptions } from "../policy/publish-output.ts";
+import { answerOf, refusalIn, type Session } from "../session.ts";
+import { draftOf, newSalt, signDraft, type Draft } from "./draft.ts";
 import { listAfter } from "./list-changes.ts";
-import type { Fetched } from "./live.ts";
-import { fetchLive, fetchVersion, ownStacks } from "./live.ts";
+import { fetchLive, fetchVersion, ownStacks, type Fetched } from "./live.ts";
 import { countMachines, groupText } from "./machines.ts";
 import { bodyDigest, listChanges, showSigned } from "./release.ts";
 import { makeKey, namedKeys, noKey, publicKeyIn, usualKeys } from "./ssh-keygen.ts";
-import { isLoopback } from "../local-server.ts";
+import { isLoopback } from "../server/local-server.ts";
 import { newestKnown, remoteServer } from "./memory.ts";
 
 export interface InitOptions extends PublishOptions {

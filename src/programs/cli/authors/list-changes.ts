@@ -1,18 +1,24 @@
 /** Changes of the list of authors. Each signs the new list, and the live policy anew under it (AU-7, AU-17, AU-18). */
 import { keyFingerprint } from "../../../adapters/os/authorized-key.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
-import type { Author, AuthorList, ListTerms } from "../../../core/authors/list.ts";
-import { lineage, listBytes, listFault, parseList, signersOf } from "../../../core/authors/list.ts";
+import {
+  lineage,
+  listBytes,
+  listFault,
+  parseList,
+  signersOf,
+  type Author,
+  type AuthorList,
+  type ListTerms,
+} from "../../../core/authors/list.ts";
 import { relationOf } from "../../../core/authors/standing.ts";
 import { required } from "../../../core/kernel/assert.ts";
 import { toHex } from "../../../core/kernel/hex.ts";
 import { versionNotHere } from "../../../core/protocol/policy.ts";
-import type { PublishOptions } from "../publish-output.ts";
-import type { Session } from "../session.ts";
-import { answerOf, badUsage } from "../session.ts";
+import type { PublishOptions } from "../policy/publish-output.ts";
+import { answerOf, badUsage, type Session } from "../session.ts";
 import { draftOf, newSalt } from "./draft.ts";
-import type { SignedVersion } from "./live.ts";
-import { fetchLive, fetchVersion, withAuthors } from "./live.ts";
+import { fetchLive, fetchVersion, withAuthors, type SignedVersion } from "./live.ts";
 import { release } from "./release.ts";
 import { publicKeyIn } from "./ssh-keygen.ts";
 import { requireFollowers } from "./machines.ts";
@@ -103,7 +109,8 @@ export const merge: Change = async (session, options) => {
     const message = "This bolt knows of no conflicting list of authors.";
     throw new Refused({ code: "NOTHING_TO_MERGE", message, next: "vigocli authors, once the bolts are linked" });
   }
-  const [here, there] = [lineage(live.lists), lineage(other.lists)];
+  const here = lineage(live.lists);
+  const there = lineage(other.lists);
   const common = here.findLast(({ hash }) => there.some((one) => one.hash === hash));
   const lists = [...new Map([...there, ...here].map((one) => [one.hash, one])).values()].sort(
     (a, b) => a.number - b.number,

@@ -2,17 +2,14 @@
 import { join, resolve } from "node:path";
 import { keyFingerprint } from "../../../adapters/os/authorized-key.ts";
 import { makeFolder, openFileMode, saveFile } from "../../../adapters/os/files.ts";
-import { countText } from "../../../adapters/terminal/amount-text.ts";
+import { countText } from "../../../adapters/wording/amount-text.ts";
 import type { Column, HeadingLine } from "../../../adapters/terminal/listing.ts";
-import type { AuthorList } from "../../../core/authors/list.ts";
-import { parseLists, signersOf } from "../../../core/authors/list.ts";
+import { parseLists, signersOf, type AuthorList } from "../../../core/authors/list.ts";
 import { pinText } from "../../../core/authors/release.ts";
 import type { SignedText } from "../../../core/policy/signing.ts";
-import type { Session } from "../session.ts";
-import { answerOf } from "../session.ts";
+import { answerOf, type Session } from "../session.ts";
 import { askAuthors } from "./live.ts";
-import type { MachineCounts } from "./machines.ts";
-import { countMachines, groupText } from "./machines.ts";
+import { countMachines, groupText, type MachineCounts } from "./machines.ts";
 import { armored } from "./ssh-keygen.ts";
 
 interface AuthorRow {

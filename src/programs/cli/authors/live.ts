@@ -5,11 +5,9 @@ import { readStacksFolder } from "../../../adapters/config/stacks-folder.ts";
 import { unsafeStacks } from "../../../adapters/config/stacks-writers.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { problemText, summaryOfProblems, warningText } from "../../../adapters/yaml/problem.ts";
-import type { AuthorList } from "../../../core/authors/list.ts";
-import { parseLists } from "../../../core/authors/list.ts";
+import { parseLists, type AuthorList } from "../../../core/authors/list.ts";
 import { pinText } from "../../../core/authors/release.ts";
-import type { VersionStanding } from "../../../core/authors/standing.ts";
-import { standingOf } from "../../../core/authors/standing.ts";
+import { standingOf, type VersionStanding } from "../../../core/authors/standing.ts";
 import { Malformed } from "../../../core/kernel/bytes.ts";
 import { decodeSigning } from "../../../core/policy/codec.ts";
 import { policyDigest } from "../../../core/policy/live.ts";
@@ -19,10 +17,9 @@ import { authorsOff } from "../../../core/protocol/policy.ts";
 import { validPolicy } from "../../../core/rooms/policy/policy-cache.ts";
 import { versionUnreadable } from "../../../core/rooms/policy/refusals.ts";
 import { bytesOfHex } from "../../admin-api/stacks-verbs.ts";
-import { localConfig } from "../local-server.ts";
-import type { Published } from "../publish-output.ts";
-import type { Session } from "../session.ts";
-import { answerOf, refusalIn } from "../session.ts";
+import { localConfig } from "../server/local-server.ts";
+import type { Published } from "../policy/publish-output.ts";
+import { answerOf, refusalIn, type Session } from "../session.ts";
 import { believe, remembered } from "./memory.ts";
 
 export interface Fetched {
@@ -80,7 +77,8 @@ function believeLive(
 }
 
 export function withAuthors(fetched: Fetched): SignedVersion {
-  const [{ standing }, list] = [fetched, fetched.lists.at(-1)];
+  const { standing } = fetched;
+  const list = fetched.lists.at(-1);
   if (standing?.isOn !== true || list === undefined) throw new Refused(authorsOff);
   return { ...fetched, standing, list };
 }

@@ -4,8 +4,7 @@ import { parsePin } from "../../../core/authors/release.ts";
 import type { Standing } from "../../../core/authors/standing.ts";
 import { signedLevel, signingLimits } from "../../../core/policy/signing.ts";
 import { envoyPageMax } from "../../../core/protocol/envoys.ts";
-import type { Session } from "../session.ts";
-import { answerOf } from "../session.ts";
+import { answerOf, type Session } from "../session.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 
 /** The first few hostnames, and how many there are. */

@@ -14,23 +14,18 @@ import {
   loadFile,
 } from "../../../adapters/os/files.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
-import { pinText } from "../../../core/authors/release.ts";
-import type { Standing } from "../../../core/authors/standing.ts";
-import { relationOf, pinned } from "../../../core/authors/standing.ts";
+import { pinText, type Pin } from "../../../core/authors/release.ts";
+import { relationOf, pinned, type Standing } from "../../../core/authors/standing.ts";
 import { sha256Hex } from "../../../core/kernel/digest.ts";
 import { quoted } from "../../../core/kernel/text.ts";
-import { localConfig } from "../local-server.ts";
-import { configPath } from "../logins.ts";
-import type { Session } from "../session.ts";
-import { refusalIn } from "../session.ts";
+import { localConfig } from "../server/local-server.ts";
+import { configPath } from "../access/logins.ts";
+import { refusalIn, type Session } from "../session.ts";
 import { targetOf } from "../target.ts";
-import type { Pin } from "../../../core/authors/release.ts";
-import type { SignedText } from "../../../core/policy/signing.ts";
-import { signingLimits } from "../../../core/policy/signing.ts";
+import { signingLimits, type SignedText } from "../../../core/policy/signing.ts";
 import { decodeSigning, encodeSigning } from "../../../core/policy/codec.ts";
 import { Malformed } from "../../../core/kernel/bytes.ts";
-import { parseLists } from "../../../core/authors/list.ts";
-import type { AuthorList } from "../../../core/authors/list.ts";
+import { parseLists, type AuthorList } from "../../../core/authors/list.ts";
 
 const saved = z.object({
   list: z.string(),

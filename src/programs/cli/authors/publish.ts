@@ -10,14 +10,18 @@ import { wallText } from "../../../core/kernel/time.ts";
 import type { Policy } from "../../../core/policy/policy.ts";
 import { planChanged } from "../../../core/protocol/policy.ts";
 import { versionIsLive, versionUnreadable } from "../../../core/rooms/policy/refusals.ts";
-import type { PublishOptions } from "../publish-output.ts";
-import { showPublished } from "../publish-output.ts";
-import type { Session } from "../session.ts";
-import { answerOf, badUsage } from "../session.ts";
-import type { Draft } from "./draft.ts";
-import { draftOf } from "./draft.ts";
-import type { Fetched, SignedVersion } from "./live.ts";
-import { fetchLive, fetchVersion, ownStacks, readOwnStacks, withAuthors } from "./live.ts";
+import { showPublished, type PublishOptions } from "../policy/publish-output.ts";
+import { answerOf, badUsage, type Session } from "../session.ts";
+import { draftOf, type Draft } from "./draft.ts";
+import {
+  fetchLive,
+  fetchVersion,
+  ownStacks,
+  readOwnStacks,
+  withAuthors,
+  type Fetched,
+  type SignedVersion,
+} from "./live.ts";
 import { bodyDigest, release } from "./release.ts";
 
 function nextDraft({ host }: Session, policy: Policy, { lists, standing }: SignedVersion): Draft {
@@ -71,7 +75,8 @@ export async function publishProposal(session: Session, options: PublishOptions,
   const live = withAuthors(await fetchLive(session, true));
   const proposal = await fetchVersion(session, named);
   const { version, standing, policy, lists } = proposal;
-  const [{ signing }, list] = [policy, lists.at(-1)];
+  const { signing } = policy;
+  const list = lists.at(-1);
   if (signing === undefined || list === undefined || standing === null || standing.missing === 0)
     throw badUsage(
       "This version waits for no signature.",

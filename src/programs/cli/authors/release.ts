@@ -8,10 +8,9 @@ import { randomInt } from "node:crypto";
 import type { FileReader } from "../../../adapters/config/stacks-pull.ts";
 import { keyFingerprint } from "../../../adapters/os/authorized-key.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
-import { countText } from "../../../adapters/terminal/amount-text.ts";
+import { countText } from "../../../adapters/wording/amount-text.ts";
 import type { HeadingLine } from "../../../adapters/terminal/listing.ts";
-import type { AuthorList } from "../../../core/authors/list.ts";
-import { parseLists } from "../../../core/authors/list.ts";
+import { parseLists, type AuthorList } from "../../../core/authors/list.ts";
 import { pinText, releaseBytes, saltedHash, treeHash } from "../../../core/authors/release.ts";
 import { standingOf } from "../../../core/authors/standing.ts";
 import { required } from "../../../core/kernel/assert.ts";
@@ -27,15 +26,29 @@ import { planChanged } from "../../../core/protocol/policy.ts";
 import { sourceChanged } from "../../../core/rooms/policy/refusals.ts";
 import type { Rollback } from "../../../core/roster/row.ts";
 import { hexOfBytes } from "../../admin-api/stacks-verbs.ts";
-import { serverReader } from "../policy-diff.ts";
-import type { Published, PublishOptions } from "../publish-output.ts";
-import { askWithNewer, confirmPublish, showDryRun, showPublished } from "../publish-output.ts";
-import type { Session } from "../session.ts";
-import { answerOf, badUsage } from "../session.ts";
-import type { Draft, Duty, Signer } from "./draft.ts";
-import { dutiesOf, lacking, newSalt, noAuthor, signDraft, signDuty, signersFor } from "./draft.ts";
-import type { Fetched } from "./live.ts";
-import { withAuthors } from "./live.ts";
+import { serverReader } from "../policy/policy-diff.ts";
+import {
+  askWithNewer,
+  confirmPublish,
+  showDryRun,
+  showPublished,
+  type Published,
+  type PublishOptions,
+} from "../policy/publish-output.ts";
+import { answerOf, badUsage, type Session } from "../session.ts";
+import {
+  dutiesOf,
+  lacking,
+  newSalt,
+  noAuthor,
+  signDraft,
+  signDuty,
+  signersFor,
+  type Draft,
+  type Duty,
+  type Signer,
+} from "./draft.ts";
+import { withAuthors, type Fetched } from "./live.ts";
 import { allEnvoys } from "./machines.ts";
 import { remember } from "./memory.ts";
 
@@ -117,7 +130,8 @@ export function listChanges(before: AuthorList | undefined, after: AuthorList | 
   if (after.need === 0) return [["authors", "off: whoever has a bolt decides again what its machines run"]];
   const named = (list?: AuthorList): string[] =>
     (list?.authors ?? []).map(({ name, key }) => `${name} ${keyFingerprint(key) ?? ""}`);
-  const [old, next] = [named(before), named(after)];
+  const old = named(before);
+  const next = named(after);
   return [
     ["authors", `list ${after.number}, ${countText(after.need, "signature")} needed`],
     ...next.filter((one) => !old.includes(one)).map((one) => ["new key", one] as const),
@@ -126,7 +140,8 @@ export function listChanges(before: AuthorList | undefined, after: AuthorList | 
 }
 
 async function reach(session: Session, { live, draft }: Order): Promise<HeadingLine> {
-  const [before, after] = [new LivePolicy(live.policy, 0, ""), new LivePolicy(draft, 0, "")];
+  const before = new LivePolicy(live.policy, 0, "");
+  const after = new LivePolicy(draft, 0, "");
   const hostnames = (await allEnvoys(session, "local")).map(({ hostname }) => hostname).filter(isHostname);
   const changed = hostnames.filter((one) => before.fingerprintFor(one) !== after.fingerprintFor(one));
   return ["machines that change", `${changed.length} of ${hostnames.length}`];

@@ -5,8 +5,7 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { loadText } from "../../../adapters/os/files.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
-import type { Namespace } from "../../../core/authors/ssh-signature.ts";
-import { parseSshKey, signingKey } from "../../../core/authors/ssh-signature.ts";
+import { parseSshKey, signingKey, type Namespace } from "../../../core/authors/ssh-signature.ts";
 import type { CliHost } from "../host.ts";
 import { quoted, sanitizeForTerminal } from "../../../core/kernel/text.ts";
 
@@ -72,7 +71,8 @@ export function makeKey(host: CliHost, path: string): string {
 export function sign(host: CliHost, { key, file }: OwnKey, bytes: Uint8Array, namespace: Namespace): Uint8Array {
   const folder = mkdtempSync(join(tmpdir(), "vigo-sign-"));
   try {
-    const [text, held] = [join(folder, "text"), join(folder, "key.pub")];
+    const text = join(folder, "text");
+    const held = join(folder, "key.pub");
     writeFileSync(text, bytes);
     writeFileSync(held, `${key}\n`, { mode: 0o600 });
     // ssh-keygen asks for a passphrase without saying of what.

@@ -7,8 +7,7 @@ import { programsBytes } from "../../../core/authors/programs.ts";
 import { toHex } from "../../../core/kernel/hex.ts";
 import { encodeSigning } from "../../../core/policy/codec.ts";
 import { authorsOff } from "../../../core/protocol/policy.ts";
-import type { Session } from "../session.ts";
-import { badUsage } from "../session.ts";
+import { badUsage, type Session } from "../session.ts";
 import { lacking, noAuthor, signDuty, signersFor } from "./draft.ts";
 import { askAuthors } from "./live.ts";
 

@@ -1,18 +1,15 @@
 /** What the backup commands share: the passphrase, reading a file, scratch space, and the report. */
 import { createReadStream, existsSync, lchownSync, readdirSync, rmSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { openArchive } from "../../../adapters/backup/archive.ts";
-import type { Archive, Contents, Manifest } from "../../../adapters/backup/archive.ts";
+import { openArchive, type Archive, type Contents, type Manifest } from "../../../adapters/backup/archive.ts";
 import { Passphrase } from "../../../adapters/backup/encryption.ts";
 import { readServerConfig } from "../../../adapters/config/server-config.ts";
 import { makeFolder, secretFolderMode } from "../../../adapters/os/files.ts";
-import { lockStopped } from "../../../adapters/os/lockfile.ts";
-import type { DataDirLock } from "../../../adapters/os/lockfile.ts";
+import { lockStopped, type DataDirLock } from "../../../adapters/os/lockfile.ts";
 import { asRefusal, Refused, systemCode } from "../../../adapters/os/refused.ts";
 import { wallText } from "../../../core/kernel/time.ts";
 import { boundedInput } from "../bounded-input.ts";
-import { badUsage, refusalIn } from "../session.ts";
-import type { Session } from "../session.ts";
+import { badUsage, refusalIn, type Session } from "../session.ts";
 
 export interface PassphraseOptions {
   readonly passphraseFile?: string;

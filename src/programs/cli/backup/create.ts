@@ -11,12 +11,18 @@ import { unpack } from "../../../adapters/backup/unpack.ts";
 import { secretFileMode, secretFolderMode, syncFolder } from "../../../adapters/os/files.ts";
 import { asRefusal, Refused } from "../../../adapters/os/refused.ts";
 import { AdminClient } from "../../admin-api/client.ts";
-import { localConfig } from "../local-server.ts";
-import { badUsage, refusalIn } from "../session.ts";
-import type { Session } from "../session.ts";
+import { localConfig } from "../server/local-server.ts";
+import { badUsage, refusalIn, type Session } from "../session.ts";
 import { targetOf } from "../target.ts";
-import { existingFile, openBackup, readPassphrase, reportOf, takeDataDir, withScratch } from "./backup-file.ts";
-import type { PassphraseOptions } from "./backup-file.ts";
+import {
+  existingFile,
+  openBackup,
+  readPassphrase,
+  reportOf,
+  takeDataDir,
+  withScratch,
+  type PassphraseOptions,
+} from "./backup-file.ts";
 import { checkUnpackedBackup, temporaryFolder } from "./restore.ts";
 
 /** For the whole download, unless --timeout is given. */

@@ -2,20 +2,16 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { isMap, parseDocument } from "yaml";
-import { parts, tlsNames } from "../../../adapters/backup/archive.ts";
-import type { Manifest } from "../../../adapters/backup/archive.ts";
+import { parts, tlsNames, type Manifest } from "../../../adapters/backup/archive.ts";
 import { findServerConfig } from "../../../adapters/config/find-config.ts";
-import { readServerConfig } from "../../../adapters/config/server-config.ts";
-import type { ServerConfig } from "../../../adapters/config/server-config.ts";
+import { readServerConfig, type ServerConfig } from "../../../adapters/config/server-config.ts";
 import { loadText } from "../../../adapters/os/files.ts";
-import { findUser } from "../../../adapters/os/group-members.ts";
-import type { User } from "../../../adapters/os/group-members.ts";
+import { findUser, type User } from "../../../adapters/os/group-members.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { refusalOfProblems } from "../../../adapters/yaml/problem.ts";
 import { quoted } from "../../../core/kernel/text.ts";
-import { configSources, localConfig } from "../local-server.ts";
-import { badUsage } from "../session.ts";
-import type { Session } from "../session.ts";
+import { configSources, localConfig } from "../server/local-server.ts";
+import { badUsage, type Session } from "../session.ts";
 import type { PassphraseOptions } from "./backup-file.ts";
 
 export interface RestoreOptions extends PassphraseOptions {

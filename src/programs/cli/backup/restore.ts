@@ -6,8 +6,7 @@ import { dirname, join } from "node:path";
 import type { Archive, Manifest } from "../../../adapters/backup/archive.ts";
 import { damaged } from "../../../adapters/backup/frames.ts";
 import { isRestoring, namesInUse, nextAside, requireMovable, swapIn } from "../../../adapters/backup/swap.ts";
-import { checkUnpacked, unpack } from "../../../adapters/backup/unpack.ts";
-import type { Checked } from "../../../adapters/backup/unpack.ts";
+import { checkUnpacked, unpack, type Checked } from "../../../adapters/backup/unpack.ts";
 import { createEd25519 } from "../../../adapters/crypto/ed25519.ts";
 import { pinOf } from "../../../adapters/crypto/pin.ts";
 import { KnownMachine } from "../../../adapters/license/fingerprint.ts";
@@ -19,9 +18,8 @@ import { asRefusal, Refused } from "../../../adapters/os/refused.ts";
 import { quoted } from "../../../core/kernel/text.ts";
 import { AdminClient } from "../../admin-api/client.ts";
 import { showOutcome } from "../actions.ts";
-import { requireLocalServer } from "../local-server.ts";
-import { refusalIn } from "../session.ts";
-import type { Session } from "../session.ts";
+import { requireLocalServer } from "../server/local-server.ts";
+import { refusalIn, type Session } from "../session.ts";
 import {
   existingFile,
   openBackup,
@@ -30,10 +28,11 @@ import {
   reportOf,
   takeDataDir,
   withScratch,
+  type BackupJson,
+  type Facts,
+  type PassphraseOptions,
 } from "./backup-file.ts";
-import type { BackupJson, Facts, PassphraseOptions } from "./backup-file.ts";
-import { destinationOf, textForTls } from "./destination.ts";
-import type { Destination, RestoreOptions } from "./destination.ts";
+import { destinationOf, textForTls, type Destination, type RestoreOptions } from "./destination.ts";
 
 export type VerifiedJson = BackupJson & Checked;
 

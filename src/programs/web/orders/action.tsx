@@ -2,7 +2,7 @@
 import { signal } from "@preact/signals";
 import type { JSX } from "preact";
 import { useId, useLayoutEffect, useRef } from "preact/hooks";
-import type { PageOrder } from "../../admin-api/page-orders.ts";
+import type { PageOrder } from "../../admin-api/web/page-orders.ts";
 import { whyForbidden } from "../session.ts";
 import { status } from "../shell.tsx";
 import { OrderForm } from "./order-form.tsx";
@@ -20,7 +20,7 @@ export function OpenOrder(): JSX.Element | null {
 
 export function Action<Verb extends PageOrder>({ order }: { order: Order<Verb> }): JSX.Element {
   const { verb, label, off = null } = order;
-  return <ActionButton {...{ verb, label, off }} onClick={() => (opened.value = <Dialog order={order} />)} />;
+  return <ActionButton verb={verb} label={label} off={off} onClick={() => (opened.value = <Dialog order={order} />)} />;
 }
 
 /** What cannot be done stays in sight, with the reason (OR-6). */

@@ -1,7 +1,7 @@
 /** Orders about one bolt: the steps of a drain, failing over, return, removal. */
 import type { JSX } from "preact";
-import { countText } from "../../../adapters/terminal/amount-text.ts";
-import type { BoltJson } from "../../../adapters/terminal/status-json.ts";
+import { countText } from "../../../adapters/wording/amount-text.ts";
+import type { BoltJson } from "../../../adapters/status/status-json.ts";
 import { boltPath } from "../attention.ts";
 import { commandFor } from "../command.ts";
 import { Silent } from "../table.tsx";

@@ -1,10 +1,9 @@
 /** Adding a machine or a bolt: the line to copy, then the newcomer as it appears. */
 import type { JSX } from "preact";
 import { useRef } from "preact/hooks";
-import { countText } from "../../../adapters/terminal/amount-text.ts";
+import { countText } from "../../../adapters/wording/amount-text.ts";
 import { quoted } from "../../../core/kernel/text.ts";
-import { ask } from "../ask.ts";
-import type { Answer } from "../ask.ts";
+import { ask, type Answer } from "../ask.ts";
 import { boltPath } from "../attention.ts";
 import { commandFor, optionText } from "../command.ts";
 import { Cli, State, Trouble } from "../parts.tsx";

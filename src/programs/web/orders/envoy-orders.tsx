@@ -1,10 +1,9 @@
 /** Orders about envoys: apply the policy now, reassign, replace, remove. */
 import type { JSX } from "preact";
-import { countText } from "../../../adapters/terminal/amount-text.ts";
+import { countText } from "../../../adapters/wording/amount-text.ts";
 import type { EnvoyJson } from "../../../adapters/terminal/envoy-listing.ts";
 import { pushLimits } from "../../../core/protocol/push.ts";
-import { ask } from "../ask.ts";
-import type { Answer, Query } from "../ask.ts";
+import { ask, type Answer, type Query } from "../ask.ts";
 import { commandFor, optionText } from "../command.ts";
 import { Silent } from "../table.tsx";
 import { Action } from "./action.tsx";
@@ -26,7 +25,8 @@ function totalOf({ report: { counts } }: Answer<"pushed">): number {
 
 function Pushed({ of }: { of: Answer<"pushed"> }): JSX.Element {
   const { counts, envoys } = of.report;
-  const [total, named] = [totalOf(of), envoys.slice(0, namedMax).map(({ hostname }) => hostname)];
+  const total = totalOf(of);
+  const named = envoys.slice(0, namedMax).map(({ hostname }) => hostname);
   return (
     <>
       <p>
@@ -57,7 +57,8 @@ export function PushShown({
 }): JSX.Element {
   const given = Object.entries(filter).filter(([, value]) => value !== null && value !== "");
   const [name, value] = given.length > 1 ? [] : (given[0] ?? ["hostname", "*"]);
-  const [text, off] = [String(value), total === 0 ? "No envoys" : null];
+  const text = String(value);
+  const off = total === 0 ? "No envoys" : null;
   if (name === "bolt") {
     const command = (): string => commandFor("vigocli spanner bolt push", boltName(text));
     return <Action order={{ ...pushing, verb: "bolt-push", off, input: () => ({ bolt: text }), command }} />;

@@ -1,9 +1,8 @@
 /** Envoys that move between bolts, as drains and rebalances show them; and the orders of a rebalance. */
 import type { JSX } from "preact";
-import { countText } from "../../../adapters/terminal/amount-text.ts";
+import { countText } from "../../../adapters/wording/amount-text.ts";
 import { drainLimits } from "../../../core/protocol/moves.ts";
-import { ask } from "../ask.ts";
-import type { Answer } from "../ask.ts";
+import { ask, type Answer } from "../ask.ts";
 import { countOf, Trouble } from "../parts.tsx";
 import { status } from "../shell.tsx";
 import { Silent, Table } from "../table.tsx";

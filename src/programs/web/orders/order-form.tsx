@@ -1,13 +1,11 @@
 /** An order as a form: its fields, the preview, what confirms it, and how it ended. */
 import type { JSX, TargetedSubmitEvent } from "preact";
 import { useEffect, useId, useRef, useState } from "preact/hooks";
-import { pageOrders } from "../../admin-api/page-orders.ts";
-import type { PageOrder } from "../../admin-api/page-orders.ts";
+import { pageOrders, type PageOrder } from "../../admin-api/web/page-orders.ts";
 import { Cli, State } from "../parts.tsx";
 import { printable } from "../printable.ts";
 import { whyForbidden } from "../session.ts";
-import { usePreview, useSending } from "./use-order.ts";
-import type { Failure, Field, Order, Stage } from "./use-order.ts";
+import { usePreview, useSending, type Failure, type Field, type Order, type Stage } from "./use-order.ts";
 
 interface FormProps<Verb extends PageOrder> {
   readonly order: Order<Verb>;
@@ -27,7 +25,7 @@ export function OrderForm<Verb extends PageOrder>({ order, onClose }: FormProps<
   const key = JSON.stringify([round, fields.map(({ name }) => value(name))]);
   const { preview, failure } = usePreview(order, value, waits === null ? key : null);
   const [stage, confirm] = useSending(verb, again);
-  if (stage.is === "done" || stage.is === "unknown") return <Ended {...{ order, stage, onClose }} />;
+  if (stage.is === "done" || stage.is === "unknown") return <Ended order={order} stage={stage} onClose={onClose} />;
   const isEditing = stage.is === "editing";
   const isFinal = pageOrders[verb].signIn === "new";
   const wantsProof = isEditing && (isFinal || stage.wantsSignIn === true);
@@ -41,7 +39,7 @@ export function OrderForm<Verb extends PageOrder>({ order, onClose }: FormProps<
     void confirm(preview, value("proof"));
   };
   const input = (field: Field): JSX.Element => (
-    <Input key={field.name} {...{ field, set }} text={values[field.name] ?? ""} isOff={!isEditing} />
+    <Input key={field.name} field={field} set={set} text={values[field.name] ?? ""} isOff={!isEditing} />
   );
   return (
     <form class="order" onSubmit={submit} aria-busy={stage.is === "sending"}>
@@ -98,7 +96,10 @@ function Input(props: {
   const { name, label, hint, choices, max } = field;
   const id = useId();
   const common = {
-    ...{ id, value: text, disabled: isOff, "aria-describedby": `${id}-hint` },
+    id,
+    value: text,
+    disabled: isOff,
+    "aria-describedby": `${id}-hint`,
     onInput: ({ currentTarget }: { currentTarget: { value: string } }) => set(name, currentTarget.value),
   };
   return (

@@ -6,10 +6,9 @@
  */
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
-import type { PageOrder, pageOrders } from "../../admin-api/page-orders.ts";
+import type { PageOrder, pageOrders } from "../../admin-api/web/page-orders.ts";
 import type { VerbInput } from "../../admin-api/verbs.ts";
-import { post, RefusedByServer, signIn } from "../ask.ts";
-import type { Answer } from "../ask.ts";
+import { post, RefusedByServer, signIn, type Answer } from "../ask.ts";
 import { askAllAgain, pause } from "../live.ts";
 import { session } from "../session.ts";
 
@@ -87,7 +86,8 @@ export function usePreview<Verb extends PageOrder>(
     let isCurrent = true;
     const look = async (): Promise<void> => {
       try {
-        const [plan, input] = [crypto.randomUUID(), await order.input(value)];
+        const plan = crypto.randomUUID();
+        const input = await order.input(value);
         const answer = await send(order.verb, { ...input, dryRun: true }, plan);
         if (isCurrent) setLast({ key, preview: { plan, input, answer } });
       } catch (caught) {

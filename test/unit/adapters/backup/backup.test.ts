@@ -6,8 +6,7 @@ import { dirname, join } from "node:path";
 import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
 import { expect, onTestFinished, test } from "vitest";
-import { openArchive, writeArchive } from "../../../../src/adapters/backup/archive.ts";
-import type { Entry } from "../../../../src/adapters/backup/archive.ts";
+import { openArchive, writeArchive, type Entry } from "../../../../src/adapters/backup/archive.ts";
 import { collect } from "../../../../src/adapters/backup/collect.ts";
 import { Passphrase } from "../../../../src/adapters/backup/encryption.ts";
 import { requireRestored, swapIn } from "../../../../src/adapters/backup/swap.ts";
@@ -79,7 +78,8 @@ test("BK-2 a copy has the commits before it, keeps the lock, and fails when the 
 });
 
 test("BK-3 T50 a file shows nothing, and opens only whole and with its passphrase", async () => {
-  const [plain, passphrase] = [randomBytes(600_000), new Passphrase("caf\u00E9 au lait")];
+  const plain = randomBytes(600_000);
+  const passphrase = new Passphrase("caf\u00E9 au lait");
   const file = await buffer(passphrase.encrypt(Readable.from([plain])));
   const opened = (bytes: Buffer, by = passphrase): Promise<Buffer> => buffer(by.decrypt(Readable.from([bytes])));
   const codeOf = async (bytes: Buffer, by = passphrase): Promise<string> =>
@@ -117,7 +117,8 @@ test("BK-6 an archive names no other place, and no dangerous mode", async () => 
 
 test("BK-7 no server starts during a swap; one that fails is undone, and one that ends keeps the old parts", () => {
   const old = { "db/vigo.db": "old", "db/vigo.db-wal": "old", notes: "mine" };
-  const [dataDir, unpacked] = [folderWith(old), folderWith({ "db/vigo.db": "new", "bolt/key": "new" })];
+  const dataDir = folderWith(old);
+  const unpacked = folderWith({ "db/vigo.db": "new", "bolt/key": "new" });
   const swap = { dataDir, unpacked, aside: join(dataDir, "aside") };
   expect(refusalOf(() => swapIn({ ...swap, finish: () => requireRestored(dataDir) })).code).toBe("RESTORE_UNFINISHED");
   expect(filesIn(dataDir)).toEqual(old);

@@ -19,7 +19,8 @@ test.for([
 ])("CO-45 others are told what is advertised, and the certificate has its names: %s", async ([keys, told]) => {
   const result = read(`advertise: {${keys}}`);
   if (!result.ok) throw new Error(result.problems[0]?.message);
-  const [{ grpc, api }, web] = [addressesOf(result.config, ports), webUrlOf(result.config, ports)];
+  const { grpc, api } = addressesOf(result.config, ports);
+  const web = webUrlOf(result.config, ports);
   expect([...grpc, ...api, web].join(" ")).toBe(told);
   const { certPem } = await openConfiguredTls(result.config);
   expect(new X509Certificate(certPem).subjectAltName).toContain(new URL(web).hostname);

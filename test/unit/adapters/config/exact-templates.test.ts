@@ -2,8 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { readStacks } from "../../../../src/adapters/config/stacks.ts";
-import type { StacksRead, StacksReadResult } from "../../../../src/adapters/config/stacks.ts";
+import { readStacks, type StacksRead, type StacksReadResult } from "../../../../src/adapters/config/stacks.ts";
 import { problemText } from "../../../../src/adapters/yaml/problem.ts";
 import { readOrThrow } from "../../../../src/core/kernel/bytes.ts";
 import type { Hostname } from "../../../../src/core/pattern/hostname.ts";

@@ -1,8 +1,11 @@
 /** server.yaml as a whole: defaults, contradictions, paths, retired words. */
 import { expect, test } from "vitest";
 import { keysNeedingRestart, withoutRestart } from "../../../../src/adapters/config/reload.ts";
-import type { MachineFacts, ServerConfig } from "../../../../src/adapters/config/server-config.ts";
-import { readServerConfig } from "../../../../src/adapters/config/server-config.ts";
+import {
+  readServerConfig,
+  type MachineFacts,
+  type ServerConfig,
+} from "../../../../src/adapters/config/server-config.ts";
 import { problemText } from "../../../../src/adapters/yaml/problem.ts";
 import { noPeers } from "../../../../src/core/protocol/pair.ts";
 

@@ -18,7 +18,8 @@ function review(resource: object, variables: object = {}): string[] {
 }
 
 const withKey = (line: string): object => ({ user: "al", authorized_keys: [keyOf("a"), line] });
-const [refused, warned] = [["refused authorized_keys[1]"], ["warned authorized_keys[1]"]];
+const refused = ["refused authorized_keys[1]"];
+const warned = ["warned authorized_keys[1]"];
 
 function keyLine(type: string, ...lengths: readonly number[]): string {
   const fields = [Buffer.from(type), ...lengths.map((length) => Buffer.alloc(length, 0xff))];
@@ -54,7 +55,8 @@ test("RS-84 a key is reviewed with the values of its variables, and not for an a
 });
 
 test("RS-84 keys in a file or line of their own get a warning", () => {
-  const [path, line] = ["/root/.ssh/authorized_keys", `from=x ${keyOf("b")}`];
+  const path = "/root/.ssh/authorized_keys";
+  const line = `from=x ${keyOf("b")}`;
   expect(review({ file: path, content: `# ${line}\n${keyOf("a")}\n` })).toEqual([]);
   expect(review({ file: path, content: `${keyOf("a")}\n${line}\n` })).toEqual(["warned content"]);
   expect(review({ line, in: path })).toEqual(["warned line"]);

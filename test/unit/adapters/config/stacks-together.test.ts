@@ -1,7 +1,6 @@
 /** Crates on one machine: what is merged, what is refused, and policies beyond the limits of older versions. */
 import { expect, test } from "vitest";
-import { readStacks } from "../../../../src/adapters/config/stacks.ts";
-import type { StacksReadResult } from "../../../../src/adapters/config/stacks.ts";
+import { readStacks, type StacksReadResult } from "../../../../src/adapters/config/stacks.ts";
 import { problemText } from "../../../../src/adapters/yaml/problem.ts";
 import type { Hostname } from "../../../../src/core/pattern/hostname.ts";
 import { decodeCatalog, decodePolicy } from "../../../../src/core/policy/codec.ts";
@@ -167,7 +166,9 @@ test("PO-2 of a pattern and a plain hostname the earlier line counts", () => {
 
 const key = "'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEB'";
 const admin = `{user: al, groups: [sudo, adm], authorized_keys: [${key}]}`;
-const [inSudo, inAdm, keys] = ["user al in group sudo", "user al in group adm", "authorized keys of user al"];
+const inSudo = "user al in group sudo";
+const inAdm = "user al in group adm";
+const keys = "authorized keys of user al";
 
 test.for<[string, before: string, after: string, other: string, stay: string[]]>([
   ["a group leaves the list", admin, admin.replace("sudo, ", ""), "", [inSudo]],

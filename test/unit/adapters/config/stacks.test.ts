@@ -70,20 +70,47 @@ test("CO-20 a crate says every kind of resource, and what is left out has its de
   const resources = catalog === null ? [] : decodeCatalog(catalog.bytes);
   expect(resources).toHaveLength(9);
   expect(resources).toContainEqual({
-    ...{ kind: "file", path: "/etc/motd", ensure: "present", mode: "0644", owner: null, group: null },
-    ...{ content: "hello on {{ envoy.hostname }}, port 80\n", dependsOn: [], notify: ["command reload"] },
+    kind: "file",
+    path: "/etc/motd",
+    ensure: "present",
+    mode: "0644",
+    owner: null,
+    group: null,
+    content: "hello on {{ envoy.hostname }}, port 80\n",
+    dependsOn: [],
+    notify: ["command reload"],
   });
   expect(resources).toContainEqual({
-    ...{ kind: "package", name: "nginx", ensure: "present", version: "1.22", mayRemove: ["apache2"] },
-    ...{ dependsOn: [], notify: [] },
+    kind: "package",
+    name: "nginx",
+    ensure: "present",
+    version: "1.22",
+    mayRemove: ["apache2"],
+    dependsOn: [],
+    notify: [],
   });
   expect(resources).toContainEqual({
-    ...{ kind: "command", name: "reload", run: "systemctl reload web", unless: null, onlyIf: null, creates: null },
-    ...{ cwd: null, timeoutS: 300, refreshOnly: true, dependsOn: [], notify: [] },
+    kind: "command",
+    name: "reload",
+    run: "systemctl reload web",
+    unless: null,
+    onlyIf: null,
+    creates: null,
+    cwd: null,
+    timeoutS: 300,
+    refreshOnly: true,
+    dependsOn: [],
+    notify: [],
   });
   expect(resources).toContainEqual({
-    ...{ kind: "cron", name: "rotate", ensure: "present", schedule: "*/5 2 * * mon-fri", user: "root" },
-    ...{ command: "/usr/bin/rotate", dependsOn: [], notify: [] },
+    kind: "cron",
+    name: "rotate",
+    ensure: "present",
+    schedule: "*/5 2 * * mon-fri",
+    user: "root",
+    command: "/usr/bin/rotate",
+    dependsOn: [],
+    notify: [],
   });
   expect(resourceForms).toHaveLength(10);
   for (const [file, schema] of [
@@ -266,7 +293,8 @@ test("CO-24 what cannot be read as files is told in a sentence", () => {
 
 test("CO-25 the order in which files are found does not matter", () => {
   const files = filesOf({ envoys: '- match: "*"\n  crates: [every]\n  variables: {port: 1, greeting: x}\n', every });
-  const [one, other] = [readStacks(files, "a"), readStacks([...files].reverse(), "b")];
+  const one = readStacks(files, "a");
+  const other = readStacks([...files].reverse(), "b");
   expect(one.ok && other.ok && Buffer.from(one.bytes).equals(other.bytes)).toBe(true);
 });
 

@@ -3,8 +3,7 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { StacksFiles } from "../../../../src/adapters/config/stacks-files.ts";
-import { readStacks } from "../../../../src/adapters/config/stacks.ts";
-import type { StacksReadResult } from "../../../../src/adapters/config/stacks.ts";
+import { readStacks, type StacksReadResult } from "../../../../src/adapters/config/stacks.ts";
 import { problemText } from "../../../../src/adapters/yaml/problem.ts";
 import { readOrThrow } from "../../../../src/core/kernel/bytes.ts";
 import type { Hostname } from "../../../../src/core/pattern/hostname.ts";
@@ -39,7 +38,8 @@ function catalogOf(read: StacksReadResult): readonly Resource[] {
 }
 
 async function contentBy(read: StacksReadResult): Promise<string> {
-  const [root, catalog] = [tempFolder(), catalogOf(read)];
+  const root = tempFolder();
+  const catalog = catalogOf(read);
   expect([await resultsIn(root, catalog), await resultsIn(root, catalog)]).toEqual([["changed"], ["ok"]]);
   return readFileSync(join(root, "f"), "utf8");
 }

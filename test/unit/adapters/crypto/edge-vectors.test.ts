@@ -1,8 +1,7 @@
 /** Our own edge vectors: the table of verdicts that every bolt must reach, on every Node version. */
 import { expect, test } from "vitest";
 import { createEd25519, isValidByNode, isValidByZip215 } from "../../../../src/adapters/crypto/ed25519.ts";
-import { buildEdge, torsion } from "../../../support/edge-signatures.ts";
-import type { EdgeShape } from "../../../support/edge-signatures.ts";
+import { buildEdge, torsion, type EdgeShape } from "../../../support/edge-signatures.ts";
 
 interface EdgeCase {
   readonly what: string;

@@ -25,7 +25,8 @@ test("SY-4 the identity is made at first boot, works, and is the same after a re
 });
 
 test("SY-4 T50 two machines have two identities, and no file holds the seed in the clear", () => {
-  const [one, two] = [newMachine(), newMachine()];
+  const one = newMachine();
+  const two = newMachine();
   const key = openIdentity(one.dataDir, one.masterKey, signatures).key;
   expect(openIdentity(two.dataDir, two.masterKey, signatures).key.publicKey).not.toEqual(key.publicKey);
   const folder = join(one.dataDir, "bolt");

@@ -44,7 +44,9 @@ test.skipIf(wycheproof === undefined)("SE-2 every Wycheproof vector gets its res
 test.skipIf(speccheck === undefined)("SE-3 on every speccheck vector the fast and the slow path agree", () => {
   const signatures = createEd25519();
   const verdicts = speccheckShape.parse(speccheck).map(({ message, pub_key, signature }) => {
-    const [publicKey, bytes, signed] = [hex(pub_key), hex(message), hex(signature)];
+    const publicKey = hex(pub_key);
+    const bytes = hex(message);
+    const signed = hex(signature);
     const slow = signatures.acceptsKey(publicKey) && isValidByZip215(publicKey, bytes, signed);
     expect(signatures.verify(publicKey, bytes, signed)).toBe(slow);
     if (isValidByNode(publicKey, bytes, signed)) expect(isValidByZip215(publicKey, bytes, signed)).toBe(true);

@@ -6,7 +6,8 @@ const seed = new Uint8Array(32).fill(1);
 const bytes = Uint8Array.of(1, 2, 3, 4, 5);
 
 test("SE-5 a stand-in refuses what another stand-in signed", () => {
-  const [mine, other] = [createStandInSignatures(1), createStandInSignatures(2)];
+  const mine = createStandInSignatures(1);
+  const other = createStandInSignatures(2);
   const key = other.generate(seed);
   mine.generate(seed);
   expect(other.verify(key.publicKey, bytes, other.sign(key, bytes))).toBe(true);
@@ -20,7 +21,8 @@ test("SE-5 a key that nobody generated here is not accepted", () => {
 });
 
 test("SE-6 equal salts make equal worlds", () => {
-  const [one, two] = [createStandInSignatures(3), createStandInSignatures(3)];
+  const one = createStandInSignatures(3);
+  const two = createStandInSignatures(3);
   expect(two.sign(two.generate(seed), bytes)).toEqual(one.sign(one.generate(seed), bytes));
 });
 

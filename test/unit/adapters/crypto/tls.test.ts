@@ -8,8 +8,7 @@ import { expect, test } from "vitest";
 import { issueCa, issueLeaf } from "../../../../src/adapters/crypto/certificate.ts";
 import { createTlsKey, keyPem } from "../../../../src/adapters/crypto/tls-key.ts";
 import { pinOf } from "../../../../src/adapters/crypto/pin.ts";
-import { openTls } from "../../../../src/adapters/crypto/tls.ts";
-import type { TlsPaths } from "../../../../src/adapters/crypto/tls.ts";
+import { openTls, type TlsPaths } from "../../../../src/adapters/crypto/tls.ts";
 import { refusalOfAsync } from "../../../support/refusal-of.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
 import { tlsFindings } from "../../../../src/adapters/crypto/tls-findings.ts";
@@ -28,7 +27,8 @@ test("SY-8 the first boot makes a CA and a certificate for all names, the second
   const paths = newPaths();
   const made = await openTls(paths, order);
   expect(made.notes).toHaveLength(2);
-  const [leaf, ca] = [new X509Certificate(made.certPem), new X509Certificate(made.caPem)];
+  const leaf = new X509Certificate(made.certPem);
+  const ca = new X509Certificate(made.caPem);
   expect(ca.ca).toBe(true);
   expect(leaf.ca).toBe(false);
   expect(leaf.checkIssued(ca) && leaf.verify(ca.publicKey)).toBe(true);
@@ -98,7 +98,9 @@ test("SY-8 T51 a crash between any two of the four files is continued at the nex
 });
 
 test("SY-8 a certificate the operator laid there is used and never overwritten, with a remark", async () => {
-  const [paths, foreignKey, foreignCaKey] = [newPaths(), createTlsKey(), createTlsKey()];
+  const paths = newPaths();
+  const foreignKey = createTlsKey();
+  const foreignCaKey = createTlsKey();
   const foreignCa = await issueCa("someone else", foreignKey, nowMs);
   const own = await issueLeaf({
     names: ["www.example.com"],

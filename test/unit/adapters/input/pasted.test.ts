@@ -10,7 +10,7 @@ import { licenseFile } from "../../../../src/core/rooms/license/terms.ts";
 import { fromCheckedText, toCheckedText } from "../../../../src/core/wire/checked-text.ts";
 import { run } from "../../../support/cli-world.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
-import { loadRecoveryKey, makeRecoveryKey } from "../../../../src/programs/cli/recovery-key.ts";
+import { loadRecoveryKey, makeRecoveryKey } from "../../../../src/programs/cli/members/recovery-key.ts";
 import type { CliHost } from "../../../../src/programs/cli/host.ts";
 
 const wrapped = (text: string, end = "\n"): string => text.replace(/.{60}/gu, `$&${end}`);

@@ -10,13 +10,12 @@ import { parseMoment } from "../../../../src/adapters/input/moment.ts";
 import { pathSlip } from "../../../../src/adapters/input/path.ts";
 import { decodeText, notUtf8 } from "../../../../src/adapters/input/text.ts";
 import { rangeSlip } from "../../../../src/core/pattern/number-range.ts";
-import { buildRequest } from "../../../../src/programs/admin-api/build-request.ts";
-import type { RequestTools } from "../../../../src/programs/admin-api/build-request.ts";
+import { buildRequest, type RequestTools } from "../../../../src/programs/admin-api/build-request.ts";
 import { inputs } from "../../../../src/programs/admin-api/verbs.ts";
 import { run, runAt, boltReport, statusReport } from "../../../support/cli-world.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
-import { runChecks } from "../../../../src/adapters/terminal/checks.ts";
-import { problemsOf } from "../../../../src/adapters/terminal/finding.ts";
+import { runChecks } from "../../../../src/adapters/checks/checks.ts";
+import { problemsOf } from "../../../../src/adapters/status/finding.ts";
 
 async function validate(content: string | Uint8Array, name = "server.yaml"): Promise<string> {
   const workingFolder = tempFolder();

@@ -6,8 +6,11 @@ import { expect, test } from "vitest";
 import { machineFingerprint } from "../../../../src/core/rooms/license/machine.ts";
 import { issueCa } from "../../../../src/adapters/crypto/certificate.ts";
 import { createTlsKey } from "../../../../src/adapters/crypto/tls-key.ts";
-import { gatherFingerprint, KnownMachine } from "../../../../src/adapters/license/fingerprint.ts";
-import type { FingerprintSources } from "../../../../src/adapters/license/fingerprint.ts";
+import {
+  gatherFingerprint,
+  KnownMachine,
+  type FingerprintSources,
+} from "../../../../src/adapters/license/fingerprint.ts";
 import { pinOf } from "../../../../src/adapters/crypto/pin.ts";
 import { refusalOf } from "../../../support/refusal-of.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
@@ -15,7 +18,10 @@ import { tempFolder } from "../../../support/temp-folder.ts";
 const caPem = await issueCa("test", createTlsKey(), Date.UTC(2026, 0, 1));
 const caSpki = pinOf(caPem);
 const machineId = "0123456789abcdef0123456789abcdef";
-const [low, high, usb, made] = ["02:00:00:00:00:0a", "02:00:00:00:00:bb", "00:00:00:00:00:01", "00:00:00:00:00:02"];
+const low = "02:00:00:00:00:0a";
+const high = "02:00:00:00:00:bb";
+const usb = "00:00:00:00:00:01";
+const made = "00:00:00:00:00:02";
 
 function adapter(mac: string, internal = false): NetworkInterfaceInfo[] {
   return [{ address: "192.0.2.1", netmask: "255.255.255.0", family: "IPv4", mac, internal, cidr: null }];

@@ -3,7 +3,9 @@ import { Socket } from "node:net";
 import { expect, test } from "vitest";
 import { alternating, firstConnection } from "../../../../src/adapters/os/first-connection.ts";
 
-const [far, other, six] = ["192.0.2.1", "192.0.2.2", "2001:db8::1"];
+const far = "192.0.2.1";
+const other = "192.0.2.2";
+const six = "2001:db8::1";
 
 function dialling(addresses: string[]) {
   const sockets = new Map<string, Socket>();

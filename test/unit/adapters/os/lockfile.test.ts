@@ -1,6 +1,5 @@
 /** The lock of a data directory, with real processes that live, die and race. */
-import { spawn } from "node:child_process";
-import type { ChildProcessWithoutNullStreams } from "node:child_process";
+import { spawn, type ChildProcessWithoutNullStreams } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, readFileSync, readdirSync, rmSync, statSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -45,7 +44,8 @@ test("SY-12 a locked directory is refused until it is released, and names the ho
 });
 
 test("SY-12 two directories are locked apart, and releasing twice frees nobody else's lock", () => {
-  const [one, two] = [tempFolder(), tempFolder()];
+  const one = tempFolder();
+  const two = tempFolder();
   const first = lockDataDir(one);
   lockDataDir(two).release();
   first.release();

@@ -1,7 +1,6 @@
 /** What logs let through, and what they do not. */
 import { expect, test } from "vitest";
-import { createLoggers } from "../../../../src/adapters/os/log.ts";
-import type { Loggers, LogFormat, LogLevel } from "../../../../src/adapters/os/log.ts";
+import { createLoggers, type Loggers, type LogFormat, type LogLevel } from "../../../../src/adapters/os/log.ts";
 
 function bookOf(format: LogFormat, level: LogLevel = "info"): { readonly book: Loggers; readonly lines: string[] } {
   const lines: string[] = [];

@@ -122,7 +122,8 @@ test("SY-5 a master key of the wrong length is refused", () => {
 });
 
 test("SY-6 what is wrapped opens with its key and purpose only", () => {
-  const [key, other] = [new Uint8Array(32).fill(1), new Uint8Array(32).fill(2)];
+  const key = new Uint8Array(32).fill(1);
+  const other = new Uint8Array(32).fill(2);
   const secret = new TextEncoder().encode("seed");
   const wrapped = wrap(key, "identity", secret);
   expect(unwrap(key, "identity", wrapped)).toEqual(secret);

@@ -1,18 +1,35 @@
 /** What the file db/vigo.db goes through: damage, other layouts, second processes, crashes, bad disks. */
-import { chmodSync, copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, statSync } from "node:fs";
-import { truncateSync, writeFileSync } from "node:fs";
+import {
+  chmodSync,
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  statSync,
+  truncateSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { loadBinding } from "../../../../src/adapters/sqlite/binding.ts";
-import type { Connection } from "../../../../src/adapters/sqlite/binding.ts";
+import { loadBinding, type Connection } from "../../../../src/adapters/sqlite/binding.ts";
 import { openDatabase } from "../../../../src/adapters/sqlite/open.ts";
 import { StoreRefused } from "../../../../src/adapters/sqlite/store.ts";
-import { copiedTables } from "../../../../src/core/protocol/copy.ts";
-import type { CopiedTable } from "../../../../src/core/protocol/copy.ts";
+import { copiedTables, type CopiedTable } from "../../../../src/core/protocol/copy.ts";
 import type { LoadPage } from "../../../../src/core/protocol/durable.ts";
-import { evidenceWrite, markWrite, presenceWrite, profileOf, rowWrite } from "../../../support/durable-writes.ts";
-import { runOf, runWrite } from "../../../support/durable-writes.ts";
-import { signatures, settingWrite, someRows, unprovenAdmit } from "../../../support/durable-writes.ts";
+import {
+  evidenceWrite,
+  markWrite,
+  presenceWrite,
+  profileOf,
+  rowWrite,
+  runOf,
+  runWrite,
+  signatures,
+  settingWrite,
+  someRows,
+  unprovenAdmit,
+} from "../../../support/durable-writes.ts";
 import { openDatabaseAt } from "../../../support/store-disks.ts";
 import { startStoreProcess } from "../../../support/store-process.ts";
 import { canMount, smallDisk, tempFolder } from "../../../support/temp-folder.ts";
@@ -57,8 +74,15 @@ test("ST-15 a run that is not as it was written is left out of answers, and the 
   const page = await new Promise<LoadPage>((resolve) =>
     opened.store.load(
       {
-        ...{ type: "runs", envoy: null, number: null, status: null, sinceMs: null, beforeMs: null, after: null },
-        ...{ outcomes: true, limit: 9 },
+        type: "runs",
+        envoy: null,
+        number: null,
+        status: null,
+        sinceMs: null,
+        beforeMs: null,
+        after: null,
+        outcomes: true,
+        limit: 9,
       },
       resolve,
     ),

@@ -1,7 +1,7 @@
 /** Forms of output, selection of rows, refusals, colors, ages, redrawing, exit codes. */
 import { expect, test } from "vitest";
 import { parse } from "yaml";
-import { ageText, countText, shortId } from "../../../../src/adapters/terminal/amount-text.ts";
+import { ageText, countText, shortId } from "../../../../src/adapters/wording/amount-text.ts";
 import { paintFor } from "../../../../src/adapters/terminal/colors.ts";
 import { exitCodeOf } from "../../../../src/adapters/terminal/exit-codes.ts";
 import {
@@ -10,10 +10,9 @@ import {
   listingText,
   yamlText,
   refusalJson,
+  type OutputFormat,
 } from "../../../../src/adapters/terminal/output-formats.ts";
-import type { OutputFormat } from "../../../../src/adapters/terminal/output-formats.ts";
-import { select } from "../../../../src/adapters/terminal/listing.ts";
-import type { Listing } from "../../../../src/adapters/terminal/listing.ts";
+import { select, type Listing } from "../../../../src/adapters/terminal/listing.ts";
 import { redrawOn, writeOnChange } from "../../../../src/adapters/terminal/redraw.ts";
 import { refusalText } from "../../../../src/adapters/terminal/refusal-text.ts";
 

@@ -7,8 +7,7 @@ import type { SignedFallback } from "../../../../src/core/fleet-model/statement.
 import { required } from "../../../../src/core/kernel/assert.ts";
 import type { EnvoyId, RowId } from "../../../../src/core/kernel/id.ts";
 import type { Hostname } from "../../../../src/core/pattern/hostname.ts";
-import { micros } from "../../../../src/core/kernel/time.ts";
-import type { Micros } from "../../../../src/core/kernel/time.ts";
+import { micros, type Micros } from "../../../../src/core/kernel/time.ts";
 import { unsigned } from "../../../support/verified.ts";
 import {
   envoy,
@@ -142,7 +141,8 @@ test("EV-14 T52 an agent that was taken out asks nobody to adopt it when its own
     const moved = assignment(east, firstPlacement(east), { addresses: ["old:1530"] });
     const bench = new AgentBench({ saved: { ...savedAt(firstPlacement(east)), assignment: moved } });
     bench.isFull = isFull;
-    const [{ door }, questions] = [bench.next(), bench.sent.length];
+    const { door } = bench.next();
+    const questions = bench.sent.length;
     bench.answer(takenOut);
     // Told once is enough: it rests, and knocks where its owner is by now.
     expect([bench.sent.length, bench.agent.saved()?.isRemoved]).toEqual([questions, true]);

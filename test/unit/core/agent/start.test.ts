@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { firstPlacement } from "../../../../src/core/fleet-model/placement.ts";
 import { required } from "../../../../src/core/kernel/assert.ts";
 import { ofMs } from "../../../../src/core/kernel/time.ts";
-import { spreadOf } from "../../../../src/core/rooms/envoys/check-in.ts";
+import { spreadOf } from "../../../../src/core/rooms/envoys/check-in/check-in.ts";
 import { AgentBench, bolt, east, intervalMs, savedAt, servedAgent } from "../../../support/agent-bench.ts";
 
 /** An agent that has applied policy 1, is started again, and has asked nobody yet. */
@@ -83,7 +83,8 @@ test("EV-13 EV-17 30,000 agents come back evenly within two intervals, 600 withi
   expect([600, 10_000, 11_000, 30_000, 200_000].map((envoys) => spreadOf(envoys, 300_000) / 1_000)).toEqual([
     10, 100, 125, 570, 570,
   ]);
-  const [saved, spreadMs] = [savedAt(firstPlacement(east)), spreadOf(30_000, intervalMs)];
+  const saved = savedAt(firstPlacement(east));
+  const spreadMs = spreadOf(30_000, intervalMs);
   const moments = Array.from({ length: 400 }, (_, seed) => {
     const { agent } = new AgentBench({ saved, seed, spreadMs, interval: ofMs(intervalMs) });
     return required(agent.deadline(), "rests") / 1_000;

@@ -1,7 +1,6 @@
 /** What an agent does after a run that it ended in the midst of. */
 import { expect, test } from "vitest";
-import { bolt, catalog, intervalMs, servedAgent } from "../../../support/agent-bench.ts";
-import type { AgentBench } from "../../../support/agent-bench.ts";
+import { bolt, catalog, intervalMs, servedAgent, type AgentBench } from "../../../support/agent-bench.ts";
 
 /** An agent with a policy whose every run ends it. */
 function doomed(): AgentBench {

@@ -259,7 +259,12 @@ test("EV-8 a run that ends while the oldest of 20 is being told costs no other o
 
 test("EV-7 a push tells why it fails now, though the same resource failed before", () => {
   const applied = (why: string, trigger: AppliedRun["trigger"]): AppliedRun => ({
-    ...{ trigger, fingerprint: "f".repeat(32), policyVersion: 1, startedMs: 1, tookMs: 1, error: null },
+    trigger,
+    fingerprint: "f".repeat(32),
+    policyVersion: 1,
+    startedMs: 1,
+    tookMs: 1,
+    error: null,
     counts: { ok: 1, changed: 0, failed: 1, skipped: 0 },
     outcomes: [{ id: "package nginx", result: "failed", detail: why }],
   });

@@ -40,7 +40,8 @@ test("AU-1 a policy gives the release that it has always given", () => {
 });
 
 test("AU-9 a security key counts when it was touched, and ssh-keygen agrees", () => {
-  const [touched, untouched] = [author("a", "a", 1), author("a", "a", 0)];
+  const touched = author("a", "a", 1);
+  const untouched = author("a", "a", 0);
   const signature = touched.sign(text, "vigo-release");
   expect(signingKey(signature, text, "vigo-release", [touched.key])).toBe(touched.key);
   expect(signingKey(signature, text, "vigo-dry-run", [touched.key])).toBeNull();
@@ -71,7 +72,8 @@ test("AU-8 names count, a key stands once, and one author may be lost", () => {
 test("AU-5 PO-1 with any byte changed a release gives nothing, and a signed policy has one encoding", () => {
   const policy = released(1);
   const { signing, catalog } = offerOf(policy);
-  const [offer, whole] = [encodeSigning({ ...signing, lists: [] }), encodePolicy(policy)];
+  const offer = encodeSigning({ ...signing, lists: [] });
+  const whole = encodePolicy(policy);
   const isTaken = (bytes: Uint8Array): boolean => {
     const read = decodeSigning(bytes);
     if (read instanceof Malformed) return false;
@@ -104,18 +106,21 @@ test("AU-7 a list counts when authors of the old and of the new one have signed 
 });
 
 test("AU-18 both sides follow a merge, which brings back nobody and lets in nobody of a removed author", () => {
-  const [ours, theirs] = [listOf([firstList], [anna, spare, bob]), listOf([firstList], [anna, eve])];
+  const ours = listOf([firstList], [anna, spare, bob]);
+  const theirs = listOf([firstList], [anna, eve]);
   const { authors } = mergedTerms(ours, theirs, firstList.authors);
   expect(authors.map(({ name }) => name)).toEqual(["anna", "bob", "eve"]);
   const merged = listOf([ours, theirs], authors);
   for (const side of [ours, theirs])
     expect(followLists(followLists(trust, [side]), [firstList, ours, theirs, merged])?.list).toBe(merged.hash);
-  const [cleaned, stolen] = [listOf([firstList], [spare, bob], [spare]), listOf([firstList], [anna, spare, eve])];
+  const cleaned = listOf([firstList], [spare, bob], [spare]);
+  const stolen = listOf([firstList], [anna, spare, eve]);
   expect(mergedTerms(cleaned, stolen, firstList.authors).authors).toEqual(cleaned.authors);
 });
 
 test("AU-6 AU-22 a proposed list that would also follow the list of another fleet is not signed", () => {
-  const [ours, theirs] = [listOf([firstList], [anna, bob]), listOf([firstList], [anna, eve])];
+  const ours = listOf([firstList], [anna, bob]);
+  const theirs = listOf([firstList], [anna, eve]);
   const production = listOf([], [anna, spare]);
   const isOurs = (other: typeof ours): boolean =>
     followsOnly([firstList, ours, other, listOf([ours, other], [anna, bob], [])], [firstList.hash, ours.hash]);

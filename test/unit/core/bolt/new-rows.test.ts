@@ -140,7 +140,8 @@ test("BO-5 GS-16 what waited goes to disk with the row it waited for, and merged
 test("BO-5 BO-6 a row that follows one on its way to disk goes there behind it, from an image too", () => {
   const script = pair();
   const original = eastWith([...script.rows]);
-  const [first, second] = [script.claim("west", ["a-*"]), script.claim("west", ["b-*"])];
+  const first = script.claim("west", ["a-*"]);
+  const second = script.claim("west", ["b-*"]);
   const before = original.step(pushed(first), micros(10));
   for (const bolt of [Bolt.restore(original.image()), original]) {
     const behind = bolt.step(pushed(second), micros(20));

@@ -1,8 +1,7 @@
 /** The rate limit on rows of others, and the fate of rows above it. */
 import { expect, test } from "vitest";
 import { RowRate, rowRate } from "../../../../src/core/bolt/world.ts";
-import { takeFromLimit } from "../../../../src/core/kernel/rate-limit.ts";
-import type { RateLimits } from "../../../../src/core/kernel/rate-limit.ts";
+import { takeFromLimit, type RateLimits } from "../../../../src/core/kernel/rate-limit.ts";
 import { after, micros, ofMs } from "../../../../src/core/kernel/time.ts";
 import type { BoltId } from "../../../../src/core/kernel/id.ts";
 import { RosterScript } from "../../../support/roster-builder.ts";

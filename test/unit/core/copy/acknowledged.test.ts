@@ -32,8 +32,16 @@ class BenchPair {
 
   setSync(isSynchronous: boolean): void {
     const sending = {
-      ...{ standby: this.standby.id, isLinked: true, problem: null, isSynchronous, asynchronousSinceMs: null },
-      ...{ position: 1, acknowledged: 1, behindSinceMs: null, waitingWrites: 0, stalledSinceMs: null },
+      standby: this.standby.id,
+      isLinked: true,
+      problem: null,
+      isSynchronous,
+      asynchronousSinceMs: null,
+      position: 1,
+      acknowledged: 1,
+      behindSinceMs: null,
+      waitingWrites: 0,
+      stalledSinceMs: null,
     };
     const status = { sending: { ...sending, state: "following" }, kept: [] } as const;
     this.primary.machine.step({ type: "copy", status }, this.bench.now);
@@ -61,7 +69,9 @@ class BenchPair {
     this.standby.morePorts = {
       copies: {
         perform: (bolt, operation, done) => later(() => done(copies.perform(bolt, operation))),
-        ...{ contact: () => null, remember: () => undefined, restart: () => undefined },
+        contact: () => null,
+        remember: () => undefined,
+        restart: () => undefined,
       },
     };
     this.standby.restart();

@@ -134,7 +134,8 @@ test("SB-9 all through a seed under writes, the copy is what the primary held at
   const held = new Map<number | undefined, StoredState>();
   let seen: number | undefined;
   const write = (): void => {
-    const [at, position] = [ends.nowMs, ends.copy?.saved().log?.position.number];
+    const at = ends.nowMs;
+    const position = ends.copy?.saved().log?.position.number;
     held.set(ends.primary.disk.saved().log?.position.number, ends.primary.disk.copy());
     if (position !== seen) expect(contentOf(ends.copy)).toEqual(contentOf(held.get(position)));
     seen = position;

@@ -9,11 +9,19 @@ test("HO-1 HO-2 EV-15 an agent's effects are performed in order, and what comes 
   bench.outcome = counts(1);
   bench.pass(0);
   expect(bench.steps).toEqual([
-    ...["check-in", "(due)"],
+    "check-in",
+    "(due)",
     // The policy is on disk before it is applied, and word of the run before that begins.
-    ...["work", "unfinished 1", "apply", "unfinished 0", "(reply)"],
-    ...["work", "report", "(applied)"],
-    ...["work", "(reply)"],
+    "work",
+    "unfinished 1",
+    "apply",
+    "unfinished 0",
+    "(reply)",
+    "work",
+    "report",
+    "(applied)",
+    "work",
+    "(reply)",
   ]);
 });
 

@@ -1,16 +1,13 @@
 /** What a recording holds, and that it replays. */
 import { expect, test } from "vitest";
-import { Bolt } from "../../../../src/core/bolt/bolt.ts";
-import type { BoltImage } from "../../../../src/core/bolt/bolt.ts";
+import { Bolt, type BoltImage } from "../../../../src/core/bolt/bolt.ts";
 import type { Effect, Input, Machine } from "../../../../src/core/bolt/machine.ts";
 import { Recorder } from "../../../../src/core/driver/recorder.ts";
-import { replay } from "../../../../src/core/driver/replay.ts";
-import type { ReplayResult } from "../../../../src/core/driver/replay.ts";
+import { replay, type ReplayResult } from "../../../../src/core/driver/replay.ts";
 import { boxSecret } from "../../../../src/core/driver/keys.ts";
 import { Bug, required } from "../../../../src/core/kernel/assert.ts";
 import { toHex } from "../../../../src/core/kernel/hex.ts";
-import { ofMs } from "../../../../src/core/kernel/time.ts";
-import type { Micros } from "../../../../src/core/kernel/time.ts";
+import { ofMs, type Micros } from "../../../../src/core/kernel/time.ts";
 import { LoneBolt, loneSignatures } from "../../../support/lone-bolt.ts";
 
 interface Recorded {
@@ -76,7 +73,8 @@ test("HO-6 a segment that begins with another state than the earlier ones lead t
 });
 
 test("HO-6 a segment of another start continues nothing, and is replayed all the same", async () => {
-  const [first, second] = [await record(1_000_000), await record(1_000_000)];
+  const first = await record(1_000_000);
+  const second = await record(1_000_000);
   const lines = [...first.segments.flat().slice(0, -3), ...second.segments.flat()];
   expect(replay(lines, restore, loneSignatures)).toMatchObject({ type: "same", segments: 2 });
 });

@@ -1,7 +1,6 @@
 /** Status and drift of an envoy by its runs. */
 import { expect, test } from "vitest";
-import { healthAfter, noHealth, statusOfRun } from "../../../../src/core/fleet-model/run.ts";
-import type { Health, Run } from "../../../../src/core/fleet-model/run.ts";
+import { healthAfter, noHealth, statusOfRun, type Health, type Run } from "../../../../src/core/fleet-model/run.ts";
 import { runOf } from "../../../support/durable-writes.ts";
 
 const counts = (ok: number, changed: number, failed = 0, skipped = 0): Pick<Run, "counts"> => ({
@@ -33,7 +32,8 @@ test("CV-1 the status is that of the newest run", () => {
 });
 
 test("CV-2 three runs in a row that change something are divergence, and a quiet one ends it", () => {
-  const [quiet, busy] = [counts(3, 0), counts(2, 1)];
+  const quiet = counts(3, 0);
+  const busy = counts(2, 1);
   expect(drifts(quiet, busy, busy, busy, busy)).toEqual(["none", "changed", "changed", "diverged", "diverged"]);
   expect(drifts(quiet, busy, busy, quiet, busy)).toEqual(["none", "changed", "changed", "none", "changed"]);
 });
@@ -43,7 +43,12 @@ test("CV-3 the first run of another catalog is no drift, and one that applied no
   const other = { ...busy, fingerprint: "cd".repeat(16) };
   expect(drifts(busy)).toEqual(["none"]);
   expect(drifts(busy, busy, other, other, other, other)).toEqual([
-    ...["none", "changed", "none", "changed", "changed", "diverged"],
+    "none",
+    "changed",
+    "none",
+    "changed",
+    "changed",
+    "diverged",
   ]);
   const broken = { ...counts(0, 0), error: "the disk is full" };
   expect(drifts(busy, busy, busy, broken, busy)).toEqual(["none", "changed", "changed", "changed", "diverged"]);

@@ -1,14 +1,24 @@
 /** Encoding of runs and of health. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { decodeHealth, decodeRun, encodeHealth, encodeRun } from "../../../../src/core/fleet-model/run-codec.ts";
-import { decodeRunParts, encodeRunParts } from "../../../../src/core/fleet-model/run-codec.ts";
-import { noHealth } from "../../../../src/core/fleet-model/run.ts";
-import type { Health, Run } from "../../../../src/core/fleet-model/run.ts";
+import {
+  decodeHealth,
+  decodeRun,
+  encodeHealth,
+  encodeRun,
+  decodeRunParts,
+  encodeRunParts,
+} from "../../../../src/core/fleet-model/run-codec.ts";
+import { noHealth, type Health, type Run } from "../../../../src/core/fleet-model/run.ts";
 import { concat, Malformed, Writer } from "../../../../src/core/kernel/bytes.ts";
 
 const run: Run = {
-  ...{ number: 7, trigger: "policy", fingerprint: "0f".repeat(16), policyVersion: 3, startedMs: 5, tookMs: 6 },
+  number: 7,
+  trigger: "policy",
+  fingerprint: "0f".repeat(16),
+  policyVersion: 3,
+  startedMs: 5,
+  tookMs: 6,
   counts: { ok: 1, changed: 1, failed: 0, skipped: 0 },
   outcomes: [{ id: "file /etc/motd", result: "changed", detail: "content" }],
   error: null,

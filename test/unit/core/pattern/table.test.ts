@@ -1,8 +1,7 @@
 /** Tables of patterns: first match, all matches, first overlap, nearest. */
 import { expect, test } from "vitest";
 import { nearest } from "../../../../src/core/pattern/nearest.ts";
-import { buildTable } from "../../../../src/core/pattern/table.ts";
-import type { Entry } from "../../../../src/core/pattern/table.ts";
+import { buildTable, type Entry } from "../../../../src/core/pattern/table.ts";
 import { hostname, pattern } from "../../../support/patterns.ts";
 
 function entriesOf(...texts: readonly string[]): Entry<string>[] {

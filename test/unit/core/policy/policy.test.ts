@@ -10,12 +10,18 @@ import { fillText, namesIn, unescapeBraces } from "../../../../src/core/policy/f
 import { catalogOf, LivePolicy, policyDigest } from "../../../../src/core/policy/live.ts";
 import { sortResources } from "../../../../src/core/policy/order.ts";
 import type { Policy } from "../../../../src/core/policy/policy.ts";
-import type { FileResource, Resource } from "../../../../src/core/policy/resource.ts";
-import { resourceId } from "../../../../src/core/policy/resource.ts";
+import { resourceId, type FileResource, type Resource } from "../../../../src/core/policy/resource.ts";
 
 const file = (path: string, more: Partial<FileResource> = {}): FileResource => ({
-  ...{ kind: "file", path, ensure: "present", content: "", mode: null, owner: null, group: null },
-  ...{ dependsOn: [], notify: [] },
+  kind: "file",
+  path,
+  ensure: "present",
+  content: "",
+  mode: null,
+  owner: null,
+  group: null,
+  dependsOn: [],
+  notify: [],
   ...more,
 });
 const policy: Policy = {
@@ -49,8 +55,17 @@ test("PO-1 policies and catalogs come back from their bytes, and no other bytes 
   const all: Resource[] = [
     file("/a", { mode: "0644", owner: "root" }),
     {
-      ...{ kind: "command", name: "x", run: "true", unless: null, onlyIf: "test -e /a", creates: null, cwd: null },
-      ...{ timeoutS: 60, refreshOnly: true, dependsOn: [], notify: [] },
+      kind: "command",
+      name: "x",
+      run: "true",
+      unless: null,
+      onlyIf: "test -e /a",
+      creates: null,
+      cwd: null,
+      timeoutS: 60,
+      refreshOnly: true,
+      dependsOn: [],
+      notify: [],
     },
     { kind: "service", name: "web", running: true, enabled: null, dependsOn: [], notify: [] },
   ];
@@ -111,7 +126,8 @@ test("PO-3 values of the line come before those of the crate, and the machine's 
 
 test("PO-4 dependencies come first, what is notified later, and the rest as written", () => {
   const a = file("/a", { dependsOn: ["file /c"] });
-  const [b, c] = [file("/b"), file("/c", { notify: ["file /d"] })];
+  const b = file("/b");
+  const c = file("/c", { notify: ["file /d"] });
   const d = file("/d");
   const ordered = sortResources([d, a, b, c]);
   expect(ordered.ok && ordered.resources.map(resourceId)).toEqual(["file /c", "file /d", "file /a", "file /b"]);

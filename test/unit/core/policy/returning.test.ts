@@ -24,7 +24,9 @@ function policy(crates: readonly Crate[], lines = [line("*", crates.map(({ name 
 }
 
 const web = (...resources: readonly Resource[]): Policy => policy([crate("web", resources)]);
-const [a, b, motd] = [file("/a", "a"), file("/b", "b"), file("/motd", "hello")];
+const a = file("/a", "a");
+const b = file("/b", "b");
+const motd = file("/motd", "hello");
 const sourced = (digit: string, path = "files/a"): File =>
   file("/a", "", { source: { path, digest: digit.repeat(64), size: 1 } });
 const template = (content: string, more: Partial<File> = {}): File =>

@@ -9,8 +9,15 @@ const crate = (name: string, content = "", path = "/etc/motd"): Crate => ({
   variables: [],
   resources: [
     {
-      ...{ kind: "file", path, ensure: "present", content, mode: null, owner: null, group: null },
-      ...{ dependsOn: [], notify: [] },
+      kind: "file",
+      path,
+      ensure: "present",
+      content,
+      mode: null,
+      owner: null,
+      group: null,
+      dependsOn: [],
+      notify: [],
     },
   ],
 });

@@ -8,12 +8,14 @@ import { checkIn, hostOf } from "../../../support/bench-agents.ts";
 import { Bench } from "../../../support/bench.ts";
 import { envoyOf } from "../../../support/toy-signatures.ts";
 
-const [older, newer] = ["0.1.0+20260101000000.gffffffff", "0.1.0+20270101000000.g00000000"];
+const older = "0.1.0+20260101000000.gffffffff";
+const newer = "0.1.0+20270101000000.g00000000";
 
 /** Orders are given at east, for machines of west. */
 function spanner() {
   const bench = new Bench("east", "west");
-  const [east, west] = [bench.bolt("east"), bench.bolt("west", { softwareVersion: newer })];
+  const east = bench.bolt("east");
+  const west = bench.bolt("west", { softwareVersion: newer });
   bench.link();
   const ask = (name?: string, dryRun = false): unknown => {
     const order = name === undefined ? null : { envoy: envoyOf(name), hostname: hostOf(name), dryRun };
@@ -65,19 +67,23 @@ test("UP-2 UP-7 nothing is pushed to agents that are too old, newer or unknown, 
 });
 
 test("UP-6 a program counts only as the authors of the list held have signed it for this machine", () => {
-  const [digest, other] = ["a".repeat(64), "b".repeat(64)];
+  const digest = "a".repeat(64);
+  const other = "b".repeat(64);
   const trust = { list: firstList.hash, number: 1, id: "", terms: firstList };
   const bytes = programsBytes(firstList.hash, "web*.example.com", [digest]);
   const good = signed(bytes, "vigo-upgrade", [anna]);
   expect(judgeProgram(trust, good, digest, web1)).toBeNull();
   const forged = [
-    ...[null, signed(bytes, "vigo-upgrade", [eve]), signed(bytes, "vigo-release", [anna])],
+    null,
+    signed(bytes, "vigo-upgrade", [eve]),
+    signed(bytes, "vigo-release", [anna]),
     signed(programsBytes(other, "*", [digest]), "vigo-upgrade", [anna]),
     { ...good, bytes: programsBytes(firstList.hash, "*", [digest]) },
   ];
   expect([
     ...forged.map((text) => judgeProgram(trust, text, digest, web1)),
-    ...[judgeProgram(trust, good, other, web1), judgeProgram(trust, good, digest, db1)],
+    judgeProgram(trust, good, other, web1),
+    judgeProgram(trust, good, digest, db1),
     judgeProgram({ ...trust, terms: null }, good, digest, web1),
   ]).not.toContain(null);
 });

@@ -38,7 +38,8 @@ function ask(asker: Roster, responder: Roster): ReturnType<typeof answerReconcil
 
 test("RO-10 equal digests move nothing, and there is nothing to do after", () => {
   const script = spanner("b", "c");
-  const [one, two] = [rosterOf(script.rows), rosterOf([...script.rows].reverse())];
+  const one = rosterOf(script.rows);
+  const two = rosterOf([...script.rows].reverse());
   const reply = ask(one, two);
   expect(reply).toEqual({
     rows: [],
@@ -117,8 +118,10 @@ test("RO-11 RO-13 both branches of a log forked far back cross, without the log 
       return row;
     });
   };
-  const [left, right] = [branch("left"), branch("right")];
-  const [one, two] = [rosterOf([...shared, ...left]), rosterOf([...shared, ...right])];
+  const left = branch("left");
+  const right = branch("right");
+  const one = rosterOf([...shared, ...left]);
+  const two = rosterOf([...shared, ...right]);
   const moved = exchange(one, two);
   expect(rowIds(one)).toEqual(rowIds(two));
   expect(one.view().alarms.map(({ kind }) => kind)).toContain("fork");
@@ -174,7 +177,8 @@ test("RO-12 a vector of more authors than fit is compared in spans, both ways", 
 
 test("RO-11 profiles cross both ways: the newer wins, and what one lacks it gets", () => {
   const script = spanner("b", "c", "d");
-  const [one, two] = [rosterOf(script.rows), rosterOf(script.rows)];
+  const one = rosterOf(script.rows);
+  const two = rosterOf(script.rows);
   const newer = makeProfile("b", script.genesis, { seq: 2 });
   one.mergeProfile(newer);
   two.mergeProfile(makeProfile("b", script.genesis, { seq: 1 }));

@@ -9,7 +9,8 @@ test("RO-11 T13 logs forked further than one message tells agree after a few exc
   const script = new RosterScript();
   script.found("east");
   script.join("east", "crook");
-  const [prev, seen] = [script.lastOf("crook"), script.lastOf("east")];
+  const prev = script.lastOf("crook");
+  const seen = script.lastOf("east");
   const forks = Array.from({ length: vectorLimits.headsPerAuthor + 60 }, (_, at) =>
     script.claim("crook", [`f${at}-*`], { prev, seen, incarnation: at + 1 }),
   );

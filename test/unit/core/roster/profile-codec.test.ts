@@ -48,6 +48,7 @@ test("RO-6 term goes before incarnation, that before seq, and the hash decides b
     makeProfile("a", genesis, { softwareVersion: "x" }),
     makeProfile("a", genesis, { softwareVersion: "y" }),
   ];
-  const [one, two] = [twins[0] ?? makeProfile("a", genesis), twins[1] ?? makeProfile("a", genesis)];
+  const one = twins[0] ?? makeProfile("a", genesis);
+  const two = twins[1] ?? makeProfile("a", genesis);
   expect(Math.sign(compareProfiles(one, two))).toBe(profileHash(one) > profileHash(two) ? 1 : -1);
 });

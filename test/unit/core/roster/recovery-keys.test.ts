@@ -21,7 +21,8 @@ class Spanner extends RosterScript {
 
   /** The recovery key and the members. */
   outcome(): string {
-    const [stepwise, backwards] = [Roster.create(), Roster.create()];
+    const stepwise = Roster.create();
+    const backwards = Roster.create();
     for (const row of this.rows) {
       stepwise.merge([row]);
       stepwise.view();

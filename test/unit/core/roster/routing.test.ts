@@ -124,7 +124,9 @@ test("VI-17 bolts that are not active neither win nor lose a contest", () => {
     routingOf(script, states)
       .contests()
       .map(({ winner, loser }) => [winner, loser]);
-  const [b, c, d] = [keyOf("b"), keyOf("c"), keyOf("d")];
+  const b = keyOf("b");
+  const c = keyOf("c");
+  const d = keyOf("d");
   expect(pairs({})).toEqual([
     [b, c],
     [b, d],

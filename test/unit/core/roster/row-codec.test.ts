@@ -16,8 +16,7 @@ import {
   successionBytes,
   successionDomain,
 } from "../../../../src/core/roster/row-codec.ts";
-import { rowLimits } from "../../../../src/core/roster/row.ts";
-import type { Body, Inert, Row, RowHeader } from "../../../../src/core/roster/row.ts";
+import { rowLimits, type Body, type Inert, type Row, type RowHeader } from "../../../../src/core/roster/row.ts";
 import { hostname } from "../../../support/patterns.ts";
 import { makeUnknownRow } from "../../../support/roster-builder.ts";
 import { keyOf } from "../../../support/toy-signatures.ts";

@@ -37,7 +37,8 @@ test("VI-10 a forked log has several heads, in order, and a row that follows ano
 test("VI-10 behind a cut or a LEAVE the head is the last row that counts, and of an empty cut there is none", () => {
   const script = spanner("b", "c", "d");
   const admit = script.lastOf("d");
-  const [kept, left] = [script.claim("b", ["x"]).message.id, script.leave("c").message.id];
+  const kept = script.claim("b", ["x"]).message.id;
+  const left = script.leave("c").message.id;
   const beyond = ["b", "c", "d"].map((name) => script.claim(name, ["beyond"]).message.id);
   script.remove("a", "b", [kept]);
   script.remove("a", "d", [admit]);
@@ -111,7 +112,8 @@ test("VI-11 T1 consumed is every token that an ADMIT names, also one that does n
 
 test("VI-12 T11 a key whose admission falls beyond a cut is an orphan, told the REMOVE; so is a successor", () => {
   const script = spanner("b", "c");
-  const [headOfB, headOfC] = [script.lastOf("b"), script.lastOf("c")];
+  const headOfB = script.lastOf("b");
+  const headOfC = script.lastOf("c");
   const admit = script.join("b", "d");
   const leave = script.leave("c", "e");
   const before = read(script);

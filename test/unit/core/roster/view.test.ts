@@ -271,7 +271,8 @@ test("VI-6 nobody removes its elders or itself", () => {
 
 test("VI-6 T13 of crossed removals the elder's alone counts, whichever has the lower rank", () => {
   const script = spanner("b", "c");
-  const [headOfB, headOfC] = [script.lastOf("b"), script.lastOf("c")];
+  const headOfB = script.lastOf("b");
+  const headOfC = script.lastOf("c");
   script.remove("c", "b", [headOfB]);
   script.remove("b", "c", [headOfC]);
   expect(members(read(script))).toBe("ab");

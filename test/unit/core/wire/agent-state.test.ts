@@ -56,7 +56,8 @@ test("WI-18 a place and a work come back from their bytes as they were, with and
 });
 
 test("WI-18 bytes that no agent wrote are refused, and nothing throws", () => {
-  const [placeBytes, workBytes] = [encodeEnrollment(place), encodeWork(work)];
+  const placeBytes = encodeEnrollment(place);
+  const workBytes = encodeWork(work);
   for (let length = 0; length < placeBytes.length; length++) {
     expect(decodeEnrollment(placeBytes.subarray(0, length))).toBeInstanceOf(Malformed);
   }

@@ -1,10 +1,8 @@
 /** What agents and bolts tell of their programs, beside builds that neither tell nor read it. */
 import { fromBinary, toBinary } from "@bufbuild/protobuf";
 import { expect, test } from "vitest";
-import type { AgentRequest } from "../../../../src/core/fleet-model/agent.ts";
-import { fleetRow } from "../../../../src/core/fleet-model/fleet-row.ts";
-import type { FleetRow } from "../../../../src/core/fleet-model/fleet-row.ts";
-import { ownSoftware } from "../../../../src/core/fleet-model/agent.ts";
+import { ownSoftware, type AgentRequest } from "../../../../src/core/fleet-model/agent.ts";
+import { fleetRow, type FleetRow } from "../../../../src/core/fleet-model/fleet-row.ts";
 
 import { Malformed } from "../../../../src/core/kernel/bytes.ts";
 import { fromHex, toHex } from "../../../../src/core/kernel/hex.ts";
@@ -92,9 +90,18 @@ test("WI-19 a bolt tells its level with each answer to a check-in, and with its 
 
 function rowOf(number: number, hostname = `web${number}.example.com`): FleetRow {
   return fleetRow({
-    ...{ envoy: number.toString(16).padStart(64, "0") as EnvoyId, hostname: hostname as Hostname },
-    ...{ fence: 0, generation: 1, placedBy: "route", status: "converged", drift: "none", reachability: "online" },
-    ...{ policyVersion: 3, fingerprint: "0f".repeat(16), lastRun: 4, lastRunMs: 1_766_246_400_000 },
+    envoy: number.toString(16).padStart(64, "0") as EnvoyId,
+    hostname: hostname as Hostname,
+    fence: 0,
+    generation: 1,
+    placedBy: "route",
+    status: "converged",
+    drift: "none",
+    reachability: "online",
+    policyVersion: 3,
+    fingerprint: "0f".repeat(16),
+    lastRun: 4,
+    lastRunMs: 1_766_246_400_000,
   });
 }
 

@@ -3,17 +3,20 @@ import { expect, test } from "vitest";
 import { concat, Writer } from "../../../../src/core/kernel/bytes.ts";
 import { inDomain, sha256 } from "../../../../src/core/kernel/digest.ts";
 import { fromHex } from "../../../../src/core/kernel/hex.ts";
-import { idBytes } from "../../../../src/core/kernel/id.ts";
-import type { RowId } from "../../../../src/core/kernel/id.ts";
+import { idBytes, type RowId } from "../../../../src/core/kernel/id.ts";
 import { rowLimits } from "../../../../src/core/roster/row.ts";
-import { decodeBundle, encodeBundle } from "../../../../src/core/wire/bundle.ts";
-import type { OpenBundle } from "../../../../src/core/wire/bundle.ts";
+import { decodeBundle, encodeBundle, type OpenBundle } from "../../../../src/core/wire/bundle.ts";
 import { keyOf } from "../../../support/toy-signatures.ts";
 
 const open: OpenBundle = {
   bundle: {
-    ...{ genesis: "1a".repeat(32) as RowId, spannerId: "prod", mint: "2b".repeat(32) as RowId },
-    ...{ minter: keyOf("east"), tokenKey: keyOf("token"), expiresMs: 1_900_000_000_000, pin: "0f".repeat(32) },
+    genesis: "1a".repeat(32) as RowId,
+    spannerId: "prod",
+    mint: "2b".repeat(32) as RowId,
+    minter: keyOf("east"),
+    tokenKey: keyOf("token"),
+    expiresMs: 1_900_000_000_000,
+    pin: "0f".repeat(32),
     addresses: ["https://east.example:8443"],
   },
   tokenSeed: new Uint8Array(32).fill(201),

@@ -6,18 +6,16 @@ import { toHex } from "../../../../src/core/kernel/hex.ts";
 import type { RowId } from "../../../../src/core/kernel/id.ts";
 import { required } from "../../../../src/core/kernel/assert.ts";
 import { ofMs } from "../../../../src/core/kernel/time.ts";
-import type { Beacon } from "../../../../src/core/protocol/fleet.ts";
-import { noEnvoys, noFleet } from "../../../../src/core/protocol/fleet.ts";
+import { noEnvoys, noFleet, type Beacon } from "../../../../src/core/protocol/fleet.ts";
 import {
   checkBeacon,
   datagramKeys,
   datagramOf,
   encodeBeacon,
   frameDatagram,
+  signBeacon,
 } from "../../../../src/core/wire/datagram.ts";
-import { signBeacon } from "../../../../src/core/wire/datagram.ts";
-import { DatagramGate } from "../../../../src/core/wire/gate.ts";
-import type { HighWater, Verdict } from "../../../../src/core/wire/gate.ts";
+import { DatagramGate, type HighWater, type Verdict } from "../../../../src/core/wire/gate.ts";
 import { newSigner, signatures } from "../../../support/peer-ends.ts";
 
 const genesis = toHex(sha256(Uint8Array.of(1))) as RowId;

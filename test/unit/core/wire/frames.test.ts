@@ -1,6 +1,5 @@
 /** The bounds of frames: what is larger, longer or more than it may be is refused before anything is made of it. */
-import { create, toBinary } from "@bufbuild/protobuf";
-import type { MessageInitShape } from "@bufbuild/protobuf";
+import { create, toBinary, type MessageInitShape } from "@bufbuild/protobuf";
 import { expect, test } from "vitest";
 import { concat, Malformed } from "../../../../src/core/kernel/bytes.ts";
 import type { RowId } from "../../../../src/core/kernel/id.ts";

@@ -5,13 +5,19 @@ import { readStacks } from "../../../../src/adapters/config/stacks.ts";
 import { decodeRows, encodeRows, fleetRow } from "../../../../src/core/fleet-model/fleet-row.ts";
 import { decodeHealth, decodeRun, encodeHealth, encodeRun } from "../../../../src/core/fleet-model/run-codec.ts";
 import { decodeCatalog, decodePolicy, encodeCatalog, encodePolicy } from "../../../../src/core/policy/codec.ts";
-import { LivePolicy, policyDigest } from "../../../../src/core/policy/live.ts";
-import type { Catalog } from "../../../../src/core/policy/live.ts";
+import { LivePolicy, policyDigest, type Catalog } from "../../../../src/core/policy/live.ts";
 import { decodeEnrollment, decodeWork, encodeEnrollment, encodeWork } from "../../../../src/core/wire/agent-state.ts";
 import * as statements from "../../../../src/core/wire/statements.ts";
 import type { Hostname } from "../../../../src/core/pattern/hostname.ts";
-import { recordedFile, releasedStacks, stacksHostnames, valuesWith } from "../../../released/encodings.ts";
-import type { EnrollmentValues, ReleasedBytes, Values } from "../../../released/encodings.ts";
+import {
+  recordedFile,
+  releasedStacks,
+  stacksHostnames,
+  valuesWith,
+  type EnrollmentValues,
+  type ReleasedBytes,
+  type Values,
+} from "../../../released/encodings.ts";
 import { keyOf, signerOf } from "../../../support/toy-signatures.ts";
 
 const released = JSON.parse(readFileSync(recordedFile, "utf8")) as ReleasedBytes;

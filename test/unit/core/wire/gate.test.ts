@@ -2,12 +2,17 @@
 import { expect, test } from "vitest";
 import { required } from "../../../../src/core/kernel/assert.ts";
 import type { RowId } from "../../../../src/core/kernel/id.ts";
-import { ofMs } from "../../../../src/core/kernel/time.ts";
-import type { Micros } from "../../../../src/core/kernel/time.ts";
-import { noEnvoys, noFleet } from "../../../../src/core/protocol/fleet.ts";
-import type { Beacon } from "../../../../src/core/protocol/fleet.ts";
-import { datagramBytesMax, datagramKeys, datagramOf, frameDatagram } from "../../../../src/core/wire/datagram.ts";
-import { pushedRowBytesMax, signedBytesOf, signBeacon } from "../../../../src/core/wire/datagram.ts";
+import { ofMs, type Micros } from "../../../../src/core/kernel/time.ts";
+import { noEnvoys, noFleet, type Beacon } from "../../../../src/core/protocol/fleet.ts";
+import {
+  datagramBytesMax,
+  datagramKeys,
+  datagramOf,
+  frameDatagram,
+  pushedRowBytesMax,
+  signedBytesOf,
+  signBeacon,
+} from "../../../../src/core/wire/datagram.ts";
 import { DatagramGate } from "../../../../src/core/wire/gate.ts";
 import type { Verifier } from "../../../../src/core/wire/signatures.ts";
 import { profilePart } from "../../../../src/core/wire/profile-parts.ts";
@@ -85,7 +90,8 @@ test("WI-10 T21 the last 2,048 datagrams are remembered, and no more are held", 
   const judge = judging();
   const rows = Array.from({ length: 2_049 }, (_, at) => claim(at + 1));
   for (const [at, row] of rows.entries()) expect(judge(row, ofMs(at * 100))).toBe("row");
-  const [first, second] = [required(rows[0], "many"), required(rows[1], "many")];
+  const first = required(rows[0], "many");
+  const second = required(rows[1], "many");
   expect(judge(second, ofMs(600_000))).toBe("replayed");
   expect(judge(first, ofMs(600_000))).toBe("row");
 });
@@ -130,7 +136,8 @@ test("WI-1 T23 what is over 1,200 bytes is neither made nor read, down to the by
   const patterns = (last: number): string[] => [...Array.from({ length: 7 }, () => "a".repeat(110)), "b".repeat(last)];
   let length = 1;
   while (claim(1, patterns(length)).length < datagramBytesMax) length++;
-  const [fits, over] = [claim(1, patterns(length)), claim(1, patterns(length + 1))];
+  const fits = claim(1, patterns(length));
+  const over = claim(1, patterns(length + 1));
   expect([fits.length, over.length]).toEqual([datagramBytesMax, datagramBytesMax + 1]);
   expect([judge(fits), judge(over)]).toEqual(["row", "oversize"]);
   expect(fits.length - 85).toBe(pushedRowBytesMax);
@@ -139,8 +146,14 @@ test("WI-1 T23 what is over 1,200 bytes is neither made nor read, down to the by
 });
 
 const rowHead = {
-  ...{ genesis, prev: genesis, seen: genesis, wallMs: 5, incarnation: 1 },
-  ...{ origin: east.id, seq: 1, rank: 1 },
+  genesis,
+  prev: genesis,
+  seen: genesis,
+  wallMs: 5,
+  incarnation: 1,
+  origin: east.id,
+  seq: 1,
+  rank: 1,
 };
 
 test("WI-1 T15 a kind nobody knows, and a beacon as a row or a row as a beacon, are dropped", () => {

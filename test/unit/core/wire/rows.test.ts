@@ -13,9 +13,16 @@ import { checkRow, signRow, trustRow } from "../../../../src/core/wire/rows.ts";
 import { keyOf, signerOf, toySignatures } from "../../../support/toy-signatures.ts";
 
 const genesis = "1a".repeat(32) as RowId;
-const [east, west, token] = [signerOf(keyOf("east")), signerOf(keyOf("west")), signerOf(keyOf("token"))];
+const east = signerOf(keyOf("east"));
+const west = signerOf(keyOf("west"));
+const token = signerOf(keyOf("token"));
 const claim = {
-  ...{ genesis, mint: "2b".repeat(32) as RowId, tokenKey: token.id, key: west.id, name: "west", patterns: ["*.west"] },
+  genesis,
+  mint: "2b".repeat(32) as RowId,
+  tokenKey: token.id,
+  key: west.id,
+  name: "west",
+  patterns: ["*.west"],
   addresses: { grpc: ["west:1"], api: [] },
 };
 const proof = signJoin(claim, west, token);

@@ -6,7 +6,8 @@ import { signEnrollmentToken } from "../../../../src/core/wire/statements.ts";
 import { decodeToken, encodeToken } from "../../../../src/core/wire/token-text.ts";
 import { keyOf, signerOf, toySignatures } from "../../../support/toy-signatures.ts";
 
-const [east, west] = [keyOf("east"), keyOf("west")];
+const east = keyOf("east");
+const west = keyOf("west");
 const genesis = "1a".repeat(32) as RowId;
 const token = signEnrollmentToken(
   { genesis, issuer: east, nonce: new Uint8Array(16).fill(9), pattern: "*.east.example.com", count: 5, expiresMs: 7 },

@@ -1,8 +1,7 @@
 /** The client of the admin API against a server that goes away half way. */
 import { once } from "node:events";
 import type { AddressInfo } from "node:net";
-import { createServer } from "node:tls";
-import type { TLSSocket } from "node:tls";
+import { createServer, type TLSSocket } from "node:tls";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { AdminClient } from "../../../../src/programs/admin-api/client.ts";
@@ -33,7 +32,8 @@ const cutLater = (socket: TLSSocket): void => {
 test("AM-13 a server that dies before or in its answer may have done what was ordered, and this is said", async () => {
   for (const dies of [cut, cutLater]) {
     const client = await clientOf(dies);
-    const [code, isPerhapsDone] = ["ANSWER_LOST", true];
+    const code = "ANSWER_LOST";
+    const isPerhapsDone = true;
     await expect(client.ask("init", {})).rejects.toMatchObject({ refusal: { code }, isPerhapsDone });
     const asked = { refusal: { code: "UNREACHABLE" }, isPerhapsDone: false };
     await expect(client.ask("status", {})).rejects.toMatchObject(asked);

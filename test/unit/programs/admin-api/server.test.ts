@@ -1,25 +1,20 @@
 /** The admin API over real TLS on loopback, with a hand-written bolt behind its port. */
 import { spawnSync } from "node:child_process";
-import { done } from "../../../../src/core/kernel/refusal.ts";
+import { done, type Refusal } from "../../../../src/core/kernel/refusal.ts";
 import { afterEach, expect, test } from "vitest";
-import { agentFileOf } from "../../../../src/programs/admin-api/agent-files.ts";
+import { agentFileOf } from "../../../../src/programs/admin-api/bootstrap/agent-files.ts";
 import { once } from "node:events";
 import { request } from "node:https";
 import { connect as connectPlain } from "node:net";
 import { join } from "node:path";
-import { connect } from "node:tls";
-import type { TLSSocket } from "node:tls";
+import { connect, type TLSSocket } from "node:tls";
 import { AdminClient } from "../../../../src/programs/admin-api/client.ts";
-import { openAdminServer } from "../../../../src/programs/admin-api/server.ts";
-import type { AdminServer } from "../../../../src/programs/admin-api/server.ts";
-import { inputs, verbs } from "../../../../src/programs/admin-api/verbs.ts";
-import type { VerbName } from "../../../../src/programs/admin-api/verbs.ts";
-import { wrongTokenLimits } from "../../../../src/programs/admin-api/wrong-tokens.ts";
+import { openAdminServer, type AdminServer } from "../../../../src/programs/admin-api/server.ts";
+import { inputs, verbs, type VerbName } from "../../../../src/programs/admin-api/verbs.ts";
+import { wrongTokenLimits } from "../../../../src/programs/admin-api/access/wrong-tokens.ts";
 import { boxSecret } from "../../../../src/core/driver/keys.ts";
-import type { Refusal } from "../../../../src/core/kernel/refusal.ts";
 import { createStandInSignatures } from "../../../../src/adapters/crypto/stand-in.ts";
-import { openTls } from "../../../../src/adapters/crypto/tls.ts";
-import type { TlsMaterial } from "../../../../src/adapters/crypto/tls.ts";
+import { openTls, type TlsMaterial } from "../../../../src/adapters/crypto/tls.ts";
 import { eventually, expectAnswer } from "../../../../src/programs/trial/trial.ts";
 import type { AdminAnswer, AdminRequest } from "../../../../src/core/protocol/admin.ts";
 import { decodeBundle } from "../../../../src/core/wire/bundle.ts";
@@ -258,7 +253,9 @@ test("AM-7 the OpenAPI document names every verb, with path, parameters, body an
   }
   const body = paths["/api/v1/spanner/bolts/{bolt}/remove"]?.["post"]?.requestBody;
   expect(Object.keys(inputs.remove.shape).filter((one) => JSON.stringify(body).includes(`"${one}"`))).toEqual([
-    ...["cut", "recoverySeed", "dryRun"],
+    "cut",
+    "recoverySeed",
+    "dryRun",
   ]);
   expect(paths["/healthz"]?.["get"]).toMatchObject({ security: [], summary: expect.stringMatching(/./u) as string });
 });

@@ -15,8 +15,12 @@ const listName = "system.posix_acl_access";
 /** `user:33:r--` beside the mode, as the kernel keeps it: a tag, rights and an id for each entry. */
 const listWith = (mode: string): string =>
   [
-    ...["02000000", `01000${mode[1]}00ffffffff`, "0200040021000000", "04000400ffffffff"],
-    ...[`10000${mode[2]}00ffffffff`, `20000${mode[3]}00ffffffff`],
+    "02000000",
+    `01000${mode[1]}00ffffffff`,
+    "0200040021000000",
+    "04000400ffffffff",
+    `10000${mode[2]}00ffffffff`,
+    `20000${mode[3]}00ffffffff`,
   ].join("");
 
 function setAttributes(path: string): void {

@@ -16,7 +16,6 @@ import { machineOf, placeIn, run } from "../../../../src/programs/agent/run.ts";
 import type { Connections } from "../../../../src/programs/agent/running-agent.ts";
 import { statusText } from "../../../../src/programs/agent/status.ts";
 import { bolt, door, east, same, servedAgent } from "../../../support/agent-bench.ts";
-import type { Offer } from "../../../support/authors.ts";
 import {
   anna,
   bob,
@@ -30,6 +29,7 @@ import {
   released,
   spare,
   web1,
+  type Offer,
 } from "../../../support/authors.ts";
 import { enrolledState } from "../../../support/enrolled-state.ts";
 import { held, secondList, served, today, wrongOffers } from "../../../support/hostile-bolt.ts";
@@ -209,10 +209,8 @@ test("AU-11 a guard runs only in a dry run that is signed as one, under the mach
     dependsOn: [],
     notify: [],
   });
-  const [asRelease, asDryRun] = [
-    offerOf(released(60, { ...today, policy })),
-    offerOf(released(60, { ...today, policy, namespace: "vigo-dry-run" })),
-  ];
+  const asRelease = offerOf(released(60, { ...today, policy }));
+  const asDryRun = offerOf(released(60, { ...today, policy, namespace: "vigo-dry-run" }));
   const given = ({ catalog, ...rest }: Partial<Offer>): AgentReply => ({
     type: "dry-run",
     hostname: db1,

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { userInfo } from "node:os";
 import { expect, onTestFinished, test, vi } from "vitest";
 import type { CommandResource } from "../../../../src/core/policy/resource.ts";
-import { createProgramRunner } from "../../../../src/programs/agent/resources/program.ts";
+import { createProgramRunner } from "../../../../src/programs/agent/resources/commands/program.ts";
 import { a, outcomeIn, resultsIn } from "../../../support/apply-catalog.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
 

@@ -13,7 +13,8 @@ import { readAgentStatus } from "../../../support/verb-schemas.ts";
 const home = { isToOwner: true } as BoltRequest;
 const served: AgentReply = { type: "same", nextMs: 1_000, spreadMs: 10_000, fallback: null, wantsRun: false, push: 0 };
 const wait: AgentReply = {
-  ...{ type: "wait", retryMs: 1_000 },
+  type: "wait",
+  retryMs: 1_000,
   refusal: { code: "NOT_A_MEMBER", message: "It serves nobody." },
 };
 const removed: AgentReply = { type: "refused", refusal: { code: "ENVOY_REMOVED", message: "It was taken\nout." } };

@@ -15,7 +15,8 @@ const absent = { ensure: "absent" } as const;
 
 /** The file after a run, which a second one leaves alone; or the failure, after which it is as it was. */
 async function after(text: string, ...lines: readonly Says[]): Promise<string> {
-  const [root, catalog] = [tempFolder(), lines.map((says) => a("line", says))];
+  const root = tempFolder();
+  const catalog = lines.map((says) => a("line", says));
   const path = join(root, catalog[0]?.path ?? "");
   mkdirSync(dirname(path), { recursive: true });
   writeFileSync(path, text);

@@ -1,12 +1,22 @@
 /** Where paths of resources lead, and where they must not. */
 import { execFileSync } from "node:child_process";
-import { chownSync, lchownSync, lstatSync, mkdirSync, readFileSync, readlinkSync, renameSync } from "node:fs";
-import { rmSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+  chownSync,
+  lchownSync,
+  lstatSync,
+  mkdirSync,
+  readFileSync,
+  readlinkSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { dirname, join } from "node:path";
 import { Worker } from "node:worker_threads";
 import { expect, test } from "vitest";
-import { setFolderRights, readEntry } from "../../../../src/programs/agent/resources/entry.ts";
-import { FileTree } from "../../../../src/programs/agent/resources/file-tree.ts";
+import { setFolderRights, readEntry } from "../../../../src/programs/agent/resources/files/entry.ts";
+import { FileTree } from "../../../../src/programs/agent/resources/files/file-tree.ts";
 import { a, outcomeIn, resultsIn } from "../../../support/apply-catalog.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
 
@@ -152,7 +162,8 @@ test("RS-9 the last name is not followed, and what is of another kind is left al
 
 test.skipIf(!isRoot)("RS-9 T42 a link of another user leads only to what is that user's own", async () => {
   const { root } = rootAndOutside();
-  const [user, other] = [1234, 4321];
+  const user = 1234;
+  const other = 4321;
   for (const name of ["home", "etc", "own"]) mkdirSync(join(root, name));
   chownSync(join(root, "own"), user, user);
   for (const [name, target] of Object.entries({ bad: "/etc", good: "/own" })) {

@@ -2,9 +2,8 @@
 import { chmodSync, chownSync, mkdirSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { resourceId } from "../../../../src/core/policy/resource.ts";
-import type { Resource } from "../../../../src/core/policy/resource.ts";
-import { foldersFirst } from "../../../../src/programs/agent/resources/folder-order.ts";
+import { resourceId, type Resource } from "../../../../src/core/policy/resource.ts";
+import { foldersFirst } from "../../../../src/programs/agent/resources/files/folder-order.ts";
 import { a, outcomeIn, resultsIn } from "../../../support/apply-catalog.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
 

@@ -81,7 +81,8 @@ test.skipIf(!hasApt)("DY-4 packages are seen together, and what they bring is no
 test.skipIf(process.geteuid?.() !== 0 || !existsSync("/etc/skel/.profile"))(
   "DY-2 a new user owns what follows, and its home is not taken for empty",
   async () => {
-    const [name, home] = ["vigo-foreseen", join(tempFolder(), "home")];
+    const name = "vigo-foreseen";
+    const home = join(tempFolder(), "home");
     const inside = [a("file", { path: `${home}/notes`, owner: name }), a("line", { path: `${home}/.profile` })];
     const foreseen = await resultsIn(null, [a("user", { name, home }), ...inside], { dryRun: true });
     expect(foreseen).toEqual(["changed", "changed", "unknown"]);
@@ -89,7 +90,8 @@ test.skipIf(process.geteuid?.() !== 0 || !existsSync("/etc/skel/.profile"))(
 );
 
 test("DY-12 a job that the policy drops is named with the time that it has left", async () => {
-  const [root, stateFolder] = [tempFolder(), tempFolder()];
+  const root = tempFolder();
+  const stateFolder = tempFolder();
   await applyIn(root, [a("cron")], { stateFolder });
   const { outcomes } = await applyIn(root, [], { stateFolder, dryRun: true });
   expect(outcomes).toEqual([

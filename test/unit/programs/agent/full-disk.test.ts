@@ -85,7 +85,10 @@ test.skipIf(!canMount)(
     const runs: AppliedRun[] = [];
     let reports = 0;
     const life = startAgent({
-      ...{ state, log, enrollment: null, isOnce: true },
+      state,
+      log,
+      enrollment: null,
+      isOnce: true,
       openConnections: () => ({
         send: ({ method }) => {
           const policy = { type: "policy", version: 7, catalog, ...served, push: runs.length } as const;
@@ -100,7 +103,8 @@ test.skipIf(!canMount)(
         return Promise.resolve({ applied, endsAgent: false });
       },
       onApplied: (applied) => void runs.push(applied),
-      ...{ onStep: () => undefined, onFailed: () => undefined },
+      onStep: () => undefined,
+      onFailed: () => undefined,
     });
     await expect.poll(() => runs.length).toBe(1);
     const failure = {

@@ -3,8 +3,7 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import type { Resource } from "../../../../src/core/policy/resource.ts";
-import { createProgramRunner } from "../../../../src/programs/agent/resources/program.ts";
-import type { RunProgram } from "../../../../src/programs/agent/resources/program.ts";
+import { createProgramRunner, type RunProgram } from "../../../../src/programs/agent/resources/commands/program.ts";
 import { a, applyIn, outcomeIn, refreshesInMemory, resultsIn } from "../../../support/apply-catalog.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
 
@@ -136,7 +135,8 @@ test.each<[string, readonly Resource[], string]>([
     "file /missing/cert failed",
   ],
 ])("RS-3 a refresh stays owed while a resource that notifies it %s", async (_name, others, why) => {
-  const [root, refreshes] = [tempFolder(), refreshesInMemory()];
+  const root = tempFolder();
+  const refreshes = refreshesInMemory();
   for (const dryRun of [true, false, true, false]) {
     const { outcomes } = await applyIn(root, [...others, restart], { refreshes, dryRun });
     expect(outcomes.at(-1)).toMatchObject({ result: "skipped", detail: `its refresh stays owed, since ${why}` });

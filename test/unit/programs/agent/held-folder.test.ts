@@ -2,7 +2,7 @@
 import { mkdirSync, readFileSync, renameSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { FileTree, MissingFolder } from "../../../../src/programs/agent/resources/file-tree.ts";
+import { FileTree, MissingFolder } from "../../../../src/programs/agent/resources/files/file-tree.ts";
 import { a, resultsIn } from "../../../support/apply-catalog.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
 

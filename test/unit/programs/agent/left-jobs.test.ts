@@ -16,7 +16,8 @@ const jobsIn = (root: string): string[] => readdirSync(join(root, "etc/cron.d"))
 const at = (minutes: number, boot = "first"): object => ({ uptime: () => ({ boot, ms: minutes * 60_000 }) });
 
 test("RS-63 a job goes after an hour that the machine has run, which begins anew when it was back", async () => {
-  const [root, stateFolder] = [tempFolder(), tempFolder()];
+  const root = tempFolder();
+  const stateFolder = tempFolder();
   const apply = (resources: Resource[], when: object): Promise<string[]> =>
     resultsIn(root, resources, { stateFolder, ...when });
   await apply([job("a")], at(0));
@@ -30,7 +31,8 @@ test("RS-63 a job goes after an hour that the machine has run, which begins anew
 });
 
 test("RS-64 jobs of older agents, files of others and what another resource keeps stay", async () => {
-  const [root, stateFolder] = [tempFolder(), tempFolder()];
+  const root = tempFolder();
+  const stateFolder = tempFolder();
   await applyIn(root, ["old", "adopted"].map(job));
   writeFileSync(join(stateFolder, "jobs"), '[{"name":');
   await applyIn(root, ["adopted", "replaced", "kept"].map(job), { stateFolder });
@@ -41,7 +43,8 @@ test("RS-64 jobs of older agents, files of others and what another resource keep
 });
 
 test("RS-64 the jobs of a machine that gets no policy any more go too", async () => {
-  const [root, state] = [tempFolder(), enrolledState(join(tempFolder(), "state"))];
+  const root = tempFolder();
+  const state = enrolledState(join(tempFolder(), "state"));
   await applyIn(root, [job("a")], { stateFolder: state.folder });
   for (const when of [at(0), at(59.999)]) await applyIn(root, [], { stateFolder: state.folder, ...when });
   const reply: AgentReply = {
@@ -55,7 +58,11 @@ test("RS-64 the jobs of a machine that gets no policy any more go too", async ()
     push: 0,
   };
   await run({
-    ...{ state, root, once: true, write: () => undefined, stopRequested: new Promise<void>(() => undefined) },
+    state,
+    root,
+    once: true,
+    write: () => undefined,
+    stopRequested: new Promise<void>(() => undefined),
     log: createLoggers({ level: "error", format: "json" }).of("agent"),
     openConnections: () => ({
       send: () => Promise.resolve({ ok: true, reply: encodeAgentReply(reply) }),

@@ -6,7 +6,10 @@ import { expect, test } from "vitest";
 test("AG-24 an ordinary run loads few libraries", async () => {
   const entryPoints = ["src/programs/agent/main.ts", "transports/grpc/agent-connections.ts"];
   const { metafile } = await build({
-    ...{ absWorkingDir: join(import.meta.dirname, "../../../.."), entryPoints, outdir: "unwritten", write: false },
+    absWorkingDir: join(import.meta.dirname, "../../../.."),
+    entryPoints,
+    outdir: "unwritten",
+    write: false,
     ...({ bundle: true, platform: "node", packages: "external", metafile: true } as const),
   });
   const reached = new Set(entryPoints);

@@ -213,7 +213,8 @@ test("RS-28 a line with a check is written only when the command accepts the who
 });
 
 async function expectSettled(says: Partial<LineResource>, before: string, after: string): Promise<void> {
-  const [root, resource] = [tempFolder(), a("line", says)];
+  const root = tempFolder();
+  const resource = a("line", says);
   const path = join(root, resource.path);
   mkdirSync(dirname(path), { recursive: true });
   writeFileSync(path, before);

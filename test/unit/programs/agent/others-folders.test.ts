@@ -1,11 +1,20 @@
 /** Folders in which others than root can write: what they lay, exchange or rename leads the agent nowhere else. */
-import { chmodSync, chownSync, lchownSync, mkdirSync, readdirSync, renameSync, statSync, symlinkSync } from "node:fs";
-import { writeFileSync } from "node:fs";
+import {
+  chmodSync,
+  chownSync,
+  lchownSync,
+  mkdirSync,
+  readdirSync,
+  renameSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 import { Worker } from "node:worker_threads";
 import { expect, onTestFinished, test } from "vitest";
-import { FileTree } from "../../../../src/programs/agent/resources/file-tree.ts";
-import { createProgramRunner } from "../../../../src/programs/agent/resources/program.ts";
+import { FileTree } from "../../../../src/programs/agent/resources/files/file-tree.ts";
+import { createProgramRunner } from "../../../../src/programs/agent/resources/commands/program.ts";
 import { a, outcomeIn, resultsIn } from "../../../support/apply-catalog.ts";
 import { emptyGroup } from "../../../support/empty-group.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
@@ -13,7 +22,9 @@ import { tempFolder } from "../../../support/temp-folder.ts";
 const isRoot = process.geteuid?.() === 0;
 if (!isRoot) process.stderr.write("\n*** SKIPPED: not root, folders of other users were NOT tested ***\n\n");
 
-const [bob, alice, team] = [1234, 4321, 2345];
+const bob = 1234;
+const alice = 4321;
+const team = 2345;
 
 interface Entry {
   readonly mode?: number;

@@ -122,7 +122,8 @@ test.skipIf(!hasApt)("RS-25 another version that drives others out is refused, u
 });
 
 test.skipIf(!hasApt)("RS-25 RS-15 a name means a package for every architecture, or for the one it names", async () => {
-  const [own, other] = [nativeArchitecture(), foreignArchitecture];
+  const own = nativeArchitecture();
+  const other = foreignArchitecture;
   const both = "Multi-Arch: same";
   const packages = { [`lib 1.0 ${own}`]: both, [`lib 1.0 ${other}`]: both, [`app 1.0 ${other}`]: "Depends: lib" };
   const machine = new AptMachine(packages);

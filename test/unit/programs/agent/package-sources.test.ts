@@ -4,7 +4,7 @@ import { existsSync, writeFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import type { PackageResource } from "../../../../src/core/policy/resource.ts";
 import { Refused } from "../../../../src/adapters/os/refused.ts";
-import { Apt } from "../../../../src/programs/agent/resources/apt.ts";
+import { Apt } from "../../../../src/programs/agent/resources/packages/apt.ts";
 import { a, refreshesInMemory, resultsIn } from "../../../support/apply-catalog.ts";
 import { AptMachine, foreignArchitecture, hasApt, nativeArchitecture } from "../../../support/apt-machine.ts";
 
@@ -121,7 +121,8 @@ test.skipIf(!hasApt)("RS-36 a run waits so long and no longer, and says who is i
 });
 
 test.skipIf(!hasApt)("RS-51 a name means what it means to apt", async () => {
-  const [own, other] = [nativeArchitecture(), foreignArchitecture];
+  const own = nativeArchitecture();
+  const other = foreignArchitecture;
   const same = "Multi-Arch: same";
   const machine = new AptMachine({
     [`lib 1.0 ${own}`]: same,
@@ -187,7 +188,8 @@ test.skipIf(!hasApt)("RS-88 what a package notifies is refreshed though apt fail
     'DPkg::Post-Invoke { "touch $DPKG_ADMINDIR/updates/0001; false"; };',
   );
   const restart = a("command", { name: "restart", run: "true", refreshOnly: true });
-  const [{ run }, refreshes] = [machine, refreshesInMemory()];
+  const { run } = machine;
+  const refreshes = refreshesInMemory();
   const catalog = [a("package", { name: "tool", notify: ["command restart"] }), restart];
   const first = await resultsIn(null, catalog, { run, refreshes });
   expect([first[0], machine.installed()]).toEqual(["failed PACKAGE_FAILED", "tool 1.0"]);

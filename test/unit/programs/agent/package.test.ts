@@ -2,10 +2,9 @@
 import { execFileSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { expect, test } from "vitest";
-import { Apt } from "../../../../src/programs/agent/resources/apt.ts";
-import { checkPackage } from "../../../../src/programs/agent/resources/package.ts";
-import { createProgramRunner } from "../../../../src/programs/agent/resources/program.ts";
-import type { RunProgram } from "../../../../src/programs/agent/resources/program.ts";
+import { Apt } from "../../../../src/programs/agent/resources/packages/apt.ts";
+import { checkPackage } from "../../../../src/programs/agent/resources/packages/package.ts";
+import { createProgramRunner, type RunProgram } from "../../../../src/programs/agent/resources/commands/program.ts";
 import type { ResourceContext } from "../../../../src/programs/agent/resources/context.ts";
 import type { PackageResource } from "../../../../src/core/policy/resource.ts";
 import { a, outcomeIn, resultsIn } from "../../../support/apply-catalog.ts";
@@ -47,7 +46,8 @@ test.skipIf(!hasApt)(
   "RS-15 a package is installed, found so, removed, and refused in a version nobody has",
   async () => {
     const machine = new AptMachine({ "hello 2.10": "" });
-    const [present, gone] = [a("package", { name: "hello" }), a("package", { name: "hello", ensure: "absent" })];
+    const present = a("package", { name: "hello" });
+    const gone = a("package", { name: "hello", ensure: "absent" });
     expect(await machine.apply([present], true)).toEqual(["changed: installed"]);
     expect(machine.installed()).toBe("");
     expect(await machine.apply([present])).toEqual(["changed: installed"]);

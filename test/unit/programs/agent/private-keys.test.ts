@@ -11,7 +11,7 @@ import { policyDifference } from "../../../../src/core/policy/difference.ts";
 import { lineResources } from "../../../../src/core/policy/live.ts";
 import { hidePrivateKeys, holdsPrivateKey } from "../../../../src/core/policy/private-keys.ts";
 import { RunSecrets } from "../../../../src/programs/agent/run-secrets.ts";
-import { diffText } from "../../../../src/programs/cli/policy-diff.ts";
+import { diffText } from "../../../../src/programs/cli/policy/policy-diff.ts";
 import { a, applyIn } from "../../../support/apply-catalog.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
 
@@ -96,7 +96,9 @@ test.each<[string, object, object]>([
   ["a list", { content: "{{ keys | first }}", template: true }, { variables: { keys: [pem] } }],
 ])("SC-10 a key as %s is in no diff and no run, and its new file is private", async (_name, says, values) => {
   const crate = (more: object): object => ({ ...values, resources: [{ file: "/key", ...says, ...more }] });
-  const [folder, root, stateFolder] = [stacksWith(crate({})), tempFolder(), tempFolder()];
+  const folder = stacksWith(crate({}));
+  const root = tempFolder();
+  const stateFolder = tempFolder();
   const download = (): Promise<Uint8Array> => Promise.resolve(Buffer.from(pem));
   const run = async (more: object, dryRun: boolean): Promise<string> => {
     const { policy } = read(stacksWith(crate(more)));

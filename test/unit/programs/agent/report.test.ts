@@ -2,8 +2,7 @@
 import { expect, test } from "vitest";
 import { ApplyReport } from "../../../../src/programs/agent/apply-report.ts";
 import { decodeRun, encodeRun } from "../../../../src/core/fleet-model/run-codec.ts";
-import type { ResourceResult, Run } from "../../../../src/core/fleet-model/run.ts";
-import { runLimits } from "../../../../src/core/fleet-model/run.ts";
+import { runLimits, type ResourceResult, type Run } from "../../../../src/core/fleet-model/run.ts";
 
 function runOf(report: ApplyReport, error: string | null = null): Run {
   const { outcomes, counts } = { outcomes: report.outcomes(), counts: report.counts() };

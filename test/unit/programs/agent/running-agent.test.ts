@@ -38,7 +38,10 @@ test("AG-5 EV-10 T52 an agent goes on although it cannot write down how often an
     return Promise.resolve({ ok: true, reply: encodeAgentReply(told) });
   };
   const life = startAgent({
-    ...{ state, log, enrollment: null, isOnce: true },
+    state,
+    log,
+    enrollment: null,
+    isOnce: true,
     openConnections: () => ({ send: ask, close: () => undefined }),
     apply: () => Promise.reject(new Error("there is nothing to apply")),
     onStep: () => undefined,
@@ -63,13 +66,18 @@ test("SK-5 AG-13 vigo status says that the policy is too new, until a bolt serve
     { type: "same", ...served },
   ];
   const life = startAgent({
-    ...{ state, log, enrollment: null, isOnce: true },
+    state,
+    log,
+    enrollment: null,
+    isOnce: true,
     openConnections: () => ({
       send: () => Promise.resolve({ ok: true, reply: encodeAgentReply(answers.shift() ?? { type: "noted", last: 1 }) }),
       close: () => undefined,
     }),
     apply: () => new Promise(() => undefined),
-    ...{ onStep: () => undefined, onApplied: () => undefined, onFailed: () => undefined },
+    onStep: () => undefined,
+    onApplied: () => undefined,
+    onFailed: () => undefined,
   });
   const said = (): string => statusText(state, "table");
   await expect.poll(said).toMatch(/^refused: +POLICY_TOO_NEW: .* version 2 .*$/mu);
@@ -92,7 +100,10 @@ test("EV-15 AG-2 a process that dies in a run leaves word of it, and the next on
       return Promise.resolve({ ok: true, reply: encodeAgentReply(same) });
     };
     const life = startAgent({
-      ...{ state, log, enrollment: null, isOnce: true },
+      state,
+      log,
+      enrollment: null,
+      isOnce: true,
       openConnections: () => ({ send: ask, close: () => undefined }),
       apply: () => {
         steps.push(`applies after ${state.loadUnfinished()}`);

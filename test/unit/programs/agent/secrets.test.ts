@@ -45,7 +45,8 @@ test("SC-1 a secret reaches files, templates, lines and commands as it was writt
   const value = 'a "b" $(c) {{ envoy.os }} {{{ \\ é';
   const template = '{file: /made, content: "pw={{ pw }}", template: true}';
   const all = [file, line, template, command('printf %s "pw=$PW" > said')].join();
-  const [root, catalog] = [tempFolder(), catalogOf(filesOf("unused", all, `secrets: {pw: '${value}'}`))];
+  const root = tempFolder();
+  const catalog = catalogOf(filesOf("unused", all, `secrets: {pw: '${value}'}`));
   expect(catalog.map((one) => levelOf([one]))).toEqual([4, 4, 4, 4]);
   await applyIn(root, catalog);
   for (const name of ["conf", "env", "made", "said"])
@@ -106,7 +107,8 @@ test.each(['echo "$PW"', "cat conf", 'echo "$PW" | cut -c3-12', 'printf %s "$PW"
 );
 
 test("SC-5 a file with a secret is private, and no dry run shows its lines until it has none", async () => {
-  const [root, stateFolder] = [tempFolder(), tempFolder()];
+  const root = tempFolder();
+  const stateFolder = tempFolder();
   const preview = async (catalog: readonly Resource[]): Promise<string> =>
     JSON.stringify(await applyIn(root, catalog, { stateFolder, dryRun: true }));
   await applyIn(root, catalogOf(filesOf("XYZZY", `${file}, ${line}`)), { stateFolder });
@@ -118,7 +120,8 @@ test("SC-5 a file with a secret is private, and no dry run shows its lines until
 });
 
 test("SC-6 the text of a command is in no process list, and in no run", async () => {
-  const [root, run] = [tempFolder(), "cat /proc/$$/cmdline > seen; env >> seen; : XYZZY"];
+  const root = tempFolder();
+  const run = "cat /proc/$$/cmdline > seen; env >> seen; : XYZZY";
   expect(await outcomeIn(root, a("command", { run }))).toMatchObject({ result: "changed", detail: "ran" });
   expect(readFileSync(join(root, "seen"), "utf8")).not.toContain("XYZZY");
   expect((await outcomeIn(root, a("command", { run: "false XYZZY" })))?.detail).not.toContain("XYZZY");

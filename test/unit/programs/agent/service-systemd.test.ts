@@ -1,7 +1,7 @@
 /** Services under a real systemd. */
 import { setTimeout } from "node:timers/promises";
 import { expect, test } from "vitest";
-import { bootstrapScript } from "../../../../src/programs/admin-api/bootstrap-script.ts";
+import { bootstrapScript } from "../../../../src/programs/admin-api/bootstrap/bootstrap-script.ts";
 import { required } from "../../../../src/core/kernel/assert.ts";
 import { a } from "../../../support/apply-catalog.ts";
 import { SystemdMachine, canRunSystemd } from "../../../support/systemd-machine.ts";

@@ -10,14 +10,15 @@ import type { FileResource } from "../../../../src/core/policy/resource.ts";
 import { sourceUnavailable } from "../../../../src/core/rooms/policy/refusals.ts";
 import { decodeAgentRequest, encodeAgentReply } from "../../../../src/core/wire/agent-frames.ts";
 import { Downloads } from "../../../../src/programs/agent/download.ts";
-import type { Download } from "../../../../src/programs/agent/resources/source-cache.ts";
+import type { Download } from "../../../../src/programs/agent/resources/files/source-cache.ts";
 import { a, outcomeIn, resultsIn } from "../../../support/apply-catalog.ts";
-import { digestOf, testFile } from "../../../support/file-sources.ts";
-import type { TestFile } from "../../../support/file-sources.ts";
+import { digestOf, testFile, type TestFile } from "../../../support/file-sources.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
 import { keyOf, toySignatures } from "../../../support/toy-signatures.ts";
 
-const [large, text, binary] = [testFile("large", 300_000), testFile("text", "a {{ b }} {{{{\n"), testFile("bin", "\0")];
+const large = testFile("large", 300_000);
+const text = testFile("text", "a {{ b }} {{{{\n");
+const binary = testFile("bin", "\0");
 const fileOf = ({ source }: TestFile): FileResource => a("file", { path: source.path.slice("files".length), source });
 
 /** Null: no answer. */
@@ -33,7 +34,10 @@ const silent: Answering = () => null;
 function from(bolts: readonly Answering[], shutdown = new AbortController().signal): { download: Download } {
   const endpoints = bolts.map((_, at) => ({ bolt: keyOf(`b${at}`), addresses: [], tlsPin: String(at) }));
   const downloads = new Downloads({
-    ...{ hostname: "web1" as Hostname, endpoints, verifier: toySignatures, shutdown },
+    hostname: "web1" as Hostname,
+    endpoints,
+    verifier: toySignatures,
+    shutdown,
     send: ({ endpoint, bytes }) => {
       const request = readOrThrow(decodeAgentRequest(bytes, toySignatures));
       const answer = bolts[Number(endpoint.tlsPin)] ?? silent;
@@ -46,7 +50,8 @@ function from(bolts: readonly Answering[], shutdown = new AbortController().sign
 }
 
 test("FI-8 a dry run tells by the digest what would change, and shows lines only of text that is here", async () => {
-  const [root, stateFolder] = [tempFolder(), tempFolder()];
+  const root = tempFolder();
+  const stateFolder = tempFolder();
   const dry = async (file: TestFile): Promise<string | undefined> =>
     (await outcomeIn(root, fileOf(file), { stateFolder, dryRun: true, ...from([sound]) }))?.detail;
   expect(await dry(text)).toMatch(/^new file, 15 bytes.*\nbecomes files\/text .*not on this machine/u);
@@ -62,7 +67,8 @@ test("FI-8 a dry run tells by the digest what would change, and shows lines only
 });
 
 test("FI-9 drift is repaired from sound copies without a bolt, and other copies go", async () => {
-  const [root, stateFolder] = [tempFolder(), tempFolder()];
+  const root = tempFolder();
+  const stateFolder = tempFolder();
   const offline = (...files: TestFile[]): Promise<string[]> =>
     resultsIn(root, files.map(fileOf), { stateFolder, ...from([silent]) });
   const copy = join(stateFolder, "files", text.source.digest);
@@ -80,7 +86,8 @@ test("FI-9 drift is repaired from sound copies without a bolt, and other copies 
 });
 
 test("FI-9 without any copy a file is still written, checked, and given its mode", async () => {
-  const [root, stateFolder] = [tempFolder(), tempFolder()];
+  const root = tempFolder();
+  const stateFolder = tempFolder();
   writeFileSync(join(stateFolder, "files"), "in the way");
   const checked = [text, binary].map((file) => ({ ...fileOf(file), check: "grep -q a %s" }));
   expect(await resultsIn(root, checked, { stateFolder, ...from([sound]) })).toEqual(["changed", "failed CHECK_FAILED"]);

@@ -29,7 +29,8 @@ function play(steps: readonly Step[]): void {
 }
 
 const unpacked = fileURLToPath(new URL("../../../../.build/sshd", import.meta.url));
-const [hasSshd, hasSudo] = [existsSync("/usr/sbin/sshd") || existsSync(unpacked), existsSync("/usr/sbin/visudo")];
+const hasSshd = existsSync("/usr/sbin/sshd") || existsSync(unpacked);
+const hasSudo = existsSync("/usr/sbin/visudo");
 if (!hasSshd || !hasSudo)
   process.stderr.write("\n*** SKIPPED: no sshd (.ci/unpack-sshd) or no visudo here; its check was NOT tested ***\n\n");
 
@@ -112,13 +113,16 @@ test.skipIf(!canMount || !hasStrace)("RS-81 an account is finished, wherever its
     ...cuts.flatMap((cut, at): Step[] => {
       const name = `vt-${at}`;
       return [
-        ...[cut, ...twice(a("user", { name, groups: ["adm"] }))],
+        cut,
+        ...twice(a("user", { name, groups: ["adm"] })),
         [`id -Gn ${name}; stat -c %U /home/${name} /home/${name}/vt`, `${name} adm\n${name}\n${name}`],
         [`grep -h ^${name}: /etc/shadow /etc/gshadow | cut -d: -f2`, "*\n!"],
       ];
     }),
-    ...[cutOff("groupadd", "^rename", 2), ...twice(a("group"))],
-    ...[cutOff("userdel", "^rename", 2), ...twice(a("user", { name: "vt-0", ensure: "absent" }))],
+    cutOff("groupadd", "^rename", 2),
+    ...twice(a("group")),
+    cutOff("userdel", "^rename", 2),
+    ...twice(a("user", { name: "vt-0", ensure: "absent" })),
     ["getent group adm | grep -c vt-0 || true", "0"],
   ]);
 });

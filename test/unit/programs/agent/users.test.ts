@@ -131,7 +131,8 @@ test.skipIf(!canMount)(
 
 test.skipIf(!canMount)("RS-45 the next user of a name gets no key of the last one, and none is lost", async () => {
   const { home, run, sh } = await machine();
-  const [alice, other] = [a("user", { home, authorizedKeys: [key("a")] }), a("user", { home })];
+  const alice = a("user", { home, authorizedKeys: [key("a")] });
+  const other = a("user", { home });
   const read = "cat alice/.ssh/authorized_keys alice/.ssh/authorized_keys2";
   const addOwn = `echo '${key("b")}' | tee -a alice/.ssh/authorized_keys > alice/.ssh/authorized_keys2`;
   await run(alice);

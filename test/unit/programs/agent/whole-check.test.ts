@@ -35,7 +35,8 @@ const changes: readonly (readonly [string, (wholeCheck: string) => Resource, str
 
 test.each(changes)("RS-92 %s is checked in its place, and taken back if that fails", async (_name, change, seen) => {
   const { root, stateFolder } = machine();
-  const [before, refreshes] = [filesOf(root), refreshesInMemory()];
+  const before = filesOf(root);
+  const refreshes = refreshesInMemory();
   const catalog = (verdict: string): readonly Resource[] => [
     { ...change(`cat /dev/null $(find conf.d -type f | sort) > seen; ${verdict}`), notify: ["command command"] },
     a("command", { refreshOnly: true }),
@@ -52,7 +53,8 @@ test.each(changes)("RS-92 %s is checked in its place, and taken back if that fai
 
 /** The machine as a power cut in the middle of the check would leave it. */
 async function cutOff(change: (wholeCheck: string) => Resource): Promise<ReturnType<typeof machine>> {
-  const [{ root, stateFolder }, left] = [machine(), { root: tempFolder(), stateFolder: tempFolder() }];
+  const { root, stateFolder } = machine();
+  const left = { root: tempFolder(), stateFolder: tempFolder() };
   await applyIn(root, [change(`cp -a conf.d ${left.root}; cp -a ${stateFolder}/. ${left.stateFolder}`)], {
     stateFolder,
   });
@@ -90,7 +92,8 @@ test("RS-92 a file that was mended by hand since is not put back", async () => {
 
 test("RS-92 a file that cannot be put back does not pass for checked, and is put back later", async () => {
   const { root, stateFolder } = await cutOff(changed);
-  const [aside, copy = ""] = [tempFolder(), readdirSync(stateFolder).find((name) => name.startsWith("unchecked-"))];
+  const aside = tempFolder();
+  const copy = readdirSync(stateFolder).find((name) => name.startsWith("unchecked-")) ?? "";
   cpSync(join(stateFolder, copy), join(aside, copy));
   rmSync(join(stateFolder, copy));
   const failure = "failed CHECK_UNFINISHED";

@@ -25,7 +25,8 @@ function file(path: string, notify: readonly string[] = []): Resource {
 }
 
 test("PO-33 it ends before its next resource, says why, and the next run makes the refresh that it owes", async () => {
-  const [root, stateFolder] = [tempFolder(), tempFolder()];
+  const root = tempFolder();
+  const stateFolder = tempFolder();
   const machine = { root, hostname: "web1.example.com", stateFolder, refreshesFile: join(stateFolder, "owed") };
   const guards = { unless: null, onlyIf: null, creates: null, cwd: null, timeoutS: 60 };
   const restart = { kind: "command", name: "restart", run: "touch restarted", refreshOnly: true } as const;

@@ -4,8 +4,7 @@ import type { AnswerJson } from "../../../../src/programs/admin-api/answer-json.
 import type { EnvoyId } from "../../../../src/core/kernel/id.ts";
 import type { Hostname } from "../../../../src/core/pattern/hostname.ts";
 import type { MoveReport } from "../../../../src/core/protocol/moves.ts";
-import { east, genesis, json, runAt, statusAnswer, west } from "../../../support/cli-world.ts";
-import type { Answers } from "../../../support/cli-world.ts";
+import { east, genesis, json, runAt, statusAnswer, west, type Answers } from "../../../support/cli-world.ts";
 
 const envoy = "e7".repeat(32) as EnvoyId;
 const hostname = "db1.west.example.com" as Hostname;

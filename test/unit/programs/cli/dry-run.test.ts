@@ -21,12 +21,13 @@ import {
   standingBy,
   statusAnswer,
   west,
+  envoyReport,
+  envoysAnswer,
+  type Answers,
 } from "../../../support/cli-world.ts";
 import type { AnswerJson } from "../../../../src/programs/admin-api/answer-json.ts";
 import { answerAuthVerb, authInputs, isAuthVerb } from "../../../../src/programs/admin-api/auth-verbs.ts";
 import type { VerbName } from "../../../../src/programs/admin-api/verbs.ts";
-import { envoyReport, envoysAnswer } from "../../../support/cli-world.ts";
-import type { Answers } from "../../../support/cli-world.ts";
 import { authorityKey, signedFile } from "../../../support/licenses.ts";
 import { serverFolder } from "../../../support/server-folder.ts";
 import { accessTokens } from "../../../support/web-options.ts";

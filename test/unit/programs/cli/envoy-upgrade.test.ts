@@ -1,8 +1,7 @@
 /** Pace and end of `envoys upgrade`, on a clock of the test, with two bolts whose upgrades take five seconds. */
 import { expect, test } from "vitest";
 import type { UpgradeState } from "../../../../src/core/fleet-model/upgrade.ts";
-import { east, envoyReport, envoysAnswer, runAt, west } from "../../../support/cli-world.ts";
-import type { Answers } from "../../../support/cli-world.ts";
+import { east, envoyReport, envoysAnswer, runAt, west, type Answers } from "../../../support/cli-world.ts";
 
 async function upgrade(options: string, endOf: (at: number) => UpgradeState = () => "upgraded") {
   let now = 0;

@@ -12,8 +12,16 @@ import type { RunReport } from "../../../../src/core/protocol/runs.ts";
 import type { EnvoyReport, EnvoySource } from "../../../../src/core/protocol/envoys.ts";
 import { signEnrollmentToken } from "../../../../src/core/wire/statements.ts";
 import { encodeToken } from "../../../../src/core/wire/token-text.ts";
-import { east, envoyCounts, envoyReport, json, runReport, runAt, west } from "../../../support/cli-world.ts";
-import type { Answers } from "../../../support/cli-world.ts";
+import {
+  east,
+  envoyCounts,
+  envoyReport,
+  json,
+  runReport,
+  runAt,
+  west,
+  type Answers,
+} from "../../../support/cli-world.ts";
 
 const stand = { incarnation: 7, version: 9 };
 const live: EnvoySource = { bolt: east, name: "east-1", source: "live", ageMs: 0, version: stand, why: null };
@@ -150,7 +158,8 @@ test("EN-7 T5 a token is revoked by its text, which does not leave this machine"
   const signer = signerOf(signatures, signatures.generate(new Uint8Array(32).fill(7)));
   const said = { issuer: signer.id, pattern: "*.east.example.com", count: 5, expiresMs: 7 };
   const signed = signEnrollmentToken({ ...said, genesis: "1a".repeat(32) as RowId, nonce: new Uint8Array(16) }, signer);
-  const [text, id] = [encodeToken({ token: signed, endpoints: [] }), enrollmentTokenId(signed)];
+  const text = encodeToken({ token: signed, endpoints: [] });
+  const id = enrollmentTokenId(signed);
   const revoked = json({ type: "token-revoked", token: { ...said, id, issuerName: "west-1" }, dryRun: false });
   const done = await runAt(`envoys token revoke ${text} --yes`, () => revoked);
   expect([done.code, done.asked.map(({ input }) => input)]).toEqual([
@@ -184,9 +193,21 @@ test("QU-7 what is typed is what is asked; the bolt puts envoys in order", async
     {
       verb: "envoys",
       input: {
-        ...{ bolt: "west", hostname: "web*", status: "failed", drift: null, reachability: null, misplaced: "true" },
-        ...{ policy: "3", sort: "last-run", falling: "true", cursor: null, limit: "20", at: null },
-        ...{ source: "fanout", maxAge: "30s", require: "fresh" },
+        bolt: "west",
+        hostname: "web*",
+        status: "failed",
+        drift: null,
+        reachability: null,
+        misplaced: "true",
+        policy: "3",
+        sort: "last-run",
+        falling: "true",
+        cursor: null,
+        limit: "20",
+        at: null,
+        source: "fanout",
+        maxAge: "30s",
+        require: "fresh",
       },
     },
   ]);

@@ -11,8 +11,7 @@ import { machineFingerprint } from "../../../../src/core/rooms/license/machine.t
 import { authorityText } from "../../../../src/core/rooms/license/authority.ts";
 import { gatherFingerprint } from "../../../../src/adapters/license/fingerprint.ts";
 import { pinOf } from "../../../../src/adapters/crypto/pin.ts";
-import { boltReport, east, json, run, statusAnswer } from "../../../support/cli-world.ts";
-import type { Answers } from "../../../support/cli-world.ts";
+import { boltReport, east, json, run, statusAnswer, type Answers } from "../../../support/cli-world.ts";
 import { authorityKey, signedFile } from "../../../support/licenses.ts";
 import { commandsOf } from "../../../support/command-tree.ts";
 import { localToken, serverFolder } from "../../../support/server-folder.ts";
@@ -205,8 +204,14 @@ const clockMs = Date.UTC(2026, 5, 1);
 const freeTier = {
   mode: "local" as const,
   stage: "within" as const,
-  ...{ id: null, nodes: 100, expiresMs: null, counted: 0, expected: 0, bolts: [] },
-  ...{ why: "0 of 100 nodes are counted.", blockedAtMs: null },
+  id: null,
+  nodes: 100,
+  expiresMs: null,
+  counted: 0,
+  expected: 0,
+  bolts: [],
+  why: "0 of 100 nodes are counted.",
+  blockedAtMs: null,
 };
 
 test("CL-20 doctor says when the server judges by a later time than its clock's, and what to do", async () => {

@@ -3,8 +3,7 @@ import { expect, test } from "vitest";
 import { withMomentTexts } from "../../../../src/adapters/terminal/moments.ts";
 import type { Hostname } from "../../../../src/core/pattern/hostname.ts";
 import type { EnvoySource } from "../../../../src/core/protocol/envoys.ts";
-import { east, envoyReport, json, run, runAt, statusAnswer } from "../../../support/cli-world.ts";
-import type { Answers } from "../../../support/cli-world.ts";
+import { east, envoyReport, json, run, runAt, statusAnswer, type Answers } from "../../../support/cli-world.ts";
 
 const hostnames = ["web1.east.test", "web10.east.test", "db1.east.test", "db1.west.test", "mail", "mail.east.test"];
 

@@ -7,8 +7,7 @@ import { createEd25519 } from "../../../../src/adapters/crypto/ed25519.ts";
 import { identityPath, openIdentity } from "../../../../src/adapters/crypto/identity.ts";
 import { lockDataDir } from "../../../../src/adapters/os/lockfile.ts";
 import { openMasterKey } from "../../../../src/adapters/os/secrets.ts";
-import { run, runAt } from "../../../support/cli-world.ts";
-import type { Run } from "../../../support/cli-world.ts";
+import { run, runAt, type Run } from "../../../support/cli-world.ts";
 import { serverFolder } from "../../../support/server-folder.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
 
@@ -43,8 +42,12 @@ test("CL-12 a key that was never admitted is refused; with --lost it is replaced
   const file = readFileSync(identityPath(dataDir));
   const done = await type("spanner identity --new --lost --yes -o json");
   expect(JSON.parse(done.out)).toMatchObject({
-    ...{ key: key(), oldKey: old, phase: "unadmitted", keptIn: join(dataDir, "retired", "1") },
-    ...{ dryRun: false, would: null },
+    key: key(),
+    oldKey: old,
+    phase: "unadmitted",
+    keptIn: join(dataDir, "retired", "1"),
+    dryRun: false,
+    would: null,
   });
   expect(key()).not.toBe(old);
   expect(done.err).toContain(`--for ${key()}`);

@@ -10,7 +10,8 @@ import { tempFolder } from "../../../support/temp-folder.ts";
 const isRoot = process.geteuid?.() === 0;
 if (!isRoot) process.stderr.write("\n*** SKIPPED: not root, files of other users were NOT tested ***\n\n");
 
-const [bob, team] = [1234, 2345];
+const bob = 1234;
+const team = 2345;
 /** A user with a group of its own, on every machine. */
 const daemon = 1;
 
@@ -58,7 +59,8 @@ const cases: readonly Case[] = [
   { what: "a team's file", result: "CONFIG_UNSAFE", change: (at) => chmodGroup(at, "own/server.yaml", 0o664) },
   { what: "a file in a team's folder", result: "CONFIG_UNSAFE", change: (at) => chmodGroup(at, "own", 0o775) },
   {
-    ...{ what: "a file in a folder of a group without members", result: "asked" },
+    what: "a file in a folder of a group without members",
+    result: "asked",
     change: (at) => {
       chownSync(at("own"), 0, emptyGroup());
       chmodSync(at("own"), 0o2775);
@@ -67,14 +69,16 @@ const cases: readonly Case[] = [
   { what: "a file in a folder for all", result: "CONFIG_UNSAFE", change: (at) => chmodSync(at("own"), 0o777) },
   { what: "a file in a sticky folder for all", result: "asked", change: (at) => chmodSync(at("own"), 0o1777) },
   {
-    ...{ what: "a file that its user's own group can write", result: "asked" },
+    what: "a file that its user's own group can write",
+    result: "asked",
     change: (at) => {
       give(at, all, daemon);
       for (const name of ["own", "own/server.yaml"]) chmodSync(at(name), 0o775);
     },
   },
   {
-    ...{ what: "a link of root's to bob's file", result: "CONFIG_UNSAFE" },
+    what: "a link of root's to bob's file",
+    result: "CONFIG_UNSAFE",
     change: (at) => {
       renameSync(at("own/server.yaml"), at("bobs.yaml"));
       give(at, ["bobs.yaml"], bob);
@@ -82,28 +86,38 @@ const cases: readonly Case[] = [
     },
   },
   {
-    ...{ what: "bob's folder with a link to root's token", result: "CONFIG_UNSAFE" },
+    what: "bob's folder with a link to root's token",
+    result: "CONFIG_UNSAFE",
     change: (at) => replaceToken(at, symlinkSync),
   },
   {
-    ...{ what: "bob's folder with root's token under a second name", result: "CONFIG_UNSAFE" },
+    what: "bob's folder with root's token under a second name",
+    result: "CONFIG_UNSAFE",
     change: (at) => replaceToken(at, linkSync),
   },
   {
-    ...{ what: "bob's file by name, to root's token by bob's certificate", result: "CONFIG_UNSAFE" },
-    ...{ options: "--config @/own/server.yaml", change: mislead },
+    what: "bob's file by name, to root's token by bob's certificate",
+    result: "CONFIG_UNSAFE",
+    options: "--config @/own/server.yaml",
+    change: mislead,
   },
   {
-    ...{ what: "bob's file by name, to root's token by its server's certificate", result: "asked" },
-    ...{ options: "--config @/own/server.yaml", change: (at) => mislead(at, "real/data/tls/cert") },
+    what: "bob's file by name, to root's token by its server's certificate",
+    result: "asked",
+    options: "--config @/own/server.yaml",
+    change: (at) => mislead(at, "real/data/tls/cert"),
   },
   {
-    ...{ what: "a team's file by name", result: "asked", variable: "@/own/server.yaml" },
+    what: "a team's file by name",
+    result: "asked",
+    variable: "@/own/server.yaml",
     change: (at) => chmodGroup(at, "own/server.yaml", 0o664),
   },
   {
-    ...{ what: "bob's data directory by name, with a link to root's token", result: "CONFIG_UNSAFE" },
-    ...{ options: "--data-dir @/own/data", change: (at) => replaceToken(at, symlinkSync) },
+    what: "bob's data directory by name, with a link to root's token",
+    result: "CONFIG_UNSAFE",
+    options: "--data-dir @/own/data",
+    change: (at) => replaceToken(at, symlinkSync),
   },
 ];
 

@@ -2,8 +2,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { east, json, piped, run, runAt, west } from "../../../support/cli-world.ts";
-import type { Answers } from "../../../support/cli-world.ts";
+import { east, json, piped, run, runAt, west, type Answers } from "../../../support/cli-world.ts";
 import type { AdminAnswer } from "../../../../src/core/protocol/admin.ts";
 import type { Hostname } from "../../../../src/core/pattern/hostname.ts";
 import type { RowId } from "../../../../src/core/kernel/id.ts";

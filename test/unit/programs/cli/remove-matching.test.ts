@@ -4,8 +4,7 @@ import type { AnswerJson } from "../../../../src/programs/admin-api/answer-json.
 import type { EnvoyReport } from "../../../../src/core/protocol/envoys.ts";
 import { Refused } from "../../../../src/adapters/os/refused.ts";
 import { ClientRefused } from "../../../../src/programs/admin-api/client.ts";
-import { east, envoyReport, json, runAt } from "../../../support/cli-world.ts";
-import type { Answers } from "../../../support/cli-world.ts";
+import { east, envoyReport, json, runAt, type Answers } from "../../../support/cli-world.ts";
 
 const day = 86_400_000;
 const nowMs = Date.UTC(2026, 2, 2);

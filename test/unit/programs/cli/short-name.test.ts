@@ -1,6 +1,6 @@
 /** The warning about a server with a short name. */
 import { expect, test } from "vitest";
-import { shortNameWarning } from "../../../../src/adapters/terminal/trouble-text.ts";
+import { shortNameWarning } from "../../../../src/adapters/status/trouble-text.ts";
 
 test("HN-8 the first address of a token or an invite is warned of when its name has no dot", () => {
   for (const short of ["east-1:1530", "https://east-1:8443"])

@@ -3,14 +3,23 @@ import { existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { ClientRefused } from "../../../../src/programs/admin-api/client.ts";
-import { apiDescription } from "../../../../src/programs/admin-api/http-errors.ts";
+import { apiDescription } from "../../../../src/programs/admin-api/http/http-errors.ts";
 import type { AnswerJson } from "../../../../src/programs/admin-api/answer-json.ts";
-import { east, genesis, inviteReport, json, piped, runAt, statusAnswer, west } from "../../../support/cli-world.ts";
+import {
+  east,
+  genesis,
+  inviteReport,
+  json,
+  piped,
+  runAt,
+  statusAnswer,
+  west,
+  type Answers,
+} from "../../../support/cli-world.ts";
 import type { EnvoyId } from "../../../../src/core/kernel/id.ts";
 import type { Hostname } from "../../../../src/core/pattern/hostname.ts";
-import type { Answers } from "../../../support/cli-world.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
-import { makeRecoveryKey } from "../../../../src/programs/cli/recovery-key.ts";
+import { makeRecoveryKey } from "../../../../src/programs/cli/members/recovery-key.ts";
 
 const seed = "5e".repeat(32);
 
@@ -270,7 +279,9 @@ test("CL-2 route explain shows owner, reason and what would change it", async ()
   };
   const placement = { fence: 0, generation: 2, owner: east };
   const found = {
-    ...{ envoy: "e7".repeat(32) as EnvoyId, hostname: "web-1.west.example.com" as Hostname, bolt: east },
+    envoy: "e7".repeat(32) as EnvoyId,
+    hostname: "web-1.west.example.com" as Hostname,
+    bolt: east,
     ...({ name: "east-1", placement, state: "served", placedBy: "drain" } as const),
     misplaced: { to: west, by: "pattern", name: "west-1" } as const,
   };

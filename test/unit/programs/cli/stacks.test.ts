@@ -6,7 +6,7 @@ import { fillStacks, stacksReader } from "../../../../src/adapters/config/stacks
 import { unsafeStacks } from "../../../../src/adapters/config/stacks-writers.ts";
 import { changedTexts } from "../../../../src/core/policy/changed-texts.ts";
 import { readOwnStacks } from "../../../../src/programs/cli/authors/live.ts";
-import { diffText } from "../../../../src/programs/cli/policy-diff.ts";
+import { diffText } from "../../../../src/programs/cli/policy/policy-diff.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
 
 function stacksWith(crate: string, others: Readonly<Record<string, string>> = {}): string {
@@ -53,7 +53,8 @@ test("PO-26 no secret is shown: a changed one, an unused one, or one that stood 
 test("PO-28 a pull makes the same policy, keeps what gives way, and does all or nothing", async () => {
   const theirs = stacksWith(sourced, { "files/a": "a" });
   const ours = stacksWith("mine", { "configcrates/b.vgo": "mine too", ".git/HEAD": "main" });
-  const [policy, reader] = [readOwnStacks(theirs).policy, stacksReader(theirs)];
+  const policy = readOwnStacks(theirs).policy;
+  const reader = stacksReader(theirs);
   await fillStacks(ours, policy, reader, true);
   await expect(fillStacks(ours, policy, () => Promise.resolve(null), false)).rejects.toThrow("VERSION_GONE");
   symlinkSync(tempFolder(), join(ours, "files"));
@@ -79,7 +80,8 @@ test.each(["", "configcrates", "configcrates/a.vgo", "files/a"])(
 );
 
 test("PO-28 a pull puts no secret into a file that all users can read", async () => {
-  const [theirs, ours] = [stacksWith("secrets: {pw: hunter2}\nresources: []"), stacksWith("mine")];
+  const theirs = stacksWith("secrets: {pw: hunter2}\nresources: []");
+  const ours = stacksWith("mine");
   const crate = join(ours, "configcrates/a.vgo");
   chmodSync(crate, 0o664);
   await fillStacks(ours, readOwnStacks(theirs).policy, stacksReader(theirs), false);

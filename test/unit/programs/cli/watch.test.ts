@@ -4,32 +4,68 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { ClientRefused } from "../../../../src/programs/admin-api/client.ts";
 import { commandsOf } from "../../../support/command-tree.ts";
-import { boltReport, east, envoyReport, runReport, genesis, inviteReport } from "../../../support/cli-world.ts";
-import { json, run, runAt, standingBy, statusAnswer, statusReport, west } from "../../../support/cli-world.ts";
-import { envoyCounts } from "../../../support/cli-world.ts";
-import type { Answers } from "../../../support/cli-world.ts";
+import {
+  boltReport,
+  east,
+  envoyReport,
+  runReport,
+  genesis,
+  inviteReport,
+  json,
+  run,
+  runAt,
+  standingBy,
+  statusAnswer,
+  statusReport,
+  west,
+  envoyCounts,
+  type Answers,
+} from "../../../support/cli-world.ts";
 import type { MoveReport } from "../../../../src/core/protocol/moves.ts";
 import type { VersionReport } from "../../../../src/core/protocol/policy.ts";
 import type { LicenseReport } from "../../../../src/core/protocol/license.ts";
 import { tempFolder } from "../../../support/temp-folder.ts";
 
 const route = {
-  ...{ hostname: "a.b", owner: null, ownerName: null, pattern: null, pin: null, because: "Nobody has it." },
-  ...{ others: [], nearest: [], wouldChange: [] },
+  hostname: "a.b",
+  owner: null,
+  ownerName: null,
+  pattern: null,
+  pin: null,
+  because: "Nobody has it.",
+  others: [],
+  nearest: [],
+  wouldChange: [],
 };
 
 const drainReport: MoveReport = { bolt: west, state: "draining", left: 1, underway: 0, plan: [], stragglers: [] };
 
 const licenseReport: LicenseReport = {
   mode: "local",
-  ...{ id: null, nodes: 100, expiresMs: null, counted: 0, expected: 0, bolts: [] },
+  id: null,
+  nodes: 100,
+  expiresMs: null,
+  counted: 0,
+  expected: 0,
+  bolts: [],
   stage: "within",
-  ...{ why: "0 of 100 nodes are counted.", blockedAtMs: null, nowMs: 0, clockMs: 0 },
+  why: "0 of 100 nodes are counted.",
+  blockedAtMs: null,
+  nowMs: 0,
+  clockMs: 0,
 };
 
 const version: VersionReport = {
-  ...{ row: null, author: null, authorName: null, version: 3, tree: "ab".repeat(32), comment: "", wallMs: 0 },
-  ...{ isLive: true, isHeld: true, refusedFor: null },
+  row: null,
+  author: null,
+  authorName: null,
+  version: 3,
+  tree: "ab".repeat(32),
+  comment: "",
+  wallMs: 0,
+  isLive: true,
+  isHeld: true,
+  refusedFor: null,
 };
 
 const tables = [{ table: "runs", records: 1, isEqual: true }];

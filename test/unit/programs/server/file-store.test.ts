@@ -8,7 +8,9 @@ import { FileStore, fileStoreFolder } from "../../../../src/programs/server/file
 import { testFile } from "../../../support/file-sources.ts";
 import { canMount, smallDisk, tempFolder } from "../../../support/temp-folder.ts";
 
-const [one, empty, far] = [testFile("one", 100), testFile("empty", ""), testFile("far", 20)];
+const one = testFile("one", 100);
+const empty = testFile("empty", "");
+const far = testFile("far", 20);
 const importOne = { type: "import", files: [one.source] } as const;
 const readOne = { type: "read", digest: one.source.digest, from: 0 } as const;
 
@@ -33,11 +35,22 @@ test("FI-11 disk and memory answer alike, and only whole files outlast a restart
     readOne,
     ...[one, far].map(({ source }) => ({ type: "read-source", file: source }) as const),
     { type: "import", files: [one.source, empty.source] },
-    ...[readOne, { ...readOne, from: 200 }, write(0), readFar, write(10, one), readFar],
-    ...[write(0), { type: "discard" } as const, write(0), write(0), write(10), readFar],
+    readOne,
+    { ...readOne, from: 200 },
+    write(0),
+    readFar,
+    write(10, one),
+    readFar,
+    write(0),
+    { type: "discard" } as const,
+    write(0),
+    write(0),
+    write(10),
+    readFar,
     { type: "read-source", file: far.source },
     { type: "remove", digests: [one.source.digest] },
-    ...[readOne, write(0)],
+    readOne,
+    write(0),
   ];
   for (const operation of operations) expect(await perform(operation)).toEqual(memory.perform(operation));
   const whole = [empty.source.digest, far.source.digest].sort();

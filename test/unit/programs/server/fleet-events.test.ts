@@ -1,10 +1,9 @@
 /** Machines that fail their policy: the warning, and what the journal hears of it. */
 import { expect, test } from "vitest";
 import { createLoggers } from "../../../../src/adapters/os/log.ts";
-import { runChecks } from "../../../../src/adapters/terminal/checks.ts";
-import type { Finding } from "../../../../src/adapters/terminal/finding.ts";
-import { noEnvoys } from "../../../../src/core/protocol/fleet.ts";
-import type { Counters } from "../../../../src/core/protocol/fleet.ts";
+import { runChecks } from "../../../../src/adapters/checks/checks.ts";
+import type { Finding } from "../../../../src/adapters/status/finding.ts";
+import { noEnvoys, type Counters } from "../../../../src/core/protocol/fleet.ts";
 import type { BoltReport } from "../../../../src/core/protocol/status.ts";
 import { FindingLog } from "../../../../src/programs/server/finding-log.ts";
 import { noticesOf } from "../../../../src/programs/web/attention.ts";

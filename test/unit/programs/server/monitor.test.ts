@@ -6,9 +6,8 @@ import { createEd25519 } from "../../../../src/adapters/crypto/ed25519.ts";
 import { endOf } from "../../../../src/adapters/crypto/tls-findings.ts";
 import { createTlsKey, dayMs, keyPem } from "../../../../src/adapters/crypto/tls-key.ts";
 import { createLoggers } from "../../../../src/adapters/os/log.ts";
-import { checkName, problemsOf } from "../../../../src/adapters/terminal/finding.ts";
-import type { Finding } from "../../../../src/adapters/terminal/finding.ts";
-import { slipFindings } from "../../../../src/adapters/terminal/slip-checks.ts";
+import { checkName, problemsOf, type Finding } from "../../../../src/adapters/status/finding.ts";
+import { slipFindings } from "../../../../src/adapters/checks/slip-checks.ts";
 import { noEnvoys } from "../../../../src/core/protocol/fleet.ts";
 import type { BoltReport, StatusReport } from "../../../../src/core/protocol/status.ts";
 import type { BoltId } from "../../../../src/core/kernel/id.ts";
@@ -37,18 +36,20 @@ async function server(pattern = "*.east.example.com") {
   const folder = tempFolder();
   const text = `server: {data_dir: ., hostname: east-1.example.com}\nspanner:\n  mode: spanner\n  spanner_id: a\n`;
   writeFileSync(join(folder, "server.yaml"), `${text}  patterns: ["${pattern}"]\n`);
-  const [config, clock, links] = [
-    readConfig(join(folder, "server.yaml")),
-    { ms: Date.UTC(2026, 2, 2) },
-    new PeerLinks(),
-  ];
+  const config = readConfig(join(folder, "server.yaml"));
+  const clock = { ms: Date.UTC(2026, 2, 2) };
+  const links = new PeerLinks();
   const tls = await openConfiguredTls(config, clock.ms);
   const lines: string[] = [];
   const logs = createLoggers({ level: "info", format: "pretty", destination: { write: (line) => lines.push(line) } });
   const events: string[] = [];
   const start = (): Monitor =>
     new Monitor({
-      ...{ config, tls, log: logs.of("bolt"), clockMs: () => clock.ms, hasInherited: () => false },
+      config,
+      tls,
+      log: logs.of("bolt"),
+      clockMs: () => clock.ms,
+      hasInherited: () => false,
       onEvent: (verb) => events.push(verb),
       facts: (status) => links.facts(status, clock.ms),
     });
@@ -73,12 +74,18 @@ test("CK-1 CK-11 doctor, status, log, metrics and the overview have the same pro
   const status = { ...report, ...monitor.check(report) };
   const metrics = new Metrics();
   metrics.observe({
-    ...{ monitor, status: () => status, drops: () => new Map(), agentAnswers: () => ({}), livePages: () => 0 },
+    monitor,
+    status: () => status,
+    drops: () => new Map(),
+    agentAnswers: () => ({}),
+    livePages: () => 0,
     agents: () => ({ streams: 0, waiting: 0, refused: new Map() }),
     signatures: () => ({ fast: 0, slow: 0, deferred: 0 }),
   });
   const shown = async (line: string): Promise<string> => (await runAt(line, () => ({ answer: "status", status }))).out;
-  const [doctor, table, text] = [await shown("doctor -o json"), await shown("spanner status"), await metrics.text()];
+  const doctor = await shown("doctor -o json");
+  const table = await shown("spanner status");
+  const text = await metrics.text();
   const problems = problemsOf(status.findings);
   expect(problems.map(({ check }) => check)).toEqual([
     "licence",

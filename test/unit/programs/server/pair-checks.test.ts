@@ -1,19 +1,28 @@
 /** What checks and metrics make of the status of a pair. */
 import { Registry } from "prom-client";
 import { expect, test } from "vitest";
-import { problemsOf } from "../../../../src/adapters/terminal/finding.ts";
-import { pairFindings } from "../../../../src/adapters/terminal/pair-checks.ts";
-import type { PairJson, PartnerJson, SendingJson } from "../../../../src/adapters/terminal/pair-json.ts";
-import { pairLines } from "../../../../src/adapters/terminal/pair-text.ts";
-import type { StatusJson } from "../../../../src/adapters/terminal/status-json.ts";
+import { problemsOf } from "../../../../src/adapters/status/finding.ts";
+import { pairFindings } from "../../../../src/adapters/checks/pair-checks.ts";
+import type { PairJson, PartnerJson, SendingJson } from "../../../../src/adapters/status/pair-json.ts";
+import { pairLines } from "../../../../src/adapters/status/pair-text.ts";
+import type { StatusJson } from "../../../../src/adapters/status/status-json.ts";
 import { noEnvoys } from "../../../../src/core/protocol/fleet.ts";
 import { addPairGauges } from "../../../../src/programs/server/pair-metrics.ts";
 import { boltReport, standingBy, statusReport, west } from "../../../support/cli-world.ts";
 
 const following: SendingJson = {
-  ...{ standby: west, isLinked: true, state: "following", problem: null, isSynchronous: true },
-  ...{ asynchronousSinceMs: null, position: 9, acknowledged: 9, behindSinceMs: null, lagMs: 0 },
-  ...{ waitingWrites: 0, stalledSinceMs: null },
+  standby: west,
+  isLinked: true,
+  state: "following",
+  problem: null,
+  isSynchronous: true,
+  asynchronousSinceMs: null,
+  position: 9,
+  acknowledged: 9,
+  behindSinceMs: null,
+  lagMs: 0,
+  waitingWrites: 0,
+  stalledSinceMs: null,
 };
 
 function primary(sending: Partial<SendingJson>, state: PartnerJson["state"] = "paired"): PairJson {

@@ -7,8 +7,12 @@ import { createEd25519 } from "../../../../src/adapters/crypto/ed25519.ts";
 import { authorityText } from "../../../../src/core/rooms/license/authority.ts";
 import { parseLicense } from "../../../../src/core/rooms/license/terms.ts";
 import type { MachineFingerprint } from "../../../../src/core/rooms/license/machine.ts";
-import { followLicense, activeLicenseOf } from "../../../../src/programs/server/reload.ts";
-import type { ReloadOptions, ActiveSettings } from "../../../../src/programs/server/reload.ts";
+import {
+  followLicense,
+  activeLicenseOf,
+  type ReloadOptions,
+  type ActiveSettings,
+} from "../../../../src/programs/server/reload.ts";
 import { judgeInstalledLicenses } from "../../../../src/programs/server/server-context.ts";
 import { issueCa } from "../../../../src/adapters/crypto/certificate.ts";
 import { installLicense } from "../../../../src/adapters/license/license-files.ts";

@@ -1,8 +1,7 @@
 /** Where a server shows its pages, and under which name browsers find them. */
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { parseListen } from "../../../../src/adapters/config/listen.ts";
-import type { ListenAddress } from "../../../../src/adapters/config/listen.ts";
+import { parseListen, type ListenAddress } from "../../../../src/adapters/config/listen.ts";
 import type { Log } from "../../../../src/adapters/os/log.ts";
 import { readWebFiles } from "../../../../src/programs/admin-api/web-files.ts";
 import { webUrlOf } from "../../../../src/programs/server/bolt-config.ts";

@@ -1,9 +1,8 @@
 /** Envoys of bolts that die in the middle of an order, and what such a bolt learns when it is back. */
 import { expect, test } from "vitest";
-import { Ledger } from "../../../../../src/core/rooms/envoys/ledger.ts";
-import type { LedgerEntry } from "../../../../../src/core/rooms/envoys/ledger.ts";
-import { OwnRows } from "../../../../../src/core/rooms/envoys/lookup.ts";
-import { OwnFleet } from "../../../../../src/core/rooms/envoys/own-fleet.ts";
+import { Ledger, type LedgerEntry } from "../../../../../src/core/rooms/envoys/records/ledger.ts";
+import { OwnRows } from "../../../../../src/core/rooms/envoys/records/lookup.ts";
+import { OwnFleet } from "../../../../../src/core/rooms/envoys/records/own-fleet.ts";
 import { required } from "../../../../../src/core/kernel/assert.ts";
 import { sha256Hex } from "../../../../../src/core/kernel/digest.ts";
 import { encodeUtf8 } from "../../../../../src/core/kernel/utf8.ts";

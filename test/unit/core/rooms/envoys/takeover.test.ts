@@ -116,7 +116,11 @@ test("AD-20 a bolt that is heard, that is linked, or that was listened for too s
   ]);
   const { answers } = verdict.run;
   expect(["alive", "itself", "fresh", "young", "dead"].map((id) => answers.get(id))).toEqual([
-    ...["NOT_DEAD", "TAKEOVER_SELF", "NOT_DEAD", "NOT_DEAD", "fenced"],
+    "NOT_DEAD",
+    "TAKEOVER_SELF",
+    "NOT_DEAD",
+    "NOT_DEAD",
+    "fenced",
   ]);
 });
 
@@ -154,7 +158,10 @@ test("AD-21 VI-20 twin takeovers on two sides are lifted by one return", () => {
   expect(verdict.violations).toEqual([]);
   const { answers } = verdict.run;
   expect(["one", "other", "back", "again"].map((id) => answers.get(id))).toEqual([
-    ...["fenced", "fenced", "returned", "NOT_FENCED"],
+    "fenced",
+    "fenced",
+    "returned",
+    "NOT_FENCED",
   ]);
   expect(marksOf(verdict, "b4")).not.toContain("fenced");
 });

@@ -70,7 +70,9 @@ test("GS-11 rows that came are on disk before the exchange goes on", () => {
   writeRow(first);
   writeRow(second);
   bench.run(10);
-  const [rows, asked, offered] = [second.roster.size(), second.count("reconcile"), second.count("offer")];
+  const rows = second.roster.size();
+  const asked = second.count("reconcile");
+  const offered = second.count("offer");
   second.breakDisk("full");
   bench.link();
   bench.run(2_000);

@@ -158,7 +158,8 @@ test("GS-7 a replay of the newest beacon by multicast does not keep up the appea
   bench.link(east, north);
   bench.run(5_000);
   bench.carries = onStreams;
-  const [first, newest] = [toGroup(east)[0]?.say, toGroup(east).at(-1)?.say];
+  const first = toGroup(east)[0]?.say;
+  const newest = toGroup(east).at(-1)?.say;
   for (let second = 0; second < 12; second++) {
     bench.run(1_000);
     for (const say of [first, newest]) if (say?.type === "beacon") north.receive(say);

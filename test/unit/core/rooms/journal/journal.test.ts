@@ -5,12 +5,13 @@ import { required } from "../../../../../src/core/kernel/assert.ts";
 import type { Actor } from "../../../../../src/core/protocol/access.ts";
 import type { AdminAnswer, AdminRequest } from "../../../../../src/core/protocol/admin.ts";
 import { chainEntry, entriesAfter, entryOf } from "../../../../../src/core/protocol/journal-chain.ts";
-import { emptyHead, journalLimits } from "../../../../../src/core/protocol/journal.ts";
-import type {
-  JournalHead,
-  JournalListRequest,
-  JournalRecord,
-  JournalVerdict,
+import {
+  emptyHead,
+  journalLimits,
+  type JournalHead,
+  type JournalListRequest,
+  type JournalRecord,
+  type JournalVerdict,
 } from "../../../../../src/core/protocol/journal.ts";
 import { relayedRoles } from "../../../../../src/core/protocol/relayed-orders.ts";
 import { orderOf } from "../../../../../src/programs/admin-api/journaling.ts";
@@ -29,7 +30,8 @@ const pin = { type: "pin", hostname: "web9", to: "east", dryRun: false } as cons
 /** Two bolts; west serves web1. */
 function pair(): { bench: Bench; east: BenchBolt; west: BenchBolt } {
   const bench = new Bench("east", "west");
-  const [east, west] = [bench.bolt("east"), bench.bolt("west")];
+  const east = bench.bolt("east");
+  const west = bench.bolt("west");
   bench.link();
   bench.run(1_000);
   checkIn(west, "web1");
@@ -251,7 +253,8 @@ test.each([true, false])("JO-8 pages give each entry once although a clock went 
 
 test("JO-8 a bolt of an older release has no journal, and a silent one is missing", () => {
   const bench = new Bench("east", "west");
-  const [east, west] = [bench.bolt("east"), bench.bolt("west")];
+  const east = bench.bolt("east");
+  const west = bench.bolt("west");
   expect(list(east)).toMatchObject({ complete: false, bolts: [{ source: "live" }, { source: "missing" }] });
   expect(verdictOnWest(east)?.state).toBe("missing");
   const refusal = { code: "REQUEST_INVALID", message: "The request cannot be read." };

@@ -8,8 +8,9 @@ import {
   reportOf,
   warningMs,
   countBolt,
+  type ReportedCount,
+  type Count,
 } from "../../../../../src/core/rooms/license/counting.ts";
-import type { ReportedCount, Count } from "../../../../../src/core/rooms/license/counting.ts";
 
 const nowMs = 1_800_000_000_000;
 const bolt = "a".repeat(64) as BoltId;

@@ -6,8 +6,13 @@ import {
   parseAuthority,
   parseAuthoritySecret,
 } from "../../../../../src/core/rooms/license/authority.ts";
-import type { LicenseContext, LicenseVerdict } from "../../../../../src/core/rooms/license/license-checks.ts";
-import { freeNodes, checkLicense, licenseInForce } from "../../../../../src/core/rooms/license/license-checks.ts";
+import {
+  freeNodes,
+  checkLicense,
+  licenseInForce,
+  type LicenseContext,
+  type LicenseVerdict,
+} from "../../../../../src/core/rooms/license/license-checks.ts";
 import type { LicenseTerms } from "../../../../../src/core/rooms/license/terms.ts";
 import { machineFingerprint } from "../../../../../src/core/rooms/license/machine.ts";
 import {

@@ -3,8 +3,11 @@ import { chmodSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { authorityText } from "../../../../../src/core/rooms/license/authority.ts";
-import type { InstalledLicensesOptions } from "../../../../../src/adapters/license/license-files.ts";
-import { installLicense, openLicenses } from "../../../../../src/adapters/license/license-files.ts";
+import {
+  installLicense,
+  openLicenses,
+  type InstalledLicensesOptions,
+} from "../../../../../src/adapters/license/license-files.ts";
 import {
   authorityKey,
   dayMs,

@@ -4,8 +4,15 @@ import { expect, test } from "vitest";
 import type { BoltId } from "../../../../../src/core/kernel/id.ts";
 import type { BenchBolt } from "../../../../support/bench-bolt.ts";
 import { Bench } from "../../../../support/bench.ts";
-import { codeOf, found, invite, inviteFor, joinRequest, spanner } from "../../../../support/bench-membership.ts";
-import type { Invite } from "../../../../support/bench-membership.ts";
+import {
+  codeOf,
+  found,
+  invite,
+  inviteFor,
+  joinRequest,
+  spanner,
+  type Invite,
+} from "../../../../support/bench-membership.ts";
 import { keyOf } from "../../../../support/toy-signatures.ts";
 
 const hourMs = 3_600_000;

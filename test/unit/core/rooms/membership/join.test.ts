@@ -63,7 +63,8 @@ test("AD-11 GR-4 a member joins nothing else: ALREADY_MEMBER, unless it is alone
 
 test("GR-4 a bolt that somebody joined while it asked stays where it is", () => {
   const bench = new Bench();
-  const [east, west] = [found(bench, "east"), found(bench, "west")];
+  const east = found(bench, "east");
+  const west = found(bench, "west");
   const third = bench.bolt("third");
   const ticket = invite(west);
   const boxes = [west.ask(joinRequest(invite(east), east)), third.ask(joinRequest(ticket, west))];

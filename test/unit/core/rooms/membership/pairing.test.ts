@@ -4,8 +4,7 @@ import type { AgentReply, CheckIn } from "../../../../../src/core/fleet-model/ag
 import { firstPlacement } from "../../../../../src/core/fleet-model/placement.ts";
 import { required } from "../../../../../src/core/kernel/assert.ts";
 import { toMs } from "../../../../../src/core/kernel/time.ts";
-import type { PeerSettings } from "../../../../../src/core/protocol/pair.ts";
-import { noPeers } from "../../../../../src/core/protocol/pair.ts";
+import { noPeers, type PeerSettings } from "../../../../../src/core/protocol/pair.ts";
 import type { BoltConfig } from "../../../../../src/core/rooms/context.ts";
 import { ownerElsewhere } from "../../../../../src/core/rooms/envoys/refusals.ts";
 import { signAdoptionRequest } from "../../../../../src/core/wire/statements.ts";
@@ -22,7 +21,9 @@ const standingBy = (...standbyOf: string[]): { peers: PeerSettings } => ({ peers
 
 function three(first: Partial<BoltConfig> = {}): { bench: Bench; a: BenchBolt; b: BenchBolt; c: BenchBolt } {
   const bench = new Bench("a", "b", "c");
-  const [a, b, c] = [bench.bolt("a", { ...naming("b"), ...first }), bench.bolt("b", standingBy("a")), bench.bolt("c")];
+  const a = bench.bolt("a", { ...naming("b"), ...first });
+  const b = bench.bolt("b", standingBy("a"));
+  const c = bench.bolt("c");
   meet(bench);
   return { bench, a, b, c };
 }
@@ -151,7 +152,8 @@ test("EV-19 SB-31 an agent that began in a hurry waits as long as the standby sa
   bench.answer({ ...agents.same, nextMs: 300_000, hasStandby: true });
   bench.agent.onDisconnected();
   for (let round = 0; round < 3; round++) {
-    const [sent, since] = [bench.sent.length, bench.clock];
+    const sent = bench.sent.length;
+    const since = bench.clock;
     expect(bench.next().door.bolt).toBe(agents.east);
     if (round > 0) expect(toMs(bench.clock) - toMs(since)).toBeLessThanOrEqual(11_001);
     bench.end(agents.lost);
@@ -161,12 +163,15 @@ test("EV-19 SB-31 an agent that began in a hurry waits as long as the standby sa
 });
 
 test("SB-22 a standalone pair has two seats and one count of machines, and a fenced server gives its seat up", () => {
-  const [bench, alone] = [new Bench(), { mode: "standalone", multicast: false } as const];
+  const bench = new Bench();
+  const alone = { mode: "standalone", multicast: false } as const;
   const a = bench.bolt("a", { ...alone, ...naming("b") });
-  const [b, c] = [bench.bolt("b", { ...alone, ...standingBy("a") }), bench.bolt("c", { ...alone, ...naming("b") })];
+  const b = bench.bolt("b", { ...alone, ...standingBy("a") });
+  const c = bench.bolt("c", { ...alone, ...naming("b") });
   bench.settle();
   a.execute({ type: "init", dryRun: false });
-  const [first, second] = [joinRequest(invite(a)), joinRequest(invite(a))];
+  const first = joinRequest(invite(a));
+  const second = joinRequest(invite(a));
   expect(codeOf(c.execute(first))).toBe("PEER_UNEXPECTED");
   expect([b.execute(first).type, codeOf(c.execute(second))]).toEqual(["joined", "PAIR_FULL"]);
   bench.link(a, b);
@@ -179,8 +184,16 @@ test("SB-22 a standalone pair has two seats and one count of machines, and a fen
   expect([c.execute(joinRequest(invite(b))).type, ownerOf(b, "any")]).toEqual(["joined", "b"]);
   // The replacement claims the hostnames even while its writes wait for the first copy.
   const sending = {
-    ...{ standby: b.id, isLinked: true, problem: null, isSynchronous: true, asynchronousSinceMs: null },
-    ...{ position: 1, acknowledged: null, behindSinceMs: 1, waitingWrites: 1, stalledSinceMs: 1 },
+    standby: b.id,
+    isLinked: true,
+    problem: null,
+    isSynchronous: true,
+    asynchronousSinceMs: null,
+    position: 1,
+    acknowledged: null,
+    behindSinceMs: 1,
+    waitingWrites: 1,
+    stalledSinceMs: 1,
   };
   c.machine.step({ type: "copy", status: { sending: { ...sending, state: "seeding" }, kept: [] } }, bench.now);
   a.boot();

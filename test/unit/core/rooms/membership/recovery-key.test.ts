@@ -20,7 +20,8 @@ function replace({ script }: Bench, bolt: BenchBolt, key = "second"): string {
 
 test("KE-12 the oldest bolt replaces a lost key, which can then only remove that bolt as of before", () => {
   const bench = new Bench("a", "b");
-  const [a, b] = [bench.bolt("a"), bench.bolt("b")];
+  const a = bench.bolt("a");
+  const b = bench.bolt("b");
   bench.link();
   const tries = [replace(bench, b), replace(bench, a, "b"), replace(bench, a), replace(bench, a, "third")];
   expect(tries).toEqual(["NOT_THE_OLDEST", "KEY_REJECTED", "recovery-replaced", "KEY_REJECTED"]);

@@ -3,7 +3,6 @@ import { expect, test } from "vitest";
 import type { JoinClaim, PeerReply } from "../../../../../src/core/protocol/peer.ts";
 import type { BenchBolt } from "../../../../support/bench-bolt.ts";
 import { Bench } from "../../../../support/bench.ts";
-import type { Invite } from "../../../../support/bench-membership.ts";
 import {
   codeOf,
   found,
@@ -11,8 +10,12 @@ import {
   invite,
   inviteFor,
   joinRequest,
+  keysAdmittedBy,
+  proofOf,
+  reload,
+  spanner,
+  type Invite,
 } from "../../../../support/bench-membership.ts";
-import { keysAdmittedBy, proofOf, reload, spanner } from "../../../../support/bench-membership.ts";
 import { keyOf } from "../../../../support/toy-signatures.ts";
 
 /** The answer of a bolt to a joiner's proof at its join port. */
@@ -23,7 +26,8 @@ function show(to: BenchBolt, ticket: Invite, joiner: BenchBolt, over: Partial<Jo
 
 test("AD-2 T3 two joiners race with one bundle: one row, the loser gets TOKEN_SPENT", () => {
   const { bench, east, ticket } = founderWithInvite();
-  const [one, two] = [bench.bolt("one"), bench.bolt("two")];
+  const one = bench.bolt("one");
+  const two = bench.bolt("two");
   const first = one.ask(joinRequest(ticket, east));
   const second = two.ask(joinRequest(ticket, east));
   bench.settle();
@@ -123,7 +127,8 @@ test("AD-5 PATTERN_OVERLAP against a bolt admitted but never heard names it and 
 
 test("AD-5 T7 a proof for another spanner: WRONG_SPANNER", () => {
   const bench = new Bench();
-  const [east, west] = [found(bench, "east"), found(bench, "west")];
+  const east = found(bench, "east");
+  const west = found(bench, "west");
   expect(codeOf(show(west, invite(east), bench.bolt("one")))).toBe("WRONG_SPANNER");
   expect(codeOf(show(bench.bolt("nobody"), invite(east), bench.bolt("two")))).toBe("WRONG_SPANNER");
 });
@@ -179,8 +184,10 @@ test("AD-5 a claim that no row could hold: CLAIM_INVALID", () => {
 test("AD-5 a full disk spends nothing: STORAGE_READONLY before anything is acknowledged", () => {
   const bench = new Bench();
   const east = found(bench, "east");
-  const [one, two] = [bench.bolt("one"), bench.bolt("two")];
-  const [bearer, bound] = [invite(east), inviteFor(east, one)];
+  const one = bench.bolt("one");
+  const two = bench.bolt("two");
+  const bearer = invite(east);
+  const bound = inviteFor(east, one);
   east.breakDisk("full");
   for (const joiner of [one, two]) expect(codeOf(show(east, bearer, joiner))).toBe("STORAGE_READONLY");
   expect(codeOf(show(east, bound, one))).toBe("STORAGE_READONLY");
@@ -192,7 +199,8 @@ test("AD-5 a full disk spends nothing: STORAGE_READONLY before anything is ackno
 
 test("AD-2 a failed fsync binds the token to its key: others and the key itself are told TOKEN_UNCERTAIN", () => {
   const { bench, east, ticket } = founderWithInvite();
-  const [one, two] = [bench.bolt("one"), bench.bolt("two")];
+  const one = bench.bolt("one");
+  const two = bench.bolt("two");
   east.breakDisk("fsync");
   for (const joiner of [one, two, one]) expect(codeOf(show(east, ticket, joiner))).toBe("TOKEN_UNCERTAIN");
   east.disk.fault = "none";
@@ -204,7 +212,8 @@ test("AD-2 a failed fsync binds the token to its key: others and the key itself 
 test("AD-4 two joiners with overlapping patterns: the second is judged when its turn comes", () => {
   const bench = new Bench();
   const east = found(bench, "east");
-  const [first, second] = [invite(east), invite(east)];
+  const first = invite(east);
+  const second = invite(east);
   const one = bench.bolt("one", { patterns: ["*.west.example"] });
   const two = bench.bolt("two", { patterns: ["a.west.example"] });
   const answers = [one.ask(joinRequest(first, east)), two.ask(joinRequest(second, east))];
@@ -217,12 +226,11 @@ test("AD-4 two joiners with overlapping patterns: the second is judged when its 
 test("AD-2 a racer whose rival is refused gets its chance", () => {
   const bench = new Bench();
   const east = found(bench, "east");
-  const [first, second] = [invite(east), invite(east)];
-  const [one, two, three] = [
-    bench.bolt("one", { patterns: ["*.west.example"] }),
-    bench.bolt("two", { patterns: ["a.west.example"] }),
-    bench.bolt("three"),
-  ];
+  const first = invite(east);
+  const second = invite(east);
+  const one = bench.bolt("one", { patterns: ["*.west.example"] });
+  const two = bench.bolt("two", { patterns: ["a.west.example"] });
+  const three = bench.bolt("three");
   // `two` holds the second token while it waits for the log writer behind `one`, and is then refused.
   const answers = [
     one.ask(joinRequest(first, east)),

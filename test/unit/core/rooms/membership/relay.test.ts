@@ -2,7 +2,6 @@
 import { expect, test } from "vitest";
 import type { BenchBolt } from "../../../../support/bench-bolt.ts";
 import { Bench } from "../../../../support/bench.ts";
-import type { Invite } from "../../../../support/bench-membership.ts";
 import {
   codeOf,
   invite,
@@ -11,6 +10,7 @@ import {
   loseMessage,
   proofOf,
   spanner,
+  type Invite,
 } from "../../../../support/bench-membership.ts";
 
 /** Two members that both know of an open invite of `east`, and a server that wants in. */

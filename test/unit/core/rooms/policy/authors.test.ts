@@ -72,7 +72,8 @@ class Spanner {
 
 test("AU-4 AU-15 AU-18 T13 a bolt serves the highest release of its own authors, whatever rows come later", () => {
   const spanner = new Spanner();
-  const [ours, theirs] = [listOf([firstList], [anna, bob]), listOf([firstList], [anna, eve])];
+  const ours = listOf([firstList], [anna, bob]);
+  const theirs = listOf([firstList], [anna, eve]);
   const lists = [firstList, ours];
   const others = [policySaying("plain"), released(4, { lists }), released(6, { lists, by: [] })];
   others.push(released(7, { lists: [firstList, theirs] }), released(8, { lists: [listOf([], [anna, spare])] }));
@@ -144,7 +145,8 @@ test("PO-27 what was published elsewhere is undone only by force, also after a r
 
 test("AU-17 a server with authors joins no other spanner, and keeps them in one that it founds", () => {
   const bench = new Bench();
-  const [east, west] = [bench.bolt("east", { mode: "standalone" }), found(bench, "west")];
+  const east = bench.bolt("east", { mode: "standalone" });
+  const west = found(bench, "west");
   bench.settle();
   const order = { type: "config-publish", comment: "", dryRun: false } as const;
   east.execute({ ...order, policy: encodePolicy(released(1)), sent: "first" });

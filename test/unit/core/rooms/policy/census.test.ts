@@ -10,7 +10,8 @@ import { keyOf } from "../../../../support/toy-signatures.ts";
 test("PO-23 machines of other bolts count at once, a silent bolt is named, and old agents keep their jobs", () => {
   const bench = new Bench("b", "c", "d");
   bench.responders.set(keyOf("d"), ({ end }) => end({ ok: false, why: "unreachable", perhapsDone: false }));
-  const [b, c] = [bench.bolt("b"), bench.bolt("c")];
+  const b = bench.bolt("b");
+  const c = bench.bolt("c");
   bench.link();
   const publish = (resources: readonly Resource[], dryRun = false): unknown => {
     const lines = [{ match: "*", crates: ["one"], variables: [] }];

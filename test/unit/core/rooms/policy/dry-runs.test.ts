@@ -1,9 +1,7 @@
 /** What bolts do for dry runs: catalogs of published versions, and jobs for the agent of one machine. */
 import { expect, test } from "vitest";
-import { ownSoftware } from "../../../../../src/core/fleet-model/agent.ts";
-import type { AgentReply } from "../../../../../src/core/fleet-model/agent.ts";
-import type { DryRunQuestion, DryRunReport } from "../../../../../src/core/fleet-model/dry-run.ts";
-import { dryRunLimits } from "../../../../../src/core/fleet-model/dry-run.ts";
+import { ownSoftware, type AgentReply } from "../../../../../src/core/fleet-model/agent.ts";
+import { dryRunLimits, type DryRunQuestion, type DryRunReport } from "../../../../../src/core/fleet-model/dry-run.ts";
 import { equalBytes } from "../../../../../src/core/kernel/bytes.ts";
 import { encodeCatalog, encodePolicy } from "../../../../../src/core/policy/codec.ts";
 import type { BoltConfig } from "../../../../../src/core/rooms/context.ts";
@@ -30,7 +28,8 @@ function publishing(content: string) {
 /** Two bolts; west serves the machine web. */
 function spanner(config: Partial<BoltConfig> = {}) {
   const bench = new Bench("east", "west");
-  const [east, west] = [bench.bolt("east"), bench.bolt("west", config)];
+  const east = bench.bolt("east");
+  const west = bench.bolt("west", config);
   bench.link();
   checkIn(west, "web", { software: ownSoftware });
   const on = { envoy: envoyOf("web"), hostname: hostOf("web"), bolt: west.id };

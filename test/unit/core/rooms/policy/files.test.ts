@@ -16,11 +16,12 @@ import { a } from "../../../../support/apply-catalog.ts";
 import { checkIn, checkInOf, hostOf } from "../../../../support/bench-agents.ts";
 import type { BenchBolt } from "../../../../support/bench-bolt.ts";
 import { settled } from "../../../../support/bench-gossip.ts";
-import { testFile } from "../../../../support/file-sources.ts";
-import type { TestFile } from "../../../../support/file-sources.ts";
+import { testFile, type TestFile } from "../../../../support/file-sources.ts";
 import { envoyOf, keyOf } from "../../../../support/toy-signatures.ts";
 
-const [long, short, empty] = [testFile("long", 2 * fileLimits.partBytes), testFile("short", 9), testFile("empty", "")];
+const long = testFile("long", 2 * fileLimits.partBytes);
+const short = testFile("short", 9);
+const empty = testFile("empty", "");
 
 /** Of a policy that gives these files to web*, and none to others. */
 function requestOf(bolt: BenchBolt, files: readonly TestFile[], dryRun = false): AdminRequest {

@@ -20,7 +20,9 @@ interface Stage {
   readonly asked: BenchCall[];
 }
 
-const [first, second, third] = [somePolicy("first"), somePolicy("second"), somePolicy("third")];
+const first = somePolicy("first");
+const second = somePolicy("second");
+const third = somePolicy("third");
 
 const variables = [["a", "x".repeat(4_096)]] as const;
 const service = { kind: "service", name: "{{a}}x", running: true, enabled: null, dependsOn: [], notify: [] } as const;

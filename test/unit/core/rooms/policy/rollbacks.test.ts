@@ -19,7 +19,8 @@ const real = { comment: "", dryRun: false } as const;
 
 /** What web machines get, and with an unrelated edit what the others get. */
 function saying(web: string, db = "as ever"): Policy {
-  const [ofDb, ofWeb] = [policySaying(db), policySaying(web)];
+  const ofDb = policySaying(db);
+  const ofWeb = policySaying(web);
   return { ...ofWeb, crates: [...ofDb.crates.slice(0, 1), ...ofWeb.crates.slice(1)] };
 }
 
@@ -61,7 +62,8 @@ function standalone(): { readonly bench: Bench; readonly bolt: BenchBolt } {
 /** east has published a good version and a bad one. */
 function spanner(): { readonly bench: Bench; readonly east: BenchBolt; readonly west: BenchBolt } {
   const bench = new Bench("east", "west");
-  const [east, west] = [bench.bolt("east"), bench.bolt("west")];
+  const east = bench.bolt("east");
+  const west = bench.bolt("west");
   bench.link(east, west);
   publishGoodAndBad(east);
   bench.run(1_000);

@@ -2,8 +2,7 @@
 import { expect, test } from "vitest";
 import { ownSoftware } from "../../../../../src/core/fleet-model/agent.ts";
 import { recordedText } from "../../../../../src/core/wire/recorded.ts";
-import { askSim, fanOut, listOf, local, threeBolts } from "../../../../support/sim-fleet.ts";
-import type { EnvoysAnswer } from "../../../../support/sim-fleet.ts";
+import { askSim, fanOut, listOf, local, threeBolts, type EnvoysAnswer } from "../../../../support/sim-fleet.ts";
 import { playLines } from "../../../../support/play-lines.ts";
 
 const names = ["b1", "b2", "b3"];

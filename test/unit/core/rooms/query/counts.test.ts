@@ -1,7 +1,6 @@
 /** How many envoys match, as any bolt says from what it holds. */
 import { expect, test } from "vitest";
-import { allEnvoys } from "../../../../../src/core/protocol/envoys.ts";
-import type { EnvoyFilter } from "../../../../../src/core/protocol/envoys.ts";
+import { allEnvoys, type EnvoyFilter } from "../../../../../src/core/protocol/envoys.ts";
 import type { AdminAnswer, AdminRequest } from "../../../../../src/core/protocol/admin.ts";
 import type { Verdict } from "../../../../../sim/scenario/play.ts";
 import { advance, askSim, listOf, local } from "../../../../support/sim-fleet.ts";

@@ -5,16 +5,24 @@ import { FleetTree } from "../../../../../src/core/fleet-model/fleet-tree.ts";
 import type { Hostname } from "../../../../../src/core/pattern/hostname.ts";
 import { rowMatcher, scanStart, continueScan } from "../../../../../src/core/rooms/query/envoy-scan.ts";
 import { Roster } from "../../../../../src/core/roster/roster.ts";
-import { allEnvoys } from "../../../../../src/core/protocol/envoys.ts";
-import type { EnvoyFilter } from "../../../../../src/core/protocol/envoys.ts";
+import { allEnvoys, type EnvoyFilter } from "../../../../../src/core/protocol/envoys.ts";
 import { envoyIdOfName, idOf } from "../../../../support/durable-writes.ts";
 
 const tree = FleetTree.of(
   Array.from({ length: 300 }, (_, at) =>
     fleetRow({
-      ...{ envoy: envoyIdOfName(`web${at}`), hostname: `web${at}.example.com` as Hostname, fence: 0, generation: 1 },
-      ...{ placedBy: "route", status: "converged", drift: "none", reachability: "online", policyVersion: 1 },
-      ...{ fingerprint: "", lastRun: 1, lastRunMs: 1 },
+      envoy: envoyIdOfName(`web${at}`),
+      hostname: `web${at}.example.com` as Hostname,
+      fence: 0,
+      generation: 1,
+      placedBy: "route",
+      status: "converged",
+      drift: "none",
+      reachability: "online",
+      policyVersion: 1,
+      fingerprint: "",
+      lastRun: 1,
+      lastRunMs: 1,
     }),
   ),
 );

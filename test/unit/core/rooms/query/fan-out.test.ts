@@ -1,8 +1,7 @@
 /** Answers about all envoys by asking every bolt, between simulated bolts. */
 import { expect, test } from "vitest";
 import { FleetTree } from "../../../../../src/core/fleet-model/fleet-tree.ts";
-import { noFleet } from "../../../../../src/core/protocol/fleet.ts";
-import type { FleetHead } from "../../../../../src/core/protocol/fleet.ts";
+import { noFleet, type FleetHead } from "../../../../../src/core/protocol/fleet.ts";
 import { allEnvoys } from "../../../../../src/core/protocol/envoys.ts";
 import { askSim, fanOut, listOf, listOrder } from "../../../../support/sim-fleet.ts";
 import { playLines } from "../../../../support/play-lines.ts";
@@ -131,7 +130,11 @@ test("QU-2 at the versions that an answer tells, later questions give the same e
   const verdict = playLines([...three, quiet]);
   const first = listOf(verdict, "b1");
   askSim(verdict, "b1", {
-    ...{ type: "reassign", envoy: "web3.b1.example.com", from: "b1", to: "b2", dryRun: false },
+    type: "reassign",
+    envoy: "web3.b1.example.com",
+    from: "b1",
+    to: "b2",
+    dryRun: false,
   });
   verdict.run.world.run(verdict.run.world.loop.nowUs + 30_000_000);
   expect(listOf(verdict, "b2").vector).not.toBe(first.vector);
@@ -145,7 +148,8 @@ test("QU-2 at the versions that an answer tells, later questions give the same e
 test("FT-4 every bolt is told version and root of every fleet, and they change with it", () => {
   expect(noFleet.root).toBe(FleetTree.empty.root());
   const verdict = playLines([...three, quiet]);
-  const [b1, b2] = [verdict.run.bolt("b1"), verdict.run.bolt("b2")];
+  const b1 = verdict.run.bolt("b1");
+  const b2 = verdict.run.bolt("b2");
   const told = (): FleetHead | undefined => b2.bolt()?.beaconOf(b1.id)?.message.fleet;
   const own = b1.bolt()?.fleetRows;
   expect(told()).toEqual({ version: own?.version.version, root: own?.tree.root() });

@@ -1,13 +1,11 @@
 /** Fleets that are not what their authors signed, or went back: none of it is believed. */
 import { expect, test } from "vitest";
 import type { FleetVersion } from "../../../../../src/core/fleet-model/fleet-history.ts";
-import { fleetRow } from "../../../../../src/core/fleet-model/fleet-row.ts";
-import type { FleetRow } from "../../../../../src/core/fleet-model/fleet-row.ts";
+import { fleetRow, type FleetRow } from "../../../../../src/core/fleet-model/fleet-row.ts";
 import { FleetTree } from "../../../../../src/core/fleet-model/fleet-tree.ts";
 import type { EnvoyId } from "../../../../../src/core/kernel/id.ts";
 import type { Hostname } from "../../../../../src/core/pattern/hostname.ts";
-import { noFleet } from "../../../../../src/core/protocol/fleet.ts";
-import type { SignedBeacon } from "../../../../../src/core/protocol/fleet.ts";
+import { noFleet, type SignedBeacon } from "../../../../../src/core/protocol/fleet.ts";
 import type { PeerReply } from "../../../../../src/core/protocol/peer.ts";
 import type { BenchCall } from "../../../../support/bench-bolt.ts";
 import { receiveOnStream, runningBolts } from "../../../../support/bench-gossip.ts";
@@ -17,8 +15,16 @@ function row(number: number, run = 1): FleetRow {
     // No stretch begins with such a key, so few rows are one chunk.
     envoy: `${number.toString(16).padStart(62, "0")}7f` as EnvoyId,
     hostname: `web-${number}.example.com` as Hostname,
-    ...{ fence: 0, generation: 1, placedBy: "route", status: "converged", drift: "none", reachability: "online" },
-    ...{ policyVersion: 1, fingerprint: "", lastRun: run, lastRunMs: 5 },
+    fence: 0,
+    generation: 1,
+    placedBy: "route",
+    status: "converged",
+    drift: "none",
+    reachability: "online",
+    policyVersion: 1,
+    fingerprint: "",
+    lastRun: run,
+    lastRunMs: 5,
   });
 }
 
@@ -99,7 +105,8 @@ function following(): Ground {
 test("FT-6 T20 rows that do not lead to the root the author signed are not taken, however they come", () => {
   const ground = following();
   const next = { incarnation: 5, version: 4 };
-  const [wrong, right] = [FleetTree.of([row(9)]), FleetTree.of([...rows, row(4)])];
+  const wrong = FleetTree.of([row(9)]);
+  const right = FleetTree.of([...rows, row(4)]);
   ground.tells(next, right.root());
   ground.round();
   expect(ground.asked[0]?.request).toMatchObject({ type: "fleet", requests: [{ held: stand, requested: next }] });

@@ -1,14 +1,17 @@
 /** Pages by their position in the list, between simulated bolts and in large fleets. */
 import { expect, test } from "vitest";
-import { fleetRow, isServedRow } from "../../../../../src/core/fleet-model/fleet-row.ts";
-import type { FleetRow, FleetRowFields } from "../../../../../src/core/fleet-model/fleet-row.ts";
+import {
+  fleetRow,
+  isServedRow,
+  type FleetRow,
+  type FleetRowFields,
+} from "../../../../../src/core/fleet-model/fleet-row.ts";
 import { FleetTree } from "../../../../../src/core/fleet-model/fleet-tree.ts";
 import { drifts, statuses } from "../../../../../src/core/fleet-model/run-codec.ts";
 import { required } from "../../../../../src/core/kernel/assert.ts";
 import { Random } from "../../../../../src/core/kernel/random.ts";
 import type { Hostname } from "../../../../../src/core/pattern/hostname.ts";
-import { allEnvoys, envoySorts } from "../../../../../src/core/protocol/envoys.ts";
-import type { EnvoyFilter, EnvoyQuery } from "../../../../../src/core/protocol/envoys.ts";
+import { allEnvoys, envoySorts, type EnvoyFilter, type EnvoyQuery } from "../../../../../src/core/protocol/envoys.ts";
 import { comparePositions, positionOf, rowMatcher } from "../../../../../src/core/rooms/query/envoy-scan.ts";
 import { groupingOf, nextStep, pageAt } from "../../../../../src/core/rooms/query/offset-search.ts";
 import { continueTally } from "../../../../../src/core/rooms/query/row-tally.ts";
@@ -91,13 +94,18 @@ function rowsOf(name: string, size: number, random: Random): FleetRow[] {
   return Array.from({ length: size }, (_, at) => {
     const lastRunMs = random.below(3) === 0 ? 0 : 1_800_000_000_000 + random.below(300_000);
     const fields: FleetRowFields = {
-      ...{ envoy: envoyIdOfName(`${name}${at}`), hostname: `h${random.below(2_000)}.example.com` as Hostname },
-      ...{ fence: 0, generation: 1, placedBy: "route", reachability: random.below(9) === 0 ? "offline" : "online" },
-      ...{
-        status: required(statuses[random.below(4)], "a status"),
-        drift: required(drifts[random.below(3)], "a drift"),
-      },
-      ...{ policyVersion: random.below(5), fingerprint: "", lastRun: 1, lastRunMs },
+      envoy: envoyIdOfName(`${name}${at}`),
+      hostname: `h${random.below(2_000)}.example.com` as Hostname,
+      fence: 0,
+      generation: 1,
+      placedBy: "route",
+      reachability: random.below(9) === 0 ? "offline" : "online",
+      status: required(statuses[random.below(4)], "a status"),
+      drift: required(drifts[random.below(3)], "a drift"),
+      policyVersion: random.below(5),
+      fingerprint: "",
+      lastRun: 1,
+      lastRunMs,
     };
     return fleetRow(fields);
   });
@@ -139,7 +147,10 @@ test("QU-11 the row before an offset is found by counting, a part of the rows at
           .sort((a, b) => comparePositions(a, b, descending));
         for (const offset of [1, 2, random.below(whole.length), random.below(whole.length), whole.length]) {
           expect([sort, descending, over, offset, search(query, offset)]).toEqual([
-            ...[sort, descending, over, offset],
+            sort,
+            descending,
+            over,
+            offset,
             offset === 0 ? null : whole[offset - 1],
           ]);
         }

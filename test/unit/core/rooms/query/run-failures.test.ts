@@ -58,15 +58,24 @@ test("QU-12 resources are counted over the newest run of each envoy, wherever it
     expect({ count, more, complete }).toEqual({ count: 5, more: false, complete: true });
     expect(failures).toEqual([
       {
-        ...{ resource: "file:/a", envoys: 3, detail: "file:/a in run 4", sinceMs: runOf(2).startedMs },
+        resource: "file:/a",
+        envoys: 3,
+        detail: "file:/a in run 4",
+        sinceMs: runOf(2).startedMs,
         example: expect.objectContaining({ hostname: "app1.b2.example.com", number: 4 }) as object,
       },
       {
-        ...{ resource: "file:/b", envoys: 2, detail: "file:/b in run 5", sinceMs: runOf(2).startedMs },
+        resource: "file:/b",
+        envoys: 2,
+        detail: "file:/b in run 5",
+        sinceMs: runOf(2).startedMs,
         example: expect.objectContaining({ hostname: "app2.b2.example.com", number: 5 }) as object,
       },
       {
-        ...{ resource: null, envoys: 1, detail: "no catalog", sinceMs: runOf(6).startedMs },
+        resource: null,
+        envoys: 1,
+        detail: "no catalog",
+        sinceMs: runOf(6).startedMs,
         example: expect.objectContaining({ hostname: "app3.b2.example.com", number: 6 }) as object,
       },
     ]);
@@ -105,7 +114,8 @@ test("QU-12 further pages are read while failing envoys are missing, up to a num
 
 test("SB-20 QU-8 the failures of a lost bolt are read from its copy, and its runs stay under its name", () => {
   const verdict = three(1, "{b1: {peers: {standby: b2}}}");
-  const [envoy, run] = ["web1.b1.example.com", failing(2, ["file:/a"])];
+  const envoy = "web1.b1.example.com";
+  const run = failing(2, ["file:/a"]);
   report(verdict, envoy, "b1", run);
   advance(verdict, 20);
   verdict.run.bolt("b1").crash(false);

@@ -1,0 +1,194 @@
+/**
+ * The one list of findings (CK-1). A server makes it from its status and from what only its process knows, and sends it
+ * with the status; for a server of an earlier release the reader makes it. A new check is a line in `runChecks`.
+ */
+import { quoted } from "../../core/kernel/text.ts";
+import { wallText } from "../../core/kernel/time.ts";
+import { countText } from "../wording/amount-text.ts";
+import { databaseFindings, type DatabaseFacts } from "./database-checks.ts";
+import { duplicateAdvice, duplicateText } from "../wording/duplicate-text.ts";
+import { ok, type Finding } from "../status/finding.ts";
+import { timeAdvice, timeWarning } from "../wording/license-time.ts";
+import { clockFindings, spannerFindings, type SpannerFacts } from "./spanner-checks.ts";
+import type { BoltJson, StatusJson } from "../status/status-json.ts";
+import {
+  diskText,
+  isDead,
+  lackText,
+  refusedAbove,
+  shortNameWarning,
+  type VersionState,
+} from "../status/trouble-text.ts";
+import { slipFindings, type SlipFacts } from "./slip-checks.ts";
+import { pairFindings } from "./pair-checks.ts";
+
+/** What a status does not hold. A check whose facts are missing says less, or nothing. */
+export interface CheckFacts extends SpannerFacts, SlipFacts, DatabaseFacts {
+  readonly dataDir?: string | undefined;
+  readonly versions?: readonly VersionState[] | undefined;
+  readonly time?: Parameters<typeof timeWarning>[0] | undefined;
+  /** Names of bolts. */
+  readonly brokenJournals?: readonly string[];
+  /** Hostnames of this bolt's envoys that went offline last. */
+  readonly offline?: readonly string[];
+}
+
+const boltsNamed = 5;
+
+export function findingsOf(status: StatusJson): readonly Finding[] {
+  return status.findings ?? runChecks(status, {});
+}
+
+export function runChecks(status: StatusJson, facts: CheckFacts): Finding[] {
+  return [
+    licenseFinding(status.licence),
+    diskFinding(status, facts),
+    ...databaseFindings(status, facts),
+    ...(facts.versions === undefined ? [] : [policyFinding(facts.versions)]),
+    ...slipFindings(status, facts),
+    ...timeFindings(facts),
+    ...duplicateFindings(status),
+    ...unconfirmedFindings(status),
+    ...(status.lostDatabase === undefined ? [phaseFinding(status)] : []),
+    ...nameFindings(status),
+    ...(status.mode === "spanner" ? spannerFindings(status, facts) : clockFindings(status.bolts)),
+    ...pairFindings(status, facts),
+    ...fleetFindings(status, facts),
+    ...journalFindings(facts),
+  ];
+}
+
+function licenseFinding({ stage, why, counted, nodes, expiresMs, blockedAtMs }: StatusJson["licence"]): Finding {
+  const check = "licence";
+  if (stage === "within") {
+    const until = expiresMs === null ? "" : `, until ${wallText(expiresMs)}`;
+    return ok(check, `${counted} of ${countText(nodes, "node")} of the license${until}`);
+  }
+  const isByDate = expiresMs !== null && blockedAtMs === expiresMs;
+  const title = {
+    warning: isByDate ? "The license expires soon" : "The license is nearly used up",
+    grace: "The license is in its grace period",
+    blocked: isByDate ? "The license has expired" : "The license is used up",
+  }[stage];
+  const next = "vigocli license explain; vigocli license install FILE && vigocli license update";
+  return { check, result: stage === "blocked" ? "failed" : "warning", title, says: `${stage}: ${why}`, next };
+}
+
+/** A failed disk refuses every change until it recovers; reads go on. */
+function diskFinding({ storeFailed }: StatusJson, { dataDir }: CheckFacts): Finding {
+  if (storeFailed === null) return ok("disk", "takes writes");
+  const place = dataDir === undefined ? "DATA_DIR" : quoted(dataDir);
+  const look = {
+    full: `df -h ${place}; make room, a tenth of the disk or 128 MiB`,
+    "read-only": `findmnt -T ${place}; mount it writable`,
+    fsync: "dmesg | tail; mend or replace the disk",
+    stopped: "look at the log of vigosrv",
+  }[storeFailed];
+  const says = `is ${diskText(storeFailed)}`;
+  const next = `${look}; vigosrv then goes on by itself`;
+  return { check: "disk", result: "failed", title: "The disk has failed", says, next };
+}
+
+/** Whether agents get the latest published policy. No bolt serves one beyond the limits of its build (PO-17). */
+function policyFinding(versions: readonly VersionState[]): Finding {
+  const check = "policy";
+  const { version: live, lacks } = versions.findLast(({ isLive }) => isLive) ?? {};
+  const refused = refusedAbove(versions, live ?? 0).at(-1);
+  if (refused === undefined && lacks !== undefined && lacks.why !== null) {
+    const next = "make room if its disk is full; start a bolt that has the file, or publish it again from stacks/";
+    return { check, result: "failed", title: "A file of the policy is missing", says: lackText(lacks), next };
+  }
+  if (refused === undefined) return ok(check, live === undefined ? "nothing was published" : `version ${live} is live`);
+  const instead = live === undefined ? "nothing" : `version ${live}`;
+  const says = `no bolt may serve version ${refused.version}, so agents get ${instead}: ${refused.refusedFor ?? ""}`;
+  const next = "mend it in stacks/; vigocli config validate; vigocli config publish";
+  return { check, result: "failed", title: "The newest policy is not served", says, next };
+}
+
+/** A later time than the clock's ends licenses and tokens early. */
+function timeFindings({ time = {} }: CheckFacts): Finding[] {
+  const says = timeWarning(time);
+  const title = "A later time counts than the clock shows";
+  return says === null ? [] : [{ check: "time", result: "warning", title, says, next: timeAdvice }];
+}
+
+function duplicateFindings({ duplicates = [] }: StatusJson): Finding[] {
+  return duplicates.map((one) => {
+    const title = `Two machines are ${one.hostname}`;
+    const says = `duplicate: ${duplicateText(one)}`;
+    return { check: `envoy ${one.hostname}`, result: "warning", title, says, next: duplicateAdvice };
+  });
+}
+
+function unconfirmedFindings({ unconfirmed }: StatusJson): Finding[] {
+  if (unconfirmed === undefined) return [];
+  const says = `machines such as ${unconfirmed.toSorted().join(", ")} were placed only by a bolt that is out`;
+  const next = "vigocli envoys expected; vigocli envoys admit KEY for those that are yours";
+  return [{ check: "unconfirmed", result: "warning", title: "Machines wait to be admitted", says, next }];
+}
+
+function journalFindings({ brokenJournals = [] }: CheckFacts): Finding[] {
+  const says = "is not as it was written: a backup was restored, or somebody changed the database";
+  const next = "vigocli audit verify; after a restore, the same with --since a later time ends this warning";
+  return brokenJournals.map((name) => {
+    return { check: `journal of ${name}`, result: "warning", title: `The journal of ${name} is broken`, says, next };
+  });
+}
+
+function phaseFinding({ name, mode, phase, phaseWhy, pair }: StatusJson): Finding {
+  if (phase === "standalone") return ok("phase", pair !== undefined ? phase : "standalone: no spanner to check");
+  if (phase === "member") return ok("phase", phase);
+  const isOut = phase === "left" || phase === "removed";
+  const anew = mode === "spanner" ? "vigocli spanner identity --new" : "start it on an empty data directory";
+  const out = `to join again: stop vigosrv, then ${anew}`;
+  const first = "vigocli spanner init, or vigocli spanner bolt join";
+  const next = isOut ? out : phase === "unadmitted" ? first : "vigocli spanner status";
+  const title = `${name} is ${phase === "orphaned" || phase === "leaving" ? phase : "in no spanner"}`;
+  return { check: "phase", result: "warning", title, says: `${phase}: ${phaseWhy}`, next };
+}
+
+function nameFindings({ bolts }: StatusJson): Finding[] {
+  const warning = shortNameWarning(bolts.find(({ marks }) => marks.includes("this bolt"))?.addresses.grpc);
+  return warning === null ? [] : [{ check: "hostname", result: "warning", title: "Short hostname", ...warning }];
+}
+
+/** The envoys of all bolts, by their last heartbeats. Those of a dead bolt count again where they are adopted. */
+function fleetFindings({ bolts }: StatusJson, facts: CheckFacts): Finding[] {
+  const living = bolts.filter((bolt) => !isDead(bolt));
+  return sumOf(living, "envoys") === 0 ? [] : [offlineFinding(living, facts), convergenceFinding(living)];
+}
+
+function offlineFinding(bolts: readonly BoltJson[], { offline = [] }: CheckFacts): Finding {
+  const all = countText(sumOf(bolts, "envoys"), "envoy");
+  const count = sumOf(bolts, "offline");
+  if (count === 0) return ok("fleet", `${all}, none known to be offline`);
+  const names = offline.length === 0 ? "" : `; last here: ${offline.join(", ")}`;
+  const says = `${count} of ${all} offline (${placesOf(bolts, "offline")})${names}`;
+  const next = "vigocli envoys list --reachability offline";
+  return { check: "fleet", result: "warning", title: "Envoys are offline", says, next, count };
+}
+
+/** A check of its own, because in a large fleet some machine is always offline. */
+function convergenceFinding(bolts: readonly BoltJson[]): Finding {
+  const check = "convergence";
+  const all = countText(sumOf(bolts, "envoys"), "envoy");
+  const states = (["failed", "degraded"] as const).filter((state) => sumOf(bolts, state) > 0);
+  if (states.length === 0) return ok(check, `${sumOf(bolts, "converged")} of ${all} converged`);
+  const count = sumOf(bolts, "failed") + sumOf(bolts, "degraded");
+  const parts = states.map((state) => `${sumOf(bolts, state)} ${state} (${placesOf(bolts, state)})`);
+  const says = `${count} of ${all} could not apply the policy: ${parts.join(", ")}`;
+  return { check, result: "warning", title: "Envoys are failing", says, next: "vigocli runs failures", count };
+}
+
+type Counter = keyof BoltJson["counters"];
+
+function sumOf(bolts: readonly BoltJson[], counter: Counter): number {
+  return bolts.reduce((sum, { counters }) => sum + counters[counter], 0);
+}
+
+function placesOf(bolts: readonly BoltJson[], counter: Counter): string {
+  const places = bolts.flatMap(({ name, counters }) =>
+    counters[counter] > 0 ? [`${counters[counter]} at ${name}`] : [],
+  );
+  return places.length > boltsNamed ? `at ${places.length} bolts` : places.join(", ");
+}

@@ -1,0 +1,114 @@
+/** The checks of a server that has a standby or is one (CK-17). */
+import { wallText } from "../../core/kernel/time.ts";
+import { shortId } from "../wording/amount-text.ts";
+import { failedBy, ok, reloadCommand, type Finding } from "../status/finding.ts";
+import type { PairJson, PartnerJson, PrimaryJson, SendingJson } from "../status/pair-json.ts";
+import { awaitsFirstCopy, boltIn, keptText, seatsFor, unpairedTexts } from "../status/pair-text.ts";
+import type { SpannerFacts } from "./spanner-checks.ts";
+import type { StatusJson } from "../status/status-json.ts";
+
+const lagMaxMs = 60_000;
+
+export function pairFindings(status: StatusJson, facts: SpannerFacts): Finding[] {
+  const { pair, self } = status;
+  // Without a database it knows nobody, and the advice for a new pair would mislead.
+  if (pair === undefined || status.lostDatabase !== undefined) return [];
+  const { standby, primaries, sending } = pair;
+  const own = standby === null ? [] : [linkFinding("standby", standby, status, facts), ...roleFindings(self, status)];
+  return [
+    ...own,
+    ...(sending !== null && (standby?.state === "paired" || sending.isSynchronous) ? [sentFinding(sending)] : []),
+    ...primaries.flatMap((primary) => [
+      linkFinding("primary", primary, status, facts),
+      ...(primary.state === "paired" || awaitsFirstCopy(status, primary) ? primaryFindings(primary, status) : []),
+    ]),
+    ...pair.conflicts.map(conflictFinding),
+  ];
+}
+
+function warning(check: string, title: string, says: string, next: string): Finding {
+  return { check, result: "warning", title, says, next };
+}
+
+function linkFinding(
+  role: "standby" | "primary",
+  other: PartnerJson,
+  status: StatusJson,
+  facts: SpannerFacts,
+): Finding {
+  const { name, bolt, state } = other;
+  const check = `${role} ${name}`;
+  const seen = boltIn(status, bolt);
+  const isLinked = seen?.linkUp === true;
+  const isAwaited = facts.awaited?.has(bolt ?? "") === true && facts.troubles?.has(bolt ?? "") !== true;
+  // SB-40: the row by which it agrees may be on its way, or have no way here.
+  const isUndecided = state === "one-sided" && (isAwaited || !isLinked || awaitsFirstCopy(status, other));
+  if (state !== "paired" && !isUndecided) {
+    const line = role === "standby" ? `standby_of: [${status.name}]` : `standby: ${status.name}`;
+    const next = {
+      unknown: "vigocli peer invite on the server with the machines, then vigocli peer join on the new one",
+      "one-sided": `put peers: {${line}} into server.yaml of ${name}, then there: ${reloadCommand}`,
+      "not-accepted": `add ${name} to policy.accept, and restart vigosrv`,
+      gone: "vigocli peer invite for its replacement, or take it out of peers in server.yaml",
+    }[state];
+    return warning(check, `${status.name} and ${name} are no pair`, `${name} ${unpairedTexts[state]}`, next);
+  }
+  if (isLinked) return ok(check, "linked");
+  if (isAwaited) return ok(check, "connecting");
+  const why = facts.troubles?.get(bolt ?? "")?.why;
+  const isDue = role === "primary" && state === "paired" && seen?.marks.includes("fenced") !== true;
+  const otherwise = isDue
+    ? `to take over: vigocli server promote ${name}`
+    : `if it is lost: vigocli peer remove ${name}`;
+  const says = `its link is down${why === undefined ? "" : ` (${why})`}`;
+  const found = warning(check, `The ${check} cannot be reached`, says, `start vigosrv on ${name}; ${otherwise}`);
+  return { ...found, result: "failed" };
+}
+
+/** While the standby serves, nobody stands by for it. */
+function roleFindings(primary: string | null, status: StatusJson): Finding[] {
+  const { name = "", marks = [] } = boltIn(status, primary) ?? {};
+  if (!marks.includes("fenced") && !marks.includes("draining")) return [];
+  const title = `${name} is ${marks.includes("fenced") ? "failed" : "switched"} over`;
+  const says = "it takes no machines, and its standby serves in its place";
+  return [warning(`role of ${name}`, title, says, `once it is ready: vigocli peer return ${name}`)];
+}
+
+function sentFinding({ problem, stalledSinceMs, state, lagMs, behindSinceMs }: SendingJson): Finding {
+  const check = "copy";
+  const look = "vigocli peer status on both servers";
+  if (problem !== null) return failedBy(check, problem, "The copy at the standby has stopped");
+  if (stalledSinceMs !== null) {
+    const says = `orders and runs are refused since ${wallText(stalledSinceMs)}`;
+    const next = `start the standby; or set peers.sync: none, then ${reloadCommand}`;
+    return { check, result: "failed", title: "Writes wait for the standby", says, next };
+  }
+  if (state === "seeding") return warning(check, "The copy at the standby is not whole", "it is being made", look);
+  if (lagMs === null) return warning(check, "The state of the copy is unknown", "the standby has not answered", look);
+  if (lagMs < lagMaxMs) return ok(check, "whole, and less than a minute behind");
+  return warning(check, "The copy at the standby is behind", `since ${wallText(behindSinceMs ?? 0)}`, look);
+}
+
+function primaryFindings(primary: PrimaryJson, status: StatusJson): Finding[] {
+  const { room, coming } = seatsFor(status, primary);
+  const roles = roleFindings(primary.bolt, status);
+  const found = [keptFinding(primary), ...roles];
+  if (coming <= room || roles.length > 0) return found;
+  const says = `room for ${room}, and ${primary.name} has ${coming}: all would be served, and no new one let in`;
+  const next = "vigocli license install FILE && vigocli license update";
+  return [...found, warning(`license for ${primary.name}`, `The license is too small for ${primary.name}`, says, next)];
+}
+
+function keptFinding(primary: PrimaryJson): Finding {
+  const check = `copy of ${primary.name}`;
+  const { problem = null, whole = null } = primary.copy ?? {};
+  if (problem !== null) return failedBy(check, problem, `The ${check} has stopped`);
+  if (whole !== null) return ok(check, "whole");
+  return warning(check, `There is no whole ${check}`, keptText(primary), `vigocli peer status on ${primary.name}`);
+}
+
+function conflictFinding({ hostname, here, there }: PairJson["conflicts"][number]): Finding {
+  const says = `both servers let one in, and both are served: ${shortId(here)} here, ${shortId(there)} at the other`;
+  const next = `vigocli envoys remove ${shortId(here)}, or vigocli envoys remove ${shortId(there)}`;
+  return warning(`hostname ${hostname}`, `Two machines are named ${hostname}`, says, next);
+}

@@ -1,0 +1,55 @@
+/** The checks for what is in use and cannot mean what its writer meant (IN-9). */
+import { rangeSlip } from "../../core/pattern/number-range.ts";
+import type { Finding } from "../status/finding.ts";
+import type { StatusJson } from "../status/status-json.ts";
+
+type Lines = readonly { readonly match: string }[];
+
+export interface SlipFacts {
+  /** The entries of `policy.accept`; null: all. */
+  readonly accept?: readonly string[] | null;
+  /** Of the live policy. */
+  readonly policyLines?: Lines | undefined;
+}
+
+/** A policy may have many thousand lines, and checks run every few seconds. */
+const rangesByPolicy = new WeakMap<Lines, readonly string[]>();
+
+export function slipFindings(status: StatusJson, { accept, policyLines = [] }: SlipFacts): Finding[] {
+  const inPolicy = rangesByPolicy.get(policyLines) ?? rangesIn(policyLines.map(({ match }) => match));
+  rangesByPolicy.set(policyLines, inPolicy);
+  return [
+    ...acceptFindings(status, accept ?? []),
+    ...status.bolts.flatMap(({ name, patterns }) =>
+      rangeFindings(`patterns of ${name}`, rangesIn(patterns), `correct spanner.patterns in server.yaml of ${name}`),
+    ),
+    ...rangeFindings("policy patterns", inPolicy, "vigocli config validate; correct stacks/; vigocli config publish"),
+  ];
+}
+
+function acceptFindings({ phase, bolts }: StatusJson, accept: readonly string[]): Finding[] {
+  const shared = accept.find((text) => bolts.filter(({ name }) => name === text.toLowerCase()).length > 1);
+  if (shared !== undefined) {
+    const says = `several members are named ${shared}, so the policy of none of them is accepted`;
+    const next = "write the whole key in policy.accept (vigocli spanner bolt list -o json), and restart vigosrv";
+    return [{ check: "policy.accept", result: "warning", title: "policy.accept is ambiguous", says, next }];
+  }
+  const known = new Set(bolts.flatMap(({ id, name }) => [id, name]));
+  const strangers = phase === "member" ? accept.filter((text) => !known.has(text.toLowerCase())) : [];
+  if (strangers.length === 0) return [];
+  const title = "policy.accept names a bolt that is no member";
+  const says = `no member has the name or whole key ${strangers.join(" or ")}`;
+  const next = "vigocli spanner bolt list; correct policy.accept (every bolt is accept: all), and restart vigosrv";
+  return [{ check: "policy.accept", result: "warning", title, says, next }];
+}
+
+function rangesIn(patterns: readonly string[]): string[] {
+  return patterns.filter((pattern) => rangeSlip(pattern) !== undefined);
+}
+
+function rangeFindings(check: string, ranges: readonly string[], next: string): Finding[] {
+  const [first] = ranges;
+  if (first === undefined) return [];
+  const says = `${first}${ranges.length > 1 ? ` and ${ranges.length - 1} more` : ""}: ${rangeSlip(first) ?? ""}`;
+  return [{ check, result: "warning", title: "A pattern matches other hostnames than it seems to", says, next }];
+}

@@ -1,0 +1,166 @@
+/** The checks of a bolt among others: isolation, multicast, roster, clocks, peers and drains (CK-5 to CK-7). */
+import { wallText } from "../../core/kernel/time.ts";
+import { ageText, countText } from "../wording/amount-text.ts";
+import { isDrained } from "../status/bolt-state.ts";
+import { ok, type Finding } from "../status/finding.ts";
+import type { BoltJson, StatusJson } from "../status/status-json.ts";
+import { isDead, rosterTroubles } from "../status/trouble-text.ts";
+
+/** Why a stream to a peer does not come up, or does not last. */
+export interface LinkTrouble {
+  readonly why: string;
+  /** Connections are taken and then hang. */
+  readonly isStalling: boolean;
+}
+
+/** A drain since this server first saw it. */
+export interface SeenDrain {
+  readonly sinceMs: number;
+  /** Of the bolt at that time. */
+  readonly incarnation: number | null;
+}
+
+/** Bolts are named by their keys. */
+export interface SpannerFacts {
+  readonly nowMs?: number;
+  /** Those that have had no time to be heard, after a start or an admission. */
+  readonly awaited?: ReadonlySet<string>;
+  /** No stream has been up long enough for a beacon to come by the group. */
+  readonly isMulticastAwaited?: boolean;
+  readonly troubles?: ReadonlyMap<string, LinkTrouble>;
+  readonly drains?: Readonly<Record<string, SeenDrain>>;
+}
+
+/** With a larger difference, beacons look old or from the future. */
+const skewMaxMs = 5_000;
+const drainMaxMs = 3_600_000;
+
+/** A peer or a clock that is well has no finding: there may be a thousand. */
+export function spannerFindings(status: StatusJson, facts: SpannerFacts): Finding[] {
+  const peers = status.bolts.filter(({ marks }) => !marks.includes("this bolt"));
+  const isOut = status.phase === "left" || status.phase === "removed";
+  return [
+    reachFinding(status, peers, facts),
+    rosterFinding(status),
+    ...(isOut ? [] : [...clockFindings(peers), ...peers.flatMap((peer) => peerFindings(peer, facts))]),
+    ...status.bolts.flatMap((bolt) => [...standingFindings(bolt), ...drainFindings(bolt, facts)]),
+  ];
+}
+
+function reachFinding(status: StatusJson, peers: readonly BoltJson[], facts: SpannerFacts): Finding {
+  const { name, isolated, multicastWorks } = status;
+  if (isolated && peers.every(({ id }) => facts.awaited?.has(id) !== true)) {
+    const says = "no other bolt is heard; while isolated it serves its own envoys, and what it shows of others is old";
+    const next = "check the network of this server (ip link, ip route), and that the other bolts run";
+    return { check: "isolation", result: "failed", title: `${name} is isolated`, says, next };
+  }
+  const check = "multicast";
+  if (multicastWorks === null)
+    return ok(check, peers.length === 0 || status.phase !== "member" ? "no other bolt yet" : "off in server.yaml");
+  if (multicastWorks) return ok(check, "other bolts are heard by it");
+  if (isolated || facts.isMulticastAwaited === true) return ok(check, "not known yet");
+  const says = "no other bolt is heard by it; streams are used instead";
+  const next =
+    "across routers set spanner.transport.multicast: off; else look at firewalls and spanner.transport.interface";
+  return { check, result: "warning", title: "Nobody is heard by multicast", says, next };
+}
+
+function rosterFinding(status: StatusJson): Finding {
+  const [first, ...others] = rosterTroubles(status);
+  if (first === undefined) return ok("roster", "no pattern conflicts, no alarms");
+  const { title, text, next } = first;
+  const says = others.length === 0 ? text : `${text}; and ${others.length} more in vigocli spanner status`;
+  return { check: "roster", result: "warning", title, says, next, count: others.length + 1 };
+}
+
+/** Where most clocks agree with each other and not with this one, this one is named, and they are not. */
+export function clockFindings(peers: readonly BoltJson[]): Finding[] {
+  const heard = peers.flatMap(({ id, name, skewMs, marks }) =>
+    skewMs === null || marks.includes("stale") ? [] : [{ id, name, skewMs }],
+  );
+  const all = [0, ...heard.map(({ skewMs }) => skewMs)].sort((a, b) => a - b);
+  const middle = all[Math.floor(all.length / 2)] ?? 0;
+  const agreeing = all.filter((skewMs) => Math.abs(skewMs - middle) <= skewMaxMs).length;
+  const rightMs = agreeing * 2 > all.length && Math.abs(middle) > skewMaxMs ? middle : 0;
+  const offBy = (ms: number): string =>
+    `is ${ageText(Math.round(Math.abs(ms) / 1_000) * 1_000)} ${ms > 0 ? "ahead" : "behind"}`;
+  const others = heard
+    .filter(({ skewMs }) => Math.abs(skewMs - rightMs) > skewMaxMs)
+    .map(({ id, name, skewMs }): Finding => {
+      const title = `The clock of ${name} differs`;
+      const next = "check the time service on both (timedatectl)";
+      return { check: `clock of ${name}`, result: "warning", title, says: offBy(skewMs - rightMs), next, bolt: id };
+    });
+  if (rightMs === 0) return others;
+  const says = `${offBy(-rightMs)}, by the clocks of ${countText(agreeing, "other bolt")}`;
+  const next = "check the time service on this server (timedatectl)";
+  return [{ check: "clock", result: "warning", title: "The clock of this server is wrong", says, next }, ...others];
+}
+
+function peerFindings({ id, name, marks }: BoltJson, { troubles, awaited }: SpannerFacts): Finding[] {
+  const about = { check: `peer ${name}`, bolt: id };
+  if (marks.includes("disk failed")) {
+    const says = "its disk takes no writes, so its envoys get no new policy";
+    const next = `vigocli doctor on ${name}`;
+    return [{ ...about, result: "failed", title: `The disk of ${name} failed`, says, next }];
+  }
+  const trouble = troubles?.get(id);
+  if (trouble?.isStalling === true) {
+    const says = `connections open and then hang (${trouble.why}): large packets are lost, or its process stands still`;
+    const next = "look at the MTU on the way (ping -M do -s 1472 HOST), and at vigosrv there";
+    return [{ ...about, result: "failed", title: `Connections to ${name} hang`, says, next }];
+  }
+  const isSilent = (marks.includes("stale") || marks.includes("never heard")) && awaited?.has(id) !== true;
+  if (trouble === undefined && !isSilent) return [];
+  if (!marks.includes("link down")) {
+    const says = "its link is up, but its last heartbeat is old";
+    const next = `vigocli doctor on ${name}`;
+    return [{ ...about, result: "warning", title: `${name} is stale`, says, next }];
+  }
+  const state = marks.includes("stopping") ? "was stopped" : "its link is down";
+  const says = trouble === undefined ? state : `${state} (${trouble.why})`;
+  const next = marks.includes("never heard")
+    ? `start vigosrv on ${name}, and run the same join there again`
+    : peerAdvice(name);
+  return [{ ...about, result: "failed", title: `${name} cannot be reached`, says, next }];
+}
+
+export function peerAdvice(name: string): string {
+  const repoint = `vigocli spanner bolt repoint ${name} --address HOST:PORT`;
+  return `is vigosrv running there, and the port open? vigocli doctor there tells. If it moved: ${repoint}`;
+}
+
+function standingFindings({ id, name, marks }: BoltJson): Finding[] {
+  const standings = [
+    ["duplicate", "runs twice", "two processes use its key", "stop the copy, and never start a copied data directory"],
+    ["orphaned", "is orphaned", "its admission does not count, so no bolt listens to it", `vigocli doctor on ${name}`],
+    [
+      "fenced",
+      "is fenced",
+      "it was declared dead",
+      `if it is back, there: vigocli spanner bolt return; else vigocli spanner bolt remove ${name}`,
+    ],
+  ] as const;
+  const found = standings.find(([mark]) => marks.includes(mark));
+  if (found === undefined) return [];
+  const [, state, says, next] = found;
+  return [{ check: `bolt ${name}`, result: "warning", title: `${name} ${state}`, says, next, bolt: id }];
+}
+
+/** A drain is forgotten after an hour, or when the drained bolt has been restarted: its maintenance is over. */
+function drainFindings(bolt: BoltJson, { drains, nowMs = 0 }: SpannerFacts): Finding[] {
+  const { id, name, marks, counters, incarnation } = bolt;
+  if (!marks.includes("draining") || isDead(bolt)) return [];
+  const seen = drains?.[id];
+  const isDone = isDrained(bolt);
+  const isBack = isDone && (incarnation ?? 0) > (seen?.incarnation ?? Infinity);
+  const isForgotten = isBack || nowMs - (seen?.sinceMs ?? nowMs) >= drainMaxMs;
+  const since = seen === undefined ? "" : ` since ${wallText(seen.sinceMs)}`;
+  const state = isDone ? "drained" : "draining";
+  const left = counters.envoys === 0 ? "" : `, ${countText(counters.envoys, "envoy")} left`;
+  const says = `${state}${since}${left}; it takes no new machines`;
+  const activate = `vigocli spanner bolt activate ${name}`;
+  const next = isDone ? activate : `vigocli spanner bolt drain-status ${name}; to end it: ${activate}`;
+  const title = `${name} is ${isForgotten ? "still " : ""}${state}`;
+  return [{ check: `drain of ${name}`, result: isForgotten ? "warning" : "ok", title, says, next, bolt: id }];
+}

@@ -1,0 +1,106 @@
+/** A pair in words, for `peer status`, `server promote`, the checks and the pages. */
+import { wallText } from "../../core/kernel/time.ts";
+import { ageText, countText, shortId } from "../wording/amount-text.ts";
+import type { PairJson, PartnerJson, PrimaryJson, SendingJson } from "./pair-json.ts";
+import type { BoltJson, StatusJson } from "./status-json.ts";
+
+type Line = readonly [label: string, text: string];
+
+export function boltIn({ bolts }: StatusJson, key: string | null): BoltJson | undefined {
+  return bolts.find(({ id }) => id === key);
+}
+
+export function pairLines(status: StatusJson, pair: PairJson): readonly Line[] {
+  const { standby, primaries } = pair;
+  const own = boltIn(status, status.self);
+  const serves = countText(own?.counters.envoys ?? 0, "machine");
+  return [
+    ["server", `${status.name} (${shortId(status.self)}), serves ${serves}${roleText(own)}`],
+    ...(standby === null ? [] : [["standby", partnerText(status, standby)] as const]),
+    ...(standby?.state === "paired" ? sendingLines(pair, own?.counters.envoys ?? 0) : []),
+    ...primaries.flatMap((primary) => primaryLines(status, primary)),
+  ];
+}
+
+export function primaryLines(status: StatusJson, primary: PrimaryJson): readonly Line[] {
+  const first: Line = ["primary", partnerText(status, primary)];
+  if (primary.state !== "paired") return [first];
+  const asked: Line = ["asked here", `${primary.asking} of its machines since the link went down`];
+  const { room, coming } = seatsFor(status, primary);
+  const license: Line = ["license", `room for ${countText(room, "machine")}, ${coming} to come`];
+  return [first, ...(primary.asking === 0 ? [] : [asked]), ["its copy", keptText(primary)], license];
+}
+
+/** The seats that this server's own license has left, and the machines that a promotion would bring (SB-21). */
+export function seatsFor(status: StatusJson, { bolt }: PrimaryJson): { room: number; coming: number } {
+  const envoysOf = (key: string | null): number => boltIn(status, key)?.counters.envoys ?? 0;
+  const { nodes, stage } = status.licence;
+  const coming = Math.max(0, envoysOf(bolt) - (status.adopted?.[bolt ?? ""] ?? 0));
+  const hasEnded = stage === "blocked" && status.licence.counted < nodes;
+  return { room: hasEnded ? 0 : Math.max(0, nodes - envoysOf(status.self)), coming };
+}
+
+export const unpairedTexts: Readonly<Record<Exclude<PartnerJson["state"], "paired">, string>> = {
+  unknown: "has not joined",
+  "one-sided": "has not named this server yet",
+  "not-accepted": "is not in policy.accept",
+  gone: "was removed",
+};
+
+/** A seed shows that both name each other; with `sync: one` the rows that say so wait for its end (SB-40). */
+export function awaitsFirstCopy({ pair }: StatusJson, other: PartnerJson | PrimaryJson): boolean {
+  const isSeeding = "copy" in other ? other.copy?.isSeeding === true : pair?.sending?.state === "seeding";
+  return other.state === "one-sided" && isSeeding;
+}
+
+function partnerText(status: StatusJson, other: PartnerJson): string {
+  const { name, bolt, state } = other;
+  if (awaitsFirstCopy(status, other)) return `${name} has joined, and the first copy is being made`;
+  if (state !== "paired") return `${name} ${unpairedTexts[state]}`;
+  const seen = boltIn(status, bolt);
+  // The last beacon may be a whole interval older than the end of the stream.
+  const ageMs = seen?.marks.includes("stale") === true ? seen.ageMs : null;
+  const link = seen?.linkUp === true ? "linked" : `not linked${ageMs === null ? "" : `, heard ${ageText(ageMs)} ago`}`;
+  return `${name} (${shortId(bolt)}), ${link}, version ${seen?.version ?? "unknown"}${roleText(seen)}`;
+}
+
+function roleText(bolt: BoltJson | undefined): string {
+  if (bolt?.marks.includes("fenced") === true) return "; failed over";
+  return bolt?.marks.includes("draining") === true ? "; switched over" : "";
+}
+
+function sendingLines({ sending, sync, informed }: PairJson, envoys: number): readonly Line[] {
+  const others =
+    informed >= envoys ? "" : `; ${envoys - informed} have not checked in since it was named, or a restart`;
+  const machines: Line = ["machines", `${informed} of ${envoys} know the standby${others}`];
+  return sending === null ? [machines] : [["sync", syncText(sync, sending)], ["copy", sentText(sending)], machines];
+}
+
+function syncText(sync: PairJson["sync"], sending: SendingJson): string {
+  const { isSynchronous, asynchronousSinceMs: sinceMs, waitingWrites } = sending;
+  if (isSynchronous) return `one; ${countText(waitingWrites, "write")} waiting`;
+  if (sync === "one") return "one, from the standby's first answer on";
+  return sinceMs === null ? "none" : `none since ${wallText(sinceMs)}`;
+}
+
+function sentText({ state, position, acknowledged, lagMs }: SendingJson): string {
+  const word = {
+    unknown: "the standby has not answered",
+    seeding: "being made",
+    following: "whole",
+    restoring: "being taken back",
+    stopped: "stopped",
+  }[state];
+  const lag = lagMs === null || lagMs < 1_000 ? "" : `, lag ${ageText(lagMs)}`;
+  return acknowledged === null ? word : `${word}, position ${acknowledged} of ${position}${lag}`;
+}
+
+export function keptText({ copy }: PrimaryJson): string {
+  if (copy === null || copy.whole === null) return copy?.isSeeding === true ? "being made, not whole yet" : "none";
+  const { upToMs, sync } = copy.whole;
+  const missing =
+    sync === "one"
+      ? "nothing acknowledged is missing, unless it went on with none after that time"
+      : "later writes are missing";
+  return `whole up to ${wallText(upToMs)}; sync was ${sync}: ${missing}`;
+}

@@ -1,0 +1,100 @@
+/** Troubles of a server in words, for the checks and for the commands that show them among other facts. */
+import { assertNever } from "../../core/kernel/assert.ts";
+import { countText, shortId } from "../wording/amount-text.ts";
+import type { BoltJson, StatusJson } from "./status-json.ts";
+
+/** Declared dead, and silent: others adopt its envoys. */
+export function isDead({ marks }: Pick<BoltJson, "marks">): boolean {
+  return marks.includes("fenced") && marks.includes("stale");
+}
+
+/** The failure of a disk in words. */
+export function diskText(failure: NonNullable<StatusJson["storeFailed"]>): string {
+  switch (failure) {
+    case "full":
+      return "full: nothing more is kept, what is there is still told";
+    case "read-only":
+      return "read-only: nothing more is kept, what is there is still told";
+    case "fsync":
+      return "failed: the last writes may be lost, and nothing more is kept";
+    case "stopped":
+      return "closed: the part of the server that writes it ended, and nothing more is kept";
+    default:
+      return assertNever(failure);
+  }
+}
+
+export interface RosterTrouble {
+  readonly label: string;
+  readonly title: string;
+  readonly text: string;
+  readonly next: string;
+}
+
+export function rosterTroubles(status: StatusJson): RosterTrouble[] {
+  const conflicts = status.contested.map(({ winner, winnerPattern, loser, loserPattern, witness }) => {
+    const names = `${nameOf(status, winner)} (${winnerPattern}) over ${nameOf(status, loser)} (${loserPattern})`;
+    const next = `change spanner.patterns of ${nameOf(status, loser)}`;
+    return { label: "conflict", title: "Pattern conflict", text: `${names}, for example at ${witness}`, next };
+  });
+  const alarms = status.alarms.map((alarm) => {
+    return {
+      label: "alarm",
+      title: "Alarm in the member list",
+      text: alarmText(alarm, status),
+      next: "vigocli spanner evidence",
+    };
+  });
+  const foreign = status.foreign.map(({ from }) => {
+    const text = `another spanner of the same id is heard from ${from}`;
+    return { label: "foreign", title: "Another spanner", text, next: "give one of them another spanner_id" };
+  });
+  return [...conflicts, ...alarms, ...foreign];
+}
+
+/** The name of a bolt of the report, else the beginning of its key. */
+export function nameOf({ bolts }: StatusJson, id: string): string {
+  return bolts.find((bolt) => bolt.id === id)?.name ?? shortId(id);
+}
+
+function alarmText(alarm: StatusJson["alarms"][number], status: StatusJson): string {
+  switch (alarm.kind) {
+    case "twin-rows":
+      return `${nameOf(status, alarm.origin)} signed two rows of one rank; its key may be in use twice`;
+    case "fork":
+      return `the rows of ${nameOf(status, alarm.origin)} fork; its data may have been restored from a backup`;
+    case "many-rows":
+      return `the member list has ${alarm.rows} rows, more than expected`;
+    default:
+      return assertNever(alarm);
+  }
+}
+
+/** The warning about the first address, HOST:PORT or a URL; null when that has a full name, or none. */
+export function shortNameWarning([address = ""]: readonly string[] = []): { says: string; next: string } | null {
+  const name = /^(?:https:\/\/)?([^.:[\]]+):\d+$/u.exec(address)?.[1];
+  if (name === undefined || name === "localhost") return null;
+  const says = `others are told ${name}, which may lead nowhere in their network`;
+  return { says, next: "give server.hostname the full name, and restart vigosrv" };
+}
+
+/** A published version of the policy, as far as it decides what is served. */
+export interface VersionState {
+  readonly version: number;
+  readonly isLive: boolean;
+  readonly refusedFor: string | null;
+  readonly lacks?: { readonly files: number; readonly first: string; readonly why: string | null };
+}
+
+export function lackText({ files, first, why }: NonNullable<VersionState["lacks"]>): string {
+  const others = files === 1 ? "" : ` and ${countText(files - 1, "other file")}`;
+  return `this bolt lacks ${first}${others}: ${why ?? "it is still fetching"}`;
+}
+
+/** The versions after the live one that no bolt may serve. */
+export function refusedAbove<Version extends VersionState>(
+  versions: readonly Version[],
+  live: number,
+): readonly Version[] {
+  return versions.filter(({ refusedFor, version }) => refusedFor !== null && version > live);
+}

@@ -1,0 +1,54 @@
+/**
+ * Envoys whose key two machines use (HN-6). The owner sees it at its port and tells the bolts it is linked with, again
+ * and again while it lasts. So nothing is stored, and a mark ends by itself.
+ */
+import { compareKeys } from "../../../fleet-model/fleet-row.ts";
+import type { EnvoyId } from "../../../kernel/id.ts";
+import { after, ofMs, toMs } from "../../../kernel/time.ts";
+import { duplicateLimits, type DuplicateEnvoy, type DuplicateNotice } from "../../../protocol/duplicates.ts";
+import type { World } from "../../context.ts";
+import type { EnvoysContext, EnvoysRoom } from "../state.ts";
+
+/** Each of the two takes the connection once in a check-in interval. */
+const lastsIntervals = 3;
+const timeout = ofMs(5_000);
+
+export class Duplicates {
+  readonly #room: EnvoysRoom;
+
+  constructor(room: EnvoysRoom) {
+    this.#room = room;
+  }
+
+  /** Takes what the port saw. Others are told at most twice in an interval, whatever agents do. */
+  onSeen(envoy: EnvoyId, addresses: readonly string[], ctx: EnvoysContext): void {
+    const { now, config, roster, links } = ctx.world;
+    const hostname = this.#room.served.get(envoy)?.hostname;
+    const before = this.#room.duplicates.get(envoy);
+    if (hostname === undefined || (before !== undefined && now - before.since < config.checkinUs / 2)) return;
+    const notice = { envoy, hostname, addresses, lastsMs: Math.round(lastsIntervals * toMs(config.checkinUs)) };
+    if (!keepDuplicate(this.#room, notice, ctx.world)) return;
+    for (const { id } of roster.view().members) {
+      if (links.has(id)) ctx.call({ bolt: id }, { type: "duplicate", ...notice }, timeout, null);
+    }
+  }
+
+  /** Those that last, by hostname. */
+  current({ now }: World): readonly DuplicateEnvoy[] {
+    const known = [...this.#room.duplicates.values()];
+    return known.flatMap(({ duplicate, until }) => (until > now ? [duplicate] : [])).sort(compareKeys);
+  }
+}
+
+/** False when too many others are kept. */
+export function keepDuplicate(
+  { duplicates }: EnvoysRoom,
+  { envoy, hostname, addresses, lastsMs }: DuplicateNotice,
+  { now, wallMs }: World,
+): boolean {
+  for (const [id, { until }] of duplicates) if (until <= now) duplicates.delete(id);
+  if (duplicates.size >= duplicateLimits.kept && !duplicates.has(envoy)) return false;
+  const duplicate = { envoy, hostname, addresses, seenMs: wallMs };
+  duplicates.set(envoy, { duplicate, since: now, until: after(now, ofMs(lastsMs)) });
+  return true;
+}

@@ -1,0 +1,88 @@
+/**
+ * The fallback list: the bolts an agent may turn to when its owner is gone, signed by this one (PL-17). It is renewed
+ * when endpoints have changed and an agent needs it; an agent keeps the one with the highest rank.
+ *
+ *   current --roster or profiles changed--> stale --an agent asks, endpoints differ--> signing --> current
+ *                                           stale --an agent asks, endpoints are the same--> current
+ */
+import { statementLimits, type BoltEndpoint, type SignedFallback } from "../../../fleet-model/statement.ts";
+import { required } from "../../../kernel/assert.ts";
+import { sha256Hex } from "../../../kernel/digest.ts";
+import { endpointsOf } from "./endpoints.ts";
+import type { CheckInDetails, EnvoysContext, EnvoysRoom, FallbackList } from "../state.ts";
+import type { EnvoyId } from "../../../kernel/id.ts";
+import type { World } from "../../context.ts";
+
+const settingName = "fallback";
+
+/** The state at a start: rank and digest of the last list, so that a new one never has a lower rank. */
+export function savedFallback(settings: ReadonlyMap<string, string>): FallbackList {
+  const [rank = "0", key = ""] = (settings.get(settingName) ?? "").split(" ");
+  return { list: null, rank: Number(rank), key, isStale: true, isSigning: false };
+}
+
+/** The fallback list, if its rank is above the one an agent holds. */
+export function fallbackAbove(room: EnvoysRoom, rank: number, ctx: EnvoysContext): SignedFallback | null {
+  const held = room.fallback;
+  if (held.isStale && !held.isSigning) renewFallback(room, ctx);
+  // A list that is being replaced may name endpoints that are gone.
+  if (held.isSigning || held.list === null) return null;
+  return held.list.message.rank > rank ? held.list : null;
+}
+
+/** The list for a served agent, unless the one it holds will do. */
+export function fallbackFor(
+  room: EnvoysRoom,
+  envoy: EnvoyId,
+  { fallback, hasForeignList }: CheckInDetails,
+  ctx: EnvoysContext,
+): SignedFallback | null {
+  const { pair } = room;
+  // The list of another bolt is as good as its own, unless this one accepts only some bolts (KE-9) or has a standby.
+  const rank =
+    hasForeignList === true && (ctx.world.config.policyAccept !== null || pair.listed !== null) ? 0 : fallback;
+  const list = fallbackAbove(room, rank, ctx);
+  if (pair.listed !== null && (list !== null || rank >= room.fallback.rank)) pair.informed.add(envoy);
+  return list;
+}
+
+function noteStandby({ pair, ledger }: EnvoysRoom, [own, next]: readonly BoltEndpoint[], { roster }: World): void {
+  const listed = own !== undefined && next?.bolt === roster.view().standbys.get(own.bolt) ? (next?.bolt ?? null) : null;
+  if (listed === pair.listed) return;
+  pair.listed = listed;
+  pair.informed.clear();
+  pair.toInform = listed === null ? [] : [...ledger.heldEnvoys()];
+}
+
+/** Called when the roster or a profile has changed. */
+export function markFallbackStale(room: EnvoysRoom): void {
+  room.fallback.isStale = true;
+}
+
+/** Called when the list is signed and its rank on disk; null: that failed. */
+export function onFallbackSigned(room: EnvoysRoom, list: SignedFallback | null): void {
+  room.fallback.isSigning = false;
+  if (list !== null) room.fallback.list = list;
+}
+
+function renewFallback(room: EnvoysRoom, ctx: EnvoysContext): void {
+  const { world } = ctx;
+  const held = room.fallback;
+  if (world.phase !== "member" || world.storeFailed !== null) return;
+  const endpoints = endpointsOf(world, statementLimits.endpoints);
+  noteStandby(room, endpoints, world);
+  // The digest is on disk, so these names must not change.
+  const named = endpoints.map(({ bolt, addresses, tlsPin }) => ({ bolt, addresses, tlsPin }));
+  const key = sha256Hex(JSON.stringify(named));
+  held.isStale = false;
+  const isSame = key === held.key;
+  if (isSame && held.list !== null) return;
+  held.key = key;
+  if (!isSame) held.rank = Math.max(world.roster.headRank(), held.rank + 1);
+  held.isSigning = true;
+  const genesis = required(world.roster.view().genesis, "a member has no genesis");
+  const issuer = required(world.self, "a member has no key");
+  const fallback = { genesis, issuer, rank: held.rank, endpoints };
+  const kept = { type: "setting", name: settingName, value: `${held.rank} ${key}` } as const;
+  ctx.store([kept], [{ type: "fallback", fallback }], { type: "fallback" });
+}

@@ -1,0 +1,56 @@
+/** The reply to a served agent that does not hold the release which its bolt serves (AU-1, AU-4). */
+import type { ServedRelease } from "../../../authors/served-release.ts";
+import { levelOfAgent, type AgentReply, type ServedReply, type Software } from "../../../fleet-model/agent.ts";
+import type { Hostname } from "../../../pattern/hostname.ts";
+import type { LivePolicy } from "../../../policy/live.ts";
+import { signedLevel } from "../../../policy/signing.ts";
+import type { EnvoysContext } from "../state.ts";
+
+/** Whether lists or a release are due to an agent, whatever its catalog. */
+export function lacksRelease(release: ServedRelease, software: Software | undefined): boolean {
+  const told = software?.authors;
+  return told === undefined ? release.isOn && levelOfAgent(software) >= signedLevel : told !== release.pinText;
+}
+
+interface Asking {
+  readonly hostname: Hostname;
+  readonly software: Software | undefined;
+  /** No other catalog is due. */
+  readonly isSame: boolean;
+}
+
+export function signedReply(
+  policy: LivePolicy,
+  release: ServedRelease,
+  { hostname, software, isSame }: Asking,
+  served: ServedReply,
+  ctx: EnvoysContext,
+): AgentReply {
+  const level = levelOfAgent(software);
+  const told = software?.authors;
+  const isCurrent = isSame && !lacksRelease(release, software);
+  if (isCurrent || release.isBehind(told)) return { type: "same", ...served };
+  const fits = release.fits(hostname);
+  if (!fits) {
+    const line = policy.lineFor(hostname)?.match ?? "";
+    const why = `the line ${line} gives another catalog here than was signed; publish with the vigocli of this release`;
+    ctx.note({ what: "policy-refused", detail: `version ${policy.version}: ${why}` });
+  }
+  const isGiven = fits && policy.levelFor(hostname) <= level;
+  const isRead = level >= signedLevel && (release.isOn || told !== undefined);
+  const signed = isRead ? { signing: release.offer(isGiven ? hostname : null, told) } : {};
+  if (isSame || !isGiven) return { type: "same", ...served, ...signed };
+  return policyReply(policy, hostname, { ...served, ...signed }, ctx);
+}
+
+/** The reply with another catalog, signed or not. */
+export function policyReply(
+  policy: LivePolicy,
+  hostname: Hostname,
+  served: ServedReply,
+  ctx: EnvoysContext,
+): AgentReply {
+  const reply = { type: "policy", ...served, version: policy.version, catalog: policy.catalogFor(hostname) } as const;
+  const withdrawn = ctx.world.withdrawnVersions();
+  return withdrawn.length === 0 ? reply : { ...reply, withdrawn };
+}

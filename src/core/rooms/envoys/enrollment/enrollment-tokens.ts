@@ -1,0 +1,373 @@
+/**
+ * Enrollment tokens, called tokens in the protocol: each lets a number of agents enroll whose hostname matches. This
+ * bolt signs them and remembers them until they expire; the owner of a hostname counts their uses (EN-2).
+ *
+ * The maker of a token revokes it: its PROFILE names the id to every owner until the token would have expired (EN-7).
+ * When the maker is away, or has forgotten the token, the bolt that is asked does so, if it has the token's text.
+ *
+ *   request --who made it?--> the maker --stored--> named in its PROFILE
+ *                             away or unknown, terms known --stored here--> named in this bolt's PROFILE
+ */
+import { encodeEnrollmentToken, statementLimits } from "../../../fleet-model/statement.ts";
+import { required } from "../../../kernel/assert.ts";
+import { Writer } from "../../../kernel/bytes.ts";
+import { sha256Hex } from "../../../kernel/digest.ts";
+import type { BoltId, RowId } from "../../../kernel/id.ts";
+import type { Refusal } from "../../../kernel/refusal.ts";
+import { ofMs } from "../../../kernel/time.ts";
+import { parsePattern } from "../../../pattern/glob.ts";
+import type { PeerReply } from "../../../protocol/peer.ts";
+import {
+  enrollmentTokenLimits,
+  type IssuedEnrollmentToken,
+  type RevokedEnrollmentToken,
+  type EnrollmentTokenList,
+  type EnrollmentTokenRequest,
+  type EnrollmentTokenReport,
+  type EnrollmentTokenTerms,
+} from "../../../protocol/enrollment-tokens.ts";
+import { nameOf } from "../../../roster/names.ts";
+import type { CallId, CallOutcome, World } from "../../context.ts";
+import { missingBolts, type MemberReply, type Question } from "../../gather.ts";
+import { whyNoWrites } from "../../storage.ts";
+import * as refusals from "../refusals.ts";
+import {
+  refuse,
+  type EnvoysRoom,
+  type EnvoysContinuation,
+  type EnvoysContext,
+  type KeptEnrollmentToken,
+  type OperatorCaller,
+} from "../state.ts";
+
+/** Endpoints in a token: enough that one is reachable, few enough to copy the token by hand. */
+export const tokenEndpoints = 3;
+const settingName = "vouchers";
+
+type RequestOf<Type extends EnrollmentTokenRequest["type"]> = Extract<EnrollmentTokenRequest, { type: Type }>;
+
+/** A token as stored: written out, so that renaming a field elsewhere does not change it. */
+type SavedEnrollmentToken = {
+  readonly id: string;
+  readonly genesis?: RowId | undefined;
+  readonly issuer?: BoltId | undefined;
+  readonly pattern: string;
+  readonly count: number;
+  readonly madeMs: number;
+  readonly expiresMs: number;
+  readonly isRevoked: boolean;
+};
+
+/** The tokens on disk at a start. */
+export function savedEnrollmentTokens(settings: ReadonlyMap<string, string>): readonly KeptEnrollmentToken[] {
+  const saved = JSON.parse(settings.get(settingName) ?? "[]") as SavedEnrollmentToken[];
+  return saved.map(({ id, genesis, issuer, pattern, count, madeMs, expiresMs, isRevoked: is }) => {
+    return { id, genesis, issuer, pattern, count, madeMs, expiresMs, isRevoked: is };
+  });
+}
+
+export function makeEnrollmentToken(
+  room: EnvoysRoom,
+  call: CallId,
+  { pattern, count, ttlMs, dryRun }: RequestOf<"token-create">,
+  ctx: EnvoysContext,
+): void {
+  const caller: OperatorCaller = { type: "admin", call };
+  const parsed = parsePattern(pattern);
+  if (!parsed.ok) return refuse(caller, parsed.refusal, ctx);
+  if (count < 1 || count > statementLimits.count) {
+    const message = `A token lets in 1 to ${statementLimits.count} agents.`;
+    return refuse(caller, { code: "COUNT_INVALID", message, value: String(count) }, ctx);
+  }
+  const { world, random } = ctx;
+  const noWrites = whyNoWrites(world);
+  if (noWrites !== null) return refuse(caller, noWrites, ctx);
+  const open = openTokens(room, world);
+  if (open.length >= enrollmentTokenLimits.open)
+    return refuse(caller, refusals.tooManyEnrollmentTokens(enrollmentTokenLimits.open), ctx);
+  if (dryRun) return ctx.respond(call, { type: "token-created", token: null, endpoints: [], dryRun: true });
+  // Not a secret: the signature is what cannot be guessed.
+  const nonce = new Writer();
+  for (let byte = 0; byte < 16; byte++) nonce.byte(random.below(256));
+  const token = {
+    genesis: required(world.roster.view().genesis, "a member has no genesis"),
+    issuer: required(world.self, "a member has no key"),
+    nonce: nonce.finish(),
+    pattern: parsed.value.text,
+    count,
+    expiresMs: world.wallMs + ttlMs,
+  };
+  const id = sha256Hex(encodeEnrollmentToken(token));
+  const { genesis, expiresMs } = token;
+  const terms = { id, genesis, pattern: token.pattern, count, madeMs: world.wallMs, expiresMs };
+  // In memory at once, so that of two made together the second write holds both.
+  room.tokens = [...rememberedTokens(room, world), { ...terms, isRevoked: false }];
+  ctx.store([tokensSetting(room)], [{ type: "enrollment-token", token }], {
+    type: "enrollment-token",
+    forCall: call,
+    call,
+  });
+}
+
+/** `envoys token list`: all bolts tell their tokens, and then the uses of each token there. */
+export function listEnrollmentTokens(room: EnvoysRoom, call: CallId, ctx: EnvoysContext): void {
+  ctx.gather(call, tokensQuestion(room, "", ctx.world), { type: "enrollment-tokens" });
+}
+
+function tokensQuestion(room: EnvoysRoom, id: string, world: World): Question {
+  return { kind: "records", request: { type: "enrollment-tokens", id }, own: issuedTokens(room, id, world) };
+}
+
+export function countUses(room: EnvoysRoom, call: CallId, replies: readonly MemberReply[], ctx: EnvoysContext): void {
+  const missing = missingBolts(replies, "enrollment-tokens", ctx.world);
+  const tokens = reportsOf(replies, ctx.world).sort((a, b) => b.madeMs - a.madeMs);
+  const more = replies.some(({ reply }) => reply?.type === "enrollment-tokens" && reply.more);
+  const ids = tokens.slice(0, enrollmentTokenLimits.counted).map(({ id }) => id);
+  const list = { tokens, more, missing };
+  if (ids.length === 0) return answerTokens(call, list, [], ctx);
+  const request = { type: "enrollment-token-uses", ids } as const;
+  ctx.gather(call, { kind: "records", request, own: tokenUses(room, ids) }, { type: "uses", list });
+}
+
+/** The number of agents enrolled here with each token. */
+export function tokenUses({ ledger }: EnvoysRoom, ids: readonly string[]): PeerReply {
+  return { type: "enrollment-token-uses", counts: ids.map((id) => ledger.usesOf(id)) };
+}
+
+export function answerTokens(
+  call: CallId,
+  list: EnrollmentTokenList,
+  replies: readonly MemberReply[],
+  ctx: EnvoysContext,
+): void {
+  const counts = replies.flatMap(({ reply }) => (reply?.type === "enrollment-token-uses" ? [reply.counts] : []));
+  const silent = missingBolts(replies, "enrollment-token-uses", ctx.world);
+  const tokens = list.tokens.map((token, at) => {
+    const used = at < enrollmentTokenLimits.counted ? counts.reduce((sum, each) => sum + (each[at] ?? 0), 0) : null;
+    return { ...token, used };
+  });
+  const missing = [...new Set([...list.missing, ...silent])];
+  ctx.respond(call, { type: "token-list", tokens, more: list.more, missing });
+}
+
+/** Tokens signed by this bolt whose id begins with `id`, the newest first. */
+export function issuedTokens(room: EnvoysRoom, id: string, world: World): PeerReply {
+  const fitting = openTokens(room, world).filter((one) => one.issuer === undefined && one.id.startsWith(id));
+  const listed = fitting.slice(-enrollmentTokenLimits.listed).reverse().map(issuedOf);
+  return { type: "enrollment-tokens", tokens: listed, more: fitting.length > listed.length };
+}
+
+/** Whether a token is revoked: the PROFILE of some member names its id (EN-7). */
+export function isRevoked(token: string, { roster }: World): boolean {
+  const { byId } = roster.view();
+  return roster.profiles().some(({ message: { origin, revoked } }) => {
+    return revoked.includes(token) && byId.get(origin)?.standing.status === "member";
+  });
+}
+
+/** Tokens that have not expired, revoked ones too, the oldest first. */
+export function openTokens({ tokens }: EnvoysRoom, { wallMs, roster }: World): readonly KeptEnrollmentToken[] {
+  const current = roster.view().genesis;
+  return tokens.filter(({ expiresMs, genesis = current }) => expiresMs > wallMs && genesis === current);
+}
+
+/**
+ * The tokens to remember: those that have not expired, and the newest revoked ones, as many as fit a PROFILE. So a
+ * clock that is ahead here does not make a revoked token valid again elsewhere (T28).
+ */
+export function rememberedTokens(room: EnvoysRoom, world: World): readonly KeptEnrollmentToken[] {
+  const open = new Set(openTokens(room, world));
+  const current = world.roster.view().genesis;
+  const expired = room.tokens.filter((one) => one.isRevoked && !open.has(one) && (one.genesis ?? current) === current);
+  const left = enrollmentTokenLimits.revoked - [...open].filter(({ isRevoked }) => isRevoked).length;
+  const kept = new Set(left > 0 ? expired.slice(-left) : []);
+  return room.tokens.filter((one) => open.has(one) || kept.has(one));
+}
+
+function issuedOf({
+  id,
+  pattern,
+  count,
+  madeMs,
+  expiresMs,
+  isRevoked: is,
+}: KeptEnrollmentToken): IssuedEnrollmentToken {
+  return { id, pattern, count, madeMs, expiresMs, isRevoked: is };
+}
+
+/** The write that stores the tokens. */
+export function tokensSetting({ tokens }: EnvoysRoom): {
+  readonly type: "setting";
+  readonly name: string;
+  readonly value: string;
+} {
+  const saved = tokens.map(
+    ({ id, genesis, issuer, pattern, count, madeMs, expiresMs, isRevoked: is }): SavedEnrollmentToken => {
+      return { id, genesis, issuer, pattern, count, madeMs, expiresMs, isRevoked: is };
+    },
+  );
+  return { type: "setting", name: settingName, value: JSON.stringify(saved) };
+}
+
+/** All tokens in these replies, with the bolts that made them. */
+export function reportsOf(replies: readonly MemberReply[], world: World): EnrollmentTokenReport[] {
+  return replies.flatMap(({ bolt, reply }) => {
+    if (reply?.type !== "enrollment-tokens") return [];
+    const made = { issuer: bolt, issuerName: nameOf(world, bolt) };
+    return reply.tokens.map((one) => ({ ...one, ...made, isRevoked: one.isRevoked || isRevoked(one.id, world) }));
+  });
+}
+
+const timeout = ofMs(5_000);
+
+type RevokeRequest = Omit<Extract<EnrollmentTokenRequest, { type: "token-revoke" }>, "type">;
+
+/** `envoys token revoke`. */
+export function revokeEnrollmentToken(
+  room: EnvoysRoom,
+  call: CallId,
+  { token, terms, dryRun }: RevokeRequest,
+  ctx: EnvoysContext,
+): void {
+  ctx.gather(call, tokensQuestion(room, token.toLowerCase(), ctx.world), { type: "revoke", token, terms, dryRun });
+}
+
+export function onEnrollmentTokenFound(
+  room: EnvoysRoom,
+  call: CallId,
+  { token: text, terms, dryRun }: RevokeRequest,
+  replies: readonly MemberReply[],
+  ctx: EnvoysContext,
+): void {
+  const caller: OperatorCaller = { type: "admin", call };
+  const [token, ...others] = reportsOf(replies, ctx.world);
+  if (others.length > 0) return refuse(caller, refusals.enrollmentTokenAmbiguous(text, others.length + 1), ctx);
+  if (token === undefined) {
+    const isOpen = terms !== null && terms.expiresMs > ctx.world.wallMs;
+    if (isOpen) return revokeForMaker(room, caller, terms, dryRun, ctx);
+    return refuse(
+      caller,
+      refusals.enrollmentTokenUnknown(text, missingBolts(replies, "enrollment-tokens", ctx.world)),
+      ctx,
+    );
+  }
+  if (token.issuer === ctx.world.self) return revokeHere(room, caller, token, dryRun, ctx);
+  const request = { type: "revoke-enrollment-token", id: token.id, dryRun } as const;
+  ctx.call({ bolt: token.issuer }, request, timeout, { type: "relayed-revoke", forCall: call, call, token, dryRun });
+}
+
+export function onRelayedRevoke(
+  room: EnvoysRoom,
+  outcome: CallOutcome,
+  { call, token, dryRun }: Extract<EnvoysContinuation, { type: "relayed-revoke" }>,
+  ctx: EnvoysContext,
+): void {
+  const caller: OperatorCaller = { type: "admin", call };
+  if (!outcome.ok) return revokeForMaker(room, caller, token, dryRun, ctx);
+  if (outcome.reply.type === "refused") return refuse(caller, outcome.reply.refusal, ctx);
+  answerRevoked(caller, token, dryRun, ctx);
+}
+
+/** Revokes a token that this bolt signed. */
+export function revokeHere(
+  room: EnvoysRoom,
+  caller: OperatorCaller,
+  { id }: Pick<IssuedEnrollmentToken, "id">,
+  dryRun: boolean,
+  ctx: EnvoysContext,
+): void {
+  const token = openTokens(room, ctx.world).find((one) => one.id === id);
+  if (token === undefined) return refuse(caller, refusals.enrollmentTokenUnknown(id, []), ctx);
+  storeRevoked(room, caller, token, dryRun, ctx);
+}
+
+/** Revokes a token in place of its maker. */
+function revokeForMaker(
+  room: EnvoysRoom,
+  caller: OperatorCaller,
+  terms: EnrollmentTokenTerms,
+  dryRun: boolean,
+  ctx: EnvoysContext,
+): void {
+  const { id, issuer, pattern, count, expiresMs } = terms;
+  const genesis = required(ctx.world.roster.view().genesis, "a member has no genesis");
+  // Only the maker knows when it was made, and only the maker is asked for that.
+  const token: KeptEnrollmentToken = { id, genesis, issuer, pattern, count, expiresMs, madeMs: 0, isRevoked: false };
+  storeRevoked(room, caller, token, dryRun, ctx);
+}
+
+function storeRevoked(
+  room: EnvoysRoom,
+  caller: OperatorCaller,
+  token: KeptEnrollmentToken,
+  dryRun: boolean,
+  ctx: EnvoysContext,
+): void {
+  const { world } = ctx;
+  const open = openTokens(room, world);
+  const refusal = whyNotRevoke(token, open, world);
+  if (refusal !== null) return refuse(caller, refusal, ctx);
+  const answer = revokedEnrollmentToken(token, world);
+  if (dryRun) return answerRevoked(caller, answer, dryRun, ctx);
+  // Stored again even if it is revoked already: that may not be on disk yet.
+  const revoked = { ...token, isRevoked: true };
+  const held = rememberedTokens(room, world);
+  const isKnown = held.some(({ id }) => id === token.id);
+  room.tokens = isKnown ? held.map((one) => (one.id === token.id ? revoked : one)) : [...held, revoked];
+  ctx.store([tokensSetting(room)], [], { type: "revoked", forCall: caller.call, caller, token: answer });
+}
+
+function whyNotRevoke({ id }: KeptEnrollmentToken, open: readonly KeptEnrollmentToken[], world: World): Refusal | null {
+  const revoked = open.filter((one) => one.isRevoked && one.id !== id).length;
+  const isFull = revoked >= enrollmentTokenLimits.revoked;
+  return whyNoWrites(world) ?? (isFull ? refusals.tooManyRevoked(enrollmentTokenLimits.revoked) : null);
+}
+
+/** Called when the revocation is on disk: the PROFILE names it from now on. */
+export function onRevoked(
+  room: EnvoysRoom,
+  caller: OperatorCaller,
+  token: RevokedEnrollmentToken,
+  waits: number,
+  ctx: EnvoysContext,
+): void {
+  offerRevoked(room, ctx);
+  // SB-38: a standby reads only the PROFILE. Its commit begins before the second of these, and commits end in order.
+  if (ctx.world.copy?.sending?.isSynchronous === true && waits < 2)
+    return ctx.store([], [], { type: "revoked", caller, token, waits: waits + 1 });
+  answerRevoked(caller, token, false, ctx);
+}
+
+/**
+ * At a start, takes back the revocations that were lost with the database (AD-28): from its host, and later from the
+ * PROFILE that names them again. Only their ids are known, so they are kept as expired ones are.
+ */
+export function recallRevoked(room: EnvoysRoom, { config, roster, self }: World): void {
+  const named = (self === null ? undefined : roster.profile(self)?.message) ?? config.former;
+  const lost = named?.revoked.filter((id) => room.tokens.every((token) => token.id !== id)) ?? [];
+  const recalled = lost.map((id) => ({ id, pattern: "", count: 0, madeMs: 0, expiresMs: 0, isRevoked: true }));
+  room.tokens = [...recalled, ...room.tokens];
+}
+
+/** Gives the revoked tokens to the PROFILE. */
+export function offerRevoked(room: EnvoysRoom, ctx: EnvoysContext): void {
+  const revoked = rememberedTokens(room, ctx.world).flatMap(({ id, isRevoked }) => (isRevoked ? [id] : []));
+  ctx.offer({ type: "revoked", tokens: revoked });
+}
+
+function answerRevoked(
+  caller: OperatorCaller,
+  token: RevokedEnrollmentToken,
+  dryRun: boolean,
+  ctx: EnvoysContext,
+): void {
+  if (caller.type === "peer") return ctx.respond(caller.call, { type: "accepted" });
+  const { id, issuer, issuerName, pattern, count, expiresMs } = token;
+  const revoked = { id, issuer, issuerName, pattern, count, expiresMs };
+  ctx.respond(caller.call, { type: "token-revoked", token: revoked, dryRun });
+}
+
+function revokedEnrollmentToken(token: KeptEnrollmentToken, world: World): RevokedEnrollmentToken {
+  const issuer = token.issuer ?? required(world.self, "a bolt that signs tokens has no key");
+  return { ...token, issuer, issuerName: nameOf(world, issuer) };
+}

@@ -1,0 +1,302 @@
+/**
+ * Enrollment (EN-1 to EN-6): an agent asks any bolt, and the owner of its hostname decides and uses up its token. A key
+ * on record gets its placement again. An agent that asks again may be on record elsewhere, because an answer was lost;
+ * so all bolts are asked first, for routing may lead to another one by now (EN-3).
+ *
+ *   first request ----------------------------------> enrolled by the owner of its hostname
+ *   repeated --all linked bolts are asked--unknown--> the same
+ *                                        --known----> answered by the bolt that has it; while that one is unreachable
+ *                                                     the agent waits, unless the bolt is fenced
+ */
+import type { AgentReply, AgentRequest } from "../../../fleet-model/agent.ts";
+import { compareKeys } from "../../../fleet-model/fleet-row.ts";
+import { comparePlacements, firstPlacement, type Placement } from "../../../fleet-model/placement.ts";
+import { isEnrolling, type EnvoyRecord } from "../../../fleet-model/record.ts";
+import {
+  enrollmentTokenId,
+  type SignedAssignment,
+  type SignedEnrollmentToken,
+} from "../../../fleet-model/statement.ts";
+import { required } from "../../../kernel/assert.ts";
+import type { BoltId, EnvoyId } from "../../../kernel/id.ts";
+import type { Refusal } from "../../../kernel/refusal.ts";
+import { ofMs, type Micros } from "../../../kernel/time.ts";
+import { matches, parsePattern } from "../../../pattern/glob.ts";
+import { parseHostname, type Hostname } from "../../../pattern/hostname.ts";
+import { expectedMax, type EnrollmentRequest, type PeerReply } from "../../../protocol/peer.ts";
+import { nameOf } from "../../../roster/names.ts";
+import type { CallId, CallOutcome, World } from "../../context.ts";
+import { missingBolts, type MemberReply } from "../../gather.ts";
+import { whyNoWrites } from "../../storage.ts";
+import { isRemembering, waitReply } from "../check-in/check-in.ts";
+import { isRevoked } from "./enrollment-tokens.ts";
+import { fallbackAbove } from "../check-in/fallback-list.ts";
+import { latestRecords, toLocated, withLastKnown, locateQuestion } from "../records/lookup.ts";
+import { enrolledRecord } from "../records/placement-transitions.ts";
+import { isFull, hasCurrentAssignment, mustWait, writeRecord } from "../records/record-writer.ts";
+import * as refusals from "../refusals.ts";
+import type { EnvoysRoom, EnvoysContext } from "../state.ts";
+import { unconfirmedHere } from "../check-in/unconfirmed.ts";
+import { usesInCopies } from "../standby/copy-walk.ts";
+
+export const relayTimeout: Micros = ofMs(8_000);
+
+/** The form of the reply: to an agent, or to a peer on behalf of one. */
+export type EnrollmentReply = "enrolled" | "peer-enrolled";
+
+/** Enrolls an agent without a record at the owner of its hostname. */
+export function enrollByRoute(room: EnvoysRoom, call: CallId, newcomer: EnrollmentRequest, ctx: EnvoysContext): void {
+  const { hostname } = newcomer;
+  const routing = ctx.world.roster.routing();
+  const owner = routing.route(hostname)?.owner.bolt;
+  if (owner === undefined) return ctx.respond(call, { type: "refused", refusal: refusals.noOwner(hostname, routing) });
+  if (owner === ctx.world.self) return enrollHere(room, call, newcomer, "enrolled", ctx);
+  enrollAt(owner, call, newcomer, ctx);
+}
+
+/** Passes an agent on to the bolt that owns its hostname, or has its key on record. */
+export function enrollAt(bolt: BoltId, call: CallId, newcomer: EnrollmentRequest, ctx: EnvoysContext): void {
+  ctx.call({ bolt }, { type: "enroll", ...newcomer }, relayTimeout, { type: "relayed-enrollment", call, owner: bolt });
+}
+
+/** Enrolls an agent for a peer. This bolt must be the owner of the hostname; it does not pass the agent on. */
+export function enrollForPeer(room: EnvoysRoom, call: CallId, newcomer: EnrollmentRequest, ctx: EnvoysContext): void {
+  const { envoy, hostname } = newcomer;
+  if (answerIfKnown(room, call, envoy, "peer-enrolled", ctx)) return;
+  const owner = ctx.world.roster.routing().route(hostname)?.owner.bolt;
+  if (owner !== ctx.world.self) {
+    const refusal = refusals.ownerUnavailable(owner === undefined ? "nobody" : nameOf(ctx.world, owner));
+    return ctx.respond(call, refusedReply("peer-enrolled", refusal));
+  }
+  enrollHere(room, call, newcomer, "peer-enrolled", ctx);
+}
+
+export function onRelayedEnrollment(
+  room: EnvoysRoom,
+  outcome: CallOutcome,
+  call: CallId,
+  owner: BoltId,
+  ctx: EnvoysContext,
+): void {
+  if (outcome.ok && outcome.reply.type === "enrolled") {
+    return ctx.respond(call, enrolledReply(room, "enrolled", outcome.reply.assignment, ctx));
+  }
+  const refused = outcome.ok && outcome.reply.type === "refused" ? outcome.reply.refusal : null;
+  const name = nameOf(ctx.world, owner);
+  const isUncertain = !outcome.ok && outcome.perhapsDone;
+  const refusal = refused ?? (isUncertain ? refusals.ownerSilent(name) : refusals.ownerUnavailable(name));
+  ctx.respond(call, refusedReply("enrolled", refusal));
+}
+
+/** The reply after an enrollment; agents get the fallback list with it, or at one of their first check-ins. */
+export function enrolledReply(
+  room: EnvoysRoom,
+  type: EnrollmentReply,
+  assignment: SignedAssignment,
+  ctx: EnvoysContext,
+): AgentReply | PeerReply {
+  if (type === "peer-enrolled") return { type: "enrolled", assignment };
+  return { type: "enrolled", assignment, fallback: fallbackAbove(room, 0, ctx) };
+}
+
+/** Answers with the placement of a key on record, unless it was taken out; false when there is none. */
+export function answerIfKnown(
+  room: EnvoysRoom,
+  call: CallId,
+  envoy: EnvoyId,
+  type: EnrollmentReply,
+  ctx: EnvoysContext,
+): boolean {
+  if (room.writing.has(envoy)) {
+    ctx.respond(call, refusedReply(type, refusals.busy));
+    return true;
+  }
+  const entry = room.ledger.get(envoy);
+  if (entry === undefined || entry.record.state.type === "removed") return false;
+  const { record, assignment } = entry;
+  if (assignment !== null && hasCurrentAssignment(entry, ctx.world))
+    ctx.respond(call, enrolledReply(room, type, assignment, ctx));
+  else writeRecord(room, record, true, { type, call }, ctx);
+  return true;
+}
+
+function enrollHere(
+  room: EnvoysRoom,
+  call: CallId,
+  newcomer: EnrollmentRequest,
+  type: EnrollmentReply,
+  ctx: EnvoysContext,
+): void {
+  const refusal = whyNotNamed(room, newcomer, ctx.world) ?? ctx.world.license.refusal();
+  if (refusal !== null) return ctx.respond(call, refusedReply(type, refusal));
+  const self = required(ctx.world.self, "the owner of a hostname has no key");
+  const record = enrolledRecord(
+    room.ledger.get(newcomer.envoy)?.record,
+    newcomer,
+    enrollmentTokenId(newcomer.token),
+    self,
+  );
+  writeRecord(room, record, true, { type, call }, ctx);
+}
+
+/** Why this bolt, the owner of the hostname, does not give it to the key. */
+export function whyNotNamed(
+  room: EnvoysRoom,
+  { envoy, hostname, token }: EnrollmentRequest,
+  world: World,
+): Refusal | null {
+  const { ledger, writing } = room;
+  const noWrites = whyNoWrites(world);
+  if (noWrites !== null) return noWrites;
+  if (isRemembering(room, world)) return refusals.remembering;
+  if (mustWait(room, envoy)) return refusals.busy;
+  if (isFull(room)) return refusals.tooManyEnvoys;
+  const holder = ledger.holderOf(hostname) ?? writing.holderOf(hostname);
+  if (holder !== undefined && holder !== envoy) return refusals.identityConflict(hostname);
+  return judgeEnrollmentToken(room, hostname, token, world);
+}
+
+/** Why no bolt of this spanner can have signed the token; a very new bolt may not be known here yet. */
+export function judgeIssuer(
+  { message: { genesis, issuer } }: SignedEnrollmentToken,
+  { roster }: World,
+): Refusal | null {
+  const view = roster.view();
+  if (genesis !== view.genesis) return refusals.enrollmentTokenRefused("it is of another spanner");
+  return view.byId.has(issuer) ? null : refusals.enrollmentTokenIssuerUnknown;
+}
+
+function judgeEnrollmentToken(
+  room: EnvoysRoom,
+  hostname: Hostname,
+  token: SignedEnrollmentToken,
+  world: World,
+): Refusal | null {
+  const { issuer, pattern, count, expiresMs } = token.message;
+  const wrong = judgeIssuer(token, world);
+  if (wrong !== null) return wrong;
+  const { standing } = required(world.roster.view().byId.get(issuer), "the issuer of an accepted token is unknown");
+  if (standing.status !== "member") return refusals.enrollmentTokenRefused("its issuer is no member any more");
+  if (expiresMs <= world.wallMs) return refusals.enrollmentTokenExpired(expiresMs, world.wallMs);
+  const parsed = parsePattern(pattern);
+  if (!parsed.ok || !matches(parsed.value, hostname)) return refusals.enrollmentTokenRefused(`it is for ${pattern}`);
+  const id = enrollmentTokenId(token);
+  if (isRevoked(id, world)) return refusals.enrollmentTokenRefused("an operator revoked it");
+  const before = usesInCopies(room, id, world);
+  if (before === null) return refusals.busy;
+  const spent = before + room.ledger.usesOf(id) + room.writing.usesOf(id);
+  return spent < count ? null : refusals.enrollmentTokenRefused(`all ${count} of its uses are spent`);
+}
+
+/** An agent waits when the reason is temporary; any other refusal ends its enrollment (EN-5). */
+export function refusedReply(type: EnrollmentReply, refusal: Refusal): AgentReply | PeerReply {
+  if (type === "peer-enrolled") return { type: "refused", refusal, row: null };
+  const { retryAfterS } = refusal;
+  return retryAfterS === undefined ? { type: "refused", refusal } : waitReply(refusal, retryAfterS * 1_000);
+}
+
+/** Enrolls an agent that asks this bolt. */
+export function enrollAgent(
+  room: EnvoysRoom,
+  call: CallId,
+  envoy: EnvoyId,
+  { hostname: text, token, again }: Extract<AgentRequest, { type: "enroll" }>,
+  ctx: EnvoysContext,
+): void {
+  const hostname = parseHostname(text);
+  if (!hostname.ok) return ctx.respond(call, { type: "refused", refusal: hostname.refusal });
+  if (answerIfKnown(room, call, envoy, "enrolled", ctx)) return;
+  const wrong = judgeIssuer(token, ctx.world);
+  if (wrong !== null) return ctx.respond(call, refusedReply("enrolled", wrong));
+  // Renewed meanwhile, so that it is in the reply: the agent may lose its owner before its first check-in.
+  fallbackAbove(room, 0, ctx);
+  const newcomer: EnrollmentRequest = { envoy, hostname: hostname.value, token, last: null };
+  if (!again) return enrollByRoute(room, call, newcomer, ctx);
+  ctx.gather(call, { ...locateQuestion(room.ledger, envoy), isForAgent: true }, { type: "enrollment", newcomer });
+}
+
+/** Goes on once all bolts have replied whether they know the key, or were not reached. */
+export function onEnvoyLookedUp(
+  room: EnvoysRoom,
+  call: CallId,
+  newcomer: EnrollmentRequest,
+  replies: readonly MemberReply[],
+  ctx: EnvoysContext,
+): void {
+  // The agent may have asked twice, and be enrolled by now.
+  if (answerIfKnown(room, call, newcomer.envoy, "enrolled", ctx)) return;
+  const { envoy, hostname } = newcomer;
+  const known = latestRecords(withLastKnown(replies, hostname, ctx.world)).find((one) => one.envoy === envoy);
+  const missing = new Set(replies.flatMap(({ bolt, reply }) => (reply === null ? [bolt] : [])));
+  const isDead = (bolt: BoltId): boolean => missing.has(bolt) && ctx.world.roster.view().fenced.has(bolt);
+  if (known !== undefined && known.state !== "removed" && !isDead(known.holder))
+    return enrollAt(known.holder, call, newcomer, ctx);
+  const last = known?.placement ?? null;
+  enrollByRoute(
+    room,
+    call,
+    { ...newcomer, last: missing.size === 0 ? last : aboveAnyKnown(last, newcomer, ctx.world) },
+    ctx,
+  );
+}
+
+/**
+ * A placement above all that this key can have had. A bolt that did not reply may remember its removal, at a placement
+ * that no other bolt knows, and must not remove it again later. The clock is high enough: no envoy is adopted once a
+ * second.
+ */
+function aboveAnyKnown(last: Placement | null, { token }: EnrollmentRequest, { wallMs }: World): Placement {
+  const { fence, owner } = last ?? firstPlacement(token.message.issuer);
+  return { fence: Math.max(fence + 1, Math.floor(wallMs / 1_000)), generation: 0, owner };
+}
+
+/**
+ * `envoys expected`: envoys that enrolled or were handed over, and have not checked in at their bolt. No bolt serves
+ * them. Those that enrolled are in no list of the fleet, but count for the license (LI-18).
+ */
+export function listExpected(room: EnvoysRoom, call: CallId, ctx: EnvoysContext): void {
+  const own = expectedReply(room, ctx.world);
+  ctx.gather(call, { kind: "records", request: { type: "expected" }, own }, { type: "expected" });
+}
+
+/** The first of the expected envoys of this bolt: unconfirmed, enrolled here, offered to it, or handed over by it. */
+export function expectedReply(room: EnvoysRoom, world: World): PeerReply {
+  const waiting = unconfirmedHere(room, expectedMax, world);
+  const records = room.ledger.expected(expectedMax - waiting.length, (record) => isServed(record, world));
+  const found = toLocated(records).map((one, at) => {
+    const state = records[at]?.state;
+    return state === undefined || isEnrolling(state) ? one : { ...one, state: "moved" as const };
+  });
+  return { type: "located", found: [...waiting, ...found] };
+}
+
+/** Whether some bolt serves an offered envoy: by a placement above the offer, or the same one if it is linked. */
+function isServed(record: EnvoyRecord, world: World): boolean {
+  const base = record.state.type === "granted" ? record.state.base : null;
+  if (base === null) return false;
+  return world.roster.view().members.some(({ id }) => {
+    const least = world.links.has(id) ? 0 : 1;
+    return world
+      .locationsFrom(id, record)
+      .some((one) => one.state === "held" && comparePlacements(one.placement, base) >= least);
+  });
+}
+
+export function answerExpected(call: CallId, replies: readonly MemberReply[], ctx: EnvoysContext): void {
+  const lists = replies.flatMap(({ reply }) => (reply?.type === "located" ? [reply.found] : []));
+  const more = lists.some((found) => found.length === expectedMax);
+  // Source and target may both name an envoy, and it may have been handed on: the highest placement counts.
+  const named = lists.flatMap((found) => found.slice(0, expectedMax - 1));
+  const each = new Map(
+    named.sort((a, b) => comparePlacements(a.placement, b.placement)).map((one) => [one.envoy, one]),
+  );
+  const envoys = [...each.values()].map(({ envoy, hostname, state, placement }) => {
+    const [why, bolt] = [
+      state === "held" ? "unconfirmed" : state === "moved" ? "moved" : "enrolled",
+      placement.owner,
+    ] as const;
+    return { envoy, hostname, why, bolt, boltName: nameOf(ctx.world, bolt) };
+  });
+  const missing = missingBolts(replies, "located", ctx.world);
+  ctx.respond(call, { type: "expected", envoys: envoys.sort(compareKeys), more, missing });
+}

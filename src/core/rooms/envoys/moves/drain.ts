@@ -1,0 +1,252 @@
+/**
+ * Draining this bolt (DR-1 to DR-7), and the targets of envoys that leave it. A drain is on disk and in the PROFILE, so
+ * it goes on after a restart. Each envoy is handed over as usual; one that cannot be is tried again, and named in
+ * reports.
+ *
+ *   active --start--> draining <--resume, pause--> paused        draining --none left, all arrived--> drained
+ *   any of them --activate--> active
+ */
+import { misplaced, type EnvoyRecord } from "../../../fleet-model/record.ts";
+import { required } from "../../../kernel/assert.ts";
+import type { BoltId, EnvoyId } from "../../../kernel/id.ts";
+import { hashText, mix32 } from "../../../kernel/random.ts";
+import type { Refusal } from "../../../kernel/refusal.ts";
+import { after, ofMs, type Micros } from "../../../kernel/time.ts";
+import type { Hostname } from "../../../pattern/hostname.ts";
+import {
+  drainLimits,
+  notArrived,
+  type Drain,
+  type MoveRequest,
+  type MoveReason,
+  type MoveReport,
+  type RebalanceRequest,
+} from "../../../protocol/moves.ts";
+import { nameOf, ownName } from "../../../roster/names.ts";
+import type { World } from "../../context.ts";
+import { whyNoWrites } from "../../storage.ts";
+import { offer } from "./hand-over.ts";
+import { isMovable } from "./known-moves.ts";
+import * as refusals from "../refusals.ts";
+import { envoysLimits, refuseHandOver, type EnvoysRoom, type EnvoysContext } from "../state.ts";
+import { accepts, whyNotAccepted } from "../../accepted-bolts.ts";
+
+export type DrainRequest = Exclude<MoveRequest, RebalanceRequest>;
+
+/** Interval between the steps of a drain or a rebalance. */
+export const moveInterval: Micros = ofMs(1_000);
+/** Envoys checked in one step, so that none takes long. */
+export const movePageMax = 2_000;
+
+/** Why this request cannot be carried out now; null when it can. */
+export function whyNotDrain(room: EnvoysRoom, request: DrainRequest, world: World): Refusal | null {
+  const noWrites = request.type === "status" ? null : whyNoWrites(world);
+  if (noWrites !== null) return noWrites;
+  switch (request.type) {
+    case "status":
+      return null;
+    case "pause":
+    case "resume":
+    case "activate":
+      return room.moves.drain === null ? refusals.notDraining(ownName(world)) : null;
+    case "cancel": {
+      const name = ownName(world);
+      if (room.moves.drain === null) return refusals.notDraining(name);
+      return leftToDrain(room, world) + room.ledger.underway() === 0 ? refusals.drainDone(name) : null;
+    }
+    case "start": {
+      const others = targets(world);
+      if (request.to === world.self) return refusals.drainToItself;
+      if (request.to === null) return others.size === 0 ? whyNoTargets(world) : null;
+      return others.has(request.to) ? null : whyNotTarget(request.to, world);
+    }
+  }
+}
+
+function whyNoTargets(world: World): Refusal {
+  const rejected = world.roster.view().members.find(({ id }) => world.links.has(id) && !accepts(world, id));
+  return (rejected && whyNotAccepted(rejected.id, world)) ?? refusals.lastBolt;
+}
+
+/** Why a bolt cannot take envoys now. */
+function whyNotTarget(target: BoltId, world: World): Refusal {
+  const name = nameOf(world, target);
+  const view = world.roster.view();
+  if (view.byId.get(target)?.standing.status !== "member") return refusals.targetNotAMember(name);
+  if (view.fenced.has(target)) return refusals.targetFenced(name);
+  const rejected = whyNotAccepted(target, world);
+  if (rejected !== null) return rejected;
+  return world.links.has(target) ? refusals.targetDraining(name) : refusals.targetUnavailable(name);
+}
+
+/** The drain as it is after the request. */
+export function drainAfter(room: EnvoysRoom, request: DrainRequest): Drain | null {
+  switch (request.type) {
+    case "start":
+      return {
+        to: request.to,
+        perS: Math.min(Math.max(request.perS, 1), drainLimits.perS),
+        isPaused: false,
+        began: room.moves.drain?.began ?? room.ledger.held() + room.ledger.underway(),
+      };
+    case "pause":
+    case "resume":
+      return room.moves.drain === null ? null : { ...room.moves.drain, isPaused: request.type === "pause" };
+    case "activate":
+    case "cancel":
+      return null;
+    case "status":
+      return room.moves.drain;
+  }
+}
+
+/** Puts a stored drain into effect, and tells the other bolts. */
+export function applyDrain(room: EnvoysRoom, drain: Drain | null, ctx: EnvoysContext): void {
+  room.moves.drain = drain;
+  room.moves.refused.clear();
+  room.moves.toDrain = [];
+  const next = room.moves.drainAt ?? after(ctx.world.now, moveInterval);
+  room.moves.drainAt = drain === null || drain.isPaused ? null : next;
+  ctx.offer({ type: "service", state: drain === null ? "active" : "draining" });
+}
+
+/** Begins the hand-overs of one second. Envoys take turns, so that a refused one does not hold up the others. */
+export function continueDrain(room: EnvoysRoom, ctx: EnvoysContext): void {
+  const { moves } = room;
+  const { drain, drainAt } = moves;
+  const { now } = ctx.world;
+  if (drain === null || drainAt === null || drainAt > now) return;
+  moves.drainAt = after(now, moveInterval);
+  if (ctx.world.storeFailed !== null) return;
+  if (moves.toDrain.length === 0) moves.toDrain = [...room.ledger.awaitedEnvoys()].reverse();
+  if (moves.toDrain.length === 0) return;
+  const others = targets(ctx.world);
+  let begun = 0;
+  for (let looks = 0; looks < movePageMax && begun < drain.perS && room.offers.size < envoysLimits.offers; looks++) {
+    const envoy = moves.toDrain.pop();
+    if (envoy === undefined) return;
+    if (handOverDrained(room, envoy, drain, others, ctx)) begun++;
+  }
+}
+
+/** True when the envoy was offered, or no bolt may take it. */
+function handOverDrained(room: EnvoysRoom, envoy: EnvoyId, drain: Drain, others: Targets, ctx: EnvoysContext): boolean {
+  const record = room.ledger.get(envoy)?.record;
+  if (!isMovable(room, record, ctx.world) || room.offers.has(envoy) || room.writing.has(envoy)) return false;
+  if (isBackedOff(room, envoy, ctx.world.now)) return false;
+  const choice = drainTarget(record, drain, others, ctx.world, room.moves.refused.get(envoy)?.times);
+  if (choice === null) refuseHandOver(room, { type: "own" }, envoy, refusals.noTarget, ctx);
+  else offer(room, record, { to: choice.to, by: "drain", caller: { type: "own" } }, ctx);
+  return true;
+}
+
+export function drainReport(room: EnvoysRoom, drain: Drain | null, plan: MoveReport["plan"], world: World): MoveReport {
+  const left = leftToDrain(room, world);
+  const underway = room.ledger.underway();
+  const bolt = world.self ?? ("" as BoltId);
+  const began = drain?.began === undefined ? {} : { began: drain.began };
+  return { bolt, state: stateOf(drain, left, underway), left, underway, ...began, plan, stragglers: stragglers(room) };
+}
+
+/** Served envoys, and expected ones unless their target is too old to take them (DR-10). */
+function leftToDrain(room: EnvoysRoom, world: World): number {
+  const isLeft = (envoy: EnvoyId): boolean =>
+    !isTargetTooOld(room, envoy) && isMovable(room, room.ledger.get(envoy)?.record, world);
+  return room.ledger.held() + [...room.ledger.expectedEnvoys()].filter(isLeft).length;
+}
+
+export function isTargetTooOld({ moves }: EnvoysRoom, envoy: EnvoyId): boolean {
+  return moves.refused.get(envoy)?.why === refusals.targetTooOldCode;
+}
+
+function stateOf(drain: Drain | null, left: number, underway: number): MoveReport["state"] {
+  if (drain === null) return "active";
+  if (left + underway === 0) return "drained";
+  return drain.isPaused ? "paused" : "draining";
+}
+
+export function isBackedOff(room: EnvoysRoom, envoy: EnvoyId, now: Micros): boolean {
+  const refused = room.moves.refused.get(envoy);
+  return refused !== undefined && refused.until > now;
+}
+
+/** A target and the reason for it (DR-2, RE-1). */
+export interface MoveTarget {
+  readonly to: BoltId;
+  readonly reason: MoveReason;
+}
+
+/** Bolts that may take envoys, each with the hash of its key, computed once for all envoys. */
+export type Targets = ReadonlyMap<BoltId, number>;
+
+/** Linked, active members that are not fenced, and whose policy is accepted here. */
+export function targets(world: World): Targets {
+  const { roster, links, self } = world;
+  const { members, fenced } = roster.view();
+  const others = members.filter(({ id }) => {
+    const isActive = (roster.profile(id)?.message.state ?? "active") === "active" && !fenced.has(id);
+    return id !== self && links.has(id) && isActive && accepts(world, id);
+  });
+  return new Map(others.map(({ id }) => [id, hashText(id)] as const));
+}
+
+/** The target of an envoy in a drain after so many refusals; null when no bolt may take it. */
+export function drainTarget(
+  { hostname }: EnvoyRecord,
+  { to }: Drain,
+  others: Targets,
+  world: World,
+  refusals = 0,
+): MoveTarget | null {
+  if (to !== null) return others.has(to) ? { to, reason: "ordered" } : null;
+  // Without this bolt, so that the plan shown before the drain is the one carried out (DR-2).
+  const owned = world.roster.routing().route(hostname, world.self);
+  const owner = owned?.owner.bolt;
+  if (owner !== undefined && others.has(owner)) {
+    return { to: owner, reason: owned?.pattern === null ? "pin" : "pattern" };
+  }
+  const best = spread(hostname, others, refusals);
+  return best === null ? null : { to: best, reason: "spread" };
+}
+
+/** The bolt where a served envoy belongs; null when that is this one, or one that is not accepted here. */
+export function homeTarget({ hostname, placedBy }: EnvoyRecord, world: World): MoveTarget | null {
+  const { roster, self } = world;
+  const wrong = self === null ? null : misplaced(roster.routing(), { hostname, placedBy, at: self });
+  return wrong === null || !accepts(world, wrong.to) ? null : { to: wrong.to, reason: wrong.by };
+}
+
+/** Envoys that could not be handed over, then those that were and have not arrived (DR-3). */
+export function stragglers(room: EnvoysRoom): MoveReport["stragglers"] {
+  const named: { envoy: EnvoyId; hostname: Hostname; why: string }[] = [];
+  for (const [envoy, { why }] of room.moves.refused) {
+    const record = room.ledger.get(envoy)?.record;
+    if (named.length === drainLimits.stragglers) return named;
+    if (record?.state.type === "held" || record?.state.type === "granted")
+      named.push({ envoy, hostname: record.hostname, why });
+  }
+  for (const target of room.ledger.targets()) {
+    for (const { envoy } of room.ledger.underwayTo(target, drainLimits.stragglers - named.length, () => 0)) {
+      const record = required(room.ledger.get(envoy)?.record, "an envoy under way has no record");
+      named.push({ envoy, hostname: record.hostname, why: notArrived });
+    }
+  }
+  return named;
+}
+
+/**
+ * Rendezvous hashing (Thaler and Ravishankar, 1998): a bolt that joins or leaves changes only its own share. Each
+ * refusal leads to another choice.
+ */
+function spread(hostname: Hostname, others: Targets, refusals: number): BoltId | null {
+  const name = hashText(hostname);
+  let best: BoltId | null = null;
+  let highest = -1;
+  for (const [id, hash] of others) {
+    const weight = mix32(name, hash, 0x2545f491 + refusals);
+    if (weight <= highest) continue;
+    highest = weight;
+    best = id;
+  }
+  return best;
+}

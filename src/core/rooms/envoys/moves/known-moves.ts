@@ -1,0 +1,215 @@
+/**
+ * The moves of all bolts that this one knows of, in memory alone, and what they change in lists (PL-30, QU-13). An
+ * arrival is kept until the copies of both fleets have had time to show it.
+ */
+import { fleetRow, type FleetKey, type FleetRow, type ServedRow } from "../../../fleet-model/fleet-row.ts";
+import type { FleetTree, RowChange } from "../../../fleet-model/fleet-tree.ts";
+import { compareHeights, isSamePlacement, type Placement } from "../../../fleet-model/placement.ts";
+import { isEnrolling, placementOf, type EnvoyRecord } from "../../../fleet-model/record.ts";
+import { noHealth, type Health } from "../../../fleet-model/run.ts";
+import { compareText, extended } from "../../../kernel/collections.ts";
+import type { BoltId, EnvoyId } from "../../../kernel/id.ts";
+import { after, micros, ofMs, type Micros } from "../../../kernel/time.ts";
+import {
+  moveStages,
+  movingLimits,
+  type MoveNotice,
+  type MoveStage,
+  type MovingView,
+} from "../../../protocol/moving.ts";
+import { nameOf } from "../../../roster/names.ts";
+import { hasDeparted } from "../../../roster/view.ts";
+import type { World } from "../../context.ts";
+import type { HandedOverEnvoy, Ledger } from "../records/ledger.ts";
+
+interface KnownMove extends MoveNotice {
+  /** The last bolts that it left; copies of their fleets may still have it. */
+  readonly sources: readonly BoltId[];
+  readonly until: Micros;
+}
+
+export interface MovingState {
+  readonly known: Map<EnvoyId, KnownMove>;
+  /** Envoys of which the others are to be told. */
+  readonly untold: Set<EnvoyId>;
+  /** The earliest time for the next message. */
+  tellAt: Micros;
+  /** When open moves are told again, and old ones forgotten; null without any. */
+  renewAt: Micros | null;
+}
+
+interface Room {
+  readonly moving: MovingState;
+  readonly ledger: Ledger;
+}
+
+export const renewInterval: Micros = ofMs(300_000);
+/** A heartbeat and a pull bring a change to a copy; twice that, for lost ones. */
+const copyIntervals = 4;
+const sourcesMax = 4;
+
+export function nothingMoving(): MovingState {
+  return { known: new Map(), untold: new Set(), tellAt: ofMs(0), renewAt: null };
+}
+
+/** What a record of this bolt says about a move; null for a grant that is no part of one. */
+export function noticeOf(record: EnvoyRecord, self: BoltId, health: Health = noHealth): MoveNotice | null {
+  const { envoy, hostname, placedBy, state } = record;
+  const stage = stageOf(record);
+  if (stage === null) return null;
+  const { fence, generation, owner: to } = placementOf(record);
+  const fields = { lastRun: health.lastNumber, envoy, hostname, fence, generation, placedBy, ...health };
+  const from = state.type === "granted" ? (state.base?.owner ?? self) : self;
+  return { stage, row: rowAt(stage, fields), from, to, sinceMs: 0 };
+}
+
+function stageOf({ state }: EnvoyRecord): MoveStage | null {
+  if (state.type === "granted") return state.how === "offered" ? "promised" : null;
+  if (state.type === "moved") return state.agent === "arrived" ? "arrived" : "moving";
+  return state.type === "held" ? "arrived" : "removed";
+}
+
+/** No bolt has a connection to a machine on its way. */
+function rowAt(stage: MoveStage, fields: Omit<ServedRow, "digest" | "reachability">): ServedRow {
+  return fleetRow(extended(fields, { reachability: stage === "arrived" ? "online" : "offline" })) as ServedRow;
+}
+
+export function isPending({ stage }: MoveNotice): boolean {
+  return stage === "promised" || stage === "moving";
+}
+
+export function targetOf({ row: { fence, generation }, to }: MoveNotice): Placement {
+  return { fence, generation, owner: to };
+}
+
+function compareNotices(a: MoveNotice, b: MoveNotice): number {
+  const byStage = moveStages.indexOf(a.stage) - moveStages.indexOf(b.stage);
+  return compareHeights(a.row, b.row) || byStage || compareText(a.to, b.to);
+}
+
+/** Keeps a notice, or renews the move that it is about. True when it is news. */
+export function keepMove({ moving }: Room, notice: MoveNotice, { now, config }: World): boolean {
+  const { envoy, hostname, fence, generation, placedBy } = notice.row;
+  const before = moving.known.get(envoy);
+  if (before === undefined && moving.known.size >= movingLimits.kept) return false;
+  const until = after(now, micros(isPending(notice) ? 3 * renewInterval : copyIntervals * config.tier1Us));
+  moving.renewAt ??= after(now, renewInterval);
+  const isSame = before?.to === notice.to && compareHeights(before.row, notice.row) === 0;
+  if (before !== undefined && before.until > now && compareNotices(notice, before) <= 0) {
+    if (isSame && isPending(before)) moving.known.set(envoy, { ...before, until });
+    return false;
+  }
+  const run = before !== undefined && notice.row.lastRun === 0 ? before.row : notice.row;
+  const row = rowAt(notice.stage, { ...run, hostname, fence, generation, placedBy });
+  const sources = [...new Set([notice.from, ...(before?.sources ?? [])])].filter((bolt) => bolt !== notice.to);
+  const sinceMs = isSame && notice.sinceMs === 0 ? before.sinceMs : notice.sinceMs;
+  moving.known.set(envoy, extended(notice, { row, sinceMs, sources: sources.slice(0, sourcesMax), until }));
+  return true;
+}
+
+/** A source that asks for an arrival has let the envoy go; one of an older release says so in no other way. */
+export function confirmPromise(room: Room, { envoy, to }: HandedOverEnvoy, world: World): void {
+  const move = room.moving.known.get(envoy);
+  if (move?.stage !== "promised" || to.owner !== world.self || !isSamePlacement(targetOf(move), to)) return;
+  if (keepMove(room, { ...move, stage: "moving" }, world)) room.moving.untold.add(envoy);
+}
+
+/** A source that is linked anew may have an older disk: what it let go counts as promised until it says so again. */
+export function doubtMovesFrom({ moving: { known } }: Room, bolt: BoltId): void {
+  for (const [envoy, move] of known) {
+    if (move.from === bolt && move.stage === "moving") known.set(envoy, { ...move, stage: "promised" });
+  }
+}
+
+/** Forgets old moves, except arrivals from a silent bolt whose last fleet still has the envoy. */
+export function forgetOldMoves(room: Room, world: World): void {
+  for (const [envoy, move] of room.moving.known) {
+    if (move.until > world.now) continue;
+    const isNeeded = move.sources.some(
+      (bolt) => hidesRowOf(move, bolt, world) && servedAt(room, bolt, move.row, world),
+    );
+    if (!isNeeded) room.moving.known.delete(envoy);
+  }
+}
+
+function hidesRowOf(move: KnownMove, source: BoltId, { now, links, self }: World): boolean {
+  return move.until > now || (!isPending(move) && source !== self && !links.has(source));
+}
+
+/** The height by which a bolt has the envoy, as far as is known here. */
+function servedAt(
+  { ledger }: Room,
+  bolt: BoltId,
+  key: FleetKey,
+  world: World,
+): Pick<FleetRow, "fence" | "generation"> | undefined {
+  return bolt === world.self ? ledger.receiptOf(key.envoy)?.message.placement : world.fleetOf(bolt)?.get(key);
+}
+
+function hasReached(room: Room, bolt: BoltId, { row }: MoveNotice, world: World): boolean {
+  const served = servedAt(room, bolt, row, world);
+  return served !== undefined && compareHeights(served, row) >= 0;
+}
+
+/** Whether the envoy is on its way. A mere promise is void beside a source that is there and serves on. */
+function isOpen(room: Room, move: KnownMove, world: World): boolean {
+  if (!isPending(move) || move.until <= world.now || hasReached(room, move.to, move, world)) return false;
+  const servesOn = (bolt: BoltId): boolean =>
+    (bolt === world.self || world.links.has(bolt)) && servedAt(room, bolt, move.row, world) !== undefined;
+  return move.stage === "moving" || !move.sources.some(servesOn);
+}
+
+/** Whether any bolt has the envoy by a placement as high as that of this move. */
+export function isOvertaken(room: Room, notice: MoveNotice, world: World): boolean {
+  return world.roster.view().members.some(({ id }) => hasReached(room, id, notice, world));
+}
+
+/** The move that an envoy is in, by what others told and by the record here; null without one. */
+export function openMove(room: Room, envoy: EnvoyId, world: World): MoveNotice | null {
+  const record = room.ledger.get(envoy)?.record;
+  const own = record === undefined || world.self === null ? null : noticeOf(record, world.self);
+  let move = room.moving.known.get(envoy);
+  if (own !== null && (move === undefined || move.until <= world.now || compareNotices(own, move) > 0))
+    move = { ...own, sources: [own.from], until: after(world.now, renewInterval) };
+  return move !== undefined && isOpen(room, move, world) && !isOvertaken(room, move, world) ? move : null;
+}
+
+/** Whether this bolt may hand the envoy over: it serves or expects it, and no other bolt may still serve it (PL-29). */
+export function isMovable(room: Room, record: EnvoyRecord | undefined, world: World): record is EnvoyRecord {
+  if (record?.state.type !== "granted") return record?.state.type === "held";
+  if (isEnrolling(record.state) || record.state.how === "followed") return true;
+  const move = openMove(room, record.envoy, world);
+  if (move?.to !== world.self) return false;
+  if (move.stage === "moving" || hasDeparted(world.roster.view(), move.from)) return true;
+  return !mayBeRename(record) && !world.links.has(move.from) && servedAt(room, move.from, record, world) === undefined;
+}
+
+/** A promise under a new hostname skips a generation, and no fleet tells whether its source serves on. */
+export function mayBeRename({ state, token }: EnvoyRecord): boolean {
+  if (state.type !== "granted" || state.base === null) return false;
+  return token !== null && state.placement.generation > state.base.generation + 1;
+}
+
+export function movingView(room: Room, world: World): MovingView {
+  const moves = (): KnownMove[] => [...room.moving.known.values()];
+  return {
+    changesOf: (bolt, fleet) => moves().flatMap((move) => changeOf(room, move, bolt, fleet, world) ?? []),
+    reportOf: (row, bolt) => {
+      const move = room.moving.known.get(row.envoy);
+      if (move?.to !== bolt || compareHeights(move.row, row) !== 0 || !isOpen(room, move, world)) return undefined;
+      return { from: move.from, fromName: nameOf(world, move.from), sinceMs: move.sinceMs === 0 ? null : move.sinceMs };
+    },
+    count: () => moves().filter((move) => isOpen(room, move, world)).length,
+  };
+}
+
+/** Puts the envoy into the fleet of its target, and takes it out of those that it left. */
+function changeOf(room: Room, move: KnownMove, bolt: BoltId, fleet: FleetTree, world: World): RowChange | null {
+  if (move.to !== bolt && !move.sources.includes(bolt)) return null;
+  const before = fleet.get(move.row) ?? null;
+  if (before !== null && compareHeights(before, move.row) >= 0) return null;
+  if (move.stage === "promised" && !isOpen(room, move, world)) return null;
+  if (move.to !== bolt) return before !== null && hidesRowOf(move, bolt, world) ? { before, after: null } : null;
+  const isListed = isPending(move) || (move.stage === "arrived" && bolt !== world.self);
+  return isListed && move.until > world.now ? { before, after: move.row } : null;
+}

@@ -1,0 +1,125 @@
+/**
+ * Tells all linked bolts of the moves from and to this one (PL-30): when a record changes, when a stream opens, and
+ * every five minutes while they last. Each replies which of the envoys it serves, so a source learns of an arrival at
+ * any bolt. An older bolt refuses the message, and is asked for arrivals as before (PL-14).
+ */
+import { canRise, compareHeights, type Placement } from "../../../fleet-model/placement.ts";
+import type { EnvoyRecord } from "../../../fleet-model/record.ts";
+import type { BoltId, EnvoyId } from "../../../kernel/id.ts";
+import { after, ofMs, type Micros } from "../../../kernel/time.ts";
+import { movingLimits, type MoveNotice } from "../../../protocol/moving.ts";
+import type { PeerReply } from "../../../protocol/peer.ts";
+import type { CallOutcome, World } from "../../context.ts";
+import * as known from "./known-moves.ts";
+import { toLocated } from "../records/lookup.ts";
+import { arrivedState } from "../records/placement-transitions.ts";
+import { writeRecords } from "../records/record-writer.ts";
+import type { EnvoysContext, EnvoysRoom } from "../state.ts";
+
+const timeout = ofMs(5_000);
+/** Between two messages: enough for the highest rate of a drain. */
+const gap = ofMs(50);
+
+/** Called with a record that is on disk, before it enters the ledger. */
+export function noteMove(room: EnvoysRoom, record: EnvoyRecord, ctx: EnvoysContext): void {
+  const { envoy, state } = record;
+  const { self, wallMs } = ctx.world;
+  const before = room.ledger.get(envoy)?.record.state;
+  const isMove = state.type === "moved" ? state.agent !== "arrived" : state.type === "granted";
+  if (self === null || known.mayBeRename(record) || !(isMove || room.moving.known.has(envoy))) return;
+  const notice = known.noticeOf(record, self, room.served.get(envoy)?.health);
+  if (notice === null) return;
+  const sinceMs = notice.stage === "moving" && before?.type !== "moved" ? wallMs : 0;
+  if (known.keepMove(room, { ...notice, sinceMs }, ctx.world)) room.moving.untold.add(envoy);
+  if (state.type === "held" || before?.type === "held") ctx.offer({ type: "moved" });
+}
+
+/** Tells all open moves of this bolt again. `linked`: for this bolt, whose stream has just opened. */
+export function retellMoves(room: EnvoysRoom, linked: BoltId | null): void {
+  if (linked !== null) known.doubtMovesFrom(room, linked);
+  for (const envoy of room.ledger.movingEnvoys()) {
+    if (room.moving.untold.size >= movingLimits.kept) return;
+    room.moving.untold.add(envoy);
+  }
+}
+
+export function movesDueAt({ moving }: EnvoysRoom): Micros | null {
+  return moving.untold.size > 0 ? moving.tellAt : moving.renewAt;
+}
+
+/** Sends the next message, when it is due. */
+export function tellMoves(room: EnvoysRoom, ctx: EnvoysContext): void {
+  const { moving } = room;
+  const { now, roster, links } = ctx.world;
+  if (moving.renewAt !== null && moving.renewAt <= now) {
+    known.forgetOldMoves(room, ctx.world);
+    retellMoves(room, null);
+    moving.renewAt = moving.known.size === 0 ? null : after(now, known.renewInterval);
+  }
+  if (moving.untold.size === 0 || moving.tellAt > now) return;
+  moving.tellAt = after(now, gap);
+  const page = [...moving.untold].slice(0, movingLimits.page);
+  for (const envoy of page) moving.untold.delete(envoy);
+  const notices = page.flatMap((envoy) => renewedNotice(room, envoy, ctx.world) ?? []);
+  if (notices.length === 0) return;
+  for (const { id } of roster.view().members) {
+    if (links.has(id)) ctx.call({ bolt: id }, { type: "moving", notices }, timeout, { type: "moves-told" });
+  }
+}
+
+function renewedNotice(room: EnvoysRoom, envoy: EnvoyId, world: World): MoveNotice | null {
+  const record = room.ledger.get(envoy)?.record;
+  if (record === undefined || world.self === null || known.mayBeRename(record)) return null;
+  const own = known.noticeOf(record, world.self);
+  if (own === null || (own.stage === "promised" && known.isOvertaken(room, own, world))) return null;
+  if (known.isPending(own)) known.keepMove(room, own, world);
+  const move = room.moving.known.get(envoy);
+  // A move between two other bolts is theirs to tell, or it would be kept alive after its end.
+  if (move?.to !== own.to || compareHeights(move.row, own.row) !== 0) return own;
+  const { stage, row, from, to, sinceMs } = move;
+  return { stage, row, from, to, sinceMs };
+}
+
+/** Takes the notices of a member. The reply: those of the envoys that are served here and are not about to leave. */
+export function takeNotices(room: EnvoysRoom, notices: readonly MoveNotice[], ctx: EnvoysContext): PeerReply {
+  const { byId } = ctx.world.roster.view();
+  const valid = notices.filter((notice) => byId.has(notice.to) && canRise(known.targetOf(notice)));
+  for (const notice of valid) known.keepMove(room, notice, ctx.world);
+  const arrivals = valid.flatMap((notice) => {
+    const { envoy } = notice.row;
+    const state = room.ledger.get(envoy)?.record.state;
+    const isAwaited = state?.type === "moved" && compareHeights(notice.row, state.to) >= 0;
+    return notice.stage === "arrived" && isAwaited ? [{ envoy, placement: known.targetOf(notice) }] : [];
+  });
+  endMoves(room, arrivals, ctx);
+  const staying = valid.flatMap(({ stage, row: { envoy } }) => {
+    const record = room.ledger.get(envoy)?.record;
+    const isStaying = record?.state.type === "held" && !room.offers.has(envoy) && !room.writing.has(envoy);
+    return stage !== "promised" && isStaying ? [record] : [];
+  });
+  return { type: "located", found: toLocated(staying) };
+}
+
+export function onMovesTold(room: EnvoysRoom, outcome: CallOutcome, ctx: EnvoysContext): void {
+  if (outcome.ok && outcome.reply.type === "located") endMoves(room, outcome.reply.found, ctx);
+}
+
+/** Stops waiting for envoys that a member serves. Its word never raises the placement on record. */
+function endMoves(
+  room: EnvoysRoom,
+  served: readonly { readonly envoy: EnvoyId; readonly placement: Placement }[],
+  ctx: EnvoysContext,
+): void {
+  const records = new Map<EnvoyId, EnvoyRecord>();
+  for (const { envoy, placement } of served) {
+    const record = room.ledger.get(envoy)?.record;
+    if (record?.state.type !== "moved" || record.state.agent === "arrived" || room.writing.has(envoy)) continue;
+    const { to } = record.state;
+    // A bolt that was declared dead may not know yet that it lost the envoy.
+    if (placement.fence < to.fence) continue;
+    // Of two bolts that took the same offer, the agent may have reached the other one.
+    const isTwin = compareHeights(placement, to) === 0;
+    records.set(envoy, { ...record, state: arrivedState(isTwin ? placement : to) });
+  }
+  if (ctx.world.storeFailed === null) writeRecords(room, [...records.values()], ctx);
+}

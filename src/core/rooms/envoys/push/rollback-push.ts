@@ -1,0 +1,67 @@
+/**
+ * The push of a rollback: each bolt asks those of its agents to check in whose catalog the rollback changes (PO-32).
+ *
+ * Unlike an operator's push it is not stored and has no time limit. The other catalog is reason enough for a run, and
+ * an agent that is not reached has no stream, so it checks in when it opens one.
+ */
+import type { EnvoyId } from "../../../kernel/id.ts";
+import { micros, ofMs, type Micros } from "../../../kernel/time.ts";
+import { LivePolicy } from "../../../policy/live.ts";
+import type { EnvoysContext, EnvoysRoom, RollbackPushState } from "../state.ts";
+
+/** 1,500 agents a second: 15,000 within ten, and their check-ins and reports leave the bolt time for others. */
+const gapUs = 666;
+/** Envoys looked at in one step; each may need two catalogs made. */
+const pageMax = 50;
+/** A bolt that was held up makes up for so much at most, so that no herd follows. */
+const catchUpUs = 100_000;
+/** Nobody waits for the acknowledgement; this bounds the pushes under way. */
+const timeout = ofMs(2_000);
+/** Rollbacks in quick succession whose machines are still to be pushed. */
+const replacedMax = 4;
+
+export class RollbackPush {
+  /** The policies that were served before the rollbacks. */
+  #replaced: readonly LivePolicy[];
+  /** The envoys still to be looked at, the last one next. */
+  #left: EnvoyId[];
+  #nextAt: Micros;
+
+  constructor(state: RollbackPushState | null) {
+    this.#replaced = state?.replaced.map((image) => LivePolicy.restore(image)) ?? [];
+    this.#left = [...(state?.left ?? [])];
+    this.#nextAt = state?.nextAt ?? micros(0);
+  }
+
+  /** The bolt serves a rollback in place of `before`. */
+  begin({ ledger }: EnvoysRoom, before: LivePolicy, now: Micros): void {
+    this.#left = [...ledger.heldEnvoys()].reverse();
+    this.#replaced = this.#left.length === 0 ? [] : [...this.#replaced, before].slice(-replacedMax);
+    if (this.#nextAt < now) this.#nextAt = now;
+  }
+
+  dueAt(): Micros | null {
+    return this.#left.length === 0 ? null : this.#nextAt;
+  }
+
+  /** Pushes the next page, if it is due. */
+  continue({ served }: EnvoysRoom, ctx: EnvoysContext): void {
+    const { now, policy } = ctx.world;
+    if (this.#left.length === 0 || now < this.#nextAt) return;
+    let pushed = 0;
+    for (const envoy of this.#left.splice(-pageMax).reverse()) {
+      const entry = served.get(envoy);
+      if (entry === undefined || entry.isOffline) continue;
+      const fingerprint = policy?.fingerprintFor(entry.hostname);
+      if (this.#replaced.every((one) => one.fingerprintFor(entry.hostname) === fingerprint)) continue;
+      ctx.push(envoy, timeout, null);
+      pushed++;
+    }
+    this.#nextAt = micros(Math.max(this.#nextAt, now - catchUpUs) + Math.max(pushed, 1) * gapUs);
+    if (this.#left.length === 0) this.#replaced = [];
+  }
+
+  image(): RollbackPushState {
+    return { replaced: this.#replaced.map((one) => one.image()), left: [...this.#left], nextAt: this.#nextAt };
+  }
+}

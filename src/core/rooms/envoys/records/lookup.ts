@@ -1,0 +1,253 @@
+/** Finding envoys: what the records of all members come to. */
+import type { FleetHistory } from "../../../fleet-model/fleet-history.ts";
+import { fleetRow, type FleetKey, type FleetRow } from "../../../fleet-model/fleet-row.ts";
+import { misplaced, placementOf, type EnvoyRecord } from "../../../fleet-model/record.ts";
+import { comparePlacements, type Placement } from "../../../fleet-model/placement.ts";
+import { noHealth } from "../../../fleet-model/run.ts";
+import type { BoltId, EnvoyId } from "../../../kernel/id.ts";
+import type { Hostname } from "../../../pattern/hostname.ts";
+import type { AdminRequest } from "../../../protocol/admin.ts";
+import type { EnvoyDetail } from "../../../protocol/envoys.ts";
+import { locationsMax, type EnvoyLocation, type PeerReply } from "../../../protocol/peer.ts";
+import type { WhereReport } from "../../../protocol/moves.ts";
+import { nameOf } from "../../../roster/names.ts";
+import type { CallId, World } from "../../context.ts";
+import { missingBolts, type MemberReply, type Question } from "../../gather.ts";
+import { findEnvoy, recordsOf, type Ledger } from "./ledger.ts";
+import * as refusals from "../refusals.ts";
+import { refuse, type EnvoysRoom, type EnvoysContext } from "../state.ts";
+import type { Refusal } from "../../../kernel/refusal.ts";
+import { hasDeparted } from "../../../roster/view.ts";
+import type { MovingView } from "../../../protocol/moving.ts";
+import { movingView } from "../moves/known-moves.ts";
+
+/** The question to all members for their records of an envoy. `text`: a hostname, a key or the beginning of one. */
+export function locateQuestion(ledger: Ledger, text: string): Question {
+  return { kind: "records", request: { type: "locate", envoy: text }, own: locatedReply(ledger, text) };
+}
+
+/**
+ * `envoys where`, and the part of `route explain` about a placed envoy. Every bolt returns its record, and the highest
+ * placement is true (PL-1). A missing bolt may have a higher one, so it is named.
+ */
+export function where(
+  room: EnvoysRoom,
+  call: CallId,
+  { envoy }: Extract<AdminRequest, { type: "where" }>,
+  ctx: EnvoysContext,
+): void {
+  ctx.gather(call, locateQuestion(room.ledger, envoy), { type: "where", envoy });
+}
+
+export function answerWhere(call: CallId, text: string, replies: readonly MemberReply[], ctx: EnvoysContext): void {
+  const missing = missingBolts(replies, "located", ctx.world);
+  const [first, ...others] = latestRecords(withLastKnown(replies, text, ctx.world));
+  if (others.length > 0) return refuse({ type: "admin", call }, refusals.envoyAmbiguous(text, others.length + 1), ctx);
+  const found = first === undefined ? null : whereFound(first, ctx.world);
+  ctx.respond(call, { type: "where", where: { found, missing } });
+}
+
+function whereFound(record: HeldRecord, world: World): NonNullable<WhereReport["found"]> {
+  const { envoy, hostname, placement, placedBy } = record;
+  const bolt = placement.owner;
+  const wrong = misplaced(world.roster.routing(), { hostname, placedBy, at: bolt });
+  return {
+    envoy,
+    hostname,
+    bolt,
+    name: nameOf(world, bolt),
+    placement,
+    state: whereStatus(record),
+    placedBy,
+    misplaced: wrong === null ? null : { ...wrong, name: nameOf(world, wrong.to) },
+  };
+}
+
+function whereStatus({ state, holder, placement }: HeldRecord): NonNullable<WhereReport["found"]>["state"] {
+  if (state === "removed") return "removed";
+  if (holder !== placement.owner) return "unknown to its owner";
+  return state === "held" ? "served" : "promised";
+}
+
+/** A record, and the bolt that holds it. */
+export interface HeldRecord extends EnvoyLocation {
+  readonly holder: BoltId;
+}
+
+/** The records of this bolt. `text`: a hostname, a key or the beginning of one. */
+export function locatedReply(ledger: Ledger, text: string): PeerReply {
+  return { type: "located", found: toLocated(recordsOf(ledger, text, locationsMax)) };
+}
+
+/** Records in the form for other bolts. */
+export function toLocated(records: readonly EnvoyRecord[]): readonly EnvoyLocation[] {
+  return records.map((record): EnvoyLocation => {
+    const { envoy, hostname, placedBy, state } = record;
+    return { envoy, hostname, state: state.type, placement: placementOf(record), placedBy };
+  });
+}
+
+/** Fills in the last known records of missing bolts (RE-5). */
+export function withLastKnown(replies: readonly MemberReply[], text: string, world: World): readonly MemberReply[] {
+  return replies.map((one) => {
+    const found = one.reply === null ? world.locationsFrom(one.bolt, text) : [];
+    return found.length === 0 ? one : { bolt: one.bolt, reply: { type: "located", found } };
+  });
+}
+
+/** The latest record of an envoy without asking anyone: this bolt's own, or the last known one of another bolt. */
+export function lastKnown(ledger: Ledger, envoy: FleetKey, world: World): readonly HeldRecord[] {
+  const replies = world.roster.view().members.map(({ id }): MemberReply => {
+    const isSelf = id === world.self;
+    return {
+      bolt: id,
+      reply: isSelf ? locatedReply(ledger, envoy.envoy) : { type: "located", found: world.locationsFrom(id, envoy) },
+    };
+  });
+  return latestRecords(replies);
+}
+
+/** All records in these replies. */
+export function heldRecords(replies: readonly MemberReply[]): readonly HeldRecord[] {
+  return replies.flatMap(({ bolt, reply }) =>
+    reply?.type === "located" ? reply.found.map((one) => ({ ...one, holder: bolt })) : [],
+  );
+}
+
+/** The latest record of each envoy; those taken out of the fleet only when there are no others. */
+export function latestRecords(replies: readonly MemberReply[]): readonly HeldRecord[] {
+  const records = heldRecords(replies);
+  const envoys = [...new Set(records.map(({ envoy }) => envoy))];
+  const each = envoys.map((envoy) => latestRecord(records.filter((one) => one.envoy === envoy)));
+  const alive = each.filter(({ state }) => state !== "removed");
+  return alive.length === 0 ? each : alive;
+}
+
+/** The record with the highest placement; of equal ones a removal, unknown to the owner perhaps, then the owner's. */
+function latestRecord(records: readonly HeldRecord[]): HeldRecord {
+  const weight = ({ state, holder, placement }: HeldRecord): number =>
+    state === "removed" ? 2 : holder === placement.owner ? 1 : 0;
+  return records.reduce((a, b) => ((comparePlacements(b.placement, a.placement) || weight(b) - weight(a)) > 0 ? b : a));
+}
+
+/** The fleet of this bolt as other bolts and rooms read it; nothing changes here. */
+export class OwnRows {
+  readonly #room: EnvoysRoom;
+
+  constructor(room: EnvoysRoom) {
+    this.#room = room;
+  }
+
+  /** The current rows. Applies noted changes, so it may be called only while the bolt handles an input. */
+  upToDate(world: World): FleetHistory {
+    const { incarnation, now } = world;
+    return this.#room.ownFleet.upToDate({ incarnation, now, rowOf: (envoy) => rowOf(this.#room, envoy, world) });
+  }
+
+  /** The rows as last read, for checkers; null before. */
+  get last(): FleetHistory | null {
+    return this.#room.ownFleet.last();
+  }
+
+  /** The envoys that are in no fleet because they move. */
+  moving(world: World): MovingView {
+    return movingView(this.#room, world);
+  }
+
+  /** Details of a served envoy that are not in its row. */
+  detailOf(envoy: EnvoyId, { now, wallMs }: World): Omit<EnvoyDetail, "row"> {
+    const { ledger, served } = this.#room;
+    const seenMs = served.presenceOf(envoy, now, wallMs)?.seenMs ?? 0;
+    const token = ledger.get(envoy)?.record.token ?? null;
+    return { token, seenMs: seenMs === 0 ? null : seenMs, agent: served.get(envoy)?.software };
+  }
+
+  /** Whether this bolt serves the envoy by a lower placement than this one. */
+  servesBelow(envoy: EnvoyId, placement: Placement): boolean {
+    const record = this.#room.ledger.get(envoy)?.record;
+    return record?.state.type === "held" && comparePlacements(placementOf(record), placement) < 0;
+  }
+
+  /** The envoy on record with this hostname, key or beginning of a key; null: none, or several. */
+  find(text: string): EnvoyId | null {
+    const found = findEnvoy(this.#room.ledger, text);
+    return found.ok ? found.value.envoy : null;
+  }
+
+  /** Null without a record of this envoy. */
+  hostnameOf(envoy: EnvoyId): Hostname | null {
+    return this.#room.ledger.get(envoy)?.record.hostname ?? null;
+  }
+}
+
+/** The row of an envoy; null when it is neither served nor removed in a way that others have to know. */
+function rowOf({ ledger, served }: EnvoysRoom, envoy: EnvoyId, world: World): FleetRow | null {
+  const record = ledger.get(envoy)?.record;
+  if (record?.state.type === "removed")
+    return isFromDead(record, record.state.last, world) ? removedRow(record, record.state.last) : null;
+  if (record?.state.type !== "held") return null;
+  const { hostname, placedBy, state } = record;
+  const { fence, generation } = state.receipt.message.placement;
+  const envoyState = served.get(envoy);
+  const { status, drift, policyVersion, fingerprint, lastNumber: lastRun, lastRunMs } = envoyState?.health ?? noHealth;
+  const run = { policyVersion, fingerprint, lastRun, lastRunMs };
+  const reachability = envoyState?.isOffline === true ? "offline" : "online";
+  return fleetRow({ envoy, hostname, fence, generation, placedBy, status, drift, reachability, ...run });
+}
+
+/** Whether a fenced bolt had the removed envoy last, or the last fleet of a lost bolt could bring it back. */
+function isFromDead(record: EnvoyRecord, { owner }: Placement, world: World): boolean {
+  const view = world.roster.view();
+  const { fenced, admitted, members } = view;
+  const departed = admitted.length === members.length ? [] : admitted.filter(({ id }) => hasDeparted(view, id));
+  const hasRow = (bolt: BoltId): boolean => world.locationsFrom(bolt, record).some(({ state }) => state !== "removed");
+  return (
+    (owner !== world.self && fenced.has(owner)) || [...fenced.keys(), ...departed.map(({ id }) => id)].some(hasRow)
+  );
+}
+
+function removedRow({ envoy, hostname }: EnvoyRecord, { fence, generation }: Placement): FleetRow {
+  const { status, drift, policyVersion, fingerprint, lastNumber: lastRun, lastRunMs } = noHealth;
+  return fleetRow({
+    envoy,
+    hostname,
+    fence,
+    generation: generation + 1,
+    placedBy: "nobody",
+    status,
+    drift,
+    reachability: "offline",
+    policyVersion,
+    fingerprint,
+    lastRun,
+    lastRunMs,
+  });
+}
+
+/**
+ * The hostname of an agent that this bolt serves, or another one as far as the copies here tell, without asking anyone.
+ * Null for a stranger, for one that was taken out, and on a bolt that is out of its spanner.
+ */
+export function hostnameInFleet(ledger: Ledger, key: FleetKey, world: World): Hostname | null {
+  if (world.phase === "removed" || world.phase === "left") return null;
+  const record = ledger.get(key.envoy)?.record;
+  if (record?.state.type === "held") return record.hostname;
+  const copies = world.roster.view().members.flatMap(({ id }) => world.locationsFrom(id, key));
+  const removals = copies.filter(({ state }) => state === "removed").map(({ placement }) => placement);
+  if (record?.state.type === "removed") removals.push(record.state.last);
+  const placements = copies.filter(({ state }) => state === "held").map(({ placement }) => placement);
+  // Between two bolts, in the midst of a run.
+  if (record?.state.type === "moved" && record.state.agent !== "arrived" && record.hostname === key.hostname)
+    placements.push(record.state.to);
+  const isServed = placements.some((one) => removals.every((last) => comparePlacements(one, last) > 0));
+  return isServed ? key.hostname : null;
+}
+
+/** Another bolt may serve the hostname from a time when routing led there (PL-15). */
+export function takenElsewhere({ envoy, hostname }: FleetKey, world: World): Refusal | null {
+  const { members, fenced } = world.roster.view();
+  const others = members.filter(({ id }) => id !== world.self && !fenced.has(id));
+  const named = others.flatMap(({ id }) => world.locationsFrom(id, hostname));
+  const isTaken = named.some((one) => one.hostname === hostname && one.envoy !== envoy && one.state !== "removed");
+  return isTaken ? refusals.identityConflict(hostname) : null;
+}

@@ -1,0 +1,124 @@
+/**
+ * This bolt's own fleet as other bolts see it: a row for each served envoy. Changes are noted as they come and applied
+ * when the fleet is read, so that many of them make one version (FT-4). Also counts the served envoys by status.
+ */
+import { FleetHistory, type HistoryImage } from "../../../fleet-model/fleet-history.ts";
+import type { FleetRow } from "../../../fleet-model/fleet-row.ts";
+import { FleetTree, type RowChange } from "../../../fleet-model/fleet-tree.ts";
+import type { Drift, EnvoyStatus, Health } from "../../../fleet-model/run.ts";
+import type { EnvoyId } from "../../../kernel/id.ts";
+import type { Micros } from "../../../kernel/time.ts";
+import { noEnvoys, type Counters, type FleetHead } from "../../../protocol/fleet.ts";
+
+/** The own fleet as plain state. */
+export interface OwnFleetState {
+  /** Null until it is read for the first time. */
+  readonly history: HistoryImage | null;
+  /** Envoys whose row may have changed since. */
+  readonly dirty: ReadonlySet<EnvoyId>;
+}
+
+/** The sources that the fleet is updated from. */
+export interface OwnFleetSource {
+  readonly incarnation: number;
+  readonly now: Micros;
+  /** The current row of an envoy; null when it is not served. */
+  readonly rowOf: (envoy: EnvoyId) => FleetRow | null;
+}
+
+export class OwnFleet {
+  #history: FleetHistory | null;
+  readonly #dirty: Set<EnvoyId>;
+  readonly #rows = new Map<EnvoyId, FleetRow>();
+
+  constructor(image: OwnFleetState) {
+    this.#history = image.history === null ? null : new FleetHistory(image.history);
+    this.#dirty = new Set(image.dirty);
+    for (const row of this.#history?.tree.rows() ?? []) this.#rows.set(row.envoy, row);
+  }
+
+  /** Notes that the row of an envoy may have changed. */
+  markDirty(envoy: EnvoyId): void {
+    this.#dirty.add(envoy);
+  }
+
+  /** The current fleet. Applies the noted changes, so it may be called only while the room handles an input. */
+  upToDate(source: OwnFleetSource): FleetHistory {
+    const { incarnation, now } = source;
+    const changes = this.#takeChanges(source);
+    const history = this.#history;
+    if (history === null) {
+      const tree = FleetTree.empty.with(changes);
+      this.#history = FleetHistory.begin({ incarnation, version: tree.size === 0 ? 0 : 1 }, tree);
+      return this.#history;
+    }
+    const { version } = history;
+    if (changes.length > 0) history.advance({ incarnation, version: version.version + 1 }, changes, now);
+    else if (version.incarnation !== incarnation) history.advance({ incarnation, version: version.version }, [], now);
+    return history;
+  }
+
+  /** The fleet as it was last read, for checkers; null before. */
+  last(): FleetHistory | null {
+    return this.#history;
+  }
+
+  image(): OwnFleetState {
+    return { history: this.#history?.image() ?? null, dirty: new Set(this.#dirty) };
+  }
+
+  #takeChanges({ rowOf }: OwnFleetSource): readonly RowChange[] {
+    if (this.#dirty.size === 0) return [];
+    const changes: RowChange[] = [];
+    for (const envoy of this.#dirty) {
+      const before = this.#rows.get(envoy) ?? null;
+      const after = rowOf(envoy);
+      if (before?.digest === after?.digest) continue;
+      if (after === null) this.#rows.delete(envoy);
+      else this.#rows.set(envoy, after);
+      // Rows are ordered by hostname, so another hostname makes another row.
+      if (before !== null && after !== null && before.hostname !== after.hostname) {
+        changes.push({ before, after: null }, { before: null, after });
+      } else changes.push({ before, after });
+    }
+    this.#dirty.clear();
+    return changes;
+  }
+}
+
+/** The version and root of a fleet, as beacons tell them. */
+export function headOf({ version, tree }: FleetHistory): FleetHead {
+  return { version: version.version, root: tree.root() };
+}
+
+const statusFields = {
+  "no-data": "noData",
+  converged: "converged",
+  degraded: "degraded",
+  failed: "failed",
+} as const satisfies Readonly<Record<EnvoyStatus, keyof Counters>>;
+const driftFields = { none: null, changed: "changed", diverged: "diverged" } as const satisfies Readonly<
+  Record<Drift, keyof Counters | null>
+>;
+
+/** Numbers of served envoys by status, kept up with each change and never counted again from scratch (CV-10). */
+export class StatusCounts {
+  readonly #counts: { -readonly [Field in keyof Counters]: number } = { ...noEnvoys };
+  #snapshot: Counters | null = null;
+
+  /** `by`: 1 for an envoy with this status, -1 for one that no longer has it. */
+  add({ health, isOffline }: { readonly health: Health; readonly isOffline: boolean }, by: 1 | -1): void {
+    const counts = this.#counts;
+    counts.envoys += by;
+    counts[statusFields[health.status]] += by;
+    const drift = driftFields[health.drift];
+    if (drift !== null) counts[drift] += by;
+    if (isOffline) counts.offline += by;
+    this.#snapshot = null;
+  }
+
+  /** The same object until a count changes. */
+  counters(): Counters {
+    return (this.#snapshot ??= { ...this.#counts });
+  }
+}

@@ -1,0 +1,298 @@
+/**
+ * All transitions of an envoy's record, as pure functions of the record and what the agent presents. Each decision
+ * names the record to store and then the answer; no answer is given before the record is on disk (PL-5).
+ *
+ * Why no envoy is served twice: an agent holds one placement, which only rises, and a bolt serves only an agent that
+ * presents exactly the placement on record. Why none is lost: a bolt that is shown the agent's receipt of a placement
+ * here accepts it, whatever it has forgotten (PL-6), and an agent with a lower placement is given the higher one
+ * (PL-7).
+ */
+import {
+  adoptedBy,
+  canRise,
+  comparePlacements,
+  firstPlacement,
+  handedTo,
+  isSamePlacement,
+  type Placement,
+} from "../../../fleet-model/placement.ts";
+import {
+  earlierTokensMax,
+  earlierTokensOf,
+  placementOf,
+  type EnvoyRecord,
+  type Granted,
+  type Moved,
+  type PlacedBy,
+} from "../../../fleet-model/record.ts";
+import type { Receipt, SignedAdoptionRequest, SignedReceipt } from "../../../fleet-model/statement.ts";
+import type { BoltId, EnvoyId, RowId } from "../../../kernel/id.ts";
+import type { Hostname } from "../../../pattern/hostname.ts";
+import type { EnrollmentRequest, OfferedEnvoy } from "../../../protocol/peer.ts";
+import type { TakeOut } from "../../../protocol/moves.ts";
+
+/** A placement that an agent presents; receipt and adoption request are for `held`, signed with its key. */
+export interface PresentedPlacement {
+  readonly envoy: EnvoyId;
+  readonly hostname: Hostname;
+  readonly held: Placement;
+  readonly receipt: SignedReceipt | null;
+  readonly adoptionRequest: SignedAdoptionRequest | null;
+}
+
+/** The answer to a check-in, and the record to store before. */
+export type CheckInDecision =
+  | { readonly type: "serve"; readonly write: EnvoyRecord | null }
+  /** Gives the agent the placement on record. */
+  | { readonly type: "placed"; readonly write: EnvoyRecord | null }
+  /** Asks the agent for its receipt. */
+  | { readonly type: "show" }
+  /** Names the owner, another bolt; the placement that the agent holds stays. */
+  | { readonly type: "elsewhere"; readonly write: EnvoyRecord | null }
+  | { readonly type: "removed" };
+
+/**
+ * The knowledge of a bolt beside the record. `mayAdopt`: the owner is fenced or out of the spanner, so its envoys are
+ * free. `higherPlacement`: the placement above `held` that other bolts have on record for this envoy, or that it was
+ * removed since (PL-19); null when there is none.
+ */
+export interface PlacementContext {
+  readonly self: BoltId;
+  /** The spanner that this bolt belongs to now. */
+  readonly genesis: RowId | null;
+  mayAdopt(owner: BoltId): boolean;
+  higherPlacement(key: Pick<PresentedPlacement, "envoy" | "hostname">, held: Placement): Placement | "removed" | null;
+}
+
+export function decideCheckIn(
+  record: EnvoyRecord | undefined,
+  presented: PresentedPlacement,
+  context: PlacementContext,
+): CheckInDecision {
+  if (record === undefined)
+    return presented.held.owner === context.self
+      ? acceptReceipt(undefined, presented)
+      : adoptOrRedirect(null, presented, context);
+  const order = comparePlacements(presented.held, placementOf(record));
+  switch (record.state.type) {
+    case "removed": {
+      // It may have enrolled elsewhere since, and lost that bolt. Its own receipts do not bring it back here (PL-6).
+      if (order > 0 && presented.held.owner !== context.self) return adoptOrRedirect(null, presented, context);
+      const by = context.higherPlacement(presented, record.state.last);
+      if (by === null || by === "removed") return { type: "removed" };
+      // It enrolled again since, and its disk was restored.
+      return { type: "placed", write: { ...record, state: arrivedState(by) } };
+    }
+    case "held":
+      if (order !== 0) return order > 0 ? followAgent(record, presented, context) : placedOnRecord;
+      return isOfThisSpanner(record.state.receipt.message, presented.receipt, context)
+        ? { type: "serve", write: null }
+        : grantInThisSpanner(record, context);
+    case "moved":
+      return order === 0
+        ? adoptOrRedirect(null, presented, context)
+        : order > 0
+          ? followAgent(record, presented, context)
+          : placedOnRecord;
+    case "granted":
+      if (order === 0) return acceptReceipt(record, presented);
+      return order > 0 || hasLeftGrant(presented.held, record.state)
+        ? followAgent(record, presented, context)
+        : remindOfGrant(record.state, presented, context);
+  }
+}
+
+/** Whether a receipt is of the spanner that this bolt belongs to now. */
+function isOfSpanner(receipt: Receipt, { genesis }: Pick<PlacementContext, "genesis">): boolean {
+  return genesis === null || receipt.genesis === genesis;
+}
+
+/**
+ * Whether both the record and the agent's receipt are of this spanner. An agent whose disk was restored may have its
+ * placement from a former owner that is in another spanner by now; it shows its receipt until it is served.
+ */
+export function isOfThisSpanner(
+  held: Receipt,
+  receipt: SignedReceipt | null,
+  context: Pick<PlacementContext, "genesis">,
+): boolean {
+  return isOfSpanner(held, context) && (receipt === null || isOfSpanner(receipt.message, context));
+}
+
+/** Grants the next placement here, when the record or the agent's receipt is of another spanner (GR-5, GR-8). */
+function grantInThisSpanner(record: EnvoyRecord, { self }: PlacementContext): CheckInDecision {
+  const base = placementOf(record);
+  const state: Granted = { type: "granted", how: "followed", placement: handedTo(base, self), base };
+  return { type: "placed", write: { ...record, state } };
+}
+
+const placedOnRecord: CheckInDecision = { type: "placed", write: null };
+
+/** Follows an agent that holds a higher placement than the one on record; believed only with its receipt. */
+function followAgent(record: EnvoyRecord, presented: PresentedPlacement, context: PlacementContext): CheckInDecision {
+  if (presented.receipt === null) return { type: "show" };
+  if (presented.held.owner === context.self) return acceptReceipt(record, presented);
+  return adoptOrRedirect(
+    { ...record, hostname: presented.hostname, state: arrivedState(presented.held) },
+    presented,
+    context,
+  );
+}
+
+/** Whether the agent has taken another placement since the grant, which is void then even if it is higher. */
+function hasLeftGrant(held: Placement, grant: Granted): boolean {
+  return grant.base !== null && comparePlacements(held, grant.base) > 0;
+}
+
+/**
+ * Answers an agent that does not know its grant yet. It is told of an enrollment, or when it holds a placement of this
+ * bolt. After an offer the source tells it, else `sendOn`; an adoption is decided again each time.
+ */
+function remindOfGrant(grant: Granted, presented: PresentedPlacement, context: PlacementContext): CheckInDecision {
+  if (grant.how === "enrolled" || presented.held.owner === context.self) return placedOnRecord;
+  const decision = adoptOrRedirect(null, presented, context);
+  const isRepeat =
+    decision.type === "placed" && isSamePlacement(adoptedBy(presented.held, context.self), grant.placement);
+  return isRepeat && grant.how === "adopted" ? placedOnRecord : decision;
+}
+
+function acceptReceipt(
+  record: EnvoyRecord | undefined,
+  { envoy, hostname, receipt }: PresentedPlacement,
+): CheckInDecision {
+  if (receipt === null) return { type: "show" };
+  const { placedBy, token } = record ?? unknown;
+  return {
+    type: "serve",
+    write: { envoy, hostname, placedBy, token, ...earlierTokensOf(record), state: { type: "held", receipt } },
+  };
+}
+
+/** Adopts an envoy of another bolt when the agent asks for it and the owner is fenced or out; else names the owner. */
+function adoptOrRedirect(
+  write: EnvoyRecord | null,
+  presented: PresentedPlacement,
+  context: PlacementContext,
+): CheckInDecision {
+  const { envoy, hostname, held, adoptionRequest } = presented;
+  const isRequested = adoptionRequest?.message.adopter === context.self && held.owner !== context.self;
+  if (!isRequested || !context.mayAdopt(held.owner)) return { type: "elsewhere", write };
+  if (context.higherPlacement(presented, held) === "removed") return { type: "removed" };
+  const state: Granted = { type: "granted", how: "adopted", placement: adoptedBy(held, context.self), base: held };
+  return { type: "placed", write: { envoy, hostname, ...unknown, state } };
+}
+
+/**
+ * The record after an enrollment. A key that was enrolled before begins above all its known placements, and above the
+ * one that others are told with its removal (PL-19).
+ */
+export function enrolledRecord(
+  record: EnvoyRecord | undefined,
+  { envoy, hostname, last }: Omit<EnrollmentRequest, "token">,
+  token: string,
+  self: BoltId,
+): EnvoyRecord {
+  const had = [record === undefined ? null : placementOf(record), last].filter((one) => one !== null && canRise(one));
+  const highest = had.reduce((a, b) => (a === null || (b !== null && comparePlacements(b, a) > 0) ? b : a), null);
+  const placement = highest === null ? firstPlacement(self) : handedTo(handedTo(highest, self), self);
+  const state: Granted = { type: "granted", how: "enrolled", placement, base: null };
+  return { envoy, hostname, placedBy: "route", token, ...earlierTokensOf(record), state };
+}
+
+/**
+ * The record at the owner of an envoy's new hostname. `base`: its placement under the old one. Coming from another bolt
+ * it is an offer, which is void once the agent goes elsewhere (PL-4).
+ */
+export function renamedRecord(
+  record: EnvoyRecord | undefined,
+  { envoy, hostname, base }: Pick<EnvoyRecord, "envoy" | "hostname"> & { readonly base: Placement },
+  token: string,
+  self: BoltId,
+): EnvoyRecord {
+  const enrolled = enrolledRecord(record, { envoy, hostname, last: base }, token, self);
+  const offered: Granted = { type: "granted", how: "offered", placement: placementOf(enrolled), base };
+  const renamed = base.owner === self ? enrolled : { ...enrolled, state: offered };
+  if (record === undefined || record.token === null) return renamed;
+  return { ...renamed, earlierTokens: [...(record.earlierTokens ?? []), record.token].slice(-earlierTokensMax) };
+}
+
+/** The tombstone of an envoy. The use of its token counts on, except with `replace`, which lets another key use it. */
+export function removedRecord(
+  record: EnvoyRecord | undefined,
+  { envoy, hostname, last, kind }: Omit<TakeOut, "dryRun">,
+): EnvoyRecord {
+  const { placedBy, token } = record ?? unknown;
+  const state = { type: "removed", kind, last } as const;
+  return { envoy, hostname, placedBy, token: kind === "replace" ? null : token, ...earlierTokensOf(record), state };
+}
+
+/** An offer by the source, which holds this receipt or expects the envoy. */
+export type Offer = { readonly by: PlacedBy } & (
+  { readonly receipt: SignedReceipt } | { readonly expected: OfferedEnvoy }
+);
+
+/** The offer of an envoy that is held or granted. */
+export function offerOf(record: EnvoyRecord, by: PlacedBy): Offer {
+  const { envoy, hostname, state } = record;
+  if (state.type === "held") return { receipt: state.receipt, by };
+  const placement = placementOf(record);
+  return { expected: { envoy, hostname, placement, base: acceptedOf(record) ?? placement }, by };
+}
+
+export function offeredIn(offer: Offer): OfferedEnvoy {
+  if ("expected" in offer) return offer.expected;
+  const { envoy, hostname, placement } = offer.receipt.message;
+  return { envoy, hostname, placement, base: placement };
+}
+
+export type OfferDecision =
+  | { readonly type: "took"; readonly write: EnvoyRecord | null }
+  /** This bolt knows that the agent has taken a higher placement than the source has on record. */
+  | { readonly type: "superseded"; readonly by: Placement; readonly receipt: SignedReceipt | null };
+
+export function onOffer(record: EnvoyRecord | undefined, offer: Offer, self: BoltId): OfferDecision {
+  const { envoy, hostname, placement, base } = offeredIn(offer);
+  const accepted = record === undefined ? null : acceptedOf(record);
+  const least = record?.state.type === "removed" ? 0 : 1;
+  if (accepted !== null && comparePlacements(accepted, placement) >= least) {
+    return { type: "superseded", by: accepted, receipt: record?.state.type === "held" ? record.state.receipt : null };
+  }
+  const state: Granted = { type: "granted", how: "offered", placement: handedTo(placement, self), base };
+  const { by: placedBy } = offer;
+  const promise = { envoy, hostname, placedBy, token: record?.token ?? null, ...earlierTokensOf(record), state };
+  return { type: "took", write: record !== undefined && isRepeat(record, promise) ? null : promise };
+}
+
+/** The highest placement that the agent is known to have taken. */
+function acceptedOf({ state }: EnvoyRecord): Placement | null {
+  switch (state.type) {
+    case "granted":
+      return state.base;
+    case "held":
+      return state.receipt.message.placement;
+    case "moved":
+      return state.agent === "arrived" ? state.to : null;
+    case "removed":
+      return state.last;
+  }
+}
+
+function isRepeat(record: EnvoyRecord, promise: EnvoyRecord): boolean {
+  const isSame =
+    record.state.type === "granted" && record.state.how === "offered" && record.placedBy === promise.placedBy;
+  return isSame && record.hostname === promise.hostname && isSamePlacement(placementOf(record), placementOf(promise));
+}
+
+/** The record at the source after the target has taken its offer. */
+export function handedOverRecord(record: EnvoyRecord, target: BoltId, isPushed: boolean): EnvoyRecord {
+  const to = handedTo(placementOf(record), target);
+  return { ...record, state: { type: "moved", to, agent: isPushed ? "pushed" : "underway" } };
+}
+
+/** The state of an envoy whose agent has taken this placement of another bolt. */
+export function arrivedState(to: Placement): Moved {
+  return { type: "moved", to, agent: "arrived" };
+}
+
+/** Defaults for an envoy without an earlier record. */
+const unknown = { placedBy: "route", token: null } as const;

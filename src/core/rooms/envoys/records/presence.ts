@@ -1,0 +1,339 @@
+/**
+ * The served envoys beside their records: health by their runs, last-seen times, whether a push waits for it.
+ * Counted as it changes (CV-10); stored in batches, except health, which is stored with its run (CV-9).
+ *
+ *   reachable --silent for 2.5 of its own cadence, while this bolt could hear--> offline --check-in--> reachable
+ *   reachable --its stream is lost, and no check-in follows in the span for coming back--> offline
+ */
+import type { EnvoyRecord } from "../../../fleet-model/record.ts";
+import type { Health, Presence } from "../../../fleet-model/run.ts";
+import { isSameSoftware, softwareKey, type Software } from "../../../fleet-model/agent.ts";
+import type { Receipt } from "../../../fleet-model/statement.ts";
+import { Bug, required } from "../../../kernel/assert.ts";
+import type { EnvoyId } from "../../../kernel/id.ts";
+import { after, ofMs, toMs, type Micros } from "../../../kernel/time.ts";
+import { TimerWheel } from "../../../kernel/timer-wheel.ts";
+import type { Hostname } from "../../../pattern/hostname.ts";
+import type { LivePolicy } from "../../../policy/live.ts";
+import type { Counters } from "../../../protocol/fleet.ts";
+import type { SavedState, Write } from "../../../protocol/durable.ts";
+import { OldAgents } from "./old-agents.ts";
+import type { Ledger } from "./ledger.ts";
+import { StatusCounts } from "./own-fleet.ts";
+import { ServedEnvoyEntry, loadedEnvoy, never, type ServedEnvoy, type ServedEnvoyState } from "./served-envoy.ts";
+
+/** Silence, in cadences of the envoy, after which it counts as offline (CV-8). */
+const timeout = 2.5;
+/** After a lost stream: time for a restart of the agent and a connection, beside the span for coming back, ms. */
+const comeBackMs = 10_000;
+/** A timer that is this late, ms, means that the process stood still and could hear nobody. */
+const stallMs = 10_000;
+/** Delay before a last-seen time is stored; a restart may show an envoy as older by so much. */
+const batchEveryUs = ofMs(600_000);
+const batchMax = 1_000;
+/** Silent envoys handled in one step. */
+const looksMax = 5_000;
+/** Software versions shared between all agents that run them. */
+const programsMax = 64;
+
+/** An envoy that just checked in, and the fingerprint of its catalog; empty without one. */
+export interface CheckedInEnvoy extends ServedEnvoy {
+  readonly fingerprint: string;
+}
+
+type PresenceWrite = Extract<Write, { type: "presence" }>;
+
+export interface ServedEnvoysState {
+  readonly envoys: readonly ServedEnvoyState[];
+  /** Envoys changed since they were last stored, in the order of the first change. */
+  readonly dirty: readonly EnvoyId[];
+  readonly batchAt: Micros | null;
+  /** Since when this bolt could hear, ms; earlier silence does not count. */
+  readonly listensSince: number;
+  readonly lost?: ReadonlyMap<EnvoyId, LostStream>;
+}
+
+/** Counts until the next check-in, which changes the envoy's `seenAt` and so need not look here. */
+interface LostStream {
+  readonly seenAt: number;
+  readonly offlineAt: number;
+}
+
+export class ServedEnvoys {
+  readonly #served = new Map<EnvoyId, ServedEnvoyEntry>();
+  readonly #wheel = new TimerWheel<ServedEnvoyEntry>();
+  readonly #counts = new StatusCounts();
+  #dirty: ServedEnvoyEntry[];
+  #batchAt: Micros | null;
+  #listensSince: number;
+  readonly #lost: Map<EnvoyId, LostStream>;
+  readonly #offline = new Set<ServedEnvoyEntry>();
+  /** One object for all agents with the same software, so that a check-in finds it in the processor's cache. */
+  readonly #programs = new Map<string, Software>();
+
+  readonly old: OldAgents = new OldAgents();
+  readonly #changed: (envoy: EnvoyId) => void;
+
+  /** `changed` is called for each envoy whose health or reachability changes. */
+  constructor(
+    { envoys, dirty, batchAt, listensSince, lost }: ServedEnvoysState,
+    ledger: Pick<Ledger, "get">,
+    changed: (envoy: EnvoyId) => void,
+  ) {
+    this.#changed = changed;
+    this.#lost = new Map(lost);
+    for (const image of envoys) {
+      const entry = new ServedEnvoyEntry(image, receiptOf(ledger.get(image.envoy)?.record));
+      this.#served.set(image.envoy, entry);
+      this.#counts.add(entry, 1);
+      this.old.note(entry);
+      if (entry.isOffline) this.#offline.add(entry);
+      if (entry.dueAt !== never) this.#wheel.add(entry, entry.dueAt);
+    }
+    this.#dirty = dirty.map((envoy) => required(this.#served.get(envoy), "a changed envoy is not served"));
+    for (const entry of this.#dirty) entry.isDirty = true;
+    this.#batchAt = batchAt;
+    this.#listensSince = listensSince;
+  }
+
+  /** The state at a start: what is on disk of the served envoys. */
+  static initial(
+    served: Iterable<EnvoyId>,
+    { health, presence }: Pick<SavedState, "health" | "presence">,
+  ): ServedEnvoysState {
+    const healths = new Map(health.map((one) => [one.envoy, one.health]));
+    const presences = new Map(presence.map((one) => [one.envoy, one.presence]));
+    const envoys = [...served].map((envoy) => loadedEnvoy(envoy, healths.get(envoy), presences.get(envoy)));
+    return { envoys, dirty: [], batchAt: null, listensSince: 0 };
+  }
+
+  /** This bolt hears from now on: no silence began earlier (CV-9). */
+  start(now: Micros, interval: Micros): void {
+    this.#listensSince = wholeMs(now);
+    const intervalMs = wholeMs(interval);
+    for (const entry of this.#served.values()) {
+      if (entry.cadence < intervalMs) entry.cadence = intervalMs;
+      if (!entry.isOffline) this.#watch(entry);
+    }
+  }
+
+  /** Adds a served envoy, or replaces the receipt of one that is served already. */
+  add(receipt: Receipt, interval: Micros): void {
+    const { envoy } = receipt;
+    const before = this.#served.get(envoy);
+    if (before !== undefined) return before.follow(receipt);
+    const entry = new ServedEnvoyEntry({ ...loadedEnvoy(envoy), cadence: wholeMs(interval) }, receipt);
+    this.#served.set(envoy, entry);
+    this.#counts.add(entry, 1);
+  }
+
+  /** Removes an envoy that is no longer served. */
+  remove(envoy: EnvoyId): void {
+    const entry = this.#served.get(envoy);
+    if (entry === undefined) return;
+    this.#served.delete(envoy);
+    this.old.remove(envoy);
+    this.#lost.delete(envoy);
+    this.#offline.delete(entry);
+    entry.isDirty = false;
+    this.#counts.add(entry, -1);
+    if (entry.dueAt !== never) this.#wheel.remove(entry, entry.dueAt);
+  }
+
+  get(envoy: EnvoyId): ServedEnvoy | undefined {
+    return this.#served.get(envoy);
+  }
+
+  /**
+   * Notes a check-in. `interval`: the one that agents get; a gap shorter than half of it says nothing about the
+   * cadence. `live`: the policy of this bolt, searched once for each envoy. `software`: the version the agent reports.
+   */
+  checkIn(
+    envoy: EnvoyId,
+    now: Micros,
+    interval: Micros,
+    live: LivePolicy | null,
+    software: Software | undefined,
+  ): CheckedInEnvoy | undefined {
+    const entry = this.#served.get(envoy);
+    if (entry === undefined) return undefined;
+    const nowMs = wholeMs(now);
+    const intervalMs = wholeMs(interval);
+    const gap = nowMs - entry.seenAt;
+    if (entry.seenAt !== never && gap * 2 >= intervalMs) {
+      const counted = Math.min(gap, entry.cadence * timeout);
+      entry.cadence = Math.floor(entry.cadence + (counted - entry.cadence) / 4);
+    }
+    // A longer interval holds from this answer on.
+    if (entry.cadence < intervalMs) entry.cadence = intervalMs;
+    entry.seenAt = nowMs;
+    if (entry.isOffline) this.#change(entry, () => (entry.isOffline = false));
+    if (entry.dueAt === never) this.#watch(entry);
+    if (!entry.isDirty) this.#markDirty(entry, now);
+    if (entry.live !== live) {
+      entry.live = live;
+      entry.fingerprint = live?.fingerprintFor(entry.hostname) ?? "";
+    }
+    if (!isSameSoftware(entry.software, software)) {
+      entry.software = this.#shared(software);
+      this.old.note(entry);
+    }
+    return entry;
+  }
+
+  /** The stream of an agent that would open another one within `spreadMs` has ended (CK-8). */
+  onVanished(envoy: EnvoyId, now: Micros, spreadMs: number): void {
+    const entry = this.#served.get(envoy);
+    if (entry === undefined || entry.dueAt === never || entry.seenAt === never) return;
+    const backAt = wholeMs(now) + spreadMs;
+    const offlineAt = Math.min(Math.max(this.#silentAt(entry), backAt), backAt + comeBackMs);
+    this.#lost.set(envoy, { seenAt: entry.seenAt, offlineAt });
+    this.#wheel.remove(entry, entry.dueAt);
+    this.#watch(entry);
+  }
+
+  /** The hostnames of those that went offline last, the latest first; for people, since an image keeps no order. */
+  lastOffline(most: number): readonly Hostname[] {
+    return [...this.#offline]
+      .slice(-most)
+      .map(({ hostname }) => hostname)
+      .reverse();
+  }
+
+  /** Called once the newest run is on disk. */
+  setHealth(envoy: EnvoyId, health: Health): void {
+    const entry = this.#served.get(envoy);
+    if (entry !== undefined) this.#change(entry, () => (entry.health = health));
+  }
+
+  /**
+   * The number of the push that waits for the envoy; its next check-in returns it. `received`: the number in
+   * this check-in. When that is the one sent before, the push has arrived, and the result is 0.
+   */
+  nextPush(envoy: EnvoyId, received: number, now: Micros, wallMs: number): number {
+    const entry = required(this.#served.get(envoy), "a served envoy has no entry");
+    if (entry.lastPush === 0 || entry.lastPush !== received) return (entry.lastPush = wallMs);
+    this.setPushed(envoy, false, now);
+    return 0;
+  }
+
+  /** Called when a push is on disk and waits for the envoy, or has reached it. */
+  setPushed(envoy: EnvoyId, isPushed: boolean, now: Micros): void {
+    const entry = this.#served.get(envoy);
+    if (entry === undefined) return;
+    entry.lastPush = 0;
+    if (entry.isPushed === isPushed) return;
+    entry.isPushed = isPushed;
+    if (!entry.isDirty) this.#markDirty(entry, now);
+  }
+
+  counters(): Counters {
+    return this.#counts.counters();
+  }
+
+  /** The `presence` to store for this envoy now. */
+  presenceOf(envoy: EnvoyId, now: Micros, wallMs: number): Presence | undefined {
+    return this.#served.get(envoy)?.presence(now, wallMs);
+  }
+
+  /** Marks envoys as offline that have been silent for too long. */
+  findSilent(now: Micros): void {
+    const due = this.#wheel.due();
+    const nowMs = wholeMs(now);
+    if (due === undefined || due > nowMs) return;
+    if (nowMs - due > stallMs) {
+      this.#listensSince = nowMs;
+      this.#lost.clear();
+    }
+    for (const entry of this.#wheel.take(nowMs, looksMax)) {
+      const isSilent = this.#silentAt(entry) <= nowMs;
+      if (this.#lost.size > 0) this.#lost.delete(entry.envoy);
+      if (!isSilent) this.#watch(entry);
+      else {
+        entry.dueAt = never;
+        this.#change(entry, () => (entry.isOffline = true));
+        if (!entry.isDirty) this.#markDirty(entry, now);
+      }
+    }
+  }
+
+  /** When the next envoy counts as offline if it stays silent. */
+  dueAt(): Micros | undefined {
+    const due = this.#wheel.due();
+    return due === undefined ? undefined : ofMs(due);
+  }
+  batchAt(): Micros | null {
+    return this.#batchAt;
+  }
+
+  /** The next batch to store. While others are left, the one after it is due at once. */
+  takeBatch(now: Micros, wallMs: number): readonly PresenceWrite[] {
+    const batch: PresenceWrite[] = [];
+    for (const entry of this.#dirty.splice(0, batchMax)) {
+      // Entries that were removed, or stored under an earlier mention, are clean.
+      if (entry.isDirty) batch.push({ type: "presence", envoy: entry.envoy, presence: entry.presence(now, wallMs) });
+      entry.isDirty = false;
+    }
+    this.#batchAt = this.#dirty.length === 0 ? null : now;
+    return batch;
+  }
+
+  image(): ServedEnvoysState {
+    const envoys = [...this.#served.values()].map((entry) => entry.image());
+    const dirty = new Set(this.#dirty.flatMap(({ envoy, isDirty }) => (isDirty ? [envoy] : [])));
+    return {
+      envoys,
+      dirty: [...dirty],
+      batchAt: this.#batchAt,
+      listensSince: this.#listensSince,
+      lost: new Map(this.#lost),
+    };
+  }
+
+  /** When the envoy counts as offline without another check-in. */
+  #silentAt({ envoy, seenAt, cadence }: ServedEnvoyEntry): number {
+    const lost = this.#lost.size === 0 ? undefined : this.#lost.get(envoy);
+    if (lost?.seenAt === seenAt) return lost.offlineAt;
+    return Math.max(seenAt, this.#listensSince) + Math.ceil(cadence * timeout);
+  }
+
+  #shared(software: Software | undefined): Software | undefined {
+    if (software === undefined) return undefined;
+    const name = softwareKey(software);
+    const known = this.#programs.get(name);
+    if (known !== undefined) return known;
+    // Honest fleets run a few versions.
+    if (this.#programs.size === programsMax) this.#programs.clear();
+    this.#programs.set(name, software);
+    return software;
+  }
+
+  #watch(entry: ServedEnvoyEntry): void {
+    entry.dueAt = this.#silentAt(entry);
+    this.#wheel.add(entry, entry.dueAt);
+  }
+
+  #markDirty(entry: ServedEnvoyEntry, now: Micros): void {
+    entry.isDirty = true;
+    this.#dirty.push(entry);
+    this.#batchAt ??= after(now, batchEveryUs);
+  }
+
+  #change(entry: ServedEnvoyEntry, change: () => void): void {
+    this.#counts.add(entry, -1);
+    change();
+    if (entry.isOffline) this.#offline.add(entry);
+    else this.#offline.delete(entry);
+    this.#counts.add(entry, 1);
+    this.#changed(entry.envoy);
+  }
+}
+
+function wholeMs(time: Micros): number {
+  return Math.floor(toMs(time));
+}
+
+function receiptOf(record: EnvoyRecord | undefined): Receipt {
+  if (record?.state.type !== "held") throw new Bug("a served envoy is not held by its record");
+  return record.state.receipt.message;
+}

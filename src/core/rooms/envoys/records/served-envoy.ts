@@ -1,0 +1,115 @@
+/**
+ * The entry of one served envoy. There may be hundreds of thousands, scattered over memory, and each object that a
+ * check-in reads may be a cache miss: so all it needs is in one object, with times as whole milliseconds, which need no
+ * object of their own.
+ */
+import type { Software } from "../../../fleet-model/agent.ts";
+import type { Placement } from "../../../fleet-model/placement.ts";
+import { noHealth, type Health, type Presence } from "../../../fleet-model/run.ts";
+import type { Receipt } from "../../../fleet-model/statement.ts";
+import type { EnvoyId, RowId } from "../../../kernel/id.ts";
+import { toMs, type Micros } from "../../../kernel/time.ts";
+import type { Hostname } from "../../../pattern/hostname.ts";
+import type { LivePolicy } from "../../../policy/live.ts";
+
+/** The time of something that has not happened, or is not scheduled. */
+export const never = -1;
+
+/** A served envoy with the receipt of its placement, as in the ledger; only this room changes it. */
+export interface ServedEnvoy extends Receipt {
+  readonly health: Health;
+  readonly isOffline: boolean;
+  readonly isPushed: boolean;
+  /** The software its agent last reported; unknown before its first check-in, for it is not stored. */
+  readonly software?: Software | undefined;
+}
+
+/** A served envoy as plain state. */
+export interface ServedEnvoyState extends Omit<ServedEnvoy, Exclude<keyof Receipt, "envoy">> {
+  /** Last-seen time by the wall clock, as it was on disk at the start; 0: never. */
+  readonly seenMs: number;
+  /** Last-seen time by this bolt's own clock, ms; `never` before its first check-in. */
+  readonly seenAt: number;
+  /** Observed interval between check-ins, ms. */
+  readonly cadence: number;
+  /** When its silence is checked, ms; `never` while no timer is set. */
+  readonly dueAt: number;
+  /** The number last sent for the waiting push; 0: none yet. */
+  readonly lastPush: number;
+}
+
+export class ServedEnvoyEntry implements ServedEnvoy, ServedEnvoyState {
+  placement: Placement;
+  genesis: RowId;
+  seenAt: number;
+  cadence: number;
+  dueAt: number;
+  isOffline: boolean;
+  isPushed: boolean;
+  /** Changed since it was last stored. */
+  isDirty = false;
+  /** The policy that `fingerprint` belongs to. */
+  live: LivePolicy | null = null;
+  /** Fingerprint of its catalog; empty without one. */
+  fingerprint = "";
+  software: Software | undefined;
+  health: Health;
+  lastPush: number;
+  readonly envoy: EnvoyId;
+  hostname: Hostname;
+  readonly seenMs: number;
+
+  constructor(image: ServedEnvoyState, receipt: Receipt) {
+    this.placement = receipt.placement;
+    this.genesis = receipt.genesis;
+    this.seenAt = image.seenAt;
+    this.cadence = image.cadence;
+    this.dueAt = image.dueAt;
+    this.isOffline = image.isOffline;
+    this.isPushed = image.isPushed;
+    this.health = image.health;
+    this.lastPush = image.lastPush;
+    this.software = image.software;
+    this.envoy = image.envoy;
+    this.hostname = receipt.hostname;
+    this.seenMs = image.seenMs;
+  }
+
+  /** Takes over another receipt. */
+  follow({ placement, genesis, hostname }: Receipt): void {
+    this.placement = placement;
+    this.genesis = genesis;
+    this.hostname = hostname;
+    this.live = null;
+  }
+
+  image(): ServedEnvoyState {
+    const { envoy, health, isOffline, isPushed, seenMs, seenAt, cadence, dueAt, lastPush, software } = this;
+    return { envoy, health, isOffline, isPushed, seenMs, seenAt, cadence, dueAt, lastPush, software };
+  }
+
+  /** The `presence` to store now. */
+  presence(now: Micros, wallMs: number): Presence {
+    const { seenMs, seenAt, cadence, isOffline, isPushed } = this;
+    const lastMs = seenAt === never ? seenMs : Math.max(0, wallMs - Math.round(toMs(now) - seenAt));
+    return { seenMs: lastMs, cadenceMs: cadence, isOffline, isPushed };
+  }
+}
+
+/** The entry of an envoy by what is on disk; without arguments that of a new one. */
+export function loadedEnvoy(envoy: EnvoyId, health: Health = noHealth, presence: Presence = unknown): ServedEnvoyState {
+  const { seenMs, cadenceMs, isOffline, isPushed } = presence;
+  return {
+    envoy,
+    health,
+    isOffline,
+    isPushed,
+    lastPush: 0,
+    seenMs,
+    seenAt: never,
+    cadence: cadenceMs,
+    dueAt: never,
+  };
+}
+
+const unknown: Presence = { seenMs: 0, cadenceMs: 0, isOffline: false, isPushed: false };

@@ -1,0 +1,143 @@
+/**
+ * What a standby learns from its copies before it takes an envoy or gives a hostname away (SB-16, SB-17). It serves by
+ * none of their records (SB-1): all that it takes on its own record is that an envoy is out, or is another bolt's.
+ */
+import type { FleetKey } from "../../../fleet-model/fleet-row.ts";
+import {
+  adoptedBy,
+  canRise,
+  comparePlacements,
+  handedTo,
+  isSamePlacement,
+  type Placement,
+} from "../../../fleet-model/placement.ts";
+import { isEnrolling, placementOf, type EnvoyRecord, type Removed } from "../../../fleet-model/record.ts";
+import type { EnvoyId } from "../../../kernel/id.ts";
+import type { Refusal } from "../../../kernel/refusal.ts";
+import type { CopiedEnvoysPage } from "../../../protocol/copy.ts";
+import type { LoadPage } from "../../../protocol/durable.ts";
+import { hasDeparted } from "../../../roster/view.ts";
+import type { World } from "../../context.ts";
+import { whyNoWrites } from "../../storage.ts";
+import type { CopiedCheckIn, CopiedEnrollment } from "./pair-state.ts";
+import { arrivedState, removedRecord } from "../records/placement-transitions.ts";
+import { isFull, mustWait, writeRecords } from "../records/record-writer.ts";
+import * as refusals from "../refusals.ts";
+import type { EnvoysContext, EnvoysRoom } from "../state.ts";
+
+type Found = CopiedEnvoysPage["found"];
+
+/** Asks the copies about an agent that this bolt does not serve; false when there is nothing to ask. */
+export function lookUpEnvoy(room: EnvoysRoom, asked: CopiedCheckIn, ctx: EnvoysContext): boolean {
+  const { envoy, request } = asked;
+  if (!keepsCopies(ctx.world) || request.receipt === null || room.served.get(envoy) !== undefined) return false;
+  ctx.load({ type: "copied-envoys", envoys: [envoy], hostname: null }, asked);
+  return true;
+}
+
+/** The same about a hostname that this bolt owns: in place of its primary, or by a pin or pattern of its own. */
+export function lookUpName(continuation: CopiedEnrollment, ctx: EnvoysContext): boolean {
+  const { key } = continuation;
+  const route = keepsCopies(ctx.world) ? ctx.world.roster.routing().route(key.hostname) : undefined;
+  if (route?.owner.bolt !== ctx.world.self) return false;
+  ctx.load({ type: "copied-envoys", envoys: [key.envoy], hostname: key.hostname }, continuation);
+  return true;
+}
+
+function keepsCopies({ copy }: World): boolean {
+  return copy !== null && copy.kept.length > 0;
+}
+
+export function foundIn(page: LoadPage): Found {
+  return page.type === "copied-envoys" ? page.found : [];
+}
+
+/**
+ * Puts on record that the envoy was taken out, or let in again since; true: its agent has to ask again. `held`: its
+ * placement, null when it enrolls.
+ */
+export function catchUp(
+  room: EnvoysRoom,
+  envoy: EnvoyId,
+  held: Placement | null,
+  found: Found,
+  ctx: EnvoysContext,
+): boolean {
+  const [latest] = found
+    .flatMap(({ record }) => (record.envoy === envoy ? [record] : []))
+    .sort((a, b) => comparePlacements(placementOf(b), placementOf(a)) || Number(holdsName(a)) - Number(holdsName(b)));
+  if (latest === undefined) return false;
+  const last = removalIn(latest)?.last;
+  const matters =
+    last === undefined
+      ? room.ledger.get(envoy)?.record.state.type === "removed"
+      : held === null || isEndedBy(last, held, ctx.world);
+  const record = matters ? recordFrom(latest, room, ctx.world) : null;
+  if (record !== null && !mustWait(room, envoy) && whyNoWrites(ctx.world) === null) writeRecords(room, [record], ctx);
+  return record !== null;
+}
+
+/** A removal counts up to its placement, and for the next one here, by a redirect or a hand-over that broke off. */
+function isEndedBy(last: Placement, held: Placement, { self }: World): boolean {
+  const next = self === null ? [] : [adoptedBy(last, self), handedTo(last, self)];
+  return comparePlacements(held, last) <= 0 || next.some((one) => isSamePlacement(one, held));
+}
+
+/** Why this key does not get the hostname now; null when the ledger decides. */
+export function whyNotByCopies(room: EnvoysRoom, key: FleetKey, found: Found, ctx: EnvoysContext): Refusal | null {
+  const { envoy, hostname } = key;
+  if (room.ledger.holderOf(hostname) === envoy) return null;
+  const isOwnName = ctx.world.roster.routing().route(hostname)?.inPlaceOf === undefined;
+  const isTaken = found.some(({ primary, record }) => {
+    if (record.envoy === envoy || record.hostname !== hostname || !holdsName(record)) return false;
+    const own = room.ledger.get(record.envoy)?.record;
+    const isOutdated =
+      own !== undefined && (isOwnName || comparePlacements(placementOf(own), placementOf(record)) >= 0);
+    return !isOutdated && !hasDeparted(ctx.world.roster.view(), primary);
+  });
+  if (isTaken) return refusals.identityConflict(hostname);
+  return !isOwnName && catchUp(room, envoy, null, found, ctx) ? refusals.busy : null;
+}
+
+function removalIn({ state }: EnvoyRecord): Removed | null {
+  return state.type === "removed" ? state : null;
+}
+
+function holdsName({ state }: EnvoyRecord): boolean {
+  return state.type !== "removed";
+}
+
+/** This bolt's record by one of a copy; null where it knows as much, or the agent may never take that placement. */
+export function recordFrom(copied: EnvoyRecord, room: EnvoysRoom, world: World): EnvoyRecord | null {
+  const { envoy, hostname, placedBy, state } = copied;
+  const own = room.ledger.get(envoy)?.record;
+  const placement = placementOf(copied);
+  const removal = removalIn(copied);
+  if (!canRise(placement) || (own === undefined && isFull(room))) return null;
+  if (removal !== null) {
+    const isNews = isNewRemoval(own, placement) && !isServedAbove(copied, world);
+    return isNews ? removedRecord(own, { envoy, hostname, last: placement, kind: removal.kind }) : null;
+  }
+  const isOpen =
+    (state.type === "granted" && !isEnrolling(state)) || (state.type === "moved" && state.agent !== "arrived");
+  if (!holdsName(copied) || isOpen || placement.owner === world.self) return null;
+  const isHere = own?.state.type === "held" || own?.state.type === "granted";
+  if (isHere || (own !== undefined && comparePlacements(placementOf(own), placement) >= 0)) return null;
+  return { envoy, placedBy, token: null, ...own, hostname, state: arrivedState(placement) };
+}
+
+function isNewRemoval(own: EnvoyRecord | undefined, last: Placement): boolean {
+  if (own === undefined) return true;
+  const { state } = own;
+  if (state.type === "held") return false;
+  const order = comparePlacements((state.type === "granted" ? state.base : null) ?? placementOf(own), last);
+  return state.type === "removed" ? order < 0 : order <= 0;
+}
+
+/** Whether it has enrolled again, and the copy is from before that. */
+function isServedAbove(copied: EnvoyRecord, world: World): boolean {
+  const known = world.roster.view().members.flatMap(({ id }) => world.locationsFrom(id, copied));
+  return known.some(
+    ({ state, placement }) => state === "held" && comparePlacements(placement, placementOf(copied)) > 0,
+  );
+}

@@ -1,0 +1,91 @@
+/**
+ * A standby that serves in place of its primary reads all records of the copy, for the envoys that never ask. It counts
+ * the uses of tokens, and of a lost primary it takes over removals and hostnames (SB-35).
+ *
+ *   primary not active --> page by page --> done --the copy has changed, a tier-2 interval is over--> page by page
+ */
+import { required } from "../../../kernel/assert.ts";
+import type { BoltId } from "../../../kernel/id.ts";
+import { after } from "../../../kernel/time.ts";
+import type { KeptStatus } from "../../../protocol/copy.ts";
+import type { LoadPage } from "../../../protocol/durable.ts";
+import { isLost } from "../../../roster/view.ts";
+import type { World } from "../../context.ts";
+import { whyNoWrites } from "../../storage.ts";
+import { recordFrom } from "./copy-lookup.ts";
+import type { CopyWalk } from "./pair-state.ts";
+import { writeRecords } from "../records/record-writer.ts";
+import type { EnvoysContext, EnvoysRoom } from "../state.ts";
+
+const pageRecords = 500;
+/** With more records on their way to disk the walk pauses. */
+const writingMax = 4_096;
+
+/** Those that are whole, or may turn out so once they are open. */
+function replacedCopies({ copy, roster }: World): readonly KeptStatus[] {
+  const isReplaced = (bolt: BoltId): boolean =>
+    isLost(roster.view(), bolt) || (roster.profile(bolt)?.message.state ?? "active") !== "active";
+  return (
+    copy?.kept.filter(({ primary, whole }) => (whole !== null || copy.isOpening === true) && isReplaced(primary)) ?? []
+  );
+}
+
+/** Begins the walks that are due and goes on with paused ones; true while any is under way or awaits its copy. */
+export function continueWalks(room: EnvoysRoom, ctx: EnvoysContext): boolean {
+  const { walks } = room.pair;
+  const { now, config, roster } = ctx.world;
+  const copies = replacedCopies(ctx.world);
+  for (const [bolt, { isLoading }] of walks)
+    if (!isLoading && copies.every(({ primary }) => primary !== bolt)) walks.delete(bolt);
+  for (const { primary, whole } of copies) {
+    if (whole === null) continue;
+    const last = walks.get(primary);
+    const position = whole.position;
+    const isOfLost = isLost(roster.view(), primary);
+    const isOutdated = last?.isOfLost !== isOfLost || (last.position !== position && last.againAt <= now);
+    if (!isOutdated || (last !== undefined && last.next !== null)) continue;
+    const begun = { next: "", isLoading: false, counting: new Map<string, number>(), uses: last?.uses ?? null };
+    walks.set(primary, { ...begun, position, isOfLost, againAt: after(now, config.tier2Us) });
+  }
+  for (const [primary, walk] of walks) loadPage(primary, walk, room, ctx);
+  return copies.some(({ whole }) => whole === null) || [...walks.values()].some(({ next }) => next !== null);
+}
+
+function loadPage(primary: BoltId, walk: CopyWalk, room: EnvoysRoom, ctx: EnvoysContext): void {
+  if (walk.next === null || walk.isLoading || room.writing.size() > writingMax || whyNoWrites(ctx.world) !== null)
+    return;
+  walk.isLoading = true;
+  const page = { table: "envoys", after: walk.next, heldSinceMs: 0, limit: pageRecords } as const;
+  ctx.load({ type: "scan", copyOf: primary, ...page }, { type: "copy-page", primary });
+}
+
+export function onCopyPage(room: EnvoysRoom, primary: BoltId, page: LoadPage, ctx: EnvoysContext): void {
+  const walk = required(room.pair.walks.get(primary), "a page came for no walk");
+  // An unreadable copy holds nobody up, and is tried again.
+  if (page.type !== "scan") walk.position = -1;
+  const { writes, next } = page.type === "scan" ? page : { writes: [], next: null };
+  const copied = writes.flatMap((write) => (write.type === "envoy" ? [write.record] : []));
+  for (const id of copied.flatMap(({ token, earlierTokens = [] }) => earlierTokens.concat(token ?? [])))
+    walk.counting.set(id, (walk.counting.get(id) ?? 0) + 1);
+  const free =
+    walk.isOfLost && ctx.world.storeFailed === null ? copied.filter(({ envoy }) => !room.writing.has(envoy)) : [];
+  writeRecords(
+    room,
+    free.flatMap((record) => recordFrom(record, room, ctx.world) ?? []),
+    ctx,
+  );
+  [walk.next, walk.isLoading] = [next, false];
+  if (next === null) walk.uses = new Map(walk.counting);
+  loadPage(primary, walk, room, ctx);
+}
+
+/** The uses of a token at the primaries that this bolt replaces; null until they are counted. */
+export function usesInCopies({ pair }: EnvoysRoom, token: string, world: World): number | null {
+  if (replacedCopies(world).some(({ primary }) => !pair.walks.has(primary))) return null;
+  let sum = 0;
+  for (const { uses } of pair.walks.values()) {
+    if (uses === null) return null;
+    sum += uses.get(token) ?? 0;
+  }
+  return sum;
+}

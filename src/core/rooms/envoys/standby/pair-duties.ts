@@ -1,0 +1,63 @@
+/**
+ * What a bolt of a pair does by itself: it has its agents fetch the list that names a new standby (SB-18), and looks
+ * for hostnames that both bolts have given away (SB-17).
+ */
+import { isServedRow } from "../../../fleet-model/fleet-row.ts";
+import type { BoltId, EnvoyId } from "../../../kernel/id.ts";
+import { after, ofMs } from "../../../kernel/time.ts";
+import type { HostnameConflict } from "../../../protocol/pair.ts";
+import { pairingOf } from "../../../roster/pairs.ts";
+import type { World } from "../../context.ts";
+import { fallbackAbove } from "../check-in/fallback-list.ts";
+import { pushTimeout } from "../push/push.ts";
+import { envoysLimits, type EnvoysContext, type EnvoysRoom } from "../state.ts";
+import { continueWalks } from "./copy-walk.ts";
+
+/** Each may cost a write and two signatures. */
+const informedPerS = 200;
+const conflictsNamed = 20;
+
+/** Called when roster or settings have changed. */
+export function followPairs({ pair }: EnvoysRoom, world: World): void {
+  if (pair.dueAt !== null || world.copy !== null || partnersOf(world).length > 0) pair.dueAt = world.now;
+}
+
+function partnersOf({ roster, self }: World): readonly BoltId[] {
+  const { standby, primaries } = pairingOf(roster.view(), self);
+  return standby === null || primaries.includes(standby) ? primaries : [standby, ...primaries];
+}
+
+export function onPairDue(room: EnvoysRoom, ctx: EnvoysContext): void {
+  const { pair } = room;
+  const { world } = ctx;
+  if (pair.dueAt === null || pair.dueAt > world.now) return;
+  const next = fallbackAbove(room, 0, ctx) === null ? [] : pair.toInform.splice(-informedPerS);
+  for (const envoy of next) if (!pair.informed.has(envoy)) ctx.push(envoy, pushTimeout, null);
+  const partners = partnersOf(world);
+  const isBusy = continueWalks(room, ctx) || (pair.toInform.length > 0 && partners.length > 0);
+  const pause = isBusy ? ofMs(1_000) : world.config.tier1Us;
+  pair.dueAt = isBusy || partners.length > 0 ? after(world.now, pause) : null;
+  if (!isBusy) pair.conflicts = partners.flatMap((bolt) => conflictsWith(bolt, room, world));
+}
+
+function conflictsWith(bolt: BoltId, { ledger, served }: EnvoysRoom, world: World): HostnameConflict[] {
+  const found: HostnameConflict[] = [];
+  if (ledger.held() === 0 || !world.links.has(bolt)) return found;
+  for (const row of world.fleetOf(bolt)?.rows() ?? []) {
+    const { hostname, envoy: there } = row;
+    const here = ledger.holderOf(hostname) ?? there;
+    if (here === there || !isServedRow(row) || served.get(here) === undefined) continue;
+    // The rows of the other bolt may be from before a removal or a rename.
+    const known = ledger.get(there)?.record;
+    if (known !== undefined && (known.state.type === "removed" || known.hostname !== hostname)) continue;
+    if (found.push({ hostname, here, there }) === conflictsNamed) break;
+  }
+  return found;
+}
+
+/** Counts an agent that does not reach a primary of this bolt, for whoever decides on a promotion. */
+export function noteAsking({ pair }: EnvoysRoom, envoy: EnvoyId, owner: BoltId, { roster, self, links }: World): void {
+  if (roster.view().standbys.get(owner) !== self || links.has(owner)) return;
+  const asking = pair.asking.get(owner) ?? new Set();
+  if (asking.size < envoysLimits.envoys) pair.asking.set(owner, asking.add(envoy));
+}

@@ -1,0 +1,281 @@
+/**
+ * The tokens that open one server's API: named ones, and the admin token for emergencies (AC-3 to AC-7). A change is on
+ * disk before it is answered. Methods that change something throw `Refused`.
+ *
+ *   active --rotate--> active, with another text
+ *   active --its time--> expired --rotate--> active
+ *   active | expired --revoke--> revoked, and listed until its name or its place is needed
+ */
+import { randomBytes } from "node:crypto";
+import { replaceAdminToken } from "../../../adapters/os/admin-token.ts";
+import { Refused } from "../../../adapters/os/refused.ts";
+import type { Refusal } from "../../../core/kernel/refusal.ts";
+import type { Role } from "../../../core/protocol/access.ts";
+import type { AccessTokenJson } from "../access-json.ts";
+import { hashOf, type Caller } from "./caller.ts";
+import { loadTokenFile, saveTokenFile, type StoredToken, type TokenFile } from "./token-file.ts";
+
+export const accessTokensMax = 1_000;
+/** A use is written when the last write is older than this, and at a stop: a scrape is not worth a sync. */
+const saveUseEveryMs = 60_000;
+const adminName = "admin";
+const localName = "local";
+
+export interface AccessTokensOptions {
+  readonly dataDir: string;
+  /** The key of this server. */
+  readonly server: string;
+  readonly adminToken: string;
+  /** Wall time that does not go back with the clock. */
+  readonly nowMs: () => number;
+}
+
+interface Change {
+  readonly name: string;
+  /** The name of the actor. */
+  readonly by: string;
+  readonly dryRun: boolean;
+  /** From `drawSecret`, so that a dry run tells the id that the token will have. */
+  readonly secret?: string | undefined;
+}
+
+/** `token`: its text; null in a dry run. */
+interface Issued {
+  readonly info: AccessTokenJson;
+  readonly token: string | null;
+}
+
+export class AccessTokens {
+  readonly #dataDir: string;
+  readonly #now: () => number;
+  #file: TokenFile;
+  #adminHash: string;
+  #isSaved = true;
+  #flushedMs = -Infinity;
+
+  constructor({ dataDir, server, adminToken, nowMs }: AccessTokensOptions) {
+    this.#dataDir = dataDir;
+    this.#now = () => Math.floor(nowMs());
+    this.#file = loadTokenFile(dataDir, server);
+    this.#adminHash = hashOf(adminToken);
+  }
+
+  /** Who has this token, which counts as used then; null when it opens nothing. */
+  use(text: string, address: string): Caller | null {
+    const hash = hashOf(text);
+    const named = this.#openedBy(hash);
+    if (named === undefined && hash !== this.#adminHash) return null;
+    const atMs = this.#now();
+    const used = named ?? this.#file.admin;
+    const isFirst = used.lastUse === null;
+    used.lastUse = { atMs, address };
+    this.#isSaved = false;
+    if (isFirst || Math.abs(atMs - this.#flushedMs) >= saveUseEveryMs) this.flush();
+    const { name, role, expiresMs } = named ?? this.#adminInfo();
+    return {
+      actor: { name, role, address, credential: `token:${idOf(hash)}` },
+      expiresMs: named?.previous?.hash === hash ? named.previous.untilMs : expiresMs,
+      signInAgeMs: null,
+      isValid: () => hash === this.#adminHash || this.#openedBy(hash) !== undefined,
+    };
+  }
+
+  /** Who reaches the local socket could read the admin token, so its browsers are signed out with that token. */
+  local(user: string | null): Caller {
+    const hash = this.#adminHash;
+    const name = user === null ? localName : `${localName}:${user}`;
+    const actor = { name, role: "owner", address: localName, credential: "socket" } as const;
+    return { actor, expiresMs: null, signInAgeMs: null, isValid: () => hash === this.#adminHash };
+  }
+
+  /** Whether the admin token is in this text. Unlike the others it looks like any key or digest. */
+  hasAdminToken(text: string): boolean {
+    return [text, ...(text.match(/[\da-f]{64}/gu) ?? [])].some((part) => hashOf(part) === this.#adminHash);
+  }
+
+  /** The time by which tokens end. */
+  nowMs(): number {
+    return this.#now();
+  }
+
+  /** The admin token first, then the oldest first. */
+  list(): readonly AccessTokenJson[] {
+    return [this.#adminInfo(), ...this.#file.tokens.map((one) => this.#infoOf(one))];
+  }
+
+  /** `ttlMs` null: it never expires. */
+  create(change: Change & { readonly role: Role; readonly ttlMs: number | null }): Issued {
+    const { name, role, ttlMs } = change;
+    if (/^[\da-f]{10}$/u.test(name)) throw new Refused(nameLikeId(name));
+    const active = this.list().filter(({ state }) => state === "active");
+    if (name === localName || active.some((one) => one.name === name)) throw new Refused(nameTaken(name));
+    if (active.length > accessTokensMax) throw new Refused(tooMany);
+    return this.#issue(change, { role, previous: null }, ttlMs);
+  }
+
+  /** `ttlMs` undefined: as long as the last time. The old text counts for `graceMs`, but not beyond its own end. */
+  rotate(change: Change & { readonly ttlMs: number | null | undefined; readonly graceMs: number }): Issued {
+    const { ttlMs, graceMs } = change;
+    if (this.#isAdmin(change.name)) {
+      if (graceMs > 0 || typeof ttlMs === "number") throw new Refused(adminRefusal("has no end and no grace period"));
+      return this.#rotateAdmin(change);
+    }
+    const { name, role, hash, createdMs, createdBy, expiresMs, revokedMs } = this.#find(change.name);
+    if (revokedMs !== null) throw new Refused(revokedAlready(name, role));
+    const previous = graceMs === 0 ? null : { hash, untilMs: Math.min(this.#now() + graceMs, expiresMs ?? Infinity) };
+    const lifetimeMs = expiresMs === null ? null : expiresMs - createdMs;
+    const by = change.by === name ? createdBy : change.by;
+    return this.#issue({ ...change, name, by }, { role, previous }, ttlMs === undefined ? lifetimeMs : ttlMs);
+  }
+
+  /** A disk that fails does not keep a stolen token alive: it is refused from now on, and written when that works. */
+  revoke({ name, dryRun }: Omit<Change, "by">): AccessTokenJson {
+    if (this.#isAdmin(name)) throw new Refused(adminRefusal("is replaced, and never revoked"));
+    const token = this.#find(name);
+    if (dryRun) return this.#infoOf(token);
+    token.revokedMs ??= this.#now();
+    this.#isSaved = false;
+    const failure = this.flush();
+    if (failure === null) return this.#infoOf(token);
+    const message = "The token opens nothing now, but the disk did not take that, so a restart may bring it back.";
+    throw new Refused({ ...failure, message, next: "mend the disk, then the same command again" });
+  }
+
+  /** Writes what is only in memory; returns why that failed. */
+  flush(): Refusal | null {
+    this.#flushedMs = this.#now();
+    try {
+      if (!this.#isSaved) this.#save(this.#file);
+      return null;
+    } catch (caught) {
+      if (caught instanceof Refused) return caught.refusal;
+      throw caught;
+    }
+  }
+
+  #save(file: TokenFile): void {
+    saveTokenFile(this.#dataDir, file);
+    this.#file = file;
+    this.#isSaved = true;
+  }
+
+  #issue(
+    { name, by, dryRun, secret }: Change,
+    kept: Pick<StoredToken, "role" | "previous">,
+    ttlMs: number | null,
+  ): Issued {
+    const token = `vigo_${secret ?? drawSecret()}`;
+    const createdMs = this.#now();
+    const made: StoredToken = {
+      name,
+      ...kept,
+      hash: hashOf(token),
+      createdMs,
+      createdBy: by,
+      expiresMs: ttlMs === null ? null : createdMs + ttlMs,
+      revokedMs: null,
+      lastUse: null,
+    };
+    if (dryRun) return { info: { ...this.#infoOf(made), ...(secret === undefined && { id: "" }) }, token: null };
+    const others = this.#file.tokens.filter((one) => one.name !== name);
+    const dropped = others.length < accessTokensMax ? null : others.find((one) => this.#stateOf(one) !== "active");
+    this.#save({ ...this.#file, tokens: [...others.filter((one) => one !== dropped), made] });
+    return { info: this.#infoOf(made), token };
+  }
+
+  #rotateAdmin({ dryRun, secret }: Change): Issued {
+    const id = idOf(secret === undefined ? this.#adminHash : hashOf(secret));
+    if (dryRun) return { info: { ...this.#adminInfo(), id }, token: null };
+    const token = secret ?? drawSecret();
+    replaceAdminToken(this.#dataDir, token);
+    this.#adminHash = hashOf(token);
+    return { info: this.#adminInfo(), token };
+  }
+
+  #openedBy(hash: string): StoredToken | undefined {
+    const found = this.#file.tokens.find(
+      (one) => one.hash === hash || (one.previous?.hash === hash && this.#now() < one.previous.untilMs),
+    );
+    return found !== undefined && this.#stateOf(found) === "active" ? found : undefined;
+  }
+
+  #isAdmin(nameOrId: string): boolean {
+    return nameOrId === adminName || nameOrId === idOf(this.#adminHash);
+  }
+
+  /** By name, or else by id. */
+  #find(value: string): StoredToken {
+    const { tokens } = this.#file;
+    const found = tokens.find(({ name }) => name === value) ?? tokens.find(({ hash }) => idOf(hash) === value);
+    if (found !== undefined) return found;
+    const message = "This server has no such token; a token is known only to the server that made it.";
+    const next = "vigocli auth token list, with --server for another server";
+    throw new Refused({ code: "AUTH_TOKEN_UNKNOWN", message, value, next });
+  }
+
+  #stateOf({ revokedMs, expiresMs }: StoredToken): AccessTokenJson["state"] {
+    if (revokedMs !== null) return "revoked";
+    return expiresMs !== null && this.#now() >= expiresMs ? "expired" : "active";
+  }
+
+  #infoOf(token: StoredToken): AccessTokenJson {
+    const { name, role, hash, createdMs, createdBy, expiresMs, previous } = token;
+    const state = this.#stateOf(token);
+    const graceUntilMs =
+      state === "active" && previous !== null && this.#now() < previous.untilMs ? previous.untilMs : null;
+    return { name, id: idOf(hash), role, state, createdMs, createdBy, expiresMs, graceUntilMs, ...useOf(token) };
+  }
+
+  #adminInfo(): AccessTokenJson {
+    return {
+      name: adminName,
+      id: idOf(this.#adminHash),
+      role: "owner",
+      state: "active",
+      createdMs: null,
+      createdBy: null,
+      expiresMs: null,
+      graceUntilMs: null,
+      ...useOf(this.#file.admin),
+    };
+  }
+}
+
+export function drawSecret(): string {
+  return randomBytes(32).toString("hex");
+}
+
+function idOf(hash: string): string {
+  return hash.slice(0, 10);
+}
+
+function useOf({ lastUse }: TokenFile["admin"]): Pick<AccessTokenJson, "lastUsedMs" | "lastUsedFrom"> {
+  return { lastUsedMs: lastUse?.atMs ?? null, lastUsedFrom: lastUse?.address ?? null };
+}
+
+function nameTaken(value: string): Refusal {
+  const next =
+    value === localName ? "choose another name" : `choose another name, or vigocli auth token rotate ${value}`;
+  return { code: "AUTH_TOKEN_EXISTS", message: "This name is in use at this server.", value, next };
+}
+
+/** It would take the revocation that is meant for the token of that id, or pass for the admin token. */
+function nameLikeId(value: string): Refusal {
+  const message = "Ten hex digits are the id of a token, so they cannot be a name.";
+  return { code: "REQUEST_INVALID", message, value, next: "choose another name" };
+}
+
+function revokedAlready(value: string, role: Role): Refusal {
+  const next = `vigocli auth token create ${value} --role ${role}`;
+  return { code: "AUTH_TOKEN_REVOKED", message: "This token was revoked, so it gets no new text.", value, next };
+}
+
+function adminRefusal(what: string): Refusal {
+  return { code: "REQUEST_INVALID", message: `The admin token ${what}.`, next: "vigocli auth token rotate admin" };
+}
+
+const tooMany: Refusal = {
+  code: "TOO_MANY_AUTH_TOKENS",
+  message: `A server has at most ${accessTokensMax} active tokens.`,
+  next: "vigocli auth token list, then revoke those that are not used",
+};

@@ -1,0 +1,57 @@
+/** Finds out who sends a request, before its body is read: by token, session or the local socket (AM-1, AC-1). */
+import type { FastifyReply, FastifyRequest } from "fastify";
+import type { Refusal } from "../../../core/kernel/refusal.ts";
+import type { AccessTokens } from "./access-tokens.ts";
+import type { Caller } from "./caller.ts";
+import { localAddress, userHeader, userName } from "../http/local-socket.ts";
+import { callerOfPage, type WebHosts } from "../web/web-routes.ts";
+import type { WebSessions } from "../web/web-sessions.ts";
+import { WrongTokens } from "./wrong-tokens.ts";
+
+/** What counts at one address. */
+export type Credentials = "token" | "session" | "both";
+
+export interface GuardOptions {
+  readonly tokens: AccessTokens;
+  readonly sessions: WebSessions;
+  readonly hosts: WebHosts;
+  readonly onWrongToken: (source: string) => void;
+}
+
+/** The same whatever was wrong (AM-12). */
+export const unauthorized: Refusal = {
+  code: "UNAUTHORISED",
+  message: "This needs a token that this server made, and that is neither expired nor revoked.",
+  next: "run vigocli on the server's host, or vigocli login with a token from vigocli auth token create there",
+};
+
+export class Guard {
+  readonly #options: GuardOptions;
+  readonly #wrongTokens = new WrongTokens();
+
+  constructor(options: GuardOptions) {
+    this.#options = options;
+  }
+
+  /** Null: nobody. A token that is shown decides, also at the local socket and beside a cookie. */
+  async identify(request: FastifyRequest, reply: FastifyReply, opens: Credentials): Promise<Caller | null> {
+    const { tokens, sessions, hosts } = this.#options;
+    const { authorization, [userHeader]: user } = request.headers;
+    // A request without any token is no guess.
+    if (authorization === undefined) {
+      if (request.ip === localAddress) return tokens.local(userName(user));
+      return opens === "token" ? null : callerOfPage(request, sessions, hosts);
+    }
+    if (opens === "session") return null;
+    const text = /^Bearer +(\S+)$/iu.exec(authorization)?.[1];
+    const caller = text === undefined ? null : tokens.use(text, request.ip);
+    if (caller === null) await this.holdBack(request, reply);
+    return caller;
+  }
+
+  /** Resolves when a wrong token may be answered (AM-12). */
+  async holdBack({ ip }: FastifyRequest, reply: FastifyReply): Promise<void> {
+    this.#options.onWrongToken(ip);
+    if (!(await this.#wrongTokens.holdBack(ip))) void reply.header("connection", "close");
+  }
+}

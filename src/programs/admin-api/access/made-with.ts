@@ -1,0 +1,236 @@
+/**
+ * What was made with a revoked access token and is still valid, and its revocation with `cascade` (AC-4). The token
+ * itself has ended before anything here is asked, so no bolt that is slow or away keeps it alive.
+ *
+ * A token opens one server, so only what was made at that server is revoked. What the same name has at other bolts is
+ * named: there it may be somebody else's, and only that bolt can end its access tokens and invites.
+ */
+import { shortId } from "../../../adapters/wording/amount-text.ts";
+import type { BoltJson, StatusJson } from "../../../adapters/status/status-json.ts";
+import { enrollmentTokenLimits } from "../../../core/protocol/enrollment-tokens.ts";
+import type { AccessTokenJson, MadeJson } from "../access-json.ts";
+import type { AccessTokens } from "./access-tokens.ts";
+import { answerJson, type AnswerJson } from "../answer-json.ts";
+import type { AskBolt } from "../journaling.ts";
+import { Lineage, issuingVerbs, spanMsOf, type OrderEntry } from "./lineage.ts";
+import { doneOrders, hasFirstEntry, inTurns, madeIdOf, statusOf } from "./makers.ts";
+
+type Answer<Name> = Extract<AnswerJson, { answer: Name }>;
+type Revoked = Answer<"auth-token-revoked">;
+type RevokingVerb = "auth-token-revoke" | "invite-revoke" | "token-revoke";
+
+export interface Revocation {
+  readonly ask: AskBolt;
+  readonly tokens: AccessTokens;
+  readonly cascade: boolean;
+  /** The name of the caller. */
+  readonly by: string;
+  /** Gives an order in the caller's name, with an entry of its own. */
+  readonly order: (verb: RevokingVerb, input: object) => Promise<AnswerJson>;
+}
+
+interface Search extends Revocation, Pick<Revoked, "dryRun"> {
+  readonly root: string;
+  /** The name of this server. */
+  readonly here: string;
+}
+
+/** Null: that list could not be had. */
+interface Lists {
+  readonly invites: Answer<"invites">["invites"] | null;
+  readonly envoyTokens: Answer<"vouchers"> | null;
+}
+
+interface Journal {
+  readonly bolt: Pick<BoltJson, "id" | "name">;
+  readonly entries: readonly OrderEntry[];
+  readonly line: Lineage;
+}
+
+const readVerbs = [...issuingVerbs, "auth-token-revoke", "invite", "token-create", "token-revoke"];
+/** A token that is about to be revoked can still make another. */
+const roundsMax = 8;
+const idsNamed = 10;
+
+export async function withWhatItMade(revoked: Revoked, revocation: Revocation): Promise<Revoked> {
+  const { ask, tokens } = revocation;
+  const status = await statusOf(ask);
+  const here = status?.name ?? "this server";
+  const search: Search = { ...revocation, root: revoked.info.name, dryRun: revoked.dryRun, here };
+  const { made: accessTokens, entries } = await accessTokensHere(search);
+  const bolt = { id: status?.self ?? "", name: here };
+  const own = { bolt, entries: entries ?? [], line: new Lineage(search.root, entries ?? [], tokens.list()) };
+  const peers = status?.bolts.filter(({ id }) => id !== status.self) ?? [];
+  const [lists, journals] = await Promise.all([
+    listsOf(ask, status),
+    inTurns(peers, (peer) => journalOf(peer, search)),
+  ]);
+  const others = journals.filter((journal) => journal !== null);
+  const madeHere = await inTurns(await enrollmentOf(own, lists, search), (one) => end(one, search));
+  const elsewhere = await inTurns(others, (journal) => madeElsewhere(journal, lists, search));
+  const silent = peers.filter((_, at) => journals[at] === null).map(({ name }) => name);
+  return {
+    ...revoked,
+    created: accessTokens.filter(({ state }) => state === "valid").map(({ name }) => name),
+    made: [...accessTokens, ...madeHere, ...elsewhere.flat()],
+    admitted: admittedBy([own, ...others], lists, status),
+    gaps: [
+      ...(entries === null ? [`The journal of ${here} could not be read.`] : []),
+      ...gapsOf(own, lists, tokens.list(), await hasFirstEntry(ask, here)),
+      ...[...new Set([...silent, ...(lists.envoyTokens?.missing ?? [])])].map(
+        (name) => `${name} did not answer, so what a token named ${search.root} made there may be missing.`,
+      ),
+    ],
+  };
+}
+
+/** They end first, and the journal is read again after that, so that it has all that they made. */
+async function accessTokensHere(search: Search): Promise<{ made: MadeJson[]; entries: OrderEntry[] | null }> {
+  const { ask, tokens, root, here, cascade, dryRun } = search;
+  const made = new Map<string, MadeJson>();
+  for (let round = 1; ; round++) {
+    const entries = await doneOrders(ask, here, readVerbs);
+    const all = tokens.list();
+    const line = new Lineage(root, entries ?? [], all);
+    const isNew = ({ name, state }: AccessTokenJson): boolean => state === "active" && name !== root && !made.has(name);
+    const found = all.filter((one) => isNew(one) && line.has(one, tokens.nowMs()));
+    const isLast = !cascade || dryRun || found.length === 0 || round === roundsMax;
+    for (const { id, name, createdBy } of found) {
+      const one = madeOf("access-token", { id, name, createdBy, boltName: here });
+      made.set(name, round === roundsMax ? stays(one, "It was made during this revocation.") : await end(one, search));
+    }
+    if (isLast) return { made: [...made.values()], entries };
+  }
+}
+
+/** A server alone has no invites, and one in no spanner has no envoy tokens either; both refuse the question. */
+async function listsOf(ask: AskBolt, status: StatusJson | null): Promise<Lists> {
+  if (status?.phase === "unadmitted")
+    return { invites: [], envoyTokens: { answer: "vouchers", vouchers: [], more: false, missing: [] } };
+  const invites = answerJson(await ask("journal", { type: "invite-list" }));
+  const envoyTokens = answerJson(await ask("journal", { type: "token-list" }));
+  const isAlone = invites.answer === "refused" && invites.refusal.code === "NOT_IN_SPANNER_MODE";
+  return {
+    invites: invites.answer === "invites" ? invites.invites : isAlone ? [] : null,
+    envoyTokens: envoyTokens.answer === "vouchers" ? envoyTokens : null,
+  };
+}
+
+async function journalOf(bolt: BoltJson, { ask, root }: Search): Promise<Journal | null> {
+  const entries = bolt.linkUp === false ? null : await doneOrders(ask, bolt.id, readVerbs);
+  return entries && { bolt, entries, line: new Lineage(root, entries, []) };
+}
+
+/** The open invites and envoy tokens of the line. */
+async function enrollmentOf({ bolt, entries, line }: Journal, lists: Lists, search: Search): Promise<MadeJson[]> {
+  const invites = new Map(lists.invites?.map((one) => [one.id, one]));
+  const listed = new Map(lists.envoyTokens?.vouchers.map((one) => [one.id, one]));
+  const revocations = entries.filter(({ verb }) => verb === "token-revoke");
+  // A list has only the newest tokens of each bolt. Of an older one, a dry run tells whether its bolt still has it.
+  const isUnlistedOpen = async (id: string, entry: OrderEntry): Promise<boolean> => {
+    if (lists.envoyTokens?.more === false || hasExpired(entry, search)) return false;
+    const later = revocations.flatMap(({ seq, input }) => (seq > entry.seq ? (input["token"] ?? []) : []));
+    if (later.some((beginning) => id.startsWith(beginning.toLowerCase()))) return false;
+    const answer = await search.ask("journal", { type: "token-revoke", token: id, terms: null, dryRun: true });
+    return answer.type !== "refused" || answer.refusal.code !== "VOUCHER_UNKNOWN";
+  };
+  const found = await inTurns(line.orders, async (entry): Promise<MadeJson[]> => {
+    const id = madeIdOf(entry);
+    if (id === null) return [];
+    const origin = { id, createdBy: entry.actor?.name ?? null, boltName: bolt.name };
+    const invite = invites.get(id);
+    if (entry.verb === "invite")
+      return invite?.state === "open" ? [madeOf("invite", { ...origin, name: invite.boundTo?.name ?? "" })] : [];
+    const token = listed.get(id);
+    const isOpen = token === undefined ? await isUnlistedOpen(id, entry) : !token.isRevoked;
+    return isOpen ? [madeOf("envoy-token", { ...origin, name: entry.input["pattern"] ?? "" })] : [];
+  });
+  return found.flat();
+}
+
+/** Of the access tokens of another bolt, only its journal tells. */
+async function madeElsewhere(journal: Journal, lists: Lists, search: Search): Promise<MadeJson[]> {
+  const { bolt, entries, line } = journal;
+  const inLine = new Set(line.orders);
+  const revoked = new Set(entries.flatMap(({ verb, detail }) => (verb === "auth-token-revoke" ? [detail] : [])));
+  const accessTokens = [...line.newest].flatMap(([name, entry]) => {
+    if ((name !== search.root && !inLine.has(entry)) || revoked.has(entry.detail) || hasExpired(entry, search))
+      return [];
+    const id = entry.detail.replace(/^token:/u, "");
+    return [madeOf("access-token", { id, name, createdBy: entry.actor?.name ?? null, boltName: bolt.name })];
+  });
+  const why = `It belongs to the name ${search.root} at another server.`;
+  const next = `vigocli auth token revoke ${search.root} --cascade, at ${bolt.name}`;
+  return [...accessTokens, ...(await enrollmentOf(journal, lists, search))].map((one) => ({ ...one, why, next }));
+}
+
+function hasExpired({ wallMs, input }: OrderEntry, { tokens }: Search): boolean {
+  return wallMs + (spanMsOf(input["ttl"]) ?? Infinity) <= tokens.nowMs();
+}
+
+function madeOf(kind: MadeJson["kind"], one: Pick<MadeJson, "id" | "name" | "createdBy" | "boltName">): MadeJson {
+  const next = {
+    "access-token": `vigocli auth token ${one.name === "admin" ? "rotate" : "revoke"} ${one.name}`,
+    invite: `vigocli spanner invite revoke ${shortId(one.id)}`,
+    "envoy-token": `vigocli envoys token revoke ${shortId(one.id)}`,
+  }[kind];
+  return { kind, ...one, state: "valid", why: null, next };
+}
+
+function stays(one: MadeJson, why: string): MadeJson {
+  return { ...one, why };
+}
+
+/** Revokes one, if that is asked for. One that cannot be revoked holds up no other. */
+async function end(one: MadeJson, { cascade, dryRun, by, order }: Search): Promise<MadeJson> {
+  const { kind, id, name } = one;
+  if (kind === "access-token" && name === "admin") return stays(one, "The admin token is replaced, and never revoked.");
+  if (kind === "access-token" && name === by) return stays(one, "It is the token that gives this order.");
+  if (!cascade) return one;
+  const answer = await (kind === "access-token"
+    ? order("auth-token-revoke", { name, dryRun })
+    : kind === "invite"
+      ? order("invite-revoke", { invite: id, dryRun })
+      : order("token-revoke", { token: id, terms: null, dryRun }));
+  if (answer.answer !== "refused") return { ...one, state: "revoked", next: null };
+  return { ...stays(one, answer.refusal.message), next: answer.refusal.next ?? one.next };
+}
+
+function admittedBy(journals: readonly Journal[], { invites }: Lists, status: StatusJson | null): string[] {
+  const ids = new Set(journals.flatMap(({ line }) => line.orders.map(madeIdOf)));
+  const keys = new Set(invites?.flatMap(({ id, admitted }) => (ids.has(id) ? [admitted] : [])));
+  return status?.bolts.flatMap(({ id, name }) => (keys.has(id) ? [name] : [])) ?? [];
+}
+
+/** What is valid at this server without an entry: it is older than the journal, or than its oldest entry. */
+function gapsOf(
+  { bolt, entries }: Journal,
+  lists: Lists,
+  tokens: readonly AccessTokenJson[],
+  isWhole: boolean,
+): string[] {
+  const { invites, envoyTokens } = lists;
+  if (invites === null || envoyTokens === null) return ["The lists of invites and envoy tokens could not be read."];
+  const known = new Set(entries.map((entry) => madeIdOf(entry) ?? entry.detail));
+  const ownTokens = envoyTokens.vouchers.filter(({ issuer }) => issuer === bolt.id);
+  const unknown = {
+    invites: invites.filter(({ minter, state }) => minter === bolt.id && state === "open"),
+    "envoy tokens": ownTokens.filter(({ isRevoked }) => !isRevoked),
+  };
+  const gaps = Object.entries(unknown).flatMap(([what, open]) => {
+    const ids = open.flatMap(({ id }) => (known.has(id) ? [] : [shortId(id)]));
+    return ids.length === 0 ? [] : [`The journal does not tell who made these ${what}: ${someOf(ids)}.`];
+  });
+  const isCut = ownTokens.length >= enrollmentTokenLimits.listed;
+  if (isCut && !isWhole)
+    gaps.push("The journal has lost its oldest entries, and only the newest envoy tokens are listed.");
+  const named = tokens.filter(({ state, createdBy }) => state === "active" && createdBy !== null);
+  const old = named.flatMap(({ id, name }) => (known.has(`token:${id}`) ? [] : [name]));
+  if (old.length === 0) return gaps;
+  return [...gaps, `The journal does not reach back to these tokens, so only their makers are known: ${someOf(old)}.`];
+}
+
+function someOf(names: readonly string[]): string {
+  const more = names.length - idsNamed;
+  return `${names.slice(0, idsNamed).join(", ")}${more > 0 ? ` and ${more} more` : ""}`;
+}

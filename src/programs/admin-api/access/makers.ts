@@ -1,0 +1,112 @@
+/**
+ * Who made an invite or an envoy token. Neither says so itself: the entry of its order does, in the journal of the bolt
+ * that made it, also where that bolt runs an earlier release (AC-4).
+ */
+import { journalLimits, type JournalListRequest } from "../../../core/protocol/journal.ts";
+import type { StatusJson } from "../../../adapters/status/status-json.ts";
+import { answerJson, type AnswerJson } from "../answer-json.ts";
+import type { AskBolt } from "../journaling.ts";
+import type { OrderEntry } from "./lineage.ts";
+
+/** Well within what a bolt takes of questions at once. */
+const questionsMax = 16;
+/** An entry that was not found may have been on its way to the disk. */
+const askAgainMs = 60_000;
+const rememberedMax = 100_000;
+
+const everyEntry: JournalListRequest = {
+  type: "journal-list",
+  bolt: null,
+  kind: null,
+  verb: null,
+  result: null,
+  actor: null,
+  sinceMs: null,
+  beforeMs: null,
+  cursor: null,
+  isForward: true,
+  limit: journalLimits.page,
+};
+
+/** The id of the invite or envoy token that an order made. */
+export function madeIdOf({ verb, row, detail }: OrderEntry): string | null {
+  return verb === "invite" ? row : verb === "token-create" ? detail.replace(/^token /u, "") : null;
+}
+
+/** The orders of these verbs that one bolt has carried out; null when it does not answer to the end. */
+export async function doneOrders(ask: AskBolt, bolt: string, verbs: readonly string[]): Promise<OrderEntry[] | null> {
+  const entries: OrderEntry[] = [];
+  for (const verb of verbs) {
+    let cursor: string | null = null;
+    do {
+      const page = answerJson(await ask("journal", { ...everyEntry, bolt, verb, result: "done", cursor }));
+      if (page.answer !== "journal" || !page.complete) return null;
+      entries.push(...page.entries);
+      cursor = page.next;
+    } while (cursor !== null);
+  }
+  return entries;
+}
+
+/** Whether the journal of a bolt has deleted none of its entries yet. */
+export async function hasFirstEntry(ask: AskBolt, bolt: string): Promise<boolean> {
+  const page = await ask("journal", { ...everyEntry, bolt, limit: 1 });
+  return page.type === "journal-entries" && page.entries[0]?.seq === 1;
+}
+
+export async function statusOf(ask: AskBolt): Promise<StatusJson | null> {
+  const answer = answerJson(await ask("journal", { type: "status" }));
+  return answer.answer === "status" ? answer.status : null;
+}
+
+/** As `Promise.all` over `map`, a few at a time. */
+export async function inTurns<Item, Result>(
+  items: readonly Item[],
+  work: (item: Item) => Promise<Result>,
+): Promise<Result[]> {
+  const results: Result[] = [];
+  for (let at = 0; at < items.length; at += questionsMax)
+    results.push(...(await Promise.all(items.slice(at, at + questionsMax).map(work))));
+  return results;
+}
+
+/** Remembers what it has read, because pages ask for their lists every second and a search reads a whole journal. */
+export class Makers {
+  readonly #ask: AskBolt;
+  readonly #known = new Map<string, { readonly name: string | null; readonly untilMs: number }>();
+
+  constructor(ask: AskBolt) {
+    this.#ask = ask;
+  }
+
+  /** A list of invites or envoy tokens with `createdBy`; any other answer as it is. */
+  async addTo(answer: AnswerJson): Promise<AnswerJson> {
+    if (answer.answer === "invites") {
+      return { ...answer, invites: await this.#named(answer.invites, "invite", ({ minter }) => minter) };
+    }
+    if (answer.answer !== "vouchers") return answer;
+    return { ...answer, vouchers: await this.#named(answer.vouchers, "token-create", ({ issuer }) => issuer) };
+  }
+
+  async #named<Row extends { readonly id: string }>(
+    rows: readonly Row[],
+    verb: string,
+    boltOf: (row: Row) => string,
+  ): Promise<(Row & { readonly createdBy: string | null })[]> {
+    if (this.#known.size > rememberedMax) this.#known.clear();
+    const nowMs = performance.now();
+    const open = rows.filter(({ id }) => (this.#known.get(id)?.untilMs ?? -Infinity) <= nowMs);
+    const bolts = open.length === 0 ? [] : ((await statusOf(this.#ask))?.bolts ?? []);
+    await inTurns(bolts, async ({ id: bolt, linkUp }) => {
+      const wanted = open.filter((row) => boltOf(row) === bolt);
+      const entries = wanted.length === 0 || linkUp === false ? null : await doneOrders(this.#ask, bolt, [verb]);
+      if (entries === null) return;
+      const names = new Map(entries.map((entry) => [madeIdOf(entry), entry.actor?.name]));
+      for (const { id } of wanted) {
+        const name = names.get(id) ?? null;
+        this.#known.set(id, { name, untilMs: name === null ? nowMs + askAgainMs : Infinity });
+      }
+    });
+    return rows.map((row) => ({ ...row, createdBy: this.#known.get(row.id)?.name ?? null }));
+  }
+}

@@ -1,0 +1,83 @@
+/** The route that sends a server's backup. It is no verb: its answer is a stream, and no page may ask for it (BK-4). */
+import { pipeline } from "node:stream/promises";
+import type { FastifyInstance, FastifyReply } from "fastify";
+import { Refused } from "../../../adapters/os/refused.ts";
+import type { Refusal } from "../../../core/kernel/refusal.ts";
+import { roleRefusal } from "../../../core/protocol/access.ts";
+import { refusedJson } from "../answer-json.ts";
+import type { Caller } from "../access/caller.ts";
+import { unauthorized, type Guard } from "../access/guard.ts";
+import { httpStatusOf } from "./http-errors.ts";
+import { vouchFor } from "./https-app.ts";
+import { recordOrder, type AskBolt } from "../journaling.ts";
+
+/** Gives the archive; throws `Refused`. */
+export type BackupSource = () => AsyncGenerator<Uint8Array>;
+
+interface BackupOptions {
+  readonly guard: Guard;
+  readonly ask: AskBolt;
+  readonly onBroken: (error: unknown) => void;
+}
+
+/** A client that reads nothing for so long gives way to the next backup. */
+const stalledMs = 60_000;
+const busy: Refusal = { code: "BUSY", message: "Another backup of this server is under way.", retryAfterS: 30 };
+const schema = {
+  operationId: "backup-create",
+  summary: "The state and private keys of this server as application/octet-stream, for vigocli to encrypt.",
+  description: "Needs the role owner.",
+};
+
+export function addBackup(app: FastifyInstance, source: BackupSource, { guard, ask, onBroken }: BackupOptions): void {
+  let isBusy = false;
+  app.post("/api/v1/backup", { schema, bodyLimit: 1_024 }, async (request, reply) => {
+    const caller = await guard.identify(request, reply, "token");
+    if (caller === null) return refuse(reply, unauthorized);
+    const order = { verb: schema.operationId, actor: caller.actor, input: [] };
+    let refusal = roleRefusal(caller.actor.role, "owner") ?? (isBusy ? busy : null);
+    if (refusal === null) {
+      isBusy = true;
+      const release = vouchFor(request.socket);
+      try {
+        // Before a key leaves, and so that the backup holds its own entry.
+        await recordOrder(ask, order);
+        await send(source(), reply, caller);
+        return undefined;
+      } catch (caught) {
+        if (!reply.sent && !(caught instanceof Refused)) onBroken(caught);
+        const message = "The backup was not sent to its end.";
+        refusal = caught instanceof Refused ? caught.refusal : { code: "BACKUP_FAILED", message };
+      } finally {
+        isBusy = false;
+        release();
+      }
+    }
+    await recordOrder(ask, order, refusal);
+    return reply.sent ? undefined : refuse(reply, refusal);
+  });
+}
+
+/** What fails before the first byte can still be answered; afterwards the connection is cut. */
+async function send(archive: AsyncGenerator<Uint8Array>, reply: FastifyReply, caller: Caller): Promise<void> {
+  const first = await archive.next();
+  async function* all(): AsyncGenerator<Uint8Array> {
+    for (let next = first; next.done !== true; next = await archive.next()) {
+      if (!caller.isValid()) throw new Refused(unauthorized);
+      yield next.value;
+    }
+  }
+  try {
+    const { raw } = reply.hijack();
+    raw.setTimeout(stalledMs, () => raw.destroy());
+    raw.writeHead(200, { "content-type": "application/octet-stream", "cache-control": "no-store" });
+    await pipeline(all(), raw);
+  } finally {
+    await archive.return(undefined);
+  }
+}
+
+function refuse(reply: FastifyReply, refusal: Refusal): FastifyReply {
+  if (refusal.retryAfterS !== undefined) void reply.header("retry-after", String(refusal.retryAfterS));
+  return reply.status(httpStatusOf(refusal.code)).send(refusedJson(refusal));
+}

@@ -1,0 +1,129 @@
+/** An HTTPS server with the bounds and refusals that every address of a vigosrv has. */
+import Fastify, { type FastifyInstance } from "fastify";
+import type { Socket } from "node:net";
+import type { z } from "zod";
+import { ConnectionSlots, endsOf } from "../../../adapters/os/connection-slots.ts";
+import { withMomentTexts } from "../../../adapters/terminal/moments.ts";
+import { refusedJson } from "../answer-json.ts";
+import { headerKiBMax, nothingHere, sendError, sendUnreadable, challenge } from "./http-errors.ts";
+import { InputRefused, validateInput } from "../verb-schema.ts";
+
+export interface TlsPair {
+  readonly cert: string;
+  readonly key: string;
+}
+
+const bodyBytesMax = 262_144;
+const requestMs = 35_000;
+/** The longest part of a path: above the limits of all verbs, so that those refuse with their own message. */
+const urlPartMax = 8_192;
+/** Silent connections are closed after this time (T45). */
+const handshakeMs = 5_000;
+const headersMs = 10_000;
+const checkEveryMs = 2_500;
+/** At a shutdown, connections still open after this time are cut. */
+const closeMs = 1_000;
+
+/** `onBroken` gets unexpected errors; the client gets only a general message. */
+export function createApp(options: {
+  readonly tls: TlsPair;
+  readonly onBroken: (error: unknown) => void;
+}): FastifyInstance {
+  const app = Fastify({
+    https: {
+      cert: options.tls.cert,
+      key: options.tls.key,
+      minVersion: "TLSv1.2",
+      handshakeTimeout: handshakeMs,
+      maxHeaderSize: headerKiBMax * 1_024,
+      headersTimeout: headersMs,
+      connectionsCheckingInterval: checkEveryMs,
+    },
+    bodyLimit: bodyBytesMax,
+    requestTimeout: requestMs,
+    forceCloseConnections: true,
+    logger: false,
+    routerOptions: { maxParamLength: urlPartMax },
+    frameworkErrors: (error, _request, reply) => void sendError(error, reply, options.onBroken),
+    clientErrorHandler: sendUnreadable,
+  });
+  app.setValidatorCompiler<z.ZodType>(
+    ({ schema }) =>
+      (input) =>
+        validateInput(schema, input),
+  );
+  app.setSerializerCompiler(() => (answer) => JSON.stringify(withMomentTexts(answer)));
+  app.setErrorHandler((error, _request, reply) => {
+    if (error instanceof InputRefused) return reply.status(400).send(refusedJson(error.refusal));
+    return sendError(error, reply, options.onBroken);
+  });
+  // Answers are of one moment and one reader; what may be kept, such as files of the pages, says so itself (AM-23).
+  app.addHook("onRequest", async (_request, reply) => {
+    void reply.headers({ "cache-control": "no-store", "x-content-type-options": "nosniff" });
+    await Promise.resolve();
+  });
+  app.addHook("onSend", (_request, reply, _payload, done) => {
+    if (reply.statusCode === 401) void reply.header("www-authenticate", challenge);
+    done();
+  });
+  app.setNotFoundHandler((_request, reply) => void reply.status(404).send(refusedJson(nothingHere)));
+  return app as unknown as FastifyInstance;
+}
+
+export interface Listening {
+  readonly port: number;
+  /** New connections get this certificate. */
+  setTls(tls: TlsPair): void;
+  close(): Promise<void>;
+}
+
+/** Rejects with the system's error when the port is taken. `port` 0: any free one. */
+export async function listen(
+  app: FastifyInstance,
+  at: { readonly host: string; readonly port: number; readonly connectionsMax: number },
+): Promise<Listening> {
+  const slots = new ConnectionSlots(at.connectionsMax);
+  const sockets = admitSockets(app.server, slots);
+  await app.listen({ host: at.host, port: at.port });
+  // A connection that is refused for lack of descriptors must not end the server.
+  app.server.on("error", () => undefined);
+  const address = app.server.address();
+  return {
+    port: typeof address === "object" && address !== null ? address.port : at.port,
+    setTls: (tls) => (app.server as unknown as { setSecureContext(tls: object): void }).setSecureContext(tls),
+    close: async () => {
+      const cut = setTimeout(() => sockets.forEach((socket) => socket.destroy()), closeMs);
+      await app.close();
+      clearTimeout(cut);
+    },
+  };
+}
+
+/** By the TLS socket, which is all that a route sees of a connection. */
+const vouchers = new WeakMap<Socket, () => () => void>();
+
+/** A known caller is served on this connection, so it gives way to no other; returns what ends that (AC-10). */
+export function vouchFor(socket: Socket): () => void {
+  return vouchers.get(socket)?.() ?? (() => undefined);
+}
+
+/**
+ * Begins TLS only for connections that get a slot. Returns them all, also those without finished TLS: HTTP does not
+ * know them, and `close` would wait for them.
+ */
+function admitSockets(server: FastifyInstance["server"], slots: ConnectionSlots): ReadonlyMap<string, Socket> {
+  const sockets = new Map<string, Socket>();
+  const listeners = server.listeners("connection") as ((socket: Socket) => void)[];
+  server.removeAllListeners("connection").on("connection", (socket: Socket) => {
+    if (!slots.take(socket)) return;
+    const ends = endsOf(socket);
+    sockets.set(ends, socket);
+    socket.once("close", () => sockets.get(ends) === socket && sockets.delete(ends));
+    for (const listener of listeners) listener.call(server, socket);
+  });
+  server.on("secureConnection", (secure: Socket) => {
+    const socket = sockets.get(endsOf(secure));
+    vouchers.set(secure, () => slots.vouchFor(socket));
+  });
+  return sockets;
+}

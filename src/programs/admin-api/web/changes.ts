@@ -1,0 +1,159 @@
+/**
+ * What changed between two answers in JSON, and an answer with its changes applied. Ages that only went on are no
+ * change: who holds an answer lets them go on by itself (`aged`).
+ */
+
+export type Json = null | boolean | number | string | readonly Json[] | JsonObject;
+export interface JsonObject {
+  readonly [field: string]: Json;
+}
+
+export type Change =
+  /** Another value. */
+  | { readonly to: Json }
+  /** Changes of an object by field, and fields that are gone. */
+  | { readonly fields: Readonly<Record<string, Change>>; readonly gone?: readonly string[] }
+  /**
+   * Changes of a list whose rows have keys. `rows`: what it is made of now, new rows and stretches of the old list
+   * (`[from, count]`); left out when that is the same. `changed`: changes of old rows, by their new place.
+   */
+  | {
+      readonly rows?: readonly (JsonObject | readonly [from: number, count: number])[];
+      readonly changed: Readonly<Record<number, Change>>;
+    };
+
+/** Ages and moments are computed anew for each answer, so they differ a little. */
+const toleranceMs = 1_500;
+const ageName = /(?:^a|A)geMs$|^idleMs$/u;
+const momentName = /^seenMs$/u;
+
+/** Null: nothing but time went on. `passedMs`: between the two answers. */
+export function changeBetween(from: Json, to: Json, passedMs: number, name = ""): Change | null {
+  if (from === to) return null;
+  if (typeof from === "number" && typeof to === "number") {
+    const isAge = ageName.test(name) && from !== 0;
+    const expected = isAge ? from + passedMs : from;
+    const isSame = (isAge || momentName.test(name)) && Math.abs(expected - to) <= toleranceMs;
+    return isSame ? null : { to };
+  }
+  if (isList(from) && isList(to)) return listChange(from, to, passedMs);
+  if (isObject(from) && isObject(to) && from["answer"] === to["answer"]) return objectChange(from, to, passedMs);
+  return { to };
+}
+
+export function applyChange(value: Json, change: Change): Json {
+  if ("to" in change) return change.to;
+  if ("fields" in change) {
+    const old = value as JsonObject;
+    const news = Object.entries(change.fields).map(([name, one]) => [name, applyChange(ownOf(old, name) ?? null, one)]);
+    const all = { ...old, ...(Object.fromEntries(news) as JsonObject) };
+    return Object.fromEntries(Object.entries(all).filter(([name]) => change.gone?.includes(name) !== true));
+  }
+  const old = value as readonly Json[];
+  const rows = change.rows?.flatMap((part) => (isStretch(part) ? old.slice(part[0], part[0] + part[1]) : [part]));
+  return (rows ?? old).map((row, at) => {
+    const one = change.changed[at];
+    return one === undefined ? row : applyChange(row, one);
+  });
+}
+
+/** The value with its ages gone on; what holds none stays the same object. An age of 0 is now, and stays. */
+export function aged<Value extends Json>(value: Value, byMs: number): Value {
+  return agedField(value, byMs, "") as Value;
+}
+
+function agedField(value: Json, byMs: number, name: string): Json {
+  if (typeof value === "number") return value !== 0 && ageName.test(name) ? Math.round(value + byMs) : value;
+  if (isList(value)) {
+    const rows = value.map((row) => agedField(row, byMs, ""));
+    return rows.every((row, at) => row === value[at]) ? value : rows;
+  }
+  if (!isObject(value)) return value;
+  const fields = Object.entries(value).map(([field, old]) => [field, agedField(old, byMs, field)] as const);
+  return fields.every(([field, one]) => one === value[field]) ? value : Object.fromEntries(fields);
+}
+
+function objectChange(from: JsonObject, to: JsonObject, passedMs: number): Change | null {
+  const names = fieldsOf(to);
+  const fields = names.flatMap((name) => {
+    const old = ownOf(from, name);
+    const one = to[name] ?? null;
+    const change = old === undefined ? { to: one } : changeBetween(old, one, passedMs, name);
+    return change === null ? [] : [[name, change] as const];
+  });
+  const gone = fieldsOf(from).filter((name) => ownOf(to, name) === undefined);
+  if (fields.length === 0 && gone.length === 0) return null;
+  return { fields: Object.fromEntries(fields), ...(gone.length === 0 ? {} : { gone }) };
+}
+
+function listChange(from: readonly Json[], to: readonly Json[], passedMs: number): Change | null {
+  const places = placesOf(from);
+  const keys = placesOf(to);
+  if (places === null || keys === null) {
+    const isSame = from.length === to.length && from.every((row, at) => isSameRow(row, to[at], passedMs));
+    return isSame ? null : { to };
+  }
+  const rows: (JsonObject | [number, number])[] = [];
+  const changed: Record<number, Change> = {};
+  for (const [key, at] of keys) {
+    const row = to[at] as JsonObject;
+    const old = places.get(key);
+    if (old === undefined) {
+      rows.push(row);
+      continue;
+    }
+    const last = rows.at(-1);
+    if (isStretch(last) && last[0] + last[1] === old) last[1]++;
+    else rows.push([old, 1]);
+    const change = changeBetween(from[old] ?? null, row, passedMs);
+    if (change !== null) changed[at] = change;
+  }
+  const [first = [0, 0]] = rows;
+  const isWhole = isStretch(first) && first[0] === 0 && first[1] === from.length;
+  if (!isWhole || rows.length > 1) return { rows, changed };
+  return Object.keys(changed).length === 0 ? null : { changed };
+}
+
+function isSameRow(row: Json, other: Json | undefined, passedMs: number): boolean {
+  return other !== undefined && changeBetween(row, other, passedMs) === null;
+}
+
+/** Places of rows by their keys, in order; null when not every row has a key of its own. */
+function placesOf(rows: readonly Json[]): ReadonlyMap<string, number> | null {
+  const places = new Map<string, number>();
+  for (const [at, row] of rows.entries()) {
+    const key = keyOf(row);
+    if (key === null || places.has(key)) return null;
+    places.set(key, at);
+  }
+  return places;
+}
+
+/** What names a row in all versions of its list: a run, an envoy, or a bolt or another thing with an id. */
+function keyOf(row: Json): string | null {
+  if (!isObject(row)) return null;
+  const { envoy, number, id, bolt } = row;
+  if (typeof envoy === "string") return typeof number === "number" ? `${envoy} ${number}` : envoy;
+  return typeof id === "string" ? id : typeof bolt === "string" ? bolt : null;
+}
+
+/** Some fields are named by users, so a name may be one that every object has. */
+function ownOf(value: JsonObject, name: string): Json | undefined {
+  return Object.hasOwn(value, name) ? value[name] : undefined;
+}
+
+function fieldsOf(value: JsonObject): string[] {
+  return Object.keys(value).filter((name) => value[name] !== undefined);
+}
+
+function isList(value: Json | undefined): value is readonly Json[] {
+  return Array.isArray(value);
+}
+
+function isObject(value: Json): value is JsonObject {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
+}
+
+function isStretch<Stretch extends readonly [number, number]>(part: JsonObject | Stretch | undefined): part is Stretch {
+  return Array.isArray(part);
+}

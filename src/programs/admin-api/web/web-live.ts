@@ -1,0 +1,201 @@
+/**
+ * Live pages: one socket a page, over which it follows questions to the REST API and is sent only what changed (AM-17
+ * to AM-20). The messages, as JSON:
+ *
+ *   page   -> {"follow": 1, "address": "/spanner/status"}   {"leave": 1}   {"hurry": 1}
+ *   server -> {"of": 1, "ageMs": 0, "answer": ...}   {"of": 1, "ageMs": 0, "change": ...}
+ *             {"checked": {"1": 820}}: the question was answered 820 ms ago, and what the page holds is still true
+ */
+import type { IncomingMessage, Server } from "node:http";
+import type { Socket } from "node:net";
+import { WebSocketServer, type WebSocket } from "ws";
+import { z } from "zod";
+import { invariant } from "../../../core/kernel/assert.ts";
+import type { Refusal } from "../../../core/kernel/refusal.ts";
+import type { AnswerJson } from "../answer-json.ts";
+import type { Caller } from "../access/caller.ts";
+import { refuseSocket } from "../http/http-errors.ts";
+import { vouchFor } from "../http/https-app.ts";
+import { LiveQuestions, type Follower, type LiveAnswer } from "./live-questions.ts";
+
+export const liveLimits = {
+  questions: 16,
+  messageBytes: 8_192,
+  /** A page that has not taken as much as this yet is sent no further answer. */
+  waitingBytes: 262_144,
+  /** Of changes, to each page. */
+  bytesPerS: 10_000,
+  beatMs: 5_000,
+} as const;
+
+/** Reasons for closing, as browsers are told them. */
+export const liveEnds = { sessionEnded: 4_401, misused: 1_008, stopping: 1_001 } as const;
+
+export interface LiveOptions {
+  /** The session that may open a socket by this request, or why it may not. */
+  readonly admit: (request: IncomingMessage) => Caller | Refusal;
+  /** Answers as the REST route of this address would, and never rejects. */
+  readonly ask: (address: string, caller: Caller) => Promise<AnswerJson>;
+  /** Sockets at once. */
+  readonly socketsMax: number;
+}
+
+const id = z.number().int().min(0).max(1_000_000);
+const message = z.union([
+  z.strictObject({ follow: id, address: z.string().startsWith("/") }),
+  z.strictObject({ leave: id }),
+  z.strictObject({ hurry: id }),
+]);
+
+export interface LivePages {
+  count(): number;
+  /** Closes the sockets whose sessions have ended. */
+  sweep(): void;
+  /** Closes all sockets. */
+  end(): void;
+}
+
+/** Takes the upgrades of this server. */
+export function addLive(server: Server, options: LiveOptions): LivePages {
+  const pages = new Set<LivePage>();
+  const questions = new LiveQuestions((key) => {
+    const address = key.slice(key.indexOf("/"));
+    const page = [...pages].find(({ caller }) => questionKey(caller, address) === key);
+    invariant(page !== undefined, "a question is asked that no page follows");
+    return options.ask(address, page.caller);
+  });
+  const upgrades = new WebSocketServer({
+    noServer: true,
+    clientTracking: false,
+    perMessageDeflate: false,
+    maxPayload: liveLimits.messageBytes,
+  });
+  server.on("upgrade", (request: IncomingMessage, socket: Socket, head: Buffer) => {
+    // A socket that breaks while it is refused must not end the server.
+    socket.on("error", () => undefined);
+    const admitted = pages.size < options.socketsMax ? options.admit(request) : tooMany;
+    if (!("actor" in admitted)) return refuseSocket(socket, statuses[admitted.code] ?? "403 Forbidden", admitted);
+    upgrades.handleUpgrade(request, socket, head, (opened) => {
+      const page = new LivePage(opened, questions, admitted);
+      vouchFor(socket);
+      pages.add(page);
+      opened.on("close", () => pages.delete(page));
+    });
+  });
+  // A process that could not listen ends, although nobody stops this.
+  const beat = setInterval(() => pages.forEach((page) => page.beat()), liveLimits.beatMs).unref();
+  const end = (): void => {
+    clearInterval(beat);
+    pages.forEach((page) => page.end(liveEnds.stopping));
+  };
+  const sweep = (): void => {
+    for (const page of pages) if (!page.caller.isValid()) page.end(liveEnds.sessionEnded);
+  };
+  return { count: () => pages.size, sweep, end };
+}
+
+/** Pages of one role share an answer, unless it may be about the caller (AC-2). */
+function questionKey({ actor }: Caller, address: string): string {
+  return `${address.startsWith("/auth/") ? actor.credential : actor.role}${address}`;
+}
+
+const tooMany: Refusal = { code: "BUSY", message: "Too many pages are open here.", retryAfterS: 30 };
+const statuses: Readonly<Record<string, string>> = {
+  BUSY: "503 Service Unavailable",
+  NOT_FOUND: "404 Not Found",
+  UNAUTHORISED: "401 Unauthorized",
+};
+
+interface FollowedQuestion {
+  /** With whom it is for in front, see `questionKey`. */
+  readonly address: string;
+  readonly follower: Follower;
+  /** What the page holds. */
+  sent: LiveAnswer | null;
+  /** Before this it is sent no change. */
+  restUntilMs: number;
+}
+
+class LivePage {
+  readonly caller: Caller;
+  readonly #socket: WebSocket;
+  readonly #questions: LiveQuestions;
+  readonly #followed = new Map<number, FollowedQuestion>();
+  #isHeard = true;
+
+  constructor(socket: WebSocket, questions: LiveQuestions, caller: Caller) {
+    this.#socket = socket;
+    this.#questions = questions;
+    this.caller = caller;
+    socket.on("message", (data: Buffer) => this.#take(data));
+    socket.on("pong", () => (this.#isHeard = true));
+    socket.on("error", () => socket.terminate());
+    socket.on("close", () => this.#leaveAll());
+  }
+
+  /** Tells the page how old its answers are, and gives it up when it has not reacted to the beat before. */
+  beat(): void {
+    if (!this.#isHeard) return this.#socket.terminate();
+    if (!this.caller.isValid()) return this.end(liveEnds.sessionEnded);
+    this.#isHeard = false;
+    const current = [...this.#followed].filter(([, { sent }]) => sent !== null);
+    const ages = current.map(([of, { address }]) => [of, this.#questions.ageMs(address)] as const);
+    if (this.#socket.bufferedAmount === 0) this.#socket.send(JSON.stringify({ checked: Object.fromEntries(ages) }));
+    this.#socket.ping();
+  }
+
+  end(code: number): void {
+    this.#leaveAll();
+    this.#socket.close(code);
+  }
+
+  #leaveAll(): void {
+    for (const { address, follower } of this.#followed.values()) this.#questions.leave(address, follower);
+    this.#followed.clear();
+  }
+
+  #take(data: Buffer): void {
+    // What was on its way when the socket was closed for a reason.
+    if (this.#socket.readyState !== this.#socket.OPEN) return;
+    const said = readMessage(data);
+    if (said === null) return this.end(liveEnds.misused);
+    if ("follow" in said) return this.#follow(said.follow, questionKey(this.caller, said.address));
+    const of = "leave" in said ? said.leave : said.hurry;
+    const question = this.#followed.get(of);
+    if (question === undefined) return;
+    if ("hurry" in said) return this.#questions.hurry(question.address);
+    this.#followed.delete(of);
+    this.#questions.leave(question.address, question.follower);
+  }
+
+  #follow(of: number, address: string): void {
+    if (this.#followed.has(of) || this.#followed.size >= liveLimits.questions) return this.end(liveEnds.misused);
+    const follower = (answer: LiveAnswer): void => this.#tell(of, question, answer);
+    const question: FollowedQuestion = { address, follower, sent: null, restUntilMs: 0 };
+    this.#followed.set(of, question);
+    this.#questions.follow(address, follower);
+  }
+
+  /** What a slow reader is not sent now is part of the next change. */
+  #tell(of: number, question: FollowedQuestion, answer: LiveAnswer): void {
+    if (!this.caller.isValid()) return this.end(liveEnds.sessionEnded);
+    const { sent } = question;
+    const nowMs = performance.now();
+    const waitingBytes = this.#socket.bufferedAmount;
+    if (sent === answer || waitingBytes > (sent === null ? liveLimits.waitingBytes : 0)) return;
+    if (nowMs < question.restUntilMs || (sent !== null && answer.changeSince(sent) === "null")) return;
+    const news = sent === null ? `"answer":${answer.text()}` : `"change":${answer.changeSince(sent)}`;
+    question.sent = answer;
+    this.#socket.send(`{"of":${of},"ageMs":${Math.round(nowMs - answer.atMs)},${news}}`);
+    if (sent === null) return;
+    question.restUntilMs = nowMs + (news.length * this.#followed.size * 1_000) / liveLimits.bytesPerS;
+  }
+}
+
+function readMessage(data: Buffer): z.output<typeof message> | null {
+  try {
+    return message.parse(JSON.parse(data.toString("utf8")));
+  } catch {
+    return null;
+  }
+}

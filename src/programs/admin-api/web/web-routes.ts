@@ -1,0 +1,255 @@
+/**
+ * The pages for browsers, and how one signs in: by a token, or by a link that `vigocli web` printed. A session
+ * opens the GET routes of the REST API and the orders of pages (AM-14 to AM-16, OR-1).
+ */
+import { X509Certificate } from "node:crypto";
+import type { IncomingHttpHeaders, IncomingMessage } from "node:http";
+import { isIP } from "node:net";
+import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
+import { z } from "zod";
+import type { Refusal } from "../../../core/kernel/refusal.ts";
+import { roleRefusal } from "../../../core/protocol/access.ts";
+import type { Order } from "../../../core/protocol/journal.ts";
+import type { AccessTokens } from "../access/access-tokens.ts";
+import { refusedJson } from "../answer-json.ts";
+import type { Caller } from "../access/caller.ts";
+import { nothingHere } from "../http/http-errors.ts";
+import type { WebFile, WebFiles } from "../web-files.ts";
+import { webSessionLimits, type WebSessions } from "./web-sessions.ts";
+import { isPageOrder, type PageSession } from "./page-orders.ts";
+import { verbs } from "../verbs.ts";
+import type { WebParts } from "../web-verbs.ts";
+
+export interface WebOptions extends WebParts {
+  /** What the sign-in page says of this server. */
+  readonly server: () => {
+    readonly name: string;
+    readonly spannerId: string | null;
+    readonly tlsPin: string;
+    readonly tokenFile: string;
+  };
+}
+
+interface Routes extends WebOptions {
+  readonly files: WebFiles;
+  readonly tokens: AccessTokens;
+  readonly install: () => string;
+  /** Counts a wrong token or code of this source, and resolves when it may be answered (AM-12). */
+  readonly holdBack: (request: FastifyRequest, reply: FastifyReply) => Promise<void>;
+  readonly hosts: WebHosts;
+  readonly record: (order: Order, outcome: Refusal | string) => Promise<void>;
+}
+
+const pages = [
+  "/",
+  "/sign-in",
+  "/spanner",
+  "/spanner/bolts/:bolt",
+  "/envoys",
+  "/envoys/:envoy",
+  "/runs",
+  "/runs/:run",
+  "/policy",
+  "/license",
+  "/spanner/bolts/:bolt/drain",
+  "/enrollment",
+  "/access",
+  "/audit",
+];
+/** The browser shows the cookie to no script, and sends it with no request of another site. */
+const cookieTraits = "Path=/; Secure; HttpOnly; SameSite=Strict";
+const hidden = { hide: true };
+
+const policy = [
+  "default-src 'none'",
+  "script-src 'self'",
+  "style-src 'self'",
+  "img-src 'self'",
+  "connect-src 'self'",
+  "form-action 'self'",
+  "base-uri 'none'",
+  "frame-ancestors 'none'",
+].join("; ");
+const pageHeaders = {
+  "content-security-policy": policy,
+  "cross-origin-opener-policy": "same-origin",
+  "cross-origin-resource-policy": "same-origin",
+  "referrer-policy": "no-referrer",
+  "x-content-type-options": "nosniff",
+};
+
+/** Names that the server's certificate is for: no page of another name is answered, whatever DNS says of it (T40). */
+export class WebHosts {
+  #certificate: X509Certificate;
+
+  constructor(certPem: string) {
+    this.#certificate = new X509Certificate(certPem);
+  }
+
+  follow(certPem: string): void {
+    this.#certificate = new X509Certificate(certPem);
+  }
+
+  isOwn(authority: string): boolean {
+    const url = `https://${authority}`;
+    if (!URL.canParse(url)) return false;
+    const host = new URL(url).hostname.replace(/^\[|\]$/gu, "");
+    const found = isIP(host) === 0 ? this.#certificate.checkHost(host) : this.#certificate.checkIP(host);
+    return found !== undefined;
+  }
+}
+
+/** Who sends a request from a page of this server that holds a session. */
+export function callerOfPage(request: FastifyRequest, sessions: WebSessions, hosts: WebHosts): Caller | null {
+  // Browsers name the origin of all that is no GET.
+  const lacksOrigin = request.method !== "GET" && request.headers.origin === undefined;
+  if (lacksOrigin || originRefusal(request, hosts) !== null) return null;
+  const secret = secretIn(request, sessions);
+  return secret === null ? null : sessions.use(secret, request.ip);
+}
+
+export function addWebRoutes(app: FastifyInstance, routes: Routes): void {
+  const { files, hosts } = routes;
+  for (const path of pages) {
+    app.get(path, { schema: hidden }, (request, reply) => {
+      if (!hosts.isOwn(request.host)) return reply.status(403).send(refusedJson(hostRefusal(request.host)));
+      return sendFile(request, reply.headers(pageHeaders).header("cache-control", "no-cache"), files.page);
+    });
+  }
+  app.get<{ Params: { name: string } }>("/assets/:name", { schema: hidden }, (request, reply) => {
+    const file = files.assets.get(request.params.name);
+    if (file === undefined) return reply.callNotFound();
+    return sendFile(request, reply.headers(pageHeaders).header("cache-control", "max-age=31536000, immutable"), file);
+  });
+  app.get("/api/v1/web/server", { schema: hidden }, (_request, reply) => reply.send(routes.server()));
+  addSessionRoutes(app, routes);
+}
+
+/** Where there are no pages, their paths say where they are; browsers go there (AM-22). */
+export function addSigns(app: FastifyInstance, { place, url }: Pick<WebOptions, "place" | "url">): void {
+  for (const path of pages) {
+    app.get(path, { schema: hidden }, (request, reply) => {
+      if (place.at === "off") return reply.status(404).send(refusedJson(place.why));
+      const elsewhere = url();
+      const refusal = { code: "PAGES_ELSEWHERE", message: `The pages of this server are at ${elsewhere}.` };
+      return reply.status(307).header("location", `${elsewhere}${request.url}`).send(refusedJson(refusal));
+    });
+  }
+}
+
+/** Why there is no page anywhere where server.yaml says so. */
+export const pagesOff: Refusal = {
+  code: "PAGES_OFF",
+  message: "This server shows no pages.",
+  next: "remove server.web_listen: off from server.yaml, and restart the server",
+};
+
+const orderRoutes = Object.fromEntries(
+  Object.entries(verbs).flatMap(([name, { path, role }]) => (isPageOrder(name) ? [[name, { path, role }]] : [])),
+) as PageSession["orders"];
+
+const proof = z.union([
+  z.strictObject({ token: z.string().min(1).max(4_096) }),
+  z.strictObject({ code: z.string().min(1).max(256) }),
+]);
+
+function addSessionRoutes(app: FastifyInstance, { sessions, hosts, tokens, record, holdBack, install }: Routes): void {
+  const path = "/api/v1/web/session";
+  app.post<{ Body: z.infer<typeof proof> }>(path, { schema: { ...hidden, body: proof } }, async (request, reply) => {
+    const refusal = originRefusal(request, hosts);
+    if (refusal !== null) return reply.status(403).send(refusedJson(refusal));
+    const { body } = request;
+    const isCode = "code" in body;
+    const caller = isCode ? sessions.spendCode(body.code) : tokens.use(body.token, request.ip);
+    if (caller === null) await holdBack(request, reply);
+    if (caller === null) return reply.status(401).send(refusedJson(isCode ? codeSpent : tokenWrong));
+    const forbidden = roleRefusal(caller.actor.role, "viewer");
+    if (forbidden !== null) await record({ verb: "sign-in", actor: caller.actor, input: [] }, forbidden);
+    if (forbidden !== null) return reply.status(403).send(refusedJson(forbidden));
+    const browser = String(request.headers["user-agent"] ?? "").slice(0, 200);
+    sessions.signOut(secretIn(request, sessions) ?? "");
+    const secret = sessions.begin(caller, request.ip, browser);
+    const { actor } = sessions.use(secret, request.ip) ?? caller;
+    const by = `by ${isCode ? "a link of " : ""}${caller.actor.credential}`;
+    await record({ verb: "sign-in", actor, input: [] }, by);
+    const longestS = webSessionLimits.longestMs / 1_000;
+    void reply.header("set-cookie", `${sessions.cookieName}=${secret}; ${cookieTraits}; Max-Age=${longestS}`);
+    return reply.send({ answer: "signed-in" });
+  });
+  app.get(path, { schema: hidden }, (request, reply) => {
+    const caller = callerOfPage(request, sessions, hosts);
+    if (caller === null) return reply.status(401).send(refusedJson(tokenWrong));
+    const session: PageSession = { ...caller.actor, orders: orderRoutes, install: install() };
+    return reply.send({ answer: "signed-in", ...session });
+  });
+  app.delete(path, { schema: hidden }, async (request, reply) => {
+    const refusal = originRefusal(request, hosts);
+    if (refusal !== null) return reply.status(403).send(refusedJson(refusal));
+    const secret = secretIn(request, sessions);
+    const caller = secret === null ? null : sessions.use(secret, request.ip);
+    if (caller !== null) await record({ verb: "sign-out", actor: caller.actor, input: [] }, "");
+    if (secret !== null) sessions.signOut(secret);
+    void reply.header("set-cookie", `${sessions.cookieName}=; ${cookieTraits}; Max-Age=0`);
+    return reply.send({ answer: "signed-out" });
+  });
+}
+
+/** The session that may open a live socket by this request: a browser sends no header of the page with it (T40). */
+export function admitSocket(
+  { headers, url, socket }: IncomingMessage,
+  { sessions, hosts }: Pick<Routes, "sessions" | "hosts">,
+): Caller | Refusal {
+  const host = headers.host ?? "";
+  if (url !== "/api/v1/web/live") return nothingHere;
+  if (!hosts.isOwn(host)) return hostRefusal(host);
+  if (headers.origin === undefined || !isOwnOrigin(headers, host)) return foreignPage(headers);
+  const secret = secretIn({ headers }, sessions);
+  return (secret === null ? null : sessions.use(secret, socket.remoteAddress ?? "")) ?? tokenWrong;
+}
+
+/** Why no page of this server made this request: another host, another origin, or no header of a page (T39). */
+function originRefusal({ headers, host }: FastifyRequest, hosts: WebHosts): Refusal | null {
+  if (!hosts.isOwn(host)) return hostRefusal(host);
+  return isOwnOrigin(headers, host) && headers["vigo-page"] === "1" ? null : foreignPage(headers);
+}
+
+function isOwnOrigin(headers: IncomingHttpHeaders, host: string): boolean {
+  const { origin } = headers;
+  const site = headers["sec-fetch-site"];
+  return (origin === undefined || origin === `https://${host}`) && (site === undefined || site === "same-origin");
+}
+
+function foreignPage(headers: IncomingHttpHeaders): Refusal {
+  const message = "This request is accepted only from this server's own web pages.";
+  const value = String(headers.origin ?? headers["sec-fetch-site"] ?? "");
+  return { code: "ORIGIN_REFUSED", message, value, next: "open the page of this server" };
+}
+
+function hostRefusal(host: string): Refusal {
+  const message = "This server's certificate does not cover this name.";
+  return { code: "HOST_REFUSED", message, value: host, next: "add the name to server.tls_sans in server.yaml" };
+}
+
+const tokenWrong: Refusal = { code: "UNAUTHORISED", message: "This token is not valid at this server." };
+const codeSpent: Refusal = {
+  code: "UNAUTHORISED",
+  message: "This link was used, or is older than a minute.",
+  next: "run vigocli web again",
+};
+
+function secretIn({ headers }: Pick<IncomingMessage, "headers">, { cookieName }: WebSessions): string | null {
+  const start = `${cookieName}=`;
+  const found = (headers.cookie ?? "").split("; ").find((one) => one.startsWith(start));
+  return found === undefined ? null : found.slice(start.length);
+}
+
+function sendFile(request: FastifyRequest, reply: FastifyReply, file: WebFile): FastifyReply {
+  const taken = String(request.headers["accept-encoding"] ?? "");
+  const [encoding, bytes] = /\bbr\b/u.test(taken)
+    ? (["br", file.brotli] as const)
+    : /\bgzip\b/u.test(taken)
+      ? (["gzip", file.gzip] as const)
+      : (["", file.plain] as const);
+  if (encoding !== "") void reply.header("content-encoding", encoding);
+  return reply.header("vary", "accept-encoding").type(file.type).send(bytes);
+}

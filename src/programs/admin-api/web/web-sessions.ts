@@ -1,0 +1,149 @@
+/**
+ * Sessions of browsers: kept in memory alone, so a restart ends them. Each ends 15 minutes after its last request, and
+ * after 12 hours in any case (AM-14). What browsers hold is known here only by its hash.
+ *
+ *   token or code -> session --15 min idle | 12 h | signed out | ended by an owner | end of its token--> gone
+ */
+import { randomBytes } from "node:crypto";
+import type { Role } from "../../../core/protocol/access.ts";
+import { hashOf, type Caller } from "../access/caller.ts";
+
+export const webSessionLimits = {
+  idleMs: 15 * 60_000,
+  longestMs: 12 * 3_600_000,
+  /** Open at once; see `makeRoom`. */
+  open: 100,
+  codeMs: 60_000,
+  /** Codes that wait to be used. */
+  codes: 16,
+} as const;
+
+export interface WebSession {
+  /** Names it in lists; opens nothing. */
+  readonly id: string;
+  /** Of whoever signed in. */
+  readonly name: string;
+  readonly role: Role;
+  /** The address it was begun from. */
+  readonly source: string;
+  /** The browser, as it calls itself. */
+  readonly browser: string;
+  /** How long ago it was begun, and last used. */
+  readonly ageMs: number;
+  readonly idleMs: number;
+}
+
+/** A session or a code: it has the rights of whoever asked for it, as long as those last. */
+interface Grant {
+  readonly by: Caller;
+  usedMs: number;
+}
+
+interface OpenSession extends Grant, Pick<WebSession, "id" | "source" | "browser"> {
+  readonly beganMs: number;
+}
+
+export class WebSessions {
+  /**
+   * With its prefix the browser keeps it for this host alone and sends it over TLS alone. Browsers do not keep cookies
+   * apart by port (RFC 6265, 8.5), and one address may lead to several servers in turn, so it has the server's key.
+   */
+  readonly cookieName: string;
+  readonly #now: () => number;
+  readonly #sessions = new Map<string, OpenSession>();
+  readonly #codes = new Map<string, Grant>();
+
+  /** `key`: the server's. `now`: a clock that is never set, ms. */
+  constructor(key: string, now: () => number = () => performance.now()) {
+    this.cookieName = `__Host-vigo-${key.slice(0, 12)}`;
+    this.#now = now;
+  }
+
+  nowMs(): number {
+    return this.#now();
+  }
+
+  /** Begins a session; returns its secret, for the cookie. */
+  begin(by: Caller, source: string, browser: string): string {
+    this.#forget();
+    makeRoom(this.#sessions, webSessionLimits.open);
+    const secret = randomBytes(32).toString("base64url");
+    const nowMs = this.#now();
+    const id = randomBytes(5).toString("hex");
+    this.#sessions.set(hashOf(secret), { by, id, source, browser, beganMs: nowMs, usedMs: nowMs });
+    return secret;
+  }
+
+  /** Who has the session of this secret, which counts as used then; null when it opens none. */
+  use(secret: string, address: string): Caller | null {
+    const hash = hashOf(secret);
+    const session = this.#sessions.get(hash);
+    if (session === undefined || !this.#isOpen(session)) return null;
+    session.usedMs = this.#now();
+    const { by, id, beganMs, usedMs } = session;
+    return {
+      actor: { ...by.actor, address, credential: `session:${id}` },
+      expiresMs: by.expiresMs,
+      signedInAtMs: beganMs,
+      signInAgeMs: Math.floor(usedMs - beganMs),
+      isValid: () => this.#sessions.has(hash) && this.#isOpen(session),
+    };
+  }
+
+  /** Ends the session of this secret. */
+  signOut(secret: string): void {
+    this.#sessions.delete(hashOf(secret));
+  }
+
+  /** Ends one by its id, or all. */
+  end(id: string | null): void {
+    for (const [hash, session] of this.#sessions) if (id === null || session.id === id) this.#sessions.delete(hash);
+  }
+
+  list(): readonly WebSession[] {
+    this.#forget();
+    const nowMs = this.#now();
+    return [...this.#sessions.values()].map(({ by, beganMs, usedMs, ...session }) => {
+      const { name, role } = by.actor;
+      return { ...session, name, role, ageMs: Math.floor(nowMs - beganMs), idleMs: Math.floor(nowMs - usedMs) };
+    });
+  }
+
+  /** A code that begins one session, within a minute. */
+  makeCode(by: Caller): string {
+    this.#forget();
+    makeRoom(this.#codes, webSessionLimits.codes);
+    const code = randomBytes(24).toString("base64url");
+    this.#codes.set(hashOf(code), { by, usedMs: this.#now() });
+    return code;
+  }
+
+  /** Who asked for the code, if it is good; it is not any more then. */
+  spendCode(code: string): Caller | null {
+    this.#forget();
+    const by = this.#codes.get(hashOf(code))?.by;
+    this.#codes.delete(hashOf(code));
+    return by?.isValid() === true ? by : null;
+  }
+
+  #isOpen({ by, beganMs, usedMs }: OpenSession): boolean {
+    const nowMs = this.#now();
+    return nowMs - usedMs < webSessionLimits.idleMs && nowMs - beganMs < webSessionLimits.longestMs && by.isValid();
+  }
+
+  #forget(): void {
+    for (const [hash, session] of this.#sessions) if (!this.#isOpen(session)) this.#sessions.delete(hash);
+    for (const [hash, { usedMs }] of this.#codes)
+      if (this.#now() - usedMs >= webSessionLimits.codeMs) this.#codes.delete(hash);
+  }
+}
+
+/** Whoever has the most loses the one that was used longest ago, so a viewer signs no owner out. */
+function makeRoom(grants: Map<string, Grant>, max: number): void {
+  if (grants.size < max) return;
+  const counts = new Map<string, number>();
+  const countOf = ({ by }: Grant): number => counts.get(by.actor.name) ?? 0;
+  for (const grant of grants.values()) counts.set(grant.by.actor.name, countOf(grant) + 1);
+  const [first] = [...grants].sort(([, a], [, b]) => countOf(b) - countOf(a) || a.usedMs - b.usedMs);
+  if (first !== undefined) grants.delete(first[0]);
+}

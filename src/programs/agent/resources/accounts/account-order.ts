@@ -1,0 +1,47 @@
+/** Users and groups come before what needs them, whatever the order of a policy (RS-47). */
+import type { GroupResource, Resource, UserResource } from "../../../../core/policy/resource.ts";
+import { foldersAbove } from "../../../../core/policy/subject.ts";
+import { newHome } from "./user-home.ts";
+
+type Account = UserResource | GroupResource;
+
+/** Pairs of a resource and an account that comes before it. */
+export function accountsNeeded(resources: readonly Resource[]): readonly (readonly [Resource, Account])[] {
+  const accounts = resources.filter((one) => one.kind === "user" || one.kind === "group");
+  if (accounts.length === 0) return [];
+  const users = accounts.filter((one) => one.kind === "user");
+  // Groups last: a resource for a group counts more than the user that would bring it along.
+  const givers = new Map(
+    [...users, ...accounts.filter(({ kind }) => kind === "group")].flatMap((account) =>
+      gives(account).map((what) => [what, account] as const),
+    ),
+  );
+  return resources.flatMap((one) => {
+    const isGroupToGo = one.kind === "group" && one.ensure === "absent";
+    const needed = isGroupToGo ? users : needs(one).flatMap((what) => givers.get(what) ?? []);
+    return needed.filter((account) => account !== one).map((account) => [one, account] as const);
+  });
+}
+
+function gives(account: Account): readonly string[] {
+  const { kind, name } = account;
+  if (account.ensure === "absent") return [`no ${kind} ${name}`];
+  const number = account.kind === "user" ? account.uid : account.gid;
+  const own = [`${kind} ${name}`, ...(number === undefined ? [] : [`${kind} ${number}`])];
+  if (account.kind === "group") return own;
+  return [...own, `home ${newHome(account)}`, ...(account.group === undefined ? [`group ${name}`] : [])];
+}
+
+function needs(resource: Resource): readonly string[] {
+  if ("ensure" in resource && resource.ensure === "absent") return [];
+  // A user that goes takes the empty group of its name along.
+  if (resource.kind === "group") return [`no user ${resource.name}`];
+  if (resource.kind === "cron") return [`user ${resource.user}`];
+  if (resource.kind === "user") {
+    return [resource.group ?? resource.name, ...(resource.groups ?? [])].map((group) => `group ${group}`);
+  }
+  if (!("path" in resource)) return [];
+  const paths = [...foldersAbove(resource.path), ...(resource.kind === "directory" ? [resource.path] : [])];
+  const owners = "owner" in resource ? [`user ${resource.owner ?? ""}`, `group ${resource.group ?? ""}`] : [];
+  return [...owners, ...paths.map((path) => `home ${path}`)];
+}

@@ -1,0 +1,87 @@
+/**
+ * A shell command, with guards that decide whether it is needed (RS-14). Guards also run in a dry run, so they must
+ * change nothing.
+ */
+import { homedir } from "node:os";
+import type { CommandResource } from "../../../../core/policy/resource.ts";
+import { Refused } from "../../../../adapters/os/refused.ts";
+import { escapeUnsafe } from "../../../../core/kernel/text.ts";
+import { statusOf } from "../files/entry.ts";
+import { MissingFolder } from "../files/file-tree.ts";
+import { askGuard, type Shell } from "./guard.ts";
+import type { ProgramOptions, ProgramResult } from "./program.ts";
+import { resultText, requireEnded } from "./program-result.ts";
+import { ok, type CheckResult, type ResourceContext } from "../context.ts";
+
+/** Every user can read the arguments of a process, and only its own user the environment (SC-6). */
+const shell = ["/bin/sh", "-c", 'eval "unset VIGO_COMMAND; $VIGO_COMMAND"'] as const;
+
+export async function checkCommand(
+  resource: CommandResource,
+  ctx: ResourceContext,
+  isRefreshed: boolean,
+): Promise<CheckResult> {
+  if (resource.refreshOnly && !isRefreshed) return ok;
+  if (resource.creates !== null && exists(resource.creates, ctx)) return ok;
+  const { isNeeded, remarks } = await askGuards(resource, ctx);
+  if (!isNeeded) return remarks.length === 0 ? ok : { type: "ok", remark: ["not run", ...remarks].join("; ") };
+  const summary = [escapeUnsafe(ctx.secrets.hide(`run: ${resource.run}`)), ...remarks].join("; ");
+  const finalSummary = (): string => ["ran", ...remarks].join("; ");
+  return { type: "differs", summary, finalSummary, apply: () => runCommand(resource, ctx) };
+}
+
+async function askGuards(
+  resource: CommandResource,
+  ctx: ResourceContext,
+): Promise<{ readonly isNeeded: boolean; readonly remarks: readonly string[] }> {
+  const guards = [
+    { field: "only_if", text: resource.onlyIf, mustHold: true },
+    { field: "unless", text: resource.unless, mustHold: false },
+  ];
+  // What a guard prints may be the lines of a log, in which other shells have complained.
+  const shell: Shell = (text) => runInFolder(text, resource, ctx, { isErrorsOnly: true });
+  const remarks: string[] = [];
+  for (const { field, text, mustHold } of guards) {
+    if (text === null) continue;
+    const { holds, remark } = await askGuard(field, text, resource, shell);
+    if (remark !== null) remarks.push(remark);
+    if (holds !== mustHold) return { isNeeded: false, remarks };
+  }
+  return { isNeeded: true, remarks };
+}
+
+function exists(path: string, ctx: ResourceContext): boolean {
+  try {
+    return ctx.tree.within(path, (location) => statusOf(location) !== null);
+  } catch (caught) {
+    if (caught instanceof MissingFolder) return false;
+    throw caught;
+  }
+}
+
+async function runCommand(resource: CommandResource, ctx: ResourceContext): Promise<void> {
+  const result = await runInFolder(resource.run, resource, ctx, { isChange: true });
+  // It restarts this very agent, which happens once the run has ended (RS-26).
+  if (result.type === "awaits-agent") return;
+  requireEnded(result);
+  if (result.type === "exit" && result.code === 0) return;
+  const code = result.type === "timed-out" ? "COMMAND_LATE" : "COMMAND_FAILED";
+  throw new Refused({ code, message: `The command ${resultText(result)}.`, value: resource.name });
+}
+
+/** In a root a command starts there and gets VIGO_ROOT; nothing but its user's rights keeps it inside. */
+export async function runInFolder(
+  run: string,
+  { cwd, timeoutS, env: own = [] }: Pick<CommandResource, "cwd" | "timeoutS" | "env">,
+  ctx: ResourceContext,
+  options: Pick<ProgramOptions, "isChange" | "isErrorsOnly"> = {},
+): Promise<ProgramResult> {
+  const { root } = ctx.tree;
+  const home = root === null ? { HOME: homedir() } : { HOME: root, VIGO_ROOT: root };
+  const pairs = own.map((pair) => [pair.slice(0, pair.indexOf("=")), pair.slice(pair.indexOf("=") + 1)] as const);
+  const env = { ...home, ...Object.fromEntries(pairs), VIGO_COMMAND: run };
+  const result = await ctx.tree.inFolder(cwd ?? "/", (folder) =>
+    ctx.run(shell, { ...options, timeoutS, cwd: folder, env }),
+  );
+  return "output" in result ? { ...result, output: ctx.secrets.hide(result.output) } : result;
+}

@@ -1,0 +1,99 @@
+/**
+ * The guards of a command, `unless` and `only_if` (RS-14). A guard answers by its exit code, but the shell has codes
+ * for its own troubles too, and a command that ran for one of those might destroy what the guard was to protect.
+ *
+ *   has words of bash that this sh lacks, or cannot be parsed -> GUARD_BAD, until the policy is corrected
+ *   may not be executed, is killed, or takes too long         -> GUARD_FAILED
+ *   asks for a program that is not there                      -> an answer, with a remark: `unless: tool --version`
+ */
+import { bashWordsIn, isBashCommand } from "../../../../adapters/os/bash-words.ts";
+import { Refused } from "../../../../adapters/os/refused.ts";
+import { escapeUnsafe, quoted } from "../../../../core/kernel/text.ts";
+import type { CommandResource } from "../../../../core/policy/resource.ts";
+import { resultText } from "./program-result.ts";
+import type { ProgramResult } from "./program.ts";
+
+/** Runs a text for /bin/sh in the folder and the environment of the guard. */
+export type Shell = (text: string) => Promise<ProgramResult>;
+
+export interface GuardAnswer {
+  readonly holds: boolean;
+  /** For the outcome of the resource, where the answer may come from a slip. */
+  readonly remark: string | null;
+}
+
+/** Stands in each remark, by which the agent's log finds them. */
+export const notFoundText = "asks for a program that was not found";
+
+/** POSIX, 2.8.2 "Exit Status for Commands"; dash and bash end with 2 after an error of syntax. */
+const codes = { syntax: 2, notExecutable: 126, notFound: 127 } as const;
+/** 128 and a signal. Git ends with 129 by itself, and 141 is a pipe whose reader had seen enough. */
+const isKilled = (code: number): boolean => code >= 130 && code < 160 && code !== 141;
+
+/** What a shell says shows troubles that `!` or a pipe keeps out of the exit code. */
+const byShell = String.raw`^(?:\S*/)?(?:da|ba)?sh: (?:-c: |eval: )?(?:(?:line )?\d+: )?(?:eval: )?`;
+const notFound = /^\S+: (?:line )?\d+: (?:eval: )?(.+): (?:command )?not found$/gmu;
+const badText = new RegExp(
+  String.raw`${byShell}(?:syntax error|.*bad substitution|\[: missing .?\]|set: illegal)`,
+  "imu",
+);
+const notExecuted = new RegExp(String.raw`${byShell}(?!cannot )[^:\n]+: Permission denied$`, "mu");
+const killed = /^(?:Killed|Segmentation fault|Bus error|Illegal instruction)(?: \(core dumped\))?$/mu;
+
+/** `field`: `unless` or `only_if`. Throws `Refused` when the guard gives no answer. */
+export async function askGuard(
+  field: string,
+  text: string,
+  { name, run }: CommandResource,
+  shell: Shell,
+): Promise<GuardAnswer> {
+  const refusal = (code: string, what: string, next: string): Refused => {
+    const message = `Its guard \`${field}\` ${what}; whether it is needed is not known.`;
+    return new Refused({ code, message, value: name, next });
+  };
+  const correct = "correct the guard, then vigocli config publish";
+  const foreign = await foreignWordIn(text, shell);
+  if (foreign !== null) throw refusal("GUARD_BAD", foreign, correct);
+  const result = await shell(text);
+  const failure = (): Refused => refusal("GUARD_FAILED", resultText(result), "try the guard on the machine with sh -c");
+  if (result.type !== "exit") throw failure();
+  const { code, output } = result;
+  const missing = [...output.matchAll(notFound)].map(([, program = ""]) => program);
+  // `[-s file]` is a slip, and no program that a command could install.
+  if (badText.test(output) || missing.some((program) => isBashCommand(program) || program.startsWith("[")))
+    throw refusal("GUARD_BAD", `is not understood by /bin/sh: it ${resultText(result)}`, correct);
+  // A code that the guard itself ends with is no trouble of the shell.
+  const trouble = new RegExp(String.raw`\bexit +${code}\b`, "u").test(text) ? 0 : code;
+  if (isKilled(trouble) || killed.test(output)) throw failure();
+  if ((trouble === codes.notExecutable || notExecuted.test(output)) && !makesExecutable(run, text)) throw failure();
+  // The guard may have sent the complaint of the shell elsewhere.
+  const parsed = code === codes.syntax ? await shell(`printf %s ${quoted(text)} | /bin/sh -n`) : null;
+  if (parsed?.type === "exit" && parsed.code === codes.syntax)
+    throw refusal("GUARD_BAD", `is not understood by /bin/sh: it ${resultText(parsed)}`, correct);
+  // Asking whether a program is there ends with the same code.
+  const isSilent = trouble === codes.notFound && !/(?:^|[\s;&|(])(?:command -\w*[vV]|type|hash)\s/u.test(text);
+  const named = missing.length === 0 ? "" : ` (${[...new Set(missing)].join(", ")})`;
+  const remark = isSilent || missing.length > 0 ? escapeUnsafe(`its guard \`${field}\` ${notFoundText}${named}`) : null;
+  return { holds: code === 0, remark };
+}
+
+/** Whether the command installs the program that its guard begins with, and so mends a download that was cut off. */
+function makesExecutable(run: string, guard: string): boolean {
+  const namesIn = (text: string): readonly string[] => text.match(/[\w.+-]+(?![\w./+-])/gu) ?? [];
+  const [program = ""] = namesIn(guard);
+  const names = namesIn(run);
+  return names.includes(program) && (names.includes("chmod") || names.includes("install"));
+}
+
+/**
+ * What is wrong with a text that has a word of bash which the sh of this machine lacks, as part of a sentence; else
+ * null. Known before the text runs, since `(( a > b ))` would write a file named b.
+ */
+export async function foreignWordIn(text: string, shell: Shell): Promise<string | null> {
+  for (const { word, instead, probe } of bashWordsIn(text)) {
+    const result = await shell(probe);
+    if (result.type === "exit" && result.code !== 0)
+      return `uses \`${word}\` of bash, which /bin/sh does not know (write ${instead})`;
+  }
+  return null;
+}

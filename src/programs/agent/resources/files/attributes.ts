@@ -1,0 +1,65 @@
+/**
+ * Access control lists, extended attributes and labels of SELinux, which a file keeps when a new one takes its place
+ * (RS-31). node:fs knows none of them; `cp` of GNU does, and gets open files, so that nobody can lead it elsewhere.
+ */
+import { spawnSync } from "node:child_process";
+import { closeSync, constants, existsSync, fchmodSync, fstatSync, openSync, unlinkSync } from "node:fs";
+import { quoted } from "../../../../core/kernel/text.ts";
+import { Refused, systemCode } from "../../../../adapters/os/refused.ts";
+import { plainEnvironment } from "../commands/program.ts";
+
+const descriptors = "/proc/self/fd";
+/** The bits of a status that chmod sets. */
+export const modeBits = 0o7777;
+const timeoutMs = 10_000;
+
+/**
+ * Copies the attributes between two open files; the second gets the mode of the first as well. Nothing is copied where
+ * the system has no `cp` that can. Throws `Refused` (ATTRIBUTES_LOST), naming `path`, when some cannot be copied.
+ */
+export function copyAttributes(from: number, to: number, path: string): void {
+  if (process.platform !== "linux" || !existsSync(descriptors)) return;
+  const options = ["--attributes-only", "--preserve=mode,xattr", "--"];
+  const { status, stderr, error } = spawnSync("cp", [...options, `${descriptors}/3`, `${descriptors}/4`], {
+    stdio: ["ignore", "ignore", "pipe", from, to],
+    env: { ...plainEnvironment, LC_ALL: "C" },
+    encoding: "utf8",
+    timeout: timeoutMs,
+  });
+  if (status === 0 || systemCode(error) === "ENOENT") return;
+  const why =
+    error?.message ??
+    stderr
+      .trim()
+      .replace(/^cp: /, "")
+      .replace(/\n[^]*$/, "");
+  if (/^(unrecognized|invalid|unknown) option/.test(why)) return;
+  const message =
+    "Its access control list or its extended attributes cannot be carried over to the new file, so the old one " +
+    `stays: ${why}`;
+  throw new Refused({ code: "ATTRIBUTES_LOST", message, value: path, next: `getfattr -d -m - ${quoted(path)}` });
+}
+
+/**
+ * An open file with the attributes of `old` and this mode, to copy from: `old` itself, or an empty file without a name.
+ * Copying gives a file the mode of its source first, and nobody may open a new file by the wider rights of an old one.
+ * `temporary` is a free path beside it. `old` is closed unless it is returned.
+ */
+export function openModel(old: number, mode: number, temporary: string, path: string): number {
+  if ((fstatSync(old).mode & modeBits) === mode) return old;
+  try {
+    const { O_RDWR, O_CREAT, O_EXCL, O_NOFOLLOW } = constants;
+    const model = openSync(temporary, O_RDWR | O_CREAT | O_EXCL | O_NOFOLLOW, 0o600);
+    try {
+      unlinkSync(temporary);
+      copyAttributes(old, model, path);
+      fchmodSync(model, mode);
+      return model;
+    } catch (caught) {
+      closeSync(model);
+      throw caught;
+    }
+  } finally {
+    closeSync(old);
+  }
+}

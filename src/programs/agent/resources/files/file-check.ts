@@ -1,0 +1,60 @@
+/**
+ * The `check` of a file: a shell command that has to accept the new file before it replaces the old one (RS-28), or,
+ * where it has no `%s`, the machine with the change made (RS-92; unchecked-files.ts).
+ *
+ *   new file, hidden beside the old one --> command --accepts--> the file is written as ever
+ *                                             '------refuses--> CHECK_FAILED; the old file is as it was
+ */
+import { Refused } from "../../../../adapters/os/refused.ts";
+import { quoted } from "../../../../core/kernel/text.ts";
+import type { FileResource } from "../../../../core/policy/resource.ts";
+import { runInFolder } from "../commands/command.ts";
+import type { ResourceContext } from "../context.ts";
+import { removeCandidate, writeCandidate, type Rights } from "./entry.ts";
+import { foreignWordIn, type Shell } from "../commands/guard.ts";
+import { requireSuccess } from "../commands/program-result.ts";
+
+const timeoutS = 60;
+
+/** Throws `Refused` (CHECK_FAILED) unless the command accepts the file that is to be at `path`. */
+export async function requireAccepted(
+  check: string,
+  path: string,
+  { content, rights }: { readonly content: Uint8Array; readonly rights: Rights },
+  ctx: ResourceContext,
+): Promise<void> {
+  const candidate = ctx.tree.within(path, (at) => writeCandidate(at, content, rights));
+  try {
+    const command = check.replaceAll("%s", () => quoted(candidate));
+    await runCheck(command, "Its check does not accept the new file, so the old one stays", path, ctx);
+  } finally {
+    ctx.tree.within(path, removeCandidate);
+  }
+}
+
+/**
+ * Makes the change, and takes it back unless the whole check of the resource, if it has one, accepts it. `content`:
+ * what `change` writes; null: it removes the file.
+ */
+export async function changeChecked(
+  resource: Pick<FileResource, "path" | "wholeCheck" | "inPlace">,
+  content: Uint8Array | null,
+  change: () => void,
+  ctx: ResourceContext,
+): Promise<void> {
+  const { path, wholeCheck } = resource;
+  if (wholeCheck === undefined) return change();
+  // A variable may have brought one.
+  const command = wholeCheck.replaceAll("%s", () => quoted(`${ctx.tree.root ?? ""}${path}`));
+  const message = "Its check does not accept the change, so that was taken back";
+  await ctx.unchecked.attempt(resource, content, change, () => runCheck(command, message, path, ctx));
+}
+
+async function runCheck(command: string, message: string, path: string, ctx: ResourceContext): Promise<void> {
+  const shell: Shell = (text) => runInFolder(text, { cwd: null, timeoutS }, ctx);
+  // With `&>` or `! [[` it would accept anything.
+  const foreign = await foreignWordIn(command, shell);
+  if (foreign === null) return void requireSuccess(await shell(command), "CHECK_FAILED", message, path);
+  const next = "correct the check, then vigocli config publish";
+  throw new Refused({ code: "CHECK_FAILED", message: `${message}: it ${foreign}.`, value: path, next });
+}

@@ -1,0 +1,27 @@
+/** Renders the template of a file (RS-38). The library is loaded only on machines that have one. */
+import type { FileResource } from "../../../../core/policy/resource.ts";
+import { Refused } from "../../../../adapters/os/refused.ts";
+
+/** The file with the content that its template makes. Throws `Refused` (TEMPLATE_FAILED). */
+export async function rendered({
+  template = [],
+  values = [],
+  notations,
+  ...file
+}: FileResource): Promise<FileResource> {
+  const { Template, TemplateFault } = await import("../../../../adapters/template/template.ts");
+  try {
+    return {
+      ...file,
+      content: new Template(file.content, notations === undefined ? "first" : "exact").render(
+        template.map((name, at) => [name, values[at] ?? "", notations?.[at]]),
+      ),
+    };
+  } catch (caught) {
+    if (!(caught instanceof TemplateFault)) throw caught;
+    const { line, column } = caught.place;
+    const message = `The file stays, as its template fails at line ${line}, column ${column}: ${caught.message}.`;
+    const next = "correct the template, then vigocli config publish";
+    throw new Refused({ code: "TEMPLATE_FAILED", message, value: file.path, next });
+  }
+}

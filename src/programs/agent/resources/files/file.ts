@@ -1,0 +1,103 @@
+/** A file with its content, mode and owner (RS-10). */
+import type { Stats } from "node:fs";
+import { resourceLimits, type FileResource, type UsesSecrets } from "../../../../core/policy/resource.ts";
+import { holdsPrivateKey } from "../../../../core/policy/private-keys.ts";
+import { escapeUnsafe } from "../../../../core/kernel/text.ts";
+import { defaultCheckOf, requireNoSlip } from "./default-check.ts";
+import { changeChecked, requireAccepted } from "./file-check.ts";
+import { contentDiff, contentSummary } from "./difference.ts";
+import {
+  holdsShortText,
+  readEntry,
+  removeEntry,
+  statusOfKind,
+  writeEntry,
+  writeMountedEntry,
+  type Rights,
+} from "./entry.ts";
+import { modeText, requireSettableRights, rightsDifferences, rightsFor, wantedRights } from "./ownership.ts";
+import { ok, checkPath, type CheckResult, type ResourceContext } from "../context.ts";
+
+export const newFileMode = 0o644;
+
+/** A new file with a secret or a private key is for its owner alone, unless it is given a mode. */
+export function newModeOf({ secrets }: UsesSecrets, content: Uint8Array): number {
+  return secrets === undefined && !holdsPrivateKey(content) ? newFileMode : 0o600;
+}
+
+type Checks = Pick<FileResource, "check" | "wholeCheck">;
+
+export async function checkFile(resource: FileResource, ctx: ResourceContext): Promise<CheckResult> {
+  if (resource.ensure === "absent") return checkAbsentFile(resource.path, ctx, resource);
+  const wanted = await wantedRights(resource, ctx);
+  return checkPath(ctx, resource.path, "present", (location) => {
+    const current = location === null ? null : statusOfKind(location, "file");
+    const hasRights =
+      current !== null && rightsDifferences(rightsFor(wanted, current, newFileMode), current).length === 0;
+    if (location !== null && hasRights && holdsShortText(location, resource.content)) return ok;
+    const content = Buffer.from(resource.content, "utf8");
+    const before = location === null || current === null ? null : readEntry(location, resourceLimits.contentBytes);
+    const rights = rightsFor(wanted, before?.status ?? null, newModeOf(resource, content));
+    const differences = fileDifferences(before, content, rights);
+    if (differences.length === 0) return ok;
+    requireSettableRights(resource.path, rights, before?.status ?? null);
+    const isNew = before === null || !before.bytes.equals(content);
+    const diff = isNew ? contentDiff(ctx.tree.shown(resource.path), before?.bytes ?? null, content) : "";
+    return { type: "differs", summary: differences.join("; "), ...writingOf(resource, { content, rights, diff }, ctx) };
+  });
+}
+
+/** The step that writes the whole file once its check accepts it, with what a dry run shows. */
+export function writingOf(
+  resource: Pick<FileResource, "path" | "inPlace"> & Checks,
+  { content, rights, diff }: { readonly content: Uint8Array; readonly rights: Rights; readonly diff: string },
+  ctx: ResourceContext,
+): Pick<CheckResult & { type: "differs" }, "preview" | "leaves" | "apply"> {
+  const { path, check, wholeCheck, inPlace } = resource;
+  const write = (): void =>
+    ctx.tree.within(path, (at) => {
+      // It may have become another kind of entry since the first look.
+      statusOfKind(at, "file");
+      (inPlace === true ? writeMountedEntry : writeEntry)(at, content, rights);
+    });
+  const leaves = [{ kind: "file", path, rights, bytes: content }] as const;
+  const usual = (check ?? wholeCheck) === undefined ? defaultCheckOf(path, ctx) : undefined;
+  const apply = async (): Promise<void> => {
+    ctx.secrets.addKeysOf(content);
+    if (usual !== undefined) await requireNoSlip(usual, path, { content, rights }, ctx);
+    if (check !== undefined) await requireAccepted(check, path, { content, rights }, ctx);
+    await changeChecked(resource, content, write, ctx);
+  };
+  return { preview: previewOf(resource, diff), leaves, apply };
+}
+
+export function previewOf({ check, wholeCheck }: Checks, diff: string): string {
+  const before = check === undefined ? "" : `first has to be accepted by: ${check}`;
+  const after = wholeCheck === undefined ? "" : `is taken back unless then accepted by: ${wholeCheck}`;
+  return [escapeUnsafe(before), escapeUnsafe(after), diff].filter((part) => part !== "").join("\n");
+}
+
+export function checkAbsentFile(path: string, ctx: ResourceContext, checks: Checks = {}): CheckResult {
+  return checkPath(ctx, path, "absent", (location) => {
+    const current = location === null ? null : statusOfKind(location, "file");
+    if (current === null) return ok;
+    const remove = (): void => ctx.tree.within(path, (at) => removeEntry(at, "file"));
+    return {
+      type: "differs",
+      summary: `removed, ${current.size} bytes`,
+      preview: previewOf(checks, ""),
+      leaves: [{ kind: "absent", path }],
+      apply: () => changeChecked({ ...checks, path }, null, remove, ctx),
+    };
+  });
+}
+
+function fileDifferences(
+  before: { readonly bytes: Buffer; readonly status: Stats } | null,
+  content: Buffer,
+  rights: Rights,
+): string[] {
+  if (before === null) return [`new file, ${content.length} bytes, mode ${modeText(rights.mode)}`];
+  const differences = rightsDifferences(rights, before.status);
+  return before.bytes.equals(content) ? differences : [contentSummary(before.bytes, content), ...differences];
+}

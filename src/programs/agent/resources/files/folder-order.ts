@@ -1,0 +1,95 @@
+/**
+ * Folders come before what lies in them, and go after it, whatever the order of a policy (RS-29). Agents see to it and
+ * not bolts, because only they know all paths, and the catalog of a policy stays the same for all releases.
+ */
+import { resolve } from "node:path/posix";
+import { resourceId, type Resource } from "../../../../core/policy/resource.ts";
+import { foldersAbove } from "../../../../core/policy/subject.ts";
+import { accountsNeeded } from "../accounts/account-order.ts";
+
+type Entry = Extract<Resource, { readonly path: string }>;
+/** The ids of the resources that come before the one with this id. */
+type Earlier = ReadonlyMap<string, Set<string>>;
+
+/**
+ * The resources in the order given, which has to keep all relations; only a folder that is needed moves ahead, with all
+ * that it needs itself. Where folders and relations contradict each other, relations count.
+ */
+export function foldersFirst(resources: readonly Resource[]): readonly Resource[] {
+  const earlier = earlierOf(resources);
+  const left = new Map(resources.map((resource) => [resourceId(resource), resource]));
+  const ordered: Resource[] = [];
+  for (let [first] = left.keys(); first !== undefined; [first] = left.keys()) {
+    const next = nextOf(first, earlier, left);
+    const resource = left.get(next);
+    if (resource !== undefined) ordered.push(resource);
+    left.delete(next);
+  }
+  return ordered;
+}
+
+/** The resource to apply next, for the first one left to be applied soon. */
+function nextOf(first: string, earlier: Earlier, left: ReadonlyMap<string, Resource>): string {
+  const neededBy = (id: string): string | undefined => [...(earlier.get(id) ?? [])].find((other) => left.has(other));
+  const passed = new Set<string>();
+  let id = first;
+  let needed = neededBy(id);
+  while (needed !== undefined && !passed.has(needed)) {
+    passed.add(needed);
+    id = needed;
+    needed = neededBy(id);
+  }
+  // In a ring the first one is next: the order given has all its relations behind it.
+  return needed === undefined ? id : first;
+}
+
+function earlierOf(resources: readonly Resource[]): Earlier {
+  const earlier = new Map(resources.map((one) => [resourceId(one), new Set(one.dependsOn)]));
+  const add = (id: string, before: string): void => {
+    if (id !== before) earlier.get(id)?.add(before);
+  };
+  for (const one of resources) for (const notified of one.notify) add(notified, resourceId(one));
+  for (const [one, account] of accountsNeeded(resources)) add(resourceId(one), resourceId(account));
+  const entries = resources.filter((one): one is Entry => "path" in one);
+  const made = byPath(entries.filter(({ kind, ensure }) => ensure === "present" && isFolder(kind)));
+  const removed = byPath(entries.filter(({ kind, ensure }) => ensure === "absent" && kind === "directory"));
+  for (const one of resources) {
+    const id = resourceId(one);
+    if ("path" in one && one.ensure === "absent") {
+      for (const folder of nearest(removed, foldersAbove(one.path))) add(folder, id);
+    } else {
+      for (const path of neededFolders(one)) for (const folder of nearest(made, path)) add(id, folder);
+    }
+  }
+  return earlier;
+}
+
+function isFolder(kind: Resource["kind"]): boolean {
+  return kind === "directory" || kind === "symlink";
+}
+
+function byPath(entries: readonly Entry[]): ReadonlyMap<string, string> {
+  return new Map(entries.map((entry) => [entry.path, resourceId(entry)]));
+}
+
+/** The paths that have to be there first, each with all folders above it. */
+function neededFolders(resource: Resource): readonly (readonly string[])[] {
+  if (resource.kind === "command") return resource.cwd === null ? [] : [wholeWay(resource.cwd)];
+  if (resource.kind === "user") return resource.home === undefined ? [] : [foldersAbove(resource.home)];
+  if (!("path" in resource)) return [];
+  const above = foldersAbove(resource.path);
+  if (resource.kind !== "symlink") return [above];
+  // What lies behind a link needs the folder that it leads to.
+  return [above, wholeWay(resolve(resource.path, "..", resource.target))];
+}
+
+function wholeWay(path: string): readonly string[] {
+  return [...foldersAbove(path), path];
+}
+
+/** The id of the last path that has one; the ones above are its own concern. */
+function nearest(ids: ReadonlyMap<string, string>, paths: readonly string[]): readonly string[] {
+  const found = paths.findLast((path) => ids.has(path));
+  const id = found === undefined ? undefined : ids.get(found);
+  return id === undefined ? [] : [id];
+}

@@ -1,0 +1,44 @@
+/**
+ * The missing folders above a directory, which are made along with it where that does no harm (RS-30). They belong to
+ * the user of the agent, anyone may pass and nobody else may write. So they are not made
+ *
+ *   - in a folder that others can write in or own: what is there should be theirs, and only the policy knows whose;
+ *   - when another resource is to make them: with other rights, by a command, or not at all.
+ */
+import type { Resource } from "../../../../core/policy/resource.ts";
+import { foldersAbove } from "../../../../core/policy/subject.ts";
+import type { ResourceContext } from "../context.ts";
+import { makeEntryFolder, statusOf } from "./entry.ts";
+import { MissingFolder } from "./file-tree.ts";
+
+export const parentRights = { mode: 0o755, uid: null, gid: null } as const;
+
+/** The folders to make first, from the top down. Throws `MissingFolder` where they are not to be made. */
+export function missingParents(path: string, ctx: ResourceContext): readonly string[] {
+  try {
+    ctx.tree.within(path, () => undefined);
+    return [];
+  } catch (caught) {
+    const first = caught instanceof MissingFolder ? caught.folder : null;
+    const above = foldersAbove(ctx.tree.shown(path));
+    // Behind a link nobody has named the folder that is missing.
+    if (first === null || !above.includes(first)) throw caught;
+    const missing = above.slice(above.indexOf(first));
+    const isMadeByOthers = missing.some((folder) => ctx.catalog.some((other) => makes(other, folder)));
+    if (isMadeByOthers || ctx.tree.within(first, (location) => location.isExposed())) throw caught;
+    return missing;
+  }
+}
+
+export function makeParents(folders: readonly string[], ctx: ResourceContext): void {
+  for (const folder of folders) {
+    ctx.tree.within(folder, (location) => {
+      if (statusOf(location) === null) makeEntryFolder(location, parentRights);
+    });
+  }
+}
+
+function makes(resource: Resource, folder: string): boolean {
+  if ("path" in resource) return resource.path === folder;
+  return resource.kind === "command" && resource.creates !== null && `${resource.creates}/`.startsWith(`${folder}/`);
+}

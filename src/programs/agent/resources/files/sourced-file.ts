@@ -1,0 +1,105 @@
+/**
+ * A file whose content is a `source` (FI-8). Digest and size tell whether it is as it should be, so bytes are needed
+ * only to write it: from the file itself when only its rights differ, else from the agent's copy, else from a bolt.
+ */
+import type { Stats } from "node:fs";
+import { Refused } from "../../../../adapters/os/refused.ts";
+import { escapeUnsafe } from "../../../../core/kernel/text.ts";
+import { resourceLimits, type FileResource, type FileSource } from "../../../../core/policy/resource.ts";
+import { checkPath, ok, type CheckResult, type ResourceContext } from "../context.ts";
+import { contentDiff, contentSummary } from "./difference.ts";
+import { digestOfEntry, readEntry, statusOfKind } from "./entry.ts";
+import type { EntryLocation } from "./file-tree.ts";
+import { newFileMode, newModeOf, previewOf, writingOf } from "./file.ts";
+import { modeText, requireSettableRights, rightsDifferences, rightsFor, wantedRights } from "./ownership.ts";
+import { isContentOf } from "./source-cache.ts";
+
+/** Larger files are not compared line by line. */
+const comparedBytes = resourceLimits.contentBytes;
+
+interface Found {
+  readonly status: Stats;
+  readonly isSame: boolean;
+  /** Of a file that differs and is small enough to compare. */
+  readonly bytes: Uint8Array | null;
+}
+
+export async function checkSourcedFile(
+  resource: FileResource,
+  source: FileSource,
+  ctx: ResourceContext,
+): Promise<CheckResult> {
+  const { path } = resource;
+  const wanted = await wantedRights(resource, ctx);
+  return checkPath(ctx, path, "present", (location) => {
+    const found = location === null ? null : lookAt(location, source, ctx);
+    let rights = rightsFor(wanted, found?.status ?? null, newFileMode);
+    const others = found === null ? [] : rightsDifferences(rights, found.status);
+    const isSame = found?.isSame === true;
+    if (isSame && others.length === 0) return ok;
+    requireSettableRights(path, rights, found?.status ?? null);
+    let content = isSame || source.size > comparedBytes ? null : heldContent(source, ctx);
+    // Only its bytes tell whether a new file is a private key.
+    const isModeOpen = found === null && wanted.mode === null;
+    if (isModeOpen && content !== null) rights = { ...rights, mode: newModeOf(resource, content) };
+    const summary = (): string => {
+      const doubt = isModeOpen && content === null ? " unless it holds a private key" : "";
+      if (found === null) return `new file, ${source.size} bytes, mode ${modeText(rights.mode)}${doubt}`;
+      return [...(isSame ? [] : [contentText(found, source, content)]), ...others].join("; ");
+    };
+    const apply = async (): Promise<void> => {
+      content ??= (isSame ? ownContent(path, source, ctx) : null) ?? (await contentOf(source, ctx));
+      if (isModeOpen) rights = { ...rights, mode: newModeOf(resource, content) };
+      await writingOf(resource, { content, rights, diff: "" }, ctx).apply();
+    };
+    const diff = isSame ? "" : diffText(ctx.tree.shown(path), found, source, content);
+    const leaves = [{ kind: "file", path, rights, bytes: content }] as const;
+    const preview = previewOf(resource, diff);
+    return { type: "differs", summary: summary(), finalSummary: summary, preview, leaves, apply };
+  });
+}
+
+/** A file that is as it should be gives the agent its copy, so none is fetched for that. */
+function lookAt(location: EntryLocation, source: FileSource, { sources }: ResourceContext): Found | null {
+  const status = statusOfKind(location, "file");
+  if (status === null) return null;
+  const isSame = status.size === source.size && digestOfEntry(location, source.size) === source.digest;
+  if (isSame && sources.download !== null) sources.cache?.keep(source, () => readEntry(location, source.size).bytes);
+  const isCompared = !isSame && Math.max(status.size, source.size) <= comparedBytes;
+  return { status, isSame, bytes: isCompared ? readEntry(location, comparedBytes).bytes : null };
+}
+
+function ownContent(path: string, source: FileSource, ctx: ResourceContext): Uint8Array | null {
+  const { bytes } = ctx.tree.within(path, (location) => readEntry(location, source.size));
+  return isContentOf(source, bytes) ? bytes : null;
+}
+
+function heldContent(source: FileSource, { sources }: ResourceContext): Uint8Array | null {
+  return source.size === 0 ? new Uint8Array(0) : (sources.cache?.load(source) ?? null);
+}
+
+async function contentOf(source: FileSource, ctx: ResourceContext): Promise<Uint8Array> {
+  const held = heldContent(source, ctx);
+  if (held !== null) return held;
+  const { cache, download } = ctx.sources;
+  if (download === null) {
+    const message = "This machine has no copy of the file, and this run asks no bolt.";
+    throw new Refused({ code: "SOURCE_UNREACHABLE", message, value: source.path, next: "vigo run --once" });
+  }
+  const bytes = await download(source);
+  cache?.keep(source, () => bytes);
+  return bytes;
+}
+
+function contentText({ status, bytes }: Found, { size }: FileSource, content: Uint8Array | null): string {
+  return bytes === null || content === null
+    ? `content, ${status.size} -> ${size} bytes`
+    : contentSummary(bytes, content);
+}
+
+function diffText(shown: string, found: Found | null, source: FileSource, content: Uint8Array | null): string {
+  if (content !== null && found?.bytes !== null) return contentDiff(shown, found?.bytes ?? null, content);
+  const isLarge = Math.max(found?.status.size ?? 0, source.size) > comparedBytes;
+  const why = isLarge ? "too large to show" : "not on this machine yet, so no lines are shown";
+  return escapeUnsafe(`becomes ${source.path} (SHA-256 ${source.digest.slice(0, 12)}), ${why}`);
+}

@@ -1,0 +1,55 @@
+/**
+ * A symbolic link with its target (RS-12). In a root a link leads where it would lead if the root were `/`: an absolute
+ * target is written as the relative one that ends at the same place below the root, and one that climbs out is refused.
+ */
+import type { SymlinkResource } from "../../../../core/policy/resource.ts";
+import { escapeUnsafe } from "../../../../core/kernel/text.ts";
+import { Refused } from "../../../../adapters/os/refused.ts";
+import { linkTarget, removeEntry, statusOfKind, writeLink } from "./entry.ts";
+import type { EntryLocation } from "./file-tree.ts";
+import { ok, checkPath, type CheckResult, type ResourceContext } from "../context.ts";
+
+export function checkSymlink({ path, ensure, target }: SymlinkResource, ctx: ResourceContext): CheckResult {
+  return checkPath(ctx, path, ensure, (location) => {
+    const current = location === null || statusOfKind(location, "symlink") === null ? null : linkTarget(location);
+    if (ensure === "absent") {
+      if (current === null) return ok;
+      const apply = (): void => ctx.tree.within(path, (at) => removeEntry(at, "symlink"));
+      return {
+        type: "differs",
+        summary: escapeUnsafe(`removed, it led to ${current}`),
+        leaves: [{ kind: "absent", path }],
+        apply,
+      };
+    }
+    if (location !== null && current === writtenTarget(ctx, location, target)) return ok;
+    const what = escapeUnsafe(current === null ? `new link to ${target}` : `target ${current} -> ${target}`);
+    const apply = (): void =>
+      ctx.tree.within(path, (at) => {
+        statusOfKind(at, "symlink");
+        writeLink(at, writtenTarget(ctx, at, target));
+      });
+    const bytes = Buffer.from(location === null ? target : writtenTarget(ctx, location, target));
+    return { type: "differs", summary: what, leaves: [{ kind: "symlink", path, bytes }], apply };
+  });
+}
+
+/** Throws `Refused`: TARGET_BAD, LINK_LEAVES_ROOT. */
+function writtenTarget(ctx: ResourceContext, location: EntryLocation, target: string): string {
+  if (target === "" || target.includes("\0")) {
+    const message = "The target of this link is empty, or holds a zero byte.";
+    throw new Refused({ code: "TARGET_BAD", message, value: target, next: "correct it in the policy, and publish" });
+  }
+  if (ctx.tree.root === null) return target;
+  const isAbsolute = target.startsWith("/");
+  let depth = isAbsolute ? 0 : location.depth;
+  for (const part of target.split("/")) {
+    if (part === "..") depth--;
+    else if (part !== "" && part !== ".") depth++;
+    if (depth >= 0) continue;
+    const message = "The target leads out of the root; name one below it.";
+    throw new Refused({ code: "LINK_LEAVES_ROOT", message, value: target });
+  }
+  if (!isAbsolute) return target;
+  return `${"../".repeat(location.depth)}${target.replace(/^\/+/, "")}` || ".";
+}

@@ -1,0 +1,142 @@
+/**
+ * The part of a file that a line belongs to (RS-32, RS-33). What stands elsewhere is not looked at, since the same
+ * words may mean something else in another section.
+ */
+import type { LineResource, Resource } from "../../../../core/policy/resource.ts";
+import { beginsWith } from "../../../../adapters/os/line-beginning.ts";
+import { Refused } from "../../../../adapters/os/refused.ts";
+import { likelyPlace, sectionPart, type LinePart } from "./line-section.ts";
+import { inBytes, type TextLine } from "./text-lines.ts";
+
+/** Where a line at the end would not do what it says. */
+interface Ending {
+  readonly path: RegExp;
+  readonly begins: RegExp;
+  /** A last one like this ends all others. */
+  readonly reopens: RegExp | null;
+  /** The word that begins a section for some; null: what stands below does nothing. */
+  readonly section: string | null;
+}
+const endings: readonly Ending[] = [
+  {
+    path: /^\/etc\/ssh\/sshd_config(\.d\/[^/]+)?$/u,
+    begins: /^\s*match\s/iu,
+    reopens: /^\s*match\s+all\s*$/iu,
+    section: "Match",
+  },
+  {
+    path: /^\/etc\/ssh\/ssh_config(\.d\/[^/]+)?$/u,
+    begins: /^\s*(host|match)\s/iu,
+    reopens: /^\s*(host\s+\*|match\s+all)\s*$/iu,
+    section: "Host",
+  },
+  { path: /^\/etc\/rc\.local$/u, begins: /^exit\b/u, reopens: null, section: null },
+];
+
+/**
+ * `fits`: whether a line is the wanted one or to be replaced by it. `catalog`: all resources of the machine. Throws
+ * `Refused`: LINE_NO_PLACE, LINE_UNCLEAR.
+ */
+export function partFor(
+  lines: readonly TextLine[],
+  resource: LineResource,
+  fits: (line: TextLine) => boolean,
+  catalog: readonly Resource[],
+): LinePart {
+  const { after, before, section, ensure } = resource;
+  if (section !== undefined) return sectionPart(lines, section, resource.line);
+  const kept = catalog.filter((one): one is LineResource => isLineOf(one, resource.path));
+  if (after === undefined && before === undefined) {
+    if (ensure === "absent") return between(0, lines.length);
+    return usualPart(lines, resource, fits, kept.slice(0, Math.max(0, kept.indexOf(resource))));
+  }
+  const below = after === undefined ? new Set<string>() : textsOf(kept.filter((one) => one.after === after));
+  const above = before === undefined ? new Set<string>() : textsOf(kept.filter((one) => one.before === before));
+  // Lines of the policy may begin as the one beside them does.
+  const next = (words: string, from: number, placed: ReadonlySet<string>): number => {
+    const begins = beginsWith(inBytes(words));
+    return lines.findIndex((line, at) => at >= from && begins(line.text) && !fits(line) && !placed.has(line.text));
+  };
+  const previous = after === undefined ? -1 : next(after, 0, below);
+  if (after !== undefined && previous < 0) {
+    if (ensure === "absent") return between(lines.length, lines.length);
+    const message = "No line of the file begins as `after` says, so nothing was changed; correct it, or add that line.";
+    throw new Refused({ code: "LINE_NO_PLACE", message, value: after });
+  }
+  const from = previous + 1;
+  const following = before === undefined ? -1 : next(before, from, above);
+  const to = following < 0 ? lines.length : following;
+  if (after === undefined) return between(from, to);
+  // Several lines with one place stand in the order of the policy.
+  const free = lines.findIndex(({ text }, at) => at >= from && (at >= to || !below.has(text)));
+  return between(from, to, free < 0 ? to : free);
+}
+
+/** `to`: the line behind the last one of the part. */
+function between(from: number, to: number, at: number = to): LinePart {
+  return { has: (index) => index >= from && index < to, at };
+}
+
+/** Tests whether one of these lines is the line of the resource, and whether it is one that it replaces. */
+export function lineTests(
+  lines: readonly TextLine[],
+  resource: LineResource,
+): Readonly<Record<"isWanted" | "isReplaced", (line: TextLine) => boolean>> {
+  const { path, replaces, section } = resource;
+  // Ssh takes its keywords in any case and however indented, and the first line that has one counts (RS-86).
+  const ssh = replaces === null ? undefined : endings.find((one) => one.section !== null && one.path.test(path));
+  const end = ssh === undefined || isIndented(resource) ? 0 : lines.findIndex(({ text }) => ssh.begins.test(text));
+  const forAll = new Set(end < 0 ? lines : lines.slice(0, end));
+  const plain = (text: string, isForAll = false): string => {
+    const line = section === undefined && !isForAll ? text : text.replace(/^[ \t]+(?=[^ \t])/u, "");
+    return ssh === undefined ? line : line.replace(/^\s*\w+/u, (keyword) => keyword.toLowerCase());
+  };
+  const wanted = plain(inBytes(resource.line));
+  const begins = replaces === null ? (): boolean => false : beginsWith(plain(inBytes(replaces)));
+  return {
+    isWanted: (line) => plain(line.text, forAll.has(line)) === wanted,
+    isReplaced: (line) => begins(plain(line.text)) || (forAll.has(line) && begins(plain(line.text, true))),
+  };
+}
+
+function isLineOf(resource: Resource, path: string): boolean {
+  return resource.kind === "line" && resource.path === path && resource.ensure === "present";
+}
+
+function textsOf(resources: readonly LineResource[]): ReadonlySet<string> {
+  return new Set(resources.map(({ line }) => inBytes(line)));
+}
+
+/** The whole file, or what stands above the lines that are not for everybody. */
+function usualPart(
+  lines: readonly TextLine[],
+  resource: LineResource,
+  fits: (line: TextLine) => boolean,
+  earlier: readonly LineResource[],
+): LinePart {
+  const { path, line } = resource;
+  const whole = between(0, lines.length);
+  const ending = endings.find((one) => one.path.test(path));
+  if (ending === undefined) return lines.some(fits) ? whole : { ...whole, at: likelyPlace(lines, resource, earlier) };
+  const beginnings = lines.filter(({ text }) => ending.begins.test(text));
+  const last = beginnings.at(-1);
+  if (last === undefined || ending.reopens?.test(last.text) === true || beginnings.some(fits)) return whole;
+  if (ending.begins.test(line) || isIndented({ line }) || isInOwnSection(earlier, ending.begins)) return whole;
+  const to = lines.findIndex(({ text }) => ending.begins.test(text));
+  const found = lines.findIndex(fits);
+  if (ending.section === null || found < to) return between(0, to);
+  const message =
+    `Line ${found + 1} stands in a section that \`${ending.section}\` begins, and does not hold for all. Say where ` +
+    `the line belongs: \`before: ${ending.section}\`, or \`section\` with the line that the section begins with.`;
+  throw new Refused({ code: "LINE_UNCLEAR", message, value: path });
+}
+
+/** Whether a line that is not indented goes on with a section of the policy, in which none is. */
+function isInOwnSection(earlier: readonly LineResource[], begins: RegExp): boolean {
+  const beginning = earlier.findLastIndex(({ line }) => begins.test(line));
+  return beginning >= 0 && !earlier.slice(beginning).some(isIndented);
+}
+
+function isIndented({ line }: Pick<LineResource, "line">): boolean {
+  return /^\s/u.test(line);
+}

@@ -1,0 +1,361 @@
+/** A package of the machine, by apt and dpkg (RS-15); package-plan.ts checks the other removals of a change. */
+import { packageName, type PackageResource } from "../../../../core/policy/resource.ts";
+import { Refused } from "../../../../adapters/os/refused.ts";
+import { isWhole, keepFiles } from "./apt.ts";
+import { requireSuccess } from "../commands/program-result.ts";
+import { withHold } from "./package-hold.ts";
+import {
+  guardOptions,
+  otherRemovals,
+  planOf,
+  requireAsPlanned,
+  type PackageChange,
+  type PackagePlan,
+} from "./package-plan.ts";
+import type { ProgramResult } from "../commands/program.ts";
+import { Unforeseeable } from "../resource-refusal.ts";
+import { ok, type CheckResult, type ResourceContext } from "../context.ts";
+
+const queryTimeoutS = 60;
+
+/** Other programs are waited for here (`Apt.change`), because apt itself waits for some of the locks only. */
+const apt = ["-q", "-y", "-o", "DPkg::Lock::Timeout=0"] as const;
+/** Unneeded packages stay, also where the machine's apt is configured to remove them. */
+const keepOthers = ["-o", "APT::Get::AutomaticRemove=false"] as const;
+
+const needsRepair = "dpkg has left it half done, and a run finishes that first";
+const needsNewLists = "no list of packages has it yet; a run fetches them, and installs it if a source offers it";
+
+/** A package in dpkg's database; `broken`: an earlier change stopped half way. */
+interface InstalledPackage {
+  readonly state: "installed" | "absent" | "broken";
+  readonly version: string;
+  readonly isHeld: boolean;
+  /** With the architecture where several are installed: to apt a plain name is the machine's own. */
+  readonly names: readonly string[];
+}
+
+/** A package as it is installed for one architecture. */
+interface Instance extends InstalledPackage {
+  /** The architecture whose programs it is of use to, or `all`. */
+  readonly serves: string;
+}
+
+/** A change that was made. */
+interface AppliedChange {
+  readonly plan: PackagePlan;
+  /** Other packages, which dpkg could finish neither before the change nor with it. */
+  readonly stuck: readonly string[];
+}
+
+/** `isOwed`: a change of it was begun, and no run has seen its end. */
+export async function checkPackage(
+  resource: PackageResource,
+  ctx: ResourceContext,
+  isOwed = false,
+): Promise<CheckResult> {
+  const { name } = resource;
+  requireName(resource);
+  if (ctx.tree.root !== null) {
+    const message = "Packages belong to the whole machine; they are not touched inside a root.";
+    throw new Refused({ code: "PACKAGE_IN_ROOT", message, value: name });
+  }
+  const current = await installed(resource, ctx);
+  const isVirtual = current.state === "absent" && (await isProvided(resource, ctx));
+  const check = await (isVirtual ? checkVirtual : checkVersion)(resource, current, ctx);
+  return withHold(check.type === "ok" && isOwed ? await checkRest(name, ctx) : check, resource, current.isHeld, ctx);
+}
+
+/** Triggers and other packages of a change come after its own package (RS-71). */
+async function checkRest(name: string, { apt }: ResourceContext): Promise<CheckResult> {
+  if (!(await apt.hasOldWork())) return ok;
+  requireRoot(name);
+  return {
+    type: "differs",
+    summary: "resumed an interrupted dpkg",
+    apply: async () => void (await apt.finishOldWork()),
+  };
+}
+
+/** Whether the name is in no list, and an installed package provides it. A version or hold needs a real package. */
+async function isProvided(
+  { name, ensure, version, hold }: PackageResource,
+  { apt }: ResourceContext,
+): Promise<boolean> {
+  if (ensure === "absent" || version !== null || hold === true) return false;
+  return (await apt.isProvided(name)) && !(await apt.offers(name));
+}
+
+/** Its provider will do (RS-80), unless a list that is still missing has a real package of that name. */
+async function checkVirtual(
+  resource: PackageResource,
+  current: InstalledPackage,
+  ctx: ResourceContext,
+): Promise<CheckResult> {
+  const { apt } = ctx;
+  if (!(await apt.lacksLists())) return ok;
+  requireRoot(resource.name);
+  let summary = "fetched the lists of packages; an installed package provides it";
+  return {
+    type: "differs",
+    summary,
+    get preview(): string {
+      throw new Unforeseeable(needsNewLists);
+    },
+    apply: async () => {
+      await apt.fetchLists();
+      if (!(await apt.offers(resource.name))) return requireFetched(resource.name, ctx);
+      summary = summaryOf("installed", await applyChange(changeOf(resource, current), null, ctx));
+    },
+    finalSummary: () => summary,
+  };
+}
+
+async function checkVersion(
+  resource: PackageResource,
+  current: InstalledPackage,
+  ctx: ResourceContext,
+): Promise<CheckResult> {
+  const { name, ensure, version, hold } = resource;
+  if (isAsWanted(resource, current)) return ok;
+  requireRoot(name);
+  const change = changeOf(resource, current);
+  // Only the plan passes over holds: the change lifts that of its own package, and no other.
+  const lifted = hold !== undefined && current.isHeld ? ["--allow-change-held-packages"] : [];
+  const foreseen = await foresee({ ...change, options: [...change.options, ...lifted] }, current, ctx);
+  const summary = ensure === "absent" ? `removed, it was ${current.version}` : arrowTo(version ?? "installed", current);
+  const plan = foreseen instanceof Refused ? null : foreseen;
+  let finalSummary = summary;
+  return {
+    type: "differs",
+    summary,
+    packages: plan ?? undefined,
+    get preview() {
+      if (foreseen === null) throw new Unforeseeable(current.state === "broken" ? needsRepair : needsNewLists);
+      if (foreseen instanceof Refused && ensure === "present" && isForWantOfPackages(foreseen)) {
+        throw new Unforeseeable(`a run fetches the lists of packages anew; with these, ${foreseen.refusal.message}`);
+      }
+      if (foreseen instanceof Refused) throw foreseen;
+      return otherRemovals(foreseen).join("\n");
+    },
+    apply: async () => {
+      finalSummary = summaryOf(summary, await applyChange(change, plan, ctx));
+      if (current.state === "broken") await requireWhole(resource, ctx);
+    },
+    finalSummary: () => finalSummary,
+  };
+}
+
+function isAsWanted({ ensure, version }: PackageResource, current: InstalledPackage): boolean {
+  if (ensure === "absent") return current.state === "absent";
+  return current.state === "installed" && (version === null || version === current.version);
+}
+
+function summaryOf(summary: string, { plan, stuck }: AppliedChange): string {
+  const remarks = stuck.length === 0 ? [] : [`dpkg cannot finish ${stuck.join(", ")}`];
+  return [summary, ...otherRemovals(plan), ...remarks].join("; ");
+}
+
+/** Apt says of a package with half of its files that it is the newest version already. */
+async function requireWhole(resource: PackageResource, ctx: ResourceContext): Promise<void> {
+  if ((await installed(resource, ctx)).state !== "broken") return;
+  const { name } = resource;
+  const message = "Dpkg has left the package half installed, and apt could not install it again.";
+  throw new Refused({ code: "PACKAGE_FAILED", message, value: name, next: `apt-get install --reinstall ${name}` });
+}
+
+function changeOf(resource: PackageResource, current: InstalledPackage): PackageChange {
+  const { ensure, version } = resource;
+  const options = [...apt, ...keepFiles, ...keepOthers];
+  if (ensure === "absent") return { resource, options, args: ["remove", ...current.names] };
+  const downgrade = version === null ? [] : ["--allow-downgrades"];
+  return {
+    resource,
+    options: [...options, ...downgrade],
+    args: ["install", "--no-install-recommends", packageArg(resource)],
+  };
+}
+
+function packageArg({ name, version }: PackageResource): string {
+  return version === null ? name : `${name}=${version}`;
+}
+
+function arrowTo(wanted: string, { state, version }: InstalledPackage): string {
+  if (state === "absent") return wanted;
+  return `${version}${state === "broken" ? " (broken)" : ""} -> ${wanted}`;
+}
+
+async function installed({ name, ensure }: PackageResource, ctx: ResourceContext): Promise<InstalledPackage> {
+  // eslint-disable-next-line no-template-curly-in-string -- dpkg-query fills these in
+  const format = "${db:Status-Status} ${Version} ${binary:Package} ${Architecture} ${db:Status-Want} ${Multi-Arch}\\n";
+  const [plainName = "", wanted] = name.split(":");
+  const result = await ctx.run(["dpkg-query", "-W", "-f", format, "--", plainName], { timeoutS: queryTimeoutS });
+  if (result.type === "not-started") {
+    const message = "This machine has no dpkg and apt; packages can be managed on Debian and its kin only.";
+    throw new Refused({ code: "NO_APT", message, value: name });
+  }
+  const absent: InstalledPackage = { state: "absent", version: "", isHeld: false, names: [] };
+  if (result.type === "exit" && result.code === 1) return absent;
+  const output = requireSuccess(result, "PACKAGE_FAILED", "dpkg-query did not answer", name, "dpkg --audit");
+  const all = output.split("\n").flatMap((line): Instance[] => {
+    const [status = "", version = "", fullName = "", architecture = "", selection, multiArch] = line.split(" ");
+    if (status === "" || status === "not-installed" || status === "config-files") return [];
+    // To dpkg a package for all architectures has none of the names `package:architecture`, but to apt it does.
+    if (wanted !== undefined && architecture !== wanted && architecture !== "all") return [];
+    const serves = multiArch === "foreign" ? "all" : architecture;
+    return [
+      {
+        state: isWhole(status) ? "installed" : "broken",
+        version,
+        isHeld: selection === "hold",
+        names: [fullName],
+        serves,
+      },
+    ];
+  });
+  const states = ensure === "present" && wanted === undefined ? await meantBy(plainName, all, ctx) : all;
+  // A library may be installed for two architectures; one broken package counts for all.
+  const first = states.find(({ state }) => state === "broken") ?? states[0] ?? absent;
+  return { ...first, names: states.flatMap(({ names }) => names) };
+}
+
+/** To apt a plain name is the package of the machine's own architecture, unless it is offered for others only. */
+async function meantBy(name: string, all: readonly Instance[], { apt }: ResourceContext): Promise<readonly Instance[]> {
+  if (all.every(({ serves }) => serves === "all")) return all;
+  const native = await apt.architecture();
+  const own = all.filter(({ serves }) => serves === "all" || serves === native);
+  return own.length > 0 || (await apt.offers(`${name}:${native}`)) || (await apt.lacksLists()) ? own : all;
+}
+
+/**
+ * The plan of apt as things are: null when it needs lists of packages or a repair first, and a refusal where it fails,
+ * which a run may still put right by the same means. Throws `Refused` for packages that must stay.
+ */
+async function foresee(
+  change: PackageChange,
+  current: InstalledPackage,
+  ctx: ResourceContext,
+): Promise<PackagePlan | Refused | null> {
+  const { resource } = change;
+  if (resource.ensure === "present" && !(await ctx.apt.offers(packageArg(resource))))
+    return virtualRefusal(resource.name, ctx);
+  try {
+    return await planOf(change, ctx);
+  } catch (caught) {
+    if (!(caught instanceof Refused)) throw caught;
+    if (current.state === "broken") return null;
+    if (caught.refusal.code === "PACKAGE_FAILED") return caught;
+    throw caught;
+  }
+}
+
+/**
+ * Makes the change. The lists of packages are fetched, at most once in a run, when a source has
+ * none yet, the package is in none, or apt fails in a way that outdated ones explain (RS-34).
+ */
+async function applyChange(
+  change: PackageChange,
+  foreseen: PackagePlan | null,
+  ctx: ResourceContext,
+): Promise<AppliedChange> {
+  const { resource } = change;
+  const isInstall = resource.ensure === "present";
+  const hadOldWork = await ctx.apt.finishOldWork();
+  const stuckBefore = hadOldWork ? await ctx.apt.unfinished() : [];
+  let plan = hadOldWork ? null : foreseen;
+  const fetchAgain = async (): Promise<boolean> => {
+    if (!isInstall || !(await ctx.apt.fetchLists())) return false;
+    await requireOffered(resource, ctx);
+    return true;
+  };
+  if (isInstall && (await needsLists(resource, ctx)) && (await fetchAgain())) plan = null;
+  if (isInstall && plan === null) await requireOffered(resource, ctx);
+  try {
+    plan ??= await planOf(change, ctx);
+  } catch (caught) {
+    if (!isForWantOfPackages(caught) || !(await fetchAgain())) throw caught;
+    plan = await planOf(change, ctx);
+  }
+  let result = await applyPlan(change, plan, ctx);
+  if (isFetchFailure(result) && (await fetchAgain())) {
+    plan = await planOf(change, ctx);
+    result = await applyPlan(change, plan, ctx);
+  }
+  requireAsPlanned(change, result);
+  if (stuckBefore.length > 0 && result.type === "exit" && result.code !== 0) {
+    // Apt tries those again with every change, and ends with their failure (RS-87).
+    const stuck = await ctx.apt.unfinished();
+    const isTheirs = stuck.length > 0 && stuck.every((name) => stuckBefore.includes(name));
+    if (isTheirs && isAsWanted(resource, await installed(resource, ctx))) return { plan, stuck };
+  }
+  const message = isFetchFailure(result) ? "The package could not be downloaded from its source" : "apt-get failed";
+  requireSuccess(result, "PACKAGE_FAILED", message, resource.name, nextStep(result));
+  return { plan, stuck: [] };
+}
+
+function applyPlan(change: PackageChange, plan: PackagePlan, ctx: ResourceContext): Promise<ProgramResult> {
+  return ctx.apt.change(["apt-get", ...change.options, ...guardOptions(plan), ...change.args]);
+}
+
+async function needsLists(resource: PackageResource, { apt }: ResourceContext): Promise<boolean> {
+  return !(await apt.offers(packageArg(resource))) || (await apt.lacksLists());
+}
+
+/**
+ * Throws `Refused` when no list has the package: apt would take its name for a pattern, and might install other
+ * packages.
+ */
+async function requireOffered(resource: PackageResource, ctx: ResourceContext): Promise<void> {
+  const { apt } = ctx;
+  const name = resource.name;
+  const value = packageArg(resource);
+  if (await apt.offers(value)) return;
+  const virtual = await virtualRefusal(name, ctx);
+  if (virtual !== null) throw virtual;
+  requireFetched(value, ctx);
+  const message = "No package source of this machine offers it; check the name, the version and the sources.";
+  throw new Refused({ code: "PACKAGE_UNKNOWN", message, value, next: `apt-cache policy ${name}` });
+}
+
+function requireFetched(value: string, { apt }: ResourceContext): void {
+  if (apt.fetchFailure === null) return;
+  const message = `It is in no list of packages, and not all lists could be fetched: apt-get ${apt.fetchFailure}.`;
+  throw new Refused({ code: "PACKAGE_SOURCES", message, value, next: "apt-get update" });
+}
+
+async function virtualRefusal(name: string, { apt }: ResourceContext): Promise<Refused | null> {
+  const providers = (await apt.offers(name)) ? [] : await apt.providersOf(name);
+  if (providers.length === 0) return null;
+  const message = `This is a virtual package; in the policy, name one that provides it: ${providers.join(", ")}.`;
+  return new Refused({ code: "PACKAGE_VIRTUAL", message, value: name, next: `apt-cache showpkg ${name}` });
+}
+
+/** Whether apt found no way with the packages that the lists name; in newer ones there may be others. */
+function isForWantOfPackages(caught: unknown): boolean {
+  if (!(caught instanceof Refused) || caught.refusal.code !== "PACKAGE_FAILED") return false;
+  return /unmet dependencies|E: Unable to|no installation candidate|was not found/iu.test(caught.refusal.message);
+}
+
+/** As after `404 Not Found`: the source has replaced the version that the lists name. */
+function isFetchFailure(result: ProgramResult): boolean {
+  return result.type === "exit" && result.code !== 0 && /^E: (?:Failed to|Unable to) fetch /mu.test(result.output);
+}
+
+function nextStep(result: ProgramResult): string {
+  if (isFetchFailure(result)) return "apt-get update";
+  const output = "output" in result ? result.output : "";
+  return /No space left|enough free space/u.test(output) ? "df -h /var /usr" : "dpkg --audit";
+}
+
+/** Keeps options, patterns and `name-` (which removes a package) away from apt. */
+function requireName({ name, version }: PackageResource): void {
+  if (packageName.test(name) && (version === null || /^[A-Za-z0-9][A-Za-z0-9.+:~-]*$/.test(version))) return;
+  const message = "A package is named as Debian names packages, and so is its version.";
+  throw new Refused({ code: "PACKAGE_NAME", message, value: version === null ? name : `${name}=${version}` });
+}
+
+function requireRoot(name: string): void {
+  if (process.geteuid?.() === 0) return;
+  const message = "Only root changes packages; run vigo as root.";
+  throw new Refused({ code: "NEEDS_ROOT", message, value: name });
+}

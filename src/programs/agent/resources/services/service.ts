@@ -1,0 +1,165 @@
+/** A service of systemd (RS-16, RS-37); systemd-unit.ts reads its state. */
+import { existsSync } from "node:fs";
+import { setTimeout } from "node:timers/promises";
+import { serviceName, type ServiceResource } from "../../../../core/policy/resource.ts";
+import { Refused } from "../../../../adapters/os/refused.ts";
+import { LongJob, requireSuccess, StillRunning } from "../commands/program-result.ts";
+import type { ProgramResult } from "../commands/program.ts";
+import { loadUnit, rememberDone, type Unit } from "./systemd-unit.ts";
+import { ok, type CheckResult, type ResourceContext } from "../context.ts";
+
+/** Exists while systemd is the init process, see sd_booted(3). */
+const booted = "/run/systemd/system";
+const queryTimeoutS = 30;
+/** For a systemd that does not answer, and one-shot units; the others have timeouts of their own. */
+const changeTimeoutS = 600;
+
+/** How long a service has to run before its start counts, by whether it told systemd that it is ready. */
+const steadyMs = { told: 1_000, unseen: 5_000 } as const;
+const pollMs = 250;
+
+const atWork = "its job is still at work; a later run sees how it ends";
+
+export async function checkService(
+  resource: ServiceResource,
+  ctx: ResourceContext,
+  isRefreshed: boolean,
+): Promise<CheckResult> {
+  requireManager(resource, ctx);
+  let unit = await loadUnit(resource, ctx);
+  // A restart would cut its work off, and what depends on it needs the result.
+  if (unit.isAtWork && (resource.running ?? isRefreshed)) throw new StillRunning(atWork);
+  // It may be one that ends again and again, seen while it runs.
+  if (resource.running === true && !unit.awaitsRestart && unit.restarts > 0 && unit.ageMs < steadyMs.unseen)
+    unit = await watch(resource, unit, ctx);
+  const enablementChanges = await enablementVerbs(resource, unit, ctx);
+  const runningChanges = runningVerbs(resource, unit, isRefreshed);
+  const verbs = [...enablementChanges, ...runningChanges];
+  if (verbs.length === 0) return ok;
+  const summary = verbs.join("; ");
+  if (!unit.isOwn || runningChanges.length === 0)
+    return { type: "differs", summary, apply: () => runVerbs(resource, unit, verbs, ctx) };
+  return {
+    type: "differs",
+    summary: `${summary} after this run`,
+    apply: () => runVerbs(resource, unit, enablementChanges, ctx),
+    deferred: () => systemctl([...runningChanges, "--no-block", "--", unit.id], resource.name, ctx),
+  };
+}
+
+function runningVerbs({ running }: ServiceResource, unit: Unit, isRefreshed: boolean): readonly string[] {
+  // `start` would wait for systemd's own next try.
+  if (running === true && unit.hasFailed) return ["restart"];
+  const isAsWanted = unit.isActive || (running === true && unit.isDone);
+  if (running === true && !isAsWanted) return ["start"];
+  if (running === false && unit.isActive) return ["stop"];
+  return isRefreshed && isAsWanted ? ["restart"] : [];
+}
+
+async function runVerbs(
+  resource: ServiceResource,
+  { id }: Unit,
+  verbs: readonly string[],
+  ctx: ResourceContext,
+): Promise<void> {
+  const { name, running } = resource;
+  // This run may have just written unit files.
+  await systemctl(["daemon-reload"], name, ctx);
+  for (const verb of verbs) {
+    const result = await runSystemctl([verb, "--", id], ctx);
+    // Only the waiting was ended; systemd goes on, and keeps a failure for the next run to see.
+    const late = result.type === "timed-out" ? await loadUnit(resource, ctx) : null;
+    if (late?.isAtWork === true) {
+      rememberDone(late);
+      throw new LongJob(atWork);
+    }
+    requireDone(result, verb, name);
+  }
+  if (!verbs.includes("start") && !verbs.includes("restart")) return;
+  const unit = await watch(resource, null, ctx);
+  const refuse = (message: string): never => {
+    throw new Refused({ code: "SERVICE_FAILED", message, value: name, next: journalOf(name) });
+  };
+  if (unit.hasFailed || (unit.restartsFailed && unit.restarts > 0))
+    refuse("The service ended by itself right after its start.");
+  if (running !== true || unit.isActive) return;
+  if (unit.isOneShot) return rememberDone(unit);
+  // Systemd forgets which of the two it was.
+  refuse(
+    "Systemd started the service, and it does not run: it ended without an error, or a condition in its unit does " +
+      "not hold. A job that ends needs `Type=oneshot`.",
+  );
+}
+
+/** The unit once it has run for long enough, or has ended. `before`: what is known of it already. */
+async function watch(resource: ServiceResource, before: Unit | null, ctx: ResourceContext): Promise<Unit> {
+  let restarts = before?.restarts;
+  let waitedMs = before?.ageMs ?? 0;
+  for (;;) {
+    await setTimeout(pollMs);
+    waitedMs += pollMs;
+    const unit = await loadUnit(resource, ctx);
+    const enoughMs = unit.isStartedUnseen ? steadyMs.unseen : steadyMs.told;
+    if (!unit.isActive || unit.awaitsRestart) return unit;
+    // Systemd is quicker to start it again than this is to look.
+    if (unit.restarts > (restarts ??= unit.restarts)) return { ...unit, hasFailed: true };
+    if (waitedMs >= enoughMs) return unit;
+  }
+}
+
+async function systemctl(args: readonly string[], name: string, ctx: ResourceContext): Promise<void> {
+  requireDone(await runSystemctl(args, ctx), args[0] ?? "", name);
+}
+
+function runSystemctl(args: readonly string[], ctx: ResourceContext): Promise<ProgramResult> {
+  return ctx.run(["systemctl", "--no-ask-password", ...args], { timeoutS: changeTimeoutS, isChange: true });
+}
+
+function requireDone(result: ProgramResult, verb: string, name: string): void {
+  // The change stops this very agent too; systemd finishes it alone (RS-26).
+  if (result.type === "awaits-agent") return;
+  requireSuccess(result, "SERVICE_FAILED", `systemctl ${verb} failed`, name, journalOf(name));
+}
+
+function journalOf(name: string): string {
+  return `journalctl -n 30 -u ${name}`;
+}
+
+/**
+ * Throws `Refused` for a unit that cannot be enabled itself: SERVICE_STATIC is started by other units, SERVICE_INDIRECT
+ * would enable other units instead, so that each run would try again.
+ */
+async function enablementVerbs(
+  { name, enabled }: ServiceResource,
+  { id }: Unit,
+  ctx: ResourceContext,
+): Promise<readonly string[]> {
+  if (enabled === null) return [];
+  const result = await ctx.run(["systemctl", "is-enabled", "--", id], { timeoutS: queryTimeoutS });
+  const enablement = result.type === "exit" ? result.output.trimEnd().split("\n").at(-1)?.trim() : undefined;
+  const isEnabled = enablement === "enabled" || enablement === "enabled-runtime" || enablement === "alias";
+  if (enabled === isEnabled) return [];
+  if (enablement === "indirect") {
+    const message =
+      "Enabling this service enables other units and not itself; name those, and leave `enabled` out here.";
+    throw new Refused({ code: "SERVICE_INDIRECT", message, value: name, next: `systemctl cat ${name} | grep Also=` });
+  }
+  if (enablement === "static" || enablement === "transient") {
+    const message = `The service is ${enablement}: other units start it, it cannot be enabled; leave \`enabled\` out.`;
+    throw new Refused({ code: "SERVICE_STATIC", message, value: name });
+  }
+  return [enabled ? "enable" : "disable"];
+}
+
+function requireManager({ name }: ServiceResource, ctx: ResourceContext): void {
+  const refusal = (code: string, message: string): Refused => new Refused({ code, message, value: name });
+  if (!serviceName.test(name)) {
+    throw refusal("SERVICE_NAME", "A service is named as systemd names units.");
+  }
+  if (ctx.tree.root !== null) {
+    throw refusal("SERVICE_IN_ROOT", "Services belong to the whole machine; they are not touched inside a root.");
+  }
+  if (!existsSync(booted)) {
+    throw refusal("NO_SYSTEMD", "This machine is not run by systemd; services can be managed under systemd only.");
+  }
+}

@@ -1,0 +1,136 @@
+/** The state of a unit as systemd and the unit's own file tell it (RS-16, RS-37). */
+import { existsSync, mkdirSync, writeFileSync } from "node:fs";
+import { basename, join } from "node:path";
+import type { ServiceResource } from "../../../../core/policy/resource.ts";
+import { Refused, systemCode } from "../../../../adapters/os/refused.ts";
+import { requireSuccess } from "../commands/program-result.ts";
+import { isOwnGroup } from "./own-unit.ts";
+import type { ResourceContext } from "../context.ts";
+
+const queryTimeoutS = 30;
+
+/**
+ * One-shot units that ended well after a run had started them. Systemd forgets that together with a unit that nothing
+ * refers to; this folder is gone when the machine starts, as its own memory is.
+ */
+const doneFolder = "/run/vigo/done-units";
+
+const properties = [
+  "Id",
+  "LoadState",
+  "ActiveState",
+  "SubState",
+  "Result",
+  "ControlGroup",
+  "Type",
+  "RemainAfterExit",
+  "ExecMainCode",
+  "NRestarts",
+  "Restart",
+  "ActiveEnterTimestampMonotonic",
+];
+
+export interface Unit {
+  /** Its own name, where the resource has another one of it. */
+  readonly id: string;
+  /** The unit of this very agent. */
+  readonly isOwn: boolean;
+  /** Running, or on its way to that. */
+  readonly isActive: boolean;
+  /** Its program failed, whether or not systemd will restart it. */
+  readonly hasFailed: boolean;
+  /** Its work comes to an end, and did so without an error since the machine started. */
+  readonly isDone: boolean;
+  readonly isOneShot: boolean;
+  /** Its program has ended, and systemd is about to start it again. */
+  readonly awaitsRestart: boolean;
+  /** A one-shot unit in the middle of its work. */
+  readonly isAtWork: boolean;
+  /** Whether systemd takes it for started before its program has done anything. */
+  readonly isStartedUnseen: boolean;
+  /** How often systemd restarted it by itself since it was last started by someone. */
+  readonly restarts: number;
+  /** Whether each such restart followed a failure; others follow any end of the program. */
+  readonly restartsFailed: boolean;
+  /** Since it became active. */
+  readonly ageMs: number;
+}
+
+/** Throws `Refused` for a unit that is missing, or masked and wanted. */
+export async function loadUnit(resource: ServiceResource, ctx: ResourceContext): Promise<Unit> {
+  const { name, running, enabled } = resource;
+  let value = await show(name, name, ctx);
+  if (value("LoadState") === "not-found") {
+    const id = await unitWithAlias(name, ctx);
+    if (id === null) {
+      const message = "This machine has no such service; install it by a package or unit file first.";
+      throw new Refused({ code: "SERVICE_UNKNOWN", message, value: name });
+    }
+    value = await show(id, name, ctx);
+  }
+  if (value("LoadState") === "masked" && (running === true || enabled === true)) {
+    const message = "The service is masked: someone decided that it must not run; unmask it by hand.";
+    throw new Refused({ code: "SERVICE_MASKED", message, value: name, next: `systemctl unmask ${name}` });
+  }
+  return unitOf(value, name);
+}
+
+/** Remembers that a one-shot unit has done its work; without that the next run would start it again. */
+export function rememberDone({ id }: Unit): void {
+  try {
+    mkdirSync(doneFolder, { recursive: true, mode: 0o755 });
+    writeFileSync(join(doneFolder, id), "");
+  } catch (caught) {
+    // It is told as changed again, which is true.
+    if (systemCode(caught) === undefined) throw caught;
+  }
+}
+
+type Value = (property: string) => string;
+
+async function show(unit: string, name: string, ctx: ResourceContext): Promise<Value> {
+  const words = ["systemctl", "show", ...properties.map((one) => `--property=${one}`), "--", unit] as const;
+  const result = await ctx.run(words, { timeoutS: queryTimeoutS });
+  const next = `systemctl status ${name}`;
+  const output = requireSuccess(result, "SERVICE_FAILED", "systemctl did not answer", name, next);
+  return (property) => new RegExp(`^${property}=(.*)$`, "mu").exec(output)?.[1] ?? "";
+}
+
+function unitOf(value: Value, name: string): Unit {
+  const id = value("Id") || name;
+  const state = value("ActiveState");
+  const type = value("Type");
+  const isOwn = isOwnGroup(value("ControlGroup"));
+  const isWell = value("Result") === "success";
+  const isOneShot = type === "oneshot" && value("RemainAfterExit") === "no";
+  const hasEnded = value("ExecMainCode") === "1" || existsSync(join(doneFolder, id));
+  const awaitsRestart = value("SubState") === "auto-restart";
+  const startedMs = Number(value("ActiveEnterTimestampMonotonic")) / 1_000;
+  return {
+    id,
+    isOwn,
+    isOneShot,
+    awaitsRestart,
+    isActive: isOwn || ["active", "reloading", "activating", "refreshing"].includes(state),
+    hasFailed: !isOwn && (state === "failed" || (awaitsRestart && !isWell)),
+    isDone: isOneShot && state === "inactive" && isWell && hasEnded,
+    isAtWork: !isOwn && type === "oneshot" && state === "activating" && !awaitsRestart,
+    isStartedUnseen: ["simple", "exec", "idle"].includes(type),
+    restarts: Number(value("NRestarts")),
+    restartsFailed: !["always", "on-success"].includes(value("Restart")),
+    ageMs: Number(process.hrtime.bigint() / 1_000_000n) - startedMs,
+  };
+}
+
+/** The links for other names of a unit go when it is disabled; its file still has them: `Alias=sshd.service`. */
+async function unitWithAlias(name: string, ctx: ResourceContext): Promise<string | null> {
+  const options = { timeoutS: queryTimeoutS };
+  const paths = await ctx.run(["systemctl", "show", "--property=UnitPath", "--value"], options);
+  if (paths.type !== "exit" || paths.code !== 0) return null;
+  const alias = (name.endsWith(".service") ? name : `${name}.service`).replaceAll(/[.\\]/gu, "\\$&");
+  const line = `^Alias=(.*[[:space:]])?${alias}([[:space:]]|$)`;
+  const folders = paths.output.trim().split(/\s+/u);
+  const found = await ctx.run(["grep", "-rlsE", "--include=*.service", "-e", line, "--", ...folders], options);
+  const [first = ""] = found.type === "exit" ? found.output.split("\n") : [];
+  return first.startsWith("/") ? basename(first) : null;
+}

@@ -1,0 +1,233 @@
+/** `auth`: who the caller is to a server, and the tokens that people and programs use at it (AC-3 to AC-7). */
+import { Option, type Command } from "commander";
+import { Refused } from "../../../adapters/os/refused.ts";
+import type { Column } from "../../../adapters/terminal/listing.ts";
+import { admittedText, madeText } from "../../../adapters/wording/made-text.ts";
+import type { Refusal } from "../../../core/kernel/refusal.ts";
+import { wallText } from "../../../core/kernel/time.ts";
+import { roles, type Role } from "../../../core/protocol/access.ts";
+import type { AccessTokenJson, MadeJson } from "../../admin-api/access-json.ts";
+import type { AnswerJson } from "../../admin-api/answer-json.ts";
+import { tokenLifetime, tokenName } from "../../admin-api/auth-verbs.ts";
+import { ageColumn, endColumn } from "../../../adapters/terminal/moments.ts";
+import {
+  asMutation,
+  attach,
+  attachList,
+  attachShow,
+  dryRunFields,
+  showOutcome,
+  withExample,
+  type MutationOptions,
+} from "../actions.ts";
+import type { CliHost } from "../host.ts";
+import { openSecretOutput } from "./login.ts";
+import { loginFor, loginPath, storeLogin } from "./logins.ts";
+import { answerOf, type Session } from "../session.ts";
+
+interface IssueOptions extends MutationOptions {
+  readonly ttl?: string;
+  readonly out?: string;
+}
+
+const ttlRange = `up to ${tokenLifetime.max}, or never`;
+const outOption = ["--out <file>", "write it to a new file (0600) instead of stdout"] as const;
+const nameArgument = ["<name>", "its name or its id"] as const;
+const rolesHelp = `
+Roles:
+  metrics    reads /metrics and nothing else
+  viewer     reads status and lists, without details of runs or contents of the policy
+  operator   a viewer who reads runs, applies policy, moves envoys and drains
+  enroller   a viewer who makes and revokes envoy tokens
+  publisher  an operator who reads and publishes the policy
+  owner      everything: also bolts, invites, removals and these tokens`;
+
+export function addAuthCommands(root: Command, host: CliHost): void {
+  const auth = root.command("auth").description("Who may use this server: tokens with roles.");
+  withExample(auth, "vigocli auth whoami", "vigocli auth token create alice --role operator --out alice.token");
+  const whoami = auth.command("whoami").description("Your name and role at the server.");
+  attachShow(withExample(whoami, "vigocli auth whoami"), host, async (session) => {
+    const { name, role, address, credential, expiresMs } = answerOf(await session.ask("whoami", {}), "whoami");
+    const facts = { name, role, address, credential };
+    session.showFacts(Object.entries({ ...facts, expires: endText(expiresMs) }), { ...facts, expiresMs }, name);
+  });
+  const group = auth.command("token").description("Tokens for people and programs; each opens this server alone.");
+  withExample(group, "vigocli auth token list");
+  addCreate(group, host);
+  const list = group.command("list").description("The tokens of this server, without their text.");
+  attachList(withExample(list, "vigocli auth token list --filter state=active"), host, async (session) => {
+    const { tokens } = answerOf(await session.ask("auth-token-list", {}), "auth-tokens");
+    session.show({ rows: tokens, columns, nameOf: ({ name }) => name, json: (rows) => rows });
+  });
+  addRevoke(group, host);
+  addRotate(group, host);
+}
+
+const columns: readonly Column<AccessTokenJson>[] = [
+  { name: "NAME", of: ({ name }) => name },
+  { name: "ROLE", of: ({ role }) => role },
+  { name: "STATE", of: ({ state }) => state, tone: ({ state }) => (state === "active" ? "good" : "quiet") },
+  endColumn("EXPIRES", ({ expiresMs }) => expiresMs),
+  ageColumn("LAST USED", ({ lastUsedMs }) => lastUsedMs),
+  { name: "FROM", of: ({ lastUsedFrom }) => lastUsedFrom ?? "-" },
+  { name: "CREATED BY", of: ({ createdBy }) => createdBy ?? "-" },
+  { ...ageColumn<AccessTokenJson>("CREATED", ({ createdMs }) => createdMs), wide: true },
+  { name: "ID", wide: true, of: ({ id }) => id },
+];
+
+function addCreate(group: Command, host: CliHost): void {
+  const create = asMutation(
+    group
+      .command("create")
+      .description("Make a token. Only its text goes to stdout, and it is shown this once.")
+      .argument("<name>", "who or what will use it")
+      .addOption(new Option("--role <role>", "what it allows, see below").choices(roles).makeOptionMandatory())
+      .option("--ttl <duration>", `how long it may be used, ${ttlRange}`, tokenLifetime.usual)
+      .option(...outOption)
+      .addHelpText("after", rolesHelp),
+  );
+  withExample(
+    create,
+    "vigocli auth token create alice --role operator --out alice.token",
+    "vigocli auth token create prometheus --role metrics --ttl never",
+  );
+  attach<IssueOptions & { readonly role: Role }>(create, host, async (session, options, args) => {
+    const input = { name: nameIn(args), role: options.role, ...ttlOf(options), dryRun: options.dryRun };
+    await issue(session, options, `make the token ${input.name}`, () => session.ask("auth-token-create", input));
+  });
+}
+
+function addRevoke(group: Command, host: CliHost): void {
+  const revoke = asMutation(
+    group
+      .command("revoke")
+      .description(
+        "End a token at once, sign its browsers out, and name the invites and tokens that were made with it.",
+      )
+      .argument(...nameArgument)
+      .option("--cascade", "revoke those too, also after the token itself; exit 3 when something may be left", false),
+  );
+  withExample(revoke, "vigocli auth token revoke alice", "vigocli auth token revoke alice --cascade --dry-run");
+  attach<MutationOptions & { readonly cascade: boolean }>(revoke, host, async (session, { cascade, dryRun }, args) => {
+    const name = nameIn(args);
+    const also = cascade ? " and what was made with it" : "";
+    await session.confirm(`Revoke the token ${name}${also} for good?`, dryRun);
+    // Servers of earlier releases refuse a field that they do not know.
+    const input = cascade ? { name, cascade, dryRun } : { name, dryRun };
+    const revoked = answerOf(await session.ask("auth-token-revoke", input), "auth-token-revoked");
+    const { info, created, made, admitted, gaps } = revoked;
+    showOutcome(session, {
+      isDryRun: dryRun,
+      would: `revoke the token ${info.name}${also}`,
+      done: `The token ${info.name} opens nothing any more. Tokens of that name at other servers are their own.`,
+      facts: factsOf(info),
+      json: made === undefined ? { info, created } : { info, created, made, admitted, gaps },
+      name: info.name,
+    });
+    for (const line of madeLines(revoked)) session.note(line);
+    const isLeft = made?.some(({ state }) => state === "valid") === true || (gaps ?? []).length > 0;
+    if (cascade && isLeft && !dryRun) throw new Refused(incomplete(info.name));
+  });
+}
+
+function madeLines(revoked: Extract<AnswerJson, { answer: "auth-token-revoked" }>): string[] {
+  const { info, created, made, admitted = [], gaps = [], dryRun } = revoked;
+  if (made === undefined) {
+    const named = created.length === 0 ? [] : [`These were made with it and stay valid: ${created.join(", ")}.`];
+    return [...named, "This server's release does not name the invites and envoy tokens that were made with it."];
+  }
+  const under = (heading: string, lines: readonly string[]): string[] =>
+    lines.length === 0 ? [] : [heading, ...lines.map((line) => `  ${line}`)];
+  const valid = made.filter(({ state }) => state === "valid");
+  const ended = made.filter(({ state }) => state === "revoked");
+  const validText = (one: MadeJson): string =>
+    one.why === null ? madeText(one) : `${madeText(one)}. ${one.why} Next: ${one.next ?? ""}`;
+  return [
+    ...under(`These were made with it and ${dryRun ? "would be" : "are"} revoked too:`, ended.map(madeText)),
+    ...under("These stay valid:", valid.map(validText)),
+    ...(valid.some(({ why }) => why === null)
+      ? [`To revoke them: vigocli auth token revoke ${info.name} --cascade`]
+      : []),
+    ...(admitted.length === 0 ? [] : [admittedText(admitted)]),
+    ...under("This may not be all that was made with it:", gaps),
+  ];
+}
+
+function incomplete(value: string): Refusal {
+  const message = "The token is revoked, but something that was made with it may still be valid.";
+  return { code: "REVOKE_INCOMPLETE", message, value, next: "see to what is named above, then the same command again" };
+}
+
+function addRotate(group: Command, host: CliHost): void {
+  const rotate = asMutation(
+    group
+      .command("rotate")
+      .description("Give a token a new text and end the old one; the name admin means secrets/admin.token.")
+      .argument(...nameArgument)
+      .option("--ttl <duration>", `how long from now on, ${ttlRange}; as long as the last time unless given`)
+      .option("--grace <duration>", "how long the old text still counts, up to 7d", "0s")
+      .option(...outOption),
+  );
+  withExample(rotate, "vigocli auth token rotate prometheus --grace 1h", "vigocli auth token rotate admin");
+  attach<IssueOptions & { readonly grace: string }>(rotate, host, async (session, options, args) => {
+    const input = { name: nameIn(args), ...ttlOf(options), grace: options.grace, dryRun: options.dryRun };
+    await session.confirm(`Replace the text of the token ${input.name}?`, input.dryRun);
+    const { server } = session.options;
+    const login = server === undefined ? undefined : loginFor(host, server);
+    const own = login === undefined ? null : answerOf(await session.ask("whoami", {}), "whoami").name;
+    const would = `give the token ${input.name} a new text`;
+    const { info, token } = await issue(session, options, would, () => session.ask("auth-token-rotate", input));
+    if (token === null) return;
+    const { graceUntilMs } = info;
+    session.note(`The old text ${graceUntilMs === null ? "opens nothing" : `counts until ${wallText(graceUntilMs)}`}.`);
+    if (login === undefined || own !== info.name) return;
+    storeLogin(loginPath(host, login.server), { ...login, token });
+    session.note(`Your login for ${login.server} has the new one.`);
+  });
+}
+
+/** Asks for the text of a token and puts it where it is wanted. */
+async function issue(
+  session: Session,
+  { out, dryRun }: IssueOptions,
+  would: string,
+  ask: () => Promise<AnswerJson>,
+): Promise<Extract<AnswerJson, { answer: "auth-token" }>> {
+  const file = out === undefined || dryRun ? null : openSecretOutput(out, session.host);
+  const answer = await ask().catch((caught: unknown) => {
+    file?.discard();
+    throw caught;
+  });
+  const issued = answerOf(answer, "auth-token");
+  const { info, token } = issued;
+  if (token === null) {
+    showOutcome(session, { isDryRun: true, would, done: "", facts: factsOf(info), json: { info, token }, name: "" });
+    return issued;
+  }
+  const isKept = file?.write(token) === true;
+  if (session.format !== "table" && session.format !== "wide") {
+    const shown = isKept ? null : token;
+    session.showFacts([], { info, token: shown, ...dryRunFields(false, would) }, shown ?? info.name);
+  } else if (!isKept) session.host.out(`${token}\n`);
+  session.note(`Token ${info.name}: role ${info.role}, for this server alone, expires ${endText(info.expiresMs)}.`);
+  session.note(isKept ? `It is in ${file.path}.` : "Hand it over like a password; it is not shown again.");
+  return issued;
+}
+
+/** A wrong one is not sent and not repeated: it may be the text of a token. */
+function nameIn([name = ""]: readonly string[]): string {
+  if (tokenName.form.test(name)) return name;
+  throw new Refused({ code: "BAD_USAGE", message: tokenName.rule, next: "vigocli auth token list" });
+}
+
+function ttlOf({ ttl }: IssueOptions): { readonly ttl?: string | null } {
+  return ttl === undefined ? {} : { ttl: ttl === "never" ? null : ttl };
+}
+
+function factsOf({ name, role, expiresMs }: AccessTokenJson): readonly (readonly [string, string])[] {
+  return Object.entries({ name, role, expires: endText(expiresMs) });
+}
+
+function endText(expiresMs: number | null): string {
+  return expiresMs === null ? "never" : wallText(expiresMs);
+}

@@ -1,0 +1,86 @@
+/** `logins` and `logout`: the servers that this user is logged in to (CL-25). Neither asks a server. */
+import type { Command } from "commander";
+import type { Column } from "../../../adapters/terminal/listing.ts";
+import { asMutation, attach, attachList, showOutcome, withExample, type MutationOptions } from "../actions.ts";
+import type { CliHost } from "../host.ts";
+import { defaultServer, findLogin, loggedInServers, loginPath, noLogin, removeLogin, serverUrls } from "./logins.ts";
+import { badUsage, refusalIn, type Session } from "../session.ts";
+import type { VerbOutputs } from "../verb-outputs.ts";
+
+type Login = VerbOutputs["logins"][number];
+
+const columns: readonly Column<Login>[] = [
+  { name: "SERVER", of: ({ server }) => server },
+  { name: "DEFAULT", of: ({ isDefault }) => (isDefault ? "yes" : "no") },
+  { name: "TRUST", of: ({ trust }) => trust ?? "-" },
+  { name: "PIN", wide: true, of: ({ pin }) => pin ?? "-" },
+  { name: "PROBLEM", of: ({ problem }) => problem ?? "-" },
+];
+
+export function addLoginCommands(root: Command, host: CliHost): void {
+  const list = root.command("logins").description("The servers that you are logged in to, and the default one.");
+  attachList(withExample(list, "vigocli logins"), host, (session) => {
+    const { namedServer } = session;
+    const servers = namedServer === undefined ? loggedInServers(host) : [loggedInAs(namedServer, host)];
+    const chosen = defaultServer(host);
+    const rows = servers.map((server) => ({ server, isDefault: server === chosen, ...trustAt(server, host) }));
+    session.show({ rows, columns, nameOf: ({ server }) => server, json: (shown) => shown });
+    if (rows.length === 0) session.note("There is no login. Next: vigocli login HOST --pin SHA256 --token-file FILE");
+  });
+  const logout = asMutation(
+    root
+      .command("logout")
+      .description("Forget the login of a server. Its token stays valid until it is revoked.")
+      .argument("[url]", "the server; the default one unless given")
+      .option("--all", "every server", false),
+  );
+  withExample(logout, "vigocli logout", "vigocli logout east-1.example.com");
+  attach<MutationOptions & { readonly all: boolean }>(logout, host, (session, { dryRun, all }, [url]) => {
+    const named = url ?? session.namedServer;
+    if (all && named !== undefined) throw badUsage("Give a server or --all, not both.", named, "vigocli logins");
+    const servers = all ? loggedInServers(host) : [loggedInAs(serverArgument(session, url), host)];
+    if (!dryRun) for (const server of servers) removeLogin(host, server);
+    const names = servers.join(", ") || "no server";
+    showOutcome(session, {
+      isDryRun: dryRun,
+      would: `log out of ${names}`,
+      done: `Logged out of ${names}. A token stays valid until vigocli auth token revoke.`,
+      facts: servers.map((server) => ["server", server] as const),
+      json: { servers },
+      name: servers.join(" "),
+    });
+  });
+}
+
+/** The server of a command that also takes it as its argument. Throws `Refused` (BAD_USAGE) for two, or none. */
+export function serverArgument({ namedServer, options, host }: Session, url: string | undefined): string {
+  if (url !== undefined && namedServer !== undefined && serverUrls(url)[0] !== serverUrls(namedServer)[0]) {
+    throw badUsage(
+      "--server names another server than the argument.",
+      namedServer,
+      "the same command with one of them",
+    );
+  }
+  const server = url ?? options.server ?? defaultServer(host);
+  if (server !== undefined) return server;
+  throw badUsage("No server is named, and there is no default one.", "", "the same command with HOST:PORT of a server");
+}
+
+function loggedInAs(typed: string, host: CliHost): string {
+  const urls = serverUrls(typed);
+  const found = urls.find((one) => loggedInServers(host).includes(one));
+  if (found === undefined) throw noLogin(urls[0]);
+  return found;
+}
+
+/** One damaged file does not hide the other logins. */
+function trustAt(server: string, host: CliHost): Pick<Login, "trust" | "pin" | "problem"> {
+  try {
+    const trust = findLogin(loginPath(host, server))?.trust;
+    const pin = trust !== undefined && "pin" in trust ? trust.pin : null;
+    return { trust: pin === null ? "ca" : "pin", pin, problem: null };
+  } catch (caught) {
+    const { code, next = "" } = refusalIn(caught);
+    return { trust: null, pin: null, problem: `${code}: ${next}` };
+  }
+}

@@ -1,0 +1,180 @@
+/** `login`: saves pin or CA and token of a remote server, after one successful request with them (CL-6). */
+import type { Command } from "commander";
+import { closeSync, constants, fsyncSync, openSync, rmSync, writeSync } from "node:fs";
+import { dirname, resolve } from "node:path";
+import { loadText, secretFileMode, syncFolder } from "../../../adapters/os/files.ts";
+import { Refused, storageRefusal, systemCode } from "../../../adapters/os/refused.ts";
+import { quoted } from "../../../core/kernel/text.ts";
+import { ClientRefused, type TlsTarget, type Trust } from "../../admin-api/client.ts";
+import { unquoted } from "../../../core/kernel/pasted-text.ts";
+import { asMutation, attach, showOutcome, withExample, type MutationOptions } from "../actions.ts";
+import type { CliHost } from "../host.ts";
+import { serverArgument } from "./login-commands.ts";
+import { loginFor, loginPath, serverUrls, setDefaultServer, storeLogin } from "./logins.ts";
+import { answerOf, badUsage, refusedBy, type Session } from "../session.ts";
+import { chosenServer } from "../target.ts";
+
+interface LoginOptions extends MutationOptions {
+  readonly pin?: string;
+  readonly caFile?: string;
+  readonly tokenFile?: string;
+}
+
+const example = "vigocli login east-1.example.com --pin SHA256 --token-file alice.token";
+
+export function addLogin(root: Command, host: CliHost): void {
+  const command = asMutation(
+    root
+      .command("login")
+      .description("Save pin or CA and token of a remote server, and make it the default where no local one is set up.")
+      .argument("[url]", "HOST or HOST:PORT of its API; alone, it makes a saved login the default")
+      .option("--pin <sha256>", "its pin, from vigocli spanner identity there")
+      .option("--ca-file <file>", "or the certificate of its CA")
+      .option("--token-file <file>", "a file with a token from vigocli auth token create there"),
+  );
+  withExample(command, example, "vigocli spanner status");
+  attach<LoginOptions>(command, host, async (session, options, [url]) => {
+    const { target, name, key } = await firstAnswering(targetsOf(serverArgument(session, url), options, host), session);
+    const { server } = target;
+    const path = loginPath(host, server);
+    if (!options.dryRun) {
+      storeLogin(path, target);
+      setDefaultServer(host, server);
+    }
+    const next = chosenServer({}, host) === server ? "vigocli" : `vigocli --server ${server}`;
+    showOutcome(session, {
+      isDryRun: options.dryRun,
+      would: `keep trust and token of ${server} in ${path}`,
+      done: `Kept in ${path}. Next: ${next} spanner status`,
+      facts: Object.entries({ server, name, key: key ?? "-" }),
+      json: { server, name, key },
+      name: server,
+    });
+  });
+}
+
+/** What is not given is taken from the login that is there. */
+function targetsOf(typed: string, options: LoginOptions, host: CliHost): readonly TlsTarget[] {
+  const { pin, caFile, tokenFile } = options;
+  const urls = serverUrls(typed);
+  const hasTrust = pin !== undefined || caFile !== undefined;
+  const saved = hasTrust && tokenFile !== undefined ? undefined : loginFor(host, typed);
+  const trust = hasTrust || saved === undefined ? trustOf(options, host) : saved.trust;
+  const token = tokenFile === undefined ? saved?.token : tokenIn(tokenFile, host);
+  if (token === undefined) throw badUsage("The first login at a server needs --token-file.", typed, example);
+  return (saved === undefined ? urls : [saved.server]).map((server) => ({ server, trust, token }));
+}
+
+function tokenIn(file: string, host: CliHost): string {
+  const token = bareToken(fileText(file, host));
+  if (/^[\x21-\x7e]{1,4096}$/u.test(token)) return token;
+  const next = "on that server: vigocli auth token create NAME --role ROLE --out FILE";
+  throw new Refused({ code: "TOKEN_INVALID", message: "The file does not hold a token.", value: file, next });
+}
+
+/** When none answers, rejects as the first one did. */
+async function firstAnswering(
+  targets: readonly TlsTarget[],
+  { host, timeoutMs }: Session,
+): Promise<{ readonly target: TlsTarget; readonly name: string; readonly key: string | null }> {
+  let failure: unknown;
+  for (const target of targets) {
+    try {
+      const answer = await host.connect(target, timeoutMs)("identity", {});
+      if (answer.answer !== "refused") return { target, ...answerOf(answer, "identity") };
+      // The token is good, though its role may not ask even this.
+      if (answer.refusal.code === "FORBIDDEN") return { target, name: "", key: null };
+      throw refusedBy(answer.refusal);
+    } catch (caught) {
+      if (!(caught instanceof ClientRefused)) throw caught;
+      failure ??= caught;
+    }
+  }
+  throw failure;
+}
+
+function trustOf({ pin, caFile }: LoginOptions, host: CliHost): Trust {
+  if ((pin === undefined) === (caFile === undefined)) {
+    const next = `vigocli spanner identity on that server shows the pin; then ${example}`;
+    throw badUsage("A login needs --pin or --ca-file, and not both.", pin ?? "login", next);
+  }
+  if (caFile !== undefined) return { caPem: fileText(caFile, host) };
+  // As curl takes it, and the line of bootstrap shows it.
+  const base64 = /^sha256\/\/([A-Za-z0-9+/]{43}=?)$/u.exec(pin ?? "")?.[1];
+  if (base64 !== undefined) return { pin: Buffer.from(base64, "base64").toString("hex") };
+  const digits = (pin ?? "").replaceAll(":", "").toLowerCase();
+  if (/^[0-9a-f]{64}$/u.test(digits)) return { pin: digits };
+  throw badUsage("A pin has 64 hex digits.", pin ?? "", "vigocli spanner identity, on that server");
+}
+
+/** A token that an operator chose may have a quote at one end. */
+function bareToken(text: string): string {
+  const whole = text.trim();
+  const bare = unquoted(text);
+  return whole.startsWith(bare) || whole.endsWith(bare) ? whole : bare;
+}
+
+function fileText(file: string, host: CliHost): string {
+  const path = resolve(host.workingFolder, file);
+  const text = loadText(path, 256 * 1_024);
+  if (text !== undefined) return text;
+  throw new Refused({
+    code: "FILE_MISSING",
+    message: "There is no such file.",
+    value: path,
+    next: "vigocli login --help",
+  });
+}
+
+/*
+ * A new file for a secret that is shown only once. It is created before the secret, so that an unwritable path is found
+ * while nothing is lost yet.
+ */
+
+export interface SecretOutput {
+  /** Absolute. */
+  readonly path: string;
+  /** Writes one line and syncs it; false when the disk failed. */
+  write(line: string): boolean;
+  /** Removes the file again. */
+  discard(): void;
+}
+
+/** Makes the file, mode 0600. Throws `Refused`: FILE_EXISTS and the codes of storage. */
+export function openSecretOutput(file: string, { workingFolder }: Pick<CliHost, "workingFolder">): SecretOutput {
+  const path = resolve(workingFolder, file);
+  const flags = constants.O_WRONLY | constants.O_CREAT | constants.O_EXCL | constants.O_NOFOLLOW;
+  let descriptor: number;
+  try {
+    descriptor = openSync(path, flags, secretFileMode);
+  } catch (caught) {
+    if (systemCode(caught) === "ENOENT") {
+      const missing = "The folder of this file does not exist.";
+      const next = `mkdir -p ${quoted(dirname(path))}`;
+      throw new Refused({ code: "FILE_MISSING", message: missing, value: path, next }, caught);
+    }
+    if (systemCode(caught) !== "EEXIST") throw storageRefusal(path, caught);
+    const message = "The file is there already, and is not written over.";
+    throw new Refused({ code: "FILE_EXISTS", message, value: path, next: "name another file" }, caught);
+  }
+  return {
+    path,
+    write: (line) => {
+      try {
+        const bytes = Buffer.from(`${line}\n`);
+        let at = 0;
+        while (at < bytes.length) at += writeSync(descriptor, bytes, at);
+        fsyncSync(descriptor);
+        closeSync(descriptor);
+        syncFolder(dirname(path));
+        return true;
+      } catch {
+        return false; // the caller still has the secret and shows it
+      }
+    },
+    discard: () => {
+      closeSync(descriptor);
+      rmSync(path, { force: true });
+    },
+  };
+}

@@ -1,0 +1,73 @@
+/** `web`: a link that signs a browser in at the pages of a server, and the browsers that are signed in there. */
+import type { Command } from "commander";
+import { ageText, countText } from "../../../adapters/wording/amount-text.ts";
+import type { Column } from "../../../adapters/terminal/listing.ts";
+import type { WebSessionJson } from "../../admin-api/access-json.ts";
+import { asMutation, attach, attachList, showOutcome, withExample, type MutationOptions } from "../actions.ts";
+import type { CliHost } from "../host.ts";
+import { answerOf, badUsage } from "../session.ts";
+import type { VerbOutputs } from "../verb-outputs.ts";
+
+const columns: readonly Column<WebSessionJson>[] = [
+  { name: "ID", of: ({ id }) => id },
+  { name: "FROM", of: ({ source }) => source },
+  { name: "AGE", of: ({ ageMs }) => ageText(ageMs), sortKey: ({ ageMs }) => ageMs },
+  { name: "IDLE", of: ({ idleMs }) => ageText(idleMs), sortKey: ({ idleMs }) => idleMs },
+  { name: "NAME", of: ({ name }) => name ?? "-" },
+  { name: "ROLE", of: ({ role }) => role ?? "-" },
+  { name: "BROWSER", wide: true, of: ({ browser }) => browser },
+];
+
+export function addWebCommands(root: Command, host: CliHost): void {
+  const web = root.command("web").description("The pages of a server in a browser: sign in, see who is, sign out.");
+  withExample(web, "vigocli web", "vigocli web sessions");
+  const link = web
+    .command("link", { isDefault: true })
+    .description("Print a link that signs one browser in, with your role; what vigocli web does by itself.");
+  withExample(link, "vigocli web link", "vigocli --server https://west-1.example.com:8443 web");
+  attach(link, host, async (session) => {
+    const { url, goodForS } = answerOf(await session.ask("web-link", {}), "web-link");
+    const json: VerbOutputs["web link"] = { url, goodForS };
+    if (session.format === "table" || session.format === "wide") host.out(`${url}\n`);
+    else session.showFacts([["url", url]], json, url);
+    session.note(
+      `Open it within ${goodForS} s, in one browser. It may warn of the certificate, which is the server's own.`,
+    );
+  });
+  const list = web
+    .command("sessions")
+    .description("Browsers that are signed in; each ends 15 minutes after its last page.");
+  attachList(withExample(list, "vigocli web sessions -o wide"), host, async (session) => {
+    const { sessions } = answerOf(await session.ask("web-sessions", {}), "web-sessions");
+    const json = (shown: readonly WebSessionJson[]): VerbOutputs["web sessions"] => shown;
+    session.show({ rows: sessions, columns, nameOf: ({ id }) => id, json });
+    if (sessions.length === 0) session.note("No browser is signed in.");
+  });
+  addEnd(web, host);
+}
+
+function addEnd(web: Command, host: CliHost): void {
+  const command = asMutation(
+    web
+      .command("end")
+      .description("Sign a browser out.")
+      .argument("[id]", "the session, from vigocli web sessions")
+      .option("--all", "every browser", false),
+  );
+  withExample(command, "vigocli web end 4f2a91c0de", "vigocli web end --all");
+  attach<MutationOptions & { readonly all: boolean }>(command, host, async (session, { dryRun, all }, [id]) => {
+    if ((id === undefined) !== all)
+      throw badUsage("Give the id of a session, or --all.", id ?? "", "vigocli web sessions");
+    const answer = await session.ask("web-sessions-end", { session: id ?? null, dryRun });
+    const { sessions } = answerOf(answer, "web-sessions-ended");
+    const count = countText(sessions.length, "browser");
+    showOutcome(session, {
+      isDryRun: dryRun,
+      would: `sign ${count} out`,
+      done: `${count} signed out.`,
+      facts: [["browsers", String(sessions.length)]],
+      json: { sessions },
+      name: id ?? "",
+    });
+  });
+}

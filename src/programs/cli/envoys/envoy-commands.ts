@@ -1,0 +1,274 @@
+/** `envoys`: list and show, over all bolts; and `spanner bolt envoys`, of one. */
+import { Option, type Command } from "commander";
+import { countText, shortId } from "../../../adapters/wording/amount-text.ts";
+import { countLine, envoyColumns, sourceLines, whereText } from "../../../adapters/terminal/envoy-listing.ts";
+import type { Column } from "../../../adapters/terminal/listing.ts";
+import { wallText } from "../../../core/kernel/time.ts";
+import type { AnswerJson } from "../../admin-api/answer-json.ts";
+import type { VerbInput } from "../../admin-api/verbs.ts";
+import { envoyWords } from "../../admin-api/words.ts";
+import { attachList, attachShow, missingIn, unanswered, withExample, wideOnly } from "../actions.ts";
+import { addCount } from "./envoy-count.ts";
+import { filterOf, filterOptions, isFiltered, type FilterOptions } from "./envoy-filter.ts";
+import { addEnvoysUpgrade } from "./envoy-upgrade.ts";
+import { addEnvoyOutCommands } from "./envoy-out-commands.ts";
+import { addEnvoyTokenCommands } from "./envoy-token-commands.ts";
+import type { CliHost } from "../host.ts";
+import { addEnvoysPush } from "../runs/run-commands.ts";
+import { answerOf, badUsage, refusalIn, type Session } from "../session.ts";
+import { duplicateAdvice, duplicateText } from "../../../adapters/wording/duplicate-text.ts";
+import { momentText } from "../../../adapters/terminal/moments.ts";
+import { askByName, envoyNames } from "./envoy-names.ts";
+import { addEnvoyAdmit } from "./envoy-admit.ts";
+
+type EnvoysJson = Extract<AnswerJson, { answer: "envoys" }>;
+
+type Listed = Pick<EnvoysJson, "envoys" | "next">;
+
+interface SourceOptions {
+  readonly source?: "local" | "fanout";
+  readonly maxAge?: string;
+  readonly require?: "fresh";
+}
+
+interface ListOptions extends SourceOptions, FilterOptions {
+  readonly limit: string;
+  readonly cursor?: string;
+  readonly all: boolean;
+}
+
+/** Pages that `--all` fetches at most: a million envoys. */
+const pagesMax = 2_000;
+
+export function addEnvoyCommands(root: Command, host: CliHost): void {
+  const group = root.command("envoys").description("The machines of the fleet, whichever bolt serves them.");
+  withExample(group, "vigocli envoys list --status failed", "vigocli envoys show web-1.east.example.com");
+  group.addHelpText("after", "\nTo rename a machine: make a token for the new name, and there run vigo rename NAME.");
+  addList(group, host);
+  addCount(group, host);
+  addShow(group, host);
+  addEnvoysExpected(group, host);
+  addEnvoyOutCommands(group, host);
+  addEnvoyAdmit(group, host);
+  addEnvoyTokenCommands(group, host);
+  addEnvoysPush(root, group, host);
+  addEnvoysUpgrade(group, host);
+}
+
+/** `spanner bolt envoys B`. */
+export function addBoltEnvoys(group: Command, host: CliHost): void {
+  const command = listOptions(
+    group.command("envoys").description("The envoys that one bolt serves.").argument("<bolt>"),
+  );
+  withExample(command, "vigocli spanner bolt envoys east-1 --misplaced");
+  attachList<ListOptions>(command, host, async (session, options, [bolt = ""]) => {
+    await showList(session, { ...options, bolt });
+  });
+}
+
+function addList(group: Command, host: CliHost): void {
+  const command = listOptions(
+    group
+      .command("list")
+      .description(
+        "Served and moving envoys, a page at a time; exit 3 when a bolt is missing. Not yet seen: envoys expected.",
+      ),
+  );
+  command.option("--bolt <bolt>", "only envoys of this bolt");
+  withExample(
+    command,
+    "vigocli envoys list --hostname 'web*.east.example.com' --sort-by -last-run",
+    "vigocli envoys list --source fanout --all -o jsonl",
+    "vigocli envoys list --misplaced -o name",
+  );
+  attachList<ListOptions>(command, host, async (session, options) => {
+    const listed = await showList(session, options);
+    const { format } = session;
+    const isWhole = (format === "table" || format === "wide") && options.source !== "local";
+    if (isWhole && options.cursor === undefined && !isFiltered(options)) await noteExpected(session, listed);
+  });
+}
+
+function listOptions(command: Command): Command {
+  filterOptions(command.option("--hostname <pattern>", "only envoys whose hostname matches"))
+    .option("--limit <count>", "rows of a page, 1 to 500", "500")
+    .option("--cursor <cursor>", "go on after an earlier page: its `next` in -o json")
+    .option("--all", "all pages", false)
+    .addHelpText("after", `\n--sort-by takes: ${envoyWords.sort.join(", ")}`);
+  return sourceOptions(command);
+}
+
+function sourceOptions(command: Command): Command {
+  return command
+    .addOption(
+      new Option("--source <source>", "use cached data, or ask every bolt; else as fallback_admin says").choices([
+        "local",
+        "fanout",
+      ]),
+    )
+    .option("--max-age <duration>", "use cached data up to this age; ask the bolt itself for newer")
+    .addOption(new Option("--require <what>", "ask every bolt whose copy is stale").choices(["fresh"]));
+}
+
+async function showList(session: Session, options: ListOptions): Promise<Listed> {
+  const first = await askPage(session, options, options.cursor ?? null);
+  const envoys = [...first.envoys];
+  const lastSeen = { ...first.lastSeen };
+  let { next } = first;
+  let pages = 1;
+  const missing = new Set(missingIn(first));
+  while (options.all && next !== null && pages++ < pagesMax) {
+    const page = await askPage(session, options, next);
+    envoys.push(...page.envoys);
+    Object.assign(lastSeen, page.lastSeen);
+    for (const name of missingIn(page)) missing.add(name);
+    next = page.next;
+  }
+  const { vector, bolts } = first;
+  const complete = missing.size === 0;
+  session.show({
+    rows: envoys,
+    columns: envoyColumns(lastSeen, session.format === "table" && session.options.headers),
+    nameOf: ({ hostname }) => hostname,
+    json: (rows) => ({ envoys: rows, next, complete, vector, bolts }),
+    isSorted: true,
+    footing: [["shown", countLine(envoys.length, next === null)], ...sourceLines(bolts)],
+  });
+  const isFromCopies = bolts.some(({ source, why }) => source === "cache" && why === null);
+  if (session.format === "wide" && isFromCopies && options.at === undefined) {
+    session.note("AGENT and LEVEL are known to each envoy's own bolt alone; --source fanout asks them all.");
+  }
+  const isUnseen = envoys.some(({ envoy, reachability }) => reachability === "offline" && !(envoy in lastSeen));
+  if (session.format === "table" && session.options.headers && isFromCopies && isUnseen)
+    session.note("LAST SEEN is known to each envoy's own bolt alone; --source fanout asks them all.");
+  if (envoys.some(({ duplicate }) => duplicate !== undefined))
+    session.note(`A duplicate is one key on two machines. Next, ${duplicateAdvice}`);
+  if (next !== null) session.note("There are more: --all, or --cursor with the `next` of -o json.");
+  if (!complete) throw unanswered([...missing]);
+  return { envoys, next };
+}
+
+async function askPage(session: Session, options: ListOptions, cursor: string | null): Promise<EnvoysJson> {
+  const order = { ...orderOf(session.options.sortBy), cursor, limit: options.limit };
+  const input: VerbInput<"envoys"> = { ...filterOf(options), ...order, ...sourceOf(options) };
+  return answerOf(await session.ask("envoys", input), "envoys");
+}
+
+/** The bolt sorts, because a page is not the whole list. */
+function orderOf(sortBy: string | undefined): Pick<VerbInput<"envoys">, "sort" | "falling"> {
+  const text = sortBy?.replace(/^-/u, "").toLowerCase() ?? "hostname";
+  const sort = envoyWords.sort.find((name) => name === text);
+  if (sort === undefined) {
+    throw badUsage("Envoys are not ordered by this.", text, `--sort-by with one of ${envoyWords.sort.join(", ")}`);
+  }
+  return { sort, falling: sortBy?.startsWith("-") === true ? "true" : "false" };
+}
+
+function sourceOf({
+  source,
+  maxAge,
+  require,
+}: SourceOptions): Pick<VerbInput<"envoys">, "source" | "maxAge" | "require"> {
+  return { source: source ?? null, maxAge: maxAge ?? null, require: require ?? null };
+}
+
+function addShow(group: Command, host: CliHost): void {
+  const command = sourceOptions(group.command("show").description(`One envoy, by ${envoyNames}.`).argument("<envoy>"));
+  withExample(command, "vigocli envoys show web-1.east.example.com", "vigocli envoys show 3f9a61c0de -o json");
+  attachShow<SourceOptions>(command, host, async (session, options, [envoy = ""]) => {
+    const ask = (name: string): Promise<AnswerJson> => session.ask("envoy-show", { envoy: name, ...sourceOf(options) });
+    const shown = answerOf(await askByName(session, envoy, ask), "envoy");
+    const { answer: _answer, ...json } = shown;
+    session.showFacts(factsOf(session, shown), json, shown.envoy.hostname);
+    if (!shown.complete) throw unanswered(missingIn(shown));
+  });
+}
+
+function factsOf(
+  session: Session,
+  { envoy, voucher, seenMs, bolts }: Extract<AnswerJson, { answer: "envoy" }>,
+): readonly (readonly [string, string])[] {
+  const when = (ms: number | null): string =>
+    ms === null || ms === 0 ? "-" : session.options.headers ? momentText(ms, session.host.nowMs()) : wallText(ms);
+  const isCopy = bolts.some(({ bolt, source, why }) => bolt === envoy.bolt && source === "cache" && why === null);
+  // Copies lack this field, so only the owner knows it.
+  const untold = isCopy ? "told with --source fanout" : "-";
+  return [
+    ["hostname", envoy.hostname],
+    ["key", envoy.envoy],
+    ["bolt", whereText(envoy, when)],
+    ...(envoy.duplicate === undefined
+      ? []
+      : ([
+          ["duplicate", duplicateText(envoy.duplicate)],
+          ["next", duplicateAdvice],
+        ] as const)),
+    ["status", envoy.status],
+    ["drift", envoy.drift],
+    ["reachability", envoy.reachability],
+    ["last seen", seenMs === null ? untold : when(seenMs)],
+    ["last run", envoy.lastRun === 0 ? "-" : `${envoy.lastRun}, ${when(envoy.lastRunMs)}`],
+    ["policy", envoy.policyVersion === 0 ? "-" : `${envoy.policyVersion}`],
+    ["fingerprint", envoy.fingerprint],
+    ...wideOnly(session, ["placement", `${envoy.fence}.${envoy.generation}, by ${envoy.placedBy}`]),
+    ["token", voucher ?? untold],
+    ["agent", envoy.agent ? agentText(envoy.agent) : isCopy ? untold : "-"],
+    ...sourceLines(bolts),
+  ];
+}
+
+function agentText({ version, level, isTooOld }: NonNullable<EnvoysJson["envoys"][number]["agent"]>): string {
+  return `${version ?? "-"}, level ${level}${isTooOld === true ? ", too old for its policy" : ""}`;
+}
+
+/* `envoys expected`: envoys that enrolled or were handed over and have not checked in. */
+
+type Expected = Extract<AnswerJson, { answer: "expected" }>["envoys"][number];
+
+const columns: readonly Column<Expected>[] = [
+  { name: "HOSTNAME", of: ({ hostname }) => hostname },
+  { name: "KEY", of: ({ envoy }) => shortId(envoy) },
+  { name: "BOLT", of: ({ boltName }) => boltName },
+  { name: "WHY", of: ({ why }) => why },
+];
+
+/**
+ * Notes below a list of all envoys how many expected ones are not in it. Sends no request when notes are not shown. An
+ * error here does not fail the command, because the list is complete.
+ */
+export async function noteExpected(session: Session, { envoys, next }: Listed): Promise<void> {
+  if (session.options.quiet || session.options.watch) return;
+  const answer = await session.ask("expected", {}).catch(refusalIn);
+  if ("code" in answer)
+    return session.note(`Whether others are on the way to a bolt was not answered: ${answer.code}.`);
+  if (answer.answer !== "expected") return;
+  const listed = new Set(envoys.map(({ envoy }) => envoy));
+  // A moving one may be on a later page.
+  const others = answer.envoys.filter(({ envoy, why }) => !listed.has(envoy) && (next === null || why !== "moved"));
+  if (others.length === 0) return;
+  const count = `${answer.more ? "At least " : ""}${countText(others.length, "more machine")}`;
+  const what = others.every(({ why }) => why === "enrolled") ? "enrolled" : "enrolled or moved";
+  session.note(
+    `${count} ${others.length === 1 ? "has" : "have"} ${what} but not checked in yet: vigocli envoys expected`,
+  );
+}
+
+export function addEnvoysExpected(envoys: Command, host: CliHost): void {
+  const command = envoys
+    .command("expected")
+    .description(
+      "Machines that enrolled or are moving, and have not checked in yet. Unconfirmed ones need envoys admit.",
+    );
+  withExample(command, "vigocli envoys expected", "vigocli envoys remove web-1.east.example.com");
+  attachList(command, host, async (session) => {
+    const { envoys: rows, more, missing } = answerOf(await session.ask("expected", {}), "expected");
+    session.show({ rows, columns, nameOf: ({ hostname }) => hostname, json: (shown) => shown });
+    if (rows.length === 0) session.note("No envoys are expected.");
+    if (rows.some(({ why }) => why === "unconfirmed"))
+      session.note(
+        "Only a bolt that is out has placed the unconfirmed ones. If one is yours: vigocli envoys admit KEY",
+      );
+    if (more) session.note("These are the first of each bolt; there are more.");
+    if (missing.length > 0) throw unanswered(missing);
+  });
+}

@@ -1,0 +1,40 @@
+/** `envoys count`: how many envoys match, by status, drift and reachability. */
+import type { Command } from "commander";
+import { countText } from "../../../adapters/wording/amount-text.ts";
+import { sourceLines } from "../../../adapters/terminal/envoy-listing.ts";
+import { attachShow, missingIn, unanswered, withExample } from "../actions.ts";
+import { filterOf, filterOptions, type FilterOptions } from "./envoy-filter.ts";
+import type { CliHost } from "../host.ts";
+import { answerOf } from "../session.ts";
+
+export function addCount(group: Command, host: CliHost): void {
+  const command = filterOptions(
+    group
+      .command("count")
+      .description(
+        "How many envoys match, from what the asked bolt holds. The total has all filters, a line not its own.",
+      )
+      .argument("[pattern]", "only envoys whose hostname matches"),
+  ).option("--bolt <bolt>", "only envoys of this bolt");
+  withExample(command, "vigocli envoys count", "vigocli envoys count 'web*.east.example.com' --status failed -o json");
+  attachShow<FilterOptions>(command, host, async (session, options, [hostname]) => {
+    const input = filterOf({ ...options, ...(hostname === undefined ? {} : { hostname }) });
+    const { answer: _answer, ...counts } = answerOf(await session.ask("envoy-counts", input), "envoy-counts");
+    const { total, status, drift, reachability, bolts } = counts;
+    const facts = [
+      ["total", countText(total, "envoy")],
+      ["status", lineOf(status)],
+      ["drift", lineOf(drift)],
+      ["reachability", lineOf(reachability)],
+      ...sourceLines(bolts),
+    ] as const;
+    session.showFacts(facts, counts, `${total}`);
+    if (!counts.complete) throw unanswered(missingIn(counts));
+  });
+}
+
+function lineOf(counts: Readonly<Record<string, number>>): string {
+  return Object.entries(counts)
+    .map(([word, count]) => `${count} ${word}`)
+    .join(", ");
+}

@@ -1,0 +1,102 @@
+/** Finds the envoy that a short name stands for (CL-29). A hostname or key that is on record always means itself. */
+import { Refused } from "../../../adapters/os/refused.ts";
+import { isKeyBeginning } from "../../../core/fleet-model/record.ts";
+import { parseHostname } from "../../../core/pattern/hostname.ts";
+import { answerOf, type Session } from "../session.ts";
+
+/** For help texts. */
+export const envoyNames = "its hostname, its short name such as web1, or its key (ten digits are enough)";
+
+const namedMax = 5;
+const unknownCodes: ReadonlySet<string> = new Set(["ENVOY_UNKNOWN", "RUN_UNKNOWN", "ANSWERS_MISSING"]);
+
+/** Whether hostnames can begin with the text. */
+function isNameBeginning(text: string): boolean {
+  return parseHostname(`${text}x`).ok;
+}
+
+/** Asks about an envoy as it was named; if there is none, about the one whose hostname begins so. */
+export async function askByName<Answer>(
+  session: Session,
+  text: string,
+  ask: (envoy: string) => Promise<Answer>,
+): Promise<Answer> {
+  try {
+    return await ask(text);
+  } catch (caught) {
+    if (!(caught instanceof Refused && unknownCodes.has(caught.refusal.code))) throw caught;
+    const hostname = await beginningWith(session, text);
+    if (hostname === null) throw caught;
+    return ask(hostname);
+  }
+}
+
+/** Throws `Refused` when no bolt that answers has this hostname or key on record. */
+export async function requireKnown(session: Session, envoy: string): Promise<void> {
+  const { found, missing } = answerOf(await session.ask("where", { envoy }), "where").where;
+  if (found !== null) return;
+  const parsed = parseHostname(envoy);
+  const why = parsed.ok || isKeyBeginning(envoy.slice(1)) ? "" : ` ${parsed.refusal.message}`;
+  const silent = missing.length === 0 ? "" : `, unless one that did not answer: ${missing.join(", ")}`;
+  const code = missing.length === 0 ? "ENVOY_UNKNOWN" : "ANSWERS_MISSING";
+  const message = `No bolt has an envoy of this name or key${silent}.${why}`;
+  throw new Refused({ code, message, value: envoy, next: "vigocli envoys list" });
+}
+
+/**
+ * The name to put into an order. Only the first one or two labels, whole, stand for a hostname here, and only when no
+ * bolt's envoys are unknown: an order for web1 must never hit web10, nor the web1 of another site.
+ */
+export async function nameForOrder(session: Session, text: string): Promise<string> {
+  if (text.split(".").length > 2 || !parseHostname(text).ok) return text;
+  const found = await search(session, `${text}.`).catch((caught: unknown) => {
+    // A bolt that is too busy to search still takes an order for a whole name.
+    if (caught instanceof Refused) return null;
+    throw caught;
+  });
+  if (found === null) return text;
+  const { hostnames, unknownAt } = found;
+  if (hostnames.length === 0 || (await recordOf(session, text)) !== null) return text;
+  const hostname = theOnly(hostnames, text);
+  if (unknownAt.length === 0) return hostname;
+  const message = `${unknownAt.join(", ")} did not answer and may have another envoy so named; nothing was changed.`;
+  throw new Refused({ code: "ENVOY_AMBIGUOUS", message, value: text, next: `the same command with ${hostname}` });
+}
+
+/** Whole labels come first: web1 is web1.example.com, though web10.example.com begins so too. */
+async function beginningWith(session: Session, text: string): Promise<string | null> {
+  for (const beginning of [`${text}.`, text].filter(isNameBeginning)) {
+    const { hostnames } = await search(session, beginning);
+    if (hostnames.length === 0) continue;
+    return (await recordOf(session, text)) === "present" ? null : theOnly(hostnames, text);
+  }
+  return null;
+}
+
+async function recordOf(session: Session, envoy: string): Promise<"present" | "removed" | null> {
+  const { found } = answerOf(await session.ask("where", { envoy }), "where").where;
+  return found === null ? null : found.is === "removed" ? "removed" : "present";
+}
+
+/** The first hostnames that begin so, served or expected, and the bolts whose envoys are not known. */
+async function search(session: Session, text: string): Promise<{ hostnames: string[]; unknownAt: string[] }> {
+  const beginning = text.toLowerCase();
+  const [page, expected] = await Promise.all([
+    session.ask("envoys", { hostname: `${beginning}*`, source: "fanout", limit: namedMax + 1 }),
+    session.ask("expected", {}),
+  ]);
+  const { envoys, bolts } = answerOf(page, "envoys");
+  const all = [...envoys, ...answerOf(expected, "expected").envoys].map(({ hostname }) => hostname);
+  return {
+    hostnames: [...new Set(all)].filter((hostname) => hostname.startsWith(beginning)),
+    unknownAt: bolts.filter(({ source }) => source === "missing").map(({ name }) => name),
+  };
+}
+
+function theOnly(hostnames: readonly string[], value: string): string {
+  const [first] = hostnames;
+  if (first !== undefined && hostnames.length === 1) return first;
+  const more = hostnames.length > namedMax ? " and more" : "";
+  const message = `Several envoys have this prefix: ${hostnames.slice(0, namedMax).join(", ")}${more}.`;
+  throw new Refused({ code: "ENVOY_AMBIGUOUS", message, value, next: "the same command with the whole hostname" });
+}

@@ -1,0 +1,84 @@
+/** `envoys remove` and `envoys replace`: remove a machine from the fleet, or only its key to let another one in. */
+import type { Command } from "commander";
+import { shortId } from "../../../adapters/wording/amount-text.ts";
+import type { TakeOutKind } from "../../../core/fleet-model/record.ts";
+import { asMutation, attach, showOutcome, withExample, type MutationOptions } from "../actions.ts";
+import type { CliHost } from "../host.ts";
+import { isRemovalFiltered, removalOptions, removeMatching, type RemovalOptions } from "./remove-matching.ts";
+import { answerOf, badUsage, type Session } from "../session.ts";
+import { envoyNames, nameForOrder } from "./envoy-names.ts";
+
+interface Words {
+  readonly about: string;
+  readonly asks: (envoy: string) => string;
+  readonly would: (hostname: string) => string;
+  readonly done: (hostname: string) => string;
+  readonly next: string;
+}
+
+const words: { readonly [Kind in TakeOutKind]: Words } = {
+  remove: {
+    about: "Take an envoy out of the fleet. Its hostname and its seat are free; its key is refused from then on.",
+    asks: (envoy) => `Take ${envoy} out of the fleet? Its agent gets no policy any more.`,
+    would: (hostname) => `take ${hostname} out of the fleet`,
+    done: (hostname) => `${hostname} is out of the fleet.`,
+    next: "On the machine: stop vigo and empty its state directory.",
+  },
+  replace: {
+    about: "Take an envoy out and let the next key in under its hostname, with the token it came with or another one.",
+    asks: (envoy) => `Let another key in as ${envoy}? The one that has the name now gets no policy any more.`,
+    would: (hostname) => `let the next key in as ${hostname}`,
+    done: (hostname) => `The next key that enrolls as ${hostname} is let in; the one before is out.`,
+    next: "On the machine: vigo enroll --token TEXT, with the token it had while that is good.",
+  },
+};
+
+export function addEnvoyOutCommands(group: Command, host: CliHost): void {
+  const remove = removalOptions(
+    asMutation(group.command("remove").description(words.remove.about).argument("[envoy]", envoyNames)),
+  );
+  withExample(
+    remove,
+    "vigocli envoys remove web-1.east.example.com",
+    "vigocli envoys remove --reachability offline --since 7d --dry-run",
+  );
+  attach<RemovalOptions>(remove, host, (session, options, [envoy]) => {
+    if (envoy === undefined) return removeMatching(session, options);
+    if (!isRemovalFiltered(options)) return takeOut(session, "remove", envoy, options.dryRun);
+    throw badUsage("Either one envoy is named or a filter is given.", envoy, "vigocli envoys remove --help");
+  });
+  const replace = asMutation(group.command("replace").description(words.replace.about).argument("<envoy>", envoyNames));
+  withExample(replace, "vigocli envoys replace web-1.east.example.com", "vigocli envoys replace 3f9a61c0de --dry-run");
+  attach<MutationOptions>(replace, host, (session, { dryRun }, [envoy = ""]) =>
+    takeOut(session, "replace", envoy, dryRun),
+  );
+}
+
+async function takeOut(session: Session, kind: TakeOutKind, name: string, dryRun: boolean): Promise<void> {
+  const { asks, would, done, next } = words[kind];
+  if (!session.host.canConfirm) await session.confirm("", dryRun);
+  const envoy = await nameForOrder(session, name);
+  await session.confirm(asks(envoy), dryRun);
+  const out = answerOf(await session.ask(`envoy-${kind}`, { envoy, dryRun }), "taken-out");
+  const { answer: _answer, dryRun: _dryRun, ...json } = out;
+  const { hostname, missing } = out;
+  const facts = [
+    ["envoy", `${hostname} (${shortId(out.envoy)})`],
+    ["was at", `${out.name} (${shortId(out.bolt)})`],
+    ...(missing.length === 0 ? [] : [["not asked", missing.join(", ")] as const]),
+  ] as const;
+  showOutcome(session, {
+    isDryRun: dryRun,
+    would: would(hostname),
+    done: done(hostname),
+    facts,
+    json,
+    name: hostname,
+  });
+  if (missing.length > 0) {
+    session.note(
+      `${missing.join(", ")} could not be asked whether it has it on record too; ask again when it is back.`,
+    );
+  }
+  if (!dryRun) session.note(next);
+}

@@ -1,0 +1,205 @@
+/** `envoys token`: create, list, trace and revoke the tokens that agents enroll with. */
+import type { Command } from "commander";
+import { enrollmentTokenId } from "../../../core/fleet-model/statement.ts";
+import { shortId } from "../../../adapters/wording/amount-text.ts";
+import { wallText } from "../../../core/kernel/time.ts";
+import { enrollmentTokenLimits } from "../../../core/protocol/enrollment-tokens.ts";
+import type { AnswerJson } from "../../admin-api/answer-json.ts";
+import type { VerbInput } from "../../admin-api/verbs.ts";
+import type { Column } from "../../../adapters/terminal/listing.ts";
+import { createEd25519 } from "../../../adapters/crypto/ed25519.ts";
+import { Refused } from "../../../adapters/os/refused.ts";
+import { decodeToken, isTokenText } from "../../../core/wire/token-text.ts";
+import { endColumn } from "../../../adapters/terminal/moments.ts";
+import {
+  asMutation,
+  attach,
+  attachList,
+  dryRunFields,
+  dryRunNote,
+  showOutcome,
+  unanswered,
+  withExample,
+  type MutationOptions,
+} from "../actions.ts";
+import { openSecretOutput } from "../access/login.ts";
+import { answerOf, badUsage, type Session } from "../session.ts";
+import type { CliHost } from "../host.ts";
+import { noteShortName } from "../members/short-name.ts";
+import { compareText } from "../../../core/kernel/collections.ts";
+
+interface CreateOptions extends MutationOptions {
+  readonly ttl: string;
+  readonly count: string;
+  readonly out?: string;
+}
+
+export function addEnvoyTokenCommands(envoys: Command, host: CliHost): void {
+  const group = envoys.command("token").description("Tokens that let agents enroll.");
+  withExample(group, "vigocli envoys token create '*.east.example.com' --count 50 --ttl 7d > token.txt");
+  const create = asMutation(
+    group
+      .command("create")
+      .description(
+        "Make an envoy token. Only its text goes to stdout: anyone who has it may enroll matching hostnames.",
+      )
+      .argument("<hostname>", "a hostname, or a pattern of hostnames, that may enroll with it")
+      .option("--count <n>", "how many agents it lets in at each owner; a hostname has one", "1")
+      .option(
+        "--ttl <duration>",
+        `how long it may be used, ${enrollmentTokenLimits.lifetime.min} to ${enrollmentTokenLimits.lifetime.max}`,
+        "24h",
+      )
+      .option("--out <file>", "write it to a new file (0600) instead of stdout"),
+  );
+  withExample(
+    create,
+    "vigocli envoys token create web1.east.example.com",
+    "vigocli envoys token create '*.east.example.com' --count 50 --ttl 7d > token.txt",
+  );
+  attach<CreateOptions>(create, host, createToken);
+  addList(group, host);
+  addUses(group, host);
+  addRevoke(group, host);
+}
+
+type Token = Extract<AnswerJson, { answer: "vouchers" }>["vouchers"][number];
+
+const columns: readonly Column<Token>[] = [
+  { name: "ID", of: ({ id }) => shortId(id) },
+  { name: "STATE", of: stateOf, tone: (token) => (token.isRevoked ? "quiet" : "good") },
+  { name: "HOSTNAMES", of: ({ pattern }) => pattern },
+  { name: "COUNT", of: ({ count }) => String(count), sortKey: ({ count }) => count },
+  { name: "USED", of: ({ used }) => String(used ?? "-"), sortKey: ({ used }) => used },
+  {
+    name: "BOLT",
+    of: ({ issuerName }) => issuerName,
+    released: { name: "MADE BY", of: ({ issuerName }) => issuerName },
+  },
+  endColumn("EXPIRES", ({ expiresMs }) => expiresMs),
+  { name: "MADE", wide: true, of: ({ madeMs }) => wallText(madeMs), sortKey: ({ madeMs }) => madeMs },
+  { name: "CREATED BY", of: ({ createdBy }) => createdBy ?? "?" },
+];
+
+function addList(group: Command, host: CliHost): void {
+  const list = group
+    .command("list")
+    .description("Tokens of all bolts that have not expired, without their text; exit 3 when a bolt is missing.");
+  withExample(list, "vigocli envoys token list --filter state=open");
+  attachList(list, host, async (session) => {
+    const { vouchers, more, missing } = answerOf(await session.ask("token-list", {}), "vouchers");
+    session.show({ rows: vouchers, columns, nameOf: ({ id }) => id, json: (rows) => rows });
+    if (more) session.note("These are the newest; a bolt has made more.");
+    if (missing.length > 0) throw unanswered(missing);
+  });
+}
+
+type Use = Extract<AnswerJson, { answer: "token-envoys" }>["envoys"][number];
+
+const useColumns: readonly Column<Use>[] = [
+  { name: "HOSTNAME", of: ({ hostname }) => hostname },
+  { name: "KEY", of: ({ envoy }) => shortId(envoy) },
+  { name: "ENROLLED AT", of: ({ boltName }) => boltName },
+];
+
+function addUses(group: Command, host: CliHost): void {
+  const uses = group
+    .command("uses")
+    .description("The envoys that came by a token, also a revoked or expired one; exit 3 when a bolt is missing.")
+    .argument("<token>", "its id or eight or more digits that begin it; or its text");
+  withExample(uses, "vigocli envoys token uses 4f2a61c0de");
+  attachList(uses, host, async (session, _options, [argument = ""]) => {
+    const token = isTokenText(argument) ? termsOf(argument).id : argument.toLowerCase();
+    const rows = [] as Use[];
+    const missing = new Set<string>();
+    let after: string | null = null;
+    do {
+      const input: VerbInput<"token-envoys"> = after === null ? { token } : { token, after };
+      const page = answerOf(await session.ask("token-envoys", input), "token-envoys");
+      rows.push(...page.envoys);
+      for (const name of page.missing) missing.add(name);
+      after = page.next;
+    } while (after !== null);
+    rows.sort((a, b) => compareText(a.hostname, b.hostname));
+    session.show({ rows, columns: useColumns, nameOf: ({ hostname }) => hostname, json: (shown) => shown });
+    if (missing.size > 0) throw unanswered([...missing]);
+  });
+}
+
+function addRevoke(group: Command, host: CliHost): void {
+  const revoke = asMutation(
+    group
+      .command("revoke")
+      .description("Withdraw a token: nobody can enroll with it any more. Enrolled machines stay.")
+      .argument("<token>", "its id or the beginning of it; or its text, while the bolt that made it is away"),
+  );
+  withExample(revoke, "vigocli envoys token revoke 4f2a", 'vigocli envoys token revoke "$(cat token.txt)"');
+  attach<MutationOptions>(revoke, host, async (session, { dryRun }, [argument = ""]) => {
+    const terms = isTokenText(argument) ? termsOf(argument) : null;
+    const token = terms?.id ?? argument;
+    await session.confirm(`Withdraw the token ${terms === null ? token : shortId(token)} for good?`, dryRun);
+    const { voucher } = answerOf(await session.ask("token-revoke", { token, terms, dryRun }), "voucher-revoked");
+    const facts = [
+      ["id", voucher.id],
+      ["hostnames", voucher.pattern],
+      ["made by", `${voucher.issuerName} (${shortId(voucher.issuer)})`],
+      ["expires", wallText(voucher.expiresMs)],
+    ] as const;
+    showOutcome(session, {
+      isDryRun: dryRun,
+      would: `withdraw the token ${shortId(voucher.id)} for ${voucher.pattern}`,
+      done: `Nobody enrolls with token ${shortId(voucher.id)} any more, at each bolt as soon as it has heard of it.`,
+      facts,
+      json: { voucher },
+      name: voucher.id,
+    });
+  });
+}
+
+/** The terms in the text of a token. The text itself is not sent, because it allows enrolling. */
+function termsOf(text: string): NonNullable<VerbInput<"token-revoke">["terms"]> {
+  const read = decodeToken(text, createEd25519());
+  if (!read.ok) throw new Refused(read.refusal);
+  const signed = read.value.token;
+  const { issuer, pattern, count, expiresMs } = signed.message;
+  return { id: enrollmentTokenId(signed), issuer, pattern, count, expiresMs };
+}
+
+function stateOf({ isRevoked }: Token): string {
+  return isRevoked ? "revoked" : "open";
+}
+
+async function createToken(session: Session, options: CreateOptions, [pattern = ""]: readonly string[]): Promise<void> {
+  const { ttl, dryRun } = options;
+  const count = Number(options.count);
+  if (!/^\d{1,6}$/u.test(options.count) || count < 1) {
+    throw badUsage("--count is a whole number above 0.", options.count, "vigocli envoys token create --help");
+  }
+  const would = `make a token for ${pattern}, good for ${ttl}`;
+  const file = options.out === undefined || dryRun ? null : openSecretOutput(options.out, session.host);
+  let made;
+  try {
+    made = answerOf(await session.ask("token-create", { pattern, count, ttl, dryRun }), "voucher");
+  } catch (caught) {
+    file?.discard();
+    throw caught;
+  }
+  const { token, voucher, doors } = made;
+  const isKept = file !== null && token !== null && file.write(token);
+  const shown = isKept ? null : token;
+  if (session.format === "table" || session.format === "wide") {
+    if (shown !== null) session.host.out(`${shown}\n`);
+  } else {
+    const json = { voucher, doors, token: shown, ...dryRunFields(dryRun, would) };
+    session.showFacts([], json, shown ?? voucher?.id ?? "");
+  }
+  if (voucher === null) return session.note(dryRunNote(would));
+  const uses = voucher.count === 1 ? "one agent" : `${voucher.count} agents at each owner`;
+  session.note(`Token ${shortId(voucher.id)} for ${pattern}: ${uses}, until ${wallText(voucher.expiresMs)}.`);
+  session.note(isKept ? `It is in ${file.path}.` : "Hand it over like a password.");
+  noteShortName(session, doors[0]?.addresses);
+  const { authorsOption } = await import("../authors/live.ts");
+  const rest = `TEXT${await authorsOption(session)}`;
+  session.note(`Next, on the machine: vigo enroll --token ${rest}, then vigo run`);
+  if (made.install !== undefined) session.note(`Or, to install vigo there too: ${made.install} ${rest}`);
+}

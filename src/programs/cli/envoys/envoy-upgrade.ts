@@ -1,0 +1,156 @@
+/** `envoys upgrade`: which agents are behind their bolts, and the report of bringing them up. */
+import type { Command } from "commander";
+import { Refused } from "../../../adapters/os/refused.ts";
+import { countText } from "../../../adapters/wording/amount-text.ts";
+import type { EnvoyJson } from "../../../adapters/terminal/envoy-listing.ts";
+import type { Column } from "../../../adapters/terminal/listing.ts";
+import type { AnswerJson } from "../../admin-api/answer-json.ts";
+import { whyNotUpgradable } from "../../../core/fleet-model/upgrade.ts";
+import type { Refusal } from "../../../core/kernel/refusal.ts";
+import type { UpgradesJson } from "../../admin-api/upgrade-verbs.ts";
+import {
+  asMutation,
+  attach,
+  dryRunFields,
+  dryRunLine,
+  dryRunNote,
+  missingIn,
+  showReport,
+  unanswered,
+  withExample,
+  type MutationOptions,
+} from "../actions.ts";
+import type { UpgradeSigning } from "../authors/upgrade.ts";
+import type { CliHost } from "../host.ts";
+import { answerOf, badUsage, type Session } from "../session.ts";
+import { askUpgrades, Rollout, type Pace, type UpgradeRow } from "./upgrade-rollout.ts";
+
+interface Options extends MutationOptions, UpgradeSigning {
+  readonly rate: string;
+  readonly maxFailures: string;
+}
+
+export type UpgradeOutput = {
+  readonly envoys: readonly UpgradeRow[];
+  readonly counts: Readonly<Record<UpgradeRow["state"], number>>;
+  /** Bolts that did not answer. */
+  readonly missing: readonly string[];
+  readonly dryRun: boolean;
+  readonly would: string | null;
+};
+
+const columns: readonly Column<UpgradeRow>[] = [
+  { name: "HOSTNAME", of: ({ hostname }) => hostname },
+  { name: "BOLT", of: ({ boltName }) => boltName },
+  { name: "FROM", of: ({ from }) => from ?? "?" },
+  { name: "TO", wide: true, of: ({ to }) => to ?? "?" },
+  { name: "RESULT", of: ({ state }) => state, tone: ({ state }) => (state === "failed" ? "bad" : undefined) },
+  { name: "WHY", of: ({ why }) => (why === "" ? "-" : why) },
+];
+
+export function addEnvoysUpgrade(group: Command, host: CliHost): void {
+  const collect = (file: string, before: readonly string[] = []): readonly string[] => [...before, file];
+  const command = group
+    .command("upgrade")
+    .description("Bring agents to the version of their bolts. Where the new one fails, the old one goes on.")
+    .requiredOption("--pattern <pattern>", "the envoys whose hostname matches")
+    .option("--rate <rate>", "upgrades to start: 5 or 5/s each second, 5/min each minute", "1/s")
+    .option("--max-failures <count>", "start no more once so many have failed", "3")
+    .option("--checksums <file>", "with authors: the SHA256SUMS of the release, which they sign")
+    .option("--key <file>", "with authors: an SSH key to sign with, may be repeated", collect);
+  withExample(
+    asMutation(command),
+    "vigocli envoys upgrade --pattern '*.east.example.com' --dry-run",
+    "vigocli envoys upgrade --pattern '*.east.example.com' --rate 10/min --yes",
+  );
+  attach<Options>(command, host, upgradeAll);
+}
+
+async function upgradeAll(session: Session, options: Options): Promise<void> {
+  const { dryRun } = options;
+  const pace = paceOf(options);
+  const { rows, missing } = await plan(session, options.pattern);
+  const pending = rows.filter(({ state }) => state === "pending");
+  const versions = [...new Set(pending.map(({ to }) => to))].join(" or ");
+  const what = pending.length === 0 ? "no agent" : `${countText(pending.length, "agent")} to ${versions}`;
+  let refusal: Refusal | null = null;
+  if (pending.length > 0 && !dryRun) {
+    const sign = await (await import("../authors/upgrade.ts")).prepareSigning(session, options);
+    await session.confirm(`Upgrade ${what}?`, false, "This replaces a program on each machine");
+    refusal = await new Rollout(session, sign?.()).run(pending, pace);
+  }
+  const counts = { upgraded: 0, failed: 0, skipped: 0, started: 0, pending: 0, current: 0 };
+  for (const { state } of rows) counts[state]++;
+  const sum = Object.entries(counts).flatMap(([state, count]) => (count === 0 ? [] : `${count} ${state}`));
+  const fields = dryRunFields(dryRun, `upgrade ${what}`);
+  showReport(session, {
+    rows,
+    columns,
+    heading: dryRunLine(fields),
+    footing: [["agents", sum.join(", ")]],
+    nameOf: ({ hostname }) => hostname,
+    json: (envoys): UpgradeOutput => ({ envoys, counts, missing, ...fields }),
+  });
+  if (dryRun) session.note(dryRunNote(`upgrade ${what}`));
+  else refusal ??= shortfallOf(counts);
+  if (refusal !== null) throw new Refused(refusal);
+  if (missing.length > 0) throw unanswered(missing);
+}
+
+function shortfallOf({ failed, pending, skipped, started }: UpgradeOutput["counts"]): Refusal | null {
+  const next = "see the column WHY, then the same command again: it goes on with all that are not upgraded";
+  if (failed > 0) {
+    const stop = pending === 0 ? "" : `, and it stopped with ${pending} not begun`;
+    return { code: "UPGRADE_FAILED", message: `${countText(failed, "upgrade")} failed${stop}.`, next };
+  }
+  const left = pending + skipped + started;
+  return left === 0
+    ? null
+    : { code: "UPGRADE_INCOMPLETE", message: `It leaves ${countText(left, "agent")} behind.`, next };
+}
+
+function paceOf({ rate, maxFailures }: Options): Pace {
+  const [, count, unit] = /^([1-9]\d{0,3})(?:\/(s|m|min))?$/u.exec(rate) ?? [];
+  if (count === undefined) throw badUsage("A rate is 1 to 9999 a second or a minute.", rate, "--rate 10/min");
+  if (!/^[1-9]\d{0,6}$/u.test(maxFailures))
+    throw badUsage("It stops after 1 or more failures.", maxFailures, "--max-failures 3");
+  return { everyMs: ((unit ?? "s") === "s" ? 1_000 : 60_000) / Number(count), maxFailures: Number(maxFailures) };
+}
+
+async function plan(session: Session, pattern: string): Promise<{ rows: UpgradeRow[]; missing: string[] }> {
+  const rows: UpgradeRow[] = [];
+  const missing = new Set<string>();
+  const bolts = new Map<string, UpgradesJson | Refusal>();
+  let cursor: string | null = null;
+  do {
+    const answer: AnswerJson = await session.ask("envoys", {
+      hostname: pattern,
+      source: "fanout",
+      limit: "500",
+      cursor,
+    });
+    const page: Extract<AnswerJson, { answer: "envoys" }> = answerOf(answer, "envoys");
+    for (const name of missingIn(page)) missing.add(name);
+    for (const envoy of page.envoys) {
+      const bolt = bolts.get(envoy.bolt) ?? (await askUpgrades(session, envoy.bolt));
+      if ("code" in bolt && bolt.code === "FORBIDDEN") throw new Refused(bolt);
+      bolts.set(envoy.bolt, bolt);
+      rows.push(rowOf(envoy, bolt));
+    }
+    cursor = page.next;
+  } while (cursor !== null);
+  if (rows.length > 0 || missing.size > 0) return { rows, missing: [...missing] };
+  const message = "No envoy matches this pattern.";
+  throw new Refused({ code: "ENVOY_UNKNOWN", message, value: pattern, next: "vigocli envoys list" });
+}
+
+function rowOf(listed: EnvoyJson, owner: UpgradesJson | Refusal): UpgradeRow {
+  const { envoy, hostname, bolt, boltName, agent, reachability } = listed;
+  const row = { envoy, hostname, bolt, boltName, from: agent?.version ?? null };
+  if ("code" in owner) return { ...row, to: null, state: "skipped", why: owner.message };
+  const to = owner.version;
+  if (row.from === to) return { ...row, to, state: "current", why: "" };
+  // Where the list does not know the version, the bolt decides when it gets the order.
+  const why = reachability === "offline" ? "it is offline" : agent && whyNotUpgradable(row.from, to);
+  return { ...row, to, state: why === null ? "pending" : "skipped", why: why ?? "" };
+}

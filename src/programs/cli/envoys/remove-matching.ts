@@ -1,0 +1,168 @@
+/**
+ * `envoys remove` with filters: all envoys that match are taken out, one after the other and each as if it were named.
+ * An envoy whose bolt does not say when it was last seen is never taken for silent.
+ */
+import type { Command } from "commander";
+import { countText, shortId } from "../../../adapters/wording/amount-text.ts";
+import type { EnvoyJson } from "../../../adapters/terminal/envoy-listing.ts";
+import type { Column } from "../../../adapters/terminal/listing.ts";
+import { Refused } from "../../../adapters/os/refused.ts";
+import type { Refusal } from "../../../core/kernel/refusal.ts";
+import type { AnswerJson } from "../../admin-api/answer-json.ts";
+import { ClientRefused } from "../../admin-api/client.ts";
+import { ageColumn } from "../../../adapters/terminal/moments.ts";
+import {
+  dryRunFields,
+  dryRunLine,
+  dryRunNote,
+  missingIn,
+  showReport,
+  unanswered,
+  type MutationOptions,
+} from "../actions.ts";
+import { conditionOptions, filterOf, isFiltered, type FilterOptions } from "./envoy-filter.ts";
+import { momentOf } from "../runs/run-commands.ts";
+import { answerOf, badUsage, type Session } from "../session.ts";
+import type { VerbOutputs } from "../verb-outputs.ts";
+
+export interface RemovalOptions extends FilterOptions, MutationOptions {
+  readonly since?: string;
+}
+
+type EnvoysJson = Extract<AnswerJson, { answer: "envoys" }>;
+/** An envoy that matches; `seenMs` is only asked for with `--since`. */
+type Removal = Extract<VerbOutputs["envoys remove"], { envoys: unknown }>["envoys"][number];
+
+/** Pages of 500 envoys: more than any spanner has. */
+const pagesMax = 2_000;
+const named = 3;
+
+export function removalOptions(command: Command): Command {
+  return conditionOptions(command.option("--hostname <pattern>", "all whose hostname is this or matches it"))
+    .option("--bolt <bolt>", "all that this bolt serves")
+    .option("--since <time>", "all that are offline and were last seen so long ago, such as 7d, or before a moment");
+}
+
+export function isRemovalFiltered(options: RemovalOptions): boolean {
+  return options.since !== undefined || isFiltered(options);
+}
+
+export async function removeMatching(session: Session, options: RemovalOptions): Promise<void> {
+  const { dryRun } = options;
+  if (!isRemovalFiltered(options)) {
+    const next = "vigocli envoys remove --reachability offline --since 7d --dry-run";
+    throw new Refused({ code: "BAD_USAGE", message: "No envoy is named and no filter is given.", next });
+  }
+  const seenBefore = momentOf(options.since, session.host.nowMs());
+  if (seenBefore !== null && options.reachability === "online") {
+    throw badUsage("An envoy that is online is not silent.", "online", "--since without --reachability online");
+  }
+  // Where nobody can confirm it, it is refused before anything is asked.
+  if (!session.host.canConfirm) await session.confirm("", dryRun);
+  const { envoys, missing } = await matching(session, options, seenBefore);
+  if (envoys.length > 0) await session.confirm(questionOf(envoys), dryRun);
+  const { removals, lost } = await removeAll(session, envoys, dryRun);
+  show(session, removals, dryRun);
+  if (lost !== null) throw lost;
+  throwIfLeft(removals);
+  if (missing.length > 0) throw unanswered(missing);
+}
+
+/** All of them before any is removed, or pages would shift. */
+async function matching(
+  session: Session,
+  options: RemovalOptions,
+  seenBefore: number | null,
+): Promise<{ readonly envoys: readonly Removal[]; readonly missing: readonly string[] }> {
+  const found: EnvoyJson[] = [];
+  const missing = new Set<string>();
+  const silent = seenBefore === null ? {} : { reachability: "offline" as const };
+  const input = { ...filterOf({ ...options, ...silent }), sort: "hostname", falling: "false", limit: "500" } as const;
+  let cursor: string | null = null;
+  for (let pages = 0; pages < pagesMax && (pages === 0 || cursor !== null); pages++) {
+    const source = { source: "fanout", maxAge: null, require: null } as const;
+    const page: EnvoysJson = answerOf(await session.ask("envoys", { ...input, ...source, cursor }), "envoys");
+    // One that moves is listed as offline, if only for a moment.
+    found.push(...page.envoys.filter(({ moving }) => moving === undefined));
+    for (const name of missingIn(page)) missing.add(name);
+    cursor = page.next;
+  }
+  const envoys: Removal[] = [];
+  for (const { envoy, hostname, boltName } of found) {
+    const seenMs = seenBefore === null ? null : await silentSince(session, envoy);
+    const isSilent = seenBefore === null || (seenMs !== null && seenMs <= seenBefore);
+    if (isSilent) envoys.push({ envoy, hostname, boltName, seenMs, refusal: null });
+  }
+  return { envoys, missing: [...missing] };
+}
+
+/** When its own bolt last saw it; null when that does not say, or has it online again. */
+async function silentSince(session: Session, name: string): Promise<number | null> {
+  const input = { envoy: name, source: "fanout", maxAge: null, require: null } as const;
+  try {
+    const { envoy, seenMs } = answerOf(await session.ask("envoy-show", input), "envoy");
+    return envoy.reachability === "offline" ? seenMs : null;
+  } catch (caught) {
+    if (caught instanceof Refused) return null;
+    throw caught;
+  }
+}
+
+/** Goes on after a refusal, which concerns one envoy; `lost`: the server that is asked does not answer any more. */
+async function removeAll(
+  session: Session,
+  envoys: readonly Removal[],
+  dryRun: boolean,
+): Promise<{ readonly removals: readonly Removal[]; readonly lost: ClientRefused | null }> {
+  const removals: Removal[] = [];
+  for (const one of envoys) {
+    try {
+      answerOf(await session.ask("envoy-remove", { envoy: one.envoy, dryRun }), "taken-out");
+      removals.push(one);
+    } catch (caught) {
+      if (caught instanceof ClientRefused) return { removals, lost: caught };
+      if (!(caught instanceof Refused)) throw caught;
+      const { code, message } = caught.refusal;
+      removals.push({ ...one, refusal: { code, message } });
+    }
+  }
+  return { removals, lost: null };
+}
+
+function questionOf(envoys: readonly Removal[]): string {
+  const names = envoys.slice(0, named).map(({ hostname }) => hostname);
+  const more = envoys.length > named ? ` and ${envoys.length - named} more` : "";
+  return `Take ${names.join(", ")}${more} out of the fleet? Their agents get no policy any more.`;
+}
+
+const columns: readonly Column<Removal>[] = [
+  { name: "HOSTNAME", of: ({ hostname }) => hostname },
+  { name: "BOLT", of: ({ boltName }) => boltName },
+  ageColumn("LAST SEEN", ({ seenMs }) => seenMs),
+  { name: "REFUSED", of: ({ refusal }) => refusal?.code ?? "-", tone: ({ refusal }) => (refusal ? "bad" : undefined) },
+  { name: "KEY", wide: true, of: ({ envoy }) => shortId(envoy) },
+];
+
+function show(session: Session, removals: readonly Removal[], dryRun: boolean): void {
+  const count = countText(removals.filter(({ refusal }) => refusal === null).length, "envoy");
+  const would = `take ${count} out of the fleet`;
+  const more = dryRunFields(dryRun, would);
+  showReport<Removal>(session, {
+    rows: removals,
+    columns,
+    nameOf: ({ hostname }) => hostname,
+    json: (envoys): VerbOutputs["envoys remove"] => ({ envoys, ...more }),
+    heading: dryRunLine(more),
+  });
+  session.note(dryRun ? dryRunNote(would) : `Taken out of the fleet: ${count}.`);
+}
+
+/** Ends as the first refusal would have ended a command for that envoy alone. */
+function throwIfLeft(removals: readonly Removal[]): void {
+  const left = removals.filter(({ refusal }) => refusal !== null);
+  const first: Pick<Refusal, "code" | "message"> | null = left[0]?.refusal ?? null;
+  if (first === null) return;
+  const message = `${countText(left.length, "envoy")} of ${removals.length} stayed. Of the first: ${first.message}`;
+  const value = left.map(({ hostname }) => hostname).join(", ");
+  throw new Refused({ code: first.code, message, value, next: "the same command again, once that is settled" });
+}

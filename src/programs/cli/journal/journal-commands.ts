@@ -1,0 +1,201 @@
+/** `events`, and `audit`: log, verify and export, over the journals of all bolts (JO-10, JO-11). */
+import { Option, type Command } from "commander";
+import { Refused } from "../../../adapters/os/refused.ts";
+import { jsonLine } from "../../../adapters/terminal/output-formats.ts";
+import { refusalText } from "../../../adapters/terminal/refusal-text.ts";
+import type { EntriesJson, EntryJson } from "../../admin-api/journal-json.ts";
+import type { VerbInput } from "../../admin-api/verbs.ts";
+import { attach, attachList, attachLongRunning, isTemporary, missingIn, unanswered, withExample } from "../actions.ts";
+import type { CliHost } from "../host.ts";
+import { csvHeader, csvLine, entryColumns, verdictColumns, widened } from "./journal-listing.ts";
+import { momentOf } from "../runs/run-commands.ts";
+import { answerOf, badUsage, refusalIn, type Session } from "../session.ts";
+import type { VerbOutputs } from "../verb-outputs.ts";
+import { requireKnownWords } from "./journal-words.ts";
+import type { Column } from "../../../adapters/terminal/listing.ts";
+
+type ListVerb = "events" | "audit-log";
+
+interface FilterOptions {
+  readonly bolt?: string;
+  readonly kind?: EntryJson["kind"];
+  readonly verb?: string;
+  readonly actor?: string;
+  readonly result?: string;
+  readonly since?: string;
+  readonly before?: string;
+}
+
+interface ListOptions extends FilterOptions {
+  readonly limit: string;
+  readonly cursor?: string;
+}
+
+type ReadPage = (page: Pick<VerbInput<"events">, "order" | "cursor" | "limit">) => Promise<EntriesJson>;
+
+const pageMax = 200;
+const watchEveryMs = 1_000;
+/** Full journals of many bolts take minutes to read. */
+const verifyTimeoutMs = 900_000;
+
+export function addJournalCommands(root: Command, host: CliHost): void {
+  const events = root
+    .command("events")
+    .description("What happened at all bolts, the newest first; --watch follows it.");
+  addList(withExample(events, "vigocli events --since 1h", "vigocli events --watch -o jsonl"), "events", host);
+  const audit = root.command("audit").description("Who ordered what, by the journals of all bolts.");
+  withExample(audit, "vigocli audit log --verb drain", "vigocli audit verify");
+  const log = audit.command("log").description("Orders, refusals and events, the newest first; --watch follows them.");
+  withExample(log, "vigocli audit log --actor alice --since 24h", "vigocli audit log --result FORBIDDEN -o wide");
+  addList(log, "audit-log", host);
+  const verify = audit
+    .command("verify")
+    .description("Read every journal, and check its chain against the heads that other bolts hold.")
+    .option("--bolt <bolt>", "the journal of this bolt alone")
+    .option("--since <when>", "pass over breaks from before then, such as a restored backup");
+  attachList<FilterOptions>(withExample(verify, "vigocli audit verify"), host, verifyJournals);
+  const exported = filterOptions(audit.command("export"), "audit-log")
+    .description("Write all entries to stdout, the oldest first.")
+    .addOption(new Option("--format <format>", "of the lines").choices(["jsonl", "csv"]).default("jsonl"));
+  withExample(
+    exported,
+    "vigocli audit export > audit.jsonl",
+    "vigocli audit export --since 30d --format csv > audit.csv",
+  );
+  attach(exported, host, exportEntries);
+}
+
+function filterOptions(command: Command, verb: ListVerb): Command {
+  command
+    .option("--bolt <bolt>", "the journal of this bolt alone")
+    .addOption(new Option("--kind <kind>", "what was ordered, or what bolts noticed").choices(["order", "event"]))
+    .option("--verb <verb>", "this verb or event alone, such as drain or policy-live")
+    .option("--since <when>", "then or later: 2026-03-01T12:00:00Z, or 1h for an hour ago")
+    .option("--before <when>", "earlier than that");
+  if (verb === "events") return command;
+  return command
+    .option("--actor <name>", "orders given under this name")
+    .option("--result <result>", "orders that ended so: done, partial, or a code such as FORBIDDEN");
+}
+
+function readerOf(session: Session, verb: ListVerb, { since, before, ...filter }: FilterOptions): ReadPage {
+  const nowMs = session.host.nowMs();
+  const input = { ...filter, sinceMs: momentOf(since, nowMs), beforeMs: momentOf(before, nowMs) };
+  return async (page) => answerOf(await session.ask(verb, { ...input, ...page }), "journal");
+}
+
+function addList(command: Command, verb: ListVerb, host: CliHost): void {
+  filterOptions(command, verb)
+    .option("--limit <count>", `of a page, 1 to ${pageMax}`, "50")
+    .option("--cursor <cursor>", "the page after that one, as -o json told it");
+  attachLongRunning<ListOptions>(command, host, async (session, { limit, cursor = null, ...filter }) => {
+    const read = readerOf(session, verb, filter);
+    const first = await read({ limit, cursor });
+    if (first.entries.length === 0) requireKnownWords(filter);
+    noteOlderBolts(session, first);
+    if (session.options.watch) return follow(session, verb, read, first);
+    showEntries(session, entryColumns(verb === "events", verb === "events"), first, true);
+    if (first.entries.length === 0) session.note("No entry fits.");
+    if (first.next !== null) session.note("There are more: a higher --limit, or --cursor with the `next` of -o json.");
+    if (!first.complete) throw unanswered(missingIn(first));
+  });
+}
+
+function showEntries(
+  session: Session,
+  columns: readonly Column<EntryJson>[],
+  page: EntriesJson,
+  hasHeaders: boolean,
+): void {
+  const { answer: _, ...rest } = page;
+  const json = (entries: readonly EntryJson[]): VerbOutputs["events" | "audit log"] => ({ ...rest, entries });
+  session.show({ rows: page.entries, columns, nameOf: ({ id }) => id, json }, hasHeaders);
+}
+
+function noteOlderBolts(session: Session, { withoutJournal }: EntriesJson): void {
+  if (withoutJournal.length > 0)
+    session.note(`Of an older release, and so without a journal: ${withoutJournal.join(", ")}.`);
+}
+
+/** Prints the newest entries, the oldest first, and then each new one once, whichever servers restart meanwhile. */
+async function follow(session: Session, verb: ListVerb, read: ReadPage, first: EntriesJson): Promise<void> {
+  const { host } = session;
+  const untilMs = session.hasTimeout ? host.nowMs() + session.timeoutMs : Infinity;
+  // Bolts that come later are read from their beginning; what is older than the first page stays out.
+  const known = new Set(first.bolts.flatMap(({ bolt, source }) => (source === "live" ? [bolt] : [])));
+  const oldestMs = first.entries.at(-1)?.wallMs ?? 0;
+  let page = { ...first, entries: first.entries.toReversed() as readonly EntryJson[] };
+  let failure = "";
+  let told = "";
+  let columns = entryColumns(verb === "events", false);
+  for (;;) {
+    const entries = page.entries.filter(({ bolt, wallMs }) => known.has(bolt) || wallMs >= oldestMs);
+    if (entries.length > 0) {
+      const before = columns;
+      columns = widened(before, entries, session.format === "wide");
+      showEntries(session, columns, { ...page, entries }, columns !== before);
+    }
+    const trouble = failure || (page.complete ? "" : refusalText(unanswered(missingIn(page)).refusal));
+    if (trouble !== told) host.err(trouble);
+    told = trouble;
+    if (host.nowMs() >= untilMs || !(await host.pause(page.next === null ? watchEveryMs : 0))) return;
+    try {
+      page = await read({ order: "oldest", cursor: page.follow, limit: pageMax });
+      failure = "";
+    } catch (caught) {
+      const refusal = refusalIn(caught);
+      if (!isTemporary(refusal.code)) throw caught;
+      page = { ...page, entries: [], next: null };
+      failure = refusalText(refusal);
+    }
+  }
+}
+
+async function verifyJournals(session: Session, { bolt, since }: FilterOptions): Promise<void> {
+  if (!session.hasTimeout) session.timeoutMs = verifyTimeoutMs;
+  const nowMs = session.host.nowMs();
+  const sinceMs = momentOf(since, nowMs);
+  if (sinceMs !== null && sinceMs > nowMs) {
+    throw badUsage("This moment is still to come, so no break would count.", since ?? "", "an earlier --since");
+  }
+  const { intact, complete, journals } = answerOf(
+    await session.ask("audit-verify", { bolt: bolt ?? null, sinceMs }),
+    "journal-verified",
+  );
+  const json = (rows: typeof journals): VerbOutputs["audit verify"] => ({ intact, complete, journals: rows });
+  session.show({ rows: journals, columns: verdictColumns, nameOf: ({ name }) => name, json });
+  const named = (state: string): string[] => journals.filter((one) => one.state === state).map(({ name }) => name);
+  if (!intact) {
+    throw new Refused({
+      code: "JOURNAL_BROKEN",
+      message: "A journal is not as it was written: a backup was restored, or somebody changed the database.",
+      value: named("broken").join(", "),
+      next: "after a restore, vigocli audit verify --since a later time; otherwise treat that server as broken into",
+    });
+  }
+  if (named("missing").length > 0) throw unanswered(named("missing"));
+  if (complete) return;
+  const message = "A bolt that may hold the head of this journal did not answer.";
+  throw new Refused({ code: "ANSWERS_MISSING", message, next: "vigocli doctor" });
+}
+
+async function exportEntries(
+  session: Session,
+  { format, ...filter }: FilterOptions & { readonly format: "jsonl" | "csv" },
+): Promise<void> {
+  if (!["table", "json", "jsonl"].includes(session.format)) {
+    throw badUsage("An export is lines of JSON, or CSV.", session.format, "--format jsonl|csv");
+  }
+  const read = readerOf(session, "audit-log", filter);
+  let page = await read({ order: "oldest", limit: pageMax });
+  if (page.entries.length === 0) requireKnownWords(filter);
+  if (format === "csv" && session.options.headers) session.host.out(csvHeader);
+  for (;;) {
+    session.host.out(page.entries.map(format === "csv" ? csvLine : jsonLine).join(""));
+    if (page.next === null) break;
+    page = await read({ order: "oldest", cursor: page.next, limit: pageMax });
+  }
+  noteOlderBolts(session, page);
+  // A bolt that missed a page goes on where it was, so only the last one decides.
+  if (!page.complete) throw unanswered(missingIn(page));
+}

@@ -1,0 +1,118 @@
+/** Entries of journals and the verdicts on them, as tables and as CSV. */
+import { shortId } from "../../../adapters/wording/amount-text.ts";
+import type { Column } from "../../../adapters/terminal/listing.ts";
+import { ageColumn } from "../../../adapters/terminal/moments.ts";
+import { escapeUnsafe } from "../../../core/kernel/text.ts";
+import { wallText } from "../../../core/kernel/time.ts";
+import type { EntryJson, VerdictJson } from "../../admin-api/journal-json.ts";
+
+function inputText({ input }: EntryJson): string {
+  const word = (text: string): string => (/[\s"]/u.test(text) ? JSON.stringify(text) : text);
+  return Object.entries(input)
+    .map(([name, value]) => `${name}=${word(value)}`)
+    .join(" ");
+}
+
+function detailText(entry: EntryJson): string {
+  const parts = [entry.aboutName ?? "", inputText(entry), entry.detail].filter((part) => part !== "");
+  return parts.join(": ").replace(/\b[\da-f]{64}\b/gu, (id) => shortId(id));
+}
+
+function whoText({ kind, actor, viaName }: EntryJson): string {
+  if (kind === "event") return "";
+  return `${actor?.name ?? "?"}${viaName === null ? "" : ` via ${viaName}`}`;
+}
+
+/** `isBrief`: role and address only with `-o wide`. `hasAges`: ages in place of times. */
+export function entryColumns(isBrief: boolean, hasAges: boolean): readonly Column<EntryJson>[] {
+  return [
+    hasAges
+      ? ageColumn("TIME", ({ wallMs }) => wallMs)
+      : { name: "TIME", of: ({ wallMs }) => wallText(wallMs), sortKey: ({ wallMs }) => wallMs },
+    { name: "BOLT", of: ({ boltName }) => boltName },
+    { name: "ENTRY", wide: true, of: ({ seq }) => String(seq), sortKey: ({ seq }) => seq },
+    { name: "WHO", of: whoText },
+    { name: "ROLE", wide: isBrief, of: ({ actor }) => actor?.role ?? "" },
+    { name: "FROM", wide: isBrief, of: ({ actor }) => actor?.address ?? "" },
+    { name: "CREDENTIAL", wide: true, of: ({ actor }) => actor?.credential ?? "" },
+    { name: "VERB", of: ({ verb }) => verb },
+    { name: "RESULT", of: ({ result }) => result ?? "" },
+    { name: "ROW", wide: true, of: ({ row }) => (row === null ? "" : shortId(row)) },
+    { name: "DETAIL", of: detailText },
+  ];
+}
+
+/** Room for what usually comes later. */
+const usualWidths: Readonly<Record<string, number>> = { WHO: 12, VERB: 18, RESULT: 9 };
+
+/** Columns for a table that is printed in parts: the same ones while these entries fit them. */
+export function widened(
+  columns: readonly Column<EntryJson>[],
+  entries: readonly EntryJson[],
+  isWide: boolean,
+): readonly Column<EntryJson>[] {
+  const fitting = columns.map((column) => {
+    const { name, of, wide, width = usualWidths[name] ?? name.length } = column;
+    if (column === columns.at(-1) || (wide === true && !isWide)) return column;
+    const needed = Math.max(width, ...entries.map((entry) => of(entry).length));
+    return needed === column.width ? column : { ...column, width: needed };
+  });
+  return fitting.every((column, at) => column === columns[at]) ? columns : fitting;
+}
+
+const faultTexts: Readonly<Record<VerdictJson["breaks"][number]["fault"], (seq: number) => string>> = {
+  shortened: (seq) => `shortened: it had reached entry ${seq}`,
+  rewritten: (seq) => `rewritten at or before entry ${seq}`,
+  gap: (seq) => `entries are missing from ${seq} on`,
+  damaged: (seq) => `entry ${seq} was changed`,
+};
+
+function remarkOf({ state, why, breaks, witnesses, entries }: VerdictJson): string {
+  if (state === "none") return "its release keeps no journal";
+  if (state === "missing") return `no answer: ${why ?? ""}`;
+  if (state === "intact") return witnesses.length === 0 && entries > 0 ? "no other bolt holds its head" : "";
+  const texts = breaks.map(({ fault, seq, wallMs, witness }) => {
+    return `${faultTexts[fault](seq)} (${witness === null ? "" : `says ${witness}, `}${wallText(wallMs)})`;
+  });
+  return texts.join("; ");
+}
+
+export const verdictColumns: readonly Column<VerdictJson>[] = [
+  { name: "BOLT", of: ({ name }) => name },
+  { name: "JOURNAL", of: ({ state }) => state },
+  {
+    name: "ENTRIES",
+    of: ({ entries, why }) => (why === null ? String(entries) : "?"),
+    sortKey: ({ entries }) => entries,
+  },
+  { name: "HEAD", of: ({ head }) => (head === null ? "" : `${head.seq} ${shortId(head.hash)}`) },
+  { name: "WITNESSES", of: ({ witnesses }) => witnesses.map(({ name, seq }) => `${name} to ${seq}`).join(", ") },
+  { name: "REMARK", of: remarkOf },
+];
+
+const csvFields: Readonly<Record<string, (entry: EntryJson) => string | null | undefined>> = {
+  time: ({ time }) => time,
+  bolt: ({ boltName }) => boltName,
+  seq: ({ seq }) => String(seq),
+  kind: ({ kind }) => kind,
+  actor: ({ actor }) => actor?.name,
+  role: ({ actor }) => actor?.role,
+  address: ({ actor }) => actor?.address,
+  credential: ({ actor }) => actor?.credential,
+  via: ({ viaName }) => viaName,
+  verb: ({ verb }) => verb,
+  input: inputText,
+  result: ({ result }) => result,
+  row: ({ row }) => row,
+  about: ({ aboutName }) => aboutName,
+  detail: ({ detail }) => detail,
+  hash: ({ hash }) => hash,
+};
+
+export const csvHeader = `${Object.keys(csvFields).join(",")}\r\n`;
+
+/** A line by RFC 4180. Text that a spreadsheet would take for a formula gets an apostrophe in front. */
+export function csvLine(entry: EntryJson): string {
+  const cells = Object.values(csvFields).map((of) => escapeUnsafe(of(entry) ?? "").replace(/^(?=\s*[=+@-])/u, "'"));
+  return `${cells.map((cell) => `"${cell.replaceAll('"', '""')}"`).join(",")}\r\n`;
+}

@@ -1,0 +1,34 @@
+/** The verbs and results that entries can have, so that a slip in a filter does not pass for "nobody did" (JO-14). */
+import { closestWord } from "../../../core/kernel/text.ts";
+import { noteTexts } from "../../../core/rooms/context.ts";
+import { verbs } from "../../admin-api/verbs.ts";
+import { badUsage } from "../session.ts";
+
+const ofServers = [
+  "sign-in",
+  "sign-out",
+  "authenticate",
+  "reload",
+  "backup-create",
+  "started",
+  "stopping",
+  "license-switched",
+  "check-ok",
+  "check-warning",
+  "check-failed",
+  "entries-skipped",
+  "entry-damaged",
+];
+
+/** For a filter that found nothing: a newer server may know more words. */
+export function requireKnownWords({ verb, result }: { readonly verb?: string; readonly result?: string }): void {
+  const known = [...Object.keys(verbs), ...Object.values(noteTexts), ...ofServers];
+  if (verb !== undefined && !known.includes(verb)) {
+    const longer = known.filter((one) => one.endsWith(`-${verb}`));
+    const near = longer.length > 0 ? longer.join(" or ") : closestWord(verb, known);
+    const hint = near === undefined ? "" : ` Did you mean ${near}?`;
+    throw badUsage(`No order or event has this name.${hint}`, verb, "the same without --verb; see the column VERB");
+  }
+  if (result !== undefined && !/^(?:done|partial|[A-Z][A-Z\d_]*)$/u.test(result))
+    throw badUsage("A result is done, partial, or a code in capitals.", result, "--result FORBIDDEN, for example");
+}

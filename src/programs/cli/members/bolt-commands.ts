@@ -1,0 +1,378 @@
+/** `spanner bolt`: list, show, invite, join, remove, repoint. */
+import { resolve } from "node:path";
+import type { Command } from "commander";
+import { ageText, shortId } from "../../../adapters/wording/amount-text.ts";
+import { wallText } from "../../../core/kernel/time.ts";
+import type { BoltJson } from "../../../adapters/status/status-json.ts";
+import { loadText } from "../../../adapters/os/files.ts";
+import { Refused } from "../../../adapters/os/refused.ts";
+import { loadRecoveryKey, removeByRecoveryKey, type Removed } from "./recovery-key.ts";
+import {
+  asMutation,
+  attach,
+  attachList,
+  attachShow,
+  dryRunFields,
+  dryRunNote,
+  showOutcome,
+  withExample,
+  type MutationOptions,
+} from "../actions.ts";
+import { addReassign } from "../placement/placement-commands.ts";
+import { addDrainCommands } from "../placement/drain-commands.ts";
+import { addBoltPush, addBoltRuns } from "../runs/run-commands.ts";
+import { boundedInput } from "../bounded-input.ts";
+import { addBoltEnvoys } from "../envoys/envoy-commands.ts";
+import { openSecretOutput } from "../access/login.ts";
+import { answerOf, badUsage, type Session } from "../session.ts";
+import { boltColumns, counterText, skewText, statusText } from "../../../adapters/terminal/status-listing.ts";
+import { askStatus } from "./status.ts";
+import type { CliHost } from "../host.ts";
+import { noteShortName } from "./short-name.ts";
+import { nameOf } from "../../../adapters/status/trouble-text.ts";
+import type { InviteJson } from "../../admin-api/report-json.ts";
+import type { AnswerJson } from "../../admin-api/answer-json.ts";
+import { joinAgain } from "./join-again.ts";
+
+export function addBoltCommands(spanner: Command, host: CliHost): void {
+  const group = spanner
+    .command("bolt")
+    .description("The bolts of the spanner. B is a name, a unique prefix, or the full key.");
+  withExample(group, "vigocli spanner bolt list -o wide", "vigocli spanner bolt show east-1");
+  addList(group, host);
+  addShow(group, host);
+  addBoltEnvoys(group, host);
+  addBoltRuns(group, host);
+  addInvite(group, host);
+  addJoin(group, host);
+  addRemove(group, host);
+  addRepoint(group, host);
+  addReassign(group, host);
+  addDrainCommands(group, host);
+  addBoltPush(group, host);
+}
+
+function addList(group: Command, host: CliHost): void {
+  const command = group.command("list").description("All bolts, as this one sees them.");
+  withExample(
+    command,
+    "vigocli spanner bolt list --filter status=stale --sort-by -last-seen",
+    "vigocli spanner bolt list -o name",
+  );
+  attachList(command, host, async (session) => {
+    const { bolts } = await askStatus(session);
+    session.show({ rows: bolts, columns: boltColumns, nameOf: ({ name }) => name, json: (rows) => rows });
+  });
+}
+
+function addShow(group: Command, host: CliHost): void {
+  const command = group.command("show").description("All that this bolt knows about one bolt.").argument("<bolt>");
+  withExample(command, "vigocli spanner bolt show east-1");
+  attachShow(command, host, async (session, _options, [bolt = ""]) => {
+    const { status, bolt: id } = answerOf(await session.ask("bolt-show", { bolt }), "bolt");
+    const found = status.bolts.find((one) => one.id === id);
+    if (found === undefined)
+      throw new Refused({ code: "ANSWER_INVALID", message: "The answer lacks the bolt.", value: id });
+    session.showFacts(factsOf(found), found, found.name);
+  });
+}
+
+function factsOf(bolt: BoltJson): readonly (readonly [string, string])[] {
+  const { addresses } = bolt;
+  return [
+    ["name", bolt.name],
+    ["key", bolt.id],
+    ["status", statusText(bolt)],
+    ["last seen", `${ageText(bolt.ageMs)} (stale after ${ageText(bolt.staleAfterMs)})`],
+    ["rows", bolt.rowsAgeMs === null ? "none are held" : `${ageText(bolt.rowsAgeMs)} old`],
+    ["connection", bolt.heardBy],
+    ["link", bolt.linkUp === null ? "-" : bolt.linkUp ? "up" : "down"],
+    ["clock skew", skewText(bolt.skewMs)],
+    ["patterns", bolt.patterns.join(", ")],
+    ["envoys", counterText(bolt, "envoys")],
+    ["converged", counterText(bolt, "converged")],
+    ["degraded", counterText(bolt, "degraded")],
+    ["failed", counterText(bolt, "failed")],
+    ["no data", counterText(bolt, "noData")],
+    ["changed", counterText(bolt, "changed")],
+    ["diverged", counterText(bolt, "diverged")],
+    ["offline", counterText(bolt, "offline")],
+    ["order", `${bolt.order}`],
+    ["grpc", addresses.grpc.join(", ")],
+    ["api", addresses.api.join(", ")],
+    ["digest", bolt.digest ?? "-"],
+    ["version", bolt.version ?? "-"],
+  ];
+}
+
+export interface InviteOptions extends MutationOptions {
+  readonly ttl: string;
+  readonly for?: string;
+  readonly name?: string;
+  readonly patterns: readonly string[];
+  readonly out?: string;
+}
+
+function addInvite(group: Command, host: CliHost): void {
+  const split = (value: string, before: readonly string[]): readonly string[] => [
+    ...before,
+    ...value
+      .split(",")
+      .map((pattern) => pattern.trim())
+      .filter((pattern) => pattern !== ""),
+  ];
+  const command = asMutation(
+    group
+      .command("invite")
+      .description(
+        "Mint an invite. Only its text goes to stdout: anyone who has it may join, unless it is bound with --for.",
+      )
+      .option("--ttl <duration>", "how long it may be used, 1m to 30d", "24h")
+      .option("--for <key>", "bind it to this key, from vigocli spanner identity on the joiner")
+      .option("--name <name>", "with --for: the joiner's name")
+      .option("--patterns <patterns>", "with --for: the joiner's patterns, with commas between", split, [])
+      .option("--out <file>", "write it to a new file (0600) instead of stdout"),
+  );
+  withExample(
+    command,
+    "vigocli spanner bolt invite --ttl 2h > invite.txt",
+    "vigocli spanner bolt invite --for KEY --name west-1 --patterns '*.west.example.com'",
+  );
+  attach<InviteOptions>(command, host, (session, options) => invite(session, options, noteJoin));
+}
+
+function noteJoin(session: Session, { mode, minterName }: InviteJson): void {
+  if (mode === "bearer") session.note(`A restart of ${minterName} makes it void; one made with --for outlasts that.`);
+  session.note("Next, on the joining server: vigocli spanner bolt join --code-file FILE");
+}
+
+export async function invite(session: Session, options: InviteOptions, noteNext: typeof noteJoin): Promise<void> {
+  const { ttl, dryRun } = options;
+  const bound = boundOf(options);
+  const who = bound === null ? "for whoever carries it" : `for ${bound.name} alone`;
+  const would = `mint an invite ${who}, good for ${ttl}`;
+  const file = options.out === undefined || dryRun ? null : openSecretOutput(options.out, session.host);
+  let invited;
+  try {
+    invited = answerOf(await session.ask("invite", { ttl, bound, dryRun }), "invited");
+  } catch (caught) {
+    file?.discard();
+    throw caught;
+  }
+  const { code, invite: minted } = invited;
+  const isKept = file !== null && code !== null && file.write(code);
+  const shown = isKept ? null : code;
+  if (session.format === "table" || session.format === "wide") {
+    if (shown !== null) session.host.out(`${shown}\n`);
+  } else {
+    const { bundle } = invited;
+    const json = { invite: minted, bundle, code: shown, ...dryRunFields(dryRun, would) };
+    session.showFacts([], json, shown ?? minted?.id ?? "");
+  }
+  if (dryRun || minted === null) return session.note(dryRunNote(would));
+  session.note(`Invite ${shortId(minted.id)}, ${who}, until ${wallText(minted.expiresMs)}.`);
+  session.note(isKept ? `It is in ${file.path}.` : "Hand it over like a password.");
+  noteShortName(session, invited.bundle?.addresses);
+  noteNext(session, minted);
+}
+
+function boundOf(options: InviteOptions): { key: string; name: string; patterns: string[] } | null {
+  const { for: key, name, patterns } = options;
+  if (key === undefined) {
+    if (name === undefined && patterns.length === 0) return null;
+    throw badUsage(
+      "--name and --patterns belong to --for.",
+      name ?? patterns.join(","),
+      "vigocli spanner identity, on the joiner",
+    );
+  }
+  if (name === undefined)
+    throw badUsage("--for needs --name.", key, "vigocli spanner bolt invite --for KEY --name N --patterns P");
+  return { key: key.toLowerCase(), name, patterns: [...patterns] };
+}
+
+export interface JoinOptions extends MutationOptions {
+  readonly from: readonly string[];
+  readonly allowAddress: boolean;
+  readonly code?: string;
+  readonly codeFile?: string;
+  readonly again: boolean;
+}
+
+export function withJoinOptions(command: Command): Command {
+  const collect = (value: string, before: readonly string[]): readonly string[] => [...before, value];
+  return asMutation(
+    command
+      .option("--from <url>", "a member to ask instead of those in the invite; may be repeated", collect, [])
+      .option("--allow-address", "ask also link-local addresses, where clouds answer with a machine's secrets", false)
+      .option("--code <text>", "the invite")
+      .option("--code-file <file>", "a file with the invite, - for stdin")
+      .option("--again", "without an invite, for a member that has lost its database; on its own host", false),
+  );
+}
+
+/** Reads the invite, and returns the join itself. `words`: the command, for refusals. */
+export async function prepareJoin(
+  session: Session,
+  options: JoinOptions,
+  words: string,
+): Promise<() => Promise<AnswerJson>> {
+  const { from, allowAddress, dryRun, again } = options;
+  const input = { from: from.map(memberUrl), allowAddress, dryRun };
+  if (again && (options.code ?? options.codeFile) !== undefined)
+    throw badUsage("--again takes no invite.", words, "the same command with either of the two");
+  if (again) return () => joinAgain(session, input);
+  const code = await codeOf(session, options, words);
+  return () => session.ask("join", { code, ...input });
+}
+
+function addJoin(group: Command, host: CliHost): void {
+  const command = withJoinOptions(
+    group.command("join").description("Join a spanner with an invite. Run it for the server that joins."),
+  );
+  withExample(
+    command,
+    "vigocli spanner bolt join --code-file invite.txt",
+    "ssh east-1 vigocli spanner bolt invite | vigocli spanner bolt join --code-file -",
+  );
+  attach<JoinOptions>(command, host, async (session, options) => {
+    const { dryRun } = options;
+    const join = await prepareJoin(session, options, "spanner bolt join");
+    const joined = answerOf(await join(), "joined");
+    const { bolt, sponsor, admit } = joined;
+    const facts = [
+      ["bolt", bolt],
+      ["sponsor", sponsor ?? "-"],
+      ["admission", admit ?? "-"],
+    ] as const;
+    showOutcome(session, {
+      isDryRun: dryRun,
+      would: "make this server join the spanner",
+      done: "This server joins the spanner.",
+      facts,
+      json: { bolt, sponsor, admit },
+      name: bolt,
+    });
+    if (!dryRun) session.note("Next: vigocli spanner status");
+  });
+}
+
+/** `HOST` and `HOST:PORT` as the URL of a member. */
+function memberUrl(text: string): string {
+  return text.includes("/") ? text : `https://${text}${/:\d+$/u.test(text) ? "" : ":8443"}`;
+}
+
+const codeLimitBytes = 64 * 1_024;
+
+async function codeOf({ host }: Session, { code, codeFile }: JoinOptions, words: string): Promise<string> {
+  const next = `vigocli ${words} --code-file FILE`;
+  if ((code === undefined) === (codeFile === undefined)) {
+    throw badUsage("A join takes its invite from --code or from --code-file.", words, next);
+  }
+  if (code !== undefined) return code.trim();
+  if (codeFile === "-") return (await boundedInput(host.input, codeLimitBytes)).trim();
+  return fileText(codeFile ?? "", host, next).trim();
+}
+
+function fileText(file: string, host: CliHost, next: string): string {
+  const path = resolve(host.workingFolder, file);
+  const text = loadText(path, codeLimitBytes);
+  if (text === undefined)
+    throw new Refused({ code: "FILE_MISSING", message: "There is no such file.", value: path, next });
+  return text;
+}
+
+interface RemoveOptions extends MutationOptions {
+  readonly cut: readonly string[];
+  readonly recoveryKeyFile?: string;
+  readonly signHere: boolean;
+  readonly sendKey?: boolean;
+}
+
+function addRemove(group: Command, host: CliHost): void {
+  const collect = (value: string, before: readonly string[]): readonly string[] => [...before, value.toLowerCase()];
+  const command = asMutation(
+    group
+      .command("remove")
+      .description("Remove a bolt for good. Its key can never come back.")
+      .argument("<bolt>")
+      .option(
+        "--cut <row>",
+        "the last row of it that still counts; may be repeated; all rows held unless given",
+        collect,
+        [],
+      )
+      .option(
+        "--recovery-key-file <file>",
+        "a file with the recovery key, which only servers of older releases are sent",
+      )
+      .option("--sign-here", "never send the recovery key, whatever the server says of its release", false)
+      .option("--send-key", "with --server and without a question: send it to a server of an older release", false),
+  );
+  withExample(
+    command,
+    "vigocli spanner bolt remove west-1 --dry-run",
+    "vigocli spanner bolt remove west-1 --recovery-key-file /media/usb/recovery.key --yes",
+  );
+  attach<RemoveOptions>(command, host, async (session, options, [bolt = ""]) => {
+    const { recoveryKeyFile, dryRun } = options;
+    const { answer: _answer, ...removed } = await removeBolt(session, bolt, options);
+    const facts = [
+      ["bolt", removed.target],
+      ["row", removed.row ?? "-"],
+      ["by", recoveryKeyFile === undefined ? (removed.by ?? "-") : "the recovery key"],
+      ["rows kept", removed.cut.map(shortId).join(", ")],
+      ["not asked", removed.notAsked.join(", ")],
+    ] as const;
+    showOutcome(session, {
+      isDryRun: dryRun,
+      would: `remove ${bolt} from the spanner for good`,
+      done: `${bolt} is removed from the spanner; the others take its envoys over as they check in.`,
+      facts,
+      json: removed,
+      name: removed.target,
+    });
+  });
+}
+
+export async function removeBolt(session: Session, bolt: string, options: RemoveOptions): Promise<Removed> {
+  const { cut, recoveryKeyFile, dryRun } = options;
+  const key = recoveryKeyFile === undefined ? null : loadRecoveryKey(recoveryKeyFile, session.host);
+  if (key === null) await session.confirm(`Remove ${bolt} for good? Its key can never come back.`, dryRun);
+  const input = { bolt, cut: cut.length === 0 ? null : [...cut], dryRun };
+  return key === null
+    ? answerOf(await session.ask("remove", input), "removed")
+    : await removeByRecoveryKey(session, input, key, options);
+}
+
+interface RepointOptions extends MutationOptions {
+  readonly address: string;
+}
+
+function addRepoint(group: Command, host: CliHost): void {
+  const command = asMutation(
+    group
+      .command("repoint")
+      .description("Give this bolt, and no other, the new address of a bolt that moved.")
+      .argument("<bolt>")
+      .requiredOption("--address <address>", "host:port of its gRPC port"),
+  );
+  withExample(command, "vigocli spanner bolt repoint west-1 --address west-1.example.com:1530");
+  attach<RepointOptions>(command, host, async (session, { address, dryRun }, [bolt = ""]) => {
+    const repointed = answerOf(await session.ask("repoint", { bolt, address, dryRun }), "repointed");
+    const status = await askStatus(session);
+    const name = nameOf(status, repointed.bolt);
+    const facts = [
+      ["bolt", `${name} (${shortId(repointed.bolt)})`],
+      ["address", repointed.address],
+    ] as const;
+    showOutcome(session, {
+      isDryRun: dryRun,
+      would: `reach ${name} at ${repointed.address} from this bolt`,
+      done: `This bolt reaches ${name} at ${repointed.address}.`,
+      facts,
+      json: { bolt: repointed.bolt, address: repointed.address },
+      name,
+    });
+  });
+}

@@ -1,0 +1,57 @@
+/**
+ * `join --again`: a member that has lost its database asks the others for the member list. It needs no invite, which a
+ * full pair or a primary that waits for its standby could not mint: its key is the proof (AD-29).
+ */
+import { loadMemberMark, type MemberMark } from "../../../adapters/config/member-mark.ts";
+import { Refused } from "../../../adapters/os/refused.ts";
+import { fromHex } from "../../../core/kernel/hex.ts";
+import { pairId } from "../../../core/roster/pairs.ts";
+import { encodeBundle } from "../../../core/wire/bundle.ts";
+import type { AnswerJson } from "../../admin-api/answer-json.ts";
+import type { VerbInput } from "../../admin-api/verbs.ts";
+import { localConfig } from "../server/local-server.ts";
+import { makeRecoveryKey } from "./recovery-key.ts";
+import { refusalIn, type Session } from "../session.ts";
+import { askStatus } from "./status.ts";
+
+type Member = MemberMark["others"][number];
+
+/** Refusals after which the next member may still say yes; one of an earlier release answers ALREADY_MEMBER. */
+const ofOneMember = /^(?:TOKEN_UN|PIN_MISMATCH|ALREADY_MEMBER|NOT_A_MEMBER|WRONG_SPANNER|STANDBY_AWAITED|RATE_|BUSY)/u;
+
+/** Asks the members that this server remembers in turn, or those of `from`. Throws `Refused`. */
+export async function joinAgain(session: Session, input: Omit<VerbInput<"join">, "code">): Promise<AnswerJson> {
+  const mark = loadMemberMark(localConfig(session.options, session.host).dataDir);
+  const { lostDatabase, phase, mode, spannerId } = await askStatus(session);
+  if (mark === null || lostDatabase === undefined) {
+    const message = `--again is for a member that has lost its database, and this server is ${phase}.`;
+    throw new Refused({ code: "BAD_USAGE", message, value: "--again", next: "join with an invite: --code-file FILE" });
+  }
+  if (mark.was === "alone") throw new Refused(lostDatabase);
+  const hasFrom = (input.from ?? []).length > 0;
+  // Without addresses the invite pins nobody, as for any member that --from names.
+  const anybody: Member = { key: mark.key, api: [], pin: mark.genesis };
+  let first = null;
+  for (const member of hasFrom || mark.others.length === 0 ? [anybody] : mark.others) {
+    try {
+      const code = inviteTo(member, mark, mode === "spanner" ? spannerId : pairId);
+      const joined = await session.ask("join", { ...input, code });
+      session.note("Warning: machines that were removed from this server may come back; see vigocli envoys list.");
+      return joined;
+    } catch (caught) {
+      if (!ofOneMember.test(refusalIn(caught).code)) throw caught;
+      first ??= refusalIn(caught);
+    }
+  }
+  const message = `No member gave this server the member list. ${first?.message.replace(/ The invite.*/u, "") ?? ""}`;
+  const another = "start or upgrade another member, or name one with --from https://HOST:PORT; else restore a backup";
+  const next = (first?.code === "BUSY" ? first.next : undefined) ?? another;
+  throw new Refused({ code: first?.code ?? "NO_ADDRESS", message, next });
+}
+
+/** It names the founding row in the place of a MINT, and a key that nobody has published. */
+function inviteTo({ key: minter, api: addresses, pin }: Member, { genesis }: MemberMark, spannerId: string): string {
+  const { id: tokenKey, seed } = makeRecoveryKey();
+  const bundle = { genesis, spannerId, mint: genesis, minter, tokenKey, expiresMs: 0, pin, addresses };
+  return encodeBundle({ bundle, tokenSeed: fromHex(seed) });
+}

@@ -1,0 +1,65 @@
+/** The status of a stopped server's key, read from its database as at its next start. */
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import type { StatusJson } from "../../../adapters/status/status-json.ts";
+import { standingIn } from "../../../core/rooms/membership/standing.ts";
+import { boltIdOf, type BoltId } from "../../../core/kernel/id.ts";
+import type { Refusal } from "../../../core/kernel/refusal.ts";
+import { Roster } from "../../../core/roster/roster.ts";
+import type { RosterView } from "../../../core/roster/view.ts";
+import { loadMemberMark } from "../../../adapters/config/member-mark.ts";
+import { createEd25519 } from "../../../adapters/crypto/ed25519.ts";
+import { StoreRefused, openSqliteStore } from "../../../adapters/sqlite/store.ts";
+import { hasIdentity, openIdentity } from "../../../adapters/crypto/identity.ts";
+import { Refused } from "../../../adapters/os/refused.ts";
+import { openMasterKey } from "../../../adapters/os/secrets.ts";
+
+export interface KeyStatus {
+  /** null when there is none, or it cannot be opened. */
+  readonly key: BoltId | null;
+  /** `unreadable`: key or database is damaged. `set aside`: they are on their way out already. */
+  readonly phase: StatusJson["phase"] | "unreadable" | "set aside";
+  /** One sentence. */
+  readonly why: string;
+  /** Now, or once before. */
+  readonly hasLostDatabase?: boolean;
+}
+
+const damage = new Set(["IDENTITY_CORRUPT", "DATABASE_DAMAGED"]);
+
+/** The data directory must be locked. Throws `Refused` for all errors but damage to these two files. */
+export async function readKeyStatus(dataDir: string): Promise<KeyStatus> {
+  let key: BoltId | null = null;
+  try {
+    if (!hasIdentity(dataDir)) return { key, phase: "unadmitted", why: "It has no key yet; the next start makes one." };
+    const { bytes } = openMasterKey(dataDir);
+    key = boltIdOf(openIdentity(dataDir, bytes, createEd25519()).key.publicKey);
+    const view = await readView(dataDir);
+    const mark = loadMemberMark(dataDir);
+    if (mark?.key === key && view.genesis === null)
+      return { key, phase: "unadmitted", why: "It has lost its database.", hasLostDatabase: true };
+    return { key, ...standingIn(view, key), hasLostDatabase: mark?.key === key && mark.hasLostDatabase };
+  } catch (caught) {
+    const refusal = refusalOf(caught);
+    if (refusal === null) throw caught;
+    if (!damage.has(refusal.code)) throw new Refused(refusal, caught);
+    return { key, phase: "unreadable", why: refusal.message };
+  }
+}
+
+async function readView(dataDir: string): Promise<RosterView> {
+  const roster = Roster.create();
+  const path = join(dataDir, "db", "vigo.db");
+  if (!existsSync(path)) return roster.view();
+  const database = await openSqliteStore(path, { verifier: createEd25519() });
+  try {
+    roster.merge(database.saved.rows);
+    return roster.view();
+  } finally {
+    await database.close();
+  }
+}
+
+function refusalOf(caught: unknown): Refusal | null {
+  return caught instanceof Refused || caught instanceof StoreRefused ? caught.refusal : null;
+}

@@ -1,0 +1,310 @@
+/** Commands about this server's own membership: init, identity, leave, consent. */
+import { Option, type Command } from "commander";
+import { Refused } from "../../../adapters/os/refused.ts";
+import { shortId } from "../../../adapters/wording/amount-text.ts";
+import type { Column } from "../../../adapters/terminal/listing.ts";
+import { wallText } from "../../../core/kernel/time.ts";
+import { ClientRefused } from "../../admin-api/client.ts";
+import type { InviteJson } from "../../admin-api/report-json.ts";
+import { endColumn } from "../../../adapters/terminal/moments.ts";
+import {
+  asMutation,
+  attach,
+  attachList,
+  attachShow,
+  showOutcome,
+  withExample,
+  type MutationOptions,
+} from "../actions.ts";
+import { openSecretOutput } from "../access/login.ts";
+import { newIdentity, type NewIdentityOptions } from "./new-identity.ts";
+import type { CliHost } from "../host.ts";
+import { answerOf, badUsage, type Session } from "../session.ts";
+import { askStatus } from "./status.ts";
+import { addRecoveryCommands } from "./recovery-commands.ts";
+import { makeRecoveryKey } from "./recovery-key.ts";
+import { keepable } from "./server-keys.ts";
+
+export function addMemberCommands(spanner: Command, host: CliHost): void {
+  addInit(spanner, host);
+  addIdentity(spanner, host);
+  addLeave(spanner, host);
+  addConsent(spanner, host);
+  addRecoveryCommands(spanner, host);
+}
+
+export interface InitOptions extends MutationOptions {
+  readonly recoveryOut?: string;
+}
+
+function addInit(spanner: Command, host: CliHost): void {
+  const command = asMutation(
+    spanner
+      .command("init")
+      .description("Found a spanner with this server as its first bolt. Shows the recovery key, this once.")
+      .option("--recovery-out <file>", "write the recovery key to a new file (0600) instead of showing it"),
+  );
+  withExample(command, "vigocli spanner init --dry-run", "vigocli spanner init --recovery-out /media/usb/recovery.key");
+  attach<InitOptions>(command, host, init);
+}
+
+interface Founding {
+  readonly genesis: string | null;
+  readonly recoveryKey: string | null;
+  /** Null when it is in a file. */
+  readonly recoverySeed: string | null;
+  /** For people: the key itself, or its file. */
+  readonly key: string;
+}
+
+export async function foundSpanner(session: Session, { dryRun, recoveryOut }: InitOptions): Promise<Founding> {
+  const file = recoveryOut === undefined || dryRun ? null : openSecretOutput(recoveryOut, session.host);
+  const made = dryRun ? null : makeRecoveryKey();
+  let founded;
+  try {
+    const answer = await session
+      .ask("init", { dryRun, ...(made && { recoveryKey: made.id }) })
+      .catch((caught: unknown) => {
+        if (!(caught instanceof Refused) || caught.refusal.code !== "REQUEST_INVALID") throw caught;
+        session.note("This server is of an older release, and makes the recovery key itself.");
+        return session.ask("init", { dryRun });
+      });
+    founded = answerOf(answer, "founded");
+  } catch (caught) {
+    if (made !== null && caught instanceof ClientRefused && caught.isPerhapsDone) {
+      const where = file?.write(made.seed) === true ? `in ${file.path}` : made.seed;
+      session.note(
+        `If vigocli spanner recovery show now tells the public key ${made.id}, the recovery key is ${where}`,
+      );
+    } else file?.discard();
+    throw caught;
+  }
+  const { genesis, recoveryKey } = founded;
+  const recoverySeed = founded.recoverySeed ?? made?.seed ?? null;
+  const isKept = file !== null && recoverySeed !== null && file.write(recoverySeed);
+  if (file !== null && !isKept)
+    session.note(`The recovery key could not be written to ${file.path}; it is shown instead.`);
+  const key = isKept ? `in ${file.path}` : (recoverySeed ?? "-");
+  return { genesis, recoveryKey, recoverySeed: isKept ? null : recoverySeed, key };
+}
+
+async function init(session: Session, options: InitOptions): Promise<void> {
+  const { key, ...founding } = await foundSpanner(session, options);
+  const { dryRun } = options;
+  const { genesis } = founding;
+  const spannerId = await spannerIdOf(session);
+  const json = { spannerId, ...founding };
+  const unknown = dryRun ? "-" : "founded, but the server did not answer the next request";
+  const facts = [
+    ["spanner", spannerId ?? unknown],
+    ["genesis", genesis ?? "-"],
+    ["recovery key", key],
+  ] as const;
+  showOutcome(session, {
+    isDryRun: dryRun,
+    would: "found a spanner with this server as its first bolt",
+    done: "This server founded a spanner.",
+    facts,
+    json,
+    name: spannerId ?? genesis ?? "",
+  });
+  if (dryRun) return;
+  session.note("Keep the recovery key offline; it is never shown again. With it any bolt can be removed, also when no");
+  session.note("other bolt may do that.");
+  session.note("Next: vigocli spanner bolt invite > invite.txt");
+}
+
+/** Ignores errors: the recovery key is shown only once, so nothing may prevent that. */
+async function spannerIdOf(session: Session): Promise<string | null> {
+  try {
+    return (await askStatus(session)).spannerId;
+  } catch (caught) {
+    if (caught instanceof Refused || caught instanceof ClientRefused) return null;
+    throw caught;
+  }
+}
+
+function addIdentity(spanner: Command, host: CliHost): void {
+  const command = asMutation(
+    spanner
+      .command("identity")
+      .description("This server's public key, name and pin, to hand over for an invite bound to it; or a new key.")
+      .option(
+        "--new",
+        "give a stopped server, whose key is out of its spanner, a new key, TLS key and admin token",
+        false,
+      )
+      .option(
+        "--stolen",
+        "with --new: its CA too, which needs a new license; also for a member or a standalone server",
+        false,
+      )
+      .addOption(new Option("--keep <what...>", "with --new: what is not replaced").choices(keepable))
+      .option("--lost", "with --new: also when its member list is lost or damaged, so that it cannot tell", false),
+  );
+  const plain = ["vigocli spanner identity", "vigocli spanner identity -o json | jq -r .key"];
+  withExample(command, ...plain, "vigocli spanner identity --new --dry-run");
+  attachShow<NewIdentityOptions & { readonly new: boolean }>(command, host, async (session, options) => {
+    if (options.new && session.options.watch)
+      throw badUsage("--watch is for commands that only read.", "--new", "vigocli spanner identity --help");
+    if (options.new) return newIdentity(session, options);
+    if (options.lost || options.stolen || options.keep !== undefined || options.dryRun || options.yes) {
+      throw badUsage(
+        "--lost, --stolen, --keep, --dry-run and --yes belong to --new.",
+        "spanner identity",
+        "vigocli spanner identity --new",
+      );
+    }
+    const { key, name, patterns, tlsPin } = answerOf(await session.ask("identity", {}), "identity");
+    const facts = [
+      ["key", key ?? "none"],
+      ["name", name],
+      ["patterns", patterns.join(", ")],
+      ["pin", tlsPin],
+    ] as const;
+    session.showFacts(facts, { key, name, patterns, tlsPin }, key ?? name);
+  });
+}
+
+interface LeaveOptions extends MutationOptions {
+  readonly successor?: string;
+  readonly consent?: string;
+}
+
+function addLeave(spanner: Command, host: CliHost): void {
+  const command = asMutation(
+    spanner
+      .command("leave")
+      .description("Leave the spanner for good. This server's key can never come back.")
+      .option("--successor <key>", "the key that takes over patterns and age; needs --consent")
+      .option("--consent <hex>", "from vigocli spanner consent on the successor"),
+  );
+  withExample(command, "vigocli spanner leave --dry-run", "vigocli spanner leave --successor KEY --consent HEX --yes");
+  attach<LeaveOptions>(command, host, async (session, { successor: key, consent, dryRun }) => {
+    if ((key === undefined) !== (consent === undefined)) {
+      const message = "--successor and --consent go together.";
+      const next = "vigocli spanner consent --genesis ROW --leaver KEY, on the successor";
+      throw badUsage(message, key ?? consent ?? "", next);
+    }
+    await session.confirm("Leave the spanner for good? This server's key can never come back.", dryRun);
+    const successor =
+      key === undefined || consent === undefined ? null : { key: key.toLowerCase(), consent: consent.toLowerCase() };
+    const { row } = answerOf(await session.ask("leave", { successor, dryRun }), "left");
+    const heir = successor === null ? "" : `, with ${shortId(successor.key)} as its successor`;
+    showOutcome(session, {
+      isDryRun: dryRun,
+      would: `make this server leave the spanner for good${heir}`,
+      done: "This server leaves the spanner.",
+      facts: [["leave row", row ?? "-"]],
+      json: { row },
+      name: row ?? "",
+    });
+    if (dryRun) return;
+    session.note("Its key still vouches for machines. If others may get its disk or backups, at another bolt:");
+    session.note("  vigocli spanner bolt remove KEY");
+    if (successor === null) return;
+    session.note("Next, on the successor, with any invite of the spanner:");
+    session.note("  vigocli spanner bolt join --code-file FILE");
+  });
+}
+
+interface ConsentOptions {
+  readonly genesis: string;
+  readonly leaver: string;
+}
+
+function addConsent(spanner: Command, host: CliHost): void {
+  const command = spanner
+    .command("consent")
+    .description("Sign that this server, never admitted anywhere, takes over from a bolt that leaves.")
+    .requiredOption("--genesis <row>", "the genesis of the spanner, from vigocli spanner status -o json there")
+    .requiredOption("--leaver <key>", "the key of the bolt that leaves, from vigocli spanner identity there");
+  withExample(command, "vigocli spanner consent --genesis ROW --leaver KEY");
+  attach<ConsentOptions>(command, host, async (session, { genesis, leaver }) => {
+    const input = { genesis: genesis.toLowerCase(), leaver: leaver.toLowerCase() };
+    const { key, consent } = answerOf(await session.ask("consent", input), "consent");
+    const facts = [
+      ["successor", key],
+      ["consent", consent],
+    ] as const;
+    session.showFacts(facts, { key, consent }, consent);
+    session.note(`Next, on the bolt that leaves (${shortId(input.leaver)}):`);
+    session.note(`  vigocli spanner leave --successor ${key} --consent ${consent}`);
+  });
+}
+
+/* `spanner invite`: list, show, revoke. Minting is `spanner bolt invite`. */
+
+type Invite = InviteJson & { readonly createdBy?: string | null };
+
+const columns: readonly Column<Invite>[] = [
+  { name: "ID", of: ({ id }) => shortId(id) },
+  { name: "STATE", of: ({ state }) => state, tone: ({ state }) => (state === "open" ? "good" : "quiet") },
+  { name: "MODE", of: ({ mode }) => mode },
+  { name: "MINTER", of: ({ minterName }) => minterName },
+  { name: "FOR", of: ({ boundTo }) => boundTo?.name ?? "whoever carries it" },
+  endColumn("EXPIRES", ({ expiresMs }) => expiresMs),
+  { name: "MINTED", wide: true, of: ({ mintedMs }) => wallText(mintedMs), sortKey: ({ mintedMs }) => mintedMs },
+  { name: "ADMITTED", wide: true, of: ({ admitted }) => shortId(admitted) },
+  { name: "CREATED BY", of: ({ createdBy }) => createdBy ?? "?" },
+];
+
+export function addInviteCommands(spanner: Command, host: CliHost): void {
+  const group = spanner.command("invite").description("Invites that were minted: look at them, withdraw them.");
+  withExample(group, "vigocli spanner invite list --filter state=open", "vigocli spanner invite revoke 4f2a");
+  const list = group.command("list").description("All invites known here.");
+  withExample(list, "vigocli spanner invite list -o wide");
+  attachList(list, host, async (session) => {
+    const { invites } = answerOf(await session.ask("invite-list", {}), "invites");
+    session.show({ rows: invites, columns, nameOf: ({ id }) => id, json: (rows) => rows });
+  });
+  const show = group
+    .command("show")
+    .description("One invite, without its secret.")
+    .argument("<invite>", "its id or the beginning of it");
+  withExample(show, "vigocli spanner invite show 4f2a");
+  attachShow(show, host, async (session, _options, [invite = ""]) => {
+    const [found] = answerOf(await session.ask("invite-show", { invite }), "invites").invites;
+    if (found === undefined)
+      throw new Refused({ code: "INVITE_UNKNOWN", message: "There is no such invite.", value: invite });
+    session.showFacts([...factsOf(found), ["created by", found.createdBy ?? "?"]], found, found.id);
+  });
+  addRevoke(group, host);
+}
+
+function addRevoke(group: Command, host: CliHost): void {
+  const revoke = asMutation(
+    group
+      .command("revoke")
+      .description("Withdraw an invite: nobody can join with it any more.")
+      .argument("<invite>", "its id or the beginning of it"),
+  );
+  withExample(revoke, "vigocli spanner invite revoke 4f2a --yes");
+  attach<MutationOptions>(revoke, host, async (session, { dryRun }, [invite = ""]) => {
+    await session.confirm(`Withdraw the invite ${invite} for good?`, dryRun);
+    const { invite: found } = answerOf(await session.ask("invite-revoke", { invite, dryRun }), "revoked");
+    showOutcome(session, {
+      isDryRun: dryRun,
+      would: `withdraw the invite ${shortId(found.id)} for good`,
+      done: `Invite ${shortId(found.id)} is withdrawn.`,
+      facts: factsOf(found),
+      json: { invite: found },
+      name: found.id,
+    });
+  });
+}
+
+function factsOf(invite: InviteJson): readonly (readonly [string, string])[] {
+  const { boundTo } = invite;
+  return [
+    ["id", invite.id],
+    ["state", invite.state],
+    ["mode", invite.mode],
+    ["minter", `${invite.minterName} (${shortId(invite.minter)})`],
+    ["minted", wallText(invite.mintedMs)],
+    ["expires", wallText(invite.expiresMs)],
+    ["for", boundTo === null ? "whoever carries it" : `${boundTo.name} (${boundTo.key})`],
+    ["patterns", boundTo === null ? "-" : boundTo.patterns.join(", ")],
+    ["admitted", invite.admitted ?? "-"],
+  ];
+}

@@ -1,0 +1,168 @@
+/**
+ * `spanner identity --new`: new keys for a machine whose key left, was removed or is orphaned (CL-12). It works on
+ * the files of a stopped server under the server's own lock; the old key and roster are set aside, never deleted, and
+ * the server comes up unadmitted.
+ */
+import { existsSync, statSync } from "node:fs";
+import { resolve } from "node:path";
+import type { ServerConfig } from "../../../adapters/config/server-config.ts";
+import { toHex } from "../../../core/kernel/hex.ts";
+import { quoted } from "../../../core/kernel/text.ts";
+import { asUser } from "../../../adapters/os/as-user.ts";
+import { createEd25519 } from "../../../adapters/crypto/ed25519.ts";
+import { openIdentity } from "../../../adapters/crypto/identity.ts";
+import { lockStopped } from "../../../adapters/os/lockfile.ts";
+import { Refused } from "../../../adapters/os/refused.ts";
+import { isRetiring, markFresh, nextRetired, retireState } from "../../../adapters/os/retire.ts";
+import { requireSecretModes, openMasterKey } from "../../../adapters/os/secrets.ts";
+import { showOutcome, type MutationOptions } from "../actions.ts";
+import { localConfig } from "../server/local-server.ts";
+import { readKeyStatus, type KeyStatus } from "./key-status.ts";
+import { badUsage, type Session } from "../session.ts";
+import { openTls } from "../../../adapters/crypto/tls.ts";
+import { openAdminToken } from "../../../adapters/os/admin-token.ts";
+import { planKeys, type Keepable, type KeyPlan } from "./server-keys.ts";
+
+export interface NewIdentityOptions extends MutationOptions {
+  readonly lost: boolean;
+  readonly stolen: boolean;
+  readonly keep?: readonly Keepable[];
+  readonly yes: boolean;
+}
+
+/** The command as it was typed, for advice: without one of its options it would do something else. */
+function typedLine({ options, host }: Session, { lost, stolen, keep = [], dryRun }: NewIdentityOptions): string {
+  // Another user may have neither this environment nor this working folder.
+  const places = { "--config": options.config ?? host.environment["VIGO_CONFIG_FILE"], "--data-dir": options.dataDir };
+  const flags = { "--lost": lost, "--stolen": stolen, "--dry-run": dryRun, "--yes": options.yes };
+  return [
+    "vigocli spanner identity --new",
+    ...Object.entries(flags).flatMap(([flag, isGiven]) => (isGiven === true ? [flag] : [])),
+    ...(keep.length > 0 ? ["--keep", ...keep] : []),
+    ...Object.entries(places).flatMap(([flag, path = ""]) =>
+      path === "" ? [] : [flag, quoted(resolve(host.workingFolder, path))],
+    ),
+    ...(options.output === "table" ? [] : ["-o", options.output]),
+  ].join(" ");
+}
+
+/** Throws `Refused`; then key and roster are unchanged. */
+export async function newIdentity(session: Session, typed: NewIdentityOptions): Promise<void> {
+  const { dryRun, lost, stolen, keep = [] } = typed;
+  const { options, host } = session;
+  const again = typedLine(session, typed);
+  if (options.server !== undefined) {
+    throw badUsage("--new works on a server's own files, so it is run on its host.", options.server, again);
+  }
+  const config = localConfig(options, host);
+  requireOwnDataDir(config, stolen, again);
+  const lock = lockStopped(config.dataDir, again);
+  try {
+    requireSecretModes(config.dataDir);
+    const status = isRetiring(config.dataDir) ? unfinished : await readKeyStatus(config.dataDir);
+    if (!stolen) requireRetiredKey(status, lost, typedLine(session, { ...typed, lost: true }));
+    const question = `Give this server a new key? Its old one is ${status.phase}: ${status.why}`;
+    await session.confirm(question, dryRun);
+    // What an earlier run has set aside is made anew at the next start, as that run had decided.
+    const plan = status === unfinished ? null : planKeys(config, keep, stolen);
+    await replace(session, config, status, plan, dryRun);
+  } finally {
+    lock.release();
+  }
+}
+
+/** For an earlier run that was interrupted after the confirmation. */
+const unfinished: KeyStatus = {
+  key: null,
+  phase: "set aside",
+  why: "An earlier run of this command did not finish.",
+};
+
+async function replace(
+  session: Session,
+  config: ServerConfig,
+  { key: oldKey, phase, why }: KeyStatus,
+  plan: KeyPlan | null,
+  isDryRun: boolean,
+): Promise<void> {
+  const { dataDir, tls, hostname, tlsSans: sans, mode } = config;
+  const keptIn = isDryRun ? nextRetired(dataDir) : retireState(dataDir, plan?.files);
+  const isNewTls = !isDryRun && plan?.replaced.includes("tls") === true;
+  const pin = isNewTls ? (await openTls(tls, { hostname, sans, nowMs: session.host.nowMs() })).pin : null;
+  const key = isDryRun ? null : freshKey(dataDir);
+  const facts = [
+    ["new key", key ?? "-"],
+    ["old key", oldKey ?? "-"],
+    ["phase", `${phase}: ${why}`],
+    ["kept in", keptIn],
+    ["also", plan?.replaced.join(", ") ?? "-"],
+    ["new pin", pin ?? "-"],
+  ] as const;
+  showOutcome(session, {
+    isDryRun,
+    would: `give this server a new key, and keep the old one with its member list in ${keptIn}`,
+    done: "This server has a new key and belongs to no spanner.",
+    facts,
+    json: { key, oldKey, phase, keptIn, replaced: plan?.replaced ?? null, pin },
+    name: key ?? "",
+  });
+  for (const note of plan?.notes ?? []) session.note(note);
+  if (key === null) return;
+  if (mode === "standalone")
+    return session.note("Next: start vigosrv, vigocli config publish, and vigo enroll --again on each machine.");
+  if (phase === "member")
+    session.note(`The old key counts until, at another bolt: vigocli spanner bolt remove ${oldKey}`);
+  session.note(
+    "Next: start vigosrv, then vigocli spanner bolt join --code-file FILE with a new invite. To bind one to it:",
+  );
+  session.note(`  vigocli spanner bolt invite --for ${key} --name NAME --patterns PATTERNS    on a member`);
+}
+
+function freshKey(dataDir: string): string {
+  // Otherwise the next start would warn about a missing database.
+  markFresh(dataDir);
+  openAdminToken(dataDir);
+  const { key } = openIdentity(dataDir, openMasterKey(dataDir).bytes, createEd25519());
+  return toHex(key.publicKey);
+}
+
+/** Files of another user would keep the server from starting. */
+function requireOwnDataDir({ mode, dataDir }: ServerConfig, isStolen: boolean, again: string): void {
+  if (mode === "standalone" && !isStolen) {
+    const message = "This server is standalone and keeps its key: its envoys know it by that key.";
+    throw new Refused({
+      code: "NOT_IN_SPANNER_MODE",
+      message,
+      next: "spanner.mode: spanner in server.yaml; after a theft, --stolen",
+    });
+  }
+  if (!existsSync(dataDir)) {
+    const message = "No server has run here yet: there is no data directory.";
+    throw new Refused({ code: "NO_LOCAL_SERVER", message, value: dataDir, next: "name its --config or --data-dir" });
+  }
+  const owner = statSync(dataDir);
+  const self = process.getuid?.();
+  if (self === undefined || owner.uid === self) return;
+  const message = `The data directory belongs to user ${owner.uid}, and this is user ${self}.`;
+  const line = owner.uid === 0 ? again : `${asUser(owner)} ${again}`;
+  throw new Refused({ code: "STORAGE_DENIED", message, value: dataDir, next: self === 0 ? line : `as root: ${line}` });
+}
+
+function requireRetiredKey({ phase, why, key, hasLostDatabase }: KeyStatus, isLost: boolean, withLost: string): void {
+  if (phase === "left" || phase === "removed" || phase === "orphaned" || phase === "set aside") return;
+  const isMember = phase === "member";
+  // One that came back from a lost database is renewed as it could have been then, also if it missed its removal.
+  if (isLost && (!isMember || hasLostDatabase === true)) return;
+  const code = "KEY_STILL_GOOD";
+  const message = `This server's key still counts in its spanner: it is ${phase}. ${why}`;
+  const value = key === null ? {} : { value: key };
+  const out = "vigocli spanner leave, or have it removed by an older bolt, first";
+  const join = "vigocli spanner bolt join; with --lost if a join says that this key was removed or left";
+  const mend = `have this bolt removed, then ${withLost}`;
+  throw new Refused({
+    code,
+    message,
+    ...value,
+    next: isMember ? out : phase === "unreadable" || hasLostDatabase === true ? mend : join,
+  });
+}

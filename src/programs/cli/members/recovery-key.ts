@@ -1,0 +1,109 @@
+/** The recovery key on the operator's machine: it is made here and signs here (KE-11). */
+import { randomBytes } from "node:crypto";
+import { resolve } from "node:path";
+import { createEd25519 } from "../../../adapters/crypto/ed25519.ts";
+import { loadText } from "../../../adapters/os/files.ts";
+import { Refused } from "../../../adapters/os/refused.ts";
+import { requireSecretMode } from "../../../adapters/os/secrets.ts";
+import { signerOf } from "../../../core/driver/keys.ts";
+import { Malformed } from "../../../core/kernel/bytes.ts";
+import { inDomain } from "../../../core/kernel/digest.ts";
+import { fromHex, toHex } from "../../../core/kernel/hex.ts";
+import { decodeRow, rowDomain } from "../../../core/roster/row-codec.ts";
+import type { Signer } from "../../../core/wire/signatures.ts";
+import type { AnswerJson } from "../../admin-api/answer-json.ts";
+import { digitsAfter, unquoted } from "../../../core/kernel/pasted-text.ts";
+import type { CliHost } from "../host.ts";
+import { answerOf, type Session } from "../session.ts";
+
+export interface RecoveryKey extends Signer {
+  /** The secret half, 64 hex digits. */
+  readonly seed: string;
+}
+
+export function makeRecoveryKey(seed: string = toHex(randomBytes(32))): RecoveryKey {
+  const signatures = createEd25519();
+  return { ...signerOf(signatures, signatures.generate(fromHex(seed))), seed };
+}
+
+export function loadRecoveryKey(file: string, { workingFolder }: CliHost): RecoveryKey {
+  const value = resolve(workingFolder, file);
+  const next = "name the file that vigocli spanner init or spanner recovery replace made";
+  requireSecretMode(value);
+  const text = loadText(value, 65_536)?.toLowerCase();
+  if (text === undefined) throw new Refused({ code: "FILE_MISSING", message: "There is no such file.", value, next });
+  // What `spanner init` printed holds other keys too, so there the label decides.
+  const seed = digitsAfter("recovery key:", 64, text) ?? unquoted(text);
+  if (/^[0-9a-f]{64}$/u.test(seed)) return makeRecoveryKey(seed);
+  const message = "The file holds no recovery key, which has 64 hex digits.";
+  throw new Refused({ code: "RECOVERY_KEY_INVALID", message, value: file, next });
+}
+
+interface Removal {
+  readonly bolt: string;
+  readonly cut: string[] | null;
+  readonly dryRun: boolean;
+}
+
+export type Removed = Extract<AnswerJson, { answer: "removed" }>;
+
+/** The bolt drafts the REMOVE, and gets it back signed. One that makes no drafts may get the key instead. */
+export async function removeByRecoveryKey(
+  session: Session,
+  removal: Removal,
+  key: RecoveryKey,
+  { signHere, sendKey = false }: { readonly signHere: boolean; readonly sendKey?: boolean },
+): Promise<Removed> {
+  const drafted = await session
+    .ask("remove-draft", { ...removal, recoveryKey: key.id })
+    .catch((caught: unknown) => (!signHere && isOldServer(caught) ? null : explainOldServer(caught)));
+  if (drafted === null && !sendKey) requireWatched(session);
+  if (drafted === null) return removeAtOldServer(session, removal, key);
+  if (removal.dryRun) return answerOf(drafted, "removed");
+  const { payload, notAsked } = answerOf(drafted, "removal-draft");
+  const bytes = new Uint8Array(Buffer.from(payload, "hex"));
+  const target = targetIn(bytes, removal);
+  await session.confirm(`Remove ${removal.bolt} for good? Its key ${target} can never come back.`, false);
+  const signature = toHex(key.sign(inDomain(rowDomain, bytes)));
+  return { ...answerOf(await session.ask("remove-signed", { payload, signature }), "removed"), notAsked };
+}
+
+/** A stolen server can pose as old, and `--yes` was given for a removal: the key leaves no machine unasked. */
+function requireWatched({ options, host }: Session): void {
+  if (options.server === undefined || (host.canConfirm && options.yes !== true)) return;
+  const message =
+    "This server answers like one of an older release, and wants the recovery key itself; it was not sent.";
+  const next = "ask an upgraded bolt; if this one is old and in your hands, the same command with --send-key";
+  throw new Refused({ code: "BOLT_TOO_OLD", message, next });
+}
+
+/** Its dry run takes the key too, so on a terminal that is confirmed as well. */
+async function removeAtOldServer(session: Session, removal: Removal, { seed }: RecoveryKey): Promise<Removed> {
+  const { bolt, dryRun } = removal;
+  session.note("This server answers like one of an older release, which has to be sent the recovery key itself.");
+  session.note("Once all bolts are upgraded, replace a key that was sent: vigocli spanner recovery replace");
+  const question = dryRun ? "Send it for a dry run?" : `Send it, and remove ${bolt} for good?`;
+  await session.confirm(question, dryRun && !session.host.canConfirm);
+  return answerOf(await session.ask("remove", { ...removal, recoverySeed: seed }), "removed");
+}
+
+/** The bolt that a draft removes, if it is the removal that was asked for. For a name the server is believed. */
+function targetIn(draft: Uint8Array, { bolt, cut }: Removal): string {
+  const row = decodeRow(draft);
+  const body = row instanceof Malformed ? null : row.body;
+  const key = /^[0-9a-f]{16,64}$/iu.test(bolt) ? bolt.toLowerCase() : "";
+  if (body?.kind === "remove" && body.target.startsWith(key) && (cut ?? body.cut).join() === body.cut.join())
+    return body.target;
+  const message = "The server asked for a signature on something other than this removal; nothing was signed.";
+  throw new Refused({ code: "ANSWER_INVALID", message, value: bolt, next: "ask another bolt, with --server" });
+}
+
+function isOldServer(caught: unknown): boolean {
+  return caught instanceof Refused && caught.refusal.code === "NOT_FOUND";
+}
+
+export function explainOldServer(caught: unknown): never {
+  if (!isOldServer(caught)) throw caught;
+  const message = "This server is of an older release, which has to be sent the recovery key and cannot replace it.";
+  throw new Refused({ code: "BOLT_TOO_OLD", message, next: "ask an upgraded bolt, with --server" });
+}

@@ -1,0 +1,45 @@
+/** The secrets of a server beside its own key, and which of them `spanner identity --new` replaces (SY-19). */
+import { existsSync } from "node:fs";
+import { join, relative } from "node:path";
+import type { ServerConfig } from "../../../adapters/config/server-config.ts";
+import { isIssuedHere } from "../../../adapters/crypto/tls.ts";
+import { adminTokenPath } from "../../../adapters/os/admin-token.ts";
+
+/** What an operator may keep. */
+export const keepable = ["admin-token", "tls", "ca"] as const;
+export type Keepable = (typeof keepable)[number];
+
+export interface KeyPlan {
+  /** To be set aside, relative to the data directory. */
+  readonly files: readonly string[];
+  readonly replaced: readonly Keepable[];
+  /** A sentence for each thing that is left to the operator. */
+  readonly notes: readonly string[];
+}
+
+/** Licenses are bound to the CA, so that goes only after a theft. TLS files that the server did not make stay. */
+export function planKeys({ dataDir, tls }: ServerConfig, keep: readonly Keepable[], isStolen: boolean): KeyPlan {
+  const paths = {
+    "admin-token": [adminTokenPath(dataDir)],
+    tls: [tls.keyFile, tls.certFile],
+    ca: [tls.caKeyFile, tls.caFile],
+  };
+  const isInside = (path: string): boolean => !relative(dataDir, path).startsWith("..");
+  const isOurs = [...paths.tls, ...paths.ca].every(isInside) && isIssuedHere(tls);
+  const isNewTls = isOurs && !keep.includes("tls");
+  const goes = { "admin-token": true, tls: isNewTls, ca: isNewTls && isStolen };
+  const replaced = keepable.filter((what) => goes[what] && !keep.includes(what));
+  const always = [".master.key", "recording.key", "tokens.json"].map((name) => join(dataDir, "secrets", name));
+  const files = [...always, ...replaced.flatMap((what) => paths[what])];
+  const notes = [
+    [replaced.includes("admin-token") || isNewTls, "Logins from other machines have to be made anew: vigocli login"],
+    [!isOurs, `The TLS key ${tls.keyFile} was not made here and stays; after a theft, have it revoked and replaced.`],
+    [isOurs && !isStolen, "The key of its CA stays, since licenses are bound to it; --stolen replaces that too."],
+    [replaced.includes("ca"), "A license was bound to the old CA; for a new one: vigocli license fingerprint"],
+  ] as const;
+  return {
+    files: files.filter((path) => existsSync(path)).map((path) => relative(dataDir, path)),
+    replaced,
+    notes: notes.filter(([applies]) => applies).map(([, text]) => text),
+  };
+}

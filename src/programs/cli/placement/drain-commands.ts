@@ -1,0 +1,277 @@
+/**
+ * `spanner bolt drain` and related commands: the plan first, then progress until all envoys have arrived. The drained
+ * bolt does the work: these commands only start it and show its state.
+ */
+import type { Command } from "commander";
+import { countText, shortId } from "../../../adapters/wording/amount-text.ts";
+import type { Column, HeadingLine, Listing } from "../../../adapters/terminal/listing.ts";
+import { nameOf } from "../../../adapters/status/trouble-text.ts";
+import { drainLimits, notArrived } from "../../../core/protocol/moves.ts";
+import type { StatusJson } from "../../../adapters/status/status-json.ts";
+import type { AnswerJson } from "../../admin-api/answer-json.ts";
+import { Refused } from "../../../adapters/os/refused.ts";
+import {
+  asMutation,
+  attach,
+  attachList,
+  attachLongRunning,
+  dryRunFields,
+  dryRunLine,
+  dryRunNote,
+  showOutcome,
+  showReport,
+  watch,
+  withExample,
+  type MutationOptions,
+} from "../actions.ts";
+import { answerOf, badUsage, type Session } from "../session.ts";
+import { rateOf } from "./rate.ts";
+import { askStatus } from "../members/status.ts";
+import type { CliHost } from "../host.ts";
+
+type Report = Extract<AnswerJson, { answer: "drain" }>["report"];
+type Share = Report["plan"][number];
+
+interface DrainOptions extends MutationOptions {
+  readonly to?: string;
+  readonly rate: number;
+  readonly wait: boolean;
+  readonly dead: boolean;
+}
+
+export function addDrainCommands(group: Command, host: CliHost): void {
+  addDrain(group, host);
+  addReturn(group, host);
+  addOrder(group, host, ["drain-pause", "Pause a drain: envoys on the way still arrive, and no others start."], {
+    would: (bolt) => `pause the drain of ${bolt}`,
+    done: (bolt) => `The drain of ${bolt} is paused; go on with vigocli spanner bolt drain-resume ${bolt}.`,
+  });
+  addOrder(group, host, ["drain-resume", "Go on with a paused drain."], {
+    would: (bolt) => `go on with the drain of ${bolt}`,
+    done: (bolt) => `The drain of ${bolt} goes on.`,
+  });
+  addOrder(group, host, ["drain-cancel", "Stop a drain half way: envoys that moved stay where they are."], {
+    would: (bolt) => `stop the drain of ${bolt}, which then takes envoys again`,
+    done: (bolt) => `The drain of ${bolt} is stopped, and it takes envoys again.`,
+  });
+  addOrder(
+    group,
+    host,
+    ["activate", "End a drain: the bolt takes envoys again, and those that moved stay where they are."],
+    {
+      would: (bolt) => `let ${bolt} take envoys again`,
+      done: (bolt) => `${bolt} takes envoys again.`,
+    },
+  );
+}
+
+function addDrain(group: Command, host: CliHost): void {
+  const command = asMutation(
+    group
+      .command("drain")
+      .description(
+        "Hand all envoys of a bolt over to others, one by one. Shows the plan; with --wait or --watch until done.",
+      )
+      .argument("<bolt>")
+      .option("--to <bolt>", "the target for all envoys, instead of the owner of each")
+      .option("--rate <n/s>", "hand-overs begun a second", rateOf, drainLimits.perSDefault)
+      .option("--dead", "fail over: the bolt is gone, and others adopt its envoys as their agents ask", false)
+      .option("--wait", "wait until all envoys have arrived, or until --timeout", false),
+  );
+  withExample(
+    command,
+    "vigocli spanner bolt drain west-1 --dry-run",
+    "vigocli spanner bolt drain west-1 --rate 20/s --watch",
+    "vigocli spanner bolt drain west-1 --to east-1 --wait --timeout 1h",
+    "vigocli spanner bolt drain west-1 --dead",
+  );
+  attachLongRunning<DrainOptions>(command, host, async (session, { to, rate, wait, dead, dryRun }, [bolt = ""]) => {
+    if (dead) return takeOver(session, bolt, { to, wait, dryRun });
+    const ordered = await session.ask("drain", { bolt, to: to ?? null, rate, dryRun });
+    const { report } = answerOf(ordered, "drain");
+    const status = await askStatus(session);
+    const name = nameOf(status, report.bolt);
+    const would = `hand the ${countText(report.left, "envoy")} of ${name} over, ${rate} a second`;
+    if (dryRun || !(wait || session.options.watch)) {
+      showReport(session, listingOf(report, status, dryRunFields(dryRun, would)));
+      const isOver = report.state === "drained";
+      const done = isOver ? "drained already" : `being drained: vigocli spanner bolt drain-status ${name}`;
+      return session.note(dryRun ? dryRunNote(would) : `${name} is ${done}`);
+    }
+    await follow(session, { bolt: report.bolt, name });
+  });
+  const statusCommand = group
+    .command("drain-status")
+    .description("The progress of a drain, and the envoys that could not be handed over.")
+    .argument("<bolt>");
+  withExample(statusCommand, "vigocli spanner bolt drain-status west-1 --watch");
+  attachList(statusCommand, host, async (session, _options, [bolt = ""]) => {
+    const report = await askReport(session, bolt);
+    showReport(session, listingOf(report, await askStatus(session)));
+  });
+}
+
+interface Words {
+  readonly would: (bolt: string) => string;
+  readonly done: (bolt: string) => string;
+}
+
+function addOrder(
+  group: Command,
+  host: CliHost,
+  [verb, about]: readonly [verb: "drain-pause" | "drain-resume" | "drain-cancel" | "activate", about: string],
+  { would, done }: Words,
+): void {
+  const command = asMutation(group.command(verb).description(about).argument("<bolt>"));
+  withExample(command, `vigocli spanner bolt ${verb} west-1`);
+  attach<MutationOptions>(command, host, async (session, { dryRun }, [bolt = ""]) => {
+    const { report } = answerOf(await session.ask(verb, { bolt, dryRun }), "drain");
+    const name = nameOf(await askStatus(session), report.bolt);
+    showOutcome(session, {
+      isDryRun: dryRun,
+      would: would(name),
+      done: done(name),
+      facts: headingOf(report, name),
+      json: { report },
+      name,
+    });
+  });
+}
+
+async function askReport(session: Session, bolt: string): Promise<Report> {
+  return answerOf(await session.ask("drain-status", { bolt }), "drain").report;
+}
+
+/** Fences a dead bolt. Its agents move by themselves, so there is no target and no progress to follow. */
+async function takeOver(
+  session: Session,
+  bolt: string,
+  { to, wait, dryRun }: Pick<DrainOptions, "wait" | "dryRun"> & { readonly to: string | undefined },
+): Promise<void> {
+  if (to !== undefined || wait || session.options.watch) {
+    const message = "With --dead agents choose for themselves, so --to, --wait and --watch do not go with it.";
+    throw badUsage(message, to ?? "--wait", `vigocli spanner bolt drain ${bolt} --dead`);
+  }
+  const { target, row } = answerOf(await session.ask("takeover", { bolt, dryRun }), "fenced");
+  const name = nameOf(await askStatus(session), target);
+  const facts = [
+    ["bolt", `${name} (${shortId(target)})`],
+    ["failover", row ?? "-"],
+  ] as const;
+  showOutcome(session, {
+    isDryRun: dryRun,
+    // The answer to a dry run has a row only when the bolt is fenced already.
+    would: row === null ? `fail over from ${name}, so that others adopt its envoys` : `leave ${name} fenced, as it is`,
+    done: `${name} is fenced: its envoys fail over as they ask. When it is back: vigocli spanner bolt return ${name}`,
+    facts,
+    json: { target, row },
+    name,
+  });
+}
+
+function addReturn(group: Command, host: CliHost): void {
+  const command = asMutation(
+    group
+      .command("return")
+      .description("A bolt that was fenced is back: it takes envoys again, and those that moved stay where they are.")
+      .argument("<bolt>"),
+  );
+  withExample(command, "vigocli spanner bolt return west-1", "vigocli spanner rebalance");
+  attach<MutationOptions>(command, host, async (session, { dryRun }, [boltArgument = ""]) => {
+    const { bolt, row, takeovers } = answerOf(await session.ask("return", { bolt: boltArgument, dryRun }), "returned");
+    const name = nameOf(await askStatus(session), bolt);
+    const facts = [
+      ["bolt", `${name} (${shortId(bolt)})`],
+      ["return", row ?? "-"],
+      ["lifts", takeovers.map(shortId).join(", ")],
+    ] as const;
+    showOutcome(session, {
+      isDryRun: dryRun,
+      would: `lift the fence of ${name}`,
+      done: `${name} takes envoys again; vigocli spanner rebalance brings back the envoys that belong there.`,
+      facts,
+      json: { bolt, row, takeovers },
+      name,
+    });
+  });
+}
+
+/** Waits until all envoys have arrived, with or without showing the progress, and reports the end. */
+async function follow(session: Session, drained: { readonly bolt: string; readonly name: string }): Promise<void> {
+  const { bolt, name } = drained;
+  let last: Report | undefined;
+  const ended = await watch(
+    session,
+    async () => {
+      last = await askReport(session, bolt);
+      showReport(session, listingOf(last, await askStatus(session)));
+    },
+    { isShown: session.options.watch, isOver: () => last !== undefined && last.state !== "draining" },
+  );
+  const except = last?.stragglers.length === 0 ? "" : ", except the stragglers above, which it only expects";
+  if (last?.state === "drained") return session.note(`${name} is drained: all envoys have arrived${except}.`);
+  throw unfinished(ended, name, last);
+}
+
+function unfinished(ended: "over" | "timed out" | "interrupted", name: string, report: Report | undefined): Refused {
+  const named = (report?.stragglers ?? []).slice(0, 5).map(({ hostname, why }) => `${hostname} (${why})`);
+  const count = report === undefined ? "some envoys" : countText(report.left + report.underway, "envoy");
+  const value = named.length === 0 ? {} : { value: named.join(", ") };
+  const next = `vigocli spanner bolt drain-status ${name}`;
+  if (ended === "over") {
+    const how = report?.state === "paused" ? "paused" : "ended";
+    const message = `The drain of ${name} was ${how} with ${count} to go.`;
+    return new Refused({ code: "DRAIN_STOPPED", message, ...value, next });
+  }
+  const code = ended === "timed out" ? "TIMEOUT" : "DRAIN_UNDER_WAY";
+  const message = `The drain of ${name} goes on without this command; ${count} still to arrive.`;
+  return new Refused({ code, message, ...value, next });
+}
+
+export const reasonTexts: Readonly<Record<Share["reason"], string>> = {
+  ordered: "as ordered (--to)",
+  pattern: "its pattern matches",
+  spread: "spread by hostname",
+  pin: "it is pinned there",
+};
+
+function columnsFor(status: StatusJson): readonly Column<Share>[] {
+  return [
+    { name: "TARGET", of: ({ to }) => nameOf(status, to) },
+    { name: "KEY", wide: true, of: ({ to }) => shortId(to) },
+    { name: "ENVOYS", of: ({ envoys }) => String(envoys), sortKey: ({ envoys }) => envoys },
+    { name: "WHY", of: ({ reason }) => reasonTexts[reason] },
+  ];
+}
+
+/** The plan as rows, with progress and stragglers in the heading. */
+function listingOf(report: Report, status: StatusJson, more: object = {}): Listing<Share> {
+  const name = nameOf(status, report.bolt);
+  return {
+    rows: report.plan,
+    columns: columnsFor(status),
+    nameOf: ({ to }) => nameOf(status, to),
+    json: (plan) => ({ ...report, plan, ...more }),
+    heading: [...dryRunLine(more), ...headingOf(report, name)],
+  };
+}
+
+const stragglersShown = 20;
+const absentShown = 5;
+
+function headingOf({ bolt, state, left, underway, stragglers }: Report, name: string): readonly HeadingLine[] {
+  const lines: HeadingLine[] = [
+    ["bolt", `${name} (${shortId(bolt)})`],
+    ["state", state],
+    ["to go", countText(left, "envoy")],
+    ["under way", countText(underway, "envoy")],
+  ];
+  const refused = stragglers.filter(({ why }) => why !== notArrived);
+  for (const { hostname, why } of refused.slice(0, stragglersShown)) lines.push(["straggler", `${hostname}: ${why}`]);
+  if (refused.length > stragglersShown)
+    lines.push(["straggler", `${refused.length - stragglersShown} more, see -o json`]);
+  const absent = stragglers.filter(({ why }) => why === notArrived).slice(0, absentShown);
+  if (absent.length === 0) return lines;
+  const more = underway > absent.length ? `, ${underway - absent.length} more, see -o json` : "";
+  return [...lines, ["not arrived", `${absent.map(({ hostname }) => hostname).join(", ")}${more}`]];
+}

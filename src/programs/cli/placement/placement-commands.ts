@@ -1,0 +1,177 @@
+/** Commands that place single hostnames: `spanner bolt reassign`, `spanner pin` and `unpin`. */
+import type { Command } from "commander";
+import { shortId } from "../../../adapters/wording/amount-text.ts";
+import type { Column } from "../../../adapters/terminal/listing.ts";
+import { nameOf } from "../../../adapters/status/trouble-text.ts";
+import type { AnswerJson } from "../../admin-api/answer-json.ts";
+import { ageColumn } from "../../../adapters/terminal/moments.ts";
+import {
+  asMutation,
+  attach,
+  attachList,
+  attachShow,
+  showOutcome,
+  withExample,
+  wideOnly,
+  type MutationOptions,
+} from "../actions.ts";
+import type { CliHost } from "../host.ts";
+import { answerOf, type Session } from "../session.ts";
+import { askStatus } from "../members/status.ts";
+import { envoyNames, nameForOrder } from "../envoys/envoy-names.ts";
+
+interface ReassignOptions extends MutationOptions {
+  readonly from: string;
+  readonly to: string;
+}
+
+export function addReassign(group: Command, host: CliHost): void {
+  const command = asMutation(
+    group
+      .command("reassign")
+      .description("Hand one envoy over. Changes nothing when --from does not serve it any more (exit 6).")
+      .argument("<envoy>", envoyNames)
+      .requiredOption("--from <bolt>", "the bolt that serves it")
+      .requiredOption("--to <bolt>", "the bolt it moves to"),
+  );
+  withExample(command, "vigocli spanner bolt reassign web-1.east.example.com --from east-1 --to west-1");
+  attach<ReassignOptions>(command, host, async (session, { from, to, dryRun }, [name = ""]) => {
+    const envoy = await nameForOrder(session, name);
+    const moved = answerOf(await session.ask("reassign", { envoy, from, to, dryRun }), "reassigned");
+    const { hostname, placement } = moved;
+    const target = nameOf(await askStatus(session), placement.owner);
+    const facts = [
+      ["envoy", `${hostname} (${shortId(moved.envoy)})`],
+      ["to", `${target} (${shortId(placement.owner)})`],
+      ...wideOnly(session, ["placement", `fence ${placement.fence}, generation ${placement.generation}`]),
+    ] as const;
+    showOutcome(session, {
+      isDryRun: dryRun,
+      would: `hand ${hostname} over to ${target}`,
+      done: `${hostname} belongs to ${target}; its agent goes there now, or at its next check-in.`,
+      facts,
+      json: { envoy: moved.envoy, hostname, placement },
+      name: hostname,
+    });
+  });
+}
+
+interface PinOptions extends MutationOptions {
+  readonly to: string;
+}
+
+export function addPinCommands(spanner: Command, host: CliHost): void {
+  const pin = asMutation(
+    spanner
+      .command("pin")
+      .description("Assign a hostname to a bolt; a pin overrides patterns on every bolt.")
+      .argument("<hostname>")
+      .requiredOption("--to <bolt>", "the bolt it belongs to"),
+  );
+  withExample(pin, "vigocli spanner pin web-1.east.example.com --to west-1", "vigocli spanner rebalance");
+  attach<PinOptions>(pin, host, async (session, { to, dryRun }, [hostname = ""]) => {
+    const pinned = answerOf(await session.ask("pin", { hostname, to, dryRun }), "pinned");
+    const name = nameOf(await askStatus(session), pinned.bolt ?? "");
+    showOutcome(session, {
+      isDryRun: dryRun,
+      would: `pin ${pinned.hostname} to ${name}`,
+      done: `${pinned.hostname} belongs to ${name}; vigocli spanner rebalance moves it there when it is elsewhere.`,
+      facts: [
+        ["hostname", pinned.hostname],
+        ["bolt", `${name} (${shortId(pinned.bolt)})`],
+        ["row", pinned.row ?? "-"],
+      ],
+      json: { hostname: pinned.hostname, bolt: pinned.bolt, row: pinned.row },
+      name: pinned.hostname,
+    });
+  });
+  const unpin = asMutation(
+    spanner.command("unpin").description("Let patterns decide again where a hostname belongs.").argument("<hostname>"),
+  );
+  withExample(unpin, "vigocli spanner unpin web-1.east.example.com");
+  attach<MutationOptions>(unpin, host, async (session, { dryRun }, [given = ""]) => {
+    const { hostname, row } = answerOf(await session.ask("unpin", { hostname: given, dryRun }), "pinned");
+    showOutcome(session, {
+      isDryRun: dryRun,
+      would: `let patterns decide where ${hostname} belongs`,
+      done: `Patterns decide again where ${hostname} belongs.`,
+      facts: [
+        ["hostname", hostname],
+        ["row", row ?? "-"],
+      ],
+      json: { hostname, row },
+      name: hostname,
+    });
+  });
+}
+
+/* `spanner route`: the owner of a hostname, the reason, and what would change it; and the list of pins. */
+
+type Pin = Extract<AnswerJson, { answer: "pins" }>["pins"][number];
+
+const pinColumns: readonly Column<Pin>[] = [
+  { name: "HOSTNAME", of: ({ hostname }) => hostname },
+  { name: "BOLT", of: ({ name }) => name },
+  {
+    name: "STATE",
+    of: ({ state }) => stateText(state),
+    tone: ({ state }) => (state === "active" ? "good" : "warning"),
+  },
+  { name: "BY", of: ({ byName }) => byName },
+  ageColumn("SINCE", ({ wallMs }) => wallMs),
+  { name: "ROW", wide: true, of: ({ row }) => row },
+];
+
+function stateText(state: string): string {
+  return state === "active" ? "active" : `${state === "out" ? "no member" : state}: patterns decide`;
+}
+
+type Where = Extract<AnswerJson, { answer: "where" }>["where"];
+
+/** The bolt that serves the envoy now, and how it got there. */
+function placedFacts(session: Session, { found, missing }: Where, owner: string | null): (readonly [string, string])[] {
+  const unasked: (readonly [string, string])[] = missing.length === 0 ? [] : [["not asked", missing.join(", ")]];
+  if (found === null) return [["envoy", "not enrolled"], ...unasked];
+  const { name, bolt, is, placement, placedBy, misplaced } = found;
+  const by = { route: "by its route", operator: "by an operator (reassign)", drain: "by a drain" }[placedBy];
+  const stays = owner === bolt ? "where it belongs" : "it stays there until an operator moves it";
+  const wrong = misplaced === null ? stays : `misplaced: ${misplaced.by} says ${misplaced.name}`;
+  return [
+    ["envoy", `${is} by ${name}, ${by}; ${wrong}`],
+    ...wideOnly(session, ["placement", `fence ${placement.fence}, generation ${placement.generation}`]),
+    ...unasked,
+  ];
+}
+
+export function addRouteCommands(spanner: Command, host: CliHost): void {
+  const group = spanner.command("route").description("Where hostnames belong.");
+  withExample(group, "vigocli spanner route explain web-1.east.example.com");
+  const explain = group
+    .command("explain")
+    .description("Which bolt owns a hostname, by which pattern, and what would change it.")
+    .argument("<hostname>");
+  withExample(explain, "vigocli spanner route explain web-1.east.example.com");
+  attachShow(explain, host, async (session, _options, [hostname = ""]) => {
+    const { route } = answerOf(await session.ask("route-explain", { hostname }), "route");
+    const { owner, ownerName } = route;
+    const facts: (readonly [string, string])[] = [
+      ["hostname", route.hostname],
+      ["owner", owner === null ? "nobody" : `${ownerName ?? "?"} (${shortId(owner)})`],
+      ["pattern", route.pattern ?? "-"],
+      ["pin", route.pin === null ? "-" : `${route.pin.name} (${stateText(route.pin.state)})`],
+      ["because", route.because],
+    ];
+    const { where } = answerOf(await session.ask("where", { envoy: route.hostname }), "where");
+    facts.push(...placedFacts(session, where, owner));
+    for (const { name, pattern, why } of route.others) facts.push(["also", `${name} (${pattern}): ${why}`]);
+    for (const { name, pattern } of route.nearest) facts.push(["nearest", `${name} (${pattern})`]);
+    for (const change of route.wouldChange) facts.push(["change", change]);
+    session.showFacts(facts, { ...route, envoy: where.found, notAsked: where.missing }, ownerName ?? "");
+  });
+  const pins = group.command("pins").description("Every hostname that is pinned, and to which bolt.");
+  withExample(pins, "vigocli spanner route pins --filter bolt=west-1");
+  attachList(pins, host, async (session) => {
+    const answer = answerOf(await session.ask("pins", {}), "pins");
+    session.show({ rows: answer.pins, columns: pinColumns, nameOf: ({ hostname }) => hostname, json: (rows) => rows });
+  });
+}

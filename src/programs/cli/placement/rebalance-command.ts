@@ -1,0 +1,141 @@
+/** `spanner rebalance`: every bolt hands over the envoys that routing would place elsewhere. */
+import type { Command } from "commander";
+import type { AnswerJson } from "../../admin-api/answer-json.ts";
+import { countText } from "../../../adapters/wording/amount-text.ts";
+import type { Column, HeadingLine, Listing } from "../../../adapters/terminal/listing.ts";
+import { nameOf } from "../../../adapters/status/trouble-text.ts";
+import { drainLimits } from "../../../core/protocol/moves.ts";
+import type { StatusJson } from "../../../adapters/status/status-json.ts";
+import { Refused } from "../../../adapters/os/refused.ts";
+import {
+  asMutation,
+  attachList,
+  attachLongRunning,
+  dryRunFields,
+  dryRunLine,
+  dryRunNote,
+  showReport,
+  watch,
+  withExample,
+  type MutationOptions,
+} from "../actions.ts";
+import { reasonTexts } from "./drain-commands.ts";
+import { rateOf } from "./rate.ts";
+import { answerOf, type Session } from "../session.ts";
+import { askStatus } from "../members/status.ts";
+import type { CliHost } from "../host.ts";
+
+type Answer = Extract<AnswerJson, { answer: "rebalance" }>;
+type Share = NonNullable<Answer["bolts"][number]["report"]>["plan"][number] & { readonly from: string };
+
+interface RebalanceOptions extends MutationOptions {
+  readonly rate: number;
+  readonly wait: boolean;
+  readonly stop: boolean;
+}
+
+export function addRebalance(spanner: Command, host: CliHost): void {
+  const command = asMutation(
+    spanner
+      .command("rebalance")
+      .description("Move misplaced envoys to where pins and patterns have them: after activate, a pin, or a new bolt.")
+      .option("--rate <n/s>", "hand-overs that each bolt begins a second", rateOf, drainLimits.perSDefault)
+      .option("--wait", "wait until all envoys have arrived, or until --timeout", false)
+      .option("--stop", "stop a rebalance under way: envoys that moved stay where they are", false),
+  );
+  withExample(command, "vigocli spanner rebalance --dry-run", "vigocli spanner rebalance --rate 20/s --watch");
+  attachLongRunning<RebalanceOptions>(command, host, async (session, { rate, wait, stop, dryRun }) => {
+    const asked = stop ? session.ask("rebalance-stop", { dryRun }) : session.ask("rebalance", { rate, dryRun });
+    const answer = answerOf(await asked, "rebalance");
+    const status = await askStatus(session);
+    const moves = `move ${countText(totalOf(answer).left, "misplaced envoy")}`;
+    const would = stop ? "stop the rebalance" : `${moves} to where they belong, each bolt ${rate} a second`;
+    if (!dryRun && !stop && (wait || session.options.watch)) return follow(session);
+    showReport(session, listingOf(answer, status, dryRunFields(dryRun, would)));
+    if (dryRun) session.note(dryRunNote(would));
+    else session.note(stop ? "The rebalance is stopped." : orderedText(answer));
+    requireComplete(answer);
+  });
+  const statusCommand = spanner
+    .command("rebalance-status")
+    .description("Misplaced envoys of all bolts, and those on the way.");
+  withExample(statusCommand, "vigocli spanner rebalance-status --watch");
+  attachList(statusCommand, host, async (session) => {
+    const answer = answerOf(await session.ask("rebalance-status", {}), "rebalance");
+    showReport(session, listingOf(answer, await askStatus(session)));
+    requireComplete(answer);
+  });
+}
+
+function orderedText(answer: Answer): string {
+  const { left, underway } = totalOf(answer);
+  return left + underway === 0 ? "No misplaced envoy was found." : "It is under way: vigocli spanner rebalance-status";
+}
+
+async function follow(session: Session): Promise<void> {
+  let last: Answer | undefined;
+  const ended = await watch(
+    session,
+    async () => {
+      last = answerOf(await session.ask("rebalance-status", {}), "rebalance");
+      showReport(session, listingOf(last, await askStatus(session)));
+    },
+    { isShown: session.options.watch, isOver: () => last !== undefined && isOver(last) },
+  );
+  const { left, underway } = last === undefined ? { left: 0, underway: 0 } : totalOf(last);
+  if (ended === "over" && last !== undefined) {
+    requireComplete(last);
+    return session.note(left === 0 ? "Everyone is where it belongs." : "The rebalance was stopped.");
+  }
+  const code = ended === "timed out" ? "TIMEOUT" : "DRAIN_UNDER_WAY";
+  const message = `The rebalance goes on without this command; ${countText(left + underway, "envoy")} still to arrive.`;
+  throw new Refused({ code, message, next: "vigocli spanner rebalance-status" });
+}
+
+function isOver({ bolts }: Answer): boolean {
+  return bolts.every(({ report }) => report === null || (report.state !== "rebalancing" && report.underway === 0));
+}
+
+function totalOf({ bolts }: Answer): { readonly left: number; readonly underway: number } {
+  let left = 0;
+  let underway = 0;
+  for (const { report } of bolts) {
+    left += report?.left ?? 0;
+    underway += report?.underway ?? 0;
+  }
+  return { left, underway };
+}
+
+function requireComplete({ bolts, complete }: Answer): void {
+  if (complete) return;
+  const names = bolts.flatMap(({ name, missing }) => (missing === null ? [] : [`${name} (${missing})`]));
+  const message = `${countText(names.length, "bolt")} did not take part.`;
+  throw new Refused({ code: "ANSWERS_MISSING", message, value: names.join(", "), next: "vigocli spanner status" });
+}
+
+function listingOf(answer: Answer, status: StatusJson, more: object = {}): Listing<Share> {
+  const { left, underway } = totalOf(answer);
+  const columns: readonly Column<Share>[] = [
+    { name: "FROM", of: ({ from }) => from },
+    { name: "TO", of: ({ to }) => nameOf(status, to) },
+    { name: "ENVOYS", of: ({ envoys }) => String(envoys), sortKey: ({ envoys }) => envoys },
+    { name: "WHY", of: ({ reason }) => reasonTexts[reason] },
+  ];
+  const heading: HeadingLine[] = [
+    ...dryRunLine(more),
+    ["misplaced", countText(left, "envoy")],
+    ["under way", countText(underway, "envoy")],
+  ];
+  for (const { name, report } of answer.bolts) {
+    for (const { hostname, why } of report?.stragglers.slice(0, 5) ?? []) {
+      heading.push(["straggler", `${hostname} on ${name}: ${why}`]);
+    }
+  }
+  return {
+    rows: answer.bolts.flatMap(({ name, report }) => report?.plan.map((share) => ({ ...share, from: name })) ?? []),
+    columns,
+    nameOf: ({ from }) => from,
+    json: () => ({ bolts: answer.bolts, complete: answer.complete, ...more }),
+    heading,
+  };
+}

@@ -1,0 +1,142 @@
+/** The group `config`, with `config validate`: all problems in the files of a server, before they are used. */
+import type { Command } from "commander";
+import { existsSync, statSync } from "node:fs";
+import { basename, dirname, join, resolve } from "node:path";
+import { findServerConfig, loadServerConfig } from "../../../adapters/config/find-config.ts";
+import { Refused } from "../../../adapters/os/refused.ts";
+import { namesIn } from "../../../adapters/os/secrets.ts";
+import { countText } from "../../../adapters/wording/amount-text.ts";
+import { problemText, summaryOfProblems, warningText, type Problem } from "../../../adapters/yaml/problem.ts";
+import { cratesFolder, linesFolder } from "../../../core/policy/validity.ts";
+import { attachShow, withExample } from "../actions.ts";
+import { configSources, localConfig, requireLocalServer } from "../server/local-server.ts";
+import type { CliHost } from "../host.ts";
+import type { Session } from "../session.ts";
+import type { VerbOutputs } from "../verb-outputs.ts";
+import { addPolicyCommands } from "./policy-commands.ts";
+import { patternProblems } from "./pattern-problems.ts";
+
+export function addConfigCommands(root: Command, host: CliHost): void {
+  const group = root.command("config").description("Configuration of servers, and the policy of the fleet.");
+  withExample(group, "vigocli config validate", "vigocli config publish");
+  const validate = group
+    .command("validate")
+    .description("Check server.yaml and stacks/ without a server; every problem is shown with its line.")
+    .argument(
+      "[path]",
+      "a server.yaml, or a folder with envoys.vgo, or a file of it; both as vigosrv finds them unless given",
+    );
+  withExample(
+    validate,
+    "vigocli config validate",
+    "vigocli config validate /etc/vigo/server.yaml",
+    "vigocli config validate ./stacks",
+  );
+  attachShow(validate, host, async (session, _options, [path]) => {
+    // Files that are named belong to no server, so a default one is not in the way.
+    if (path === undefined || session.namedServer !== undefined) requireLocalServer(session.options, host);
+    const stacks = path === undefined ? null : stacksAt(path, host);
+    if (stacks !== null)
+      return showValidation(session, [await validateStacks(resolve(host.workingFolder, stacks), stacks)]);
+    const server = await validateServerConfig(path, session, host);
+    const folder = server.stacks;
+    const isThere = path === undefined && folder !== null && existsSync(folder) && !isEmptyFolder(folder);
+    showValidation(session, isThere ? [server, await validateStacks(folder)] : [server]);
+  });
+  addPolicyCommands(group, host);
+}
+
+/** The stacks folder for the path of a folder, or of a .vgo file in one; null for other paths. */
+function stacksAt(path: string, { workingFolder }: CliHost): string | null {
+  if (isFolder(resolve(workingFolder, path))) return path;
+  if (!path.endsWith(".vgo") || !existsSync(resolve(workingFolder, path))) return null;
+  const folder = dirname(path);
+  return [cratesFolder, linesFolder].includes(basename(resolve(workingFolder, folder))) ? join(folder, "..") : folder;
+}
+
+/** A file or folder with all its problems. */
+interface Validation {
+  readonly shown: string;
+  readonly says: string;
+  readonly problems: readonly Problem[];
+  readonly warnings?: readonly Problem[];
+}
+
+async function validateServerConfig(
+  path: string | undefined,
+  session: Session,
+  host: CliHost,
+): Promise<Validation & { readonly stacks: string | null }> {
+  const sources = configSources({ ...session.options, config: path ?? session.options.config }, host);
+  const shown = findServerConfig(sources).shown;
+  const answer = loadServerConfig(sources);
+  if (!answer.ok) return { shown, says: "", problems: answer.problems, stacks: null };
+  const isIgnored = path === undefined && !isTrustedConfig(session, host);
+  const says =
+    answer.config.file === null
+      ? "valid: there is no file, so every default holds"
+      : `valid${isIgnored ? ", but others could have written it, so it counts only when --config names it" : ""}`;
+  const problems = [...answer.slips, ...(await patternProblems(session, answer.config, sources))];
+  return { shown, says, problems, stacks: join(session.options.dataDir ?? answer.config.dataDir, "stacks") };
+}
+
+/** Whether vigosrv and vigocli would use the file that they find here. */
+function isTrustedConfig(session: Session, host: CliHost): boolean {
+  try {
+    localConfig(session.options, host);
+    return true;
+  } catch (caught) {
+    if (caught instanceof Refused && caught.refusal.code === "CONFIG_UNSAFE") return false;
+    throw caught;
+  }
+}
+
+async function validateStacks(folder: string, shown: string = folder): Promise<Validation> {
+  const { readStacksFolder } = await import("../../../adapters/config/stacks-folder.ts");
+  const answer = readStacksFolder(folder, shown);
+  if (!answer.ok) return { shown, says: "", problems: answer.problems };
+  const { lines, crates } = answer.policy;
+  return {
+    shown,
+    says: `valid: ${countText(lines.length, "line")}, ${countText(crates.length, "crate")}`,
+    problems: [],
+    warnings: answer.warnings,
+  };
+}
+
+function showValidation(session: Session, validations: readonly Validation[]): void {
+  const problems = validations.flatMap((one) => one.problems);
+  const warnings = validations.flatMap((one) => one.warnings ?? []).map(warningText);
+  const [first] = validations;
+  const file = (validations.find((one) => one.problems.length > 0) ?? first)?.shown ?? "";
+  const valid = problems.length === 0;
+  const json: VerbOutputs["config validate"] = {
+    file,
+    files: validations.map(({ shown }) => shown),
+    valid,
+    problems: problems.map(({ code, file: of, line, column, path, message, value, allowed, suggestion }) => {
+      return { code, file: of, line, column, path, message, value, allowed, meant: suggestion };
+    }),
+    ...(warnings.length === 0 ? {} : { warnings }),
+  };
+  const isText = session.format === "table" || session.format === "wide" || session.format === "name";
+  if (!isText || valid)
+    session.showFacts(
+      validations.map(({ shown, says }) => [shown, says] as const),
+      json,
+      file,
+    );
+  if (isText) for (const warning of warnings) session.complain(`warning: ${warning}`);
+  if (valid) return;
+  if (isText) for (const problem of problems) session.complain(problemText(problem));
+  throw new Refused(summaryOfProblems(problems, file));
+}
+
+function isFolder(path: string): boolean {
+  return existsSync(path) && statSync(path).isDirectory();
+}
+
+/** As the package leaves stacks/, on a server that has no policy yet. */
+function isEmptyFolder(path: string): boolean {
+  return isFolder(path) && namesIn(path).length === 0;
+}

@@ -1,0 +1,38 @@
+/** `--on HOST` of `config publish` and `config rollback`: what the agent of one machine finds that it would do. */
+import { Refused } from "../../../adapters/os/refused.ts";
+import { countText } from "../../../adapters/wording/amount-text.ts";
+import { countsText, outcomeText } from "../../../adapters/wording/dry-run-text.ts";
+import { dryRunLimits } from "../../../core/fleet-model/dry-run.ts";
+import { sanitizeForTerminal } from "../../../core/kernel/text.ts";
+import type { MachineDryRunJson } from "../../admin-api/report-json.ts";
+import { badUsage, type Session } from "../session.ts";
+
+/** Checks the option, and gives the machine its time. */
+export function prepareOn(session: Session, { on, dryRun }: { readonly on?: string; readonly dryRun: boolean }): void {
+  if (on === undefined) return;
+  if (!dryRun) {
+    const message = "--on is for dry runs: a policy is published to all machines or to none.";
+    throw badUsage(message, on, "the same command with --dry-run");
+  }
+  if (!session.hasTimeout) session.timeoutMs += dryRunLimits.machineMs;
+}
+
+/** Below the changes of the policy; JSON and YAML have it in `on`. Throws `Refused` when the run would fail. */
+export function showMachine(session: Session, found: MachineDryRunJson): void {
+  const { hostname, counts, error } = found;
+  if (session.format === "table" || session.format === "wide") session.host.out(`\n${machineText(found)}`);
+  if (counts.failed === 0 && error === null) return;
+  const message =
+    error === null
+      ? `${countText(counts.failed, "resource")} would fail on this machine.`
+      : "The dry run on this machine did not come to its end.";
+  const next = "correct the policy or the machine, then the same command again";
+  throw new Refused({ code: "DRY_RUN_FAILED", message, value: hostname, next });
+}
+
+function machineText(found: MachineDryRunJson): string {
+  const subject = `On ${sanitizeForTerminal(found.hostname)}`;
+  const unmatched = found.isMatched ? "" : "No line of envoys.vgo matches this machine.\n";
+  const more = found.more === 0 ? "" : `... ${countText(found.more, "resource")} more, not shown\n`;
+  return `${unmatched}${found.outcomes.map(outcomeText).join("")}${more}${countsText(subject, found)}`;
+}

@@ -1,0 +1,126 @@
+/** `config status`, `history` and `diff`: the policy of the fleet. */
+import type { Command } from "commander";
+import { Refused } from "../../../adapters/os/refused.ts";
+import { countText, shortId } from "../../../adapters/wording/amount-text.ts";
+import type { Column, HeadingLine } from "../../../adapters/terminal/listing.ts";
+import { compareText } from "../../../core/kernel/collections.ts";
+import { wallText } from "../../../core/kernel/time.ts";
+import type { AnswerJson } from "../../admin-api/answer-json.ts";
+import { ageColumn } from "../../../adapters/terminal/moments.ts";
+import { attachList, attachShow, withExample } from "../actions.ts";
+import type { CliHost } from "../host.ts";
+import { answerOf, type Session } from "../session.ts";
+import { addPublishCommands } from "./publish-commands.ts";
+import { addPull } from "./pull-command.ts";
+import { changesOf } from "./publish-output.ts";
+import { lackText, refusedAbove } from "../../../adapters/status/trouble-text.ts";
+
+type Version = Extract<AnswerJson, { answer: "policy-history" }>["versions"][number];
+type Serving = Extract<AnswerJson, { answer: "policy-status" }>["bolts"][number];
+
+export function addPolicyCommands(group: Command, host: CliHost): void {
+  addPublishCommands(group, host);
+  addPull(group, host);
+  const status = group.command("status").description("The version of the policy that each bolt serves.");
+  withExample(status, "vigocli config status --watch");
+  attachList(status, host, (session) => showStatus(session));
+  const history = group.command("history").description("The versions that were published; which is live, and by whom.");
+  withExample(history, "vigocli config history -o wide");
+  attachList(history, host, (session) => showHistory(session));
+  const diff = group
+    .command("diff")
+    .description("What a version changed: lines, crates and resources, against the version before it.")
+    .argument("<version>", "its number, or the beginning of its row");
+  withExample(diff, "vigocli config diff 3");
+  attachShow(diff, host, (session, _options, [version = ""]) => showChanges(session, version));
+}
+
+async function showStatus(session: Session): Promise<void> {
+  const { live, complete, bolts: unsorted } = answerOf(await session.ask("config-status", {}), "policy-status");
+  const { versions } = answerOf(await session.ask("config-history", {}), "policy-history");
+  const refused = refusedAbove(versions, live?.version ?? 0);
+  const bolts = unsorted.toSorted((a, b) => compareText(a.name, b.name) || compareText(a.bolt, b.bolt));
+  const isSame = ({ serves }: Serving): boolean =>
+    serves !== null && serves.row === live?.row && serves.tree === live.tree;
+  const says = (one: Serving): string => {
+    if (one.missing !== null) return `no answer: ${one.missing}`;
+    if (one.serves === null) return live === null ? "nothing published" : "nothing yet";
+    return isSame(one) ? "live" : "another";
+  };
+  const columns: readonly Column<Serving>[] = [
+    { name: "NAME", of: ({ name }) => name },
+    { name: "KEY", of: ({ bolt }) => shortId(bolt), wide: true },
+    {
+      name: "VERSION",
+      of: ({ serves }) => (serves === null ? "-" : String(serves.version)),
+      sortKey: ({ serves }) => serves?.version ?? null,
+    },
+    { name: "TREE", of: ({ serves }) => shortId(serves?.tree ?? null) },
+    { name: "ROW", of: ({ serves }) => shortId(serves?.row ?? null), wide: true },
+    { name: "SERVES", of: says, tone: (one) => (says(one) === "live" ? "good" : "warning") },
+  ];
+  const json = (rows: readonly Serving[]): unknown => ({ live, refused, bolts: rows, complete });
+  const heading: readonly HeadingLine[] = [
+    ["live", live === null ? "nothing was published" : `version ${live.version}, tree ${shortId(live.tree)}`],
+    ...versions.flatMap(({ lacks }): HeadingLine[] => (lacks === undefined ? [] : [["files", lackText(lacks)]])),
+    ...refused.map(({ version, authorName, refusedFor }): HeadingLine => {
+      return [
+        "refused",
+        `version ${version} by ${authorName ?? "this server"}: no bolt may serve it, ${refusedFor ?? ""}`,
+      ];
+    }),
+  ];
+  session.show({ rows: bolts, columns, nameOf: ({ name }) => name, json, heading });
+  if (complete) return;
+  const missing = bolts.filter((one) => one.missing !== null).map(({ name }) => name);
+  const message = `${countText(missing.length, "bolt")} did not answer.`;
+  throw new Refused({ code: "ANSWERS_MISSING", message, value: missing.join(", "), next: "vigocli doctor" });
+}
+
+const signedBy: Column<Version> = { name: "SIGNED BY", of: ({ signatures }) => signatures?.by.join(", ") || "-" };
+
+function stateOf({ isLive, isHeld, refusedFor, signatures }: Version): string {
+  if (isLive) return "live";
+  if (refusedFor !== null) return "refused";
+  if (signatures !== undefined && signatures.missing > 0) return signatures.state;
+  return isHeld ? "kept" : "gone";
+}
+
+async function showHistory(session: Session): Promise<void> {
+  const { versions, older } = answerOf(await session.ask("config-history", {}), "policy-history");
+  const columns: readonly Column<Version>[] = [
+    { name: "VERSION", of: ({ version }) => String(version), sortKey: ({ version }) => version },
+    ageColumn("PUBLISHED", ({ wallMs }) => wallMs),
+    { name: "BY", of: ({ authorName }) => authorName ?? "this server" },
+    { name: "TREE", of: ({ tree }) => shortId(tree) },
+    { name: "ROW", of: ({ row }) => shortId(row), wide: true },
+    {
+      name: "STATE",
+      of: stateOf,
+      tone: ({ isLive, refusedFor }) => (isLive ? "good" : refusedFor !== null ? "warning" : undefined),
+    },
+    ...(versions.some(({ signatures }) => signatures !== undefined) ? [signedBy] : []),
+    { name: "MESSAGE", of: ({ comment }) => comment },
+  ];
+  const heading: readonly HeadingLine[] = older === 0 ? [] : [["older", `${countText(older, "version")} not shown`]];
+  session.show({
+    rows: versions,
+    columns,
+    nameOf: ({ version }) => String(version),
+    json: (rows) => ({ versions: rows, older }),
+    heading,
+  });
+}
+
+async function showChanges(session: Session, text: string): Promise<void> {
+  const answer = answerOf(await session.ask("config-diff", { version: text }), "policy-changes");
+  const { version, before, changes, more } = answer;
+  const facts: readonly HeadingLine[] = [
+    ["version", String(version.version)],
+    ["compared with", before === null ? "nothing: it is the first" : `version ${before}`],
+    ["published", `${wallText(version.wallMs)} by ${version.authorName ?? "this server"}`],
+    ["message", version.comment],
+    ...changesOf({ unseen: null, changes, more }),
+  ];
+  session.showFacts(facts, { version, before, changes, more }, String(version.version));
+}

@@ -1,0 +1,129 @@
+/** `config publish`, `propose` and `rollback`: from the server's stacks/, or with authors signed on this machine. */
+import type { Command } from "commander";
+import { authorNeeded } from "../../../core/protocol/policy.ts";
+import type { AnswerJson } from "../../admin-api/answer-json.ts";
+import type { VerbInput } from "../../admin-api/verbs.ts";
+import { attach, withExample } from "../actions.ts";
+import { remembered, remoteServer } from "../authors/memory.ts";
+import type { CliHost } from "../host.ts";
+import { prepareOn } from "./machine-dry-run.ts";
+import { serverReader } from "./policy-diff.ts";
+import {
+  asSigning,
+  askWithNewer,
+  confirmPublish,
+  reaches,
+  showDryRun,
+  showPublished,
+  type PublishOptions,
+} from "./publish-output.ts";
+import { answerOf, badUsage, refusalIn, type Session } from "../session.ts";
+import { nameForOrder } from "../envoys/envoy-names.ts";
+
+type AskPublish = (input: Omit<VerbInput<"config-rollback">, "version" | "push">) => Promise<AnswerJson>;
+
+const signing = () => import("../authors/publish.ts");
+const overOthers = "although that undoes a rollback, or a version that stacks/ does not know";
+
+export function addPublishCommands(group: Command, host: CliHost): void {
+  const publish = asPublish(group.command("publish"))
+    .description(
+      "Publish the server's stacks/ to the whole fleet; with authors your own, signed. Shows the changes first.",
+    )
+    .argument("[version]", "with authors: a proposal to add your signature to")
+    .option("--force", overOthers);
+  withExample(
+    publish,
+    "vigocli config publish --dry-run",
+    "vigocli config publish --dry-run --on web1.example.com",
+    'vigocli config publish --message "motd for web"',
+  );
+  attach<PublishOptions>(publish, host, async (session, typed, [version]) => {
+    const options = await prepare(session, typed);
+    if (version !== undefined) return (await signing()).publishProposal(session, options, version);
+    const force = options.force === true ? { force: true } : undefined;
+    const ask: AskPublish = (input) =>
+      askWithNewer(force, (more) => session.ask("config-publish", { ...input, ...more }));
+    const isUnsigned = await publishUnsigned(session, options, ask).catch((caught: unknown) => {
+      // No correction on this machine would help.
+      if (refusalIn(caught).code === "STACKS_BEHIND") noteServersFolder(session);
+      throw caught;
+    });
+    if (isUnsigned) noteServersFolder(session);
+    else await (await signing()).publishFolder(session, options, false);
+  });
+  const propose = asPublish(group.command("propose"))
+    .description("With authors: put your stacks/ up for another author to sign. No machine gets it before that.")
+    .option("--force", overOthers);
+  withExample(propose, 'vigocli config propose --message "tls 1.3 only"');
+  attach<PublishOptions>(propose, host, async (session, typed) => {
+    const options = await prepare(session, typed);
+    await (await signing()).publishFolder(session, options, true);
+  });
+  const rollback = asPublish(group.command("rollback"))
+    .description("Publish an old version again, as a new one, and push the machines that it changes.")
+    .argument("<version>", "its number, or the beginning of its row")
+    .option("--no-push", "leave it to the next check-in of each machine");
+  withExample(rollback, "vigocli config rollback 3 --dry-run");
+  attach<PublishOptions>(rollback, host, async (session, typed, [version = ""]) => {
+    const options = await prepare(session, typed);
+    const push = options.push === false ? { push: false } : undefined;
+    const ask: AskPublish = (input) =>
+      askWithNewer(push, (more) => session.ask("config-rollback", { version, ...input, ...more }));
+    if (!(await publishUnsigned(session, options, ask))) await (await signing()).rollBack(session, options, version);
+  });
+}
+
+function noteServersFolder(session: Session): void {
+  if (remoteServer(session) !== null)
+    session.note("Authors are off, so the server's own stacks/ was read, not a folder on this machine.");
+}
+
+function asPublish(command: Command): Command {
+  return asSigning(command)
+    .option("--stacks <dir>", "with authors: the folder on this machine; ./stacks unless given")
+    .option("--tree <hex>", "only if it is the policy whose tree a dry run showed")
+    .option("--on <envoy>", "with --dry-run: ask the agent of this machine what it would change there")
+    .option("--leave-behind", "publish although bolts are too old to read it; they keep the policy before", false);
+}
+
+/** What a server may take to check large stacks. */
+const checkingMs = 180_000;
+
+async function prepare(session: Session, options: PublishOptions): Promise<PublishOptions> {
+  const { tree, dryRun } = options;
+  if (tree !== undefined && !/^[0-9a-f]{8,64}$/u.test(tree))
+    throw badUsage("--tree takes 8 to 64 hex digits.", tree, "the same command with --dry-run shows them");
+  prepareOn(session, options);
+  if (!session.hasTimeout) session.timeoutMs += checkingMs;
+  if (!session.host.canConfirm) await session.confirm("", dryRun, reaches);
+  return options.on === undefined ? options : { ...options, on: await nameForOrder(session, options.on) };
+}
+
+/** False when it is for authors to sign. Servers of earlier releases are asked nothing that they do not know. */
+async function publishUnsigned(session: Session, options: PublishOptions, ask: AskPublish): Promise<boolean> {
+  if (options.stacks !== undefined || options.key.length > 0) return false;
+  const { askAuthors } = await import("../authors/live.ts");
+  if (remembered(session)?.isOn === true && (await askAuthors(session)).isOn) return false;
+  try {
+    await publishWithPreview(session, options, ask);
+    return true;
+  } catch (caught) {
+    if (refusalIn(caught).code === authorNeeded.code) return false;
+    throw caught;
+  }
+}
+
+/** What is confirmed is what is published (PO-25). */
+async function publishWithPreview(session: Session, options: PublishOptions, ask: AskPublish): Promise<void> {
+  const { message, dryRun, leaveBehind, on, tree } = options;
+  const input = { message, on, tree, ...(leaveBehind === true ? { leaveBehind } : {}) };
+  let shown = {};
+  if (dryRun || session.options.yes !== true) {
+    const planned = answerOf(await ask({ ...input, dryRun: true }), "published");
+    if (dryRun) return showDryRun(session, planned, serverReader(session));
+    await confirmPublish(session, planned, serverReader(session), "Publish");
+    if (planned.preview !== undefined) shown = { tree: planned.tree, after: planned.preview.after };
+  }
+  showPublished(session, answerOf(await ask({ ...input, ...shown, dryRun: false }), "published"));
+}

@@ -1,0 +1,213 @@
+/** What every kind of publish shares: its options, its question, and its output. */
+import type { Command } from "commander";
+import type { FileReader } from "../../../adapters/config/stacks-pull.ts";
+import { Refused } from "../../../adapters/os/refused.ts";
+import { countText, shortId } from "../../../adapters/wording/amount-text.ts";
+import type { HeadingLine } from "../../../adapters/terminal/listing.ts";
+import { stacksBehind } from "../../../core/protocol/policy.ts";
+import type { AnswerJson } from "../../admin-api/answer-json.ts";
+import { asMutation, showOutcome, type MutationOptions } from "../actions.ts";
+import { behindOf } from "./left-behind.ts";
+import { showMachine } from "./machine-dry-run.ts";
+import { diffText } from "./policy-diff.ts";
+import { refusalIn, type Session } from "../session.ts";
+
+export type Published = Extract<AnswerJson, { answer: "published" }>;
+
+export interface PublishOptions extends MutationOptions {
+  readonly message: string;
+  readonly key: readonly string[];
+  readonly leaveBehind?: boolean;
+  readonly on?: string;
+  readonly tree?: string;
+  readonly force?: true;
+  readonly push?: boolean;
+  readonly stacks?: string;
+}
+
+export interface Signatures {
+  readonly by: readonly string[];
+  /** Above 0 it is a proposal. */
+  readonly missing: number;
+  /** For new machines; null for a proposal, and when authors are off. */
+  readonly pin: string | null;
+}
+
+export function asSigning(command: Command): Command {
+  const collect = (file: string, before: readonly string[]): readonly string[] => [...before, file];
+  return asMutation(command)
+    .option("--message <text>", "a comment for the history", "")
+    .option(
+      "--key <file>",
+      "an author's SSH key, may be repeated; else VIGO_AUTHOR_KEY, ssh-agent, ~/.ssh",
+      collect,
+      [],
+    );
+}
+
+/** Asks with inputs that came later, and again without them at a server of a release that does not know them. */
+export async function askWithNewer<Newer extends object>(
+  newer: Newer | undefined,
+  ask: (more: Newer | undefined) => Promise<AnswerJson>,
+): Promise<AnswerJson> {
+  try {
+    return await ask(newer);
+  } catch (caught) {
+    if (newer === undefined || refusalIn(caught).code !== "REQUEST_INVALID") throw caught;
+    return ask(undefined);
+  }
+}
+
+/** Shows what a dry run has found, and asks. `deed`: what is done with the version. */
+export async function confirmPublish(
+  session: Session,
+  planned: Published,
+  readFile: FileReader,
+  deed: string,
+  facts: readonly HeadingLine[] = [],
+): Promise<void> {
+  const { texts = [], elsewhere = null } = planned.preview ?? {};
+  if (elsewhere !== null) throw new Refused(stacksBehind(elsewhere));
+  if (session.options.yes === true) return;
+  if (!session.host.canConfirm) await session.confirm("", false, reaches);
+  session.host.err(await diffText(texts, readFile));
+  const count = planned.changes.length + planned.more;
+  const rest = texts.length === 0 ? planned : { ...planned, changes: [], more: count - texts.length };
+  for (const [what, name] of changesOf(rest)) session.note(`  ${what} ${name}`);
+  for (const [what, text] of leavingOf(planned)) session.note(`  ${what}: ${text}`);
+  // Also with --quiet: the answer depends on these.
+  for (const [what, text] of [...warningsOf(planned), ...facts]) session.complain(`  ${what}: ${text}`);
+  const warnings = [...behindOf(planned), ...displacedOf(planned)].map(
+    ([what, names]) => `${capital(what)}: ${names}. `,
+  );
+  const question = `${countText(count, "change")}. ${warnings.join("")}${deed} version ${planned.version}?`;
+  if (planned.isNew) await session.confirm(question, false, reaches);
+}
+
+/** The changed lines go to stderr, so that stdout stays a table for scripts. */
+export async function showDryRun(
+  session: Session,
+  planned: Published,
+  readFile: FileReader,
+  facts: readonly HeadingLine[] = [],
+): Promise<void> {
+  const { texts = [], elsewhere = null } = planned.preview ?? {};
+  if (!session.options.quiet && (session.format === "table" || session.format === "wide"))
+    session.host.err(await diffText(texts, readFile));
+  const warning = elsewhere === null ? [] : [["needs a pull or --force", stacksBehind(elsewhere).message] as const];
+  const returning = (elsewhere?.withdrew?.changes ?? []).map((name) => ["withdrawn", name] as const);
+  showPublished(session, { ...planned, dryRun: true }, [...facts, ...warning, ...returning]);
+}
+
+function warningsOf({ warnings = [] }: Published): readonly HeadingLine[] {
+  return warnings.map((text) => ["warning", text]);
+}
+
+function rollbackOf({ rollback }: Published): readonly HeadingLine[] {
+  if (rollback === undefined) return [];
+  const push = rollback.push ? "the machines that it changes" : "none; vigocli force-push is sooner than a check-in";
+  return [
+    ["push", push],
+    ["stacks/", "is not changed; if it still holds the withdrawn version, correct it or run vigocli config pull"],
+  ];
+}
+
+function displacedOf({ displaced }: Published): readonly HeadingLine[] {
+  if (displaced === undefined) return [];
+  return [["no rollback any more", `to version ${displaced.join(", ")}, whose files give way to the new ones`]];
+}
+
+/** What leaves the policy, and what becomes of it. */
+function leavingOf({ leaving }: Pick<Published, "leaving">): readonly HeadingLine[] {
+  if (leaving === undefined) return [];
+  const { stays, jobs, uncounted } = leaving;
+  const on = ({ machines }: { readonly machines: number }): string => `on ${countText(machines, "machine")}`;
+  const sum = (group: typeof stays, noun: string): string => {
+    const hidden = group.count - group.resources.length;
+    return `${countText(group.count, noun)} ${on(group)}${hidden === 0 ? "" : ` (${hidden} not shown)`}`;
+  };
+  const lines: HeadingLine[] = [];
+  if (stays.count > 0) lines.push(["no longer managed", sum(stays, "resource")]);
+  for (const one of stays.resources)
+    lines.push(["stays", `${one.resource} ${on(one)}; to take it away: ${one.removeWith}`]);
+  if (jobs.count > 0) lines.push(["removed in an hour", `${sum(jobs, "cron job")}, unless back in the policy by then`]);
+  for (const one of jobs.resources) lines.push(["goes", `${one.resource} ${on(one)}; at once: ${one.removeWith}`]);
+  if (uncounted.length > 0)
+    lines.push(["not counted", `the machines of ${uncounted.join(", ")}, which did not answer`]);
+  return lines;
+}
+
+const capital = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
+
+export const reaches = "This reaches every machine of the fleet";
+
+function doneText({ version, isNew }: Published, missing: number): string {
+  if (!isNew) return `Version ${version} says the same and is live already; nothing was changed.`;
+  if (missing > 0)
+    return `Version ${version} waits for ${countText(missing, "more author")}: vigocli config publish ${version}`;
+  return `Version ${version} is published; see it arrive with vigocli config status --watch.`;
+}
+
+function signedOf({ by, pin }: Signatures): readonly HeadingLine[] {
+  return [
+    ...(by.length === 0 ? [] : [["signed by", by.join(", ")] as const]),
+    ...(pin === null ? [] : [["pin", pin] as const]),
+  ];
+}
+
+export function showPublished(
+  session: Session,
+  published: Published,
+  facts: readonly HeadingLine[] = [],
+  signatures?: Signatures,
+): void {
+  const { version, row, tree, isNew, unseen, behind, displaced, leaving, changes, more } = published;
+  showOutcome(session, {
+    isDryRun: published.dryRun,
+    would: isNew ? `publish version ${version}` : `publish nothing: version ${version} says the same and is live`,
+    done: doneText(published, signatures?.missing ?? 0),
+    facts: [
+      ["version", String(version)],
+      ["tree", shortId(tree)],
+      ...(row === null ? [] : [["row", shortId(row)] as const]),
+      ...changesOf(published),
+      ...leavingOf(published),
+      ...behindOf(published),
+      ...displacedOf(published),
+      ...rollbackOf(published),
+      ...warningsOf(published),
+      ...facts,
+      ...(signatures === undefined ? [] : signedOf(signatures)),
+    ],
+    json: {
+      version,
+      row,
+      tree,
+      isNew,
+      unseen,
+      ...(behind === undefined ? {} : { behind }),
+      ...(displaced === undefined ? {} : { displaced }),
+      changes,
+      more,
+      ...(leaving === undefined ? {} : { leaving }),
+      ...(published.warnings === undefined ? {} : { warnings: published.warnings }),
+      ...(published.on === undefined ? {} : { on: published.on }),
+      ...(published.preview === undefined ? {} : { preview: published.preview }),
+      ...(published.rollback === undefined ? {} : { rollback: published.rollback }),
+      ...(signatures === undefined ? {} : { signatures }),
+    },
+    name: String(version),
+  });
+  if (published.on !== undefined) showMachine(session, published.on);
+}
+
+export function changesOf({
+  unseen,
+  changes,
+  more,
+}: Pick<Published, "unseen" | "changes" | "more">): readonly HeadingLine[] {
+  const shown = changes.map(({ what, of, name }) => [`${what} ${of}`, name] as const);
+  const others = more === 0 ? [] : [["more", `${countText(more, "change")} not shown`] as const];
+  const why = `version ${unseen} is live and not here yet, so what of it would go is not shown; ask again in a moment`;
+  return [...(unseen === null ? [] : [["unseen", why] as const]), ...shown, ...others];
+}

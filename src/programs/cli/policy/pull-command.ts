@@ -1,0 +1,61 @@
+/** `config pull`: fills stacks/ from a published version (PO-28). */
+import type { Command } from "commander";
+import { Refused } from "../../../adapters/os/refused.ts";
+import { nothingPublished, versionNotHere } from "../../../core/protocol/policy.ts";
+import type { AnswerJson } from "../../admin-api/answer-json.ts";
+import { asMutation, attach, showOutcome, withExample, type MutationOptions } from "../actions.ts";
+import type { CliHost } from "../host.ts";
+import { serverReader } from "./policy-diff.ts";
+import { answerOf, type Session } from "../session.ts";
+
+interface PullOptions extends MutationOptions {
+  readonly stacks?: string;
+}
+type Pulled = Omit<Extract<AnswerJson, { answer: "pulled" }>, "answer">;
+
+export function addPull(group: Command, host: CliHost): void {
+  const command = asMutation(group.command("pull"))
+    .description("Fill stacks/ from the live version, or a kept one. Files that give way are kept in stacks/.pulls.")
+    .argument("[version]", "its number, or the beginning of its row; the live one unless given")
+    .option("--stacks <dir>", "a folder on this machine; else the server's stacks/, with authors ./stacks");
+  withExample(command, "vigocli config pull", "vigocli config pull 3 --stacks /tmp/version-3");
+  attach<PullOptions>(command, host, async (session, { stacks, dryRun }, [version]) => {
+    const { askAuthors, ownStacks } = await import("../authors/live.ts");
+    const { isOn } = await askAuthors(session);
+    const own = isOn || stacks !== undefined ? ownStacks(session, stacks) : null;
+    if (own !== null && !own.isServers) return show(session, await pullHere(session, own.folder, version, dryRun));
+    const { answer: _answer, ...pulled } = answerOf(await session.ask("config-pull", { version, dryRun }), "pulled");
+    show(session, pulled);
+  });
+}
+
+async function pullHere(session: Session, folder: string, named: string | undefined, dryRun: boolean): Promise<Pulled> {
+  const { fetchLive, fetchVersion } = await import("../authors/live.ts");
+  const { fillStacks } = await import("../../../adapters/config/stacks-pull.ts");
+  const live = await fetchLive(session);
+  const { version, tree, policy, unseen } = named === undefined ? live : await fetchVersion(session, named);
+  if (unseen !== null) throw new Refused(versionNotHere(unseen));
+  if (policy.sources.length === 0) throw new Refused(nothingPublished);
+  const changes = await fillStacks(folder, policy, serverReader(session), dryRun);
+  const isLive = tree === live.tree;
+  // Without authors a publish reads the server's own folder, which is as old as before.
+  if (isLive && !dryRun && live.standing?.isOn === true) await session.ask("config-pull", { filled: tree });
+  return { ...changes, version, tree, isLive };
+}
+
+function show(session: Session, pulled: Pulled): void {
+  const { version, folder, written, removed, keptIn, isLive } = pulled;
+  showOutcome(session, {
+    isDryRun: pulled.dryRun,
+    would: `fill ${folder} from version ${version}`,
+    done: `${folder} says what version ${version} says${isLive ? "" : ", which is not the live one"}.`,
+    facts: [
+      ["version", String(version)],
+      ...written.map((path) => ["new content", path] as const),
+      ...removed.map((path) => ["not in it", path] as const),
+      ...(keptIn === null ? [] : [["old files", keptIn] as const]),
+    ],
+    json: pulled,
+    name: String(version),
+  });
+}

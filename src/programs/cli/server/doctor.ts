@@ -1,0 +1,216 @@
+/**
+ * `doctor`: the findings of the server (CK-1), and what only a look from outside shows: whether its files would start
+ * it, and whether its ports and those of its peers are open. Exit 1 when a check fails.
+ */
+import { existsSync, statSync } from "node:fs";
+import type { Command } from "commander";
+import type { Column } from "../../../adapters/terminal/listing.ts";
+import { ageText, countText } from "../../../adapters/wording/amount-text.ts";
+import { runChecks } from "../../../adapters/checks/checks.ts";
+import { failedBy, ok, checkName, type Finding } from "../../../adapters/status/finding.ts";
+import { peerAdvice } from "../../../adapters/checks/spanner-checks.ts";
+import type { BoltJson, StatusJson } from "../../../adapters/status/status-json.ts";
+import { loadLastSeen, overlapsOf } from "../../../adapters/config/last-seen.ts";
+import type { ServerConfig } from "../../../adapters/config/server-config.ts";
+import { tlsFindings } from "../../../adapters/crypto/tls-findings.ts";
+import { loadAdminToken } from "../../../adapters/os/admin-token.ts";
+import { Refused } from "../../../adapters/os/refused.ts";
+import { inspectSecrets } from "../../../adapters/os/secrets.ts";
+import { loadServerConfig } from "../../../adapters/config/find-config.ts";
+import { warningText } from "../../../adapters/yaml/problem.ts";
+import { loadTokenFile } from "../../admin-api/access/token-file.ts";
+import { attachList, withExample } from "../actions.ts";
+import { readLicenses } from "./license-commands.ts";
+import { localConfig, localPin, configSources } from "./local-server.ts";
+import { answerOf, refusalIn, type Session } from "../session.ts";
+import { askStatus } from "../members/status.ts";
+import type { VerbOutputs } from "../verb-outputs.ts";
+import type { CliHost } from "../host.ts";
+import { inspectStacks } from "../../../adapters/config/stacks-writers.ts";
+
+const columns: readonly Column<Finding>[] = [
+  { name: "CHECK", of: ({ check }) => checkName(check), released: { name: "CHECK", of: ({ check }) => check } },
+  {
+    name: "RESULT",
+    of: ({ result }) => result,
+    tone: ({ result }) => (result === "ok" ? "good" : result === "warning" ? "warning" : "bad"),
+  },
+  { name: "SAYS", of: ({ says }) => says },
+  { name: "NEXT", of: ({ next }) => next },
+];
+
+const dialMs = 2_000;
+
+export function addDoctor(root: Command, host: CliHost): void {
+  const command = root
+    .command("doctor")
+    .description(
+      "Check configuration, certificates, license, ports, clocks, peers, drains and envoys, and say what to do.",
+    );
+  withExample(command, "vigocli doctor", "vigocli doctor --filter result=failed");
+  attachList(command, host, async (session) => {
+    const findings = await allFindings(session);
+    const failed = findings.filter(({ result }) => result === "failed");
+    const healthy = failed.length === 0;
+    session.show({
+      rows: findings,
+      columns,
+      nameOf: ({ check }) => check,
+      json: (rows): VerbOutputs["doctor"] => ({ healthy, findings: rows }),
+      changeKey: findings.map(({ check, result }) => `${check} ${result}`).join(", "),
+    });
+    if (healthy) return;
+    const message = `${failed.length} of ${findings.length} checks failed.`;
+    const value = failed.map(({ check }) => check).join(", ");
+    throw new Refused({ code: "CHECKS_FAILED", message, value, next: "see the column NEXT" });
+  });
+}
+
+async function allFindings(session: Session): Promise<Finding[]> {
+  const { options, host } = session;
+  const { findings: local, config } =
+    options.server === undefined ? localFindings(session) : { findings: [], config: null };
+  const status = await askStatus(session).catch(refusalIn);
+  if ("code" in status) {
+    if (config === null) return [...local, failedBy("server", status)];
+    const stopped = [failedBy("server", status), await portFinding(config, host), ...patternFindings(config)];
+    // Imported on demand: it brings SQLite along.
+    const { withDatabaseFindings } = await import("./stopped-database.ts");
+    return [...local, ...(await withDatabaseFindings(stopped, config))];
+  }
+  const told = status.findings ?? (await checkOldServer(session, status, config));
+  const toldOf = (check: string): Finding | undefined => told.find((one) => one.check === check);
+  // What the server runs with goes before its files, unless they would not start it again.
+  const merged = local.map((one) => {
+    const other = toldOf(one.check);
+    return other === undefined || (one.result === "failed" && other.result === "ok") ? one : other;
+  });
+  const peers = status.mode === "spanner" ? status.bolts.filter(({ marks }) => !marks.includes("this bolt")) : [];
+  const clocks = peers.map(clockFinding).filter(({ check }) => toldOf(check) === undefined);
+  const ports = await Promise.all(
+    peers.filter(({ name }) => toldOf(`peer ${name}`) === undefined).map((peer) => peerFinding(peer, host)),
+  );
+  const rest = told.filter(({ check }) => local.every((one) => one.check !== check));
+  const at = rest.findIndex(({ check }) => check === "roster") + 1;
+  const all = [...merged, ok("server", `${status.name} answers`), ...rest.toSpliced(at, 0, ...clocks, ...ports)];
+  // The checks of each release keep their places in JSON, so later ones stand behind them, in this order (RL-2).
+  const later = ["stacks", "convergence"];
+  return all.sort((a, b) => later.indexOf(a.check) - later.indexOf(b.check));
+}
+
+/** A server of an earlier release makes no findings itself. */
+async function checkOldServer(session: Session, status: StatusJson, config: ServerConfig | null): Promise<Finding[]> {
+  const { licence: time } = answerOf(await session.ask("licence", {}), "licence");
+  const { versions } = answerOf(await session.ask("config-history", {}), "policy-history");
+  return runChecks(status, { time, versions, dataDir: config?.dataDir });
+}
+
+function patternFindings({ dataDir, patterns }: ServerConfig): Finding[] {
+  const { claims } = loadLastSeen(dataDir);
+  return claims === null ? [] : overlapsOf(patterns, claims).map((refusal) => failedBy("patterns", refusal));
+}
+
+/** The local socket works without these files, so nothing else shows that the next start would refuse them. */
+function tokenFileFindings(dataDir: string): Finding[] {
+  try {
+    loadAdminToken(dataDir);
+    loadTokenFile(dataDir, "");
+    return [];
+  } catch (caught) {
+    return [failedBy("tokens", refusalIn(caught))];
+  }
+}
+
+function configSlips({ options, host }: Session): Finding[] {
+  const read = loadServerConfig(configSources(options, host));
+  const next = "correct server.yaml; vigocli config validate";
+  return (read.ok ? read.slips : []).map((slip) => ({
+    check: "config",
+    result: "warning",
+    says: warningText(slip),
+    next,
+  }));
+}
+
+function localFindings(session: Session): { readonly findings: Finding[]; readonly config: ServerConfig | null } {
+  const { options, host } = session;
+  const findings: Finding[] = [];
+  let config: ServerConfig | null = null;
+  const look = (check: string, work: () => string): void => {
+    try {
+      findings.push(ok(check, work()));
+    } catch (caught) {
+      if (!(caught instanceof Refused)) throw caught;
+      findings.push(failedBy(check, caught.refusal));
+    }
+  };
+  look("config", () => {
+    config = localConfig(options, host);
+    return config.file ?? "no server.yaml: every default holds";
+  });
+  const found = config as ServerConfig | null;
+  if (found === null) return { findings, config: null };
+  const slips = found.file === null ? [] : configSlips(session);
+  if (slips.length > 0) findings.splice(0, 1, ...slips);
+  look("file modes", () => {
+    // Run by root, the check expects the user of the server, who owns the folder.
+    const owner = statSync(found.dataDir, { throwIfNoEntry: false })?.uid;
+    const [first, ...others] = inspectSecrets(found.dataDir, owner);
+    if (first === undefined) return `secrets under ${found.dataDir} are for the server alone`;
+    const next = [first, ...others].flatMap((refusal) => refusal.next ?? []).join(" && ");
+    throw new Refused({ ...first, next });
+  });
+  findings.push(...tokenFileFindings(found.dataDir));
+  const certificates = tlsFindings(found.tls, null, host.nowMs(), found.tlsSans);
+  findings.push(...certificates);
+  if (certificates.length === 0) look("certificate", () => `pin ${localPin(found)}`);
+  if (existsSync(`${found.dataDir}/stacks`)) look("stacks", () => inspectStacks(found.dataDir));
+  look("licence", () => {
+    const { inForce } = readLicenses(found, host.nowMs());
+    if (!inForce.ok) throw new Refused(inForce.refusal);
+    const { tier, nodes, isCurrent } = inForce.value;
+    if (isCurrent) return `${tier}, ${countText(nodes, "node")}`;
+    const message = "The license in force has expired; new enrollments are blocked.";
+    throw new Refused({ code: "LICENSE_EXPIRED", message, next: "vigocli license install FILE" });
+  });
+  return { findings, config: found };
+}
+
+/** When the server does not answer: whether another program uses its port. */
+async function portFinding({ apiListen }: ServerConfig, host: CliHost): Promise<Finding> {
+  const { port } = apiListen;
+  const isTaken = port !== 0 && (await host.dial(apiListen.host ?? "127.0.0.1", port, dialMs));
+  const check = `port ${port}`;
+  if (!isTaken) return { check, result: "failed", says: "nothing listens there", next: "start vigosrv" };
+  return {
+    check,
+    result: "warning",
+    says: "something listens there that does not answer as this server",
+    next: `ss -ltnp 'sport = :${port}'`,
+  };
+}
+
+/** Of a clock with which the server finds no fault. */
+function clockFinding({ name, skewMs }: BoltJson): Finding {
+  return ok(`clock of ${name}`, skewMs === null ? "not known yet" : `differs by ${ageText(Math.abs(skewMs))}`);
+}
+
+/** Of a peer with which the server finds no fault: it may have dialed out itself, while nobody gets in. */
+async function peerFinding(peer: BoltJson, host: CliHost): Promise<Finding> {
+  const check = `peer ${peer.name}`;
+  const addresses = peer.addresses.grpc;
+  if (addresses.length === 0)
+    return { check, result: "warning", says: "its address is not known", next: "vigocli spanner bolt show" };
+  const open = await firstOpen(addresses, host);
+  if (open !== null) return ok(check, `${open} is open, last seen ${ageText(peer.ageMs)} ago`);
+  const says = `${addresses.join(", ")} takes no connection from this machine`;
+  return { check, result: "failed", says, next: peerAdvice(peer.name) };
+}
+
+async function firstOpen(addresses: readonly string[], host: CliHost): Promise<string | null> {
+  for (const address of addresses) {
+    const [, name, port] = /^\[?([^\]]+)\]?:(\d+)$/u.exec(address) ?? [];
+    if (name !== undefined && (await host.dial(name, Number(port), dialMs))) return address;
+  }
+  return null;
+}

@@ -1,0 +1,330 @@
+/**
+ * `license`: status, install, fingerprint. They work on the local server's files, also while it does not run (CL-7).
+ */
+import type { Command } from "commander";
+import { resolve } from "node:path";
+import type { ServerConfig } from "../../../adapters/config/server-config.ts";
+import { createEd25519 } from "../../../adapters/crypto/ed25519.ts";
+import { openTls } from "../../../adapters/crypto/tls.ts";
+import { KnownMachine, gatherFingerprint } from "../../../adapters/license/fingerprint.ts";
+import {
+  installLicense,
+  openLicenses,
+  parseLicenseFile,
+  type InstalledLicenses,
+  type LicenseEntry,
+} from "../../../adapters/license/license-files.ts";
+import { requestClockTrust } from "../../../adapters/os/clock-trust.ts";
+import { loadFile, loadText, makeFolder, secretFolderMode } from "../../../adapters/os/files.ts";
+import { lockHolder } from "../../../adapters/os/lockfile.ts";
+import { requireDisk } from "../../../adapters/os/data-disk.ts";
+import { Refused } from "../../../adapters/os/refused.ts";
+import { ageText, countText } from "../../../adapters/wording/amount-text.ts";
+import { timeAdvice, timeWarning } from "../../../adapters/wording/license-time.ts";
+import type { Column } from "../../../adapters/terminal/listing.ts";
+import { wallText } from "../../../core/kernel/time.ts";
+import { parseAuthority } from "../../../core/rooms/license/authority.ts";
+import { checkLicense } from "../../../core/rooms/license/license-checks.ts";
+import { licenseLimitBytes, type License } from "../../../core/rooms/license/terms.ts";
+import { machineFingerprint, type MachineFingerprint } from "../../../core/rooms/license/machine.ts";
+import { refusalJson } from "../../admin-api/answer-json.ts";
+import type { LicenseJson } from "../../admin-api/report-json.ts";
+import { asMutation, attach, attachList, showOutcome, withExample, type MutationOptions } from "../actions.ts";
+import { isForLocalServer, localConfig } from "./local-server.ts";
+import type { CliHost } from "../host.ts";
+import { answerOf, refusalIn, type Session } from "../session.ts";
+import type { VerbOutputs } from "../verb-outputs.ts";
+import { reloadServer } from "./reload-server.ts";
+
+const pemLimitBytes = 256 * 1_024;
+
+export function addLicenseCommands(root: Command, host: CliHost): void {
+  const group = root.command("license").description("Licenses of the local server.");
+  withExample(group, "vigocli license fingerprint > east.fingerprint", "vigocli license install east.lic");
+  const status = group
+    .command("status")
+    .description("All installed licenses, the one in force, and why others are not. Exit 4 when none is valid.");
+  withExample(status, "vigocli license status -o wide");
+  attachList(status, host, showStatus);
+  const install = asMutation(
+    group.command("install").description("Install a license file, if it is good here.").argument("<file>"),
+  );
+  withExample(install, "vigocli license install east.lic --dry-run", "vigocli license install east.lic");
+  attach<MutationOptions>(install, host, installFile);
+  addLicenseCounts(group, host);
+  const fingerprint = group
+    .command("fingerprint")
+    .description("The fingerprint that a license is bound to: safe to mail. Makes the TLS CA when there is none yet.");
+  withExample(fingerprint, "vigocli license fingerprint > east.fingerprint");
+  attach(fingerprint, host, async (session) => {
+    const text = await fingerprintOf(session);
+    if (session.format === "json" || session.format === "yaml" || session.format === "jsonl") {
+      return session.showFacts([], { fingerprint: text }, text);
+    }
+    host.out(`${text}\n`);
+  });
+}
+
+async function fingerprintOf(session: Session): Promise<string> {
+  const { options, host } = session;
+  if (isForLocalServer(options, host)) {
+    return machineFingerprint(gatherFingerprint({ caPem: await openCa(localConfig(options, host), host, session) }));
+  }
+  const { fingerprint } = answerOf(await session.ask("license-fingerprint", {}), "license-fingerprint");
+  session.note(`This is the fingerprint of ${options.server ?? ""}.`);
+  return fingerprint;
+}
+
+async function openCa(config: ServerConfig, host: CliHost, session: Session): Promise<string> {
+  const existing = loadText(config.tls.caFile, pemLimitBytes);
+  if (existing !== undefined) return existing;
+  requireDisk(config.dataDir);
+  makeFolder(config.dataDir, secretFolderMode);
+  const options = { hostname: config.hostname, sans: config.tlsSans, nowMs: host.nowMs() };
+  const { caPem, notes } = await openTls(config.tls, options);
+  for (const note of notes) session.note(note);
+  return caPem;
+}
+
+/** All fingerprints of this machine; none when a part is missing, such as the CA before the first start. */
+function machinesOf(config: ServerConfig): readonly MachineFingerprint[] {
+  const caPem = loadText(config.tls.caFile, pemLimitBytes);
+  return caPem === undefined ? [] : new KnownMachine().fingerprints({ caPem });
+}
+
+/** All licenses of the local server, judged now. */
+export function readLicenses(config: ServerConfig, nowMs: number): InstalledLicenses {
+  const { dataDir, mode } = config;
+  return openLicenses({ dataDir, signatures: createEd25519(), machines: machinesOf(config), nowMs, mode });
+}
+
+/** The time that the local server uses, while it runs and answers; else the clock's. */
+async function timeOf(session: Session, { dataDir }: ServerConfig): Promise<{ nowMs: number; warning: string | null }> {
+  const answer = lockHolder(dataDir) === null ? null : await session.ask("licence", {}).catch(refusalIn);
+  if (answer === null || !("answer" in answer)) return { nowMs: session.host.nowMs(), warning: null };
+  const { licence: license } = answerOf(answer, "licence");
+  const warning = timeWarning(license);
+  return { nowMs: warning === null ? session.host.nowMs() : license.nowMs, warning };
+}
+
+async function showStatus(session: Session): Promise<void> {
+  const { host } = session;
+  const config = localConfig(session.options, host);
+  const { nowMs, warning } = await timeOf(session, config);
+  const installed = readLicenses(config, nowMs);
+  const { inForce, entries, authority, authorityRefusal } = installed;
+  const used = inForce.ok ? (inForce.value.license?.id ?? null) : null;
+  session.show({
+    rows: entries.map((entry) => rowOf(entry, used)),
+    columns,
+    nameOf: ({ id, file }) => (id === "" ? file : id),
+    json: (licenses): VerbOutputs["license status"] => ({
+      mode: config.mode,
+      authority,
+      authorityRefusal: authorityRefusal === null ? null : refusalJson(authorityRefusal),
+      inForce: inForce.ok ? { id: used, tier: inForce.value.tier, nodes: inForce.value.nodes } : null,
+      licences: licenses,
+    }),
+    heading: [
+      ["mode", config.mode],
+      ["authority", authority ?? authorityRefusal?.message ?? "none installed (license/authority.pub)"],
+      ["in force", inForceText(installed)],
+      ...(warning === null ? [] : [["time", `${warning}. Next: ${timeAdvice}`] as const]),
+    ],
+  });
+  if (!inForce.ok) throw new Refused(inForce.refusal);
+}
+
+function inForceText({ inForce }: InstalledLicenses): string {
+  if (!inForce.ok) return "none";
+  const { license, tier, nodes, expiresMs, isCurrent } = inForce.value;
+  const until = expiresMs === null ? "" : ` until ${wallText(expiresMs)}${isCurrent ? "" : " (expired)"}`;
+  return `${license?.id ?? "built in"}: ${tier}, ${countText(nodes, "node")}${until}`;
+}
+
+export interface LicenseRow {
+  readonly file: string;
+  readonly id: string;
+  readonly customer: string;
+  readonly tier: string;
+  readonly nodes: number | null;
+  readonly expires: string;
+  readonly state: "in force" | "good" | "not good" | "unreadable";
+  /** The error, or the results of the checks. */
+  readonly says: string;
+}
+
+const columns: readonly Column<LicenseRow>[] = [
+  { name: "FILE", of: ({ file }) => file },
+  { name: "ID", of: ({ id }) => id },
+  { name: "TIER", of: ({ tier }) => tier },
+  { name: "NODES", of: ({ nodes }) => String(nodes ?? "-"), sortKey: ({ nodes }) => nodes },
+  { name: "EXPIRES", of: ({ expires }) => expires },
+  {
+    name: "STATE",
+    of: ({ state }) => state,
+    tone: ({ state }) => (state === "in force" ? "good" : state === "good" ? "quiet" : "bad"),
+  },
+  { name: "CUSTOMER", wide: true, of: ({ customer }) => customer },
+  { name: "SAYS", of: ({ says }) => says },
+];
+
+function rowOf({ file, verdict }: LicenseEntry, used: string | null): LicenseRow {
+  if (!verdict.ok) {
+    const { message } = verdict.refusal;
+    return { file, id: "", customer: "", tier: "", nodes: null, expires: "", state: "unreadable", says: message };
+  }
+  const { license, checks, canStart } = verdict.value;
+  const failed = checks.filter(({ passed }) => !passed).map(({ says }) => says);
+  return {
+    file,
+    id: license.id,
+    customer: license.customer,
+    tier: license.tier,
+    nodes: license.nodes,
+    expires: wallText(license.expiresMs),
+    state: license.id === used ? "in force" : canStart ? "good" : "not good",
+    says: failed.length === 0 ? "all checks passed" : failed.join(" "),
+  };
+}
+
+function installFile(session: Session, { dryRun }: MutationOptions, [file = ""]: readonly string[]): void {
+  const { host } = session;
+  const config = localConfig(session.options, host);
+  const path = resolve(host.workingFolder, file);
+  const bytes = loadFile(path, licenseLimitBytes);
+  if (bytes === undefined) {
+    throw new Refused({
+      code: "FILE_MISSING",
+      message: "There is no such file.",
+      value: path,
+      next: "vigocli license install FILE",
+    });
+  }
+  const license = parseLicenseFile(bytes);
+  if (!license.ok) throw new Refused({ ...license.refusal, value: path });
+  requireUsable(license.value, config, host);
+  const name = dryRun ? `${license.value.id}.lic` : installLicense(config.dataDir, license.value);
+  const { id, customer, tier, nodes, expiresMs } = license.value;
+  const expires = wallText(expiresMs);
+  const facts = [
+    ["file", `license/${name}`],
+    ["id", id],
+    ["customer", customer],
+    ["tier", tier],
+    ["nodes", String(nodes)],
+    ["expires", expires],
+  ] as const;
+  showOutcome(session, {
+    isDryRun: dryRun,
+    would: `install license ${id}`,
+    done: `License ${id} is installed.`,
+    facts,
+    json: { file: name, id, customer, tier, nodes, expires },
+    name: id,
+  });
+  if (!dryRun) session.note("A running vigosrv takes it up with: vigocli license update");
+}
+
+/** Refuses a license that could not start this server: it might hide a valid older one. */
+function requireUsable(license: License, config: ServerConfig, host: CliHost): void {
+  const signatures = createEd25519();
+  const text = loadText(resolve(config.dataDir, "license", "authority.pub"), 1_024);
+  const parsed = text === undefined ? null : parseAuthority(text, (key) => signatures.acceptsKey(key));
+  const authority = parsed?.ok === true ? parsed.value : null;
+  const { mode } = config;
+  const verify = signatures.verify.bind(signatures);
+  const bench = { authority, verify, machines: machinesOf(config), nowMs: host.nowMs(), mode };
+  const { checks, canStart } = checkLicense(license, bench);
+  if (canStart) return;
+  const failed = checks.filter(({ passed }) => !passed).map(({ says }) => says);
+  const message = `The license is not valid on this server. ${failed.join(" ")}`;
+  const forThis = "vigocli license fingerprint; have the authority issue one for it";
+  const next = authority === null ? `put authority.pub into ${resolve(config.dataDir, "license")}` : forThis;
+  throw new Refused({ code: "LICENSE_REFUSED", message, value: license.id, next });
+}
+
+/* `license explain` shows the count of a running server; `license update` makes the local one read its files again. */
+
+const countColumns: readonly Column<LicenseJson["bolts"][number]>[] = [
+  { name: "BOLT", of: ({ name }) => name },
+  {
+    name: "ENVOYS",
+    of: ({ envoys, ageMs }) => (ageMs === null ? "?" : String(envoys)),
+    sortKey: ({ envoys }) => envoys,
+  },
+  { name: "WEIGHED", of: ({ weighed }) => String(weighed), sortKey: ({ weighed }) => weighed },
+  { name: "LIMIT", of: ({ limit }) => String(limit), sortKey: ({ limit }) => limit },
+  { name: "AGE", of: ({ ageMs }) => (ageMs === null ? "-" : ageText(ageMs)), sortKey: ({ ageMs }) => ageMs },
+  { name: "WHY", of: ({ why }) => why },
+];
+
+export function addLicenseCounts(group: Command, host: CliHost): void {
+  const explain = group
+    .command("explain")
+    .description("What counts against the license of a running server, bolt by bolt, and what follows for new envoys.");
+  withExample(explain, "vigocli license explain", "vigocli license explain -o json");
+  attachList(explain, host, showCount);
+  const update = asMutation(
+    group.command("update").description("Have the server on this host read licenses, TLS and server.yaml again."),
+  );
+  update.option("--trust-clock", "the clock of this host is right, though the server has seen a later time", false);
+  withExample(update, "vigocli license update", "vigocli license update --trust-clock");
+  attach<UpdateOptions>(update, host, updateLocal);
+}
+
+interface UpdateOptions extends MutationOptions {
+  readonly trustClock: boolean;
+}
+
+async function showCount(session: Session): Promise<void> {
+  const { licence: license } = answerOf(await session.ask("licence", {}), "licence");
+  const { mode, id, nodes, expiresMs, counted, expected, stage, why, blockedAtMs } = license;
+  const until = expiresMs === null ? "" : ` until ${wallText(expiresMs)}`;
+  const time = timeWarning(license);
+  session.show({
+    rows: license.bolts,
+    columns: countColumns,
+    nameOf: ({ name }) => name,
+    json: (bolts) => ({ ...license, bolts }),
+    heading: [
+      ["license", `${id ?? "built in"}: ${nodes} nodes${until}`],
+      ["counts", mode === "local" ? "own envoys (license.mode: local)" : "all bolts (license.mode: aggregate)"],
+      ["sum", `${counted} of ${nodes}`],
+      ...(expected === 0 ? [] : [["expected", expectedText(expected)] as const]),
+      ["stage", `${stage}: ${why}`],
+      ...(time === null ? [] : [["time", `${time}. Next: ${timeAdvice}`] as const]),
+      ...(blockedAtMs === null ? [] : [["new envoys until", wallText(blockedAtMs)] as const]),
+    ],
+  });
+}
+
+function expectedText(count: number): string {
+  return `${countText(count, "envoy")} enrolled here, each with a seat before it checks in: vigocli envoys expected`;
+}
+
+async function updateLocal(session: Session, { dryRun, trustClock }: UpdateOptions): Promise<void> {
+  const { dataDir } = localConfig(session.options, session.host);
+  const pid = lockHolder(dataDir);
+  if (pid === null) {
+    const message = "No server runs on this data directory.";
+    throw new Refused({ code: "NO_LOCAL_SERVER", message, value: dataDir, next: "start vigosrv; it reads them then" });
+  }
+  const clock = wallText(session.host.nowMs());
+  if (trustClock) {
+    const question = `Is it ${clock} now, as the clock shows? What had ended by the later time counts again.`;
+    await session.confirm(question, dryRun, "This turns the time of the server back");
+    if (!dryRun) requestClockTrust(dataDir);
+  }
+  const outcome = dryRun ? "" : await reloadServer(session, pid);
+  const taking = trustClock ? ` and take ${clock} for the time` : "";
+  const takes = trustClock ? ` and takes ${clock} for the time` : "";
+  showOutcome(session, {
+    isDryRun: dryRun,
+    would: `have process ${pid} read its files again${taking}`,
+    done: `Process ${pid} reads its files again${takes}. ${outcome}`,
+    facts: [["process", String(pid)]],
+    json: { pid },
+    name: String(pid),
+  });
+}

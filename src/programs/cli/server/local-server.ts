@@ -1,0 +1,207 @@
+/**
+ * The server on this machine, found as vigosrv finds it: --config, VIGO_CONFIG_FILE, ./server.yaml, or --data-dir with
+ * the default ports. It is asked at its socket, or else with the admin token and the pin from its files (CL-1).
+ */
+import { existsSync, statSync } from "node:fs";
+import { join, posix } from "node:path";
+import { findServerConfig, loadServerConfig, type ConfigSources } from "../../../adapters/config/find-config.ts";
+import { readServerConfig, type ServerConfig } from "../../../adapters/config/server-config.ts";
+import { refusalOfProblems } from "../../../adapters/yaml/problem.ts";
+import { adminTokenPath, loadAdminToken } from "../../../adapters/os/admin-token.ts";
+import { loadText, type StatusCheck } from "../../../adapters/os/files.ts";
+import { requireTrustedConfig } from "../../../adapters/os/trusted-config.ts";
+import { pinOf } from "../../../adapters/crypto/pin.ts";
+import { quoted } from "../../../core/kernel/text.ts";
+import { Refused, systemCode } from "../../../adapters/os/refused.ts";
+import { firstWritable, writersOf } from "../../../adapters/os/writers.ts";
+import type { Target, TlsTarget } from "../../admin-api/client.ts";
+import { localSocketPath, userName } from "../../admin-api/http/local-socket.ts";
+import type { CliHost } from "../host.ts";
+import { serverUrls } from "../access/logins.ts";
+
+export interface LocalServerOptions {
+  readonly server?: string | undefined;
+  readonly config?: string | undefined;
+  readonly dataDir?: string | undefined;
+}
+
+const configLimitBytes = 1_024 * 1_024;
+const pemLimitBytes = 256 * 1_024;
+
+/** The sources for finding server.yaml. */
+export function configSources(options: LocalServerOptions, host: CliHost): ConfigSources {
+  return {
+    option: options.config,
+    environment: host.environment,
+    workingFolder: host.workingFolder,
+    hostname: host.hostname,
+    readText: (path) => loadText(path, configLimitBytes),
+  };
+}
+
+/** Whether a server is set up here without any option: by a server.yaml, or by having run on the defaults. */
+export function hasLocalServer(host: CliHost): boolean {
+  const { by, path } = findServerConfig(configSources({}, host));
+  if (by !== "default" || existsSync(path)) return true;
+  const defaults = readServerConfig("", null, { hostname: "localhost", folder: host.workingFolder });
+  return defaults.ok && existsSync(adminTokenPath(defaults.config.dataDir));
+}
+
+export function isLoopback(url: string): boolean {
+  return ["127.0.0.1", "localhost", "[::1]"].includes(new URL(url).hostname);
+}
+
+/** Whether the command is for the server of this host: no other is chosen, or this one by its own address. */
+export function isForLocalServer(options: LocalServerOptions, host: CliHost): boolean {
+  if (options.server === undefined) return true;
+  const urls = serverUrls(options.server);
+  try {
+    const { config } = findLocal(options, host);
+    if (!existsSync(config.tls.certFile)) return false;
+    const own = localUrl(config);
+    const names = [config.hostname, ...(isLoopback(own) ? ["localhost"] : [])];
+    return [own, ...names.map((name) => `https://${name}:${config.apiListen.port}`)].includes(urls[0]);
+  } catch (caught) {
+    if (caught instanceof Refused) return false;
+    throw caught;
+  }
+}
+
+/** Throws `Refused` (BAD_USAGE) when the command is for another server: the files here are not its own (CL-22). */
+export function requireLocalServer(options: LocalServerOptions, host: CliHost): void {
+  if (isForLocalServer(options, host)) return;
+  const message = "This command works on a server's own files, so it is run on its host.";
+  const next = "run it there; for a server of this host, give its --config and no --server";
+  throw new Refused({ code: "BAD_USAGE", message, value: options.server ?? "", next });
+}
+
+/**
+ * The local server's config. Throws `Refused` when it is invalid, when other users could have written it, or when the
+ * command is for another server.
+ */
+export function localConfig(options: LocalServerOptions, host: CliHost): ServerConfig {
+  requireLocalServer(options, host);
+  const server = findLocal(options, host);
+  server.requireOwn(ownerOf(adminTokenPath(server.config.dataDir)));
+  return server.config;
+}
+
+interface LocalServer {
+  readonly config: ServerConfig;
+  /**
+   * Throws `Refused` (CONFIG_UNSAFE) when users other than the token's owner could have written a file found by
+   * default.
+   */
+  readonly requireOwn: (tokenOwner: number | null) => void;
+  /** Whether users other than root, the caller and the token's owner may have chosen the paths of its files. */
+  readonly isOthers: (tokenOwner: number) => boolean;
+}
+
+/** --data-dir moves all paths there; with --data-dir alone no server.yaml is read. */
+function findLocal(options: LocalServerOptions, host: CliHost): LocalServer {
+  const { dataDir } = options;
+  const sources = configSources(options, host);
+  const { by, path } = findServerConfig(sources);
+  const isRead = dataDir === undefined || by !== "default";
+  const machine = { hostname: host.hostname, folder: host.workingFolder };
+  // Checked before reading: a user who could replace the file in between is among the writers.
+  const writers = isRead ? writersOf(path) : null;
+  const answer = isRead ? loadServerConfig(sources) : readServerConfig("", null, machine);
+  if (!answer.ok) throw new Refused({ ...refusalOfProblems(answer.problems), next: "vigocli config validate" });
+  const isFound = writers !== null && by === "default" && answer.config.file !== null;
+  return {
+    config: dataDir === undefined ? answer.config : moved(answer.config, posix.resolve(host.workingFolder, dataDir)),
+    requireOwn: (owner) => (isFound ? requireTrustedConfig(path, writers, owner) : undefined),
+    isOthers: (owner) => dataDir !== undefined || (writers !== null && firstWritable(writers, owner) !== null),
+  };
+}
+
+function ownerOf(path: string): number | null {
+  try {
+    return statSync(path).uid;
+  } catch (caught) {
+    if (systemCode(caught) === undefined) throw caught;
+    return null; // Missing or not readable: then there is no further trusted user.
+  }
+}
+
+function moved(config: ServerConfig, dataDir: string): ServerConfig {
+  const inside = `${config.dataDir}/`;
+  const move = (path: string): string => (path.startsWith(inside) ? join(dataDir, path.slice(inside.length)) : path);
+  const { certFile, keyFile, caFile, caKeyFile } = config.tls;
+  const tls = {
+    certFile: move(certFile),
+    keyFile: move(keyFile),
+    caFile: move(caFile),
+    caKeyFile: move(caKeyFile),
+  };
+  return { ...config, dataDir, tls };
+}
+
+/** The target for the local server. Throws `NO_LOCAL_SERVER` when none has ever run with this config. */
+export function localTarget(options: LocalServerOptions, host: CliHost): Target {
+  const server = findLocal(options, host);
+  const otherwise = (): TlsTarget => ({ server: localUrl(server.config), ...keysOf(server) });
+  const socket = localSocketPath(server.config.dataDir);
+  const owner = ownerOf(socket);
+  if (owner === null) return otherwise();
+  server.requireOwn(owner);
+  const { SUDO_USER, LOGNAME, USER } = host.environment;
+  return { socket, user: userName(SUDO_USER ?? LOGNAME ?? USER), otherwise };
+}
+
+/** Pin and token of the local server; null when its API has another port. Throws as `localTarget`. */
+export function localKeys(options: LocalServerOptions, host: CliHost, port: number): Omit<TlsTarget, "server"> | null {
+  const server = findLocal(options, host);
+  const own = server.config.apiListen.port;
+  return own !== 0 && own !== port ? null : keysOf(server);
+}
+
+/**
+ * The owner of the certificate's key receives the token, so the certificate must not belong to another user than the
+ * token. The owner is that of the file as it was opened.
+ */
+function keysOf({ config, requireOwn, isOthers }: LocalServer): Omit<TlsTarget, "server"> {
+  let certOwner = 0;
+  const pin = localPin(config, ({ uid }) => void (certOwner = uid));
+  const token = loadAdminToken(config.dataDir, ({ uid }) => {
+    requireOwn(uid);
+    if ([0, process.geteuid?.(), uid].includes(certOwner) || !isOthers(uid)) return;
+    const message = "The certificate belongs to another user than the admin token, and that user would get the token.";
+    const { certFile } = config.tls;
+    const next = `ls -lL ${quoted(certFile)} ${quoted(adminTokenPath(config.dataDir))}`;
+    throw new Refused({ code: "CONFIG_UNSAFE", message, value: certFile, next });
+  });
+  if (token !== undefined) return { trust: { pin }, token };
+  requireOwn(null);
+  throw noServer(adminTokenPath(config.dataDir), "admin token");
+}
+
+/** https://host:port of the local API. */
+export function localUrl({ apiListen: { host, port } }: ServerConfig): string {
+  if (port === 0) {
+    const message = "server.api_listen lets the system choose the port, so server.yaml does not tell it.";
+    throw new Refused({ code: "NO_LOCAL_SERVER", message, next: "vigocli --server https://127.0.0.1:PORT" });
+  }
+  if (host === null || host === "0.0.0.0") return `https://127.0.0.1:${port}`;
+  if (host === "::") return `https://[::1]:${port}`;
+  return `https://${host.includes(":") ? `[${host}]` : host}:${port}`;
+}
+
+/** The pin of the local certificate. */
+export function localPin({ tls: { certFile } }: ServerConfig, check?: StatusCheck): string {
+  const pem = loadText(certFile, pemLimitBytes, check);
+  if (pem === undefined) throw noServer(certFile, "certificate");
+  try {
+    return pinOf(pem);
+  } catch (caught) {
+    const message = "The file does not hold a certificate.";
+    throw new Refused({ code: "TLS_CORRUPT", message, value: certFile, next: `ls -l ${quoted(certFile)}` }, caught);
+  }
+}
+
+function noServer(path: string, what: string): Refused {
+  const message = `No server has run here yet: there is no ${what} of it.`;
+  const next = "start vigosrv, or name its --config, or vigocli login URL --pin SHA256 --token-file FILE";
+  return new Refused({ code: "NO_LOCAL_SERVER", message, value: path, next });
+}

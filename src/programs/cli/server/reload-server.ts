@@ -1,0 +1,36 @@
+/** Has the local server read its files again, and waits for what came of it (LI-21). */
+import { Refused } from "../../../adapters/os/refused.ts";
+import { countText } from "../../../adapters/wording/amount-text.ts";
+import type { StatusJson } from "../../../adapters/status/status-json.ts";
+import { answerOf, refusalIn, type Session } from "../session.ts";
+import { askStatus } from "../members/status.ts";
+
+const lookEveryMs = 100;
+const waitMs = 20_000;
+const untold = "It has not said what came of it; its log does.";
+
+/** A sentence. Throws `Refused` RELOAD_REFUSED. An older server, or one that starts, tells only its log. */
+export async function reloadServer(session: Session, pid: number): Promise<string> {
+  const { host } = session;
+  const before = await reloadsOf(session);
+  process.kill(pid, "SIGHUP");
+  if (before === undefined) return untold;
+  const untilMs = performance.now() + waitMs;
+  while (performance.now() < untilMs && (await host.pause(lookEveryMs))) {
+    const { count, refusal } = (await reloadsOf(session)) ?? before;
+    if (count === before.count) continue;
+    if (refusal !== null) {
+      const message = `The server changed nothing, because of ${refusal.code}: ${refusal.message}`;
+      throw new Refused({ ...refusal, code: "RELOAD_REFUSED", message });
+    }
+    const { id, nodes, stage, why } = answerOf(await session.ask("licence", {}), "licence").licence;
+    const inForce = `${id === null ? "The free tier" : `License ${id}`} is in force: ${countText(nodes, "node")}.`;
+    return stage === "within" ? inForce : `${inForce} ${why}`;
+  }
+  return untold;
+}
+
+async function reloadsOf(session: Session): Promise<StatusJson["reloads"]> {
+  const status = await askStatus(session).catch(refusalIn);
+  return "code" in status ? undefined : status.reloads;
+}

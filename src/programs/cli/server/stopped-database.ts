@@ -1,0 +1,51 @@
+/** What `doctor` finds about the data of a server that does not answer: whether it would start on it. */
+import { randomUUID } from "node:crypto";
+import { existsSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { hasStandby, loadCopyOf, withWaysBack } from "../../../adapters/backup/database-health.ts";
+import { loadMemberMark } from "../../../adapters/config/member-mark.ts";
+import type { ServerConfig } from "../../../adapters/config/server-config.ts";
+import { requireDisk } from "../../../adapters/os/data-disk.ts";
+import { lockHolder } from "../../../adapters/os/lockfile.ts";
+import { Refused } from "../../../adapters/os/refused.ts";
+import { StoreRefused } from "../../../adapters/sqlite/store.ts";
+import { failedBy, type Finding } from "../../../adapters/status/finding.ts";
+import { withScratch } from "../backup/backup-file.ts";
+
+/** `stopped`: the findings that the server is down. They advise a start only where one could succeed. */
+export async function withDatabaseFindings(stopped: readonly Finding[], config: ServerConfig): Promise<Finding[]> {
+  const found = await databaseFinding(config);
+  if (found === null) return [...stopped];
+  const isCause = (one: Finding): boolean => found.result === "failed" && /^(?:server$|port )/u.test(one.check);
+  return [found, ...stopped.map((one) => (isCause(one) ? { ...one, next: `see the check ${found.check}` } : one))];
+}
+
+async function databaseFinding(config: ServerConfig): Promise<Finding | null> {
+  const { dataDir } = config;
+  const check = "database";
+  const folder = join(dataDir, "db");
+  try {
+    requireDisk(dataDir);
+    // A copy of a file that is being written says nothing.
+    if (lockHolder(dataDir) !== null) return null;
+    const mark = loadMemberMark(dataDir);
+    if (mark === null && !existsSync(folder)) return null;
+    const scratch = join(tmpdir(), `vigo-doctor-${randomUUID()}`);
+    const { rows } = await withScratch(scratch, () => loadCopyOf(folder, scratch));
+    if (mark === null || rows.length > 0 || existsSync(join(folder, "vigo.db.restored"))) return null;
+    const message = "This server has lost its database.";
+    const next = hasStandby(config)
+      ? `start vigosrv: it takes its database back from its standby ${config.peers.standby ?? ""}`
+      : "vigocli backup restore FILE --replace; without a backup, start vigosrv: vigocli doctor then says more";
+    return failedBy(check, { code: "DATABASE_LOST", message, value: folder, next });
+  } catch (caught) {
+    if (!(caught instanceof Refused || caught instanceof StoreRefused)) throw caught;
+    const { refusal } = caught;
+    if (refusal.code === "DATA_DISK_MISSING") return failedBy("disk", refusal);
+    if (refusal.code.startsWith("DATABASE_"))
+      return failedBy(check, withWaysBack({ ...refusal, value: folder }, config));
+    const next = "run this as root or the server's user, with room for a copy of the database in TMPDIR";
+    return { check, result: "warning", says: `was not checked: ${refusal.message}`, next };
+  }
+}

@@ -1,0 +1,72 @@
+/** `peer check` and `peer reseed`: compare the standby's copy with the database, or replace it. */
+import type { Command } from "commander";
+import { Refused } from "../../../adapters/os/refused.ts";
+import type { Column } from "../../../adapters/terminal/listing.ts";
+import type { ScanCursor } from "../../../core/protocol/copy.ts";
+import { asMutation, attach, attachList, showOutcome, withExample, type MutationOptions } from "../actions.ts";
+import type { CliHost } from "../host.ts";
+import { answerOf, type Session } from "../session.ts";
+import type { VerbOutputs } from "../verb-outputs.ts";
+
+type Checked = VerbOutputs["peer check"];
+type Table = Checked["tables"][number];
+
+const columns: readonly Column<Table>[] = [
+  { name: "TABLE", of: ({ table }) => table },
+  { name: "RECORDS", of: ({ records }) => String(records) },
+  { name: "COPY", of: ({ isEqual }) => (isEqual ? "equal" : "differs") },
+];
+
+export function addCopyCommands(peer: Command, host: CliHost): void {
+  const check = peer.command("check").description("On the primary: compare every record with the standby's copy.");
+  attachList(withExample(check, "vigocli peer check"), host, checkCopy);
+  const reseed = peer.command("reseed").description("On the primary: replace the standby's copy by a new one.");
+  attach(withExample(asMutation(reseed), "vigocli peer reseed --dry-run"), host, reseedCopy);
+}
+
+async function checkCopy(session: Session): Promise<void> {
+  const tables = new Map<string, Table>();
+  let position = 0;
+  for (let from: Partial<ScanCursor> | null = {}; from !== null;) {
+    const asked: Partial<ScanCursor> = from;
+    const answer = answerOf(await session.ask("peer-check", asked), "peer-checked");
+    for (const { table, records, isEqual } of answer.tables) {
+      const before = tables.get(table) ?? { records: 0, isEqual: true };
+      tables.set(table, { table, records: before.records + records, isEqual: before.isEqual && isEqual });
+    }
+    [position, from] = [answer.position, answer.next];
+  }
+  const rows = [...tables.values()];
+  const differing = rows.filter(({ isEqual }) => !isEqual).map(({ table }) => table);
+  const json = (shown: readonly Table[]): Checked => ({ isEqual: differing.length === 0, position, tables: shown });
+  session.show({ rows, columns, nameOf: ({ table }) => table, json });
+  if (differing.length === 0) return session.note(`The copy equals the database, at position ${position}.`);
+  throw new Refused({
+    code: "COPY_DIFFERS",
+    message: "The standby's copy differs from the primary's database.",
+    value: differing.join(", "),
+    next: "vigocli doctor on both servers; if the primary is sound: vigocli peer reseed",
+  });
+}
+
+async function reseedCopy(session: Session, { dryRun }: MutationOptions): Promise<void> {
+  const plan = answerOf(await session.ask("peer-reseed", { dryRun: true }), "peer-reseeding");
+  const kept = plan.replaces === null ? "" : ", and keep the old one there as copies/KEY.db.previous";
+  const would = `send the standby a new copy${kept}`;
+  const question = "Replace the standby's copy? With sync: one, writes wait until the new one is whole.";
+  await session.confirm(question, dryRun, "This gives up what only the copy has");
+  const { position, replaces } = dryRun
+    ? plan
+    : answerOf(await session.ask("peer-reseed", { dryRun }), "peer-reseeding");
+  showOutcome(session, {
+    isDryRun: dryRun,
+    would,
+    done: "The seed has begun; vigocli peer status says when the copy is whole.",
+    facts: [
+      ["database", `position ${position}`],
+      ["old copy", replaces === null ? "none" : `position ${replaces}`],
+    ],
+    json: { position, replaces },
+    name: "",
+  });
+}

@@ -1,0 +1,189 @@
+/** Moving a fleet within a pair: `server promote`, `peer switchover` and `peer return` (SB-30, SB-32). */
+import type { Command } from "commander";
+import { Refused } from "../../../adapters/os/refused.ts";
+import { countText } from "../../../adapters/wording/amount-text.ts";
+import { boltIn, primaryLines } from "../../../adapters/status/pair-text.ts";
+import type { BoltJson } from "../../../adapters/status/status-json.ts";
+import { nameOf } from "../../../adapters/status/trouble-text.ts";
+import { drainLimits } from "../../../core/protocol/moves.ts";
+import type { AnswerJson } from "../../admin-api/answer-json.ts";
+import type { MovesJson } from "../../admin-api/report-json.ts";
+import { asMutation, attach, showOutcome, withExample, type MutationOptions } from "../actions.ts";
+import type { CliHost } from "../host.ts";
+import { askPair, awaitBriefly, inPairWords, pauseMs, triesMax, type PairStatus } from "./pair-session.ts";
+import { rateOf } from "../placement/rate.ts";
+import { answerOf, badUsage, refusalIn, type Session } from "../session.ts";
+
+interface PromoteOptions extends MutationOptions {
+  readonly withoutCopy: boolean;
+}
+
+interface MoveOptions extends MutationOptions {
+  readonly rate: number;
+}
+
+const passingCodes: ReadonlySet<string> = new Set(["NOT_DEAD", "BUSY", "UNREACHABLE"]);
+
+export function addFailoverCommands(root: Command, peer: Command, host: CliHost): void {
+  const server = root.command("server").description("The role of this server.");
+  withExample(server, "vigocli server promote");
+  const command = asMutation(
+    server
+      .command("promote")
+      .description("On a standby: take over from its primary, which does not answer.")
+      .argument("[primary]", "needed when it stands by for several")
+      .option("--without-copy", "also without a whole copy: runs are missing, removed machines may come back", false),
+  );
+  withExample(command, "vigocli server promote --dry-run", "vigocli server promote east-1 --yes");
+  attach(command, host, inPairWords(promote));
+  for (const [word, about, action] of [
+    ["switchover", "Hand all machines of a living primary to its standby, as before maintenance.", switchOver],
+    ["return", "After a promotion or a switchover: let the primary serve, and bring all machines home.", bringBack],
+  ] as const) {
+    const move = asMutation(peer.command(word).description(about))
+      .argument("[primary]", "needed when there are several")
+      .option("--rate <n/s>", "hand-overs begun a second", rateOf, drainLimits.perSDefault);
+    withExample(move, `vigocli peer ${word} --dry-run`, `vigocli peer ${word} east-1`);
+    attach(move, host, inPairWords(action));
+  }
+}
+
+async function promote(session: Session, options: PromoteOptions, [bolt]: readonly string[]): Promise<void> {
+  const { withoutCopy, dryRun } = options;
+  const check = { bolt: bolt ?? null, withoutCopy, dryRun: true };
+  const checked = answerOf(await askPatiently(session, () => session.ask("promote", check)), "promoted");
+  const status = await askPair(session);
+  const { target } = checked;
+  const name = nameOf(status, target);
+  const primary = status.pair.primaries.find((one) => one.bolt === target) ?? null;
+  const facts = primary === null ? [] : primaryLines(status, primary);
+  const isAsked = !dryRun && session.options.yes !== true && checked.row === null;
+  if (isAsked && session.host.canConfirm) {
+    for (const [label, text] of facts) session.note(`${label}: ${text}`);
+    session.note(`Should ${name} be alive, the machines that reach it stay with it.`);
+  }
+  await session.confirm(`Take over from ${name}?`, !isAsked, `This moves all machines of ${name}`);
+  const { row } = dryRun ? checked : answerOf(await session.ask("promote", { bolt: target, withoutCopy }), "promoted");
+  showOutcome(session, {
+    isDryRun: dryRun,
+    would: row === null ? `take over from ${name}` : `go on serving in place of ${name}`,
+    done: `${status.name} serves the machines of ${name} as they ask. When that is back: vigocli peer return ${name}`,
+    facts: isAsked ? [] : facts,
+    json: { target, row, primary },
+    name,
+  });
+}
+
+/** Right after a power cut or a start the answer is "not yet". */
+async function askPatiently(session: Session, ask: () => Promise<AnswerJson>): Promise<AnswerJson> {
+  for (let tries = 1; ; tries++) {
+    try {
+      return await ask();
+    } catch (caught) {
+      const { code, retryAfterS } = refusalIn(caught);
+      const mayPass = passingCodes.has(code) && retryAfterS !== undefined && tries < triesMax;
+      if (!mayPass || !(await session.host.pause(pauseMs))) throw caught;
+    }
+  }
+}
+
+/** The primary that is named, or the only one of this server's pairs. */
+function primaryIn(status: PairStatus, text: string | undefined, word: string): BoltJson {
+  const { bolts, standbys = {}, self } = status;
+  const wanted = text?.toLowerCase();
+  const [first, second] = bolts.filter(({ id, name }) =>
+    wanted === undefined
+      ? standbys[id] !== undefined && (id === self || standbys[id] === self)
+      : name === wanted || (wanted.length >= 10 && id.startsWith(wanted)),
+  );
+  if (first === undefined) {
+    const message = text === undefined ? "This server is in no pair yet." : "No server has this name.";
+    throw new Refused({ code: "BOLT_UNKNOWN", message, value: text ?? status.name, next: "vigocli peer status" });
+  }
+  if (second === undefined) return first;
+  throw badUsage("There are several primaries.", `${first.name}, ${second.name}`, `vigocli peer ${word} PRIMARY`);
+}
+
+async function switchOver(session: Session, { rate, dryRun }: MoveOptions, [text]: readonly string[]): Promise<void> {
+  const status = await askPair(session);
+  const { id: bolt, name } = primaryIn(status, text, "switchover");
+  const to = status.standbys?.[bolt];
+  if (to === undefined)
+    throw new Refused({ code: "NOT_STANDBY", message: `Nobody stands by for ${name}.`, next: "vigocli peer status" });
+  const { left } = answerOf(await session.ask("drain", { bolt, to, rate, dryRun }), "drain").report;
+  const moves = `${countText(left, "machine")} from ${name} to ${nameOf(status, to)}`;
+  const ask = async (): Promise<readonly MovesJson[]> => [
+    answerOf(await session.ask("drain-status", { bolt }), "drain").report,
+  ];
+  if (!dryRun) await awaitMoves(session, ask);
+  showOutcome(session, {
+    isDryRun: dryRun,
+    would: `hand ${moves}`,
+    done: `${name} serves nobody, and may be stopped. Afterwards: vigocli peer return ${name}`,
+    facts: [["moves", moves]],
+    json: { bolt },
+    name,
+  });
+}
+
+async function bringBack(session: Session, { rate, dryRun }: MoveOptions, [text]: readonly string[]): Promise<void> {
+  const { id: bolt, name, linkUp } = primaryIn(await askPair(session), text, "return");
+  if (linkUp === false) {
+    const message = `The primary ${name} cannot be reached; nothing was changed.`;
+    throw new Refused({ code: "NO_ANSWER", message, next: `start vigosrv on ${name}; vigocli peer status` });
+  }
+  await awaitAgreement(session);
+  const status = await askPair(session);
+  const { marks = [] } = boltIn(status, bolt) ?? {};
+  if (marks.includes("fenced")) await askPatiently(session, () => session.ask("return", { bolt, dryRun }));
+  if (marks.includes("draining")) await session.ask("activate", { bolt, dryRun });
+  if (!dryRun) {
+    await awaitAgreement(session);
+    const reportsOf = (answer: AnswerJson): readonly MovesJson[] => {
+      const { bolts } = answerOf(answer, "rebalance");
+      const needed = bolts.filter((one) => one.bolt === bolt || one.bolt === status.standbys?.[bolt]);
+      const missing = needed.flatMap((one) => (one.report === null ? [one.name] : []));
+      if (missing.length > 0)
+        throw new Refused({
+          code: "NO_ANSWER",
+          message: `No machines can move back without an answer from ${missing.join(" and ")}.`,
+          next: "vigocli peer status, then the same command again",
+        });
+      return bolts.flatMap(({ report }) => report ?? []);
+    };
+    reportsOf(await session.ask("rebalance", { rate }));
+    await awaitMoves(session, async () => reportsOf(await session.ask("rebalance-status", {})));
+  }
+  showOutcome(session, {
+    isDryRun: dryRun,
+    would: `let ${name} take machines again, and move all that are not where they belong`,
+    done: `${name} serves its machines.`,
+    facts: [["primary", name]],
+    json: { bolt },
+    name,
+  });
+}
+
+/** A primary that has just started may not know that it was fenced, nor its standby that this has ended. */
+async function awaitAgreement(session: Session): Promise<void> {
+  await awaitBriefly(session, async () => answerOf(await session.ask("verify", {}), "verify").equal);
+}
+
+/** Machines that are off never arrive, so this waits only while there is progress within --timeout. */
+async function awaitMoves(session: Session, ask: () => Promise<readonly MovesJson[]>): Promise<void> {
+  const { host, timeoutMs } = session;
+  for (let [least, untilMs] = [Infinity, 0]; ;) {
+    const reports = await ask();
+    const open = reports.reduce((sum, { left, underway }) => sum + left + underway, 0);
+    if (open === 0) return;
+    if (open < least) [least, untilMs] = [open, host.nowMs() + timeoutMs];
+    if (host.nowMs() < untilMs && (await host.pause(pauseMs))) continue;
+    const named = reports.flatMap(({ stragglers }) => stragglers).slice(0, 5);
+    throw new Refused({
+      code: "DRAIN_UNDER_WAY",
+      message: `${countText(open, "machine")} still to arrive; those that are off follow by themselves.`,
+      value: named.map(({ hostname, why }) => `${hostname} (${why})`).join(", "),
+      next: "vigocli envoys expected; vigocli peer status",
+    });
+  }
+}

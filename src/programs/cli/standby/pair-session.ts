@@ -1,0 +1,58 @@
+/** What the commands of a pair share: its status, and refusals that send nobody to the commands of a spanner. */
+import { Refused } from "../../../adapters/os/refused.ts";
+import { reloadCommand } from "../../../adapters/status/finding.ts";
+import type { PairJson } from "../../../adapters/status/pair-json.ts";
+import type { StatusJson } from "../../../adapters/status/status-json.ts";
+import type { Refusal } from "../../../core/kernel/refusal.ts";
+import type { Action } from "../actions.ts";
+import { refusalIn, type Session } from "../session.ts";
+import { askStatus } from "../members/status.ts";
+
+export type PairStatus = StatusJson & { readonly pair: PairJson };
+
+/** Throws `Refused` NO_PEERS. */
+export async function askPair(session: Session): Promise<PairStatus> {
+  const status = await askStatus(session);
+  if (status.pair !== undefined) return { ...status, pair: status.pair };
+  const keys = `peers: {standby: NAME} on the primary, peers: {standby_of: [NAME]} on the standby`;
+  const message = `This server (${status.name}) names no standby and no primary.`;
+  throw new Refused({ code: "NO_PEERS", message, next: `in server.yaml ${keys}; then ${reloadCommand}` });
+}
+
+/** Longer than streams to a dead server stay open, and than rows take to spread. */
+export const triesMax = 40;
+export const pauseMs = 250;
+
+/** Goes on after some seconds, whether or not it holds. */
+export async function awaitBriefly({ host }: Session, holds: () => Promise<boolean>): Promise<void> {
+  for (let tries = 0; tries < triesMax; tries++) if ((await holds()) || !(await host.pause(pauseMs))) return;
+}
+
+const recoveryAdvice = "the same command with --recovery-key-file and the key that the first peer invite gave";
+const reworded: Readonly<Record<string, Partial<Refusal>>> = {
+  NOT_IN_SPANNER_MODE: { code: "NO_PEERS", message: "This server is in no pair.", next: "vigocli peer status" },
+  WRONG_SPANNER: { message: "The invite is not for this pair.", next: "vigocli peer invite, on the other server" },
+  NAME_TAKEN: { next: "if this server replaces that one, on the other server: vigocli peer remove NAME" },
+  REMOVE_NEEDS_ELDER: { message: "The older server is removed only with the recovery key.", next: recoveryAdvice },
+  REMOVE_SELF: { next: "run it on the other server" },
+  REMOVED: { message: "This server was removed for good.", next: "start it on an empty data directory, then join" },
+};
+
+/** The action, with the refusals of a standalone server in the words of a pair (SB-22). */
+export function inPairWords<Options>(action: Action<Options>): Action<Options> {
+  return async (session, options, args) => {
+    try {
+      await action(session, options, args);
+    } catch (caught) {
+      if (!(caught instanceof Refused) || caught.refusal.code === "BAD_USAGE") throw caught;
+      const status = await askStatus(session).catch(refusalIn);
+      if ("code" in status || status.mode === "spanner") throw caught;
+      const { code, message, next = "vigocli peer status" } = caught.refusal;
+      const advice = next
+        .replaceAll(/vigocli spanner bolt (invite|join|remove|return)\b/gu, "vigocli peer $1")
+        .replaceAll(/vigocli spanner (?:status|bolt list)\b/gu, "vigocli peer status");
+      const plain = message.replaceAll(/\b(the|a|another) spanner\b/giu, "$1 pair");
+      throw new Refused({ ...caught.refusal, message: plain, next: advice, ...reworded[code] });
+    }
+  };
+}

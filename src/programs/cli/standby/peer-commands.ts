@@ -1,0 +1,178 @@
+/** `peer`: making a pair, looking at it, and taking a server out of it. */
+import type { Command } from "commander";
+import { Refused } from "../../../adapters/os/refused.ts";
+import { shortId } from "../../../adapters/wording/amount-text.ts";
+import { problemsOf } from "../../../adapters/status/finding.ts";
+import { pairFindings } from "../../../adapters/checks/pair-checks.ts";
+import { pairLines } from "../../../adapters/status/pair-text.ts";
+import { sanitizeForTerminal } from "../../../core/kernel/text.ts";
+import {
+  asMutation,
+  attach,
+  attachShow,
+  showOutcome,
+  withExample,
+  type Action,
+  type MutationOptions,
+} from "../actions.ts";
+import {
+  invite,
+  prepareJoin,
+  removeBolt,
+  withJoinOptions,
+  type InviteOptions,
+  type JoinOptions,
+} from "../members/bolt-commands.ts";
+import { addCopyCommands } from "./copy-commands.ts";
+import { addFailoverCommands } from "./failover-commands.ts";
+import type { CliHost } from "../host.ts";
+import { openSecretOutput } from "../access/login.ts";
+import { foundSpanner, type InitOptions } from "../members/member-commands.ts";
+import { askPair, awaitBriefly, inPairWords } from "./pair-session.ts";
+import { answerOf, badUsage, refusalIn, type Session } from "../session.ts";
+
+export function addPeerCommands(root: Command, host: CliHost): void {
+  const peer = root.command("peer").description("This server and its standby, as peers in server.yaml names them.");
+  withExample(
+    peer,
+    "vigocli peer invite > invite.txt",
+    "vigocli peer join --code-file invite.txt",
+    "vigocli peer status",
+  );
+  addStatus(peer, host);
+  addInvite(peer, host);
+  addJoin(peer, host);
+  addCopyCommands(peer, host);
+  addFailoverCommands(root, peer, host);
+  addRemove(peer, host);
+}
+
+function addStatus(peer: Command, host: CliHost): void {
+  const command = peer.command("status").description("The other server, the copy, and what needs attention.");
+  withExample(command, "vigocli peer status --watch", "vigocli peer status -o json | jq .sending.lagMs");
+  attachShow(command, host, async (session) => {
+    const status = await askPair(session);
+    const { name, pair, lostDatabase } = status;
+    if (lostDatabase !== undefined) throw new Refused(lostDatabase);
+    const own = pairFindings(status, {}).map((one) => status.findings?.find(({ check }) => check === one.check) ?? one);
+    const problems = problemsOf(own);
+    const lines = problems.flatMap(({ result, title = "", says, next }) => [
+      [result, `${title}: ${says}`] as const,
+      ["next", next] as const,
+    ]);
+    session.showFacts([...pairLines(status, pair), ...lines], { name, ...pair, problems }, name);
+  });
+}
+
+type PeerInviteOptions = InitOptions & Pick<InviteOptions, "ttl" | "out">;
+
+function addInvite(peer: Command, host: CliHost): void {
+  const command = asMutation(
+    peer
+      .command("invite")
+      .description("Invite the other server. Only the invite goes to stdout; the first one comes with a recovery key.")
+      .option("--ttl <duration>", "how long it may be used, 1m to 30d", "24h")
+      .option("--out <file>", "write it to a new file (0600) instead of stdout")
+      .option("--recovery-out <file>", "write the recovery key to a new file (0600) instead of showing it"),
+  );
+  withExample(command, "vigocli peer invite --recovery-out /media/usb/recovery.key > invite.txt");
+  attach<PeerInviteOptions>(command, host, inPairWords(invitePeer));
+}
+
+async function invitePeer(session: Session, options: PeerInviteOptions): Promise<void> {
+  const { mode, genesis, name, pair, lostDatabase } = await askPair(session);
+  if (lostDatabase !== undefined) throw new Refused(lostDatabase);
+  if (mode === "standalone" && genesis === null) {
+    if (pair.standby === null)
+      throw badUsage(
+        "The first invite comes from the primary, and this is the standby.",
+        name,
+        "run it on the primary",
+      );
+    await beginPair(session, options);
+    if (options.dryRun) {
+      const would = `invite ${pair.standby.name}; ${tokensEnd}`;
+      const json = { invite: null, bundle: null, code: null };
+      return showOutcome(session, { isDryRun: true, would, done: "", facts: [], json, name: "" });
+    }
+  } else if (options.recoveryOut !== undefined) session.note("The recovery key stays the same; no file was written.");
+  await invite(session, { ...options, patterns: [] }, () => {
+    session.note(`Next, on the other server and before ${name} restarts: vigocli peer join --code-file FILE`);
+  });
+}
+
+const tokensEnd = "enrollment tokens from before let no more machines in";
+
+/** What could keep the invite from being made is tried first, since this is not undone. */
+async function beginPair(session: Session, options: PeerInviteOptions): Promise<void> {
+  const { ttl, out, dryRun } = options;
+  await session.ask("invite", { ttl, dryRun: true }).catch((caught: unknown) => {
+    if (refusalIn(caught).code !== "NOT_IN_SPANNER_MODE") throw caught;
+  });
+  if (out !== undefined && !dryRun) openSecretOutput(out, session.host).discard();
+  const { key } = await foundSpanner(session, options);
+  if (dryRun) return;
+  session.complain(sanitizeForTerminal(`recovery key: ${key}`));
+  session.note("Keep it off both servers; it is never shown again. It removes this server, should that be lost.");
+  session.note(`Machines and policy stay; ${tokensEnd}.`);
+}
+
+function addJoin(peer: Command, host: CliHost): void {
+  const command = withJoinOptions(peer.command("join").description("Join the server that made the invite."));
+  withExample(command, "vigocli peer join --code-file invite.txt");
+  const join: Action<JoinOptions> = async (session, options) => {
+    const send = await prepareJoin(session, options, "peer join");
+    const { name } = await askPair(session);
+    const { bolt, sponsor, admit } = answerOf(await send(), "joined");
+    if (!options.dryRun) await awaitPairing(session);
+    showOutcome(session, {
+      isDryRun: options.dryRun,
+      would: `make ${name} join the server that invited it`,
+      done: `${name} has joined. Next: vigocli peer status`,
+      facts: [["server", `${name} (${shortId(bolt)})`]],
+      json: { bolt, sponsor, admit },
+      name,
+    });
+  };
+  attach(command, host, inPairWords(join));
+}
+
+/** The two name each other a moment after the join, and a standalone primary then gets its hostnames. */
+async function awaitPairing(session: Session): Promise<void> {
+  await awaitBriefly(session, async () => {
+    const { mode, bolts, standbys = {}, pair } = await askPair(session);
+    const isPaired = [pair.standby, ...pair.primaries].some((other) => other?.state === "paired");
+    return isPaired && (mode === "spanner" || bolts.some(({ id, patterns }) => id in standbys && patterns.length > 0));
+  });
+}
+
+function addRemove(peer: Command, host: CliHost): void {
+  const command = asMutation(
+    peer
+      .command("remove")
+      .description("Remove a lost server for good, which frees its place and its name. Its key can never come back.")
+      .argument("<server>")
+      .option("--recovery-key-file <file>", "a file with the recovery key, needed to remove the older of the two"),
+  );
+  withExample(
+    command,
+    "vigocli peer remove two",
+    "vigocli peer remove one --recovery-key-file /media/usb/recovery.key",
+  );
+  const remove: Action<MutationOptions & { readonly recoveryKeyFile?: string }> = async (
+    session,
+    options,
+    [bolt = ""],
+  ) => {
+    const { target, row } = await removeBolt(session, bolt, { ...options, cut: [], signHere: true });
+    showOutcome(session, {
+      isDryRun: options.dryRun,
+      would: `remove ${bolt} for good`,
+      done: `${bolt} is removed. Next, for its replacement: vigocli peer invite`,
+      facts: [["server", `${bolt} (${shortId(target)})`]],
+      json: { target, row },
+      name: target,
+    });
+  };
+  attach(command, host, inPairWords(remove));
+}

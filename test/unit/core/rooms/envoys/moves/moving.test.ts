@@ -1,0 +1,130 @@
+/** Envoys between two bolts in lists, counts and drains, while the copies of fleets are older than the move. */
+import { expect, test } from "vitest";
+import type { Verdict } from "../../../../../../sim/scenario/play.ts";
+import type { AdminAnswer } from "../../../../../../src/core/protocol/admin.ts";
+import { allEnvoys } from "../../../../../../src/core/protocol/envoys.ts";
+import { playLines } from "../../../../../support/play-lines.ts";
+import { advance, askSim, fanOut, listOf, local, ownersOf } from "../../../../../support/sim-fleet.ts";
+
+const hostname = "web1.b1.example.com";
+const off = `  - {at: 100s, fault: agent-crash, envoys: ${hostname}}`;
+const all = ["b1", "b2", "b3"];
+
+function site(...steps: string[]): Verdict {
+  const lines = [
+    "name: site",
+    "bolts: {count: 3, also: [new], tier1: 30s}",
+    "steps:",
+    "  - {at: 0s, do: found, on: b1}",
+    "  - {at: 1s, do: admit, bolts: [b2, b3], by: b1}",
+    '  - {at: 20s, do: enrol, on: b1, envoys: 2, hostname: "web{n}.b1.example.com", beside: b3}',
+  ];
+  return playLines([...lines, ...steps, "settle: 90s"], { inBytes: true });
+}
+
+function reassign(verdict: Verdict, from: string, to: string): AdminAnswer {
+  return askSim(verdict, from, { type: "reassign", envoy: hostname, from, to, dryRun: false });
+}
+
+/** Every list of these bolts has the envoy once, and so. */
+function expectListed(verdict: Verdict, bolts: readonly string[], where: string): void {
+  const ways = [{ readPreference: fanOut }, { readPreference: local }, { readPreference: local, offset: 0 }];
+  for (const on of bolts) {
+    for (const way of ways) {
+      const listed = listOf(verdict, on, way).envoys.filter((one) => one.hostname === hostname);
+      const places = listed.map(({ moving, boltName }) => (moving ? `${moving.fromName} to ${boltName}` : boltName));
+      expect(places, `${on} ${JSON.stringify(way)}`).toEqual([where]);
+    }
+    expect(verdict.run.bolt(on).status()?.moving).toBe(where.includes(" to ") ? 1 : undefined);
+  }
+}
+
+function totals(verdict: Verdict): unknown[] {
+  const answers = all.map((on) =>
+    askSim(verdict, on, { type: "envoy-counts", bolt: null, filter: allEnvoys, at: null }),
+  );
+  return answers.map((answer) => ("total" in answer ? answer.total : answer));
+}
+
+test("QU-13 PL-30 a machine that is off is moving in every list, once, for as long as it takes", () => {
+  const verdict = site(off);
+  reassign(verdict, "b1", "b2");
+  for (const seconds of [0, 20, 20, 1_200]) {
+    advance(verdict, seconds);
+    expectListed(verdict, all, "b1 to b2");
+    expect(totals(verdict)).toEqual([2, 2, 2]);
+  }
+  const shown = askSim(verdict, "b3", { type: "envoy-show", envoy: hostname, readPreference: local });
+  expect(shown.type === "envoy" && shown.envoy.moving?.sinceMs).toBeGreaterThan(0);
+  expect(listOf(verdict, "b3", { readPreference: local, offset: 1 }).envoys).toMatchObject([{ boltName: "b1" }]);
+  verdict.run.envoys.get(hostname)?.start();
+  advance(verdict, 15);
+  expectListed(verdict, all, "b2");
+});
+
+test("QU-13 PL-30 an arrival is known everywhere within a second, and never unknown afterwards", () => {
+  const verdict = site();
+  reassign(verdict, "b1", "b2");
+  advance(verdict, 1);
+  expect(verdict.run.bolt("b1").bolt()?.ledger.underway()).toBe(0);
+  expect(
+    verdict.run
+      .bolt("b3")
+      .status()
+      ?.bolts.map(({ counters }) => counters.envoys),
+  ).toEqual([1, 1, 0]);
+  for (let look = 0; look < 10; look++) {
+    expectListed(verdict, all, "b2");
+    expect(totals(verdict)).toEqual([2, 2, 2]);
+    advance(verdict, 15);
+  }
+});
+
+test("QU-13 PL-30 a move outlives its source and a restart of all others", () => {
+  const verdict = site(off);
+  reassign(verdict, "b1", "b2");
+  for (const name of all) verdict.run.bolt(name).crash(false);
+  for (const name of ["b2", "b3"]) verdict.run.bolt(name).start();
+  advance(verdict, 60);
+  expectListed(verdict, ["b2", "b3"], "b1 to b2");
+});
+
+test("QU-13 PL-29 PL-13 a moving envoy is reassigned at its target, and is in no list once it is taken out", () => {
+  const verdict = site(off);
+  reassign(verdict, "b1", "b2");
+  expect(reassign(verdict, "b1", "b3")).toMatchObject({
+    refusal: { code: "PLACEMENT_CHANGED", next: `vigocli spanner bolt reassign ${hostname} --from b2 --to b3` },
+  });
+  expect(reassign(verdict, "b2", "b3").type).toBe("reassigned");
+  expectListed(verdict, all, "b2 to b3");
+  for (const on of all)
+    expect(askSim(verdict, on, { type: "expected" })).toMatchObject({ envoys: [{ boltName: "b3" }] });
+  askSim(verdict, "b1", { type: "take-out", envoy: hostname, kind: "remove", dryRun: false });
+  expect(totals(verdict)).toEqual([1, 1, 1]);
+});
+
+test("PL-27 an offer whose answer came too late moves nobody while its source is there", () => {
+  const verdict = site(
+    "  - {at: 100s, fault: delay, by: 6s..6s, from: b2, to: b1, until: 102s}",
+    `  - {at: 100s, do: reassign, on: b1, envoy: ${hostname}, from: b1, to: b2, id: late}`,
+    "  - {at: 120s, fault: bridge, groups: [[b1], [b3]], by: b2, until: 20m}",
+  );
+  expect(verdict.run.answers.get("late")).toBe("TARGET_UNAVAILABLE");
+  expect([...(verdict.run.bolt("b2").bolt()?.ledger.expectedEnvoys() ?? [])]).toHaveLength(1);
+  expect(ownersOf(verdict)).toEqual(["b1", "b1"]);
+  expectListed(verdict, all, "b1");
+  expect(reassign(verdict, "b2", "b3")).toMatchObject({ refusal: { code: "PLACEMENT_CHANGED" } });
+});
+
+test("PL-28 DR-10 a drain hands a moving envoy on, and a third bolt sends its agent to a target it never knew", () => {
+  const verdict = site(
+    off,
+    "  - {at: 110s, do: admit, bolts: [new], by: b1}",
+    `  - {at: 120s, do: reassign, on: b1, envoy: ${hostname}, from: b1, to: b2}`,
+    "  - {at: 130s, do: drain, on: b2, bolt: b2, to: new}",
+  );
+  for (const name of ["b1", "b2"]) verdict.run.bolt(name).crash(false);
+  verdict.run.envoys.get(hostname)?.start();
+  advance(verdict, 120);
+  expect(ownersOf(verdict)[0]).toBe("new");
+});

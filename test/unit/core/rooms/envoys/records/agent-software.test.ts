@@ -1,0 +1,53 @@
+/** The software that agents report to their bolt. */
+import { expect, test } from "vitest";
+import { Bolt } from "../../../../../../src/core/bolt/bolt.ts";
+import type { CheckIn, Software } from "../../../../../../src/core/fleet-model/agent.ts";
+import { recordedText } from "../../../../../../src/core/wire/recorded.ts";
+import { checkIn, hostOf, withoutStatements } from "../../../../../support/bench-agents.ts";
+import type { BenchBolt } from "../../../../../support/bench-bolt.ts";
+import { Bench } from "../../../../../support/bench.ts";
+import { local } from "../../../../../support/sim-fleet.ts";
+import { envoyOf } from "../../../../../support/toy-signatures.ts";
+
+function known(bolt: BenchBolt, name: string): Software | undefined {
+  const answer = bolt.execute({ type: "envoy-show", envoy: hostOf(name), readPreference: local });
+  if (answer.type !== "envoy") throw new Error(answer.type);
+  return answer.agent;
+}
+const runs = (version: string | null, level: number): Partial<CheckIn> => ({ software: { version, level } });
+
+test("FT-8 the last check-in counts, the first one too, and nothing of it is on disk", () => {
+  const bolt = new Bench("north").bolt("north");
+  checkIn(bolt, "web1", runs("0.3.0", 2));
+  checkIn(bolt, "web2", runs(null, 1));
+  expect(known(bolt, "web1")).toEqual({ version: "0.3.0", level: 2 });
+  expect(known(bolt, "web2")).toEqual({ version: null, level: 1 });
+  checkIn(bolt, "web1", { ...runs("0.4.0", 3), ...withoutStatements });
+  expect(known(bolt, "web1")).toEqual({ version: "0.4.0", level: 3 });
+  // An older version was installed again.
+  checkIn(bolt, "web1", { ...runs(null, 1), ...withoutStatements });
+  expect(known(bolt, "web1")).toEqual({ version: null, level: 1 });
+  bolt.restart();
+  expect(known(bolt, "web1")).toBeUndefined();
+  checkIn(bolt, "web1", { ...runs("0.4.0", 3), ...withoutStatements });
+  expect(known(bolt, "web1")).toEqual({ version: "0.4.0", level: 3 });
+  expect(known(bolt, "web2")).toBeUndefined();
+});
+
+test("FT-8 BO-6 a bolt restored from its image knows it as before", () => {
+  const bolt = new Bench("north").bolt("north");
+  checkIn(bolt, "web1", runs("0.3.0", 2));
+  const restored = Bolt.restore(bolt.machine.image());
+  expect(restored.served.get(envoyOf("web1"))?.software).toEqual({ version: "0.3.0", level: 2 });
+});
+
+test("FT-8 HO-6 check-ins as older builds recorded them leave a state as those builds had it", () => {
+  const bolt = new Bench("north").bolt("north");
+  checkIn(bolt, "web1");
+  checkIn(bolt, "web1", withoutStatements);
+  const { envoys } = JSON.parse(recordedText(bolt.machine.image().rooms.envoys.served)) as {
+    envoys: readonly object[];
+  };
+  const fields = ["envoy", "health", "isOffline", "isPushed", "seenMs", "seenAt", "cadence", "dueAt", "lastPush"];
+  expect(envoys.map((one) => Object.keys(one))).toEqual([fields]);
+});

@@ -1,0 +1,170 @@
+/** What was made with a revoked token: vigocli and the verbs of the API in front of bolts with journals. */
+import { expect, test } from "vitest";
+import { required } from "../../../../../src/core/kernel/assert.ts";
+import { enrollmentTokenLimits } from "../../../../../src/core/protocol/enrollment-tokens.ts";
+import type { AnswerJson } from "../../../../../src/programs/admin-api/answer-json.ts";
+import { answerVerb, type Answerer } from "../../../../../src/programs/admin-api/answer-verb.ts";
+import type { AskBolt } from "../../../../../src/programs/admin-api/journaling.ts";
+import { Makers } from "../../../../../src/programs/admin-api/access/makers.ts";
+import { inputs, type VerbName } from "../../../../../src/programs/admin-api/verbs.ts";
+import { answerOf } from "../../../../../src/programs/cli/session.ts";
+import { Bench } from "../../../../support/bench.ts";
+import { runAt } from "../../../../support/cli-world.ts";
+import { accessTokens } from "../../../../support/web-options.ts";
+
+/** The API of one bolt. Each order is given with the newest text of the token that is named. */
+function serverOf(bench: Bench, name: string, bolt = bench.bolt(name)) {
+  const tokens = accessTokens("break-glass", { nowMs: () => bench.wallMs });
+  const texts = new Map([["admin", "break-glass"]]);
+  const ask: AskBolt = (user, request, order) =>
+    new Promise((resolve) => {
+      bolt.driver.onAdmin(user, request, resolve, order);
+      bench.settle();
+    });
+  const bootstrap = { url: () => "https://east:8443", tlsPin: () => "" };
+  const answerer = { ask, tokens, makers: new Makers(ask), bootstrap } as Answerer;
+  const order = async (by: string, verb: VerbName, input: unknown = {}): Promise<AnswerJson> => {
+    const caller = required(tokens.use(texts.get(by) ?? "", "10.0.0.7"), `${by} opens nothing`);
+    const answer = await answerVerb(verb, inputs[verb].parse(input), answerer, caller);
+    if (answer.answer === "auth-token") texts.set(answer.info.name, answer.token ?? "");
+    return answer;
+  };
+  const revoke = async (input: object = {}, by = "admin") =>
+    answerOf(await order(by, "auth-token-revoke", { name: "alice", ...input }), "auth-token-revoked");
+  return {
+    bolt,
+    order,
+    revoke,
+    owner: (by: string, made: string) => order(by, "auth-token-create", { name: made, role: "owner" }),
+    envoyToken: (by: string, pattern: string) => order(by, "token-create", { pattern }),
+    cli: (line: string) => runAt(line, (verb, input) => order("admin", verb, input)),
+    made: async (input?: object, by?: string) =>
+      (await revoke(input, by)).made?.map((one) => `${one.state} ${one.name || one.kind} at ${one.boltName}`),
+  };
+}
+
+async function spanner() {
+  const bench = new Bench("east", "west");
+  const east = serverOf(bench, "east");
+  const west = serverOf(bench, "west");
+  bench.link();
+  await east.owner("admin", "alice");
+  return { bench, east, west };
+}
+
+test("AC-4 a revocation names all that the token made, and --cascade revokes that and nothing else", async () => {
+  const { east } = await spanner();
+  await east.owner("alice", "bob");
+  await east.envoyToken("bob", "bobs.*");
+  await east.order("alice", "auth-token-rotate", { name: "alice" });
+  for (const by of ["alice", "admin"]) {
+    await east.order(by, "invite");
+    await east.envoyToken(by, `${by}s.*`);
+  }
+  const all = (state: string): string[] =>
+    ["bob", "bobs.*", "invite", "alices.*"].map((one) => `${state} ${one} at east`);
+  expect(await east.made({ cascade: true, dryRun: true })).toEqual(all("revoked"));
+  const { code, err } = await east.cli("auth token revoke alice --yes");
+  expect([code, err]).toEqual([
+    0,
+    expect.stringMatching(/stay valid:\n.*bob.*\n.*bobs.*\n.*invite.*\n.*\n.*--cascade/u),
+  ]);
+  expect(await east.revoke()).toMatchObject({ created: ["bob"], gaps: [] });
+  expect((await east.cli("auth token revoke alice --cascade --yes -o json")).code).toBe(0);
+  expect(await east.made()).toEqual([]);
+  for (const list of ["spanner invite", "envoys token"])
+    expect((await east.cli(`${list} list --filter state=open --no-headers`)).out).toMatch(/^.* admin\n$/u);
+  const { entries } = answerOf(await east.order("admin", "audit-log", { actor: "admin", limit: 6 }), "journal");
+  expect(entries.map(({ verb }) => verb)).toEqual(expect.arrayContaining(["invite-revoke", "token-revoke"]));
+});
+
+test("AC-4 the lists of every bolt say who made an invite or envoy token, and still filter by the bolt", async () => {
+  const { bench, east, west } = await spanner();
+  await east.order("alice", "invite");
+  await east.envoyToken("alice", "*");
+  bench.run(1_000);
+  for (const { cli } of [east, west]) {
+    expect((await cli("spanner invite list --filter state=open")).out).toMatch(/CREATED BY\n.* east .* alice\n/u);
+    expect((await cli("envoys token list --filter made-by=east")).out).toMatch(/CREATED BY\n.* east .* alice\n/u);
+  }
+});
+
+test("AC-4 a token is in the line for as long as a text that the line drew opens it", async () => {
+  const { bench, east } = await spanner();
+  for (const name of ["rotated", "graceful", "reused"]) await east.owner("alice", name);
+  const { info } = answerOf(await east.owner("admin", "taken"), "auth-token");
+  const names = ["rotated", "reused", "taken"];
+  for (const name of names) await east.envoyToken(name, `${name}-before`);
+  await east.order("admin", "auth-token-rotate", { name: "rotated" });
+  await east.order("admin", "auth-token-rotate", { name: "graceful", grace: "1m" });
+  await east.order("admin", "auth-token-revoke", { name: "reused" });
+  await east.owner("admin", "reused");
+  await east.order("alice", "auth-token-rotate", { name: info.id });
+  for (const name of names) await east.envoyToken(name, `${name}-after`);
+  const lasting = ["taken", "rotated-before", "reused-before", "taken-after"].map((one) => `valid ${one} at east`);
+  expect(await east.made()).toEqual(["valid graceful at east", ...lasting]);
+  bench.run(61_000);
+  expect(await east.made()).toEqual(lasting);
+});
+
+test("AC-4 a cascade leaves the caller's token and the admin token, and outlasts a caller who ends", async () => {
+  const { east } = await spanner();
+  await east.owner("alice", "bob");
+  await east.order("alice", "auth-token-rotate", { name: "admin" });
+  expect(await east.made({ cascade: true }, "bob")).toEqual(["valid admin at east", "valid bob at east"]);
+  await east.owner("bob", "carol");
+  expect(await east.made({ name: "bob", cascade: true }, "bob")).toEqual(["revoked carol at east"]);
+});
+
+test("AC-4 what the name has at another bolt is named and left, and a bolt that is away is named", async () => {
+  const { bench, east, west } = await spanner();
+  await west.owner("admin", "alice");
+  await west.envoyToken("alice", "kept");
+  const { voucher } = answerOf(await west.envoyToken("alice", "gone"), "voucher");
+  await east.order("admin", "token-revoke", { token: voucher?.id });
+  bench.run(1_000);
+  expect(await east.made({ cascade: true })).toEqual(["valid alice at west", "valid kept at west"]);
+  expect(await east.cli("auth token revoke alice --cascade --yes")).toMatchObject({ code: 3 });
+  await west.revoke({ cascade: true });
+  expect(await east.made()).toEqual([]);
+  bench.setLink(east.bolt, west.bolt, false);
+  expect((await east.revoke()).gaps).toEqual([expect.stringMatching(/^west did not answer/u)]);
+});
+
+test.each(["standalone", "spanner"] as const)("AC-4 a new server in %s mode misses no list", async (mode) => {
+  const bench = new Bench("east");
+  const alone = serverOf(bench, "alone", bench.bolt("alone", { mode }, []));
+  await alone.owner("admin", "alice");
+  await alone.envoyToken("alice", "*");
+  const { made, gaps } = await alone.revoke({ cascade: true });
+  expect([made?.map(({ state }) => state), gaps]).toEqual([mode === "standalone" ? ["revoked"] : [], []]);
+});
+
+test("AC-4 what has no entry in the journal is named as unknown, and is not revoked", async () => {
+  const { east } = await spanner();
+  east.bolt.execute({ type: "token-create", pattern: "*", count: 1, ttlMs: 60_000, dryRun: false });
+  east.bolt.execute({ type: "invite", ttlMs: 60_000, bound: null, dryRun: false });
+  const { code, err } = await east.cli("auth token revoke alice --cascade --yes");
+  expect([code, err]).toEqual([3, expect.stringMatching(/who made these invites: \w+\.\n.*envoy tokens: \w+\./u)]);
+  expect((await east.cli("envoys token list")).out).toMatch(/ open .* \?\n/u);
+});
+
+test("AC-4 an envoy token is found behind more newer ones than a list or a page of the journal holds", async () => {
+  const { east } = await spanner();
+  await east.envoyToken("alice", "oldest");
+  for (let count = 0; count < enrollmentTokenLimits.listed; count++) await east.envoyToken("admin", "*");
+  await east.envoyToken("alice", "newest");
+  expect(await east.made({ cascade: true })).toEqual(["revoked oldest at east", "revoked newest at east"]);
+  expect(await east.revoke()).toMatchObject({ made: [], gaps: [] });
+});
+
+test("AC-4 a revocation that fails is named with its cause, and holds up no other", async () => {
+  const { east } = await spanner();
+  await east.envoyToken("alice", "*");
+  await east.owner("alice", "bob");
+  east.bolt.breakDisk("full");
+  expect((await east.revoke({ cascade: true })).made).toMatchObject([
+    { name: "bob", state: "revoked" },
+    { name: "*", state: "valid", why: expect.stringMatching(/disk/u) as unknown },
+  ]);
+});

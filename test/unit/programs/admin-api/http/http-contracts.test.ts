@@ -1,0 +1,24 @@
+/** What clients of HTTP and readers of the OpenAPI document may count on. */
+import { expect, test } from "vitest";
+import { serveWeb, token } from "../../../../support/web-server.ts";
+
+const headers = { authorization: `bearer ${token}` };
+
+test("AM-1 a 401 says how to authenticate", async () => {
+  const { ask } = await serveWeb();
+  expect(await ask("GET", "/metrics")).toMatchObject({
+    status: 401,
+    headers: { "www-authenticate": 'Bearer realm="vigo"' },
+  });
+});
+
+test("AM-7 CL-28 the longest described question is taken, the join port is described, moments have texts", async () => {
+  const { ask } = await serveWeb();
+  const longest = await ask("GET", `/api/v1/envoys?at=${"a".repeat(60_000)}&cursor=${"a".repeat(40_000)}`, headers);
+  expect(longest.status).toBe(200);
+  expect((await ask("GET", "/api/v1/spanner/status", headers)).body).toContain('"expiresAt":null');
+  const frame = { content: { "application/octet-stream": {} } };
+  expect(JSON.parse((await ask("GET", "/api/v1/openapi.json", headers)).body)).toMatchObject({
+    paths: { "/api/v1/join": { post: { requestBody: frame, responses: { 200: frame } } } },
+  });
+});
