@@ -18,7 +18,7 @@ import { acceptsAssignment } from "../../src/core/agent/assignments.ts";
 import {
   enrolledRecord,
   handedOverRecord,
-  decideCheckIn,
+  decidePlacement,
   onOffer,
   removedRecord,
 } from "../../src/core/rooms/envoys/records/placement-transitions.ts";
@@ -134,7 +134,7 @@ class Model {
       const shown = { envoy, hostname, held, receipt, adoptionRequest: isOwner ? null : pleaTo(taken, self) };
       const mayAdopt = (owner: BoltId): boolean => this.fenced.has(owner) && this.isBeside(owner, genesis);
       const disk = this.disk(at);
-      const reaction = decideCheckIn(disk.record, shown, { self, genesis, mayAdopt, higherPlacement: () => null });
+      const reaction = decidePlacement(disk.record, shown, { self, genesis, mayAdopt, higherPlacement: () => null });
       if (reaction.type === "show") {
         receipt = receiptOf(taken);
         continue;

@@ -12,14 +12,18 @@ import type { SavedState } from "../../protocol/durable.ts";
 import type { CallId, World } from "../context.ts";
 import type { Room, Handlers, OutcomeHandlers } from "../room.ts";
 import { failedWrite } from "../storage.ts";
-import * as checkIns from "./check-in/check-in.ts";
+import { checkIn, storeAllPresence, storePresence } from "./check-in/check-in.ts";
+import { waitReply } from "./check-in/replies.ts";
+import { onRunFailed, onRunStored, takeReport } from "./check-in/reported-runs.ts";
+import { beginRemembering, isRemembering, rememberFleet, tellRemoved } from "./records/forgotten-fleet.ts";
+import { askCopies } from "./standby/copy-lookup.ts";
 import { applyDrain, continueDrain } from "./moves/drain.ts";
 import { endpointsOf } from "./check-in/endpoints.ts";
 import * as tokens from "./enrollment/enrollment-tokens.ts";
 import { enrollAgent } from "./enrollment/enrollment.ts";
 import { markFallbackStale, onFallbackSigned, savedFallback } from "./check-in/fallback-list.ts";
 import * as handOver from "./moves/hand-over.ts";
-import { copyHandlers, lookUpNewcomer, replyHandlers, requestHandlers } from "./handlers.ts";
+import { copyHandlers, copiesQuestionFor, replyHandlers, requestHandlers } from "./handlers.ts";
 import { nothingMoving } from "./moves/known-moves.ts";
 import * as notices from "./moves/move-notices.ts";
 import { Ledger, PendingRecords, type LedgerEntry } from "./records/ledger.ts";
@@ -37,7 +41,7 @@ import {
   continueReconciliation,
   reconcileOnce,
   reconcileUnheard,
-} from "./records/take-out.ts";
+} from "./records/reconciliation.ts";
 import { RollbackPush } from "./push/rollback-push.ts";
 import { Duplicates } from "./check-in/duplicates.ts";
 import { followRenames, renameAgent } from "./check-in/rename.ts";
@@ -163,21 +167,22 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
     this.#room.served.onVanished(envoy, now, this.#room.unchangedReply.spreadMs);
   }
 
-  onAgent(call: CallId, envoy: EnvoyId, request: ContactRequest, ctx: EnvoysContext, isLookedUp = false): void {
+  onAgent(call: CallId, envoy: EnvoyId, request: ContactRequest, ctx: EnvoysContext, hasAskedCopies = false): void {
     const { phase } = ctx.world;
-    if (!servesAgents(ctx.world)) return ctx.respond(call, checkIns.waitReply(refusals.notServing(phase), 30_000));
-    if (checkIns.isRemembering(this.#room, ctx.world))
-      return ctx.respond(call, checkIns.waitReply(refusals.remembering, 2_000));
+    if (!servesAgents(ctx.world)) return ctx.respond(call, waitReply(refusals.notServing(phase), 30_000));
+    if (isRemembering(this.#room, ctx.world)) return ctx.respond(call, waitReply(refusals.remembering, 2_000));
     switch (request.type) {
       case "check-in":
-        return checkIns.checkIn(this.#room, call, envoy, request, ctx, isLookedUp);
-      case "enroll":
-        if (phase !== "member") return ctx.respond(call, checkIns.waitReply(refusals.notEnrolling(phase), 30_000));
-        if (!isLookedUp && lookUpNewcomer(call, envoy, request, ctx)) return;
+        return checkIn(this.#room, call, envoy, request, ctx, hasAskedCopies);
+      case "enroll": {
+        if (phase !== "member") return ctx.respond(call, waitReply(refusals.notEnrolling(phase), 30_000));
+        const question = hasAskedCopies ? null : copiesQuestionFor(call, envoy, request, ctx.world);
+        if (question !== null) return askCopies(question, ctx);
         if (request.renames === undefined) return enrollAgent(this.#room, call, envoy, request, ctx);
         return renameAgent(this.#room, call, envoy, { ...request, renames: request.renames }, ctx);
+      }
       case "report":
-        return checkIns.takeReport(this.#room, call, envoy, request, ctx);
+        return takeReport(this.#room, call, envoy, request, ctx);
       default:
         return assertNever(request);
     }
@@ -196,13 +201,13 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
       ...copyHandlers(room, (call, envoy, request) => this.onAgent(call, envoy, request, ctx, true), ctx),
       ...this.#storeHandlers(ctx),
       start: () => this.#start(ctx),
-      stop: () => checkIns.storeAllPresence(room, ctx),
+      stop: () => storeAllPresence(room, ctx),
       due: () => this.#onDue(ctx),
       facts: {
-        "past-beacon": () => checkIns.beginRemembering(room, ctx),
-        "past-fleet": ({ rows }) => checkIns.rememberFleet(room, rows, ctx),
+        "past-beacon": () => beginRemembering(room, ctx),
+        "past-fleet": ({ rows }) => rememberFleet(room, rows, ctx),
         renamed: (fact) => followRenames(room, fact, ctx),
-        "dead-bolts": () => checkIns.tellRemoved(room),
+        "dead-bolts": () => tellRemoved(room),
         "served-elsewhere": () => reconcileOnce(room, ctx),
         "rolled-back": ({ before }) => this.#rollbackPush.begin(room, before, ctx.world.now),
         linked: ({ bolt }) => {
@@ -235,7 +240,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
             this.#enter({ record, assignment: this.#assignment(record.envoy) ?? null }, ctx);
           handOver.checkArrivalsSooner(room, records.length, ctx);
         },
-        run: ({ call, envoy, health }) => checkIns.onRunStored(room, call, envoy, health, ctx),
+        run: ({ call, envoy, health }) => onRunStored(room, call, envoy, health, ctx),
         "push-stored": ({ job, envoys }) => pushes.onPushStored(room, job, envoys, ctx),
         "enrollment-token": ({ call }, [item]) => {
           const token = item?.type === "enrollment-token" ? item.token : null;
@@ -254,7 +259,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
           answerNotStored(room, answer, record, why, ctx);
         },
         arrived: ({ records }) => records.forEach(({ envoy }) => room.writing.remove(envoy)),
-        run: ({ call, envoy }, why) => checkIns.onRunFailed(room, call, envoy, why, ctx),
+        run: ({ call, envoy }, why) => onRunFailed(room, call, envoy, why, ctx),
         "push-stored": (page, why) => pushes.onPushNotStored(room, page, why, ctx),
         "enrollment-token": ({ call }, why) => ctx.refuse(call, failedWrite(why)),
         revoked: ({ caller }, why) => ctx.refuse(caller.call, failedWrite(why)),
@@ -277,7 +282,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
     this.#room.served.findSilent(ctx.world.now);
     pushes.continuePushes(this.#room, ctx);
     this.#rollbackPush.continue(this.#room, ctx);
-    checkIns.storePresence(this.#room, ctx);
+    storePresence(this.#room, ctx);
     onPairDue(this.#room, ctx);
   }
 

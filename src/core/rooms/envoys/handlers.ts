@@ -11,16 +11,16 @@ import * as moving from "./moves/rebalance.ts";
 import * as refusals from "./refusals.ts";
 import { onRelayedRename, renameForPeer } from "./check-in/rename.ts";
 import type { EnvoysContext, EnvoysContinuations, EnvoysRoom } from "./state.ts";
-import { answerTaken, onTakeOutLookedUp, onTakeOutReply, onTaken, takeOut, takeOutHere } from "./records/take-out.ts";
+import { answerTaken, onTaken } from "./records/reconciliation.ts";
+import { onTakeOutLookedUp, onTakeOutReply, takeOut, takeOutHere } from "./records/take-out.ts";
 import { answerTokenEnvoys, listTokenEnvoys, tokenEnvoysReply } from "./enrollment/token-envoys.ts";
 import * as unconfirmed from "./check-in/unconfirmed.ts";
 import type { ContactRequest } from "../../fleet-model/agent.ts";
 import type { EnvoyId } from "../../kernel/id.ts";
 import { parseHostname } from "../../pattern/hostname.ts";
-import type { LoadPage } from "../../protocol/durable.ts";
-import type { CallId } from "../context.ts";
-import { waitReply } from "./check-in/check-in.ts";
-import { catchUp, foundIn, lookUpName, whyNotByCopies } from "./standby/copy-lookup.ts";
+import type { CallId, World } from "../context.ts";
+import { waitReply } from "./check-in/replies.ts";
+import { askCopies, catchUp, foundIn, needsCopiesForName, whyNotByCopies } from "./standby/copy-lookup.ts";
 import { onCopyPage } from "./standby/copy-walk.ts";
 import type { CopiedEnrollment } from "./standby/pair-state.ts";
 
@@ -51,21 +51,22 @@ export function requestHandlers(room: EnvoysRoom, ctx: EnvoysContext): RequestHa
       arrived: ({ envoys }, call) => handOver.answerArrivals(room, call, envoys, ctx),
       enroll: (request, call, from) => {
         const asked = { type: "peer-enroll", call, key: request, request, from } as const;
-        if (!lookUpName(asked, ctx)) enrollOrRename(room, asked, ctx);
+        if (needsCopiesForName(request.hostname, world)) askCopies(asked, ctx);
+        else enrollOrRename(room, asked, ctx);
       },
       duplicate: (request, call) => {
         keepDuplicate(room, request, world);
         ctx.respond(call, { type: "accepted" });
       },
-      reassign: (request, call, from) => {
-        if (handOver.takesOrdersOf(from, call, ctx)) handOver.reassignForPeer(room, call, request, ctx);
-      },
+      reassign: (request, call, from) =>
+        handOver.obeyIfAccepted(from, call, ctx, () => handOver.reassignForPeer(room, call, request, ctx)),
       "take-out": ({ request }, call) => takeOutHere(room, { type: "peer", call }, request, ctx),
       push: (request, call) => pushes.push(room, { type: "peer", call }, request, ctx),
       move: ({ request }, call, from) => {
+        const carryOut = (): void => moving.carryOutMove(room, { type: "peer", call }, request, ctx);
         const onlyAsks = request.type === "status" || request.type === "rebalance-status";
-        if (onlyAsks || handOver.takesOrdersOf(from, call, ctx))
-          moving.carryOutMove(room, { type: "peer", call }, request, ctx);
+        if (onlyAsks) carryOut();
+        else handOver.obeyIfAccepted(from, call, ctx, carryOut);
       },
       "reconcile-envoys": ({ envoys }, call) => answerTaken(room, call, envoys, ctx),
       unconfirmed: ({ envoy }, call) => ctx.respond(call, unconfirmed.unconfirmedReply(room, envoy, world)),
@@ -97,38 +98,38 @@ export function copyHandlers(
   resume: (call: CallId, envoy: EnvoyId, request: ContactRequest) => void,
   ctx: EnvoysContext,
 ): Outcomes["load"] {
-  const isRefused = ({ call, key }: CopiedEnrollment, page: LoadPage, type: enrollment.EnrollmentReply): boolean => {
-    const refusal = whyNotByCopies(room, key, foundIn(page), ctx);
-    if (refusal !== null) ctx.respond(call, enrollment.refusedReply(type, refusal));
-    return refusal !== null;
-  };
   return {
     loaded: {
       "check-in": ({ call, envoy, request }, page) => {
         if (catchUp(room, envoy, request.held, foundIn(page), ctx)) ctx.respond(call, waitReply(refusals.busy, 1_000));
         else resume(call, envoy, request);
       },
-      enroll: (asked, page) => {
-        if (!isRefused(asked, page, "enrolled")) resume(asked.call, asked.key.envoy, asked.request);
+      enroll: ({ call, key, request }, page) => {
+        const refusal = whyNotByCopies(room, key, foundIn(page), ctx);
+        if (refusal === null) resume(call, key.envoy, request);
+        else ctx.respond(call, enrollment.refusedReply("enrolled", refusal));
       },
       "peer-enroll": (asked, page) => {
-        if (!isRefused(asked, page, "peer-enrolled")) enrollOrRename(room, asked, ctx);
+        const refusal = whyNotByCopies(room, asked.key, foundIn(page), ctx);
+        if (refusal === null) enrollOrRename(room, asked, ctx);
+        else ctx.respond(asked.call, enrollment.refusedReply("peer-enrolled", refusal));
       },
       "copy-page": ({ primary }, page) => onCopyPage(room, primary, page, ctx),
     },
   };
 }
 
-/** Whether the enrollment waits for the copies; one that is refused anyway does not. */
-export function lookUpNewcomer(
+/** What a standby asks its copies before this enrollment; null when they have no say, or it is refused anyway. */
+export function copiesQuestionFor(
   call: CallId,
   envoy: EnvoyId,
   request: Extract<ContactRequest, { type: "enroll" }>,
-  ctx: EnvoysContext,
-): boolean {
+  world: World,
+): CopiedEnrollment | null {
   const hostname = parseHostname(request.hostname);
-  if (!hostname.ok || enrollment.judgeIssuer(request.token, ctx.world) !== null) return false;
-  return lookUpName({ type: "enroll", call, key: { envoy, hostname: hostname.value }, request }, ctx);
+  if (!hostname.ok || enrollment.judgeIssuer(request.token, world) !== null) return null;
+  const key = { envoy, hostname: hostname.value };
+  return needsCopiesForName(key.hostname, world) ? { type: "enroll", call, key, request } : null;
 }
 
 export function replyHandlers(room: EnvoysRoom, ctx: EnvoysContext): Outcomes["call"] & Outcomes["gather"] {

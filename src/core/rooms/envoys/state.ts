@@ -220,7 +220,7 @@ export interface FallbackList {
   isSigning: boolean;
 }
 
-/** Asking members which envoys of this bolt they have taken over; see take-out.ts. */
+/** Asking members which envoys of this bolt they have taken over; see reconciliation.ts. */
 export interface Reconciliation {
   /** Until when agents are told to come back, because peers tell of a fleet that this disk has forgotten. */
   rememberUntil: Micros | null;

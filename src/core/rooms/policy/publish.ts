@@ -47,7 +47,7 @@ import { baseOf, saveBase } from "./stacks-base.ts";
 import { answerPublished } from "./standby-files.ts";
 import { findVersion } from "./versions.ts";
 import { previewOf, whyBehind, whyNotAsMeant } from "./preview.ts";
-import { checkWithdrawn, onCheckStep, type CheckInput } from "./withdrawn-check.ts";
+import { needsWithdrawnCheck, onCheckStep, startWithdrawnCheck, type CheckInput } from "./withdrawn-check.ts";
 import type { Rollback } from "../../roster/row.ts";
 
 /**
@@ -73,7 +73,7 @@ export function publish(
     whyNotSigned(room.authors, validated.value, request, acceptedOf(world, history)) ??
     whyNotAsMeant(room, tree, request, world);
   if (unwanted !== null) return refuse(call, unwanted, ctx);
-  if (!checkWithdrawn(room, call, tree, request, ctx)) return;
+  if (needsWithdrawnCheck(room, tree, request, world)) return startWithdrawnCheck(room, call, tree, request, ctx);
   const outdated = whyBehind(room, tree, request, world);
   if (outdated !== null) return refuse(call, outdated, ctx);
   const live = world.policy;

@@ -33,25 +33,37 @@ const namedMax = 20;
 /** What a check waits for; null when a bolt has not replied. */
 export type CheckInput = LoadPage | PeerReply | FileOutcome | null;
 
-/** False when the publish has to wait; `onCheckStep` gives its request back. */
-export function checkWithdrawn(
+/** After each step a check either waits for a load or a reply, or it is over. */
+type Progress = "waiting" | "over";
+
+/** Whether a publish has yet to be compared with withdrawn versions. */
+export function needsWithdrawnCheck(room: PolicyRoom, tree: string, request: PublishRequest, world: World): boolean {
+  if (request.stacks !== "checked") return false;
+  const versions = recentVersions(room, world);
+  if (versions.at(-1)?.tree === tree || request.checked?.at === momentOf(room, world)) return false;
+  return firstRepeat(versions, world) !== undefined || withdrawalsIn(versions).length > 0;
+}
+
+/** Puts the publish aside; `onCheckStep` returns its request when the check is over. */
+export function startWithdrawnCheck(
   room: PolicyRoom,
   call: CallId,
   tree: string,
   request: PublishRequest,
   ctx: PolicyContext,
-): boolean {
-  if (request.stacks !== "checked") return true;
+): void {
   const versions = recentVersions(room, ctx.world);
-  if (versions.at(-1)?.tree === tree || request.checked?.at === momentOf(room, ctx.world)) return true;
-  const [suspect] = versions.filter((one) => earlierTwin(one, versions, ctx.world) !== undefined);
+  const suspect = firstRepeat(versions, ctx.world);
   const left = withdrawalsIn(versions);
-  if (suspect === undefined && left.length === 0) return true;
   const check = { request, tree, at: momentOf(room, ctx.world), left, policies: [], unread: [], read: [], found: null };
   room.withdrawnChecks.set(call, check);
   if (suspect === undefined) loadNext(call, check, ctx);
   else ctx.load(entriesSince(suspect, fieldText("verb", "config-rollback")), { type: "withdrawn", call });
-  return false;
+}
+
+/** The oldest version that may be a rollback although it is not marked as one. */
+function firstRepeat(versions: readonly PolicyVersion[], world: World): PolicyVersion | undefined {
+  return versions.find((one) => earlierTwin(one, versions, world) !== undefined);
 }
 
 /** What the check found, unless another version has come since. */
@@ -94,28 +106,28 @@ export function onCheckStep(
   ctx: PolicyContext,
 ): PublishRequest | null {
   const check = required(room.withdrawnChecks.get(call), "a withdrawn version was loaded for no publish");
-  const isOver = check.found === null ? compareNext(room, call, check, page, ctx) : takeName(check, page);
-  if (!isOver) return null;
+  const progress = check.found === null ? compareNext(room, call, check, page, ctx) : takeName(check, page);
+  if (progress === "waiting") return null;
   room.withdrawnChecks.delete(call);
   return { ...check.request, checked: { at: check.at, found: check.found } };
 }
 
-function takeName(check: WithdrawnCheck, page: CheckInput): true {
+function takeName(check: WithdrawnCheck, page: CheckInput): Progress {
   const { rollback } = required(check.left.at(-1), "a person was asked for without a rollback");
   const by = entryFor(rollback, page)?.actor?.name;
   if (by !== undefined && check.found?.withdrew !== undefined)
     check.found = { ...check.found, withdrew: { ...check.found.withdrew, by } };
-  return true;
+  return "over";
 }
 
-/** True when there is nothing more to wait for. */
+/** Takes a file, a policy or a page of the journal, and compares once all that one withdrawal needs is loaded. */
 function compareNext(
   room: PolicyRoom,
   call: CallId,
   check: WithdrawnCheck,
   page: CheckInput,
   ctx: PolicyContext,
-): boolean {
+): Progress {
   const file = check.unread.pop();
   if (file !== undefined) {
     if (page?.type === "done" && page.bytes !== undefined) check.read.push({ digest: file.digest, bytes: page.bytes });
@@ -133,7 +145,7 @@ function compareNext(
 }
 
 /** Leaves a withdrawn version of which nothing returns, or which this bolt cannot read. */
-function goOn(call: CallId, check: WithdrawnCheck, ctx: PolicyContext): boolean {
+function goOn(call: CallId, check: WithdrawnCheck, ctx: PolicyContext): Progress {
   check.left.pop();
   check.policies = [];
   check.read = [];
@@ -149,14 +161,14 @@ function withJournaled(versions: readonly PolicyVersion[], page: CheckInput, wor
   });
 }
 
-function loadNext(call: CallId, { left, policies, unread }: WithdrawnCheck, ctx: PolicyContext): boolean {
+function loadNext(call: CallId, { left, policies, unread }: WithdrawnCheck, ctx: PolicyContext): Progress {
   const next = left.at(-1);
   const file = unread.at(-1);
-  if (next === undefined) return true;
+  if (next === undefined) return "over";
   const { tree: digest } = policies.length === 0 ? next.rollback : next.version;
   if (file !== undefined) ctx.file({ type: "read-source", file }, { type: "file", step: "compared", call });
   else ctx.load({ type: "policy", digest, from: 0, limit: policyLimits.bytes }, { type: "withdrawn", call });
-  return false;
+  return "waiting";
 }
 
 function comparedIn(room: PolicyRoom, check: WithdrawnCheck, world: World): Compared | null {
@@ -171,7 +183,7 @@ function comparedIn(room: PolicyRoom, check: WithdrawnCheck, world: World): Comp
   return { kept, withdrawn, next, live: live?.policy ?? null };
 }
 
-function askName(call: CallId, check: WithdrawnCheck, changes: readonly string[], ctx: PolicyContext): boolean {
+function askName(call: CallId, check: WithdrawnCheck, changes: readonly string[], ctx: PolicyContext): Progress {
   const { world } = ctx;
   const { version, rollback } = required(check.left.at(-1), "a change returns without a withdrawal");
   // The id of a line holds its text.
@@ -184,6 +196,6 @@ function askName(call: CallId, check: WithdrawnCheck, changes: readonly string[]
   const { author } = rollback;
   if (author === null || author === world.self) ctx.load(query, { type: "withdrawn", call });
   else if (world.links.has(author)) ctx.call({ bolt: author }, query, nameTimeout, { type: "withdrawn", call });
-  else return true;
-  return false;
+  else return "over";
+  return "waiting";
 }

@@ -19,7 +19,7 @@ import type { CallId, CallOutcome, Fact, World } from "../../context.ts";
 import { whyNoWrites } from "../../storage.ts";
 import { fallbackAbove } from "./fallback-list.ts";
 import {
-  answerIfKnown,
+  answerKnown,
   judgeIssuer,
   onRelayedEnrollment,
   refusedReply,
@@ -53,7 +53,7 @@ export function renameAgent(
     return refuse(refusals.checkInFirst);
   // Renewed meanwhile, so that it is in the reply.
   fallbackAbove(room, 0, ctx);
-  if (record.hostname === parsed.value) return void answerIfKnown(room, call, envoy, "enrolled", ctx);
+  if (record.hostname === parsed.value) return answerKnown(room, call, envoy, "enrolled", ctx);
   if (record.state.type === "moved") return refuse(refusals.checkInFirst);
   const rename: Rename = { envoy, hostname: parsed.value, token: request.token, last: placementOf(record) };
   const refusal = judgeIssuer(rename.token, ctx.world) ?? whyNotNow(room, envoy, ctx.world);
@@ -84,7 +84,7 @@ export function renameForPeer(room: EnvoysRoom, call: CallId, from: BoltId, rena
   const record = room.ledger.get(envoy)?.record;
   if (record !== undefined && comparePlacements(placementOf(record), last) >= 0) {
     if (record.state.type === "removed") return refuse(refusals.envoyRemoved(record.hostname));
-    if (record.hostname === hostname) return void answerIfKnown(room, call, envoy, "peer-enrolled", ctx);
+    if (record.hostname === hostname) return answerKnown(room, call, envoy, "peer-enrolled", ctx);
     if (record.state.type === "held") return refuse(refusals.checkInFirst);
   }
   const owner = ctx.world.roster.routing().route(hostname)?.owner.bolt;

@@ -1,7 +1,7 @@
 /** Whether this bolt speaks for an envoy, for questions that change no record and count as no check-in (DY-5). */
 import type { FleetKey } from "../../../fleet-model/fleet-row.ts";
 import type { AgentStanding, World } from "../../context.ts";
-import { elsewhereReply } from "./check-in.ts";
+import { elsewhereReply } from "./replies.ts";
 import { lastKnown } from "../records/lookup.ts";
 import * as refusals from "../refusals.ts";
 import type { EnvoysRoom } from "../state.ts";

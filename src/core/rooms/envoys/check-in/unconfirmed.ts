@@ -9,7 +9,7 @@ import { envoyUnconfirmed, type AgentReply, type CheckIn } from "../../../fleet-
 import type { FleetKey } from "../../../fleet-model/fleet-row.ts";
 import { comparePlacements } from "../../../fleet-model/placement.ts";
 import { isKeyBeginning, placementOf, type EnvoyState } from "../../../fleet-model/record.ts";
-import type { EnvoyId } from "../../../kernel/id.ts";
+import type { BoltId, EnvoyId } from "../../../kernel/id.ts";
 import type { Refusal } from "../../../kernel/refusal.ts";
 import { after, micros, ofMs, toMs } from "../../../kernel/time.ts";
 import type { AdmitEnvoy } from "../../../protocol/enrollment-tokens.ts";
@@ -31,31 +31,74 @@ const unconfirmedMax = 1_000;
 const keptIntervals = 32;
 const keptAtLeast = ofMs(3_600_000);
 
-/** The reply to an agent whose assignment is not enough to write a record; null when it is. */
-export function holdBack(room: EnvoysRoom, envoy: EnvoyId, request: CheckIn, ctx: EnvoysContext): AgentReply | null {
-  const { world } = ctx;
-  const { hostname, held, assignment } = request;
+/** The envoy is not taken on record. `conflict` is set when another key has its hostname. */
+export interface Unconfirmed {
+  readonly type: "unconfirmed";
+  readonly issuer: BoltId;
+  readonly conflict: Refusal | null;
+}
+
+/**
+ * Judges the assignment that an agent shows, before a record is written for it. Returns null when there is no doubt:
+ * the bolt that issued it is still in the spanner, or the machine is known without it.
+ */
+export function judgeAssignment(
+  room: EnvoysRoom,
+  { envoy, hostname, assignment }: FleetKey & Pick<CheckIn, "assignment">,
+  world: World,
+): Unconfirmed | { readonly type: "former-bolt"; readonly issuer: BoltId } | null {
   const key = { envoy, hostname };
   const issuer = assignment?.message.issuer;
   if (issuer === undefined || !hasDeparted(world.roster.view(), issuer)) return null;
   if (room.ledger.holderOf(hostname) === envoy) return null;
   const conflict = conflictOf(room, key, world);
   if (conflict === null && isKnown(room, key, world)) return null;
+  const hasLeft = world.roster.view().byId.get(issuer)?.standing.status === "left";
+  return conflict === null && hasLeft ? { type: "former-bolt", issuer } : { type: "unconfirmed", issuer, conflict };
+}
+
+/** Notifies the operator of an envoy that is believed on the word of a bolt that has left. */
+export function believeFormerBolt(
+  room: EnvoysRoom,
+  envoy: EnvoyId,
+  { hostname }: CheckIn,
+  issuer: BoltId,
+  ctx: EnvoysContext,
+): void {
+  const by = nameOf(ctx.world, issuer);
+  ctx.note({ what: "envoy-of-former-bolt", about: issuer, detail: `${hostname} (${envoy}), on the word of ${by}` });
+  room.unconfirmed.delete(envoy);
+}
+
+/** Puts an agent at the end of those that wait for an operator, who is notified when it is new there. */
+export function keepUnconfirmed(
+  room: EnvoysRoom,
+  envoy: EnvoyId,
+  { hostname, held }: CheckIn,
+  issuer: BoltId,
+  ctx: EnvoysContext,
+): void {
+  const { world } = ctx;
   const by = nameOf(world, issuer);
-  if (conflict === null && world.roster.view().byId.get(issuer)?.standing.status === "left") {
-    ctx.note({ what: "envoy-of-former-bolt", about: issuer, detail: `${hostname} (${envoy}), on the word of ${by}` });
-    room.unconfirmed.delete(envoy);
-    return null;
-  }
-  if (!room.unconfirmed.delete(envoy) && room.unconfirmed.size < unconfirmedMax)
+  const wasWaiting = room.unconfirmed.delete(envoy);
+  if (!wasWaiting && room.unconfirmed.size < unconfirmedMax)
     ctx.note({ what: "envoy-unconfirmed", about: issuer, detail: `${hostname} (${envoy}) says that ${by} placed it` });
   const until = after(world.now, micros(Math.max(keptAtLeast, keptIntervals * world.config.checkinUs)));
-  room.unconfirmed.set(envoy, { ...key, placement: held, until });
+  room.unconfirmed.set(envoy, { envoy, hostname, placement: held, until });
   for (const [oldest, waiting] of room.unconfirmed) {
     if (room.unconfirmed.size <= unconfirmedMax && waiting.until > world.now) break;
     room.unconfirmed.delete(oldest);
   }
+}
+
+export function heldBackReply(
+  envoy: EnvoyId,
+  { hostname }: CheckIn,
+  { issuer, conflict }: Unconfirmed,
+  world: World,
+): AgentReply {
   if (conflict !== null) return { type: "refused", refusal: conflict };
+  const by = nameOf(world, issuer);
   const message = `${by} was removed, and this machine is not in its last known fleet; an operator decides.`;
   const refusal = { code: envoyUnconfirmed, message, value: hostname, next: `vigocli envoys admit ${envoy}` };
   return { type: "wait", retryMs: Math.round(toMs(world.config.checkinUs)), refusal };

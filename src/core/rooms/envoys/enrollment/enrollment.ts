@@ -28,7 +28,8 @@ import { nameOf } from "../../../roster/names.ts";
 import type { CallId, CallOutcome, World } from "../../context.ts";
 import { missingBolts, type MemberReply } from "../../gather.ts";
 import { whyNoWrites } from "../../storage.ts";
-import { isRemembering, waitReply } from "../check-in/check-in.ts";
+import { waitReply } from "../check-in/replies.ts";
+import { isRemembering } from "../records/forgotten-fleet.ts";
 import { isRevoked } from "./enrollment-tokens.ts";
 import { fallbackAbove } from "../check-in/fallback-list.ts";
 import { latestRecords, toLocated, withLastKnown, locateQuestion } from "../records/lookup.ts";
@@ -62,7 +63,7 @@ export function enrollAt(bolt: BoltId, call: CallId, newcomer: EnrollmentRequest
 /** Enrolls an agent for a peer. This bolt must be the owner of the hostname; it does not pass the agent on. */
 export function enrollForPeer(room: EnvoysRoom, call: CallId, newcomer: EnrollmentRequest, ctx: EnvoysContext): void {
   const { envoy, hostname } = newcomer;
-  if (answerIfKnown(room, call, envoy, "peer-enrolled", ctx)) return;
+  if (isKnown(room, envoy)) return answerKnown(room, call, envoy, "peer-enrolled", ctx);
   const owner = ctx.world.roster.routing().route(hostname)?.owner.bolt;
   if (owner !== ctx.world.self) {
     const refusal = refusals.ownerUnavailable(owner === undefined ? "nobody" : nameOf(ctx.world, owner));
@@ -99,25 +100,26 @@ export function enrolledReply(
   return { type: "enrolled", assignment, fallback: fallbackAbove(room, 0, ctx) };
 }
 
-/** Answers with the placement of a key on record, unless it was taken out; false when there is none. */
-export function answerIfKnown(
+/** Whether the key has a record here that is no removal, or any record of it is being stored. */
+function isKnown({ ledger, writing }: EnvoysRoom, envoy: EnvoyId): boolean {
+  const record = ledger.get(envoy)?.record;
+  return writing.has(envoy) || (record !== undefined && record.state.type !== "removed");
+}
+
+/** Answers a known key with the placement on record, or has it come back while its record is being stored. */
+export function answerKnown(
   room: EnvoysRoom,
   call: CallId,
   envoy: EnvoyId,
   type: EnrollmentReply,
   ctx: EnvoysContext,
-): boolean {
-  if (room.writing.has(envoy)) {
-    ctx.respond(call, refusedReply(type, refusals.busy));
-    return true;
-  }
-  const entry = room.ledger.get(envoy);
-  if (entry === undefined || entry.record.state.type === "removed") return false;
+): void {
+  if (room.writing.has(envoy)) return ctx.respond(call, refusedReply(type, refusals.busy));
+  const entry = required(room.ledger.get(envoy), "a known envoy has no record");
   const { record, assignment } = entry;
   if (assignment !== null && hasCurrentAssignment(entry, ctx.world))
     ctx.respond(call, enrolledReply(room, type, assignment, ctx));
   else writeRecord(room, record, true, { type, call }, ctx);
-  return true;
 }
 
 function enrollHere(
@@ -205,7 +207,7 @@ export function enrollAgent(
 ): void {
   const hostname = parseHostname(text);
   if (!hostname.ok) return ctx.respond(call, { type: "refused", refusal: hostname.refusal });
-  if (answerIfKnown(room, call, envoy, "enrolled", ctx)) return;
+  if (isKnown(room, envoy)) return answerKnown(room, call, envoy, "enrolled", ctx);
   const wrong = judgeIssuer(token, ctx.world);
   if (wrong !== null) return ctx.respond(call, refusedReply("enrolled", wrong));
   // Renewed meanwhile, so that it is in the reply: the agent may lose its owner before its first check-in.
@@ -224,7 +226,7 @@ export function onEnvoyLookedUp(
   ctx: EnvoysContext,
 ): void {
   // The agent may have asked twice, and be enrolled by now.
-  if (answerIfKnown(room, call, newcomer.envoy, "enrolled", ctx)) return;
+  if (isKnown(room, newcomer.envoy)) return answerKnown(room, call, newcomer.envoy, "enrolled", ctx);
   const { envoy, hostname } = newcomer;
   const known = latestRecords(withLastKnown(replies, hostname, ctx.world)).find((one) => one.envoy === envoy);
   const missing = new Set(replies.flatMap(({ bolt, reply }) => (reply === null ? [bolt] : [])));

@@ -62,13 +62,12 @@ export function reassign(room: EnvoysRoom, call: CallId, request: Reassign, ctx:
   });
 }
 
-/** False, and the call is refused, when this bolt does not accept the policy of the one that orders a move. */
-export function takesOrdersOf(from: BoltId, call: CallId, ctx: EnvoysContext): boolean {
+/** Carries out a move that a peer orders, or refuses it when this bolt does not accept the policy of that peer. */
+export function obeyIfAccepted(from: BoltId, call: CallId, ctx: EnvoysContext, carryOut: () => void): void {
   const refusal = whyNotAccepted(from, ctx.world);
-  if (refusal === null) return true;
+  if (refusal === null) return carryOut();
   ctx.note({ what: "move-refused", about: from, detail: refusal.message });
   ctx.refuse(call, refusal);
-  return false;
 }
 
 export function reassignForPeer(

@@ -41,7 +41,7 @@ export interface PresentedPlacement {
 }
 
 /** The answer to a check-in, and the record to store before. */
-export type CheckInDecision =
+export type PlacementDecision =
   | { readonly type: "serve"; readonly write: EnvoyRecord | null }
   /** Gives the agent the placement on record. */
   | { readonly type: "placed"; readonly write: EnvoyRecord | null }
@@ -64,11 +64,11 @@ export interface PlacementContext {
   higherPlacement(key: Pick<PresentedPlacement, "envoy" | "hostname">, held: Placement): Placement | "removed" | null;
 }
 
-export function decideCheckIn(
+export function decidePlacement(
   record: EnvoyRecord | undefined,
   presented: PresentedPlacement,
   context: PlacementContext,
-): CheckInDecision {
+): PlacementDecision {
   if (record === undefined)
     return presented.held.owner === context.self
       ? acceptReceipt(undefined, presented)
@@ -120,16 +120,16 @@ export function isOfThisSpanner(
 }
 
 /** Grants the next placement here, when the record or the agent's receipt is of another spanner (GR-5, GR-8). */
-function grantInThisSpanner(record: EnvoyRecord, { self }: PlacementContext): CheckInDecision {
+function grantInThisSpanner(record: EnvoyRecord, { self }: PlacementContext): PlacementDecision {
   const base = placementOf(record);
   const state: Granted = { type: "granted", how: "followed", placement: handedTo(base, self), base };
   return { type: "placed", write: { ...record, state } };
 }
 
-const placedOnRecord: CheckInDecision = { type: "placed", write: null };
+const placedOnRecord: PlacementDecision = { type: "placed", write: null };
 
 /** Follows an agent that holds a higher placement than the one on record; believed only with its receipt. */
-function followAgent(record: EnvoyRecord, presented: PresentedPlacement, context: PlacementContext): CheckInDecision {
+function followAgent(record: EnvoyRecord, presented: PresentedPlacement, context: PlacementContext): PlacementDecision {
   if (presented.receipt === null) return { type: "show" };
   if (presented.held.owner === context.self) return acceptReceipt(record, presented);
   return adoptOrRedirect(
@@ -146,9 +146,9 @@ function hasLeftGrant(held: Placement, grant: Granted): boolean {
 
 /**
  * Answers an agent that does not know its grant yet. It is told of an enrollment, or when it holds a placement of this
- * bolt. After an offer the source tells it, else `sendOn`; an adoption is decided again each time.
+ * bolt. After an offer the source tells it, else `redirectToTarget`; an adoption is decided again each time.
  */
-function remindOfGrant(grant: Granted, presented: PresentedPlacement, context: PlacementContext): CheckInDecision {
+function remindOfGrant(grant: Granted, presented: PresentedPlacement, context: PlacementContext): PlacementDecision {
   if (grant.how === "enrolled" || presented.held.owner === context.self) return placedOnRecord;
   const decision = adoptOrRedirect(null, presented, context);
   const isRepeat =
@@ -159,7 +159,7 @@ function remindOfGrant(grant: Granted, presented: PresentedPlacement, context: P
 function acceptReceipt(
   record: EnvoyRecord | undefined,
   { envoy, hostname, receipt }: PresentedPlacement,
-): CheckInDecision {
+): PlacementDecision {
   if (receipt === null) return { type: "show" };
   const { placedBy, token } = record ?? unknown;
   return {
@@ -173,7 +173,7 @@ function adoptOrRedirect(
   write: EnvoyRecord | null,
   presented: PresentedPlacement,
   context: PlacementContext,
-): CheckInDecision {
+): PlacementDecision {
   const { envoy, hostname, held, adoptionRequest } = presented;
   const isRequested = adoptionRequest?.message.adopter === context.self && held.owner !== context.self;
   if (!isRequested || !context.mayAdopt(held.owner)) return { type: "elsewhere", write };

@@ -32,14 +32,13 @@ export function writeRecord(
   ctx.store([{ type: "envoy", record, assignment }], [], continuation);
 }
 
-/** Stores a record, and answers its agent with a placement that need not be the record's. */
-export function writeRedirect(
-  room: EnvoysRoom,
-  record: EnvoyRecord,
-  to: Pick<Assignment, "hostname" | "placement">,
-  call: CallId,
-  ctx: EnvoysContext,
-): void {
+/** The record to store for an agent, and the placement that it is sent to, which need not be that of the record. */
+export interface Redirect {
+  readonly record: EnvoyRecord;
+  readonly to: Pick<Assignment, "hostname" | "placement">;
+}
+
+export function writeRedirect(room: EnvoysRoom, { record, to }: Redirect, call: CallId, ctx: EnvoysContext): void {
   room.writing.add(record);
   const assignment = assignmentOf({ envoy: record.envoy, ...to }, ctx.world);
   ctx.store([], [{ type: "assignment", assignment, record }], {

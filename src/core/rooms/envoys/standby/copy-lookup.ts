@@ -2,6 +2,7 @@
  * What a standby learns from its copies before it takes an envoy or gives a hostname away (SB-16, SB-17). It serves by
  * none of their records (SB-1): all that it takes on its own record is that an envoy is out, or is another bolt's.
  */
+import type { CheckIn } from "../../../fleet-model/agent.ts";
 import type { FleetKey } from "../../../fleet-model/fleet-row.ts";
 import {
   adoptedBy,
@@ -14,6 +15,7 @@ import {
 import { isEnrolling, placementOf, type EnvoyRecord, type Removed } from "../../../fleet-model/record.ts";
 import type { EnvoyId } from "../../../kernel/id.ts";
 import type { Refusal } from "../../../kernel/refusal.ts";
+import type { Hostname } from "../../../pattern/hostname.ts";
 import type { CopiedEnvoysPage } from "../../../protocol/copy.ts";
 import type { LoadPage } from "../../../protocol/durable.ts";
 import { hasDeparted } from "../../../roster/view.ts";
@@ -27,21 +29,20 @@ import type { EnvoysContext, EnvoysRoom } from "../state.ts";
 
 type Found = CopiedEnvoysPage["found"];
 
-/** Asks the copies about an agent that this bolt does not serve; false when there is nothing to ask. */
-export function lookUpEnvoy(room: EnvoysRoom, asked: CopiedCheckIn, ctx: EnvoysContext): boolean {
-  const { envoy, request } = asked;
-  if (!keepsCopies(ctx.world) || request.receipt === null || room.served.get(envoy) !== undefined) return false;
-  ctx.load({ type: "copied-envoys", envoys: [envoy], hostname: null }, asked);
-  return true;
+/** The copies are asked about an agent that shows a receipt and is not served here. */
+export function needsCopiesForEnvoy(room: EnvoysRoom, envoy: EnvoyId, { receipt }: CheckIn, world: World): boolean {
+  return keepsCopies(world) && receipt !== null && room.served.get(envoy) === undefined;
 }
 
-/** The same about a hostname that this bolt owns: in place of its primary, or by a pin or pattern of its own. */
-export function lookUpName(continuation: CopiedEnrollment, ctx: EnvoysContext): boolean {
-  const { key } = continuation;
-  const route = keepsCopies(ctx.world) ? ctx.world.roster.routing().route(key.hostname) : undefined;
-  if (route?.owner.bolt !== ctx.world.self) return false;
-  ctx.load({ type: "copied-envoys", envoys: [key.envoy], hostname: key.hostname }, continuation);
-  return true;
+/** The copies are asked about a hostname that this bolt owns: for its primary, or by a pin or pattern of its own. */
+export function needsCopiesForName(hostname: Hostname, world: World): boolean {
+  return keepsCopies(world) && world.roster.routing().route(hostname)?.owner.bolt === world.self;
+}
+
+/** Loads the records that the copies have of the key, and for an enrollment those of the hostname too. */
+export function askCopies(asked: CopiedCheckIn | CopiedEnrollment, ctx: EnvoysContext): void {
+  const { envoy, hostname } = asked.type === "check-in" ? { envoy: asked.envoy, hostname: null } : asked.key;
+  ctx.load({ type: "copied-envoys", envoys: [envoy], hostname }, asked);
 }
 
 function keepsCopies({ copy }: World): boolean {

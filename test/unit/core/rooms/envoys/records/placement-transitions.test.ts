@@ -10,7 +10,7 @@ import type { EnvoyRecord, EnvoyState } from "../../../../../../src/core/fleet-m
 import type { SignedReceipt } from "../../../../../../src/core/fleet-model/statement.ts";
 import {
   enrolledRecord,
-  decideCheckIn,
+  decidePlacement,
   onOffer,
   removedRecord,
   type PresentedPlacement,
@@ -37,7 +37,7 @@ const presented = (held: Placement, more: Partial<PresentedPlacement> = {}): Pre
   adoptionRequest: null,
   ...more,
 });
-const at = (self: BoltId, fenced: readonly BoltId[] = []): Parameters<typeof decideCheckIn>[2] => ({
+const at = (self: BoltId, fenced: readonly BoltId[] = []): Parameters<typeof decidePlacement>[2] => ({
   self,
   genesis,
   mayAdopt: (owner) => fenced.includes(owner),
@@ -48,60 +48,60 @@ const requestTo = (held: Placement, adopter: BoltId): NonNullable<PresentedPlace
 
 test("PL-3 T34 only the exact placement is served", () => {
   const record = recordOf({ type: "held", receipt: receiptOf(first) });
-  expect(decideCheckIn(record, presented(first), at(east))).toEqual({ type: "serve", write: null });
-  expect(decideCheckIn(record, presented({ ...first, generation: 0 }), at(east))).toEqual({
+  expect(decidePlacement(record, presented(first), at(east))).toEqual({ type: "serve", write: null });
+  expect(decidePlacement(record, presented({ ...first, generation: 0 }), at(east))).toEqual({
     type: "placed",
     write: null,
   });
-  expect(decideCheckIn(record, presented(handedTo(first, west)), at(east))).toEqual({ type: "show" });
-  expect(decideCheckIn(undefined, presented(first), at(west))).toEqual({ type: "elsewhere", write: null });
+  expect(decidePlacement(record, presented(handedTo(first, west)), at(east))).toEqual({ type: "show" });
+  expect(decidePlacement(undefined, presented(first), at(west))).toEqual({ type: "elsewhere", write: null });
 });
 
 test("PL-4 a promise serves only who presents it with a receipt, and ends when the agent went elsewhere", () => {
   const offered = handedTo(first, west);
   const promise = recordOf({ type: "granted", how: "offered", placement: offered, base: first });
-  expect(decideCheckIn(promise, presented(offered), at(west))).toEqual({ type: "show" });
+  expect(decidePlacement(promise, presented(offered), at(west))).toEqual({ type: "show" });
   const receipt = receiptOf(offered);
-  expect(decideCheckIn(promise, presented(offered, { receipt }), at(west))).toMatchObject({ type: "serve" });
-  expect(decideCheckIn(promise, presented(first), at(west))).toEqual({ type: "elsewhere", write: null });
+  expect(decidePlacement(promise, presented(offered, { receipt }), at(west))).toMatchObject({ type: "serve" });
+  expect(decidePlacement(promise, presented(first), at(west))).toEqual({ type: "elsewhere", write: null });
   const other = handedTo(first, north);
-  const gone = decideCheckIn(promise, presented(other, { receipt: receiptOf(other) }), at(west));
+  const gone = decidePlacement(promise, presented(other, { receipt: receiptOf(other) }), at(west));
   expect(gone).toMatchObject({ type: "elsewhere", write: { state: { type: "moved", to: other, agent: "arrived" } } });
 });
 
 test("PL-6 a bolt that has forgotten takes its own placement by the receipt, unless it was told to forget", () => {
-  expect(decideCheckIn(undefined, presented(first), at(east))).toEqual({ type: "show" });
+  expect(decidePlacement(undefined, presented(first), at(east))).toEqual({ type: "show" });
   const receipt = receiptOf(first);
-  expect(decideCheckIn(undefined, presented(first, { receipt }), at(east))).toMatchObject({
+  expect(decidePlacement(undefined, presented(first, { receipt }), at(east))).toMatchObject({
     type: "serve",
     write: { state: { type: "held", receipt } },
   });
   const removed = recordOf({ type: "removed", kind: "remove", last: first });
-  expect(decideCheckIn(removed, presented(first, { receipt }), at(east))).toEqual({ type: "removed" });
+  expect(decidePlacement(removed, presented(first, { receipt }), at(east))).toEqual({ type: "removed" });
 });
 
 test("PL-10 adoption needs a request to this bolt and a fenced owner, at that moment", () => {
   const request = requestTo(first, west);
-  const adopted = decideCheckIn(undefined, presented(first, { adoptionRequest: request }), at(west, [east]));
+  const adopted = decidePlacement(undefined, presented(first, { adoptionRequest: request }), at(west, [east]));
   expect(adopted).toMatchObject({
     type: "placed",
     write: { state: { placement: adoptedBy(first, west), base: first } },
   });
-  expect(decideCheckIn(undefined, presented(first, { adoptionRequest: request }), at(west))).toEqual({
+  expect(decidePlacement(undefined, presented(first, { adoptionRequest: request }), at(west))).toEqual({
     type: "elsewhere",
     write: null,
   });
-  expect(decideCheckIn(undefined, presented(first), at(west, [east]))).toEqual({ type: "elsewhere", write: null });
+  expect(decidePlacement(undefined, presented(first), at(west, [east]))).toEqual({ type: "elsewhere", write: null });
   const toOther = requestTo(first, north);
-  expect(decideCheckIn(undefined, presented(first, { adoptionRequest: toOther }), at(west, [east]))).toMatchObject({
+  expect(decidePlacement(undefined, presented(first, { adoptionRequest: toOther }), at(west, [east]))).toMatchObject({
     type: "elsewhere",
   });
   const promise = recordOf({ type: "granted", how: "adopted", placement: adoptedBy(first, west), base: first });
-  expect(decideCheckIn(promise, presented(first, { adoptionRequest: request }), at(west))).toEqual({
+  expect(decidePlacement(promise, presented(first, { adoptionRequest: request }), at(west))).toEqual({
     type: "elsewhere",
     write: null,
   });
-  expect(decideCheckIn(promise, presented(first, { adoptionRequest: request }), at(west, [east]))).toEqual({
+  expect(decidePlacement(promise, presented(first, { adoptionRequest: request }), at(west, [east]))).toEqual({
     type: "placed",
     write: null,
   });
@@ -122,18 +122,18 @@ test("PL-12 a repeated offer writes nothing, and one that comes too late is told
 test("PL-19 PL-6 one taken out that enrolled elsewhere since may be adopted; its own word is not enough", () => {
   const removed = removedRecord(undefined, { envoy, hostname, last: first, kind: "remove" });
   const own = handedTo(first, east);
-  expect(decideCheckIn(removed, presented(own, { receipt: receiptOf(own) }), at(east))).toEqual({ type: "removed" });
+  expect(decidePlacement(removed, presented(own, { receipt: receiptOf(own) }), at(east))).toEqual({ type: "removed" });
   const later = handedTo(first, north);
   const request = requestTo(later, east);
-  expect(decideCheckIn(removed, presented(later, { adoptionRequest: request }), at(east))).toEqual({
+  expect(decidePlacement(removed, presented(later, { adoptionRequest: request }), at(east))).toEqual({
     type: "elsewhere",
     write: null,
   });
-  expect(decideCheckIn(removed, presented(later, { adoptionRequest: request }), at(east, [north]))).toMatchObject({
+  expect(decidePlacement(removed, presented(later, { adoptionRequest: request }), at(east, [north]))).toMatchObject({
     type: "placed",
   });
   expect(
-    decideCheckIn(removed, presented(first, { adoptionRequest: requestTo(first, east) }), at(east, [east])),
+    decidePlacement(removed, presented(first, { adoptionRequest: requestTo(first, east) }), at(east, [east])),
   ).toEqual({
     type: "removed",
   });
@@ -148,13 +148,13 @@ test("PL-6 a key that enrolls again after its removal begins above what it had",
 test("GR-5 an envoy of the spanner that its bolt was in before is placed by it anew, one step above", () => {
   const record = recordOf({ type: "held", receipt: receiptOf(first) });
   const elsewhere = { ...at(east), genesis: "1".repeat(64) as RowId };
-  const decision = decideCheckIn(record, presented(first), elsewhere);
+  const decision = decidePlacement(record, presented(first), elsewhere);
   const next = handedTo(first, east);
   const grant = { type: "granted", how: "followed", placement: next, base: first };
   expect(decision).toMatchObject({ type: "placed", write: { state: grant } });
   if (decision.type !== "placed" || decision.write === null) throw new Error("not placed");
-  expect(decideCheckIn(decision.write, presented(first), elsewhere)).toEqual({ type: "placed", write: null });
+  expect(decidePlacement(decision.write, presented(first), elsewhere)).toEqual({ type: "placed", write: null });
   const receipt = unsigned({ genesis: elsewhere.genesis, envoy, hostname, placement: next }, envoy, bytes);
-  const taken = decideCheckIn(decision.write, presented(next, { receipt }), elsewhere);
+  const taken = decidePlacement(decision.write, presented(next, { receipt }), elsewhere);
   expect(taken).toMatchObject({ type: "serve", write: { state: { type: "held", receipt } } });
 });

@@ -1,0 +1,58 @@
+/**
+ * Finds the bolt to which an agent is redirected when it cannot reach its owner and asks this bolt to adopt it: the
+ * target of its hand-over, or the standby of its owner.
+ */
+import { adoptedBy, compareHeights, isSamePlacement, type Placement } from "../../../fleet-model/placement.ts";
+import { placementOf, type EnvoyRecord } from "../../../fleet-model/record.ts";
+import { isLost } from "../../../roster/view.ts";
+import { accepts } from "../../accepted-bolts.ts";
+import type { World } from "../../context.ts";
+import { openMove, targetOf } from "../moves/known-moves.ts";
+import { arrivedState, type PresentedPlacement } from "../records/placement-transitions.ts";
+import { isFull, type Redirect } from "../records/record-writer.ts";
+import type { EnvoysRoom } from "../state.ts";
+
+/**
+ * The redirect to the target of the envoy's hand-over. The target itself gives it (PL-27), and so does any other bolt
+ * that knows of the move (PL-28). Returns null when the record decides as usual.
+ */
+export function redirectToTarget(room: EnvoysRoom, presented: PresentedPlacement, world: World): Redirect | null {
+  const { envoy, hostname, held, adoptionRequest } = presented;
+  if (adoptionRequest?.message.adopter !== world.self || held.owner === world.self) return null;
+  const move = openMove(room, envoy, world);
+  if (move?.row.hostname !== hostname || compareHeights(move.row, held) <= 0) return null;
+  const to = targetOf(move);
+  if (!accepts(world, to.owner)) return null;
+  const view = world.roster.view();
+  // No agent is sent to an unreachable target if it can be adopted instead, or if the source may still serve it.
+  const isReachable = !isLost(view, to.owner) && (to.owner === world.self || world.links.has(to.owner));
+  if (!isReachable && (isLost(view, held.owner) || move.stage === "promised")) return null;
+  // The source may be unreachable from this bolt alone, so only the target may decide that its offer counts.
+  const isInDoubt = move.stage === "promised" && world.locationsFrom(move.from, presented).length > 0;
+  if (isInDoubt && to.owner !== world.self) return null;
+  const record = room.ledger.get(envoy)?.record;
+  if (record === undefined ? isFull(room) : overridesMove(record, to)) return null;
+  const seen: EnvoyRecord = { envoy, hostname, placedBy: move.row.placedBy, token: null, state: arrivedState(held) };
+  return { record: record ?? seen, to: { hostname, placement: to } };
+}
+
+/** Whether the record here answers the agent by itself, whatever is known of a move to this placement. */
+function overridesMove(record: EnvoyRecord, to: Placement): boolean {
+  const { type } = record.state;
+  if (type === "held" || type === "removed") return true;
+  return compareHeights(placementOf(record), to) > 0 || (type === "moved" && isSamePlacement(placementOf(record), to));
+}
+
+/**
+ * The redirect that replaces an adoption when the lost owner has a standby, whose copy knows which envoys were taken
+ * out (SB-15). Returns null when this bolt may write `planned`, which need not be an adoption.
+ */
+export function redirectToStandby(room: EnvoysRoom, planned: EnvoyRecord, world: World): Redirect | null {
+  const { envoy, hostname, state } = planned;
+  if (state.type !== "granted" || state.how !== "adopted" || state.base === null) return null;
+  const view = world.roster.view();
+  const standby = view.standbys.get(state.base.owner);
+  if (standby === undefined || standby === world.self || isLost(view, standby)) return null;
+  const record = { ...(room.ledger.get(envoy)?.record ?? planned), hostname, state: arrivedState(state.base) };
+  return { record, to: { hostname, placement: adoptedBy(state.base, standby) } };
+}

@@ -1,0 +1,68 @@
+/**
+ * Takes the runs that agents report. A run is accepted only from an agent that this bolt serves. It is stored together
+ * with the envoy's health before it is acknowledged, and counts once however often it is reported (CV-4, T30).
+ *
+ *   reported --known number--> acknowledged        reported --new--> being stored --stored--> counted, acknowledged
+ */
+import type { AgentRequest } from "../../../fleet-model/agent.ts";
+import { healthAfter, isNewestRun, type Health } from "../../../fleet-model/run.ts";
+import type { EnvoyId } from "../../../kernel/id.ts";
+import { rateLimitWait, takeFromLimit } from "../../../kernel/rate-limit.ts";
+import type { Refusal } from "../../../kernel/refusal.ts";
+import { toMs } from "../../../kernel/time.ts";
+import type { StoreFailure } from "../../../protocol/durable.ts";
+import type { CallId } from "../../context.ts";
+import { failedWrite, whyNoWrites } from "../../storage.ts";
+import * as refusals from "../refusals.ts";
+import { envoysLimits, type EnvoysContext, type EnvoysRoom } from "../state.ts";
+import { isServed } from "./decision.ts";
+import { waitReply } from "./replies.ts";
+
+type Report = Extract<AgentRequest, { type: "report" }>;
+
+/** Twice the queue of an agent at once; then one in ten seconds, or two in a shorter check-in interval (KE-15). */
+const runPace = { burst: 40, every: 10_000_000, namesMax: 4_096 };
+const tooManyRuns: Refusal = { code: "RATE_LIMITED", message: "This agent reports more runs than one machine makes." };
+
+export function takeReport(room: EnvoysRoom, call: CallId, envoy: EnvoyId, report: Report, ctx: EnvoysContext): void {
+  const served = room.served.get(envoy);
+  if (!isServed(served, report, ctx.world)) {
+    return ctx.respond(call, { type: "refused", refusal: refusals.notServedHere(report.hostname) });
+  }
+  const { run } = report;
+  const isKnown = run.number < served.health.lastNumber || isNewestRun(served.health, run);
+  if (isKnown) return ctx.respond(call, { type: "noted", last: served.health.lastNumber });
+  const noWrites = whyNoWrites(ctx.world);
+  if (noWrites !== null) return ctx.respond(call, waitReply(noWrites, (noWrites.retryAfterS ?? 30) * 1_000));
+  const isBusy = room.reporting.has(envoy) || room.writing.has(envoy);
+  if (isBusy || room.reporting.size >= envoysLimits.reporting)
+    return ctx.respond(call, waitReply(refusals.busy, 1_000));
+  const pace = { ...runPace, every: Math.min(runPace.every, ctx.world.config.checkinUs / 2) };
+  const waitUs = rateLimitWait(room.runPace, envoy, pace, ctx.world.now);
+  if (waitUs > 0) return ctx.respond(call, waitReply(tooManyRuns, Math.ceil(waitUs / 1_000)));
+  takeFromLimit(room.runPace, envoy, pace, ctx.world.now);
+  room.reporting.add(envoy);
+  const health = healthAfter(served.health, run);
+  const { wallMs, config } = ctx.world;
+  // By the clock that is behind: one that is ahead for a moment must not cost any history (T28).
+  const forgetMs = Math.max(0, Math.min(wallMs, run.startedMs) - Math.floor(toMs(config.retentionUs)));
+  const write = { type: "run", envoy, run, health, heldMs: wallMs, forgetMs } as const;
+  ctx.store([write], [], { type: "run", call, envoy, health });
+}
+
+export function onRunStored(room: EnvoysRoom, call: CallId, envoy: EnvoyId, health: Health, ctx: EnvoysContext): void {
+  room.reporting.delete(envoy);
+  room.served.setHealth(envoy, health);
+  ctx.respond(call, { type: "noted", last: health.lastNumber });
+}
+
+export function onRunFailed(
+  room: EnvoysRoom,
+  call: CallId,
+  envoy: EnvoyId,
+  why: StoreFailure,
+  ctx: EnvoysContext,
+): void {
+  room.reporting.delete(envoy);
+  ctx.respond(call, waitReply(failedWrite(why), 30_000));
+}
