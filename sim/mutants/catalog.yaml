@@ -115,7 +115,7 @@ placement:
   serves-any-placement:
     bug: An agent on record is served whatever placement it presents.
     about: fleet
-    in: src/core/rooms/envoys/check-in/check-in.ts
+    in: src/core/rooms/envoys/check-in/decision.ts
     replace: "|| !isSamePlacement(served.placement, held)"
     with: ""
   adopts-from-the-living:
@@ -295,7 +295,7 @@ standby:
   sb-15-third-bolt-adopts:
     bug: A bolt without the copy adopts the machines of a dead primary.
     about: standby
-    in: src/core/rooms/envoys/check-in/send-on.ts
+    in: src/core/rooms/envoys/check-in/redirects.ts
     replace: view.standbys.get(state.base.owner)
     with: undefined
   sb-16-removals-ignored:
