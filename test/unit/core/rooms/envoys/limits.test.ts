@@ -39,6 +39,22 @@ test("PL-5 while the record of an envoy is being written, it is told to come bac
   expect(replies).toMatchObject([{ type: "wait" }, { type: "same" }]);
 });
 
+test("PL-5 an agent whose removal is being written is not served meanwhile, and no second record is written", () => {
+  const bench = new Bench("north");
+  const north = bench.bolt("north");
+  const replies: AgentReply[] = [];
+  const ask = (): void => north.sendAsAgent(envoyOf("web"), checkInOf(north, "web"), (reply) => replies.push(reply));
+  checkIn(north, "web");
+  north.disk.slowUs = 1_000_000;
+  north.ask({ type: "take-out", envoy: hostOf("web"), kind: "remove", dryRun: false });
+  ask();
+  expect(replies).toMatchObject([{ type: "wait", refusal: { code: "BUSY" } }]);
+  expect(north.machine.image().rooms.envoys.writing).toMatchObject([{ state: { type: "removed" } }]);
+  bench.run(5_000);
+  ask();
+  expect(replies[1]).toMatchObject({ type: "refused", refusal: { code: "ENVOY_REMOVED" } });
+});
+
 test("PL-5 T24 while a disk keeps too many waiting, who is served is served on and others come back", () => {
   const targets = Array.from({ length: 41 }, (_, at) => `bolt${at}`);
   const { bench, bolt } = boltAfterHandOvers(targets.length * envoysLimits.arrivals, targets);
