@@ -1,4 +1,8 @@
-/** What a machine believes of the lists, the release and the catalog that a bolt sends (AU-2, AU-4, AU-7). */
+/**
+ * The checks of an agent on a signed policy: which list of authors it trusts (list.ts), and whether a catalog is the
+ * one that they signed for this machine in a release (release.ts). The bolt that sends them is not trusted (AU-2, AU-4,
+ * AU-7).
+ */
 import { sha256 } from "../kernel/digest.ts";
 import type { Hostname } from "../pattern/hostname.ts";
 import { LineTable } from "../policy/line-table.ts";
@@ -6,17 +10,21 @@ import type { SignedText, Signing } from "../policy/signing.ts";
 import { follows, parseLists, shortfall, signersOf, type AuthorList } from "./list.ts";
 import { isOlder, parseHead, parseLines, saltedHash, type Position } from "./release.ts";
 
-/** The list that a machine holds, and the oldest release that it takes under it. */
+/** The list that a machine trusts, and the oldest release under that list which it still accepts. */
 export interface Trust extends Position {
   /** Null while only its hash is known, from a pin. */
   readonly terms: AuthorList | null;
 }
 
+/** Whether the machine demands signatures. */
 export function isOn(trust: Trust | null): boolean {
   return trust !== null && trust.terms?.need !== 0;
 }
 
-/** As far as signed steps lead; the same object when that is nowhere. Without authors any list is taken (AU-16). */
+/**
+ * Moves the trust along the offered lists, as long as each is a signed successor of the trusted one. Returns `held`
+ * itself when nothing changes. While authors are off, the last list is taken if its own authors have signed it (AU-16).
+ */
 export function followLists(held: Trust | null, offered: readonly SignedText[]): Trust | null {
   const lists = parseLists(offered);
   const under = (terms: AuthorList): Trust => ({ list: terms.hash, number: 0, id: "", terms });
@@ -31,7 +39,7 @@ export function followLists(held: Trust | null, offered: readonly SignedText[]):
   return shortfall(last, "vigo-authors", last) === 0 ? under(last) : trust;
 }
 
-/** Whether the list held, or one after it, turns authors off. Anybody can sign the next one then. */
+/** Whether the trusted list, or a later one among those offered, turns authors off. Anybody can sign the next one. */
 export function passesOff(held: Trust, offered: readonly SignedText[]): boolean {
   const lists = parseLists(offered);
   const from = held.terms ?? lists.find(({ hash }) => hash === held.list);
@@ -42,7 +50,7 @@ export interface Offered {
   readonly signing: Signing | undefined;
   /** Null: the bolt says that no line is for this machine. */
   readonly catalog: Uint8Array | null;
-  /** As the machine itself has it. */
+  /** The hostname that the machine itself has stored, not one that the bolt names. */
   readonly hostname: Hostname;
 }
 
@@ -50,7 +58,7 @@ export interface Approval extends Position {
   readonly signers: readonly string[];
 }
 
-/** The release that gives this catalog to this machine; else what was offered, in words. */
+/** Returns the release that approves this catalog for this machine, or else words that describe what was offered. */
 export function judgeCatalog(
   trust: Trust,
   { signing, catalog, hostname }: Offered,

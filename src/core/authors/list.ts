@@ -1,5 +1,6 @@
 /**
- * Lists of authors: their text, who of them has signed something, and which list follows which (AU-6 to AU-8).
+ * A list of authors names the SSH keys that may sign policies, and how many authors have to. This file writes and
+ * parses lists, counts signatures, and decides whether one list is a valid successor of another (AU-6 to AU-8).
  *
  *   vigo authors 1
  *   number 2
@@ -31,7 +32,7 @@ export interface AuthorList extends ListTerms, SignedText {
   readonly hash: string;
 }
 
-/** Two lists can have their way within the signatures of one text. */
+/** A new list is signed under the old one and under itself, so one text must have room for twice `need` signatures. */
 const needMax = signingLimits.signatures / 2;
 const form = /^vigo authors 1\nnumber ([1-9]\d{0,8})\n((?:after [0-9a-f]{64}\n)+)need (\d)\n((?:author .+\n)*)$/u;
 
@@ -56,7 +57,7 @@ export function parseLists(lists: readonly SignedText[]): AuthorList[] {
   return lists.flatMap((one) => parseList(one) ?? []);
 }
 
-/** Why there can be no such list; null when there can. */
+/** Why a list with these terms is invalid; null when it is valid. */
 export function listFault({ need, authors }: Pick<ListTerms, "need" | "authors">): string | null {
   if (authors.length > signingLimits.keys) return `a list has at most ${signingLimits.keys} keys`;
   if (need > needMax) return `at most ${needMax} signatures can be needed`;
@@ -89,20 +90,23 @@ export function shortfall(text: SignedText, namespace: Namespace, list: ListTerm
   return Math.max(0, list.need - signersOf(text, namespace, list).length);
 }
 
-/** Whether `next` names `list` as one before it, and enough authors of both have signed it. */
+/** Whether `next` names `list` as a predecessor, and enough authors of both have signed it. */
 export function follows(next: AuthorList, list: AuthorList): boolean {
   if (!next.after.includes(list.hash) || next.number <= list.number) return false;
   return shortfall(next, "vigo-authors", list) + shortfall(next, "vigo-authors", next) === 0;
 }
 
-/** The last of the lists, and those from which signed steps lead to it; in their order. */
+/** The last of the lists and its ancestors among them, in their order. Only validly signed successions count. */
 export function lineage(lists: readonly AuthorList[]): AuthorList[] {
   const found = lists.slice(-1);
   for (const list of lists.slice(0, -1).reverse()) if (found.some((next) => follows(next, list))) found.unshift(list);
   return found;
 }
 
-/** Whether all lists that the last one names come from one of these. A signature on it counts under each of them. */
+/**
+ * Whether each predecessor that the last list names is one of the `known` lists, or descends from one. An author checks
+ * this before signing, because the signature counts under every predecessor, even under one of another fleet.
+ */
 export function followsOnly(lists: readonly AuthorList[], known: readonly string[]): boolean {
   const upTo = (hash: string): AuthorList[] => lists.slice(0, lists.findIndex((one) => one.hash === hash) + 1);
   return (lists.at(-1)?.after ?? []).every((hash) => lineage(upTo(hash)).some((one) => known.includes(one.hash)));

@@ -20,7 +20,7 @@ export function programsBytes(list: string, pattern: string, digests: readonly s
   return encodeUtf8(`vigo upgrade 1\nlist ${list}\nmachines ${pattern}\n${programs}`);
 }
 
-/** Null when the authors allow this program on this machine; else what was offered, in words. */
+/** Returns null when the authors allow this program on this machine, or else words that describe what was offered. */
 export function judgeProgram(trust: Trust, text: SignedText | null, digest: string, hostname: Hostname): string | null {
   const [, list, machines = "", programs = ""] = form.exec((text && decodeUtf8(text.bytes)) ?? "") ?? [];
   if (text === null || list === undefined) return "a program that no author signed";

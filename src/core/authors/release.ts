@@ -1,5 +1,7 @@
 /**
- * Releases: for each line of a policy its pattern and the salted hash of its finished catalog (AU-1, AU-5, AU-10).
+ * A release is the text that authors sign for a policy. For each line of the policy it has the hostname pattern and the
+ * hash of the finished catalog. Hashes are salted, so a machine cannot guess the catalogs of others (AU-1, AU-5,
+ * AU-10).
  *
  *   vigo release 1
  *   authors SHA-256 of the list
@@ -20,7 +22,7 @@ export interface ReleaseLine {
   readonly hash: string;
 }
 
-/** Where a release stands among others: under which list, with which number. */
+/** The hash of a list of authors, and the number of a release under that list. */
 export interface Pin {
   readonly list: string;
   readonly number: number;
@@ -47,7 +49,7 @@ export function parsePin(text: string): Pin | null {
   return list === undefined ? null : { list, number: Number(number) };
 }
 
-/** Of two releases under one list. */
+/** Compares two releases under the same list. */
 export function isOlder(a: Position, b: Position): boolean {
   return a.number < b.number || (a.number === b.number && a.id < b.id);
 }
@@ -56,12 +58,12 @@ export function saltOf(seed: Uint8Array, match: string): Uint8Array {
   return hmacSha256(seed, encodeUtf8(match));
 }
 
-/** Over the digest, so that lines with one catalog hash it once. */
+/** Salts the digest of a catalog and not its bytes, so that a catalog which many lines share is hashed only once. */
 export function saltedHash(salt: Uint8Array, digest: Uint8Array): string {
   return toHex(hmacSha256(salt, digest));
 }
 
-/** No pattern is empty, so no machine gets this salt. */
+/** The salted hash of the whole policy. Its salt is that of the empty pattern, which no machine ever gets. */
 export function treeHash(seed: Uint8Array, policy: Policy): string {
   return saltedHash(saltOf(seed, ""), sha256(encodePolicy(unsigned(policy))));
 }
@@ -87,7 +89,7 @@ export function parseHead(bytes: Uint8Array): ReleaseHead | null {
   return list === undefined ? null : { list, number: Number(number), tree, id: sha256Hex(bytes) };
 }
 
-/** What follows the head; null when any of it is no line. */
+/** The lines after the head; null when any of them is malformed. */
 export function parseLines(bytes: Uint8Array): ReleaseLine[] | null {
   const lines = (decodeUtf8(bytes) ?? "").split("\n").slice(4);
   if (lines.pop() !== "" || !lines.every((line) => /^[0-9a-f]{64} [!-~]+$/u.test(line))) return null;

@@ -1,4 +1,7 @@
-/** The lists and the release of a policy as a bolt hands them to agents: each gets its own salt alone (AU-10). */
+/**
+ * The lists of authors and the release of the live policy, as a bolt sends them to agents. An agent gets only the salt
+ * of its own line (AU-10). It reports what it has as a pin: the hash of its list and the number of its release.
+ */
 import { sha256 } from "../kernel/digest.ts";
 import type { Hostname } from "../pattern/hostname.ts";
 import type { LivePolicy } from "../policy/live.ts";
@@ -21,7 +24,7 @@ export function servedRelease(live: LivePolicy | null): ServedRelease | null {
 export class ServedRelease {
   readonly isOn: boolean;
   readonly pin: Pin;
-  /** What an agent tells that holds this release. */
+  /** The pin that an agent reports once it has this release. */
   readonly pinText: string;
   readonly #live: LivePolicy;
   readonly #signing: Signing;
@@ -39,13 +42,13 @@ export class ServedRelease {
     this.pinText = pinText(this.pin);
   }
 
-  /** Whether an agent that tells this pin holds a later release. */
+  /** Whether this bolt is behind an agent that reports this pin: the agent has a later release under the same list. */
   isBehind(told = ""): boolean {
     const pin = parsePin(told);
     return pin?.list === this.pin.list && pin.number > this.pin.number;
   }
 
-  /** Whether this bolt makes the catalog for a hostname that its authors have made (AU-1). */
+  /** Whether the catalog that this bolt builds for a hostname is the one that the authors signed (AU-1). */
   fits(hostname: Hostname): boolean {
     const { release, salt } = this.#signing;
     const match = this.#live.lineFor(hostname)?.match;
@@ -59,7 +62,7 @@ export class ServedRelease {
     return fits;
   }
 
-  /** With the lists from that of the told pin on. Hostname null: the lists alone. */
+  /** The lists from that of the agent's pin on, and the release and the agent's salt unless `hostname` is null. */
   offer(hostname: Hostname | null, told = ""): Signing {
     const { lists, release, salt } = this.#signing;
     const match = hostname === null ? undefined : this.#live.lineFor(hostname)?.match;

@@ -1,4 +1,7 @@
-/** SSH keys and signatures as `ssh-keygen -Y sign` makes them: Ed25519, and FIDO Ed25519 that was touched (AU-9). */
+/**
+ * Parses SSH keys, and verifies signatures as `ssh-keygen -Y sign` makes them. Keys are Ed25519, plain or on a FIDO
+ * security key; a FIDO signature counts only if the user touched the key (AU-9).
+ */
 import { base64Decode, base64Encode } from "@bufbuild/protobuf/wire";
 import { hashes, verify } from "@noble/ed25519";
 import { sha512 } from "@noble/hashes/sha2.js";
@@ -14,7 +17,7 @@ export interface SshKey {
   /** Type and base64, as in a .pub file without its comment. */
   readonly text: string;
   readonly point: Uint8Array;
-  /** Of a FIDO key; null for others. */
+  /** The application string of a FIDO key; null for a plain key. */
   readonly application: Uint8Array | null;
 }
 
@@ -24,7 +27,7 @@ const magic = encodeUtf8("SSHSIG");
 const touched = 1;
 const applicationBytesMax = 100;
 
-/** Null unless this is the one spelling of a key of the two types. */
+/** Returns null unless the text is a key of one of the two types, in its canonical spelling. */
 export function parseSshKey(text: string): SshKey | null {
   const encoded = /^\S+ ((?:[A-Za-z0-9+/]{4})+(?:[A-Za-z0-9+/]{2}[A-Za-z0-9+/=]=)?)$/u.exec(text)?.[1];
   const key = encoded === undefined ? null : keyOf(base64Decode(encoded));
@@ -42,7 +45,7 @@ function keyOf(blob: Uint8Array): SshKey | null {
   return key instanceof Malformed ? null : key;
 }
 
-/** Verdicts by digest, which changes no result: every version brings the same lists, at milliseconds a signature. */
+/** A cache that changes no result. Every version brings the same lists again, and a verification takes milliseconds. */
 const verdicts = new Map<string, boolean>();
 const verdictsMax = 2_048;
 
@@ -71,7 +74,7 @@ export function signingKey(
   return found instanceof Malformed ? null : found;
 }
 
-/** What the key signs in place of the bytes. */
+/** The data that the key really signs: the namespace and a hash of the bytes. */
 export function signedData(bytes: Uint8Array, namespace: string, hash: "sha256" | "sha512"): Uint8Array {
   return concat(magic, sshFields(namespace, "", hash, hash === "sha512" ? sha512(bytes) : sha256(bytes)));
 }
@@ -90,7 +93,7 @@ function proves(proof: Uint8Array, { point, application }: SshKey, data: Uint8Ar
   return isValid === true;
 }
 
-/** Each after its length, as SSH writes strings. */
+/** Joins the fields, each preceded by its length, as SSH writes strings. */
 export function sshFields(...fields: readonly (string | Uint8Array)[]): Uint8Array {
   const all = fields.map((one) => (typeof one === "string" ? encodeUtf8(one) : one));
   return concat(...all.flatMap((one) => [Uint8Array.from([24, 16, 8, 0], (shift) => one.length >>> shift), one]));

@@ -1,12 +1,15 @@
-/** Where a signed version stands among others, for bolts and vigocli, which hold whole policies (AU-15, AU-19). */
+/**
+ * Orders signed versions of a policy, for bolts and vigocli (AU-15, AU-19). The "standing" of a version is all that is
+ * needed for that: its list of authors, the ancestors of that list, and the number and digest of its release.
+ */
 import type { Signing } from "../policy/signing.ts";
 import { lineage, parseLists, shortfall, signersOf } from "./list.ts";
 import { isOlder, parseHead, type Pin, type Position } from "./release.ts";
 
-/** These names are on disk. */
+/** A bolt stores this as JSON, so the names of the fields must not change. */
 export interface Standing extends Position {
   readonly isOn: boolean;
-  /** The hashes of its list and of those from which signed steps lead to it. */
+  /** The hashes of its list and of that list's ancestors. */
   readonly lists: readonly string[];
 }
 
@@ -14,11 +17,11 @@ export interface VersionStanding extends Standing {
   readonly signers: readonly string[];
   /** How many more authors have to sign at least; above 0 it is a proposal. */
   readonly missing: number;
-  /** The lists that its own says that it follows. */
+  /** The predecessors that its list names, whether or not their authors have signed it yet. */
   readonly after: readonly string[];
 }
 
-/** Null when its parts do not belong together. */
+/** Returns null when a list or the release is malformed, or the release does not belong to the last list. */
 export function standingOf({ lists: texts, release }: Signing): VersionStanding | null {
   const lists = parseLists(texts);
   const last = lists.at(-1);
@@ -43,10 +46,10 @@ export function pinned({ list, number }: Pin): Standing {
   return { list, number, id: "", isOn: true, lists: [list] };
 }
 
-/** `beside`: both come from one list, and neither from the other. `foreign`: they share none. */
+/** `beside`: the two lists have a common ancestor, and neither descends from the other. `foreign`: they have none. */
 export type Relation = "same" | "newer" | "older" | "beside" | "foreign";
 
-/** How `one` stands to what is held. */
+/** Compares `one` with `held`: "newer" means that `one` is the newer. */
 export function relationOf(one: Standing, held: Standing): Relation {
   if (one.list === held.list) {
     if (one.id === held.id) return "same";
@@ -57,7 +60,7 @@ export function relationOf(one: Standing, held: Standing): Relation {
   return one.lists.some((hash) => held.lists.includes(hash)) ? "beside" : "foreign";
 }
 
-/** Whether a version comes after what is held, or would with its missing signatures. */
+/** Whether a version is newer than `held`, or will be once it has its missing signatures. */
 export function comesAfter(one: VersionStanding, held: Standing): boolean {
   return relationOf(one, held) === "newer" || (one.missing > 0 && one.after.includes(held.list));
 }

@@ -162,7 +162,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
     return this.#room.served;
   }
 
-  /** Its agent has the span that agents were told last to come back. */
+  /** The agent's stream has ended. It has as long to reconnect as agents were last told to spread over. */
   onVanished(envoy: EnvoyId, now: Micros): void {
     this.#room.served.onVanished(envoy, now, this.#room.unchangedReply.spreadMs);
   }
@@ -265,7 +265,7 @@ export class Envoys implements Room<EnvoysContinuations, EnvoysState> {
         revoked: ({ caller }, why) => ctx.refuse(caller.call, failedWrite(why)),
         drain: (move, why) => moving.onMoveNotStored(room, move, why, ctx),
         rebalance: (move, why) => moving.onMoveNotStored(room, move, why, ctx),
-        // It stays on disk, and ends after the next start.
+        // The rebalance stays on disk, and ends after the next start.
         rebalanced: () => undefined,
         fallback: () => onFallbackSigned(room, null),
       },

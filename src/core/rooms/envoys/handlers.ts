@@ -92,7 +92,7 @@ function enrollOrRename(
   else renameForPeer(room, call, from, { ...request, last: request.last }, ctx);
 }
 
-/** `resume`: goes on with the request of an agent that the copies have nothing against. */
+/** Takes what a standby has loaded from its copies. `resume` goes on with an agent's request that they do not bar. */
 export function copyHandlers(
   room: EnvoysRoom,
   resume: (call: CallId, envoy: EnvoyId, request: ContactRequest) => void,
@@ -101,7 +101,8 @@ export function copyHandlers(
   return {
     loaded: {
       "check-in": ({ call, envoy, request }, page) => {
-        if (catchUp(room, envoy, request.held, foundIn(page), ctx)) ctx.respond(call, waitReply(refusals.busy, 1_000));
+        const wasOutdated = catchUp(room, envoy, request.held, foundIn(page), ctx);
+        if (wasOutdated) ctx.respond(call, waitReply(refusals.busy, 1_000));
         else resume(call, envoy, request);
       },
       enroll: ({ call, key, request }, page) => {

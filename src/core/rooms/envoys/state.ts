@@ -58,7 +58,7 @@ export interface CheckInDetails {
 export type PendingAnswer =
   | { readonly type: "serve"; readonly call: CallId; readonly details: CheckInDetails }
   | { readonly type: "placed" | "elsewhere" | "enrolled"; readonly call: CallId }
-  /** To a peer on behalf of an agent. */
+  /** The answer goes to a peer that asked on behalf of an agent. */
   | { readonly type: "peer-enrolled"; readonly call: CallId }
   | { readonly type: "admitted"; readonly caller: OperatorCaller }
   | { readonly type: "took"; readonly call: CallId }
@@ -94,7 +94,10 @@ export type HandOverCaller = OperatorCaller | { readonly type: "own" };
 /** The caller of a drain or a rebalance; `fan-out`: an operator here asked all bolts, this one among them. */
 export type MoveCaller = { readonly type: OperatorCaller["type"] | "fan-out"; readonly call: CallId };
 
-/** The use of the replies to a fan-out. `envoy`: a hostname, a key, or the beginning of one. */
+/**
+ * Why all bolts were asked, and so what is done with their replies. `envoy`: a hostname, a key, or the beginning of
+ * one.
+ */
 export type FanOutPurpose =
   | { readonly type: "rebalance" }
   | { readonly type: "where"; readonly envoy: string }
@@ -185,7 +188,7 @@ export interface EnvoysState {
   /** Targets asked for arrivals that have not replied. */
   readonly arrivalChecks: ReadonlySet<BoltId>;
   readonly served: ServedEnvoysState;
-  /** The span for coming back that agents were told last. */
+  /** The span over which agents were last told to spread their reconnections. */
   readonly spreadMs?: number;
   readonly pushes: PushState;
   /** Null at a start. */
@@ -222,14 +225,14 @@ export interface FallbackList {
 
 /** Asking members which envoys of this bolt they have taken over; see reconciliation.ts. */
 export interface Reconciliation {
-  /** Until when agents are told to come back, because peers tell of a fleet that this disk has forgotten. */
+  /** Until when agents are told to come back, because peers report a fleet that this disk has forgotten. */
   rememberUntil: Micros | null;
   wasFenced: boolean;
   /** When members are asked next; null while there is nothing to ask. */
   nextAt: Micros | null;
   /** When the next reconciliation with all members may begin. */
   restartAt: Micros;
-  /** Whether one is to follow the current one. */
+  /** Whether another round with all members is to follow the current one. */
   restarts: boolean;
   /** Whether it is only about the envoys that have not checked in since the start. */
   isForUnheard: boolean;
@@ -313,9 +316,9 @@ export interface EnvoysRoom {
 }
 
 export const envoysLimits = {
-  /** Envoys that are here or expected (T24), */
+  /** Envoys that are here or expected (T24). */
   envoys: 200_000,
-  /** and with those that left: they stay on record, so that no outdated statement brings them back. */
+  /** All records. Envoys that have left stay on record, so that no outdated statement brings them back. */
   records: 500_000,
   /** Records being stored at once. */
   writing: 16_384,

@@ -1,6 +1,10 @@
 /**
- * The authors of a bolt. It follows lists and releases as an agent does, and never goes back; while authors are on it
- * serves the highest release that is fully signed, whatever the order of rows (AU-4, AU-15).
+ * Decides which signed policy a bolt serves, and which signed publishes it accepts.
+ *
+ * A signed policy carries a list of authors, and a release that they sign (src/core/authors). The bolt remembers the
+ * newest list and release that it has accepted, in `held`. Like an agent, it moves on to newer ones and never goes
+ * back. While authors are on, it serves only the version with that release, whatever the order of the rows (AU-4,
+ * AU-15). A version that still lacks signatures is a proposal: it is stored, and served to nobody.
  */
 import type { Pin } from "../../authors/release.ts";
 import {
@@ -24,10 +28,10 @@ import type { AuthorsState, PolicyContext, PublishRequest, PolicyRoom } from "./
 import { PolicyCache } from "./policy-cache.ts";
 
 const setting = "authors";
-/** Proposals in a row. More would push the live version out of those that a new bolt fetches. */
+/** The most proposals in a row. A new bolt fetches only the newest versions, and the live one has to be among them. */
 const proposalsMax = { unsigned: 8, signed: 16 } as const;
 
-/** With the signed versions that would lead on, and must not. */
+/** The state at a start. `unservable` names the signed policies on disk that are invalid; see `learnSigning`. */
 export function initialAuthors({
   policies,
   settings,
@@ -39,7 +43,10 @@ export function initialAuthors({
   return room;
 }
 
-/** A bolt does not follow a release whose policy it cannot serve: it could serve none of the older ones then. */
+/**
+ * Records the signatures of a policy with the digest `tree`. If its release could become the held one, the policy is
+ * validated first: a bolt that moved on to a release which it cannot serve could serve none of the older ones either.
+ */
 export function learnSigning(
   room: Pick<PolicyRoom, "authors" | "unservable" | "cache">,
   tree: string,
@@ -49,14 +56,18 @@ export function learnSigning(
   const standing = signing === null ? null : standingOf(signing);
   if (standing === null) return;
   const { held, versions } = room.authors;
-  const isPassed = standing.missing > 0 || (held !== null && ["same", "older"].includes(relationOf(standing, held)));
-  const policy = isPassed ? null : room.cache.read(tree, bytes);
+  const isBehind = held !== null && ["same", "older"].includes(relationOf(standing, held));
+  const policy = standing.missing > 0 || isBehind ? null : room.cache.read(tree, bytes);
   if (policy instanceof Malformed) room.unservable.set(tree, policy.message);
   else versions.set(tree, standing);
 }
 
-/** Goes through the versions on disk in the order of their rows. True when that led anywhere. */
-export function advance(authors: AuthorsState, stored: readonly PolicyVersion[]): boolean {
+/**
+ * Moves `held` on to the newest fully signed release that follows from it, and returns whether it has changed. `stored`
+ * are the versions on disk, in the order of their rows. After authors were turned off, a later version may also begin
+ * with an unrelated list.
+ */
+export function advanceHeld(authors: AuthorsState, stored: readonly PolicyVersion[]): boolean {
   const before = authors.held;
   const signed = stored.flatMap(({ tree }) => authors.versions.get(tree) ?? []).filter(({ missing }) => missing === 0);
   for (const [at, one] of signed.entries()) {
@@ -68,9 +79,10 @@ export function advance(authors: AuthorsState, stored: readonly PolicyVersion[])
   return authors.held !== before;
 }
 
+/** Advances `held`, stores it, and notifies the operator when the list of authors has changed. */
 export function followAuthors(authors: AuthorsState, stored: readonly PolicyVersion[], ctx: PolicyContext): void {
   const before = authors.held?.list;
-  if (!advance(authors, stored) || authors.held === null) return;
+  if (!advanceHeld(authors, stored) || authors.held === null) return;
   const { list, isOn } = authors.held;
   if (list !== before) ctx.note({ what: "authors-changed", detail: isOn ? `list ${list}` : "authors are off" });
   if (ctx.world.storeFailed === null) ctx.store([standingWrite(authors.held)], [], null);
@@ -80,33 +92,33 @@ function standingWrite({ list, number, id, isOn, lists }: Standing): Write {
   return { type: "setting", name: setting, value: JSON.stringify({ list, number, id, isOn, lists }) };
 }
 
-/** The lists and the release that this bolt serves, without the seed. */
-export function tellAuthors({ held }: AuthorsState, call: CallId, ctx: PolicyContext): void {
+/** Answers with the lists and the release that this bolt serves. The seed of the salts is left out. */
+export function answerAuthors({ held }: AuthorsState, call: CallId, ctx: PolicyContext): void {
   const served = ctx.world.policy?.policy.signing;
   const signing = served === undefined ? null : encodeSigning({ ...served, salt: new Uint8Array(0) });
   ctx.respond(call, { type: "authors", isOn: held?.isOn === true, signing });
 }
 
-/** An owner names the list that counts here from now on. Machines do not follow that (AU-21). */
+/** `authors reset`: an owner names the list that this bolt trusts from now on. Machines keep their own (AU-21). */
 export function resetAuthors(
   authors: AuthorsState,
   call: CallId,
   { pin, dryRun }: { readonly pin: Pin; readonly dryRun: boolean },
   ctx: PolicyContext,
 ): void {
-  if (dryRun) return tellAuthors(authors, call, ctx);
+  if (dryRun) return answerAuthors(authors, call, ctx);
   const held = pinned(pin);
   ctx.store([standingWrite(held)], [], { type: "authors-reset", forCall: call, call, held });
 }
 
-/** Whether the authors of this bolt let it serve a version that it holds. */
+/** Whether a stored version may be served: a signed one if it has the held release, another while authors are off. */
 export function mayServe({ held, versions }: AuthorsState, tree: string): boolean {
   const one = versions.get(tree);
   if (one === undefined) return held?.isOn !== true;
   return one.missing === 0 && held !== null && relationOf(one, held) === "same";
 }
 
-/** Nothing for a version without signatures while none are needed. */
+/** The signatures of a version as the history shows them; undefined for an unsigned one while authors are off. */
 export function signatureReport({ held, versions }: AuthorsState, tree: string): SignatureReport | undefined {
   const one = versions.get(tree);
   if (one === undefined) return held?.isOn === true ? { state: "unsigned", by: [], missing: 0 } : undefined;
@@ -120,8 +132,8 @@ function stateOf(one: VersionStanding, held: Standing | null): SignatureReport["
 }
 
 /**
- * While authors are off, a version carries the lists that say so: machines and bolts that were away still need them
- * (AU-17). An old version comes back without its signatures.
+ * Prepares the bytes of an unsigned publish or rollback. Old signatures are removed. If authors were turned off, the
+ * lists that say so are added, because machines and bolts that were away still need them (AU-17).
  */
 export function withOwnLists(bytes: Uint8Array, { policy: live }: World): Uint8Array {
   const signing = live?.policy.signing?.release === null ? live.policy.signing : null;
@@ -131,7 +143,10 @@ export function withOwnLists(bytes: Uint8Array, { policy: live }: World): Uint8A
   return encodePolicy(signing === null ? unsigned(policy) : { ...policy, signing });
 }
 
-/** Why no machine would follow this publish; null when they would, or it is a proposal or a preview. */
+/**
+ * Refuses a publish whose signatures no machine would accept. A proposal may lack signatures, and those of an author's
+ * dry run are not checked. `sent` is undefined unless an author sent the policy.
+ */
 export function whyNotSigned(
   { held, versions }: AuthorsState,
   { signing }: Policy,

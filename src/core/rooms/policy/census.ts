@@ -1,6 +1,6 @@
 /**
- * The machines of the whole spanner, for a publish that may take resources out of their policy (PO-23). The copy of
- * another bolt's fleet can be minutes old, which shows most in a small one; so bolts are asked unless they serve many.
+ * Lists the machines of the whole spanner, for a publish that may take resources out of their policy (PO-23). The copy
+ * of another bolt's fleet can be minutes old, which matters most in a small fleet; so bolts with few envoys are asked.
  *
  *   each bolt --serves many, is dead, or no answer--> its copy counts; without one it is named
  *             --else--> asked for its envoys, page by page --last page--> done
@@ -24,7 +24,7 @@ import type { Census, PolicyContext, PolicyRoom, PublishRequest } from "./state.
 const askedMax = 2_000;
 const pagesMax = 20;
 
-/** Null: the answers are still to come. */
+/** Returns null when other bolts have to be asked: the publish is then resumed with their answers, or refused. */
 export function startCensus(
   room: PolicyRoom,
   call: CallId,
@@ -75,7 +75,7 @@ export function takeCensusPage(
   return true;
 }
 
-/** What leaves the machines that were found; nothing when that is known to be nothing. */
+/** Reports the resources that leave the machines' policy; the field is absent when it is certain that none do. */
 export function leavingReport(
   census: Census,
   live: LivePolicy,
@@ -95,7 +95,7 @@ export function leavingReport(
   for (let [from, more] = [0, true]; more;) {
     const page = world.oldAgents(from);
     for (const { hostname, level } of page.agents) if (level !== null) machines.set(hostname, level >= composedLevel);
-    // The unheard ones come last.
+    // Agents of unknown level come last, and are not needed here.
     [from, more] = [from + page.agents.length, page.more && page.agents.at(-1)?.level !== null];
   }
   const { stays, jobs } = leavingOf(live, next, machines);

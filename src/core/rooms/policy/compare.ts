@@ -1,5 +1,5 @@
 /**
- * What a version changed: its bytes and those of the version served before it are loaded, and compared by name.
+ * `config diff`: loads the bytes of a version and those of the version served before it, and compares them by name.
  *
  *   asked --> its bytes --there is one before it--> the bytes of that --> answered
  *                \-- none was served before: everything in it is new ---------^
@@ -16,7 +16,7 @@ import * as refusals from "./refusals.ts";
 import type { Comparison, PolicyContext, PolicyRoom } from "./state.ts";
 import { findVersion, versionReports } from "./versions.ts";
 
-/** Answers what this version changed, a number or the beginning of its row. */
+/** Answers with the changes of a version. `text` is its number, or the beginning of the id of its row. */
 export function compare(room: PolicyRoom, call: CallId, text: string, ctx: PolicyContext): void {
   const history = historyOf(ctx.world, room.standaloneHistory);
   const found = findVersion(history, text);
@@ -27,7 +27,7 @@ export function compare(room: PolicyRoom, call: CallId, text: string, ctx: Polic
     ({ tree }) => !room.unservable.has(tree) && (room.authors.versions.get(tree)?.missing ?? 0) === 0,
   );
   const before = served.findLast((one) => earlier.has(one)) ?? null;
-  // Rows are kept for good, so the first of them is the first of its spanner; the history of one server is cut.
+  // A spanner keeps all its rows, but a standalone server drops old versions: its first one may have had a predecessor.
   const isCut = version.row === null && earlier.size === 0 && version.version > 1;
   if (isCut) return refuse(call, refusals.versionGone(version.version - 1), ctx);
   load({ call, version, before, bytes: null }, version, ctx);

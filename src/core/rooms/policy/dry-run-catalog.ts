@@ -15,7 +15,7 @@ import { servedRelease } from "../../authors/served-release.ts";
 import { authorNeeded } from "../../protocol/policy.ts";
 import { signatureReport } from "./authors.ts";
 
-/** Each holds a whole policy, and reading it keeps check-ins waiting. */
+/** The most loads at once. Each has a whole policy in memory, and decoding it keeps check-ins waiting. */
 const loadsMax = 2;
 
 export function givePublished(

@@ -23,13 +23,13 @@ import { servedRelease } from "../../authors/served-release.ts";
 import { parsePin } from "../../authors/release.ts";
 import { signedLevel } from "../../policy/signing.ts";
 
-/** For a page or a push to be acknowledged. Each who waits for the report allows this much more than the next. */
+/** The time to acknowledge a page or a push. Each bolt on the report's way back waits this much longer for it. */
 const stepMs = 5_000;
 /** Reading a large policy can keep a bolt busy until its peers drop their streams; those are soon back. */
 const retry = { times: 2, pause: ofMs(2_000), within: ofMs(15_000) } as const;
 const numbersMax = 2 ** 30;
 
-/** Has the machine look at its catalog of the policy; the operator gets `answer` with what it found. */
+/** Has the machine try its catalog of the policy; the operator then gets `answer` with the machine's report. */
 export function orderDryRun(
   runs: DryRuns,
   call: CallId,
@@ -39,7 +39,7 @@ export function orderDryRun(
   if (runs.orders.size >= dryRunLimits.jobs) return refuse(call, refusals.dryRunsBusy, ctx);
   const unpublished = new LivePolicy(policy, 0, "");
   const catalog = unpublished.catalogFor(on.hostname)?.bytes ?? new Uint8Array(0);
-  // Drawn, so that a late report for a job of another bolt, or of an earlier process, is not taken for this one's.
+  // The number is random, so that a late report for a job of another bolt, or of an earlier process, does not match.
   const job = 1 + ctx.random.below(numbersMax);
   const tries = { begunAt: ctx.world.now, retryAt: null, retries: 0 };
   const order = { job, on, answer, signing, catalog, level: unpublished.levelFor(on.hostname), sent: 0, ...tries };
@@ -98,7 +98,7 @@ export function takePage(runs: DryRuns, call: CallId, asker: BoltId, page: DryRu
 }
 
 function whyNot(asker: BoltId, { envoy, hostname, level, signing }: DryRunPage, world: World): Refusal | null {
-  // Guards are commands, so who may have them asked can do all that a policy can.
+  // A dry run executes guards, which are commands. So only a bolt whose policy is accepted here may order one.
   if (acceptedOf(world, [{ author: asker }]).length === 0) return refusals.notAccepted(world.config.name);
   const standing = world.standingOf({ envoy, hostname });
   if (standing.type !== "here") return standing.refusal;
@@ -126,7 +126,7 @@ export function onJobPushed(runs: DryRuns, number: number, isDelivered: boolean,
   if (job !== undefined && !isDelivered) end(runs, number, job, refused(refusals.agentOff(job.hostname)), ctx);
 }
 
-/** An agent asks for the catalog of its job, or tells what it found. */
+/** An agent asks for the catalog of its job, or reports what it found. */
 export function onJobQuestion(
   runs: DryRuns,
   call: CallId,
@@ -178,7 +178,7 @@ function end(runs: DryRuns, number: number, job: DryRunJob, result: Outcome<DryR
   if (job.call !== null) answer(runs, job.call, result, ctx);
 }
 
-/** Answers an operator of this bolt, or the bolt that asks for one. */
+/** Answers an operator of this bolt, or the bolt that relayed an operator's order. */
 function answer({ orders }: DryRuns, call: CallId, result: Outcome<DryRunReport>, ctx: PolicyContext): void {
   const order = orders.get(call);
   orders.delete(call);

@@ -9,7 +9,7 @@ import { baseOf, baseWrite } from "./stacks-base.ts";
 import type { PolicyContext, PolicyRoom } from "./state.ts";
 import { countingVersions, findVersion } from "./versions.ts";
 
-/** Text null: the live one. */
+/** Answers with the bytes of the version that `text` names, or of the live one when it is null. */
 export function exportVersion(room: PolicyRoom, call: CallId, text: string | null, ctx: PolicyContext): void {
   const { world } = ctx;
   if (text === null) {
@@ -35,7 +35,7 @@ export function onExportLoaded(
   else ctx.respond(call, { type: "policy-export", version, bytes, unseen: null });
 }
 
-/** Only the live version makes stacks/ fit for a publish. */
+/** Records a pull into stacks/. Only a pull of the live version renews the base (stacks-base.ts). */
 export function notePull(
   room: PolicyRoom,
   call: CallId,

@@ -23,7 +23,7 @@ import { baseWrite } from "./stacks-base.ts";
 
 const pageTimeout = ofMs(5_000);
 const pauseMs = 2_000;
-/** Bolts asked before a pause. */
+/** The most bolts that are asked before a pause. */
 const sourcesMax = 8;
 
 /** Starts the next fetch when a policy is missing and none is being fetched. */
@@ -55,7 +55,7 @@ export function sources(tree: string, accepted: readonly PolicyVersion[], ctx: P
   return [...linked.filter((bolt) => authors.has(bolt)), ...others].slice(0, sourcesMax);
 }
 
-/** A copy stands in for a primary that is away, or goes away during the fetch (SB-38). */
+/** Adds the primaries whose copies are kept here: first those that are away, last those that may go away (SB-38). */
 function withCopies(linked: readonly BoltId[], world: World): readonly BoltId[] {
   const copied = copiedBolts(world);
   return [
@@ -107,7 +107,8 @@ export function onPage(room: PolicyRoom, outcome: CallOutcome, number: number, c
   room.storing.add(fetch.tree);
   learnFiles(room, fetch.tree, bytes);
   learnSigning(room, fetch.tree, bytes);
-  // With its first policy a bolt stores that it is of no release before those that remember pulls.
+  // The base is stored with the first policy: at a start, policies without a base are taken for those of older
+  // software.
   const base = room.held.size === 0 && room.base !== null ? [baseWrite(room.base)] : [];
   ctx.store([{ type: "policy", digest: fetch.tree, bytes }, ...base], [], {
     type: "fetched",
@@ -133,12 +134,11 @@ function fetchFromNext(room: PolicyRoom, { tree, others }: PolicyFetch, ctx: Pol
   room.fetch = null;
   if (from !== undefined)
     return requestPage(room, { tree, number: ++room.fetches, from, others: left, parts: [], receivedBytes: 0 }, ctx);
-  // Not at the first failure: one lost answer should not make a superseded version live.
+  // Older versions are not fetched at the first failure: one lost answer should not make a superseded version live.
   if (room.failures > 0 || room.retryAt !== null) room.unavailable.add(tree);
   scheduleRetry(room, ctx);
 }
 
-/** No bolt has it now. */
 function scheduleRetry(room: PolicyRoom, ctx: PolicyContext): void {
   room.retryAt ??= retryTime(room.failures++, ctx);
 }

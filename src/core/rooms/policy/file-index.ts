@@ -1,5 +1,5 @@
 /**
- * Which files each large policy names, as a setting, so that a start need not decode them all (PO-24). A digest names
+ * Stores which files each large policy names, so that a start need not decode them all (PO-24). A digest names
  * one policy for good, so the index is never wrong; a policy that it lacks is decoded.
  */
 import { required } from "../../kernel/assert.ts";
@@ -12,7 +12,7 @@ const largeBytes = 65_536;
 /** The index is written whole, with each version. */
 const charactersMax = 2_097_152;
 
-/** These names are on disk. Versions share most files, so each has their places in one list. */
+/** These names are on disk. Versions share most files, so each policy only lists indexes into `files`. */
 interface SavedIndex {
   readonly files: (readonly [path: string, digest: string, size: number])[];
   readonly trees: (readonly [tree: string, places: readonly number[]])[];
@@ -28,7 +28,7 @@ export function savedIndex(settings: ReadonlyMap<string, string>): ReadonlyMap<s
   return new Map(saved.trees.map(([tree, places]) => [tree, places.map(fileAt)]));
 }
 
-/** Writes it anew when a large policy has come. One that this build cannot read is left for a later build. */
+/** Writes the index anew when a large policy has come. A policy that this build cannot read is left out. */
 export function saveIndex({ held, files }: PolicyRoom, ctx: PolicyContext): void {
   const trees = [...held]
     .filter(([tree, size]) => size >= largeBytes && files.named.get(tree) !== null)

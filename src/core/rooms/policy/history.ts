@@ -10,7 +10,7 @@ import type { World } from "../context.ts";
 /** Number of policies whose bytes are kept for a rollback. */
 export const keptPolicies = 20;
 
-/** A published policy; without row and author on a standalone server. */
+/** A published policy. `author` is the bolt that published it; it and `row` are null on a standalone server. */
 export interface PolicyVersion {
   readonly row: RowId | null;
   readonly author: BoltId | null;

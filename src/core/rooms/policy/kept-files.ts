@@ -1,6 +1,6 @@
 /**
- * Which files a bolt keeps: those of its newest versions, as far back as they fit the limit together, and those of the
- * version that it serves or is publishing. All others go (FI-5).
+ * Decides which of the files that policies name a bolt keeps: those of its newest versions, as far back as they fit the
+ * limit together, and those of the version that it serves or is publishing. All others are deleted (FI-5).
  */
 import { Malformed } from "../../kernel/bytes.ts";
 import { mayBeEnvelope } from "../../policy/envelope.ts";
@@ -57,12 +57,12 @@ export function missingFiles({ named, held }: FilesState, tree: string): readonl
   return (named.get(tree) ?? []).filter(({ digest }) => !held.has(digest));
 }
 
-/** Whether files of this policy are still to come: nobody was asked for them in vain yet. */
+/** Whether this policy lacks a file that is wanted, and whose fetch has not failed yet. */
 export function isAwaitingFiles(files: FilesState, tree: string): boolean {
   return missingFiles(files, tree).some(({ digest }) => files.wanted.has(digest) && !files.unavailable.has(digest));
 }
 
-/** Works out anew what is wanted when the versions have changed, and removes the rest. */
+/** Computes the wanted files anew when the versions have changed, and deletes all others. */
 export function keepFiles(room: PolicyRoom, accepted: readonly PolicyVersion[], ctx: PolicyContext): void {
   const { files } = room;
   // After a failed write it is not known which versions are on disk.
@@ -85,7 +85,7 @@ export function keepFiles(room: PolicyRoom, accepted: readonly PolicyVersion[], 
   }
   for (const digest of files.unavailable.keys()) if (!files.wanted.has(digest)) files.unavailable.delete(digest);
   beginRound(files);
-  // A policy of a newer build may name any of them, and is served again after an upgrade.
+  // If this build cannot read the newest policy, that may name any file, and will need it after an upgrade.
   if (files.named.get(trees[0] ?? "") !== null) removeUnwanted(files, publishing, ctx);
 }
 
@@ -103,7 +103,7 @@ function removeUnwanted(files: FilesState, publishing: readonly string[], ctx: P
   if (digests.length > 0) ctx.file({ type: "remove", digests }, { type: "file", step: "removed" });
 }
 
-/** The versions that one can go back to now, and no more once a policy with these files has taken their room. */
+/** The versions that could no longer be rolled back to, because the `added` files would take the room of theirs. */
 export function displacedBy(
   { files }: PolicyRoom,
   accepted: readonly PolicyVersion[],

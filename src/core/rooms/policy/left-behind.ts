@@ -1,9 +1,10 @@
 /**
- * Who could not read a policy that is about to be published, and would keep the one before (SK-7). Bolts are asked only
- * when it uses something newer than the first release.
+ * Finds the bolts and agents whose software is too old to read a policy that is about to be published, and which would
+ * keep the one before (SK-7). The level of a program says which features it can read; a policy of level 1 needs no
+ * check.
  *
  *   each bolt --no answer--> unknown
- *             --reads less--> behind, with all that it serves
+ *             --has a lower level--> behind, with all its envoys
  *             --else--> asked for its older agents, page by page --last page--> done
  *   the last bolt is done --> published, or its operator told
  */
@@ -16,7 +17,7 @@ import type { CallId } from "../context.ts";
 import type { MemberReply } from "../gather.ts";
 import type { PendingReaders, PolicyContext, PolicyRoom, PublishRequest } from "./state.ts";
 
-/** Asks all bolts what they and their agents read. Null: the answers are still to come. */
+/** Returns null when other bolts have to be asked: the publish is then resumed with their answers, or refused. */
 export function askReaders(
   room: PolicyRoom,
   call: CallId,
@@ -62,7 +63,7 @@ export function takeReader(
   return true;
 }
 
-/** The place of the next page to ask for; null when this bolt is done. */
+/** The offset of the next page to ask for; null when this bolt is done. */
 function takeAnswer(pending: PendingReaders, reply: MemberReply["reply"], name: string, from: number): number | null {
   if (reply?.type === "peer-view") {
     if (reply.view.level >= pending.level) return 0;
@@ -76,7 +77,7 @@ function takeAnswer(pending: PendingReaders, reply: MemberReply["reply"], name: 
   const { agents, more } = reply;
   pending.agents.push(...agents);
   if (!more) return null;
-  // The unheard agents of a bolt that has just started leave room for the old ones of others.
+  // A bolt that has just started knows no agent's level. Those are counted apart, so that they crowd out no old agents.
   const isUnheard = agents.at(-1)?.level === null;
   const alike = pending.agents.filter(({ level }) => (level === null) === isUnheard);
   if (agents.length > 0 && alike.length < oldAgentsLimits.asked) return from + agents.length;

@@ -5,7 +5,8 @@
  *   a POLICY row counts --bytes held--> loading --valid--> served (the fact `policy`)
  *                        \-- not held --> fetch.ts --on disk--^
  *
- * A version that names files is served once they are here too, or were asked for in vain (docs/rules/FILES.md).
+ * A version that names files is served once they are here too, or no bolt could supply them (docs/rules/FILES.md).
+ * With signed policies, authors.ts has the last word on which version is served.
  */
 import type { DryRunQuestion } from "../../fleet-model/dry-run.ts";
 import { Bug, required } from "../../kernel/assert.ts";
@@ -56,7 +57,7 @@ import type { FileOutcome, FilePartRequest } from "../../protocol/files.ts";
 import type { Hostname } from "../../pattern/hostname.ts";
 import type { VersionReport } from "../../protocol/policy.ts";
 import { historyAnswer } from "./versions.ts";
-import { followAuthors, initialAuthors, mayServe, resetAuthors, tellAuthors, withOwnLists } from "./authors.ts";
+import { followAuthors, initialAuthors, mayServe, resetAuthors, answerAuthors, withOwnLists } from "./authors.ts";
 import { exportVersion, notePull, onExportLoaded } from "./export.ts";
 import { onStandbyDue, onStandbyReply, standbyDeadline } from "./standby-files.ts";
 import { noteForgotten, savedBase, saveRestoredBase } from "./stacks-base.ts";
@@ -130,7 +131,7 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
         },
         "config-export": ({ version }, call) => exportVersion(room, call, version, ctx),
         "config-pull": (request, call) => notePull(room, call, request, ctx),
-        authors: (_, call) => tellAuthors(room.authors, call, ctx),
+        authors: (_, call) => answerAuthors(room.authors, call, ctx),
         "authors-reset": (request, call) => resetAuthors(room.authors, call, request, ctx),
         "config-rollback": (request, call) => rollBack(room, call, request, ctx),
         "config-history": (_, call) => ctx.respond(call, historyAnswer(room, ctx.world)),
@@ -189,7 +190,7 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
         "authors-reset": ({ call, held }) => {
           room.authors.held = held;
           this.#update(ctx);
-          tellAuthors(room.authors, call, ctx);
+          answerAuthors(room.authors, call, ctx);
         },
         fetched: ({ tree, length }) => {
           room.storing.delete(tree);
@@ -267,7 +268,7 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
     ctx.load({ type: "policy", digest, from: first, limit: publishingLimits.pageBytes }, { type: "page", call });
   }
 
-  /** `hostname`: under which the fleet knows the agent that asks; null when it does not. */
+  /** `hostname` is the agent's name in the fleet; null for an agent that is not in it. */
   onAgentFile(call: CallId, hostname: Hostname | null, request: FilePartRequest, ctx: PolicyContext): void {
     giveToAgent(this.#room.files, call, hostname, request, ctx);
   }
@@ -285,7 +286,7 @@ export class PolicyPublishing implements Room<PolicyContinuations, PolicyState> 
   #onPublished({ call, outcome }: Extract<Fact, { type: "published" }>, ctx: PolicyContext): void {
     if (call === null) {
       this.#room.isPublishingFirst = false;
-      // Retried at the next event: at once it would fail again.
+      // The first publish is retried at the next event; at once it would only fail again.
       if (!outcome.ok) return;
     } else if (outcome.ok) onPublished(this.#room, call, outcome.value, ctx);
     else onPublishFailed(this.#room, call, outcome.refusal, ctx);

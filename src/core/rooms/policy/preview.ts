@@ -1,4 +1,7 @@
-/** What a dry run shows beyond names, and whether a publish still is what its operator saw (PO-25 to PO-27, PO-30). */
+/**
+ * Makes the preview of a publish, with the changed texts. Refuses a publish that differs from the preview that its
+ * operator confirmed, or that would undo other versions (PO-25 to PO-27, PO-30).
+ */
 import type { Refusal } from "../../kernel/refusal.ts";
 import { changedTexts } from "../../policy/changed-texts.ts";
 import { changesMax } from "../../policy/difference.ts";
@@ -24,7 +27,7 @@ export function previewOf(
   const digests = new Set(filesOf(policy).map(({ digest }) => digest));
   return {
     after: world.policy?.digest ?? "",
-    // Authors compare for themselves.
+    // An author's vigocli compares the texts itself.
     texts: request.sent === undefined ? changedTexts(world.policy?.policy ?? null, policy, bounds) : [],
     elsewhere: isLive ? null : undoneBy(room, request, world),
     lacking: [...digests].filter((digest) => !room.files.held.has(digest)),
@@ -42,7 +45,7 @@ export function whyNotAsMeant(room: PolicyRoom, tree: string, request: PublishRe
   const isChanging = room.publishing.size > 0 || room.loading !== null;
   if (request.after !== undefined && (request.after !== live || isChanging))
     return planChanged("another version has come since, so nothing was published");
-  // What it withdraws is known once it is in the history.
+  // The versions that a rollback withdraws are known only once it is in the history, so a checked publish waits.
   const isRollingBack = [...room.publishing.values()].some(({ rollback }) => rollback !== undefined);
   return isRollingBack && request.stacks === "checked" ? publishingBusy : null;
 }

@@ -1,5 +1,5 @@
 /**
- * Publishing of a policy, and rollback to an old one. Bytes and row are written in one transaction before the answer
+ * Publishes a policy, or rolls back to an old one. Bytes and row are written in one transaction before the answer
  * with the new version (PO-10). A standalone server writes no row.
  *
  *   validated --comes from a folder--> it is compared with withdrawn versions (withdrawn-check.ts) --> as below
@@ -42,7 +42,7 @@ import { displacedBy, isAwaitingFiles, missingFiles } from "./kept-files.ts";
 import { filesOf } from "../../policy/file-source.ts";
 import type { FileOutcome } from "../../protocol/files.ts";
 import { required } from "../../kernel/assert.ts";
-import { advance, initialAuthors, learnSigning, mayServe, whyNotSigned, withOwnLists } from "./authors.ts";
+import { advanceHeld, initialAuthors, learnSigning, mayServe, whyNotSigned, withOwnLists } from "./authors.ts";
 import { baseOf, saveBase } from "./stacks-base.ts";
 import { answerPublished } from "./standby-files.ts";
 import { findVersion } from "./versions.ts";
@@ -51,9 +51,11 @@ import { needsWithdrawnCheck, onCheckStep, startWithdrawnCheck, type CheckInput 
 import type { Rollback } from "../../roster/row.ts";
 
 /**
- * Validates a policy and publishes it; a dry run only answers with the changes. `readers`: what bolts and agents read,
- * once a policy that uses something new has waited for that. `hasFiles`: its files were stored in this very step. They
- * are not kept for a publish that has to ask bolts again because the live policy has changed, so it stores them anew.
+ * Validates a policy and publishes it; a dry run only answers with the changes. A step that has to wait puts the
+ * request aside and calls this function again later, so all checks are repeated against the state of that moment.
+ *
+ * `readers` is what the other bolts have answered about their levels. `hasFiles` is true only in the step in which the
+ * files were stored: they are not kept while a publish waits for other bolts again, so it stores them anew afterwards.
  */
 export function publish(
   room: PolicyRoom,
@@ -79,6 +81,7 @@ export function publish(
   const live = world.policy;
   const isCounted = live !== null && (request.census !== undefined || mayLeave(live.policy, validated.value));
   const census = isCounted ? (request.census ?? startCensus(room, call, request, ctx)) : undefined;
+  // Other bolts are being asked for their machines.
   if (census === null) return;
   const newest = acceptedOf(world, history).at(-1);
   const isLive = live?.digest === tree && newest?.tree === tree;
@@ -87,13 +90,14 @@ export function publish(
   const unseen = newest === undefined || isSeen(newest.tree) ? null : newest.version;
   const level = policyLevel(validated.value);
   const known = readers ?? (isLive || level === 1 ? undefined : askReaders(room, call, request, level, ctx));
+  // Other bolts are being asked for their levels.
   if (known === null) return;
   const behind = known === undefined ? null : leftBehind(known, validated.value);
   if (behind !== null && behind.bolts.length > 0 && request.leaveBehind !== true) {
     return refuse(call, refusals.boltsBehind(behind.bolts), ctx);
   }
   const files = filesOf(validated.value);
-  // Also for the live policy: that brings back a file that the store has lost.
+  // The files of the live policy are stored too, which brings back any that the store has lost.
   if (files.length > 0 && !dryRun && !hasFiles) {
     room.files.named.set(tree, files);
     room.files.importing.set(call, { tree, request, readers: known ?? null });
@@ -148,7 +152,7 @@ function finish(room: PolicyRoom, call: CallId, request: PublishRequest, checked
   ctx.offer({ type: "publish", call, tree, bytes, comment, above, rollback });
 }
 
-/** Takes what the comparison with withdrawn versions waited for, and goes on with the publish once that is over. */
+/** Passes a load or a reply to the check against withdrawn versions, and resumes the publish once that is over. */
 export function onChecking(room: PolicyRoom, call: CallId, came: CheckInput, ctx: PolicyContext): void {
   const request = onCheckStep(room, call, came, ctx);
   if (request !== null) publish(room, call, request, ctx);
@@ -213,7 +217,7 @@ function publishStandalone(
 /** The setting with the history of a standalone server. */
 export const historySetting = "policy-history";
 
-/** A version in that setting: written out, because these names are on disk. */
+/** A version in that setting. The type is spelled out because these names are on disk. */
 export type SavedVersion = {
   readonly row: RowId | null;
   readonly author: BoltId | null;
@@ -224,7 +228,6 @@ export type SavedVersion = {
   readonly rollback?: { readonly to: number; readonly push: boolean };
 };
 
-/** The write of that setting. */
 export function historyWrite(standaloneHistory: readonly SavedVersion[]): Extract<Write, { type: "setting" }> {
   return { type: "setting", name: historySetting, value: JSON.stringify(standaloneHistory) };
 }
@@ -312,7 +315,7 @@ export function policyAtStart(
   const standaloneHistory = savedHistory(settings);
   const history = acceptedOf(world, historyOf(world, standaloneHistory));
   const { authors } = initialAuthors({ policies, settings });
-  advance(authors, history);
+  advanceHeld(authors, history);
   for (const { tree, version, row } of [...standaloneHistory, ...history].reverse()) {
     const bytes = mayServe(authors, tree) ? held.get(tree) : undefined;
     if (bytes !== undefined && !(validPolicy(bytes) instanceof Malformed)) return { version, digest: tree, row, bytes };

@@ -9,13 +9,13 @@ import { mayServe } from "./authors.ts";
 import { acceptedOf, historyOf, keptPolicies, type PolicyVersion } from "./history.ts";
 import type { PolicyContext, PolicyRoom, Withdrawal } from "./state.ts";
 
-/** The number of the version that a rollback went back to. Earlier releases said that in its comment alone. */
+/** The number of the version that a rollback went back to. Older software wrote it only into the comment. */
 export function targetOf({ rollback, comment }: PolicyVersion): number | undefined {
   const [, said] = /^back to version (\d{1,15})$/u.exec(comment) ?? [];
   return rollback?.to ?? (said === undefined ? undefined : Number(said));
 }
 
-/** What is withdrawn after the last of these versions, the oldest first. */
+/** The versions that are withdrawn once all of these have been published, the oldest first. */
 export function withdrawalsIn(versions: readonly PolicyVersion[]): Withdrawal[] {
   const after: (readonly Withdrawal[])[] = [];
   for (const [at, rollback] of versions.entries()) {
@@ -29,13 +29,13 @@ export function withdrawalsIn(versions: readonly PolicyVersion[]): Withdrawal[] 
   return (after.at(-1) ?? []).filter(({ version, rollback }) => version.tree !== rollback.tree);
 }
 
-/** The versions from before the founding of its spanner, while a bolt serves the last of them. */
+/** The history from before this bolt founded its spanner; empty once it has served another policy than the first. */
 export function versionsBeforeFounding({ standaloneHistory }: PolicyRoom, world: World): readonly PolicyVersion[] {
   const [first] = world.roster.view().policies;
   return first?.author === world.self && first.tree === standaloneHistory.at(-1)?.tree ? standaloneHistory : [];
 }
 
-/** The live version and those that could be served before it. Unlike those that count, they include older releases. */
+/** The live version and those that could be served before it. Unlike `countingVersions`, this keeps older releases. */
 export function servedVersions(
   room: PolicyRoom,
   world: World,
@@ -47,21 +47,21 @@ export function servedVersions(
   return whole.slice(0, whole.findLastIndex(({ tree }) => !room.held.has(tree) || mayServe(room.authors, tree)) + 1);
 }
 
-/** The newest of them, as far back as their bytes are kept. */
+/** The newest served versions, as far back as their bytes are kept. */
 export function recentVersions(room: PolicyRoom, world: World): readonly PolicyVersion[] {
   const served = servedVersions(room, world);
   const earlier = versionsBeforeFounding(room, world);
   return (earlier.length > 1 ? [...earlier, ...served.slice(1)] : served).slice(-keptPolicies);
 }
 
-/** Asked for each reply with a catalog, so it does not go through a long history. */
+/** The numbers of the withdrawn versions. Each reply with a catalog needs them, so only the newest are searched. */
 export function withdrawnNumbers(room: PolicyRoom, world: World): readonly number[] {
   const newest = historyOf(world, room.standaloneHistory).slice(-keptPolicies);
   if (newest.every((one) => targetOf(one) === undefined)) return [];
   return withdrawalsIn(servedVersions(room, world, newest)).map(({ version }) => version.version);
 }
 
-/** Serves a policy. A bolt that was away may come to it without ever serving the rollback before it. */
+/** Serves a policy, and has machines pushed if it is a rollback, or if this bolt skipped one while it was away. */
 export function serveLive(room: PolicyRoom, live: LivePolicy, ctx: PolicyContext): void {
   const before = ctx.world.policy;
   ctx.offer({ type: "policy", live });

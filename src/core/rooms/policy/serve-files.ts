@@ -5,10 +5,10 @@ import type { CallId } from "../context.ts";
 import * as refusals from "./refusals.ts";
 import type { FileRead, FilesState, PolicyContext } from "./state.ts";
 
-/** Parts on their way from the disk to agents: far fewer than the requests that a bolt keeps open (FI-7). */
+/** The most parts that are read for agents at once: far fewer than the requests that a bolt keeps open (FI-7). */
 export const readsMax = 256;
 
-/** `hostname`: under which the fleet knows this agent; null when it does not. */
+/** `hostname` is the agent's name in the fleet; null for an agent that is not in it. */
 export function giveToAgent(
   files: FilesState,
   call: CallId,

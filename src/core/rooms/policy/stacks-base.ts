@@ -1,6 +1,7 @@
 /**
- * Which versions of other bolts this server knew at its last publish or pull. A later one is not in its stacks/, and a
- * publish from there would undo it (PO-27). Nor is any version that came after the backup that it was restored from.
+ * Keeps the "base" of this server's stacks/ folder: the versions that the server knew at its last publish or pull. The
+ * folder lacks the changes of any later version, so a publish from it would undo them (PO-27). After a restore it also
+ * lacks all versions that came after the backup.
  */
 import { encodePolicy, unsigned } from "../../policy/codec.ts";
 import { policyDigest } from "../../policy/live.ts";
@@ -17,7 +18,7 @@ import { countingVersions } from "./versions.ts";
 
 const setting = "stacks-base";
 
-/** Null: its policies were stored by a release that did not remember this. */
+/** The base at a start; null when the policies on disk were stored by older software, which kept none. */
 export function savedBase({ policies, settings }: Pick<SavedState, "policies" | "settings">): StacksBase | null {
   const text = settings.get(setting);
   // Only this file writes it, into a checksummed record.
@@ -26,8 +27,8 @@ export function savedBase({ policies, settings }: Pick<SavedState, "policies" | 
 }
 
 /**
- * The state that a primary has taken back from its standby, with the base of the database that gave way to it: stacks/
- * is in no copy, so it is as old as that one (PO-31). `served`: the version that it served.
+ * Puts the base of a primary's `former` database into the state that it has taken back from its standby. stacks/ is in
+ * no copy, so it is as old as the former database (PO-31). `served` is the version which that database served.
  */
 export function withFormerBase(saved: SavedState, former: SavedState, served: number): SavedState {
   const base = savedBase(former) ?? savedBase(saved) ?? { rows: [], body: null };
@@ -35,7 +36,7 @@ export function withFormerBase(saved: SavedState, former: SavedState, served: nu
   return { ...saved, settings: new Map([...saved.settings, [name, value]]) };
 }
 
-/** At a start: what `withFormerBase` has put in is not on disk yet. */
+/** Stores the base at a start, because `withFormerBase` has changed it only in memory. */
 export function saveRestoredBase({ base }: PolicyRoom, ctx: PolicyContext): void {
   if (base?.restoredAt !== undefined && ctx.world.storeFailed === null) ctx.store([baseWrite(base)], [], null);
 }
@@ -44,7 +45,7 @@ export function baseWrite({ rows, body, restoredAt }: StacksBase): Extract<Write
   return { type: "setting", name: setting, value: JSON.stringify({ rows, body, restoredAt }) };
 }
 
-/** The base of stacks/ that say what `policy` says, and were made with all known versions in sight. */
+/** The base of a folder that has just been published or pulled as `policy`: it covers all versions known now. */
 export function baseOf(policy: Policy, world: World): StacksBase {
   return { rows: lastRows(world.roster), body: signedBody(policy) };
 }
@@ -63,7 +64,7 @@ function signedBody(policy: Policy): string | null {
   return policy.signing === undefined ? null : policyDigest(encodePolicy(unsigned(policy)));
 }
 
-/** Own versions that peers bring are newer than this disk, and so than its stacks/ (PO-31). */
+/** When peers bring back versions that this bolt published and has forgotten, stacks/ lacks them too (PO-31). */
 export function noteForgotten(room: PolicyRoom, rows: readonly SignedRow[], ctx: PolicyContext): void {
   const { self, ownIncarnations, roster } = ctx.world;
   const numbers = rows.flatMap(({ message: { origin, incarnation, body } }) =>
@@ -75,7 +76,7 @@ export function noteForgotten(room: PolicyRoom, rows: readonly SignedRow[], ctx:
   saveBase(room, { ...base, restoredAt }, ctx);
 }
 
-/** The newest version that counts and that stacks/ cannot know; null without one. */
+/** The newest version whose changes stacks/ lacks, and which a publish would undo; null when there is none. */
 export function publishedElsewhere(room: PolicyRoom, world: World): Elsewhere | null {
   const { base } = room;
   if (base === null) return null;
@@ -95,7 +96,7 @@ export function publishedElsewhere(room: PolicyRoom, world: World): Elsewhere | 
   return null;
 }
 
-/** Rollbacks and what they have withdrawn: a folder has to lack those changes, which withdrawn-check.ts sees to. */
+/** Rollbacks and the versions that they have withdrawn. withdrawn-check.ts compares a folder with their content. */
 function judgedByContent(room: PolicyRoom, world: World): readonly PolicyVersion[] {
   const versions = withdrawalsIn(recentVersions(room, world)).flatMap(({ version, rollback }) => [version, rollback]);
   return versions.every(({ tree }) => room.held.has(tree)) ? versions : [];

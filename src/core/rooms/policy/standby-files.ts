@@ -1,6 +1,6 @@
 /**
- * The files of a policy are in no copy: the standby fetches them like any bolt. With `sync: one` a publish is answered
- * only once it has them all, which shows in that it gives out a part of each (SB-39).
+ * With `sync: one`, delays the answer to a publish until the standby has all files of the policy (SB-39). They are not
+ * in its copy of the database; it fetches them like any bolt. It has a file once it can give out the first part.
  *
  *   published --> next file asked --given--> next file, or answered
  *                       '--not given--> asked again after a pause --out of time--> STANDBY_AWAITED
@@ -14,7 +14,7 @@ import type { AwaitedFiles, FilesState, PolicyContext } from "./state.ts";
 
 const askTimeout = ofMs(5_000);
 const pause = ofMs(200);
-/** The most stays below the time for which vigocli waits for a publish. */
+/** How long the standby is waited for. `most` is below the time for which vigocli waits for a publish. */
 const patienceMs = { least: 10_000, perFile: 100, perMebibyte: 1_000, most: 150_000 } as const;
 
 export function answerPublished(files: FilesState, call: CallId, answer: Published, ctx: PolicyContext): void {

@@ -1,4 +1,7 @@
-/** The state of the policy room, its continuations and its limits. */
+/**
+ * The state of the policy room, its continuations and its limits. Throughout the room, `tree` is the digest of a
+ * policy's bytes, and a policy or a file is "held" when it is on this bolt's disk.
+ */
 import type { BoltId } from "../../kernel/id.ts";
 import type { Micros } from "../../kernel/time.ts";
 import type { Hostname } from "../../pattern/hostname.ts";
@@ -33,15 +36,16 @@ export interface PolicyFetch {
   readonly receivedBytes: number;
 }
 
-/** A policy that is being written to disk, by the call that published it. */
+/** A policy that is being written to disk, with all that the answer to its publish needs. */
 export interface PendingPublish {
   readonly tree: string;
   readonly length: number;
   readonly difference: PolicyDifference & { readonly leaving?: LeavingReport };
+  /** The number of the newest version, if its bytes or files have not reached this bolt yet. */
   readonly unseen: number | null;
   readonly behind: LeftBehind | null;
   readonly displaced: readonly number[];
-  /** Of a publish from a folder. */
+  /** Null unless the policy comes from a folder. */
   readonly base: StacksBase | null;
   readonly rollback: Rollback | undefined;
 }
@@ -49,9 +53,9 @@ export interface PendingPublish {
 /** A request to publish a policy. */
 export interface PublishRequest extends PublishOptions {
   readonly bytes: Uint8Array;
-  /** Once other bolts were asked for their machines. */
+  /** Set once other bolts were asked for their machines. */
   readonly census?: Census;
-  /** Once it was compared with the withdrawn versions. */
+  /** Set once the policy was compared with the withdrawn versions. */
   readonly checked?: Pick<WithdrawnCheck, "at" | "found">;
 }
 
@@ -65,11 +69,11 @@ export interface Withdrawal {
 export interface WithdrawnCheck {
   readonly request: PublishRequest;
   readonly tree: string;
-  /** Names the newest version and the served one; with others the result does not hold. */
+  /** Identifies the newest version and the served one. The result is void once either has changed. */
   readonly at: string;
-  /** Those still to be compared with, the last one next. */
+  /** The withdrawals still to be compared with; the last one is next. */
   left: Withdrawal[];
-  /** The bytes of the rollback of that one and then its own, as far as they are loaded. */
+  /** The bytes loaded so far for the next withdrawal: first of its rollback, then of its withdrawn version. */
   policies: Uint8Array[];
   /** The files whose lines that comparison needs and that are still to be read, the last one next. */
   unread: FileSource[];
@@ -79,19 +83,20 @@ export interface WithdrawnCheck {
 
 /** The machines that other bolts have named. */
 export interface Census {
-  /** Those that named all of theirs. */
+  /** The bolts that have named all their machines. */
   readonly answered: Set<BoltId>;
-  /** Each with whether its agent removes jobs that have left. */
+  /** For each machine, whether its agent removes the jobs that have left its policy. */
   readonly machines: Map<Hostname, boolean>;
 }
 
-/** A publish that waits for what other bolts and their agents read. */
+/** A publish that waits to learn which level of policies other bolts and their agents can read. */
 export interface PendingReaders {
   readonly request: PublishRequest;
-  /** What a bolt has to read. */
+  /** The level that this policy needs. */
   readonly level: number;
-  /** Names of those that read less, and of those that did not answer. */
+  /** The names of the bolts with a lower level. */
   readonly bolts: string[];
+  /** The names of the bolts that did not answer. */
   readonly unknown: string[];
   readonly agents: OldAgentsPage["agents"][number][];
   /** There are more old agents than were looked at. */
@@ -108,10 +113,10 @@ export interface PendingImport {
 /** A publish whose answer waits until the standby holds its files. */
 export interface AwaitedFiles {
   readonly answer: Published;
-  /** Those that it has not shown yet, the next one last. */
+  /** The files that the standby has not been seen to have; the last one is next. */
   readonly left: FileSource[];
   readonly until: Micros;
-  /** Null while it is being asked. */
+  /** Null while the standby is being asked. */
   retryAt: Micros | null;
 }
 
@@ -131,7 +136,7 @@ export interface FileRead {
 
 /** The files that policies name by `source`. */
 export interface FilesState {
-  /** By the digest of each policy that names any; null for one that this build cannot serve. */
+  /** The files of each policy that names any, by its digest; null for a policy that this build cannot serve. */
   readonly named: Map<string, readonly FileSource[] | null>;
   /** The policies that file-index.ts has dealt with. */
   indexed: readonly string[];
@@ -139,8 +144,9 @@ export interface FilesState {
   readonly held: Set<string>;
   readonly importing: Map<CallId, PendingImport>;
   readonly awaited: Map<CallId, AwaitedFiles>;
-  /** What should be held, by digest, with the newest policy that names it; and for which policies that holds. */
+  /** The files to keep, by digest, each with the newest policy that names it. */
   wanted: Map<string, { readonly file: FileSource; readonly tree: string }>;
+  /** Identifies the policies from which `wanted` was computed; null when it has to be computed anew. */
   wantedFor: string | null;
   fetch: FileFetch | null;
   /** The digests left in this round, the next one last, and the bolts that did not answer in it. */
@@ -148,7 +154,7 @@ export interface FilesState {
   readonly silent: Set<BoltId>;
   /** Wanted files that could not be had, with the reason. */
   readonly unavailable: Map<string, string>;
-  /** The time of the next round, and the number of those that left something unavailable. */
+  /** The time of the next round, and the number of rounds in a row that left a file unavailable. */
   retryAt: Micros | null;
   rounds: number;
   /** Parts that are being read. */
@@ -165,7 +171,7 @@ export type FileContinuation = { readonly type: "file" } & (
 export interface DryRunOrder {
   job: number;
   readonly on: DryRunTarget;
-  /** All of the answer but what the machine finds. */
+  /** The answer for the operator, still without the machine's report. */
   readonly answer: Published;
   /** Empty: no line is for this machine. */
   readonly catalog: Uint8Array;
@@ -173,7 +179,7 @@ export interface DryRunOrder {
   readonly signing: Signing | undefined;
   sent: number;
   readonly begunAt: Micros;
-  /** When it is sent anew after a broken stream, and how often it was. */
+  /** When the catalog is sent anew after a broken stream, and how often that has happened. */
   retryAt: Micros | null;
   retries: number;
 }
@@ -184,7 +190,7 @@ export interface DryRunJob extends Omit<DryRunTarget, "bolt"> {
   readonly parts: readonly Uint8Array[];
   readonly received: number;
   readonly signing?: Signing | undefined;
-  /** Who waits for the report; null while pages are missing. */
+  /** The call that waits for the report; null while pages are missing. */
   readonly call: CallId | null;
   readonly until: Micros;
 }
@@ -197,9 +203,9 @@ export interface DryRuns {
 }
 
 export interface AuthorsState {
-  /** The newest list and release that this bolt has followed to; null before any. */
+  /** The newest list and release that this bolt has accepted; null before the first. */
   held: Standing | null;
-  /** Of the signed policies here, by their digests. */
+  /** The list, release and signatures of each signed policy here, by its digest. */
   readonly versions: Map<string, VersionStanding>;
 }
 
@@ -207,7 +213,7 @@ export interface AuthorsState {
 export interface StacksBase {
   /** The last POLICY row of each bolt. */
   readonly rows: readonly string[];
-  /** Of a signed policy: its digest without the signatures. */
+  /** The digest of a signed policy without its signatures; null for an unsigned one. */
   readonly body: string | null;
   /** The server came back from a backup, whose stacks/ knows no version above this one. */
   readonly restoredAt?: number | undefined;
@@ -237,7 +243,7 @@ export interface PolicyState {
   /** The time of the next fetch after no bolt had a policy, and the number of failures. */
   readonly retryAt: Micros | null;
   readonly failures: number;
-  /** Digests of the policies that are passed over until then, for older ones. */
+  /** Digests of the policies that are skipped until `retryAt`, so that older ones are fetched meanwhile. */
   readonly unavailable: ReadonlySet<string>;
   readonly authors: AuthorsState;
   readonly base: StacksBase | null;
@@ -280,7 +286,7 @@ export interface PolicyContinuations {
   readonly file: FileContinuation;
   readonly gather:
     | { readonly type: "census" }
-    /** `from`: after how many of its old agents the page begins that each bolt was asked for. */
+    /** `from`: for each bolt, the offset of the page of old agents that it was asked for. */
     | { readonly type: "readers"; readonly from: Map<BoltId, number> };
 }
 export type PolicyContinuation = PolicyContinuations[keyof PolicyContinuations];
@@ -291,7 +297,7 @@ export type PolicyContext = RoomContext<PolicyContinuations>;
 export interface Comparison {
   readonly call: CallId;
   readonly version: PolicyVersion;
-  /** Null: there is none before it. */
+  /** The version that was served before it; null for the first. */
   readonly before: PolicyVersion | null;
   /** The bytes of the version itself, once they are loaded. */
   readonly bytes: Uint8Array | null;

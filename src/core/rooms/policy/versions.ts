@@ -13,7 +13,7 @@ import { mayServe, signatureReport } from "./authors.ts";
 /** Maximum number of versions in an answer. */
 const historyMax = 200;
 
-/** The accepted versions of which nothing is known that keeps them from being served. The last one is live. */
+/** The accepted versions, without those that are known to be invalid or barred by authors. The last one is live. */
 export function countingVersions(room: PolicyRoom, world: World): readonly PolicyVersion[] {
   return acceptedOf(world, historyOf(world, room.standaloneHistory)).filter(
     ({ tree }) => !room.unservable.has(tree) && (!room.held.has(tree) || mayServe(room.authors, tree)),
@@ -71,7 +71,7 @@ function lackOf({ files }: PolicyRoom, { tree }: PolicyVersion): Pick<VersionRep
   return { lacks: { files: missing.length, first: first.path, why: files.unavailable.get(first.digest) ?? null } };
 }
 
-/** A version after the live one that authors keep from being served is refused, unless it is a proposal. */
+/** Reports the signatures of a version. One after the live version also says why it is not served, unless proposed. */
 function signaturesOf(room: PolicyRoom, { tree }: PolicyVersion, isAfterLive: boolean): Partial<VersionReport> {
   const signatures =
     room.held.has(tree) && !room.unservable.has(tree) ? signatureReport(room.authors, tree) : undefined;

@@ -2,10 +2,10 @@
  * Finds out whether a publish from a folder would bring back what a rollback has withdrawn, and who gave that order
  * (PO-30). One version is compared in a step, so check-ins go on in between.
  *
- *   asked --a version may be a rollback of an earlier release--> the own journal tells --> as below
+ *   asked --a version may be a rollback that older software did not mark--> the own journal is read --> as below
  *         --for each withdrawn version--> it and the rollback are loaded, and files that were edited since are read
  *             --nothing returns--> the publish goes on
- *             --a change returns--> the journal of its bolt names the person --> ditto
+ *             --a change returns--> the journal of its bolt names the person --> the publish gets that finding
  */
 import { required } from "../../kernel/assert.ts";
 import { Malformed } from "../../kernel/bytes.ts";
@@ -27,10 +27,10 @@ import { elsewhereOf } from "./stacks-base.ts";
 import type { PolicyContext, PolicyRoom, PublishRequest, WithdrawnCheck } from "./state.ts";
 
 const nameTimeout = ofMs(2_000);
-/** Changes that a refusal names. */
+/** The most changes that a refusal names. */
 const namedMax = 20;
 
-/** What a check waits for; null when a bolt has not replied. */
+/** The load or the reply that a check has waited for; null when a bolt has not replied. */
 export type CheckInput = LoadPage | PeerReply | FileOutcome | null;
 
 /** After each step a check either waits for a load or a reply, or it is over. */
@@ -66,7 +66,7 @@ function firstRepeat(versions: readonly PolicyVersion[], world: World): PolicyVe
   return versions.find((one) => earlierTwin(one, versions, world) !== undefined);
 }
 
-/** What the check found, unless another version has come since. */
+/** The withdrawn changes that this publish would bring back; null also when another version came after the check. */
 export function returningOf(room: PolicyRoom, { checked }: PublishRequest, world: World): Elsewhere | null {
   return checked?.at === momentOf(room, world) ? checked.found : null;
 }
@@ -76,7 +76,10 @@ function momentOf(room: PolicyRoom, world: World): string {
   return `${newest?.version} ${newest?.row} ${world.policy?.digest}`;
 }
 
-/** The version that an own one repeats: by a publish, or by a rollback with a message at an earlier release. */
+/**
+ * The earlier version with the same bytes as `one`, if this bolt published `one` and it is not known as a rollback.
+ * Older software did not mark a rollback that was given a comment, so only the journal can tell it from a publish.
+ */
 function earlierTwin(one: PolicyVersion, versions: readonly PolicyVersion[], world: World): PolicyVersion | undefined {
   if (targetOf(one) !== undefined || !isOwn(one, world)) return undefined;
   return versions.findLast(({ version, tree }) => version < one.version && tree === one.tree);
@@ -92,13 +95,13 @@ function entriesSince({ wallMs }: PolicyVersion, piece: string): JournalQuery {
   return { type: "journal", isForward: true, ...span, containing, limit: keptPolicies };
 }
 
-/** A version and the entry of its order are made in one step. */
+/** The journal entry of the order that made a version. Both are made in one step, so they have the same time. */
 function entryFor(version: PolicyVersion, page: CheckInput): JournalEntry | undefined {
   const entries = page?.type === "journal" ? page.records.flatMap((record) => entryOf(record) ?? []) : [];
   return entries.find(({ wallMs, detail }) => wallMs === Math.floor(version.wallMs) && detail.endsWith(version.tree));
 }
 
-/** Takes what was loaded or replied. Returns the request of a publish that can go on. */
+/** Takes what was loaded or replied. Returns the request of the publish when the check is over, and null before. */
 export function onCheckStep(
   room: PolicyRoom,
   call: CallId,
@@ -144,7 +147,7 @@ function compareNext(
   return changes.length === 0 ? goOn(call, check, ctx) : askName(call, check, changes, ctx);
 }
 
-/** Leaves a withdrawn version of which nothing returns, or which this bolt cannot read. */
+/** Goes on to the next withdrawal, because nothing of this one returns or this bolt cannot read it. */
 function goOn(call: CallId, check: WithdrawnCheck, ctx: PolicyContext): Progress {
   check.left.pop();
   check.policies = [];
@@ -152,7 +155,7 @@ function goOn(call: CallId, check: WithdrawnCheck, ctx: PolicyContext): Progress
   return loadNext(call, check, ctx);
 }
 
-/** With the rollbacks that only the journal knows as such. */
+/** Marks those versions as rollbacks that only the journal shows to be such. */
 function withJournaled(versions: readonly PolicyVersion[], page: CheckInput, world: World): PolicyVersion[] {
   return versions.map((one) => {
     const twin = earlierTwin(one, versions, world);
@@ -186,7 +189,7 @@ function comparedIn(room: PolicyRoom, check: WithdrawnCheck, world: World): Comp
 function askName(call: CallId, check: WithdrawnCheck, changes: readonly string[], ctx: PolicyContext): Progress {
   const { world } = ctx;
   const { version, rollback } = required(check.left.at(-1), "a change returns without a withdrawal");
-  // The id of a line holds its text.
+  // The id of a line contains its text, which may be a private key.
   const named = {
     changes: changes.slice(0, namedMax).map(hidePrivateKeys),
     more: Math.max(0, changes.length - namedMax),

@@ -19,6 +19,7 @@ import { spreadOf } from "./replies.ts";
 import { lacksRelease, policyReply, signedReply } from "./signed-reply.ts";
 import { believeFormerBolt, heldBackReply, keepUnconfirmed } from "./unconfirmed.ts";
 
+/** `hasAskedCopies` is true when a standby takes the check-in up again after reading its copies. */
 export function checkIn(
   room: EnvoysRoom,
   call: CallId,

@@ -1,6 +1,6 @@
 /**
- * Envoys whose key two machines use (HN-6). The owner sees it at its port and tells the bolts it is linked with, again
- * and again while it lasts. So nothing is stored, and a mark ends by itself.
+ * Marks envoys whose key two machines use (HN-6). The owner's transport notices that, and the owner notifies the linked
+ * bolts again and again while it lasts. So nothing is stored, and a mark expires by itself.
  */
 import { compareKeys } from "../../../fleet-model/fleet-row.ts";
 import type { EnvoyId } from "../../../kernel/id.ts";
@@ -9,7 +9,7 @@ import { duplicateLimits, type DuplicateEnvoy, type DuplicateNotice } from "../.
 import type { World } from "../../context.ts";
 import type { EnvoysContext, EnvoysRoom } from "../state.ts";
 
-/** Each of the two takes the connection once in a check-in interval. */
+/** A mark lasts so many check-in intervals. Each of the two machines takes over the connection once in an interval. */
 const lastsIntervals = 3;
 const timeout = ofMs(5_000);
 
@@ -20,7 +20,7 @@ export class Duplicates {
     this.#room = room;
   }
 
-  /** Takes what the port saw. Others are told at most twice in an interval, whatever agents do. */
+  /** Takes a duplicate that the transport saw. Peers are notified at most twice in an interval, whatever agents do. */
   onSeen(envoy: EnvoyId, addresses: readonly string[], ctx: EnvoysContext): void {
     const { now, config, roster, links } = ctx.world;
     const hostname = this.#room.served.get(envoy)?.hostname;
@@ -33,14 +33,14 @@ export class Duplicates {
     }
   }
 
-  /** Those that last, by hostname. */
+  /** The marks that have not expired, sorted by hostname. */
   current({ now }: World): readonly DuplicateEnvoy[] {
     const known = [...this.#room.duplicates.values()];
     return known.flatMap(({ duplicate, until }) => (until > now ? [duplicate] : [])).sort(compareKeys);
   }
 }
 
-/** False when too many others are kept. */
+/** Sets or renews a mark; returns false when there is no room for it. */
 export function keepDuplicate(
   { duplicates }: EnvoysRoom,
   { envoy, hostname, addresses, lastsMs }: DuplicateNotice,

@@ -11,9 +11,8 @@ const enough = 3;
 
 /**
  * At most `most` endpoints: this bolt, its standby (SB-18), then members whose TLS pin is known. Each bolt chooses
- * others, so that the agents of a dead one do not all turn to the same few. Drained bolts come last: they hand on what
- * they adopt (DR-9).
- * An agent believes all of them, so none is named whose policy is not accepted here (KE-9).
+ * a different order, so that the agents of a dead one do not all turn to the same few. Drained bolts come late, because
+ * they hand on what they adopt (DR-9). An agent trusts all of them, so only accepted bolts are named (KE-9).
  */
 export function endpointsOf(world: World, most: number): readonly BoltEndpoint[] {
   const self = required(world.self, "a bolt that enrolls agents has no key");

@@ -38,7 +38,7 @@ export function fallbackFor(
   ctx: EnvoysContext,
 ): SignedFallback | null {
   const { pair } = room;
-  // The list of another bolt is as good as its own, unless this one accepts only some bolts (KE-9) or has a standby.
+  // An agent may keep a list that another bolt signed, unless this one accepts only some bolts (KE-9) or has a standby.
   const rank =
     hasForeignList === true && (ctx.world.config.policyAccept !== null || pair.listed !== null) ? 0 : fallback;
   const list = fallbackAbove(room, rank, ctx);

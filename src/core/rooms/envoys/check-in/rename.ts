@@ -1,6 +1,6 @@
 /**
- * Another hostname for an envoy, which keeps its key (HN-1 to HN-5). It takes two: the agent asks its owner, with an
- * operator's token for the new name. The owner of that name judges as at an enrollment.
+ * Gives an envoy another hostname under the same key (HN-1 to HN-5). The agent asks its owner, and shows an operator's
+ * token for the new name. The bolt that owns the new name then decides as it would for an enrollment.
  *
  *   held --the name is this bolt's--> granted, under the new name --agent checks in--> held
  *        --it is another's--> (there: granted) --enrolled--> moved, under the new name, as in a hand-over
@@ -51,7 +51,7 @@ export function renameAgent(
   if (record?.state.type === "removed") return refuse(refusals.envoyRemoved(record.hostname));
   if (record === undefined || comparePlacements(request.renames, placementOf(record)) > 0)
     return refuse(refusals.checkInFirst);
-  // Renewed meanwhile, so that it is in the reply.
+  // This starts the renewal of the fallback list, so that it is ready for the reply.
   fallbackAbove(room, 0, ctx);
   if (record.hostname === parsed.value) return answerKnown(room, call, envoy, "enrolled", ctx);
   if (record.state.type === "moved") return refuse(refusals.checkInFirst);
@@ -92,7 +92,7 @@ export function renameForPeer(room: EnvoysRoom, call: CallId, from: BoltId, rena
   refuse(refusals.ownerUnavailable(owner === undefined ? "nobody" : nameOf(ctx.world, owner)));
 }
 
-/** The license is not asked: the fleet does not grow. */
+/** Stores the envoy under its new name. The license is not checked, because the fleet does not grow. */
 function grantName(room: EnvoysRoom, call: CallId, rename: Rename, type: EnrollmentReply, ctx: EnvoysContext): void {
   const refusal = whyNotNamed(room, rename, ctx.world) ?? takenElsewhere(rename, ctx.world);
   if (refusal !== null) return ctx.respond(call, refusedReply(type, refusal));
@@ -107,7 +107,7 @@ function grantName(room: EnvoysRoom, call: CallId, rename: Rename, type: Enrollm
   writeRecord(room, record, true, { type, call }, ctx);
 }
 
-/** Lets the envoy go, and its old hostname, once the owner of the new one has it on disk. */
+/** Hands the envoy over and frees its old hostname, once the owner of the new one has stored it. */
 export function onRelayedRename(
   room: EnvoysRoom,
   outcome: CallOutcome,

@@ -12,10 +12,11 @@ import * as refusals from "../refusals.ts";
 import { endpointOf } from "./endpoints.ts";
 
 /**
- * The span over which `envoys` agents connect anew (EV-13). A connection costs some milliseconds, thirty times a
- * check-in, so at most 100 are opened in a second. With 30,000 it is about 50, which leaves time to collect the garbage
- * of a heap that holds them all. Agents that check in every minute or more often are soon back anyway, so there it is
- * 10 while that fits into an interval. Everybody is back within two intervals.
+ * The span in ms over which `envoys` agents spread their reconnections (EV-13). A connection costs some milliseconds,
+ * thirty times as much as a check-in, so the span lets at most 100 be opened in a second. With 30,000 agents the rate
+ * is about 50, which leaves time to collect the garbage of a heap that holds them all. Agents that check in every
+ * minute or more often are soon back anyway, so their rate is 10 while that fits into an interval. All are back within
+ * two intervals.
  */
 export function spreadOf(envoys: number, intervalMs: number): number {
   const thousands = Math.ceil(envoys / 1_000);
@@ -30,8 +31,9 @@ export function placedReply({ state }: EnvoyRecord, assignment: SignedAssignment
 }
 
 /**
- * Names the owner, another bolt. Its address may have changed since the agent learned it (EV-11). Or the owner is out
- * of the spanner: then this may be the same server under a new key, and the agent has to learn that from it (PL-26).
+ * Tells an agent that another bolt owns it, with that bolt's address, which may have changed (EV-11). If the owner is
+ * out of the spanner the reply says so: this may be the same server under a new key, and the agent must learn it
+ * (PL-26).
  */
 export function elsewhereReply(held: Placement, world: World): Extract<AgentReply, { type: "wait" }> {
   const owner = nameOf(world, held.owner);
@@ -40,7 +42,7 @@ export function elsewhereReply(held: Placement, world: World): Extract<AgentRepl
     : refusals.ownerElsewhere(owner);
   const intervalMs = Math.round(toMs(world.config.checkinUs));
   const spreadMs = spreadOf(Math.max(1, world.fleetOf(held.owner)?.size ?? 0), intervalMs);
-  // Its standby may be promoted any moment (SB-31).
+  // The agent comes back sooner if its owner has a standby, which may be promoted at any moment (SB-31).
   const isSoon = world.roster.view().standbys.has(held.owner);
   const answer = waitReply(refusal, isSoon ? Math.min(spreadMs, intervalMs) : retryMsMax(intervalMs, spreadMs));
   const ownerAt = endpointOf(held.owner, world);

@@ -20,7 +20,7 @@ import { waitReply } from "./replies.ts";
 
 type Report = Extract<AgentRequest, { type: "report" }>;
 
-/** Twice the queue of an agent at once; then one in ten seconds, or two in a shorter check-in interval (KE-15). */
+/** An agent may report twice its queue at once; then a run in ten seconds, or in half a shorter interval (KE-15). */
 const runPace = { burst: 40, every: 10_000_000, namesMax: 4_096 };
 const tooManyRuns: Refusal = { code: "RATE_LIMITED", message: "This agent reports more runs than one machine makes." };
 
@@ -44,7 +44,7 @@ export function takeReport(room: EnvoysRoom, call: CallId, envoy: EnvoyId, repor
   room.reporting.add(envoy);
   const health = healthAfter(served.health, run);
   const { wallMs, config } = ctx.world;
-  // By the clock that is behind: one that is ahead for a moment must not cost any history (T28).
+  // Old runs expire by the earlier of the bolt's and the agent's clock: one that jumps ahead must delete nothing (T28).
   const forgetMs = Math.max(0, Math.min(wallMs, run.startedMs) - Math.floor(toMs(config.retentionUs)));
   const write = { type: "run", envoy, run, health, heldMs: wallMs, forgetMs } as const;
   ctx.store([write], [], { type: "run", call, envoy, health });

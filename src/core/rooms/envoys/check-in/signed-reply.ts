@@ -1,4 +1,7 @@
-/** The reply to a served agent that does not hold the release which its bolt serves (AU-1, AU-4). */
+/**
+ * The replies that bring a served agent a new catalog. With signed policies they also bring the lists of authors and
+ * the release, from which the agent checks the catalog (AU-1, AU-4).
+ */
 import type { ServedRelease } from "../../../authors/served-release.ts";
 import { levelOfAgent, type AgentReply, type ServedReply, type Software } from "../../../fleet-model/agent.ts";
 import type { Hostname } from "../../../pattern/hostname.ts";
@@ -15,10 +18,13 @@ export function lacksRelease(release: ServedRelease, software: Software | undefi
 interface Asking {
   readonly hostname: Hostname;
   readonly software: Software | undefined;
-  /** No other catalog is due. */
+  /** The agent keeps its catalog: it has the current one, or could not read that. */
   readonly isSame: boolean;
 }
 
+/**
+ * A catalog is withheld when the agent has a later release than this bolt, or when it is not the one that was signed.
+ */
 export function signedReply(
   policy: LivePolicy,
   release: ServedRelease,
@@ -37,8 +43,8 @@ export function signedReply(
     ctx.note({ what: "policy-refused", detail: `version ${policy.version}: ${why}` });
   }
   const isGiven = fits && policy.levelFor(hostname) <= level;
-  const isRead = level >= signedLevel && (release.isOn || told !== undefined);
-  const signed = isRead ? { signing: release.offer(isGiven ? hostname : null, told) } : {};
+  const needsSigning = level >= signedLevel && (release.isOn || told !== undefined);
+  const signed = needsSigning ? { signing: release.offer(isGiven ? hostname : null, told) } : {};
   if (isSame || !isGiven) return { type: "same", ...served, ...signed };
   return policyReply(policy, hostname, { ...served, ...signed }, ctx);
 }

@@ -1,4 +1,4 @@
-/** Whether this bolt speaks for an envoy, for questions that change no record and count as no check-in (DY-5). */
+/** Finds out whether an envoy belongs to this bolt, for requests such as dry runs that are no check-in (DY-5). */
 import type { FleetKey } from "../../../fleet-model/fleet-row.ts";
 import type { AgentStanding, World } from "../../context.ts";
 import { elsewhereReply } from "./replies.ts";

@@ -1,6 +1,7 @@
 /**
- * Agents that were placed by a bolt which is out of the spanner. A removed key may be stolen and can sign any
- * placement, so that counts only for a machine that was known before (KE-4 to KE-6). One that left is believed (KE-16).
+ * Agents that were placed by a bolt which is out of the spanner. The key of a removed bolt may be stolen and can sign
+ * any placement, so its assignment counts only for a machine that was known before (KE-4 to KE-6). Any other machine is
+ * "unconfirmed" and waits for an operator. A bolt that has left of its own accord is believed (KE-16).
  *
  *   asks --on record here, or in a fleet--> taken over         --its hostname has another key--> refused
  *        --else--> unconfirmed, in memory --an operator admits it--> on record --asks again--> taken over
@@ -25,7 +26,7 @@ import { isFull, mustWait, writeRecord } from "../records/record-writer.ts";
 import * as refusals from "../refusals.ts";
 import type { EnvoysContext, EnvoysRoom, OperatorCaller } from "../state.ts";
 
-/** Of more, the one that asked longest ago is forgotten. */
+/** When more agents wait, the one that asked longest ago is forgotten. */
 const unconfirmedMax = 1_000;
 /** An agent asks the bolts of its fallback list in turn, one in each interval. */
 const keptIntervals = 32;
@@ -109,7 +110,7 @@ function conflictOf({ ledger, writing }: EnvoysRoom, key: FleetKey, world: World
   return holder === key.envoy ? takenElsewhere(key, world) : refusals.identityConflict(key.hostname);
 }
 
-/** Whether the newest of all that is known here has this key under this hostname. */
+/** Whether the record here, or else the newest row in the fleets of other bolts, has this key under this hostname. */
 function isKnown(room: EnvoysRoom, key: FleetKey, world: World): boolean {
   const record = room.ledger.get(key.envoy)?.record;
   if (record?.hostname === key.hostname && record.state.type !== "removed") return true;
@@ -121,7 +122,7 @@ function isKnown(room: EnvoysRoom, key: FleetKey, world: World): boolean {
   return record === undefined || comparePlacements(newest.placement, placementOf(record)) > 0;
 }
 
-/** At most so many of those that wait here, with the placement that they hold. `text`: only those that it names. */
+/** Up to `most` agents that wait here, with their placements. `text` selects them by hostname or key. */
 export function unconfirmedHere(room: EnvoysRoom, most: number, world: World, text?: string): EnvoyLocation[] {
   const found: EnvoyLocation[] = [];
   for (const { until, ...one } of room.unconfirmed.values()) {
@@ -137,7 +138,7 @@ function isNamed({ envoy, hostname }: FleetKey, text: string): boolean {
   return `${hostname}.`.startsWith(`${text}.`) || text === envoy || (isKeyBeginning(text) && envoy.startsWith(text));
 }
 
-/** `envoys admit`: all bolts tell who waits there by that name. */
+/** `envoys admit`: first asks all bolts which agents of that name wait there. */
 export function admitEnvoy(room: EnvoysRoom, call: CallId, request: AdmitEnvoy, ctx: EnvoysContext): void {
   const own = unconfirmedReply(room, request.envoy, ctx.world);
   ctx.gather(call, { kind: "records", request: { type: "unconfirmed", envoy: request.envoy }, own }, request);
@@ -147,7 +148,7 @@ export function unconfirmedReply(room: EnvoysRoom, text: string, world: World): 
   return { type: "located", found: unconfirmedHere(room, locationsMax, world, text) };
 }
 
-/** Has each bolt that the one agent of that name has asked put it on record. */
+/** If exactly one agent has that name, asks each bolt at which it waits to put it on record. */
 export function onUnconfirmedFound(
   room: EnvoysRoom,
   call: CallId,
@@ -197,7 +198,7 @@ export function replyAdmitted({ type, call }: OperatorCaller, refusal: Refusal |
   else ctx.addReply(call, reply);
 }
 
-/** One bolt that has it on record is enough. */
+/** The admission has succeeded if any bolt has put the envoy on record. */
 export function whyNoneAdmitted(replies: readonly MemberReply[], world: World): Refusal | null {
   if (replies.some(({ reply }) => reply?.type === "accepted")) return null;
   const [refusal] = replies.flatMap(({ reply }) => (reply?.type === "refused" ? [reply.refusal] : []));

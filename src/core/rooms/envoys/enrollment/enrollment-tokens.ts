@@ -1,6 +1,6 @@
 /**
- * Enrollment tokens, called tokens in the protocol: each lets a number of agents enroll whose hostname matches. This
- * bolt signs them and remembers them until they expire; the owner of a hostname counts their uses (EN-2).
+ * Makes, lists and revokes enrollment tokens. Each lets a number of agents enroll whose hostname matches its pattern.
+ * This bolt signs them and remembers them until they expire; the owner of a hostname counts their uses (EN-2).
  *
  * The maker of a token revokes it: its PROFILE names the id to every owner until the token would have expired (EN-7).
  * When the maker is away, or has forgotten the token, the bolt that is asked does so, if it has the token's text.
@@ -86,7 +86,7 @@ export function makeEnrollmentToken(
   if (open.length >= enrollmentTokenLimits.open)
     return refuse(caller, refusals.tooManyEnrollmentTokens(enrollmentTokenLimits.open), ctx);
   if (dryRun) return ctx.respond(call, { type: "token-created", token: null, endpoints: [], dryRun: true });
-  // Not a secret: the signature is what cannot be guessed.
+  // The nonce need not be secret: it is the signature that cannot be guessed.
   const nonce = new Writer();
   for (let byte = 0; byte < 16; byte++) nonce.byte(random.below(256));
   const token = {
@@ -100,7 +100,7 @@ export function makeEnrollmentToken(
   const id = sha256Hex(encodeEnrollmentToken(token));
   const { genesis, expiresMs } = token;
   const terms = { id, genesis, pattern: token.pattern, count, madeMs: world.wallMs, expiresMs };
-  // In memory at once, so that of two made together the second write holds both.
+  // The token is added before it is stored, so that the write of another one made meanwhile includes both.
   room.tokens = [...rememberedTokens(room, world), { ...terms, isRevoked: false }];
   ctx.store([tokensSetting(room)], [{ type: "enrollment-token", token }], {
     type: "enrollment-token",
@@ -109,7 +109,7 @@ export function makeEnrollmentToken(
   });
 }
 
-/** `envoys token list`: all bolts tell their tokens, and then the uses of each token there. */
+/** `envoys token list`: asks all bolts for their tokens, and then for the uses of each token there. */
 export function listEnrollmentTokens(room: EnvoysRoom, call: CallId, ctx: EnvoysContext): void {
   ctx.gather(call, tokensQuestion(room, "", ctx.world), { type: "enrollment-tokens" });
 }
@@ -309,7 +309,7 @@ function storeRevoked(
   if (refusal !== null) return refuse(caller, refusal, ctx);
   const answer = revokedEnrollmentToken(token, world);
   if (dryRun) return answerRevoked(caller, answer, dryRun, ctx);
-  // Stored again even if it is revoked already: that may not be on disk yet.
+  // A token that is revoked already is stored again, because the first write may not be on disk yet.
   const revoked = { ...token, isRevoked: true };
   const held = rememberedTokens(room, world);
   const isKnown = held.some(({ id }) => id === token.id);
@@ -332,15 +332,16 @@ export function onRevoked(
   ctx: EnvoysContext,
 ): void {
   offerRevoked(room, ctx);
-  // SB-38: a standby reads only the PROFILE. Its commit begins before the second of these, and commits end in order.
+  // A standby learns of the revocation only from the PROFILE, so the answer waits for two empty commits: that of the
+  // PROFILE begins before the second of them, and commits end in order (SB-38).
   if (ctx.world.copy?.sending?.isSynchronous === true && waits < 2)
     return ctx.store([], [], { type: "revoked", caller, token, waits: waits + 1 });
   answerRevoked(caller, token, false, ctx);
 }
 
 /**
- * At a start, takes back the revocations that were lost with the database (AD-28): from its host, and later from the
- * PROFILE that names them again. Only their ids are known, so they are kept as expired ones are.
+ * At a start, recovers the revocations that were lost with the database (AD-28): from this bolt's PROFILE, or without
+ * one from `config.former`. Only the ids of the tokens are known, so they are kept like expired ones.
  */
 export function recallRevoked(room: EnvoysRoom, { config, roster, self }: World): void {
   const named = (self === null ? undefined : roster.profile(self)?.message) ?? config.former;

@@ -210,7 +210,7 @@ export function enrollAgent(
   if (isKnown(room, envoy)) return answerKnown(room, call, envoy, "enrolled", ctx);
   const wrong = judgeIssuer(token, ctx.world);
   if (wrong !== null) return ctx.respond(call, refusedReply("enrolled", wrong));
-  // Renewed meanwhile, so that it is in the reply: the agent may lose its owner before its first check-in.
+  // The fallback list is renewed now to be ready for the reply: the agent may lose its owner before its first check-in.
   fallbackAbove(room, 0, ctx);
   const newcomer: EnrollmentRequest = { envoy, hostname: hostname.value, token, last: null };
   if (!again) return enrollByRoute(room, call, newcomer, ctx);
@@ -272,7 +272,7 @@ export function expectedReply(room: EnvoysRoom, world: World): PeerReply {
   return { type: "located", found: [...waiting, ...found] };
 }
 
-/** Whether some bolt serves an offered envoy: by a placement above the offer, or the same one if it is linked. */
+/** Whether a bolt serves an offered envoy by a higher placement than it had before, or a linked bolt by the same. */
 function isServed(record: EnvoyRecord, world: World): boolean {
   const base = record.state.type === "granted" ? record.state.base : null;
   if (base === null) return false;
@@ -293,11 +293,8 @@ export function answerExpected(call: CallId, replies: readonly MemberReply[], ct
     named.sort((a, b) => comparePlacements(a.placement, b.placement)).map((one) => [one.envoy, one]),
   );
   const envoys = [...each.values()].map(({ envoy, hostname, state, placement }) => {
-    const [why, bolt] = [
-      state === "held" ? "unconfirmed" : state === "moved" ? "moved" : "enrolled",
-      placement.owner,
-    ] as const;
-    return { envoy, hostname, why, bolt, boltName: nameOf(ctx.world, bolt) };
+    const why = state === "held" ? "unconfirmed" : state === "moved" ? "moved" : "enrolled";
+    return { envoy, hostname, why, bolt: placement.owner, boltName: nameOf(ctx.world, placement.owner) } as const;
   });
   const missing = missingBolts(replies, "located", ctx.world);
   ctx.respond(call, { type: "expected", envoys: envoys.sort(compareKeys), more, missing });

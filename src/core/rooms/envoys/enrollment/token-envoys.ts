@@ -1,4 +1,4 @@
-/** The envoys that came by an enrollment token, from the records of the bolts that let them in (KE-14). */
+/** Lists the envoys that enrolled with a given token, from the records of all bolts (KE-14). */
 import { compareText } from "../../../kernel/collections.ts";
 import type { EnvoyRecord } from "../../../fleet-model/record.ts";
 import type { TokenEnvoys } from "../../../protocol/enrollment-tokens.ts";
@@ -13,7 +13,7 @@ export function listTokenEnvoys(room: EnvoysRoom, call: CallId, request: TokenEn
   ctx.gather(call, { kind: "records", request, own: tokenEnvoysReply(room, request) }, request);
 }
 
-/** One page, by key; without those that were taken out. */
+/** One page of this bolt's envoys with the token, sorted by key. Envoys that were taken out are left out. */
 export function tokenEnvoysReply({ ledger }: EnvoysRoom, { token, after }: TokenEnvoys): PeerReply {
   const found: EnvoyRecord[] = [];
   for (const { record } of ledger.entries()) {

@@ -129,7 +129,7 @@ export function continueDrain(room: EnvoysRoom, ctx: EnvoysContext): void {
   }
 }
 
-/** True when the envoy was offered, or no bolt may take it. */
+/** Offers the envoy to its target, or records that it has none. Returns false when it is skipped for now. */
 function handOverDrained(room: EnvoysRoom, envoy: EnvoyId, drain: Drain, others: Targets, ctx: EnvoysContext): boolean {
   const record = room.ledger.get(envoy)?.record;
   if (!isMovable(room, record, ctx.world) || room.offers.has(envoy) || room.writing.has(envoy)) return false;
@@ -199,7 +199,7 @@ export function drainTarget(
   refusals = 0,
 ): MoveTarget | null {
   if (to !== null) return others.has(to) ? { to, reason: "ordered" } : null;
-  // Without this bolt, so that the plan shown before the drain is the one carried out (DR-2).
+  // Routing leaves this bolt out, so that the plan shown before the drain is the one carried out (DR-2).
   const owned = world.roster.routing().route(hostname, world.self);
   const owner = owned?.owner.bolt;
   if (owner !== undefined && others.has(owner)) {

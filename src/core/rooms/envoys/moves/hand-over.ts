@@ -282,7 +282,7 @@ export function checkArrivals(room: EnvoysRoom, ctx: EnvoysContext): void {
   for (const target of targets) {
     const bolt = links.has(target) ? target : ctx.random.pick(others);
     if (bolt === undefined || room.arrivalChecks.has(target)) continue;
-    // From a random place: else machines that never come could fill every page.
+    // The page begins at a random place, or machines that never arrive could fill every page.
     const envoys = room.ledger.underwayTo(target, envoysLimits.arrivals, (count) => ctx.random.below(count));
     room.arrivalChecks.add(target);
     ctx.call({ bolt }, { type: "arrived", envoys }, config.tier1Us, { type: "arrivals", target });

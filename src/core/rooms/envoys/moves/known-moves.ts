@@ -1,6 +1,10 @@
 /**
- * The moves of all bolts that this one knows of, in memory alone, and what they change in lists (PL-30, QU-13). An
- * arrival is kept until the copies of both fleets have had time to show it.
+ * The hand-overs ("moves") between any two bolts that this bolt knows of, in memory alone, and how they correct lists
+ * of envoys (PL-30, QU-13). An arrival is kept until the copies of both fleets have had time to show it.
+ *
+ *   promised (the target has stored the offer) --> moving (the source has let go) --> arrived, or removed
+ *
+ * The "height" of a placement is its fence and generation, without the owner.
  */
 import { fleetRow, type FleetKey, type FleetRow, type ServedRow } from "../../../fleet-model/fleet-row.ts";
 import type { FleetTree, RowChange } from "../../../fleet-model/fleet-tree.ts";
@@ -30,11 +34,11 @@ interface KnownMove extends MoveNotice {
 
 export interface MovingState {
   readonly known: Map<EnvoyId, KnownMove>;
-  /** Envoys of which the others are to be told. */
+  /** The envoys whose moves have yet to be sent to the other bolts. */
   readonly untold: Set<EnvoyId>;
   /** The earliest time for the next message. */
   tellAt: Micros;
-  /** When open moves are told again, and old ones forgotten; null without any. */
+  /** When open moves are sent again, and old ones forgotten; null while none is known. */
   renewAt: Micros | null;
 }
 
@@ -44,7 +48,7 @@ interface Room {
 }
 
 export const renewInterval: Micros = ofMs(300_000);
-/** A heartbeat and a pull bring a change to a copy; twice that, for lost ones. */
+/** A change reaches a copy within two intervals, by a heartbeat and a pull. Twice that allows for lost messages. */
 const copyIntervals = 4;
 const sourcesMax = 4;
 
@@ -69,7 +73,7 @@ function stageOf({ state }: EnvoyRecord): MoveStage | null {
   return state.type === "held" ? "arrived" : "removed";
 }
 
-/** No bolt has a connection to a machine on its way. */
+/** The row of a moving envoy. It counts as offline until it has arrived, because no bolt has a connection to it. */
 function rowAt(stage: MoveStage, fields: Omit<ServedRow, "digest" | "reachability">): ServedRow {
   return fleetRow(extended(fields, { reachability: stage === "arrived" ? "online" : "offline" })) as ServedRow;
 }
@@ -107,14 +111,14 @@ export function keepMove({ moving }: Room, notice: MoveNotice, { now, config }: 
   return true;
 }
 
-/** A source that asks for an arrival has let the envoy go; one of an older release says so in no other way. */
+/** A source that asks whether an envoy has arrived has let it go. Older software reports that in no other way. */
 export function confirmPromise(room: Room, { envoy, to }: HandedOverEnvoy, world: World): void {
   const move = room.moving.known.get(envoy);
   if (move?.stage !== "promised" || to.owner !== world.self || !isSamePlacement(targetOf(move), to)) return;
   if (keepMove(room, { ...move, stage: "moving" }, world)) room.moving.untold.add(envoy);
 }
 
-/** A source that is linked anew may have an older disk: what it let go counts as promised until it says so again. */
+/** A source that is linked anew may have an older disk, so its moves count as promised until it reports them again. */
 export function doubtMovesFrom({ moving: { known } }: Room, bolt: BoltId): void {
   for (const [envoy, move] of known) {
     if (move.from === bolt && move.stage === "moving") known.set(envoy, { ...move, stage: "promised" });
@@ -136,7 +140,7 @@ function hidesRowOf(move: KnownMove, source: BoltId, { now, links, self }: World
   return move.until > now || (!isPending(move) && source !== self && !links.has(source));
 }
 
-/** The height by which a bolt has the envoy, as far as is known here. */
+/** The height of the placement by which a bolt serves the envoy, as far as is known here. */
 function servedAt(
   { ledger }: Room,
   bolt: BoltId,
@@ -151,7 +155,7 @@ function hasReached(room: Room, bolt: BoltId, { row }: MoveNotice, world: World)
   return served !== undefined && compareHeights(served, row) >= 0;
 }
 
-/** Whether the envoy is on its way. A mere promise is void beside a source that is there and serves on. */
+/** Whether the envoy is on its way. A mere promise does not count while a linked source still serves it. */
 function isOpen(room: Room, move: KnownMove, world: World): boolean {
   if (!isPending(move) || move.until <= world.now || hasReached(room, move.to, move, world)) return false;
   const servesOn = (bolt: BoltId): boolean =>
@@ -164,7 +168,7 @@ export function isOvertaken(room: Room, notice: MoveNotice, world: World): boole
   return world.roster.view().members.some(({ id }) => hasReached(room, id, notice, world));
 }
 
-/** The move that an envoy is in, by what others told and by the record here; null without one. */
+/** The move that an envoy is in, by what others reported and by the record here; null without one. */
 export function openMove(room: Room, envoy: EnvoyId, world: World): MoveNotice | null {
   const record = room.ledger.get(envoy)?.record;
   const own = record === undefined || world.self === null ? null : noticeOf(record, world.self);
@@ -184,7 +188,7 @@ export function isMovable(room: Room, record: EnvoyRecord | undefined, world: Wo
   return !mayBeRename(record) && !world.links.has(move.from) && servedAt(room, move.from, record, world) === undefined;
 }
 
-/** A promise under a new hostname skips a generation, and no fleet tells whether its source serves on. */
+/** A grant for a rename skips a generation. No fleet shows, under the new name, whether its source still serves it. */
 export function mayBeRename({ state, token }: EnvoyRecord): boolean {
   if (state.type !== "granted" || state.base === null) return false;
   return token !== null && state.placement.generation > state.base.generation + 1;

@@ -17,7 +17,7 @@ import { writeRecords } from "../records/record-writer.ts";
 import type { EnvoysContext, EnvoysRoom } from "../state.ts";
 
 const timeout = ofMs(5_000);
-/** Between two messages: enough for the highest rate of a drain. */
+/** The pause between two messages, short enough to keep up with the fastest drain. */
 const gap = ofMs(50);
 
 /** Called with a record that is on disk, before it enters the ledger. */
@@ -34,7 +34,7 @@ export function noteMove(room: EnvoysRoom, record: EnvoyRecord, ctx: EnvoysConte
   if (state.type === "held" || before?.type === "held") ctx.offer({ type: "moved" });
 }
 
-/** Tells all open moves of this bolt again. `linked`: for this bolt, whose stream has just opened. */
+/** Queues all open moves of this bolt to be sent again. `linked` is the peer whose new stream is the cause, if any. */
 export function retellMoves(room: EnvoysRoom, linked: BoltId | null): void {
   if (linked !== null) known.doubtMovesFrom(room, linked);
   for (const envoy of room.ledger.movingEnvoys()) {
@@ -74,13 +74,13 @@ function renewedNotice(room: EnvoysRoom, envoy: EnvoyId, world: World): MoveNoti
   if (own === null || (own.stage === "promised" && known.isOvertaken(room, own, world))) return null;
   if (known.isPending(own)) known.keepMove(room, own, world);
   const move = room.moving.known.get(envoy);
-  // A move between two other bolts is theirs to tell, or it would be kept alive after its end.
+  // A move between two other bolts is not passed on, or it would be kept alive after its end.
   if (move?.to !== own.to || compareHeights(move.row, own.row) !== 0) return own;
   const { stage, row, from, to, sinceMs } = move;
   return { stage, row, from, to, sinceMs };
 }
 
-/** Takes the notices of a member. The reply: those of the envoys that are served here and are not about to leave. */
+/** Takes the notices of a member. The reply names those of the envoys that are served here and will stay. */
 export function takeNotices(room: EnvoysRoom, notices: readonly MoveNotice[], ctx: EnvoysContext): PeerReply {
   const { byId } = ctx.world.roster.view();
   const valid = notices.filter((notice) => byId.has(notice.to) && canRise(known.targetOf(notice)));
@@ -104,7 +104,7 @@ export function onMovesTold(room: EnvoysRoom, outcome: CallOutcome, ctx: EnvoysC
   if (outcome.ok && outcome.reply.type === "located") endMoves(room, outcome.reply.found, ctx);
 }
 
-/** Stops waiting for envoys that a member serves. Its word never raises the placement on record. */
+/** Stops waiting for envoys that a member serves. A member's report never raises the placement on record. */
 function endMoves(
   room: EnvoysRoom,
   served: readonly { readonly envoy: EnvoyId; readonly placement: Placement }[],

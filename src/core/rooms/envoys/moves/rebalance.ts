@@ -101,7 +101,7 @@ export function continueRebalance(room: EnvoysRoom, ctx: EnvoysContext): void {
   if (room.moves.toRebalance.length > 0 || room.offers.size > 0) return;
   room.moves.toRebalance = [...room.moves.refused.keys()].filter((envoy) => isMisplaced(room, envoy, ctx.world));
   if (room.moves.toRebalance.length > 0) return;
-  // Its end would overwrite a request that is being stored.
+  // Storing the end of the rebalance now would overwrite a request that is being stored.
   if (room.moves.rebalanceRequests > 0) return;
   room.moves.rebalanceAt = null;
   ctx.store([moveSetting("rebalance", null)], [], { type: "rebalanced" });
@@ -112,7 +112,9 @@ export function onRebalanceEnded(room: EnvoysRoom): void {
   room.moves.rebalance = null;
 }
 
-/** True when the envoy was offered. One that cannot leave now is tried again at the end. */
+/**
+ * Offers a misplaced envoy to its bolt, and returns whether it did. One that cannot leave now is retried at the end.
+ */
 function bringHome(room: EnvoysRoom, envoy: EnvoyId, ctx: EnvoysContext): boolean {
   const record = room.ledger.get(envoy)?.record;
   if (!isMovable(room, record, ctx.world) || room.offers.has(envoy)) return false;

@@ -1,7 +1,7 @@
 /**
  * The push of a rollback: each bolt asks those of its agents to check in whose catalog the rollback changes (PO-32).
  *
- * Unlike an operator's push it is not stored and has no time limit. The other catalog is reason enough for a run, and
+ * Unlike an operator's push it is not stored and has no time limit. A changed catalog causes a run by itself, and
  * an agent that is not reached has no stream, so it checks in when it opens one.
  */
 import type { EnvoyId } from "../../../kernel/id.ts";
@@ -9,15 +9,15 @@ import { micros, ofMs, type Micros } from "../../../kernel/time.ts";
 import { LivePolicy } from "../../../policy/live.ts";
 import type { EnvoysContext, EnvoysRoom, RollbackPushState } from "../state.ts";
 
-/** 1,500 agents a second: 15,000 within ten, and their check-ins and reports leave the bolt time for others. */
+/** At 1,500 agents a second, 15,000 are pushed in ten, and their check-ins and reports leave time for other work. */
 const gapUs = 666;
 /** Envoys looked at in one step; each may need two catalogs made. */
 const pageMax = 50;
-/** A bolt that was held up makes up for so much at most, so that no herd follows. */
+/** A bolt that was delayed catches up on at most this much time, so that agents do not all come at once. */
 const catchUpUs = 100_000;
 /** Nobody waits for the acknowledgement; this bounds the pushes under way. */
 const timeout = ofMs(2_000);
-/** Rollbacks in quick succession whose machines are still to be pushed. */
+/** The most rollbacks in quick succession that are remembered while their machines are pushed. */
 const replacedMax = 4;
 
 export class RollbackPush {
@@ -33,7 +33,7 @@ export class RollbackPush {
     this.#nextAt = state?.nextAt ?? micros(0);
   }
 
-  /** The bolt serves a rollback in place of `before`. */
+  /** Starts the push when the bolt has begun to serve a rollback in place of `before`. */
   begin({ ledger }: EnvoysRoom, before: LivePolicy, now: Micros): void {
     this.#left = [...ledger.heldEnvoys()].reverse();
     this.#replaced = this.#left.length === 0 ? [] : [...this.#replaced, before].slice(-replacedMax);

@@ -18,7 +18,7 @@ const staleIntervals = 3;
 
 export function beginRemembering(room: EnvoysRoom, ctx: EnvoysContext): void {
   const { world } = ctx;
-  // The rows may never come: peers replace them with those of this incarnation.
+  // Members are asked in any case, because peers may replace the old rows with those of this process before they come.
   reconcileOnce(room, ctx);
   const { staleAfterUs, tier1Us } = world.config;
   room.reconciliation.rememberUntil = after(world.now, staleAfterUs ?? micros(staleIntervals * tier1Us));
@@ -44,7 +44,7 @@ export function rememberFleet(room: EnvoysRoom, rows: readonly FleetRow[], ctx: 
   room.reconciliation.rememberUntil = null;
 }
 
-/** Tells others which envoys were taken out: the last rows of a dead bolt would bring them back (PL-19). */
+/** Has the rows of removed envoys made anew, because the last fleet of a dead bolt would bring them back (PL-19). */
 export function tellRemoved({ ledger, ownFleet }: EnvoysRoom): void {
   for (const { record } of ledger.entries()) if (record.state.type === "removed") ownFleet.markDirty(record.envoy);
 }

@@ -139,7 +139,9 @@ export class Ledger {
     return sorted(this.#underway.keys(), compareText);
   }
 
-  /** At most `most` envoys under way to this bolt; of more, those from the place that `pick` returns. */
+  /**
+   * Up to `most` envoys under way to the target. If there are more, the page begins at the index that `pick` returns.
+   */
   underwayTo(target: BoltId, most: number, pick: (count: number) => number): readonly HandedOverEnvoy[] {
     const held = this.#underway.get(target) ?? new Map<EnvoyId, Placement>();
     const first = held.size <= most ? 0 : pick(held.size);

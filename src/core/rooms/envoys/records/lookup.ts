@@ -1,4 +1,7 @@
-/** Finding envoys: what the records of all members come to. */
+/**
+ * Finds where an envoy is, from the records of all members: the highest placement is true. `OwnRows` shows this bolt's
+ * own envoys to other rooms.
+ */
 import type { FleetHistory } from "../../../fleet-model/fleet-history.ts";
 import { fleetRow, type FleetKey, type FleetRow } from "../../../fleet-model/fleet-row.ts";
 import { misplaced, placementOf, type EnvoyRecord } from "../../../fleet-model/record.ts";
@@ -123,7 +126,9 @@ export function latestRecords(replies: readonly MemberReply[]): readonly HeldRec
   return alive.length === 0 ? each : alive;
 }
 
-/** The record with the highest placement; of equal ones a removal, unknown to the owner perhaps, then the owner's. */
+/**
+ * The record with the highest placement. In a tie a removal wins, which the owner may have missed; then the owner's.
+ */
 function latestRecord(records: readonly HeldRecord[]): HeldRecord {
   const weight = ({ state, holder, placement }: HeldRecord): number =>
     state === "removed" ? 2 : holder === placement.owner ? 1 : 0;
@@ -236,14 +241,14 @@ export function hostnameInFleet(ledger: Ledger, key: FleetKey, world: World): Ho
   const removals = copies.filter(({ state }) => state === "removed").map(({ placement }) => placement);
   if (record?.state.type === "removed") removals.push(record.state.last);
   const placements = copies.filter(({ state }) => state === "held").map(({ placement }) => placement);
-  // Between two bolts, in the midst of a run.
+  // An envoy that was handed over in the middle of a run is in no fleet, and still needs its files.
   if (record?.state.type === "moved" && record.state.agent !== "arrived" && record.hostname === key.hostname)
     placements.push(record.state.to);
   const isServed = placements.some((one) => removals.every((last) => comparePlacements(one, last) > 0));
   return isServed ? key.hostname : null;
 }
 
-/** Another bolt may serve the hostname from a time when routing led there (PL-15). */
+/** Refuses a hostname that another key has at another bolt, which may have owned that name earlier (PL-15). */
 export function takenElsewhere({ envoy, hostname }: FleetKey, world: World): Refusal | null {
   const { members, fenced } = world.roster.view();
   const others = members.filter(({ id }) => id !== world.self && !fenced.has(id));

@@ -1,7 +1,7 @@
 /**
- * The served envoys whose agents are older than this build, for who wants to publish what they could not read (SK-7).
- * Versions are not stored, so those that have not checked in since the start may be older, too.
- * Kept up to date when an agent tells another version, so that other check-ins cost nothing.
+ * Tracks the served envoys whose agents are older than this build, so that a publish can warn of those that could not
+ * read it (SK-7). Versions are not stored, so "unheard" agents, which have not checked in since the start, may be older
+ * too. The lists change only when an agent reports another version, so other check-ins cost nothing.
  */
 import type { Software } from "../../../fleet-model/agent.ts";
 import type { EnvoyId } from "../../../kernel/id.ts";
@@ -19,7 +19,7 @@ export class OldAgents {
   readonly #old = new Map<EnvoyId, Known>();
   readonly #unheard = new Map<EnvoyId, Known>();
 
-  /** Called for each envoy at the start, and when one has told another version. */
+  /** Called for each envoy at the start, and when one reports another version. */
   note(envoy: Known): void {
     this.remove(envoy.envoy);
     if (envoy.software === undefined) this.#unheard.set(envoy.envoy, envoy);
@@ -31,7 +31,7 @@ export class OldAgents {
     this.#unheard.delete(envoy);
   }
 
-  /** Those after the first `from`, the unheard ones last. Who comes and goes between two pages may be missed. */
+  /** The page at offset `from`; unheard agents come last. Agents may be missed when the lists change between pages. */
   page(from: number): OldAgentsPage {
     const agents: OldAgentsPage["agents"][number][] = [];
     let at = 0;

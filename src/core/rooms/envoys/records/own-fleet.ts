@@ -86,7 +86,7 @@ export class OwnFleet {
   }
 }
 
-/** The version and root of a fleet, as beacons tell them. */
+/** The version and root of a fleet, as beacons carry them. */
 export function headOf({ version, tree }: FleetHistory): FleetHead {
   return { version: version.version, root: tree.root() };
 }

@@ -40,7 +40,7 @@ export interface PresentedPlacement {
   readonly adoptionRequest: SignedAdoptionRequest | null;
 }
 
-/** The answer to a check-in, and the record to store before. */
+/** The answer that the record gives to a check-in, and the record to store before it is sent. */
 export type PlacementDecision =
   | { readonly type: "serve"; readonly write: EnvoyRecord | null }
   /** Gives the agent the placement on record. */
@@ -52,7 +52,7 @@ export type PlacementDecision =
   | { readonly type: "removed" };
 
 /**
- * The knowledge of a bolt beside the record. `mayAdopt`: the owner is fenced or out of the spanner, so its envoys are
+ * What a bolt knows beside the record. `mayAdopt`: the owner is fenced or out of the spanner, so its envoys are
  * free. `higherPlacement`: the placement above `held` that other bolts have on record for this envoy, or that it was
  * removed since (PL-19); null when there is none.
  */
@@ -145,8 +145,8 @@ function hasLeftGrant(held: Placement, grant: Granted): boolean {
 }
 
 /**
- * Answers an agent that does not know its grant yet. It is told of an enrollment, or when it holds a placement of this
- * bolt. After an offer the source tells it, else `redirectToTarget`; an adoption is decided again each time.
+ * Answers an agent that does not know its grant yet. It gets the grant if that is an enrollment, or if it holds a
+ * placement of this bolt. It learns of an offer from the source, or by `redirectToTarget`. An adoption is decided anew.
  */
 function remindOfGrant(grant: Granted, presented: PresentedPlacement, context: PlacementContext): PlacementDecision {
   if (grant.how === "enrolled" || presented.held.owner === context.self) return placedOnRecord;
@@ -226,7 +226,7 @@ export function removedRecord(
   return { envoy, hostname, placedBy, token: kind === "replace" ? null : token, ...earlierTokensOf(record), state };
 }
 
-/** An offer by the source, which holds this receipt or expects the envoy. */
+/** The offer of a hand-over. The source shows the agent's receipt, or has none because it only expects the envoy. */
 export type Offer = { readonly by: PlacedBy } & (
   { readonly receipt: SignedReceipt } | { readonly expected: OfferedEnvoy }
 );

@@ -1,6 +1,7 @@
 /**
- * The served envoys beside their records: health by their runs, last-seen times, whether a push waits for it.
- * Counted as it changes (CV-10); stored in batches, except health, which is stored with its run (CV-9).
+ * Tracks each served envoy's health, when it was last seen, and whether a push waits for it. The counts are updated
+ * with each change (CV-10). Health is stored with its run, and all else in batches (CV-9). The "cadence" of an envoy is
+ * the observed interval between its check-ins.
  *
  *   reachable --silent for 2.5 of its own cadence, while this bolt could hear--> offline --check-in--> reachable
  *   reachable --its stream is lost, and no check-in follows in the span for coming back--> offline
@@ -24,7 +25,7 @@ import { ServedEnvoyEntry, loadedEnvoy, never, type ServedEnvoy, type ServedEnvo
 
 /** Silence, in cadences of the envoy, after which it counts as offline (CV-8). */
 const timeout = 2.5;
-/** After a lost stream: time for a restart of the agent and a connection, beside the span for coming back, ms. */
+/** The time for an agent to restart and connect after its stream is lost, on top of the span for reconnections. */
 const comeBackMs = 10_000;
 /** A timer that is this late, ms, means that the process stood still and could hear nobody. */
 const stallMs = 10_000;
@@ -53,7 +54,7 @@ export interface ServedEnvoysState {
   readonly lost?: ReadonlyMap<EnvoyId, LostStream>;
 }
 
-/** Counts until the next check-in, which changes the envoy's `seenAt` and so need not look here. */
+/** Valid only while the envoy's `seenAt` is still this one, so a check-in voids it without a look-up. */
 interface LostStream {
   readonly seenAt: number;
   readonly offlineAt: number;
@@ -107,7 +108,7 @@ export class ServedEnvoys {
     return { envoys, dirty: [], batchAt: null, listensSince: 0 };
   }
 
-  /** This bolt hears from now on: no silence began earlier (CV-9). */
+  /** Starts the timers. An agent's silence counts only from now on, when this bolt can hear it (CV-9). */
   start(now: Micros, interval: Micros): void {
     this.#listensSince = wholeMs(now);
     const intervalMs = wholeMs(interval);
@@ -192,7 +193,7 @@ export class ServedEnvoys {
     this.#watch(entry);
   }
 
-  /** The hostnames of those that went offline last, the latest first; for people, since an image keeps no order. */
+  /** The hostnames that went offline last, the latest first. For display only: an image does not keep this order. */
   lastOffline(most: number): readonly Hostname[] {
     return [...this.#offline]
       .slice(-most)

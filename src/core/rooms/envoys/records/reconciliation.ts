@@ -1,7 +1,7 @@
 /**
  * Reconciliation: a bolt that was fenced, or has an old disk, learns which of its envoys have left. It asks every
  * member which of them it serves, and believes only the agents' receipts (PL-16, PL-18). Until then it would count them
- * twice. Members also tell which envoys were taken out of the fleet meanwhile (PL-19).
+ * twice. Members also report which envoys were taken out of the fleet meanwhile (PL-19).
  *
  *   idle --fenced, fence lifted, envoys reported elsewhere--> asking: each member once, page by page, also members that
  *                                                             are linked much later
@@ -59,7 +59,7 @@ export function reconcileOnce({ reconciliation }: EnvoysRoom, { world }: EnvoysC
   reconciliation.nextAt = micros(Math.min(at, reconciliation.nextAt ?? at));
 }
 
-/** Plans to ask about the envoys that stay away after a start: the disk may be old though no peer can tell (PL-32). */
+/** Plans to ask about the envoys that stay away after a start: the disk may be old without any peer knowing (PL-32). */
 export function reconcileUnheard({ reconciliation, served }: EnvoysRoom, { now, config }: World): void {
   if (served.counters().envoys === 0) return;
   reconciliation.isForUnheard = true;

@@ -14,7 +14,9 @@ import type { CallId, World } from "../../context.ts";
 import type { LedgerEntry } from "./ledger.ts";
 import { envoysLimits, type EnvoysRoom, type EnvoysContext, type PendingAnswer } from "../state.ts";
 
-/** Stores a record. `isSigned`: with an assignment for the agent. */
+/**
+ * Stores a record, and gives `answer` once it is on disk. With `isSigned`, an assignment for the agent is signed too.
+ */
 export function writeRecord(
   room: EnvoysRoom,
   record: EnvoyRecord,

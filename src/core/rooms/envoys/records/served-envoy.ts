@@ -96,7 +96,7 @@ export class ServedEnvoyEntry implements ServedEnvoy, ServedEnvoyState {
   }
 }
 
-/** The entry of an envoy by what is on disk; without arguments that of a new one. */
+/** The state of an envoy from what is on disk; without `health` and `presence`, that of a new one. */
 export function loadedEnvoy(envoy: EnvoyId, health: Health = noHealth, presence: Presence = unknown): ServedEnvoyState {
   const { seenMs, cadenceMs, isOffline, isPushed } = presence;
   return {

@@ -1,6 +1,7 @@
 /**
- * What a standby learns from its copies before it takes an envoy or gives a hostname away (SB-16, SB-17). It serves by
- * none of their records (SB-1): all that it takes on its own record is that an envoy is out, or is another bolt's.
+ * A standby keeps copies of its primaries' databases, and asks them before it takes an envoy or gives a hostname away
+ * (SB-16, SB-17). It serves no agent by a copied record (SB-1). It only takes over that an envoy was taken out, or
+ * belongs to another bolt.
  */
 import type { CheckIn } from "../../../fleet-model/agent.ts";
 import type { FleetKey } from "../../../fleet-model/fleet-row.ts";
@@ -54,8 +55,8 @@ export function foundIn(page: LoadPage): Found {
 }
 
 /**
- * Puts on record that the envoy was taken out, or let in again since; true: its agent has to ask again. `held`: its
- * placement, null when it enrolls.
+ * Stores what the copies know better: that the envoy was taken out, or let in again since. Returns true when the record
+ * here was outdated, and the agent has to ask again. `held` is the agent's placement, or null when it enrolls.
  */
 export function catchUp(
   room: EnvoysRoom,
@@ -78,7 +79,7 @@ export function catchUp(
   return record !== null;
 }
 
-/** A removal counts up to its placement, and for the next one here, by a redirect or a hand-over that broke off. */
+/** A removal at `last` ends all placements up to it, and the next one here, which a redirect or a hand-over gave. */
 function isEndedBy(last: Placement, held: Placement, { self }: World): boolean {
   const next = self === null ? [] : [adoptedBy(last, self), handedTo(last, self)];
   return comparePlacements(held, last) <= 0 || next.some((one) => isSamePlacement(one, held));
@@ -108,7 +109,7 @@ function holdsName({ state }: EnvoyRecord): boolean {
   return state.type !== "removed";
 }
 
-/** This bolt's record by one of a copy; null where it knows as much, or the agent may never take that placement. */
+/** The record to store for a copied one; null when it is no news here, or the agent may never take its placement. */
 export function recordFrom(copied: EnvoyRecord, room: EnvoysRoom, world: World): EnvoyRecord | null {
   const { envoy, hostname, placedBy, state } = copied;
   const own = room.ledger.get(envoy)?.record;
@@ -135,7 +136,7 @@ function isNewRemoval(own: EnvoyRecord | undefined, last: Placement): boolean {
   return state.type === "removed" ? order < 0 : order <= 0;
 }
 
-/** Whether it has enrolled again, and the copy is from before that. */
+/** Whether some bolt serves the envoy by a higher placement: it has enrolled again since the copy was made. */
 function isServedAbove(copied: EnvoyRecord, world: World): boolean {
   const known = world.roster.view().members.flatMap(({ id }) => world.locationsFrom(id, copied));
   return known.some(

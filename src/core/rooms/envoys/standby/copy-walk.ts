@@ -1,6 +1,6 @@
 /**
- * A standby that serves in place of its primary reads all records of the copy, for the envoys that never ask. It counts
- * the uses of tokens, and of a lost primary it takes over removals and hostnames (SB-35).
+ * A standby that serves in place of its primary "walks" through all records of its copy, because some envoys never ask.
+ * It counts the uses of tokens. If the primary is lost, it also takes over its removals and hostnames (SB-35).
  *
  *   primary not active --> page by page --> done --the copy has changed, a tier-2 interval is over--> page by page
  */
@@ -21,7 +21,7 @@ const pageRecords = 500;
 /** With more records on their way to disk the walk pauses. */
 const writingMax = 4_096;
 
-/** Those that are whole, or may turn out so once they are open. */
+/** The copies of primaries that are lost or not active, if they are complete or are still being opened. */
 function replacedCopies({ copy, roster }: World): readonly KeptStatus[] {
   const isReplaced = (bolt: BoltId): boolean =>
     isLost(roster.view(), bolt) || (roster.profile(bolt)?.message.state ?? "active") !== "active";
@@ -61,7 +61,7 @@ function loadPage(primary: BoltId, walk: CopyWalk, room: EnvoysRoom, ctx: Envoys
 
 export function onCopyPage(room: EnvoysRoom, primary: BoltId, page: LoadPage, ctx: EnvoysContext): void {
   const walk = required(room.pair.walks.get(primary), "a page came for no walk");
-  // An unreadable copy holds nobody up, and is tried again.
+  // An unreadable copy ends the walk, so that no enrollment waits for it. The false position has it tried again later.
   if (page.type !== "scan") walk.position = -1;
   const { writes, next } = page.type === "scan" ? page : { writes: [], next: null };
   const copied = writes.flatMap((write) => (write.type === "envoy" ? [write.record] : []));
@@ -74,7 +74,8 @@ export function onCopyPage(room: EnvoysRoom, primary: BoltId, page: LoadPage, ct
     free.flatMap((record) => recordFrom(record, room, ctx.world) ?? []),
     ctx,
   );
-  [walk.next, walk.isLoading] = [next, false];
+  walk.next = next;
+  walk.isLoading = false;
   if (next === null) walk.uses = new Map(walk.counting);
   loadPage(primary, walk, room, ctx);
 }

@@ -13,7 +13,7 @@ import { pushTimeout } from "../push/push.ts";
 import { envoysLimits, type EnvoysContext, type EnvoysRoom } from "../state.ts";
 import { continueWalks } from "./copy-walk.ts";
 
-/** Each may cost a write and two signatures. */
+/** The agents pushed in a second to fetch the new list. Each may cost a write and two signatures. */
 const informedPerS = 200;
 const conflictsNamed = 20;
 

@@ -21,10 +21,11 @@ import type { PeerRequest } from "../../../protocol/peer.ts";
 export interface PairState {
   /** The standby that the fallback list names. */
   listed: BoltId | null;
-  /** Served envoys that hold such a list, and those still to be asked to fetch it, the last one next. */
+  /** The served envoys whose fallback list names that standby. */
   readonly informed: Set<EnvoyId>;
+  /** The envoys still to be asked to fetch that list; the last one is next. */
   toInform: EnvoyId[];
-  /** By primary, its agents that have asked here since it was last linked. */
+  /** For each primary, the agents of it that have asked here since it was last linked. */
   readonly asking: Map<BoltId, Set<EnvoyId>>;
   readonly walks: Map<BoltId, CopyWalk>;
   conflicts: readonly HostnameConflict[];
@@ -37,12 +38,14 @@ export interface CopyWalk {
   /** Where the next page begins; null at the end. */
   next: string | null;
   isLoading: boolean;
-  /** Of the copy, and whether its primary was fenced or out, when the walk began. */
+  /** The position of the copy when the walk began. */
   position: number;
+  /** Whether the primary was fenced or out of the spanner when the walk began. */
   readonly isOfLost: boolean;
   readonly againAt: Micros;
-  /** Uses by token: so far, and by the last walk that has ended. */
+  /** The uses of each token that this walk has counted so far. */
   readonly counting: Map<string, number>;
+  /** The uses by the last walk that has ended; null before the first. */
   uses: ReadonlyMap<string, number> | null;
 }
 
@@ -58,7 +61,7 @@ export type CopiedEnrollment = { readonly call: CallId; readonly key: FleetKey }
   | { readonly type: "peer-enroll"; readonly request: Extract<PeerRequest, { type: "enroll" }>; readonly from: BoltId }
 );
 
-/** What waits for the copies. */
+/** A request or a walk that waits for a load from the copies. */
 export type CopyContinuation =
   CopiedCheckIn | CopiedEnrollment | { readonly type: "copy-page"; readonly primary: BoltId };
 
