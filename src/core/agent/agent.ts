@@ -1,6 +1,7 @@
 /**
- * An agent's own core: enrolls, checks in, and follows assignments (EV-1 to EV-5). Its work (policy, runs) goes on
- * beside that in `work.ts`.
+ * The state machine of an agent: it enrolls, checks in, and follows assignments (EV-1 to EV-5). Its policy and its runs
+ * are in `work.ts`. A "contact" is one enrollment or check-in, with the reports that follow it. The "usual time" is
+ * that of the next regular check-in; pushes and reconnections cause additional ones before it.
  *
  *   unenrolled --enrolled--> saving --saved--> enrolled --placed, accepted--> saving
  *   enrolled:  idle --due--> requesting --same, policy--> reporting runs, one by one --noted--> idle
@@ -9,8 +10,8 @@
  *   saving --the disk is full--> idle, with the earlier assignment (EV-10)
  *
  * After three requests in a row without a reply its owner counts as gone, and at once if it left the spanner (PL-26):
- * then each time it also sends an adoption request to the next bolt of its fallback list. Its owner, once back, serves
- * it again within an interval, also from another address, which that other bolt knows (EV-11).
+ * from then on each contact also sends an adoption request to the next bolt of the fallback list. An owner that is back
+ * serves the agent again within an interval, even from a new address, which the fallback bolts pass on (EV-11).
  */
 import { ofMs, toMs, type Micros } from "../kernel/time.ts";
 import { Random } from "../kernel/random.ts";
@@ -58,9 +59,9 @@ const redirectsMax = 3;
 
 export class Agent implements AgentMachine {
   #contact: Contact = idle;
-  /** Its usual time to check in: no timer is finer, and V8 keeps a small whole number in the object itself. */
+  /** The usual time, in whole ms: no timer is finer, and V8 keeps a small whole number in the object itself. */
   #dueMs: number;
-  /** Since its start, or since it lost the connection to its owner, until the next usual time. */
+  /** The planned reconnection after a start or a lost connection; null again from the next usual time on. */
   #reconnect: Reconnect | null;
   #enrollment: Enrollment;
   readonly #work: Work;
@@ -73,13 +74,13 @@ export class Agent implements AgentMachine {
   readonly #random: Random;
   /** Whether the owner has served this placement, so that it needs no receipt. */
   #isServed = false;
-  /** Contact as soon as the request under way has ended. */
+  /** A push came during a request, so another contact begins as soon as that has ended. */
   #isPushed = false;
   /** Whether any contact has come to an end since the start. */
   #hasTried = false;
-  /** Then the first request without a reply is enough to ask that one (SB-31). */
+  /** Whether the owner has a standby, which is asked after the first request without a reply (SB-31). */
   #hasStandby = false;
-  /** Until its owner first serves it, it asks all fallback bolts in a row (EV-19). */
+  /** An agent with `isOnce` asks all fallback bolts without a pause, until its owner has served it (EV-19). */
   #isInHurry: boolean;
   #failures = 0;
   #redirects = 0;
@@ -108,7 +109,7 @@ export class Agent implements AgentMachine {
     return this.#enrollment.phase === "enrolled" ? this.#enrollment.saved : null;
   }
 
-  /** Nothing under way, and nothing left that the last contact would have taken: what `--once` waits for. */
+  /** Whether `--once` may end: a contact was tried, nothing is under way, and no run can be reported now. */
   isSettled(): boolean {
     const isDone = this.#contact.phase === "idle" && !this.#work.isApplying() && this.#hasTried;
     return isDone && (this.#work.nextReport() === undefined || this.#failures > 0 || !this.#isServed);
@@ -151,7 +152,7 @@ export class Agent implements AgentMachine {
     }
   }
 
-  /** After another assignment it checks in at once; another fallback list alone needs no check-in. */
+  /** After a new assignment the agent checks in at once; a new fallback list alone needs no check-in. */
   #onSaved(saved: SavedEnrollment, now: Micros): readonly AgentEffect[] {
     const before = this.saved();
     this.#enrollment = { phase: "enrolled", saved };
@@ -242,7 +243,7 @@ export class Agent implements AgentMachine {
     return [this.#usualCheckIn];
   }
 
-  /** With its receipt; with a fallback bolt also with an adoption request. */
+  /** Checks in with the receipt, and at a fallback bolt also with an adoption request. */
   #checkIn(saved: SavedEnrollment, endpoint: BoltEndpoint, isFallback: boolean): AgentEffect[] {
     const { message } = saved.receipt;
     const adoptionRequest: AdoptionRequest | null = isFallback ? { adopter: endpoint.bolt, ...message } : null;
@@ -273,7 +274,7 @@ export class Agent implements AgentMachine {
     return this.#tryFallback(saved, now);
   }
 
-  /** Unless its owner may be back any moment. */
+  /** Asks the next fallback bolt if the owner counts as gone; otherwise tries the owner again later. */
   #tryFallback(saved: SavedEnrollment, now: Micros): readonly AgentEffect[] {
     if (this.#hasStandby && this.#failures === 1) this.#endpoints.rewind();
     const isGone = this.#isInHurry || this.#hasStandby || this.#failures >= failuresMax;
@@ -326,7 +327,7 @@ export class Agent implements AgentMachine {
     if (reply.type === "refused") this.#work.onAnswer(now);
     this.#failures = 0;
     if (reply.refusal.code !== envoyTakenOut || saved.isRemoved) return this.#waitAfter(reply, now);
-    // It holds from now on, also when the disk does not take it.
+    // The removal applies at once, even if it cannot be saved.
     this.#enrollment = { phase: "enrolled", saved: { ...saved, isRemoved: true } };
     return this.#save({ ...saved, isRemoved: true });
   }
@@ -388,7 +389,7 @@ export class Agent implements AgentMachine {
     return [{ type: "save", assignment, receipt: { genesis, envoy, hostname, placement }, fallback, isRemoved }];
   }
 
-  /** About twice as late after each failure, at most an interval. */
+  /** Ends the contact. The pause doubles with each failure, and is at most an interval. */
   #retryLater(now: Micros): readonly AgentEffect[] {
     const current = this.#enrollment;
     if (current.phase === "unenrolled") this.#enrollment = { ...current, tries: current.tries + 1 };
@@ -399,7 +400,7 @@ export class Agent implements AgentMachine {
     return this.#endContact(jittered(delay), now);
   }
 
-  /** A usual time that is still to come and within the delay stays. */
+  /** Sets the next usual time by the delay. The present one is kept if it is still to come, and no later than that. */
   #endContact({ leastUs, spanUs }: Delay, now: Micros): readonly AgentEffect[] {
     if (this.#isPushed) return this.#startContact();
     const isKept = this.#dueMs > msUntil(now, delayMin) && this.#dueMs <= msUntil(now, leastUs + spanUs);

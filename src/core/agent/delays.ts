@@ -39,7 +39,7 @@ export function msUntil(now: Micros, delayUs: number): number {
   return Math.ceil((now + delayUs) / millisecondUs);
 }
 
-/** Without contact the next run waits a little longer than with it, so that runs follow check-ins. */
+/** The time between runs without any contact. It is longer than the interval, so that runs usually follow check-ins. */
 export function offlineSpan(interval: Micros): Micros {
   return Math.floor((interval * 5) / 4) as Micros;
 }

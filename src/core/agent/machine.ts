@@ -133,7 +133,7 @@ export type AgentEffect =
     }
   /** The run under way is of a withdrawn version: it ends before its next resource, and `applied` follows as usual. */
   | { readonly type: "end-run" }
-  /** It goes on with the policy it holds; null: that is over. */
+  /** The agent has refused its bolt's policy and keeps the one it has; null when it no longer refuses any. */
   | { readonly type: "policy-refused"; readonly refused: RefusedPolicy | null }
   | { readonly type: "note"; readonly what: string; readonly detail: string };
 

@@ -5,7 +5,7 @@
 import type { BoltEndpoint, Endpoint } from "../fleet-model/statement.ts";
 import type { SavedEnrollment } from "./machine.ts";
 
-/** The newest first: as another bolt has just said, as in the owner's own fallback list, as in the assignment. */
+/** The owner's endpoints, the newest first: from another bolt, from the owner's fallback list, from the assignment. */
 export function endpointsOfOwner(
   { assignment, fallback }: SavedEnrollment,
   reported: Endpoint | null,

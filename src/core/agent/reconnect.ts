@@ -33,7 +33,7 @@ export function scheduleReconnect(
   return { atMs: nowMs + 1 + random.below(spanMs), spanMs };
 }
 
-/** Any request opens the connection. */
+/** Cancels the planned request, because any request opens the connection. The span is kept for a repeated loss. */
 export function afterRequest(planned: Reconnect | null): Reconnect | null {
   return planned && { ...planned, atMs: Infinity };
 }

@@ -44,7 +44,7 @@ export class Work {
   #renumbered = false;
   /** Runs in a row, up to this start, that the agent ended in the midst of. */
   #unfinished: number;
-  /** Nothing is applied before this moment, or `untilAnswered`, unless the bolt has answered; 0: it has. */
+  /** After a start, runs are held back until this moment, or `untilAnswered`. An answer of the bolt sets it to 0. */
   #heldUntilMs: number;
   readonly #isOnce: boolean;
   #hasAuthors: boolean;
@@ -95,7 +95,7 @@ export class Work {
     return run !== null && versions.includes(run.version) && run.catalog?.fingerprint !== this.fingerprint();
   }
 
-  /** Another policy: saved, then applied at once. One that cannot be read never replaces one that can. */
+  /** Saves a new policy, and applies it at once. One that cannot be read never replaces one that can. */
   onPolicy(policy: HeldPolicy): readonly AgentEffect[] {
     const held = this.#policy;
     if (held !== null && held.catalog !== null && policy.catalog !== null) {
@@ -112,7 +112,7 @@ export class Work {
     return [{ type: "policy-refused", refused: null }];
   }
 
-  /** The next run says so, and comes at once. */
+  /** Keeps the old policy, and requests a run that reports the refusal. */
   #refuse(refused: RefusedPolicy): readonly AgentEffect[] {
     if (this.#refused?.version === refused.version && this.#refused.why === refused.why) return noEffects;
     this.#refused = refused;
@@ -134,14 +134,16 @@ export class Work {
     if (this.#trigger !== "push") this.#trigger = trigger;
   }
 
-  /** Its bolt had the chance to withdraw the policy. After two unfinished runs the next one has its usual time. */
+  /**
+   * Lets runs begin, for the bolt has had its chance to replace the policy. After two unfinished runs they pause first.
+   */
   onAnswer(now: Micros): void {
     const wasHeld = this.#heldUntilMs === untilAnswered;
     if (wasHeld && this.#unfinished > 1 && !this.#isOnce) this.#begunAt = this.#endedAt = now;
     this.#heldUntilMs = 0;
   }
 
-  /** With `--once` nobody is left to ask: what it holds is applied, unless that may be what ended the agent. */
+  /** With `--once` no answer can come any more, so the saved policy is applied, unless it may have ended the agent. */
   onContactEnded(): void {
     if (this.#isOnce && this.#heldUntilMs !== untilAnswered) this.#heldUntilMs = 0;
   }
@@ -208,7 +210,7 @@ export class Work {
       this.#queue = this.#queue.map((run, at) => ({ ...run, number: highest + 1 + at }));
       return [this.#keep()];
     }
-    // It was the oldest of a full queue, which has dropped it meanwhile.
+    // The acknowledged run was the oldest of a full queue, and has been dropped meanwhile.
     if (highest < first.number) return [];
     this.#last = first;
     this.#queue = others.length === 0 ? noRuns : others;

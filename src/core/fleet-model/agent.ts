@@ -76,7 +76,7 @@ export type AgentRequest =
   /** A run, reported to the bolt that owns the envoy. */
   | { readonly type: "report"; readonly hostname: Hostname; readonly held: Placement; readonly run: Run };
 
-/** What the core of an agent asks; files are fetched by its runs, and dry runs and upgrades pass it by. */
+/** The requests of an agent's state machine. Files, dry runs and upgrades are requested by other parts of the agent. */
 export type ContactRequest = Exclude<AgentRequest, { type: "file-part" | "dry-run" | "upgrade" }>;
 
 export type CheckIn = Extract<AgentRequest, { type: "check-in" }>;
@@ -138,7 +138,7 @@ export interface ServedReply {
   readonly push: number;
   /** Lists and the release, for an agent that does not hold them. */
   readonly signing?: Signing;
-  /** Never on the wire: the agent's own host adds it while authors are on, with what it has kept out. */
+  /** Never on the wire: the agent adds it once it has checked the signatures, with the version that it refused. */
   readonly checked?: { readonly refused: { readonly version: number; readonly why: string } | null };
 }
 
@@ -149,8 +149,8 @@ export interface AgentCaller {
 }
 
 /**
- * The software of an agent, sent at each check-in: the version for people, the level for bolts. It is untrusted: who
- * tells another level harms itself alone.
+ * The software of an agent, sent at each check-in: the version for people, the level for bolts. It is untrusted, but
+ * an agent that reports a false level harms only itself.
  */
 export interface Software {
   /** Null: none was sent, or a text that cannot be a version. */

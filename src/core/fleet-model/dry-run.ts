@@ -22,11 +22,11 @@ export interface DryRunReport {
 }
 
 export type DryRunQuestion =
-  /** For `vigo run --dry-run`. `version`: a number or the beginning of a row; null: the live one. */
+  /** Asks for a catalog for `vigo run --dry-run`. `version`: a number or the beginning of a row; null: the live one. */
   | { readonly type: "published"; readonly hostname: Hostname; readonly version: string | null }
-  /** For the catalog of the job that a push has named. */
+  /** Asks for the catalog of the job that a push has named. */
   | { readonly type: "job"; readonly job: number }
-  /** Report null: the agent is not free for it. */
+  /** Ends a job. `report` is null when the agent was too busy for it. */
   | { readonly type: "result"; readonly job: number; readonly report: DryRunReport | null };
 
 /** A catalog to look at, and never to keep. */
@@ -50,12 +50,12 @@ export const dryRunLimits = {
   turnMs: 30_000,
   /** Dry runs under way at a bolt, for its operators and again for its agents; each holds a catalog. */
   jobs: 16,
-  /** Of a catalog between bolts; with its frame it stays under 64 KiB. */
+  /** One page of a catalog between bolts; with its frame it stays under 64 KiB. */
   pageBytes: 61_440,
-  /** Of all texts in a report. */
+  /** All texts of a report together. */
   reportBytes: 49_152,
   outcomes: 1_000,
   versionBytes: 64,
-  /** Of what authors sign for one; it travels with each page. */
+  /** What authors sign for one dry run, with the signatures; it travels with each page. */
   signingBytes: 2_048,
 } as const;

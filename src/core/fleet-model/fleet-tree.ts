@@ -66,13 +66,13 @@ export class Chunk {
     return this.#moved;
   }
 
-  /** Whether this is a part of any hostname. One text of all, made on first use, is faster to search. */
+  /** Whether any hostname contains `part`. All are joined on first use, because one text is faster to search. */
   hasInHostname(part: string): boolean {
     this.#hostnames ??= this.rows.map(({ hostname }) => hostname).join(" ");
     return this.#hostnames.includes(part);
   }
 
-  /** Of the envoys that are served; computed on first use. */
+  /** The counts of the served envoys by state; computed on first use. */
   states(): readonly StateCount[] {
     this.#states ??= countStates(this.rows.filter(isServedRow));
     return this.#states;

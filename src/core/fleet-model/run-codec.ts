@@ -2,8 +2,8 @@
  * Encoding of runs and of an envoy's health, in messages and on disk: one encoding for each value. Decoding never
  * throws and accepts only canonical bytes (CV-5).
  *
- * The fields of the first release are frozen. What came later stands behind them on disk, and beside them in messages,
- * where an older bolt passes over it (SK-8): (number, length, value)..., numbers rising.
+ * The fields of the first release are frozen. Later fields are written as (number, length, value), with rising numbers.
+ * On disk they follow the frozen ones; in messages they are a separate part, which an older bolt ignores (SK-8).
  */
 import { concat, decodeWhole, decoding, equalBytes, Malformed, readOrThrow, Reader, Writer } from "../kernel/bytes.ts";
 import { fromHex, toHex } from "../kernel/hex.ts";
@@ -25,7 +25,7 @@ export const statuses: readonly EnvoyStatus[] = ["no-data", "converged", "degrad
 export const drifts: readonly Drift[] = ["none", "changed", "diverged"];
 const fingerprintBytes = 16;
 
-/** On disk. */
+/** The encoding of a run on disk. */
 export function encodeRun(run: Run): Uint8Array {
   return concat(encodeFirstFields(run), encodeLaterFields(run));
 }
@@ -55,11 +55,11 @@ export function decodeRunParts({
   });
 }
 
-/** Numbers are never used again. */
+/** The numbers of the later fields; none is ever reused. */
 const refusedPolicyNumber = 1;
 const countsNumber = 50;
 
-/** The highest count in the fields of the first release; with a higher one all stand in a later field, too. */
+/** The highest count in the fields of the first release; if any is higher, all counts go into a later field too. */
 const firstCountMax = 1_000;
 
 function encodeLaterFields({ refusedPolicy, counts }: Run): Uint8Array {

@@ -5,7 +5,7 @@ import type { Signing } from "../policy/signing.ts";
 /** The job of a push that orders an upgrade; dry runs have lower numbers. */
 export const upgradeJob = 2_147_483_648;
 
-/** By their numbers on the wire. */
+/** The index of a state is its number on the wire. */
 export const upgradeStates = ["started", "upgraded", "failed", "skipped"] as const;
 export type UpgradeState = (typeof upgradeStates)[number];
 
@@ -15,9 +15,9 @@ export interface AgentProgram {
   readonly size: number;
 }
 
-/** What an agent says as it begins, now and then, and when it gives up. Its next check-in tells of success. */
+/** An agent reports this when it begins, now and then, and when it gives up. Success shows in its next check-in. */
 export interface UpgradeProgress {
-  /** Of the archive that it was installed from: script, linux-x64, ... */
+  /** The kind of archive that the agent was installed from: script, linux-x64, ... */
   readonly kind: string;
   readonly state: UpgradeState;
   /** Untrusted text; empty unless it gives up. */
@@ -26,7 +26,7 @@ export interface UpgradeProgress {
 
 export interface UpgradeOffer extends AgentProgram {
   readonly version: string;
-  /** In the place of its release: the programs that authors allow. */
+  /** Its `release` is the signed text by which authors allow programs (src/core/authors/programs.ts). */
   readonly signing?: Signing | undefined;
 }
 
@@ -40,12 +40,12 @@ export const upgradeLimits = {
   /** How often an agent says that it is at work, and after what silence its upgrade has failed. */
   progressMs: 15_000,
   silenceMs: 90_000,
-  /** For the first run of the new agent, and for everything. */
+  /** The time allowed for the first run of the new agent, and for the whole upgrade. */
   trialMs: 600_000,
   wholeMs: 1_800_000,
 } as const;
 
-/** Why an agent that tells one version does not take the other; null when it does. */
+/** Why an agent of version `from` cannot be upgraded to `to`; null when it can. */
 export function whyNotUpgradable(from: string | null, to: string): string | null {
   if (from === null || from === plainVersion) return "it is too old to upgrade itself; run the bootstrap line there";
   if (from === to) return "it has this version already";
