@@ -92,11 +92,12 @@ export function leavingReport(
       for (const row of rows)
         if (isServedRow(row) && !census.machines.has(row.hostname)) machines.set(row.hostname, true);
   }
-  for (let [from, more] = [0, true]; more;) {
+  for (let from = 0; ;) {
     const page = world.oldAgents(from);
     for (const { hostname, level } of page.agents) if (level !== null) machines.set(hostname, level >= composedLevel);
     // Agents of unknown level come last, and are not needed here.
-    [from, more] = [from + page.agents.length, page.more && page.agents.at(-1)?.level !== null];
+    if (!page.more || page.agents.at(-1)?.level === null) break;
+    from += page.agents.length;
   }
   const { stays, jobs } = leavingOf(live, next, machines);
   if (stays.count + jobs.count + uncounted.length === 0) return {};

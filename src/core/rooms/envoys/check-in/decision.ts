@@ -64,7 +64,18 @@ export function decideCheckIn(
   world: World,
   hasAskedCopies: boolean,
 ): CheckInDecision {
-  if (!room.writing.has(envoy) && isServed(room.served.get(envoy), request, world)) return serveAsUsual;
+  const isUsual = !room.writing.has(envoy) && isServed(room.served.get(envoy), request, world);
+  return isUsual ? serveAsUsual : decideUnserved(room, envoy, request, world, hasAskedCopies);
+}
+
+/** Steps 1 to 3. They are kept out of `decideCheckIn`, so that it is small enough for V8 to inline. */
+function decideUnserved(
+  room: EnvoysRoom,
+  envoy: EnvoyId,
+  request: CheckIn,
+  world: World,
+  hasAskedCopies: boolean,
+): CheckInDecision {
   if (mustWait(room, envoy)) return wait(refusals.busy, 1_000);
   const wrong = whyInvalid(envoy, request, world);
   if (wrong !== null) return refuse(refusals.statementInvalid(wrong));
