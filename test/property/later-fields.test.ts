@@ -5,36 +5,28 @@ import { concat, decodeWhole, Malformed, Writer } from "../../src/core/kernel/by
 import { softwareLevel } from "../../src/core/kernel/software-version.ts";
 import { decodeCatalog, decodePolicy, encodeCatalog, encodePolicy, levelOf } from "../../src/core/policy/codec.ts";
 import { textOf } from "../../src/core/policy/fields.ts";
-import { growingCodec, type GrowingCodec, type KindForm } from "../../src/core/policy/later-fields.ts";
+import { growingCodec, type GrowingCodec, type Layout } from "../../src/core/policy/later-fields.ts";
 import type { Policy } from "../../src/core/policy/policy.ts";
 import type { FileResource } from "../../src/core/policy/resource.ts";
 import { a } from "../support/apply-catalog.ts";
 
 const text = textOf(100);
-interface Thing {
-  readonly kind: string;
-  readonly [field: string]: string;
-}
+type Thing = Readonly<Record<string, string>> & { readonly kind: string };
 
 /** The same resources as three versions of a program know them. */
 function version(level: 1 | 2 | 3): GrowingCodec<Thing> {
-  const known = (later: KindForm["later"]): KindForm["later"] =>
-    Object.fromEntries(Object.entries(later).filter(([, field]) => field.level <= level));
-  const old = { name: text };
-  const forms = {
-    file: {
-      fields: old,
-      later: known({
-        owner: { number: 2, level: 3, codec: text },
-        check: { number: 1, level: 2, codec: text },
-      }),
-    },
-    job: { fields: old, later: {} },
-    ...(level < 3
-      ? {}
-      : { timer: { fields: {}, later: { every: { number: 1, level: 3, codec: text, isRequired: true } } } }),
-  };
-  return growingCodec<Thing>(forms, 100);
+  const positional = [{ name: "name", codec: text }];
+  const later = [
+    { name: "owner", number: 2, level: 3, codec: text },
+    { name: "check", number: 1, level: 2, codec: text },
+  ];
+  const layouts: Layout[] = [
+    { kind: "file", number: 0, positional, later: later.filter((field) => field.level <= level) },
+    { kind: "job", number: 1, positional, later: [] },
+  ];
+  const every = { name: "every", number: 1, level: 3, codec: text, isRequired: true };
+  if (level === 3) layouts.push({ kind: "timer", number: 2, positional: [], later: [every] });
+  return growingCodec<Thing>(layouts, 100);
 }
 
 function written(codec: GrowingCodec<Thing>, value: Thing): Uint8Array {

@@ -2,48 +2,31 @@
 import type { ResourceOutcome } from "../../src/core/fleet-model/run.ts";
 import { apply, type ApplyOptions, type ApplyResult } from "../../src/programs/agent/apply.ts";
 import type { RefreshStore } from "../../src/programs/agent/resources/pending-refreshes.ts";
-import type { Resource } from "../../src/core/policy/resource.ts";
+import { kindOf, type Resource, type KindName, type ResourceOf } from "../../src/core/policy/resource.ts";
 
-type Kind = Resource["kind"];
-type Of<K extends Kind> = Extract<Resource, { kind: K }>;
-
-const relations = { dependsOn: [], notify: [] };
-const owned = { mode: null, owner: null, group: null };
-const plain: { readonly [K in Kind]: Of<K> } = {
-  file: { kind: "file", path: "/file", ensure: "present", content: "", ...owned, ...relations },
-  directory: { kind: "directory", path: "/folder", ensure: "present", ...owned, ...relations },
-  symlink: { kind: "symlink", path: "/link", ensure: "present", target: "file", ...relations },
-  line: { kind: "line", path: "/file", ensure: "present", line: "line", replaces: null, ...relations },
-  command: {
-    kind: "command",
-    name: "command",
-    run: "true",
-    unless: null,
-    onlyIf: null,
-    creates: null,
-    cwd: null,
-    timeoutS: 60,
-    refreshOnly: false,
-    ...relations,
-  },
-  package: { kind: "package", name: "package", ensure: "present", version: null, ...relations },
-  service: { kind: "service", name: "service", running: null, enabled: null, ...relations },
-  cron: {
-    kind: "cron",
-    name: "job",
-    ensure: "present",
-    schedule: "0 3 * * *",
-    user: "root",
-    command: "true",
-    ...relations,
-  },
-  user: { kind: "user", name: "vt-alice", ensure: "present", ...relations },
-  group: { kind: "group", name: "vt-staff", ensure: "present", ...relations },
+/** What a test gets for the fields that it does not name; all others have their defaults. */
+const examples: { readonly [Name in KindName]?: Partial<ResourceOf<Name>> } = {
+  file: { path: "/file" },
+  directory: { path: "/folder" },
+  symlink: { path: "/link", target: "file" },
+  line: { path: "/file", line: "line" },
+  command: { name: "command", run: "true", timeoutS: 60 },
+  package: { name: "package" },
+  service: { name: "service" },
+  cron: { name: "job", schedule: "0 3 * * *", command: "true" },
+  user: { name: "vt-alice" },
+  group: { name: "vt-staff" },
 };
 
 /** A resource of the kind. */
-export function a<K extends Kind>(kind: K, says: Partial<Omit<Of<K>, "kind">> = {}): Of<K> {
-  return { ...plain[kind], ...says };
+export function a<Name extends KindName>(
+  kind: Name,
+  says: Partial<Omit<ResourceOf<Name>, "kind">> = {},
+): ResourceOf<Name> {
+  const { fields, create } = kindOf({ kind });
+  const defaults: Record<string, unknown> = {};
+  for (const { name, written } of fields.values()) if (typeof written === "object") defaults[name] = written.default;
+  return { ...create({ ...defaults, ...examples[kind] }), ...says } as ResourceOf<Name>;
 }
 
 /** Owed refreshes in memory, for tests without a crash. */

@@ -12,13 +12,14 @@ import { fillResource } from "../../core/policy/live.ts";
 import { mergeResources } from "../../core/policy/merge.ts";
 import { sortResources } from "../../core/policy/order.ts";
 import type { Crate, PolicyLine, Variables } from "../../core/policy/policy.ts";
-import { packageName, resourceId, resourceLimits, serviceName, type Resource } from "../../core/policy/resource.ts";
+import { resourceLimits } from "../../core/policy/resource-limits.ts";
+import { resourceId, fieldOf, kindOf, type Resource } from "../../core/policy/resource.ts";
 import { accountsOf } from "../../core/policy/subject.ts";
 import { isNotationName } from "../../core/policy/variable-value.ts";
 import { excessOf } from "../../core/policy/weight.ts";
 import type { Complaint, Path, Problem } from "../yaml/problem.ts";
 import { Declarations, sectionedFiles, type Declaration } from "./stacks-conflicts.ts";
-import { twoFieldsText } from "./stacks-schema.ts";
+import { twoFieldsText } from "../../core/policy/kinds/shared-fields.ts";
 
 /** Problems reported at once. */
 export const problemsMax = 200;
@@ -221,12 +222,12 @@ function valueProblems({ from, at, resource, written }: Item): Problem[] {
   const filled = "With the values of its variables";
   if ("path" in resource && resource.path.split("/").includes(".."))
     return problem(`${filled} this path holds \`..\`.`, resource.path);
-  if (resource.kind === "line" && !/^[^\n]+$/u.test(resource.line))
-    return problem(`${filled} this is empty, or more than one line.`, resource.line);
-  if (resource.kind !== "package" && resource.kind !== "service") return [];
-  const form = resource.kind === "package" ? packageName : serviceName;
-  if (resource.name.includes("{{") || form.test(resource.name)) return [];
-  return problem(`${filled} this is not the name of a ${resource.kind}.`, resource.name);
+  for (const { name, whenFilled } of kindOf(resource).fields.values()) {
+    if (whenFilled === undefined) continue;
+    const refused = textsOf(fieldOf(resource, name)).find((text) => !whenFilled.accepts(text));
+    if (refused !== undefined) return problem(`${filled} ${whenFilled.message}`, refused);
+  }
+  return [];
 }
 
 /** Merged resources that no agent could read, because the lists of their declarations add up to too many. */

@@ -3,7 +3,7 @@
  * other in every run. What only the machine knows, such as where links lead, is found by the run.
  */
 import { isAbsent, mergePair } from "../../core/policy/merge.ts";
-import type { LineResource, Resource } from "../../core/policy/resource.ts";
+import { keyOf, kindOf, type LineResource, type Resource } from "../../core/policy/resource.ts";
 import { neededBy, subjectKey } from "../../core/policy/subject.ts";
 import { beginsWith } from "../os/line-beginning.ts";
 import type { Complaint, Path, Problem } from "../yaml/problem.ts";
@@ -95,7 +95,7 @@ const undoing =
 function sameSubject(first: Resource, second: Resource): string | null {
   if (first.kind === second.kind) {
     const merged = mergePair(first, second);
-    return merged.ok ? null : `they differ in \`${keyOf(merged.field)}\`; make them agree, or keep one`;
+    return merged.ok ? null : `they differ in \`${keyOf(first, merged.field)}\`; make them agree, or keep one`;
   }
   if (isAbsent(first) && isAbsent(second)) return null;
   const [line, whole] = first.kind === "line" ? [first, second] : [second, first];
@@ -111,7 +111,7 @@ function asNeeded(resource: Resource): string | null {
     return isAbsent(resource)
       ? `one needs ${subjectKey(resource)} and the other wants it to be absent; keep one`
       : null;
-  if (!isAbsent(resource) && (resource.kind === "directory" || resource.kind === "symlink")) return null;
+  if (!isAbsent(resource) && kindOf(resource).isFolder === true) return null;
   const wanted = isAbsent(resource) && resource.kind !== "line" ? "absent" : "a file";
   return `one needs ${subjectKey(resource)} as a folder and the other wants it to be ${wanted}; keep one`;
 }
@@ -128,18 +128,6 @@ function removes(one: LineResource, other: LineResource, isSectioned: boolean): 
   const isSamePart = after === other.after && before === other.before && section === other.section;
   if (one.ensure === "present") return isReplaced && isSamePart && !isSectioned && one.line !== other.line;
   return (isReplaced || one.line === other.line) && (isSamePart || (after ?? before ?? section) === undefined);
-}
-
-const keys: Readonly<Record<string, string>> = {
-  timeoutS: "timeout",
-  command: "run",
-  values: "variables",
-  notations: "variables",
-};
-
-/** A field as it is called in a crate. */
-function keyOf(field: string): string {
-  return keys[field] ?? field.replace(/[A-Z]/gu, (capital) => `_${capital.toLowerCase()}`);
 }
 
 /** Adds a value to the list of its key. */

@@ -7,7 +7,8 @@ import { fileLimits } from "../../core/policy/file-source.ts";
 import { escapeBraces } from "../../core/policy/fill.ts";
 import type { Crate } from "../../core/policy/policy.ts";
 import { holdsPrivateKey } from "../../core/policy/private-keys.ts";
-import { resourceLimits, type FileResource, type FileSource, type Resource } from "../../core/policy/resource.ts";
+import { resourceLimits } from "../../core/policy/resource-limits.ts";
+import type { FileResource, FileSource, Resource } from "../../core/policy/resource.ts";
 import { linesPath } from "../../core/policy/validity.ts";
 import { digestOfOpen } from "../os/files.ts";
 import { NotPlain, openPlainFile } from "../os/plain-file.ts";
@@ -35,10 +36,9 @@ export class StacksFiles {
   /** The crate with the sources that its file names; what is wrong with them is added to `problems`. */
   resolve(crate: Crate, { value, problemAt }: YamlFile<CrateFile>, problems: Problem[]): Crate {
     const resources = crate.resources.map((resource, at): Resource => {
-      const form = value.resources[at];
-      const path = form !== undefined && "file" in form ? form.source : undefined;
+      const path = value.resources[at]?.["source"];
       // The source of a file that is taken away may be gone already.
-      if (path === undefined || resource.kind !== "file" || resource.ensure === "absent") return resource;
+      if (typeof path !== "string" || resource.kind !== "file" || resource.ensure === "absent") return resource;
       const source = this.#found.get(path) ?? this.#withFile(path, (descriptor) => this.#measure(path, descriptor));
       this.#found.set(path, source);
       const found = "digest" in source ? this.#withSource(resource, source) : source;

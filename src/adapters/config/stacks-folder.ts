@@ -9,8 +9,8 @@ import { cratesFolder, linesFolder, linesPath } from "../../core/policy/validity
 import { createProblem, type Problem } from "../yaml/problem.ts";
 import { readStacks, smallerPolicy, type StacksReadResult } from "./stacks.ts";
 import { StacksFiles } from "./stacks-files.ts";
-import { filesFolder } from "../../core/policy/file-source.ts";
 import { decodeText, notUtf8 } from "../input/text.ts";
+import { filesFolder } from "../../core/policy/kinds/files.ts";
 
 /** The policy in the folder, or every problem. `shownAs`: the folder's name in problems. */
 export function readStacksFolder(folder: string, shownAs: string = folder): StacksReadResult {

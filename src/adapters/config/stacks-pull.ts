@@ -21,13 +21,14 @@ import { setImmediate } from "node:timers/promises";
 import { sha256Hex } from "../../core/kernel/digest.ts";
 import { quoted } from "../../core/kernel/text.ts";
 import { hasSecrets } from "../../core/policy/codec.ts";
-import { fileLimits, filesOf, isSourcePath } from "../../core/policy/file-source.ts";
+import { fileLimits, filesOf } from "../../core/policy/file-source.ts";
 import type { Policy } from "../../core/policy/policy.ts";
 import type { FileSource } from "../../core/policy/resource.ts";
 import { cratesFolder, linesFolder, linesPath } from "../../core/policy/validity.ts";
 import type { PullReport } from "../../core/protocol/policy.ts";
 import { NotPlain, openPlainFile } from "../os/plain-file.ts";
 import { Refused, storageRefusal, systemCode } from "../os/refused.ts";
+import { isSourcePath } from "../../core/policy/kinds/files.ts";
 
 /** The bytes with this digest; null when they cannot be had. */
 export type FileReader = (file: Pick<FileSource, "path" | "digest">) => Promise<Uint8Array | null>;

@@ -1,7 +1,7 @@
 /** Reviews users, their keys and the files that give them rights before a publish. */
 import { pathOf } from "../../core/policy/subject.ts";
 import { isAbsent } from "../../core/policy/merge.ts";
-import type { Resource } from "../../core/policy/resource.ts";
+import { keyOf, type Resource } from "../../core/policy/resource.ts";
 import { keyForm, readKey } from "../os/authorized-key.ts";
 import { optionsFault, typeFault } from "../os/key-faults.ts";
 import type { Remark, Reviewer } from "./stacks-reviewer.ts";
@@ -106,7 +106,7 @@ const unreadFiles: Reviewer = {
     if (read === undefined || /^README|^\.placeholder$|\{\{/u.test(name)) return [];
     if (read.reads.test(name)) return rightsRemarks(resource, read);
     const message = `${read.reader} passes over this file: it reads only names ${read.rule}. Rename it.`;
-    return [{ field: [resource.kind === "line" ? "in" : resource.kind], message, value: path }];
+    return [{ field: [keyOf(resource, "path")], message, value: path }];
   },
 };
 

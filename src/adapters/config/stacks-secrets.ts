@@ -5,7 +5,7 @@
 import { namesIn, unescapeBraces } from "../../core/policy/fill.ts";
 import type { SourceFile, Variables } from "../../core/policy/policy.ts";
 import { hidePrivateKeys } from "../../core/policy/private-keys.ts";
-import type { Resource } from "../../core/policy/resource.ts";
+import { kindOf, type Resource } from "../../core/policy/resource.ts";
 import { maskOf } from "../../core/policy/secrets.ts";
 import type { Complaint, Path, Position, Problem } from "../yaml/problem.ts";
 import { loadCrate, textsOf, type LoadedCrate } from "./stacks-check.ts";
@@ -18,11 +18,6 @@ interface Owner {
 type ProblemAt = (path: Path, complaint: Complaint) => Problem;
 
 const places = "the content of a file, a line with `replaces`, or the `env` of a command";
-const advice: Readonly<Record<string, string>> = {
-  command: 'Process lists would show this secret; write `env: {NAME: "{{ name }}"}`, and "$NAME" in the command.',
-  cron: "Process lists would show this secret; put it into a file that the job reads.",
-  line: "Runs name a line by its text, or by what it `replaces`; give that, with the secret in `line` alone.",
-};
 
 export class StacksSecrets {
   readonly #owners: (readonly [Owner, ProblemAt])[] = [];
@@ -49,11 +44,11 @@ export class StacksSecrets {
       const resources = crate.resources.map((resource, at) => {
         const secrets = (used[at] ?? []).filter((name) => names.has(name)).map((name) => `{{ ${name} }}`);
         if (secrets.length === 0) return resource;
-        const open = textsOf(shownPartOf(resource))
+        const open = shownTextsOf(resource)
           .flatMap(namesIn)
           .find((name) => names.has(name));
         if (open === undefined) return { ...resource, secrets };
-        const why = advice[resource.kind] ?? `Runs would show this secret; it may stand in ${places}.`;
+        const why = kindOf(resource).secretAdvice ?? `Runs would show this secret; it may stand in ${places}.`;
         problems.push(problemAt(["resources", at], { message: why, value: `{{ ${open} }}` }));
         return resource;
       });
@@ -89,11 +84,10 @@ export class StacksSecrets {
   }
 }
 
-/** The resource without the fields that nobody is shown. */
-function shownPartOf(resource: Resource): Resource {
-  if (resource.kind === "file") return { ...resource, content: "", values: [] };
-  if (resource.kind === "command") return { ...resource, env: [] };
-  return resource.kind === "line" && resource.replaces !== null ? { ...resource, line: "" } : resource;
+/** The texts of a resource that runs may show. */
+function shownTextsOf(resource: Resource): readonly string[] {
+  const { allowsSecrets = () => false } = kindOf(resource);
+  return Object.entries(resource).flatMap(([field, value]) => (allowsSecrets(field, resource) ? [] : textsOf(value)));
 }
 
 /** By indentation, since the file could not be read. */

@@ -13,8 +13,8 @@ import { Template, TemplateFault, type Place } from "../template/template.ts";
 import { variableOf } from "../template/template-values.ts";
 import { createProblem, type Complaint, type Problem } from "../yaml/problem.ts";
 import { loadCrate, type LoadedCrate } from "./stacks-check.ts";
-import { variablesOf } from "./stacks-crate.ts";
 import { plainly, StacksNotations } from "./stacks-notations.ts";
+import { variablesOf } from "./stacks-schema.ts";
 import { Trials, type Verdict } from "./stacks-trials.ts";
 
 /** Unknown names that are told of one template. */

@@ -26,8 +26,7 @@ import {
   type LoadedCrate,
 } from "./stacks-check.ts";
 import { append } from "./stacks-conflicts.ts";
-import { crateOf, variablesOf } from "./stacks-crate.ts";
-import { crateFile, envoysFile, type EnvoysFile } from "./stacks-schema.ts";
+import { crateFile, envoysFile, crateOf, variablesOf, type EnvoysFile } from "./stacks-schema.ts";
 import { StacksFiles } from "./stacks-files.ts";
 import { reviewStacks } from "./stacks-review.ts";
 import { resolveTemplates } from "./stacks-templates.ts";

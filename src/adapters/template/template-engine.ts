@@ -23,7 +23,7 @@ import {
   type RangeToken,
   type Template,
 } from "liquidjs";
-import { resourceLimits } from "../../core/policy/resource.ts";
+import { resourceLimits } from "../../core/policy/resource-limits.ts";
 import {
   applyExactly,
   compareExactly,

@@ -2,9 +2,11 @@
  * The bytes of catalogs and policies: one encoding for each value, so that a digest names one policy and a fingerprint
  * one catalog. Decoding never throws and accepts only what encoding would have written (PO-1).
  */
+import { required } from "../kernel/assert.ts";
 import { decodeWhole, decoding, Malformed, readOrThrow, Writer, equalBytes, Reader } from "../kernel/bytes.ts";
 import { fromEnvelope, intoEnvelope, isBareEnvelope, isEnvelope, bytesOf, latin1Of } from "./envelope.ts";
 import { listOf, record, textOf, type Codec } from "./fields.ts";
+import { growingCodec, type Layout } from "./later-fields.ts";
 import {
   composedLevel,
   policyLimits,
@@ -14,10 +16,11 @@ import {
   type SourceFile,
   type Variables,
 } from "./policy.ts";
-import { resource } from "./resource-codec.ts";
-import { resourceLimits, type Resource } from "./resource.ts";
+import { resourceLimits } from "./resource-limits.ts";
+import { kinds, type Resource } from "./resource.ts";
 import { signedLevel, signingCodec, signingLimits, type Signing } from "./signing.ts";
 import { secretsLevel } from "./secrets.ts";
+import type { Kind } from "./kinds/kind.ts";
 
 const { textBytes } = resourceLimits;
 const text = textOf(textBytes);
@@ -26,6 +29,8 @@ const variable: Codec<Variables[number]> = {
   read: (from) => [from.text(textBytes), from.text(textBytes)],
 };
 const variables = listOf(variable, policyLimits.variables);
+// A later field may be a list of texts, which can be longer than any content.
+const resource = growingCodec<Resource>(kinds.map(layoutOf), policyLimits.catalogBytes);
 const resources = listOf(resource, resourceLimits.resources);
 const crate = record<Crate>({ name: text, variables, resources });
 const line = record<PolicyLine>({ match: text, crates: listOf(text, policyLimits.crates), variables });
@@ -35,6 +40,22 @@ const policy = record<Omit<Policy, "minLevel" | "signing">>({
   crates: listOf(crate, policyLimits.crates),
   sources: listOf(source, policyLimits.sources),
 });
+
+function layoutOf({ name, number, level, fields, positional = [] }: Kind<Resource>): Layout {
+  const later = [...fields.values()].filter((field) => !positional.includes(field.name));
+  return {
+    kind: name,
+    number,
+    positional: positional.map((field) => required(fields.get(field), "a positional field is not declared")),
+    later: later.map((field) => ({
+      name: field.name,
+      codec: field.codec,
+      number: required(field.number, `the field ${field.name} of the kind ${name} has no number`),
+      level: Math.max(level, field.level ?? level),
+      isRequired: field.isAlwaysStored,
+    })),
+  };
+}
 
 /** The level that an agent needs for these resources: the highest of all kinds and fields in them (SK-4). */
 export function levelOf(catalog: readonly Resource[]): number {

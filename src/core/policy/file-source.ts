@@ -1,16 +1,12 @@
 /** Files of stacks/files as a policy names them: by digest and size. Their bytes travel apart from it (FI-1, FI-2). */
-import { Malformed } from "../kernel/bytes.ts";
-import { fromHex, toHex } from "../kernel/hex.ts";
-import type { Codec } from "./fields.ts";
 import type { Policy } from "./policy.ts";
-import { resourceLimits, type FileSource, type Resource } from "./resource.ts";
-
-/** The folder of stacks/ that they lie in. */
-export const filesFolder = "files";
+import { resourceLimits } from "./resource-limits.ts";
+import type { FileSource, Resource } from "./resource.ts";
+import { filesFolder, isSourcePath } from "./kinds/files.ts";
 
 export const fileLimits = {
   /** Size of one file. */
-  bytes: 16_777_216,
+  bytes: resourceLimits.sourceBytes,
   /** Size of the files of one policy, and of those that a bolt keeps for all versions together. */
   totalBytes: 268_435_456,
   /** Size of a part in a message, which stays under 64 KiB with its frame. */
@@ -19,26 +15,9 @@ export const fileLimits = {
 
 export const digestBytes = 32;
 
-export const fileSource: Codec<FileSource> = {
-  write: (to, { path, digest, size }) => to.text(path).fixed(fromHex(digest)).varint(size),
-  read: (from) => {
-    const path = from.text(resourceLimits.textBytes);
-    const digest = toHex(from.fixed(digestBytes));
-    const size = from.varint();
-    if (size > fileLimits.bytes) throw new Malformed("a source that is too large");
-    return { path, digest, size };
-  },
-};
-
 /** The length of the part that begins at this byte. */
 export function partLength({ size }: FileSource, from: number): number {
   return Math.min(fileLimits.partBytes, size - from);
-}
-
-/** Whether the path leads below files/ and nowhere else. */
-export function isSourcePath(path: string): boolean {
-  const [first, ...names] = path.split("/");
-  return first === filesFolder && names.length > 0 && names.every((name) => !/^\.{0,2}$|\p{Cc}/u.test(name));
 }
 
 export function sourcesIn(resources: readonly Resource[]): FileSource[] {

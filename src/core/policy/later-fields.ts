@@ -1,34 +1,43 @@
 /**
- * Resources that grow while old programs still read them (SK-2 to SK-4). The first kinds and fields are written by
- * position. What came later has a number and a level, and is written only where it is used:
+ * The encoding of resources, which can gain kinds and fields while older programs still read it (SK-2 to SK-4). The
+ * fields of the first release are written by position. A later field has a number and a level, and is written only if
+ * the resource has it:
  *
- *   kind | fields by position                                          everything that uses nothing new, as ever
- *   kind + 128 | fields by position | count | (number, length, value)... numbers rising
+ *   kind | fields by position                                               a resource without later fields
+ *   kind + 128 | fields by position | count | (number, length, value)...    numbers rising
  *
- * A kind that came later has no field by position. An unknown kind or number makes the whole catalog unreadable: a file
+ * A later kind has no fields by position. An unknown kind or number makes the whole catalog unreadable, because a file
  * without its check, or a command without its guard, would do harm.
  */
+import { required } from "../kernel/assert.ts";
 import { decodeWhole, Malformed, readOrThrow, Writer, type Reader } from "../kernel/bytes.ts";
-import { record, type Codec, type Fields } from "./fields.ts";
+import type { Codec } from "./fields.ts";
 
-interface AnyCodec {
+/** The codec of a field whose type is not known here. */
+export interface AnyCodec {
   readonly write: (to: Writer, value: never) => void;
   readonly read: (from: Reader) => unknown;
 }
 
-export interface LaterField {
-  /** From 1, and never used again in this kind. */
-  readonly number: number;
-  /** The `softwareLevel` that it came with. */
-  readonly level: number;
+interface EncodedField {
+  readonly name: string;
   readonly codec: AnyCodec;
-  /** Of a kind that came later: it has no value without this field. */
+}
+
+export interface LaterField extends EncodedField {
+  readonly number: number;
+  /** The `softwareLevel` that introduced it. */
+  readonly level: number;
+  /** A resource without this field is malformed. Only a later kind has such fields. */
   readonly isRequired?: boolean;
 }
 
-export interface KindForm {
-  readonly fields: Fields<object>;
-  readonly later: Readonly<Record<string, LaterField>>;
+/** How the resources of one kind are encoded. */
+export interface Layout {
+  readonly kind: string;
+  readonly number: number;
+  readonly positional: readonly EncodedField[];
+  readonly later: readonly LaterField[];
 }
 
 export interface GrowingCodec<T> extends Codec<T> {
@@ -36,67 +45,60 @@ export interface GrowingCodec<T> extends Codec<T> {
   readonly levelOf: (value: T) => number;
 }
 
+type Encodable = Readonly<Record<string, unknown>> & { readonly kind: string };
+
 const laterMark = 128;
 const laterFieldsMax = 64;
-/** A later field that is not there says nothing. */
-type Said = readonly [name: string, field: LaterField];
 
-/** The codec of resources. A kind is numbered by its place in `forms`; `fieldBytesMax`: the longest later field. */
-export function growingCodec<T extends { readonly kind: string }>(
-  forms: { readonly [K in T["kind"]]: KindForm },
-  fieldBytesMax: number,
-): GrowingCodec<T> {
-  const kinds = Object.keys(forms) as readonly T["kind"][];
-  const readers = kinds.map((kind) => {
-    const { fields, later } = forms[kind];
-    const required = Object.keys(later).filter((name) => later[name]?.isRequired === true);
-    return { kind, later, required, byPosition: record(fields) };
-  });
+/** The codec of resources with these layouts. `fieldBytesMax` is the size of the longest later field. */
+export function growingCodec<T extends Encodable>(layouts: readonly Layout[], fieldBytesMax: number): GrowingCodec<T> {
+  const sorted = layouts.map((one) => ({ ...one, later: one.later.toSorted((a, b) => a.number - b.number) }));
+  const byKind = new Map(sorted.map((layout) => [layout.kind, layout]));
+  const byNumber = new Map(sorted.map((layout) => [layout.number, layout]));
+  const layoutOf = ({ kind }: T): Layout => required(byKind.get(kind), "a resource has an unknown kind");
   return {
-    write: (to, value) => {
-      const { fields, later } = forms[value.kind as T["kind"]];
-      const said = saidIn(value, later);
-      to.byte(kinds.indexOf(value.kind) + (said.length > 0 ? laterMark : 0));
-      record(fields).write(to, value);
-      if (said.length > 0) to.list(said, (writer, one) => writeLater(writer, value, one));
-    },
+    write: (to, value) => write(to, value, layoutOf(value)),
     read: (from) => {
       const code = from.byte();
-      const form = readers[code % laterMark];
-      if (form === undefined) throw new Malformed("a resource of an unknown kind");
-      const { kind, later, required, byPosition } = form;
-      const value: Record<string, unknown> = { kind, ...byPosition.read(from) };
-      if (code >= laterMark) {
-        let before = 0;
-        const read = from.list(laterFieldsMax, (reader) => {
-          const number = reader.varint();
-          const found = Object.entries(later).find(([, field]) => field.number === number);
-          if (found === undefined || number <= before) throw new Malformed("a field that this version does not know");
-          before = number;
-          const [name, { codec }] = found;
-          const bytes = reader.blob(fieldBytesMax);
-          value[name] = readOrThrow(decodeWhole(bytes, (field) => codec.read(field)));
-        });
-        if (read.length === 0) throw new Malformed("a resource that announces later fields and has none");
-      }
-      const isMissing = required.some((name) => !(name in value));
-      if (isMissing) throw new Malformed("a resource without a field that its kind needs");
-      return value as unknown as T;
+      const layout = byNumber.get(code % laterMark);
+      if (layout === undefined) throw new Malformed("a resource of an unknown kind");
+      const value: Record<string, unknown> = { kind: layout.kind };
+      for (const { name, codec } of layout.positional) value[name] = codec.read(from);
+      if (code >= laterMark) readLater(from, value, layout, fieldBytesMax);
+      const isIncomplete = layout.later.some(({ name, isRequired }) => isRequired === true && !(name in value));
+      if (isIncomplete) throw new Malformed("a resource without a field that its kind needs");
+      // The layouts list the fields of `T`, each with the codec of its type.
+      return value as T;
     },
-    levelOf: (value) =>
-      Math.max(1, ...saidIn(value, forms[value.kind as T["kind"]].later).map(([, { level }]) => level)),
+    levelOf: (value) => laterIn(value, layoutOf(value)).reduce((highest, { level }) => Math.max(highest, level), 1),
   };
 }
 
-function saidIn(value: object, later: KindForm["later"]): readonly Said[] {
-  const said = Object.entries(later).filter(
-    ([name]) => (value as Readonly<Record<string, unknown>>)[name] !== undefined,
-  );
-  return said.length < 2 ? said : said.sort(([, a], [, b]) => a.number - b.number);
+/** The later fields that this resource has. */
+function laterIn(value: Encodable, { later }: Layout): readonly LaterField[] {
+  return later.filter(({ name }) => value[name] !== undefined);
 }
 
-function writeLater(to: Writer, value: object, [name, { number, codec }]: Said): void {
-  const field = new Writer();
-  codec.write(field, (value as Readonly<Record<string, never>>)[name] as never);
-  to.varint(number).blob(field.finish());
+function write(to: Writer, value: Encodable, layout: Layout): void {
+  const later = laterIn(value, layout);
+  to.byte(layout.number + (later.length > 0 ? laterMark : 0));
+  for (const { name, codec } of layout.positional) codec.write(to, value[name] as never);
+  if (later.length === 0) return;
+  to.list(later, (writer, { name, number, codec }) => {
+    const field = new Writer();
+    codec.write(field, value[name] as never);
+    writer.varint(number).blob(field.finish());
+  });
+}
+
+function readLater(from: Reader, into: Record<string, unknown>, { later }: Layout, fieldBytesMax: number): void {
+  let previous = 0;
+  const read = from.list(laterFieldsMax, (reader) => {
+    const number = reader.varint();
+    const field = later.find((one) => one.number === number);
+    if (field === undefined || number <= previous) throw new Malformed("a field that this version does not know");
+    previous = number;
+    into[field.name] = readOrThrow(decodeWhole(reader.blob(fieldBytesMax), field.codec.read));
+  });
+  if (read.length === 0) throw new Malformed("a resource that announces later fields and has none");
 }

@@ -10,10 +10,11 @@ import { grantId, grantsKeptBy, grantsOf, isOfSystem, keepersOfGrant, leaveComma
 import { fillResource, LivePolicy } from "./live.ts";
 import { isAbsent } from "./merge.ts";
 import type { Crate, Policy, PolicyLine, Variables } from "./policy.ts";
-import { resourceId, type Resource } from "./resource.ts";
+import { resourceId, kindOf, type Resource } from "./resource.ts";
 import { neededBy, subjectKey } from "./subject.ts";
 import { namesIn } from "./fill.ts";
 import { secretsOf } from "./secrets.ts";
+import type { YamlEntry } from "./kinds/kind.ts";
 
 export interface LeavingResource {
   readonly resource: string;
@@ -200,8 +201,7 @@ function keptBy(resources: readonly Resource[]): ReadonlySet<string> {
 
 /** Whether a resource has left something on its machine that nothing keeps any more. */
 function leaves(one: Thing, kept: ReadonlySet<string>): boolean {
-  if (one.kind !== "grant" && (isAbsent(one) || one.kind === "command" || isOfSystem(one))) return false;
-  if (one.kind === "service" && one.running !== true && one.enabled !== true) return false;
+  if (one.kind !== "grant" && (isAbsent(one) || isOfSystem(one) || undoOf(one) === null)) return false;
   return !keepersOf(one).some((name) => kept.has(name));
 }
 
@@ -217,22 +217,25 @@ function distinct(things: readonly Thing[]): ReadonlyMap<string, Thing> {
   return new Map(things.map((one) => [removalOf(one), one]));
 }
 
-function removalOf(one: Thing): string {
+/** The entry of a crate that undoes a resource or a grant; null for a resource that leaves nothing behind. */
+function undoOf(one: Thing): YamlEntry | null {
   if (one.kind === "grant") {
-    if (one.group === null) return `- {user: ${scalar(one.user)}, authorized_keys: []}`;
+    if (one.group === null) return { user: one.user, authorized_keys: [] };
     const { name, run, onlyIf } = leaveCommand(one.user, one.group);
-    return `- {command: ${scalar(name)}, run: ${scalar(run)}, only_if: ${scalar(onlyIf)}}`;
+    return { command: name, run, only_if: onlyIf };
   }
-  if (one.kind === "service")
-    return `- {service: ${scalar(one.name)}, running: false${one.enabled === true ? ", enabled: false" : ""}}`;
-  if (one.kind !== "line")
-    return `- {${one.kind}: ${scalar("path" in one ? subjectKey(one) : one.name)}, ensure: absent}`;
-  const { after, before, section } = one;
-  const replaces = one.secrets === undefined ? undefined : (one.replaces ?? undefined);
-  const place = Object.entries({ replaces, after, before, section }).map(([key, text]) =>
-    text === undefined ? "" : `, ${key}: ${scalar(text)}`,
-  );
-  return `- {line: ${scalar(one.line)}, in: ${scalar(subjectKey(one))}${place.join("")}, ensure: absent}`;
+  const subject = "path" in one ? subjectKey(one) : one.name;
+  const { undo } = kindOf(one);
+  if (undo !== undefined) return undo(one, subject);
+  return "ensure" in one ? { [one.kind]: subject, ensure: "absent" } : null;
+}
+
+/** That entry as one line of YAML. */
+function removalOf(one: Thing): string {
+  const pairs: string[] = [];
+  for (const [key, value] of Object.entries(undoOf(one) ?? {}))
+    if (value !== undefined) pairs.push(`${key}: ${typeof value === "string" ? scalar(value) : JSON.stringify(value)}`);
+  return `- {${pairs.join(", ")}}`;
 }
 
 /** A text as YAML reads it back. */

@@ -2,26 +2,12 @@
  * Several declarations of one resource as one (PO-20). Each may say what the others leave open; two values for one
  * field are a contradiction.
  */
-import { resourceId, type FileSource, type Resource } from "./resource.ts";
+import { resourceId, kindOf, type FileSource, type Resource } from "./resource.ts";
 
 export type MergeResult =
   | { readonly ok: true; readonly resource: Resource }
   /** The first field that they disagree about. */
   | { readonly ok: false; readonly field: string };
-
-/** Lists that each declaration adds to. */
-const additive: ReadonlySet<string> = new Set([
-  "dependsOn",
-  "notify",
-  "mayRemove",
-  "groups",
-  "authorizedKeys",
-  "secrets",
-]);
-/** Fields that say something by being left out: a command without a guard always runs. */
-const neverOpen: ReadonlySet<string> = new Set(["unless", "onlyIf", "creates", "cwd", "source", "template", "env"]);
-/** Fields that name a user or a group. */
-const accountFields: readonly string[] = ["owner", "group", "user"];
 
 /** Two declarations of the same thing, under the path or name of the first. */
 export function mergePair(first: Resource, second: Resource): MergeResult {
@@ -31,12 +17,15 @@ export function mergePair(first: Resource, second: Resource): MergeResult {
   const isMoot = isAbsent(first) && first.kind !== "line";
   const merged = new Map<string, unknown>(Object.entries(first));
   const others = new Map<string, unknown>(Object.entries(second));
+  const { fields } = kindOf(first);
   for (const field of new Set([...merged.keys(), ...others.keys()])) {
     const one = merged.get(field) ?? null;
     const other = others.get(field) ?? null;
+    const { merge, account } = fields.get(field) ?? {};
     if (field === "path" || field === "name" || isSame(field, one, other)) continue;
-    if (additive.has(field)) merged.set(field, [...new Set([one ?? [], other ?? []].flat())]);
-    else if (!neverOpen.has(field) && (one === null || other === null)) merged.set(field, one ?? other);
+    if (account !== undefined && isRoot(one) && isRoot(other)) continue;
+    if (merge === "union") merged.set(field, [...new Set([one ?? [], other ?? []].flat())]);
+    else if (merge !== "exact" && (one === null || other === null)) merged.set(field, one ?? other);
     else if (!isMoot) return { ok: false, field };
   }
   return { ok: true, resource: { ...first, ...Object.fromEntries(merged) } };
@@ -66,9 +55,12 @@ function excludesKeys(one: Resource, other: Resource): boolean {
   return other.authorizedKeys?.some((key) => one.authorizedKeys?.includes(key) !== true) === true;
 }
 
+function isRoot(account: unknown): boolean {
+  return account === "root" || account === "0";
+}
+
 function isSame(field: string, one: unknown, other: unknown): boolean {
   if (one === other) return true;
-  if (accountFields.includes(field)) return [one, other].every((name) => name === "root" || name === "0");
   if (field === "source") return (one as FileSource | null)?.digest === (other as FileSource | null)?.digest;
   return typeof one === "object" && JSON.stringify(one) === JSON.stringify(other);
 }

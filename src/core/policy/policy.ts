@@ -2,6 +2,7 @@
  * A published policy: the content of the files in `stacks/`, parsed and checked once at `config publish`. Every bolt
  * holds its bytes by their digest, and gives each agent the catalog of the first line that matches its hostname.
  */
+import { resourceLimits } from "./resource-limits.ts";
 import type { Resource } from "./resource.ts";
 import type { Signing } from "./signing.ts";
 
@@ -44,7 +45,7 @@ export const policyLimits = {
   lines: 100_000,
   crates: 1_000,
   sources: 2_100,
-  variables: 256,
+  variables: resourceLimits.variables,
   /** Size of a whole policy. */
   bytes: 16_777_216,
   /** Size of one catalog. */

@@ -1,18 +1,11 @@
 /** The thing on a machine that a resource is about. Resources with different ids may be about the same one. */
 import { isAbsent } from "./merge.ts";
-import { resourceId, type CronResource, type Resource } from "./resource.ts";
-
-export const cronFolder = "/etc/cron.d";
-
-/** The file of a job. Cron ignores file names with dots, so none has one. */
-export function cronPath({ name }: Pick<CronResource, "name">): string {
-  return `${cronFolder}/vigo-${name}`;
-}
+import { resourceId, fieldOf, kindOf, type Resource } from "./resource.ts";
 
 /** The path that a resource keeps, without the empty parts and dots that values of variables may bring. */
 export function pathOf(resource: Resource): string | null {
-  if (resource.kind === "cron") return cronPath(resource);
-  return "path" in resource ? resource.path.replace(/\/\.?(?=\/|$)/gu, "") : null;
+  if ("path" in resource) return resource.path.replace(/\/\.?(?=\/|$)/gu, "");
+  return kindOf(resource).file?.(resource) ?? null;
 }
 
 /** Equal for resources about one thing, as far as that can be known without the machine. */
@@ -24,11 +17,14 @@ export function subjectKey(resource: Resource): string {
 /** The users and groups that a resource needs, as their ids. */
 export function accountsOf(resource: Resource): readonly string[] {
   if (isAbsent(resource)) return [];
-  if (resource.kind === "cron") return [`user ${resource.user}`];
-  const ids = (kind: string, ...names: readonly (string | null | undefined)[]): string[] =>
-    names.flatMap((name) => (typeof name === "string" ? [`${kind} ${name}`] : []));
-  if (resource.kind === "user") return ids("group", resource.group, ...(resource.groups ?? []));
-  return "owner" in resource ? [...ids("user", resource.owner), ...ids("group", resource.group)] : [];
+  const ids: string[] = [];
+  for (const { name, account } of kindOf(resource).fields.values()) {
+    if (account === undefined) continue;
+    const value = fieldOf(resource, name);
+    for (const one of Array.isArray(value) ? value : [value])
+      if (typeof one === "string") ids.push(`${account} ${one}`);
+  }
+  return ids;
 }
 
 /** The subjects that have to exist for a resource to hold: the folders above it, and its accounts. */

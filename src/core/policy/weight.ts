@@ -7,7 +7,8 @@ import { encodeUtf8 } from "../kernel/utf8.ts";
 import { encodeCatalog } from "./codec.ts";
 import { growthBytes } from "./fill.ts";
 import { policyLimits, type Crate, type Policy } from "./policy.ts";
-import { resourceLimits, type FileResource, type Resource } from "./resource.ts";
+import { resourceLimits } from "./resource-limits.ts";
+import { kindOf, type Resource } from "./resource.ts";
 
 /** A text or a line that is too large for a machine. */
 export type Excess =
@@ -89,10 +90,10 @@ function weigh({ name, resources }: Crate, longest: ReadonlyMap<string, number>,
 
 /** The texts of a resource with their maximum sizes. */
 function textsOf(resource: Resource): readonly (readonly [text: string, most: number])[] {
+  const { fields } = kindOf(resource);
   return Object.entries(resource).flatMap(([field, value]: [string, unknown]) => {
     const texts = Array.isArray(value) ? (value as readonly string[]) : typeof value === "string" ? [value] : [];
-    const most =
-      field === ("content" satisfies keyof FileResource) ? resourceLimits.contentBytes : resourceLimits.textBytes;
+    const most = fields.get(field)?.bytesMax ?? resourceLimits.textBytes;
     return texts.map((text) => [text, most] as const);
   });
 }

@@ -20,7 +20,7 @@ import { runLimits, type AppliedRun, type ResourceOutcome } from "../../core/fle
 import { escapeUnsafe } from "../../core/kernel/text.ts";
 import type { EnvoyVariable } from "../../core/policy/fill.ts";
 import { hidePrivateKeys } from "../../core/policy/private-keys.ts";
-import { resourceId, type Resource } from "../../core/policy/resource.ts";
+import { resourceId, pathOrName, type Resource } from "../../core/policy/resource.ts";
 import { ApplyReport, cutBytes, type Verdict } from "./apply-report.ts";
 import { fillCatalog } from "./apply-values.ts";
 import { Forecast } from "./dry-run/forecast.ts";
@@ -29,7 +29,7 @@ import { Undoing, type UndoingOptions } from "./undoing.ts";
 import { Accounts } from "./resources/accounts/accounts.ts";
 import { Apt } from "./resources/packages/apt.ts";
 import { LongJob, StillRunning } from "./resources/commands/program-result.ts";
-import { checkResource, subjectOf } from "./resources/check-resource.ts";
+import { checkResource, isRefreshable } from "./resources/behaviors.ts";
 import { PendingRefreshes, type RefreshStore } from "./resources/pending-refreshes.ts";
 import { FileTree } from "./resources/files/file-tree.ts";
 import { createProgramRunner, type RunProgram } from "./resources/commands/program.ts";
@@ -272,11 +272,6 @@ class ApplyRun {
   }
 
   #failed(resource: Resource, caught: unknown): Verdict {
-    return { result: "failed", detail: refusalLine(refusalOf(subjectOf(resource), caught)) };
+    return { result: "failed", detail: refusalLine(refusalOf(pathOrName(resource), caught)) };
   }
-}
-
-/** Whether a notification makes it do what it would not do anyway. */
-function isRefreshable(resource: Resource): boolean {
-  return resource.kind === "service" ? resource.running !== false : resource.kind === "command" && resource.refreshOnly;
 }

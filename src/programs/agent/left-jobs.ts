@@ -9,12 +9,13 @@ import { readFileSync } from "node:fs";
 import { systemCode } from "../../adapters/os/refused.ts";
 import type { ResourceOutcome } from "../../core/fleet-model/run.ts";
 import type { Resource } from "../../core/policy/resource.ts";
-import { cronPath, pathOf } from "../../core/policy/subject.ts";
+import { pathOf } from "../../core/policy/subject.ts";
 import { cronHeading, jobName } from "./resources/services/cron.ts";
 import { readEntry, removeEntry, statusOf } from "./resources/files/entry.ts";
 import { FileTree, MissingFolder } from "./resources/files/file-tree.ts";
 import { refusalLine, refusalOf } from "./resources/resource-refusal.ts";
 import { RunNotes } from "./run-notes.ts";
+import { cronPath } from "../../core/policy/kinds/system.ts";
 
 const graceMs = 3_600_000;
 

@@ -13,7 +13,7 @@ import { resourceId, type Resource } from "../../core/policy/resource.ts";
 import { pathOf } from "../../core/policy/subject.ts";
 import { escapeUnsafe } from "../../core/kernel/text.ts";
 import type { ApplyReport } from "./apply-report.ts";
-import { checkResource } from "./resources/check-resource.ts";
+import { checkResource } from "./resources/behaviors.ts";
 import type { ResourceContext } from "./resources/context.ts";
 import { refusalLine } from "./resources/resource-refusal.ts";
 import { entryId } from "./resources/files/state-entries.ts";

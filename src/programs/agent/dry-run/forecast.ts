@@ -6,9 +6,9 @@
  *                                                                                               --yes-> unknown
  */
 import { escapeUnsafe } from "../../../core/kernel/text.ts";
-import type { Resource } from "../../../core/policy/resource.ts";
+import { pathOrName, type Resource } from "../../../core/policy/resource.ts";
 import type { Verdict } from "../apply-report.ts";
-import { checkResource, subjectOf } from "../resources/check-resource.ts";
+import { checkResource } from "../resources/behaviors.ts";
 import { ok, type CheckResult, type EntryChange, type ResourceContext } from "../resources/context.ts";
 import { MissingFolder } from "../resources/files/file-tree.ts";
 import { parentRights } from "../resources/files/parent-folders.ts";
@@ -55,7 +55,7 @@ export class Forecast {
     } catch (caught) {
       if (caught instanceof Unforeseeable) return this.#unknown(id, resource, caught.message, null);
       if (caught instanceof StillRunning) return { result: "skipped", detail: caught.message };
-      const refusal = refusalOf(subjectOf(resource), caught);
+      const refusal = refusalOf(pathOrName(resource), caught);
       const detail = refusalLine(refusal, true);
       const doubt = this.#doubts.ofFailure(resource, refusal.code);
       return doubt === null ? { result: "failed", detail } : this.#unknown(id, resource, doubt, detail);

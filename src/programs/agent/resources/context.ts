@@ -6,7 +6,7 @@
  *     |  --differs-> apply(), unless the run is dry
  *     '-- throws `Refused` or an error of a system call: the resource failed
  */
-import type { Ensure, Resource } from "../../../core/policy/resource.ts";
+import type { Resource } from "../../../core/policy/resource.ts";
 import type { Accounts } from "./accounts/accounts.ts";
 import type { Apt } from "./packages/apt.ts";
 import type { Rights } from "./files/entry.ts";
@@ -15,6 +15,7 @@ import type { RunProgram } from "./commands/program.ts";
 import type { Download, SourceCache } from "./files/source-cache.ts";
 import type { UncheckedFiles } from "./files/unchecked-files.ts";
 import type { RunSecrets } from "../run-secrets.ts";
+import type { Ensure } from "../../../core/policy/kinds/shared-fields.ts";
 
 /** The files of the machine; in a dry run as earlier resources would have left them. */
 export type Tree = Pick<FileTree, "root" | "shown" | "within" | "inFolder">;

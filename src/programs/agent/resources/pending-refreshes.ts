@@ -5,7 +5,7 @@
  */
 import { existsSync, readdirSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { resourceLimits } from "../../../core/policy/resource.ts";
+import { resourceLimits } from "../../../core/policy/resource-limits.ts";
 import { loadText, removeFile, saveFile, secretFileMode } from "../../../adapters/os/files.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 

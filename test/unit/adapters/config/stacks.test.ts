@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { lineKey } from "../../../../src/adapters/config/stacks-check.ts";
 import { readStacksFolder } from "../../../../src/adapters/config/stacks-folder.ts";
-import { crateJsonSchema, envoysJsonSchema, resourceForms } from "../../../../src/adapters/config/stacks-schema.ts";
+import { crateJsonSchema, envoysJsonSchema } from "../../../../src/adapters/config/stacks-schema.ts";
 import { readStacks } from "../../../../src/adapters/config/stacks.ts";
 import type { Hostname } from "../../../../src/core/pattern/hostname.ts";
 import { decodeCatalog, decodePolicy } from "../../../../src/core/policy/codec.ts";
@@ -112,7 +112,6 @@ test("CO-20 a crate says every kind of resource, and what is left out has its de
     dependsOn: [],
     notify: [],
   });
-  expect(resourceForms).toHaveLength(10);
   for (const [file, schema] of [
     ["configcrate", crateJsonSchema()],
     ["envoys", envoysJsonSchema()],

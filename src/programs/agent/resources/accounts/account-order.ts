@@ -1,6 +1,7 @@
 /** Users and groups come before what needs them, whatever the order of a policy (RS-47). */
+import { isAbsent } from "../../../../core/policy/merge.ts";
 import type { GroupResource, Resource, UserResource } from "../../../../core/policy/resource.ts";
-import { foldersAbove } from "../../../../core/policy/subject.ts";
+import { foldersAbove, accountsOf } from "../../../../core/policy/subject.ts";
 import { newHome } from "./user-home.ts";
 
 type Account = UserResource | GroupResource;
@@ -33,15 +34,12 @@ function gives(account: Account): readonly string[] {
 }
 
 function needs(resource: Resource): readonly string[] {
-  if ("ensure" in resource && resource.ensure === "absent") return [];
+  if (isAbsent(resource)) return [];
   // A user that goes takes the empty group of its name along.
   if (resource.kind === "group") return [`no user ${resource.name}`];
-  if (resource.kind === "cron") return [`user ${resource.user}`];
-  if (resource.kind === "user") {
-    return [resource.group ?? resource.name, ...(resource.groups ?? [])].map((group) => `group ${group}`);
-  }
-  if (!("path" in resource)) return [];
+  const accounts = accountsOf(resource);
+  if (resource.kind === "user" && resource.group === undefined) return [`group ${resource.name}`, ...accounts];
+  if (!("path" in resource)) return accounts;
   const paths = [...foldersAbove(resource.path), ...(resource.kind === "directory" ? [resource.path] : [])];
-  const owners = "owner" in resource ? [`user ${resource.owner ?? ""}`, `group ${resource.group ?? ""}`] : [];
-  return [...owners, ...paths.map((path) => `home ${path}`)];
+  return [...accounts, ...paths.map((path) => `home ${path}`)];
 }

@@ -2,12 +2,12 @@
 import { lstatSync, rmSync } from "node:fs";
 import { uptime } from "node:os";
 import { escapeUnsafe } from "../../../../core/kernel/text.ts";
-import { accountName } from "../../../../core/policy/resource.ts";
 import { Refused } from "../../../../adapters/os/refused.ts";
 import type { AccountKind } from "./accounts.ts";
 import { ok, type CheckResult, type ResourceContext } from "../context.ts";
 import type { ProgramResult } from "../commands/program.ts";
 import { requireSuccess } from "../commands/program-result.ts";
+import { accountName } from "../../../../core/policy/kinds/accounts.ts";
 
 const timeoutS = 600;
 /** One for each table. */

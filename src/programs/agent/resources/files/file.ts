@@ -1,6 +1,7 @@
 /** A file with its content, mode and owner (RS-10). */
 import type { Stats } from "node:fs";
-import { resourceLimits, type FileResource, type UsesSecrets } from "../../../../core/policy/resource.ts";
+import { resourceLimits } from "../../../../core/policy/resource-limits.ts";
+import type { FileResource } from "../../../../core/policy/resource.ts";
 import { holdsPrivateKey } from "../../../../core/policy/private-keys.ts";
 import { escapeUnsafe } from "../../../../core/kernel/text.ts";
 import { defaultCheckOf, requireNoSlip } from "./default-check.ts";
@@ -21,7 +22,7 @@ import { ok, checkPath, type CheckResult, type ResourceContext } from "../contex
 export const newFileMode = 0o644;
 
 /** A new file with a secret or a private key is for its owner alone, unless it is given a mode. */
-export function newModeOf({ secrets }: UsesSecrets, content: Uint8Array): number {
+export function newModeOf({ secrets }: Pick<FileResource, "secrets">, content: Uint8Array): number {
   return secrets === undefined && !holdsPrivateKey(content) ? newFileMode : 0o600;
 }
 

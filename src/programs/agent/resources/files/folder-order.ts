@@ -2,10 +2,10 @@
  * Folders come before what lies in them, and go after it, whatever the order of a policy (RS-29). Agents see to it and
  * not bolts, because only they know all paths, and the catalog of a policy stays the same for all releases.
  */
-import { resolve } from "node:path/posix";
-import { resourceId, type Resource } from "../../../../core/policy/resource.ts";
+import { resourceId, kindOf, type Resource } from "../../../../core/policy/resource.ts";
 import { foldersAbove } from "../../../../core/policy/subject.ts";
 import { accountsNeeded } from "../accounts/account-order.ts";
+import { neededFolderOf } from "../behaviors.ts";
 
 type Entry = Extract<Resource, { readonly path: string }>;
 /** The ids of the resources that come before the one with this id. */
@@ -51,7 +51,7 @@ function earlierOf(resources: readonly Resource[]): Earlier {
   for (const one of resources) for (const notified of one.notify) add(notified, resourceId(one));
   for (const [one, account] of accountsNeeded(resources)) add(resourceId(one), resourceId(account));
   const entries = resources.filter((one): one is Entry => "path" in one);
-  const made = byPath(entries.filter(({ kind, ensure }) => ensure === "present" && isFolder(kind)));
+  const made = byPath(entries.filter((one) => one.ensure === "present" && kindOf(one).isFolder === true));
   const removed = byPath(entries.filter(({ kind, ensure }) => ensure === "absent" && kind === "directory"));
   for (const one of resources) {
     const id = resourceId(one);
@@ -64,27 +64,15 @@ function earlierOf(resources: readonly Resource[]): Earlier {
   return earlier;
 }
 
-function isFolder(kind: Resource["kind"]): boolean {
-  return kind === "directory" || kind === "symlink";
-}
-
 function byPath(entries: readonly Entry[]): ReadonlyMap<string, string> {
   return new Map(entries.map((entry) => [entry.path, resourceId(entry)]));
 }
 
 /** The paths that have to be there first, each with all folders above it. */
 function neededFolders(resource: Resource): readonly (readonly string[])[] {
-  if (resource.kind === "command") return resource.cwd === null ? [] : [wholeWay(resource.cwd)];
-  if (resource.kind === "user") return resource.home === undefined ? [] : [foldersAbove(resource.home)];
-  if (!("path" in resource)) return [];
-  const above = foldersAbove(resource.path);
-  if (resource.kind !== "symlink") return [above];
-  // What lies behind a link needs the folder that it leads to.
-  return [above, wholeWay(resolve(resource.path, "..", resource.target))];
-}
-
-function wholeWay(path: string): readonly string[] {
-  return [...foldersAbove(path), path];
+  const above = "path" in resource ? [foldersAbove(resource.path)] : [];
+  const other = neededFolderOf(resource);
+  return other === null ? above : [...above, [...foldersAbove(other), other]];
 }
 
 /** The id of the last path that has one; the ones above are its own concern. */

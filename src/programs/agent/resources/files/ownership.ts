@@ -3,7 +3,7 @@
  * settles all three, so that no file is written and then left with wrong rights.
  */
 import type { Stats } from "node:fs";
-import type { Ownership } from "../../../../core/policy/resource.ts";
+import type { FileResource } from "../../../../core/policy/resource.ts";
 import { quoted } from "../../../../core/kernel/text.ts";
 import { Refused } from "../../../../adapters/os/refused.ts";
 import { comingNumber } from "../accounts/accounts.ts";
@@ -23,7 +23,10 @@ const setGroupId = 0o2000;
 export const unchangedRights: WantedRights = { mode: null, uid: null, gid: null };
 
 /** Throws `Refused`: MODE_BAD, USER_UNKNOWN, GROUP_UNKNOWN. */
-export async function wantedRights({ mode, owner, group }: Ownership, ctx: ResourceContext): Promise<WantedRights> {
+export async function wantedRights(
+  { mode, owner, group }: Pick<FileResource, "mode" | "owner" | "group">,
+  ctx: ResourceContext,
+): Promise<WantedRights> {
   return {
     mode: mode === null ? null : readMode(mode),
     uid: owner === null ? null : await ctx.accounts.uid(owner),

@@ -5,7 +5,8 @@
 import type { Stats } from "node:fs";
 import { Refused } from "../../../../adapters/os/refused.ts";
 import { escapeUnsafe } from "../../../../core/kernel/text.ts";
-import { resourceLimits, type FileResource, type FileSource } from "../../../../core/policy/resource.ts";
+import { resourceLimits } from "../../../../core/policy/resource-limits.ts";
+import type { FileResource, FileSource } from "../../../../core/policy/resource.ts";
 import { checkPath, ok, type CheckResult, type ResourceContext } from "../context.ts";
 import { contentDiff, contentSummary } from "./difference.ts";
 import { digestOfEntry, readEntry, statusOfKind } from "./entry.ts";

@@ -1,5 +1,5 @@
 /** A package of the machine, by apt and dpkg (RS-15); package-plan.ts checks the other removals of a change. */
-import { packageName, type PackageResource } from "../../../../core/policy/resource.ts";
+import type { PackageResource } from "../../../../core/policy/resource.ts";
 import { Refused } from "../../../../adapters/os/refused.ts";
 import { isWhole, keepFiles } from "./apt.ts";
 import { requireSuccess } from "../commands/program-result.ts";
@@ -15,6 +15,7 @@ import {
 import type { ProgramResult } from "../commands/program.ts";
 import { Unforeseeable } from "../resource-refusal.ts";
 import { ok, type CheckResult, type ResourceContext } from "../context.ts";
+import { packageName } from "../../../../core/policy/kinds/system.ts";
 
 const queryTimeoutS = 60;
 

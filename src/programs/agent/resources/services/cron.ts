@@ -2,14 +2,15 @@
  * A cron job, as a file of its own in /etc/cron.d (RS-17). Not in users' crontabs: a file is written whole or not at
  * all, no other lines are parsed, it names its user, and it works under a root like any other file.
  */
-import { resourceLimits, type CronResource, type FileResource } from "../../../../core/policy/resource.ts";
+import { resourceLimits } from "../../../../core/policy/resource-limits.ts";
+import type { CronResource, FileResource } from "../../../../core/policy/resource.ts";
 import { isSchedule } from "../../../../core/policy/schedule.ts";
-import { cronFolder, cronPath } from "../../../../core/policy/subject.ts";
 import { Refused } from "../../../../adapters/os/refused.ts";
 import { makeEntryFolder, statusOf } from "../files/entry.ts";
 import { checkAbsentFile, checkFile } from "../files/file.ts";
 import { MissingFolder } from "../files/file-tree.ts";
 import type { CheckResult, ResourceContext } from "../context.ts";
+import { cronFolder, cronPath } from "../../../../core/policy/kinds/system.ts";
 
 export const jobName: RegExp = /^[A-Za-z0-9_-]{1,100}$/;
 const folderRights = { mode: 0o755, uid: null, gid: null } as const;

@@ -1,12 +1,13 @@
 /** A service of systemd (RS-16, RS-37); systemd-unit.ts reads its state. */
 import { existsSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";
-import { serviceName, type ServiceResource } from "../../../../core/policy/resource.ts";
+import type { ServiceResource } from "../../../../core/policy/resource.ts";
 import { Refused } from "../../../../adapters/os/refused.ts";
 import { LongJob, requireSuccess, StillRunning } from "../commands/program-result.ts";
 import type { ProgramResult } from "../commands/program.ts";
 import { loadUnit, rememberDone, type Unit } from "./systemd-unit.ts";
 import { ok, type CheckResult, type ResourceContext } from "../context.ts";
+import { serviceName } from "../../../../core/policy/kinds/system.ts";
 
 /** Exists while systemd is the init process, see sd_booted(3). */
 const booted = "/run/systemd/system";

@@ -1,0 +1,262 @@
+/** The kinds of resources that are about a path: file, directory, symlink, and line of a file. */
+import { Malformed } from "../../kernel/bytes.ts";
+import { fromHex, toHex } from "../../kernel/hex.ts";
+import type { Codec } from "../fields.ts";
+import { escapeBraces } from "../fill.ts";
+import { resourceLimits } from "../resource-limits.ts";
+import { computed, computedFrom, optIn, optional, orEmpty, orNull, required, withDefault } from "./field.ts";
+import { kind } from "./kind.ts";
+import { account, common, ensure, perVariable, secrets } from "./shared-fields.ts";
+import { absolutePath, bareText, flag, longText, nonEmpty, oneLine, text } from "./value.ts";
+
+const mode = bareText({
+  pattern: /^[0-7]{3,4}$/u,
+  message: 'A mode has three or four octal digits, in quotes, such as "0644".',
+});
+
+/** Null leaves each as it is on the machine. */
+const ownership = {
+  /** Four octal digits. */
+  mode: {
+    ...orNull(mode, { about: 'Octal, in quotes: "0644"; left as it is unless given.' }),
+    store: (given: string | undefined) => given?.padStart(4, "0") ?? null,
+  },
+  owner: orNull(account, { account: "user", about: "A user; left as it is unless given." }),
+  group: orNull(account, { account: "group", about: "A group; left as it is unless given." }),
+};
+
+const aboutCheck =
+  "A command that has to accept the change. With %s it gets the path of the new file before that replaces the old " +
+  "one; without, it runs with the change made, and the old file is put back if it fails.";
+
+/** The `check` of YAML when it has no `%s`: it runs after the change, and the old file is put back if it fails. */
+const wholeCheck = computed(text().codec, { number: 8, level: 5 });
+
+/** These are two fields because an older agent would run a check without %s before the change, and prove nothing. */
+function splitCheck(check: string | undefined): Record<"check" | "wholeCheck", string | undefined> {
+  return check?.includes("%s") === true ? { check, wholeCheck: undefined } : { check: undefined, wholeCheck: check };
+}
+
+const inPlace = optIn({
+  number: 6,
+  level: 3,
+  about: "Writes over a file that is mounted, as /etc/hosts in a container; a crash may leave it half written.",
+});
+
+/** The folder of stacks/ in which the sources of files lie. */
+export const filesFolder = "files";
+
+/** Whether the path leads below files/ and nowhere else. */
+export function isSourcePath(path: string): boolean {
+  const [first, ...names] = path.split("/");
+  return first === filesFolder && names.length > 0 && names.every((name) => !/^\.{0,2}$|\p{Cc}/u.test(name));
+}
+
+const sourcePath = text(
+  {
+    accepts: isSourcePath,
+    message: "A source lies below files/ of stacks/, such as files/motd, and holds no `..`, `.` or `//`.",
+  },
+  {
+    accepts: (path) => !path.includes("{{"),
+    message: "A source is read when it is published, so its path takes no variables.",
+  },
+);
+
+/** A file of stacks/files. */
+export interface Source {
+  /** As it is written: `files/nginx.conf`. */
+  readonly path: string;
+  /** SHA-256 of its bytes, 64 hex digits. */
+  readonly digest: string;
+  readonly size: number;
+}
+
+const source: Codec<Source> = {
+  write: (to, { path, digest, size }) => to.text(path).fixed(fromHex(digest)).varint(size),
+  read: (from) => {
+    const path = from.text(resourceLimits.textBytes);
+    const digest = toHex(from.fixed(32));
+    const size = from.varint();
+    if (size > resourceLimits.sourceBytes) throw new Malformed("a source that is too large");
+    return { path, digest, size };
+  },
+};
+
+const file = kind("file", {
+  number: 0,
+  level: 1,
+  about: "A file and all that is in it.",
+  fields: {
+    path: required(absolutePath(), { about: "Where the file is." }),
+    content: orEmpty(longText(resourceLimits.contentBytes), { about: "All that is in it." }),
+    ensure,
+    ...ownership,
+    ...common,
+    /** A shell command that has to accept the new file before it replaces the old one; `%s` is its path. */
+    check: optional(nonEmpty(), { number: 1, level: 2, about: aboutCheck }),
+    wholeCheck,
+    /** Set when the content is a template, whose braces are then escaped. It names the variables that are used. */
+    template: computedFrom(
+      perVariable,
+      optIn({
+        number: 4,
+        level: 3,
+        merge: "exact",
+        about: "What is in it is a template of Liquid, with conditions and loops.",
+      }),
+    ),
+    inPlace,
+    /** The file whose bytes are the content. */
+    source: computedFrom(
+      source,
+      optional(sourcePath, {
+        number: 2,
+        level: 3,
+        merge: "exact",
+        about: "A file of stacks/ that has all that is in it, such as files/nginx.conf: any bytes, up to 16 MiB.",
+      }),
+    ),
+    /** The values of the template's variables: `{{ name }}` until they are filled in. */
+    values: computed(perVariable, { number: 5, level: 3, key: "variables" }),
+    /** How each value was written (`Notation`). With this field the template is rendered exactly. */
+    notations: computed(perVariable, { number: 10, level: 5, key: "variables" }),
+    secrets,
+  },
+  positional: ["path", "ensure", "content", "mode", "owner", "group", "dependsOn", "notify"],
+  rules: [
+    {
+      at: "path",
+      holds: (one) => one.ensure === "absent" || one.content !== undefined || one.source !== undefined,
+      message: "A file that should be there needs its content.",
+    },
+    {
+      at: "source",
+      holds: (one) => one.content === undefined || one.source === undefined,
+      message: "A file has its content or a source, not both.",
+    },
+    {
+      at: "check",
+      holds: (one) => one.ensure === "present" || one.check?.includes("%s") !== true,
+      message: "A file that should be absent has no path for %s; without it the check runs once the file is removed.",
+    },
+  ],
+  convert: ({ content = "", template, ensure, check }) => ({
+    content: template ? escapeBraces(content) : content,
+    template: template && ensure === "present" ? [] : undefined,
+    ...splitCheck(check),
+  }),
+  allowsSecrets: (field) => field === "content" || field === "values",
+});
+
+const directory = kind("directory", {
+  number: 1,
+  level: 1,
+  about: "A directory.",
+  fields: { path: required(absolutePath(), { about: "Where it is." }), ensure, ...ownership, ...common },
+  positional: ["path", "ensure", "mode", "owner", "group", "dependsOn", "notify"],
+  isFolder: true,
+});
+
+const symlink = kind("symlink", {
+  number: 2,
+  level: 1,
+  about: "A symbolic link.",
+  fields: {
+    path: required(absolutePath(), { about: "Where the link is." }),
+    target: withDefault(text(), "", { about: "Where it leads." }),
+    ensure,
+    ...common,
+  },
+  positional: ["path", "ensure", "target", "dependsOn", "notify"],
+  rules: [
+    {
+      at: "path",
+      holds: (one) => one.ensure === "absent" || one.target !== "",
+      message: "A link that should be there needs its target.",
+    },
+  ],
+  isFolder: true,
+});
+
+const line = kind("line", {
+  number: 3,
+  level: 1,
+  about: "One line of a text file.",
+  fields: {
+    path: required(absolutePath(), {
+      key: "in",
+      about: "The file it belongs to; the rest of that file is the machine's.",
+    }),
+    line: required(oneLine(), {
+      about: "The whole line.",
+      whenFilled: { accepts: (filled) => /^[^\n]+$/u.test(filled), message: "this is empty, or more than one line." },
+    }),
+    replaces: orNull(oneLine(), {
+      about: "The line that begins with these words is replaced; when none does, the line is added.",
+    }),
+    ensure,
+    ...common,
+    multiple: optIn({ number: 1, level: 2, about: "Replaces all lines that begin so; else several are refused." }),
+    /** Lines above that one are ignored. */
+    after: optional(oneLine(), {
+      number: 2,
+      level: 2,
+      about: "The line belongs below the first one that begins with these words, and is added right there.",
+    }),
+    /** Lines below that one are ignored. */
+    before: optional(oneLine(), {
+      number: 3,
+      level: 2,
+      about: "The line belongs above the next one that begins with these words, and is added right there.",
+    }),
+    /** Other sections are ignored. */
+    section: optional(oneLine(), {
+      number: 5,
+      level: 3,
+      about: "The section it belongs to, as `mysqld` for [mysqld], or `Match Group sftp`; a missing one is added.",
+    }),
+    continued: optional(flag, {
+      number: 9,
+      level: 5,
+      about: "Whether the lines below are the rest of the setting and go with it, where the file leaves that open.",
+    }),
+    inPlace,
+    check: optional(nonEmpty(), { number: 4, level: 2, about: aboutCheck }),
+    wholeCheck,
+    secrets,
+  },
+  positional: ["path", "ensure", "line", "replaces", "dependsOn", "notify"],
+  rules: [
+    {
+      at: "multiple",
+      holds: (one) => !one.multiple || (one.replaces !== undefined && one.ensure === "present"),
+      message: "This says that all lines are replaced which begin as `replaces` says; without one there are none.",
+    },
+    {
+      at: "section",
+      holds: (one) => one.section === undefined || (one.after ?? one.before) === undefined,
+      message: "A line has its place by `section`, or by `after` and `before`.",
+    },
+  ],
+  convert: ({ check }) => splitCheck(check),
+  // A file may have several lines, and two of its sections may have the same one.
+  id: ({ path, line, replaces, section, after }) => {
+    const id = `${path}: ${replaces ?? line}`;
+    if (section !== undefined) return `${id} in ${section}`;
+    return after === undefined ? id : `${id} after ${after}`;
+  },
+  allowsSecrets: (field, { replaces }) => field === "line" && replaces !== null,
+  secretAdvice: "Runs name a line by its text, or by what it `replaces`; give that, with the secret in `line` alone.",
+  undo: ({ line, replaces, after, before, section, secrets }, path) => ({
+    line,
+    in: path,
+    replaces: secrets === undefined ? undefined : (replaces ?? undefined),
+    after,
+    before,
+    section,
+    ensure: "absent",
+  }),
+});
+
+export const fileKinds = [file, directory, symlink, line] as const;

@@ -1,0 +1,45 @@
+/**
+ * The fields that several kinds have. Their numbers are the same in each of those kinds, so the own fields of a new
+ * kind are numbered around them: 1 for its `path` or `name`, and the others from 5 on.
+ */
+import { envoyVariables } from "../fill.ts";
+import { resourceLimits } from "../resource-limits.ts";
+import { computed, withDefault } from "./field.ts";
+import { choice, list, nonEmpty, text, type Value } from "./value.ts";
+
+const ids = list(nonEmpty(), resourceLimits.relations);
+
+/** The fields of every kind. A new one takes a number from 32 on, which no kind uses for a field of its own. */
+export const common = {
+  /** Ids of the resources that are applied before this one. It is skipped when one of them failed. */
+  dependsOn: withDefault(ids, [], {
+    number: 3,
+    merge: "union",
+    about: "Resources that come first, such as `package nginx`; without them this one is skipped.",
+  }),
+  /** Ids of the resources that are refreshed after this one changed. */
+  notify: withDefault(ids, [], {
+    number: 4,
+    merge: "union",
+    about: "Resources to refresh when this one changed: a service restarts, a command runs.",
+  }),
+};
+
+export type Ensure = "present" | "absent";
+
+const presence: Value<Ensure> = {
+  codec: choice(["absent", "present"]).codec,
+  form: choice(["present", "absent"]).form,
+};
+export const ensure = withDefault(presence, "present", { number: 2, about: "Whether it should be there." });
+
+/** A list with at most one entry for each variable of the crate, the line and the machine. */
+export const perVariable = list(text(), 2 * resourceLimits.variables + envoyVariables.length).codec;
+
+/** The secret variables that the resource uses: `{{ name }}` in a crate, their values in a catalog. */
+export const secrets = computed(perVariable, { number: 7, level: 4, merge: "union" });
+
+export const twoFieldsText = "Owner and group are two fields: `owner: root` and `group: root`.";
+
+/** A user or a group, by name or by number. */
+export const account = nonEmpty({ pattern: /^[^:]*$/u, message: twoFieldsText });

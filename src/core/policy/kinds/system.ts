@@ -1,0 +1,165 @@
+/** The kinds of resources that install and run programs: command, package, service and cron job. */
+import { compareText } from "../../kernel/collections.ts";
+import { resourceLimits } from "../resource-limits.ts";
+import { isSchedule } from "../schedule.ts";
+import { optional, orEmpty, orNull, required, withDefault } from "./field.ts";
+import { kind } from "./kind.ts";
+import { common, ensure, secrets } from "./shared-fields.ts";
+import {
+  absolutePath,
+  assignments,
+  atMostBytes,
+  bareText,
+  flag,
+  integer,
+  list,
+  nameMatching,
+  nonEmpty,
+  oneLine,
+} from "./value.ts";
+
+const environment = assignments(
+  { pattern: /^[A-Za-z_]\w*$/u, message: "A name has letters, digits and _, and begins with no digit." },
+  resourceLimits.variables,
+);
+
+const command = kind("command", {
+  number: 4,
+  level: 1,
+  about: "A command, with what keeps it from running again.",
+  fields: {
+    name: required(nonEmpty(), { about: "What it is called." }),
+    run: required(nonEmpty(), { about: "What /bin/sh -c runs." }),
+    unless: orNull(nonEmpty(), { merge: "exact", about: "Not run when this command succeeds." }),
+    onlyIf: orNull(nonEmpty(), { merge: "exact", about: "Run only when this command succeeds." }),
+    creates: orNull(absolutePath(), { merge: "exact", about: "Not run when this path is there." }),
+    cwd: orNull(absolutePath(), { merge: "exact", about: "The directory it runs in." }),
+    timeoutS: withDefault(integer(1, resourceLimits.timeoutS, "a time"), 300, {
+      key: "timeout",
+      about: "Seconds until it is ended.",
+    }),
+    refreshOnly: withDefault(flag, false, { about: "Run only when another resource notifies it." }),
+    /** Sorted entries `NAME=value`. */
+    env: optional(environment, {
+      number: 1,
+      level: 4,
+      merge: "exact",
+      about: "Variables of the environment, for the command and its guards: the place for secrets.",
+    }),
+    ...common,
+    secrets,
+  },
+  positional: ["name", "run", "unless", "onlyIf", "creates", "cwd", "timeoutS", "refreshOnly", "dependsOn", "notify"],
+  convert: ({ env }) => ({ env: env?.toSorted(compareText) }),
+  allowsSecrets: (field) => field === "env",
+  secretAdvice: 'Process lists would show this secret; write `env: {NAME: "{{ name }}"}`, and "$NAME" in the command.',
+});
+
+/** Package names by Debian's policy (5.6.7), optionally with an architecture. */
+export const packageName = /^[a-z0-9][a-z0-9+.-]*[a-z0-9+](?::[a-z0-9]+)?$/;
+
+const nameOfPackage = nonEmpty(nameMatching(packageName, "A package is named as Debian names packages."));
+
+const debianPackage = kind("package", {
+  number: 5,
+  level: 1,
+  about: "A package.",
+  fields: {
+    name: required(nameOfPackage, {
+      about: "Its name in the machine's package manager.",
+      whenFilled: nameMatching(packageName, "this is not the name of a package."),
+    }),
+    ensure,
+    version: orNull(nonEmpty(), { about: "Exactly this version; any unless given." }),
+    ...common,
+    mayRemove: optional(list(nameOfPackage, resourceLimits.removals, 1), {
+      number: 1,
+      level: 2,
+      merge: "union",
+      about: "Other packages that may be removed when this one is installed, changed or removed.",
+    }),
+    hold: optional(flag, {
+      number: 2,
+      level: 3,
+      about: "Whether upgrades by others pass over it; left as it is unless given.",
+    }),
+  },
+  positional: ["name", "ensure", "version", "dependsOn", "notify"],
+  rules: [
+    {
+      at: "hold",
+      holds: (one) => one.ensure === "present" || one.hold !== true,
+      message: "Only a package that should be there is put on hold.",
+    },
+  ],
+});
+
+/** Names of systemd units. */
+export const serviceName = /^[A-Za-z0-9_@][A-Za-z0-9:_.@\\-]*$/;
+
+const service = kind("service", {
+  number: 6,
+  level: 1,
+  about: "A service.",
+  fields: {
+    name: required(nonEmpty(nameMatching(serviceName, "A service is named as systemd names units.")), {
+      about: "Its name.",
+      whenFilled: nameMatching(serviceName, "this is not the name of a service."),
+    }),
+    running: orNull(flag, { about: "Left as it is unless given." }),
+    enabled: orNull(flag, { about: "Whether it starts with the machine; left as it is unless given." }),
+    ...common,
+  },
+  positional: ["name", "running", "enabled", "dependsOn", "notify"],
+  undo: ({ name, running, enabled }) => {
+    if (enabled === true) return { service: name, running: false, enabled: false };
+    return running === true ? { service: name, running: false } : null;
+  },
+});
+
+export const cronFolder = "/etc/cron.d";
+
+/** The file of a job. Cron ignores file names with dots, so the name of a job has none. */
+export function cronPath({ name }: { readonly name: string }): string {
+  return `${cronFolder}/vigo-${name}`;
+}
+
+const jobName = bareText({
+  pattern: /^[A-Za-z0-9][A-Za-z0-9_-]{0,63}$/u,
+  message: "A job is called by letters, digits, _ and -.",
+});
+const badSchedule = "A schedule has five fields as crontab(5) has them, or is a word like @daily.";
+const schedule = bareText(
+  { pattern: /^(@[a-z]+|[0-9A-Za-z*,/-]+( +[0-9A-Za-z*,/-]+){4})$/u, message: badSchedule },
+  { accepts: isSchedule, message: badSchedule },
+);
+const jobUser = nonEmpty({ pattern: /^[^:]*$/u, message: "A job has a user, and no group." });
+const jobCommand = oneLine(
+  atMostBytes(resourceLimits.jobBytes, "Cron passes over so long a command; put it in a file."),
+);
+
+const cron = kind("cron", {
+  number: 7,
+  level: 1,
+  about: "A job that runs by the clock.",
+  fields: {
+    name: required(jobName, { about: "Its name." }),
+    schedule: orEmpty(schedule, { about: "Minute, hour, day, month, weekday; or a word like @daily." }),
+    user: withDefault(jobUser, "root", { account: "user", about: "Who runs it." }),
+    command: orEmpty(jobCommand, { key: "run", about: "The command." }),
+    ensure,
+    ...common,
+  },
+  positional: ["name", "ensure", "schedule", "user", "command", "dependsOn", "notify"],
+  rules: [
+    {
+      at: "name",
+      holds: (one) => one.ensure === "absent" || (one.schedule !== undefined && one.command !== undefined),
+      message: "A job that should be there needs its `schedule` and what to `run`.",
+    },
+  ],
+  file: cronPath,
+  secretAdvice: "Process lists would show this secret; put it into a file that the job reads.",
+});
+
+export const systemKinds = [command, debianPackage, service, cron] as const;

@@ -1,0 +1,68 @@
+/** What each kind of resource does on a machine. The compiler asks for a row for every kind in core/policy/kinds. */
+import { resolve } from "node:path/posix";
+import type { KindName, Resource, ResourceOf } from "../../../core/policy/resource.ts";
+import { foldersAbove } from "../../../core/policy/subject.ts";
+import { checkGroup } from "./accounts/group.ts";
+import { checkUser } from "./accounts/user.ts";
+import { checkCommand } from "./commands/command.ts";
+import type { CheckResult, ResourceContext } from "./context.ts";
+import { checkDirectory } from "./files/directory.ts";
+import { rendered } from "./files/file-template.ts";
+import { checkFile } from "./files/file.ts";
+import { checkSourcedFile } from "./files/sourced-file.ts";
+import { checkSymlink } from "./files/symlink.ts";
+import { checkLine } from "./lines/line.ts";
+import { checkPackage } from "./packages/package.ts";
+import { withDaemon } from "./services/cron-daemon.ts";
+import { checkCron } from "./services/cron.ts";
+import { checkService } from "./services/service.ts";
+
+interface Behavior<R> {
+  /** Compares the machine with the resource and changes nothing. `isRefreshed`: a notifier has changed (RS-3). */
+  readonly check: (resource: R, ctx: ResourceContext, isRefreshed: boolean) => CheckResult | Promise<CheckResult>;
+  /** Whether a notification makes it do something that it would not do anyway. */
+  readonly isRefreshable?: (resource: R) => boolean;
+  /** A folder that has to exist first, beside those above its own path (RS-29). */
+  readonly neededFolder?: (resource: R) => string | null;
+}
+
+const behaviors: { readonly [Name in KindName]: Behavior<ResourceOf<Name>> } = {
+  file: {
+    check: async (file, ctx) => {
+      if (file.template !== undefined) return checkFile(await rendered(file), ctx);
+      if (file.source === undefined || file.ensure === "absent") return checkFile(file, ctx);
+      return checkSourcedFile(file, file.source, ctx);
+    },
+  },
+  directory: { check: checkDirectory },
+  // Paths behind a link need the folder that it leads to.
+  symlink: { check: checkSymlink, neededFolder: ({ path, target }) => resolve(path, "..", target) },
+  line: { check: checkLine },
+  command: { check: checkCommand, isRefreshable: ({ refreshOnly }) => refreshOnly, neededFolder: ({ cwd }) => cwd },
+  package: { check: checkPackage },
+  service: { check: checkService, isRefreshable: ({ running }) => running !== false },
+  cron: { check: async (job, ctx) => withDaemon(await checkCron(job, ctx), job, ctx) },
+  user: { check: checkUser, neededFolder: ({ home }) => foldersAbove(home ?? "").at(-1) ?? null },
+  group: { check: checkGroup },
+};
+
+function behaviorOf({ kind }: Resource): Behavior<Resource> {
+  // The compiler cannot see that the row of a resource's kind takes that resource.
+  return behaviors[kind] as Behavior<Resource>;
+}
+
+export async function checkResource(
+  resource: Resource,
+  ctx: ResourceContext,
+  isRefreshed: boolean,
+): Promise<CheckResult> {
+  return behaviorOf(resource).check(resource, ctx, isRefreshed);
+}
+
+export function isRefreshable(resource: Resource): boolean {
+  return behaviorOf(resource).isRefreshable?.(resource) ?? false;
+}
+
+export function neededFolderOf(resource: Resource): string | null {
+  return behaviorOf(resource).neededFolder?.(resource) ?? null;
+}
