@@ -6,7 +6,7 @@ import { sha256Hex } from "../../../core/kernel/digest.ts";
 import { escapeUnsafe } from "../../../core/kernel/text.ts";
 import type { ChangedText } from "../../../core/policy/changed-texts.ts";
 import { hidePrivateKeys, holdsPrivateKey } from "../../../core/policy/private-keys.ts";
-import { resourceLimits } from "../../../core/policy/resource.ts";
+import { resourceLimits } from "../../../core/policy/resource-limits.ts";
 import { bytesOfHex } from "../../admin-api/stacks-verbs.ts";
 import { answerOf, type Session } from "../session.ts";
 
