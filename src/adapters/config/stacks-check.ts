@@ -58,14 +58,14 @@ export function lineKey({ crates, variables }: PolicyLine): string {
 
 interface Item extends Declaration {
   readonly from: LoadedCrate;
-  /** Before its variables were filled in. */
+  /** The resource before its variables were filled in. */
   readonly written: Resource;
 }
 
-/** What the check of lines has found so far. */
+/** Collects what the checks of lines find. */
 export interface Findings {
   readonly add: (problems: readonly Problem[]) => void;
-  /** Whether no more would be told. */
+  /** Whether `problemsMax` is reached. */
   readonly isFull: () => boolean;
   /** Some machine gets a resource that is declared more than once. */
   hasMerged: boolean;
@@ -80,7 +80,9 @@ export function unusedCrateProblems(read: LoadedCrate, ids: ReadonlySet<string>)
   return [...problems, ...relationProblems(items, (name) => ids.has(name))];
 }
 
-/** Checks lines of one key: the first whole, of the others the resources for which their values matter. */
+/**
+ * Checks lines with equal `lineKey`: the first in full, and of the others only the resources that their values affect.
+ */
 export function checkLines(lines: readonly PolicyLine[], reads: readonly LoadedCrate[], found: Findings): void {
   const [first, ...others] = lines;
   if (first === undefined) return;
@@ -90,7 +92,8 @@ export function checkLines(lines: readonly PolicyLine[], reads: readonly LoadedC
   const sectioned = sectionedFiles(items);
   const fixed = new Declarations(sectioned);
   for (const item of items) if (!varying.has(item)) fixed.add(item);
-  // Which names are equal decides about merges, cycles and names that lead nowhere.
+  // Merges, cycles and unknown ids depend only on which ids are equal, so one line of each such shape is checked in
+  // full.
   const shapes = new Set([shapeOf([...varying], fixed)]);
   const named = new Set(items.filter((item) => !varying.has(item)).flatMap(({ resource }) => relationsOf(resource)));
   const isNamed = [...varying].some(({ id, written }) => id !== resourceId(written) && named.has(id));
@@ -136,7 +139,7 @@ function varyingItems(items: readonly Item[], names: ReadonlySet<string>): Reado
     textsOf(value).some((text) => namesIn(text).some((one) => names.has(one)));
   const counts = new Map<string, number>();
   for (const { id } of items) counts.set(id, (counts.get(id) ?? 0) + 1);
-  // One whose name varies may meet any other of its kind.
+  // A resource whose id has a variable may collide with any other of its kind.
   const openKinds = new Set(items.filter(({ written }) => varies(resourceId(written))).map((one) => one.written.kind));
   return new Set(
     items.filter(({ id, written, from, at }) => {
@@ -147,7 +150,7 @@ function varyingItems(items: readonly Item[], names: ReadonlySet<string>): Reado
   );
 }
 
-/** The ids that these items have and name, each as a number unless a fixed item has it. */
+/** The ids that these items have and refer to. Each is replaced by a number, unless a fixed item has that id. */
 function shapeOf(items: readonly Item[], fixed: Declarations): string {
   const numbers = new Map<string, number>();
   const names = items.flatMap(({ id, resource }) => [id, ...relationsOf(resource)]);
@@ -211,7 +214,7 @@ function conflictProblems(items: readonly Item[], sectioned: ReadonlySet<string>
   });
 }
 
-/** What the schema would have refused, had it been written in place of a variable (CO-28). */
+/** Refuses values of variables that the schema would have refused in their place (CO-28). */
 function valueProblems({ from, at, resource, written }: Item): Problem[] {
   if (resource === written) return [];
   const problem = (message: string, value: string): Problem[] => [
@@ -247,7 +250,7 @@ function mergedListProblems(items: readonly Item[]): Problem[] {
   });
 }
 
-/** Of names, for suggestions: thousands of resources may have the same slip. */
+/** Bounds the comparisons of ids for suggestions, since thousands of resources may have the same typo. */
 const comparisonsMax = 50_000;
 
 function relationProblems(items: readonly Item[], isThere: (name: string) => boolean): Problem[] {

@@ -19,12 +19,12 @@ export interface Declaration {
 /** Declarations, indexed by what they are about. */
 export class Declarations {
   readonly #byId = new Map<string, Declaration[]>();
-  /** All but lines, by subject. */
+  /** All declarations but lines, by `subjectKey`. */
   readonly #whole = new Map<string, Declaration[]>();
   /** Lines by their file, and those of them that take other lines away. */
   readonly #lines = new Map<string, Declaration[]>();
   readonly #removers = new Map<string, Declaration[]>();
-  /** For each folder and account, one that needs it. */
+  /** For each folder and account, one declaration that needs it. */
   readonly #needing = new Map<string, Declaration>();
   /** Files of ssh to which the policy adds a section: the same words may be meant inside and outside of it. */
   readonly #sectioned: ReadonlySet<string>;
@@ -46,7 +46,7 @@ export class Declarations {
     for (const needed of neededBy(resource)) this.#needing.set(needed, one);
   }
 
-  /** The first conflict of a declaration with those here, told with both places. */
+  /** The first conflict of a declaration with those added so far. The problem names both places. */
   conflictWith(one: Declaration): Problem | null {
     for (const [other, why] of this.#reasons(one)) {
       if (why === null) continue;
@@ -81,7 +81,7 @@ export class Declarations {
   }
 }
 
-/** The files of ssh in which one of these begins a section. */
+/** The ssh configuration files to which one of these declarations adds a `Match` or `Host` line. */
 export function sectionedFiles(all: readonly Declaration[]): ReadonlySet<string> {
   const beginsSection = ({ resource }: Declaration): boolean =>
     resource.kind === "line" && resource.path.startsWith("/etc/ssh/") && /^\s*(match|host)\s/iu.test(resource.line);
@@ -105,7 +105,7 @@ function sameSubject(first: Resource, second: Resource): string | null {
   return `both say what is at ${subjectKey(first)}, and one would undo or block the other in every run; keep one`;
 }
 
-/** Why this resource does not do for one that needs its subject; null where it does. */
+/** Why this resource conflicts with another that needs its subject as a folder or account; null if it does not. */
 function asNeeded(resource: Resource): string | null {
   if (resource.kind === "user" || resource.kind === "group")
     return isAbsent(resource)

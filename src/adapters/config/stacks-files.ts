@@ -49,7 +49,10 @@ export class StacksFiles {
     return { ...crate, resources };
   }
 
-  /** What a source shows of being private. Its mode says nothing where envoys.vgo is closed too, as by a umask. */
+  /**
+   * Whether a source looks private. Its mode is ignored if others cannot read envoys.vgo either, as with a strict
+   * umask.
+   */
   privacyOf({ path }: FileSource): Privacy {
     const isClosed = (status?: { readonly mode: number }): boolean =>
       status !== undefined && (status.mode & constants.S_IROTH) === 0;
@@ -64,7 +67,7 @@ export class StacksFiles {
     return privacy;
   }
 
-  /** The text of a template goes into the policy, as if it stood in the crate. */
+  /** The file with its source. The text of a template is copied into the policy, as if it stood in the crate. */
   #withSource(file: FileResource, source: FileSource): FileResource | Complaint {
     if (file.template === undefined) return { ...file, source };
     const most = resourceLimits.contentBytes;

@@ -45,7 +45,7 @@ function findFiles(folder: string, shownAs: string): FoundFiles {
       const path = inner === "" ? entry.name : `${inner}/${entry.name}`;
       // Files of editors and version control are skipped.
       if (entry.name.startsWith(".") || entry.name.endsWith("~")) continue;
-      // What lies there is read where a resource names it.
+      // A file in there is read only when a resource names it as its `source`.
       if (entry.isDirectory() && path === filesFolder) continue;
       if (entry.isFile()) take(path);
       else if (entry.isDirectory() && (path === cratesFolder || path === linesFolder)) walk(path);

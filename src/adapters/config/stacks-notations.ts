@@ -10,7 +10,7 @@ import { isCollection, typedValue, type Notation } from "../../core/policy/varia
 export interface WrittenVariable {
   /** A `Notation` as JSON. */
   readonly notation: string;
-  /** Its numbers and truths that are texts although they have no quotes, such as 1.0 and True. */
+  /** Its unquoted numbers and booleans that are still kept as texts, such as 1.0 and True. */
   readonly untyped: readonly string[];
 }
 
@@ -50,7 +50,7 @@ export class StacksNotations {
   }
 }
 
-/** Of a file that was read without a problem before, so it is within all bounds. */
+/** Parses a file without limits. It has been read without a problem before, so it is within them. */
 function treeOf(text: string): unknown {
   const lines = text.includes("\n") ? text : text.replaceAll("\r", "\n");
   return parseDocument(lines, { stringKeys: true, uniqueKeys: false, prettyErrors: false, logLevel: "silent" })

@@ -1,6 +1,6 @@
 /**
- * Fills stacks/ from a published policy (PO-28). The folder stays, as it may be a checkout or a mount; nothing in it is
- * touched before all new files are on its disk, and what gives way is kept.
+ * Fills stacks/ from a published policy (PO-28). The folder itself stays, as it may be a checkout or a mount. Nothing
+ * in it is touched before all new files are on its disk, and replaced or removed files are kept.
  *
  *   new files -> .pulls/TIME/new/ ;  old ones -> .pulls/TIME/ ;  new ones into place  (a failure moves all back)
  */
@@ -143,7 +143,7 @@ async function stage(
   if (old?.isFile() === true) await chmod(staged, old.mode & widestMode);
 }
 
-/** True when files gave way. */
+/** Moves the old files away and the new ones into place. Returns whether there were old ones. */
 function turnOver(work: string, { folder, written, removed }: FolderChanges): boolean {
   const old = [...written, ...removed].filter((path) => statusOf(join(folder, path)) !== undefined);
   const moved: (readonly [from: string, to: string])[] = [];

@@ -11,7 +11,7 @@ const keys: Reviewer = {
   review: (resource) => (resource.kind === "user" ? (resource.authorizedKeys ?? []).flatMap(keyRemarks) : []),
 };
 
-/** None quotes the line: it may be a private key. */
+/** No remark quotes the line, because it may be a private key. */
 function keyRemarks(line: string, at: number): readonly Remark[] {
   const field = ["authorized_keys", at];
   const key = readKey(line.trim());
@@ -39,10 +39,10 @@ const keyFiles: Reviewer = {
 interface ReadFolder {
   readonly folder: RegExp;
   readonly reader: string;
-  /** The names that it reads, and the same in words. */
+  /** The file names that the program reads; `rule` says the same in words. */
   readonly reads: RegExp;
   readonly rule: string;
-  /** The bits of a mode for which it passes over a file; it does so too for an owner other than root. */
+  /** The program ignores a file with any of these mode bits, and also one that root does not own. */
   readonly unsafeBits?: number;
 }
 

@@ -1,6 +1,6 @@
 /**
- * Reviews guards, checks and private files before a publish. These are warnings: /bin/sh is bash on some machines, and
- * a key may be meant for all.
+ * Reviews guards, checks and private files before a publish. These are only warnings, because /bin/sh is bash on some
+ * machines, and a key may be meant for all users to read.
  */
 import { spawnSync } from "node:child_process";
 import { unescapeBraces } from "../../core/policy/fill.ts";
@@ -10,10 +10,10 @@ import { bashWordsIn } from "../os/bash-words.ts";
 import type { StacksFiles } from "./stacks-files.ts";
 import type { Remark, Reviewer } from "./stacks-reviewer.ts";
 
-/** Each costs a process. Agents find the others before they do harm. */
+/** Parsing a text costs a process. Agents find errors in further texts before those do harm. */
 const parsedTextsMax = 300;
 const parseTimeoutMs = 5_000;
-/** For each folder that is reviewed, what sh has said of a text. */
+/** The syntax errors that sh has reported, by text, for each folder under review. */
 const complaints = new WeakMap<StacksFiles, Map<string, string | null>>();
 
 const shellTexts: Reviewer = {
@@ -36,7 +36,7 @@ const shellTexts: Reviewer = {
     }),
 };
 
-/** By their keys in a crate. */
+/** The guards and checks of a resource, each with its key in YAML. */
 function shellTextsOf(resource: Resource): readonly (readonly [string, string])[] {
   const guards = resource.kind === "command" ? { unless: resource.unless, only_if: resource.onlyIf } : {};
   const isChecked = resource.kind === "file" || resource.kind === "line";

@@ -1,4 +1,6 @@
-/** Reviews templates, and plain files that look like one, before a publish. A file may be meant so: these only warn. */
+/**
+ * Reviews templates, and plain files that look like one, before a publish. Each may be intended, so these only warn.
+ */
 import { namesIn, unescapeBraces } from "../../core/policy/fill.ts";
 import type { Resource } from "../../core/policy/resource.ts";
 import { textsOf } from "./stacks-check.ts";
@@ -14,7 +16,7 @@ function isTemplate(resource: Resource): boolean {
   return resource.kind === "file" && resource.template !== undefined;
 }
 
-/** What a resource puts into a file, and the key that says it. */
+/** The text that a resource writes to a file, and the key of YAML that gives it. */
 function writtenBy(resource: Resource, files: StacksFiles): { readonly text: string; readonly key: string } {
   if (resource.kind === "line") return { text: resource.line, key: "line" };
   if (resource.kind !== "file") return { text: "", key: "" };
@@ -46,7 +48,7 @@ function braceRemarks(resource: Resource, files: StacksFiles): Remark[] {
   );
 }
 
-/** Whoever writes x64 knows the names. */
+/** A resource that mentions x64 shows that its author knows the values of `envoy.arch`. */
 function mayMistakeArch(resource: Resource): boolean {
   const texts = textsOf(resource);
   return texts.flatMap(namesIn).includes("envoy.arch") && !texts.some((text) => text.includes("x64"));

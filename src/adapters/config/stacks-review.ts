@@ -1,6 +1,6 @@
 /**
- * Reviews a policy that is about to be published for what machines would take, and get wrong: a key that sshd passes
- * over, a guard that sh cannot read. Only a folder is reviewed, so no stored version and no rollback is ever refused.
+ * Reviews a policy before a publish for mistakes that machines would accept: a key that sshd ignores, a guard that sh
+ * cannot parse. Only a folder is reviewed, so no stored version and no rollback is ever refused.
  */
 import { fillResource } from "../../core/policy/live.ts";
 import type { PolicyLine, Variables } from "../../core/policy/policy.ts";

@@ -1,6 +1,7 @@
 /**
- * The secrets of stacks/: where they may stand, and problems that do not tell them (SC-1, SC-2). They are filled in as
- * all variables are; a resource lists those that it uses, so that its agent knows what to hide.
+ * The secrets of stacks/: checks where they are used, and keeps them out of the problems that a publish reports (SC-1,
+ * SC-2). They are filled in like all variables. A resource lists those that it uses, so that its agent knows what to
+ * hide.
  */
 import { namesIn, unescapeBraces } from "../../core/policy/fill.ts";
 import type { SourceFile, Variables } from "../../core/policy/policy.ts";
@@ -32,7 +33,7 @@ export class StacksSecrets {
     this.#secrets.push(...Object.entries(secrets));
   }
 
-  /** Replaces the crates that use secrets. */
+  /** Adds the field `secrets` to the resources in `crates` that use some, and refuses secrets that a run would show. */
   resolve(crates: Map<string, LoadedCrate>): Problem[] {
     if (this.isEmpty) return [];
     const names = new Set(this.#secrets.map(([name]) => name));
@@ -57,7 +58,7 @@ export class StacksSecrets {
     return problems;
   }
 
-  /** The problems without what they quote of secrets, also of those that could not be read. */
+  /** Removes secrets from the problems, including the secrets of files that could not be parsed. */
   hideIn(problems: readonly Problem[], sources: readonly SourceFile[]): readonly Problem[] {
     const values = this.#secrets.flatMap(([, value]) => [value, unescapeBraces(value)]);
     // A secret of a letter or two would only spoil the sentences.
@@ -90,7 +91,7 @@ function shownTextsOf(resource: Resource): readonly string[] {
   return Object.entries(resource).flatMap(([field, value]) => (allowsSecrets(field, resource) ? [] : textsOf(value)));
 }
 
-/** By indentation, since the file could not be read. */
+/** Whether a position lies below a key `secrets`. This goes by indentation, since the file could not be parsed. */
 function isBelowSecrets(lines: readonly string[], { line, column }: Position): boolean {
   const key = /(?:^[\s-]*|[{,]\s*)["']?secrets["']?\s*:/u;
   let indent = Infinity;

@@ -17,9 +17,9 @@ import { plainly, StacksNotations } from "./stacks-notations.ts";
 import { variablesOf } from "./stacks-schema.ts";
 import { Trials, type Verdict } from "./stacks-trials.ts";
 
-/** Unknown names that are told of one template. */
+/** How many unknown variables are reported for one template. */
 const unknownMax = 20;
-/** Liquid would take these for its own, and print nothing. */
+/** Liquid would take variables of these names for its own literals, and print nothing. */
 const ownWord = /^(?:blank|empty|false|nil|null|true)$/u;
 
 /** The text of a template, and where a place in it was written. */
@@ -123,7 +123,7 @@ class StacksTemplates {
       const uses = template.uses().map((use) => ({ ...use, name: variableOf(use.path, (name) => known.has(name)) }));
       const unknown = uses.filter(({ name, isOwn }) => name === undefined && !isOwn).slice(0, unknownMax);
       for (const use of unknown) this.problems.push(problemAt(use, unknownComplaint(use.path.join("."), known)));
-      // One line may have a variable for another crate that is called as a loop here calls its items.
+      // A loop variable of this template may have the name of a variable that only some lines set, for another crate.
       const isEverywhere = (name: string): boolean => has(crate, name) || lines.every((line) => has(line, name));
       const names = [...new Set(uses.flatMap(({ name }) => name ?? []))]
         .filter((name) => uses.some((use) => use.name === name && !use.isOwn) || isEverywhere(name))
@@ -199,7 +199,10 @@ function unknownComplaint(name: string, known: ReadonlySet<string>): Complaint {
   return { message, value: name, ...(suggestion === undefined ? {} : { suggestion }) };
 }
 
-/** Below `content: |` the lines of a template are those of the crate; in other forms the sentence names the place. */
+/**
+ * The text of a template. In a YAML block scalar, problems point into the crate; otherwise their message gives the
+ * position.
+ */
 function writtenOf({ content, source }: FileResource, at: number, loaded: LoadedCrate, yaml: string): Written {
   const text = unescapeBraces(content);
   const path = ["resources", at, "content"];

@@ -1,6 +1,7 @@
 /**
- * Tries a template with the values of its lines before a publish (RS-40), and finds whether it needs exact rendering.
- * One that makes the same file both ways is published as before level 5, so that older bolts and agents take it.
+ * Renders a template with the values of its lines before a publish (RS-40), and finds whether it needs exact rendering,
+ * which keeps quotes and the order of keys and came with level 5. A template that gives the same file without it is
+ * published in the older form, so that older bolts and agents accept it.
  *
  * That choice is a part of the policy's bytes, which must be the same wherever a folder is read. So the trials are
  * bounded by counting their work, and the clock ends only what that count would miss.
@@ -13,9 +14,9 @@ import { numberFilters } from "../template/template-numbers.ts";
 import { renderMany, Template, TemplateFault, type GivenVariable, type Place } from "../template/template.ts";
 import { plainly, type StacksNotations } from "./stacks-notations.ts";
 
-/** Sets of values that are tried whatever they are. Further ones are tried if they differ in more than digits. */
+/** So many sets of values are always tried. Further sets are tried only if they differ in more than digits. */
 const setsMax = 100;
-/** In `Template.steps`: what each template may use, what all together may use beyond, and what a trial itself costs. */
+/** Budgets in `Template.steps`: for each template, a reserve that all templates share, and the cost of one trial. */
 const steps = { own: 20_000, shared: 400_000, trial: 10 };
 const timeMs = { all: 60_000, afterRefusal: 5_000 };
 
@@ -25,7 +26,7 @@ const architectures = ["x64", "arm64", "arm", "ia32", "loong64", "ppc64", "riscv
 export interface Verdict {
   /** The two renderings differ, or not all values could be tried. */
   readonly isExact: boolean;
-  /** What fails on machines of some kind, which the fleet may not have. */
+  /** A fault that occurs only on some kinds of machines, which the fleet may not have. */
   readonly doubt: TemplateFault | null;
   /** A value without quotes that `json` writes in quotes. */
   readonly quoted: string | null;
@@ -51,7 +52,9 @@ export class Trials {
     this.#notations = notations;
   }
 
-  /** `names`: the variables that it uses. Throws `TemplateFault` where every machine of a line would. */
+  /**
+   * Tries a template that uses the variables `names`. Throws `TemplateFault` if it fails on every machine of a line.
+   */
   judge(text: string, names: readonly string[], crate: Crate, lines: readonly PolicyLine[]): Verdict {
     const trial = new Trial(text);
     const startedAt = performance.now();
@@ -62,7 +65,7 @@ export class Trials {
       return true;
     };
     try {
-      // The first is watched by itself, so that a filter that takes too long is refused as on a machine.
+      // The first set has a time limit of its own, so that a filter that takes too long is refused as on a machine.
       const first = sets.next();
       const isWhole =
         first.done === true ||
@@ -90,7 +93,7 @@ export class Trials {
     const kinds = new Set<string>();
     for (const line of lines) {
       const ofLine = new Map(line.variables);
-      // A value that is missing is told with those of other texts.
+      // stacks-check.ts reports a missing value, as it does for all other texts.
       if (own.some((name) => !ofLine.has(name) && !defaults.has(name))) continue;
       const written = own.map((name) =>
         isPlain ? plainly : this.#notations.of(ofLine.has(name) ? line : crate, name),
@@ -117,7 +120,7 @@ class Trial {
   readonly #exact: Template;
   readonly #first: Template;
   readonly #asksMachine: boolean;
-  /** What the machine knows may reach a filter under another name. */
+  /** Whether an `envoy.*` value may reach a filter under another name, through `assign` or `capture`. */
   readonly #passesOn: boolean;
   #count = 0;
 
@@ -134,7 +137,7 @@ class Trial {
     return this.#exact.steps + this.#first.steps + this.#count * steps.trial;
   }
 
-  /** False when it had to stop early. */
+  /** Renders one set of values in both ways. Returns false if it ran out of steps. */
   run(set: ValueSet, stepsMax: number): boolean {
     const text = this.#text;
     const isPassedOn = this.#passesOn || set.given.some(([, value]) => namesIn(value).length > 0);
@@ -205,7 +208,7 @@ function machine(hostname: string, arch: string): Machine {
   return { "envoy.hostname": hostname, "envoy.os": "linux", "envoy.arch": arch };
 }
 
-/** As the agent completes them. */
+/** The variables of a template as an agent would pass them, with the machine's values filled in. */
 function variablesOn(known: Readonly<Record<string, string>>, { given }: ValueSet): GivenVariable[] {
   const filled = (value: string): string => unescapeBraces(fillText(value, (name) => known[name]));
   return [

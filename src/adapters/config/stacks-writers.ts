@@ -1,4 +1,4 @@
-/** Who can write in stacks/ decides what runs as root on every machine, so not everybody may (PO-29). */
+/** Checks who can write in stacks/, because those users decide what runs as root on every machine (PO-29). */
 import { lstatSync, readdirSync, statSync, type Stats } from "node:fs";
 import { join } from "node:path";
 import type { Refusal } from "../../core/kernel/refusal.ts";
@@ -30,11 +30,11 @@ export function unsafeStacks(folder: string, { uid, gid }: Publisher): Refusal |
         return { code: "STACKS_UNSAFE", message, value: path, next };
       }
       for (const name of status.isDirectory() ? readdirSync(path) : []) {
-        // Such as .git, which is never read.
+        // Hidden entries at the top, such as .git, are never read.
         if (path !== folder || !name.startsWith(".")) paths.push(join(path, name));
       }
     } catch (caught) {
-      // What cannot be read is told by the reader of stacks/, if a policy needs it.
+      // The reader of stacks/ reports an unreadable file, if a policy needs it.
       if (systemCode(caught) === undefined) throw caught;
     }
   }

@@ -38,7 +38,7 @@ export interface StacksRead {
   readonly ok: true;
   readonly policy: Policy;
   readonly bytes: Uint8Array;
-  /** What may be a mistake, and stops nothing. */
+  /** Possible mistakes, which do not stop a publish. */
   readonly warnings: readonly Problem[];
 }
 export type StacksReadResult = StacksRead | { readonly ok: false; readonly problems: readonly Problem[] };
@@ -65,7 +65,7 @@ const sections: ReadonlySet<unknown> = new Set([
 ]);
 const mayBeEmpty = (path: Path): boolean => sections.has(path.at(-1)) && !isText(path);
 
-/** The way on for a policy that is too large as a whole. */
+/** The advice for a policy that is too large as a whole. */
 export const smallerPolicy =
   "Let one pattern stand for machines that are alike, and put large contents into files/, named with `source`.";
 
@@ -132,9 +132,12 @@ export function readStacks(
   return refusal();
 }
 
-/** The policy as older bolts read it, if they would serve it rightly (PO-21). */
+/**
+ * Encodes the policy for older bolts if they would serve it correctly, and else marks it as needing `composedLevel`
+ * (PO-21).
+ */
 function atLowestLevel(policy: Policy, isComposed: boolean): Pick<StacksRead, "policy" | "bytes"> {
-  // They also decode the crates that no line uses.
+  // Older bolts also decode the crates that no line uses, so the limit applies to every crate.
   const isShort =
     policy.lines.length <= firstLimits.lines &&
     policy.crates.every(({ resources }) => resources.length <= firstLimits.resources);
@@ -260,7 +263,7 @@ function unreachedProblem(placed: PlacedLine, earlier: PlacedLine): Problem {
   return lineProblem(placed, ["match"], { message, value: placed.line.match });
 }
 
-/** In the order of files and lines. */
+/** The problems to report: the first `problemsMax`, in the order of files and lines. */
 function told(problems: Problem[]): readonly Problem[] {
   return problems
     .sort((a, b) => compareText(a.file, b.file) || a.line - b.line || a.column - b.column)

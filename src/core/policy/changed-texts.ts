@@ -1,4 +1,4 @@
-/** What changed lines, crates and resources say before and after, as texts to compare, without secrets (PO-26). */
+/** The old and new text of each changed line, crate and resource, for a diff. Secrets are hidden in both (PO-26). */
 import { hasSecrets } from "./codec.ts";
 import { allChanges, type PolicyChange } from "./difference.ts";
 import { filesOf } from "./file-source.ts";
@@ -9,11 +9,14 @@ import { resourceId, type FileResource, type Resource } from "./resource.ts";
 import { hiddenText, maskOf, secretsOf } from "./secrets.ts";
 import { isNotationName, notationName, shownValue } from "./variable-value.ts";
 
-/** Empty where there is none. Of a file the texts are its digest and size, with a space between. */
+/** A text is empty if the part does not exist on that side. For a file it is the digest, a space and the size. */
 export interface ChangedText extends PolicyChange {
   readonly before: string;
   readonly after: string;
-  /** A file whose lines are not shown: not everybody on a machine may read it, or its resource shows them. */
+  /**
+   * Set for a file whose lines a diff omits: its mode is not world-readable, or it is a template, which its resource
+   * shows.
+   */
   readonly isPrivate?: boolean;
 }
 
@@ -51,7 +54,7 @@ export function changedTexts(
       const texts = { before: textOf(was), after: textOf(is) };
       if (change.of === "file") return { ...change, ...texts, isPrivate: closed.has(change.name) };
       const size = texts.before.length + texts.after.length;
-      // The name of a line holds its text.
+      // The id of a `line` resource contains its text, which may be a key.
       const named = { ...change, name: hidePrivateKeys(change.name) };
       if (size > left) return { ...named, before: "", after: "(too much to show)\n" };
       left -= size;
@@ -74,7 +77,7 @@ interface Part {
   readonly variables?: Variables;
 }
 
-/** By the kind and name that a change has. A resource may be declared several times. */
+/** The parts of a policy, keyed by the `of` and `name` of a change. A resource may be declared several times. */
 function partsOf(policy: Policy | null): ReadonlyMap<string, readonly Part[]> {
   const parts = new Map<string, Part[]>();
   if (policy === null) return parts;
@@ -99,7 +102,7 @@ function renderingText({ notations }: FileResource): string {
   return "exact: quotes, the order of keys and numbers count as written, so the file may come out differently\n";
 }
 
-/** The id tells these. */
+/** The fields that the id of a resource already shows. */
 const inId: ReadonlySet<string> = new Set(["kind", "path", "name"]);
 
 function resourceText(resource: Resource): string {

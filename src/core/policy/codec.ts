@@ -72,7 +72,7 @@ export function policyLevel({
   return crates.reduce((highest, one) => Math.max(highest, levelOf(one.resources)), least);
 }
 
-/** Only its level tells of a secret that no resource uses. */
+/** Goes by the level, which is the only trace of a secret that no resource uses. */
 export function hasSecrets(value: Policy): boolean {
   return policyLevel(unsigned(value)) >= secretsLevel;
 }
@@ -113,14 +113,14 @@ function decodeUnsigned(bytes: Uint8Array): Policy | Malformed {
   });
 }
 
-/** A signed policy is an envelope around the bytes that it has without signatures. These come first. */
+/** A signed policy is an envelope with the signatures first, and then the bytes of the unsigned policy. */
 function intoSigned(signing: Uint8Array, body: Uint8Array): Uint8Array {
   const envelope = intoEnvelope(body, signedLevel);
   const sources = envelope.sources.toSpliced(1, 0, { path: "signing", text: latin1Of(signing) });
   return encode(policy, { ...envelope, sources });
 }
 
-/** What stands before the text of the signatures. */
+/** The bytes with which every signed policy begins. */
 const signedStart = intoSigned(new Uint8Array(0), new Uint8Array(0)).slice(
   0,
   -1 - encode(source, { path: "body", text: "" }).length,
@@ -135,7 +135,7 @@ function readSigning(from: Reader): Signing {
   return readOrThrow(decodeSigning(bytesOf(from.text(policyLimits.bytes))));
 }
 
-/** Without decoding the policy; null when it has none that can be read. */
+/** Reads the signatures without decoding the policy; null if there are none, or they are malformed. */
 export function signingIn(bytes: Uint8Array): Signing | null {
   const signing = isSigned(bytes) ? decoding(() => readSigning(new Reader(bytes))) : null;
   return signing instanceof Malformed ? null : signing;

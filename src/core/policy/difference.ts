@@ -22,8 +22,8 @@ export interface PolicyDifference {
 }
 
 /**
- * First the templates that are rendered in another way, which no edit shows. Then lines, then crates, each with its
- * resources, then the files that are their sources.
+ * All changes, in this order: templates whose way of rendering changed, which no edit shows; lines; crates, each with
+ * its resources; source files.
  */
 export function allChanges(before: Policy | null, after: Policy): PolicyChange[] {
   return [
@@ -36,7 +36,7 @@ export function allChanges(before: Policy | null, after: Policy): PolicyChange[]
 
 export function policyDifference(before: Policy | null, after: Policy): PolicyDifference {
   const changes = allChanges(before, after);
-  // The name of a line holds its text.
+  // The id of a `line` resource contains its text, which may be a key.
   const listed = changes.slice(0, changesMax).map((change) => ({ ...change, name: hidePrivateKeys(change.name) }));
   return { changes: listed, more: Math.max(0, changes.length - changesMax) };
 }
@@ -91,7 +91,7 @@ function byName<T>(items: readonly T[], name: (item: T) => string): ReadonlyMap<
 
 const lineName = ({ match }: PolicyLine): string => match;
 
-/** With all declarations of each: a later one may add to the first. */
+/** The resources of a crate by id, each with all its declarations, since a later one may add to the first. */
 function resourcesOf(crate: Crate | undefined): ReadonlyMap<string, readonly Resource[]> {
   const byId = new Map<string, Resource[]>();
   for (const one of crate?.resources ?? []) {

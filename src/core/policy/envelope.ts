@@ -1,7 +1,8 @@
 /**
- * The envelope of a policy that uses something newer than the first release (SK-6). To a bolt of that release it is a
- * policy that it can read and must not serve, for a reason that tells its operator what to do; so it goes on with the
- * last one it reads, and still passes the bytes on. The policy itself stands in a source file, as Latin-1 text.
+ * The envelope of a policy that uses something newer than the first release (SK-6). The envelope is itself a policy
+ * that an old bolt can decode but finds invalid, with an error that tells the operator to upgrade. That bolt keeps
+ * serving its last valid policy and still relays the bytes. The real policy is a source file of the envelope, as
+ * Latin-1 text.
  */
 import { Malformed } from "../kernel/bytes.ts";
 import { softwareLevel } from "../kernel/software-version.ts";
@@ -14,7 +15,7 @@ export function isEnvelope({ crates }: Policy): boolean {
   return crates[0]?.name === announcement;
 }
 
-/** Without decoding: an envelope has no lines, and their number comes first. */
+/** A quick test without decoding: an envelope has no lines, and the count of lines is the first byte. */
 export function mayBeEnvelope(bytes: Uint8Array): boolean {
   return bytes[0] === 0;
 }
@@ -30,13 +31,13 @@ export function intoEnvelope(body: Uint8Array, level: number): Policy {
   };
 }
 
-/** Whether it holds nothing beside its policy but what `intoEnvelope` writes. */
+/** Whether the envelope contains nothing but its policy and what `intoEnvelope` adds. */
 export function isBareEnvelope({ lines, crates, sources }: Policy, level: number): boolean {
   const emptied = { lines, crates, sources: sources.map((one, at) => (at === 1 ? { ...one, text: "" } : one)) };
   return JSON.stringify(emptied) === JSON.stringify(intoEnvelope(new Uint8Array(), level));
 }
 
-/** The policy inside, and the level that its envelope tells; throws `Malformed`. */
+/** The bytes of the policy inside, and the level that the envelope declares. Throws `Malformed`. */
 export function fromEnvelope({ sources }: Policy): { readonly body: Uint8Array; readonly level: number } {
   const [first, second] = sources;
   const level = Number(first?.text);

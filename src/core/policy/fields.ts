@@ -1,11 +1,11 @@
-/** Codecs that are put together of others: the parts of policies and catalogs. */
+/** Building blocks for the codecs of policies and catalogs: records, texts, lists and values that may be null. */
 import type { Reader, Writer } from "../kernel/bytes.ts";
 
 export interface Codec<T> {
   readonly write: (to: Writer, value: T) => void;
   readonly read: (from: Reader) => T;
 }
-/** In the order they are written. */
+/** A codec for each field. Fields are encoded in the order of this object's keys. */
 export type Fields<T> = { readonly [K in keyof T]: Codec<T[K]> };
 
 export function record<T extends object>(fields: Fields<T>): Codec<T> {

@@ -1,4 +1,7 @@
-/** Files of stacks/files as a policy names them: by digest and size. Their bytes travel apart from it (FI-1, FI-2). */
+/**
+ * The files of stacks/files that a policy uses. It names them by digest and size; their bytes are sent separately
+ * (FI-1, FI-2).
+ */
 import type { Policy } from "./policy.ts";
 import { resourceLimits } from "./resource-limits.ts";
 import type { FileSource, Resource } from "./resource.ts";

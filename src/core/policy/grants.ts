@@ -1,6 +1,6 @@
 /**
- * What a user resource gives to its account beside making it: a place in a group, and keys. These stay on a machine
- * when the policy stops naming them, so a publish tells of them as it does of resources (PO-22).
+ * Grants are what a `user` resource gives to its account: membership of a group, and authorized keys. They stay on a
+ * machine when the policy stops naming them, so a publish reports them like resources that were dropped (PO-22).
  */
 import { quoted } from "../kernel/text.ts";
 import type { Resource } from "./resource.ts";
@@ -8,7 +8,7 @@ import type { Resource } from "./resource.ts";
 export interface Grant {
   readonly kind: "grant";
   readonly user: string;
-  /** Null: its authorized keys. */
+  /** The group that the user is in; null for the grant of its authorized keys. */
   readonly group: string | null;
 }
 
@@ -21,7 +21,7 @@ const groupsOfSystem =
   "video sasl plugdev staff users nogroup wheel crontab input kvm netdev render ssl-cert docker";
 const ofSystem = { user: new Set(usersOfSystem.split(" ")), group: new Set(groupsOfSystem.split(" ")) };
 
-/** Whether this is an account that a policy finds on machines and does not make, so that nobody should remove it. */
+/** Whether the account comes with the system or a package, so that nobody should be advised to remove it. */
 export function isOfSystem(one: Resource): boolean {
   if (one.kind !== "user" && one.kind !== "group") return false;
   return ofSystem[one.kind].has(one.name) || /^(?:systemd-|Debian-|_apt$)/u.test(one.name);
@@ -37,7 +37,7 @@ export function grantId({ user, group }: Pick<Grant, "user" | "group">): string 
   return group === null ? `authorized keys of user ${user}` : `user ${user} in group ${group}`;
 }
 
-/** What a resource says about grants, as entries that `keepersOfGrant` looks for. */
+/** The grants that a resource still manages, in the words of `keepersOfGrant`. */
 export function grantsKeptBy(one: Resource): readonly string[] {
   if (one.kind !== "user" && one.kind !== "group") return [];
   if (one.ensure === "absent") return [`no ${one.kind} ${one.name}`];
@@ -48,7 +48,7 @@ export function grantsKeptBy(one: Resource): readonly string[] {
   return [...groups, ...keys].map((group) => grantId({ user: one.name, group }));
 }
 
-/** Each of these keeps the grant, or takes it away. */
+/** A grant is still managed if the new policy has any of these entries, which keep it or remove it. */
 export function keepersOfGrant(grant: Grant): readonly string[] {
   const { user, group } = grant;
   const ofGroup = group === null ? [] : [`no group ${group}`, `command ${leaveCommand(user, group).name}`];

@@ -1,7 +1,7 @@
 /**
- * What machines get by one policy and not by the next (PO-22). Nothing takes it off them but a declaration that says
- * so, except for cron jobs, which agents remove after a while. The groups and keys of a user count as things of their
- * own (grants.ts), unless the whole account is told of.
+ * Finds the resources that machines get from one policy and no longer from the next (PO-22). Their effects stay on the
+ * machines until a declaration removes them; only cron jobs are removed by agents after a while. The groups and keys of
+ * a user are reported separately (grants.ts), unless the whole account is reported.
  */
 import { compareText } from "../kernel/collections.ts";
 import { escapeUnsafe } from "../kernel/text.ts";
@@ -24,10 +24,10 @@ export interface LeavingResource {
 }
 
 export interface LeavingGroup {
-  /** Different resources, and the machines that have any of them. */
+  /** The number of different resources. `machines` counts the machines that have any of them. */
   readonly count: number;
   readonly machines: number;
-  /** Those on the most machines, 200 at most. */
+  /** The 200 resources that are on the most machines. */
   readonly resources: readonly LeavingResource[];
 }
 
@@ -41,7 +41,7 @@ const listedMax = 200;
 
 type Thing = Resource | Grant;
 
-/** False when nothing can leave any machine, whatever it is called. */
+/** A quick test: false if no machine can lose a resource, whatever its hostname. */
 export function mayLeave(before: Policy, after: Policy): boolean {
   const kept = keptCrates(before, after);
   return before.lines.some(
@@ -69,7 +69,7 @@ function keptCrates(before: Policy, after: Policy): ReadonlySet<string> {
   return new Set(before.crates.filter(isKept).map(({ name }) => name));
 }
 
-/** `machines`: each with whether its agent removes jobs. */
+/** `machines` says for each hostname whether its agent removes dropped cron jobs by itself. */
 export function leavingOf(before: LivePolicy, after: Policy, machines: ReadonlyMap<Hostname, boolean>): Leaving {
   const old = cratesByName(before.policy);
   const next = cratesByName(after);
@@ -81,7 +81,7 @@ export function leavingOf(before: LivePolicy, after: Policy, machines: ReadonlyM
     const kept = keptBy(gets.fixed);
     const gone = [...distinct(thingsOf(had.fixed).filter((one) => leaves(one, kept)))];
     const keepers = new Set(gone.flatMap(([, one]) => keepersOf(one)));
-    // Lines seldom keep any of `gone` by their values, so it is gone through once for all that keep the same.
+    // The variables of a line rarely keep anything in `gone`, so it is filtered once for all lines that keep the same.
     const shares = new Map<string, Share>();
     for (const { from, to, count, removesJobs } of moves) {
       const alsoKept = keptBy(gets.filledFor(to));
@@ -123,7 +123,7 @@ function withoutCovered(left: readonly Left[]): readonly Left[] {
   return left.filter(([, one]) => one.kind !== "grant" || !users.has(one.user));
 }
 
-/** What leaves `count` machines alike. */
+/** Dropped resources that `count` machines have in common. */
 interface Share {
   readonly tally: Tally;
   readonly left: ReadonlyMap<string, Thing>;
@@ -138,7 +138,7 @@ interface Move {
   count: number;
 }
 
-/** The moves that may lose something. Those between the same crates stand together, to compare these once. */
+/** The moves that may lose something, grouped by their old and new crates so that each pair is compared once. */
 function movesByCrates(before: LivePolicy, after: LivePolicy, machines: ReadonlyMap<Hostname, boolean>): Move[][] {
   const kept = keptCrates(before.policy, after.policy);
   const moves = new Map<string, Move>();
@@ -160,7 +160,7 @@ function movesByCrates(before: LivePolicy, after: LivePolicy, machines: Readonly
   return [...groups.values()];
 }
 
-/** The resources of a line's crates: those called alike on all machines, and those called by values of a line. */
+/** The resources of a line's crates. `fixed` have the same id on all machines; the ids of the others use variables. */
 function partsOf(
   byName: ReadonlyMap<string, Crate>,
   line: PolicyLine | undefined,
@@ -180,14 +180,14 @@ function partsOf(
   };
 }
 
-/** Secrets keep their names. */
+/** Fills in all variables but secrets. */
 function fillOpenly(one: Resource, variables: Variables): Resource {
   const values = new Map(variables);
   for (const name of secretsOf(one).flatMap(namesIn)) values.delete(name);
   return fillResource(one, values);
 }
 
-/** All that these resources say something about, or need. */
+/** Everything that these resources manage or need. */
 function keptBy(resources: readonly Resource[]): ReadonlySet<string> {
   const kept = new Set<string>();
   for (const one of resources) {
@@ -199,20 +199,20 @@ function keptBy(resources: readonly Resource[]): ReadonlySet<string> {
   return kept;
 }
 
-/** Whether a resource has left something on its machine that nothing keeps any more. */
+/** Whether a resource has left something on its machine that nothing in `kept` manages. */
 function leaves(one: Thing, kept: ReadonlySet<string>): boolean {
   if (one.kind !== "grant" && (isAbsent(one) || isOfSystem(one) || undoOf(one) === null)) return false;
   return !keepersOf(one).some((name) => kept.has(name));
 }
 
-/** The entries of `keptBy` of which each keeps this resource. */
+/** A resource is still managed if `keptBy` has any of these entries. */
 function keepersOf(one: Thing): readonly string[] {
   if (one.kind === "grant") return keepersOfGrant(one);
   const key = subjectKey(one);
   return one.kind === "line" ? [resourceId(one), `text ${key} ${one.line}`, `whole ${key}`] : [key];
 }
 
-/** By the line that takes each away. */
+/** The things without repeats, keyed by the YAML line that removes each. */
 function distinct(things: readonly Thing[]): ReadonlyMap<string, Thing> {
   return new Map(things.map((one) => [removalOf(one), one]));
 }
@@ -238,7 +238,7 @@ function removalOf(one: Thing): string {
   return `- {${pairs.join(", ")}}`;
 }
 
-/** A text as YAML reads it back. */
+/** The text as a YAML scalar, in quotes where it needs them. */
 function scalar(text: string): string {
   return /^(?!(true|false|null)$)[a-z/][\w./@+-]*$/iu.test(text) ? text : escapeUnsafe(JSON.stringify(text));
 }

@@ -1,4 +1,4 @@
-/** The first line of a policy that matches a hostname (PO-2). Of very many lines most name one machine. */
+/** Finds the first line of a policy that matches a hostname (PO-2). In a large policy most lines name one machine. */
 import { parsePattern } from "../pattern/glob.ts";
 import { isHostname, type Hostname } from "../pattern/hostname.ts";
 import { buildTable, type Entry, type PatternTable } from "../pattern/table.ts";
@@ -6,7 +6,9 @@ import type { PolicyLine } from "./policy.ts";
 
 export class LineTable<Line extends Pick<PolicyLine, "match"> = PolicyLine> {
   readonly #lines: readonly Line[];
-  /** Places of lines. A plain hostname is not parsed as a pattern, which would take most of the time of a publish. */
+  /**
+   * The index of each line that names one hostname. Parsing those as patterns would take most of the time of a publish.
+   */
   readonly #plain = new Map<string, number>();
   readonly #patterns: PatternTable<number>;
 

@@ -1,6 +1,6 @@
 /**
- * Several declarations of one resource as one (PO-20). Each may say what the others leave open; two values for one
- * field are a contradiction.
+ * Merges several declarations of one resource (PO-20). Each may set what the others leave out; two different values for
+ * one field are a contradiction.
  */
 import { resourceId, kindOf, type FileSource, type Resource } from "./resource.ts";
 
@@ -9,11 +9,11 @@ export type MergeResult =
   /** The first field that they disagree about. */
   | { readonly ok: false; readonly field: string };
 
-/** Two declarations of the same thing, under the path or name of the first. */
+/** Merges two declarations of the same thing. The result has the path or name of the first. */
 export function mergePair(first: Resource, second: Resource): MergeResult {
   if (isAbsent(first) !== isAbsent(second)) return { ok: false, field: "ensure" };
   if (excludesKeys(first, second) || excludesKeys(second, first)) return { ok: false, field: "authorizedKeys" };
-  // How a thing would look does not matter when it is to go; a line is found by its fields.
+  // Differences do not matter for a thing that is to be removed, except for a line, which is found by its fields.
   const isMoot = isAbsent(first) && first.kind !== "line";
   const merged = new Map<string, unknown>(Object.entries(first));
   const others = new Map<string, unknown>(Object.entries(second));
@@ -31,7 +31,7 @@ export function mergePair(first: Resource, second: Resource): MergeResult {
   return { ok: true, resource: { ...first, ...Object.fromEntries(merged) } };
 }
 
-/** Each resource once, at the place of its first declaration. One that contradicts it stays beside it. */
+/** Merges each resource into its first declaration. A declaration that contradicts it is appended unmerged. */
 export function mergeResources(resources: readonly Resource[]): readonly Resource[] {
   const merged = new Map<string, Resource>();
   const contradicting: Resource[] = [];

@@ -60,5 +60,5 @@ export const policyLimits = {
  */
 export const composedLevel = 3;
 
-/** What bolts and agents below that level read. */
+/** The limits of bolts and agents below `composedLevel`. */
 export const firstLimits = { lines: 10_000, bytes: 4_194_304, catalogBytes: 1_048_576, resources: 1_000 } as const;

@@ -1,7 +1,8 @@
 /**
- * Private keys in texts and files, told by their form, so that they are kept from diffs and from other users even where
- * nobody has marked them as secrets (SC-10). Known are PEM of every kind (RFC 7468, OpenSSH, ssh.com, OpenVPN), PGP
- * (RFC 9580), PuTTY, age, WireGuard, DNSSEC and JSON Web Keys, PEM once more in Base64, and the binary DER and PGP.
+ * Recognizes private keys in texts and files by their form, so that they are kept from diffs and from other users even
+ * where nobody has marked them as secrets (SC-10). The known forms are PEM of every kind (RFC 7468, OpenSSH, ssh.com,
+ * OpenVPN), PGP (RFC 9580), PuTTY, age, WireGuard, DNSSEC, JSON Web Keys, PEM encoded again in Base64, and binary DER
+ * and PGP.
  */
 import { fillText, namesIn } from "./fill.ts";
 
@@ -12,12 +13,12 @@ const labels = ["PRIVATE KEY(?: BLOCK)?", "SECRET KEY BLOCK", "OpenVPN Static ke
 const edge = (word: string): string => `-{4,5} ?${word} (?:[A-Z0-9.-]{1,20} ){0,4}(?:${labels.join("|")}) ?-{4,5}`;
 const begin = edge("BEGIN");
 const end = edge("END");
-/** As JSON and a run write it. */
+/** A line break as JSON and the reports of runs escape it. */
 const escapedBreak = String.raw`\\{1,2}[rn]|\\u000[ad]`;
 const lineBreak = String.raw`(?:[\r\n]|${escapedBreak})`;
 const base64 = "[A-Za-z0-9+/=]";
 
-/** A first line that nothing like a key follows stands in a script or a manual. */
+/** A BEGIN line counts only if something like a key follows; scripts and manuals quote that line alone. */
 const beginning = String.raw`${begin}(?=(?:[ \t]*${lineBreak})+[ \t]*(?:${base64}|\{\{)|[^]{0,200}?${base64}{40})`;
 const armored = new RegExp(String.raw`${beginning}[^]*?(?:${end}|$)`, "gu");
 /** The end of what a program printed may begin in the middle of a key. */
@@ -32,7 +33,7 @@ const webKeyPart = String.raw`(?<="(?:d|p|q|dp|dq|qi)": ?")[\w-]{43,}`;
 /** "-----BEGIN", and soon "PRIVATE KEY" at one of its three alignments. */
 const encodedBeginning = `LS0tLS1CRUdJTi${base64}{0,20}(?:UFJJVkFURSBLRV|BSSVZBVEUgS0VZ|QUklWQVRFIEtFW)`;
 
-/** Keys without such lines around them, each with a word that is quick to look for. */
+/** Keys without BEGIN and END lines. `sign` is a cheap test that comes before the search for `form`. */
 const bare: readonly (readonly [sign: RegExp, form: RegExp])[] = [
   [/Private-Lines/u, new RegExp(String.raw`(?<=Private-Lines: \d{1,3})(?:\s+${base64}+$)+`, "gmu")],
   [/AGE-SECRET/u, /AGE-SECRET-KEY-(?:PQ-)?1[A-Z0-9]{50,}/gu],
@@ -44,7 +45,7 @@ const bare: readonly (readonly [sign: RegExp, form: RegExp])[] = [
     ),
   ],
   [/"kty"/u, new RegExp(webKeyPart, "gu")],
-  // As in a kubeconfig, also wrapped.
+  // This is PEM in Base64, as a kubeconfig has it, on one line or wrapped.
   [/LS0tLS1CRUdJTi/u, new RegExp(String.raw`${encodedBeginning}${base64}+(?:\r?\n[ \t]*${base64}+$)*`, "gmu")],
 ];
 
@@ -52,7 +53,9 @@ function bareFormsFor(text: string): readonly RegExp[] {
   return bare.flatMap(([sign, form]) => (sign.test(text) ? [form] : []));
 }
 
-/** The text with `(private key)` for each. What is no Base64 stays, so that no command hides in a key. */
+/**
+ * Replaces each key by `(private key)`. Text that is not Base64 stays visible, so that no command can hide in a key.
+ */
 export function hidePrivateKeys(text: string): string {
   const hideLines = (key: string): string =>
     key.replace(edges, hiddenKey).replace(keyLine, `$1${hiddenKey}`).replace(keyWord, hiddenKey);
@@ -67,7 +70,7 @@ export function privateKeysIn(text: string): readonly string[] {
   return [armored, ...bareFormsFor(text)].flatMap((form) => text.match(form) ?? []);
 }
 
-/** The variables of a text that stand where a key does, so that their bare values are one. */
+/** The variables that stand in the place of a key in this text, whose values are therefore keys too. */
 export function namesOfKeysIn(text: string): readonly string[] {
   const names = namesIn(text);
   if (names.length === 0) return [];
@@ -82,7 +85,9 @@ const derKey = String.raw`\x30(?:[\x20-\x7f]|\x81.|\x82..)\x02\x01[\x00\x01][\x0
 const pgpKey = String.raw`(?:\x94.|\x95..|\xc5..?)\x04....[\x01\x11\x13\x16]`;
 const binaryKey = new RegExp(`^(?:${derKey}|${pgpKey})`, "su");
 
-/** Whether a file is or holds a key. One inside a program or an archive does not count: all may have to read those. */
+/**
+ * Whether a file is or contains a key. Keys in programs and archives do not count, as all users may need those files.
+ */
 export function holdsPrivateKey(bytes: Uint8Array): boolean {
   if (binaryKey.test(inCharacters(bytes.subarray(0, 16)))) return true;
   return !bytes.includes(0) && privateKeysIn(inCharacters(bytes)).length > 0;

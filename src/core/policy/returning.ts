@@ -1,6 +1,6 @@
 /**
- * Which changes of a withdrawn version another policy would bring back (PO-30). Policies are compared part by part:
- * resources, variables, lines, and the orders of lines and resources.
+ * Finds the changes of a withdrawn (rolled back) version that another policy would bring back (PO-30). Policies are
+ * compared part by part: resources, variables, lines, and the orders of lines and resources.
  *
  * A change is back when all of it is: every field and line of text that it added is there, and every one that it took
  * out is not. So an edit beside it does not hide it, and an edit of it counts as its correction. A new crate with the
@@ -21,7 +21,7 @@ interface Part {
   readonly items: (Resource | string)[];
 }
 
-/** By the words that people are told. */
+/** The parts of a policy, keyed by the names under which they are reported. */
 type Parts = ReadonlyMap<string, Part>;
 
 interface Change {
@@ -56,7 +56,7 @@ export function returningChanges(compared: Compared, read: ReadonlyMap<string, U
   return inNext.filter((change) => !isLive(change)).map(({ name }) => name);
 }
 
-/** Only their lines tell whether an edit is a correction. */
+/** The source files whose content is needed, because only their lines show whether an edit is a correction. */
 export function filesToCompare(compared: Compared): FileSource[] {
   const files = new Map<string, FileSource>();
   let left = comparedBytesMax;
@@ -69,7 +69,9 @@ export function filesToCompare(compared: Compared): FileSource[] {
   return [...files.values()];
 }
 
-/** By the path on the machine, the versions of each source that was changed, withdrawn, and is a third by now. */
+/**
+ * The versions of each source that the withdrawn policy changed and that has changed again since, by the file's path.
+ */
 function editedSources({ kept, withdrawn, next, live }: Compared): ReadonlyMap<string, readonly FileSource[]> {
   const edited = new Map<string, readonly FileSource[]>();
   const all = [kept, withdrawn, next, live].map(sourcesByPath);
@@ -91,7 +93,9 @@ function sourcesByPath(policy: Policy | null): ReadonlyMap<string, readonly File
   return sources;
 }
 
-/** By `PATH DIGEST`. The versions of a file are compared by lines only if all of them are texts, and were read. */
+/**
+ * The texts of sources by `PATH DIGEST`. A file is compared by lines only if all its versions were read and are text.
+ */
 function textsOf(compared: Compared, read: ReadonlyMap<string, Uint8Array>): ReadonlyMap<string, string> {
   const texts = new Map<string, string>();
   for (const [path, versions] of editedSources(compared)) {
@@ -105,7 +109,7 @@ function textsOf(compared: Compared, read: ReadonlyMap<string, Uint8Array>): Rea
   return texts;
 }
 
-/** A file whose text is known counts as if that stood in the crate; a template has it there anyway. */
+/** Replaces a source whose text is known by that text as `content`. A template has its text there already. */
 function withText(resource: Resource, texts: ReadonlyMap<string, string>): Resource {
   if (resource.kind !== "file" || resource.source === undefined) return resource;
   const { source, ...inline } = resource;
@@ -196,7 +200,9 @@ function differs(before: Part | undefined, after: Part | undefined): boolean {
   return before === undefined || after === undefined || !isSame(was, is) || renderingOf(before) !== renderingOf(after);
 }
 
-/** The publish chooses it, also for a template that nobody has edited, so it counts only as a change of its own. */
+/**
+ * How the templates of a part are rendered. A publish chooses that, even without an edit, so it is a separate change.
+ */
 function renderingOf({ items }: Part): string {
   return JSON.stringify(
     items.map((item) => (typeof item !== "string" && item.kind === "file" ? item.notations : null)),
@@ -224,7 +230,7 @@ function hasChange(before: Part | undefined, after: Part | undefined, part: Part
   const was = factsOf(before);
   const is = factsOf(after);
   const found = factsOf(part);
-  // What is new may be corrected by a field more, such as a guard.
+  // A new part must match exactly, because one more field, such as a guard, may be its correction.
   if (before === undefined && after.kind !== "crates") return isSame(is, found);
   if (after.kind === "resource" && isSame(was, is))
     return isSame(is, found) && renderingOf(after) === renderingOf(part);

@@ -1,4 +1,4 @@
-/** The secret variables of resources, and texts from which their values are taken out (SC-1, SC-4). */
+/** Finds the secret variables of resources, and hides their values in texts (SC-1, SC-4). */
 import type { Resource } from "./resource.ts";
 
 /** What is shown in place of a secret. */
@@ -7,12 +7,12 @@ export const hiddenText = "(secret)";
 /** The level that secrets came with: older bolts would write them to `.live/`. */
 export const secretsLevel = 4;
 
-/** So many characters of a secret are hidden also without its rest, as in a text that was cut or escaped. */
+/** A piece of a secret of this length is hidden even without the rest, as in a text that was cut or escaped. */
 const pieceLength = 8;
-/** Shorter lines of a secret of several, such as a closing brace, tell nothing of it. */
+/** Shorter lines of a multi-line secret, such as a closing brace, reveal nothing and are not hidden. */
 const shortestLine = 4;
 
-/** In a crate `{{ name }}`, in a catalog the values. */
+/** The secrets that a resource uses: `{{ name }}` in a crate, their values in a catalog. */
 export function secretsOf(resource: Resource): readonly string[] {
   return "secrets" in resource ? (resource.secrets ?? []) : [];
 }
@@ -30,7 +30,7 @@ export function maskOf(values: readonly string[], longestPiece: number = pieceLe
     }
   }
   if (byLength.size === 0) return (text) => text;
-  // A text may pass twice, and a secret may be a part of the word that stands for it.
+  // A text may be masked twice, and a secret may be a part of `hiddenText`, so that word is left alone.
   return (text) =>
     text
       .split(hiddenText)

@@ -1,4 +1,4 @@
-/** What authors have signed, as it travels with a policy and to agents. src/core/authors says what it is worth. */
+/** The signed texts that are sent with a policy and to agents, and their encoding. src/core/authors verifies them. */
 import { listOf, nullable, record, type Codec } from "./fields.ts";
 
 /** The level from which bolts carry signed policies, and agents check them. */
@@ -12,7 +12,7 @@ export const signingLimits = {
   /** The newest lists that travel with a release. */
   lists: 64,
   releaseBytes: 4_194_304,
-  /** All of these together. */
+  /** Size of a whole `Signing`. */
   bytes: 5_242_880,
   saltBytes: 32,
 } as const;
@@ -26,7 +26,7 @@ export interface SignedText {
 export interface Signing {
   /** Lists of authors, each after those that it follows. */
   readonly lists: readonly SignedText[];
-  /** Null when the last list turns authors off, or only lists are told. */
+  /** Null when the last list turns authors off, or when only lists are sent. */
   readonly release: SignedText | null;
   /** With a policy: the seed of all salts. For an agent: the salt of its own line. */
   readonly salt: Uint8Array;

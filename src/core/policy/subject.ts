@@ -1,14 +1,17 @@
-/** The thing on a machine that a resource is about. Resources with different ids may be about the same one. */
+/**
+ * The subject of a resource is the thing on a machine that it manages. Resources with different ids may have the same
+ * subject, as a file and a line of it do.
+ */
 import { isAbsent } from "./merge.ts";
 import { resourceId, fieldOf, kindOf, type Resource } from "./resource.ts";
 
-/** The path that a resource keeps, without the empty parts and dots that values of variables may bring. */
+/** The path that a resource manages, without the empty parts and dots that variables may bring; null if it has none. */
 export function pathOf(resource: Resource): string | null {
   if ("path" in resource) return resource.path.replace(/\/\.?(?=\/|$)/gu, "");
   return kindOf(resource).file?.(resource) ?? null;
 }
 
-/** Equal for resources about one thing, as far as that can be known without the machine. */
+/** A key that is equal for resources with one subject, as far as that can be known without the machine. */
 export function subjectKey(resource: Resource): string {
   if (resource.kind === "service") return resourceId(resource).replace(/\.service$/u, "");
   return pathOf(resource) ?? resourceId(resource);
@@ -27,7 +30,7 @@ export function accountsOf(resource: Resource): readonly string[] {
   return ids;
 }
 
-/** The subjects that have to exist for a resource to hold: the folders above it, and its accounts. */
+/** The subjects that a resource needs: the folders above it, and its accounts. */
 export function neededBy(resource: Resource): readonly string[] {
   return isAbsent(resource) ? [] : [...foldersAbove(pathOf(resource) ?? ""), ...accountsOf(resource)];
 }

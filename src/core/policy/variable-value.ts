@@ -1,9 +1,9 @@
 /**
- * Lists and maps as values of variables. Every release stores and fills a variable as one text, so they are JSON behind
- * a mark, which only templates look into.
+ * Lists and maps as values of variables. Every release stores and fills a variable as one text, so such a value is
+ * packed as JSON behind a marker, and only templates unpack it.
  *
- * That text has lost the quotes around numbers and the order of keys that are numbers. Where a template needs them,
- * they travel as the notation of the variable, in a second variable, so that the first stays what all releases read.
+ * The packed text loses the quotes around numbers and the order of numeric keys. Where a template needs them, they are
+ * sent in a second variable, the notation, so that all releases can still read the first.
  */
 
 export type VariableValue = string | readonly VariableValue[] | { readonly [key: string]: VariableValue };
@@ -37,7 +37,7 @@ export function isCollection(text: string): boolean {
   return text.startsWith(mark);
 }
 
-/** A number or a truth where that prints the same; `3.10` and `007` stay texts. */
+/** The text as a number or boolean if that prints the same; `3.10` and `007` stay texts. */
 export function typedValue(text: string): string | number | boolean {
   if (text === "true" || text === "false") return text === "true";
   return /^-?\d+(?:\.\d+)?$/u.test(text) && String(Number(text)) === text ? Number(text) : text;

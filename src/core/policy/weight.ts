@@ -10,7 +10,7 @@ import { policyLimits, type Crate, type Policy } from "./policy.ts";
 import { resourceLimits } from "./resource-limits.ts";
 import { kindOf, type Resource } from "./resource.ts";
 
-/** A text or a line that is too large for a machine. */
+/** A text of a resource, or the catalog of a policy line, that is too large for a machine. */
 export type Excess =
   | {
       readonly type: "text";

@@ -1,5 +1,6 @@
 /**
- * The agent's driver on a real machine: timer, disk, requests as bytes, and log. main.ts puts the ports together.
+ * Runs the agent's core on a real machine: it provides the timer and the disk, encodes requests, and writes the log.
+ * main.ts connects it to the transport.
  *
  *   started --due, replies, runs, pushes--> ... --stop--> ends the run under way --> stopped
  */
@@ -30,20 +31,20 @@ export interface BoltRequest {
   readonly method: "Enrol" | "CheckIn" | "ReportRun" | "DryRun" | "GetFilePart" | "Upgrade";
   readonly bytes: Uint8Array;
   readonly timeoutMs: number;
-  /** Sent to the agent's owner, over the connection that stays open. */
+  /** Whether it goes to the agent's owner, over the connection that stays open. */
   readonly isToOwner: boolean;
 }
 
 export type BoltResponse =
   | { readonly ok: true; readonly reply: Uint8Array }
   | { readonly ok: false; readonly why: "unreachable" | "wrong-identity" | "late"; readonly detail: string }
-  /** The bolt is of a release without this method. */
+  /** The bolt runs a release that lacks this method. */
   | { readonly ok: false; readonly why: "unreachable"; readonly isUnknownMethod: true; readonly detail: string }
   | { readonly ok: false; readonly why: "busy"; readonly retryMs: number; readonly detail: string };
 
 export interface ApplyOutcome {
   readonly applied: AppliedRun;
-  /** The policy has this very agent restarted or stopped, as soon as the run is reported. */
+  /** Whether the policy restarts or stops this agent itself, as soon as the run is reported. */
   readonly endsAgent: boolean;
 }
 
@@ -51,12 +52,12 @@ export interface ApplyOutcome {
 export interface AgentHost {
   now(): Micros;
   send(request: BoltRequest): Promise<BoltResponse>;
-  /** On disk when it returns. Throws `Refused` when the disk fails. */
+  /** Saves the enrollment; it is on disk when this returns. Throws `Refused` when the disk fails. */
   savePlace(place: SavedEnrollment): void;
-  /** On disk when it returns, or as soon as the disk takes it: a full disk does not stop the agent. */
+  /** Saves the work now, or as soon as the disk accepts it: a full disk does not stop the agent. */
   saveWork(work: SavedWork): void;
   saveUnfinished(count: number): void;
-  /** For `vigo status`. */
+  /** Records the policy that the agent has refused, for `vigo status`. */
   saveRefusedPolicy(refused: RefusedPolicy | null): void;
   /** `withdrawn` aborts when a rollback has withdrawn the version. */
   apply(options: ApplyRequest & { readonly withdrawn: AbortSignal }): Promise<ApplyOutcome>;
@@ -70,7 +71,7 @@ export interface AgentProcessOptions {
   readonly verifier: Verifier;
   /** Null for the agents of a bench, which have no disk and apply nothing. */
   readonly gate: AuthorsGate | null;
-  /** What it tells its bolt instead of its own version. */
+  /** The version to report to its bolt instead of its own. */
   readonly version?: string | undefined;
   /** Called after each input, with the reply if it was one. */
   readonly onStep: (reply: AgentReply | null) => void;
@@ -97,7 +98,7 @@ export class AgentProcess {
   readonly #driver: AgentDriver;
   #timer: NodeJS.Timeout | null = null;
   #applying: Promise<void> | null = null;
-  /** Of the newest run. */
+  /** Aborts the newest run when a rollback withdraws its version. */
   #withdrawal: AbortController | null = null;
   #isStopped = false;
   #hasSent = false;
@@ -177,7 +178,9 @@ export class AgentProcess {
     };
   }
 
-  /** A place that is not on disk does not count: an agent with an older one goes on with that. */
+  /**
+   * A new placement counts only once it is on disk. If saving fails, an agent that has an older one keeps using that.
+   */
   #savePlace(place: SavedEnrollment): void {
     const { host } = this.#options;
     const before = this.#driver.saved();
@@ -198,7 +201,9 @@ export class AgentProcess {
     this.#driver.onSaved(place);
   }
 
-  /** A run that the shutdown cut off says nothing about whether the run itself ends the agent. */
+  /**
+   * Saves nothing during a shutdown: a run that the shutdown cut off does not show that the run itself ends the agent.
+   */
   #saveUnfinished(count: number): void {
     if (!this.#isStopped) this.#options.host.saveUnfinished(count);
   }
@@ -257,7 +262,7 @@ export class AgentProcess {
     this.#run(() => this.#driver.onReply(outcome));
   }
 
-  /** The core takes a policy only from its owner's reply to a check-in. */
+  /** Only the owner's reply to a check-in needs the authors' gate, because the core takes a policy from no other. */
   #throughGate(reply: AgentReply, request: AgentRequest): AgentReply {
     const { gate } = this.#options;
     if (gate === null || (reply.type !== "same" && reply.type !== "policy")) return reply;

@@ -1,24 +1,27 @@
 /**
- * The outcomes of a run, cut to the size limit of a run (RS-6). All are counted; without room for all of them, failures
- * stay first, then changes, and long details are cut before short ones.
+ * Collects the outcomes of a run and cuts them to the size limit of its report (RS-6). All outcomes are counted. If not
+ * all fit, failures are kept first, then changes, and long details are cut before short ones.
  */
 import type { DryRunResult } from "../../core/fleet-model/dry-run.ts";
 import { runLimits, type ResourceOutcome, type ResourceResult, type RunCounts } from "../../core/fleet-model/run.ts";
 
-/** Bytes of a run for its numbers, its error, and the lengths of texts. */
+/** Bytes that a report reserves for its numbers, its error, and the lengths of texts. */
 const headBytes = 2_048;
 const eachBytes = 8;
 const cutMark = "...";
 
-/** What became of one resource, or would. */
+/** The result of one resource in a run or a dry run. */
 export interface Verdict {
   readonly result: DryRunResult;
   readonly detail: string;
-  /** Left as a whole run would leave it, so what depends on it goes on. */
+  /** The resource was not applied because a later one would undo it (undoing.ts). Its dependents are still applied. */
   readonly isHeld?: true;
 }
 
-/** Null: it is only counted. Lists have no word for ok, so one that is ok with a remark stands there as skipped. */
+/**
+ * How a result appears in the list of outcomes; null if it is only counted. The list has no `ok`, so a resource that is
+ * ok with a remark is listed as skipped.
+ */
 export function listedAs<R extends DryRunResult>(
   result: R | "ok",
   detail: string,
@@ -51,7 +54,7 @@ export class ApplyReport {
     this.#outcomes[at] = { id: cutBytes(id, runLimits.idBytes), result: "failed", detail };
   }
 
-  /** Adds to what is told of a change. */
+  /** Appends a text to the detail of a changed resource. */
   remark(id: string, text: string): void {
     const at = this.#places.get(id) ?? this.#outcomes.length;
     const outcome = this.#outcomes[at];
@@ -62,7 +65,7 @@ export class ApplyReport {
     return { ...this.#counts };
   }
 
-  /** In the order they came. */
+  /** The outcomes that fit, in the order in which they were added. */
   outcomes(): readonly ResourceOutcome[] {
     const kept = this.#kept();
     const all = this.#outcomes.filter((outcome) => kept.has(outcome));
@@ -76,7 +79,7 @@ export class ApplyReport {
 
   #kept(): ReadonlySet<ResourceOutcome> {
     const kept = new Set<ResourceOutcome>();
-    // Names get half of the room at most, so that each outcome keeps some detail.
+    // Ids get at most half of the room, so that each outcome keeps some detail.
     let left = (runLimits.bytes - headBytes) / 2;
     for (const result of ["failed", "changed", "skipped"] as const) {
       for (const outcome of this.#outcomes) {

@@ -6,8 +6,8 @@ import { Refused } from "../../adapters/os/refused.ts";
 import { foldersFirst } from "./resources/files/folder-order.ts";
 
 /**
- * The resources as they are applied. Throws `Refused` when a name has no value (VARIABLE_UNKNOWN) or the order does not
- * hold (CATALOG_BAD), which also happens when values make one of two resources that disagree.
+ * The resources as they are applied. Throws `Refused` when a variable has no value (VARIABLE_UNKNOWN) or the resources
+ * cannot be ordered (CATALOG_BAD), which also happens when values give two conflicting resources the same id.
  */
 export function fillCatalog(
   resources: readonly Resource[],
@@ -19,7 +19,7 @@ export function fillCatalog(
     for (const name of namesIn(text)) if (!known.has(name)) unknown.add(name);
     return unescapeBraces(fillText(text, (name) => known.get(name)));
   };
-  // Most have nothing to fill in, and this look costs much less than their copy.
+  // Most resources have nothing to fill in, and testing for that costs much less than copying them.
   const ordered = sortResources(
     resources.map((one) => (JSON.stringify(one).includes("{{") ? fillAll(one, fill) : one)),
   );

@@ -46,7 +46,7 @@ export interface ApplyOptions extends Pick<JobOptions, "uptime"> {
   /** The folder of the agent's own state (RS-20). */
   readonly stateFolder: string | null;
   readonly dryRun: boolean;
-  /** What a dry run finds leaves the machine, so it holds no lines of files that are not for everybody (DY-11). */
+  /** The results of this dry run leave the machine, so they quote only files that everybody may read (DY-11). */
   readonly isRemote?: boolean;
   /** The machine's own variables (RS-18). */
   readonly values: Readonly<Record<EnvoyVariable, string>>;
@@ -62,9 +62,9 @@ export interface ApplyOptions extends Pick<JobOptions, "uptime"> {
   readonly defer: (step: DeferredStep) => void;
   /** Fetches the files that resources name by `source`; a dry run fetches none. */
   readonly download?: Download;
-  /** Without it nothing looks for resources that undo each other. */
+  /** Without this option, resources that undo each other are not detected. */
   readonly undoing?: UndoingOptions;
-  /** Runs programs; those of this machine unless given. */
+  /** Runs programs; by default those of this machine. */
   readonly run?: RunProgram;
   /** Called after each resource, with details that are not cut to the size of a run. */
   readonly onResult?: (id: string, result: DryRunResult, detail: string) => void;
@@ -96,7 +96,7 @@ export async function apply(resources: readonly Resource[], options: ApplyOption
     for (const resource of ordered) {
       const id = resourceId(resource);
       const { result, detail } = await run.apply(id, resource);
-      // The id of a line holds its text.
+      // The id of a `line` resource contains its text, which may be a key.
       const shown = result === "ok" ? id : hidePrivateKeys(id);
       report.add(shown, result === "unknown" ? "changed" : result, detail);
       options.onResult?.(shown, result, detail);
@@ -123,7 +123,7 @@ class ApplyRun {
   readonly #ctx: ResourceContext;
   readonly #forecast: Forecast | null;
   readonly #results = new Map<string, DryRunResult>();
-  /** By the id of a resource, why a refresh of it would meet half a change. */
+  /** Why a resource must not be refreshed now, by its id: one of its notifiers failed or was skipped. */
   readonly #unready = new Map<string, string>();
   readonly #undoing: Undoing | null;
 
@@ -150,7 +150,7 @@ class ApplyRun {
   }
 
   finish(report: ApplyReport): void {
-    // Programs that were cut off say nothing about what holds.
+    // After a cancel, programs were cut off, so their results say nothing about the state of the machine.
     if (this.#options.dryRun || this.#options.cancel?.aborted === true) return;
     this.#ctx.secrets.save();
     this.#refreshes.add(this.#undoing?.finish(report) ?? []);
@@ -161,7 +161,7 @@ class ApplyRun {
     const verdict = this.#skipped(resource) ?? (await this.#held(id)) ?? (await this.#applyOne(id, resource, unready));
     const result = verdict.isHeld === true ? "ok" : verdict.result;
     this.#results.set(id, result);
-    // A command that waits for a refresh passes on what it waits for, as from a unit by daemon-reload to its service.
+    // A command whose refresh is delayed delays those that it notifies, as in unit file -> daemon-reload -> service.
     const passed = resource.kind === "command" ? unready : undefined;
     const cause = passed ?? (result === "failed" ? `${id} failed` : result === "skipped" ? `${id} was skipped` : null);
     for (const other of resource.notify)
@@ -199,7 +199,7 @@ class ApplyRun {
   }
 
   async #try(id: string, resource: Resource, mayRefresh: boolean): Promise<Verdict> {
-    // Other kinds run programs even to look.
+    // A folder stays open only between resources with a path, because other kinds run programs even for a check.
     if ("path" in resource) this.#tree.hold();
     else this.#tree.release();
     try {
@@ -224,7 +224,8 @@ class ApplyRun {
     mayRefresh: boolean,
   ): Promise<Verdict> {
     const added = this.#refreshes.add(this.#muted(id, resource).notify);
-    // Dpkg has more to do when the package already looks as wanted (RS-71).
+    // Dpkg may have work left when the package already looks as wanted, so the change is recorded until it ends
+    // (RS-71).
     if (resource.kind === "package") this.#refreshes.add([id]);
     try {
       await (this.#undoing === null ? change() : this.#undoing.watch(id, change));
@@ -233,7 +234,7 @@ class ApplyRun {
       // Its notifications stay pending: the next run finds it changed.
       if (caught instanceof StillRunning) return { result: "skipped", detail: caught.message };
       const verdict = this.#failed(resource, caught);
-      // It may have changed before it failed; only without a change is there nothing to refresh.
+      // It may have changed before it failed. Its notifications are dropped only if it still differs.
       if (this.#options.cancel?.aborted !== true && !(await this.#isAsWanted(id, resource)))
         for (const other of added) this.#refreshes.remove(other);
       return verdict;
@@ -261,7 +262,7 @@ class ApplyRun {
   }
 
   async #isAsWanted(id: string, resource: Resource): Promise<boolean> {
-    // A package has changed whatever dpkg has left to do (RS-88).
+    // A package counts as changed even if dpkg has work left (RS-88).
     const isOwed = resource.kind !== "package" && this.#refreshes.has(id);
     try {
       return (await checkResource(resource, this.#ctx, isOwed)).type === "ok";

@@ -36,7 +36,7 @@ const versionWithdrawn: Refusal = {
   next: "wait for the run of the rollback, which follows unless that leaves this machine without a policy",
 };
 
-/** With a refusal nothing is applied, and the run tells it. */
+/** With a refusal, nothing is applied and the run reports that refusal. */
 export async function runCatalog(
   machine: Machine,
   options: CatalogRunOptions,
@@ -59,12 +59,12 @@ export async function runCatalog(
         });
   const tookMs = Math.min(runLimits.tookMs, Math.round(performance.now() - startedAt));
   const run = { trigger, fingerprint: catalog.fingerprint, policyVersion: version, startedMs, tookMs, ...result };
-  // Skipped resources alone would read as converged.
+  // A withdrawn run that only skipped resources would otherwise look converged.
   const isPartial = options.withdrawn?.aborted === true && result.counts.skipped > 0;
   return isPartial ? withFailure(run, "policy", refusalLine(versionWithdrawn)) : run;
 }
 
-/** Or why there are none. */
+/** The resources of a catalog, or the reason why it cannot be decoded. */
 function resourcesOf({ bytes }: Catalog): readonly Resource[] | string {
   const read = decodeCatalog(bytes);
   // A bolt sends only policies that it can read, so this agent is older than its bolt.

@@ -1,6 +1,6 @@
 /**
- * Whether an agent is served by its bolt, for `vigo status`; if not, since when and why. Saved only when it changes, so
- * an idle agent writes nothing.
+ * Records for `vigo status` whether an agent is served by its bolt, and if not, since when and why. The record is saved
+ * only when it changes, so an idle agent writes nothing.
  */
 import type { AgentReply } from "../../core/fleet-model/agent.ts";
 import { wallMs } from "../../adapters/os/clock.ts";
@@ -30,7 +30,7 @@ const waitsMax = 3;
 export class ContactRecorder {
   readonly #state: StateDir;
   #contact: Contact | null;
-  /** `wait` replies in a row: one or two mean nothing, after more the agent is not served. */
+  /** Counts `wait` replies in a row. One or two mean nothing; after more the agent counts as not served. */
   #waits = 0;
   #wasServed = false;
 
@@ -53,14 +53,17 @@ export class ContactRecorder {
     }
   }
 
-  /** Its owner has the name that it holds, so no rename is open. */
+  /** The owner serves the machine under its saved hostname, so no rename is pending. */
   #onServed(): void {
     if (!this.#wasServed) this.#state.unsaved.save("that no rename is open", () => this.#state.forgetAskedNames());
     this.#wasServed = true;
     this.#save(null);
   }
 
-  /** A copy of this machine was renamed, or this one before its disk was put back. */
+  /**
+   * The bolt may know this key by another name: a copy of the machine was renamed, or its disk was restored after a
+   * rename.
+   */
   #onPlaced(given: string): void {
     if (given === this.#state.loadPlace()?.receipt.message.hostname) return;
     const next = `vigo rename ${given} --token TEXT, or, if that is another machine, ${newKeyCommand}`;

@@ -1,7 +1,7 @@
 /**
- * Fetches the sources of one run, part by part: from the agent's bolt, else from those of its fallback list (FI-10).
- * A bolt that is silent, or has used up the run's patience, is not asked again in that run, so many files cost no more
- * time than one.
+ * Fetches the source files of one run, part by part: from the agent's bolt, else from those of its fallback list
+ * (FI-10). A bolt that is silent, or has made the run wait too long, is not asked again in that run, so many files cost
+ * no more waiting than one.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { Refused } from "../../adapters/os/refused.ts";
@@ -19,9 +19,9 @@ import type { AgentHost } from "./agent-process.ts";
 import { isContentOf } from "./resources/files/source-cache.ts";
 
 const timeoutMs = 10_000;
-/** How long a bolt may have the agent wait for one part. */
+/** How long a bolt may keep the agent waiting for one part. */
 const patienceMs = 120_000;
-/** After so many bolts without an answer, this machine is the one that is cut off. */
+/** After so many bolts without an answer, the agent assumes that its own network is down. */
 const silentMax = 3;
 
 export interface DownloadOptions {
@@ -39,7 +39,7 @@ type PartOutcome =
   | { readonly type: "wait"; readonly refusal: Refusal; readonly retryMs: number }
   | { readonly type: "refused" | "silent"; readonly refusal: Refusal };
 
-/** The bolts that an agent in this place may ask. */
+/** The bolts that an agent with this enrollment may ask. */
 export function endpointsFor(place: SavedEnrollment): readonly BoltEndpoint[] {
   const own = new OwnerEndpoints().owner(place);
   const others = place.isRemoved ? [] : (place.fallback?.message.endpoints ?? []);
@@ -54,7 +54,7 @@ export class Downloads {
     this.#options = options;
   }
 
-  /** Rejects with `Refused`: what its own bolt said, and what others said besides. */
+  /** Rejects with `Refused`, which gives the answer of the agent's own bolt and adds those of the others. */
   async fetch(source: FileSource): Promise<Uint8Array> {
     const content = new Uint8Array(source.size);
     const refusals: Refusal[] = [];
@@ -71,11 +71,11 @@ export class Downloads {
     throw new Refused({ ...own, message, value: source.path });
   }
 
-  /** Null when `content` has the whole file. */
+  /** Downloads the file into `content`. Returns null on success, else the refusal. */
   async #fill(content: Uint8Array, source: FileSource, endpoint: BoltEndpoint): Promise<Refusal | null> {
     for (let from = 0; from < source.size;) {
       let outcome = await this.#awaitPart(source, from, endpoint);
-      // A connection that breaks midway does not cost what has come.
+      // If the connection breaks midway, the part is asked for again, so that earlier parts are not lost.
       if (outcome.type === "silent" && from > 0) outcome = await this.#awaitPart(source, from, endpoint);
       if (outcome.type === "silent" || outcome.type === "wait") this.#givenUp.set(endpoint, outcome.refusal);
       if (outcome.type !== "part") return outcome.refusal;

@@ -1,6 +1,7 @@
 /**
- * `vigo enroll`: enrolls with a token, until the agent has a place or is refused. The key is on disk before the first
- * request, so a lost answer costs nothing: the same key gets the same place again (EN-3).
+ * `vigo enroll`: enrolls with a token, until the agent is refused or has a place, which is its assignment to a bolt.
+ * The key is on disk before the first request, so a lost answer costs nothing: the same key gets the same place again
+ * (EN-3).
  */
 import type { Refusal } from "../../core/kernel/refusal.ts";
 import type { EnrollmentSettings, SavedEnrollment } from "../../core/agent/machine.ts";
@@ -24,15 +25,18 @@ export interface EnrollOptions extends Pick<AgentOptions, "openConnections"> {
   readonly server: string | undefined;
   readonly timeoutMs: number;
   readonly authors?: Pin | undefined;
-  /** Enrolls again although it has a place: none of its known endpoints answers any more. */
+  /** Enrolls again although the agent has a place, for when none of its known endpoints answers. */
   readonly isReenrollment: boolean;
-  /** Called with each reason why it is not enrolled yet, once. */
+  /** Called once with each reason why the agent is not enrolled yet. */
   readonly onDelay: (why: string) => void;
 }
 
 export type AskOptions = Omit<EnrollOptions, "isReenrollment">;
 
-/** The place. Throws `Refused`: the bolt's refusal, NO_ANSWER, ALREADY_ENROLLED, TOKEN_CORRUPT, state codes. */
+/**
+ * Returns the agent's place. Throws `Refused`: the bolt's refusal, NO_ANSWER, ALREADY_ENROLLED, TOKEN_CORRUPT, and the
+ * codes of the state directory.
+ */
 export async function enroll(options: EnrollOptions): Promise<SavedEnrollment> {
   const { state, hostname } = options;
   const settings = settingsOf(options);
@@ -48,7 +52,7 @@ export async function enroll(options: EnrollOptions): Promise<SavedEnrollment> {
   }
 }
 
-/** What the options ask for. Throws `Refused`: TOKEN_CORRUPT, BAD_USAGE. */
+/** Turns the options into the core's settings. Throws `Refused`: TOKEN_CORRUPT, BAD_USAGE. */
 export function settingsOf({ hostname, token: text, server }: AskOptions): EnrollmentSettings {
   const token = decodeToken(text, createEd25519());
   if (!token.ok) throw new Refused(token.refusal);
@@ -98,7 +102,7 @@ function alreadyEnrolled({ receipt }: SavedEnrollment): Refused {
   return new Refused({ code: "ALREADY_ENROLLED", message, value: receipt.message.hostname, next });
 }
 
-/** An earlier try reached a bolt, under another hostname. */
+/** The refusal for a key that an earlier attempt has enrolled under another hostname. */
 function otherHostname(given: string, state: StateDir): Refused {
   const message = "The key of this machine is on record under another hostname.";
   const command = state.loadPlace() === null ? "enroll --hostname" : "rename";

@@ -1,6 +1,6 @@
 /**
- * Changes of who an enrolled machine is: `vigo rename` gives it another hostname under its key (HN-1), and
- * `vigo enroll --new-key` gives a copy of a machine a key of its own (HN-7). A refusal leaves it as it was.
+ * Changes the identity of an enrolled machine: `vigo rename` gives it another hostname under its key (HN-1), and `vigo
+ * enroll --new-key` gives a copy of a machine a key of its own (HN-7). A refusal leaves the machine as it was.
  */
 import { rmSync } from "node:fs";
 import { join } from "node:path";
@@ -15,7 +15,7 @@ import { placeIn } from "./run.ts";
 import { StateDir } from "./state-dir.ts";
 import { pinAtEnrollment } from "./authors/pin.ts";
 
-/** Refusals after which no bolt has given the machine the name. */
+/** After these refusals it is certain that no bolt has given the machine the requested name. */
 const denials: ReadonlySet<string> = new Set([
   "VOUCHER_REFUSED",
   "VOUCHER_EXPIRED",
@@ -27,7 +27,7 @@ const denials: ReadonlySet<string> = new Set([
   "ENVOY_REMOVED",
 ]);
 
-/** Returns the hostname that it had, and its place. Throws `Refused` as `enroll` does, and NOT_ENROLLED. */
+/** Returns the former hostname and the new enrollment. Throws `Refused` as `enroll` does, and NOT_ENROLLED. */
 export async function rename(options: AskOptions): Promise<{ readonly from: string; readonly place: SavedEnrollment }> {
   const { state, server } = options;
   const hostname = parseHostname(options.hostname);
@@ -56,7 +56,7 @@ export async function rename(options: AskOptions): Promise<{ readonly from: stri
   }
 }
 
-/** The owner alone is asked; the token and the fallback list may know better where it is by now. */
+/** Only the owner can rename a machine. The token and the fallback list may have newer addresses for it. */
 function ownerEndpoints({ assignment, fallback }: SavedEnrollment, ofToken: readonly BoltEndpoint[]): BoltEndpoint[] {
   const { placement, addresses, tlsPin } = assignment.message;
   const known = [...(fallback?.message.endpoints ?? []), ...ofToken].filter(({ bolt }) => bolt === placement.owner);
@@ -69,7 +69,10 @@ function unfinished(names: readonly string[]): Refused {
   return new Refused({ code: "ENROLMENT_UNCERTAIN", message, value: names.join(", "), next });
 }
 
-/** An older bolt takes the request for an enrollment, and answers with the name on record. */
+/**
+ * Rewords a refusal for `vigo rename`. An older bolt takes the request for an enrollment, and answers
+ * HOSTNAME_ON_RECORD.
+ */
 function asRename(refused: Refused, { assignment }: SavedEnrollment): Refused {
   const { refusal } = refused;
   const at = assignment.message.addresses.join(", ");
@@ -100,7 +103,7 @@ export async function enrollWithNewKey(options: AskOptions): Promise<SavedEnroll
     if (earlier !== null && earlier.receipt.message.hostname !== options.hostname.toLowerCase()) discard();
     const place = await enroll({ ...options, state: next, isReenrollment: true }).catch((caught: unknown) => {
       if (!(caught instanceof Refused) || !denials.has(caught.refusal.code)) throw caught;
-      // Copies of this disk would share a key that is left here.
+      // The new key is discarded, because further copies of this disk would share it.
       if (caught.refusal.code !== "HOSTNAME_ON_RECORD") discard();
       throw asCopy(caught);
     });
@@ -112,7 +115,7 @@ export async function enrollWithNewKey(options: AskOptions): Promise<SavedEnroll
   }
 }
 
-/** The usual advice would take the original out of the fleet. */
+/** Replaces the usual advice of a refusal, which would remove the original machine from the fleet. */
 function asCopy(refused: Refused): Refused {
   const { refusal } = refused;
   if (refusal.code === "IDENTITY_CONFLICT")

@@ -1,7 +1,4 @@
-/**
- * Where the built vigo begins: sets V8 up for a program that is short or idle, then runs main.ts, which .ci/bundle.mjs
- * has joined into one script.
- */
+/** The entry point of the built vigo: tunes V8, then runs main.ts, which the build has bundled into one script. */
 import "./require-node.ts";
 import { createRequire } from "node:module";
 import { CachedScript } from "../../adapters/os/cached-script.ts";
@@ -10,7 +7,7 @@ import { tuneEngine } from "./engine.ts";
 const load = createRequire(import.meta.url);
 tuneEngine();
 const script = new CachedScript(load.resolve("./program.cjs"));
-// By the end of a run all that runs need is compiled. Other commands leave the disk alone.
+// The compile cache is written after a real run, which has compiled all that runs need. Other commands write nothing.
 if (process.argv[2] === "run" && !process.argv.some((word) => ["--dry-run", "--help", "-h"].includes(word))) {
   process.once("exit", (code) => code === 0 && script.save());
 }

@@ -1,6 +1,6 @@
 /**
- * Cron jobs that have left the policy are removed an hour later, so that a mistake can be undone (RS-63, RS-64). Only
- * jobs that this agent has noted count. The hour is one that the machine has run: its wall clock may jump.
+ * Removes cron jobs an hour after they left the policy, so that a mistake can be undone (RS-63, RS-64). Only jobs that
+ * this agent has recorded are removed. The hour is measured in uptime, because the wall clock may jump.
  *
  *   in the catalog --not any more--> waiting --an hour--> removed, and forgotten
  *         ^------------- back -----------'
@@ -19,13 +19,13 @@ import { cronPath } from "../../core/policy/kinds/system.ts";
 
 const graceMs = 3_600_000;
 
-/** A moment by the clock that begins with each start of the machine, and that nobody sets. */
+/** A moment by the machine's uptime, which restarts at each boot and cannot be set. */
 export interface Uptime {
   readonly boot: string;
   readonly ms: number;
 }
 
-/** The other fields are there once it has left: how long it had waited at which moment. */
+/** A job that has left the policy also records how long it had waited, and at which uptime. */
 interface Job extends Partial<Uptime> {
   readonly name: string;
   readonly waitedMs?: number;
@@ -35,11 +35,11 @@ export interface JobOptions {
   readonly root: string | null;
   readonly stateFolder: string | null;
   readonly dryRun: boolean;
-  /** That of this machine unless given. */
+  /** By default the uptime of this machine. */
   readonly uptime?: () => Uptime;
 }
 
-/** Notes the jobs of a catalog, before any is written, and removes those whose hour is over. */
+/** Records the jobs of a catalog before any is written, and removes those whose hour is over. */
 export function sweepJobs(catalog: readonly Resource[], options: JobOptions): readonly ResourceOutcome[] {
   if (options.stateFolder === null) return [];
   const notes = new RunNotes<Job>(options.stateFolder, "jobs", isJob);
@@ -75,7 +75,7 @@ function foretell(job: Job, leftMs: number, options: JobOptions): ResourceOutcom
   return { id: removal.id, result: "skipped", detail };
 }
 
-/** Null when it is gone already, or somebody has put a file of their own in its place. */
+/** Returns null if the job is gone already, or somebody has put a file of their own in its place. */
 function remove(job: Job, { root, stateFolder, dryRun }: JobOptions): ResourceOutcome | null {
   const id = `cron ${job.name}`;
   const path = cronPath(job);
@@ -103,7 +103,7 @@ function uptime(): Uptime {
     return { boot: readFileSync("/proc/sys/kernel/random/boot_id", "utf8").trim(), ms };
   } catch (caught) {
     if (systemCode(caught) === undefined) throw caught;
-    // All starts look like one then, which can only make the hour longer.
+    // Without a boot id all boots look like one, which can only make the hour longer.
     return { boot: "", ms };
   }
 }

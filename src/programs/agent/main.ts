@@ -125,7 +125,7 @@ ignoreClosedOutput();
 readTypedValues(program);
 void main();
 
-/** Not at the top level: the built agent is a script, which cannot wait there. */
+/** This is a function because the built agent is a script, which has no top-level await. */
 async function main(): Promise<void> {
   try {
     await program.parseAsync(process.argv);
@@ -203,7 +203,7 @@ async function runHere(options: RunFlags): Promise<number> {
 }
 
 async function statusHere(options: StatusFlags): Promise<ExitCode> {
-  // On demand: runs need neither tables nor YAML.
+  // This is imported on demand, because runs need neither tables nor YAML.
   const { statusFormatOf, statusText } = await import("./status.ts");
   const format = statusFormatOf(options.output);
   process.stdout.write(statusText(openState(options).state, format));
@@ -271,7 +271,7 @@ function fileMissing(path: string): never {
   throw new Refused({ code: "FILE_MISSING", message: "There is no such file.", value: path, next });
 }
 
-/** A command in the advice would act on the state of another agent without the folders that this one was given. */
+/** Adds the folder options to the advised command, which would otherwise act on the state of another agent. */
 function withFolders(refusal: Refusal, options: CommonFlags): Refusal {
   const folders = folderFlagsText(options);
   const { next = "" } = refusal;

@@ -22,7 +22,7 @@ export function addCommonFlags(command: Command): Command {
     .option("--log-format <form>", "pretty or json", "pretty");
 }
 
-/** Root null: the whole machine. */
+/** The root and the state directory. A null root means the whole machine. */
 export function foldersOf({ root, state }: CommonFlags): { readonly root: string | null; readonly folder: string } {
   const found = root === undefined ? null : resolve(root);
   const folder = state === undefined ? (found === null ? stateDefault : join(found, ".vigo")) : resolve(state);
@@ -35,7 +35,7 @@ export function folderFlagsText({ root, state }: CommonFlags): string {
   return state === undefined ? rootFlag : `${rootFlag} --state ${quoted(state)}`;
 }
 
-/** The command that starts this agent; that of the Debian package has a unit. */
+/** The command that starts this agent. An agent from the Debian package is started by its unit. */
 export function startText(flags: CommonFlags): string {
   const folders = folderFlagsText(flags);
   return folders === "" && process.execPath === "/usr/bin/vigo" ? "systemctl start vigo" : `vigo run${folders}`;

@@ -1,4 +1,7 @@
-/** What one run leaves for the next in the state directory, as JSON. A run goes on without it (AG-19). */
+/**
+ * Notes that one run leaves for the next in the state directory, as JSON. A run goes on if they cannot be saved
+ * (AG-19).
+ */
 import { join } from "node:path";
 import { loadText, removeFile, saveFile, secretFileMode } from "../../adapters/os/files.ts";
 import { Refused } from "../../adapters/os/refused.ts";

@@ -1,6 +1,6 @@
 /**
- * What a run must not tell: the secrets of its catalog, private keys, and the lines of files that hold or held a secret
- * (SC-4, SC-5, SC-10).
+ * Keeps out of a run's report the secrets of its catalog, private keys, and the lines of files that contain or once
+ * contained a secret (SC-4, SC-5, SC-10).
  */
 import { escapeUnsafe } from "../../core/kernel/text.ts";
 import { fillAll } from "../../core/policy/fill.ts";
@@ -10,16 +10,16 @@ import { hiddenText, maskOf, secretsOf } from "../../core/policy/secrets.ts";
 import { pathOf } from "../../core/policy/subject.ts";
 import { RunNotes } from "./run-notes.ts";
 
-/** So many characters of a secret in Base64 give it away; fewer than the shortest stand in other words by chance. */
+/** How many Base64 characters of a secret are searched for. Fewer than `shortest` occur in other words by chance. */
 const encodedPiece = { longest: 8, shortest: 4 } as const;
-/** Keys of one kind begin alike, and hold their public key. */
+/** Only long pieces of keys are hidden, because keys of one type begin alike and contain their public key. */
 const keyPiece = 24;
 
 export class RunSecrets {
   readonly #hideSecrets: (text: string) => string;
   readonly #catalog: readonly Resource[];
   readonly #keys = new Set<string>();
-  /** Made when there first is something to tell, so that a run without a change does not search its catalog. */
+  /** Built when the first text is reported, so that a run without a change does not search its catalog for keys. */
   #hideKeys: ((text: string) => string) | null = null;
   #isSearched = false;
   readonly #notes: RunNotes<{ readonly path: string }> | null;
@@ -46,7 +46,10 @@ export class RunSecrets {
     return this.#hideSecrets(this.#hideKeys(hidePrivateKeys(text)));
   }
 
-  /** For a content that the catalog may lack: a check that refuses a file is apt to quote a line of it. */
+  /**
+   * Adds the keys of a content that the catalog may lack, because a check that refuses a file often quotes a line of
+   * it.
+   */
   addKeysOf(content: Uint8Array): void {
     if (!content.includes(0)) this.#addKeysIn(Buffer.from(content).toString("latin1"));
   }
@@ -64,7 +67,7 @@ export class RunSecrets {
     return this.#paths.has(pathOf(resource) ?? "");
   }
 
-  /** The machine is as this resource says. */
+  /** Called when the machine matches this resource. */
   onApplied(resource: Resource): void {
     if (this.#paths.size === 0 || resource.kind !== "file" || secretsOf(resource).length > 0) return;
     this.#paths.delete(pathOf(resource) ?? "");
@@ -75,7 +78,7 @@ export class RunSecrets {
   }
 }
 
-/** As programs are apt to print it. */
+/** The forms in which programs are likely to print a value. */
 function spellingsOf(value: string): readonly string[] {
   const base64 = Buffer.from(value).toString("base64");
   return [value, escapeUnsafe(value), JSON.stringify(value).slice(1, -1), encodeURIComponent(value), base64];
@@ -108,7 +111,7 @@ const wrappedBase64 = new RegExp(`${base64Word}(?:${wrap}${base64Word})*`, "gu")
 const atWraps = new RegExp(`(${wrap})`, "u");
 
 function hideWords(wrapped: string, pieces: ReadonlySet<string>): string {
-  // Words have the even places, and what stands between them the odd ones.
+  // The parts alternate: words have even indexes, and the line breaks between them odd ones.
   const parts = wrapped.split(atWraps);
   const words = parts.map((part, at) =>
     at % 2 === 1 ? "" : part.replaceAll(/-|%2b/giu, "+").replaceAll(/_|%2f|\\\//giu, "/"),

@@ -31,7 +31,7 @@ export interface RunOptions extends Pick<AgentOptions, "openConnections" | "vers
   readonly once: boolean;
   /** Resolves when a signal asks for the end. */
   readonly stopRequested: Promise<void>;
-  /** The same, but the run under way has all the time it needs. */
+  /** Like `stopRequested`, but the current run gets all the time that it needs. */
   readonly pauseRequested?: Promise<unknown>;
 }
 
@@ -87,7 +87,7 @@ async function runUntilStopped(options: RunOptions, atStart: Machine, log: Log):
     onApplied: (applied) => {
       progress.applied = applied;
       logRun(log, applied);
-      // V8 would let the garbage of many runs pile up first; launcher.ts has asked for its collector.
+      // V8 would otherwise let the garbage of many runs pile up. engine.ts provides `gc`.
       if (!options.once) setImmediate(() => globalThis.gc?.());
     },
     onFailed: (caught) => end(caught),
@@ -118,7 +118,10 @@ async function runUntilStopped(options: RunOptions, atStart: Machine, log: Log):
   return options.state.loadRefusedPolicy() === null ? exitOf(progress) : exitCodes.failed;
 }
 
-/** A machine without a policy has no runs; unchecked files are put back and its jobs go all the same (RS-64, RS-92). */
+/**
+ * A machine without a policy has no runs. Its unchecked files are still restored, and its dropped cron jobs removed
+ * (RS-64, RS-92).
+ */
 export function sweepWithoutPolicy(machine: Machine, log: Pick<Log, "info" | "warn">): void {
   for (const { id, result, detail } of [...putBackIn(machine), ...sweepJobs([], { ...machine, dryRun: false })]) {
     if (result === "failed") log.warn("failed", { resource: id, why: detail });

@@ -25,12 +25,12 @@ import { provenBoltsIn } from "./proven-bolts.ts";
 /** Connections to bolts. */
 export interface Connections {
   send(request: BoltRequest): Promise<BoltResponse>;
-  /** How often the connection to its owner is probed; null: as usual. */
+  /** Sets how often the connection to the owner is probed; null restores the default. */
   watch?(everyMs: number | null): void;
   close(): void;
 }
 
-/** `isReplaced`: another agent with this key has it now. */
+/** `isReplaced` means that another agent with the same key has taken over the connection. */
 export interface LostConnection {
   readonly at: string;
   readonly why: string;
@@ -39,7 +39,7 @@ export interface LostConnection {
 
 export interface ConnectionOptions {
   readonly tls: EnvoyTls;
-  /** Not for one run alone. */
+  /** Whether the agent keeps running; false for a single run. */
   readonly stays?: boolean;
   readonly proven: ProvenBolts;
   readonly onPush: () => void;
@@ -54,9 +54,9 @@ export interface AgentOptions {
   readonly apply: AgentHost["apply"];
   readonly enrollment: EnrollmentSettings | null;
   readonly isOnce: boolean;
-  /** That of the state directory, where others use it too. */
+  /** The gate of the state directory, if the caller shares it with others. */
   readonly gate?: AuthorsGate;
-  /** What it tells its bolt instead of its own version. */
+  /** The version to report to its bolt instead of its own. */
   readonly version?: string | undefined;
   readonly onStep: (reply: AgentReply | null) => void;
   readonly onApplied: (applied: AppliedRun) => void;
@@ -68,7 +68,7 @@ export interface RunningAgent {
   readonly process: AgentProcess;
   /** Fetches the sources of one run, until `shutdown` aborts. */
   downloader(shutdown: AbortSignal): Download;
-  /** Resolves when the run under way has ended, and `others`, for which the connections stay open. */
+  /** Resolves when the current run and `others` have ended. The connections stay open until then. */
   stop(others?: Promise<void>): Promise<void>;
 }
 
@@ -83,7 +83,8 @@ export function startAgent(options: AgentOptions): RunningAgent {
   const saved = options.enrollment === null ? state.loadPlace() : null;
   const askedNames = saved === null ? [] : state.loadAskedNames(saved.receipt.message.hostname);
   let cadence = state.loadCadence();
-  // The next answer says it again, unless this version can read it.
+  // A recorded refusal is cleared at the start. The next answer records it again, unless this version can read the
+  // policy.
   const saveRefusedPolicy = (refused: RefusedPolicy | null): void =>
     unsaved.save("which policy is refused", () => state.saveRefusedPolicy(refused));
   if (state.loadRefusedPolicy() !== null) saveRefusedPolicy(null);
@@ -150,13 +151,13 @@ function onLost({ at, why, isReplaced }: LostConnection, agent: AgentProcess, lo
   agent.onLost();
 }
 
-/** Without a catalog no run comes that would drop the copies of sources. */
+/** Also drops the cached source files when there is no catalog, because no run will come to do that. */
 function saveWork(state: StateDir, work: SavedWork): void {
   if (work.policy?.catalog === null) new SourceCache(state.folder).keepOnly([]);
   state.unsaved.save("the policy with its runs", () => state.saveWork(work));
 }
 
-/** The place is looked at with the first file: the agent may have been handed over since its run began. */
+/** The enrollment is read when the first file is needed: the agent may have been handed over since its run began. */
 function downloaderOf(agent: AgentProcess, options: Omit<DownloadOptions, "hostname" | "endpoints">): Download {
   let downloads: Downloads | undefined;
   return (source) => {
@@ -170,7 +171,7 @@ function downloaderOf(agent: AgentProcess, options: Omit<DownloadOptions, "hostn
   };
 }
 
-/** Unless the run has made room, its bolt hears that the state directory takes no writes. */
+/** Adds to the run's report that the state directory accepts no writes, unless the run has freed enough room. */
 function withUnsaved(applied: AppliedRun, { unsaved, folder }: StateDir): AppliedRun {
   const refusal = unsaved.catchUp();
   if (refusal === null) return applied;

@@ -1,6 +1,7 @@
 /**
- * The state directory of an agent: its key, its place in the fleet, its work. One process locks it (AG-1). Each file is
- * the new one or the previous one (AG-2); the key has two copies, so that a damaged one never means a new identity.
+ * The state directory of an agent: its key, its enrollment ("place"), and its policy and runs ("work"). One process
+ * locks it (AG-1). After a crash each file has its new or its previous content (AG-2). The key has two copies, so that
+ * a damaged one never means a new identity.
  */
 import { createHash, randomBytes } from "node:crypto";
 import { existsSync } from "node:fs";
@@ -39,17 +40,17 @@ const askedNamesMax = 16;
 /** The longest interval that a bolt may set. */
 const intervalMaxMs = 7 * 24 * 3_600_000;
 
-/** The disk is full, read-only or broken: what it holds may still be read. */
+/** The codes of a disk that is full, read-only or broken, and may still be readable. */
 const unwritable: ReadonlySet<string> = new Set(["STORAGE_READONLY", "STORAGE_FAILED"]);
 
 /** Files that the agent can do without. */
 type OptionalFile = "cadence" | "spread" | "contact" | "unfinished" | "refused" | "renaming";
 
-/** What the owner's last answer said of times, ms; null before the first one. */
+/** The timing that the owner's last answer set, in ms; null before the first answer. */
 export interface Cadence {
-  /** Between two check-ins. */
+  /** The time between two check-ins. */
   readonly intervalMs: number | null;
-  /** Over which agents spread when all of them ask anew. */
+  /** The time over which agents spread their requests when all of them ask anew. */
   readonly spreadMs: number | null;
 }
 
@@ -62,7 +63,7 @@ export interface Contact {
 
 export class StateDir {
   readonly folder: string;
-  /** For state that the agent can go on without. */
+  /** Saves state that the agent can go on without. */
   readonly unsaved: UnsavedState;
   readonly #warn: (warning: string) => void;
 
@@ -73,14 +74,17 @@ export class StateDir {
     this.#warn = warn;
   }
 
-  /** Makes and locks the directory; returns the release. Throws `Refused`: STATE_DIR_BUSY and the codes of storage. */
+  /**
+   * Makes and locks the directory, and returns a function that unlocks it. Throws `Refused`: STATE_DIR_BUSY and the
+   * codes of storage.
+   */
   lock(): () => void {
     this.#makeFolder();
     requireSecretMode(this.folder);
     return this.#lockBy(lockOnDisk);
   }
 
-  /** The same for an agent that is enrolled: a disk that takes no writes does not keep it from its machine (AG-19). */
+  /** Like `lock`, but an unwritable disk does not stop an enrolled agent from managing its machine (AG-19). */
   lockToRun(): () => void {
     try {
       return this.lock();
@@ -103,7 +107,7 @@ export class StateDir {
     }
   }
 
-  /** A full disk may not take it: the lock of a process that has ended counts for nothing. */
+  /** A full disk may refuse the release. That is harmless, because the lock of an ended process is ignored. */
   #release(lock: DataDirLock): void {
     try {
       lock.release();
@@ -112,7 +116,7 @@ export class StateDir {
     }
   }
 
-  /** Any further write of this process would damage the other one's state. */
+  /** Ends this process when another has taken the lock, since any further write would damage that one's state. */
   #exitOnLostLock(): never {
     const why = "was suspended, or the disk was full";
     const message = `Another process took the state directory while this one ${why}, so this one ends.`;
@@ -159,7 +163,7 @@ export class StateDir {
     return bytes === null ? null : this.#read("place", decodeEnrollment(bytes));
   }
 
-  /** Two equal copies: with an older place, or none, the agent would need its operator. */
+  /** Saves two equal copies: an agent with an older enrollment, or none, would need its operator. */
   savePlace(place: SavedEnrollment): void {
     saveBothCopies(this.#path("place"), encodeEnrollment(place), secretFileMode);
   }
@@ -235,7 +239,7 @@ export class StateDir {
     saveFile(this.#path("contact"), Buffer.from(`${sinceMs}\n${line}\n`), secretFileMode);
   }
 
-  /** The hostnames that `vigo rename` asked for, without an answer, since the machine has this one. */
+  /** The hostnames that `vigo rename` has requested without getting an answer, since the machine got this hostname. */
   loadAskedNames(hostname: string): readonly string[] {
     const [from, ...names] = (this.#loadOptional("renaming", contactBytesMax) ?? "").trimEnd().split("\n");
     return from === hostname ? names : [];
@@ -251,7 +255,9 @@ export class StateDir {
     if (existsSync(this.#path("renaming"))) removeFile(this.#path("renaming"));
   }
 
-  /** Makes it another envoy. In between it has no place, and never the place of one with the key of the other. */
+  /**
+   * Replaces key and enrollment. A crash in between leaves no enrollment, and never one that belongs to the other key.
+   */
   replaceIdentity({ seed }: KeyPair, place: SavedEnrollment): void {
     for (const name of [
       "place",

@@ -1,6 +1,6 @@
 /**
- * The lock of a state directory (AG-1). A disk that takes no writes takes no lock either: then it is held in memory,
- * until the disk takes it (AG-19).
+ * The lock of a state directory (AG-1). While the disk accepts no writes, the lock is a file in /dev/shm; it moves to
+ * the disk once that is possible (AG-19).
  */
 import { createHash } from "node:crypto";
 import { rmSync } from "node:fs";
@@ -9,7 +9,7 @@ import { makeFolder, secretFolderMode } from "../../adapters/os/files.ts";
 import { Refused } from "../../adapters/os/refused.ts";
 import { requireSecretMode } from "../../adapters/os/secrets.ts";
 
-/** The folder of Linux that is in memory, for all users. */
+/** Linux keeps this folder in memory, and all users can write to it. */
 const memory = "/dev/shm";
 const retryMs = 2_000;
 
@@ -25,7 +25,7 @@ export function lockOnDisk(folder: string, onLost: () => void): DataDirLock {
   return lockDataDir(folder, onLost);
 }
 
-/** The lock while the disk takes none. `onLost`: another process was faster when it took one again. */
+/** The lock while the disk is unwritable. `onLost` is called if another process locks the recovered disk first. */
 export function lockInMemory(folder: string, onLost: () => void): DataDirLock {
   let lock = lockMemory(memoryOf(folder));
   const retry = setInterval(() => {
@@ -51,7 +51,7 @@ function busy(folder: string): Refused {
   return new Refused({ code: "DATA_DIR_BUSY", message: "Another process holds this directory.", value: folder });
 }
 
-/** Null where no folder is in memory, or another user has taken the name: the agent goes on without. */
+/** Null if there is no /dev/shm, or another user has taken the name. The agent then goes on without this lock. */
 function lockMemory(path: string): DataDirLock | null {
   try {
     makeFolder(path, secretFolderMode);
@@ -74,7 +74,7 @@ function memoryOf(folder: string): string {
   return `${memory}/vigo-${process.getuid?.() ?? 0}-${name}`;
 }
 
-/** Another user's lock would keep this agent from starting. */
+/** Only a lock of this user counts, or another user could keep the agent from starting. */
 function isOwn(path: string): boolean {
   try {
     requireSecretMode(path);

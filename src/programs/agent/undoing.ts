@@ -1,7 +1,7 @@
 /**
- * Finds resources that undo each other where only the machine can tell, and brings it to rest (RS-60 to RS-62). Before
- * and after a change, those that it might undo are looked at. Once is no fault: a package may overwrite a file when it
- * is installed. The machine stays as a whole run would leave it, so the later resource has its way.
+ * Detects resources that undo each other in ways that only the machine shows, and stops them from changing it in every
+ * run (RS-60 to RS-62). Before and after a change, the resources that it might undo are checked. One occurrence is no
+ * fault: a package may overwrite a file when it is installed. The later resource wins, as it would in a whole run.
  *
  *   changed --undone--> noted --undone by the same in the next run--> a fault, from then on
  *     the other one comes later and has nothing to do -> held: fails, and nothing is touched
@@ -19,7 +19,9 @@ import { refusalLine } from "./resources/resource-refusal.ts";
 import { entryId } from "./resources/files/state-entries.ts";
 import { RunNotes } from "./run-notes.ts";
 
-/** Time for looking in one run: around changes that are new, and those that the run before made too. */
+/**
+ * The time that one run may spend on these checks: around new changes, and around those that the previous run made too.
+ */
 const lookingMs = { first: 1_500, repeated: 20_000 } as const;
 
 interface Undone {
@@ -28,17 +30,17 @@ interface Undone {
   readonly isFault: boolean;
 }
 
-/** A resource that the run before changed, or found undone or undoing. */
+/** A resource that the previous run changed, or that undid another or was undone in it. */
 interface Note extends Partial<Undone> {
   readonly id: string;
-  /** The fingerprint of the catalog: with another one all is tried anew. */
+  /** The fingerprint of the catalog. Notes about another catalog are ignored. */
   readonly catalog: string;
 }
 
 export interface UndoingOptions {
   readonly stateFolder: string;
   readonly fingerprint: string;
-  /** An operator has asked for this run, perhaps after mending the machine: nothing is held. */
+  /** An operator has asked for this run, perhaps after mending the machine, so every resource is applied. */
   readonly isRetry: boolean;
 }
 
@@ -84,7 +86,7 @@ export class Undoing {
 
   /** Whether the notifications of a change wait until it is known to last. */
   withholds(id: string, notify: readonly string[]): boolean {
-    // What it notifies may be what undoes it, so a retry without that would prove nothing.
+    // A notified resource may be the one that undoes it, so a retry has to send its notifications.
     if (this.#options.isRetry || (this.#undone.get(id) ?? this.#before.get(id))?.isFault !== true) return false;
     this.#withheld.set(id, notify);
     return true;
@@ -100,14 +102,14 @@ export class Undoing {
       if (this.#spentMs > limitMs) break;
       const startedAt = performance.now();
       if (other !== own && this.#mayMeet(own, other) && (await this.#holds(other))) holding.push(other);
-      // The second look takes as long.
+      // The check after the change will take as long.
       this.#spentMs += 2 * (performance.now() - startedAt);
     }
     await change();
     this.#changed.add(id);
     for (const other of holding) {
       if (await this.#holds(other)) continue;
-      // A line may move the place of another once; all else that shares a path does the same in every run.
+      // Two lines may displace each other just once. Any other two resources with one path conflict in every run.
       const isCertain =
         [own, other].every(({ path }) => path !== null) &&
         [own, other].some(({ resource }) => resource.kind !== "line");
@@ -121,7 +123,7 @@ export class Undoing {
     const notes = new Map<string, Note>([...this.#changed].map((id) => [id, { id, catalog }]));
     for (const [id, { by, isFault }] of this.#undone) {
       const isLater = (this.#entry(id)?.at ?? 0) > (this.#entry(by)?.at ?? 0);
-      // Of two that undo each other, the earlier one tells it.
+      // If two resources undo each other, only the earlier one reports it.
       if (isLater && this.#undone.get(by)?.by === id) continue;
       notes.set(id, { id, catalog, by, isFault });
       if (!notes.has(by)) notes.set(by, { id: by, catalog });
@@ -138,7 +140,7 @@ export class Undoing {
   *#suspects(own: Entry): Generator<Entry> {
     const { byName, pathless } = this.#indexed();
     if (own.path !== null) {
-      // The last name of a path is never followed, so two paths to one entry end alike.
+      // A link at the end of a path is never followed, so two paths to one entry have the same base name.
       for (const other of byName.get(basename(own.path)) ?? [])
         if (other.at < own.at || this.#before.has(other.id)) yield other;
       if (this.#before.has(own.id)) yield* pathless.filter(({ id }) => this.#before.has(id));
@@ -151,7 +153,7 @@ export class Undoing {
     const { kind } = own.resource;
     for (const id of this.#changed) {
       const other = this.#before.has(id) ? undefined : this.#entry(id);
-      // Looking at one without a path starts programs.
+      // Checking a resource without a path starts programs, so only likely ones are checked.
       if (other !== undefined && (other.path !== null || kind === "command" || kind === other.resource.kind))
         yield other;
     }
@@ -165,7 +167,7 @@ export class Undoing {
     try {
       return folderOf(one.path) === folderOf(other.path);
     } catch {
-      // The resource itself tells why its path leads nowhere.
+      // The resource itself reports why its path cannot be resolved.
       return false;
     }
   }
@@ -174,7 +176,7 @@ export class Undoing {
     try {
       return (await checkResource(resource, this.#ctx, false)).type === "ok";
     } catch {
-      // What would fail is not as it should be.
+      // A resource whose check fails does not match the machine.
       return false;
     }
   }
@@ -190,7 +192,7 @@ export class Undoing {
 
 interface CatalogIndex {
   readonly byId: Map<string, Entry>;
-  /** By the last name of their path. */
+  /** The resources with a path, by its base name. */
   readonly byName: Map<string, Entry[]>;
   readonly pathless: Entry[];
 }

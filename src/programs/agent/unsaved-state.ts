@@ -1,13 +1,13 @@
 /**
- * State that the disk did not take (T52). The agent goes on with it in memory, and writes it as soon as the disk takes
- * it: a full disk that has room again needs nobody (AG-19).
+ * State that could not be written to the disk (T52). The agent goes on with it in memory and writes it as soon as it
+ * can, so no operator is needed once a full disk has room again (AG-19).
  */
 import type { Refusal } from "../../core/kernel/refusal.ts";
 import { Refused } from "../../adapters/os/refused.ts";
 
 export class UnsavedState {
   readonly #warn: (warning: string) => void;
-  /** What waits, with how it is written. */
+  /** The pending writes, by the name of their state. */
   readonly #waiting = new Map<string, () => void>();
   #refusal: Refusal | null = null;
 
@@ -15,7 +15,7 @@ export class UnsavedState {
     this.#warn = warn;
   }
 
-  /** Writes it now, or later when `write` throws `Refused`; newer state of the same name replaces what waits. */
+  /** Writes now, or later if `write` throws `Refused`. Newer state of the same name replaces a pending write. */
   save(what: string, write: () => void): void {
     const isKnown = this.#waiting.has(what);
     const refusal = refusalBy(write);
@@ -25,7 +25,7 @@ export class UnsavedState {
     if (!isKnown) this.#warn(`${what} could not be saved, and is once the disk takes it: ${refusal.message}`);
   }
 
-  /** Tries again with all that waits. Returns why some of it is still not saved; null when nothing waits. */
+  /** Retries all pending writes. Returns why some still fail; null when none is left. */
   catchUp(): Refusal | null {
     for (const [what, write] of this.#waiting) {
       const refusal = refusalBy(write);

@@ -1,6 +1,6 @@
 /**
- * Stands between bolts and the agent: while authors are on, no catalog passes that they have not signed for this
- * hostname, for a run or a dry run (docs/rules/AUTHORS.md). What passes is on disk first.
+ * Checks what bolts send before the agent uses it. While authors are on, a catalog passes only if they have signed it
+ * for this hostname, for a run or a dry run (docs/rules/AUTHORS.md). A catalog is saved before it passes.
  */
 import { Refused } from "../../../adapters/os/refused.ts";
 import type { HeldPolicy, SavedWork } from "../../../core/agent/machine.ts";
@@ -17,7 +17,9 @@ import type { SignedText } from "../../../core/policy/signing.ts";
 import { refusalLine } from "../resources/resource-refusal.ts";
 import { dryRunsKept, isSavedWhole, loadAuthors, saveAuthors, type SavedAuthors } from "./saved.ts";
 
-/** Without an answer a run comes after five quarters of the interval: within a day. */
+/**
+ * Caps the interval that a bolt sets. An agent without an answer runs after 1.25 intervals, which then is within a day.
+ */
 const intervalMaxMs = 18 * 3_600_000;
 
 export const authorsLost: Refusal = {
@@ -49,7 +51,7 @@ export class AuthorsGate {
     if (saved !== null && !isSavedWhole(this.#folder)) saveAuthors(this.#folder, saved);
   }
 
-  /** The work with the signed policy: its own file may have fallen back to an older one. */
+  /** Puts the signed policy into the saved work, whose own file may have fallen back to an older copy. */
   restore(work: SavedWork | null): SavedWork | null {
     const signed = this.#sound()?.policy ?? null;
     if (signed === null) return work;
@@ -58,7 +60,9 @@ export class AuthorsGate {
     return { queue: [], last: null, ...work, policy: { version, catalog } };
   }
 
-  /** The check-in with the pin of what is held; number 0 asks for the release. */
+  /**
+   * Adds to a check-in the pin of the list and release that this machine has. Number 0 asks the bolt for the release.
+   */
   tell(request: CheckIn): CheckIn {
     const saved = this.#sound();
     if (saved === null) return request;
@@ -66,7 +70,7 @@ export class AuthorsGate {
     return { ...request, software: { ...ownSoftware, authors: pinText({ list: saved.trust.list, number }) } };
   }
 
-  /** The reply of the owner as the agent's core may take it. */
+  /** The owner's reply as the core may use it. A policy that is not properly signed becomes a `same` reply. */
   pass(reply: Served, hostname: Hostname, held: HeldPolicy | null): Served {
     if (this.#saved === null && reply.signing === undefined) return reply;
     const verdict = orRefusal(() => this.#take(reply, hostname, held));
@@ -97,7 +101,7 @@ export class AuthorsGate {
       return notSigned(`The bolt offered ${approval}; the policy held stays.`);
     }
     if (approval.id === trust.id && policy?.hostname === hostname) return "pass";
-    // The core keeps its catalog then, and says why (SK-5).
+    // The core keeps its catalog if it cannot read the new one, and reports why (SK-5).
     const isUnreadable = catalog !== null && decodeCatalog(catalog) instanceof Malformed;
     if (isUnreadable && (held?.catalog ?? null) !== null) return "pass";
     const { number, id, signers } = approval;
@@ -143,7 +147,7 @@ export class AuthorsGate {
     return typeof approval === "string" ? notLookedAt(approval) : null;
   }
 
-  /** For a dry run that a bolt asks for. Each signature is good for one. */
+  /** Why a dry run that a bolt asks for is refused; null if it may run. Each signature allows one dry run. */
   whyNotJob({ signing, catalog }: DryRunCatalog, hostname: Hostname): Refusal | null {
     const saved = this.#saved;
     if (saved === "lost") return authorsLost;

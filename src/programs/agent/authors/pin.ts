@@ -11,7 +11,10 @@ export function pinOf(text: string): Pin {
   return pin;
 }
 
-/** The pin of the list held only confirms it, and never lowers the number. The caller has locked the directory. */
+/**
+ * Saves a pin. One for the current list only confirms it, and never lowers the number. The caller has locked the
+ * directory.
+ */
 export function savePin({ folder }: StateDir, pin: Pin): void {
   const saved = loadAuthors(folder);
   if (saved !== null && saved !== "lost" && saved.trust.list === pin.list) {
@@ -21,7 +24,10 @@ export function savePin({ folder }: StateDir, pin: Pin): void {
   saveAuthors(folder, { trust: { ...pin, id: "", terms: null }, isPinned: true, policy: null, dryRuns: [] });
 }
 
-/** Before a machine asks for a place. An old line for enrolling must not bring back authors who were removed since. */
+/**
+ * Saves the pin of `vigo enroll`, but refuses to replace another list: an old command line must not bring back removed
+ * authors.
+ */
 export function pinAtEnrollment(state: StateDir, pin: Pin | undefined): void {
   if (pin === undefined) return;
   const saved = loadAuthors(state.folder);

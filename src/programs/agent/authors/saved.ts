@@ -1,6 +1,6 @@
 /**
- * The file `authors` of the state directory: the list, the release and its catalog, in two equal copies (AU-13). The
- * file `signed` says that there has been one, so that losing both copies does not turn authors off.
+ * The file `authors` of the state directory has the list of authors, the signed release and its catalog, in two equal
+ * copies (AU-13). The file `signed` marks that it has existed, so that losing both copies does not turn authors off.
  */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
@@ -17,7 +17,7 @@ import { blobOf, signingLimits } from "../../../core/policy/signing.ts";
 /** What authors have signed for this machine. */
 export interface SignedPolicy {
   readonly hostname: string;
-  /** As the bolt told it; nothing depends on it. */
+  /** The version that the bolt reported; nothing depends on it. */
   readonly version: number;
   readonly number: number;
   readonly signers: readonly string[];
@@ -26,7 +26,7 @@ export interface SignedPolicy {
 
 export interface SavedAuthors {
   readonly trust: Trust;
-  /** Root gave its pin, or that of a list before it. */
+  /** Whether root has given the pin of this list, or of an earlier one that led to it. */
   readonly isPinned: boolean;
   readonly policy: SignedPolicy | null;
   /** The highest numbers of the dry runs made under this list, rising. */
@@ -59,7 +59,7 @@ const codec = record<SavedAuthors>({
   dryRuns: listOf(number, dryRunsKept),
 });
 
-/** Null: this machine never had authors. */
+/** Returns null if this machine never had authors, and "lost" if neither copy can be read. */
 export function loadAuthors(folder: string): SavedAuthors | "lost" | null {
   try {
     const loaded = loadWithBackup(join(folder, "authors"), bytesMax);

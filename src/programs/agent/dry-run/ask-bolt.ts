@@ -1,6 +1,6 @@
 /**
- * The questions of dry runs to bolts (DY-5, DY-7). Each is a single call on a connection of its own, so the stream of
- * the running agent stays as it is.
+ * The requests that dry runs send to bolts (DY-5, DY-7). Each is a single call on a connection of its own, so the
+ * stream of the running agent is not disturbed.
  */
 import { setTimeout } from "node:timers/promises";
 import { createEd25519 } from "../../../adapters/crypto/ed25519.ts";
@@ -17,7 +17,7 @@ import type { BoltRequest, BoltResponse } from "../agent-process.ts";
 export type Send = (request: BoltRequest) => Promise<BoltResponse>;
 
 const timeoutMs = 10_000;
-/** For all bolts together. */
+/** The time for asking all bolts together. */
 const searchMs = 15_000;
 
 const noAnswer = "NO_ANSWER";

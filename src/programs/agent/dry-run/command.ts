@@ -29,7 +29,7 @@ export async function dryRun(options: DryRunOptions): Promise<ExitCode> {
   const place = placeIn(state);
   const machine = machineOf(options, place);
   const tls = envoyTlsOf(state.openKey(createEd25519()));
-  // Any bolt may give the catalog, whose guards are run: none is believed on less than the owner.
+  // Any bolt may supply the catalog, and its guards will be run, so each must prove as much as the owner would.
   const known = provenBoltsIn(state);
   const isOwnerProven = known.has(place.receipt.message.placement.owner);
   const proven: typeof known = { has: (bolt) => isOwnerProven || known.has(bolt), add: () => undefined };

@@ -1,6 +1,7 @@
 /**
- * Why a run may find a resource otherwise than a dry run does (DY-2, DY-3). What happens to files is planned exactly;
- * commands, packages and services do things that only a run shows. Each doubt is the end of a sentence for operators.
+ * Finds the reasons ("doubts") why a real run may find a resource in another state than the dry run did (DY-2, DY-3).
+ * Changes to files are planned exactly, but commands, packages and services have effects that only a run shows. Each
+ * doubt is the end of a sentence for operators.
  */
 import { readdirSync } from "node:fs";
 import { basename } from "node:path";
@@ -69,32 +70,32 @@ export class Doubts {
     }
   }
 
-  /** Who may make a folder that is missing now. */
+  /** The doubt that an earlier resource may create a folder that is missing now. */
   ofMissingFolder(resource: Resource, folder: string): string | null {
     const { install, command, service } = this.#last;
     return mayDo(this.#related(resource, folder) ?? install ?? command ?? service, `make ${folder}`);
   }
 
-  /** Why a failure may be gone when its turn comes. */
+  /** The doubt that an earlier resource may remove the cause of this failure. */
   ofFailure(resource: Resource, code: string): string | null {
     if (lasting.test(code) || alsoLasting.has(code)) return null;
     const { any, command, install, removal, service } = this.#last;
     if (code === "GUARD_FAILED") return mayDo(any, "change what its guard says");
     const byPackage = wanting.test(code) ? (install ?? removal) : removal;
-    // A service may be the directory that is down, or have the processes that keep a user from going.
+    // An earlier service may be the directory service that is down, or own the processes that block a user's removal.
     const byService = code === "NAME_SERVICE" || code === "ACCOUNT_FAILED" ? service : undefined;
     const related = this.#related(resource, "path" in resource ? resource.path : null);
     const other = related ?? byPackage ?? command ?? byService;
     return this.#ofSettings(code.split("_")[0] ?? "") ?? mayDo(other, "change what it finds");
   }
 
-  /** Why a resource that is as it should be now, or that differs, may not when its turn comes. */
+  /** The doubt that an earlier resource may change the result of this resource's check. */
   ofCheck(resource: Resource, differs: boolean): string | null {
     if (resource.kind === "command") return this.#ofCommand(resource);
     if ("path" in resource) {
       const { kind, path, ensure } = resource;
       if (!differs || kind === "line") return this.#ofPath(resource, path);
-      // Nothing but the policy has the content of a file.
+      // Only the policy knows the wanted content of a file, so no earlier resource can have written it.
       if (kind === "file" && ensure === "present") return null;
       return mayDo(this.#related(resource, path), `change ${path}`);
     }
@@ -104,7 +105,7 @@ export class Doubts {
       const namesake = this.#unseen.has(`package ${resource.name}`) ? `package ${resource.name}` : undefined;
       return mayDo(byName ?? namesake ?? this.#related(resource, null), "change it");
     }
-    // What earlier packages do to this one, apt has said.
+    // Apt has already reported what earlier packages do to this one.
     return (
       mayDo(byName, "change it") ?? (differs && resource.ensure === "present" ? this.#ofSettings("PACKAGE") : null)
     );

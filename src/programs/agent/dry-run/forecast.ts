@@ -29,7 +29,10 @@ export class Forecast {
   readonly #doubts: Doubts;
   readonly #packages = new PlannedPackages();
   readonly #refreshes: PendingRefreshes;
-  /** Resources that are notified only if an unknown one changes, each with that one. */
+  /**
+   * The resources that are notified only if a resource with an unknown result changes, each with the id of that
+   * notifier.
+   */
   readonly #perhapsNotified = new Map<string, string>();
   readonly #isRemote: boolean;
 
@@ -42,7 +45,7 @@ export class Forecast {
     this.#isRemote = isRemote;
   }
 
-  /** Takes a change as made that no resource makes. */
+  /** Plans a change that the run makes outside of any resource. */
   assume(change: EntryChange): void {
     this.#tree.plan(change, null);
   }
@@ -91,7 +94,10 @@ export class Forecast {
     return { result: "changed", detail };
   }
 
-  /** A missing folder that something earlier may make is taken as made, so that the rest can be shown. */
+  /**
+   * Checks a resource. If an earlier one may create a missing folder, that folder is assumed, so that the rest can be
+   * shown.
+   */
   async #check(resource: Resource, isRefreshed: boolean): Promise<CheckResult> {
     if (resource.kind === "package" && resource.hold !== true && this.#packages.isSettled(resource)) return ok;
     for (const assumed = new Set<string>(); ;) {

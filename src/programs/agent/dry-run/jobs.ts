@@ -1,6 +1,6 @@
 /**
- * The dry runs that the bolt of a running agent asks for (DY-8, DY-11). They pass the agent's core by, so their catalog
- * cannot be kept or applied. Runs and dry runs take turns: none sees the machine half changed.
+ * The dry runs that the bolt of a running agent asks for (DY-8, DY-11). They bypass the agent's core, so their catalog
+ * cannot be kept or applied. Runs and dry runs take turns, so that none sees the machine half changed.
  *
  *   pushed --its turn--> takes the catalog --> looks, until its time is up --> reports
  *      '--no turn in time, or the agent stops--> says that it is busy

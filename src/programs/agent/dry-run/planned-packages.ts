@@ -1,4 +1,7 @@
-/** The packages that a run would have installed and removed by now, along with those that it names (DY-4). */
+/**
+ * Tracks, during a dry run, the packages that apt would have installed and removed along with those of the policy
+ * (DY-4).
+ */
 import type { PackageResource } from "../../../core/policy/resource.ts";
 import { Unforeseeable } from "../resources/resource-refusal.ts";
 import type { PackageEffects } from "../resources/context.ts";
@@ -22,7 +25,10 @@ export class PlannedPackages {
     throw new Unforeseeable(`package ${changed.by} comes first and ${what}`);
   }
 
-  /** Takes a change as made. Returns a doubt when apt, which has planned it alone, cannot join it to earlier ones. */
+  /**
+   * Records a change. Apt has simulated it alone; this returns a doubt if apt cannot combine it with the earlier
+   * changes.
+   */
   async plan(
     { name, ensure, version }: PackageResource,
     plan: PackageEffects,

@@ -29,13 +29,13 @@ const nothing: Planned = { status: null, bytes: null, hidesDisk: true, doubt: nu
 export class PlannedTree implements Tree {
   readonly root: string | null;
   readonly #disk: Tree;
-  /** By their paths without links. */
+  /** The planned entries, by their paths with links resolved. */
   readonly #entries = new Map<string, Planned>();
   /** All folders with a planned entry somewhere below. */
   readonly #above = new Set<string>();
-  /** What the disk has, asked once for each path. */
+  /** The status of paths on the disk, read once each. */
   readonly #statuses = new Map<string, Stats | null>();
-  /** How often a planned entry was met; it tells whether a walk has left the disk. */
+  /** Counts the visits of planned entries, which shows whether a walk has met one. */
   #met = 0;
   #doubt: string | null = null;
 
@@ -82,7 +82,7 @@ export class PlannedTree implements Tree {
     return this.#folderAt(this.shown(path), path);
   }
 
-  /** Takes a change as made. Throws the error of the system where the folder takes no writes. */
+  /** Records a change. Throws the system's error if the folder is not writable. */
   plan(change: EntryChange, doubt: string | null): void {
     const folder = this.requireFolder(dirname(change.path));
     const place = join(folder, basename(change.path));
@@ -165,7 +165,7 @@ export class PlannedTree implements Tree {
     return this.#statuses.get(place) ?? null;
   }
 
-  /** Undefined: the disk decides. */
+  /** The planned entry at a path; undefined if the disk's entry applies. */
   #plannedAt(place: string): Planned | undefined {
     const planned = this.#entries.get(place);
     if (planned === undefined) return this.#isNew(dirname(place)) ? nothing : undefined;
@@ -190,7 +190,7 @@ export class PlannedTree implements Tree {
   #statusAfter(change: EntryChange, folder: Stats): Stats | null {
     if (change.kind === "absent") return null;
     const { mode, uid, gid } = change.kind === "symlink" ? { mode: 0o777, uid: null, gid: null } : change.rights;
-    // Only the system makes a `Stats`; its methods go by these fields.
+    // `Stats` has no public constructor, so a real one is overwritten. Its methods read these fields.
     return Object.assign(lstatSync(this.#real("/")), {
       mode: typeBits[change.kind] | mode,
       uid: uid ?? process.geteuid?.() ?? 0,
@@ -200,7 +200,7 @@ export class PlannedTree implements Tree {
   }
 }
 
-/** Null where the machine does not let it be seen. */
+/** The result of `look`; null if the machine refuses the access. */
 export function unlessRefused<T>(look: () => T): T | null {
   try {
     return look();

@@ -16,7 +16,7 @@ export interface LookOptions {
   readonly onOutcome?: (outcome: DryRunOutcome) => void;
 }
 
-/** Catalog null: no line of the policy is for this machine, which still loses its cron jobs by that. */
+/** A null catalog means that no line of the policy matches this machine, which would still lose its cron jobs. */
 export async function lookAt(
   machine: Machine,
   catalog: Uint8Array | null,

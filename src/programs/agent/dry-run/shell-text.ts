@@ -1,4 +1,4 @@
-/** What the text of a shell command gives away about the files that it reads or changes (DY-2, DY-3). */
+/** Guesses from the text of a shell command which files it reads or changes (DY-2, DY-3). */
 import { resolve } from "node:path/posix";
 
 /** Programs whose answer depends on nothing but the files that they are given. */
@@ -15,7 +15,7 @@ export function wordsIn(text: string): readonly string[] {
   return [...plain.split(/[\s;&|<>()=`]+/u), ...quoted].filter((word) => word !== "");
 }
 
-/** Each word taken for a path; of a pattern the folder that it searches. */
+/** Each word of the text as a path. For a glob pattern it is the folder that the pattern searches. */
 export function pathsIn(text: string, cwd: string | null, root: string | null): readonly string[] {
   return wordsIn(text).map((word) => {
     const inRoot = root !== null && word.startsWith(`${root}/`) ? word.slice(root.length) : word;

@@ -47,7 +47,7 @@ export type PackageEffects = Readonly<
 >;
 
 export type CheckResult =
-  /** `remark`: why it may only seem so. */
+  /** `remark` says why the resource may only seem to be as wanted. */
   | { readonly type: "ok"; readonly remark?: string }
   | {
       readonly type: "differs";
@@ -59,7 +59,7 @@ export type CheckResult =
       readonly leaves?: readonly EntryChange[];
       readonly packages?: PackageEffects | undefined;
       readonly apply: () => void | Promise<void>;
-      /** Taken by a dry run instead of `apply`: lets later resources see the accounts as they would be. */
+      /** A dry run calls this instead of `apply`, so that later resources see the accounts as they would be. */
       readonly pretend?: () => void;
       /** Replaces `summary` after the change, where more is known then. */
       readonly finalSummary?: () => string;

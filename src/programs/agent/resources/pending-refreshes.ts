@@ -17,7 +17,7 @@ export interface RefreshStore {
   readonly save: (ids: readonly string[]) => void;
 }
 
-/** By the path of their file, refreshes that a disk took in no form; they last as long as this process. */
+/** Refreshes that could not be saved in any form, by the path of their file. They last as long as this process. */
 const unsaved = new Map<string, readonly string[]>();
 
 /**
@@ -51,7 +51,7 @@ function markersOf(path: string): ReadonlyMap<string, string> {
   );
 }
 
-/** False when the disk does not take even those. */
+/** Saves each id as the name of an empty file. Returns false if the disk refuses even that. */
 function saveMarkers(path: string, ids: readonly string[]): boolean {
   try {
     for (const [marker, id] of markersOf(path)) if (!ids.includes(id)) removeFile(marker);

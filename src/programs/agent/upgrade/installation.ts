@@ -13,7 +13,7 @@ const stepMs = 120_000;
 export type CommandLine = readonly [string, ...string[]];
 
 export class Installation {
-  /** Of the archives that fit it. */
+  /** The kind of archive that fits this installation. */
   readonly kind: string;
   readonly #prefix: string;
   readonly #own: string;
@@ -26,7 +26,9 @@ export class Installation {
     this.kind = entry === "vigo" ? `linux-${process.arch}` : "script";
   }
 
-  /** That of this process, asked before the link can have changed; else why it is not upgraded this way. */
+  /**
+   * The installation of this process, or why it cannot be upgraded this way. Call it before the link can have changed.
+   */
   static find(script: string = process.argv[1] ?? ""): Installation | string {
     if (process.execPath === "/usr/bin/vigo") return "it is a Debian package; upgrade it with apt";
     const found = place.exec(process.execPath) ?? place.exec(existsSync(script) ? realpathSync(script) : "");
@@ -41,7 +43,10 @@ export class Installation {
     return this.kind === "script" ? [process.execPath, file] : [file];
   }
 
-  /** A folder has its digest for a name only when it is whole and on disk. Returns the version that it tells. */
+  /**
+   * Unpacks a release and returns the version that it prints. Its folder is named by the digest only once it is
+   * complete on disk.
+   */
   async unpack(digest: string, archive: Uint8Array): Promise<string> {
     const work = this.#release(".upgrade");
     const file = join(work, "agent.tgz");
@@ -69,7 +74,7 @@ export class Installation {
     return (await outputOf([...this.command(digest), "--version"])).trim();
   }
 
-  /** In one rename. The release that runs now stays for the way back; older ones go. */
+  /** Switches the link in one rename. The running release is kept for a rollback; older ones are removed. */
   switchTo(digest: string): void {
     if (!existsSync(join(this.#release(digest), this.#entry)))
       throw new Error("the new agent was deleted during its trial, as by the bootstrap line; upgrade again");
@@ -82,7 +87,10 @@ export class Installation {
     syncFolder(this.#prefix);
   }
 
-  /** Never what runs or would be started. Renamed first, since /bootstrap takes a folder that is there for whole. */
+  /**
+   * Removes a release unless it runs or is current. It is renamed first, because /bootstrap trusts any folder with that
+   * name.
+   */
   discard(digest: string): void {
     const folder = this.#release(digest);
     const gone = this.#release(".discarded");
@@ -97,7 +105,7 @@ export class Installation {
   }
 }
 
-/** Rejects with the line of its complaint that says most. */
+/** The output of a program. Rejects with the most informative line of its error output. */
 export async function outputOf([program, ...args]: CommandLine): Promise<string> {
   try {
     return (await promisify(execFile)(program, args, { timeout: stepMs, killSignal: "SIGKILL" })).stdout;

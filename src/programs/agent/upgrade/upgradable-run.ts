@@ -1,6 +1,7 @@
 /**
- * `vigo run` with upgrades: pauses the agent while a new one is tried, and then goes on or has the new one started.
- * systemd does that where it runs the agent; elsewhere this process stays as the parent of all later ones (UP-5).
+ * `vigo run` with upgrades: pauses the agent while a new one is tried, and then resumes it or has the new one started.
+ * Where systemd runs the agent, systemd restarts it. Elsewhere this process stays as the parent of all later ones
+ * (UP-5).
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -13,10 +14,13 @@ import type { ConnectionOptions } from "../running-agent.ts";
 import { Installation, outputOf, type CommandLine } from "./installation.ts";
 import { trialVariable, upgrade } from "./upgrade.ts";
 
-/** Between such a parent and later versions, so both stay: it has one, and its exit code for being started anew. */
+/**
+ * The variable tells an agent that it has such a parent; the exit code asks the parent for a restart. Both must never
+ * change, because the parent may be any older version.
+ */
 const parentVariable = "VIGO_UPGRADE_PARENT";
 const startAgain = 75;
-/** A trial is two runs, which a bolt must not repeat at will (AU-20). */
+/** A trial causes two runs, so a bolt must not be able to repeat trials at will (AU-20). */
 const trialsApartMs = 60_000;
 
 /** Resolves with the exit code. */
@@ -38,14 +42,14 @@ export async function runUpgradable(options: RunOptions): Promise<number> {
   return (await isRestartedBySystemd()) ? exitCodes.done : keepRunning(installation.command(), stopRequested);
 }
 
-/** Commands of the policy are not to inherit it. */
+/** Reads a variable of the environment and removes it, so that commands of the policy do not inherit it. */
 function takeVariable(name: string): string | undefined {
   const value = process.env[name];
   delete process.env[name];
   return value;
 }
 
-/** Runs the agent until it is stopped, or a new one has been tried; true when that is the current one now. */
+/** Runs the agent until it is stopped or a new one has been tried. Returns whether the new one is now current. */
 async function runUntilTrial(
   options: RunOptions,
   installation: Installation | string,
@@ -63,7 +67,7 @@ async function runUntilTrial(
   };
   const begin = (endpoint: BoltEndpoint, { tls, proven }: ConnectionOptions): void => {
     if (underWay.size > 0) return;
-    // Its own, since those of the agent close with the pause.
+    // The upgrade needs its own connections, because those of the agent close when it pauses.
     const connections = openConnections({ tls, proven, onPush: () => undefined, onLost: () => undefined });
     const send = connections.send.bind(connections);
     const outcome = upgrade({ installation, state, log, endpoint, send, shutdown, pause }).finally(() => {
@@ -83,7 +87,7 @@ async function runUntilTrial(
       }),
   });
   await running;
-  // A stop waits for a trial, which holds the state directory, and for nothing before it.
+  // A stop waits for a trial, which has locked the state directory, but not for the download before it.
   return pausing.signal.aborted && (await Promise.all(underWay)).includes(true);
 }
 
@@ -97,7 +101,8 @@ async function keepRunning([program, ...first]: CommandLine, stopRequested: Prom
   for (;;) {
     const env = { ...process.env, [parentVariable]: "1" };
     const child = spawn(program, [...first, ...process.argv.slice(2)], { env, stdio: ["pipe", "inherit", "inherit"] });
-    // No signal: the child may have got the same one, and a second would cut its run off.
+    // The child is stopped by closing its input. It may have got the same signal, and a second one would cut its run
+    // off.
     void stopRequested.then(() => child.stdin.destroy());
     await once(child, "exit");
     if (child.exitCode !== startAgain) return child.exitCode ?? exitCodes.failed;

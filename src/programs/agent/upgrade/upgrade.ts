@@ -1,5 +1,5 @@
 /**
- * One upgrade on the machine. Until its last step the old agent is what runs, or is started after a crash (UP-4).
+ * One upgrade of the agent. Until the last step, the old agent stays the current one, also after a crash (UP-4).
  *
  *   offer --signed, if authors are on--> fetched --> unpacked --old agent pauses--> one run by the new --> switched
  */
@@ -27,7 +27,10 @@ import { placeIn } from "../run.ts";
 import type { StateDir } from "../state-dir.ts";
 import type { CommandLine, Installation } from "./installation.ts";
 
-/** Holds the version that an agent on trial tells its bolt: the old one. Older agents set it, so its name stays. */
+/**
+ * Gives an agent on trial the version to report to its bolt, which is the old one. Older agents set it, so its name
+ * stays.
+ */
 export const trialVariable = "VIGO_UPGRADE_FROM";
 
 export interface UpgradeOptions {
@@ -41,7 +44,7 @@ export interface UpgradeOptions {
   readonly pause: (hasAuthors: boolean) => Promise<void>;
 }
 
-/** Whether the new agent is the current one now. Never rejects: the bolt and the log are told why not. */
+/** Returns whether the new agent is now current. Never rejects: a failure is logged and reported to the bolt. */
 export async function upgrade(options: UpgradeOptions): Promise<boolean> {
   const { installation, log } = options;
   if (typeof installation === "string") return tell(options, "skipped", installation).then(() => false);
@@ -62,7 +65,7 @@ export async function upgrade(options: UpgradeOptions): Promise<boolean> {
   }
 }
 
-/** The bolt's offer, or why there is none. */
+/** Reports the state of the upgrade. Returns the bolt's offer, or why there is none. */
 async function tell(options: UpgradeOptions, state: UpgradeState, why = ""): Promise<UpgradeOffer | string> {
   const { installation, endpoint, send } = options;
   const kind = typeof installation === "string" ? "" : installation.kind;
@@ -83,14 +86,14 @@ async function install(offer: UpgradeOffer, installation: Installation, options:
   const { hostname } = placeIn(state).receipt.message;
   const downloads = new Downloads({ hostname, endpoints: [endpoint], send, verifier: createEd25519(), shutdown });
   const archive = await downloads.fetch({ path: "the agent", digest, size });
-  // A bolt can draw the download out until the authors are others, or are on.
+  // This is checked again, because a bolt can prolong the download until authors have changed or were turned on.
   requireAllowed(offer, state);
   try {
     const told = await installation.unpack(digest, archive);
     if (told !== version) throw new Error(`the program is ${told}, and its bolt runs ${version}; restart the bolt`);
     await options.pause(hasAuthors);
     await tryOut(installation.command(digest), options);
-    // It starts alone, and need not wait for its turn in a herd (EV-17).
+    // The new agent starts alone, so it need not spread its first check-in as a whole fleet would (EV-17).
     state.saveCadence({ ...state.loadCadence(), spreadMs: 500 });
     installation.switchTo(digest);
   } finally {
@@ -98,7 +101,7 @@ async function install(offer: UpgradeOffer, installation: Installation, options:
   }
 }
 
-/** Returns whether authors are on. */
+/** Throws unless the offered version is allowed and, with authors on, signed. Returns whether authors are on. */
 function requireAllowed({ version, digest, signing }: UpgradeOffer, state: StateDir): boolean {
   const why = whyNotUpgradable(softwareVersion, version);
   if (why !== null) throw new Error(why);
@@ -110,7 +113,7 @@ function requireAllowed({ version, digest, signing }: UpgradeOffer, state: State
   return true;
 }
 
-/** The new agent has to be served, and to fail at no more than the old one did. */
+/** Runs the new agent once. Throws unless a bolt serves it and no more resources fail than with the old one. */
 async function tryOut([program, ...first]: CommandLine, { state, shutdown }: UpgradeOptions): Promise<void> {
   shutdown.throwIfAborted();
   const work = state.loadWork();

@@ -12,7 +12,7 @@ export interface NotesOptions {
 interface Answered {
   /** `user erik` or `group 20000`, in lower case. */
   readonly id: string;
-  /** Those that nsswitch.conf named then. */
+  /** The sources that nsswitch.conf named when the directory answered. */
   readonly sources: readonly string[];
 }
 
@@ -49,7 +49,7 @@ export class AccountNotes {
     this.#dryRun = dryRun;
   }
 
-  /** `keys`: the names and the number of an account that is not local. */
+  /** Records that a directory service knows an account. `keys` are its names and its number. */
   onAnswer(kind: string, keys: readonly string[], sources: readonly string[]): void {
     const news = keys
       .map((key) => idOf(kind, key))
@@ -58,12 +58,12 @@ export class AccountNotes {
     if (news.length > 0) this.#saveAnswered();
   }
 
-  /** Somebody has made it a local account. */
+  /** Forgets a name that has become a local account. */
   onLocal(kind: string, name: string): void {
     if (this.#answered.delete(idOf(kind, name))) this.#saveAnswered();
   }
 
-  /** False once the machine has left that directory, and nsswitch.conf lacks a source that it had. */
+  /** Whether a directory once knew this account. False once nsswitch.conf lacks one of the sources that it had then. */
   wasInDirectory(kind: string, key: string, sources: readonly string[]): boolean {
     return this.#answered.get(idOf(kind, key))?.sources.every((one) => sources.includes(one)) === true;
   }
@@ -72,7 +72,7 @@ export class AccountNotes {
     return this.#closed.get(name);
   }
 
-  /** Null: it is open again, or gone. */
+  /** Records what an account had before it was closed; null once it is open again or removed. */
   setClosed(name: string, closed: Closed | null): void {
     if (closed === null) this.#closed.delete(name);
     else this.#closed.set(name, closed);

@@ -1,5 +1,5 @@
 /**
- * Keeps useradd and groupadd from giving out a number that is spoken for: by an account that the policy creates later
+ * Keeps useradd and groupadd from assigning a number that is reserved: for an account that the policy creates later
  * (RS-83), or by the home that a removed user has left (RS-45).
  */
 import { existsSync, lstatSync, readdirSync } from "node:fs";
@@ -8,7 +8,7 @@ import { comingNumber, loginNumber } from "./accounts.ts";
 import type { ResourceContext } from "../context.ts";
 import { homes } from "./user-home.ts";
 
-/** Unless login.defs says otherwise. */
+/** The ranges that apply unless login.defs sets others. */
 const ranges = { system: { min: 101, max: 999 }, ordinary: { min: 1_000, max: 60_000 } } as const;
 
 /** Options for a new account. `number`: its own, or `comingNumber` for any. */
@@ -19,7 +19,7 @@ export async function numberOptions(
 ): Promise<readonly string[]> {
   const isSystem = account.system === true;
   if (account.kind === "group" && number !== comingNumber) return [`--gid=${number}`];
-  // Users and groups alike, because the group of a user gets the same number where that is free.
+  // Both uids and gids are reserved, because the group of a user gets the same number where that is free.
   const reserved = comingNumbers(account, ctx);
   const forGroup = rangeOptions("GID", isSystem, reserved);
   if (account.kind === "group") return forGroup;
@@ -30,7 +30,7 @@ export async function numberOptions(
   return [`--uid=${number}`, ...(isFree ? [] : forGroup)];
 }
 
-/** Those of other accounts of the policy that do not exist yet. */
+/** The numbers of the policy's other accounts that do not exist yet. */
 function comingNumbers(own: UserResource | GroupResource, ctx: ResourceContext): readonly number[] {
   const local = { user: ctx.accounts.localUsers(), group: ctx.accounts.localGroups() };
   return ctx.catalog.flatMap((one) => {

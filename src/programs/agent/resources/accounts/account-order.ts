@@ -11,7 +11,7 @@ export function accountsNeeded(resources: readonly Resource[]): readonly (readon
   const accounts = resources.filter((one) => one.kind === "user" || one.kind === "group");
   if (accounts.length === 0) return [];
   const users = accounts.filter((one) => one.kind === "user");
-  // Groups last: a resource for a group counts more than the user that would bring it along.
+  // Groups come last, so that a `group` resource overrides the user that would create a group of its name.
   const givers = new Map(
     [...users, ...accounts.filter(({ kind }) => kind === "group")].flatMap((account) =>
       gives(account).map((what) => [what, account] as const),
@@ -35,7 +35,7 @@ function gives(account: Account): readonly string[] {
 
 function needs(resource: Resource): readonly string[] {
   if (isAbsent(resource)) return [];
-  // A user that goes takes the empty group of its name along.
+  // Removing a user also removes the empty group of its name, so a group comes after that removal.
   if (resource.kind === "group") return [`no user ${resource.name}`];
   const accounts = accountsOf(resource);
   if (resource.kind === "user" && resource.group === undefined) return [`group ${resource.name}`, ...accounts];

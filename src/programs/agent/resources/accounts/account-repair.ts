@@ -1,6 +1,6 @@
 /**
- * Finishes what useradd and its kin were cut off in (RS-81). They replace one table after the other, and the home is
- * last, so a new user has a mark in place of a password until that is made:
+ * Finishes the work of useradd and related tools after a crash (RS-81). They replace one table after the other and make
+ * the home last, so a new user has a marker in place of its password until the home is complete:
  *
  *   passwd -> shadow, with the mark -> group -> gshadow -> home, as root's -> its owner -> /etc/skel -> no mark
  */
@@ -12,12 +12,12 @@ import { ok, type CheckResult, type ResourceContext } from "../context.ts";
 import { setFolderRights } from "../files/entry.ts";
 import { checkHome, homeMode, homeStatus, newHome, noHome } from "./user-home.ts";
 
-/** No password fits a star, and unlike the usual `!` it does not make sshd refuse keys too. */
+/** No password matches a star, and unlike the usual `!` it does not make sshd refuse keys too. */
 export const noPassword = "*";
 export const homePending = "*vigo-home-pending";
 const copyTimeoutS = 600;
 
-/** What a local user lacks of a whole account. */
+/** Checks for the parts of a local account that an interrupted creation has left out. */
 export async function checkUserRest(resource: UserResource, user: User, ctx: ResourceContext): Promise<CheckResult> {
   const { name, home } = user;
   const shadow = shadowOf("user", name);
@@ -37,9 +37,11 @@ export function checkGroupRest(name: string, ctx: ResourceContext): CheckResult 
   return changeBy({ tool: "groupmod", options: ["--password=!"], name }, "added to /etc/gshadow", ctx);
 }
 
-/** What is left of a user who is gone: a password, and groups that the next one of that name would be in. */
+/**
+ * Checks for the remains of a removed user: a password, and memberships that the next user of that name would inherit.
+ */
 export function checkRemovalRest(user: string, ctx: ResourceContext): CheckResult {
-  // A group of that name stays: nothing tells any more whether it was the user's own.
+  // A group of that name stays, because nothing shows any more whether it was the user's own.
   const options = ["--no-user-group", "--no-create-home", "--shell=/usr/sbin/nologin"];
   if (isLeftInShadow("user", user)) return removalAnew("user", user, options, ctx);
   return checkNoGroups(user, ctx);
@@ -101,7 +103,7 @@ function homeRest({ name, home, uid, gid }: User, ctx: ResourceContext): CheckRe
     if (homeStatus(home, ctx)?.uid === 0 && ctx.tree.inFolder(home, (folder) => readdirSync(folder).length === 0)) {
       ctx.tree.within(home, (at) => setFolderRights(at, { mode: homeMode, uid, gid }));
     }
-    // As the user, who may have laid links there by now. A home is of use without these files too.
+    // The copy runs as the user, who may have put links there by now. If it fails, the home is still usable.
     const asUser = ["setpriv", `--reuid=${uid}`, `--regid=${gid}`, "--clear-groups"] as const;
     await ctx.run([...asUser, "cp", "-Rn", "--", "/etc/skel/.", home], { timeoutS: copyTimeoutS });
     await unmark.apply();

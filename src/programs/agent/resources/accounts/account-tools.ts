@@ -1,4 +1,4 @@
-/** What users and groups share: they are changed by the machine's own tools, which lock and sync its tables. */
+/** What users and groups share: they are changed by the machine's own tools, which lock and sync its account files. */
 import { lstatSync, rmSync } from "node:fs";
 import { uptime } from "node:os";
 import { escapeUnsafe } from "../../../../core/kernel/text.ts";
@@ -10,7 +10,7 @@ import { requireSuccess } from "../commands/program-result.ts";
 import { accountName } from "../../../../core/policy/kinds/accounts.ts";
 
 const timeoutS = 600;
-/** One for each table. */
+/** Each account file has a lock of its own. */
 const locksMax = 6;
 const lockAgeMaxS = 600;
 
@@ -20,7 +20,7 @@ export interface ToolCall {
   readonly name: string;
 }
 
-/** The difference that one call removes. Throws `Refused` (NEEDS_ROOT), and its step ACCOUNT_FAILED. */
+/** A difference that one call of a tool removes. Throws `Refused` (NEEDS_ROOT); its `apply` throws ACCOUNT_FAILED. */
 export function changeBy(
   { tool, options, name }: ToolCall,
   summary: string,
@@ -43,8 +43,8 @@ export function changeBy(
 }
 
 /**
- * Removes the lock file that a tool stumbled over, if a crash has left it (RS-82): it names no process, or one that has
- * its number by chance. A tool names the file only once it holds /etc/.pwd.lock, so none of its kin is at work.
+ * Removes the lock file that a tool complained of, if a crash has left it (RS-82): it names no process, or one that has
+ * that id by chance. A tool complains only once it holds /etc/.pwd.lock, so no other account tool is running.
  */
 function removeStaleLock(result: ProgramResult): boolean {
   if (result.type !== "exit" || result.code === 0) return false;

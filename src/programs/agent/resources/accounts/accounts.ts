@@ -29,8 +29,8 @@ const files: {
 };
 
 /**
- * The sources of nsswitch.conf that ask a directory, each with its settings and what these say once it is set up.
- * Packages enter their source when they are installed, and one that is not set up never answers.
+ * The sources of nsswitch.conf that ask a directory service, each with its configuration files and a pattern that shows
+ * that it is set up. Packages add their source when they are installed, and one that is not set up never answers.
  */
 const directories: ReadonlyMap<string, { readonly paths: readonly string[]; readonly setUp: RegExp }> = new Map([
   ["ldap", { paths: ["/etc/nslcd.conf", "/etc/libnss-ldap.conf", "/etc/ldap.conf"], setUp: /^\s*(uri|host)\s/imu }],
@@ -38,7 +38,7 @@ const directories: ReadonlyMap<string, { readonly paths: readonly string[]; read
   ["winbind", { paths: ["/etc/samba/smb.conf"], setUp: /^\s*security\s*=\s*(ads|domain)\b/imu }],
   ["nis", { paths: ["/etc/yp.conf"], setUp: /^\s*(ypserver|domain|broadcast)\b/mu }],
 ]);
-/** Systemd lends these to a service for as long as it runs. */
+/** Systemd assigns these numbers to a service for as long as it runs (DynamicUser). */
 const lentNumbers = { min: 61_184, max: 65_519 };
 
 export interface User {
@@ -63,7 +63,7 @@ export class Accounts {
   readonly notes: AccountNotes;
   readonly #run: RunProgram;
   readonly #known = new Map<string, number>();
-  /** By name, what a dry run would have made of accounts by now; null: removed. */
+  /** The accounts as a dry run would have left them so far, by name; null for a removed one. */
   readonly #pretended = { user: new Map<string, Row | null>(), group: new Map<string, Row | null>() };
 
   constructor(run: RunProgram, options: NotesOptions = { stateFolder: null, dryRun: true }) {
@@ -103,7 +103,7 @@ export class Accounts {
     return row === null ? null : groupOf(row);
   }
 
-  /** Without those of a directory service. */
+  /** The users of /etc/passwd, without those of a directory service. */
   localUsers(): readonly User[] {
     return this.#localRows("user").map(userOf);
   }
@@ -124,8 +124,9 @@ export class Accounts {
   }
 
   /**
-   * For a name or number that was not found: throws `Refused` (NAME_SERVICE) unless it is sure to be nobody's. An
-   * account for a program may be what the directory needs to start, so `isSystem` does not wait for that.
+   * Call this for a name or number that was not found. Throws `Refused` (NAME_SERVICE) unless the account certainly
+   * does not exist. With `isSystem` it does not wait for the directory, which may need that very account in order to
+   * start.
    */
   async requireMissing(kind: AccountKind, key: string, isSystem = false): Promise<void> {
     const refusal = await this.doubtOfMissing(kind, key, isSystem);
@@ -150,11 +151,11 @@ export class Accounts {
         "start it, or take it out of /etc/nsswitch.conf if the machine has left it.";
       return nameService(message, kind, key);
     }
-    // It may have come up since the name was asked for.
+    // The directory may have come up since the name was looked up.
     return asked.length > 0 && (await this.#row(kind, key)) !== null ? notTold(kind, key) : null;
   }
 
-  /** After a change of accounts. */
+  /** Drops what is cached; to be called after accounts have changed. */
   forget(): void {
     this.#known.clear();
   }
@@ -214,7 +215,7 @@ export class Accounts {
 
   /** Asks for a local name, and has the C library go on to the local files only if the source is unavailable. */
   async #answers(kind: AccountKind, source: string): Promise<boolean> {
-    // Not root, for which some sources do not ask.
+    // Root is avoided, because some sources answer for it without asking their directory.
     const name = rowsOf(textOf(files[kind].path)).find((row) => row[2] !== "0")?.[0] ?? "root";
     const ask = (sources: string): Promise<ProgramResult> => this.#getent(["-s", sources, files[kind].table, name]);
     const result = await ask(`${source} [NOTFOUND=return] files`);
@@ -230,7 +231,7 @@ function isExit(result: ProgramResult, code: number): boolean {
   return result.type === "exit" && result.code === code;
 }
 
-/** As nsswitch.conf names them, without the actions between them. */
+/** The sources that nsswitch.conf names, without the actions between them. */
 function sourcesOf(kind: AccountKind): readonly string[] {
   const line = new RegExp(`^[ \\t]*${files[kind].table}[ \\t]*:([^#\\n]*)`, "mu").exec(textOf("/etc/nsswitch.conf"));
   return line?.[1]?.replace(/\[.*?\]/gu, " ").match(/\S+/gu) ?? [];
@@ -247,7 +248,7 @@ export function loginNumber(key: string): number | undefined {
   return last === undefined ? undefined : Number(last[1]);
 }
 
-/** From a line of a shadow file. A group has only a password there. */
+/** The fields of a line of a shadow file. A group has only a password there. */
 export interface Shadow {
   readonly password: string;
   /** Days for which a password is good; empty: for ever. */

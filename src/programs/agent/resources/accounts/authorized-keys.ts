@@ -1,7 +1,7 @@
 /**
- * The keys of a user in ~/.ssh/authorized_keys (RS-46). A comment names each key of the policy by its fingerprint, so a
- * key that leaves the policy is known and removed, and no edit by hand makes another one look like it. Sshd also
- * reads authorized_keys2, so a key that is removed or restricted goes from there too.
+ * The keys of a user in ~/.ssh/authorized_keys (RS-46). A comment line (a "mark") names each key of the policy by its
+ * fingerprint, so a key that leaves the policy is recognized and removed, and no edit by hand makes another key look
+ * like it. Sshd also reads authorized_keys2, so a key that is removed or restricted is taken out of that file too.
  */
 import type { Stats } from "node:fs";
 import { resolve } from "node:path/posix";
@@ -30,7 +30,7 @@ import { bytesWith, inBytes, readLines, type TextFile, type TextLine } from "../
 import { homeStatus, noHome } from "./user-home.ts";
 
 const mark = "# Kept by vigo: ";
-/** sshd passes over keys that others could have written. */
+/** Sshd ignores keys that others could have written. */
 const othersWrite = 0o022;
 
 /** The lines of the policy by the fingerprint of their key; one key may stand there with several options. */
@@ -66,7 +66,7 @@ export function checkKeys(resource: UserResource, user: User, ctx: ResourceConte
     return texts === undefined ? marked.has(fingerprint) : !texts.has(line.text.trim());
   };
   const unread = isExclusive && folder !== null ? checkUnreadGone(user, ctx) : ok;
-  // The second file first: the marks in the first one say what has to go from it.
+  // The second file comes first, because the marks in the first one say what to remove from it.
   return inTurn([
     second === null ? unread : checkLinesGone(second, goes, ctx),
     checkFirstFile({ wanted, isExclusive }, { user, home, folder }, ctx),
@@ -154,7 +154,7 @@ function checkUnreadGone({ home }: User, ctx: ResourceContext): CheckResult {
   return { type: "differs", summary: `${path} removed`, leaves: [{ kind: "absent", path }], apply };
 }
 
-/** Why keys of the policy let nobody in, or are not written (RS-84). The home is left as it is. */
+/** Why the keys of the policy would let nobody in, or are not written (RS-84). The home is left as it is. */
 export function keysObjection({ authorizedKeys = [] }: UserResource, user: User, ctx: ResourceContext): Refused | null {
   if (authorizedKeys.length === 0) return null;
   const home = homeStatus(user.home, ctx);
@@ -162,7 +162,9 @@ export function keysObjection({ authorizedKeys = [] }: UserResource, user: User,
   return fault === null ? wantedKeys(authorizedKeys, keyFilesOf(user, ctx)).objection : unsafe(fault, user.home);
 }
 
-/** A line that works is never replaced by one that sshd passes over: then the key is wanted as it stands. */
+/**
+ * The lines to write. A working line is never replaced by one that sshd would ignore; the working line is kept instead.
+ */
 function wantedKeys(
   lines: readonly string[],
   files: readonly (KeyFile | null)[],
@@ -170,7 +172,7 @@ function wantedKeys(
   const wanted = new Map<string, Set<string>>();
   for (const [at, line] of lines.entries()) {
     const fingerprint = keyFingerprint(line.trim());
-    // Not the text: it may be a private key.
+    // The refusal does not quote the line, which may be a private key.
     if (fingerprint === null) throw new Refused({ code: "ACCOUNT_BAD", message: keyForm, value: `key ${at + 1}` });
     wanted.set(fingerprint, (wanted.get(fingerprint) ?? new Set<string>()).add(inBytes(line.trim())));
   }
@@ -196,18 +198,18 @@ function markedIn(lines: readonly TextLine[]): ReadonlySet<string> {
   );
 }
 
-/** Tells the keys that the policy has put into this file, and their marks. */
+/** A test for the lines that the policy has put into this file: its keys and their marks. */
 export function policyLinesOf(first: KeyFile | null): (line: TextLine) => boolean {
   const marked = markedIn(first?.lines ?? []);
   return ({ text }) => text.startsWith(mark) || marked.has(keyFingerprint(text) ?? "");
 }
 
-/** Any line but a comment: sshd may find a key where vigo finds none. */
+/** Every line but a comment counts, because sshd may find a key where vigo finds none. */
 export function holdsKey({ text }: TextLine): boolean {
   return !/^\s*(#|$)/u.test(text);
 }
 
-/** A wanted key takes the place of all lines that have it, or one without its options would still let it in. */
+/** A wanted key replaces all lines with that key, or a line without its options would still let the holder in. */
 function withKeys(lines: readonly TextLine[], wanted: Wanted, isExclusive: boolean): readonly TextLine[] {
   const marked = markedIn(lines);
   const left = new Map(wanted);
@@ -242,7 +244,7 @@ function describe(
   };
 }
 
-/** What exists keeps its owner, or a user could get a copy of another's file by a hard link. */
+/** An existing entry keeps its owner, or a user could get a copy of another's file by a hard link. */
 function rightsOf(path: string, status: Stats | null, { uid, gid }: User, newMode: number): Rights {
   if (status === null) return { mode: newMode, uid, gid };
   const access = status.isDirectory() ? 0o1 : 0o4;

@@ -1,6 +1,6 @@
 /**
- * The keys in the home of a user who goes. The home stays, and the next holder of the name or number gets it, so keys
- * of the policy are removed, and those that others added are set aside where sshd does not look (RS-45).
+ * The keys in the home of a removed user. The home stays, and the next user with that name or number gets it. So the
+ * keys of the policy are removed, and those that others added are moved to where sshd does not look (RS-45).
  */
 import { lstatSync, renameSync, statfsSync } from "node:fs";
 import { unlessRefused } from "../../dry-run/planned-tree.ts";
@@ -21,15 +21,15 @@ import { homeStatus } from "./user-home.ts";
 
 type Holder = Pick<User, "name" | "uid" | "home">;
 
-/** NFS, SMB, CIFS, Ceph and AFS, as statfs(2) tells them. */
+/** NFS, SMB, CIFS, Ceph and AFS, by their type numbers in statfs(2). */
 const networkDisks: ReadonlySet<number> = new Set([0x6969, 0xfe534d42, 0xff534d42, 0x00c36400, 0x5346414f]);
 
 export function checkPolicyKeysGone(user: Holder, ctx: ResourceContext): CheckResult {
-  // A link may lead to the keys of another.
+  // A link may lead to the keys of another user.
   if (!isOnlyHolder(user, ctx) || isLink(keyPaths(user.home)[0], ctx)) return ok;
   const files = keyFilesOf(user, ctx);
   const goes = policyLinesOf(files[0]);
-  // The marks go last.
+  // The first file has the marks, so it is changed last.
   return inTurn(files.toReversed().map((file) => (file === null ? ok : checkLinesGone(file, goes, ctx))));
 }
 

@@ -1,4 +1,4 @@
-/** A group of the machine (RS-44). Who is in it is said by each user. */
+/** A group of the machine (RS-44). Its members are declared by the `user` resources. */
 import { escapeUnsafe } from "../../../../core/kernel/text.ts";
 import type { GroupResource } from "../../../../core/policy/resource.ts";
 import { numberOptions } from "./account-numbers.ts";

@@ -1,4 +1,6 @@
-/** What the sshd of this machine is sure to pass over: a line with a fault, and all keys in an unsafe home (RS-84). */
+/**
+ * Finds keys that this machine's sshd is sure to ignore: a line with a fault, and all keys in an unsafe home (RS-84).
+ */
 import { readdirSync, type Stats } from "node:fs";
 import { resolve } from "node:path";
 import { readKey } from "../../../../adapters/os/authorized-key.ts";
@@ -11,7 +13,7 @@ import type { ResourceContext } from "../context.ts";
 
 const settings = "/etc/ssh/sshd_config";
 
-/** The sentence that says why; null when sshd may take the options of this line. */
+/** Why sshd ignores this line, as a sentence; null if it may accept the line's options. */
 export function passedOverFor(line: string): string | null {
   const key = readKey(line);
   const fault = key === null ? null : optionsFault(key);
@@ -41,12 +43,15 @@ function isOwnGroup({ gid }: Stats, user: User, { accounts }: ResourceContext): 
   const listed = accounts.localGroups().find((one) => one.gid === gid)?.members;
   const others = accounts.localUsers().filter((one) => one.gid === gid && one.uid !== user.uid);
   if (others.length > 0) return false;
-  // A directory may not tell all members of its group.
+  // A directory service may not list all members of its group.
   if (listed === undefined) return true;
   return listed.length === 0 ? gid === user.gid : listed.every((name) => name === user.name);
 }
 
-/** Only a remark: a `Match` section may say otherwise for this user, and another resource may keep those files. */
+/**
+ * A remark if sshd is set to read other key files. It is no failure: a `Match` section may say otherwise for this user,
+ * and another resource may manage those files.
+ */
 export function keyFilesRemark({ authorizedKeys = [], exclusiveKeys }: UserResource, user: User): string | null {
   if (authorizedKeys.length === 0 && exclusiveKeys !== true) return null;
   const named = valuesOf("AuthorizedKeysFile");

@@ -7,7 +7,7 @@ import { makeEntryFolder, statusOf } from "../files/entry.ts";
 import { MissingFolder } from "../files/file-tree.ts";
 import { makeParents, missingParents, parentRights } from "../files/parent-folders.ts";
 
-/** By Debian's policy (9.2.3) it never exists. */
+/** The home of users that have none. By Debian's policy (9.2.3) it never exists. */
 export const noHome = "/nonexistent";
 export const homes = "/home";
 export const homeMode = 0o750;

@@ -19,7 +19,7 @@ import { checkAllKeysGone, checkPolicyKeysGone } from "./former-keys.ts";
 import { entryId } from "../files/state-entries.ts";
 import { homeStatus, newHome, noHome } from "./user-home.ts";
 
-/** People expire an account with day 0 or 1, so this one tells that the agent did, and may open it again. */
+/** People expire an account with day 0 or 1, so day 2 shows that the agent closed it and may open it again. */
 const closedDay = "2";
 
 export async function checkRemoval(
@@ -95,12 +95,15 @@ async function close(user: User, ctx: ResourceContext): Promise<void> {
       await changeBy({ tool: "usermod", options, name }, "closed", ctx).apply();
     }
   } finally {
-    // What keeps both tools from the tables, as a lock does, need not leave the keys in place.
+    // The keys are removed even if usermod fails as userdel did, which happens when an account file is locked.
     await settle(checkPolicyKeysGone(user, ctx));
   }
 }
 
-/** Only the directory can remove its user. What this machine has given to it goes, and the resource fails. */
+/**
+ * Only a directory service can remove its user. What this machine has granted to the user is removed, and the resource
+ * fails.
+ */
 function removalFromDirectory(user: User, ctx: ResourceContext): CheckResult {
   const message = "This is a user of a directory service, who can log in until it is removed or disabled there.";
   const refusal = new Refused({
@@ -131,7 +134,9 @@ async function checkLeftKeys(resource: UserResource, ctx: ResourceContext): Prom
   return checkAllKeysGone({ name: resource.name, uid, home }, ctx);
 }
 
-/** As userdel looks for them: by the real, effective or saved uid, and not those in another root. */
+/**
+ * Whether the user has a process, judged as userdel does: by the real, effective or saved uid, and not in another root.
+ */
 function hasProcess(uid: number): boolean {
   const root = entryId(statSync("/"));
   const isOfUser = (pid: string): boolean => {

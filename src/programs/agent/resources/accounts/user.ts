@@ -1,7 +1,7 @@
 /**
- * A user of the machine (RS-43, RS-45): its account, then its home, then its keys. All three are looked at before any
- * is changed, and what a resource leaves out stays as it is. What no change of the agent mends is named beside
- * the changes, and fails the resource once nothing else is left to do, so that it never keeps a key from being removed.
+ * A user of the machine (RS-43, RS-45): its account, then its home, then its keys. All three are checked before any is
+ * changed, and what a resource leaves out stays as it is. A problem that the agent cannot mend is reported beside the
+ * changes. It fails the resource only once nothing else is left to do, so that it never keeps a key from being removed.
  */
 import { existsSync } from "node:fs";
 import { escapeUnsafe } from "../../../../core/kernel/text.ts";
@@ -20,7 +20,7 @@ import { checkHome, homeStatus, newHome, noHome } from "./user-home.ts";
 
 const noLogin = "/usr/sbin/nologin";
 const firstOrdinaryGid = 1_000;
-/** What login.defs says by default, and means "never". */
+/** The default maximum age of a password in login.defs, which means "never expires". */
 const agelessDays = 99_999;
 
 export async function checkUser(resource: UserResource, ctx: ResourceContext): Promise<CheckResult> {
@@ -63,7 +63,7 @@ export async function checkUser(resource: UserResource, ctx: ResourceContext): P
     apply: async () => {
       await settle(rest);
       await settle(account);
-      // Only now are its numbers known.
+      // The uid and gid of a new user are known only now.
       const made = await ctx.accounts.user(name);
       if (made === null) throw unknownRefusal("user", name);
       await settle(checkHome(resource, made, ctx));
@@ -76,7 +76,7 @@ async function wantedUser(resource: UserResource, current: User | null, ctx: Res
   const { group } = resource;
   const home = resource.home ?? current?.home ?? newHome(resource);
   return {
-    // As a directory spells it.
+    // A directory service may spell the name differently.
     name: current?.name ?? resource.name,
     home,
     uid: current?.uid ?? resource.uid ?? (await formerNumber(home, ctx)) ?? comingNumber,
@@ -86,7 +86,7 @@ async function wantedUser(resource: UserResource, current: User | null, ctx: Res
   };
 }
 
-/** The owner of a home that a removed user has left: who comes back gets its files back. */
+/** The uid that owns the home of a removed user. A user who is created again gets that uid, and so its files, back. */
 async function formerNumber(home: string, ctx: ResourceContext): Promise<number | null> {
   const uid = homeStatus(home, ctx)?.uid;
   return uid !== undefined && (await ctx.accounts.user(String(uid))) === null ? uid : null;
@@ -117,8 +117,8 @@ async function groupsToJoin(
 }
 
 /**
- * When a password runs out, keys are refused too until it is changed, which nobody can who has none. Only the ageing
- * that useradd gives by default goes: another was set on purpose, perhaps to end an access.
+ * An expired password also blocks logins by key, and a user without a password cannot change it. So the ageing that
+ * useradd sets by default is removed. Any other ageing was set on purpose, perhaps to end an access, and stays.
  */
 function checkAgeing({ authorizedKeys = [] }: UserResource, name: string, ctx: ResourceContext): CheckResult {
   const { password = "", maxDays = "" } = (authorizedKeys.length === 0 ? null : shadowOf("user", name)) ?? {};
@@ -154,13 +154,14 @@ async function creation(
   const added = changeBy({ tool: "useradd", options, name }, summary, ctx);
   const unmarked = makesHome ? passwordChange(name, noPassword, summary, ctx) : ok;
   const made = { ...added, apply: () => settle(inTurn([added, unmarked])) };
-  // A list of keys takes the place of those that a former holder of the name had from the policy.
+  // A list of keys replaces those that the policy gave to a former user of this name. Without a list they are removed
+  // here.
   const change = inTurn([resource.authorizedKeys === undefined ? checkPolicyKeysGone(user, ctx) : ok, made]);
   if (group !== undefined || change.type === "ok") return change;
   return { ...change, pretend: () => ctx.accounts.pretendGroup(name, { name, gid: comingNumber, members: [] }) };
 }
 
-/** The group with the name of a new user. One like `sudo` or `staff` gives rights, so the policy has to name it. */
+/** An existing group named like a new user. One like `sudo` gives rights, so the policy has to ask for it. */
 async function namesakeGroup({ name, system }: UserResource, ctx: ResourceContext): Promise<string | undefined> {
   const group = await ctx.accounts.group(name);
   if (group === null) {

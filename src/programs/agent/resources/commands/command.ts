@@ -13,7 +13,10 @@ import type { ProgramOptions, ProgramResult } from "./program.ts";
 import { resultText, requireEnded } from "./program-result.ts";
 import { ok, type CheckResult, type ResourceContext } from "../context.ts";
 
-/** Every user can read the arguments of a process, and only its own user the environment (SC-6). */
+/**
+ * The command is passed in the environment: every user can read the arguments of a process, but only its own user the
+ * environment (SC-6).
+ */
 const shell = ["/bin/sh", "-c", 'eval "unset VIGO_COMMAND; $VIGO_COMMAND"'] as const;
 
 export async function checkCommand(
@@ -38,7 +41,7 @@ async function askGuards(
     { field: "only_if", text: resource.onlyIf, mustHold: true },
     { field: "unless", text: resource.unless, mustHold: false },
   ];
-  // What a guard prints may be the lines of a log, in which other shells have complained.
+  // Only a guard's errors are kept, because its output may be a log with the complaints of other shells.
   const shell: Shell = (text) => runInFolder(text, resource, ctx, { isErrorsOnly: true });
   const remarks: string[] = [];
   for (const { field, text, mustHold } of guards) {

@@ -18,19 +18,19 @@ export type Shell = (text: string) => Promise<ProgramResult>;
 
 export interface GuardAnswer {
   readonly holds: boolean;
-  /** For the outcome of the resource, where the answer may come from a slip. */
+  /** A remark for the outcome of the resource, where the answer may come from a typo. */
   readonly remark: string | null;
 }
 
-/** Stands in each remark, by which the agent's log finds them. */
+/** Every remark contains this text, by which the agent's log finds them. */
 export const notFoundText = "asks for a program that was not found";
 
 /** POSIX, 2.8.2 "Exit Status for Commands"; dash and bash end with 2 after an error of syntax. */
 const codes = { syntax: 2, notExecutable: 126, notFound: 127 } as const;
-/** 128 and a signal. Git ends with 129 by itself, and 141 is a pipe whose reader had seen enough. */
+/** A signal gives 128 plus its number. Git ends with 129 by itself, and 141 is a pipe whose reader had seen enough. */
 const isKilled = (code: number): boolean => code >= 130 && code < 160 && code !== 141;
 
-/** What a shell says shows troubles that `!` or a pipe keeps out of the exit code. */
+/** Matches the messages of a shell, which show errors that `!` or a pipe keeps out of the exit code. */
 const byShell = String.raw`^(?:\S*/)?(?:da|ba)?sh: (?:-c: |eval: )?(?:(?:line )?\d+: )?(?:eval: )?`;
 const notFound = /^\S+: (?:line )?\d+: (?:eval: )?(.+): (?:command )?not found$/gmu;
 const badText = new RegExp(
@@ -59,7 +59,7 @@ export async function askGuard(
   if (result.type !== "exit") throw failure();
   const { code, output } = result;
   const missing = [...output.matchAll(notFound)].map(([, program = ""]) => program);
-  // `[-s file]` is a slip, and no program that a command could install.
+  // `[-s file]` is a typo, and not a program that a command could install.
   if (badText.test(output) || missing.some((program) => isBashCommand(program) || program.startsWith("[")))
     throw refusal("GUARD_BAD", `is not understood by /bin/sh: it ${resultText(result)}`, correct);
   // A code that the guard itself ends with is no trouble of the shell.

@@ -17,13 +17,13 @@ import { changesPackages, waitsForStop } from "./process-tree.ts";
 
 /** Only the end of the output is kept, where errors are. */
 const outputBytesDefault = 16_384;
-/** Between SIGTERM and SIGKILL. */
+/** The time between SIGTERM and SIGKILL. */
 const graceMs = 2_000;
 /** Background processes may hold the output open after the program itself has ended. */
 const drainMs = 200;
 /** Without background processes the output ends by itself, on a busy machine a little later. */
 const outputEndMs = 5_000;
-/** Between two checks whether the program waits for the end of this process. */
+/** The time between two checks whether the program waits for the end of this process. */
 const pollMs = 250;
 /** After this time a wait for any other unit counts too: stopping that unit may stop the agent's as well. */
 const otherUnitsMs = 5_000;
@@ -52,7 +52,7 @@ export type ProgramResult =
 
 export type RunProgram = (args: readonly [string, ...string[]], options: ProgramOptions) => Promise<ProgramResult>;
 
-/** All that programs of the machine get of an environment, unless they need more. */
+/** The whole environment of the programs that the agent starts, unless one needs more. */
 export const plainEnvironment = {
   PATH: "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
   LANG: "C.UTF-8",

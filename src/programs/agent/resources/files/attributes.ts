@@ -1,6 +1,6 @@
 /**
- * Access control lists, extended attributes and labels of SELinux, which a file keeps when a new one takes its place
- * (RS-31). node:fs knows none of them; `cp` of GNU does, and gets open files, so that nobody can lead it elsewhere.
+ * Copies access control lists, extended attributes and SELinux labels to the file that replaces another (RS-31).
+ * node:fs cannot do that, but GNU `cp` can. It gets open files instead of paths, so that nobody can redirect it.
  */
 import { spawnSync } from "node:child_process";
 import { closeSync, constants, existsSync, fchmodSync, fstatSync, openSync, unlinkSync } from "node:fs";

@@ -1,6 +1,6 @@
 /**
- * Files in which a slip locks everybody out are checked although their resource names no check (RS-50). Such a check
- * refuses only what is certain: a line that the program itself rejects, in a file that had none so far.
+ * Files in which a mistake locks everybody out are checked even if their resource names no check (RS-50). Such a check
+ * refuses only what is certain: a line that the program itself rejects, in a file that had no such line before.
  */
 import { Refused } from "../../../../adapters/os/refused.ts";
 import type { ResourceContext } from "../context.ts";
@@ -12,9 +12,9 @@ const timeoutS = 60;
 export interface DefaultCheck {
   /** The files that the program reads. */
   readonly path: RegExp;
-  /** The path of the file follows. */
+  /** The command that checks a file, whose path is appended. */
   readonly command: readonly [string, ...string[]];
-  /** Remarks on a line that the program goes on after. */
+  /** Matches the program's warnings about lines that it tolerates. */
   readonly harmless: RegExp;
 }
 
@@ -31,7 +31,7 @@ const checks: readonly DefaultCheck[] = [
   },
 ];
 
-/** None in a root, where no program reads the file. */
+/** The default check for a path. There is none under `--root`, where no program reads the file. */
 export function defaultCheckOf(path: string, { tree }: ResourceContext): DefaultCheck | undefined {
   return tree.root === null ? checks.find((check) => check.path.test(path)) : undefined;
 }
@@ -45,7 +45,7 @@ export async function requireNoSlip(
 ): Promise<void> {
   const candidate = ctx.tree.within(path, (at) => writeCandidate(at, content, rights));
   try {
-    // One line may come before the one that it is to replace goes.
+    // A new line may be added before the resource that removes its predecessor runs, so a duplicate is tolerated then.
     const mayDouble = ctx.catalog.some((one) => one.kind === "line" && one.path === path && one.ensure === "absent");
     const [slip] = (await slipsIn(candidate, check, ctx)).filter(
       (one) => !(mayDouble && one.includes("already defined")),

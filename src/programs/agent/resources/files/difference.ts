@@ -1,4 +1,7 @@
-/** The difference of two contents as a dry run shows it: a unified diff, bounded, each line harmless (RS-4). */
+/**
+ * The difference of two contents as a dry run shows it: a unified diff of bounded size, with unsafe characters escaped
+ * (RS-4).
+ */
 import { createTwoFilesPatch, diffLines } from "diff";
 import { escapeUnsafe } from "../../../../core/kernel/text.ts";
 import { hidePrivateKeys } from "../../../../core/policy/private-keys.ts";
@@ -8,7 +11,7 @@ const editsMax = 2_000;
 const shownLines = 200;
 const shownCharacters = 400;
 
-/** `content +3 -1 lines`; null: there is no file. */
+/** A summary such as `content +3 -1 lines`. `before` is null if there is no file. */
 export function contentSummary(before: Uint8Array | null, after: Uint8Array): string {
   const texts = bothTexts(before, after);
   if (texts === null) return "content, not text";

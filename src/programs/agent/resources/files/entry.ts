@@ -87,7 +87,7 @@ export function readEntry(
       const count = readSync(descriptor, bytes, length, bytes.length - length, null);
       if (count === 0) break;
       length += count;
-      // More was asked for, so this is the end.
+      // The read asked for more than the file's size, so this is the end of the file.
       if (length === status.size) break;
     }
     return { bytes: bytes.subarray(0, length), status };
@@ -122,7 +122,7 @@ export function writeMountedEntry(location: EntryLocation, bytes: Uint8Array, ri
   } catch (caught) {
     if (!["EBUSY", "EROFS"].includes(systemCode(caught) ?? "") || statusOf(location) === null) throw caught;
   }
-  // It grows first, so that a full disk leaves the old content.
+  // The file is extended first, so that a full disk leaves the old content.
   withEntry(location, constants.O_WRONLY | constants.O_APPEND, (descriptor) => {
     const { size } = fstatSync(descriptor);
     setRights(descriptor, rights);
@@ -164,11 +164,12 @@ function makeNew(location: EntryLocation, temporary: string, bytes: Uint8Array, 
     makeFile(temporary, 0o600, (descriptor) => {
       writeAll(descriptor, bytes);
       if (model !== null) {
-        // The owner first: a change of owner takes some attributes away.
+        // The owner is set first, because a change of owner removes some attributes.
         setRights(descriptor, { ...rights, mode: 0o600 });
         copyAttributes(model, descriptor, location.path);
       }
-      // After the content: a write by another user than root clears the set-user-id and set-group-id bits.
+      // The mode is set after the content, because a write by another user than root clears the set-user-id and
+      // set-group-id bits.
       setRights(descriptor, rights);
     });
   } finally {
@@ -275,7 +276,8 @@ function hasEntries(location: EntryLocation): boolean {
 /** `make` writes to a temporary path, which is then renamed over the entry. */
 function replaceEntry(location: EntryLocation, make: (temporary: string) => void): void {
   const temporary = location.systemPath(temporaryName(location.name));
-  // It may be left by a crash, or be a link that another user put there: never write through it.
+  // The temporary path may be left by a crash, or be a link that another user put there, so it is never written
+  // through.
   clear(temporary);
   removeCandidate(location);
   try {
@@ -288,12 +290,18 @@ function replaceEntry(location: EntryLocation, make: (temporary: string) => void
   location.sync();
 }
 
-/** Hidden and with a dot inside, so that cron.d and sudoers.d ignore it; equally short for any name. */
+/**
+ * The name is hidden and has a dot inside, so that cron.d and sudoers.d ignore it. Its length does not depend on
+ * `name`.
+ */
 function temporaryName(name: string): string {
   return `.vigo-${sha256Hex(name, 16)}.new`;
 }
 
-/** With the extension, by which programs tell what kind of file they check. `*.conf` passes over a hidden name. */
+/**
+ * The name keeps the extension, by which programs recognize the file that they check. It is hidden, so `*.conf` skips
+ * it.
+ */
 function candidateName(name: string): string {
   return `${temporaryName(name)}${/(?<=.)(?:\.tar)?\.[\w+-]{1,32}$/u.exec(name)?.[0] ?? ""}`;
 }
@@ -325,7 +333,7 @@ function withEntry<T>(location: EntryLocation, flags: number, use: (descriptor: 
   }
 }
 
-/** The owner first: a change of owner clears the set-user-id bits. */
+/** Sets the owner first, because a change of owner clears the set-user-id bits. */
 function setRights(descriptor: number, { mode, uid, gid }: Rights): void {
   const status = fstatSync(descriptor);
   const owner = { uid: uid ?? status.uid, gid: gid ?? status.gid };

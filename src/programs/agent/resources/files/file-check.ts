@@ -44,7 +44,7 @@ export async function changeChecked(
 ): Promise<void> {
   const { path, wholeCheck } = resource;
   if (wholeCheck === undefined) return change();
-  // A variable may have brought one.
+  // A whole check has no `%s` when it is published, but a variable may have brought one.
   const command = wholeCheck.replaceAll("%s", () => quoted(`${ctx.tree.root ?? ""}${path}`));
   const message = "Its check does not accept the change, so that was taken back";
   await ctx.unchecked.attempt(resource, content, change, () => runCheck(command, message, path, ctx));
@@ -52,7 +52,7 @@ export async function changeChecked(
 
 async function runCheck(command: string, message: string, path: string, ctx: ResourceContext): Promise<void> {
   const shell: Shell = (text) => runInFolder(text, { cwd: null, timeoutS }, ctx);
-  // With `&>` or `! [[` it would accept anything.
+  // A check with syntax of bash, such as `&>` or `! [[`, would accept anything under another sh.
   const foreign = await foreignWordIn(command, shell);
   if (foreign === null) return void requireSuccess(await shell(command), "CHECK_FAILED", message, path);
   const next = "correct the check, then vigocli config publish";

@@ -45,7 +45,7 @@ export interface EntryLocation {
   readonly sync: () => void;
   /** Whether users other than root and the agent can move another entry of root here. */
   readonly isExposed: () => boolean;
-  /** While a run only looks: the status that the entry had a moment ago. */
+  /** The status that the entry had a moment ago; set only while the run changes nothing. */
   readonly seen?: Stats | undefined;
   /** In a dry run: what earlier resources would have left here, and by name in this folder. */
   readonly planned?: PlannedEntry | undefined;
@@ -130,7 +130,10 @@ export class FileTree {
     return isPlain(path) ? path : `/${namesOf(path).join("/")}`;
   }
 
-  /** Until `release` the last folder stays open, and its other entries need no walk. For looking only (RS-70). */
+  /**
+   * Keeps the last folder open until `release`, so that its other entries need no walk. Only for checks, not changes
+   * (RS-70).
+   */
   hold(): void {
     this.#isHolding = true;
   }
@@ -176,7 +179,7 @@ export class FileTree {
   #walk<T>(path: string, folder: string, use: (way: Way) => T): T {
     if (this.#held?.path !== folder) this.#keep(null);
     const way = this.#held ?? this.#open(path, folder);
-    // `use` may walk elsewhere, which must not close this way.
+    // `use` may walk to another path, which must not close the folders that are open here.
     this.#held = null;
     try {
       return use(way);
@@ -259,7 +262,7 @@ function currentFolder(folders: readonly OpenFolder[]): OpenFolder {
   return last;
 }
 
-/** Back to the folder before, or with 0 to the root; never above the root. */
+/** Goes up one folder, or to the root if `levels` is 0; never above the root. */
 function goUp(folders: OpenFolder[], levels: 0 | 1): void {
   const rest = levels === 0 ? 1 : Math.max(1, folders.length - 1);
   closeAll(folders.splice(rest));

@@ -1,6 +1,7 @@
 /**
- * Folders come before what lies in them, and go after it, whatever the order of a policy (RS-29). Agents see to it and
- * not bolts, because only they know all paths, and the catalog of a policy stays the same for all releases.
+ * Orders resources so that a folder is created before its content and removed after it, whatever the order of a policy
+ * (RS-29). Agents do this and not bolts, because only agents know all paths, and the catalog of a policy stays the same
+ * for all releases.
  */
 import { resourceId, kindOf, type Resource } from "../../../../core/policy/resource.ts";
 import { foldersAbove } from "../../../../core/policy/subject.ts";
@@ -12,8 +13,8 @@ type Entry = Extract<Resource, { readonly path: string }>;
 type Earlier = ReadonlyMap<string, Set<string>>;
 
 /**
- * The resources in the order given, which has to keep all relations; only a folder that is needed moves ahead, with all
- * that it needs itself. Where folders and relations contradict each other, relations count.
+ * The resources in the given order, which must satisfy all relations. Only a folder that is needed moves ahead, with
+ * all that it needs itself. Where folders and relations contradict each other, relations win.
  */
 export function foldersFirst(resources: readonly Resource[]): readonly Resource[] {
   const earlier = earlierOf(resources);
@@ -28,7 +29,7 @@ export function foldersFirst(resources: readonly Resource[]): readonly Resource[
   return ordered;
 }
 
-/** The resource to apply next, for the first one left to be applied soon. */
+/** The resource to apply next: `first` itself, or what it needs and that needs nothing else. */
 function nextOf(first: string, earlier: Earlier, left: ReadonlyMap<string, Resource>): string {
   const neededBy = (id: string): string | undefined => [...(earlier.get(id) ?? [])].find((other) => left.has(other));
   const passed = new Set<string>();
@@ -39,7 +40,7 @@ function nextOf(first: string, earlier: Earlier, left: ReadonlyMap<string, Resou
     id = needed;
     needed = neededBy(id);
   }
-  // In a ring the first one is next: the order given has all its relations behind it.
+  // In a cycle `first` is next, because the given order has already satisfied its relations.
   return needed === undefined ? id : first;
 }
 
@@ -75,7 +76,9 @@ function neededFolders(resource: Resource): readonly (readonly string[])[] {
   return other === null ? above : [...above, [...foldersAbove(other), other]];
 }
 
-/** The id of the last path that has one; the ones above are its own concern. */
+/**
+ * The id of the resource for the deepest of these paths. That resource is in turn ordered with the folders above it.
+ */
 function nearest(ids: ReadonlyMap<string, string>, paths: readonly string[]): readonly string[] {
   const found = paths.findLast((path) => ids.has(path));
   const id = found === undefined ? undefined : ids.get(found);

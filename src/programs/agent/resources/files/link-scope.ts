@@ -1,5 +1,5 @@
 /**
- * Where the links of a folder may lead, judged by the users who can replace them (RS-9).
+ * Decides where the links in a folder may lead, by the users who can replace them (RS-9).
  *
  * The owner of a link proves little: any user who can write in a folder can move a link of root into the place of
  * another one. So the rights of the folder decide, and the link's owner counts only where nobody else can replace it.

@@ -1,6 +1,6 @@
 /**
- * Mode and owner of an entry: the wanted ones, the difference, and whether this process may set them (RS-19). The check
- * settles all three, so that no file is written and then left with wrong rights.
+ * Mode and owner of an entry: what is wanted, what differs, and whether this process may set them (RS-19). All three
+ * are settled during the check, so that no file is written and then left with wrong rights.
  */
 import type { Stats } from "node:fs";
 import type { FileResource } from "../../../../core/policy/resource.ts";

@@ -21,7 +21,7 @@ export function missingParents(path: string, ctx: ResourceContext): readonly str
   } catch (caught) {
     const first = caught instanceof MissingFolder ? caught.folder : null;
     const above = foldersAbove(ctx.tree.shown(path));
-    // Behind a link nobody has named the folder that is missing.
+    // If the missing folder lies behind a link, the policy has not named it, so it is not made.
     if (first === null || !above.includes(first)) throw caught;
     const missing = above.slice(above.indexOf(first));
     const isMadeByOthers = missing.some((folder) => ctx.catalog.some((other) => makes(other, folder)));

@@ -1,7 +1,7 @@
 /**
- * The files that the agent's catalog names by `source`, kept by their digests in its state directory, so that drift is
- * repaired without a bolt (FI-9). A copy is used only when it has its digest. The agent can do without any of them: a
- * disk that takes no copy fails no resource.
+ * Keeps copies of the catalog's `source` files in the state directory, by digest, so that drift is repaired without a
+ * bolt (FI-9). A copy is used only if it matches its digest. The cache is optional: no resource fails because a copy
+ * cannot be written.
  */
 import { createHash } from "node:crypto";
 import { closeSync, lstatSync, openSync, readdirSync, rmSync } from "node:fs";
@@ -32,13 +32,13 @@ export class SourceCache {
     this.#folder = join(stateFolder, "files");
   }
 
-  /** Null without a sound copy. */
+  /** The cached bytes; null if there is no copy that matches the digest. */
   load(source: FileSource): Uint8Array | null {
     const bytes = unlessDiskFails(() => loadFile(join(this.#folder, source.digest), source.size));
     return bytes !== undefined && isContentOf(source, bytes) ? bytes : null;
   }
 
-  /** Makes a copy unless there is a sound one, or little room. */
+  /** Makes a copy, unless a valid one exists or the disk has little room. */
   keep(source: FileSource, read: () => Uint8Array): void {
     if (unlessDiskFails(() => this.#has(source)) === true) return;
     unlessDiskFails(() => {

@@ -21,7 +21,7 @@ const comparedBytes = resourceLimits.contentBytes;
 interface Found {
   readonly status: Stats;
   readonly isSame: boolean;
-  /** Of a file that differs and is small enough to compare. */
+  /** The current content, if it differs and is small enough to compare. */
   readonly bytes: Uint8Array | null;
 }
 
@@ -40,7 +40,7 @@ export async function checkSourcedFile(
     if (isSame && others.length === 0) return ok;
     requireSettableRights(path, rights, found?.status ?? null);
     let content = isSame || source.size > comparedBytes ? null : heldContent(source, ctx);
-    // Only its bytes tell whether a new file is a private key.
+    // Only its bytes show whether a new file is a private key, which decides its mode.
     const isModeOpen = found === null && wanted.mode === null;
     if (isModeOpen && content !== null) rights = { ...rights, mode: newModeOf(resource, content) };
     const summary = (): string => {
@@ -60,7 +60,7 @@ export async function checkSourcedFile(
   });
 }
 
-/** A file that is as it should be gives the agent its copy, so none is fetched for that. */
+/** Reads the current file. If it has the wanted content, it fills the cache, so that no download is needed for that. */
 function lookAt(location: EntryLocation, source: FileSource, { sources }: ResourceContext): Found | null {
   const status = statusOfKind(location, "file");
   if (status === null) return null;

@@ -1,4 +1,4 @@
-/** The agent's own state on disk, so that no policy can change it (RS-20). */
+/** Identifies the agent's state directory on disk, so that no policy can change it (RS-20). */
 import type { Stats } from "node:fs";
 import { entriesOfPath } from "../../../../adapters/os/path-entries.ts";
 

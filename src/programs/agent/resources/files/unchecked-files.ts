@@ -1,5 +1,6 @@
 /**
- * Files that are checked in their place, with the whole configuration, and so have to be put back (RS-92):
+ * A `check` without `%s` tests the whole configuration with the new file in place, so the old file has to be restored
+ * if the check fails (RS-92). Until the check has accepted it, the file is "unchecked":
  *
  *   old file and a note saved in the state directory -> change -> check --accepts--> both are dropped
  *                                                                   '--refuses, or the agent or the machine stops
@@ -35,7 +36,7 @@ interface Note {
   readonly path: string;
   /** SHA-256 of the new content; null: the file is removed. */
   readonly digest: string | null;
-  /** It may be written over, and so be half written. */
+  /** Whether the file may be overwritten in place, and so be half written. */
   readonly inPlace: boolean;
   /** Null: there was no file. */
   readonly old: { readonly rights: Rights; readonly modifiedMs: number } | null;
@@ -86,7 +87,9 @@ export class UncheckedFiles {
     });
   }
 
-  /** Throws `Refused` (CHECK_UNFINISHED) for a file that could not be put back: it would pass for one as wanted. */
+  /**
+   * Throws `Refused` (CHECK_UNFINISHED) for a file that could not be restored, which would otherwise look as wanted.
+   */
   requireSettled(path: string): void {
     if (this.#notes.has(path)) throw this.#notPutBack(path, null);
   }
@@ -185,14 +188,14 @@ export class UncheckedFiles {
     throw new Refused({ code: "STORAGE_FAILED", message: "The copy of the old file is gone.", value: copy ?? path });
   }
 
-  /** The note goes first: without it the copy means nothing. */
+  /** Removes the note first, because a copy without a note is ignored. */
   #drop(path: string): void {
     this.#saveNotes([...this.#notes.values()].filter((note) => note.path !== path));
     this.#notes.delete(path);
     this.#removeCopy(path);
   }
 
-  /** Throws where `RunNotes` would go on: no change may be made without its note. */
+  /** Unlike `RunNotes`, this throws if it cannot save, because no change may be made without its note. */
   #saveNotes(notes: readonly Note[]): void {
     if (this.#folder === null) return;
     const file = join(this.#folder, notesName);

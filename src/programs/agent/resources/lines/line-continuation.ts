@@ -1,6 +1,7 @@
 /**
- * Settings that go on over several lines (RS-91). Half of one is worse than the old or the new one, and so is the loss
- * of a line that only looked like its rest. So a setting is taken whole where that is certain, and else not at all:
+ * Finds the extent of settings that span several lines (RS-91). Replacing half of a setting is worse than keeping the
+ * old one, and so is removing a line that only looked like its continuation. So a setting is changed whole where its
+ * extent is certain, and else not at all:
  *
  *   it ends in a backslash                               -> whole
  *   indented lines follow, in a file that continues so   -> whole
@@ -29,14 +30,14 @@ const isComment = (text: string): boolean => /^\s*[#;]/u.test(text);
 const isBlank = (text: string): boolean => text.trim() === "";
 const indentOf = (text: string): number => /^[ \t]*/u.exec(text)?.[0].replaceAll("\t", "        ").length ?? 0;
 
-/** The settings of a file, as one resource meets them. Lines are named by their index. */
+/** The settings of a file, as seen by one `line` resource. Lines are identified by their index. */
 export class Settings {
   readonly #lines: readonly TextLine[];
   readonly #resource: LineResource;
   readonly #catalog: readonly Resource[];
   readonly #wanted: string;
   readonly #isByIndent: boolean;
-  /** For each line so far, the first one of the setting that it certainly belongs to. */
+  /** For each line examined so far, the index of the first line of the setting that it certainly belongs to. */
   readonly #firsts: number[] = [];
 
   constructor(lines: readonly TextLine[], resource: LineResource, catalog: readonly Resource[]) {
@@ -53,7 +54,9 @@ export class Settings {
     return isOwnSetting && this.#firstOf(at) < at;
   }
 
-  /** Where the wanted line goes that would stand here: into another setting only if it is written as a part of one. */
+  /**
+   * Moves a position past the end of the setting that it lies in, unless the wanted line is written as a continuation.
+   */
   placeFor(at: number): number {
     if (indentOf(this.#wanted) > 0 || endsInBackslash(this.#wanted)) return at;
     let place = at;
@@ -61,7 +64,7 @@ export class Settings {
     return place;
   }
 
-  /** The lines that go when this one becomes the wanted one. Throws `Refused` (LINE_UNCLEAR). */
+  /** The further lines to remove when this one is replaced by the wanted line. Throws `Refused` (LINE_UNCLEAR). */
   replacedWith(at: number): readonly number[] {
     const text = this.#text(at);
     const wanted = this.#wanted;
@@ -165,14 +168,14 @@ export class Settings {
   }
 }
 
-/** Two of them stand for one, and join nothing. */
+/** Two backslashes are an escaped one, and continue nothing. */
 function endsInBackslash(text: string): boolean {
   let count = 0;
   while (text.charAt(text.length - 1 - count) === "\\") count++;
   return count % 2 === 1 && !isComment(text);
 }
 
-/** Whether a setting asks for more lines by itself. */
+/** Whether the line itself shows that its setting continues. */
 function isOpen(text: string): boolean {
   if (closerOf(openPartOf(text)) !== null || text.lastIndexOf("{") > text.lastIndexOf("}")) return true;
   return setting.test(text) && /^(?:[|>][+-]?)?$|,$/u.test(text.replace(setting, "").trim());
@@ -197,7 +200,10 @@ function endOfJoined(lines: readonly TextLine[], at: number): number {
   return last + 1;
 }
 
-/** Comments and empty lines count only between lines that do. A list of YAML need not be indented. */
+/**
+ * The index after the indented lines that follow. Comments and empty lines count only between them. A YAML list need
+ * not be indented.
+ */
 function endOfIndented(lines: readonly TextLine[], at: number): number {
   const first = lines[at]?.text ?? "";
   let to = at + 1;
@@ -213,7 +219,7 @@ function endOfIndented(lines: readonly TextLine[], at: number): number {
 
 const closers: Readonly<Record<string, string>> = { "(": ")", "[": "]", "{": "}", '"': '"', "'": "'" };
 
-/** The sign that a value lacks, which begins with a bracket or a quote. */
+/** The closing bracket or quote that a value lacks; null if it lacks none. */
 function closerOf(value: string): string | null {
   const opener = /^(?:"""|''')/u.exec(value)?.[0] ?? value.charAt(0);
   const closer = opener.length > 1 ? opener : closers[opener];

@@ -1,6 +1,6 @@
 /**
- * The part of a file that a line belongs to (RS-32, RS-33). What stands elsewhere is not looked at, since the same
- * words may mean something else in another section.
+ * Finds the part of a file that a line belongs to (RS-32, RS-33). The rest of the file is ignored, since the same words
+ * may mean something else in another section.
  */
 import type { LineResource, Resource } from "../../../../core/policy/resource.ts";
 import { beginsWith } from "../../../../adapters/os/line-beginning.ts";
@@ -8,13 +8,16 @@ import { Refused } from "../../../../adapters/os/refused.ts";
 import { likelyPlace, sectionPart, type LinePart } from "./line-section.ts";
 import { inBytes, type TextLine } from "./text-lines.ts";
 
-/** Where a line at the end would not do what it says. */
+/**
+ * A file in which a line that is appended at the end would not apply generally: it follows a line that `begins`
+ * matches.
+ */
 interface Ending {
   readonly path: RegExp;
   readonly begins: RegExp;
-  /** A last one like this ends all others. */
+  /** If the last such line matches this, as `Match all` does, what follows applies generally again. */
   readonly reopens: RegExp | null;
-  /** The word that begins a section for some; null: what stands below does nothing. */
+  /** The keyword that begins a conditional section; null if the lines that follow have no effect, as after `exit`. */
   readonly section: string | null;
 }
 const endings: readonly Ending[] = [
@@ -52,7 +55,7 @@ export function partFor(
   }
   const below = after === undefined ? new Set<string>() : textsOf(kept.filter((one) => one.after === after));
   const above = before === undefined ? new Set<string>() : textsOf(kept.filter((one) => one.before === before));
-  // Lines of the policy may begin as the one beside them does.
+  // Lines of the policy may begin with the same words as their anchor line, so they are skipped.
   const next = (words: string, from: number, placed: ReadonlySet<string>): number => {
     const begins = beginsWith(inBytes(words));
     return lines.findIndex((line, at) => at >= from && begins(line.text) && !fits(line) && !placed.has(line.text));
@@ -107,7 +110,7 @@ function textsOf(resources: readonly LineResource[]): ReadonlySet<string> {
   return new Set(resources.map(({ line }) => inBytes(line)));
 }
 
-/** The whole file, or what stands above the lines that are not for everybody. */
+/** The part for a line that names no place: the whole file, or what stands above its first conditional section. */
 function usualPart(
   lines: readonly TextLine[],
   resource: LineResource,
@@ -131,7 +134,7 @@ function usualPart(
   throw new Refused({ code: "LINE_UNCLEAR", message, value: path });
 }
 
-/** Whether a line that is not indented goes on with a section of the policy, in which none is. */
+/** Whether an unindented line continues a section that earlier lines of the policy began without indentation. */
 function isInOwnSection(earlier: readonly LineResource[], begins: RegExp): boolean {
   const beginning = earlier.findLastIndex(({ line }) => begins.test(line));
   return beginning >= 0 && !earlier.slice(beginning).some(isIndented);

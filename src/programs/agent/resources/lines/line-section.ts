@@ -4,11 +4,11 @@ import { Refused } from "../../../../adapters/os/refused.ts";
 import { inBytes, type TextLine } from "./text-lines.ts";
 
 export interface LinePart {
-  /** Whether the line with this index is looked at. */
+  /** Whether the line with this index belongs to the part. */
   readonly has: (index: number) => boolean;
   /** Where a new line goes. */
   readonly at: number;
-  /** Goes above a new line, where its section is missing. */
+  /** The heading to write above a new line, if its section is missing. */
   readonly heading?: string;
 }
 
@@ -17,7 +17,7 @@ const sshHeading = /^\s*((?:match|host)\s[^#]*)/iu;
 
 const mysqlFile = /^\/etc\/(?:my\.cnf|(?:mysql|my\.cnf\.d)\/.+\.cnf)$/u;
 const mysqlServer = ["mysqld", "mariadbd", "mariadb", "server"];
-/** The server does not start with an option that only its clients know. */
+/** The MySQL server does not start with an option that only its clients know. */
 const mysqlClientOption = new RegExp(
   "^(?:no.|skip.)?(?:auto.rehash|comments|compress|database|default.character.set|events|extended.insert|hex.blob|" +
     "host|ignore.table|lock.tables|opt|pager|password|prompt|protocol|quick|quote.names|routines|safe.updates|" +
@@ -55,7 +55,7 @@ export function likelyPlace(
   earlier: readonly LineResource[],
 ): number {
   const setting = /^\s*([\w.-]+(?: [\w.-]+)*)\s*(?:=|$)/u.exec(resource.line)?.[1];
-  // A policy that begins a section by a line of its own goes on with it.
+  // If the policy has added a section heading as a line of its own, later lines belong below it.
   if (setting === undefined || earlier.some(({ line }) => iniHeading.test(line))) return lines.length;
   const sections = sectionsOf(lines, iniHeading);
   const shows = ({ text }: TextLine): boolean => /^\s*[#;]([^=]*)=/u.exec(text)?.[1]?.trim() === setting;
@@ -77,11 +77,11 @@ function nameOf(text: string, form: RegExp): string | undefined {
     .exec(text)?.[1]
     ?.trim()
     .replaceAll(/[ \t]+/gu, " ");
-  // To ssh its own words are the same in any case, but names of users are not.
+  // Ssh ignores the case of its keywords, but not that of user names.
   return form === sshHeading ? name?.replace(/^(?:match \S+|host)/iu, (words) => words.toLowerCase()) : name;
 }
 
-/** Below the last setting: comments after it are mostly about the next section. */
+/** The index below the last setting of a section. Comments after it are mostly about the next section. */
 function endOf(name: string, lines: readonly TextLine[], sections: readonly (string | undefined)[]): number {
   return lines.findLastIndex(({ text }, at) => sections[at] === name && !/^\s*(?:[#;!]|$)/u.test(text)) + 1;
 }

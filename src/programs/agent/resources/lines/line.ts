@@ -61,7 +61,7 @@ function withLine(
   const replaced = fitting.filter(({ line }) => isReplaced(line));
   const places = replaced.map(({ at }) => at);
   const rests = (): readonly number[] => places.flatMap((at) => settings.replacedWith(at));
-  // A first line that is as wanted may stand above the rest of a former value.
+  // The first line may be as wanted and still be followed by the continuation of a former value.
   if (replaced.every(({ line }) => isWanted(line))) return without(lines, rests());
   if (replaced.length > 1 && resource.multiple !== true) throw unclear(resource.path, replaced);
   // A line that is there already keeps its position, which may be in another section of the file.

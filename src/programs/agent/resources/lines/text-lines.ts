@@ -27,7 +27,7 @@ export function bytesWith({ mark, lines: old }: TextFile, lines: readonly TextLi
   const last = old.at(-1);
   const isOpen = last !== undefined && !isEnded(last);
   const texts = lines.map((line, at) => {
-    // An empty line needs its end to be one.
+    // An empty last line keeps its line break, or it would vanish.
     if (isOpen && at === lines.length - 1 && line.text !== "")
       return isEnded(line) ? line.text : `${line.text}${line.end}`;
     return `${line.text}${isEnded(line) ? line.end : line.end === "\r" ? "\r\n" : usual}`;
@@ -35,7 +35,7 @@ export function bytesWith({ mark, lines: old }: TextFile, lines: readonly TextLi
   return Buffer.from(`${mark}${texts.join("")}`, "latin1");
 }
 
-/** Text of a policy as it stands in files. */
+/** Converts a text of the policy to the form of these lines: one character for each byte of its UTF-8. */
 export function inBytes(text: string): string {
   return Buffer.from(text, "utf8").toString("latin1");
 }

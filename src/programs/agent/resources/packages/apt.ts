@@ -17,7 +17,7 @@ const lockWaitS = 120;
 /** Long, because killing dpkg leaves packages half installed. */
 const changeTimeoutS = 3_600;
 
-/** Changed configuration files stay. */
+/** Options that make dpkg keep configuration files that were changed. */
 export const keepFiles = ["-o", "Dpkg::Options::=--force-confdef", "-o", "Dpkg::Options::=--force-confold"] as const;
 const repair = [
   "apt-get",
@@ -29,7 +29,7 @@ const repair = [
   "-f",
   "install",
 ] as const;
-/** No questions. */
+/** An environment in which apt and dpkg ask no questions. */
 const unattended: ProgramOptions = {
   timeoutS: changeTimeoutS,
   env: { DEBIAN_FRONTEND: "noninteractive", HOME: "/root" },
@@ -80,7 +80,7 @@ export class Apt {
     }
   }
 
-  /** Whether a package is half done, a trigger has not run, or the journal of dpkg is not taken in. */
+  /** Whether a package is half installed, a trigger has not run, or dpkg has not processed its journal. */
   async hasOldWork(): Promise<boolean> {
     if ((await this.#states()).some(({ state }) => /^(?:half-|unpacked|triggers-)/u.test(state))) return true;
     const setting = await this.#ask(["apt-config", "shell", "file", "Dir::State::status/f"]);
@@ -123,7 +123,9 @@ export class Apt {
     return torn.length > 0;
   }
 
-  /** Each in the version that it has, while a source offers that. Returns whether all are whole again. */
+  /**
+   * Reinstalls each package in its current version, if a source still offers that. Returns whether all are whole again.
+   */
   async #reinstall(packages: readonly PackageState[]): Promise<boolean> {
     const offered: string[] = [];
     for (const { name, version } of packages) {
@@ -163,7 +165,7 @@ export class Apt {
     return /^Package: /mu.test(await this.#ask(["apt-cache", "show", "--no-all-versions", name]));
   }
 
-  /** The machine's own. Throws `Refused` (PACKAGE_FAILED). */
+  /** The machine's native architecture. Throws `Refused` (PACKAGE_FAILED). */
   async architecture(): Promise<string> {
     if (this.#architecture !== null) return this.#architecture;
     const result = await this.#run(["dpkg", "--print-architecture"], { timeoutS: queryTimeoutS });
@@ -227,7 +229,7 @@ export function isWhole(state: string): boolean {
 /** What apt or dpkg said of a lock that kept it from beginning; null when it did begin, or failed otherwise. */
 function lockIn(result: ProgramResult): string | null {
   if (result.type !== "exit" || result.code === 0) return null;
-  // A script of a package may have met the lock, which its own apt holds for as long as it runs.
+  // A package's script may have failed on the lock, which the apt that runs it holds. Waiting would not help then.
   if (/^E: Sub-process |^Errors were encountered/mu.test(result.output)) return null;
   const line = /^(?:E: Could not get lock .*|dpkg: error: .*\block.*by another process.*)$/mu.exec(result.output);
   return line?.[0] ?? null;

@@ -32,7 +32,9 @@ interface InstalledPackage {
   readonly state: "installed" | "absent" | "broken";
   readonly version: string;
   readonly isHeld: boolean;
-  /** With the architecture where several are installed: to apt a plain name is the machine's own. */
+  /**
+   * Its names for apt. They have the architecture where several are installed, since a plain name means the native one.
+   */
   readonly names: readonly string[];
 }
 
@@ -49,7 +51,7 @@ interface AppliedChange {
   readonly stuck: readonly string[];
 }
 
-/** `isOwed`: a change of it was begun, and no run has seen its end. */
+/** `isOwed` means that a change of this package was begun, and no run has seen it end. */
 export async function checkPackage(
   resource: PackageResource,
   ctx: ResourceContext,
@@ -67,7 +69,9 @@ export async function checkPackage(
   return withHold(check.type === "ok" && isOwed ? await checkRest(name, ctx) : check, resource, current.isHeld, ctx);
 }
 
-/** Triggers and other packages of a change come after its own package (RS-71). */
+/**
+ * Checks for work that an interrupted change has left: dpkg runs triggers and other packages after this one (RS-71).
+ */
 async function checkRest(name: string, { apt }: ResourceContext): Promise<CheckResult> {
   if (!(await apt.hasOldWork())) return ok;
   requireRoot(name);
@@ -87,7 +91,10 @@ async function isProvided(
   return (await apt.isProvided(name)) && !(await apt.offers(name));
 }
 
-/** Its provider will do (RS-80), unless a list that is still missing has a real package of that name. */
+/**
+ * A virtual package is satisfied by its provider (RS-80), unless a list that is not fetched yet has a real one of that
+ * name.
+ */
 async function checkVirtual(
   resource: PackageResource,
   current: InstalledPackage,
@@ -121,7 +128,7 @@ async function checkVersion(
   if (isAsWanted(resource, current)) return ok;
   requireRoot(name);
   const change = changeOf(resource, current);
-  // Only the plan passes over holds: the change lifts that of its own package, and no other.
+  // Only the simulation ignores holds. The real change lifts the hold of its own package, and no other.
   const lifted = hold !== undefined && current.isHeld ? ["--allow-change-held-packages"] : [];
   const foreseen = await foresee({ ...change, options: [...change.options, ...lifted] }, current, ctx);
   const summary = ensure === "absent" ? `removed, it was ${current.version}` : arrowTo(version ?? "installed", current);
@@ -229,8 +236,8 @@ async function meantBy(name: string, all: readonly Instance[], { apt }: Resource
 }
 
 /**
- * The plan of apt as things are: null when it needs lists of packages or a repair first, and a refusal where it fails,
- * which a run may still put right by the same means. Throws `Refused` for packages that must stay.
+ * Simulates the change. Returns null if apt first needs package lists or a repair, and a refusal if it fails, which a
+ * run may still cure by those means. Throws `Refused` for packages that must stay.
  */
 async function foresee(
   change: PackageChange,
@@ -284,7 +291,7 @@ async function applyChange(
   }
   requireAsPlanned(change, result);
   if (stuckBefore.length > 0 && result.type === "exit" && result.code !== 0) {
-    // Apt tries those again with every change, and ends with their failure (RS-87).
+    // Apt retries unfinished packages with every change, and exits with their failure (RS-87).
     const stuck = await ctx.apt.unfinished();
     const isTheirs = stuck.length > 0 && stuck.every((name) => stuckBefore.includes(name));
     if (isTheirs && isAsWanted(resource, await installed(resource, ctx))) return { plan, stuck };
@@ -331,13 +338,13 @@ async function virtualRefusal(name: string, { apt }: ResourceContext): Promise<R
   return new Refused({ code: "PACKAGE_VIRTUAL", message, value: name, next: `apt-cache showpkg ${name}` });
 }
 
-/** Whether apt found no way with the packages that the lists name; in newer ones there may be others. */
+/** Whether apt failed to resolve dependencies with the current lists, which newer lists may cure. */
 function isForWantOfPackages(caught: unknown): boolean {
   if (!(caught instanceof Refused) || caught.refusal.code !== "PACKAGE_FAILED") return false;
   return /unmet dependencies|E: Unable to|no installation candidate|was not found/iu.test(caught.refusal.message);
 }
 
-/** As after `404 Not Found`: the source has replaced the version that the lists name. */
+/** Whether a download failed, as with `404 Not Found` when the source has replaced the version that the lists name. */
 function isFetchFailure(result: ProgramResult): boolean {
   return result.type === "exit" && result.code !== 0 && /^E: (?:Failed to|Unable to) fetch /mu.test(result.output);
 }

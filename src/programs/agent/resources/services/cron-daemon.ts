@@ -12,8 +12,8 @@ const daemons = [
 ];
 
 /**
- * The check of a job's file, as far as it is true of the job. Without cron the file is written all the same, for a cron
- * that comes later, and the resource fails with NO_CRON unless a package of this run may still bring one.
+ * Adds to the check of a job's file whether a cron daemon is installed. Without one the file is still written, for a
+ * cron that comes later, and the resource fails with NO_CRON unless a package of this run may still bring one.
  */
 export function withDaemon(check: CheckResult, job: CronResource, ctx: ResourceContext): CheckResult {
   if (job.ensure === "absent" || ctx.tree.root !== null || daemons.some((path) => existsSync(path))) return check;

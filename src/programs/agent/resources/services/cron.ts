@@ -1,6 +1,6 @@
 /**
- * A cron job, as a file of its own in /etc/cron.d (RS-17). Not in users' crontabs: a file is written whole or not at
- * all, no other lines are parsed, it names its user, and it works under a root like any other file.
+ * A cron job, as a file of its own in /etc/cron.d (RS-17). That is safer than a user's crontab: the file is written
+ * whole or not at all, no other lines are parsed, it names its user, and it works under a root like any other file.
  */
 import { resourceLimits } from "../../../../core/policy/resource-limits.ts";
 import type { CronResource, FileResource } from "../../../../core/policy/resource.ts";
@@ -19,9 +19,10 @@ export async function checkCron(resource: CronResource, ctx: ResourceContext): P
   requireJob(resource);
   const path = cronPath(resource);
   if (resource.ensure === "absent") return checkAbsentFile(path, ctx);
-  // Cron reads only what belongs to root; in a root nothing reads it, and the user is another machine's.
+  // Cron reads only files that root owns. Under `--root` no cron reads the file, and the user belongs to another
+  // machine.
   const isReal = ctx.tree.root === null;
-  // Cron looks users up by name only, and passes over a file with another one.
+  // Cron looks users up by name only, and ignores a file that gives a number.
   const job = isReal ? { ...resource, user: await ctx.accounts.userName(resource.user) } : resource;
   requireJob(job);
   const file: FileResource = {

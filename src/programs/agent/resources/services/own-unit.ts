@@ -7,13 +7,16 @@ export function isOwnGroup(group: string): boolean {
   return ownGroups().some((own) => own === group || own.startsWith(`${group}/`));
 }
 
-/** As `vigo.service`; null for a process that was not started by a service. */
+/** The unit's name, such as `vigo.service`; null for a process that was not started by a service. */
 export function ownUnit(): string | null {
   const parts = ownGroups().flatMap((group) => group.split("/"));
   return parts.findLast((part) => part.endsWith(".service")) ?? null;
 }
 
-/** As systemd writes them: `/system.slice/vigo.service`. The old hierarchy has a line for systemd among others. */
+/**
+ * The control groups of this process, such as `/system.slice/vigo.service`. With cgroup v1, systemd has one line of
+ * several.
+ */
 function ownGroups(): readonly string[] {
   return textOfGroups()
     .split("\n")

@@ -12,7 +12,9 @@ import { serviceName } from "../../../../core/policy/kinds/system.ts";
 /** Exists while systemd is the init process, see sd_booted(3). */
 const booted = "/run/systemd/system";
 const queryTimeoutS = 30;
-/** For a systemd that does not answer, and one-shot units; the others have timeouts of their own. */
+/**
+ * Bounds the wait for one-shot units and for a systemd that does not answer. Other units have timeouts of their own.
+ */
 const changeTimeoutS = 600;
 
 /** How long a service has to run before its start counts, by whether it told systemd that it is ready. */
@@ -30,7 +32,7 @@ export async function checkService(
   let unit = await loadUnit(resource, ctx);
   // A restart would cut its work off, and what depends on it needs the result.
   if (unit.isAtWork && (resource.running ?? isRefreshed)) throw new StillRunning(atWork);
-  // It may be one that ends again and again, seen while it runs.
+  // A service that keeps crashing may be seen just while it runs.
   if (resource.running === true && !unit.awaitsRestart && unit.restarts > 0 && unit.ageMs < steadyMs.unseen)
     unit = await watch(resource, unit, ctx);
   const enablementChanges = await enablementVerbs(resource, unit, ctx);
@@ -68,7 +70,7 @@ async function runVerbs(
   await systemctl(["daemon-reload"], name, ctx);
   for (const verb of verbs) {
     const result = await runSystemctl([verb, "--", id], ctx);
-    // Only the waiting was ended; systemd goes on, and keeps a failure for the next run to see.
+    // A timeout ends only the wait. Systemd goes on, and keeps a failure for the next run to see.
     const late = result.type === "timed-out" ? await loadUnit(resource, ctx) : null;
     if (late?.isAtWork === true) {
       rememberDone(late);
@@ -102,7 +104,7 @@ async function watch(resource: ServiceResource, before: Unit | null, ctx: Resour
     const unit = await loadUnit(resource, ctx);
     const enoughMs = unit.isStartedUnseen ? steadyMs.unseen : steadyMs.told;
     if (!unit.isActive || unit.awaitsRestart) return unit;
-    // Systemd is quicker to start it again than this is to look.
+    // Systemd may restart a crashed service between two looks, so the count of restarts is compared.
     if (unit.restarts > (restarts ??= unit.restarts)) return { ...unit, hasFailed: true };
     if (waitedMs >= enoughMs) return unit;
   }

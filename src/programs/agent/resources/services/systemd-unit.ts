@@ -1,4 +1,4 @@
-/** The state of a unit as systemd and the unit's own file tell it (RS-16, RS-37). */
+/** Reads the state of a unit from systemd and from the unit's file (RS-16, RS-37). */
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import type { ServiceResource } from "../../../../core/policy/resource.ts";
@@ -10,8 +10,8 @@ import type { ResourceContext } from "../context.ts";
 const queryTimeoutS = 30;
 
 /**
- * One-shot units that ended well after a run had started them. Systemd forgets that together with a unit that nothing
- * refers to; this folder is gone when the machine starts, as its own memory is.
+ * Records the one-shot units that a run has started and that succeeded. Systemd forgets that when it unloads a unit
+ * that nothing refers to. This folder is emptied at boot, as systemd's own memory is.
  */
 const doneFolder = "/run/vigo/done-units";
 
@@ -31,28 +31,28 @@ const properties = [
 ];
 
 export interface Unit {
-  /** Its own name, where the resource has another one of it. */
+  /** The unit's real name; the resource may use an alias. */
   readonly id: string;
-  /** The unit of this very agent. */
+  /** Whether it is the unit of this agent. */
   readonly isOwn: boolean;
   /** Running, or on its way to that. */
   readonly isActive: boolean;
   /** Its program failed, whether or not systemd will restart it. */
   readonly hasFailed: boolean;
-  /** Its work comes to an end, and did so without an error since the machine started. */
+  /** It is a unit whose work ends, and it has ended without an error since the machine started. */
   readonly isDone: boolean;
   readonly isOneShot: boolean;
   /** Its program has ended, and systemd is about to start it again. */
   readonly awaitsRestart: boolean;
   /** A one-shot unit in the middle of its work. */
   readonly isAtWork: boolean;
-  /** Whether systemd takes it for started before its program has done anything. */
+  /** Whether systemd counts it as started before its program has done anything. */
   readonly isStartedUnseen: boolean;
   /** How often systemd restarted it by itself since it was last started by someone. */
   readonly restarts: number;
   /** Whether each such restart followed a failure; others follow any end of the program. */
   readonly restartsFailed: boolean;
-  /** Since it became active. */
+  /** The time since it became active. */
   readonly ageMs: number;
 }
 
@@ -81,7 +81,7 @@ export function rememberDone({ id }: Unit): void {
     mkdirSync(doneFolder, { recursive: true, mode: 0o755 });
     writeFileSync(join(doneFolder, id), "");
   } catch (caught) {
-    // It is told as changed again, which is true.
+    // Without the record the next run starts the unit again, and correctly reports a change.
     if (systemCode(caught) === undefined) throw caught;
   }
 }
@@ -122,7 +122,10 @@ function unitOf(value: Value, name: string): Unit {
   };
 }
 
-/** The links for other names of a unit go when it is disabled; its file still has them: `Alias=sshd.service`. */
+/**
+ * Finds the unit that has this alias. The links of aliases go when a unit is disabled, but its file still names them:
+ * `Alias=sshd.service`.
+ */
 async function unitWithAlias(name: string, ctx: ResourceContext): Promise<string | null> {
   const options = { timeoutS: queryTimeoutS };
   const paths = await ctx.run(["systemctl", "show", "--property=UnitPath", "--value"], options);
