@@ -30,7 +30,7 @@ const aboutCheck =
   "one; without, it runs with the change made, and the old file is put back if it fails.";
 
 /** The `check` of YAML when it has no `%s`: it runs after the change, and the old file is put back if it fails. */
-const wholeCheck = computed(text().codec, { number: 8, level: 5 });
+const wholeCheck = computed(text().codec, { number: 8, level: 5, key: "check" });
 
 /** These are two fields because an older agent would run a check without %s before the change, and prove nothing. */
 function splitCheck(check: string | undefined): Record<"check" | "wholeCheck", string | undefined> {

@@ -54,6 +54,7 @@ test("PO-20 relations that add up to a cycle, or to more than an agent reads, ar
 test.each([
   ["{package: curl}", "{package: curl, ensure: absent}", "`ensure`"],
   ["{command: c, run: x}", "{command: c, run: x, only_if: y}", "`only_if`"],
+  ["{file: /x, content: x, check: a}", "{file: /x, content: x, check: b}", "`check`"],
   ["{service: s, running: true}", "{service: s.service, running: false}", "`running`"],
   ["{line: a 1, in: /x, replaces: a}", "{line: a 2, in: /x, replaces: a}", "`line`"],
   ["{user: u, uid: 1500}", "{user: u, uid: 1501}", "`uid`"],
