@@ -51,6 +51,7 @@ export function fromEnvelope({ sources }: Policy): { readonly body: Uint8Array; 
 
 const chunk = 8_192;
 
+/** One character for each byte. Spreading the bytes takes several times as long, and there may be 16 MiB of them. */
 export function latin1Of(bytes: Uint8Array): string {
   let text = "";
   for (let at = 0; at < bytes.length; at += chunk)

@@ -4,6 +4,7 @@
  * OpenVPN), PGP (RFC 9580), PuTTY, age, WireGuard, DNSSEC, JSON Web Keys, PEM encoded again in Base64, and binary DER
  * and PGP.
  */
+import { latin1Of } from "./envelope.ts";
 import { fillText, namesIn } from "./fill.ts";
 
 /** What is shown in place of a key. */
@@ -89,16 +90,6 @@ const binaryKey = new RegExp(`^(?:${derKey}|${pgpKey})`, "su");
  * Whether a file is or contains a key. Keys in programs and archives do not count, as all users may need those files.
  */
 export function holdsPrivateKey(bytes: Uint8Array): boolean {
-  if (binaryKey.test(inCharacters(bytes.subarray(0, 16)))) return true;
-  return !bytes.includes(0) && privateKeysIn(inCharacters(bytes)).length > 0;
-}
-
-/** One character for each byte. */
-function inCharacters(bytes: Uint8Array): string {
-  const atOnce = 8_192;
-  let text = "";
-  // Spreading the bytes takes several times as long, and a source has up to 16 MiB.
-  for (let at = 0; at < bytes.length; at += atOnce)
-    text += Reflect.apply(String.fromCharCode, null, bytes.subarray(at, at + atOnce)) as string;
-  return text;
+  if (binaryKey.test(latin1Of(bytes.subarray(0, 16)))) return true;
+  return !bytes.includes(0) && privateKeysIn(latin1Of(bytes)).length > 0;
 }
