@@ -68,7 +68,7 @@ class LongestFirst extends BaseSequencer {
 
 /**
  * Gives tests the core as the compiler wrote it. Node then loads it directly, which saves an eighth of the processor
- * time of simulations. .ci/test.mjs asks for this once it has compiled; `npx vitest` by itself reads the sources.
+ * time of simulations. `npm test` asks for this once it has compiled; `npx vitest` by itself reads the sources.
  */
 const compiledCore = {
   name: "compiled-core",

@@ -3,22 +3,24 @@
  * joined into .build/run.
  *
  * Does nothing, in a few milliseconds, when nothing changed; says what it does on stderr when it does something.
- * Works before anything is installed, so it uses what Node has built in and nothing else. Programs started at once
- * take turns through a lock file, and a lock whose owner died is broken.
+ * Works before anything is installed, so it uses what Node has built in and nothing else; all that follows the
+ * compiler is typed source in src/packaging/bundle. Programs started at once take turns through a lock file, and a
+ * lock whose owner died is broken.
  *
  *   node .ci/ready.mjs              packages and .build
  *   node .ci/ready.mjs --modules    packages only
+ *   node .ci/ready.mjs --types      packages, then the types of all sources, pages and tests
  *
  * READY_DESPITE_TYPE_ERRORS=1 runs what the compiler emitted although types do not fit; for work in progress only.
  */
 import { createRequire } from "node:module";
-import { dirname, extname, join, relative, resolve } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 
 // An import would load all that these modules otherwise load on demand, at the start of every program.
 const load = createRequire(import.meta.url);
 const { createHash } = load("node:crypto");
-const { copyFileSync, existsSync, linkSync, mkdirSync, readdirSync, readFileSync } = load("node:fs");
+const { existsSync, linkSync, mkdirSync, readdirSync, readFileSync } = load("node:fs");
 const { realpathSync, renameSync, rmSync, statSync, writeFileSync } = load("node:fs");
 const spawn = (...given) => load("node:child_process").spawn(...given);
 const spawnSync = (...given) => load("node:child_process").spawnSync(...given);
@@ -30,12 +32,9 @@ export const root = dirname(dirname(realpathSync(fileURLToPath(import.meta.url))
 const oldestNode = { major: 20, minor: 19 };
 const sourceFolders = ["src", "sim", "transports"];
 const project = "src/tsconfig.json";
-const assetExtensions = new Set([".html", ".css", ".svg", ".js", ".sql", ".proto", ".webmanifest", ".png", ".ico"]);
-const pagesScript = join(root, ".ci", "pages.mjs");
 const buildDir = join(root, ".build");
 const buildStamp = join(buildDir, ".stamp");
 const commitStamp = join(buildDir, ".commit");
-const compiledDir = join(buildDir, "compiled");
 const modulesDir = join(root, "node_modules");
 const modulesStamp = join(modulesDir, ".stamp");
 const lockDir = join(root, ".ready");
@@ -62,8 +61,8 @@ export async function ready({ modulesOnly = false } = {}) {
     if (isModulesReady() && (modulesOnly || (isBuildReady() && isVersionReady()))) return;
     await locked(async () => {
       if (!isModulesReady()) await install();
-      if (!modulesOnly && !isBuildReady()) await compile();
-      if (!modulesOnly && !isVersionReady()) await nameVersion();
+      if (!modulesOnly && !isBuildReady()) compile();
+      if (!modulesOnly && !isVersionReady()) nameVersion();
     });
   } catch (error) {
     const isForbidden = ["EACCES", "EPERM", "EROFS"].includes(error.code);
@@ -77,7 +76,7 @@ export async function ready({ modulesOnly = false } = {}) {
 }
 
 /** Runs `work` while no other process of this checkout installs or compiles. */
-export async function locked(work) {
+async function locked(work) {
   const release = await takeLock();
   try {
     return await work();
@@ -199,7 +198,7 @@ function isBuildReady() {
 /** Changes whenever a source, its place, or what compiles it changes. */
 function sourceSignature() {
   const lines = [read(modulesStamp) ?? ""];
-  for (const path of ["tsconfig.base.json", ".ci/bundle.mjs", ...sourceFiles()]) {
+  for (const path of ["tsconfig.base.json", ...sourceFiles()]) {
     const { mtimeMs, size } = statSync(`${root}/${path}`);
     lines.push(`${path} ${mtimeMs} ${size}`);
   }
@@ -221,58 +220,32 @@ function sourceFiles() {
   return found.sort();
 }
 
-async function compile() {
+function compile() {
   const started = Date.now();
   const signature = sourceSignature();
   say("compiling into .build");
   rmSync(commitStamp, { force: true });
-  const compiler = join(modulesDir, "typescript-native", "bin", "tsc");
-  const done = spawnSync(process.execPath, [compiler, "-b", project], { cwd: root, stdio: ["ignore", 2, 2] });
-  const despite = process.env.READY_DESPITE_TYPE_ERRORS === "1";
-  if (done.status !== 0 && !despite) throw new NotReady("the sources do not compile; what the compiler said is above.");
-  const files = sourceFiles();
-  for (const path of files) if (assetExtensions.has(extname(path))) copyAsset(path);
-  dropOrphans(new Set(files));
-  // Loaded now: it imports a package, which may just have been installed.
-  const { bundle } = await import("./bundle.mjs");
-  await bundle(root);
-  buildPages();
-  rmSync(compiledDir, { recursive: true, force: true }); // of files that are gone; nothing else ever clears it
-  if (done.status === 0) writeFileSync(buildStamp, signature);
+  const isSound = runCompiler(project);
+  if (!isSound && process.env.READY_DESPITE_TYPE_ERRORS !== "1") {
+    throw new NotReady("the sources do not compile; what the compiler said is above.");
+  }
+  runBundler("programs");
+  if (isSound) writeFileSync(buildStamp, signature);
   say(`compiled in ${seconds(started)}`);
 }
 
-/** In a process of its own: what builds them keeps much memory, and this one may become a server. */
-function buildPages() {
-  if (!existsSync(join(root, "src", "programs", "web"))) return;
-  const built = spawnSync(process.execPath, [pagesScript], { cwd: root, stdio: ["ignore", 2, 2] });
-  if (built.status !== 0) throw new NotReady("the web pages cannot be built; what the builder said is above.");
+/** Returns whether all types fit. */
+function runCompiler(tsconfig) {
+  return runNode([join(modulesDir, "typescript-native", "bin", "tsc"), "-b", tsconfig]);
 }
 
-function copyAsset(path) {
-  const target = join(buildDir, path);
-  mkdirSync(dirname(target), { recursive: true });
-  copyFileSync(join(root, path), target);
+function runBundler(step) {
+  if (runNode([join(buildDir, "src", "packaging", "bundle", "main.js"), step, ...sourceFolders])) return;
+  throw new NotReady("the programs cannot be built; what the bundler said is above.");
 }
 
-/** A file that was compiled from a source that is gone would still be found by an import. */
-function dropOrphans(sources) {
-  const visit = (folder) => {
-    for (const entry of readdirSync(folder, { withFileTypes: true })) {
-      const path = join(folder, entry.name);
-      if (entry.isDirectory()) {
-        visit(path);
-        continue;
-      }
-      const name = relative(buildDir, path);
-      const source = name.replace(/(\.d\.ts|\.js)(\.map)?$/, ".ts");
-      if (!sources.has(source) && !sources.has(name)) rmSync(path);
-    }
-  };
-  for (const folder of sourceFolders) {
-    const path = join(buildDir, folder);
-    if (existsSync(path)) visit(path);
-  }
+function runNode(words) {
+  return spawnSync(process.execPath, words, { cwd: root, stdio: ["ignore", 2, 2] }).status === 0;
 }
 
 function seconds(startedMs) {
@@ -294,18 +267,17 @@ function commitSignature() {
   return head + places.map((place) => read(join(shared, place))).join();
 }
 
-async function nameVersion() {
+function nameVersion() {
   const signature = commitSignature();
-  const { stampVersion } = await import("./version.mjs");
-  stampVersion(root, [...sourceFolders, "package-lock.json"]);
+  runBundler("version");
   writeFileSync(commitStamp, signature);
 }
 
 // ---- the lock
 //
-// Numbered files, of which the highest counts: it names its holder, or says that it is free. Who wants the lock links
-// the next number, which one process can; lower ones are removed only when it is there. Nothing is ever taken away from
-// a path that others look at, so nobody can break a lock that was taken while he looked.
+// The lock is a series of numbered files, of which the highest counts: it names its holder, or says that it is free. To
+// take the lock, a process creates the next number, which only one process can do. Lower numbers are removed after that.
+// The file that counts is never removed, so no process can break a lock that another took while it was looking.
 
 async function takeLock() {
   mkdirSync(lockDir, { recursive: true });
@@ -386,5 +358,8 @@ function startOf(pid) {
 }
 
 if (process.argv[1] !== undefined && realpathSync(process.argv[1]) === realpathSync(fileURLToPath(import.meta.url))) {
-  await ready({ modulesOnly: process.argv.includes("--modules") });
+  const checksTypes = process.argv.includes("--types");
+  await ready({ modulesOnly: checksTypes || process.argv.includes("--modules") });
+  // The compiler writes .build, so it takes its turn with programs that are being started.
+  if (checksTypes && !(await locked(() => runCompiler("tsconfig.json")))) process.exitCode = 1;
 }

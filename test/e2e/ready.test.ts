@@ -38,14 +38,8 @@ let started = "";
 
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), "vigo-ready-"));
-  for (const path of [
-    ".ci/ready.mjs",
-    ".ci/bundle.mjs",
-    ".ci/version.mjs",
-    "tsconfig.base.json",
-    "src/programs/bin/run.mjs",
-  ])
-    cpSync(join(top, path), join(folder, path));
+  for (const path of [".ci/ready.mjs", "src/packaging/bundle", "tsconfig.base.json", "src/programs/bin/run.mjs"])
+    cpSync(join(top, path), join(folder, path), { recursive: true });
   put("package.json", '{"name":"tiny","version":"1.0.0","type":"module"}');
   putLock("1.0.0");
   put(
@@ -69,7 +63,7 @@ if (existsSync("npm-fails")) {
 }
 rmSync("node_modules", { recursive: true, force: true });
 mkdirSync("node_modules/@types", { recursive: true });
-for (const name of ["typescript-native", "@types/node", "undici-types", "esbuild"]) {
+for (const name of ["typescript-native", "@types/node", "undici-types", "esbuild", "vite"]) {
   symlinkSync(${JSON.stringify(join(top, "node_modules"))} + "/" + name, "node_modules/" + name);
 }
 cpSync("package-lock.json", "node_modules/.package-lock.json");

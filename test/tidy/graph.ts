@@ -1,28 +1,17 @@
 /** What the imports say together: files that nothing reaches (TI-15), and circles (TI-16). */
 import ts from "typescript";
-import { importsOf, resolve, walk, type Source } from "./source.ts";
+import { programs, scriptFolders } from "../../src/packaging/bundle/programs.ts";
+import { importsOf, loadText, resolve, walk, type Source } from "./source.ts";
 
 /** Where processes, workers and pages begin. */
 export const mains: readonly string[] = [
-  "src/programs/server/main.ts",
-  "src/programs/trial/main.ts",
-  "src/programs/vigolicense/main.ts",
-  "src/programs/cli/main.ts",
-  "src/programs/cli/launcher.ts",
-  "src/programs/agent/main.ts",
-  "src/programs/agent/launcher.ts",
-  "src/programs/web/main.tsx",
-  "src/packaging/main.ts",
+  ...programs.map((path) => path.replace(/js$/u, "ts")),
+  ...scriptFolders.flatMap((folder) => [`${folder}/main.ts`, `${folder}/launcher.ts`]),
+  ...Array.from(loadText("package.json").matchAll(/(src\/packaging\/\S+)\.[jt]s\b/gu), ([, path]) => `${path}.ts`),
+  "src/packaging/bundle/main.ts",
   "src/packaging/single-launcher.ts",
-  "sim/real/bootstrap-bench.ts",
-  "sim/main.ts",
+  "src/programs/web/main.tsx",
   "sim/report/viewer/main.tsx",
-  "sim/real/admission-bench.ts",
-  "sim/real/agents-bench.ts",
-  "sim/real/soak-bench.ts",
-  "sim/real/bare-server.ts",
-  "sim/real/power-cut-bench.ts",
-  "sim/real/herd-process.ts",
   "vitest.config.ts",
 ];
 

@@ -41,6 +41,7 @@ export const ladder: readonly (readonly string[])[] = [
   ["src/programs/server"],
   ["src/programs/trial", "src/packaging"],
   ["sim/real"],
+  ["src/packaging/generate"],
 ];
 
 /** Who may import transports: the places that put a whole process together. */
@@ -79,7 +80,8 @@ function whyNot(path: string, from: string, target: string): string | null {
   const toRung = rungs.get(to) ?? 0;
   if (toRung === fromRung) return `${from} and ${to} stand on one rung and do not know each other`;
   if (toRung > fromRung) return `imports point only down, and ${to} stands above ${from}`;
-  if (to === "sim" && path.startsWith("src/")) return "nothing in src imports sim";
+  // The generator describes scenarios too, and is no part of a program.
+  if (to === "sim" && path.startsWith("src/") && from !== "src/packaging/generate") return "nothing in src imports sim";
   if (target.startsWith("transports/") && !composers.some((prefix) => path.startsWith(prefix))) {
     return "only what composes a process imports transports";
   }

@@ -1,10 +1,9 @@
 /** What this project is built on is named to the byte (T58): exact versions, hashes, and no surprise at install. */
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
 import { subset } from "semver";
 import { expect, test } from "vitest";
+import { apart } from "../../src/packaging/bundle/programs.ts";
 import { unnamed, usageFindings, type Manifest } from "./packages.ts";
-import { loadProject, loadSources, loadTestConfig } from "./source.ts";
+import { loadProject, loadSources, loadText, loadTestConfig } from "./source.ts";
 
 interface Locked {
   readonly version?: string;
@@ -42,10 +41,6 @@ function packageFindings(
   return found;
 }
 
-function loadText(name: string): string {
-  return readFileSync(join(import.meta.dirname, "..", "..", name), "utf8");
-}
-
 function load<T>(name: string): T {
   return JSON.parse(loadText(name)) as T;
 }
@@ -81,7 +76,7 @@ test("TI-20 a package nobody imports, a needless exception and an import of some
     devDependencies: { tool: "1.0.0", "@types/a": "1" },
   };
   const uses = { path: "src/x.ts", text: 'import { y } from "a/part";\nconst name = "@s/b";\nimport "node:fs";' };
-  const script = { path: ".ci/x.mjs", text: 'run("tool/bin/tool.js");' };
+  const script = { path: "src/packaging/x.ts", text: 'run("node_modules/tool/bin/tool.js");' };
   expect(usageFindings(manifest, [uses, script])).toEqual([]);
   expect(usageFindings(manifest, [uses])).toEqual(["TI-20 pinned and not used: tool"]);
   expect(usageFindings(manifest, [uses], new Map([["tool", "later"]]))).toEqual([]);
@@ -97,8 +92,7 @@ test("TI-20 a package nobody imports, a needless exception and an import of some
 
 test("TI-20 an installation gets the packages that cannot be joined into the programs, and no others", () => {
   const { dependencies } = load<Manifest>("package.json");
-  const [, apart = ""] = /^const apart = (\[.*\]);$/mu.exec(loadText(".ci/bundle.mjs")) ?? [];
-  expect(Object.keys(dependencies)).toEqual(JSON.parse(apart));
+  expect(Object.keys(dependencies)).toEqual(apart);
 });
 
 /** They ask for a newer Node than they need; loaded only by `inject` of fastify, which nobody calls here. */

@@ -53,13 +53,13 @@ function packagesOf(source: Source): string[] {
  * package of a scope anywhere, since such a name means nothing else.
  */
 function namedIn(source: Source, pinned: readonly string[]): string[] {
-  const isScript = source.path.startsWith(".ci/");
+  const isScript = /^(\.ci|src\/packaging)\//u.test(source.path);
   if (!isScript && source.path.startsWith("test/tidy/")) return [];
   const found: string[] = [];
   walk(source, (node) => {
     if (!ts.isStringLiteralLike(node)) return;
     for (const name of pinned) {
-      const isNamed = node.text === name || node.text.startsWith(`${name}/`);
+      const isNamed = node.text === name || node.text.replace("node_modules/", "").startsWith(`${name}/`);
       const isProgram = isScript && (isNamed || node.text === name.split("/").at(-1));
       if (isProgram || (isNamed && name.startsWith("@"))) found.push(name);
     }

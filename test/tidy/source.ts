@@ -109,3 +109,8 @@ export function importsOf(source: Source): Import[] {
 export function resolve(from: string, specifier: string): string {
   return posix.join(posix.dirname(from), specifier);
 }
+
+/** A file of the checkout, by its path from the top. */
+export function loadText(name: string): string {
+  return readFileSync(join(top, name), "utf8");
+}

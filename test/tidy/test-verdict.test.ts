@@ -1,8 +1,8 @@
 /** How a run of the tests is judged. */
 import { expect, test } from "vitest";
-import { verdictOf } from "../../.ci/test-verdict.mjs";
+import { verdictOf, type Report } from "../../src/packaging/ci/test-verdict.ts";
 
-function reportWithSkipped(file: string, title: string, status = "skipped"): object {
+function reportWithSkipped(file: string, title: string, status = "skipped"): Report {
   const assertionResults = [
     { title: "one that ran", status: "passed" },
     { title, status },

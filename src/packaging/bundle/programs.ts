@@ -3,13 +3,13 @@
  * and read hundreds of files than to do what most commands ask. Every program and thread keeps its path there; what
  * several of them need is joined once, and what is imported late is still loaded late.
  */
-import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { join, relative } from "node:path";
-import { build, stop } from "esbuild";
+import { build, type BuildOptions, type Plugin } from "esbuild";
 
 /** Where processes and threads begin. */
-const programs = [
+export const programs: readonly string[] = [
   "sim/main.js",
   "src/programs/server/main.js",
   "src/programs/trial/main.js",
@@ -32,60 +32,57 @@ const programs = [
 ];
 
 /** Programs that have to start quickly. */
-const scriptFolders = ["src/programs/agent", "src/programs/cli"];
+export const scriptFolders: readonly string[] = ["src/programs/agent", "src/programs/cli"];
 
 /** Has native code, which cannot be joined. */
-const apart = ["@photostructure/sqlite"];
+export const apart: readonly string[] = ["@photostructure/sqlite"];
 
 /** Packages written for `require` go on using it, for what Node has built in. */
 const banner = `import { createRequire as requireFrom } from "node:module";
 const require = requireFrom(import.meta.url);`;
 
-/** Rejects when something that is imported is not there. */
-export async function bundle(root) {
+/** Resolves with the files that were joined, relative to `root`. Rejects when an imported file is not there. */
+export async function joinPrograms(root: string): Promise<string[]> {
   const buildDir = join(root, ".build");
   const outdir = join(buildDir, "run");
-  rmSync(outdir, { recursive: true, force: true });
   const entryPoints = programs.map((path) => join(buildDir, path)).filter((path) => existsSync(path));
   const common = {
     absWorkingDir: root,
     bundle: true,
     platform: "node",
     target: "node20",
-    metafile: true,
     logLevel: "error",
-  };
-  const together = {
+  } as const;
+  const together: BuildOptions = {
     entryPoints,
     outbase: buildDir,
     outdir,
     chunkNames: "shared/[hash]",
     splitting: true,
     format: "esm",
-    external: apart,
+    external: [...apart],
     banner: { js: banner },
     plugins: [keepPlaces(buildDir)],
   };
   const scripts = scriptFolders.flatMap((folder) => scriptBuilds(buildDir, outdir, folder));
   const builds = [together, ...scripts, ...viewerBuilds(root, outdir)].map((options) =>
-    build({ ...common, ...options }),
+    build({ ...common, ...options, metafile: true }),
   );
-  // Its helper takes hundreds of MiB, and this process may become a server.
-  const built = await Promise.all(builds).finally(() => void stop());
+  const built = await Promise.all(builds);
   for (const folder of scriptFolders) keepToAscii(join(outdir, folder, "program.cjs"));
   copySwitch(root, outdir);
-  const inputs = built.flatMap(({ metafile }) => Object.keys(metafile.inputs));
-  noteLibraries(root, inputs);
+  return built.flatMap(({ metafile }) => Object.keys(metafile.inputs));
 }
 
 /**
  * Such a program shares nothing, so it loads only what it uses. It is one script, because Node 20 keeps compiled code
  * of scripts and not of modules: a function of `require` and the URL of its launcher, which takes the place of main.js.
  */
-function scriptBuilds(buildDir, outdir, folder) {
-  const [from, to] = [buildDir, outdir].map((top) => join(top, folder));
+function scriptBuilds(buildDir: string, outdir: string, folder: string): BuildOptions[] {
+  const from = join(buildDir, folder);
+  const to = join(outdir, folder);
   if (!existsSync(from)) return [];
-  const script = {
+  const script: BuildOptions = {
     format: "cjs",
     banner: { js: '(function (require, launcherUrl) {"use strict";' },
     footer: { js: "})" },
@@ -101,7 +98,7 @@ function scriptBuilds(buildDir, outdir, folder) {
 }
 
 /** The script that vigosim puts into each report. */
-function viewerBuilds(root, outdir) {
+function viewerBuilds(root: string, outdir: string): BuildOptions[] {
   const entry = join(root, "sim/report/viewer/main.tsx");
   const outfile = join(outdir, "sim/report/viewer.js");
   if (!existsSync(entry)) return [];
@@ -109,15 +106,16 @@ function viewerBuilds(root, outdir) {
 }
 
 /** The switch of `vigosim real` is Python, and runs as it is. */
-function copySwitch(root, outdir) {
-  const [from, to] = [root, outdir].map((top) => join(top, "sim/real/network"));
+function copySwitch(root: string, outdir: string): void {
+  const from = join(root, "sim/real/network");
+  const to = join(outdir, "sim/real/network");
   if (existsSync(from)) cpSync(from, to, { recursive: true, filter: (path) => path === from || path.endsWith(".py") });
 }
 
-/** One other character, which esbuild leaves in comments and regular expressions, doubles the text in memory. */
-function keepToAscii(path) {
+/** A single character beyond ASCII doubles the script in memory, and esbuild leaves some in comments and patterns. */
+function keepToAscii(path: string): void {
   if (!existsSync(path)) return;
-  const escaped = (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`;
+  const escaped = (character: string): string => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`;
   writeFileSync(path, readFileSync(path, "utf8").replace(/[\u0080-\uffff]/g, escaped));
 }
 
@@ -125,7 +123,7 @@ function keepToAscii(path) {
  * Lets esbuild drop what a program does not use and would build at every start: zod's messages in fifty languages, and
  * the schemas of the verbs, of which clients need only the routes.
  */
-function droppable(text) {
+function droppable(text: string): string {
   return text
     .replace('import { z } from "zod"', 'import * as z from "zod"')
     .replace(/^(export const \w*[iI]nputs = )(\{\n(?: .*\n)+\});$/gm, "$1/* @__PURE__ */ (() => ($2))();")
@@ -133,42 +131,15 @@ function droppable(text) {
 }
 
 /** A source that looks for a file beside itself finds it in .build/run where it would have been in .build. */
-function keepPlaces(buildDir) {
+function keepPlaces(buildDir: string): Plugin {
   return {
     name: "keep-places",
-    setup({ onLoad }) {
-      onLoad({ filter: /[\\/]\.build[\\/](src|sim|transports)[\\/].*\.js$/ }, async ({ path }) => {
+    setup(plugin) {
+      plugin.onLoad({ filter: /[\\/]\.build[\\/](src|sim|transports)[\\/].*\.js$/ }, async ({ path }) => {
         const text = droppable(await readFile(path, "utf8"));
         const place = JSON.stringify(`$1${relative(buildDir, path)}`);
         return { contents: text.replaceAll("import.meta.url", `import.meta.url.replace(/(.*\\/run\\/).*/, ${place})`) };
       });
     },
   };
-}
-
-/** Adds the packages of these files to LIBRARIES, the list of all that were joined in, and their terms to LICENSES. */
-export function noteLibraries(root, inputs) {
-  const [list, terms] = ["LIBRARIES", "LICENSES"].map((name) => join(root, ".build", "run", name));
-  const known = existsSync(list) ? readFileSync(list, "utf8").split("\n") : [];
-  const found = inputs.map((path) => /^(.*node_modules\/(?:@[^/]+\/)?[^/]+)\//.exec(path)?.[1]);
-  const folders = [...new Set([...known, ...found])].filter(Boolean).sort();
-  writeFileSync(list, folders.join("\n"));
-  writeFileSync(terms, licensesOf(root, folders));
-}
-
-/** The terms of a package must go wherever its code goes. */
-function licensesOf(root, folders) {
-  return folders
-    .flatMap((folder) => {
-      const names = readdirSync(join(root, folder)).filter((name) => /^(licen[cs]e|notice|copying)/i.test(name));
-      if (names.length === 0) return [declaredTerms(root, folder)];
-      return names.map((name) => `${folder}/${name}\n\n${readFileSync(join(root, folder, name), "utf8").trim()}\n`);
-    })
-    .join(`\n${"-".repeat(80)}\n\n`);
-}
-
-function declaredTerms(root, folder) {
-  const { license = "none", repository = "" } = JSON.parse(readFileSync(join(root, folder, "package.json"), "utf8"));
-  const where = repository.url ?? repository;
-  return `${folder}/package.json\n\nThis package has no file of terms. It declares: ${license}\n${where}\n`;
 }

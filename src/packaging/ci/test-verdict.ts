@@ -2,6 +2,26 @@
  * Judges a run of vitest by its report. A test file that does not load counts as one failure. In CI so does every
  * skipped test that is not listed here, or a machine without the right to mount would pass with dozens of tests unrun.
  */
+
+/** The parts of vitest's JSON report that the verdict depends on. */
+export interface Report {
+  readonly numPassedTests: number;
+  readonly numFailedTests: number;
+  readonly testResults: readonly {
+    readonly name: string;
+    readonly status: string;
+    readonly assertionResults: readonly { readonly title: string; readonly status: string }[];
+  }[];
+}
+
+interface Run {
+  /** The exit code of vitest. */
+  readonly status: number | null;
+  /** The arguments that it was given. */
+  readonly words: readonly string[];
+  readonly env: NodeJS.ProcessEnv;
+}
+
 const allowedSkips = [
   {
     file: "test/unit/adapters/crypto/public-vectors.test.ts",
@@ -14,8 +34,8 @@ const allowedSkips = [
   },
 ];
 
-/** `status`: how vitest ended; `words`: its arguments. The last of the `lines` has the counts, if there is a report. */
-export function verdictOf(report, { status, words, env }) {
+/** The last of the `lines` has the counts, if there is a report. */
+export function verdictOf(report: Report | null, { status, words, env }: Run): { lines: string[]; isGood: boolean } {
   if (report === null) return { lines: ["vitest left no report."], isGood: false };
   const unloadable = report.testResults.filter(
     (file) => file.status === "failed" && !file.assertionResults.some((test) => test.status === "failed"),
@@ -23,11 +43,11 @@ export function verdictOf(report, { status, words, env }) {
   const skips = skipsOf(report);
   // A choice by name skips all the other tests on purpose.
   const isChosen = words.some((word) => /^(?:-t|--testNamePattern)(?:=|$)/u.test(word));
-  const judged = ["", "0", "false"].includes(env.CI ?? "") || isChosen ? [] : skips;
+  const judged = ["", "0", "false"].includes(env["CI"] ?? "") || isChosen ? [] : skips;
   const unlisted = judged.filter(({ reason }) => reason === undefined).length;
   const lines = judged.map(({ name, reason }) =>
     reason === undefined
-      ? `FAILED, because CI skips only what .ci/test-verdict.mjs lists: ${name}`
+      ? `FAILED, because CI skips only what src/packaging/ci/test-verdict.ts lists: ${name}`
       : `skipped, because ${reason}: ${name}`,
   );
   const failed = report.numFailedTests + unloadable.length + unlisted;
@@ -37,7 +57,7 @@ export function verdictOf(report, { status, words, env }) {
   return { lines, isGood: status === 0 && failed === 0 && report.numPassedTests > 0 };
 }
 
-function skipsOf({ testResults }) {
+function skipsOf({ testResults }: Report): { name: string; reason: string | undefined }[] {
   return testResults.flatMap(({ name: path, assertionResults }) =>
     assertionResults
       .filter(({ status }) => status !== "passed" && status !== "failed")

@@ -1,0 +1,49 @@
+/**
+ * Runs the tests of the store and `npm start -- --once` on the oldest and a recent release of each line of Node that
+ * `engines` in package.json promises. SQLite comes with Node, so both differ from release to release.
+ *
+ *   npm run nodes                   all of them but the one that runs this, which the other tests try
+ *   npm run nodes -- 22.13.0 ...    these
+ *
+ * The releases are pinned, so that a commit that passed goes on passing. To move a pin, try the new release as an
+ * argument first. Releases are kept in .build/nodes.
+ */
+import { delimiter, join, resolve } from "node:path";
+import { cached, runTool } from "../build.ts";
+import { outcomeOf, runSteps, vitest, type Outcome } from "./steps.ts";
+
+/** Lines of odd numbers end before the next one begins, and are promised to nobody. */
+const pinned = ["20.19.0", "20.20.2", "22.13.0", "22.24.0", "24.0.0", "24.24.0", "26.0.0", "26.15.1"];
+/** Holds the binary of one release for this machine, and runs nothing when it is installed. */
+const packageName = `node-${process.platform}-${process.arch}`;
+const folder = resolve(".build", "nodes");
+const storeTests = ["run", "--project=fast", "test/unit/adapters/store", "test/contract/store"];
+
+const named = process.argv.slice(2);
+const versions = named.length > 0 ? named : pinned.filter((version) => version !== process.versions.node);
+const steps = versions.map((version) => {
+  const bin = fetchRelease(version);
+  return { name: version, run: () => tryOn(bin) };
+});
+await runSteps("node", steps);
+
+/** Returns the folder with the binary of this release. npm compares the hash of what it fetches. */
+function fetchRelease(version: string): string {
+  const prefix = cached(join(folder, version), (aside) => {
+    process.stdout.write(`node: fetching ${version}\n`);
+    const options = ["--prefix", aside, "--no-save", "--ignore-scripts", "--no-audit", "--no-fund"];
+    runTool(["npm", "install", ...options, `${packageName}@${version}`], undefined, "try again");
+  });
+  const bin = join(prefix, "node_modules", packageName, "bin");
+  const found = runTool([join(bin, "node"), "--version"], undefined, `remove ${prefix}, then try again`).trim();
+  if (found !== `v${version}`) throw new Error(`${packageName}@${version} holds Node ${found}`);
+  return bin;
+}
+
+/** Everything that is started finds the Node in `bin` first. */
+async function tryOn(bin: string): Promise<Outcome> {
+  const environment = { PATH: `${bin}${delimiter}${process.env["PATH"] ?? ""}` };
+  const tested = await outcomeOf(join(bin, "node"), [vitest, ...storeTests], environment);
+  if (tested.code !== 0) return tested;
+  return outcomeOf("npm", ["start", "--silent", "--", "--once"], environment);
+}

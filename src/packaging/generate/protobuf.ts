@@ -1,0 +1,25 @@
+/** The TypeScript for the .proto files, made by Debian's protoc with the generator in node_modules. */
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { runTool } from "../build.ts";
+
+const protoFolder = "src/core/wire";
+export const protobufFolder = join(protoFolder, "gen");
+
+/** The texts of the generated files, by their paths in the checkout. */
+export function protobufFiles(): Map<string, string> {
+  const protos = readdirSync(protoFolder).filter((name) => name.endsWith(".proto"));
+  const fresh = mkdtempSync(join(tmpdir(), "vigo-proto-"));
+  try {
+    const plugin = `--plugin=protoc-gen-es=${join("node_modules", ".bin", "protoc-gen-es")}`;
+    const output = [`--es_out=${fresh}`, "--es_opt=target=ts,import_extension=ts"];
+    const next = "mend what it names; if protoc is missing, install Debian's protobuf-compiler";
+    runTool(["protoc", `-I${protoFolder}`, plugin, ...output, ...protos.sort()], undefined, next);
+    return new Map(
+      readdirSync(fresh).map((name) => [join(protobufFolder, name), readFileSync(join(fresh, name), "utf8")]),
+    );
+  } finally {
+    rmSync(fresh, { recursive: true, force: true });
+  }
+}
