@@ -2,37 +2,13 @@
  * Asks every member for all envoys at one vector, from its own copies and by fan-out: complete answers have to be equal
  * byte for byte (I13).
  */
-import type { AdminAnswer, AdminRequest } from "../../src/core/protocol/admin.ts";
-import { allEnvoys, envoyPageMax, type ReadSource } from "../../src/core/protocol/envoys.ts";
+import type { AdminAnswer } from "../../src/core/protocol/admin.ts";
+import type { ReadSource } from "../../src/core/protocol/envoys.ts";
 import type { SimProcess } from "../world/process.ts";
 import { codeOf, type ScenarioRun, type OperatorAnswer } from "./scenario-run.ts";
-import type { Step } from "./steps.ts";
+import { listRequest } from "./steps/operator.ts";
 
 type Envoys = Extract<AdminAnswer, { type: "envoys" }>;
-
-/** The first page of all envoys by hostname. */
-function listRequest(at: string | null, source: ReadSource): AdminRequest {
-  const which = { bolt: null, filter: allEnvoys, sort: "hostname", descending: false } as const;
-  return {
-    type: "envoys",
-    ...which,
-    cursor: null,
-    offset: null,
-    limit: envoyPageMax,
-    at,
-    readPreference: { source, maxAgeMs: null, fresh: false },
-  };
-}
-
-/** Performs a step about all envoys. Its result is recorded under its id: `partial` for an incomplete answer. */
-export function queryFleet(run: ScenarioRun, step: Extract<Step, { do: "list-envoys" | "compare-answers" }>): void {
-  const onResult = (word: string): void => run.recordAnswer(step.id, word);
-  const on = run.bolt(step.on);
-  if (step.do === "compare-answers") return compareAnswers(run, on, step.source, onResult);
-  run.ask(on, listRequest(null, step.source), (answer) => {
-    onResult(answer.type === "envoys" && !answer.complete ? "partial" : codeOf(answer));
-  });
-}
 
 /** The result is `equal` for two or more complete answers, `alone` for fewer, and `differ` beside a violation. */
 export function compareAnswers(

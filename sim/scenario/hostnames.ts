@@ -2,6 +2,7 @@
 import { matches, parsePattern } from "../../src/core/pattern/glob.ts";
 import { parseHostname } from "../../src/core/pattern/hostname.ts";
 import type { Scenario } from "./grammar.ts";
+import { numbered } from "./steps/fleet-steps.ts";
 
 /** A hostname with `{n}` for the numbers from 1 to `count`. */
 interface Series {
@@ -11,11 +12,6 @@ interface Series {
 
 /** Hostnames that are compared for one file; after that every name is believed. */
 const comparisonsMax = 1_000_000;
-
-/** A hostname with its number filled in. */
-export function numbered(hostname: string, number: number | string): string {
-  return hostname.replaceAll("{n}", String(number));
-}
 
 export class Hostnames {
   readonly #series: Series[] = [];
@@ -62,4 +58,14 @@ export class Hostnames {
       return false;
     });
   }
+}
+
+/** The agents of the run whose current hostname matches. */
+export function agentsOf<Agent>(run: { readonly envoys: ReadonlyMap<string, Agent> }, pattern: string): Agent[] {
+  const parsed = parsePattern(pattern);
+  if (!parsed.ok) return [];
+  return [...run.envoys].flatMap(([name, envoy]) => {
+    const hostname = parseHostname(name);
+    return hostname.ok && matches(parsed.value, hostname.value) ? [envoy] : [];
+  });
 }

@@ -21,7 +21,7 @@ export function observe(run: ScenarioRun): ObservedRun {
     },
     refusalOf: (hostname) => run.envoys.get(hostname)?.refusal ?? null,
     answer: (step) => run.answers.get(step),
-    mintOf: (invite) => run.invites.get(invite)?.bundle.mint,
+    mintOf: (invite) => run.invites.get(invite)?.mint,
     wasNoted: (text) => (run.noteCounts.get(text) ?? 0) > 0,
     pending: () => run.pending(),
   };
@@ -48,7 +48,7 @@ function observeBolt(run: ScenarioRun, process: SimProcess): ObservedBolt {
     },
     policyText: () => policyText(process.bolt()?.policy?.policy ?? null),
     inviteState: (mint) => (process.bolt()?.invites() ?? []).find(({ id }) => id === mint)?.state,
-    lastJoinAnswer: () => run.joinAnswers.get(process)?.slice(-1).map(codeOf)[0],
+    lastJoinAnswer: () => run.joinAnswers.get(process.name),
     hasEvidence: () => (run.evidenceCounts.get(process) ?? 0) > 0,
     busiestSecond: (sinceUs) => run.checkIns.busiestSecond(process, sinceUs),
     copyState: () => run.pairOf(process)?.state(),

@@ -14,7 +14,8 @@ import type { TraceRecord } from "../loop/trace.ts";
 import type { SignatureScheme } from "../../src/core/driver/keys.ts";
 import { simLicense } from "../world/licenses.ts";
 import { SimWorld, type SimConfig } from "../world/world.ts";
-import { applyStep } from "./apply-step.ts";
+import { simOperator } from "./sim-operator.ts";
+import { playStep } from "./steps.ts";
 import { applyFault } from "./apply-fault.ts";
 import { endOf, healedAt } from "./bounds.ts";
 import { eventText } from "./event-text.ts";
@@ -242,6 +243,6 @@ function applyEvent(run: ScenarioRun, event: ScenarioEvent, { onEvent }: PlayOpt
   onEvent?.(event, run);
   run.world.loop.probe?.onScenarioStep(run.scenario.steps.indexOf(event));
   run.log("do" in event ? "step" : "fault", "", eventText(event));
-  if ("do" in event) applyStep(run, event);
+  if ("do" in event) playStep(event, simOperator(run));
   else applyFault(run, event);
 }

@@ -1,8 +1,6 @@
 /** Policies of scenarios: one line for all envoys, and a file whose text identifies the policy. */
 import { encodePolicy } from "../../src/core/policy/codec.ts";
 import type { Policy } from "../../src/core/policy/policy.ts";
-import type { AdminRequest } from "../../src/core/protocol/admin.ts";
-import type { Step } from "./steps.ts";
 
 const path = "/etc/scenario";
 const dependsOn = ["directory /srv/scenario"];
@@ -10,16 +8,8 @@ const dependsOn = ["directory /srv/scenario"];
 /** The ids of the resources in every policy. */
 export const resourceIds: readonly string[] = [`file ${path}`, ...dependsOn, "file /srv/scenario/page"];
 
-/** The request of a step. */
-export function publishRequest(step: Extract<Step, { do: "publish" | "rollback" }>): AdminRequest {
-  const real = { dryRun: false } as const;
-  if (step.do === "rollback")
-    return { type: "config-rollback", version: step.version, comment: "", push: step.push ?? true, ...real };
-  const comment = step.says.slice(0, 100);
-  return { type: "config-publish", policy: policyContaining(step.says), comment, ...real };
-}
-
-function policyContaining(text: string): Uint8Array {
+/** The encoded policy whose file has this text. */
+export function policyContaining(text: string): Uint8Array {
   const owned = { mode: null, owner: null, group: null, dependsOn: [], notify: [] };
   return encodePolicy({
     lines: [{ match: "*", crates: ["scenario"], variables: [] }],

@@ -8,7 +8,6 @@ import type { BoltId, RowId } from "../../src/core/kernel/id.ts";
 import type { Secret } from "../../src/core/kernel/verified.ts";
 import { openSecret } from "../../src/core/driver/keys.ts";
 import type { AdminAnswer, AdminRequest } from "../../src/core/protocol/admin.ts";
-import type { Bundle } from "../../src/core/protocol/membership.ts";
 import type { Checker } from "../check/checker.ts";
 import type { PairCheck } from "../check/copies.ts";
 import type { StoredCopies } from "../../src/adapters/store/stored-copies.ts";
@@ -19,13 +18,8 @@ import { answerWords, orderWords } from "../world/order-words.ts";
 import type { SimWorld } from "../world/world.ts";
 import { EventLog, type LogEntry } from "./event-log.ts";
 import type { Scenario } from "./grammar.ts";
+import type { HeldInvite } from "./steps/operator.ts";
 import { CheckInCounter } from "./check-in-counter.ts";
-
-/** An invite as its holder has it. */
-export interface HeldInvite {
-  readonly bundle: Bundle;
-  readonly tokenSeed: Secret;
-}
 
 /** The answer to an operator; `no process` when the bolt was down. */
 export type OperatorAnswer = AdminAnswer | { readonly type: "no process" };
@@ -63,8 +57,8 @@ export class ScenarioRun {
   /** Answers by step id. */
   readonly answers = new Map<string, string>();
   readonly refusedOrders: RefusedOrder[] = [];
-  /** Answers to joins, by bolt, in order. */
-  readonly joinAnswers = new Map<SimProcess, OperatorAnswer[]>();
+  /** The last answer to a join, by server. */
+  readonly joinAnswers = new Map<string, string>();
   readonly noteCounts = new Map<string, number>();
   readonly eventLog = new EventLog();
   readonly checkIns = new CheckInCounter<SimProcess>();

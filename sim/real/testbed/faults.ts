@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { Bug } from "../../../src/core/kernel/assert.ts";
 import type { AgentFault } from "../../scenario/apply-agent-fault.ts";
 import type { MachineFault } from "../../scenario/apply-fault.ts";
-import { agentsOf } from "../../scenario/enroll.ts";
+import { agentsOf } from "../../scenario/hostnames.ts";
 import type { Fault } from "../../scenario/fault-forms.ts";
 import { applyLinkFault, isLinkFault, type Links } from "../../scenario/link-faults.ts";
 import type { RealAgent } from "./agent.ts";

@@ -1,4 +1,6 @@
 /** Gives an operator's order through vigocli on the machine of a server, and notes the answer in a scenario's words. */
+import type { AdminAnswer, AdminRequest } from "../../../src/core/protocol/admin.ts";
+import { answerWords, orderWords } from "../../world/order-words.ts";
 import { jsonIn } from "./programs.ts";
 import type { RealRun } from "./real-run.ts";
 import type { RealServer } from "./server.ts";
@@ -16,6 +18,10 @@ export interface Answer {
   readonly word: string;
   /** What vigocli printed; null after a refusal. */
   readonly out: string | null;
+}
+
+export function orderOf(request: AdminRequest["type"], success: AdminAnswer["type"], step?: string): Order {
+  return { name: orderWords[request], success: answerWords[success], step };
 }
 
 /** vigocli has done its part, and says that some bolts did not answer. */

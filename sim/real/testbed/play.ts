@@ -1,4 +1,5 @@
 /** Plays one scenario on real processes, from their installation to the verdict. */
+import { playStep } from "../../scenario/steps.ts";
 import type { RealNetwork } from "../../cli/report.ts";
 import { endOf, healedAt } from "../../scenario/bounds.ts";
 import type { LogEntry } from "../../scenario/event-log.ts";
@@ -15,7 +16,7 @@ import { RealRun } from "./real-run.ts";
 import { stepIds, type Rehearsal } from "./rehearsal.ts";
 import { Schedule } from "./schedule.ts";
 import { Site } from "./site.ts";
-import { performStep } from "./steps.ts";
+import { realOperator } from "./real-operator.ts";
 
 export interface RealPlay {
   readonly scenario: Scenario;
@@ -109,7 +110,7 @@ class Referee {
       schedule.at(event.at, async () => {
         if (this.#play.rehearsal.idleBefore.has(event)) await schedule.finishWork(workMs);
         run.log("do" in event ? "step" : "fault", "", eventText(event));
-        if ("do" in event) return schedule.begin(performStep(run, event));
+        if ("do" in event) return playStep(event, realOperator(run));
         return performFault(run, event, (bound) => random.below(randomStreams.crash, 0xffff, bound));
       });
     }

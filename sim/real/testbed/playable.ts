@@ -8,7 +8,7 @@ import type { Fault } from "../../scenario/fault-forms.ts";
 import { lan, type Scenario, type ScenarioEvent } from "../../scenario/grammar.ts";
 import { isLinkFault } from "../../scenario/link-faults.ts";
 import { boltNames } from "../../scenario/load.ts";
-import type { Step } from "../../scenario/steps.ts";
+import { whyNotReal } from "../../scenario/steps.ts";
 import { hostsMax } from "../network/preflight.ts";
 import { serverYaml, settingsOf } from "./server-settings.ts";
 import { serverNames, usualPorts } from "./site.ts";
@@ -22,7 +22,7 @@ const aimed = "A signal cannot be aimed at a moment inside a process; use crash 
 const disk = "Real disks can be filled, lost and put back, but do not fail in this way.";
 const misbehaving = "The real programs do not misbehave on request.";
 
-const unplayable: Readonly<Partial<Record<Fault["fault"] | Step["do"], string>>> = {
+const unplayable: Readonly<Partial<Record<Fault["fault"], string>>> = {
   "crash-at-effect": aimed,
   "crash-at-write": aimed,
   "agent-crash-at-write": aimed,
@@ -34,8 +34,6 @@ const unplayable: Readonly<Partial<Record<Fault["fault"] | Step["do"], string>>>
   "agent-deaf": misbehaving,
   "lost-answer": "The network cannot pick one answer out of a TLS stream.",
   "agent-rename": "All agents share the hostname of this machine; use the step rename.",
-  mark: "No command tells the last row of a bolt.",
-  repoint: "Its address is one of the simulated network.",
 };
 
 const unobservable = {
@@ -57,7 +55,7 @@ export function networkNeeds({ steps, network }: Scenario): Path[] {
 export function checkPlayable(scenario: Scenario, on: RealNetwork | undefined, complain: Complain): void {
   scenario.steps.forEach((event, at) => {
     const [field, value] = "do" in event ? ["do", event.do] : ["fault", event.fault];
-    const message = unplayable[value];
+    const message = "do" in event ? whyNotReal(event) : unplayable[event.fault];
     if (message !== undefined) complain(["steps", at, field], { message, value });
   });
   scenario.expect.forEach((expectation, at) => {

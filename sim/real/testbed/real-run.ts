@@ -1,13 +1,13 @@
 /** A scenario being played by real processes: its machines, and the invites and answers that later steps refer to. */
 import { join } from "node:path";
 import { required } from "../../../src/core/kernel/assert.ts";
-import type { RowId } from "../../../src/core/kernel/id.ts";
 import { trialLicenses } from "../../../src/programs/trial/trial.ts";
 import { Violations } from "../../check/violation.ts";
 import { EventLog, type LogEntry } from "../../scenario/event-log.ts";
 import type { Scenario } from "../../scenario/grammar.ts";
 import { boltNames } from "../../scenario/load.ts";
 import type { RefusedOrder } from "../../scenario/scenario-run.ts";
+import type { HeldInvite } from "../../scenario/steps/operator.ts";
 import { RealAgent, type Enrollment } from "./agent.ts";
 import type { MachineContext } from "./machine-context.ts";
 import { Programs } from "./programs.ts";
@@ -15,11 +15,6 @@ import type { Schedule } from "./schedule.ts";
 import { settingsOf } from "./server-settings.ts";
 import { RealServer } from "./server.ts";
 import { serverNames, type Site } from "./site.ts";
-
-export interface RealInvite {
-  readonly code: string;
-  readonly mint: RowId;
-}
 
 export class RealRun implements MachineContext {
   readonly scenario: Scenario;
@@ -30,7 +25,7 @@ export class RealRun implements MachineContext {
   readonly servers = new Map<string, RealServer>();
   /** Agents by hostname. */
   readonly envoys = new Map<string, RealAgent>();
-  readonly invites = new Map<string, RealInvite>();
+  readonly invites = new Map<string, HeldInvite>();
   /** By their name, the folders with the copies of agents' disks. */
   readonly agentImages = new Map<string, ReadonlyMap<RealAgent, string>>();
   /** Answers by step id. */

@@ -1,0 +1,190 @@
+/** The steps that start servers, and change who is in the spanner. */
+import { z } from "zod";
+import { toHex } from "../../../src/core/kernel/hex.ts";
+import { ofMs } from "../../../src/core/kernel/time.ts";
+import { name, names, span } from "../fields.ts";
+import { typed, type Operator, type Successor } from "./operator.ts";
+import { on, stepKind } from "./step.ts";
+
+const patterns = z.array(z.string().max(253)).max(64).describe("Hostname patterns.");
+
+const admitRetries = 12;
+const admitRetryUs = ofMs(5_000);
+const admitTtlUs = ofMs(86_400_000);
+/** Answers to a join after which asking again may help. */
+const retryable: ReadonlySet<string> = new Set([
+  "TOKEN_UNVERIFIABLE",
+  "TOKEN_UNCERTAIN",
+  "UNREACHABLE",
+  "BUSY",
+  "RATE_LIMITED",
+  "no process",
+]);
+
+export const memberSteps = [
+  stepKind("start", {
+    about: "Servers that are down start.",
+    fields: { bolts: names("The servers.") },
+    play: (step, operator) => step.bolts.forEach((server) => operator.start(server)),
+  }),
+  stepKind("found", {
+    about: "A server founds the spanner; its recovery key is kept for remove.",
+    fields: { on: name("The server.") },
+    play: (step, operator) =>
+      operator.give(step.on, step.id, {
+        request: { type: "init", dryRun: false },
+        success: "founded",
+        command: typed("spanner init", {}),
+      }),
+  }),
+  stepKind("grow", {
+    about: "server.yaml of a standalone server says spanner mode from now on, and it is restarted.",
+    fields: {
+      bolt: name("The server."),
+    },
+    play: (step, operator) => operator.grow(step.bolt),
+  }),
+  stepKind("admit", {
+    about: "Each gets an invite of its own and joins with it, one after the other.",
+    fields: {
+      bolts: names("The servers that join."),
+      by: name("The bolt that invites."),
+    },
+    play: (step, operator) => admit(operator, step.by, step.bolts, admitRetries),
+  }),
+  stepKind("invite", {
+    about: "A bolt mints an invite.",
+    fields: {
+      on: name("The bolt that mints."),
+      as: name("The name of the invite in other steps."),
+      ttl: span("1m", "30d").prefault("24h").describe("How long it may be used."),
+      for: name("Binds it to the key of this bolt, its name and its patterns.").optional(),
+    },
+    play: (step, operator) =>
+      operator.invite(step.on, step.ttl, step.for, {
+        id: step.id,
+        onResult: (invite) => invite && operator.invites.set(step.as, invite),
+      }),
+  }),
+  stepKind("join", {
+    about: "A server joins with an invite.",
+    fields: {
+      bolt: name("The server that joins."),
+      with: name("The invite."),
+      via: names("The bolts that it asks, in this order; the minter unless given.").optional(),
+      retry: span("1s", "1h").optional().describe("Asks again after so long while the answer settles nothing."),
+    },
+    play: function join(step, operator): void {
+      const invite = operator.invites.get(step.with);
+      if (invite === undefined) return operator.recordAnswer(step.id, "no process");
+      invite.join(step.bolt, step.via ?? [], {
+        id: step.id,
+        onResult: (word) => {
+          if (step.retry !== undefined && retryable.has(word)) operator.after(step.retry, () => join(step, operator));
+        },
+      });
+    },
+  }),
+  stepKind("revoke", {
+    about: "An invite is withdrawn.",
+    fields: { on: name("The minter."), invite: name("The invite.") },
+    play: (step, operator) => {
+      const invite = operator.invites.get(step.invite)?.mint;
+      if (invite === undefined) return operator.recordAnswer(step.id, "no process");
+      operator.give(step.on, step.id, {
+        request: { type: "invite-revoke", invite, dryRun: false },
+        success: "revoked",
+        command: typed("spanner invite revoke", {}, invite),
+      });
+    },
+  }),
+  stepKind("leave", {
+    about: "A bolt leaves for good.",
+    fields: {
+      bolt: name("The bolt that leaves."),
+      successor: name("A server that never was a member and takes its place.").optional(),
+    },
+    play: (step, operator) => {
+      const leave = (successor: Successor | null): void =>
+        operator.give(step.bolt, step.id, {
+          request: { type: "leave", successor, dryRun: false },
+          success: "left",
+          command: typed("spanner leave", {
+            successor: successor?.key,
+            consent: successor && toHex(successor.consent),
+          }),
+        });
+      if (step.successor === undefined) leave(null);
+      else operator.consent(step.successor, step.bolt, { id: step.id, onResult: leave });
+    },
+  }),
+  stepKind("remove", {
+    about: "A bolt is removed by another.",
+    fields: {
+      on,
+      bolt: name("The bolt to remove."),
+      cut: name("A mark: what the target wrote after it counts no more.").optional(),
+      recovery: z.boolean().default(false).describe("Signs with the recovery key printed at found."),
+    },
+    play: (step, operator) => {
+      const bolt = operator.keyOf(step.bolt);
+      const mark = step.cut === undefined ? undefined : operator.marks.get(step.cut);
+      const recovery = step.recovery ? operator.recovery : null;
+      operator.give(step.on, step.id, {
+        request: {
+          type: "remove",
+          bolt,
+          cut: mark === undefined ? null : [mark],
+          recovery: recovery?.key ?? null,
+          dryRun: false,
+        },
+        success: "removed",
+        command: typed("spanner bolt remove", { "recovery-key-file": recovery?.file }, bolt),
+      });
+    },
+  }),
+  stepKind("mark", {
+    about: "The last row of a bolt is remembered, for a cut.",
+    fields: {
+      bolt: name("The author of the row."),
+      as: name("The name of the mark."),
+    },
+    play: (step, operator) => operator.mark(step.bolt, step.as),
+    notReal: "No command tells the last row of a bolt.",
+  }),
+  stepKind("claim", {
+    about: "A bolt changes its patterns, as a reload would.",
+    fields: { bolt: name("The bolt."), patterns },
+    play: (step, operator) => operator.reload(step.bolt, step.id, { patterns: step.patterns }),
+  }),
+  stepKind("repoint", {
+    about: "One more address of a bolt is noted.",
+    fields: {
+      on: name("The bolt that notes it."),
+      bolt: name("The bolt with that address."),
+      to: z.string().max(300).describe("host:port."),
+    },
+    play: (step, operator) => {
+      const bolt = operator.keyOf(step.bolt);
+      operator.give(step.on, step.id, {
+        request: { type: "repoint", bolt, address: step.to, dryRun: false },
+        success: "repointed",
+        command: typed("spanner bolt repoint", { address: step.to }, bolt),
+      });
+    },
+    notReal: "Its address is one of the simulated network.",
+  }),
+] as const;
+
+/** Admits the joiners one after the other. Each attempt takes a new invite. */
+function admit(operator: Operator, by: string, joiners: readonly string[], retriesLeft: number): void {
+  const [first, ...rest] = joiners;
+  if (first === undefined) return;
+  const retry = (): void => {
+    if (retriesLeft > 0) operator.after(admitRetryUs, () => admit(operator, by, joiners, retriesLeft - 1));
+  };
+  const onJoined = (word: string): void => (retryable.has(word) ? retry() : admit(operator, by, rest, admitRetries));
+  operator.invite(by, admitTtlUs, undefined, {
+    onResult: (invite) => (invite === null ? retry() : invite.join(first, [by], { onResult: onJoined })),
+  });
+}

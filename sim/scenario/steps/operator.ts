@@ -1,0 +1,110 @@
+/**
+ * What the steps of a scenario can do, in the simulator (sim-operator.ts) and on real processes (real-operator.ts). A
+ * step is written once against this interface. Nothing here waits: results come by callback, because the simulator has
+ * no promises. Servers are named as in the scenario.
+ */
+import type { BoltId, RowId } from "../../../src/core/kernel/id.ts";
+import type { Micros } from "../../../src/core/kernel/time.ts";
+import type { Secret } from "../../../src/core/kernel/verified.ts";
+import type { AdminAnswer, AdminRequest } from "../../../src/core/protocol/admin.ts";
+import { allEnvoys, envoyPageMax, type ReadSource } from "../../../src/core/protocol/envoys.ts";
+import type { PeerSettings } from "../../../src/core/protocol/pair.ts";
+
+/** One order to a bolt, for both worlds. */
+export interface Order {
+  /** What a simulated bolt is asked. */
+  readonly request: AdminRequest;
+  /** The answer that means success. */
+  readonly success: AdminAnswer["type"];
+  /** The arguments of vigocli on a real server. */
+  readonly command: readonly string[];
+  /** Files that the command reads from stacks/, by their paths. */
+  readonly stacks?: Readonly<Record<string, string>>;
+}
+
+export interface HeldInvite {
+  readonly mint: RowId;
+  /** Has a server join through the bolts `via`, or through the minter when there are none. */
+  join(server: string, via: readonly string[], answer: AnswerTo<string>): void;
+}
+
+/** An enrollment token. */
+export interface HeldToken<Machine> {
+  /** Starts a new machine on the side of the network where the server `beside` is. */
+  enroll(hostname: string, beside: string): void;
+  /** Stops the agent of a machine, has it ask for another hostname, and starts it again. */
+  rename(machine: Machine, hostname: string): void;
+}
+
+/** Where an answer goes: under the id of a step, for expectations, and to a callback. */
+export interface AnswerTo<Result> {
+  readonly id?: string | undefined;
+  readonly onResult: (result: Result) => void;
+}
+
+/** A server that takes the place of a bolt that leaves, with its signed consent. */
+export interface Successor {
+  readonly key: BoltId;
+  readonly consent: Uint8Array;
+}
+
+export type SettingChange = { readonly patterns: readonly string[] } | Pick<PeerSettings, "sync">;
+
+/** Steps pass a `Machine` on without looking into it. */
+export interface Operator<Machine = unknown> {
+  readonly invites: Map<string, HeldInvite>;
+  /** The rows that the step `mark` has remembered. */
+  readonly marks: ReadonlyMap<string, RowId>;
+  /** The recovery key that `found` gave: itself in the simulator, and its file on real processes. */
+  readonly recovery: { readonly key: { publicKey: BoltId; seed: Secret } | null; readonly file: string };
+
+  keyOf(server: string): BoltId;
+  /** The machines whose hostnames match a pattern. */
+  machines(pattern: string): Machine[];
+  after(delayUs: number, action: () => void): void;
+  recordAnswer(id: string | undefined, word: string): void;
+
+  /** Gives the order at the server `on`, and records its answer under `id`. */
+  give(on: string, id: string | undefined, order: Order): void;
+  /** The result is null when the bolt refuses. `joiner` binds the invite to that server. */
+  invite(on: string, ttl: Micros, joiner: string | undefined, answer: AnswerTo<HeldInvite | null>): void;
+  /** There is no result when the bolt refuses. */
+  createToken(on: string, pattern: string, count: number, answer: AnswerTo<HeldToken<Machine>>): void;
+  /** Has `successor` consent to take the place of `leaver`. There is no result when it refuses. */
+  consent(successor: string, leaver: string, answer: AnswerTo<Successor>): void;
+  /** Changes server.yaml, and has the server read it again. */
+  reload(server: string, id: string | undefined, change: SettingChange): void;
+  compareAnswers(on: string, id: string | undefined, source: ReadSource): void;
+
+  start(server: string): void;
+  /** Restarts a standalone server in spanner mode. */
+  grow(server: string): void;
+  mark(bolt: string, name: string): void;
+  /** Changes one resource, or all, of those that the policy manages on a machine. */
+  edit(machine: Machine, resource: string | undefined): void;
+}
+
+/** The arguments of a command that changes something. Values stand after `--` or `=`, so none is taken for an option. */
+export function typed(
+  command: string,
+  options: Readonly<Record<string, string | number | boolean | null | undefined>>,
+  ...operands: string[]
+): string[] {
+  const given = Object.entries(options).filter(([, value]) => value !== undefined && value !== null && value !== false);
+  const flags = given.map(([name, value]) => (value === true ? `--${name}` : `--${name}=${String(value)}`));
+  return [...command.split(" "), "--yes", ...flags, "--", ...operands];
+}
+
+/** The first page of all envoys by hostname. */
+export function listRequest(at: string | null, source: ReadSource): AdminRequest {
+  const which = { bolt: null, filter: allEnvoys, sort: "hostname", descending: false } as const;
+  return {
+    type: "envoys",
+    ...which,
+    cursor: null,
+    offset: null,
+    limit: envoyPageMax,
+    at,
+    readPreference: { source, maxAgeMs: null, fresh: false },
+  };
+}

@@ -1,0 +1,37 @@
+/** The declaration of one kind of step: its form in scenario files, and how it is played in both worlds. */
+import { z } from "zod";
+import type { BoltId } from "../../../src/core/kernel/id.ts";
+import { moment, name } from "../fields.ts";
+import type { Operator } from "./operator.ts";
+
+const at = moment.describe("When, counted from the beginning.");
+const id = name("A name for expectations to ask for its answer.").optional();
+
+type Shape = z.core.$ZodLooseShape;
+type Form<Verb extends string, Fields extends Shape> = z.ZodObject<
+  { at: typeof at; id: typeof id; do: z.ZodLiteral<Verb> } & Fields,
+  z.core.$strict
+>;
+
+export interface StepKind<Verb extends string, Fields extends Shape> {
+  /** Its descriptions are what `vigosim faults`, the reference and editors show. */
+  readonly form: Form<Verb, Fields>;
+  readonly play: (step: z.output<Form<Verb, Fields>>, operator: Operator) => void;
+  /** Why real processes cannot play it, if they cannot. */
+  readonly notReal?: string;
+}
+
+export function stepKind<Verb extends string, Fields extends Shape>(
+  verb: Verb,
+  { about, fields, ...rest }: { about: string; fields: Fields } & Omit<StepKind<Verb, Fields>, "form">,
+): StepKind<Verb, Fields> {
+  return { form: z.strictObject({ at, id, do: z.literal(verb), ...fields }).describe(about), ...rest };
+}
+
+/** The field of most steps that says where the order is given. */
+export const on = name("The bolt that gets the request.");
+
+/** The key of a server that a step may leave out. */
+export function keyOrNull(operator: Operator, server: string | undefined): BoltId | null {
+  return server === undefined ? null : operator.keyOf(server);
+}
