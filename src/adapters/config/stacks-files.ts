@@ -7,7 +7,8 @@ import { fileLimits } from "../../core/policy/file-source.ts";
 import { escapeBraces } from "../../core/policy/fill.ts";
 import type { Crate } from "../../core/policy/policy.ts";
 import { holdsPrivateKey } from "../../core/policy/private-keys.ts";
-import { resourceLimits, type FileResource, type FileSource, type Resource } from "../../core/policy/resource.ts";
+import { resourceLimits } from "../../core/policy/resource-limits.ts";
+import type { FileResource, FileSource, Resource } from "../../core/policy/resource.ts";
 import { linesPath } from "../../core/policy/validity.ts";
 import { digestOfOpen } from "../os/files.ts";
 import { NotPlain, openPlainFile } from "../os/plain-file.ts";
@@ -35,10 +36,9 @@ export class StacksFiles {
   /** The crate with the sources that its file names; what is wrong with them is added to `problems`. */
   resolve(crate: Crate, { value, problemAt }: YamlFile<CrateFile>, problems: Problem[]): Crate {
     const resources = crate.resources.map((resource, at): Resource => {
-      const form = value.resources[at];
-      const path = form !== undefined && "file" in form ? form.source : undefined;
+      const path = value.resources[at]?.["source"];
       // The source of a file that is taken away may be gone already.
-      if (path === undefined || resource.kind !== "file" || resource.ensure === "absent") return resource;
+      if (typeof path !== "string" || resource.kind !== "file" || resource.ensure === "absent") return resource;
       const source = this.#found.get(path) ?? this.#withFile(path, (descriptor) => this.#measure(path, descriptor));
       this.#found.set(path, source);
       const found = "digest" in source ? this.#withSource(resource, source) : source;
@@ -49,7 +49,10 @@ export class StacksFiles {
     return { ...crate, resources };
   }
 
-  /** What a source shows of being private. Its mode says nothing where envoys.vgo is closed too, as by a umask. */
+  /**
+   * Whether a source looks private. Its mode is ignored if others cannot read envoys.vgo either, as with a strict
+   * umask.
+   */
   privacyOf({ path }: FileSource): Privacy {
     const isClosed = (status?: { readonly mode: number }): boolean =>
       status !== undefined && (status.mode & constants.S_IROTH) === 0;
@@ -64,7 +67,7 @@ export class StacksFiles {
     return privacy;
   }
 
-  /** The text of a template goes into the policy, as if it stood in the crate. */
+  /** The file with its source. The text of a template is copied into the policy, as if it stood in the crate. */
   #withSource(file: FileResource, source: FileSource): FileResource | Complaint {
     if (file.template === undefined) return { ...file, source };
     const most = resourceLimits.contentBytes;

@@ -1,6 +1,6 @@
 /**
- * Fills stacks/ from a published policy (PO-28). The folder stays, as it may be a checkout or a mount; nothing in it is
- * touched before all new files are on its disk, and what gives way is kept.
+ * Fills stacks/ from a published policy (PO-28). The folder itself stays, as it may be a checkout or a mount. Nothing
+ * in it is touched before all new files are on its disk, and replaced or removed files are kept.
  *
  *   new files -> .pulls/TIME/new/ ;  old ones -> .pulls/TIME/ ;  new ones into place  (a failure moves all back)
  */
@@ -21,13 +21,14 @@ import { setImmediate } from "node:timers/promises";
 import { sha256Hex } from "../../core/kernel/digest.ts";
 import { quoted } from "../../core/kernel/text.ts";
 import { hasSecrets } from "../../core/policy/codec.ts";
-import { fileLimits, filesOf, isSourcePath } from "../../core/policy/file-source.ts";
+import { fileLimits, filesOf } from "../../core/policy/file-source.ts";
 import type { Policy } from "../../core/policy/policy.ts";
 import type { FileSource } from "../../core/policy/resource.ts";
 import { cratesFolder, linesFolder, linesPath } from "../../core/policy/validity.ts";
 import type { PullReport } from "../../core/protocol/policy.ts";
 import { NotPlain, openPlainFile } from "../os/plain-file.ts";
 import { Refused, storageRefusal, systemCode } from "../os/refused.ts";
+import { isSourcePath } from "../../core/policy/kinds/files.ts";
 
 /** The bytes with this digest; null when they cannot be had. */
 export type FileReader = (file: Pick<FileSource, "path" | "digest">) => Promise<Uint8Array | null>;
@@ -142,7 +143,7 @@ async function stage(
   if (old?.isFile() === true) await chmod(staged, old.mode & widestMode);
 }
 
-/** True when files gave way. */
+/** Moves the old files away and the new ones into place. Returns whether there were old ones. */
 function turnOver(work: string, { folder, written, removed }: FolderChanges): boolean {
   const old = [...written, ...removed].filter((path) => statusOf(join(folder, path)) !== undefined);
   const moved: (readonly [from: string, to: string])[] = [];

@@ -1,6 +1,7 @@
 /** Users and groups come before what needs them, whatever the order of a policy (RS-47). */
+import { isAbsent } from "../../../../core/policy/merge.ts";
 import type { GroupResource, Resource, UserResource } from "../../../../core/policy/resource.ts";
-import { foldersAbove } from "../../../../core/policy/subject.ts";
+import { foldersAbove, accountsOf } from "../../../../core/policy/subject.ts";
 import { newHome } from "./user-home.ts";
 
 type Account = UserResource | GroupResource;
@@ -10,7 +11,7 @@ export function accountsNeeded(resources: readonly Resource[]): readonly (readon
   const accounts = resources.filter((one) => one.kind === "user" || one.kind === "group");
   if (accounts.length === 0) return [];
   const users = accounts.filter((one) => one.kind === "user");
-  // Groups last: a resource for a group counts more than the user that would bring it along.
+  // Groups come last, so that a `group` resource overrides the user that would create a group of its name.
   const givers = new Map(
     [...users, ...accounts.filter(({ kind }) => kind === "group")].flatMap((account) =>
       gives(account).map((what) => [what, account] as const),
@@ -33,15 +34,12 @@ function gives(account: Account): readonly string[] {
 }
 
 function needs(resource: Resource): readonly string[] {
-  if ("ensure" in resource && resource.ensure === "absent") return [];
-  // A user that goes takes the empty group of its name along.
+  if (isAbsent(resource)) return [];
+  // Removing a user also removes the empty group of its name, so a group comes after that removal.
   if (resource.kind === "group") return [`no user ${resource.name}`];
-  if (resource.kind === "cron") return [`user ${resource.user}`];
-  if (resource.kind === "user") {
-    return [resource.group ?? resource.name, ...(resource.groups ?? [])].map((group) => `group ${group}`);
-  }
-  if (!("path" in resource)) return [];
+  const accounts = accountsOf(resource);
+  if (resource.kind === "user" && resource.group === undefined) return [`group ${resource.name}`, ...accounts];
+  if (!("path" in resource)) return accounts;
   const paths = [...foldersAbove(resource.path), ...(resource.kind === "directory" ? [resource.path] : [])];
-  const owners = "owner" in resource ? [`user ${resource.owner ?? ""}`, `group ${resource.group ?? ""}`] : [];
-  return [...owners, ...paths.map((path) => `home ${path}`)];
+  return [...accounts, ...paths.map((path) => `home ${path}`)];
 }

@@ -1,19 +1,20 @@
 /**
- * Folders come before what lies in them, and go after it, whatever the order of a policy (RS-29). Agents see to it and
- * not bolts, because only they know all paths, and the catalog of a policy stays the same for all releases.
+ * Orders resources so that a folder is created before its content and removed after it, whatever the order of a policy
+ * (RS-29). Agents do this and not bolts, because only agents know all paths, and the catalog of a policy stays the same
+ * for all releases.
  */
-import { resolve } from "node:path/posix";
-import { resourceId, type Resource } from "../../../../core/policy/resource.ts";
+import { resourceId, kindOf, type Resource } from "../../../../core/policy/resource.ts";
 import { foldersAbove } from "../../../../core/policy/subject.ts";
 import { accountsNeeded } from "../accounts/account-order.ts";
+import { neededFolderOf } from "../behaviors.ts";
 
 type Entry = Extract<Resource, { readonly path: string }>;
 /** The ids of the resources that come before the one with this id. */
 type Earlier = ReadonlyMap<string, Set<string>>;
 
 /**
- * The resources in the order given, which has to keep all relations; only a folder that is needed moves ahead, with all
- * that it needs itself. Where folders and relations contradict each other, relations count.
+ * The resources in the given order, which must satisfy all relations. Only a folder that is needed moves ahead, with
+ * all that it needs itself. Where folders and relations contradict each other, relations win.
  */
 export function foldersFirst(resources: readonly Resource[]): readonly Resource[] {
   const earlier = earlierOf(resources);
@@ -28,7 +29,7 @@ export function foldersFirst(resources: readonly Resource[]): readonly Resource[
   return ordered;
 }
 
-/** The resource to apply next, for the first one left to be applied soon. */
+/** The resource to apply next: `first` itself, or what it needs and that needs nothing else. */
 function nextOf(first: string, earlier: Earlier, left: ReadonlyMap<string, Resource>): string {
   const neededBy = (id: string): string | undefined => [...(earlier.get(id) ?? [])].find((other) => left.has(other));
   const passed = new Set<string>();
@@ -39,7 +40,7 @@ function nextOf(first: string, earlier: Earlier, left: ReadonlyMap<string, Resou
     id = needed;
     needed = neededBy(id);
   }
-  // In a ring the first one is next: the order given has all its relations behind it.
+  // In a cycle `first` is next, because the given order has already satisfied its relations.
   return needed === undefined ? id : first;
 }
 
@@ -51,7 +52,7 @@ function earlierOf(resources: readonly Resource[]): Earlier {
   for (const one of resources) for (const notified of one.notify) add(notified, resourceId(one));
   for (const [one, account] of accountsNeeded(resources)) add(resourceId(one), resourceId(account));
   const entries = resources.filter((one): one is Entry => "path" in one);
-  const made = byPath(entries.filter(({ kind, ensure }) => ensure === "present" && isFolder(kind)));
+  const made = byPath(entries.filter((one) => one.ensure === "present" && kindOf(one).isFolder === true));
   const removed = byPath(entries.filter(({ kind, ensure }) => ensure === "absent" && kind === "directory"));
   for (const one of resources) {
     const id = resourceId(one);
@@ -64,30 +65,20 @@ function earlierOf(resources: readonly Resource[]): Earlier {
   return earlier;
 }
 
-function isFolder(kind: Resource["kind"]): boolean {
-  return kind === "directory" || kind === "symlink";
-}
-
 function byPath(entries: readonly Entry[]): ReadonlyMap<string, string> {
   return new Map(entries.map((entry) => [entry.path, resourceId(entry)]));
 }
 
 /** The paths that have to be there first, each with all folders above it. */
 function neededFolders(resource: Resource): readonly (readonly string[])[] {
-  if (resource.kind === "command") return resource.cwd === null ? [] : [wholeWay(resource.cwd)];
-  if (resource.kind === "user") return resource.home === undefined ? [] : [foldersAbove(resource.home)];
-  if (!("path" in resource)) return [];
-  const above = foldersAbove(resource.path);
-  if (resource.kind !== "symlink") return [above];
-  // What lies behind a link needs the folder that it leads to.
-  return [above, wholeWay(resolve(resource.path, "..", resource.target))];
+  const above = "path" in resource ? [foldersAbove(resource.path)] : [];
+  const other = neededFolderOf(resource);
+  return other === null ? above : [...above, [...foldersAbove(other), other]];
 }
 
-function wholeWay(path: string): readonly string[] {
-  return [...foldersAbove(path), path];
-}
-
-/** The id of the last path that has one; the ones above are its own concern. */
+/**
+ * The id of the resource for the deepest of these paths. That resource is in turn ordered with the folders above it.
+ */
 function nearest(ids: ReadonlyMap<string, string>, paths: readonly string[]): readonly string[] {
   const found = paths.findLast((path) => ids.has(path));
   const id = found === undefined ? undefined : ids.get(found);
