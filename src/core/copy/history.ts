@@ -1,6 +1,9 @@
 /**
- * Positions and their ancestry (SB-3). A digest proves a position while the replication log has it. Beyond the log,
- * timelines do: each process writes under one of its own, so a disk that was put back never continues an old one.
+ * Decides whether one database is an earlier state of another (SB-3). A position identifies a commit by its number and
+ * by a digest that chains it to all earlier commits.
+ *
+ * While the replication log still has that commit, the digests are compared. For older commits the timelines are: each
+ * server process writes under a new timeline, so a restored disk never continues an old one.
  */
 import { concat } from "../kernel/bytes.ts";
 import { sha256Hex } from "../kernel/digest.ts";
@@ -8,7 +11,7 @@ import { encodeUtf8 } from "../kernel/utf8.ts";
 import type { Position } from "../protocol/copy.ts";
 import type { Write } from "../protocol/durable.ts";
 
-/** A setting of the primary, and so of its copy. */
+/** Stored as a setting in the primary's database, so its copy has it too. */
 export interface History {
   readonly sync: "none" | "one";
   /** Whether a standby has answered since one was named. */
@@ -18,7 +21,7 @@ export interface History {
 }
 
 export const historySetting = "copy-history";
-/** A copy from before so many starts counts as diverged. */
+/** A copy that is more than this many starts of the primary behind counts as diverged. */
 export const timelinesMax = 1_000;
 
 export function historyText({ sync, isPaired, timelines }: History): string {
@@ -31,14 +34,16 @@ export function parseHistory(text = ""): History {
   return { sync: sync === "one" ? "one" : "none", isPaired: paired === "paired", timelines };
 }
 
-/** The position of a commit of these bytes. */
+/** The position of the commit that writes these bytes after `before`. */
 export function positionAfter(before: Position | null, bytes: Uint8Array, timeline: string, wallMs: number): Position {
   const number = (before?.number ?? 0) + 1;
   const digest = sha256Hex(concat(encodeUtf8(`${before?.digest ?? ""} ${timeline} ${wallMs} `), bytes), 32);
   return { number, digest, timeline, wallMs };
 }
 
-/** Whether a position is this head or led to it. `logged`: the one of that number in the head's log, if it is there. */
+/**
+ * Whether `position` is `head` or an ancestor of it. `logged` is the entry of that number in the head's log, if any.
+ */
 export function leadsTo(position: Position, head: Position, { timelines }: History, logged?: Position): boolean {
   if (position.number > head.number) return false;
   const timeline = timelines.findLast(({ from }) => from <= position.number)?.id;
@@ -47,7 +52,7 @@ export function leadsTo(position: Position, head: Position, { timelines }: Histo
   return digest === undefined ? timeline === position.timeline : digest === position.digest;
 }
 
-/** Says where a database stands, and empties its log. */
+/** The write that sets the position of a database and empties its replication log. */
 export function positionWrite(position: Position): Extract<Write, { type: "log" }> {
   const entry = { position, offset: 0, bytes: new Uint8Array(0) };
   return { type: "log", entry, keepFrom: { number: position.number, offset: 0 } };

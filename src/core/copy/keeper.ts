@@ -1,6 +1,6 @@
 /**
- * The standby's end of one copy, as a state machine. A message leads to a reply, or to one operation on the disk whose
- * outcome leads to the reply.
+ * The standby's end of one copy of a primary's database, as a state machine. A message leads to a reply, or to one disk
+ * operation whose outcome leads to the reply. A seed is a full transfer that replaces the copy when it is complete.
  *
  *   closed --opened--> no copy, or a whole one --append--> whole, further        a failed operation --> closed
  *   beside it: begin-seed --> seeding --finish-seed--> whole
@@ -26,9 +26,9 @@ export interface Keeper {
   isSeeding: boolean;
   bytes: number;
   problem: Refusal | null;
-  /** Those of the whole copy. They are looked up, and never enter the standby's own ledger (SB-1). */
+  /** The envoy records of the complete copy. They serve look-ups, and never enter the standby's own ledger (SB-1). */
   readonly records: Map<EnvoyId, EnvoyRecord>;
-  /** Who has or had each hostname. */
+  /** The envoys that have or had each hostname. */
   readonly holders: Map<Hostname, readonly EnvoyId[]>;
 }
 
@@ -41,7 +41,7 @@ export function newKeeper(): Keeper {
   return { ...nothing, isOpen: false, isSeeding: false, problem: null };
 }
 
-/** The keeper must be open. */
+/** Handles a message of the primary. The keeper must be open. */
 export function onCopyMessage(
   keeper: Keeper,
   message: CopyMessage | Malformed,
@@ -100,7 +100,7 @@ function append(
 }
 
 function commit(keeper: Keeper, to: "copy" | "seed", writes: Write[] | Malformed, last: Write[]): KeeperAction {
-  // SB-12: nothing is skipped.
+  // SB-12: a write that cannot be decoded stops the copy; it is never skipped.
   if (writes instanceof Malformed) return refuse(keeper, copyNewer(writes.message));
   return { operation: { type: "commit", to, writes: [...writes, ...last] } };
 }
@@ -136,25 +136,26 @@ function onOpened(keeper: Keeper, saved: SavedState | null): void {
   if (saved?.log === undefined) return;
   keeper.head = { position: saved.log.position, history: saved.settings.get(historySetting) ?? "" };
   keeper.upToMs = saved.log.position.wallMs;
-  for (const { record } of saved.envoys) index(keeper, record);
+  for (const { record } of saved.envoys) indexRecord(keeper, record);
 }
 
 function onAppended(keeper: Keeper, writes: readonly Write[]): void {
   let history = keeper.head?.history ?? "";
   for (const write of writes) {
-    if (write.type === "envoy") index(keeper, write.record);
+    if (write.type === "envoy") indexRecord(keeper, write.record);
     else if (write.type === "setting" && write.name === historySetting) history = write.value;
     else if (write.type === "log") keeper.head = { position: write.entry.position, history };
   }
   keeper.upToMs = keeper.head?.position.wallMs ?? 0;
 }
 
-function index({ records, holders }: Keeper, record: EnvoyRecord): void {
+function indexRecord({ records, holders }: Keeper, record: EnvoyRecord): void {
   const known = holders.get(record.hostname) ?? [];
   if (!known.includes(record.envoy)) holders.set(record.hostname, [...known, record.envoy]);
   records.set(record.envoy, record);
 }
 
+/** The records in the copy that have one of these keys, or currently have this hostname. */
 export function copiedRecords({ records, holders }: Keeper, { envoys, hostname }: CopiedEnvoysQuery): EnvoyRecord[] {
   const named = (hostname === null ? undefined : holders.get(hostname)) ?? [];
   const keys = new Set([...envoys, ...named.filter((envoy) => records.get(envoy)?.hostname === hostname)]);

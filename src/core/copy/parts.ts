@@ -1,6 +1,7 @@
 /**
- * Messages about a copy in parts that fit a frame, one call for each. The last part of a question is answered with the
- * first part of the reply; every other part with `noPart`, which asks for the next.
+ * Splits the messages between a primary and its standby into parts that fit a frame, and joins them again. Each part is
+ * one call. The last part of a request is answered with the first part of the reply; every other part is answered with
+ * `noPart`, which asks for the next.
  */
 import { concat, Malformed } from "../kernel/bytes.ts";
 import type { CopyPart } from "../wire/frame.ts";

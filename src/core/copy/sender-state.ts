@@ -1,4 +1,9 @@
-/** The state of the primary's end of a copy, what it may read, and what it can ask for. */
+/**
+ * The state, inputs and actions of the sender (sender.ts): the primary's end of the copy that its standby keeps.
+ *
+ * A position identifies a commit. A seed is a full transfer of the database: a scan of all tables, and then a replay of
+ * the commits that were made during the scan.
+ */
 import type { Refusal } from "../kernel/refusal.ts";
 import { micros, type Micros } from "../kernel/time.ts";
 import {
@@ -15,22 +20,22 @@ import type { CopyHead, CopyMessage } from "../wire/copy-messages.ts";
 import type { Verifier } from "../wire/signatures.ts";
 import type { History } from "./history.ts";
 
-/** One at a time; its outcome comes before the next. */
+/** The sender has one action under way at a time, and gets its outcome before it asks for the next. */
 export type SenderAction =
   | { readonly type: "ask"; readonly message: CopyMessage }
   | { readonly type: "load"; readonly query: LogQuery | ScanQuery }
-  /** Commits that a standby has answered. */
+  /** Records in the database that a standby has answered. */
   | { readonly type: "pair" }
-  /** On the seed of its own database. */
+  /** Performs an operation on the seed that will replace the primary's own database. */
   | { readonly type: "restore"; readonly operation: CopyOperation }
   | { readonly type: "restart" };
 
 export type SenderPhase =
   | { readonly type: "greeting" }
   | { readonly type: "comparing"; readonly copy: CopyHead }
-  /** `base`: the position at the first page. */
+  /** `base` is the primary's position when the first page was read. */
   | { readonly type: "scanning"; readonly cursor: ScanCursor; readonly base: Position | null }
-  /** `end`: the position at the last page. */
+  /** `end` is the primary's position when the last page was read. */
   | { readonly type: "replaying"; readonly at: Position; readonly end: Position }
   | { readonly type: "following" }
   | { readonly type: "restoring"; readonly at: Position; readonly cursor: ScanCursor };
@@ -52,26 +57,26 @@ export interface Check {
 
 export interface Sender {
   phase: SenderPhase;
-  /** To be done before the phase goes on. */
+  /** Actions that run before the phase continues. */
   queue: SenderAction[];
-  /** Whether the standby's answer on this stream was judged. */
+  /** Whether the standby's greeting on this stream has been evaluated. */
   isHeard: boolean;
-  /** The position of the copy as last told; `acknowledged` only if it is one of this history. */
+  /** The position that the standby last reported. It is `acknowledged` only if it is in the primary's history. */
   copyAt: number | null;
   acknowledged: Position | null;
   problem: Refusal | null;
   /** Why the next greeting leads to a seed. */
   reseed: "ordered" | "out-of-step" | null;
-  /** The digest at which a seed was to be finished, until the standby says that it was. */
+  /** The digest sent with `finish-seed`, kept until the standby acknowledges it. */
   finishing: string | null;
-  /** Seeds in a row during which more was written than the log keeps. */
+  /** The number of seeds in a row that failed because more was written meanwhile than the log keeps. */
   overruns: number;
   /** The copy was last seen to have writes that this starting server can take back. */
   isCopyAhead: boolean;
   check: Check | null;
   failures: number;
   retryAt: Micros;
-  /** Leaves the processor to check-ins, unless somebody waits for the copy. */
+  /** The sender rests until then to leave the processor to check-ins, unless somebody waits for the copy. */
   restUntil: Micros;
   heartbeatAt: Micros;
 }
@@ -81,10 +86,10 @@ export interface SenderView {
   /** The newest commit on the primary's disk; null before its first logged one. */
   readonly head: Position | null;
   readonly history: History;
-  /** Null once the bolt has started. `seenMs`: the latest time in its database. */
+  /** Null once the bolt has started. `seenMs` is the latest time recorded in its database. */
   readonly starting: { readonly seenMs: number } | null;
   readonly isAwaited: boolean;
-  /** Older runs are being deleted, on each side in an order of its own. */
+  /** A check skips runs before this time, because each side deletes them in its own order. */
   readonly retainedSinceMs: number;
   readonly pageRecords: number;
   readonly verifier: Verifier;
@@ -99,14 +104,14 @@ export function newSender(): Sender {
 
 export const firstCursor: ScanCursor = { table: copiedTables[0], after: "" };
 
-/** Null at the end of the last table. `next`: that of the page at this cursor. */
+/** The cursor of the next page, given `next` of the page just read. Null after the end of the last table. */
 export function cursorAfter({ table }: ScanCursor, next: string | null): ScanCursor | null {
   if (next !== null) return { table, after: next };
   const following = copiedTables[copiedTables.indexOf(table) + 1];
   return following === undefined ? null : { table: following, after: "" };
 }
 
-/** Records in a page, of the tables where one can have megabytes. */
+/** Smaller page sizes for the tables in which one record can have megabytes. */
 const largeRecords: Partial<Record<CopiedTable, number>> = { policies: 1, settings: 8 };
 
 export function scanAt({ table, after }: ScanCursor, { pageRecords }: SenderView, heldSinceMs = 0): ScanQuery {

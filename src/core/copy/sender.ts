@@ -1,5 +1,6 @@
 /**
- * The primary's end of a copy, as a state machine: `nextAction` says what to do, and the outcome moves it on.
+ * The primary's end of the copy that its standby keeps, as a state machine: `nextAction` says what to do, and the
+ * outcome moves it on. sender-state.ts explains positions and seeds.
  *
  *   greeting --> comparing --the copy is behind or equal--> following --the log has a gap--.
  *      |             |--it is ahead, and the bolt has not started--> restoring --> restart  |
@@ -21,16 +22,16 @@ import { copyDiverged, copyNewer, copyPaused, outOfStep, seedOverrun } from "./r
 import { cursorAfter, firstCursor, scanAt, type Sender, type SenderAction, type SenderView } from "./sender-state.ts";
 
 const heartbeatEvery = ofMs(10_000);
-/** Commits that nobody waits for go out together. */
-const gatherFor = ofMs(50);
-/** A seed rests so many times as long as a full page took to load. */
+/** Commits that nobody waits for are collected for this long and sent together. */
+const batchFor = ofMs(50);
+/** After a full page, a scan rests this many times as long as the page took to load. */
 const restFactor = 15;
 const restMax = ofMs(250);
 
 type ScanPage = Extract<LoadPage, { type: "scan" }>;
 type Page = Extract<CopyMessage, { type: "page" }>;
 
-/** What to do now, or when to look again. */
+/** Returns the next action, or the time at which to ask again. */
 export function nextAction(sender: Sender, view: SenderView): SenderAction | Micros {
   if (view.now < sender.retryAt) return sender.retryAt;
   const queued = sender.queue.shift();
@@ -45,9 +46,9 @@ export function nextAction(sender: Sender, view: SenderView): SenderAction | Mic
     case "scanning":
       return { type: "load", query: scanAt(phase.cursor, view) };
     case "replaying":
-      // SB-9: pages are of different moments, so the seed is whole only where the scan ended.
+      // SB-9: the pages were read at different moments, so the seed is consistent only once the replay reaches `end`.
       if (phase.at.number < phase.end.number) return loadLog(phase.at.number + 1, phase.end);
-      // An old copy at the same position could not be told from the seed.
+      // If the old copy has the same position, a later greeting cannot show whether the seed replaced it.
       sender.finishing = phase.at.digest === sender.acknowledged?.digest ? null : phase.at.digest;
       return ask({ type: "finish-seed", position: phase.at, keepsPrevious: sender.reseed === "ordered" });
     case "following":
@@ -78,13 +79,13 @@ function loadLog(from: number, to: Position): SenderAction {
   return { type: "load", query: { type: "log", from, to: to.number } };
 }
 
-/** Begins anew at once. */
+/** Starts over with a greeting at once. */
 export function greet(sender: Sender): void {
   [sender.phase, sender.queue] = [{ type: "greeting" }, []];
   sender.retryAt = sender.restUntil = sender.heartbeatAt = micros(0);
 }
 
-/** Begins anew in a while. Without a problem the standby gave no answer. */
+/** Starts over after a backoff. A null `problem` means that the standby gave no answer. */
 export function onFailure(sender: Sender, problem: Refusal | null, now: Micros): void {
   greet(sender);
   sender.problem = problem ?? sender.problem;
@@ -112,7 +113,7 @@ function onAcknowledged(sender: Sender, position: Position, { now, head }: Sende
   [sender.problem, sender.reseed, sender.failures] = [null, null, 0];
   [sender.finishing, sender.overruns] = [null, 0];
   sender.heartbeatAt = after(now, heartbeatEvery);
-  if (position.number === head?.number) sender.restUntil = after(now, gatherFor);
+  if (position.number === head?.number) sender.restUntil = after(now, batchFor);
 }
 
 function onHead(sender: Sender, copy: CopyHead | null): void {
@@ -125,7 +126,7 @@ function onHead(sender: Sender, copy: CopyHead | null): void {
 function compare(sender: Sender, copy: CopyHead, logged: Position | undefined, view: SenderView): void {
   const isBehind = view.head !== null && leadsTo(copy.position, view.head, view.history, logged);
   [sender.acknowledged, sender.isHeard, sender.isCopyAhead] = [isBehind ? copy.position : null, true, false];
-  // SB-29: only the reply was lost. Another seed would replace `.previous`.
+  // SB-29: the seed was finished, and only the reply was lost. Another seed would replace `.previous`.
   if (copy.position.digest === sender.finishing) sender.reseed = null;
   if (sender.reseed === "ordered" || (isBehind && sender.reseed !== null)) return beginSeed(sender);
   if (isBehind) {
@@ -138,11 +139,14 @@ function compare(sender: Sender, copy: CopyHead, logged: Position | undefined, v
     sender.phase = { type: "restoring", at: copy.position, cursor: firstCursor };
     return void sender.queue.push({ type: "restore", operation: { type: "begin-seed" } });
   }
-  // SB-10: only an operator gives up what the copy alone has.
+  // SB-10: only an operator may discard writes that exist only in the copy.
   onFailure(sender, copyDiverged(copy.position), view.now);
 }
 
-/** A database without a position is empty or from before the pair, unless it was in use after the copy's last write. */
+/**
+ * Whether a starting primary may restore its database from the copy. A database without a position is empty or older
+ * than the pair, so it may be replaced unless it was in use after the copy's last write.
+ */
 function mayTakeBack({ position, history }: CopyHead, { starting, head }: SenderView): boolean {
   if (starting === null) return false;
   return head === null ? starting.seenMs <= position.wallMs : leadsTo(head, position, parseHistory(history));
@@ -153,7 +157,7 @@ function beginSeed(sender: Sender): void {
   sender.queue = [{ type: "pair" }, ask({ type: "begin-seed" })];
 }
 
-/** Loads and commits end in order, so the page is of the position `view.head`. */
+/** Loads and commits complete in order, so the page shows the database at `view.head`. */
 export function onLoaded(sender: Sender, query: LoadQuery, page: LoadPage, took: Micros, view: SenderView): void {
   if (page.type === "log" && query.type === "log") return onEntries(sender, query.from, page.entries, view);
   if (page.type !== "scan" || query.type !== "scan")
@@ -168,7 +172,7 @@ function onEntries(sender: Sender, from: number, entries: readonly LogEntry[], v
   const last = entries.at(-1)?.position;
   if (phase.type === "comparing") return compare(sender, phase.copy, last, view);
   const hasGap = entries.some(({ position, bytes }, at) => position.number !== from + at || bytes.length === 0);
-  // SB-8: what the log has dropped only a seed can bring.
+  // SB-8: only a seed can bring commits that the log has dropped.
   if (last === undefined || hasGap) {
     if (phase.type === "replaying") sender.overruns++;
     return beginSeed(sender);
@@ -185,7 +189,8 @@ function onScanned(sender: Sender, query: ScanQuery, { writes, next }: ScanPage,
   const { phase, check } = sender;
   const bytes = encodeWrites(writes);
   if (phase.type === "scanning") {
-    // A replay would repeat evidence, which has no key: all of it is in the first page.
+    // The replay starts after the first page, which has all evidence. Evidence has no key, so replaying it from an
+    // earlier position would store it twice.
     const base = phase.base ?? head;
     const cursor = cursorAfter(query, next);
     sender.phase = cursor === null ? { type: "replaying", at: base, end: head } : { type: "scanning", cursor, base };

@@ -1,4 +1,4 @@
-/** The bolts that `policy.accept` trusts with the machines of this one: with their policy, and with serving them. */
+/** Applies `policy.accept`: the bolts whose policies may run on this bolt's machines, and that may serve them. */
 import type { BoltId } from "../kernel/id.ts";
 import type { Refusal } from "../kernel/refusal.ts";
 import { boltNamed, nameOf, ownName } from "../roster/names.ts";
@@ -9,7 +9,7 @@ export function accepts({ config: { policyAccept }, self, roster }: World, bolt:
   return policyAccept.some((text) => boltNamed(text, roster.view()) === bolt);
 }
 
-/** Why no envoy goes to this bolt, or at its order (KE-8); null when it is accepted. */
+/** The refusal to move an envoy to this bolt, or at its order (KE-8); null when the bolt is accepted. */
 export function whyNotAccepted(bolt: BoltId, world: World): Refusal | null {
   if (accepts(world, bolt)) return null;
   const own = ownName(world);

@@ -1,7 +1,7 @@
 /**
- * The context of a room: the world it reads and the effects it can request. A room never sees another room. Outcomes
- * come back as plain data, tagged with the continuation that the room gave, never as a closure, so that the state of a
- * machine stays plain.
+ * The context of a room (one feature of a bolt): the shared state that it reads and the effects that it can request. A
+ * room never sees another room. With each request it passes a continuation, which says what to do with the outcome.
+ * Continuations are plain data, never closures, so that the whole state of a bolt can be saved and compared.
  */
 import type { BoltId, EnvoyId, RowId } from "../kernel/id.ts";
 import type { AgentReply, Software } from "../fleet-model/agent.ts";
@@ -33,7 +33,7 @@ import type { Question } from "./gather.ts";
 import type { PeerSettings } from "../protocol/pair.ts";
 import type { CopyStatus } from "../protocol/copy.ts";
 
-/** The number of one call, ours or another's, until it is answered. */
+/** Identifies a call, outgoing or incoming, until it is answered. */
 export type CallId = number;
 
 /** The configuration of a bolt; `reconfigure` may change parts of it. */
@@ -45,11 +45,11 @@ export interface BoltConfig {
   readonly addresses: { readonly grpc: readonly string[]; readonly api: readonly string[] };
   readonly tier1Us: Micros;
   readonly tier2Us: Micros;
-  /** null: three intervals of each author. */
+  /** The age at which a peer counts as stale. Null means three of that peer's beacon intervals. */
   readonly staleAfterUs: Micros | null;
   /** The interval at which agents check in. */
   readonly checkinUs: Micros;
-  /** The time for which runs are kept at least. */
+  /** Runs are kept for at least this long. */
   readonly retentionUs: Micros;
   /** The source of answers about the fleet when a request names none. */
   readonly fallbackAdmin: ReadSource;
@@ -62,22 +62,24 @@ export interface BoltConfig {
   readonly license: Uint8Array;
   /** Whether the license counts the envoys of this bolt or those of all bolts. */
   readonly licenseMode: "local" | "aggregate";
-  /** `noPeers` unless given. */
+  /** Defaults to `noPeers`. */
   readonly peers?: PeerSettings;
-  /** Where the key belonged before; given only at a start without rows, which means that the database is lost. */
+  /** The spanner that the key belonged to. Given only at a start without rows, when the database has been lost. */
   readonly former?: Belonging;
 }
 
 /** The spanner of a key, as its host remembers it outside of the database. */
 export interface Belonging {
   readonly genesis: RowId;
-  /** `alone`: its only member, as every standalone server without a standby is. `out`: it left or was removed. */
+  /** `alone`: it was the only member, like any standalone server without a standby. `out`: it left or was removed. */
   readonly was: "alone" | "member" | "out";
-  /** The enrollment tokens that its PROFILE names as revoked; the next PROFILE would else make them valid again. */
+  /**
+   * The enrollment tokens that its PROFILE lists as revoked. A new PROFILE without them would make them valid again.
+   */
   readonly revoked: readonly string[];
 }
 
-/** An envoy of this bolt, with its software once it has checked in; of any other what its agent is to be told. */
+/** Either the envoy is served here (`software` is known once it has checked in), or this is the reply to its agent. */
 export type AgentStanding =
   | { readonly type: "here"; readonly hostname: Hostname; readonly software: Software | undefined }
   | Extract<AgentReply, { type: "wait" | "refused" }>;
@@ -85,12 +87,12 @@ export type AgentStanding =
 /** The shared state that every room may read. */
 export interface World {
   readonly now: Micros;
-  /** The wall time that counts, in ms: that of the clock, but never below the floor on disk. */
+  /** The wall time to act on, in ms: the clock's reading, but never below the floor that is stored on disk. */
   readonly wallMs: number;
   /** The reading of the clock itself, in ms, for other bolts to compare with theirs. */
   readonly clockMs: number;
   readonly self: BoltId | null;
-  /** The incarnation of this bolt now; `ownIncarnations` has all of this process, for a peer can make it jump. */
+  /** The current incarnation. A peer can make it jump, so `ownIncarnations` lists all that this process has had. */
   readonly incarnation: number;
   readonly ownIncarnations: ReadonlySet<number>;
   readonly config: BoltConfig;
@@ -113,27 +115,27 @@ export interface World {
   /** The envoys that match a key, a hostname or the beginning of one, in the copy held here of another bolt's fleet. */
   locationsFrom(by: BoltId, envoy: FleetKey | string): readonly EnvoyLocation[];
   standingOf(envoy: FleetKey): AgentStanding;
-  /** The envoys here whose agents are older than this build, after so many. */
+  /** One page of this bolt's envoys whose agents are older than this build, skipping the first `from`. */
   oldAgents(from: number): OldAgentsPage;
   /** The numbers of the recent versions that rollbacks have withdrawn. */
   withdrawnVersions(): readonly number[];
   /** The envoys of all bolts whose key two machines use. */
   duplicates(): readonly DuplicateEnvoy[];
-  /** The envoys of all bolts that are between two of them. */
+  /** The envoys, of any bolt, that are moving from one bolt to another. */
   readonly moving: MovingView;
   /** The peers with an open stream. */
   readonly links: ReadonlySet<BoltId>;
   /** Why the disk takes no writes; null while it does. */
   readonly storeFailed: StoreFailure | null;
-  /** Of the copy at its standby and of those kept here; null if it never had `peers`. */
+  /** The status of the copy at this bolt's standby and of the copies kept here; null if `peers` was never set. */
   readonly copy: CopyStatus | null;
 }
 
-/** Why a call of ours ended without a reply. `perhapsDone`: the request may have arrived. */
+/** Why an outgoing call ended without a reply. `perhapsDone` means that the request may have arrived. */
 export type CallFailure = {
   readonly why: "unreachable" | "wrong-identity" | "refused" | "late";
   readonly perhapsDone: boolean;
-  /** In a few words for people, where the transport knows more than `why`. */
+  /** The cause in a few words for people, if the transport knows more than `why`. */
   readonly cause?: string;
 };
 export type CallOutcome = { readonly ok: true; readonly reply: PeerReply } | ({ readonly ok: false } & CallFailure);
@@ -145,7 +147,7 @@ const failureTexts: Readonly<Record<CallFailure["why"], string>> = {
   late: "late",
 };
 
-/** The word for people about a bolt that did not give the requested answer. */
+/** The word that tells people why a bolt did not give the requested answer. */
 export function noAnswerText(
   outcome: { readonly ok: true } | (Pick<CallFailure, "why"> & { readonly ok: false }),
 ): string {
@@ -165,7 +167,7 @@ export type Fact =
   | { readonly type: "merged"; readonly rows: readonly SignedRow[]; readonly profiles: readonly SignedProfile[] }
   | { readonly type: "phase"; readonly phase: Phase; readonly why: string }
   | { readonly type: "own-row"; readonly row: SignedRow }
-  /** An accepted `reconfigure`: the bolt applies the settings. */
+  /** A `reconfigure` was accepted, and the bolt applies these settings. */
   | { readonly type: "settings"; readonly settings: LiveSettings }
   /** An entry of the journal is on disk. */
   | { readonly type: "journaled" }
@@ -183,11 +185,11 @@ export type Fact =
       readonly tree: string;
       readonly bytes: Uint8Array;
       readonly comment: string;
-      /** A version that the new one must exceed too. */
+      /** The new version must also be higher than this one. */
       readonly above: number;
       readonly rollback?: Rollback | undefined;
     }
-  /** The policy served from now on is a rollback that pushes, or comes after one; `before` was served until now. */
+  /** The new live policy is a rollback that pushes, or follows one. `before` is the policy that it replaces. */
   | { readonly type: "rolled-back"; readonly before: LivePolicy }
   /** The outcome of `publish`. */
   | {
@@ -195,9 +197,9 @@ export type Fact =
       readonly call: CallId | null;
       readonly outcome: Outcome<{ readonly row: RowId; readonly version: number }>;
     }
-  /** Peers hold this beacon of an earlier incarnation, and it shows another fleet than the one served now. */
+  /** Peers hold this beacon of an earlier incarnation of this bolt, and its fleet differs from the current one. */
   | { readonly type: "past-beacon"; readonly beacon: SignedBeacon }
-  /** The fleet of that beacon. */
+  /** The fleet that such a beacon announced. */
   | { readonly type: "past-fleet"; readonly rows: readonly FleetRow[] }
   /** A peer holds a beacon of ours above our incarnation: the bolt draws one above it. */
   | { readonly type: "jump"; readonly above: number }
@@ -207,20 +209,20 @@ export type Fact =
   | { readonly type: "moved" }
   /** A stream with this member has opened. */
   | { readonly type: "linked"; readonly bolt: BoltId }
-  /** A whole copy is kept here of a primary to which no stream is open; offered again when either may have changed. */
+  /** A complete copy is kept here, and no stream to its primary is open. Repeated when either may have changed. */
   | { readonly type: "primary-away" }
   /** The set of dead bolts changed, or whether a copy of their fleet is held. */
   | { readonly type: "dead-bolts" }
-  /** Another bolt shows, by a higher placement, an envoy that this one serves. */
+  /** Another bolt reports a higher placement for an envoy that this bolt serves. */
   | { readonly type: "served-elsewhere" }
-  /** Another bolt shows envoys that are on record here under other hostnames. */
+  /** Another bolt reports envoys that are on record here under other hostnames. */
   | { readonly type: "renamed"; readonly envoys: readonly (FleetKey & { readonly placement: Placement })[] }
-  /** Rows in memory wait for these rows, which are not here. */
+  /** These rows are missing here, and rows in memory are waiting for them. */
   | { readonly type: "missing-rows"; readonly rows: readonly RowId[] };
 
 /**
- * The events that a bolt notes, each with its text: the kinds of `vigo_notes_total`, of log lines, and of notes that
- * scenarios may expect. A name may change, its text stays.
+ * The events that a bolt notes. The texts appear in `vigo_notes_total`, in log lines and in scenarios, so a key may be
+ * renamed but its text must stay.
  */
 export const noteTexts = {
   founded: "founded",
@@ -280,7 +282,7 @@ export type KeyKind = "token-key" | "recovery-key";
 
 export interface Tagged {
   readonly type: string;
-  /** The order that this commit carries out, or this call relays: its journal entry, or its actor, goes along. */
+  /** The operator's order that this commit carries out or this call relays. Its journal entry or actor is attached. */
   readonly forCall?: CallId | null;
 }
 
@@ -294,21 +296,21 @@ export type ContinuationOf<Own extends Continuations, Operation extends keyof Co
 > &
   Pick<Tagged, "forCall">;
 
-/** The outcome of an operation goes to the room's table that is named here; with the continuation null, nowhere. */
+/** Each outcome goes to the handler table that its method names. With a null continuation it is dropped. */
 export interface RoomContext<Own extends Continuations> {
   readonly world: World;
   readonly random: Random;
   /** Makes writes durable and drafts signed; `stored` follows. Stores complete in order. */
   store(writes: readonly Write[], drafts: readonly Draft[], continuation: ContinuationOf<Own, "store"> | null): void;
-  /** `drawn` follows. */
+  /** Has the host generate a key pair; `drawn` follows. */
   draw(what: KeyKind, continuation: ContinuationOf<Own, "draw">): void;
   /** Checks a signature over these bytes; `verified` follows. */
   verify(key: Uint8Array, bytes: Uint8Array, signature: Uint8Array, continuation: ContinuationOf<Own, "verify">): void;
-  /** `loaded` follows. */
+  /** Reads from the database; `loaded` follows. */
   load(query: BoltQuery, continuation: ContinuationOf<Own, "load">): void;
-  /** `fileDone` follows. */
+  /** Performs a file operation; `fileDone` follows. */
   file(operation: FileOperation, continuation: ContinuationOf<Own, "file">): void;
-  /** `replied` always follows, at the latest after `timeout`. */
+  /** Calls a bolt or a join port; `replied` always follows, at the latest after `timeout`. */
   call(
     to: CallTarget,
     request: PeerRequest | JoinOrder,
@@ -316,8 +318,8 @@ export interface RoomContext<Own extends Continuations> {
     continuation: ContinuationOf<Own, "call"> | null,
   ): void;
   /**
-   * Tells an agent on its open stream to check in now; `replied` follows as after `call`, with `took` if the agent has
-   * it. `dryRun`: it is to ask for this job instead.
+   * Tells an agent on its open stream to check in now, or to ask for the job `dryRun` instead. `replied` follows as
+   * after `call`, with `took` if the agent received the push.
    */
   push(to: EnvoyId, timeout: Micros, continuation: ContinuationOf<Own, "call"> | null, dryRun?: number): void;
   /** Answers a call of a peer, an anonymous client, an agent or an operator; at most once each. */
@@ -325,23 +327,24 @@ export interface RoomContext<Own extends Continuations> {
   /** Answers an operator or a peer with a refusal. */
   refuse(call: CallId, refusal: Refusal): void;
   /**
-   * Asks several members on behalf of a call; `gathered` follows once, at once when there is nobody to wait for. False:
-   * too many such questions are open, and the call was answered with BUSY.
+   * Asks several members on behalf of a call. `gathered` follows once, immediately if there is nobody to wait for.
+   * Returns false when too many such questions are open; the call has then been answered with BUSY.
    */
   gather(call: CallId, question: Question, continuation: ContinuationOf<Own, "gather">): boolean;
-  /** Gives the open question of a call a reply that no call brings, such as this bolt's own. */
+  /** Adds a reply that does not come over the network, such as this bolt's own, to the open question of a call. */
   addReply(call: CallId, reply: PeerReply, bolt?: BoltId): void;
-  /** The next round of that question with one bolt. */
+  /** Sends one bolt the next request of that open question. */
   askAgain(call: CallId, bolt: BoltId, request: PeerRequest): void;
   tell(to: BoltId, say: PeerNotification): void;
   multicast(say: PeerNotification): void;
-  /** Signed once by the host, then sent to the group (when asked) and to each peer named. */
+  /** Has the host sign the beacon once, and send it to each peer in `to` and, if `multicast`, to the group. */
   beacon(beacon: Beacon, multicast: boolean, to: readonly BoltId[]): void;
   /**
-   * Stores rows and profiles of others, then merges them: all rooms are offered the new ones as the fact `merged`, then
-   * `stored` follows (unless the continuation is null). Rows of a `store` draft are merged by themselves. `from`: the
-   * bolt that handed them over, whose budget pays when their author has written too many (BO-12); null when they were
-   * pushed to everyone, this bolt itself when its operator told it to accept them.
+   * Stores and merges rows and profiles of other bolts. All rooms get the new ones as the fact `merged`, and then
+   * `stored` follows. Drafts passed to `store` are merged without this call.
+   *
+   * `from` is the bolt that sent the rows, whose budget is charged when their author has written too many (BO-12). It
+   * is null for rows that were pushed to everyone, and this bolt itself when its operator ordered it to accept them.
    */
   addRows(
     rows: readonly SignedRow[],
@@ -355,7 +358,7 @@ export interface RoomContext<Own extends Continuations> {
   note(note: Note): void;
 }
 
-/** A join request as the joiner's core orders it: the host signs the claim with the bolt's key and the token's. */
+/** A join request before signing. The host signs the claim with the bolt's key and with the token's key. */
 export interface JoinOrder {
   readonly type: "join-order";
   readonly claim: JoinClaim;

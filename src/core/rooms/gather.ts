@@ -1,28 +1,31 @@
-/** A question to several members as a room sees it: its kinds with their bounds, the replies, and who is missing. */
+/**
+ * A room can gather replies: it puts one question to several members and gets all replies at once. This file has the
+ * types for that, the limits of each kind of question, and the wording for bolts that did not reply.
+ */
 import type { BoltId } from "../kernel/id.ts";
 import type { PeerReply, PeerRequest } from "../protocol/peer.ts";
 import { nameOf } from "../roster/names.ts";
 
 export interface GatherLimits {
-  /** Open questions at once, and the replies that they wait for together. */
+  /** How many questions may be open at once, and how many replies they may wait for in total. */
   readonly questions: number;
   readonly replies: number;
-  /** For each call. */
+  /** The timeout of each call. */
   readonly timeoutMs: number;
-  /** A bolt without an open stream is missing at once. */
+  /** A bolt without an open stream is not called, and counts as missing at once. */
   readonly linkedOnly?: true;
-  /** A second question may follow, so bolts that have replied still count. */
+  /** A second question may follow, so bolts that have replied still count against `replies`. */
   readonly asksTwice?: true;
 }
 
 export type GatherKind =
   "views" | "records" | "push" | "envoys" | "runs" | "failures" | "publish" | "heads" | "probe" | "journal" | "chains";
 
-/** Each kind has bounds of its own, so that many questions of one keep out none of another. */
+/** Each kind has its own limits, so that a flood of one kind cannot crowd out another. */
 export const gatherLimits: Readonly<Record<GatherKind, GatherLimits>> = {
   views: { questions: 64, replies: 8_192, timeoutMs: 3_000, asksTwice: true },
   records: { questions: 64, replies: 4_096, timeoutMs: 5_000, linkedOnly: true },
-  // Longer than a push takes.
+  // The timeout is longer than a push takes.
   push: { questions: 64, replies: 4_096, timeoutMs: 20_000 },
   envoys: { questions: 256, replies: 8_192, timeoutMs: 3_000 },
   runs: { questions: 256, replies: 8_192, timeoutMs: 3_000 },
@@ -36,7 +39,7 @@ export const gatherLimits: Readonly<Record<GatherKind, GatherLimits>> = {
 
 export interface Question {
   readonly kind: GatherKind;
-  /** All members unless given. This bolt is never called: its reply is `own`, or comes by `addReply`. */
+  /** Defaults to all members. This bolt is never called: its reply is `own`, or is added with `addReply`. */
   readonly bolts?: readonly BoltId[];
   readonly request: PeerRequest | ((bolt: BoltId) => PeerRequest);
   readonly own?: PeerReply;
@@ -51,12 +54,12 @@ export interface MemberReply {
   readonly failure?: string;
 }
 
-/** The word for people about a bolt that did not give the requested reply. */
+/** The word that tells people why a bolt did not give the requested reply. */
 export function whyMissing({ failure }: MemberReply): string {
   return failure ?? "refused";
 }
 
-/** Names of the bolts without a reply of this kind. */
+/** The names of the bolts that gave no reply of the wanted type. */
 export function missingBolts(
   replies: readonly MemberReply[],
   wanted: PeerReply["type"],

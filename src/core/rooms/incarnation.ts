@@ -1,12 +1,12 @@
-/** Incarnations: each start of a bolt has one, above all that its key ever showed (BO-4). */
+/** An incarnation is a number that a bolt draws at each start, above all that its key has used before (BO-4). */
 import type { Random } from "../kernel/random.ts";
 
-/** The random part: two starts from one backup meet with a chance of one in a million. */
+/** The range of the random part: two starts from one backup draw the same number once in a million times. */
 const spread = 1 << 20;
 
 /**
- * The highest incarnation that is followed. No bolt gets there by restarts, only a thief of its key, and above the
- * largest number there would be none to follow with (T11, T19).
+ * The highest incarnation that a bolt jumps above. Restarts never get this far; only a thief of the key does, who could
+ * otherwise use up all numbers (T11, T19).
  */
 export const followableMax: number = Number.MAX_SAFE_INTEGER - 2 ** 22;
 

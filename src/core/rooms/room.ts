@@ -1,6 +1,6 @@
 /**
- * The interface of a room: tables of the requests, outcomes and facts that it handles. A room that can begin an
- * operation has to have a handler for each of its continuations; everything else may be left out (BO-16).
+ * The interface of a room, which is one feature of a bolt: tables of handlers for requests, outcomes and facts. A room
+ * that can begin an operation must handle each of its continuations; all other handlers are optional (BO-16).
  */
 import type { BoltId } from "../kernel/id.ts";
 import type { Refusal } from "../kernel/refusal.ts";
@@ -17,20 +17,20 @@ import type { MemberReply } from "./gather.ts";
 export type PeerCaller =
   { readonly type: "bolt"; readonly bolt: BoltId } | { readonly type: "anonymous"; readonly source: string };
 
-/** A function for each `type` of a union, which gets that member first. */
+/** One function for each `type` of a union. Its first argument is that member of the union. */
 export type Table<Union extends Tagged, Rest extends unknown[], Result = void> = {
   readonly [Member in Union as Member["type"]]: (value: Member, ...rest: Rest) => Result;
 };
 
 export interface RequestHandlers {
   readonly admin?: Partial<Table<AdminRequest, [call: CallId]>>;
-  /** Why this room answers no such request now; null when it does. */
+  /** Returns the refusal if the room cannot take this admin request now, and null if it can. */
   readonly adminRefusal?: (request: AdminRequest) => Refusal | null;
   /** Requests of members; anyone else is refused. */
   readonly member?: Partial<Table<PeerRequest, [call: CallId, from: BoltId]>>;
-  /** That refusal, unless it is NOT_A_MEMBER. */
+  /** The refusal for a caller that is not a member. Defaults to NOT_A_MEMBER. */
   readonly strangerRefusal?: Refusal;
-  /** Requests of any caller, whom the handler has to judge. */
+  /** Requests that anyone may send. The handler must check the caller itself. */
   readonly peer?: Partial<Table<PeerRequest, [call: CallId, from: PeerCaller, timeout: Micros]>>;
 }
 
@@ -44,7 +44,7 @@ export interface EventHandlers {
   readonly afterEach?: () => void;
 }
 
-/** The handlers that each operation calls for. */
+/** The handlers that a room needs for each operation that it uses. */
 export interface OutcomeHandlers<Own extends Continuations> {
   readonly store: {
     readonly stored: Table<ContinuationOf<Own, "store">, [signed: readonly Signed[]]>;
@@ -58,8 +58,8 @@ export interface OutcomeHandlers<Own extends Continuations> {
   readonly gather: {
     readonly gathered: Table<ContinuationOf<Own, "gather">, [call: CallId, replies: readonly MemberReply[]]>;
     /**
-     * For questions of several rounds: sees each reply, counted from 1 for each bolt. True: that bolt is not done, and
-     * the room goes on with `askAgain` or, in a later step, `addReply`.
+     * Sees each reply to a question of several rounds; `round` counts from 1 for each bolt. It returns true if that
+     * bolt is not done, and must then continue with `askAgain` or, in a later step, `addReply`.
      */
     readonly followUp?: Partial<
       Table<ContinuationOf<Own, "gather">, [call: CallId, reply: MemberReply, round: number], boolean>
@@ -81,11 +81,11 @@ export type Handlers<Own extends Continuations> = RequestHandlers &
   IfUsed<Own, "file"> &
   IfUsed<Own, "gather">;
 
-/** One room of a bolt. All its state is plain and comes out with `image`. */
+/** One room of a bolt. All its state is plain data, which `image` returns. */
 export interface Room<Own extends Continuations, State> {
-  /** Called once, with the context that is the room's for as long as the bolt lives. */
+  /** Called once. The context stays valid for as long as the bolt lives. */
   handlers(ctx: RoomContext<Own>): Handlers<Own>;
-  /** A room that has one is named in `Rooms.deadline` and `Rooms.onDue`. */
+  /** A room with this method must be listed in `Rooms.deadline` and `Rooms.onDue`. */
   deadline?(): Deadline | undefined;
   image(): State;
 }

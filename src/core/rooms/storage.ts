@@ -4,7 +4,7 @@ import type { StoreFailure } from "../protocol/durable.ts";
 import { wallText } from "../kernel/time.ts";
 import type { World } from "./context.ts";
 
-/** The refusal of every write now; null while the disk is well. */
+/** The refusal that any write would get now; null while writes are possible. */
 export function whyNoWrites(world: World): Refusal | null {
   return world.storeFailed === null ? whyStandbyAwaited(world) : storageRefusal(world.storeFailed);
 }
@@ -21,7 +21,7 @@ export function whyStandbyAwaited({ copy }: Pick<World, "copy">): Refusal | null
   };
 }
 
-/** The refusal of an order that was not begun. */
+/** The refusal of an order that changed nothing, because the disk takes no writes. */
 export function storageRefusal(why: StoreFailure): Refusal {
   return {
     code: "STORAGE_READONLY",
@@ -30,7 +30,7 @@ export function storageRefusal(why: StoreFailure): Refusal {
   };
 }
 
-/** A failed write that certainly left nothing on disk. */
+/** Whether the failed write certainly left nothing on disk. */
 export function isCleanFailure(why: StoreFailure): boolean {
   return why === "full" || why === "read-only";
 }

@@ -1,5 +1,6 @@
 /**
- * One exchange with one peer, step by step; every message bounded, every row on disk before the next step (GS-11).
+ * An exchange makes the rosters of two bolts equal. This file runs one, step by step. Every message is bounded, and
+ * every received row is on disk before the next step (GS-11).
  *
  *   begin --rows wait--> fetching-missing --> storing-missing --.
  *     '---------------------------------------------------------+--> reconciling --reply--> storing --> plan
@@ -39,7 +40,7 @@ import {
 
 type ExchangeContinuation = Extract<GossipContinuation, { type: "exchange" }>;
 
-/** An exchange with its peer. */
+/** A running exchange, with all that its steps need. */
 interface ExchangeRun {
   readonly room: GossipRoom;
   readonly peer: BoltId;
@@ -65,6 +66,7 @@ export function onExchangesDue(room: GossipRoom, ctx: GossipContext): void {
   updateNextAt(exchanges, after(now, micros(gossipSpans.mismatchWait / 3)));
 }
 
+/** Another exchange waits while a young one runs, because that one may already settle the difference. */
 function mayBegin({ state }: GossipRoom, ctx: GossipContext): boolean {
   const { running } = state.exchanges;
   if (running.size >= gossipLimits.exchanges) return false;
@@ -100,8 +102,9 @@ function askFrom(run: ExchangeRun, next: ReconcileRequest | null): void {
   call(run, { type: "reconcile", ...(next ?? { vector: vectorOf(roster, null, now), digest: roster.digest() }) });
 }
 
-function call({ room, peer, exchange, ctx }: ExchangeRun, request: PeerRequest): void {
-  if (++exchange.steps > gossipLimits.exchangeSteps) return endExchange({ room, peer, exchange, ctx }, "broke-off");
+function call(run: ExchangeRun, request: PeerRequest): void {
+  const { peer, exchange, ctx } = run;
+  if (++exchange.steps > gossipLimits.exchangeSteps) return endExchange(run, "broke-off");
   const continuation = { type: "exchange", peer, exchange: exchange.number } as const;
   ctx.call({ bolt: peer }, request, gossipSpans.exchangeTimeout, continuation);
 }
@@ -167,7 +170,7 @@ export function onExchangeStored(room: GossipRoom, continuation: ExchangeContinu
     case "storing-missing":
       return askFrom(run, null);
     case "storing":
-      // None of the rows was accepted: to go on would bring the same ones again (GS-26).
+      // If none of the new rows was accepted, going on would only bring the same rows again (GS-26).
       run.exchange.isHeldBack = step.missing.length > 0 && missingOf(step.missing, ctx).length === step.missing.length;
       return continueWith(run, step.reply, null);
     case "storing-fetched":
@@ -202,7 +205,7 @@ function runOf(
   return exchange?.number === number ? { room, peer, exchange, ctx } : null;
 }
 
-/** `sizeBefore`: the number of rows before the last fetch; one that brought nothing is not repeated. */
+/** Plans the next step. `sizeBefore` is the row count before the last fetch; a fruitless fetch is not repeated. */
 function continueWith(run: ExchangeRun, reply: ReconcileReply, sizeBefore: number | null): void {
   const { roster } = run.ctx.world;
   const plan = planAfterReconcile(roster, reply);
@@ -242,7 +245,7 @@ function presentNext(run: ExchangeRun, rows: readonly SignedRow[]): void {
   call(run, { type: "present-ancestry", rows: page, more: left.length > 0 });
 }
 
-/** The rows that fit one message, at least one. */
+/** Splits off the rows that fit one message, at least one. */
 export function firstPage(rows: readonly SignedRow[]): Record<"page" | "left", readonly SignedRow[]> {
   let bytes = 0;
   const fits = rows.findIndex((row) => (bytes += rowBytes(row)) > exchangeLimits.pageBytes);
@@ -257,15 +260,15 @@ function endExchange({ room, peer: id, exchange, ctx }: ExchangeRun, how: "done"
   exchanges.running.delete(id);
   const peer = peers.get(id);
   if (peer === undefined) return;
-  const hasMoved = !exchange.isHeldBack && (exchange.hasOffered || world.roster.digest() !== exchange.digest);
-  if (how === "presented" || (how === "done" && hasMoved)) peer.failures = 0;
+  const hasProgressed = !exchange.isHeldBack && (exchange.hasOffered || world.roster.digest() !== exchange.digest);
+  if (how === "presented" || (how === "done" && hasProgressed)) peer.failures = 0;
   else if (how === "broke-off" || peer.newest?.message.digest !== ownDigest(exchanges, world)) peer.failures++;
   if (peer.failures > 0) peer.backoffUntil = after(world.now, backoff(peer.failures, ctx));
   if (how !== "done") retryExchange(exchanges, id, peer, ctx);
   retryMissingRows(room, ctx);
 }
 
-function backoff(setbacks: number, ctx: GossipContext): ReturnType<typeof micros> {
-  const span = Math.min(gossipSpans.soonGap * 2 ** Math.min(setbacks - 1, 10), gossipSpans.longestRest);
+function backoff(failures: number, ctx: GossipContext): ReturnType<typeof micros> {
+  const span = Math.min(gossipSpans.soonGap * 2 ** Math.min(failures - 1, 10), gossipSpans.longestRest);
   return jittered(micros(span), ctx.random.word());
 }

@@ -1,12 +1,12 @@
 /**
- * Queries for newer beacons before a peer counts as stale (GS-10): at half of that age its author is asked once, then
- * two others; their beacons count with the time they held them.
+ * Asks for a newer beacon before a peer counts as stale (GS-10). At half the stale age this bolt asks the peer itself
+ * once, and then two other bolts. The age of a relayed beacon includes the time for which the relay held it.
  *
  *   idle --half the age--> asking-author --nothing newer--> asking-others --nothing newer--> resting --> idle
  *     ^                      | newer, from the author         | newer, relayed
  *     '----------------------'                                '--> resting
  *
- * All peers are checked together when the first may need it, so a beacon that comes in time costs nothing here.
+ * One timer checks all peers when the first is due, so a beacon that comes in time costs nothing here.
  */
 import type { BoltId } from "../../kernel/id.ts";
 import { after, earliest, micros, toMs, type Micros } from "../../kernel/time.ts";
@@ -28,7 +28,7 @@ import { nextBeacon } from "./own-beacons.ts";
 type QueryContinuation = Extract<GossipContinuation, { type: "query" }>;
 const idle: BeaconQuery = { phase: "idle" };
 
-/** Checks every peer when the first may need it. */
+/** Checks all peers if the shared timer has expired. */
 export function onCheckDue(room: GossipRoom, ctx: GossipContext): void {
   const { state } = room;
   if (state.checkAt === null || state.checkAt > ctx.world.now) return;
@@ -93,7 +93,7 @@ function ask(author: BoltId, from: BoltId, round: Micros, ctx: GossipContext): v
   ctx.call({ bolt: from }, { type: "newest-beacon", author }, gossipSpans.queryTimeout, continuation);
 }
 
-/** The answer to a query, after its beacon was handled. `isNews`: the beacon was newer than the one held. */
+/** Continues after the reply to a query. `isNews` says whether it brought a newer beacon, which is already handled. */
 export function onQueryReply(
   room: GossipRoom,
   continuation: QueryContinuation,
@@ -117,7 +117,7 @@ export function onQueryReply(
   if (peer.query.phase === "idle") checkBy(room.state, halfStaleAt(peer, ctx.world));
 }
 
-/** The beacon in an answer, and how long it was held, ms; null when there is none or it has another author. */
+/** The beacon in a reply and how long the sender held it; null if there is none, or it has another author. */
 export function beaconInReply(
   outcome: CallOutcome,
   author: BoltId,
@@ -127,10 +127,7 @@ export function beaconInReply(
   return beacon?.message.author === author ? { beacon, heldMs } : null;
 }
 
-/**
- * Pauses the queries for a quarter of the age that makes the peer stale; longer after each round without a newer
- * beacon.
- */
+/** Pauses the queries for a quarter of the stale age. The pause doubles with each round that brings no newer beacon. */
 export function pauseQuery({ state }: GossipRoom, peer: Peer, hasNews: boolean, ctx: GossipContext): void {
   if (hasNews) peer.queryRounds = 0;
   const quarter = staleAfter(peer, ctx.world) / 4;
@@ -140,12 +137,12 @@ export function pauseQuery({ state }: GossipRoom, peer: Peer, hasNews: boolean, 
   checkBy(state, peer.query.until);
 }
 
-/** Schedules the next check, at the latest at that moment. */
+/** Makes sure that the peers are checked no later than `at`. */
 export function checkBy(state: GossipState, at: Micros): void {
   if (state.checkAt === null || at < state.checkAt) state.checkAt = at;
 }
 
-/** Answers `beacon-of`: a fresh beacon of this bolt, or the newest held one with its age. */
+/** Answers `newest-beacon` with a fresh beacon of this bolt, or with the newest one of a peer and its age. */
 export function answerBeaconOf(room: GossipRoom, author: BoltId, world: World): PeerReply {
   if (author === world.self) {
     return { type: "beacon", beacon: null, fresh: nextBeacon(room, world), heldMs: 0 };

@@ -1,6 +1,6 @@
 /**
- * The gossip room: beacons out and in, how fresh every peer is, exchanges that make rosters equal, and new rows pushed
- * at once. This file routes each input to its feature.
+ * The gossip room sends and receives beacons, tracks how fresh each peer is, makes rosters equal by exchanges, and
+ * pushes new rows at once. This file routes each input to its feature. peer.ts explains marks and seats.
  *
  *   created --start--> running --stop--> stopping        (stopping answers, and begins nothing)
  *
@@ -171,12 +171,12 @@ export class Gossip implements Room<GossipContinuations, GossipState> {
     return foreign.flatMap(({ tag, from, at }) => (after(at, foreignFor) < now ? [] : [{ tag, from }]));
   }
 
-  /** The same map for ever; its marks rise in place. */
+  /** Always returns the same map; its marks are updated in place. */
   highWater(): ReadonlyMap<BoltId, { readonly incarnation: number; readonly number: number }> {
     return this.#room.authors;
   }
 
-  /** A new map whenever an address changed. */
+  /** The addresses set by `spanner bolt repoint`. The map is replaced whenever one changes. */
   repointed(): ReadonlyMap<BoltId, string> {
     return this.#room.state.repointed;
   }
@@ -192,7 +192,7 @@ export class Gossip implements Room<GossipContinuations, GossipState> {
     return peer === undefined ? null : ageOf(peer, now);
   }
 
-  /** The age from which data of the bolt is stale. */
+  /** The age at which data from this bolt counts as stale. */
   staleAfterOf(bolt: BoltId, world: World): Micros {
     const peer = this.#room.state.peers.get(bolt);
     return peer === undefined ? (0 as Micros) : staleAfter(peer, world);
@@ -213,7 +213,7 @@ export class Gossip implements Room<GossipContinuations, GossipState> {
     return markOf(this.#room, bolt)?.incarnation ?? null;
   }
 
-  /** How long nothing was heard of the bolt; null for a key without a seat. */
+  /** How long the bolt has been silent; null for a key without a seat. */
   silenceOf(bolt: BoltId, world: World): Silence | null {
     const peer = this.#room.state.peers.get(bolt);
     if (peer === undefined) return null;
@@ -330,7 +330,7 @@ export class Gossip implements Room<GossipContinuations, GossipState> {
     if (writeMarksAt !== null && writeMarksAt <= ctx.world.now) writeMarks(room, ctx);
   }
 
-  /** The earliest of a handful of moments; the same object until it changes. */
+  /** The earliest timer. The same object is returned until it changes. */
   deadline(): Deadline | undefined {
     const { state } = this.#room;
     if (state.phase !== "running") return undefined;
@@ -351,7 +351,7 @@ export class Gossip implements Room<GossipContinuations, GossipState> {
   }
 }
 
-/** Without a seat no peer would answer: nothing is begun until there is one. */
+/** Cancels all planned work. No peer would answer a bolt that has no seat. */
 function stopExchanges(state: GossipState): void {
   state.checkAt = null;
   state.exchanges.auditAt = null;

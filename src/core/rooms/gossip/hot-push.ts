@@ -1,16 +1,16 @@
 /**
- * New rows are pushed at once (GS-18). An own row that fits a datagram is multicast three times, and sent on the
- * streams of peers that do not hear us; the LEAVE of this bolt is multicast once, for after it the bolt may send no
- * more. A row from a stream is relayed to the group after a random wait, unless another bolt does so first: so one bolt
- * relays it, not all.
+ * Pushes new rows at once (GS-18). A row of this bolt that fits a datagram is multicast three times, and sent on the
+ * streams of peers that do not hear our multicast. This bolt's LEAVE is multicast only once, because the bolt may send
+ * nothing after it. A row that came on a stream is relayed to the group after a random wait, unless another bolt relays
+ * it first.
  *
  *   own row on disk --> copy now --50 ms--> copy --100 ms--> copy
  *   other's row on disk --up to 300 ms, unless heard meanwhile--> copy --50 ms--> copy --100 ms--> copy
  *
  * The LEAVE of a bolt must reach a peer before its streams close for good (GS-21). It is offered to linked peers until
- * one has it on disk, or shows the row by which we are out. A peer that does not know us at all (its disk was restored,
- * or we came and left during a split) is shown our admission and offered the LEAVE again; one that lacks rows named by
- * it asks for them while the stream is open.
+ * one has stored it, or replies with the row that ended our membership. A peer that does not know us at all (its disk
+ * was restored, or we joined and left during a split) is sent our admission and offered the LEAVE again. A peer that
+ * lacks rows which the LEAVE refers to fetches them while the stream is open.
  *
  *   none --own LEAVE on disk, or found at start--> pending --a peer has it--> none
  */
@@ -32,7 +32,7 @@ import {
   type Push,
 } from "./state.ts";
 
-/** The longest row that fits a datagram of 1,200 bytes beside its head. */
+/** The longest row that fits a datagram of 1,200 bytes together with the header. */
 export const pushedRowBytesMax = 1_115;
 
 const copies = 3;
@@ -48,9 +48,7 @@ export function pushOwn(room: GossipRoom, row: SignedRow, ctx: GossipContext): v
   onPushesDue(room, ctx);
 }
 
-/**
- * Relays rows of others that are on disk. Many at once are old rows that were missing here; no peer waits for those.
- */
+/** Relays stored rows of other bolts. A large batch means that this bolt is catching up, so it is not relayed. */
 export function relayRows(room: GossipRoom, rows: readonly SignedRow[], ctx: GossipContext): void {
   if (rows.length > gossipLimits.relayedRows || !sendsBeacons(ctx.world)) return;
   for (const row of rows) {
@@ -61,7 +59,7 @@ export function relayRows(room: GossipRoom, rows: readonly SignedRow[], ctx: Gos
   }
 }
 
-/** A received row: stored when it is new, and not relayed when the group has heard it. */
+/** Stores a received row if it is new. A row that came by multicast needs no relay from this bolt. */
 export function onRowMessage(room: GossipRoom, row: SignedRow, via: "multicast" | "stream", ctx: GossipContext): void {
   const { pushes } = room.state;
   const { id, genesis, origin } = row.message;
@@ -71,14 +69,14 @@ export function onRowMessage(room: GossipRoom, row: SignedRow, via: "multicast" 
     if (pushes.recent.length > gossipLimits.recentRows) pushes.recent.shift();
   }
   const view = ctx.world.roster.view();
-  if (ctx.world.roster.get(id) !== undefined || genesis !== view.genesis || hasLeft(view, origin)) return;
+  if (ctx.world.roster.get(id) !== undefined || genesis !== view.genesis || isOut(view, origin)) return;
   ctx.addRows([row], [], null, null);
 }
 
-/** Whether the author is out. Its counting rows come by exchange; its pushed ones would only make logs grow. */
-function hasLeft(view: RosterView, author: BoltId): boolean {
-  const is = view.byId.get(author)?.standing.status;
-  return is === "removed" || is === "left" || view.orphans.has(author);
+/** Whether the author is out. Its valid rows arrive by exchange; storing its pushes would only fill the disk. */
+function isOut(view: RosterView, author: BoltId): boolean {
+  const status = view.byId.get(author)?.standing.status;
+  return status === "removed" || status === "left" || view.orphans.has(author);
 }
 
 /** Sends the copies that are due. */
@@ -104,8 +102,8 @@ export function nextPush({ state }: GossipRoom): Micros | undefined {
 }
 
 /**
- * Whether a row may go to the group. Not so kinds unknown to this version, for a newer one may have its reasons, and
- * pins, which would show the names of single machines to any listener (T26). They go by streams and by exchange.
+ * Whether a row may be multicast. Unknown kinds may not, because a newer version may have reasons to keep them private.
+ * Nor may pins, which would show hostnames to any listener (T26). Both travel on streams and by exchange.
  */
 function mayPush({ bytes, message: { body } }: SignedRow, ctx: GossipContext): boolean {
   const isForAll = body.kind !== "inert" && body.kind !== "pin";
@@ -120,7 +118,7 @@ function enqueue({ state }: GossipRoom, push: Push): void {
 
 type Farewell = Extract<GossipContinuation, { type: "farewell" }>;
 
-/** The counting LEAVE of this bolt. */
+/** This bolt's LEAVE, if it is in effect. */
 function ownLeave(world: World): SignedRow | undefined {
   const standing = world.self === null ? undefined : world.roster.view().byId.get(world.self)?.standing;
   return standing?.status === "left" ? world.roster.get(standing.row) : undefined;

@@ -1,12 +1,12 @@
 /**
- * Peers, their streams, and when to exchange rosters with whom.
+ * Tracks peers and their streams, and decides when to exchange rosters with whom.
  *
  * On a new stream each side says whether it hears the other by multicast, shows the newest beacon it has of the other,
  * and plans an exchange when rosters may differ (GS-7, GS-8).
  *
- * Exchanges (GS-11): a beacon with another digest leads to one exchange after a short random wait, if the digests still
- * differ then; often a pushed row or another exchange has settled it. So one new row sets off at most one exchange a
- * bolt, not one for every pair (GS-12).
+ * Exchanges (GS-11): a beacon with another roster digest leads to one exchange after a short random wait, if the
+ * digests still differ then. Often a pushed row or another exchange has made them equal. So one new row causes at most
+ * one exchange per bolt, not one per pair of bolts (GS-12).
  *
  *   differs, the peer has rows that are new to us  -> wait up to 300 ms
  *   differs, its digest was ours a while ago,
@@ -31,7 +31,7 @@ import {
 } from "./state.ts";
 import type { PeerNotification } from "../../protocol/peer.ts";
 
-/** A stream has opened or closed; a closed one ends what was said on it. */
+/** A stream has opened or closed. Closing it discards what both sides reported on it. */
 export function onLink(room: GossipRoom, id: BoltId, up: boolean, ctx: GossipContext): void {
   const peer = room.state.peers.get(id);
   if (peer === undefined) return;
@@ -42,8 +42,8 @@ export function onLink(room: GossipRoom, id: BoltId, up: boolean, ctx: GossipCon
 export function onPeerLinked(room: GossipRoom, id: BoltId, peer: Peer, ctx: GossipContext): void {
   peer.link = { saidHearing: null, hearsUs: false };
   reportHearing(id, peer, ctx);
-  // The peer may have restarted from an old disk, and its first beacon by multicast may have come before the stream:
-  // its last beacon of the incarnation before reminds it.
+  // The peer may have restarted from an old disk, and its first multicast beacon may have come before the stream. So it
+  // is also sent the last beacon of its previous incarnation.
   for (const beacon of [peer.lastLife, peer.newest]) {
     if (beacon === null) continue;
     peer.shownAt = ctx.world.now;
@@ -100,8 +100,8 @@ export function repeatHearing(id: BoltId, peer: Peer, ctx: GossipContext): void 
 }
 
 /**
- * Keeps one record for every other bolt with a seat on the roster. Removed and departed ones have none, so their
- * datagrams end at the cheapest check (GS-5); their marks stay, in case a removal is undone.
+ * Keeps one record for every other bolt with a seat on the roster. Bolts that were removed or have left get none, so
+ * their datagrams are dropped at the cheapest check (GS-5). Their marks stay, in case a removal is undone.
  */
 export function updatePeers(room: GossipRoom, ctx: GossipContext): void {
   const { world } = ctx;
@@ -158,7 +158,7 @@ function newPeer(mark: HighWaterMark, now: Micros): Peer {
 
 const missingTriesMax = 5;
 
-/** Our digest as in our beacons. Remembers earlier ones, which show that a peer is only behind. */
+/** Our roster digest, shortened as in beacons. Also records earlier ones: a peer that sends one is merely behind. */
 export function ownDigest(exchanges: Exchanges, world: World): string {
   const full = world.roster.digest();
   if (full === exchanges.fullDigest) return exchanges.digest;
@@ -169,7 +169,7 @@ export function ownDigest(exchanges: Exchanges, world: World): string {
   return exchanges.digest;
 }
 
-/** A newer beacon showed the digest of a peer. */
+/** Plans an exchange if a peer's new beacon has another roster digest than ours. */
 export function onDigest({ state }: GossipRoom, id: BoltId, { digest, rank }: Beacon, ctx: GossipContext): void {
   const { exchanges } = state;
   const { world } = ctx;
@@ -180,8 +180,8 @@ export function onDigest({ state }: GossipRoom, id: BoltId, { digest, rank }: Be
   }
   if (!world.links.has(id) || exchanges.running.has(id) || exchanges.pending.has(id)) return;
   const isBehind = rank < world.roster.headRank() || exchanges.past.includes(digest);
-  const timeout = isBehind ? 1.5 * world.config.tier1Us : 0;
-  planExchange(state.exchanges, id, "differs", state.peers.get(id), timeout, ctx);
+  const delay = isBehind ? 1.5 * world.config.tier1Us : 0;
+  planExchange(state.exchanges, id, "differs", state.peers.get(id), delay, ctx);
 }
 
 /** Plans an exchange on a new stream; the peer's next beacon may settle it. */
@@ -194,9 +194,9 @@ export function planExchangeOnLink({ state }: GossipRoom, id: BoltId, peer: Peer
 }
 
 /** Plans an exchange with a peer that is known to have more. */
-export function requestExchange({ state }: GossipRoom, id: BoltId, timeout: Micros, ctx: GossipContext): void {
+export function requestExchange({ state }: GossipRoom, id: BoltId, delay: Micros, ctx: GossipContext): void {
   if (!ctx.world.links.has(id) || !state.peers.has(id) || state.exchanges.running.has(id)) return;
-  planExchange(state.exchanges, id, "requested", state.peers.get(id), timeout, ctx);
+  planExchange(state.exchanges, id, "requested", state.peers.get(id), delay, ctx);
 }
 
 /** Plans the next exchange after a failure, when the backoff is over. */
@@ -209,11 +209,11 @@ function planExchange(
   id: BoltId,
   why: PendingExchange["why"],
   peer: Peer | undefined,
-  timeout: number,
+  delay: number,
   ctx: GossipContext,
 ): void {
   if (!sendsBeacons(ctx.world)) return;
-  const wait = micros(timeout + ctx.random.below(gossipSpans.mismatchWait));
+  const wait = micros(delay + ctx.random.below(gossipSpans.mismatchWait));
   const at = micros(Math.max(after(ctx.world.now, wait), peer?.backoffUntil ?? 0));
   const held = exchanges.pending.get(id);
   exchanges.pending.set(id, held === undefined ? { at, why } : merged(held, { at, why }));
@@ -224,7 +224,7 @@ function merged(a: PendingExchange, b: PendingExchange): PendingExchange {
   return { at: earliest(a.at, b.at) ?? a.at, why: a.why === "requested" ? a.why : b.why };
 }
 
-/** Rows wait for others that are missing here: asks their author if it is linked, else any peer. */
+/** Requests an exchange for missing rows: first with the author of a row that waits for them, else with any peer. */
 export function onMissingRows(room: GossipRoom, ctx: GossipContext): void {
   const { exchanges } = room.state;
   const { roster, links } = ctx.world;
@@ -238,7 +238,7 @@ export function onMissingRows(room: GossipRoom, ctx: GossipContext): void {
   if (peer !== undefined) requestExchange(room, peer, micros(0), ctx);
 }
 
-/** Rows still wait after an exchange: a few more tries, each later. */
+/** Retries a few times, with a growing delay, while rows are still missing after an exchange. */
 export function retryMissingRows(room: GossipRoom, ctx: GossipContext): void {
   const { exchanges } = room.state;
   if (ctx.world.roster.waitingCount() === 0) {
@@ -249,11 +249,11 @@ export function retryMissingRows(room: GossipRoom, ctx: GossipContext): void {
   exchanges.missingTries++;
   const linked = [...ctx.world.links].filter((id) => room.state.peers.has(id));
   const peer = ctx.random.pick(linked);
-  const timeout = micros(gossipSpans.soonGap * 2 ** exchanges.missingTries);
-  if (peer !== undefined) requestExchange(room, peer, timeout, ctx);
+  const delay = micros(gossipSpans.soonGap * 2 ** exchanges.missingTries);
+  if (peer !== undefined) requestExchange(room, peer, delay, ctx);
 }
 
-/** Every tier-2 interval an exchange with one random linked peer, even when digests are equal (GS-13). */
+/** Once per tier-2 interval, requests an exchange with a random linked peer, even if digests are equal (GS-13). */
 export function onAuditDue(room: GossipRoom, ctx: GossipContext): void {
   const { exchanges } = room.state;
   const { now, links } = ctx.world;
@@ -275,7 +275,7 @@ export function dueExchanges(exchanges: Exchanges, now: Micros): BoltId[] {
   return due.sort(([, a], [, b]) => a.at - b.at).map(([id]) => id);
 }
 
-/** Finds the earliest pending exchange. `notBefore`: due ones had to wait. */
+/** Sets `nextAt` to the earliest pending exchange. `notBefore` delays those that were due but could not begin. */
 export function updateNextAt(exchanges: Exchanges, notBefore: Micros): void {
   let soonest: Micros | undefined;
   for (const { at } of exchanges.pending.values()) soonest = earliest(soonest, at);

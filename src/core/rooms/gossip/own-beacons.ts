@@ -1,11 +1,11 @@
 /**
- * This bolt's own beacons: one an interval with jitter, and one more soon after own state changed (GS-1, GS-2).
+ * Sends this bolt's beacons: one per interval, with jitter, and one more soon after its state changes (GS-1, GS-2).
  *
  *   silent --a seat--> reserving --incarnation on disk, or the disk failed--> sending --no seat--> silent
  *                          ^------------------- jump: a higher incarnation --------'
  *
- * Numbers are reserved by incarnation, in one write before its first beacon: a start draws an incarnation above every
- * one on disk, so within one the numbers only need to grow in memory, and nothing is written per block of them (GS-3).
+ * Beacon numbers must never repeat. The incarnation is stored once, before its first beacon, and every start draws a
+ * higher one than those on disk. So the numbers within an incarnation need only be counted in memory (GS-3).
  */
 import { required } from "../../kernel/assert.ts";
 import type { BoltId } from "../../kernel/id.ts";
@@ -42,8 +42,8 @@ function reserve(sender: BeaconSender, ctx: GossipContext): void {
 }
 
 /**
- * The incarnation is on disk, or the disk failed. Then the bolt sends all the same: a silent one would look dead, and
- * if it later starts with a lower incarnation, it is shown its newest beacon and jumps.
+ * Starts sending once the incarnation is stored, or the disk has failed. A silent bolt would look dead, so a failure
+ * does not stop it. If it later starts with a lower incarnation, a peer shows it its newest beacon and it jumps above.
  */
 export function onReserved(room: GossipRoom, incarnation: number, ctx: GossipContext): void {
   const { sender } = room.state;
@@ -52,7 +52,7 @@ export function onReserved(room: GossipRoom, incarnation: number, ctx: GossipCon
   if (sendsBeacons(ctx.world) && room.state.phase === "running") sendBeacon(room, ctx);
 }
 
-/** Own state changed, or there is a new listener: a beacon within 200 ms, at most one such a second. */
+/** Schedules an extra beacon within 200 ms, at most one a second: after a change of state, or for a new listener. */
 export function sendBeaconSoon({ state }: GossipRoom, ctx: GossipContext): void {
   const { sender } = state;
   if (sender.soonAt !== null || state.phase !== "running" || !sendsBeacons(ctx.world)) return;
@@ -71,7 +71,7 @@ export function onBeaconDue(room: GossipRoom, ctx: GossipContext): void {
   sendBeacon(room, ctx);
 }
 
-/** The interval was changed: the next beacon comes by the new one. */
+/** Reschedules the next beacon by the new interval. */
 export function onIntervalChanged({ state }: GossipRoom, ctx: GossipContext): void {
   if (state.sender.dueAt !== null) state.sender.dueAt = nextDue(ctx);
 }
@@ -97,7 +97,7 @@ function nextDue(ctx: GossipContext): ReturnType<typeof after> {
   return after(ctx.world.now, jittered(ctx.world.config.tier1Us, ctx.random.word()));
 }
 
-/** Linked peers that have not reported to hear this bolt by multicast. */
+/** The linked peers that get beacons on their stream, because they are not known to hear our multicast. */
 export function streamReceivers({ state }: GossipRoom, world: World): BoltId[] {
   const receivers: BoltId[] = [];
   for (const id of world.links) {
@@ -108,7 +108,7 @@ export function streamReceivers({ state }: GossipRoom, world: World): BoltId[] {
   return receivers;
 }
 
-/** The next beacon, under a number of its own; null while this bolt may not send any. */
+/** Builds a beacon with the next number; null while this bolt may not send any. */
 export function nextBeacon({ state }: GossipRoom, world: World): Beacon | null {
   const { sender } = state;
   const { genesis } = world.roster.view();

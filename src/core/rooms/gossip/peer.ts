@@ -1,9 +1,10 @@
 /**
- * Functions of one peer: its high-water mark, the age of its newest beacon, and its seat on the roster.
+ * Functions about one peer: its high-water mark, the age of its newest beacon, and its seat. A bolt has a seat while
+ * the roster lists it as a member, or as orphaned.
  *
- * The high-water mark is the newest accepted beacon of an author; no older one is ever accepted again, also not after a
- * restart (GS-4, T16). Marks rise in memory with each beacon and reach the disk in batches; the first of a new
- * incarnation is written at once, because a replay after a restart could undo just that.
+ * The high-water mark is the incarnation and number of an author's newest accepted beacon. No older beacon is accepted
+ * again, even after a restart (GS-4, T16). Marks rise in memory with each beacon and are written in batches. The first
+ * mark of a new incarnation is written at once, or a replay after a restart could bring back the old incarnation.
  */
 import type { BoltId } from "../../kernel/id.ts";
 import { after, between, micros, ofMs, type Micros } from "../../kernel/time.ts";
@@ -33,7 +34,7 @@ export function writeMarkLater({ state }: GossipRoom, author: BoltId, ctx: Gossi
   state.writeMarksAt ??= after(ctx.world.now, ctx.world.config.tier2Us);
 }
 
-/** Writes the risen marks. */
+/** Writes the marks that have risen since the last write. */
 export function writeMarks(room: GossipRoom, ctx: GossipContext): void {
   const { state } = room;
   state.writeMarksAt = null;
@@ -54,7 +55,7 @@ function writeOf(room: GossipRoom, author: BoltId): Write[] {
   return mark === undefined ? [] : [{ type: "high-water", author, incarnation: mark.incarnation, number: mark.number }];
 }
 
-/** The interval stated by the author, within bounds: otherwise a hostile one would never be stale. */
+/** The beacon interval that the peer states. It is clamped, or a hostile peer could avoid ever being stale. */
 export function intervalOf(peer: Peer): Micros {
   if (peer.newest === null) return gossipSpans.intervalShortest;
   return clampInterval(ofMs(peer.newest.message.intervalMs));
@@ -67,8 +68,8 @@ export function clampInterval(interval: Micros): Micros {
 }
 
 /**
- * The age from which a peer is stale: as configured here, else three of its intervals, or of ours when it never sent
- * any.
+ * The age at which a peer is stale: the configured one, or else three of its beacon intervals. Our own interval is used
+ * until one of its beacons arrives.
  */
 export function staleAfter(peer: Peer, world: World): Micros {
   if (world.config.staleAfterUs !== null) return world.config.staleAfterUs;
@@ -76,8 +77,8 @@ export function staleAfter(peer: Peer, world: World): Micros {
 }
 
 /**
- * The age of the newest beacon; null without one. It counts from its arrival, less the time that relays held it, so it
- * is never shown younger than it is (GS-9, T18).
+ * The age of the newest beacon; null without one. It includes the time for which relays held the beacon, so a beacon
+ * never looks younger than it is (GS-9, T18).
  */
 export function ageOf(peer: Peer, now: Micros): Micros | null {
   return peer.newest === null ? null : between(peer.at, now);
@@ -89,15 +90,15 @@ export function isFresh(peer: Peer, world: World): boolean {
   return age !== null && age <= staleAfter(peer, world);
 }
 
-/** The span plus or minus up to a tenth, by a draw in [0, 2^32). */
+/** The span plus or minus up to a tenth. `word` is a random number in [0, 2^32). */
 export function jittered(span: Micros, word: number): Micros {
   return micros(span * (0.9 + (0.2 * word) / 0x100000000));
 }
 
 /** Whether the key is a member, or waits for a seat because all are taken. */
 export function isSeated(view: RosterView, bolt: BoltId): boolean {
-  const is = view.byId.get(bolt)?.standing.status;
-  return is === "member" || is === "orphaned";
+  const status = view.byId.get(bolt)?.standing.status;
+  return status === "member" || status === "orphaned";
 }
 
 /** Whether this bolt sends beacons: it is on its own roster and neither out nor on its way in. */

@@ -1,15 +1,17 @@
 /**
- * Received beacons. A beacon of another bolt is accepted when it is newer than the mark, whatever way it came; an older
- * one changes nothing, and only a sender on a stream is shown the newer one (GS-4, GS-6, GS-27). Every beacon of every
- * bolt takes this path each interval, so it costs a few look-ups and no more.
+ * Handles received beacons. A peer's beacon is accepted, by any path, when it is newer than the peer's high-water mark
+ * (peer.ts). An older one changes nothing; if it came on a stream, its sender is shown the newer one (GS-4, GS-6,
+ * GS-27). This code runs for every beacon of every bolt, so it does only a few look-ups.
  *
- * Duplicates (GS-14, T12): two processes that sign with one key, as on a cloned machine, both send beacons, so the
- * incarnation goes up and down. A restart goes up once and never down; replayed old beacons go down, but were written
- * before the newer incarnation began; a late one goes down once. So the evidence is three ways down with new beacons,
- * spread over two intervals or ten seconds. Two differing beacons under one number are proof at once.
+ * Duplicates (GS-14, T12): when two processes sign with one key, as on a cloned machine, the incarnation in their
+ * beacons goes up and down. Harmless causes look different. A restart goes up once and never down, a delayed beacon
+ * goes down once, and replayed beacons were written before the newer incarnation began. So a bolt is marked after three
+ * drops with new beacons, spread over two intervals or ten seconds. Two different beacons with one number mark it at
+ * once.
  *
- * A bolt can also receive beacons of its own key that it never sent: from an incarnation that its disk forgot, or from
- * a clone. It jumps above them, but not again and again: once marked as a duplicate it stays, and an operator decides.
+ * A bolt can also receive beacons with its own key that it never sent: from an incarnation that its disk forgot, or
+ * from a clone. It then jumps to a higher incarnation. Once marked as a duplicate it stops jumping, and an operator
+ * decides.
  */
 import type { BoltId } from "../../kernel/id.ts";
 import { after, micros, millisecondUs, secondUs, type Micros } from "../../kernel/time.ts";
@@ -28,10 +30,10 @@ import {
   type DuplicateEvidence,
 } from "./state.ts";
 
-/** The way of a beacon: `relay` is any other than from its author. */
+/** How a beacon arrived. `relay` means that it came from a bolt other than its author. */
 export type BeaconPath = "multicast" | "stream" | "relay";
 
-/** Ten years: an age that grows from there can still be encoded. */
+/** Ten years. An age that starts below this can still be encoded as it grows. */
 const heldMsMax = 315_360_000_000;
 
 /** The time that relays held a beacon; an impossible one counts as 0. */
@@ -39,7 +41,7 @@ export function heldUs(heldMs: number): Micros {
   return micros(heldMs > 0 && heldMs < heldMsMax ? heldMs * millisecondUs : 0);
 }
 
-/** Handles a beacon of another bolt; true when it is news. */
+/** Handles a beacon of another bolt. Returns true if it was accepted as the newest. */
 export function onBeacon(
   room: GossipRoom,
   beacon: SignedBeacon,
@@ -52,7 +54,7 @@ export function onBeacon(
   const peer = room.state.peers.get(author);
   if (peer === undefined || message.genesis !== ctx.world.roster.view().genesis) return false;
   const order = compareMarks(message, peer.mark);
-  if (order < 0 && !isUnprovable(peer, path)) {
+  if (order < 0 && !isBelievedBelowMark(peer, path)) {
     onOlderBeacon(author, peer, message, path, ctx);
     return false;
   }
@@ -68,10 +70,10 @@ export function onBeacon(
 }
 
 /**
- * Whether only the mark of this author survived our restart. Then there is no beacon to show it, should its disk have
- * been restored, and its own word on its stream counts, where nothing is replayed (GS-27).
+ * Whether to accept a beacon below the mark. After our restart only the mark is left, so we have no beacon with which
+ * to show the author that its disk was restored. Its own stream cannot carry replays, so it is believed (GS-27).
  */
-function isUnprovable({ newest }: Peer, path: BeaconPath): boolean {
+function isBelievedBelowMark({ newest }: Peer, path: BeaconPath): boolean {
   return newest === null && path === "stream";
 }
 
@@ -85,8 +87,8 @@ function acceptBeacon(
 ): void {
   const { message } = beacon;
   const { world } = ctx;
-  const isNewLife = message.incarnation > peer.mark.incarnation;
-  if (isNewLife) {
+  const isNewIncarnation = message.incarnation > peer.mark.incarnation;
+  if (isNewIncarnation) {
     onNewIncarnation(peer, message);
     peer.lastLife = peer.newest;
   }
@@ -104,13 +106,13 @@ function acceptBeacon(
     peer.query = idle;
     peer.queryRounds = 0;
   }
-  if (isNewLife) writeMarkNow(room, message.author, ctx);
+  if (isNewIncarnation) writeMarkNow(room, message.author, ctx);
   else writeMarkLater(room, message.author, ctx);
 }
 
 const idle = { phase: "idle" } as const;
 
-/** The newest beacon again: by a better way, or older than it seemed. */
+/** Handles another copy of the newest beacon, which may show that multicast works or that the beacon is older. */
 function onRepeatedBeacon(
   room: GossipRoom,
   peer: Peer,
@@ -128,7 +130,7 @@ function onRepeatedBeacon(
   noteMulticast(room, id, peer, beacon.message, ctx);
 }
 
-/** Each beacon counts once as heard by multicast, so that replays of one do not feign a working multicast (T16). */
+/** Records a multicast beacon. Each counts once, so that replays cannot make multicast seem to work (T16). */
 function noteMulticast({ state }: GossipRoom, id: BoltId, peer: Peer, message: Beacon, ctx: GossipContext): void {
   peer.multicastAt = ctx.world.now;
   peer.multicastNumber = message.number;
@@ -137,7 +139,7 @@ function noteMulticast({ state }: GossipRoom, id: BoltId, peer: Peer, message: B
   checkBy(state, after(ctx.world.now, micros(3 * intervalOf(peer) + 1)));
 }
 
-/** An older beacon than the newest. A datagram is never answered (T22); the sender on a stream gets the newer one. */
+/** Handles an outdated beacon. A datagram is never answered (T22); a sender on a stream is sent the newer beacon. */
 function onOlderBeacon(id: BoltId, peer: Peer, message: Beacon, path: BeaconPath, ctx: GossipContext): void {
   if (path === "relay") return;
   if (message.incarnation < peer.mark.incarnation) onOlderIncarnation(id, peer, message, ctx);
@@ -161,7 +163,7 @@ function rememberedFor(interval: Micros): number {
   return Math.max(gossipSpans.longestRest, 20 * interval);
 }
 
-/** A new incarnation of the peer replaces the old one, which becomes its rival. */
+/** Records that the peer has a new incarnation. The old one becomes the rival, whose later beacons are evidence. */
 export function onNewIncarnation(peer: Peer, message: Beacon): void {
   if (peer.mark.incarnation > 0) {
     peer.evidence ??= noEvidence();
@@ -170,7 +172,7 @@ export function onNewIncarnation(peer: Peer, message: Beacon): void {
   peer.beganWallMs = message.wallMs;
 }
 
-/** A beacon of a lower incarnation than the newest, straight from its author. */
+/** Collects evidence of a duplicate from a beacon of a lower incarnation that came straight from its author. */
 export function onOlderIncarnation(id: BoltId, peer: Peer, message: Beacon, ctx: GossipContext): void {
   peer.evidence ??= noEvidence();
   const { rival } = peer.evidence;
@@ -181,7 +183,7 @@ export function onOlderIncarnation(id: BoltId, peer: Peer, message: Beacon, ctx:
   addEvidence(id, peer.evidence, intervalOf(peer), ctx);
 }
 
-/** A beacon with the number of the newest: the same one again, or proof of a duplicate. */
+/** Marks the peer as a duplicate if this beacon has the number of its newest one, but other contents. */
 export function onSameNumber(id: BoltId, peer: Peer, beacon: SignedBeacon, ctx: GossipContext): void {
   if (peer.newest === null || peer.newest === beacon) return;
   const held = peer.newest.message;
@@ -223,9 +225,11 @@ export function onOwnBeacon({ state }: GossipRoom, beacon: SignedBeacon, ctx: Go
 }
 
 /**
- * Reports a beacon of an earlier incarnation that had another fleet: this disk may have been restored from a backup
- * (T55). One of a later time of day is a clone's, or this clock is behind the earlier one. A beacon shown to a process
- * as it begins is its past; later the members are only asked who has its envoys, which does no harm beside a clone.
+ * Reports a beacon of this key that announced another fleet: this disk may have been restored from a backup (T55).
+ *
+ * The beacon counts as this bolt's own past if it was written before the start, or arrives within one interval of it.
+ * Otherwise it is a clone's, or our clock was set back. Then the members are only asked who serves our envoys, which is
+ * harmless beside a clone.
  */
 function reportPastBeacon(sender: GossipRoom["state"]["sender"], beacon: SignedBeacon, ctx: GossipContext): void {
   const { message } = beacon;

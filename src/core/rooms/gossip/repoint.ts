@@ -1,6 +1,6 @@
 /**
- * `spanner bolt repoint`: an address of a peer that this bolt alone tries first, kept as a setting (GS-19). The roster
- * and the peer's PROFILE stay as they are, and the server at that address must prove the peer's key all the same.
+ * Carries out `spanner bolt repoint`: stores, as a setting, an address at which this bolt tries a peer first (GS-19).
+ * The roster and the peer's PROFILE do not change, and the server at that address must still prove the peer's key.
  */
 import type { BoltId } from "../../kernel/id.ts";
 import { done, refused, type Outcome, type Refusal } from "../../kernel/refusal.ts";
@@ -16,10 +16,10 @@ import { repointSetting, type GossipRoom, type GossipContinuation, type GossipCo
 type Repoint = Extract<AdminRequest, { type: "repoint" }>;
 const ipv6LengthMax = 45;
 
-/** The operator's order; the address counts once it is on disk. */
+/** Handles the operator's order. The address takes effect once it is on disk. */
 export function onRepoint(call: CallId, request: Repoint, ctx: GossipContext): void {
   const checked = check(request, ctx.world);
-  if (!checked.ok) return ctx.respond(call, { type: "refused", refusal: checked.refusal, row: null });
+  if (!checked.ok) return ctx.refuse(call, checked.refusal);
   const { bolt, address } = checked.value;
   if (request.dryRun) return ctx.respond(call, { type: "repointed", bolt, address, dryRun: true });
   const continuation = { type: "repoint", forCall: call, call, bolt, address } as const;
@@ -36,7 +36,7 @@ export function onRepointed(
 }
 
 export function onNotRepointed(call: CallId, why: StoreFailure, ctx: GossipContext): void {
-  ctx.respond(call, { type: "refused", refusal: failedWrite(why), row: null });
+  ctx.refuse(call, failedWrite(why));
 }
 
 function check(request: Repoint, world: World): Outcome<{ readonly bolt: BoltId; readonly address: string }> {
@@ -57,7 +57,7 @@ function check(request: Repoint, world: World): Outcome<{ readonly bolt: BoltId;
   return noWrites === null ? done({ bolt, address }) : refused(noWrites);
 }
 
-/** HOST:PORT in one form: a hostname in lower case, an IPv4 address, or an IPv6 address in brackets. */
+/** Normalizes HOST:PORT, where HOST is a hostname, an IPv4 address, or an IPv6 address in brackets. */
 function parseAddress(text: string): string | undefined {
   const at = text.lastIndexOf(":");
   const host = text.slice(0, Math.max(at, 0));

@@ -1,6 +1,7 @@
 /**
- * Reports on every bolt that has a seat, oldest first: figures of its newest beacon, its age, the way it came, and
- * marks (GS-20). A mark is display and a hint for routing, never membership.
+ * Builds the status report of every bolt with a seat (peer.ts), oldest member first: the figures of its newest beacon,
+ * the beacon's age and path, and marks such as "stale" (GS-20). Marks are for display and routing hints; they never
+ * affect membership.
  */
 import type { BoltId } from "../../kernel/id.ts";
 import { micros, toMs } from "../../kernel/time.ts";
@@ -19,7 +20,7 @@ import { hasPeers } from "../../roster/pairs.ts";
 /** The report of a bolt without the age of its rows, which the query room knows. */
 export type PeerReport = Omit<BoltReport, "rowsAgeMs">;
 
-/** One report a seat, in the order of the roster. */
+/** One report for each bolt with a seat, in the order of the roster. */
 export function reportsOf(room: GossipRoom, world: World): readonly PeerReport[] {
   const view = world.roster.view();
   const disputed = disputedOf(world);
@@ -50,20 +51,20 @@ export function multicastWorks({ state }: GossipRoom, world: World): boolean | n
 interface Disputed {
   readonly contested: ReadonlySet<BoltId>;
   readonly forked: ReadonlySet<BoltId>;
-  readonly doubled: ReadonlySet<BoltId>;
+  readonly duplicated: ReadonlySet<BoltId>;
 }
 
 function disputedOf(world: World): Disputed {
   const { alarms } = world.roster.view();
   const contested = new Set<BoltId>();
   const forked = new Set<BoltId>();
-  const doubled = new Set<BoltId>();
+  const duplicated = new Set<BoltId>();
   for (const { winner, loser } of world.roster.routing().contests()) contested.add(winner).add(loser);
   for (const alarm of alarms) {
-    if (alarm.kind === "twin-rows") doubled.add(alarm.origin);
+    if (alarm.kind === "twin-rows") duplicated.add(alarm.origin);
     else if (alarm.kind === "fork") forked.add(alarm.origin);
   }
-  return { contested, forked, doubled };
+  return { contested, forked, duplicated };
 }
 
 function ownReport(room: GossipRoom, member: Member, disputed: Disputed, world: World): PeerReport {
@@ -73,7 +74,7 @@ function ownReport(room: GossipRoom, member: Member, disputed: Disputed, world: 
   if (room.state.phase === "stopping") marks.push("stopping");
   if (disputed.contested.has(member.id)) marks.push("contested");
   if (disputed.forked.has(member.id)) marks.push("forked");
-  if (disputed.doubled.has(member.id) || isDuplicate(sender.evidence, interval, world.now)) marks.push("duplicate");
+  if (disputed.duplicated.has(member.id) || isDuplicate(sender.evidence, interval, world.now)) marks.push("duplicate");
   marks.push(...stateMarks(member, world));
   if (isIsolated(room, world)) marks.push("isolated");
   const { profile, patterns, addresses } = described(member, world);
@@ -109,11 +110,11 @@ function peerReport(member: Member, peer: Peer, disputed: Disputed, world: World
   if (newest?.stopping === true) marks.push("stopping");
   if (disputed.contested.has(member.id)) marks.push("contested");
   if (disputed.forked.has(member.id)) marks.push("forked");
-  if (disputed.doubled.has(member.id) || isDuplicate(peer.evidence, intervalOf(peer), world.now))
+  if (disputed.duplicated.has(member.id) || isDuplicate(peer.evidence, intervalOf(peer), world.now))
     marks.push("duplicate");
   marks.push(...stateMarks(member, world));
   if (!everHeard) marks.push("never heard");
-  // One literal, no spreads: a simulation of a hundred bolts makes millions of these.
+  // The result is one literal without spreads, because a simulation of a hundred bolts builds millions of these.
   const { profile, patterns, addresses } = described(member, world);
   return {
     id: member.id,

@@ -1,6 +1,7 @@
 /**
- * Answers to other bolts: exchanges, rows and newest beacons for those on the roster; any other bolt may only show its
- * admission (GS-15, GS-16). Offered rows are on disk before they are acknowledged.
+ * Answers the gossip requests of other bolts. Those on the roster may exchange rows and ask for beacons. Any other bolt
+ * may only make a presentation: send the rows that prove its admission (GS-15, GS-16). Offered rows are on disk before
+ * they are acknowledged.
  */
 import type { BoltId, RowId } from "../../kernel/id.ts";
 import type { Refusal } from "../../kernel/refusal.ts";
@@ -54,7 +55,7 @@ function onOffer(call: CallId, from: BoltId, { rows, profiles }: Offer, ctx: Gos
   ctx.addRows(rows, profiles, { type: "offered", call, rows: rows.map(idOf) }, from);
 }
 
-/** The offered rows are on disk, but for those that wait for others in memory; then the caller is told so. */
+/** Acknowledges offered rows once they are stored, or refuses with ROWS_WAIT if some still wait for missing rows. */
 export function onOffered({ call, rows }: Extract<GossipContinuation, { type: "offered" }>, ctx: GossipContext): void {
   const isHeld = rows.every((id) => ctx.world.roster.get(id) !== undefined);
   if (isHeld) ctx.respond(call, { type: "accepted" });
@@ -102,8 +103,8 @@ function onPresent({ state }: GossipRoom, call: CallId, from: BoltId, request: P
 }
 
 /**
- * Whether a chain of these rows leads from a known bolt to the key. This check is cheap, and an outsider cannot sign
- * such a chain, so it cannot keep a bolt from checking real admissions.
+ * Whether these rows form a chain of admissions from a known bolt to the key. This cheap check comes first: an outsider
+ * cannot sign such a chain, so it cannot use up the rate limit of the full check.
  */
 function isInChain(rows: readonly SignedRow[], key: BoltId, { roster }: World): boolean {
   const named = new Set<BoltId>();
@@ -135,7 +136,7 @@ function undoingRow(key: BoltId, roster: Roster): SignedRow | null {
   return null;
 }
 
-/** The REMOVE or LEAVE by which the key is out. */
+/** The REMOVE or LEAVE that ended the membership of the key. */
 function exitRow(key: BoltId, { roster }: World): SignedRow | null {
   const standing = roster.view().byId.get(key)?.standing;
   return standing?.status === "removed" || standing?.status === "left" ? (roster.get(standing.row) ?? null) : null;
@@ -149,7 +150,7 @@ function idOf({ message }: SignedRow): RowId {
   return message.id;
 }
 
-/** This does not fail an exchange: the missing rows are requested. */
+/** This refusal does not fail an exchange, because the refusing bolt goes on to request the missing rows. */
 export const rowsWait: Refusal = {
   code: "ROWS_WAIT",
   message: "Some of these rows name others that the bolt that was asked does not hold yet.",

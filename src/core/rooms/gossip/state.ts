@@ -1,7 +1,7 @@
 /**
- * The state of the gossip room, as plain data: this bolt's own beacons, one record for each other bolt with a seat,
- * exchanges under way, rows being pushed. Bounded by the seats of the roster and the limits below. It dies with the
- * process but for high-water marks and repointed addresses, which are written to disk.
+ * The state of the gossip room, as plain data: this bolt's own beacons, one record for each other bolt with a seat
+ * (peer.ts), running exchanges, and rows being pushed. The size of the roster and the limits below bound it. Only
+ * high-water marks and repointed addresses are written to disk and survive a restart.
  */
 import type { BoltId, RowId } from "../../kernel/id.ts";
 import { ofMs, type Micros } from "../../kernel/time.ts";
@@ -19,7 +19,7 @@ export const foreignFor: Micros = ofMs(300_000);
 export const gossipLimits = {
   foreign: 16,
   pushes: 64,
-  /** Most rows of one merge to relay; a longer one is a bolt that catches up. */
+  /** The most rows of one merge that are relayed. More than that mean that this bolt is catching up. */
   relayedRows: 4,
   recentRows: 256,
   pastDigests: 16,
@@ -28,7 +28,7 @@ export const gossipLimits = {
   exchangeSteps: 2_000,
   presenters: 4,
   presentedRows: 16_384,
-  /** Rows may be long: the most bytes of one presentation. */
+  /** The most bytes of one presentation, since single rows may be long. */
   presentedBytes: 33_554_432,
   livedIncarnations: 1_024,
 } as const;
@@ -47,7 +47,7 @@ export const gossipSpans: {
 } = {
   /** An exchange after a mismatch begins after a random wait up to this. */
   mismatchWait: ofMs(300),
-  /** Another exchange begins only when those under way are this old: they may explain the mismatch. */
+  /** Another exchange begins only when the running ones are this old, because they may settle the mismatch. */
   exchangeYoung: ofMs(500),
   exchangeTimeout: ofMs(5_000),
   queryTimeout: ofMs(2_000),
@@ -83,7 +83,7 @@ export interface Link {
   saidHearing: boolean | null;
   /** The peer reported that it hears us by multicast. */
   hearsUs: boolean;
-  /** This bolt reported that its disk takes no writes, and the peer did; both last until a restart ends the stream. */
+  /** Whether this bolt, and whether the peer, has reported a failed disk. Both last until a restart ends the stream. */
   saidDiskFailed?: true;
   isDiskFailed?: true;
 }
@@ -97,7 +97,7 @@ export type BeaconQuery =
 
 /** Another bolt with a seat on the roster. */
 export interface Peer {
-  /** The mark of the newest accepted beacon; shared with the keyring, so it is changed in place. {0, 0}: none ever. */
+  /** The mark of the newest accepted beacon, or {0, 0} if none ever came. The keyring shares it: change it in place. */
   readonly mark: HighWaterMark;
   /** That beacon; null when the mark comes from disk or none ever came. */
   newest: SignedBeacon | null;
@@ -125,7 +125,7 @@ export interface Peer {
   evidence: DuplicateEvidence | null;
 }
 
-/** The state of an incarnation: its numbers may be used only once it is on disk. */
+/** Whether the current incarnation is on disk. Beacons may be sent under it only once it is `held`. */
 export type Reservation =
   | { readonly phase: "none" }
   | { readonly phase: "storing"; readonly incarnation: number }
@@ -182,13 +182,13 @@ export interface PendingExchange {
 export interface Exchanges {
   readonly pending: Map<BoltId, PendingExchange>;
   readonly running: Map<BoltId, Exchange>;
-  /** A moment not after the first planned exchange; null without one. */
+  /** No planned exchange is due before this time; null if none is planned. */
   nextAt: Micros | null;
   nextNumber: number;
   auditAt: Micros | null;
   /** Tries in a row to get missing rows that no peer had. */
   missingTries: number;
-  /** Our digest, whole and as in beacons, and earlier ones, newest last. */
+  /** Our roster digest in full, shortened as in beacons, and its earlier values, newest last. */
   fullDigest: string;
   digest: string;
   past: string[];
@@ -204,7 +204,7 @@ export interface Push {
 
 export interface Pushes {
   queue: Push[];
-  /** Rows that came by multicast lately: no bolt need relay them. */
+  /** Rows that recently came by multicast, and so need no relay. */
   recent: RowId[];
 }
 
@@ -224,13 +224,13 @@ export interface GossipState {
   /** Authors whose mark rose since the last write. */
   readonly unwritten: Set<BoltId>;
   writeMarksAt: Micros | null;
-  /** Not after the moment when some peer needs a check (freshness.ts). */
+  /** When the peers are next checked for staleness (freshness.ts). */
   checkAt: Micros | null;
   readonly exchanges: Exchanges;
   readonly pushes: Pushes;
-  /** With the moment each was last heard. */
+  /** Other spanners with our name, and when each was last heard. */
   foreign: { readonly tag: string; readonly from: string; readonly at: Micros }[];
-  /** Replaced, never changed: the keyring compares the maps. */
+  /** Replace this map instead of changing it: the keyring detects changes by its identity. */
   repointed: ReadonlyMap<BoltId, string>;
   readonly presenters: Map<BoltId, Presenter>;
   checkedAt: Micros | null;
@@ -261,7 +261,7 @@ export type GossipContinuation = GossipContinuations[keyof GossipContinuations];
 
 export type GossipContext = RoomContext<GossipContinuations>;
 
-/** The state, and the marks by author as the keyring reads them: bolts with a seat and this one. */
+/** The state, and for the keyring the marks of this bolt and of all bolts with a seat. */
 export interface GossipRoom {
   readonly state: GossipState;
   readonly authors: Map<BoltId, HighWaterMark>;

@@ -1,9 +1,12 @@
-/** Journals that were found broken, as a witness or by a verify, until a verify finds them intact (JO-13). */
+/**
+ * Remembers the bolts whose journals were found broken, by this bolt as a witness or by `audit verify`. An alarm lasts
+ * until `audit verify` finds the journal intact (JO-13).
+ */
 import type { BoltId } from "../../kernel/id.ts";
 import type { World } from "../context.ts";
 import { boltName, type JournalContext, type JournalState } from "./state.ts";
 
-/** Keys, with blanks between them. */
+/** The setting that stores the keys of these bolts, separated by spaces. */
 const setting = "journals-broken";
 
 export function savedAlarms(settings: ReadonlyMap<string, string>): Set<BoltId> {
@@ -18,7 +21,7 @@ export function setAlarm({ alarms }: JournalState, bolt: BoltId, isBroken: boole
     ctx.store([{ type: "setting", name: setting, value: [...alarms].join(" ") }], [], null);
 }
 
-/** Without bolts that are out, which no verify asks. */
+/** The names of the bolts with an alarm. Former members are left out, because `audit verify` does not ask them. */
 export function alarmedNames({ alarms }: JournalState, world: World): string[] {
   const isIn = (bolt: BoltId): boolean =>
     bolt === world.self || world.roster.view().byId.get(bolt)?.standing.status === "member";

@@ -19,7 +19,7 @@ export class Journal implements Room<JournalContinuations, JournalState> {
   readonly #state: JournalState;
   readonly #head: () => JournalHead;
 
-  /** `head`: the newest entry on this bolt's disk. */
+  /** `head` returns the newest entry on this bolt's disk. */
   constructor(state: JournalState, head: () => JournalHead) {
     this.#state = clonePlain(state);
     this.#head = head;
@@ -91,7 +91,7 @@ export class Journal implements Room<JournalContinuations, JournalState> {
     return clonePlain(this.#state);
   }
 
-  /** A commit that failed may have left entries beyond the head, which a restart can take back. */
+  /** Leaves out entries beyond the head: they come from a failed commit, and a restart may undo them. */
   #replyOf(page: LoadPage): PeerReply {
     const head = this.#head();
     const { records, more } = page.type === "journal" ? page : { records: [], more: false };

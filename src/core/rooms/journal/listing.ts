@@ -1,6 +1,6 @@
 /**
- * Pages of the journals of all bolts, merged by time (JO-8). A cursor holds a number for each bolt, so whatever the
- * clocks say, paging gives every entry once and each bolt's entries in their order.
+ * Lists the journals of all bolts in pages, merged by time (JO-8). A cursor holds an entry number for each bolt, so
+ * paging returns every entry once and each bolt's entries in order, even if the clocks disagree.
  */
 import { compareText } from "../../kernel/collections.ts";
 import { parseBoltId, type BoltId } from "../../kernel/id.ts";
@@ -71,7 +71,9 @@ function hasMore({ records, taken, more }: Part): boolean {
   return taken < records.length || (more && records.length > 0);
 }
 
-/** Ends where the page of a bolt ends that has more: its next entry may be the next of all. */
+/**
+ * Merges the pages by time. Stops when the page of a bolt with more entries runs out: its next entry may come first.
+ */
 function merge(parts: readonly Part[], { isForward, limit }: JournalListRequest, world: World): EntryReport[] {
   const entries: EntryReport[] = [];
   const rank = ({ wallMs }: JournalRecord): number => (isForward ? wallMs : -wallMs);

@@ -1,4 +1,7 @@
-/** The state of the journal room, its continuations, and what its files share. */
+/**
+ * The state of the journal room, its continuations, and the functions that its files share. A testimony is what a
+ * witness knows of another bolt's journal: the last head that it accepted, and any break that it found.
+ */
 import type { BoltId } from "../../kernel/id.ts";
 import { done, type Outcome } from "../../kernel/refusal.ts";
 import type { Micros } from "../../kernel/time.ts";
@@ -16,9 +19,9 @@ import type { CallId, RoomContext, World } from "../context.ts";
 export interface JournalState {
   readonly testimonies: Map<BoltId, Testimony>;
   readonly alarms: Set<BoltId>;
-  /** The bolts whose new entries are being read; true: another head was told meanwhile. */
+  /** The bolts whose new entries are being read. The value is true if the bolt has sent another head meanwhile. */
   readonly following: Map<BoltId, boolean>;
-  /** The last entry that each peer was told of on its present stream; null: it keeps no journal. */
+  /** The last entry number sent to each peer on its current stream; null if the peer keeps no journal. */
   readonly told: Map<BoltId, number | null>;
   tellAt: Micros | null;
 }
@@ -26,20 +29,20 @@ export interface JournalState {
 export interface Listing {
   readonly type: "list";
   readonly request: JournalListRequest;
-  /** By the beginning of each bolt's key. */
+  /** The last entry number listed for each bolt, by the prefix of its key. */
   readonly positions: ReadonlyMap<string, number>;
 }
 
 /** How far the chain of one bolt has been read. */
 export interface ChainCheck {
-  /** Its head at the first page, where the check ends. */
+  /** The journal's head when its first page was read. The check ends there. */
   head: JournalHead | null;
   last: { readonly seq: number; readonly hash: string | null };
   entries: number;
   readonly testimonies: readonly (Testimony & { readonly witness: string })[];
   readonly witnesses: JournalVerdict["witnesses"][number][];
   readonly breaks: JournalVerdict["breaks"][number][];
-  /** A fault that gets its time from the next sound entry. */
+  /** A fault that has no time yet; it gets that of the next valid entry. */
   undated: Pick<JournalVerdict["breaks"][number], "fault" | "seq"> | null;
 }
 
@@ -93,7 +96,7 @@ export function boltName(world: World, bolt: BoltId): string {
   return bolt === world.self ? ownName(world) : nameOf(world, bolt);
 }
 
-/** So a bolt of an older release answers a request that it does not know. */
+/** Whether the reply comes from a release without journals, which refuses the request as unknown. */
 export function keepsNoJournal(reply: PeerReply | null): boolean {
   return reply?.type === "refused" && reply.refusal.code === "REQUEST_INVALID";
 }

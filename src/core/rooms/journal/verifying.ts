@@ -1,7 +1,8 @@
 /**
- * `audit verify` (JO-9). The asked bolt computes every hash itself, and takes no bolt's word for its own journal.
+ * Carries out `audit verify` (JO-9). The asked bolt computes every hash itself, and trusts no bolt about its own
+ * journal.
  *
- *   all members tell the heads that they hold --> each journal is read, page by page, against them --> verdicts
+ *   members report the heads that they witnessed --> each journal is read and compared with these --> verdicts
  */
 import { required } from "../../kernel/assert.ts";
 import { compareText } from "../../kernel/collections.ts";
@@ -30,10 +31,10 @@ import {
 } from "./state.ts";
 import { setAlarm } from "./alarms.ts";
 
-/** Told of one journal. */
+/** The most breaks that are reported for one journal. */
 const breaksMax = 10;
 
-/** The check of one chain, with the time from which breaks count and the present one. */
+/** The check of one journal. Breaks before `sinceMs` are ignored. */
 interface Checking {
   readonly check: ChainCheck;
   readonly sinceMs: number;
@@ -52,6 +53,7 @@ export function verifyJournals(
   ctx.gather(call, { kind: "chains", request: { type: "testimonies" }, own }, asked);
 }
 
+/** Starts to read the journals, once the members have replied with their testimonies. */
 export function readChains(
   call: CallId,
   { bolts, sinceMs }: { readonly bolts: readonly BoltId[]; readonly sinceMs: number },
@@ -88,12 +90,13 @@ export function checkPage(
   const check = checks.get(bolt);
   if (check === undefined || reply?.type !== "journal") return false;
   const checking = { check, sinceMs, nowMs: ctx.world.wallMs };
-  const head = check.head ?? begin(checking, reply.head);
+  const head = check.head ?? beginCheck(checking, reply.head);
   const before = check.last.seq;
-  for (const record of reply.records) if (record.seq > check.last.seq && record.seq <= head.seq) take(checking, record);
-  // Each round moves on, among no more numbers than a journal keeps.
+  for (const record of reply.records)
+    if (record.seq > check.last.seq && record.seq <= head.seq) checkRecord(checking, record);
+  // The reading ends: each round must advance, and the range is no longer than a journal keeps.
   if (!reply.more || check.last.seq === before || check.last.seq === head.seq) {
-    end(checking, head);
+    endCheck(checking, head);
     return false;
   }
   if (bolt === ctx.world.self) ctx.load(entriesAfter(check.last.seq), { type: "own", call });
@@ -101,7 +104,7 @@ export function checkPage(
   return true;
 }
 
-function begin(checking: Checking, head: JournalHead): JournalHead {
+function beginCheck(checking: Checking, head: JournalHead): JournalHead {
   const { check, nowMs } = checking;
   check.head = head;
   if (head.seq > journalLimits.kept) check.last = { seq: head.seq - journalLimits.kept, hash: null };
@@ -114,7 +117,7 @@ function begin(checking: Checking, head: JournalHead): JournalHead {
   return head;
 }
 
-function take(checking: Checking, record: JournalRecord): void {
+function checkRecord(checking: Checking, record: JournalRecord): void {
   const { check, nowMs } = checking;
   const { seq, hash, wallMs } = record;
   const fault = faultAfter(check.last, record);
@@ -129,7 +132,7 @@ function take(checking: Checking, record: JournalRecord): void {
   check.entries++;
 }
 
-function end(checking: Checking, { seq, hash }: JournalHead): void {
+function endCheck(checking: Checking, { seq, hash }: JournalHead): void {
   const { check, nowMs } = checking;
   if (check.last.hash !== hash) check.undated ??= { fault: check.last.seq < seq ? "shortened" : "rewritten", seq };
   dateFault(checking, nowMs);
@@ -157,8 +160,8 @@ export function answerVerdicts(
     const check = required(verification.checks.get(bolt), "a journal was read that nobody asked for");
     const checking = { check, sinceMs: verification.sinceMs, nowMs: ctx.world.wallMs };
     const hasNone = keepsNoJournal(reply);
-    // A bolt that had a journal does not get rid of it by playing an older release.
-    if (hasNone) begin(checking, emptyHead);
+    // A bolt cannot hide its journal by posing as an older release: witnesses then show it as shortened.
+    if (hasNone) beginCheck(checking, emptyHead);
     dateFault(checking, checking.nowMs);
     const { head, entries, witnesses, breaks } = check;
     const why = reply?.type === "journal" || hasNone ? null : whyMissing(one);

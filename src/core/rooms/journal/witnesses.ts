@@ -1,8 +1,9 @@
 /**
- * Witnesses (JO-7). A bolt tells the head of its journal to the next few linked members of the roster. Each keeps it on
- * disk, and moves on to a later one only along the chain, so a journal that was rewritten and has grown is found.
+ * Witnesses (JO-7). A bolt sends the head of its journal to the next few linked members of the roster. Each of them
+ * stores the head, and accepts a later one only after checking the entries between the two. So a rewritten journal is
+ * found even if it has grown since.
  *
- *   head told --the first one--> kept
+ *   head sent --the first one--> kept
  *             --another one--> the entries after the kept one are read --they follow it--> kept
  *                                                                      --they do not--> the break is kept, and noted
  */
@@ -22,7 +23,7 @@ import { keepsNoJournal, type JournalContext, type JournalState } from "./state.
 import { setAlarm } from "./alarms.ts";
 
 const witnessCount = 3;
-/** Entries that come together are told together. */
+/** The head is sent after this delay, so that a burst of entries needs only one message. */
 const tellDelay = ofMs(200);
 const retryDelay = ofMs(30_000);
 const timeout = ofMs(5_000);
@@ -47,7 +48,7 @@ export function savedTestimonies(settings: ReadonlyMap<string, string>): Map<Bol
   return testimonies;
 }
 
-/** Those that changed last, as many as fit a message. */
+/** The testimonies that changed last, as many as fit a message. */
 export function testimoniesReply({ testimonies }: JournalState): PeerReply {
   return { type: "testimonies", testimonies: [...testimonies.values()].slice(-journalLimits.witnessed) };
 }
@@ -82,7 +83,7 @@ export function onTold(state: JournalState, bolt: BoltId, outcome: CallOutcome, 
   state.tellAt ??= after(world.now, retryDelay);
 }
 
-/** A told head may be outdated when it arrives, so only what is read afterwards can show a break. */
+/** Handles the head of a peer's journal. It may be outdated on arrival, so only entries read later can show a break. */
 export function onHead(state: JournalState, bolt: BoltId, head: JournalHead, ctx: JournalContext): void {
   const held = state.testimonies.get(bolt)?.head;
   if (held === undefined) keep(state, { bolt, head, broken: null }, ctx);
@@ -109,14 +110,14 @@ export function onFollowed(state: JournalState, bolt: BoltId, outcome: CallOutco
   if (wasToldMore || (hasMoved && head.seq < outcome.reply.head.seq)) follow(state, bolt, head, ctx);
 }
 
-/** Where these records lead from the held head. After a fault the journal is followed as it is now. */
+/** Follows the records from the stored head to a new one. After a fault, the journal's current head is adopted. */
 function walk(
   held: JournalHead,
   { head, records }: { readonly head: JournalHead; readonly records: readonly JournalRecord[] },
 ): { readonly head: JournalHead; readonly fault: Omit<JournalBreak, "wallMs"> | null } {
   if (head.seq < held.seq) return { head, fault: { fault: "shortened", seq: held.seq } };
   if (head.seq === held.seq && head.hash !== held.hash) return { head, fault: { fault: "rewritten", seq: held.seq } };
-  // The entry after the held one is too old to be kept.
+  // The bolt has already deleted the entry after the stored head, so nothing can be checked.
   if (head.seq - held.seq > journalLimits.kept) return { head, fault: null };
   let last = held;
   for (const record of records) {

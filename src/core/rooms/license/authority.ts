@@ -1,6 +1,6 @@
 /**
- * The key files of an authority, each one line of text: `authority.pub` with the public key, part of every
- * installation, and the private key, which stays with the issuer of licenses.
+ * Reads and writes the key files of an authority, the issuer of licenses. Each is one line of text: `authority.pub` has
+ * the public key and is part of every installation; the private key stays with the issuer.
  */
 import { fromHex, toHex } from "../../kernel/hex.ts";
 import { done, refused, type Outcome } from "../../kernel/refusal.ts";
@@ -20,8 +20,8 @@ export function authoritySecretText(seed: Uint8Array): string {
 }
 
 /**
- * The public key in `authority.pub`, 64 hex digits, or `AUTHORITY_CORRUPT`. `acceptsKey` is the one rule for keys
- * (T10): under others anyone could sign.
+ * The public key in `authority.pub` as 64 hex digits, or `AUTHORITY_CORRUPT`. `acceptsKey` is the check that all keys
+ * must pass (T10): it rejects weak keys, for which anyone could forge a signature.
  */
 export function parseAuthority(text: string, acceptsKey: (key: Uint8Array) => boolean): Outcome<string> {
   const key = publicIn(text);
@@ -43,7 +43,7 @@ export function parseAuthority(text: string, acceptsKey: (key: Uint8Array) => bo
   });
 }
 
-/** The 32 secret bytes of an authority's private key file, or `AUTHORITY_CORRUPT`; the text is never repeated. */
+/** The 32 secret bytes of an authority's private key file, or `AUTHORITY_CORRUPT`, which never quotes the text. */
 export function parseAuthoritySecret(text: string): Outcome<Uint8Array> {
   const seed = secretIn(text);
   if (seed !== undefined) return done(fromHex(seed));

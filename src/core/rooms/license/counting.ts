@@ -1,5 +1,6 @@
 /**
- * The counting rule (protocol §7, LI-12 to LI-16) as pure functions: the count of each bolt, the sum, and its stage.
+ * Counts envoys against a license (protocol §7, LI-12 to LI-16). Pure functions give the count of each bolt, the sum,
+ * and the stage that the sum has reached:
  *
  *   within --nine tenths, or 30 days to its end--> warning --limit--> grace --14 days, or a tenth more--> blocked
  *   any --expired--> blocked
@@ -11,7 +12,7 @@ import { freeNodes } from "./license-checks.ts";
 import type { License } from "./terms.ts";
 
 const dayMs = 86_400_000;
-/** Time before the end of a license from which it warns. */
+/** A license warns for this long before it expires. */
 export const warningMs: number = 30 * dayMs;
 /** The grace period after the limit is reached, and the share of envoys above the limit that it allows. */
 export const graceMs: number = 14 * dayMs;
@@ -31,7 +32,7 @@ export function allowanceOf(license: License | null): Allowance {
   return { id, nodes, expiresMs };
 }
 
-/** The known count of a bolt. `limit`: that of its license with a valid signature; null without one. */
+/** The last known count of a bolt. `limit` comes from its license, and is null without a validly signed one. */
 export interface ReportedCount extends Pick<CountedBolt, "bolt" | "name" | "envoys" | "ageMs"> {
   readonly isSelf: boolean;
   readonly limit: number | null;
@@ -89,7 +90,7 @@ function sumOf(bolts: readonly CountedBolt[]): number {
   return bolts.reduce((sum, { weighed }) => sum + weighed, 0);
 }
 
-/** The time at which the limit was reached, reset only below nine tenths so that there is no second grace period. */
+/** The new value of `fullSinceMs`. It is reset only below nine tenths, so a small dip earns no new grace period. */
 export function nextFullSince(count: Count): number | null {
   const { allowance, fullSinceMs, nowMs } = count;
   const seats = seatsOf(count);

@@ -15,7 +15,7 @@ import { compareMachines, interfacePartName, machinePartNames, type MachineFinge
 export interface LicenseCheck {
   readonly check: "authority" | "signature" | "machine" | "tier" | "time";
   readonly passed: boolean;
-  /** One sentence, of a passed check too. */
+  /** One sentence for the operator, also when the check has passed. */
   readonly says: string;
 }
 
@@ -43,7 +43,7 @@ export interface LicenseVerdict {
   readonly isCurrent: boolean;
   /** Whether a server in the mode of the context may start with it. */
   readonly canStart: boolean;
-  /** It cannot start yet, but may when a missing part of this machine appears: a network interface, the machine id. */
+  /** The server cannot start with it yet, but may once a missing network interface or machine id appears. */
   readonly isAwaited: boolean;
 }
 
@@ -88,9 +88,9 @@ export function checkLicense(license: License, context: LicenseContext): License
 }
 
 /**
- * The license to run on: of those that may start the mode, a current one before others, then the most nodes, then the
- * latest end. Standalone falls back to the built-in free tier; spanner mode is refused with `LICENSE_REFUSED`, naming
- * each license and which of its checks failed.
+ * Selects the license to run on among those that may start this mode: a current one first, then the most nodes, then
+ * the latest expiry. A standalone server falls back to the built-in free tier. Spanner mode is refused with
+ * `LICENSE_REFUSED`, which names each license and its failed checks.
  */
 export function licenseInForce(
   verdicts: readonly LicenseVerdict[],

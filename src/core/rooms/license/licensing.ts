@@ -1,6 +1,6 @@
 /**
- * The license room: counts envoys against this bolt's license. The limits of peers come from the licenses in their
- * PROFILEs after a check of the signature. The time at which the limit was reached is on disk.
+ * The license room counts envoys against this bolt's license. A peer's count is capped by the license in its PROFILE,
+ * once the signature is verified. The time at which the limit was reached is stored on disk.
  *
  *   PROFILE with a license of our authority --verify--> its limit        another or none --> the free tier
  */
@@ -29,7 +29,7 @@ export interface LicenseState {
   /** For each bolt, the hash of its PROFILE and the limit of the license in it; null without a verified one. */
   readonly limits: ReadonlyMap<BoltId, { readonly hash: string; readonly nodes: number | null }>;
   readonly fullSinceMs: number | null;
-  /** The lead of most other clocks over this one at the last count. */
+  /** How far most other bolts' clocks were ahead of this one at the last count. */
   readonly aheadMs: number;
   readonly nextCountAt: Micros | null;
   /** The number of envoys that others took over from silent bolts, at the last count. */
@@ -40,7 +40,7 @@ type TakenOverByBolt = ReadonlyMap<BoltId, ReadonlyMap<BoltId, number>>;
 
 /** The part of the query room that this room reads. */
 export interface TakenOverCounts {
-  /** The number of envoys that other bolts took over from each of these, by new bolt; only in a turn. */
+  /** How many envoys each other bolt took over from each of these. Call it only while the bolt handles an input. */
   takenOverFrom(silent: readonly BoltId[], world: World): TakenOverByBolt;
 }
 
@@ -124,8 +124,8 @@ export class Licensing implements Room<LicenseContinuations, LicenseState> {
   }
 
   /**
-   * Counts regularly: the lead of other clocks, the envoys taken over from silent bolts, and the time at which the
-   * limit was reached.
+   * The periodic count. Updates how far other clocks are ahead, the envoys taken over from silent bolts, and the time
+   * at which the limit was reached.
    */
   #onDue(ctx: LicensingContext): void {
     const { world } = ctx;
@@ -146,14 +146,11 @@ export class Licensing implements Room<LicenseContinuations, LicenseState> {
   }
 
   image(): LicenseState {
-    const fullSinceMs = this.#fullSinceMs;
-    const clockLeadMs = this.#aheadMs;
-    const nextCountAt = this.#nextCountAt;
     return {
       limits: new Map(this.#limits),
-      fullSinceMs,
-      aheadMs: clockLeadMs,
-      nextCountAt,
+      fullSinceMs: this.#fullSinceMs,
+      aheadMs: this.#aheadMs,
+      nextCountAt: this.#nextCountAt,
       takenOver: this.#takenOver,
     };
   }
@@ -199,14 +196,15 @@ export class Licensing implements Room<LicenseContinuations, LicenseState> {
     return { mode: config.licenseMode, allowance, bolts, expected, fullSinceMs: this.#fullSinceMs, nowMs, clockMs };
   }
 
-  /** A standalone pair has one fleet, so handing envoys to the other server makes no room (SB-22). */
+  /** The other server of a standalone pair. Its envoys count too, so handing envoys to it frees no seats (SB-22). */
   #partners(world: World): ReturnType<PeerReports["reports"]> {
     if (world.config.mode === "spanner" || world.links.size === 0) return [];
     return this.#peers.reports(world).filter(({ linkUp, marks }) => linkUp === true && !marks.includes("fenced"));
   }
 
   /**
-   * The envoys taken over from a bolt. Each taker counts up to its own limit, so that no claim lowers the sum by more.
+   * The number of envoys taken over from a bolt. Each new owner counts only up to its own limit, so a false claim
+   * cannot lower the sum by more than that.
    */
   #takenOverFrom(bolt: BoltId, world: World): number {
     let sum = 0;
@@ -227,7 +225,7 @@ function idsOf(reports: readonly Pick<BoltReport, "id">[]): BoltId[] {
   return reports.map(({ id }) => id);
 }
 
-/** The lead of most other clocks over this one: a clock that was set back does not revive a license (T56). */
+/** How far the median clock of the bolts is ahead of ours, so that setting ours back revives no license (T56). */
 function aheadMs(others: readonly Pick<BoltReport, "skewMs" | "ageMs" | "staleAfterMs">[]): number {
   const fresh = others.filter(({ ageMs, staleAfterMs }) => ageMs !== null && ageMs < staleAfterMs);
   const skews = fresh.map(({ skewMs }) => skewMs).filter((skewMs) => skewMs !== null);

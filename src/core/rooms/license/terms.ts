@@ -38,7 +38,7 @@ export interface LicenseTerms {
   readonly machine: MachineFingerprint | null;
 }
 
-/** A parsed license; unchecked before `judgeLicense`. */
+/** A parsed license. Nothing in it may be trusted before `checkLicense`. */
 export interface License extends LicenseTerms {
   /** The public key of the alleged signer, 64 hex digits. */
   readonly authority: string;
@@ -58,7 +58,7 @@ const magic = "vigo-licence-1";
 const domain = "vigo.licence.1";
 const fields = ["id", "customer", "tier", "nodes", "issued", "expires", "machine", "authority"];
 
-/** The fault of terms as one sentence; undefined when an authority may sign them. */
+/** What is wrong with the terms, as one sentence; undefined if an authority may sign them. */
 export function termsFault(terms: LicenseTerms): string | undefined {
   const { id, customer, tier, nodes, issuedMs, expiresMs } = terms;
   if (!/^[a-z0-9-]{1,64}$/.test(id)) return "The id of a license has 1 to 64 of a-z, 0-9 and -.";
@@ -101,7 +101,7 @@ export function parseLicense(file: Uint8Array): Outcome<License> {
   return parseValues(values, file, text);
 }
 
-/** Parses a license as mail clients and editors leave it; `file` of the result is as it was issued (IN-8). */
+/** Parses a license that a mail client or editor may have reformatted. The result has the original `file` (IN-8). */
 export function parsePastedLicense(text: string): Outcome<License> {
   const exact = parseLicense(encodeUtf8(text));
   if (exact.ok) return exact;

@@ -1,9 +1,9 @@
 /**
- * Answers to join proofs, and the rate limits on joining and on statements of operators.
+ * Answers requests to join, and limits the rate of join attempts and of the rows that operators order.
  *
- * The answer to an admitted key is its ADMIT with all ancestry in row order, cut into pages of at most 64 KiB. The
- * ancestry of a row is fixed by the row, so every holder cuts the same pages, and each may come from another one
- * (AD-9). A member that returns gets all rows: with less it would write its own log anew from the middle (AD-29).
+ * An admitted key gets its ADMIT row with all ancestors in row order, in pages of at most 64 KiB. A row fixes its
+ * ancestors, so every bolt cuts the same pages, and each page may come from a different bolt (AD-9). A member that has
+ * lost its database gets all rows: otherwise it would continue its own log from the middle and fork it (AD-29).
  */
 import { refundLimit, takeFromLimit, rateLimitWait, type RateLimit, type RateLimits } from "../../kernel/rate-limit.ts";
 import type { RowId } from "../../kernel/id.ts";
@@ -29,7 +29,7 @@ import {
 /** Bytes of rows in a page: 64 KiB less the message around them. */
 const pageBytes = 60 * 1024;
 
-/** One page; a page past the last is empty and says how many there are. */
+/** One page of the answer, or of all rows if `isWhole`. A page past the last is empty but has the page count. */
 export function admittedPage(roster: Roster, admit: RowId, page: number, isWhole = false): PeerReply {
   const pages = pagesOf(isWhole ? roster.index.all().toSorted(compareSignedRows) : ancestryOf(roster, admit));
   return { type: "admitted", admit, rows: pages[page] ?? [], page, pages: pages.length };
@@ -54,7 +54,7 @@ export function pagesOf(rows: readonly SignedRow[]): readonly (readonly SignedRo
   return pages;
 }
 
-/** Answers the requested page; an attempt that ends so costs its source nothing. */
+/** Sends the requested page. A successful attempt does not count against the rate limit of its source. */
 export function answerAdmitted(
   redemption: Redemption,
   admit: RowId,
@@ -79,7 +79,7 @@ export function answerRefused(
 
 const limits: RateLimit = { burst: 20, every: 3 * secondUs, namesMax: membershipLimits.sources };
 
-/** Counts an attempt of a network source to join (AD-12, T5); the refusal when it has none left. */
+/** Counts a join attempt of a network source (AD-12, T5). Returns a refusal if the source has none left. */
 export function takeAttempt(attempts: RateLimits, source: string, now: Micros): Refusal | null {
   const waitUs = rateLimitWait(attempts, source, limits, now);
   if (waitUs > 0) return rateLimited(Math.ceil(waitUs / secondUs));
@@ -87,24 +87,22 @@ export function takeAttempt(attempts: RateLimits, source: string, now: Micros): 
   return null;
 }
 
-/**
- * Takes back an attempt that ended in an admission, so a joiner that reads a long answer page by page is never held up.
- */
+/** Refunds an attempt that ended in an admission, so that reading a long answer page by page is never throttled. */
 export function returnAttempt(attempts: RateLimits, source: string): void {
   refundLimit(attempts, source, limits);
 }
 
 /**
- * The pace of statements that can wait (AD-22, T25): half of that at which others accept rows of one author (BO-12), so
- * that joins and removals always find room, and no honest bolt is held back. The burst is a thousand invites and as
- * many pins.
+ * The rate limit on rows that can wait (AD-22, T25). It is half the rate at which other bolts accept one author's rows
+ * (BO-12), so joins and removals always have room and no honest bolt is throttled. The burst allows a thousand invites
+ * and as many pins.
  */
 export const statementPace: RateLimit = { burst: 2_048, every: 2 * secondUs, namesMax: 1 };
 
 const canWait: ReadonlySet<LogOrder["type"]> = new Set(["mint", "revoke", "pin", "claim", "policy", "standby"]);
 const own = "own";
 
-/** The refusal of an order above the pace; null when it may be written. */
+/** Refuses an order that exceeds that limit; null when it may be written. */
 export function checkPace(order: LogOrder, { statements }: MembershipState, now: Micros): Outcome<never> | null {
   // A ROLLBACK row waits with the POLICY row after it, and only that one is counted.
   const waitUs = canWait.has(order.type === "rollback" ? "policy" : order.type)

@@ -1,6 +1,7 @@
 /**
- * All checks of a join proof and of the claim in it, in one order, before anything is spent (AD-5, T7). Pure; the
- * admitting bolt repeats them the moment before it writes.
+ * Decides whether a request to join is admitted. Its claim is what the joiner signed: the invite, and its own key,
+ * name, patterns and addresses. All checks run in a fixed order before the invite is spent (AD-5, T7). They have no
+ * effects, so the admitting bolt repeats them just before it writes.
  */
 import { required } from "../../kernel/assert.ts";
 import type { BoltId, RowId } from "../../kernel/id.ts";
@@ -20,25 +21,25 @@ import type { Neighbors } from "./state.ts";
 import { whyPairFull, whyUnexpected } from "./pairing.ts";
 
 export type Verdict =
-  /** The key has its seat by this row, which is the answer. */
+  /** The key is already a member by this row, which is sent as the answer. */
   | { readonly type: "admitted"; readonly row: RowId }
   | { readonly type: "refused"; readonly refusal: Refusal; readonly row: SignedRow | null }
   /** A bearer invite of another bolt, which alone may redeem it. */
   | { readonly type: "minter"; readonly minter: BoltId }
-  /** A MINT that has not reached this bolt. */
+  /** The invite's MINT row has not reached this bolt. */
   | { readonly type: "unknown" }
   /** All checks passed, and this bolt may write the ADMIT. */
   | { readonly type: "admit"; readonly invite: Invite };
 
 /**
- * Whether a key asks as a member, without an invite (AD-29). It names the founding row in the place of a MINT, which a
- * bolt of an earlier release answers with ALREADY_MEMBER.
+ * Whether a member asks to join again, without an invite (AD-29). Such a claim names the GENESIS in place of a MINT; a
+ * bolt of an earlier release answers it with ALREADY_MEMBER.
  */
 export function isReturn({ genesis, mint }: Pick<JoinClaim, "genesis" | "mint">): boolean {
   return mint === genesis;
 }
 
-/** Checks one claim with valid signatures. */
+/** Checks a claim whose signatures are already verified. */
 export function checkClaim(claim: JoinClaim, world: World, neighbors: Neighbors): Verdict {
   const view = world.roster.view();
   if (view.genesis === null || claim.genesis !== view.genesis) {
@@ -47,13 +48,13 @@ export function checkClaim(claim: JoinClaim, world: World, neighbors: Neighbors)
     );
   }
   const invite = view.invites.get(claim.mint);
-  const seated = seatOf(claim, view, invite, world);
-  if (seated !== null) return seated;
+  const known = knownKeyVerdict(claim, view, invite, world);
+  if (known !== null) return known;
   if (!isMember(world)) return rejected(refusals.notAMember(world.phase));
   if (isReturn(claim)) return rejected(refusals.keyRejected(claim.key, "it is no member, so it needs an invite"));
   if (invite === undefined) return { type: "unknown" };
-  const dead = closedInviteRefusal(claim, view, invite, world);
-  if (dead !== null) return rejected(dead);
+  const closed = closedInviteRefusal(claim, view, invite, world);
+  if (closed !== null) return rejected(closed);
   if (invite.bound === null && invite.minter !== world.self) return { type: "minter", minter: invite.minter };
   const refusal = admissionRefusal(claim, invite, world, neighbors);
   return refusal === null ? { type: "admit", invite } : rejected(refusal);
@@ -63,8 +64,8 @@ function rejected(refusal: Refusal, row: SignedRow | null = null): Verdict {
   return { type: "refused", refusal, row };
 }
 
-/** The final verdict on a key that was ever a member: its own row again, or why it cannot have a seat. */
-function seatOf(claim: JoinClaim, view: RosterView, invite: Invite | undefined, world: World): Verdict | null {
+/** The verdict on a key that is or was a member: the row that admitted it, or a refusal. Null for any other key. */
+function knownKeyVerdict(claim: JoinClaim, view: RosterView, invite: Invite | undefined, world: World): Verdict | null {
   const member = view.byId.get(claim.key);
   if (member === undefined) return null;
   const { standing } = member;
@@ -79,7 +80,8 @@ function seatOf(claim: JoinClaim, view: RosterView, invite: Invite | undefined, 
   }
   const own = invite?.admits.find((admit) => admit.key === claim.key && admit.counts);
   if (own !== undefined) return { type: "admitted", row: own.row };
-  // The proof of a return never grows old, so whoever has seen one could read the member list with it for ever.
+  // Such a proof never expires, so anyone who saw it could replay it to read the member list. It is refused while that
+  // member is connected.
   if (isReturn(claim) && world.links.has(claim.key)) return rejected(refusals.keyInUse(member.name));
   if (isReturn(claim) ? isMember(world) : isSuccessor(member, world))
     return { type: "admitted", row: member.admittedBy };
@@ -92,8 +94,8 @@ function seatOf(claim: JoinClaim, view: RosterView, invite: Invite | undefined, 
 }
 
 /**
- * Whether the key is a successor. It has no ADMIT: the answer to any invite is the LEAVE that names it, and the invite
- * stays unspent.
+ * Whether the member succeeded a bolt that left. A successor has no ADMIT: whatever invite it shows, it gets the LEAVE
+ * that names it, and the invite stays unspent.
  */
 function isSuccessor(member: Member, world: World): boolean {
   return world.roster.get(member.admittedBy)?.message.body.kind === "leave";
@@ -168,7 +170,7 @@ const nameForm = /^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/;
 /** Bytes of a row besides the claim: head, keys, proofs and lengths, generously. */
 const rowOverheadBytes = 1_024;
 
-/** The first error in a bolt's claim, or null. Found before anything is spent, for a row with it would be inert. */
+/** The first error in a bolt's details, or null. Checked before the invite is spent, as such a row would be ignored. */
 export function claimRefusal(claimed: MemberDetails): Refusal | null {
   if (!nameForm.test(claimed.name)) {
     return claimInvalid("A bolt's name has 1 to 63 of a-z, 0-9 and -, and no - at its ends.", claimed.name);
@@ -194,14 +196,14 @@ export function patternsRefusal(patterns: readonly string[]): Refusal | null {
     const parsed = parsePattern(pattern);
     if (!parsed.ok) return claimInvalid(parsed.refusal.message, pattern);
   }
-  return patternsBytes(patterns) + rowOverheadBytes > rowLimits.rowBytes
+  return textsBytes(patterns) + rowOverheadBytes > rowLimits.rowBytes
     ? claimInvalid(`The patterns of a bolt fit in ${rowLimits.rowBytes - rowOverheadBytes} bytes.`, patterns[0] ?? "")
     : null;
 }
 
 function sizeRefusal(claimed: MemberDetails): Refusal | null {
   const addresses = [...claimed.addresses.grpc, ...claimed.addresses.api];
-  const bytes = patternsBytes(claimed.patterns) + patternsBytes(addresses) + rowOverheadBytes;
+  const bytes = textsBytes(claimed.patterns) + textsBytes(addresses) + rowOverheadBytes;
   return bytes > rowLimits.rowBytes
     ? claimInvalid(
         `Patterns and addresses fit in ${rowLimits.rowBytes - rowOverheadBytes} bytes together.`,
@@ -210,14 +212,14 @@ function sizeRefusal(claimed: MemberDetails): Refusal | null {
     : null;
 }
 
-function patternsBytes(texts: readonly string[]): number {
+function textsBytes(texts: readonly string[]): number {
   return texts.reduce((sum, text) => sum + encodeUtf8(text).length + 2, 0);
 }
 
 /**
- * The refusal of patterns that share a hostname with those of a member other than `except`, naming both and the
- * hostname (AD-6, T7). When that member was never heard here, the next step is to remove it: it may be a joiner that
- * lost its key after it was admitted.
+ * Refuses patterns that share a hostname with those of a member other than `except`, and names both patterns and the
+ * hostname (AD-6, T7). If that member was never heard here, the advice is to remove it: it may be a joiner that lost
+ * its key after it was admitted.
  */
 export function overlapRefusal(
   world: World,

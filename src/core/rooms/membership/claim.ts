@@ -1,9 +1,11 @@
 /**
- * Claims and pins. Patterns that changed in server.yaml become a CLAIM, at start or on reload (AD-14). Only patterns
- * that are not in a row yet are checked for overlap: a claim in the roster stands, contested or not.
+ * Writes the two kinds of rows that say which bolt serves a hostname.
  *
- * A PIN says which bolt a hostname belongs to, or that patterns decide again; the last one counts (VI-22). The limit of
- * pins binds the author of a new one, not the readers (AD-19).
+ * A CLAIM lists this bolt's patterns. It is written at a start or reload if those in server.yaml have changed (AD-14).
+ * Only new patterns are checked for overlap: those already in the roster stay, even if they are contested.
+ *
+ * A PIN gives one hostname to a bolt, or back to the patterns; the last one counts (VI-22). The limit on pins is
+ * checked by the author of a new one, not by the bolts that receive it (AD-19).
  */
 import { required } from "../../kernel/assert.ts";
 import type { BoltId } from "../../kernel/id.ts";
@@ -22,7 +24,7 @@ import { queueRow, type MembershipState, type MembershipContext, type Membership
 
 type ClaimOrder = Extract<LogOrder, { type: "claim" }>;
 
-/** Claims the patterns of server.yaml when they differ from the roster; an overlap leaves the old claim standing. */
+/** Queues a CLAIM if the patterns of server.yaml differ from the roster's. On an overlap the old claim stays. */
 export function claimConfigured(room: MembershipRoom, ctx: MembershipContext): void {
   const { world } = ctx;
   if (!claimsPatterns(world) || !isNewClaim(world.config.patterns, world)) return;
@@ -38,14 +40,14 @@ function claimsPatterns(world: World): boolean {
   return world.config.mode === "spanner" && isMember(world);
 }
 
-/** Name and patterns that count: among others those of the roster, else those of server.yaml, which a join claims. */
+/** The name and patterns in effect: the roster's once other bolts were admitted, otherwise those of server.yaml. */
 export function claimInUse(world: World): { readonly name: string; readonly patterns: readonly string[] } {
   const { name, patterns } = world.config;
   const isAmongOthers = isMember(world) && world.roster.view().admitted.length > 1;
   return isAmongOthers ? { name: ownName(world), patterns: ownPatterns(world) } : { name, patterns };
 }
 
-/** Reload of server.yaml: patterns become a CLAIM first, then all settings apply together. */
+/** Handles a reload of server.yaml. Changed patterns are first written as a CLAIM; then all settings apply together. */
 export function onReconfigure(
   call: CallId,
   request: Extract<AdminRequest, { type: "reconfigure" }>,
@@ -56,14 +58,14 @@ export function onReconfigure(
   const isClaim = claimsPatterns(ctx.world) && (isClaimPending(room.state) || needsClaim(settings, ctx.world));
   const refusal =
     patternsRefusal(settings.patterns) ?? (isClaim ? newClaimRefusal(settings.patterns, room, ctx.world) : null);
-  if (refusal !== null) return ctx.respond(call, { type: "refused", refusal, row: null });
+  if (refusal !== null) return ctx.refuse(call, refusal);
   if (dryRun) return ctx.respond(call, { type: "reconfigured", claimed: isClaim, dryRun: true });
   if (!isClaim) {
     ctx.offer({ type: "settings", settings });
     return ctx.respond(call, { type: "reconfigured", claimed: false, dryRun: false });
   }
   const isQueued = queueRow(room.state, { type: "claim", call, patterns: settings.patterns, settings });
-  if (!isQueued) ctx.respond(call, { type: "refused", refusal: refusals.busy, row: null });
+  if (!isQueued) ctx.refuse(call, refusals.busy);
 }
 
 /** Whether a CLAIM waits to be written. Until then the roster shows the old patterns, and the last reload must win. */
@@ -72,14 +74,14 @@ function isClaimPending({ logWriter }: MembershipState): boolean {
 }
 
 function needsClaim(settings: LiveSettings, world: World): boolean {
-  return isNewClaim(settings.patterns, world) && !isKept(settings, world);
+  return isNewClaim(settings.patterns, world) && !keepsInherited(settings, world);
 }
 
 function isNewClaim(patterns: readonly string[], world: World): boolean {
   return !sameTexts(patterns, ownPatterns(world));
 }
 
-/** Whether this bolt is a successor without a claim of its own: its inherited patterns are not lost to server.yaml. */
+/** Whether this bolt is a successor that has written no CLAIM. Its inherited patterns then override server.yaml. */
 export function hasInheritedPatterns({ self, roster }: Pick<World, "self" | "roster">): boolean {
   const key = required(self, "a member has no key");
   const admitted = required(roster.view().byId.get(key), "a member is missing from its own view").admittedBy;
@@ -87,8 +89,8 @@ export function hasInheritedPatterns({ self, roster }: Pick<World, "self" | "ros
   return !roster.ofAuthor(key).some(({ message }) => message.body.kind === "claim");
 }
 
-/** Whether the reload leaves the patterns of server.yaml as they were, so that inherited ones stand. */
-function isKept({ patterns }: LiveSettings, world: World): boolean {
+/** Whether the reload keeps inherited patterns, because it does not change the patterns in server.yaml. */
+function keepsInherited({ patterns }: LiveSettings, world: World): boolean {
   return sameTexts(patterns, world.config.patterns) && hasInheritedPatterns(world);
 }
 
@@ -108,7 +110,7 @@ function newClaimRefusal(patterns: readonly string[], room: MembershipRoom, worl
 export function draftClaim(order: ClaimOrder, room: MembershipRoom, world: World): Outcome<Claim> {
   if (!isMember(world)) return refused(refusals.notAMember(world.phase));
   const refusal = newClaimRefusal(order.patterns, room, world);
-  // Nobody would repeat a claim that no operator asked for, so it waits for the standby.
+  // No operator would retry an automatic claim, so it is written anyway and waits for the standby.
   const isWritten = refusal === null || (order.call === null && refusal.code === "STANDBY_AWAITED");
   return isWritten ? done({ kind: "claim", patterns: order.patterns }) : refused(refusal);
 }
@@ -120,10 +122,10 @@ export function onClaimed(order: ClaimOrder, ctx: MembershipContext): void {
   if (order.call !== null) ctx.respond(order.call, { type: "reconfigured", claimed: true, dryRun: false });
 }
 
-/** Nothing was claimed and no setting applies. */
+/** The CLAIM was not written, so none of the new settings apply. */
 export function onClaimFailed(order: ClaimOrder, refusal: Refusal, ctx: MembershipContext): void {
   ctx.note({ what: "claim-refused", detail: `${refusal.code} ${refusal.message}` });
-  if (order.call !== null) ctx.respond(order.call, { type: "refused", refusal, row: null });
+  if (order.call !== null) ctx.refuse(order.call, refusal);
 }
 
 type PinOrder = Extract<LogOrder, { type: "pin" }>;
@@ -136,15 +138,15 @@ export function onPin(
   ctx: MembershipContext,
 ): void {
   const checked = checkPin(request, ctx.world);
-  if (!checked.ok) return ctx.respond(call, { type: "refused", refusal: checked.refusal, row: null });
+  if (!checked.ok) return ctx.refuse(call, checked.refusal);
   const { hostname, bolt } = checked.value;
-  const standing = ctx.world.roster.view().pins.get(hostname);
+  const current = ctx.world.roster.view().pins.get(hostname);
   if (request.dryRun) return ctx.respond(call, { type: "pinned", hostname, bolt, row: null, dryRun: true });
-  if (standing !== undefined && standing.bolt === bolt) {
-    return ctx.respond(call, { type: "pinned", hostname, bolt, row: standing.row, dryRun: false });
+  if (current !== undefined && current.bolt === bolt) {
+    return ctx.respond(call, { type: "pinned", hostname, bolt, row: current.row, dryRun: false });
   }
   const isQueued = queueRow(room.state, { type: "pin", call, hostname, bolt });
-  if (!isQueued) ctx.respond(call, { type: "refused", refusal: refusals.busy, row: null });
+  if (!isQueued) ctx.refuse(call, refusals.busy);
 }
 
 function checkPin(

@@ -1,6 +1,7 @@
 /**
- * A primary acknowledges a row once the copy has it, and gossips it afterwards. So a standby that has no stream to its
- * primary takes the rows and profiles that it lacks from the copy, as if that bolt had sent them (SB-38).
+ * Lets a standby recover roster rows from its copy of the primary's database (SB-38). A primary acknowledges a row once
+ * the copy has it, and gossips it only afterwards. So a standby without a stream to its primary reads the rows and
+ * profiles that it lacks from the copy, as if the primary had sent them.
  *
  *   no stream, a new position --> rows, page by page --> profiles --> stored --> done
  */
@@ -11,10 +12,10 @@ import { isMember } from "./standing.ts";
 import type { CopyReading, MembershipContext, MembershipRoom } from "./state.ts";
 
 const pageRecords = 128;
-/** New rows that one reading holds in memory. */
+/** The most new rows that one reading holds in memory. */
 const rowsMax = 16_384;
 
-/** Begins the readings that are due. `isRetry`: also those that left something out. */
+/** Starts to read each copy that has changed. With `isRetry`, also repeats readings that left something out. */
 export function readCopies({ state }: MembershipRoom, ctx: MembershipContext, isRetry = false): void {
   const { copy, links, storeFailed } = ctx.world;
   if (copy === null || storeFailed !== null || !isMember(ctx.world)) return;
@@ -38,7 +39,7 @@ function loadPage(primary: BoltId, table: "rows" | "profiles", after: string, ct
   ctx.load(query, { type: "copied-rows", primary, table });
 }
 
-/** Pages are in the order of their keys, so rows are added only once those that they name are there too. */
+/** Collects a page. Pages come in key order, not causal order, so the rows are added together after the last one. */
 export function onCopiedRows(
   { primary, table }: { readonly primary: BoltId; readonly table: "rows" | "profiles" },
   page: LoadPage,

@@ -1,15 +1,14 @@
 /**
- * Declaring a bolt dead, and its return (AD-20, AD-21). A TAKEOVER fences its target: other bolts may adopt its envoys,
- * one by one, as their agents ask for it. A wrong one costs nothing but moved envoys: those whose agents do not ask
- * stay.
+ * Declares a bolt dead, and lets it return (AD-20, AD-21). A TAKEOVER row fences its target: other bolts may adopt its
+ * envoys one by one, as their agents ask for it. A mistaken TAKEOVER only moves envoys, and only those that ask.
  *
  *   requested --silent long enough, no stream--> probing the target itself and two others --no beacon--> TAKEOVER
  *                                                --heard by one of them--> NOT_DEAD
  *   return requested --here or relayed to the bolt itself--> RETURN, naming every TAKEOVER of it that stands
  *
- * The row of a return or removal may be written by another bolt. The operator who ordered it here is answered when the
- * row is on this bolt's disk too (AD-25): only then does this bolt relay it, put it into the cut of a later removal, or
- * list it as undone.
+ * Another bolt may write the row of a return or removal that was ordered here. The operator is answered only when that
+ * row is on this bolt's disk too (AD-25), because only then can this bolt relay it, include it in the cut of a later
+ * removal, or list it as undone.
  *
  *   written there --row held here--> answered
  *                 --row missing--> fetched there, with its ancestors, a few rounds --on disk--> answered
@@ -57,12 +56,12 @@ export function onTakeover(
 ): void {
   const { world } = ctx;
   const checked = checkTarget(request.bolt, room, world);
-  if (!checked.ok) return ctx.respond(call, { type: "refused", refusal: checked.refusal, row: null });
+  if (!checked.ok) return ctx.refuse(call, checked.refusal);
   const target = checked.value;
-  const [standing] = world.roster.view().fenced.get(target.id) ?? [];
+  const [takeover] = world.roster.view().fenced.get(target.id) ?? [];
   const { dryRun } = request;
-  if (standing !== undefined) {
-    return ctx.respond(call, { type: "fenced", target: target.id, row: standing, dryRun });
+  if (takeover !== undefined) {
+    return ctx.respond(call, { type: "fenced", target: target.id, row: takeover, dryRun });
   }
   startProbe(call, target, dryRun, ctx);
 }
@@ -80,42 +79,39 @@ function checkTarget(text: string, room: MembershipRoom, world: World): Outcome<
   return refusal === null ? found : refused(refusal);
 }
 
-/** The refusal when this bolt itself has a sign of life; a key without a seat is heard by none. */
+/** Refuses if this bolt has itself seen a sign of life. A key without a seat has none, as its beacons are dropped. */
 function aliveRefusal({ id, name }: Member, room: MembershipRoom, world: World): Refusal | null {
   if (id === world.self) return refusals.takeoverOfItself(name);
   if (world.links.has(id)) return refusals.notDead(name, "a stream to it is open", null);
   const silence = room.neighbors.silenceOf(id, world);
   if (silence === null || silence.silentUs >= silence.staleUs) return null;
-  const [silentS, staleS] = [toMs(silence.silentUs) / 1_000, toMs(silence.staleUs) / 1_000].map(Math.ceil);
+  const silentS = Math.ceil(toMs(silence.silentUs) / 1_000);
+  const staleS = Math.ceil(toMs(silence.staleUs) / 1_000);
   const since = silence.isHeard ? "it was heard" : "this server began to listen for it";
-  return refusals.notDead(
-    name,
-    `${since} ${silentS ?? 0} s ago, less than ${staleS ?? 0} s`,
-    (staleS ?? 0) - (silentS ?? 0),
-  );
+  return refusals.notDead(name, `${since} ${silentS} s ago, less than ${staleS} s`, staleS - silentS);
 }
 
-/** The target, and two others that are linked. */
+/** The bolts to ask for a sign of life: the target, and two random linked members. */
 export function boltsToProbe(target: BoltId, ctx: MembershipContext): readonly BoltId[] {
-  const others = [...ctx.world.links].filter((id) => id !== target && isSeat(id, ctx.world));
+  const others = [...ctx.world.links].filter((id) => id !== target && isMemberBolt(id, ctx.world));
   const probed: BoltId[] = [target];
   while (probed.length <= othersProbed && others.length > 0)
     probed.push(...others.splice(ctx.random.below(others.length), 1));
   return probed;
 }
 
-/** Calls the target, and two others for its newest beacon. */
+/** Asks the target and two other bolts for the target's newest beacon. */
 function startProbe(call: CallId, target: Member, dryRun: boolean, ctx: MembershipContext): void {
   const probed = boltsToProbe(target.id, ctx);
   const request = { type: "newest-beacon", author: target.id } as const;
   ctx.gather(call, { kind: "probe", bolts: probed, request }, { type: "probe", target: target.id, dryRun });
 }
 
-function isSeat(id: BoltId, world: World): boolean {
+function isMemberBolt(id: BoltId, world: World): boolean {
   return world.roster.view().byId.get(id)?.standing.status === "member";
 }
 
-/** Refuses when any of the bolts has heard the target lately; else the TAKEOVER is queued. */
+/** Queues the TAKEOVER, unless one of the asked bolts has heard the target recently. */
 export function onProbed(
   call: CallId,
   probe: LivenessProbe,
@@ -133,16 +129,16 @@ export function onProbed(
     const name = nameOf(ctx.world, probe.target);
     const what =
       by === probe.target ? "it answers itself" : `${nameOf(ctx.world, by)} heard it ${Math.ceil(ms / 1_000)} s ago`;
-    return ctx.respond(call, { type: "refused", refusal: refusals.notDead(name, what, null), row: null });
+    return ctx.refuse(call, refusals.notDead(name, what, null));
   }
   if (probe.dryRun) {
     return ctx.respond(call, { type: "fenced", target: probe.target, row: null, dryRun: true });
   }
   const isQueued = queueRow(state, { type: "takeover", call, target: probe.target });
-  if (!isQueued) ctx.respond(call, { type: "refused", refusal: refusals.busy, row: null });
+  if (!isQueued) ctx.refuse(call, refusals.busy);
 }
 
-/** The TAKEOVER to write; the target may have sent a beacon in the meantime. */
+/** The TAKEOVER to write. The checks are repeated, because the target may have sent a beacon meanwhile. */
 export function draftTakeover({ target }: TakeoverOrder, room: MembershipRoom, world: World): Outcome<Takeover> {
   const member = required(world.roster.view().byId.get(target), "the target of a takeover is missing from the roster");
   const refusal = isMember(world) ? aliveRefusal(member, room, world) : refusals.notAMember(world.phase);
@@ -182,14 +178,15 @@ export function onPeerReturn(call: CallId, dryRun: boolean, room: MembershipRoom
 }
 
 function beginReturn(requester: Requester, dryRun: boolean, room: MembershipRoom, ctx: MembershipContext): void {
-  const body = returnBody(ctx.world);
+  const body = draftReturn(ctx.world);
   if (!body.ok) return ctx.refuse(requester.call, body.refusal);
   if (dryRun) return answerReturned(requester, body.value.takeovers, null, ctx);
   const isQueued = queueRow(room.state, { type: "return", requester });
   if (!isQueued) ctx.refuse(requester.call, refusals.busy);
 }
 
-function returnBody(world: World): Outcome<Return> {
+/** The RETURN to write. */
+export function draftReturn(world: World): Outcome<Return> {
   const self = required(world.self, "a returning bolt has no key");
   if (!isMember(world)) return refused(refusals.notAMember(world.phase));
   const noWrites = whyNoWrites(world);
@@ -202,11 +199,6 @@ function returnBody(world: World): Outcome<Return> {
   return done({ kind: "return", takeovers: takeovers.slice(0, rowLimits.takeovers) });
 }
 
-/** The RETURN to write. */
-export function draftReturn(world: World): Outcome<Return> {
-  return returnBody(world);
-}
-
 export function onReturnSettled({ requester }: ReturnOrder, outcome: Outcome<SignedRow>, ctx: MembershipContext): void {
   if (!outcome.ok) return ctx.refuse(requester.call, outcome.refusal);
   const { id, body } = outcome.value.message;
@@ -214,22 +206,21 @@ export function onReturnSettled({ requester }: ReturnOrder, outcome: Outcome<Sig
   answerReturned(requester, body.kind === "return" ? body.takeovers : [], id, ctx);
 }
 
-/** The answer of the returning bolt. */
+/** Handles the reply of the bolt to which a return was relayed. */
 export function onReturnReply(
   outcome: CallOutcome,
   { call, bolt, dryRun }: Extract<MembershipContinuation, { type: "return" }>,
   ctx: MembershipContext,
 ): void {
-  const requester: Requester = { type: "admin", call };
   if (outcome.ok && outcome.reply.type === "returned") {
     const { row, takeovers } = outcome.reply;
     if (row !== null) return answerRemoteOrder({ call, order: { type: "return" }, by: bolt, row, rounds: 0 }, ctx);
     return ctx.respond(call, { type: "returned", bolt, row, takeovers, dryRun });
   }
-  if (outcome.ok && outcome.reply.type === "refused") return ctx.refuse(requester.call, outcome.reply.refusal);
+  if (outcome.ok && outcome.reply.type === "refused") return ctx.refuse(call, outcome.reply.refusal);
   const name = nameOf(ctx.world, bolt);
   const isUncertain = !dryRun && (outcome.ok || outcome.perhapsDone);
-  ctx.refuse(requester.call, isUncertain ? refusals.returnUncertain(name) : refusals.returnUnreachable(name));
+  ctx.refuse(call, isUncertain ? refusals.returnUncertain(name) : refusals.returnUnreachable(name));
 }
 
 function answerReturned(
@@ -246,7 +237,7 @@ function answerReturned(
 const timeout = ofMs(3_000);
 const roundsMax = 4;
 
-/** The other bolt has its row on disk: answers the operator once the row is here too. */
+/** Answers the operator once the row that the other bolt wrote is here too, and fetches the row if it is not. */
 export function answerRemoteOrder(remote: RemoteOrder, ctx: MembershipContext): void {
   const { roster, storeFailed } = ctx.world;
   const row = roster.get(remote.row);
@@ -261,13 +252,13 @@ export function onRemoteRow(outcome: CallOutcome, remote: RemoteOrder, ctx: Memb
   if (outcome.ok && outcome.reply.type === "fetch") {
     return ctx.addRows(outcome.reply.rows, [], { type: "remote-row", remote }, remote.by);
   }
-  // The row may be on its way to disk already: batches complete in order.
+  // The row may already be on its way to disk. Stores complete in order, so an empty one waits for it.
   ctx.store([], [], { type: "remote-row", remote: { ...remote, rounds: roundsMax } });
 }
 
-/** The row is not available, or is not the one ordered. */
+/** Reports that the order may or may not have been carried out, because its row could not be obtained. */
 export function answerUncertain({ call, order, by }: RemoteOrder, ctx: MembershipContext): void {
-  ctx.respond(call, { type: "refused", refusal: uncertainRefusal(order, nameOf(ctx.world, by)), row: null });
+  ctx.refuse(call, uncertainRefusal(order, nameOf(ctx.world, by)));
 }
 
 function uncertainRefusal(order: RemoteOrder["order"], name: string): Refusal {

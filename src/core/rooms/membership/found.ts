@@ -1,7 +1,7 @@
 /**
- * Founding: the GENESIS row, which names the recovery key, is signed and stored. Unless the operator brings that key,
- * it is generated, handed out once and kept nowhere (AD-8). Also this bolt's PROFILE, written when it becomes a member
- * and whenever its contents change (AD-15).
+ * Founds a spanner by signing and storing the GENESIS row, which names the recovery key. Unless the operator brings
+ * that key, it is generated, handed out once and stored nowhere (AD-8). This file also writes the bolt's PROFILE, when
+ * it becomes a member and whenever the contents change (AD-15).
  *
  *   idle --init--> founding (key generated, GENESIS written) --stored--> idle, a member
  *                     `--disk failed--> idle, unadmitted, recovery key forgotten
@@ -32,7 +32,7 @@ type GenesisOrder = Extract<LogOrder, { type: "genesis" }>;
 /** `spanner init`. */
 export function onInit(call: CallId, request: InitRequest, room: MembershipRoom, ctx: MembershipContext): void {
   const refusal = foundingRefusal(room, ctx.world);
-  if (refusal !== null) return ctx.respond(call, { type: "refused", refusal, row: null });
+  if (refusal !== null) return ctx.refuse(call, refusal);
   if (request.recoveryKey === ctx.world.self)
     return ctx.refuse(call, refusals.keyRejected(request.recoveryKey, "it is the key of this server"));
   if (request.dryRun) {
@@ -59,7 +59,7 @@ function foundingRefusal(room: MembershipRoom, world: World): Refusal | null {
   return whyLost(world) ?? claimRefusal(world.config) ?? whyNoWrites(world);
 }
 
-/** The recovery key is there: write the GENESIS row. */
+/** Queues the GENESIS row once the recovery key is known. */
 export function onRecoveryKey(call: CallId, publicKey: BoltId, secret: Secret | null, room: MembershipRoom): void {
   // The queue cannot be full: a server that is founding has written nothing yet.
   queueRow(room.state, { type: "genesis", call, recoveryKey: publicKey, recoverySeed: secret });
@@ -80,16 +80,14 @@ export function foundStandalone(room: MembershipRoom, world: World): void {
   if (whyLost(world) === null) queueRow(room.state, { type: "standalone" });
 }
 
-/**
- * The GENESIS row of a standalone server. Its recovery key is the server's own, unlike in any spanner of an operator.
- */
+/** The GENESIS row of a standalone server. Only here is the recovery key the server's own key. */
 export function draftStandalone({ config, self }: World): Genesis {
   const { name, addresses } = config;
   const recoveryKey = required(self, "a founding bolt has no key");
   return { kind: "genesis", spannerId: "standalone", recoveryKey, name, patterns: ["*"], addresses };
 }
 
-/** The spanner exists: hand the recovery secret out, once. */
+/** Answers the operator with the recovery secret. This is the only time that it is handed out. */
 export function onFounded(order: GenesisOrder, row: SignedRow, room: MembershipRoom, ctx: MembershipContext): void {
   room.state.change = { phase: "idle" };
   ctx.note({ what: "founded", detail: row.message.id });
@@ -102,16 +100,16 @@ export function onFounded(order: GenesisOrder, row: SignedRow, room: MembershipR
   });
 }
 
-/** The disk failed: there is no spanner, or a restart will show it and its recovery key is lost with this answer. */
+/** The disk failed. If the row was written after all, a restart shows the spanner, but its recovery key is lost. */
 export function onFoundingFailed(call: CallId, why: StoreFailure, room: MembershipRoom, ctx: MembershipContext): void {
   room.state.change = { phase: "idle" };
-  ctx.respond(call, { type: "refused", refusal: failedWrite(why), row: null });
+  ctx.refuse(call, failedWrite(why));
 }
 
 /**
- * Writes the PROFILE when it differs from the newest on the roster. It must be above any that this key ever signed: one
- * of a higher incarnation makes the bolt jump first. Above one that a thief of the key signed at the largest number
- * there is none.
+ * Writes the PROFILE if it differs from the newest one on the roster. It must outrank every profile that this key has
+ * signed, so if the stored one has a higher incarnation, the bolt first jumps above it. If a thief of the key has
+ * signed one above `followableMax`, nothing is written.
  */
 export function registerProfile(room: MembershipRoom, ctx: MembershipContext): void {
   const { world } = ctx;
@@ -160,7 +158,7 @@ function saysTheSame(a: Profile, b: Profile): boolean {
   );
 }
 
-/** The PROFILE is on disk, or the disk failed; later changes are written next. */
+/** The PROFILE is on disk. Writes another one if the contents changed meanwhile. */
 export function onProfileWritten(room: MembershipRoom, ctx: MembershipContext): void {
   room.state.isWritingProfile = false;
   registerProfile(room, ctx);

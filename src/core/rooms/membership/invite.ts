@@ -1,6 +1,6 @@
 /**
- * Invites: minting, revoking and listing (AD-10). The MINT row publishes the public half of an invite key; the secret
- * half leaves with the answer and is kept nowhere.
+ * Mints, revokes and lists invites (AD-10). Each invite has a key pair. The MINT row publishes the public key; the
+ * secret goes to the operator in the bundle, the text for the joiner, and is stored nowhere.
  *
  *   requested --invite key generated--> MINT written --stored--> bundle answered
  */
@@ -45,7 +45,7 @@ export function onInvite(
 ): void {
   const { ttlMs, bound, dryRun } = request;
   const refusal = ttlRefusal(ttlMs) ?? mintRefusal(bound, room, ctx.world);
-  if (refusal !== null) return ctx.respond(call, { type: "refused", refusal, row: null });
+  if (refusal !== null) return ctx.refuse(call, refusal);
   if (dryRun) {
     return ctx.respond(call, { type: "invited", invite: null, bundle: null, tokenSeed: null, dryRun: true });
   }
@@ -100,7 +100,7 @@ function isOpen(invite: Invite, world: World): boolean {
   return lives && invite.admits.length === 0 && invite.revoked === null && invite.expiresMs > world.wallMs;
 }
 
-/** The invite key is there: publish its public half. */
+/** Queues the MINT once the invite's key pair has been generated. */
 export function onTokenKey(
   request: { readonly call: CallId; readonly ttlMs: number; readonly bound: InviteBound | null },
   tokenKey: BoltId,
@@ -110,7 +110,7 @@ export function onTokenKey(
 ): void {
   const { call, ttlMs, bound } = request;
   const isQueued = queueRow(room.state, { type: "mint", call, ttlMs, bound, tokenKey, tokenSeed });
-  if (!isQueued) ctx.respond(call, { type: "refused", refusal: refusals.busy, row: null });
+  if (!isQueued) ctx.refuse(call, refusals.busy);
 }
 
 /** The MINT to write. */
@@ -120,7 +120,7 @@ export function draftMint(order: MintOrder, room: MembershipRoom, world: World):
   return done({ kind: "mint", tokenKey: order.tokenKey, expiresMs: world.wallMs + order.ttlMs, bound: order.bound });
 }
 
-/** The invite exists: answer the parts of its bundle. */
+/** The MINT is on disk. Answers the operator with the parts of the bundle. */
 export function onMinted(order: MintOrder, row: SignedRow, room: MembershipRoom, ctx: MembershipContext): void {
   const { world } = ctx;
   const view = world.roster.view();
@@ -153,18 +153,18 @@ export function onRevoke(
   ctx: MembershipContext,
 ): void {
   const found = findInvite(ctx.world.roster.view(), request.invite);
-  if (!found.ok) return ctx.respond(call, { type: "refused", refusal: found.refusal, row: null });
+  if (!found.ok) return ctx.refuse(call, found.refusal);
   const invite = found.value;
   const refusal = revokeRefusal(invite, ctx.world);
-  if (refusal !== null) return ctx.respond(call, { type: "refused", refusal, row: null });
+  if (refusal !== null) return ctx.refuse(call, refusal);
   if (request.dryRun || invite.revoked !== null) {
     return ctx.respond(call, revokedAnswer(invite, room, ctx.world, request.dryRun));
   }
   const isQueued = queueRow(room.state, { type: "revoke", call, mint: invite.mint });
-  if (!isQueued) ctx.respond(call, { type: "refused", refusal: refusals.busy, row: null });
+  if (!isQueued) ctx.refuse(call, refusals.busy);
 }
 
-/** The refusal of a REVOKE; it counts only in the log that holds the MINT. */
+/** Why the invite cannot be revoked here, or null. A REVOKE counts only in the log of the minter. */
 function revokeRefusal(invite: Invite, world: World): Refusal | null {
   if (!isMember(world)) return refusals.notAMember(world.phase);
   if (invite.minter !== world.self) {
@@ -279,7 +279,8 @@ function stateOf(invite: Invite, world: World, neighbors: Neighbors): InviteStat
 }
 
 /**
- * Whether the invite is void: a bearer invite lives in one incarnation of its minter; any invite dies with its MINT.
+ * Whether the invite is void. Any invite is void if its MINT does not count; a bearer invite also once its minter has
+ * restarted or is out.
  */
 function isVoid(invite: Invite, world: World, neighbors: Neighbors): boolean {
   const view = world.roster.view();

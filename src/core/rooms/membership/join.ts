@@ -1,5 +1,5 @@
 /**
- * Joining, on the side of the joiner.
+ * The joiner's side of a join: it asks one URL after another for the rows that admit it, and verifies them.
  *
  *   idle --join--> asking(url, page) --page--> asking(same url, next page)
  *                        |  |--final refusal--> idle, refused
@@ -8,9 +8,9 @@
  *                        |  `--last page, verified--> taking --rows on disk--> idle, a member
  *                        |                            `--disk failed--> idle, refused; the same key may ask again
  *
- * Carries AD-11. The joiner's clock plays no part (T6). After a lost answer the pair of invite and key is uncertain,
- * until an ADMIT or a refusal that settles it. A member that has lost its database, and whose invite is not the one
- * that admitted it, asks once more: for the whole member list (AD-29).
+ * Carries AD-11. The joiner's clock plays no part (T6). After a lost answer it is uncertain whether the invite was
+ * spent on this key, until an ADMIT or a final refusal settles that. A member that has lost its database, and shows
+ * another invite than the one that admitted it, asks once more for the whole roster (AD-29).
  */
 import { required } from "../../kernel/assert.ts";
 import type { BoltId, RowId } from "../../kernel/id.ts";
@@ -41,9 +41,10 @@ import { ownSpannerId } from "./pairing.ts";
 import { hasPeers } from "../../roster/pairs.ts";
 
 const joinTimeout = ofMs(10_000);
-/** Refusals that another member may not repeat, besides those that leave the invite undecided. */
+/** Refusals after which another member may answer differently, besides those that leave the invite undecided. */
 const memberSpecific: ReadonlySet<string> = new Set(["WRONG_SPANNER"]);
 
+const unproven = "The server that was asked did not prove the admission it claims";
 const mintForgotten = "the bolt that minted it does not know it any more, as after a restore from a backup";
 
 /** The weight of each failure; when every URL failed, the heaviest is the answer. */
@@ -60,7 +61,7 @@ export function onJoin(call: CallId, request: JoinRequest, room: MembershipRoom,
   if (again !== null) return ctx.respond(call, { type: "joined", ...again, dryRun });
   const from = (request.from.length > 0 ? request.from : bundle.addresses).slice(0, membershipLimits.joinUrls);
   const refusal = joinRefusal(bundle, from, room, world);
-  if (refusal !== null) return ctx.respond(call, { type: "refused", refusal, row: null });
+  if (refusal !== null) return ctx.refuse(call, refusal);
   const self = required(world.self, "a server in spanner mode has no key");
   if (dryRun) return ctx.respond(call, { type: "joined", bolt: self, sponsor: null, admit: null, dryRun: true });
   const beginning = { urlIndex: 0, page: 0, announced: null, rows: [], worst: null } as const;
@@ -69,7 +70,7 @@ export function onJoin(call: CallId, request: JoinRequest, room: MembershipRoom,
   requestPage({ phase: "asking", call, attempt, bundle, tokenSeed, urls: from, linkLocal, ...beginning }, room, ctx);
 }
 
-/** The admission of this server by this very invite: its operator repeats the join because the answer was lost. */
+/** Finds out whether this invite has already admitted this server, as when the operator repeats a join. */
 function ownAdmission(bundle: Bundle, world: World): { bolt: BoltId; sponsor: BoltId; admit: RowId } | null {
   const { self } = world;
   const member = self === null ? undefined : world.roster.view().byId.get(self);
@@ -116,9 +117,7 @@ function joinRefusal(bundle: Bundle, from: readonly string[], room: MembershipRo
   return whyBoundElsewhere(bundle.genesis, world) ?? claimRefusal(world.config) ?? whyNoWrites(world);
 }
 
-/**
- * Whether this server may move to the spanner of the bundle: it is alone in its own and writes nothing there (GR-4).
- */
+/** Whether this server may move to the bundle's spanner: it is alone in its own, and no row is being written (GR-4). */
 function maySwitchSpanner({ genesis }: Bundle, { state }: MembershipRoom, world: World): boolean {
   const isQuiet = state.logWriter.writing === null && state.logWriter.queue.length === 0 && state.admissions.size === 0;
   return genesis !== world.roster.view().genesis && isAlone(world) && isQuiet;
@@ -193,7 +192,8 @@ function onRefused(
     return requestPage({ ...join, ...again }, room, ctx);
   }
   const isForgotten = reply.refusal.code === "TOKEN_UNVERIFIABLE" && join.bundle.addresses.includes(url);
-  // This is the minter, by its pin: it wrote the MINT before it gave the bundle out, and now does not hold it.
+  // An address in the bundle is the minter's, as the pin proves. The minter stored the MINT before it handed out the
+  // bundle, so if it does not know the invite, it has lost it.
   const refusal = isForgotten ? refusals.inviteVoid(join.bundle.mint, mintForgotten) : reply.refusal;
   if (refusal.code === "TOKEN_UNCERTAIN") rememberUncertain(room.state, pairOf(join, ctx));
   if (isForgotten || !settlesInvite(refusal) || memberSpecific.has(refusal.code))
@@ -225,11 +225,10 @@ function onPage(reply: Admitted, join: PendingJoin, room: MembershipRoom, ctx: M
 }
 
 function onUnproven(join: PendingJoin, room: MembershipRoom, ctx: MembershipContext): void {
-  const why = "The server that was asked did not prove the admission it claims";
-  onUnverified(refusals.inviteUncertain(join.bundle.mint, why), join, room, ctx);
+  onUnverified(refusals.inviteUncertain(join.bundle.mint, unproven), join, room, ctx);
 }
 
-/** An unverified answer. Its sender had the proof and may have passed it on, so the pair is uncertain. */
+/** Handles an answer that proves nothing. Its sender may have passed our proof on, so the invite may be spent. */
 function onUnverified(refusal: Refusal, join: PendingJoin, room: MembershipRoom, ctx: MembershipContext): void {
   rememberUncertain(room.state, pairOf(join, ctx));
   ctx.note({ what: "join-answer-disbelieved", detail: refusal.code });
@@ -263,6 +262,7 @@ function failJoin(
   ctx.respond(join.call, { type: "refused", refusal, row });
 }
 
+/** The key of this invite and this server in `state.uncertain`. */
 function pairOf(join: PendingJoin, ctx: MembershipContext): string {
   return `${join.bundle.mint}:${ctx.world.self ?? ""}`;
 }
@@ -303,14 +303,16 @@ export function onJoinNotStored(
     message: `The spanner admitted this server, but its own disk failed (${why}).`,
     next: "mend the disk, then run the same join again",
   };
-  ctx.respond(change.call, { type: "refused", refusal, row: null });
+  ctx.refuse(change.call, refusal);
 }
 
 /**
- * The bolt that admitted this server, as proven by the rows alone, whoever sent them (AD-11, T8). Folded on their own
- * they must make its key a member of the spanner in the bundle: by an ADMIT for the invite of the bundle, in the log of
- * its minter unless it is key-bound, or by the LEAVE of a bolt that it consented to succeed. A member that returns has
- * whatever row gave it its seat.
+ * Verifies the received rows, whoever sent them, and returns the bolt that admitted this server (AD-11, T8). The rows
+ * must make our key a member of the bundle's spanner in one of these ways:
+ *
+ * - by an ADMIT for the bundle's invite, which the minter wrote unless the invite is key-bound;
+ * - by the LEAVE of a bolt that we consented to succeed;
+ * - for a member that has lost its database, by whatever row admitted it.
  */
 export function verifyAdmission(
   rows: readonly SignedRow[],
@@ -319,8 +321,8 @@ export function verifyAdmission(
   bundle: Bundle,
   world: World,
 ): Outcome<BoltId> {
-  const isOfOurs = world.roster.view().genesis === bundle.genesis;
-  const scratch = isOfOurs ? Roster.restore(world.roster.image()) : Roster.create();
+  const isSameSpanner = world.roster.view().genesis === bundle.genesis;
+  const scratch = isSameSpanner ? Roster.restore(world.roster.image()) : Roster.create();
   scratch.merge(rows);
   const view = scratch.view();
   if (view.genesis !== bundle.genesis || !hasPeers({ config: world.config, roster: scratch })) {
@@ -339,8 +341,6 @@ export function verifyAdmission(
   if (!isSeated || !admits(row, scratch, self, bundle)) return refused(refusals.inviteUncertain(bundle.mint, unproven));
   return done(row.origin);
 }
-
-const unproven = "The server that was asked did not prove the admission it claims";
 
 function admits(row: Row, scratch: Roster, self: BoltId, bundle: Bundle): boolean {
   if (isReturn(bundle)) return scratch.view().byId.get(self)?.admittedBy === row.id;

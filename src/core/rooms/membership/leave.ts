@@ -1,6 +1,6 @@
 /**
- * Leaving for good (AD-13), with or without a successor: a key that was never a member, signed its consent, and
- * inherits patterns, age and placements. This is how a bolt changes its key.
+ * Lets this bolt leave the spanner for good (AD-13). It may name a successor: a key that was never a member and has
+ * signed its consent. The successor inherits patterns, seniority and placements; this is how a bolt changes its key.
  *
  *   member --leave--> leaving (LEAVE written) --stored--> left
  *                        `--disk failed--> member
@@ -29,10 +29,10 @@ export function onLeave(
   const { change } = room.state;
   const refusal =
     change.phase === "idle" ? leaveRefusal(request.successor, ctx.world) : refusals.changeUnderWay(change.phase);
-  if (refusal !== null) return ctx.respond(call, { type: "refused", refusal, row: null });
+  if (refusal !== null) return ctx.refuse(call, refusal);
   if (request.dryRun) return ctx.respond(call, { type: "left", row: null, dryRun: true });
   if (!queueRow(room.state, { type: "leave", call, successor: request.successor })) {
-    return ctx.respond(call, { type: "refused", refusal: refusals.busy, row: null });
+    return ctx.refuse(call, refusals.busy);
   }
   room.state.change = { phase: "leaving", call };
 }
@@ -42,7 +42,9 @@ function leaveRefusal(successor: Successor | null, world: World): Refusal | null
   return whyNoWrites(world) ?? (successor === null ? envoysRefusal(world) : successorRefusal(successor.key, world));
 }
 
-/** The refusal while this bolt serves envoys, which no bolt would serve after it; a bolt without others keeps them. */
+/**
+ * Refuses while this bolt serves envoys, since nobody would serve them afterwards. The last member may leave anyway.
+ */
 function envoysRefusal({ counters, roster }: World): Refusal | null {
   const isAlone = roster.view().members.length === 1;
   return isAlone || counters.envoys === 0 ? null : refusals.envoysHere(counters.envoys);
@@ -73,7 +75,7 @@ export function onLeaveSettled(
   ctx: MembershipContext,
 ): void {
   room.state.change = { phase: "idle" };
-  if (!outcome.ok) return ctx.respond(order.call, { type: "refused", refusal: outcome.refusal, row: null });
+  if (!outcome.ok) return ctx.refuse(order.call, outcome.refusal);
   ctx.note({ what: "left", detail: outcome.value.message.id });
   ctx.respond(order.call, { type: "left", row: outcome.value.message.id, dryRun: false });
 }
@@ -86,7 +88,7 @@ export function onConsent(
   ctx: MembershipContext,
 ): void {
   const refusal = consentRefusal(request.leaver, room, ctx.world);
-  if (refusal !== null) return ctx.respond(call, { type: "refused", refusal, row: null });
+  if (refusal !== null) return ctx.refuse(call, refusal);
   const draft = { type: "consent", genesis: request.genesis, leaver: request.leaver } as const;
   ctx.store([], [draft], { type: "consent", forCall: call, call });
 }
@@ -100,12 +102,12 @@ function consentRefusal(leaver: BoltId, room: MembershipRoom, world: World): Ref
   return whyLost(world) ?? whyNoWrites(world);
 }
 
-/** The consent is signed: answer it. */
+/** Sends the signed consent to the operator. */
 export function onConsented(call: CallId, signed: readonly Signed[], ctx: MembershipContext): void {
   const first = signed[0];
   const { self } = ctx.world;
   if (first?.type !== "consent" || self === null) {
-    return ctx.respond(call, { type: "refused", refusal: refusals.notInSpannerMode, row: null });
+    return ctx.refuse(call, refusals.notInSpannerMode);
   }
   ctx.respond(call, { type: "consent", key: self, consent: first.signature });
 }

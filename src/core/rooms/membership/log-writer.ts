@@ -1,6 +1,6 @@
 /**
- * The log writer: takes the queued orders one by one, drafts the row of each after checking it at that moment, and
- * answers its caller. The one place that knows every kind of order.
+ * Writes this bolt's own rows, one at a time. It takes each queued order, checks it again, drafts and stores its row,
+ * and answers its caller. This is the only file that knows every kind of order.
  */
 import { assertNever, required } from "../../kernel/assert.ts";
 import { done, refused, type Outcome, type Refusal } from "../../kernel/refusal.ts";
@@ -32,16 +32,16 @@ import { draftRecovery, onRecoverySettled } from "./recovery-key.ts";
 import { draftStandby, onStandbyNamed } from "./pairing.ts";
 import { draftPromotion, onPromoted } from "./promote.ts";
 
-/** Starts the next order that still holds; called after every input of the room. */
+/** Starts the next order that passes its checks. Called after every input of the room. */
 export function writeNext(room: MembershipRoom, ctx: MembershipContext): void {
-  // Between two spanners there is no log to write in.
+  // While a join stores its rows, this bolt is between two spanners and has no log to append to.
   if (room.state.change.phase === "taking") return;
   for (let order = startNextRow(room.state); order !== undefined; order = startNextRow(room.state)) {
     const drafted = checkPace(order, room.state, ctx.world.now) ?? draftOf(order, room, ctx.world);
     if (drafted.ok) {
       countStatement(order, room.state, ctx.world.now);
       const as = signerOf(order);
-      // Before its founding a server has at most the roster of a standalone one, which ends here.
+      // A server that founds a spanner may still have its standalone roster, which is discarded here.
       const startsOver = order.type === "genesis" && ctx.world.roster.size() > 0;
       const writes = [...(startsOver ? [{ type: "reset" } as const] : []), ...writesOf(order)];
       return ctx.store(writes, [{ type: "row", draft: drafted.value, as }], { type: "row", forCall: callOf(order) });
@@ -84,36 +84,36 @@ function draftOf(order: LogOrder, room: MembershipRoom, world: World): Outcome<R
     case "standalone":
       return done(foundingDraft(draftStandalone(world), world));
     case "mint":
-      return withHead(draftMint(order, room, world), world);
+      return withHeader(draftMint(order, room, world), world);
     case "revoke":
-      return withHead(draftRevoke(order, world), world);
+      return withHeader(draftRevoke(order, world), world);
     case "admit": {
       const admit = draftAdmit(order, room, world);
-      return withHead(admit === null ? refused(withdrawn) : done(admit), world);
+      return withHeader(admit === null ? refused(withdrawn) : done(admit), world);
     }
     case "claim":
-      return withHead(draftClaim(order, room, world), world);
+      return withHeader(draftClaim(order, room, world), world);
     case "policy":
-      return withHead(draftPolicy(order, world), world);
+      return withHeader(draftPolicy(order, world), world);
     case "rollback":
-      return withHead(isMember(world) && whyNoWrites(world) === null ? done(order.body) : refused(withdrawn), world);
+      return withHeader(isMember(world) && whyNoWrites(world) === null ? done(order.body) : refused(withdrawn), world);
     case "takeover":
-      return withHead(draftTakeover(order, room, world), world);
+      return withHeader(draftTakeover(order, room, world), world);
     case "promote":
-      return withHead(draftPromotion(order, room, world), world);
+      return withHeader(draftPromotion(order, room, world), world);
     case "standby":
-      return withHead(isMember(world) ? done(draftStandby(world)) : refused(withdrawn), world);
+      return withHeader(isMember(world) ? done(draftStandby(world)) : refused(withdrawn), world);
     case "return":
-      return withHead(draftReturn(world), world);
+      return withHeader(draftReturn(world), world);
     case "pin":
-      return withHead(draftPin(order, world), world);
+      return withHeader(draftPin(order, world), world);
     case "recovery":
-      return withHead(draftRecovery(order, world), world);
+      return withHeader(draftRecovery(order, world), world);
     case "leave":
-      return withHead(draftLeave(order, world), world);
+      return withHeader(draftLeave(order, world), world);
     case "remove": {
       const origin = order.recovery?.publicKey ?? world.self;
-      return withHead(draftRemove(order, world), world, origin);
+      return withHeader(draftRemove(order, world), world, origin);
     }
     default:
       return assertNever(order);
@@ -124,8 +124,8 @@ function foundingDraft(body: Genesis, { self, incarnation, wallMs }: World): Row
   return { header: genesisHeader(required(self, "a founding bolt has no key"), incarnation, wallMs), body };
 }
 
-/** Appends the body to its author's log as held now. */
-function withHead(
+/** Adds the header that appends the body to its author's log. */
+function withHeader(
   body: Outcome<RowDraft["body"]>,
   world: World,
   origin: World["self"] = world.self,
@@ -140,18 +140,18 @@ function signerOf(order: LogOrder): Secret | null {
   return order.type === "remove" ? (order.recovery?.seed ?? null) : null;
 }
 
-/** Answers the caller: the row, or why there is none. */
+/** Answers the caller of an order with the row, or with the reason why none was written. */
 function settle(order: LogOrder, outcome: Outcome<SignedRow>, room: MembershipRoom, ctx: MembershipContext): void {
   switch (order.type) {
     case "genesis":
-      return outcome.ok ? onFounded(order, outcome.value, room, ctx) : refuse(order.call, outcome.refusal, ctx);
+      return outcome.ok ? onFounded(order, outcome.value, room, ctx) : ctx.refuse(order.call, outcome.refusal);
     case "standalone":
     case "rollback":
       return;
     case "mint":
-      return outcome.ok ? onMinted(order, outcome.value, room, ctx) : refuse(order.call, outcome.refusal, ctx);
+      return outcome.ok ? onMinted(order, outcome.value, room, ctx) : ctx.refuse(order.call, outcome.refusal);
     case "revoke":
-      return outcome.ok ? onRevoked(order, room, ctx) : refuse(order.call, outcome.refusal, ctx);
+      return outcome.ok ? onRevoked(order, room, ctx) : ctx.refuse(order.call, outcome.refusal);
     case "admit":
       return onAdmitSettled(order, outcome.ok ? outcome.value : null, room, ctx);
     case "claim":
@@ -159,15 +159,15 @@ function settle(order: LogOrder, outcome: Outcome<SignedRow>, room: MembershipRo
     case "policy":
       return onPolicySettled(order, outcome, ctx);
     case "takeover":
-      return outcome.ok ? onFenced(order, outcome.value, ctx) : refuse(order.call, outcome.refusal, ctx);
+      return outcome.ok ? onFenced(order, outcome.value, ctx) : ctx.refuse(order.call, outcome.refusal);
     case "promote":
-      return outcome.ok ? onPromoted(order, outcome.value, ctx) : refuse(order.call, outcome.refusal, ctx);
+      return outcome.ok ? onPromoted(order, outcome.value, ctx) : ctx.refuse(order.call, outcome.refusal);
     case "standby":
       return outcome.ok ? onStandbyNamed(outcome.value, ctx) : undefined;
     case "return":
       return onReturnSettled(order, outcome, ctx);
     case "pin":
-      return outcome.ok ? onPinned(order, outcome.value, ctx) : refuse(order.call, outcome.refusal, ctx);
+      return outcome.ok ? onPinned(order, outcome.value, ctx) : ctx.refuse(order.call, outcome.refusal);
     case "recovery":
       return onRecoverySettled(order, outcome, ctx);
     case "leave":
@@ -177,10 +177,6 @@ function settle(order: LogOrder, outcome: Outcome<SignedRow>, room: MembershipRo
     default:
       return assertNever(order);
   }
-}
-
-function refuse(call: CallId, refusal: Refusal, ctx: MembershipContext): void {
-  ctx.respond(call, { type: "refused", refusal, row: null });
 }
 
 type PolicyOrder = Extract<LogOrder, { type: "policy" }>;
@@ -200,12 +196,12 @@ export function draftPolicy({ tree, comment, above }: PolicyOrder, world: World)
   const noWrites = whyNoWrites(world);
   if (noWrites !== null) return refused(noWrites);
   const highest = world.roster.view().policies.reduce((most, { version }) => Math.max(most, version), above);
-  // A policy with the largest number keeps no bolt from publishing: rows decide what is live, numbers are for people
-  // (T13).
+  // The number saturates, so that a policy with the largest one cannot block publishing. Rows decide what is live;
+  // numbers are only for people (T13).
   return done({ kind: "policy", version: Math.min(highest + 1, Number.MAX_SAFE_INTEGER), tree, comment });
 }
 
-/** The writes in the transaction of the row: the bytes of a policy (PO-10). */
+/** The writes that share the row's transaction: the bytes of a policy (PO-10). */
 export function writesOf(order: LogOrder): readonly Write[] {
   return order.type === "policy" ? [{ type: "policy", digest: order.tree, bytes: order.bytes }] : [];
 }

@@ -1,6 +1,7 @@
 /**
- * A server that has lost its database. Its host keeps beside the key where that key belongs, and says so at a start
- * without rows. Such a server founds nothing, so that its machines never enter a new, empty spanner (AD-28).
+ * Detects that a server has lost its database. The host records, beside the key, which spanner the key belongs to, and
+ * passes that in at a start without rows. Such a server founds no spanner, so that its machines never end up in a new,
+ * empty one (AD-28).
  *
  *   member --its database is gone--> lost --a backup, its standby's copy, or a join that proves its key--> member
  */
@@ -10,7 +11,7 @@ import { noPeers } from "../../protocol/pair.ts";
 import type { Roster } from "../../roster/roster.ts";
 import type { Belonging, World } from "../context.ts";
 
-/** What a host has to remember of this roster; null while the key has never been in it. */
+/** What the host must record beside the key; null while the key has never been on the roster. */
 export function belongingIn(roster: Pick<Roster, "view" | "profile">, self: BoltId): Belonging | null {
   const view = roster.view();
   const own = view.byId.get(self);
@@ -44,7 +45,7 @@ export function whyLost({ config, roster }: Pick<World, "config" | "roster">): R
   }
 }
 
-/** Only a server that leaves no other member behind may enter another spanner, as with its database (GR-4). */
+/** Refuses a join into another spanner if the lost database had other members, as GR-4 does when it is not lost. */
 export function whyBoundElsewhere(genesis: RowId, world: World): Refusal | null {
   const { former } = world.config;
   return former?.was === "alone" || former?.genesis === genesis ? null : whyLost(world);

@@ -1,6 +1,6 @@
 /**
- * The membership room: founding, invites, joining, leaving, removal, and this bolt's own statements (patterns as CLAIM,
- * addresses as PROFILE). Every refusal is typed (AD-1).
+ * The membership room handles founding, invites, joining, leaving and removal, and writes this bolt's own statements:
+ * its patterns as a CLAIM, its addresses as a PROFILE. Every refusal is typed (AD-1).
  *
  * This file routes each request and outcome to its feature. After every input the log writer starts the next row
  * (log-writer.ts) and the standing is read from the roster again (standing.ts). Rules: docs/rules/ADMISSIONS.md.
@@ -46,7 +46,7 @@ import { endReading, onCopiedRows, readCopies } from "./copied-rows.ts";
 import { followPeers, whyNotStandalone } from "./pairing.ts";
 import { onPrimaryProbed, onPromote } from "./promote.ts";
 
-/** Neighbors of a bolt without gossip. */
+/** The default for a bolt without a gossip room. */
 const noNeighbors: Neighbors = { hasHeard: () => true, incarnationOf: () => null, silenceOf: () => null };
 
 export class Membership implements Room<MembershipContinuations, MembershipState> {
@@ -61,7 +61,7 @@ export class Membership implements Room<MembershipContinuations, MembershipState
     return emptyMembership();
   }
 
-  /** The phase by the roster from disk; to be called before any room starts. */
+  /** Derives the phase from the roster that was loaded from disk. Call it before any room starts. */
   resume(world: World): Phase {
     this.#room.state.standing = standingOf(world);
     return this.phase().phase;
@@ -158,7 +158,7 @@ export class Membership implements Room<MembershipContinuations, MembershipState
         : (takeAttempt(this.#room.state.attempts, source, ctx.world.now) ?? whyTooOld(request.level, ctx.world));
     if (refusal !== null) {
       ctx.note({ what: "join-refused", detail: refusal.code });
-      return ctx.respond(call, { type: "refused", refusal, row: null });
+      return ctx.refuse(call, refusal);
     }
     const via = from.type === "anonymous" ? "join" : request.type;
     redeem({ call, via, source, proof: request.proof, page: request.page, timeout }, this.#room, ctx);
@@ -168,9 +168,7 @@ export class Membership implements Room<MembershipContinuations, MembershipState
     return clonePlain(this.#room.state);
   }
 
-  /**
-   * The end of every input: the standing follows the roster, a new member introduces itself, the log writer goes on.
-   */
+  /** Runs after every input: updates the standing, lets a new member introduce itself, and starts the next row. */
   #conclude(ctx: MembershipContext): void {
     const { state } = this.#room;
     const before = state.standing.phase;

@@ -1,6 +1,7 @@
 /**
- * This bolt's side of its pairs: the STANDBY row follows server.yaml (SB-13). Two standalone servers are a spanner of
- * two underneath, in which the primary claims every hostname and there is no third seat (SB-22).
+ * Keeps this bolt's STANDBY row, which names its standby and its primaries, in line with server.yaml (SB-13). A pair of
+ * standalone servers is internally a spanner of two, in which the primary claims every hostname and no third server is
+ * admitted (SB-22).
  */
 import type { BoltId } from "../../kernel/id.ts";
 import type { Refusal } from "../../kernel/refusal.ts";
@@ -16,7 +17,7 @@ import { notInSpannerMode } from "./refusals.ts";
 import { isMember } from "./standing.ts";
 import { queueRow, type LogOrder, type MembershipContext, type MembershipRoom } from "./state.ts";
 
-/** Queues the next row that server.yaml calls for; that row brings this bolt here again. */
+/** Queues the next row that server.yaml calls for. Once that row is merged, this function runs again. */
 export function followPeers({ state }: MembershipRoom, world: World): void {
   const { writing, queue } = state.logWriter;
   if (!isMember(world) || world.storeFailed !== null || state.change.phase === "taking") return;
@@ -27,7 +28,7 @@ export function followPeers({ state }: MembershipRoom, world: World): void {
     queueRow(state, { type: "claim", call: null, patterns, settings: null });
 }
 
-/** A standby that `policy.accept` leaves out gets neither copy nor envoys (KE-9). */
+/** The STANDBY row to write. A standby that `policy.accept` excludes gets neither a copy nor envoys (KE-9). */
 export function draftStandby(world: World): NameStandby {
   const { standby, primaries } = namedPeers(world.config.peers ?? noPeers, world.roster.view(), world.self);
   const accepted = standby !== null && accepts(world, standby) ? standby : null;
@@ -48,7 +49,10 @@ export function onStandbyNamed({ message: { body } }: SignedRow, ctx: Membership
   ctx.note({ what: "standby-named", detail });
 }
 
-/** The claim that a standalone server has to write; it gives the hostnames up only to one that is there. */
+/**
+ * The patterns that a standalone server must claim now, or null for no change. One server of a pair owns all hostnames;
+ * the other gives its claim up only while it has a stream to that owner.
+ */
 function newPatterns({ roster, self, links }: World): readonly string[] | null {
   const { members, standbys, fenced } = roster.view();
   const candidates = members.filter(({ id }) => standbys.has(id));
@@ -60,7 +64,7 @@ function newPatterns({ roster, self, links }: World): readonly string[] | null {
   return links.has(owner.id) && members.some(({ id, patterns }) => id === self && patterns.length > 0) ? [] : null;
 }
 
-/** Why a standalone server that is in no pair takes no such order. */
+/** Refuses the orders that a standalone server takes only when it is in a pair. */
 export function whyNotStandalone(type: AdminRequest["type"], world: World): Refusal | null {
   if (type === "identity" || type === "reconfigure" || type === "promote") return null;
   const { standby, standbyOf } = world.config.peers ?? noPeers;
@@ -68,12 +72,12 @@ export function whyNotStandalone(type: AdminRequest["type"], world: World): Refu
   return world.self !== null && (hasPeers(world) || isPairing) ? null : notInSpannerMode;
 }
 
-/** The spanner_id in the invites that this server makes and takes. */
+/** The spanner_id in the invites that this server mints and accepts. */
 export function ownSpannerId({ config }: World): string {
   return config.mode === "standalone" ? pairId : config.spannerId;
 }
 
-/** The refusal of one more bolt beside two of which one is standalone. One that counts as dead takes no seat. */
+/** Refuses a third member if one of the two is a standalone server. A bolt that was declared dead is not counted. */
 export function whyPairFull({ roster, config, self }: World): Refusal | null {
   const { members, fenced, namings } = roster.view();
   const seated = members.filter(({ id }) => !fenced.has(id));
@@ -88,7 +92,7 @@ export function whyPairFull({ roster, config, self }: World): Refusal | null {
   };
 }
 
-/** A standalone server admits only the one that its server.yaml names. */
+/** A standalone server admits only a server that its server.yaml names under `peers`. */
 export function whyUnexpected({ key, name }: JoinClaim, world: World): Refusal | null {
   const { standby, standbyOf } = world.config.peers ?? noPeers;
   const named = standby === null ? standbyOf : [standby, ...standbyOf];

@@ -1,6 +1,7 @@
 /**
- * `server promote`: a standby writes the TAKEOVER of its primary (SB-30). A wrong one loses nothing, so it does not
- * wait until the primary is stale: it is enough that no stream to it is open, here or at two other bolts.
+ * Carries out `server promote`: a standby writes the TAKEOVER row of its primary (SB-30). A mistaken promotion loses
+ * nothing, so it does not wait until the primary is stale. It is enough that no stream to the primary is open, here or
+ * at two other bolts.
  *
  *   requested --> the primary and two others are asked --no sign of life, a whole copy--> TAKEOVER
  */
@@ -68,7 +69,7 @@ export function onPrimaryProbed(
   const { target, dryRun } = probe;
   const refusal = whyAlive(target, replies, room, ctx.world) ?? whyNoCopy(probe, ctx.world) ?? whyNoWrites(ctx.world);
   if (refusal !== null) return ctx.refuse(call, refusal);
-  // SB-38: what the primary has acknowledged counts here before its machines come.
+  // SB-38: the rows that the primary acknowledged must be in effect here before its machines arrive.
   if (room.state.copyReadings.get(target)?.isDone === false && !probe.withoutCopy)
     return ctx.refuse(call, stillReading(nameOf(ctx.world, target)));
   if (dryRun) return ctx.respond(call, { type: "promoted", target, row: null, dryRun });
@@ -88,7 +89,7 @@ function whyAlive(
     next,
   });
   if (replies.some(({ bolt, reply }) => bolt === target && reply !== null)) return alive("it answers", null);
-  // Streams to a machine without power end within seconds.
+  // A stream to a machine that lost power ends within seconds, so the caller is told to retry.
   if (world.links.has(target)) return alive("a stream to it is open", 1);
   const witness = replies.find(
     ({ reply }) => reply?.type === "peer-view" && reply.view.bolts.some(({ id, linkUp }) => id === target && linkUp),
@@ -115,7 +116,7 @@ function stillReading(name: string): Refusal {
   return { code: "BUSY", message, retryAfterS: 1 };
 }
 
-/** The primary may have come back while the row waited. */
+/** The TAKEOVER to write. The checks are repeated, because the primary may have come back while the order waited. */
 export function draftPromotion({ target }: PromoteOrder, room: MembershipRoom, world: World): Outcome<Takeover> {
   const refusal = isMember(world) ? whyAlive(target, [], room, world) : refusals.notAMember(world.phase);
   return refusal === null ? done({ kind: "takeover", target }) : refused(refusal);

@@ -1,8 +1,8 @@
 /**
- * Replacing the recovery key (KE-12, KE-13). Older releases would go on believing the former key, so every member has
- * to say that it knows better, and no older one joins afterwards.
+ * Replaces the recovery key (KE-12, KE-13). Older releases would keep trusting the former key, so every member must
+ * first report a protocol level that supports the change, and no older release may join afterwards.
  *
- *   requested at the oldest bolt --all members tell their level--> RECOVERY queued --on disk--> answered
+ *   requested at the oldest bolt --all members report their level--> RECOVERY queued --on disk--> answered
  */
 import type { BoltId } from "../../kernel/id.ts";
 import { done, refused, type Outcome, type Refusal } from "../../kernel/refusal.ts";
@@ -20,7 +20,7 @@ import { queueRow, type LogOrder, type MembershipContext, type MembershipRoom } 
 
 type RecoveryOrder = Extract<LogOrder, { type: "recovery" }>;
 
-/** From this level on a bolt knows RECOVERY rows. */
+/** The first protocol level that knows RECOVERY rows. */
 const recoveryLevel = 4;
 
 const changed: Refusal = {
@@ -121,7 +121,7 @@ export function onRecoverySettled(order: RecoveryOrder, outcome: Outcome<SignedR
   ctx.respond(order.call, { type: "recovery-replaced", key, row: outcome.value.message.id, dryRun: false });
 }
 
-/** Every bolt notes what becomes of the recovery key, since the one that was asked may be in other hands. */
+/** Logs each use or replacement of the recovery key. Every bolt does so, as the one that was asked may be stolen. */
 export function noteRecoveryRows(rows: readonly SignedRow[], ctx: MembershipContext): void {
   const { world } = ctx;
   for (const { message } of rows) {
@@ -135,7 +135,7 @@ export function noteRecoveryRows(rows: readonly SignedRow[], ctx: MembershipCont
   }
 }
 
-/** The refusal of a joiner of this level; older releases tell none. */
+/** Refuses a joiner whose protocol level cannot follow a replaced recovery key. Older releases send no level. */
 export function whyTooOld(level: number | undefined, { roster }: World): Refusal | null {
   if ((level ?? 0) >= recoveryLevel || roster.view().recoveryKeys.size <= 1) return null;
   const message = "This spanner has replaced its recovery key, which the release of the joining server cannot follow.";

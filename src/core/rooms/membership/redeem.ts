@@ -1,5 +1,6 @@
 /**
- * Redeeming: one invite admits one key, ever. The state of an invite at the admitting bolt:
+ * The member's side of a join: it redeems an invite, which admits one key, ever. The joiner sends a proof, its request
+ * signed with its own key and the invite's. At the admitting bolt an invite has these states:
  *
  *   unspent --proof passes every check--> writing(key) --ADMIT on disk--> spent(row)     (`spent` is on the roster)
  *                                            | refused in its turn, or disk full: unspent again
@@ -10,7 +11,7 @@
  * Proofs that arrive while the ADMIT is written wait and are checked again: the same key gets the same row, another key
  * gets TOKEN_SPENT (AD-2, AD-3, T3). Every possible refusal comes before the store (AD-5).
  *
- * A member that is not the minter of a bearer invite relays the proof, which is worthless to it (AD-7, T2, T8):
+ * Only the minter redeems a bearer invite. Others relay the proof, which they cannot misuse (AD-7, T2, T8):
  *
  *   relayed --admitted--> rows on own disk --> the minter's answer
  *      |------refused---> the minter's refusal
@@ -72,7 +73,8 @@ export function redeem(redemption: Redemption, room: MembershipRoom, ctx: Member
 }
 
 /**
- * A refusal would be false while the ADMIT may yet reach the disk: a check that passed before the expiry still counts.
+ * Defers a refusal while an ADMIT for this invite may still reach the disk: that ADMIT passed its checks earlier, for
+ * example before the invite expired.
  */
 function awaitAdmission(redemption: Redemption, room: MembershipRoom, ctx: MembershipContext): void {
   const { mint, key } = redemption.proof.message.claim;
@@ -135,7 +137,7 @@ export function onAdmitSettled(
   for (const redemption of pending.redemptions) redeem(redemption, room, ctx);
 }
 
-/** The disk failed. A row that may still be on it binds the invite to its key until the next start shows. */
+/** The disk failed. If the ADMIT may be on it, the invite is reserved for that key until a restart shows the truth. */
 export function onAdmitFailed(
   order: AdmitOrder,
   why: StoreFailure,
@@ -175,7 +177,7 @@ const undecided: ReadonlySet<string> = new Set([
   "TOKEN_UNCERTAIN",
 ]);
 
-/** Whether a refusal settles what became of an invite. */
+/** Whether the refusal is final, and so ends any uncertainty about the invite. */
 export function settlesInvite(refusal: Refusal): boolean {
   return !undecided.has(refusal.code);
 }
@@ -224,7 +226,7 @@ export function onRelayReply(
   answerRefused(redemption, reply.refusal, ctx, reply.row);
 }
 
-/** The rows are on this bolt's disk: now the answer may be passed on. */
+/** Passes the minter's answer on, once its rows are on this bolt's disk too. */
 export function onRelayed(
   redemption: Redemption,
   reply: PeerReply,
@@ -284,7 +286,7 @@ function pairOf(redemption: Redemption): string {
   return `${mint}:${key}`;
 }
 
-/** Remembers a pair; of too many the oldest is forgotten. */
+/** Records that an invite may have been spent on a key (`mint:key`). Beyond the limit the oldest record is dropped. */
 export function rememberUncertain(state: MembershipState, pair: string): void {
   state.uncertain.delete(pair);
   state.uncertain.add(pair);

@@ -1,4 +1,4 @@
-/** Takes a REMOVE that the recovery key has signed on the operator's machine, from a draft of remove.ts (KE-11). */
+/** Accepts a REMOVE row that remove.ts drafted and the operator signed elsewhere with the recovery key (KE-11). */
 import type { Refusal } from "../../kernel/refusal.ts";
 import type { RecoveryRequest } from "../../protocol/recovery.ts";
 import { rowError } from "../../roster/row-validation.ts";

@@ -1,14 +1,14 @@
 /**
- * Removing a bolt: by an older one, or by the recovery key (AD-16, AD-17).
+ * Removes a bolt. Only an elder (a member that was admitted earlier) or the recovery key may do so (AD-16, AD-17).
  *
  *   requested, this bolt older --heads of the target from every linked member--> gathered --REMOVE on disk--> answered
  *   requested with the recovery key --the same, signed by that key---------------------------------------> answered
  *   requested, this bolt younger --relayed to the oldest linked elder--> its answer; unreachable: the next elder
  *   requested, no elder linked --> REMOVE_NEEDS_ELDER
  *
- * The cut of a REMOVE says which rows of the target still count. By default these are all heads held after every linked
- * member but the target has shown its own, so that the cut loses as little as possible and the target does not learn of
- * it early. Members that did not answer are named in the answer.
+ * The cut of a REMOVE says which of the target's rows still count. By default it is the heads (newest rows) of the
+ * target's log, after collecting them from every linked member, so that as few rows as possible are lost. The target is
+ * not asked, so that it gets no warning. The answer names the members that did not reply.
  *
  *   gathering --heads from B--> rows on disk --ancestors missing--> fetched from B, a few rounds --> B done
  *             --B does not answer--> B named --> B done
@@ -115,7 +115,10 @@ export function removeRefusal(
   return wrongCut ?? whyNoWrites(world);
 }
 
-/** A key that was replaced without its consent can do one thing: remove that bolt as of before (VI-25). */
+/**
+ * Checks the recovery key. A key that was replaced without its consent has one power left: to remove the bolt that
+ * replaced it, with a cut before the replacement (VI-25).
+ */
 function recoveryRefusal(key: BoltId, target: Member, cut: readonly RowId[] | null, world: World): Refusal | null {
   const { recoveryKey, recoveryKeys } = world.roster.view();
   if (key === recoveryKey) return null;
@@ -221,7 +224,7 @@ function callElder(continuation: ElderContinuation, ctx: MembershipContext): voi
   ctx.call({ bolt: elder }, { type: "remove", target, cut }, elderTimeout, { ...continuation, forCall: call });
 }
 
-/** Refusals that another elder may not repeat. */
+/** Refusals after which the next elder is tried. */
 const temporary: ReadonlySet<string> = new Set([
   "BUSY",
   "RATE_LIMITED",
@@ -230,9 +233,7 @@ const temporary: ReadonlySet<string> = new Set([
   "NOT_SUPPORTED",
 ]);
 
-/**
- * The elder removed the target, refused, or did not answer. The next one is tried unless this one may have removed it.
- */
+/** Handles an elder's reply. The next elder is tried only if this one certainly did not remove the target. */
 export function onElderReply(outcome: CallOutcome, continuation: ElderContinuation, ctx: MembershipContext): void {
   const { call, target, elder } = continuation;
   if (outcome.ok && outcome.reply.type === "removed") {
@@ -259,17 +260,15 @@ function refuse(requester: Requester, refusal: Refusal, ctx: MembershipContext, 
 }
 
 /**
- * The cut by the heads held now: of an empty log the row that admitted the target, of a log forked beyond the limit the
- * first heads in row order.
+ * The default cut: the heads of the target's log as held here, or the row that admitted it if the log is empty. If
+ * forks have made more heads than a cut may name, the first in row order are taken.
  */
 export function cutHeld(roster: Roster, target: Member): RowId[] {
   const heads = roster.index.heads(target.id).slice(0, rowLimits.cutHeads);
   return heads.length > 0 ? heads.map((row) => row.message.id) : [target.admittedBy];
 }
 
-/**
- * The refusal of an operator's own cut: each of its rows must be held and be the target's, or the one that admitted it.
- */
+/** Checks a cut that the operator gave. Each row must be held here, and be the target's or the one that admitted it. */
 export function cutRefusal(roster: Roster, target: Member, cut: readonly RowId[]): Refusal | null {
   const next = `vigocli spanner bolt show ${target.id.slice(0, 12)}`;
   if (cut.length === 0 || cut.length > rowLimits.cutHeads) {
@@ -294,7 +293,7 @@ export function cutRefusal(roster: Roster, target: Member, cut: readonly RowId[]
 const fetchRoundsMax = 8;
 const headsBytes = 60 * 1024;
 
-/** Stores the rows that a member sent; false when it sent none, and so is done. */
+/** Stores the rows that a member sent. Returns false if its reply has none, which ends the rounds with it. */
 export function takeHeads(call: CallId, { bolt, reply }: MemberReply, rounds: number, ctx: MembershipContext): boolean {
   if (reply?.type !== "heads" && reply?.type !== "fetch") return false;
   ctx.addRows(reply.rows, [], { type: "heads-taken", call, bolt, rounds }, bolt);
@@ -328,7 +327,7 @@ function queueRemoval(order: RemoveOrder, { state }: MembershipRoom, ctx: Member
   if (!queueRow(state, order)) refuse(order.requester, refusals.busy, ctx);
 }
 
-/** For a recovery key that signs elsewhere; remove-signed.ts takes it back. */
+/** Answers with the unsigned row, for a recovery key that signs elsewhere. remove-signed.ts accepts the signed one. */
 function answerDraft(order: RemoveOrder, key: BoltId, ctx: MembershipContext): void {
   const { roster, incarnation, wallMs } = ctx.world;
   const body = draftRemove(order, ctx.world);
@@ -337,7 +336,7 @@ function answerDraft(order: RemoveOrder, key: BoltId, ctx: MembershipContext): v
   ctx.respond(order.requester.call, { type: "removal-draft", payload, notAsked: order.notAsked });
 }
 
-/** Answers the newest rows of an author's log that fit a message, in row order. */
+/** Answers with as many of an author's newest rows as fit a message, in row order. */
 export function onHeadsOf(
   call: CallId,
   request: Extract<PeerRequest, { type: "heads" }>,

@@ -1,6 +1,6 @@
 /**
- * The standing of this server in its spanner. It follows from the roster, and from rows about this server that peers
- * showed when they refused it; a membership change under way takes precedence.
+ * Derives the standing of this server: its phase in the spanner, and the reason. It follows from the roster, and from
+ * rows about this server that peers sent with their refusals. A membership change under way takes precedence.
  *
  *   standalone --made its own GENESIS--> member, of a spanner that no other server enters
  *   unadmitted --init--> founding --GENESIS on disk--> member
@@ -38,10 +38,11 @@ export function standingOf(world: World): Standing {
 }
 
 /**
- * The standing by a REMOVE or LEAVE of this server that waits in memory: it names rows that are missing here, and
- * members give none to a server that is out (AD-24). Once a stream to the remover is open those rows come, and the
- * roster alone decides. The same holds for the REMOVE of a sponsor, but there streams stay open and bring nothing
- * (GS-15).
+ * The standing that follows from a REMOVE or LEAVE of this server that cannot be merged yet, because it refers to rows
+ * that are missing here. Members send no rows to a server that is out, so they may never come (AD-24). Once a stream to
+ * the remover is open they do come, and the roster alone decides.
+ *
+ * A waiting REMOVE of this server's sponsor counts too, even with open streams, since those bring no rows (GS-15).
  */
 function exitByWaitingRow({ self, roster, links }: World): Standing | undefined {
   if (self === null || roster.waitingCount() === 0) return undefined;
@@ -53,10 +54,11 @@ function exitByWaitingRow({ self, roster, links }: World): Standing | undefined 
   if (cutOff !== undefined) return orphanedBy(cutOff.message.id);
   for (const { message } of waiting) {
     const { id, origin, body } = message;
-    if (body.kind === "leave" && origin === self && links.size === 0) return { phase: "left", why: hasLeft };
+    if (body.kind === "leave" && origin === self && links.size === 0) return { phase: "left", why: leftText };
     if (body.kind !== "remove" || body.target !== self || !isElder(view, origin, own)) continue;
     const remover = origin === view.recoveryKey ? view.members.find((one) => one !== own)?.id : origin;
-    // Other streams may lead to bolts that were removed with it, and lack the same rows (AD-27).
+    // Only a stream to the remover counts. Others may lead to bolts that were removed too, and lack the same rows
+    // (AD-27).
     if (remover !== undefined && isMemberKey(view, remover) ? links.has(remover) : links.size > 0) continue;
     return { phase: "removed", why: `Removed by ${nameIn(view, origin)} (row ${id.slice(0, 12)}).` };
   }
@@ -67,7 +69,9 @@ function isElder(view: RosterView, key: BoltId, { order }: Member): boolean {
   return key === view.recoveryKey || (view.byId.get(key)?.order ?? Infinity) < order;
 }
 
-/** Whether the row removes the sponsor of this member, or a sponsor of that one, with a cut before the admission. */
+/**
+ * Whether the row voids this member's admission: it removes a sponsor up the chain, with a cut before that admission.
+ */
 function cutsOff({ origin, body }: Row, member: Member, roster: Roster): boolean {
   const view = roster.view();
   if (body.kind !== "remove" || !(origin === view.recoveryKey || isMemberKey(view, origin))) return false;
@@ -90,12 +94,10 @@ export function standingIn(view: RosterView, self: BoltId): Standing {
   return member === undefined ? withoutSeat(view, self) : seated(view, member);
 }
 
-/**
- * The standing of a standalone server. To every room it is a member of its own spanner; people see it as standalone.
- */
+/** The standing that people see for a standalone server. Rooms treat it as a member of its own spanner. */
 const standalone: Standing = { phase: "standalone", why: "This server shares its fleet with nobody." };
 
-const hasLeft = "This server left the spanner for good.";
+const leftText = "This server left the spanner for good.";
 
 const unadmitted: Standing = {
   phase: "unadmitted",
@@ -121,7 +123,7 @@ function seated(view: RosterView, member: Member): Standing {
     case "orphaned":
       return { phase: "orphaned", why: "The spanner has more members than seats; this server waits for one." };
     case "left":
-      return { phase: "left", why: hasLeft };
+      return { phase: "left", why: leftText };
     case "removed":
       return { phase: "removed", why: `Removed by ${nameIn(view, standing.by)} (row ${standing.row.slice(0, 12)}).` };
     default:
@@ -146,7 +148,7 @@ export function phaseOf(standing: Standing, change: MembershipChange): Standing 
   }
 }
 
-/** Whether this server is a member of a spanner with others in its own roster. */
+/** Whether this server is a member of a spanner that others may join, unlike that of a standalone server. */
 export function isMember(world: World): boolean {
   const { self, roster } = world;
   const view = roster.view();

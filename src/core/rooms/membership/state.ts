@@ -1,7 +1,7 @@
 /**
  * The state of the membership room, as plain data: the membership change under way (founding, joining, leaving), the
- * log writer, admissions under way, and bounded records of callers. It dies with the process; what must outlive it is
- * in rows.
+ * log writer, admissions under way, and bounded records of callers. None of it survives a restart; whatever must is
+ * stored in rows.
  *
  * The log writer writes this bolt's log one row at a time, for each row names the one before it: two rows under way at
  * once would fork the log (AD-4). An order is checked when its turn comes, not when it is queued.
@@ -46,7 +46,7 @@ export interface Requester {
 export interface Redemption {
   readonly call: CallId;
   readonly via: "join" | "redeem";
-  /** The network source of an anonymous client, to take its attempt back on success; null for a bolt. */
+  /** The network source of an anonymous client, whose attempt is refunded on success; null for a bolt. */
   readonly source: string | null;
   readonly proof: JoinProof;
   readonly page: number;
@@ -77,7 +77,7 @@ export type LogOrder =
       readonly tokenSeed: Secret;
     }
   | { readonly type: "revoke"; readonly call: CallId; readonly mint: RowId }
-  /** `asked`: the other members, all of which can follow it. */
+  /** `asked` lists the other members, which have all confirmed that they support a new recovery key. */
   | {
       readonly type: "recovery";
       readonly call: CallId;
@@ -111,7 +111,7 @@ export type LogOrder =
       readonly type: "remove";
       readonly requester: Requester;
       readonly target: BoltId;
-      /** null: every head held when the row is written. */
+      /** Null means all heads that are held when the row is written. */
       readonly cut: readonly RowId[] | null;
       readonly notAsked: readonly string[];
       readonly recovery: Recovery | null;
@@ -128,7 +128,7 @@ export interface Successor {
 }
 export interface Recovery {
   readonly publicKey: BoltId;
-  /** Null: the operator signs. */
+  /** Null if the operator signs the row elsewhere. */
   readonly seed: Secret | null;
 }
 
@@ -159,7 +159,7 @@ export interface PendingJoin {
   readonly worst: JoinFailure | null;
 }
 
-/** The failure of one URL; `weight` says which to answer when all fail. */
+/** The failure of one URL. If all fail, the one with the highest `weight` is reported. */
 export interface JoinFailure {
   readonly weight: number;
   readonly refusal: Refusal;
@@ -182,7 +182,7 @@ export interface Removal {
   readonly recovery: Recovery | null;
 }
 
-/** The outcome of an order that another bolt carried out for an operator here; see takeover.ts. */
+/** An order that another bolt carried out for an operator here; see declare-dead.ts. */
 export interface RemoteOrder {
   readonly call: CallId;
   readonly order: { readonly type: "remove"; readonly target: BoltId } | { readonly type: "return" };
@@ -214,12 +214,12 @@ export interface MembershipState {
 
 /** The last reading of the rows and profiles in the copy of a primary; see copied-rows.ts. */
 export interface CopyReading {
-  /** Of the copy when it began. */
+  /** The position of the copy when the reading began. */
   readonly position: number;
   rows: SignedRow[];
   profiles: SignedProfile[];
   isDone: boolean;
-  /** A page could not be read, or a row was not taken. */
+  /** A page could not be read, or a row was not accepted. */
   hasGaps: boolean;
 }
 
@@ -300,7 +300,7 @@ export function queueRow(state: MembershipState, order: LogOrder): boolean {
   return true;
 }
 
-/** The next order, now under way; undefined when one is under way already or none waits. */
+/** Starts the next order and returns it; undefined if one is under way already or none waits. */
 export function startNextRow(state: MembershipState): LogOrder | undefined {
   if (state.logWriter.writing !== null) return undefined;
   const order = state.logWriter.queue.shift();

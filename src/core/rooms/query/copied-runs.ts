@@ -1,4 +1,7 @@
-/** The runs of a bolt that does not answer, from the copy at its standby: here, or at another bolt (SB-20). */
+/**
+ * Reads the runs of a bolt that does not answer from the copy of its database at its standby (SB-20). That standby, the
+ * keeper of the copy, may be this bolt or another one.
+ */
 import { parseEnvoyId, type BoltId, type EnvoyId } from "../../kernel/id.ts";
 import { ofMs } from "../../kernel/time.ts";
 import { isHostname } from "../../pattern/hostname.ts";
@@ -9,18 +12,19 @@ import type { CallId, CallOutcome, World } from "../context.ts";
 import { gatherLimits } from "../gather.ts";
 import type { CopiedRuns, QueryContext } from "./state.ts";
 
-/** The bolt that has a copy of this one's database, as far as is known here. */
+/** The bolt to ask for a copy of this bolt's database: ourselves, or its standby if that is linked. Null if neither. */
 export function keeperOf(bolt: BoltId, world: World): BoltId | null {
   if (wholeUpTo(bolt, world) !== undefined) return world.self;
   const standby = world.roster.view().standbys.get(bolt);
   return standby !== undefined && world.links.has(standby) ? standby : null;
 }
 
+/** The time up to which the copy kept here is complete; undefined without a complete copy. */
 function wholeUpTo(bolt: BoltId, { copy }: World): number | undefined {
   return copy?.kept.find(({ primary }) => primary === bolt)?.whole?.upToMs;
 }
 
-/** True when a copy is asked in place of the bolt that gave no reply. */
+/** Asks a copy in place of the bolt that gave no reply. Returns false if no copy can be reached. */
 export function askCopy(call: CallId, query: RunQuery, bolt: BoltId, ctx: QueryContext): boolean {
   const keeper = keeperOf(bolt, ctx.world);
   if (keeper === null) return false;
@@ -31,7 +35,7 @@ export function askCopy(call: CallId, query: RunQuery, bolt: BoltId, ctx: QueryC
   return true;
 }
 
-/** A hostname is looked up in the copy first: the fleets held here may be older. */
+/** Reads runs from the copy kept here. A hostname is resolved in the copy first, as the fleet replicas may be older. */
 export function readCopy(asked: CopiedRuns, ctx: QueryContext): void {
   const text = asked.query.envoy;
   const key = text === null ? undefined : parseEnvoyId(text);
@@ -53,10 +57,10 @@ function loadRunsOf(envoy: EnvoyId | undefined, asked: CopiedRuns, ctx: QueryCon
   ctx.load({ type: "runs", ...query, envoy: envoy ?? null, copyOf: bolt }, { ...asked, type: "copied-runs" });
 }
 
-/** Any reply without runs leaves the bolt missing. */
+/** Stands for a copy that could not be read. Any reply other than `runs` leaves the bolt listed as missing. */
 const noCopy: PeerReply = { type: "accepted" };
 
-/** `page`: null when the copy could not be read. */
+/** Sends the runs from a copy to whoever asked. `page` is null if the copy could not be read. */
 export function answerFromCopy(
   { call, bolt, isForPeer }: CopiedRuns,
   page: { readonly runs: readonly PeerRun[]; readonly more: boolean } | null,

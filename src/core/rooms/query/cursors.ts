@@ -1,6 +1,7 @@
 /**
- * Cursors and vectors as text, valid at any bolt. A cursor is the end of a page, and names the bolts without an answer
- * so that the next page does not wait for them again (QU-5). A vector has the fleet versions of an answer.
+ * Encodes and parses cursors and vectors, as text that is valid at any bolt. A cursor marks the end of a page, and
+ * names the bolts that did not answer so that the next page does not wait for them again (QU-5). A vector lists the
+ * fleet versions that an answer was made from.
  */
 import type { FleetVersion } from "../../fleet-model/fleet-history.ts";
 import type { RunPosition } from "../../fleet-model/run.ts";
@@ -16,7 +17,7 @@ import * as refusals from "./refusals.ts";
 
 const envoyCursorVersion = 1;
 const runCursorVersion = 2;
-/** Bytes of the beginning of a key, enough to tell members apart. */
+/** The length of a key prefix that is enough to tell members apart. */
 const prefixBytes = 8;
 const silentMax = 1_024;
 
@@ -24,14 +25,14 @@ export interface EnvoyPageCursor {
   readonly sort: EnvoySort;
   readonly descending: boolean;
   readonly position: EnvoyPosition;
-  /** The beginnings of the keys of the bolts without an answer. */
+  /** The key prefixes of the bolts that did not answer. */
   readonly silent: readonly string[];
 }
 
 /** The reason shown for a bolt that is not called again. */
 export const skippedReason = "it did not answer before";
 
-/** The beginning of the key of a bolt, as cursors have it. */
+/** The prefix by which a cursor names a bolt. */
 export function boltPrefix(bolt: BoltId): string {
   return bolt.slice(0, 2 * prefixBytes);
 }
@@ -60,7 +61,7 @@ export function encodeRunCursor({ after, silent }: RunPageCursor): string {
   return toHex(writer.list(silent, (to, name) => to.fixed(fromHex(name))).finish());
 }
 
-/** Null for a text that is no such cursor. */
+/** Returns null if the text is not a cursor for runs. */
 export function decodeRunCursor(text: string): RunPageCursor | null {
   return decodeCursor(text, runCursorVersion, (reader) => {
     const after = { startedMs: reader.varint(), envoy: envoyIdOf(reader.fixed(32)), number: reader.varint() };
@@ -68,7 +69,7 @@ export function decodeRunCursor(text: string): RunPageCursor | null {
   });
 }
 
-/** Null for a text that is no such cursor. */
+/** Returns null if the text is not a cursor for envoys. */
 export function decodeEnvoyCursor(text: string): EnvoyPageCursor | null {
   return decodeCursor(text, envoyCursorVersion, (reader) => {
     const sort = envoySorts[reader.byte()];
@@ -93,7 +94,7 @@ function decodeCursor<T>(text: string, format: number, read: (reader: Reader) =>
   return value instanceof Malformed ? null : value;
 }
 
-/** Digits of the beginning of a key in a vector. */
+/** The hex digits of the key prefix by which a vector names a bolt. */
 const vectorPrefixDigits = 16;
 
 export function versionText({ incarnation, version }: FleetVersion): string {

@@ -1,4 +1,4 @@
-/** The answers to finished queries: the parts of all bolts merged, with their sources. */
+/** Builds the answer to a finished query about envoys: merges the parts of all bolts, and names the source of each. */
 import type { Software } from "../../fleet-model/agent.ts";
 import { isServedRow } from "../../fleet-model/fleet-row.ts";
 import { invariant } from "../../kernel/assert.ts";
@@ -25,7 +25,7 @@ import type { Part, PendingQuery, QueryCaller, QueryContext, QueryRoom } from ".
 
 type AdminCaller = Extract<QueryCaller, { type: "admin" }>;
 
-/** Answers an operator or a peer of whose query no part is missing. */
+/** Answers the operator or peer once its query has a part for every bolt. */
 export function answer(pending: PendingQuery, room: QueryRoom, ctx: QueryContext): void {
   const { caller } = pending;
   if (caller.type !== "admin") return answerPeer(pending, ctx);
@@ -56,7 +56,7 @@ function answerOf(pending: PendingQuery, answerSources: AnswerSources, world: Wo
   return { type: "envoy-counts", ...countsOf(talliesOf(parts), request.filter), ...answerSources };
 }
 
-/** The numbers of rows that were counted in each fleet. */
+/** The row counts of each fleet, by group. */
 export function talliesOf(parts: readonly Part[]): readonly ReadonlyMap<number, number>[] {
   return parts.flatMap(({ counted }) => counted?.counts ?? []);
 }
@@ -103,7 +103,7 @@ function envoyAnswer(parts: readonly Part[], text: string, answerSources: Answer
   return { type: "envoy", envoy: reportOf(first, world), token, seenMs, agent, ...answerSources };
 }
 
-/** Marked when what the policy here says for the machine is too new for its agent (SK-9). */
+/** Reports an agent, and marks it as too old if this bolt's policy for the machine needs a newer one (SK-9). */
 function agentReport(agent: Software, hostname: Hostname, { policy }: World): AgentReport {
   return policy !== null && policy.levelFor(hostname) > agent.level ? { ...agent, isTooOld: true } : agent;
 }
@@ -113,7 +113,7 @@ function answerPeer({ caller, parts, request }: PendingQuery, ctx: QueryContext)
   const [part] = parts;
   if (part === undefined || part.source.version === null) {
     const at = request.type === "page" && request.query.at !== null ? versionText(request.query.at) : "";
-    return ctx.respond(caller.call, { type: "refused", refusal: refusals.versionGone(at), row: null });
+    return ctx.refuse(caller.call, refusals.versionGone(at));
   }
   const { version } = part.source;
   if (request.type === "envoy") return ctx.respond(caller.call, { type: "envoy", version, found: part.found });

@@ -1,6 +1,6 @@
 /**
- * One page of one bolt's fleet: the rows that match the filter, in order, after the previous page. A scan stops when it
- * has used up the budget of one step and continues from there, so that no query holds up a bolt (QU-4).
+ * Scans one bolt's fleet for one page: the rows that match the filter, in order, after the previous page. A scan pauses
+ * when it has used up the work budget of one step and resumes there later, so that no query blocks a bolt (QU-4).
  */
 import { compareText } from "../../kernel/collections.ts";
 import type { BoltId } from "../../kernel/id.ts";
@@ -27,7 +27,10 @@ import {
 } from "../../protocol/envoys.ts";
 import { fleetLimits } from "../../protocol/fleet.ts";
 
-/** Progress of a scan. `kept` is one row longer than a page when others follow. */
+/**
+ * The progress of a scan. `at` is the last row seen. `kept` has one row more than a page if further rows follow.
+ * `takenOut` collects the rows of removed envoys, so that the merge can hide their outdated rows in other fleets.
+ */
 export interface ScanProgress {
   readonly at: FleetKey | null;
   readonly kept: readonly FleetRow[];
@@ -37,16 +40,16 @@ export interface ScanProgress {
 
 export const scanStart: ScanProgress = { at: null, kept: [], takenOut: [], isDone: false };
 
-/** When an envoy was last seen, beside its row in a message. */
+/** The bytes that an envoy's last-seen time adds to its row in a message. */
 const seenBytes = 6;
 
 /** A compiled filter, and its cost for one row; 1 for a filter that only compares fields. */
 export interface RowMatcher {
   readonly matches: (row: FleetRow) => boolean;
   readonly cost: number;
-  /** Whether it looks at status, drift and reachability alone. */
+  /** Whether the filter depends only on status, drift and reachability. */
   readonly isByState: boolean;
-  /** True when no row of the chunk matches, as far as that can be told at a cost of 1 a row. */
+  /** A cheap test, at a cost of 1 per row, that no row of the chunk can match. False means that some may. */
   readonly excludes: (chunk: Chunk) => boolean;
 }
 
@@ -77,7 +80,7 @@ export function comparePositions(a: EnvoyPosition, b: EnvoyPosition, descending:
   return descending ? -order : order;
 }
 
-/** Served by another bolt than its hostname belongs to, and not because an operator put it there. */
+/** Whether the envoy is served by another bolt than its hostname routes to, although no operator put it there. */
 export function isMisplaced(row: FleetRow, bolt: BoltId, routing: Routing): boolean {
   return isServedRow(row) && misplaced(routing, { hostname: row.hostname, placedBy: row.placedBy, at: bolt }) !== null;
 }
@@ -102,7 +105,7 @@ export function rowMatcher(filter: EnvoyFilter, bolt: BoltId, routing: Routing):
   return { matches, excludes, isByState, cost: 1 + globCost + (requiresMisplaced === null ? 0 : 30) };
 }
 
-/** Continues a scan until it has used up the budget, or is done. Rows of one sort value are walked in their order. */
+/** Continues a scan until it is done or has used up the budget. Rows with equal sort values arrive in page order. */
 export function continueScan(
   progress: ScanProgress,
   tree: FleetTree,
@@ -135,7 +138,7 @@ export function continueScan(
         continue;
       }
       const value = sortValueOf(row, sort);
-      // With the value of the last row of a full page it comes after that one.
+      // The page is full. A row whose value equals that of its last row sorts after it, so it is skipped too.
       if (last !== null && (descending ? value <= last : value >= last)) continue;
       if (isAfter(row, value) && kept.push(row) > 4 * limit) last = keepFirstPage(kept, query);
     }
@@ -144,10 +147,10 @@ export function continueScan(
   return { progress: { at, kept, takenOut, isDone: true }, cost: budget - left };
 }
 
-/** Whether a row comes after the position of a query, for rows that are given in the order of a scan. */
+/** Returns a test whether a row comes after the query's cursor. It must be given the rows in scan order. */
 function followsPosition({ sort, descending, after }: EnvoyQuery): (row: FleetRow, value: number) => boolean {
   if (after === null) return () => true;
-  // Once a row with the value of the position follows it, all later ones with that value do.
+  // Among rows with the cursor's value, all that follow the first one past the cursor are past it too.
   let isPast = false;
   return (row, value) => {
     if (value !== after.value) return descending ? value < after.value : value > after.value;

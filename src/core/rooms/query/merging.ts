@@ -16,7 +16,7 @@ export interface SourcedRow {
 
 export interface Merged {
   readonly rows: readonly SourcedRow[];
-  /** The end of the page when others may follow; there need be no row at this position. */
+  /** The cursor for the next page; null after the last. There need not be a row at this position. */
   readonly next: EnvoyPosition | null;
 }
 
@@ -60,7 +60,7 @@ export function mergePages(pages: ReadonlyMap<BoltId, EnvoyPage>, { sort, descen
   return { rows: merged.map(sourcedRow), next: bound };
 }
 
-/** Whether its bolt has not heard yet that the envoy was taken out at another one. */
+/** Whether another bolt has removed the envoy with a higher placement, which the bolt of this row does not know yet. */
 function isTakenOut({ envoy, fence, generation }: FleetRow, takenOut: readonly FleetRow[]): boolean {
   return takenOut.some((out) => out.envoy === envoy && (out.fence - fence || out.generation - generation) > 0);
 }
@@ -78,7 +78,7 @@ function highestPlacements(pages: ReadonlyMap<BoltId, EnvoyPage>): ReadonlyMap<E
   return highest;
 }
 
-/** The earliest end of an incomplete page: the order of the rows after it is unknown. */
+/** The earliest end of a page that has more rows. Beyond it the merge could miss rows, so it stops there. */
 function completeUntil(
   pages: ReadonlyMap<BoltId, EnvoyPage>,
   sort: EnvoySort,
@@ -111,7 +111,7 @@ function sourcedRow({ row, bolt }: Head): SourcedRow {
   return { row, bolt };
 }
 
-/** By placement: positive when `a` has the higher one. */
+/** Compares two rows by placement: positive if `a` has the higher one. */
 export function compareByPlacement(a: SourcedRow, b: SourcedRow): number {
   const of = ({ row, bolt }: SourcedRow): Parameters<typeof comparePlacements>[0] => {
     return { fence: row.fence, generation: row.generation, owner: bolt };

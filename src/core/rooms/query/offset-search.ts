@@ -1,10 +1,12 @@
 /**
- * Finds the row before an offset in the sorted rows of all fleets held here, so that the page after it can be asked for
- * as any other (QU-11). Each step counts rows, and the next looks only at the group that the row is in:
+ * Turns an offset into a cursor (QU-11): finds the row just before the offset in the sorted rows of all fleets held
+ * here, so that the page after it can be requested like any other. Each step counts rows in groups, and the next step
+ * looks only at the group that contains the row:
  *
  *   ranges of sort values --> one value --> the chunks of its rows --> the row --> the page after it
  *
- * By hostname the search begins with the chunks. As soon as few rows are left, they are counted one by one and sorted.
+ * A chunk is a run of neighboring rows in a fleet's tree. When sorting by hostname, the search begins with the chunks.
+ * As soon as few rows are left, they are collected and sorted.
  */
 import { compareKeys, type FleetRow, type FleetKey } from "../../fleet-model/fleet-row.ts";
 import { chunkRowsMax, type FleetTree } from "../../fleet-model/fleet-tree.ts";
@@ -24,7 +26,7 @@ export interface Counted {
 
 type OffsetRequest = Extract<EnvoyRequest, { type: "offset" }>;
 
-/** Sort values that are counted together at first: of the times of runs there are as many as envoys. */
+/** How many sort values form one group in the first step. Times of runs need wide groups: each envoy has its own. */
 const firstWidths: Readonly<Record<EnvoySort, OffsetStep["width"]>> = {
   hostname: "chunk",
   status: 1,
@@ -36,12 +38,12 @@ const firstWidths: Readonly<Record<EnvoySort, OffsetStep["width"]>> = {
 
 /** How much narrower the ranges of the next step are. */
 const narrowing = 512;
-/** So few rows are counted one by one, and then sorted. */
+/** A group of at most this many rows is collected and sorted. */
 const rowsMax = 4_000;
-/** Among more, the row is first looked for between so many others. */
+/** The most chunk starts that the binary search in a larger group uses as pivots. */
 const startsMax = 1_000;
 
-/** The first step towards the page that begins at this row of the list, from 0. */
+/** The first request on the way to the page that begins at this offset, counted from 0. */
 export function pageAt(query: EnvoyQuery, offset: number): EnvoyRequest {
   if (offset === 0) return { type: "page", query };
   return {
@@ -71,7 +73,7 @@ export function groupingOf(
   return { filter, groupOf, isByState: width !== "row" && ["status", "drift", "reachability"].includes(sort) };
 }
 
-/** What to ask for after a step: the next one, or the page. An offset after the last row leads to an empty page. */
+/** The request that follows a step: the next step, or the page. An offset past the last row leads to an empty page. */
 export function nextStep(request: OffsetRequest, fleets: readonly Counted[]): EnvoyRequest {
   const { query, rank, width } = request;
   if (width === "chunk" || width === "row") {
@@ -106,7 +108,10 @@ function rowAmong({ query, rank }: OffsetRequest, fleets: readonly Counted[]): F
   return rows[Math.min(rank, rows.length - 1)] ?? null;
 }
 
-/** The row at the rank of a step that counted by chunks; the last one for a higher rank, null without any. */
+/**
+ * The row at the rank of a step that counted by chunks. Returns the last row if the rank is beyond it, and null if
+ * there are no rows. A binary search over the starts of chunks finds a short range of keys, whose rows are then sorted.
+ */
 function rowAt({ query, rank, from, below }: OffsetRequest, fleets: readonly Counted[]): FleetRow | null {
   const isCounted = ({ matches }: Counted, row: FleetRow): boolean => {
     const value = sortValueOf(row, query.sort);
@@ -142,7 +147,7 @@ function rowAt({ query, rank, from, below }: OffsetRequest, fleets: readonly Cou
   return sorted(rows, compareKeys)[Math.min(index - countBefore(start), rows.length - 1)] ?? start;
 }
 
-/** First rows of chunks, in order: those of all fleets, or of some chunks when there are many. */
+/** The first rows of the chunks of all fleets, sorted. If there are too many, only every n-th chunk is used. */
 function startsOf(fleets: readonly Counted[]): readonly FleetRow[] {
   const count = fleets.reduce((sum, { tree }) => sum + tree.chunks.length, 0);
   const every = Math.ceil(count / startsMax);
@@ -155,7 +160,7 @@ function startsOf(fleets: readonly Counted[]): readonly FleetRow[] {
   return sorted(starts, compareKeys);
 }
 
-/** The rows from one key on and before another; null: to the end. */
+/** The rows from the key `from` up to, but without, `below`. A null `below` means the end of the fleet. */
 function rowsBetween(tree: FleetTree, from: FleetKey, below: FleetKey | null): readonly FleetRow[] {
   const first = Math.max(0, tree.chunkOf(from));
   const chunks = tree.chunks.slice(first, below === null ? undefined : tree.chunkOf(below) + 1);
@@ -176,7 +181,7 @@ function placeIn(rows: readonly FleetRow[], key: FleetKey): number {
   return low;
 }
 
-/** For each chunk the counted rows of all before it, and at the end the sum. */
+/** Prefix sums: for each chunk the counted rows in all chunks before it, and finally the total. */
 function sumsOf({ chunks }: FleetTree, counts: ReadonlyMap<number, number>): readonly number[] {
   let sum = 0;
   const sums = [0];

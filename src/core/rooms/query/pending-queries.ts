@@ -1,5 +1,6 @@
 /**
- * Pending queries: from each bolt its own answer or, without one, the replica held here. Every part names its source.
+ * Runs queries about envoys. The answer has one part for each bolt: that bolt's own reply or, failing that, a scan of
+ * the replica of its fleet held here. Every part names its source. Scans share a work budget per step.
  *
  *   started --> calls to other bolts, and scans of the fleets held here, some rows a step
  *   the calls end: rows --> a part,   no answer --> a scan of the replica, or a missing part
@@ -42,7 +43,7 @@ import {
   type EnvoyRequest,
 } from "./state.ts";
 
-/** A bolt whose fleet is queried, and at which version; null: the current one. */
+/** A bolt whose fleet is queried. `at` is the requested version, or null for the current one. */
 export interface Target {
   readonly bolt: BoltId;
   readonly at: FleetVersion | null;
@@ -186,10 +187,10 @@ function followStep(
   return startQuery(room, pending.caller, nextStep(request, fleets), targets, ctx, budget);
 }
 
-/** Made once for all steps of a scan. */
+/** Caches each fleet with its moves applied, so that all steps of a scan share one tree. */
 const treesWithMoves = new WeakMap<readonly RowChange[], FleetTree>();
 
-/** A version of a fleet with these moves; null when it is no longer held. */
+/** A version of a fleet with these moves applied; null if that version has been dropped. */
 function scannedTree(
   room: QueryRoom,
   bolt: BoltId,
@@ -265,7 +266,7 @@ function matcherOf(
   return { ...matcher, isByState: false, matches: (row) => matcher.matches(row) && !takenOver.has(row.envoy) };
 }
 
-/** What only this bolt knows of these envoys of its own. */
+/** The agent versions and last-seen times of these envoys, which only the bolt that serves them knows. */
 function presenceOf(
   rows: readonly FleetRow[],
   { ownFleet }: QueryRoom,
@@ -282,8 +283,8 @@ function presenceOf(
 }
 
 /**
- * The envoys of a fenced bolt that the other queried fleets have by now, or at the requested versions. Empty for all
- * other bolts, which report that themselves.
+ * The envoys that the other queried fleets have taken over from a fenced bolt. Empty for a bolt that is not fenced,
+ * since it removes such envoys from its fleet itself.
  */
 function takenOverEnvoys(
   room: QueryRoom,
@@ -314,7 +315,7 @@ function findEnvoys(
   });
 }
 
-/** The rows with this hostname, key or beginning of a key: at most `queryLimits.found`, served envoys first. */
+/** The rows with this hostname, key or key prefix: at most `queryLimits.found`, served envoys first. */
 export function findRows(tree: FleetTree, text: string): FleetRow[] {
   const rows: FleetRow[] = [];
   const out: FleetRow[] = [];

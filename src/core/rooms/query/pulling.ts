@@ -1,6 +1,8 @@
 /**
- * Anti-entropy for the replicas of other fleets: once an interval one exchange with one peer, about all fleets that
- * differ; while some still do, another peer is asked, four at most (FT-5). Any bolt can relay any fleet.
+ * Keeps the replicas of other bolts' fleets up to date (anti-entropy). Once per interval this bolt pulls all fleets
+ * that differ from one peer, since any bolt can relay any fleet. While some still differ it asks another peer, four at
+ * most (FT-5). A replica that is too old for a list of changes is repaired by chunks: only those whose digests differ
+ * are fetched. The result must have the root hash that the fleet's author signed in a beacon, its proof.
  *
  *   idle --interval over, some differ--> requested --changes, page by page--> requested, the next fleets
  *   requested --some too old for changes--> digests of one, page by page --> its missing chunks --> the next of them
@@ -32,7 +34,7 @@ import type { QueryRoom, OutdatedReplica, Pull, QueryContext } from "./state.ts"
 const timeout = ofMs(5_000);
 /** Peers asked in one interval. */
 const peersMax = 4;
-/** Peers asked for the last fleets of bolts that send no beacons (FT-10). */
+/** The most peers that are asked for the last known fleets of bolts that send no beacons (FT-10). */
 const witnessesMax = 8;
 /** Calls in one exchange: enough for 200,000 rows and their digests. */
 const callsMax = 2_048;
@@ -90,7 +92,7 @@ function pullFromNextPeer(room: QueryRoom, askedPeers: readonly BoltId[], ctx: Q
   call(room, pull, { type: "fleet", requests }, ctx);
 }
 
-/** Without a beacon, a version that nobody has: the peer then gives the newest that it can prove. */
+/** Without a beacon it requests a version that nobody has, so the peer sends the newest one that it can prove. */
 function fleetRequestFor(room: QueryRoom, author: BoltId, ctx: QueryContext): FleetRequest {
   const beacon = newestBeaconOf(room, author, ctx.world);
   const held = room.replicas.get(author)?.history.version ?? null;
@@ -112,7 +114,7 @@ export function onPulled(room: QueryRoom, outcome: CallOutcome, number: number, 
   if (outcome.ok && outcome.reply.type === "chunks" && pull.transfer !== null) {
     return onChunks(room, pull, outcome.reply.part, ctx);
   }
-  // The requested version is gone there; the other fleets of this exchange can still be fetched.
+  // The peer has dropped the requested version. The other fleets of this exchange can still be fetched.
   if (pull.transfer !== null && outcome.ok) return fetchNextOutdated(room, pull, ctx);
   pullFromNextPeer(room, pull.askedPeers, ctx);
 }
@@ -160,7 +162,7 @@ function keepPage(
   return true;
 }
 
-/** The patched rows. A patch without its row is left out, which the root then reveals. */
+/** Applies patches to the replica's rows. A patch without a row is skipped; the check of the root hash then fails. */
 function patchedRows(room: QueryRoom, { author, held }: FleetRequest, patches: readonly RowPatch[]): FleetRow[] {
   const tree = held === null || patches.length === 0 ? null : room.replicas.get(author)?.history.treeAt(held);
   return tree ? patches.map((patch) => applyPatch(tree, patch)).filter((row) => row !== null) : [];
@@ -186,11 +188,14 @@ function onPart(room: QueryRoom, pull: Pull, request: FleetRequest, part: FleetP
     if (applyChanges(room, author, received, proof, world))
       return reportServedElsewhere(room, author, received.rows, ctx);
   }
-  // Also after changes that did not lead to the root: the replica may differ from what the peer assumed.
+  // Fetch by chunks also if the changes led to a wrong root: the replica may differ from what the peer assumed.
   if (proof !== null && isNewer) pull.outdated = [...pull.outdated, { author, version, proof }];
 }
 
-/** A bolt restored from an old disk learns here that others serve some of its envoys (PL-18); any, of renames. */
+/**
+ * Reports what received rows say about this bolt's envoys: that another bolt serves them, as after a restore from an
+ * old disk (PL-18), or that they were renamed.
+ */
 function reportServedElsewhere(room: QueryRoom, owner: BoltId, rows: readonly FleetRow[], ctx: QueryContext): void {
   const isOurs = ({ envoy, fence, generation }: FleetRow): boolean =>
     isMoved({ fence, generation }) && room.ownFleet.servesBelow(envoy, { fence, generation, owner });
@@ -248,7 +253,7 @@ function onChunks(room: QueryRoom, pull: Pull, received: ChunksPart, ctx: QueryC
   askChunks(room, pull, ctx);
 }
 
-/** Above the number of chunks of the largest fleet. */
+/** More chunks than the largest fleet has. */
 const chunksMax = 400_000;
 
 function askChunks(room: QueryRoom, pull: Pull, ctx: QueryContext): void {

@@ -1,6 +1,6 @@
 /**
- * The query room: answers operators about all envoys and peers about this bolt's, and holds replicas of all other
- * fleets. Rules: docs/rules/QUERY.md and docs/rules/FLEET.md.
+ * The query room answers operators about the envoys and runs of all bolts, and peers about this bolt's. For that it
+ * keeps a replica of every other bolt's fleet. Rules: docs/rules/QUERY.md and docs/rules/FLEET.md.
  */
 import { clonePlain } from "../../kernel/collections.ts";
 import { NextDeadline, toMs, type Deadline, type Micros } from "../../kernel/time.ts";
@@ -68,7 +68,7 @@ export class Query implements Room<QueryContinuations, QueryState> {
     return age === null ? null : Math.round(toMs(age));
   }
 
-  /** The report of a bolt; if it was not heard since this start, with the counts of its last known fleet (FT-11). */
+  /** Gives a bolt that was not heard since this start the counts of its last known fleet, marked as stale (FT-11). */
   withLastKnown<Report extends Omit<BoltReport, "rowsAgeMs">>(report: Report, world: World): Report {
     const last = report.ageMs === null ? this.#room.replicas.get(report.id)?.proof.message : undefined;
     if (last === undefined) return report;
@@ -76,14 +76,14 @@ export class Query implements Room<QueryContinuations, QueryState> {
     return { ...report, marks, counters: last.counters, ageMs: this.rowsAgeMs(report.id, world) };
   }
 
-  /** The number of envoys that other bolts took over from each of these, by new bolt; only in a turn. */
+  /** How many envoys each other bolt took over from each of these. Call it only while the bolt handles an input. */
   takenOverFrom(silent: readonly BoltId[], world: World): ReadonlyMap<BoltId, ReadonlyMap<BoltId, number>> {
     const held = world.roster.view().members.map(({ id }) => [id, null] as const);
     const fleets = heldFleets(this.#room, held, world);
     return new Map([...takenOverFrom(silent, fleets)].map(([bolt, taken]) => [bolt, countByBolt(taken)] as const));
   }
 
-  /** The last known locations, at that bolt, of this envoy or of a hostname, key or beginning of a key. */
+  /** Where the replica of that bolt's fleet has this envoy, or those with this hostname, key or key prefix. */
   lastKnownLocations(bolt: BoltId, envoy: FleetKey | string): readonly EnvoyLocation[] {
     const tree = this.replicaOf(bolt)?.tree ?? FleetTree.empty;
     const rows = typeof envoy === "string" ? findRows(tree, envoy.toLowerCase()) : [tree.get(envoy) ?? []].flat();
@@ -204,8 +204,8 @@ export class Query implements Room<QueryContinuations, QueryState> {
 }
 
 /**
- * Whether another bolt has the envoy with a higher placement: it took the envoy over, and the agent came back here with
- * an older disk (PL-18).
+ * Whether another bolt has the envoy with a higher placement. Then that bolt took it over, and the agent came back here
+ * because its own disk was restored (PL-18).
  */
 function hasHigherPlacement(
   { replicas }: QueryRoom,

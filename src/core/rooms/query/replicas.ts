@@ -1,6 +1,7 @@
 /**
- * Replicas of other bolts' fleets. A replica is checked against the root in a beacon signed by the author,
- * so it does not matter which peer relayed the rows (FT-6).
+ * Maintains the replicas of other bolts' fleets. The author of a fleet is the bolt that serves it. A replica is
+ * accepted only with a proof: a beacon, signed by the author, that has the replica's root hash. So it does not matter
+ * which peer relayed the rows (FT-6). pulling.ts fetches the rows.
  */
 import { sorted } from "../../kernel/collections.ts";
 import { FleetHistory, compareFleetVersions, type FleetVersion } from "../../fleet-model/fleet-history.ts";
@@ -22,7 +23,7 @@ export function beaconVersion({ message }: SignedBeacon): FleetVersion {
   return { incarnation: message.incarnation, version: message.fleet.version };
 }
 
-/** The known beacon with the root of this version; null without one. */
+/** The beacon that proves this version: the author's newest, or the one that a peer sent. Null if neither does. */
 export function proofOf(
   room: QueryRoom,
   author: BoltId,
@@ -48,14 +49,14 @@ export function updateFromBeacons(room: QueryRoom, ctx: QueryContext): BoltId[] 
   const departed = lastDeparted(world);
   const silent = [...departed];
   for (const author of room.replicas.keys()) {
-    if (isOther(author, world) || author === beforeRestore?.message.author) continue;
+    if (isOtherMember(author, world) || author === beforeRestore?.message.author) continue;
     if (!departed.includes(author)) room.replicas.delete(author);
   }
   if (beforeRestore !== null) behind.push(beforeRestore.message.author);
   for (const { id } of world.roster.view().members) {
     const beacon = id === world.self ? null : room.beacons.newestOf(id);
     if (beacon === null && id !== world.self && !world.links.has(id)) silent.push(id);
-    if (beacon === null || keepsNewerCopy(room, beacon, ctx) || isStillEmpty(room, beacon)) continue;
+    if (beacon === null || keepsNewerReplica(room, beacon, ctx) || isStillEmpty(room, beacon)) continue;
     const replica = room.replicas.get(id);
     replica?.history.prune(world.now);
     if (replica !== undefined && isRejected(room, id, beacon, ctx)) continue;
@@ -67,7 +68,7 @@ export function updateFromBeacons(room: QueryRoom, ctx: QueryContext): BoltId[] 
   return behind;
 }
 
-/** Bolts that are out of the spanner, and whose last fleets are kept. */
+/** The most former members whose last fleets are kept. */
 const departedMax = 32;
 
 /** The other bolts that left or were removed last. */
@@ -83,14 +84,15 @@ function lastDeparted({ roster, self }: World): readonly BoltId[] {
     .map(({ id }) => id);
 }
 
-/** Intervals that an author has to jump above a beacon that it was shown. */
+/** The intervals that an author is given to jump above a beacon that it was shown. */
 const jumpIntervals = 3;
 
 /**
- * Whether the copy, from disk or from a relay, is ahead of the newest beacon and stays. A linked author may have been
- * restored: it is shown the copy's beacon, to jump above it and take its fleet back; else the copy gives way (FT-12).
+ * Whether to keep a replica, from disk or from a relay, that is ahead of its author's newest beacon (FT-12). The author
+ * may have been restored from a backup. If it is linked, it is shown the replica's proof, so that it can jump above it
+ * and fetch its fleet back. If it does not do so in time, the replica is dropped.
  */
-function keepsNewerCopy({ replicas, lastFleets }: QueryRoom, { message }: SignedBeacon, ctx: QueryContext): boolean {
+function keepsNewerReplica({ replicas, lastFleets }: QueryRoom, { message }: SignedBeacon, ctx: QueryContext): boolean {
   const { author, incarnation, number } = message;
   const { shownAt } = lastFleets;
   const proof = replicas.get(author)?.proof;
@@ -111,12 +113,13 @@ function keepsNewerCopy({ replicas, lastFleets }: QueryRoom, { message }: Signed
   return replicas.has(author);
 }
 
-/** The first beacons of an incarnation, regular ones and those after a change. */
+/** How many beacons count as the start of an incarnation, including those sent after a change. */
 const firstBeacons = 8;
 
 /**
- * Whether the author has just begun anew without any envoy, as after a lost database. The copy stays for these first
- * beacons: the author fetches its fleet from it, and should the author go again, its envoys are judged by it (PL-21).
+ * Whether the author has just restarted without any envoy, as after a lost database. The replica is kept during its
+ * first beacons: the author fetches its fleet from it, and if the author fails again, it shows which envoys it had
+ * (PL-21).
  */
 function isStillEmpty({ replicas }: QueryRoom, { message }: SignedBeacon): boolean {
   const held = replicas.get(message.author)?.history;
@@ -124,12 +127,12 @@ function isStillEmpty({ replicas }: QueryRoom, { message }: SignedBeacon): boole
   return message.incarnation > held.version.incarnation && message.number < firstBeacons;
 }
 
-/** The moment of a wall time, which is not after now. */
+/** Converts a wall time to monotonic time. A time in the future becomes now. */
 export function momentOf(atMs: number, { now, wallMs }: World): Micros {
   return micros(now - ofMs(Math.max(0, wallMs - atMs)));
 }
 
-/** Reports changes of the fenced and departed bolts, and the first replica of the fleet of one. */
+/** Offers `dead-bolts` when the fenced and departed bolts change, or whether a replica of one of them is held. */
 export function reportFencedBolts({ replicas, fencedBolts }: QueryRoom, ctx: QueryContext): void {
   const fenced = new Set([...ctx.world.roster.view().fenced.keys(), ...lastDeparted(ctx.world)]);
   let hasChanged = false;
@@ -143,11 +146,11 @@ export function reportFencedBolts({ replicas, fencedBolts }: QueryRoom, ctx: Que
   if (hasChanged) ctx.offer({ type: "dead-bolts" });
 }
 
-function isOther(author: BoltId, { roster, self }: World): boolean {
+function isOtherMember(author: BoltId, { roster, self }: World): boolean {
   return author !== self && roster.view().byId.get(author)?.standing.status === "member";
 }
 
-/** Whether the replica has the rows of this beacon, under any version; then it becomes as old as the beacon. */
+/** Confirms a replica that already has the rows of this beacon, under any version. False if rows must be fetched. */
 function confirmUnchanged(room: QueryRoom, author: BoltId, beacon: SignedBeacon, world: World): boolean {
   const { root } = beacon.message.fleet;
   const replica = room.replicas.get(author);
@@ -225,7 +228,7 @@ export function replaceReplica(
   return true;
 }
 
-/** Dates a replica by the newest beacon. For an older proof, this is a lower bound of its age. */
+/** Stores the proof, and gives the replica the age of the newest beacon. With an older proof it may really be older. */
 function confirm(room: QueryRoom, author: BoltId, proof: SignedBeacon, world: World): void {
   const replica = required(room.replicas.get(author), "the copy of a fleet is missing");
   replica.proof = proof;
@@ -269,7 +272,9 @@ export function rowsAge(room: QueryRoom, bolt: BoltId, world: World): Micros | n
   return beaconAge === null || beaconAge > replicaAge ? replicaAge : beaconAge;
 }
 
-/** A scan of the fleet held here, at that version or the current one; a missing source when there is none. */
+/**
+ * Prepares a scan of a fleet held here, at a version or the current one. Returns a missing source if it is not held.
+ */
 export function localScan(
   room: QueryRoom,
   bolt: BoltId,

@@ -1,4 +1,7 @@
-/** Validates the requests of operators and peers, and starts queries: from which bolts, and at which versions. */
+/**
+ * Validates the requests of operators and peers about envoys, chooses which bolts to call and which replicas to read,
+ * and starts the queries.
+ */
 import type { BoltId } from "../../kernel/id.ts";
 import { ofMs, type Micros } from "../../kernel/time.ts";
 import { parsePattern } from "../../pattern/glob.ts";
@@ -27,8 +30,8 @@ export function listEnvoys(room: QueryRoom, call: CallId, request: ListRequest, 
   const readPreference =
     offset === null ? request.readPreference : ({ ...request.readPreference, source: "local" } as const);
   const cursor = request.cursor === null ? null : decodeEnvoyCursor(request.cursor);
-  const isOfOther = cursor !== null && (cursor.sort !== sort || cursor.descending !== descending);
-  if (request.cursor !== null && (cursor === null || isOfOther))
+  const isOtherOrder = cursor !== null && (cursor.sort !== sort || cursor.descending !== descending);
+  if (request.cursor !== null && (cursor === null || isOtherOrder))
     return ctx.refuse(call, refusals.cursorInvalid(request.cursor));
   const choice = choiceOf(request, world);
   if (!choice.ok) return ctx.refuse(call, choice.refusal);
@@ -57,7 +60,7 @@ export function countEnvoys(
   ask(room, caller, { type: "counts", filter }, targets.map(withoutCall), ctx);
 }
 
-/** Starts a query for the resources that fail, with the number of envoys that do. */
+/** Starts the query for failing resources. It first counts the failing envoys; run-failures.ts does the rest. */
 export function showFailures(room: QueryRoom, call: CallId, ctx: QueryContext): void {
   const targets = targetsOf(room, heldRows, { only: null, versions: null, silent: new Set() }, ctx.world);
   ask(room, { type: "failures", call }, { type: "counts", filter: allEnvoys }, targets.map(withoutCall), ctx);
@@ -102,8 +105,7 @@ export function showEnvoy(
 /** Answers a peer's request for a page of this bolt's own fleet, or for one envoy. */
 export function answerPart(room: QueryRoom, call: CallId, envoyRequest: EnvoyRequest, ctx: QueryContext): void {
   const { self } = ctx.world;
-  if (self === null || !hasCapacity(room))
-    return ctx.respond(call, { type: "refused", refusal: refusals.busy, row: null });
+  if (self === null || !hasCapacity(room)) return ctx.refuse(call, refusals.busy);
   const at = envoyRequest.type === "page" ? envoyRequest.query.at : null;
   startQuery(room, { type: "peer", call }, envoyRequest, [{ bolt: self, at, isCalled: false, why: null }], ctx);
 }
@@ -161,7 +163,7 @@ function targetsOf(
 /** Whether the replica of a bolt's fleet is recent enough, so that the bolt need not be called. */
 function isRecentEnough(room: QueryRoom, bolt: BoltId, { maxAgeMs, fresh }: ReadPreference, world: World): boolean {
   const age: Micros | null = rowsAge(room, bolt, world);
-  // After a join there is no replica yet, and after a restart it may be of any age.
+  // A replica loaded from disk may be of any age until a beacon confirms it, so a linked bolt is asked instead.
   if (age === null || (room.lastFleets.unconfirmed.has(bolt) && world.links.has(bolt))) return false;
   return !(maxAgeMs !== null && age > ofMs(maxAgeMs)) && !(fresh && age > room.beacons.staleAfterOf(bolt, world));
 }

@@ -1,6 +1,6 @@
 /**
- * Rows of one fleet counted by their state, within the budget of a step (QU-4), and the counts of an answer made of
- * them: one look at each row is enough for all axes (QU-10).
+ * Counts the rows of one fleet in groups, within the work budget of a step (QU-4), and derives an answer's counts from
+ * these tallies. A row's state combines its status, drift and reachability, so one pass serves all three (QU-10).
  */
 import { reachabilities, type FleetRow } from "../../fleet-model/fleet-row.ts";
 import type { FleetTree } from "../../fleet-model/fleet-tree.ts";
@@ -15,10 +15,10 @@ export interface Tally {
   readonly counts: Map<number, number>;
 }
 
-/** Groups that are counted in arrays at a time, which is faster than in a map. */
+/** The size of a small array cache in front of the map of counts, which is slower to update. */
 const slots = 512;
 
-/** The group that a row is counted in, at its place in this chunk; null for none. */
+/** The group in which a row is counted, given its chunk and its place in it; null if it is not counted. */
 export type GroupOf = (row: FleetRow, chunk: number, place: number) => number | null;
 
 export interface Grouping {
@@ -28,8 +28,8 @@ export interface Grouping {
 }
 
 /**
- * Counts the matching rows of as many chunks as the budget is enough for, and returns the cost. What is left of a
- * budget that the next chunk does not fit is used up.
+ * Counts the matching rows of as many whole chunks as the budget allows, and returns the cost. If the next chunk does
+ * not fit, the rest of the budget counts as spent.
  */
 export function continueTally(
   tally: Tally,
@@ -40,20 +40,20 @@ export function continueTally(
 ): number {
   const { counts } = tally;
   let left = budget;
-  // Neighbors are mostly in the same group, so that they are added together.
+  // Neighboring rows are mostly in the same group, so each such run is added at once.
   let group = 0;
   let size = 0;
   const groups = new Float64Array(slots);
   const sizes = new Uint32Array(slots);
-  const empty = (slot: number): void => {
-    const of = groups[slot] ?? 0;
+  const flushSlot = (slot: number): void => {
+    const slotGroup = groups[slot] ?? 0;
     const count = sizes[slot] ?? 0;
-    if (count > 0) counts.set(of, (counts.get(of) ?? 0) + count);
+    if (count > 0) counts.set(slotGroup, (counts.get(slotGroup) ?? 0) + count);
     sizes[slot] = 0;
   };
-  const add = (): void => {
+  const addRun = (): void => {
     const slot = group % slots;
-    if (groups[slot] !== group) empty(slot);
+    if (groups[slot] !== group) flushSlot(slot);
     groups[slot] = group;
     sizes[slot] = (sizes[slot] ?? 0) + size;
   };
@@ -61,8 +61,9 @@ export function continueTally(
     const next = matches(row) ? groupOf(row, tally.chunk, place) : null;
     if (next === null) return;
     if (next !== group) {
-      add();
-      [group, size] = [next, 0];
+      addRun();
+      group = next;
+      size = 0;
     }
     size += times;
   };
@@ -82,12 +83,12 @@ export function continueTally(
     if (isByState && isGroupedByState) for (const state of chunk.states()) take(state.row, 0, state.count);
     else for (const row of rows) take(row, place++, 1);
   }
-  add();
-  for (let slot = 0; slot < slots; slot++) empty(slot);
+  addRun();
+  for (let slot = 0; slot < slots; slot++) flushSlot(slot);
   return budget - left;
 }
 
-/** The states that an answer counts, as one number. */
+/** Packs status, drift and reachability into one group number. */
 export function stateOf({ status, drift, reachability }: Pick<FleetRow, "status" | "drift" | "reachability">): number {
   // Compared one by one, which is much faster than `indexOf` for half a million rows.
   const ofStatus = status === "converged" ? 0 : status === "failed" ? 1 : status === "degraded" ? 2 : 3;
@@ -95,12 +96,12 @@ export function stateOf({ status, drift, reachability }: Pick<FleetRow, "status"
   return 8 * ofStatus + 2 * ofDrift + (reachability === "online" ? 0 : 1);
 }
 
-/** The filter without what `stateOf` tells apart. */
+/** The filter without its conditions on status, drift and reachability. */
 export function withoutStates(filter: EnvoyFilter): EnvoyFilter {
   return { ...filter, status: null, drift: null, reachability: null };
 }
 
-/** The counts for a filter, of rows that match it but for their states. */
+/** The counts of an answer. The tallies must be grouped by `stateOf`, of rows that match `withoutStates(filter)`. */
 export function countsOf(tallies: readonly ReadonlyMap<number, number>[], filter: EnvoyFilter): EnvoyCounts {
   const count = (choice: Partial<EnvoyFilter>): number => {
     const chosen = { ...filter, ...choice };

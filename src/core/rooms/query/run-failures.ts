@@ -1,6 +1,7 @@
 /**
- * Which resources fail on how many envoys now (QU-12). Bolts store the runs, so each is asked for its newest ones that
- * failed, a page at a time; of these count the ones that are the newest of their envoy by the rows held here.
+ * Finds which resources currently fail, and on how many envoys (QU-12). Each bolt stores its own runs, so each is asked
+ * for its newest failed ones, a page at a time. A run counts only if the fleet rows held here show it as its envoy's
+ * latest.
  *
  *   failing envoys counted in the rows --> from each bolt pages of failed runs, then of degraded ones
  *   a page came --> the next one, while envoys are missing --> all bolts are done: answered
@@ -20,14 +21,14 @@ import { hasAllRuns, loadRuns, runPartOf, positionOf } from "./runs.ts";
 import type { FailingRunsPage, PendingFailures, QueryContext, QueryRoom } from "./state.ts";
 
 const failureLimits = {
-  /** Pages of one status that one bolt is asked for. */
+  /** The most pages of one status that one bolt is asked for. */
   pages: 4,
-  /** Resources that are counted, and told. */
+  /** The most resources that are counted, and the most that are reported. */
   resources: 5_000,
-  told: 100,
+  reported: 100,
 } as const;
 
-/** Asks all bolts for failing runs. `failing`: the number of envoys that fail by the rows held here. */
+/** Asks all bolts for failed runs. `failing` is the number of failing envoys according to the rows held here. */
 export function readFailures(room: QueryRoom, call: CallId, failing: number, ctx: QueryContext): void {
   const bolts = ctx.world.roster.view().members.map(({ id }) => id);
   const pending: PendingFailures = {
@@ -64,7 +65,7 @@ export function takeFailures(
   if (reply.type !== "runs") return false;
   const { runs, more } = reply;
   const asked = pending.pages.get(bolt) ?? firstPage;
-  // A run is mostly of an envoy that the bolt which stores it still has.
+  // The bolt that stores a run usually still serves its envoy, so its fleet is searched first.
   const fleets = heldFleets(
     room,
     [bolt, ...pending.bolts].map((one) => [one, null] as const),
@@ -72,7 +73,7 @@ export function takeFailures(
   );
   for (const one of runs) {
     const row = pending.found.has(one.envoy) ? null : rowOf(one, fleets.values());
-    if (row?.lastRun === one.run.number && row.lastRunMs === one.run.startedMs) enter(pending, one, row);
+    if (row?.lastRun === one.run.number && row.lastRunMs === one.run.startedMs) countFailures(pending, one, row);
   }
   const last = runs.at(-1);
   const isNextAsked = more && asked.page + 1 < failureLimits.pages && pending.found.size < pending.failing;
@@ -98,7 +99,7 @@ function rowOf({ envoy, hostname }: PeerRun, fleets: Iterable<FleetTree>): Fleet
 }
 
 /** Counts the envoy at each resource that failed in its newest run. */
-function enter({ found, resources }: PendingFailures, { run }: PeerRun, { envoy, hostname }: FleetRow): void {
+function countFailures({ found, resources }: PendingFailures, { run }: PeerRun, { envoy, hostname }: FleetRow): void {
   found.add(envoy);
   const { startedMs, number } = run;
   const failed = new Map<string | null, string>(run.error === null ? [] : [[null, run.error]]);
@@ -126,13 +127,13 @@ export function answerFailures(
     resources.values(),
     (a, b) => b.envoys - a.envoys || compareText(a.resource ?? "", b.resource ?? ""),
   );
-  const failures = all.slice(0, failureLimits.told).map(toldOf);
+  const failures = all.slice(0, failureLimits.reported).map(reportOf);
   const more = found.size < failing || failures.length < resources.size;
   const sources = sourcesOf(parts, ctx.world);
   const complete = hasAllRuns(sources, ctx.world);
   ctx.respond(call, { type: "run-failures", failures, failing, more, complete, bolts: sources });
 }
 
-function toldOf({ resource, envoys, example, detail, sinceMs }: FailingResource): FailingResource {
+function reportOf({ resource, envoys, example, detail, sinceMs }: FailingResource): FailingResource {
   return { resource, envoys, example, detail, sinceMs };
 }

@@ -1,6 +1,6 @@
 /**
- * Queries about the runs of all bolts, the newest first. Each bolt stores its own, so a bolt without a reply is listed
- * as missing (QU-8), unless its standby has a copy.
+ * Answers queries about the runs of all bolts, newest first. Each bolt stores only its own runs, so a bolt that does
+ * not reply is listed as missing (QU-8), unless its standby has a copy.
  *
  *   started --> calls to other bolts, own runs loaded --all complete--> merged by time, answered
  */
@@ -61,7 +61,7 @@ export function showRun(
 
 interface RunQueryStart extends Pick<PendingRunQuery, "wanted" | "query"> {
   readonly call: CallId;
-  /** The beginnings of the keys of bolts without an answer for the previous page. */
+  /** The key prefixes of the bolts that did not answer for the previous page. */
   readonly silent: readonly string[];
 }
 
@@ -92,7 +92,7 @@ function keyOf(room: QueryRoom, text: string | null, world: World): string | nul
     }
   }
   found.sort((a, b) => compareByPlacement(b, a));
-  // A reinstalled machine has another key than the envoy that was taken out of a fenced bolt.
+  // Keys that were removed are skipped: a fenced bolt may still list one, while the reinstalled machine has a new key.
   const out = new Set<EnvoyId>();
   for (const { row } of found) {
     if (!isServedRow(row)) out.add(row.envoy);
@@ -128,7 +128,7 @@ export function withHostnames(room: QueryRoom, page: LoadPage): { runs: PeerRun[
   return { runs, more: page.more };
 }
 
-/** The runs in the reply of one bolt; none, and the reason, without one. */
+/** The runs in one bolt's reply. Without a reply the part is empty, and its source gives the reason. */
 export function runPartOf(one: MemberReply, world: World): RunPart {
   const { bolt, reply } = one;
   const source: EnvoySource = { bolt, name: nameOf(world, bolt), source: "live", ageMs: 0, version: null, why: null };
@@ -150,7 +150,7 @@ export function runPartOf(one: MemberReply, world: World): RunPart {
   };
 }
 
-/** A bolt that is only out of reach may have taken more runs than its copy has. */
+/** Whether no runs are missing. A copy is enough only for a fenced bolt: one that is just unreachable may have more. */
 export function hasAllRuns(sources: readonly EnvoySource[], { roster }: World): boolean {
   const view = roster.view();
   return sources.every(

@@ -1,4 +1,7 @@
-/** Serves the fleets held here to other bolts: changes when their version is recent, otherwise chunks (FT-5). */
+/**
+ * Serves the fleets held here to bolts that update their replicas (FT-5); pulling.ts is the other side. A caller with a
+ * recent version gets the changes since then, and any other fetches chunks of rows.
+ */
 import { required } from "../../kernel/assert.ts";
 import { sorted } from "../../kernel/collections.ts";
 import {
@@ -71,7 +74,7 @@ function versionFor(
   world: World,
 ): { readonly version: FleetVersion; readonly proof: SignedBeacon | null } | null {
   if (history.treeAt(requested) !== null) return { version: requested, proof: null };
-  // The proofs of its own fleet are its beacons, and the caller has those.
+  // Only a beacon proves this bolt's own fleet, and the caller receives those directly.
   if (author === world.self) return null;
   const { proof } = required(room.replicas.get(author), "the copy of a fleet is missing");
   const { version } = history;
@@ -94,8 +97,11 @@ type Item =
   | { readonly type: "patch"; readonly key: FleetKey; readonly patch: RowPatch }
   | { readonly type: "removed"; readonly key: FleetKey };
 
-/** The changes that fit, by key, and at least one. `base`: the replica of the caller, if it has some of these rows. */
-function pageOf({ rows, removed }: Delta, base: FleetTree | null, after: FleetKey | null, room: number): Page {
+/**
+ * The changes that fit, in key order, and at least one. A row that is also in `base`, the caller's replica, is sent as
+ * a patch.
+ */
+function pageOf({ rows, removed }: Delta, base: FleetTree | null, after: FleetKey | null, bytesMax: number): Page {
   const isNew = (key: FleetKey): boolean => after === null || compareKeys(key, after) > 0;
   const items: Item[] = [
     ...rows.filter(isNew).map((row) => itemOf(row, base)),
@@ -106,7 +112,7 @@ function pageOf({ rows, removed }: Delta, base: FleetTree | null, after: FleetKe
   const ordered = sorted(items, (a, b) => compareKeys(a.key, b.key));
   for (const item of ordered) {
     const size = sizeOf(item);
-    if (taken.length > 0 && bytes + size > room) break;
+    if (taken.length > 0 && bytes + size > bytesMax) break;
     taken.push(item);
     bytes += size;
   }
@@ -147,7 +153,7 @@ export function answerChunks(
 ): void {
   const tree = heldFleet(room, author, ctx.world)?.treeAt(version) ?? null;
   if (tree === null) {
-    return ctx.respond(call, { type: "refused", refusal: refusals.versionGone(versionText(version)), row: null });
+    return ctx.refuse(call, refusals.versionGone(versionText(version)));
   }
   if (selection.type === "digests") {
     const digests = tree.digests().slice(selection.from, selection.from + fleetLimits.digests);

@@ -1,4 +1,7 @@
-/** The state of the query room, what its files share, and its limits. */
+/**
+ * The state of the query room, the types that its files share, and its limits. A fleet is the list of one bolt's
+ * envoys, with one row for each; a replica is this bolt's copy of another bolt's fleet.
+ */
 import type { Delta, FleetHistory, HistoryImage, FleetVersion } from "../../fleet-model/fleet-history.ts";
 import type { Hostname } from "../../pattern/hostname.ts";
 import type { FleetRow } from "../../fleet-model/fleet-row.ts";
@@ -26,14 +29,14 @@ export interface PeerBeacons {
 
 /** The part of the envoys room that this room reads. */
 export interface OwnFleet {
-  /** The rows, brought up to date; only in a turn. */
+  /** The rows, brought up to date. Call it only while the bolt handles an input. */
   upToDate(world: World): FleetHistory;
   detailOf(envoy: EnvoyId, world: World): Omit<EnvoyDetail, "row">;
   /** Whether this bolt serves the envoy by a lower placement than that. */
   servesBelow(envoy: EnvoyId, placement: Placement): boolean;
-  /** The one envoy on record of this hostname or key, or whose key begins so, served or not; null: none, or several. */
+  /** The only envoy on record, served or not, with this hostname, key or key prefix; null for none or several. */
   find(text: string): EnvoyId | null;
-  /** Null of an envoy that is not on record. */
+  /** Null if the envoy is not on record. */
   hostnameOf(envoy: EnvoyId): Hostname | null;
 }
 
@@ -50,16 +53,16 @@ export type QueryCaller =
       readonly isAtVersions: boolean;
     }
   | { readonly type: "peer"; readonly call: CallId }
-  /** An operator's question for failures, which begins with counts. */
+  /** An operator's query for failing resources, whose first step counts envoys. */
   | { readonly type: "failures"; readonly call: CallId };
 
-/** A step of the search, among the rows whose sort value is in a range. */
+/** A step of the search for an offset (offset-search.ts), among the rows with a sort value in [from, below). */
 export interface OffsetStep {
   /** The place of the row among these, from 0. */
   readonly rank: number;
   readonly from: number;
   readonly below: number;
-  /** Rows are counted by sort values of this many together, by their chunk, or one by one. */
+  /** How rows are grouped: by ranges of this many sort values, by chunk, or each on its own. */
   readonly width: number | "chunk" | "row";
 }
 
@@ -89,7 +92,9 @@ export interface Part {
 export interface LocalScan {
   readonly source: EnvoySource;
   readonly version: FleetVersion;
-  /** What moves changed in that version when the scan was made (QU-13); nothing for a requested version. */
+  /**
+   * The changes that moving envoys make to that version, as of the scan's start (QU-13); none if a version was named.
+   */
   readonly moves: readonly RowChange[];
   progress: ScanProgress;
   readonly tally: Tally;
@@ -155,7 +160,7 @@ export interface PendingFailures {
 /** A replica of another bolt's fleet. */
 export interface Replica {
   readonly history: FleetHistory;
-  /** The beacon with its root. */
+  /** The author's signed beacon that has the root hash of the replica. */
   proof: SignedBeacon;
   /** The last time at which it was equal to the fleet of its author. */
   confirmedAt: Micros;
@@ -176,15 +181,15 @@ export interface StoredReplica {
 
 /** The last known fleets: on disk (stored-replicas.ts), and of bolts that send no beacons (pulling.ts). */
 export interface LastFleets {
-  /** What the disk had, until the start. */
+  /** The replicas loaded from disk; emptied at the start. */
   saved: readonly SavedFleetCopy[];
   readonly stored: Map<BoltId, StoredReplica>;
   isStoring: boolean;
   /** The replicas from a disk, here or at a peer, that no beacon has confirmed since. */
   readonly unconfirmed: Set<BoltId>;
-  /** When authors were shown that their replica is of a higher incarnation than their beacons. */
+  /** When each author was shown that our replica has a higher incarnation than its beacons. */
   readonly shownAt: Map<BoltId, Micros>;
-  /** The bolts without beacons, and the peers that have answered about all of them. */
+  /** The bolts that send no beacons, and the peers that have already been asked for their fleets. */
   silent: readonly BoltId[];
   answered: readonly BoltId[];
 }
@@ -265,9 +270,7 @@ export interface QueryRoom {
   readonly rejectedVersions: Map<BoltId, string>;
   /** The fenced bolts as last reported, and whether there was a replica of their fleet. */
   readonly fencedBolts: Map<BoltId, boolean>;
-  /**
-   * A beacon of this bolt from before a restore of its disk, whose fleet it fetches from its peers; see replicas.ts.
-   */
+  /** After a restore of this bolt's disk: its beacon from before, whose fleet it fetches from peers (replicas.ts). */
   beforeRestore: SignedBeacon | null;
 }
 

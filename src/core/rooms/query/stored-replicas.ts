@@ -1,6 +1,7 @@
 /**
- * Keeps the replicas of other fleets on disk (FT-9), chunk by chunk. Who is in a fleet is written as soon as it is
- * known; many changes of status alone, which would rewrite most of a large fleet in each interval, once in tier 2.
+ * Keeps the replicas of other bolts' fleets on disk, chunk by chunk (FT-9). A change of which envoys a fleet has is
+ * written at once. Widespread changes of status alone are written once per tier-2 interval, because they would
+ * otherwise rewrite most of a large fleet in every interval.
  */
 import { FleetHistory } from "../../fleet-model/fleet-history.ts";
 import { compareKeys, type FleetRow } from "../../fleet-model/fleet-row.ts";
@@ -12,9 +13,9 @@ import type { World } from "../context.ts";
 import { beaconVersion, momentOf } from "./replicas.ts";
 import type { LastFleets, QueryContext, QueryRoom, Replica, StoredReplica } from "./state.ts";
 
-/** Changes of status in no more chunks than these do not wait. */
+/** Changes of status that touch at most this many chunks are written at once. */
 const fewChunks = 16;
-/** After so many chunks in a commit, the other fleets wait for the next one. */
+/** Once a commit has this many chunks, the other fleets wait for the next one. */
 const commitChunks = 256;
 
 export function lastFleetsOf(saved: readonly SavedFleetCopy[]): LastFleets {
@@ -29,7 +30,7 @@ export function lastFleetsOf(saved: readonly SavedFleetCopy[]): LastFleets {
   };
 }
 
-/** Takes up the copies on disk; one that does not lead to its root is fetched anew. */
+/** Restores the replicas from disk. One whose rows do not match its signed root hash is dropped and fetched again. */
 export function restoreReplicas({ replicas, lastFleets }: QueryRoom, world: World): void {
   for (const { proof, seenMs, chunks: saved } of lastFleets.saved) {
     const { author, genesis, fleet } = proof.message;
@@ -44,7 +45,7 @@ export function restoreReplicas({ replicas, lastFleets }: QueryRoom, world: Worl
   lastFleets.saved = [];
 }
 
-/** Writes what is due, one commit at a time. */
+/** Writes the replicas that are due, one commit at a time. */
 export function storeReplicas({ replicas, lastFleets }: QueryRoom, ctx: QueryContext): void {
   const { world } = ctx;
   const { stored } = lastFleets;
@@ -68,7 +69,7 @@ export function storeReplicas({ replicas, lastFleets }: QueryRoom, ctx: QueryCon
   ctx.store(writes, [], { type: "replicas" });
 }
 
-/** After a failed commit nothing more is written, until the bolt begins anew from its disk. */
+/** Starts the next commit. After a failed one nothing is written until the bolt restarts from its disk. */
 export function onReplicasWritten(room: QueryRoom, ctx: QueryContext): void {
   room.lastFleets.isStoring = false;
   storeReplicas(room, ctx);

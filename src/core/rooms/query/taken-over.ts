@@ -1,6 +1,6 @@
 /**
- * Envoys of an unreachable bolt that others have taken over. Its last known fleet still has them, so every count and
- * list leaves them out there (LI-14, QU-2). Live bolts report such changes themselves.
+ * Finds the envoys that other bolts have taken over from an unreachable one. Its last known fleet still lists them, so
+ * every count and list must leave them out there (LI-14, QU-2). A live bolt reports such changes itself.
  */
 import { FleetTree } from "../../fleet-model/fleet-tree.ts";
 import type { BoltId, EnvoyId } from "../../kernel/id.ts";
@@ -8,7 +8,7 @@ import { compareByPlacement, type SourcedRow } from "./merging.ts";
 
 type Fleets = ReadonlyMap<BoltId, FleetTree>;
 
-/** For each of these bolts, the envoys that another bolt has with a higher placement, each with that bolt. */
+/** For each silent bolt, maps the envoys that another bolt has with a higher placement to that other bolt. */
 export function takenOverFrom(
   silent: Iterable<BoltId>,
   fleets: Fleets,
@@ -18,7 +18,7 @@ export function takenOverFrom(
   return new Map(bolts.map((bolt) => [bolt, takenOverFromOne(bolt, fleets, highest)] as const));
 }
 
-/** The row with the highest placement of each of their envoys; null for one that has never moved. */
+/** For each envoy of these bolts, its row with the highest placement in any fleet; null if it has never moved. */
 function highestTakenOver(bolts: readonly BoltId[], fleets: Fleets): ReadonlyMap<EnvoyId, SourcedRow | null> {
   const highest = new Map<EnvoyId, SourcedRow | null>();
   for (const bolt of bolts) {

@@ -1,5 +1,6 @@
 /**
- * The views of all members, and what operators are told of them. The answer names the bolts without a reply.
+ * Asks every member for its view of the spanner (a short status report), and builds the operator's answer from the
+ * views. The answer names the bolts that did not reply.
  *
  *   calling --last reply--> answered                                                 (all-views, config-status)
  *   calling --last reply--> comparing: rows from each differing bolt --last reply--> answered           (verify)
@@ -67,7 +68,7 @@ export function onViews(
   ctx.gather(call, { kind: "views", bolts: differing.map(({ bolt }) => bolt), request }, { type: "rows", views });
 }
 
-/** `replies`: of the bolts whose rosters differ from this one. */
+/** The answer to `--verify`. `replies` come from the bolts whose rosters differ from this one. */
 export function verifyAnswer(
   views: readonly PeerViewResult[],
   replies: readonly MemberReply[],
@@ -136,7 +137,7 @@ function missingHere(world: World, { bolt, reply }: DifferingRoster): DifferingR
   return news.map((row) => ({ row, here: false, bolt }));
 }
 
-/** Rows held here that follow the heads of their author at the other bolt. */
+/** For each author of whom the other bolt lacks rows, the first such row that is held here. */
 function missingThere(world: World, { bolt, reply }: DifferingRoster): DifferingRow[] {
   const found: DifferingRow[] = [];
   for (const { author, heads } of reply.behind) {

@@ -1,4 +1,7 @@
-/** Reports about routes, pins and undone statements, as text for operators (BO-8, VI-14). */
+/**
+ * Builds three reports for operators: why a hostname routes to a bolt, the pins, and the statements that later rows
+ * have undone (BO-8, VI-14).
+ */
 import { assertNever } from "../../kernel/assert.ts";
 import type { BoltId, RowId } from "../../kernel/id.ts";
 import { compareText, sorted } from "../../kernel/collections.ts";

@@ -134,7 +134,7 @@ export class Status implements Pick<Room<StatusContinuations, never>, "handlers"
     ctx: RoomContext<StatusContinuations>,
   ): void {
     const about = request.bolt === null ? done(null) : findBolt(ctx.world.roster.view(), request.bolt);
-    if (!about.ok) return ctx.respond(call, { type: "refused", refusal: about.refusal, row: null });
+    if (!about.ok) return ctx.refuse(call, about.refusal);
     const query = { type: "evidence", about: about.value?.id ?? null, limit: request.limit } as const;
     ctx.load(query, { type: "evidence", call });
   }
@@ -148,7 +148,10 @@ function standalonePhase(standing: Standing, members: number): Standing {
   };
 }
 
-/** Compares fleets, which only a turn may do, and only while a fenced bolt is away (SB-41). */
+/**
+ * Adds how many envoys were adopted from each fenced bolt that is away (SB-41). This compares fleets, which is allowed
+ * only while the bolt handles an input, so it is not part of every status report.
+ */
 function withAdopted(status: StatusReport, world: World): StatusReport {
   const dead = status.bolts.flatMap(({ id, marks }) =>
     marks.includes("fenced") && (marks.includes("stale") || marks.includes("link down")) ? [id] : [],

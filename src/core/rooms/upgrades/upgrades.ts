@@ -1,6 +1,6 @@
 /**
- * The upgrades room: tells an agent to take this bolt's version, gives it the program, and remembers in memory how that
- * went. Pace and patience for a whole fleet are with whoever gives the orders.
+ * The upgrades room tells an agent to upgrade to this bolt's version, sends it the program, and keeps the outcome in
+ * memory. It handles single envoys: the client that gives the orders paces the upgrade of a whole fleet.
  *
  *   ordered --push--> started --checks in with this version--> upgraded
  *               |        '--gives up, or falls silent--> failed
@@ -29,7 +29,7 @@ interface Upgrade extends UpgradeOrder {
   heardAt: Micros;
   state: UpgradeState;
   why: string;
-  /** Of the program that its agent was offered. */
+  /** The digest of the program that the agent was offered; null before the offer. */
   digest: string | null;
 }
 
@@ -102,7 +102,7 @@ export class Upgrades implements Room<Continuations, UpgradesState> {
     ctx.respond(call, { type: "noted", last: 0 });
   }
 
-  /** False when it is not of the program that this agent was offered. */
+  /** Sends a part of the program. Returns false if the request is not for the program that this agent was offered. */
   givePart(call: CallId, envoy: EnvoyId, { digest, from }: FilePartRequest, ctx: Context): boolean {
     if (this.#underWay(envoy, ctx.world)?.digest !== digest) return false;
     ctx.file({ type: "read-program", digest, from }, { type: "part", call });
@@ -150,7 +150,7 @@ export class Upgrades implements Room<Continuations, UpgradesState> {
     const { now } = world;
     const upgrade: Upgrade = { ...order, begunAt: now, heardAt: now, state: "started", why: "", digest: null };
     if (order.dryRun) return upgrade;
-    // Not by their beginning: a slow one that has just ended may not have been seen yet.
+    // Evict the one heard from longest ago, not the first begun: a slow one that just ended may not have been read yet.
     const [stalest] = ended.sort((a, b) => a.heardAt - b.heardAt);
     if (all.length >= upgradeLimits.kept && stalest !== undefined) this.#upgrades.delete(stalest.envoy);
     this.#upgrades.set(envoy, upgrade);
@@ -175,7 +175,7 @@ export class Upgrades implements Room<Continuations, UpgradesState> {
   }
 }
 
-/** Done when somebody looks, so that check-ins and deadlines know nothing of upgrades. */
+/** Ends an upgrade that has succeeded or timed out. It runs on each read, so check-ins and timers need no hook. */
 function settle(upgrade: Upgrade, world: World): void {
   if (upgrade.state !== "started") return;
   const standing = world.standingOf(upgrade);
