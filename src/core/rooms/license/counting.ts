@@ -55,7 +55,7 @@ export function countBolt({ bolt, name, envoys, ageMs, isSelf, limit, takenOver 
   if (isSelf) return counted(envoys, "its own count");
   if (ageMs === null) return counted(0, "never heard");
   const says =
-    limit === null ? `no license of it is known, so it weighs ${most} at most` : `its license is for ${most}`;
+    limit === null ? `its license is not known, so at most ${most} are counted` : `its license is for ${most}`;
   if (takenOver > 0) {
     const weighed = Math.min(most, Math.max(0, envoys - takenOver));
     return counted(weighed, `silent; ${takenOver} of its envoys are with other bolts by now`);
@@ -113,7 +113,7 @@ function stageOf(count: Count): StageReport {
   const unseen = expected === 0 ? "" : `, ${expected} of them before their first check-in`;
   const sum = `${counted} of ${nodes} nodes are counted${unseen}`;
   if (expiresMs !== null && nowMs >= expiresMs) {
-    const why = `The license expired at ${wallText(expiresMs)}; envoys that are enrolled are served on.`;
+    const why = `The license expired at ${wallText(expiresMs)}; envoys that are enrolled are still served.`;
     return { stage: "blocked", why, blockedAtMs: expiresMs };
   }
   if (counted >= nodes) {

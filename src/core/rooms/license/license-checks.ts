@@ -132,7 +132,7 @@ function authorityCheck({ authority }: License, context: LicenseContext): Licens
     return {
       check,
       passed: false,
-      says: "No authority is installed (license/authority.pub), so nothing can be believed.",
+      says: "No authority is installed (license/authority.pub), so no license can be verified.",
     };
   }
   if (authority === context.authority)
@@ -148,7 +148,11 @@ function signatureCheck(license: License, { authority, verify }: LicenseContext)
     return { check, passed: false, says: "Its signature cannot be checked without an authority." };
   const isValid = verify(fromHex(authority), license.signedBytes, license.signature);
   if (isValid) return { check, passed: true, says: "Its signature is valid." };
-  return { check, passed: false, says: "Its signature is not the installed authority's over these bytes." };
+  return {
+    check,
+    passed: false,
+    says: "Its signature is wrong: the file was changed, or another authority signed it.",
+  };
 }
 
 function machineCheck({ machine }: License, context: LicenseContext): LicenseCheck {

@@ -84,9 +84,9 @@ export function licenseFile(terms: LicenseTerms, authority: Uint8Array, signatur
 /** Parses a license file; `LICENSE_CORRUPT` for any text that `licenseFile` would not write. Never throws. */
 export function parseLicense(file: Uint8Array): Outcome<License> {
   if (file.length > licenseLimitBytes)
-    return corrupt(`it has ${file.length} bytes, at most ${licenseLimitBytes} belong`);
+    return corrupt(`it has ${file.length} bytes, and the limit is ${licenseLimitBytes}`);
   const text = decodeUtf8(file);
-  if (text === undefined) return corrupt("it is no text");
+  if (text === undefined) return corrupt("it is not text");
   const [first, ...lines] = text.split("\n");
   if (first !== magic) return corrupt(`its first line is not ${magic}`, first);
   const values: string[] = [];
@@ -127,9 +127,9 @@ function parseValues(values: readonly string[], file: Uint8Array, text: string):
   const known = tiers.find((one) => one === tier);
   if (known === undefined) return corrupt("its tier is not known to this version", tier);
   const bound = machine === "any" ? null : parseMachineFingerprint(machine);
-  if (bound === undefined) return corrupt("its machine is no fingerprint", machine);
-  if (!/^[0-9a-f]{64}$/.test(authority)) return corrupt("its authority is no public key", authority);
-  if (!/^[0-9a-f]{128}$/.test(signature)) return corrupt("its signature has not 64 bytes", signature);
+  if (bound === undefined) return corrupt("its machine field is not a fingerprint", machine);
+  if (!/^[0-9a-f]{64}$/.test(authority)) return corrupt("its authority field is not a public key", authority);
+  if (!/^[0-9a-f]{128}$/.test(signature)) return corrupt("its signature is not 128 hex digits", signature);
   const terms: LicenseTerms = {
     id,
     customer,
@@ -167,7 +167,7 @@ function isMoment(ms: number): boolean {
 }
 
 function corrupt(why: string, value?: string): ReturnType<typeof refused> {
-  const message = `The license file is damaged or none: ${why.replace(/\.$/, "")}.`;
+  const message = `The file is damaged or is not a license: ${why.replace(/\.$/, "")}.`;
   const next = "Copy the file again, byte for byte, as the authority made it.";
   const shown = value === undefined ? {} : { value: sanitizeForTerminal(value, 100) };
   return refused({ code: "LICENSE_CORRUPT", message, next, ...shown });

@@ -216,7 +216,13 @@ function onPage(reply: Admitted, join: PendingJoin, room: MembershipRoom, ctx: M
   const { genesis } = ctx.world.roster.view();
   const isMove = genesis !== null && genesis !== bundle.genesis;
   if (isMove && !maySwitchSpanner(bundle, room, ctx.world)) {
-    return failJoin(refusals.alreadyMember("Somebody joined this server while it asked."), null, join, room, ctx);
+    return failJoin(
+      refusals.alreadyMember("This server's own spanner changed during the join, so it stays there."),
+      null,
+      join,
+      room,
+      ctx,
+    );
   }
   room.state.change = { phase: "taking", call, attempt, bundle };
   const continuation = { type: "joined", forCall: call, attempt, admit, sponsor: verified.value } as const;

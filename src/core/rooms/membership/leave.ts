@@ -57,7 +57,7 @@ function successorRefusal(key: BoltId, world: World): Refusal | null {
   if (member !== undefined)
     return refusals.alreadyMember("A successor must never have been a member.", "vigocli spanner identity");
   if (view.orphans.has(key))
-    return refusals.alreadyMember("A successor must never have been admitted, counting or not.");
+    return refusals.alreadyMember("A successor must never have been admitted, even if that admission was undone.");
   return view.recoveryKeys.has(key) ? refusals.keyRejected(key, "it is the recovery key") : null;
 }
 

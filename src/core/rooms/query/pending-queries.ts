@@ -211,7 +211,13 @@ function scanFleet(room: QueryRoom, pending: PendingQuery, scan: LocalScan, budg
   const tree = scannedTree(room, source.bolt, version, scan.moves, world);
   if (tree === null) {
     pending.scans.shift();
-    const gone: EnvoySource = { ...source, source: "missing", ageMs: null, version: null, why: "it changed meanwhile" };
+    const gone: EnvoySource = {
+      ...source,
+      source: "missing",
+      ageMs: null,
+      version: null,
+      why: "its fleet changed during the query",
+    };
     pending.parts.push({ source: gone, page: noPage, found: [] });
     return 1;
   }

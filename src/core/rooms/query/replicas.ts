@@ -287,9 +287,9 @@ export function localScan(
   const missing = (reason: string): EnvoySource => {
     return { bolt, name, source: "missing", ageMs: null, version: null, why: reason };
   };
-  if (held === null) return missing(why ?? "nothing is held of it");
+  if (held === null) return missing(why ?? "this bolt has no copy of its fleet");
   if (at !== null && held.treeAt(at) === null) {
-    return missing(`${versionText(held.version)} is held of it, and ${versionText(at)} is not remembered`);
+    return missing(`the copy here is at version ${versionText(held.version)}, and ${versionText(at)} is not kept`);
   }
   const age = rowsAge(room, bolt, world);
   const version = at ?? held.version;

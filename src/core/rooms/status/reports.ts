@@ -93,7 +93,7 @@ function stateText(state: PinStatus["state"]): string {
 
 function whyNot({ owner }: Entry<PatternOwner>, owned: Route | undefined): string {
   if (owner.state !== "active") return `the bolt is ${owner.state}`;
-  return owned?.pattern === null ? "the pin goes first" : "a younger claim";
+  return owned?.pattern === null ? "the pin takes precedence" : "a younger claim";
 }
 
 function standbyChange(routing: Routing, hostname: Hostname): readonly string[] | undefined {
