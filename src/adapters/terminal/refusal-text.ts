@@ -1,10 +1,8 @@
-/**
- * Formats a refusal (CN-4): code, one sentence, the escaped value, the next command.
- */
+/** Formats a refusal for a terminal (CN-4). A refusal without a next step gets the usual one of its code (CL-35). */
+import { errorOf } from "../../core/kernel/errors/catalog.ts";
 import { sanitizeForTerminal } from "../../core/kernel/text.ts";
 import type { Refusal } from "../../core/kernel/refusal.ts";
 import { withoutColor } from "./colors.ts";
-import { usualNextStep } from "./next-steps.ts";
 
 /** `CODE: One sentence. Value: "east-9". Next: vigocli spanner status` on one line. */
 export function refusalText({ code, message, value, next, retryAfterS }: Refusal, paint = withoutColor): string {
@@ -12,8 +10,8 @@ export function refusalText({ code, message, value, next, retryAfterS }: Refusal
   if (value !== undefined) parts.push(`Value: "${sanitizeForTerminal(value, 200).replaceAll('"', '\\"')}".`);
   if (retryAfterS !== undefined && next?.endsWith(`again in ${retryAfterS} s`) !== true)
     parts.push(`Try again in ${retryAfterS} s.`);
-  const step = next ?? (retryAfterS === undefined ? usualNextStep(code) : undefined);
-  if (step !== undefined) parts.push(`Next: ${sanitizeForTerminal(step)}`);
+  const step = next ?? (retryAfterS === undefined ? errorOf(code).next : "");
+  if (step !== "") parts.push(`Next: ${sanitizeForTerminal(step)}`);
   return `${parts.join(" ")}\n`;
 }
 

@@ -1,4 +1,5 @@
 /** What a stream between bolts refuses by itself, before any machine sees the call; real and simulated ones alike. */
+import type { ErrorCode } from "../kernel/errors/catalog.ts";
 import type { Frame } from "./frame.ts";
 
 /** Calls of the peer that may be under way on one stream. */
@@ -11,6 +12,6 @@ export const strangerRefusal: Frame = refusalFrame(
 );
 export const busyRefusal: Frame = refusalFrame("PEER_BUSY", "Too many calls are under way on this stream.");
 
-function refusalFrame(code: string, message: string): Frame {
+function refusalFrame(code: ErrorCode, message: string): Frame {
   return { type: "reply", reply: { type: "refused", refusal: { code, message, retryAfterS: 2 }, row: null } };
 }

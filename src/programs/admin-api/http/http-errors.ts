@@ -1,5 +1,6 @@
 /** Answers to unreadable requests, and to requests that failed with an unexpected error. */
 import type { FastifyReply } from "fastify";
+import { STATUS_CODES } from "node:http";
 import type { Socket } from "node:net";
 import type { Refusal } from "../../../core/kernel/refusal.ts";
 import { refusedJson } from "../answer-json.ts";
@@ -47,10 +48,10 @@ export const challenge = 'Bearer realm="vigo"';
 /** Of request line and headers: the longest vector and the longest cursor fit one address. */
 export const headerKiBMax = 128;
 
-/** Status line and sentence for each error code of the HTTP parser. */
-const statusLines: Readonly<Record<string, readonly [string, string]>> = {
-  HPE_HEADER_OVERFLOW: ["431 Request Header Fields Too Large", `The headers are larger than ${headerKiBMax} KiB.`],
-  ERR_HTTP_REQUEST_TIMEOUT: ["408 Request Timeout", "The request took too long to come."],
+/** The status and sentence for each error code of the HTTP parser. */
+const parserErrors: Readonly<Record<string, { status: number; message: string }>> = {
+  HPE_HEADER_OVERFLOW: { status: 431, message: `The headers are larger than ${headerKiBMax} KiB.` },
+  ERR_HTTP_REQUEST_TIMEOUT: { status: 408, message: "The request took too long to come." },
 };
 
 /** Answers invalid HTTP and closes the connection (T45); without finished TLS there is no answer. */
@@ -59,45 +60,15 @@ export function sendUnreadable({ code = "" }: { readonly code?: string }, socket
     socket.destroy();
     return;
   }
-  const [status, message] = statusLines[code] ?? ["400 Bad Request", "This is no HTTP request."];
+  const { status, message } = parserErrors[code] ?? { status: 400, message: "This is no HTTP request." };
   refuseSocket(socket, status, { code: "REQUEST_INVALID", message, next: apiDescription });
 }
 
-/** Answers on a connection that no route answers on, and closes it. `status`: as in a status line. */
-export function refuseSocket(socket: Socket, status: string, refusal: Refusal): void {
+/** Answers on a connection that no route answers on, and closes it. */
+export function refuseSocket(socket: Socket, status: number, refusal: Refusal): void {
   const body = JSON.stringify(refusedJson(refusal));
-  const head = `HTTP/1.1 ${status}\r\ncontent-type: application/json; charset=utf-8\r\nconnection: close\r\n`;
-  const how = status.startsWith("401") ? `www-authenticate: ${challenge}\r\n` : "";
+  const head = `HTTP/1.1 ${status} ${STATUS_CODES[status] ?? ""}\r\ncontent-type: application/json; charset=utf-8\r\nconnection: close\r\n`;
+  const how = status === 401 ? `www-authenticate: ${challenge}\r\n` : "";
   socket.end(`${head}${how}content-length: ${Buffer.byteLength(body)}\r\n\r\n${body}`);
   socket.destroySoon();
-}
-
-/** The HTTP status of a refusal, by its code. */
-const statuses: Readonly<Record<string, number>> = {
-  BUSY: 503,
-  STANDBY_AWAITED: 503,
-  RATE_LIMITED: 429,
-  STORAGE_READONLY: 507,
-  STORAGE_UNCERTAIN: 507,
-  NOT_SUPPORTED: 501,
-  UNAUTHORISED: 401,
-  FORBIDDEN: 403,
-  SIGN_IN_AGAIN: 403,
-  LICENSE_REFUSED: 403,
-  POLICY_NOT_ACCEPTED: 403,
-  REMOVE_NEEDS_ELDER: 403,
-  BUNDLE_CORRUPT: 400,
-  HOSTNAME_INVALID: 400,
-  CLAIM_INVALID: 400,
-  ADDRESS_REFUSED: 400,
-  KEY_REJECTED: 400,
-  TOKEN_UNVERIFIABLE: 503,
-  TOKEN_UNCERTAIN: 503,
-};
-
-/** 4xx or 5xx; 409 unless listed. */
-export function httpStatusOf(code: string): number {
-  if (code.endsWith("_UNKNOWN")) return 404;
-  if (code.endsWith("_INVALID")) return 400;
-  return statuses[code] ?? 409;
 }

@@ -1,0 +1,36 @@
+/** The codes that only vigosim, vigolicense, the build and the launchers raise. */
+// Each entry is [kind, meaning, next step, ...traits]; kinds.ts explains the kinds and the traits.
+
+export const toolErrors = {
+  BENCH_UNKNOWN: ["misused", "There is no bench of this name.", "vigosim bench --help"],
+  BOLT_DOWN: ["misused", "The bolt to show is down at that time of the scenario.", "name another time or bolt"],
+  BUILD_FAILED: ["failed", "A step in building the packages failed.", "read the message of that step"],
+  CAMPAIGN_DIFFERS: ["misused", "The folder holds a campaign with other options.", "name another --out"],
+  FILE_NOT_WRITTEN: ["misused", "The file exists, or cannot be written.", "name another file"],
+  FILE_UNREADABLE: ["misused", "A file or folder cannot be used.", "check the path and its permissions"],
+  FINGERPRINT_INVALID: ["misused", "The text is not a fingerprint.", "vigocli license fingerprint on the server"],
+  LICENSE_TERMS: ["misused", "A term of the license to issue is not valid.", "vigolicense issue --help"],
+  MUTANT_INVALID: [
+    "misused",
+    "The catalog of planted bugs has a mistake, or does not fit the sources.",
+    "correct sim/mutants/catalog.yaml",
+  ],
+  NETNS_FAILED: ["misused", "The switch between the network namespaces has ended.", "use --on loopback"],
+  NETNS_TOO_LARGE: ["misused", "The scenario needs too many network namespaces.", "use fewer bolts, or vigosim run"],
+  NETNS_UNAVAILABLE: ["misused", "This machine lacks a tool or right for network namespaces.", "use --on loopback"],
+  NODE_UNSUPPORTED: ["failed", "The program does not run on this version of Node.", "install a supported one"],
+  RECORDING_MISSING: ["misused", "There is no recording at this path.", "vigosrv --record FOLDER"],
+  RECORDING_SEALED: ["misused", "The key for a recorded policy is missing.", "give secrets/recording.key to --key"],
+  RECORDING_UNREADABLE: ["misused", "A line of the recording cannot be read.", "use the release that recorded it"],
+  REPORT_UNWRITTEN: ["misused", "The report cannot be written.", "name a place that may be written"],
+  SCENARIO_INVALID: ["misused", "The scenario has a mistake at the line and column given.", "correct it"],
+  SCENARIO_LARGE: ["misused", "The scenario needs too much memory.", "raise --max-old-space-size in NODE_OPTIONS"],
+  SCENARIO_MISSING: ["misused", "There is no such file, or no .yaml below the folder.", "check the path"],
+  SCENARIO_UNPLAYABLE: ["misused", "Real processes cannot play a part of this scenario.", "vigosim run"],
+  SHARD_MISSING: ["misused", "There is no shard below this folder.", "name the --out of vigosim campaign"],
+  SHARD_UNREADABLE: ["misused", "The shard is damaged or from a newer vigosim.", "move it away, and play it again"],
+  SMALL_DISK_UNAVAILABLE: ["misused", "A tool or right to play a full disk is missing.", "run it as root on Linux"],
+  SOURCES_MISSING: ["misused", "Bugs can be planted only where the sources are.", "run this in a checkout"],
+  STATUS_INVALID: ["misused", "The status to import cannot be read.", "vigocli spanner status -o json"],
+  USAGE_INVALID: ["misused", "The options and files do not fit together.", "the same command with --help"],
+} as const;

@@ -1,0 +1,184 @@
+/** The pages of docs/reference, made from the schemas of server.yaml and of scenarios, and from the catalog of errors. */
+import { scenarioJsonSchema } from "../../../sim/scenario/grammar.ts";
+import { keysReadAtStart } from "../../adapters/config/reload.ts";
+import { serverJsonSchema } from "../../adapters/config/schema.ts";
+import { required } from "../../core/kernel/assert.ts";
+import { errorOf, type ErrorFacts } from "../../core/kernel/errors/catalog.ts";
+import { commandErrors, policyErrors } from "../../core/kernel/errors/command-errors.ts";
+import { hostErrors } from "../../core/kernel/errors/host-errors.ts";
+import { reportedErrors } from "../../core/kernel/errors/reported-errors.ts";
+import { envoyErrors, membershipErrors, standbyErrors } from "../../core/kernel/errors/spanner-errors.ts";
+import { toolErrors } from "../../core/kernel/errors/tool-errors.ts";
+import { receivedCode } from "../../core/kernel/refusal.ts";
+
+/** The part of JSON Schema that the pages show. */
+interface Schema {
+  readonly description?: string;
+  readonly properties?: Readonly<Record<string, Schema>>;
+  readonly required?: readonly string[];
+  readonly additionalProperties?: Schema | boolean;
+  readonly propertyNames?: Schema;
+  readonly items?: Schema;
+  readonly anyOf?: readonly Schema[];
+  readonly oneOf?: readonly Schema[];
+  readonly enum?: readonly unknown[];
+  readonly const?: unknown;
+  readonly default?: unknown;
+  readonly maximum?: number;
+}
+
+/** The text of each page, by the name of its file. */
+export function referencePages(): Record<string, string> {
+  return { "settings.md": settingsPage(), "scenarios.md": scenariosPage(), "codes.md": codesPage() };
+}
+
+function settingsPage(): string {
+  const needsRestart = (key: string): boolean => keysReadAtStart.some((start) => `${key}.`.startsWith(`${start}.`));
+  const rows = settingsIn(serverJsonSchema()).map(({ key, field }) => [
+    code(key),
+    about(field),
+    needsRestart(key) ? "restart" : "SIGHUP",
+  ]);
+  return page("Settings of server.yaml", [
+    "See [OPERATING](../OPERATING.md#serveryaml). Editors take [the schema](../schemas/server.schema.json).",
+    table(["key", "means", "applied by"], rows),
+  ]);
+}
+
+function scenariosPage(): string {
+  const schema: Schema = scenarioJsonSchema();
+  const formsIn = (list: string): Schema[] => formsOf(required(schema.properties?.[list]?.items, `no list ${list}`));
+  const events = (tag: string): string[][] =>
+    formsIn("steps").flatMap((form) => {
+      const name = form.properties?.[tag];
+      return name === undefined ? [] : [[code(name.const), plain(form.description), fields(form, ["at", "id", tag])]];
+    });
+  const always = required(formsIn("expect")[0]?.properties?.["always"], "the first expectation is not `always`");
+  const states = formsOf(always).map((form) => [code(`{${(form.required ?? []).join(", ")}}`), fields(form, [])]);
+  const settings = settingsIn(schema).map(({ key, field }) => [code(key), about(field)]);
+  return page("Scenario files", [
+    "See [SCENARIOS](../SCENARIOS.md). Fields in brackets are optional. `vigosim list` names the scenarios that ship.",
+    "## Settings",
+    table(["key", "means"], settings),
+    "## Steps",
+    "Each has `at`, and may have an `id` by which an expectation asks for its answer.",
+    table(["do", "what happens", "fields"], events("do")),
+    "## Faults",
+    "Each has `at`.",
+    table(["fault", "what happens", "fields"], events("fault")),
+    "## States",
+    "On a server, `vigo_notes_total` counts the events that `noted` takes.",
+    table(["state", "fields"], states),
+  ]);
+}
+
+const codesLegend = `- **exit** is the [exit code](../OPERATING.md#exit-codes-and-metrics) of \`vigocli\` and \`vigo\`. \
+\`vigo run --once\` exits with 5 when a bolt tells it to wait, whatever the code. \`vigosrv\` exits with 2 when it \
+cannot use its command line or server.yaml, with 4 for \`LICENSE_REFUSED\`, and with 1 for every other code.
+- **http** is the status when a verb of the REST API answers with the code. Many codes never leave their host. A \
+request that HTTP itself refuses has the usual status for that, such as 413 for a body that is too large. Pages and \
+downloads that are not there have 404.
+- **retry** says whether to send the same request again. "no": it fails until the cause is removed. "later": the cause \
+usually passes by itself. "check first": the order may have been carried out, wholly or in part.
+- **next** is the usual next step. An error often names a more exact one.`;
+
+function codesPage(): string {
+  const all = ["exit", "http", "retry"] as const;
+  return page("Error codes", [
+    "Codes are stable; their sentences may change. [TROUBLESHOOTING](../TROUBLESHOOTING.md) starts from symptoms.",
+    codesLegend,
+    "A server of another release may send a code that is not listed. Such a code exits with 2 if it ends in " +
+      "`_INVALID` (status 400), `_UNKNOWN` (404) or `_AMBIGUOUS` (409), and otherwise with 1 (409).",
+    "## Commands, requests and access",
+    codesTable(commandErrors, all),
+    "## Policies and authors",
+    codesTable(policyErrors, all),
+    "## Members of a spanner",
+    codesTable(membershipErrors, all),
+    "## Envoys",
+    codesTable(envoyErrors, all),
+    "## Standby",
+    codesTable(standbyErrors, all),
+    "## Files, keys, licenses and disks",
+    codesTable(hostErrors, all),
+    "## In runs, statuses and logs",
+    "A resource can also fail with a code of another section, such as `USER_UNKNOWN` or `STORAGE_READONLY`. " +
+      "`vigo run --once` exits with 1 when a resource has failed, whatever its code.",
+    codesTable(reportedErrors, []),
+    "## vigosim, vigolicense and the build",
+    "Here **exit** is the exit code of the program that prints the error. `REPORT_UNWRITTEN` exits with 1 once the " +
+      "runs have been played. A scenario that was found in a folder, and is too large or cannot be played here, is " +
+      "only left out. For codes of other sections, `vigosim` exits with 2, the build with 1, and `vigolicense` " +
+      "with 1 for `STORAGE_` codes and otherwise with 2.",
+    codesTable(toolErrors, ["exit"]),
+  ]);
+}
+
+function codesTable(entries: object, columns: readonly ("exit" | "http" | "retry")[]): string {
+  const row = (name: string, error: ErrorFacts): string[] => [
+    code(name),
+    ...columns.map((column) => String(error[column])),
+    plain(error.meaning),
+    plain(error.next),
+  ];
+  const names = Object.keys(entries).sort();
+  return table(
+    ["code", ...columns, "meaning", "next"],
+    names.map((name) => row(name, errorOf(receivedCode(name)))),
+  );
+}
+
+/** The settings below an object, each with its dotted key. */
+function settingsIn({ properties = {} }: Schema, prefix = ""): { key: string; field: Schema }[] {
+  return Object.entries(properties).flatMap(([name, field]) => {
+    const key = prefix + name;
+    const { additionalProperties: named, items = {} } = field;
+    if (field.properties !== undefined) return settingsIn(field, `${key}.`);
+    if (typeof named === "object" && named.properties !== undefined) return settingsIn(named, `${key}.NAME.`);
+    return [{ key, field }, ...settingsIn(items, `${key}[].`)];
+  });
+}
+
+/** The alternatives of a union, or the schema itself. */
+function formsOf(schema: Schema): Schema[] {
+  return (schema.anyOf ?? schema.oneOf)?.flatMap(formsOf) ?? [schema];
+}
+
+function fields(form: Schema, omitted: readonly string[]): string {
+  return Object.entries(form.properties ?? {})
+    .filter(([name]) => !omitted.includes(name))
+    .map(([name, field]) => `${code(form.required?.includes(name) === true ? name : `[${name}]`)} ${about(field)}`)
+    .join("<br>");
+}
+
+/** A field's description, followed by the words that it takes, its maximum and its default. */
+function about(field: Schema): string {
+  const { maximum = Infinity } = field;
+  const words = formsOf(field).flatMap((form) => (form.items ?? form.propertyNames ?? form).enum ?? form.const ?? []);
+  const preset = typeof field.default === "string" ? field.default : JSON.stringify(field.default);
+  return [
+    plain(field.description),
+    words.length > 0 ? `${field.anyOf === undefined ? "Takes" : "Also takes"} ${words.map(code).join(", ")}.` : "",
+    maximum < Number.MAX_SAFE_INTEGER ? `At most ${maximum}.` : "",
+    field.default === undefined ? "" : `Default: ${code(preset)}.`,
+  ]
+    .filter((part) => part !== "")
+    .join(" ");
+}
+
+function page(title: string, blocks: readonly string[]): string {
+  return `${[`# ${title}`, "<!-- Written by `npm run generate`; do not edit. -->", ...blocks].join("\n\n")}\n`;
+}
+
+function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
+  return [head, head.map(() => "---"), ...rows].map((cells) => `| ${cells.join(" | ")} |`).join("\n");
+}
+
+function code(value: unknown): string {
+  return `\`${String(value)}\``;
+}
+
+/** The text on one line, with the characters escaped that mean something in a Markdown table. */
+function plain(text = ""): string {
+  return text.replaceAll(/[\\|*<[]/gu, "\\$&").replaceAll(/\s+/gu, " ");
+}
