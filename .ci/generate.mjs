@@ -26,7 +26,7 @@ const isCheck = process.argv.includes("--check");
 const protos = existsSync(protoDir) ? readdirSync(protoDir).filter((name) => name.endsWith(".proto")) : [];
 
 for (const schema of schemas) await putSchema(schema);
-const { referencePages } = await tsImport("./reference.mjs", import.meta.url);
+const { referencePages } = await tsImport("../src/packaging/generate/reference.ts", import.meta.url);
 for (const [file, text] of Object.entries(referencePages())) putDoc("reference", file, text);
 if (protos.length > 0) {
   const fresh = mkdtempSync(join(tmpdir(), "vigo-proto-"));

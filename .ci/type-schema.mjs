@@ -79,6 +79,8 @@ class Reader {
     const given = types.filter((one) => !(one.flags & ts.TypeFlags.Undefined));
     const isLiteral = (one) => one.isStringLiteral() || one.isNumberLiteral();
     const literals = given.filter(isLiteral).map(({ value }) => value);
+    // The codes of refusals are an open set: another release may send any.
+    if (literals.includes("a code of another release")) return { type: "string" };
     const isBoolean = given.filter((one) => one.flags & ts.TypeFlags.BooleanLiteral).length === 2;
     const others = given.filter((one) => !isLiteral(one) && !(isBoolean && one.flags & ts.TypeFlags.BooleanLiteral));
     const schemas = [

@@ -3,6 +3,7 @@
  * or a bad file, 141 when the reader of its output left.
  */
 import { Command, CommanderError } from "commander";
+import { codedLine } from "../src/core/kernel/refusal.ts";
 import { exitOnClosedOutput } from "../src/adapters/terminal/closed-output.ts";
 import { usageText } from "../src/adapters/terminal/usage-text.ts";
 import { sanitizeForTerminal } from "../src/core/kernel/text.ts";
@@ -66,7 +67,7 @@ try {
 function reportUnreadable({ message }: Error): void {
   const advice = "Next: see whether you may read it, with ls -l";
   process.stderr.write(
-    `FILE_UNREADABLE: A file or folder cannot be used: ${sanitizeForTerminal(message, 300)}. ${advice}\n`,
+    codedLine("FILE_UNREADABLE", `A file or folder cannot be used: ${sanitizeForTerminal(message, 300)}. ${advice}\n`),
   );
   process.exitCode = 2;
 }

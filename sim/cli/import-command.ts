@@ -3,6 +3,7 @@ import { execFile } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import type { Command } from "commander";
+import type { ErrorCode } from "../../src/core/kernel/errors/catalog.ts";
 import { sanitizeForTerminal } from "../../src/core/kernel/text.ts";
 import { importedScenario, readStatus } from "../scenario/imported.ts";
 import { decodeText } from "../../src/adapters/input/text.ts";
@@ -47,7 +48,7 @@ Examples:
     });
 }
 
-function refuse(code: string, message: string, next: string): void {
+function refuse(code: ErrorCode, message: string, next: string): void {
   process.stderr.write(`${code}: ${sanitizeForTerminal(message, 500)} Next: ${next}\n`);
   process.exitCode = 2;
 }

@@ -1,6 +1,7 @@
 /** `vigosim mutants`: scores the oracles by how many random scenarios they need to find each planted bug. */
 import { dirname, join } from "node:path";
 import { Option, type Command } from "commander";
+import { codedLine } from "../../src/core/kernel/refusal.ts";
 import { jsonLine, jsonText } from "../../src/adapters/terminal/output-formats.ts";
 import { problemText } from "../../src/adapters/yaml/problem.ts";
 import { closestWord, quoted, sanitizeForTerminal } from "../../src/core/kernel/text.ts";
@@ -76,15 +77,20 @@ async function mutants(names: readonly string[], options: MutantsOptions): Promi
 
 /** The mutants that were asked for, or the text of a refusal. */
 function choose(root: string, names: readonly string[], { catalog, about }: MutantsOptions): Mutant[] | string {
-  if (!isCheckout(root)) return "SOURCES_MISSING: Bugs are planted in the sources. Next: run this in a checkout";
+  if (!isCheckout(root))
+    return codedLine("SOURCES_MISSING", "Bugs are planted in the sources. Next: run this in a checkout");
   const { mutants: all, problems } = readCatalog(catalog ?? join(root, shippedCatalog), root);
   if (problems.length > 0) return problems.map((problem) => problemText(problem)).join("\n");
-  if (all.length === 0) return `MUTANT_INVALID: The catalog has no mutants. Next: see ${shippedCatalog} for examples`;
+  if (all.length === 0)
+    return codedLine("MUTANT_INVALID", `The catalog has no mutants. Next: see ${shippedCatalog} for examples`);
   const known = all.flatMap(({ name, area }) => [name, area]);
   const unknown = names.find((name) => !known.includes(name));
   if (unknown !== undefined) {
     const next = `vigosim mutants ${closestWord(unknown, known) ?? "--list"}`;
-    return `BAD_USAGE: No mutant or area is called ${sanitizeForTerminal(quoted(unknown), 100)}. Next: ${next}`;
+    return codedLine(
+      "BAD_USAGE",
+      `No mutant or area is called ${sanitizeForTerminal(quoted(unknown), 100)}. Next: ${next}`,
+    );
   }
   return all
     .filter(({ name, area }) => names.length === 0 || names.includes(name) || names.includes(area))

@@ -1,5 +1,6 @@
 /** Output files of commands: tested before hours of work, with refusals in place of stack traces. */
 import { accessSync, closeSync, constants, mkdirSync, openSync, writeFileSync } from "node:fs";
+import { codedLine } from "../../src/core/kernel/refusal.ts";
 import { sanitizeForTerminal } from "../../src/core/kernel/text.ts";
 import { errorCode } from "./failures.ts";
 
@@ -47,7 +48,7 @@ export function writeThrough(path: string, make: (write: (piece: string) => void
 /** The message about an unwritten report, with a newline. */
 export function unwrittenText(why: string): string {
   const next = "Next: name a place in a folder that is there, has room and may be written";
-  return `REPORT_UNWRITTEN: The report was not written: ${sanitizeForTerminal(why, 300)}. ${next}\n`;
+  return codedLine("REPORT_UNWRITTEN", `The report was not written: ${sanitizeForTerminal(why, 300)}. ${next}\n`);
 }
 
 /** The message about a new file that could not be created. */
@@ -56,7 +57,7 @@ export function notWrittenText(file: string, error: unknown, next: string): stri
   const isThere = "There is such a file already, and it was not touched.";
   const why = code === "EEXIST" ? isThere : `It cannot be written (${code}).`;
   const value = sanitizeForTerminal(JSON.stringify(file), 300);
-  return `FILE_NOT_WRITTEN: ${why} Value: ${value}. Next: ${next}\n`;
+  return codedLine("FILE_NOT_WRITTEN", `${why} Value: ${value}. Next: ${next}\n`);
 }
 
 /** Why the action failed, or null. */

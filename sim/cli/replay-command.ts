@@ -2,6 +2,7 @@
 import { readFileSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import type { Command } from "commander";
+import { codedLine } from "../../src/core/kernel/refusal.ts";
 import { Bolt, type BoltImage } from "../../src/core/bolt/bolt.ts";
 import { countText } from "../../src/adapters/wording/amount-text.ts";
 import { replay, type ReplayResult } from "../../src/core/driver/replay.ts";
@@ -69,7 +70,9 @@ segment must begin with the state that the steps before it lead to.`,
         case "unreadable": {
           const { line, why, commit } = replayed;
           const next = commit === undefined ? advice : ` Next: git checkout ${commit}, then vigosim replay there`;
-          process.stderr.write(`RECORDING_UNREADABLE: Line ${line}: ${sanitizeForTerminal(why, 300)}.${next}\n`);
+          process.stderr.write(
+            codedLine("RECORDING_UNREADABLE", `Line ${line}: ${sanitizeForTerminal(why, 300)}.${next}\n`),
+          );
           process.exitCode = 2;
         }
       }
@@ -88,7 +91,7 @@ function replayWith(lines: readonly string[], keyFile: string): ReplayResult | n
   const replayed = replay(lines, (image) => Bolt.restore(image as BoltImage), createEd25519(null), unseal);
   if (!isSealed || replayed.type !== "unreadable") return replayed;
   process.stderr.write(
-    `RECORDING_SEALED: Line ${replayed.line} holds a policy, and its key is not in this file. Value: ` +
+    codedLine("RECORDING_SEALED", `Line ${replayed.line} holds a policy, and its key is not in this file. Value: `) +
       `"${sanitizeForTerminal(keyFile, 300)}". Next: replay on the server, or give secrets/recording.key to --key\n`,
   );
   process.exitCode = 2;
@@ -101,7 +104,7 @@ function keyFileOf([head = ""]: readonly string[]): string {
 
 function reportMissing(path: string): void {
   process.stderr.write(
-    `RECORDING_MISSING: There is no recording. Value: "${sanitizeForTerminal(path, 300)}".${advice}\n`,
+    codedLine("RECORDING_MISSING", `There is no recording. Value: "${sanitizeForTerminal(path, 300)}".${advice}\n`),
   );
   process.exitCode = 2;
 }

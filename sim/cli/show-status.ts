@@ -1,4 +1,5 @@
 /** `vigosim run FILE --until T --show BOLT`: the spanner status of one bolt in the middle of a run. */
+import type { ErrorCode } from "../../src/core/kernel/errors/catalog.ts";
 import { listingText } from "../../src/adapters/terminal/output-formats.ts";
 import type { Paint } from "../../src/adapters/terminal/colors.ts";
 import { statusListing } from "../../src/adapters/terminal/status-listing.ts";
@@ -21,7 +22,7 @@ export function showStatus(files: readonly ScenarioFile[], options: ShowOptions)
   const { until, show } = options;
   const [one, ...others] = files;
   if (until === undefined || show === undefined || one === undefined || others.length > 0) {
-    return refuse("USAGE_INVALID --until and --show go together, and with one file.", "vigosim run --help");
+    return refuse("USAGE_INVALID", "--until and --show go together, and with one file.", "vigosim run --help");
   }
   const { scenario } = one;
   const play = { inBytes: options.bytes, realCrypto: options.realCrypto, keepRecords: 0 };
@@ -29,11 +30,11 @@ export function showStatus(files: readonly ScenarioFile[], options: ShowOptions)
   const bolt = run.find(show);
   if (bolt === undefined) {
     const known = boltNames(scenario).join(", ");
-    return refuse(`BOLT_UNKNOWN There is no bolt "${sanitizeForTerminal(show, 100)}" then.`, `one of ${known}`);
+    return refuse("BOLT_UNKNOWN", `There is no bolt "${sanitizeForTerminal(show, 100)}" then.`, `one of ${known}`);
   }
   const status = bolt.status();
   if (status === null)
-    return refuse(`BOLT_DOWN ${sanitizeForTerminal(show, 100)} is down then.`, "another time, or another bolt");
+    return refuse("BOLT_DOWN", `${sanitizeForTerminal(show, 100)} is down then.`, "another time, or another bolt");
   const format = options.output === "text" ? "table" : options.output;
   process.stdout.write(listingText(statusListing(status), { format, headers: true, paint: uncolored }));
 }
@@ -41,7 +42,7 @@ export function showStatus(files: readonly ScenarioFile[], options: ShowOptions)
 /** No colors: a run has the same output everywhere. */
 const uncolored: Paint = (_tone, text) => text;
 
-function refuse(text: string, next: string): void {
-  process.stderr.write(`${text} Next: ${next}\n`);
+function refuse(code: ErrorCode, text: string, next: string): void {
+  process.stderr.write(`${code} ${text} Next: ${next}\n`);
   process.exitCode = 2;
 }

@@ -1,4 +1,5 @@
 /** Performs the steps of operators: sends requests to bolts, and records the answers that expectations refer to. */
+import type { ErrorCode } from "../../src/core/kernel/errors/catalog.ts";
 import { assertNever } from "../../src/core/kernel/assert.ts";
 import { ofMs, toMs, type Micros } from "../../src/core/kernel/time.ts";
 import type { AdminRequest } from "../../src/core/protocol/admin.ts";
@@ -15,7 +16,7 @@ import type { Step } from "./steps.ts";
 export const admitTries = 12;
 export const admitRetryUs = ofMs(5_000);
 /** Answers after which a retry may help. */
-export const retryable: ReadonlySet<string> = new Set([
+export const retryable: ReadonlySet<string> = new Set<ErrorCode | "no process">([
   "TOKEN_UNVERIFIABLE",
   "TOKEN_UNCERTAIN",
   "UNREACHABLE",

@@ -372,7 +372,7 @@ export class SimEnvoy implements AgentPorts {
 
   /** The reply that replaces an ignored redirect: nothing to do until the next check-in. */
   #ignoredRedirect(): AgentReply {
-    const refusal = { code: "REDIRECT_IGNORED", message: "This agent goes nowhere." };
+    const refusal = { code: "REDIRECT_IGNORED", message: "This agent goes nowhere." } as const;
     return { type: "wait", retryMs: toMs(this.interval ?? timeout), refusal };
   }
 

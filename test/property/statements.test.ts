@@ -167,7 +167,7 @@ test("WI-15 WI-12 requests and replies of agents come back from their bytes, and
     { ...checkIn, ...all, fingerprint: "0f".repeat(16), reported: 7, fallback: 12, push: 9, software: ownSoftware },
     { type: "report", hostname: name, held, run },
   ];
-  const refusal = { code: "BUSY", message: "Later.", retryAfterS: 5 };
+  const refusal = { code: "BUSY", message: "Later.", retryAfterS: 5 } as const;
   const quiet = { nextMs: 300_000, spreadMs: 10_000, fallback: null, wantsRun: false, push: 0 };
   const replies: AgentReply[] = [
     { type: "enrolled", assignment, fallback },

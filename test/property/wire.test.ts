@@ -66,7 +66,13 @@ const sight: PeerView = {
   ],
 };
 
-const refusal = { code: "TOKEN_SPENT", message: "This invite was used.", value: "x", next: "mint", retryAfterS: 5 };
+const refusal = {
+  code: "TOKEN_SPENT",
+  message: "This invite was used.",
+  value: "x",
+  next: "mint",
+  retryAfterS: 5,
+} as const;
 const frames: readonly Frame[] = [
   { type: "notification", heldMs: 0, message: { type: "row", row } },
   { type: "notification", heldMs: 70, message: { type: "beacon", beacon } },

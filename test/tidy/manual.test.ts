@@ -43,9 +43,9 @@ test("TI-25 the index links every page of the manual", () => {
   expect(manual.filter((path) => !linked.has(path))).toEqual([]);
 });
 
-test("TI-27 the reference has the codes that TROUBLESHOOTING names, with the words of the source", () => {
+test("TI-27 the reference has the codes that TROUBLESHOOTING names, with the words of the catalog", () => {
   const reference = textOf("docs/reference/codes.md");
   const named = textOf("docs/TROUBLESHOOTING.md").match(/`[A-Z]+(?:_[A-Z]+)+`/gu) ?? [];
   expect(named.filter((code) => !reference.includes(`| ${code} |`))).toEqual([]);
-  expect(reference).toMatch(/`TOKEN_SPENT` \| 6 \| This invite was used.*Next:.* vigocli spanner bolt invite/u);
+  expect(reference).toMatch(/`TOKEN_SPENT` \| 6 \| 409 \| no \| The invite was used.* vigocli spanner bolt invite/u);
 });

@@ -7,6 +7,7 @@
  */
 import type { IncomingHttpHeaders } from "node:http2";
 import { isIP } from "node:net";
+import { codedLine } from "../../src/core/kernel/refusal.ts";
 import type { BoltEndpoint } from "../../src/core/fleet-model/statement.ts";
 import { agentFrameOf, agentReplyBytesMax, encodePush } from "../../src/core/wire/agent-frames.ts";
 import { agentPath, replacedHeader, staysHeader, type AgentMethod } from "./agent-service.ts";
@@ -258,7 +259,10 @@ function isBolt(client: GrpcClient, headers: IncomingHttpHeaders, { door, proven
 }
 
 function unproven(remote: string): Failed {
-  const detail = `BOLT_UNPROVEN: ${remote} does not prove the key of the bolt: it is another server, or was downgraded`;
+  const detail = codedLine(
+    "BOLT_UNPROVEN",
+    `${remote} does not prove the key of the bolt: it is another server, or was downgraded`,
+  );
   return { ok: false, why: "wrong-identity", detail };
 }
 

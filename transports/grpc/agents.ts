@@ -237,7 +237,7 @@ const noKey = { code: status.UNAUTHENTICATED, details: "an agent shows a TLS cer
 
 function waitReply(retryMs: number): Uint8Array {
   const message = "The machine's bolt is overloaded.";
-  const refusal = { code: "BUSY", message, retryAfterS: Math.ceil(retryMs / 1_000) };
+  const refusal = { code: "BUSY", message, retryAfterS: Math.ceil(retryMs / 1_000) } as const;
   return encodeAgentReply({ type: "wait", retryMs, refusal });
 }
 

@@ -12,6 +12,7 @@
  * proven its key learns that it was removed. A proof is valid for its own connection alone.
  */
 import { create } from "@bufbuild/protobuf";
+import type { ErrorCode } from "../../src/core/kernel/errors/catalog.ts";
 import { assertNever } from "../../src/core/kernel/assert.ts";
 import { Malformed } from "../../src/core/kernel/bytes.ts";
 import { toHex } from "../../src/core/kernel/hex.ts";
@@ -204,7 +205,7 @@ export function outMessage(row: SignedRow): PeerMessage {
   return create(PeerMessageSchema, { message: { case: "refused", value } });
 }
 
-function refuse(pipe: Pipe, code: string, message: string, value?: string): Extract<HandshakeResult, { ok: false }> {
+function refuse(pipe: Pipe, code: ErrorCode, message: string, value?: string): Extract<HandshakeResult, { ok: false }> {
   const packed = packRefusal({ code, message, ...(value === undefined ? {} : { value }) }, null);
   pipe.write(create(PeerMessageSchema, { message: { case: "refused", value: packed } }));
   return failed(`${code}: ${message}`);

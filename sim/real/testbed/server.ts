@@ -1,6 +1,7 @@
 /** One real server of a run: its folder, its process while it runs, and vigocli on its machine. */
 import { cpSync, existsSync, lstatSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import type { ErrorCode } from "../../../src/core/kernel/errors/catalog.ts";
 import { createEd25519 } from "../../../src/adapters/crypto/ed25519.ts";
 import { openIdentity } from "../../../src/adapters/crypto/identity.ts";
 import { secretFolderMode } from "../../../src/adapters/os/files.ts";
@@ -148,7 +149,7 @@ export class RealServer {
     void running.ended.then((ended) => {
       [this.#running, this.#resume] = [null, null];
       if (this.#isEndWanted) return;
-      this.#waitsForRoom = wasFull && ended.err.includes("STORAGE_READONLY");
+      this.#waitsForRoom = wasFull && ended.err.includes("STORAGE_READONLY" satisfies ErrorCode);
       if (!this.#waitsForRoom) return reportEnd(this.#ctx, this.name, "vigosrv", ended);
       this.#ctx.log("note", this.name, "cannot start on its full disk");
       if (this.disk?.isFull === false) this.#ctx.schedule.first(() => this.makeRoom());

@@ -2,6 +2,7 @@
 import { chmodSync, existsSync, mkdirSync, readdirSync } from "node:fs";
 import { open, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
+import { hasTrait } from "../../core/kernel/errors/catalog.ts";
 import { Malformed } from "../../core/kernel/bytes.ts";
 import { toHex } from "../../core/kernel/hex.ts";
 import { decodePolicy } from "../../core/policy/codec.ts";
@@ -72,7 +73,7 @@ export async function checkUnpacked(folder: string): Promise<Checked> {
   } catch (caught) {
     if (!(caught instanceof Refused || caught instanceof StoreRefused)) throw caught;
     const { code, message } = caught.refusal;
-    if (code.startsWith("STORAGE_")) throw new Refused(caught.refusal);
+    if (hasTrait(code, "storage")) throw new Refused(caught.refusal);
     if (code === "DATABASE_NEWER")
       throw new Refused({ code: "BACKUP_NEWER", message, next: "install the version that created it" });
     const next = "take an earlier backup: the server had this damage";

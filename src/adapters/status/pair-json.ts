@@ -1,4 +1,5 @@
 /** A server's standby and primaries as they leave the process, in its status. */
+import type { RefusalCode } from "../../core/kernel/refusal.ts";
 
 export type PairJson = {
   readonly standby: PartnerJson | null;
@@ -53,7 +54,7 @@ export type SendingJson = {
 };
 
 type CopyProblemJson = {
-  readonly code: string;
+  readonly code: RefusalCode;
   readonly message: string;
   readonly value?: string;
   readonly next?: string;

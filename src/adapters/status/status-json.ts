@@ -2,6 +2,7 @@
  * A status as it leaves the process: in REST answers, with `-o json`, and from vigosim. Written out apart from the
  * types of bolts, whose names and words may change; src/programs/admin-api/answer-json.ts says more.
  */
+import type { RefusalCode } from "../../core/kernel/refusal.ts";
 import type { DuplicateJson } from "../wording/duplicate-text.ts";
 import type { Finding } from "./finding.ts";
 import type { PairJson } from "./pair-json.ts";
@@ -77,7 +78,7 @@ export type StatusJson = {
   readonly reloads?: {
     readonly count: number;
     readonly refusal: {
-      readonly code: string;
+      readonly code: RefusalCode;
       readonly message: string;
       readonly value?: string;
       readonly next?: string;
@@ -86,7 +87,7 @@ export type StatusJson = {
   /** Envoys between two bolts, which no bolt counts; left out without any. */
   readonly moving?: number;
   /** What has happened and what helps; left out unless this server has lost its database. */
-  readonly lostDatabase?: { readonly code: string; readonly message: string; readonly next?: string };
+  readonly lostDatabase?: { readonly code: RefusalCode; readonly message: string; readonly next?: string };
 };
 
 export type BoltJson = {

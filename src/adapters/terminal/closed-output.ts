@@ -2,6 +2,7 @@
  * Handles an output that was closed by its reader, as `head` does after its lines. Node ignores SIGPIPE and would throw
  * the failed write as an error; a command exits as if by the signal, a server goes on.
  */
+import { codedLine } from "../../core/kernel/refusal.ts";
 
 /** 128 + SIGPIPE, as shells report it. Not 0, because the command did not finish. */
 export const lostReaderCode = 141;
@@ -30,5 +31,5 @@ export function ignoreClosedOutput(): void {
 function reportLostOutput({ code = "nothing more" }: NodeJS.ErrnoException): void {
   const why = code === "ENOSPC" || code === "EDQUOT" ? "its disk is full" : `the system says ${code}`;
   const next = "send it elsewhere; an order may have been carried out all the same";
-  process.stderr.write(`OUTPUT_FAILED: The output cannot be written: ${why}. Next: ${next}\n`);
+  process.stderr.write(codedLine("OUTPUT_FAILED", `The output cannot be written: ${why}. Next: ${next}\n`));
 }

@@ -2,7 +2,7 @@
  * A problem in a file: its position (file, line, column, key), a sentence, the value, the allowed values, and a
  * suggestion. A reader returns all problems at once.
  */
-import type { Refusal } from "../../core/kernel/refusal.ts";
+import type { Refusal, RefusalCode } from "../../core/kernel/refusal.ts";
 import { escapeUnsafe, sanitizeForTerminal } from "../../core/kernel/text.ts";
 
 /** Keys and list positions from the top of a file to a value. */
@@ -17,7 +17,7 @@ export interface Position {
 /** All text in it is safe to show as it is. */
 export interface Problem extends Position {
   /** Stable upper-case code, the same for all problems of one kind of file. */
-  readonly code: string;
+  readonly code: RefusalCode;
   readonly file: string;
   /** The key, such as `spanner.patterns[2]`; empty for the file as a whole. */
   readonly path: string;
@@ -42,7 +42,13 @@ export interface Complaint {
 const shownValueCharacters = 80;
 
 /** A problem from its parts, with everything that came from the file escaped and cut. */
-export function createProblem(code: string, file: string, place: Position, path: Path, complaint: Complaint): Problem {
+export function createProblem(
+  code: RefusalCode,
+  file: string,
+  place: Position,
+  path: Path,
+  complaint: Complaint,
+): Problem {
   const { message, value, allowed, suggestion } = complaint;
   return {
     code,

@@ -3,6 +3,7 @@
  * report further problems (keys that contradict, undefined names) in the same form through `problemAt`.
  */
 import type { z } from "zod";
+import type { ErrorCode } from "../../core/kernel/errors/catalog.ts";
 import { Bug } from "../../core/kernel/assert.ts";
 import { validateValue, type PathComplaint } from "./complaints.ts";
 import { createProblem, type Complaint, type Path, type Position, type Problem } from "./problem.ts";
@@ -23,7 +24,7 @@ export interface YamlOptions<T> {
   /** Strict objects, so that unknown keys are found. */
   readonly schema: z.ZodType<T>;
   /** The code of its problems; `CONFIG_INVALID` unless given. */
-  readonly code?: string;
+  readonly code?: ErrorCode;
   readonly limits?: Partial<YamlLimits>;
   readonly isText?: IsText;
   /** Whether a key at that path that has no value counts as not given; by default optional maps and lists. */
@@ -95,7 +96,7 @@ function withCause(complaint: PathComplaint): PathComplaint {
 /** Parses the text again when a place is first asked for: its tree takes many times the memory of its value. */
 function placesIn<T>(
   text: string,
-  code: string,
+  code: ErrorCode,
   reading: YamlOptions<T>,
 ): Pick<YamlFile<T>, "problemAt" | "positionOf"> {
   let parsed: YamlOutcome | undefined;

@@ -8,6 +8,7 @@
  *   held --its bolt has answered--> idle              after each start (EV-17)
  *        --no answer in time--> idle                  unless the start follows an unfinished run (EV-15)
  */
+import { codedLine } from "../kernel/refusal.ts";
 import { extended } from "../kernel/collections.ts";
 import { after, ofMs, type Micros } from "../kernel/time.ts";
 import { Malformed } from "../kernel/bytes.ts";
@@ -226,7 +227,7 @@ export class Work {
 
 function refusalOf(version: number, held: number, reason: string): RefusedPolicy {
   const cause = `This vigo cannot read version ${version} of its policy (${reason})`;
-  return { version, why: `POLICY_TOO_NEW: ${cause} and goes on with version ${held}; upgrade it.` };
+  return { version, why: codedLine("POLICY_TOO_NEW", `${cause} and goes on with version ${held}; upgrade it.`) };
 }
 
 function withRefusal(applied: AppliedRun, { why, version }: RefusedPolicy): AppliedRun {

@@ -314,7 +314,7 @@ export class Bolt implements Machine<BoltImage> {
       return this.#rooms.onAgent(call, envoy, request.agent);
     }
     if (forbidden === null && this.#rooms.onRequest(input)) return;
-    const unknown = { code: "NOT_SUPPORTED", message: "This server does not know that request." };
+    const unknown = { code: "NOT_SUPPORTED", message: "This server does not know that request." } as const;
     this.#rooms.contexts.status.refuse(call, forbidden ?? unknown);
   }
 

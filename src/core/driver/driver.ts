@@ -161,7 +161,7 @@ export class Driver {
     }
     if (frame instanceof Malformed || frame.type !== "request") {
       const why = frame instanceof Malformed ? frame.message : "not a request";
-      const refusal = { code: "REQUEST_INVALID", message: `The request cannot be read: ${why}.` };
+      const refusal: Refusal = { code: "REQUEST_INVALID", message: `The request cannot be read: ${why}.` };
       return respond({ type: "refused", refusal, row: null });
     }
     this.#ask<PeerReply>(from, { peer: frame.request }, timeout, respond);

@@ -1,4 +1,5 @@
 /** The placement of envoys: drains, rebalances, pins, routes and removals. */
+import type { ErrorCode } from "../kernel/errors/catalog.ts";
 import type { Placement } from "../fleet-model/placement.ts";
 import type { Misplaced, PlacedBy, TakeOutKind } from "../fleet-model/record.ts";
 import type { BoltId, EnvoyId, RowId } from "../kernel/id.ts";
@@ -56,7 +57,7 @@ export interface MoveReport {
 }
 
 /** The reason for a straggler whose agent has not checked in at the target. */
-export const notArrived = "NOT_ARRIVED";
+export const notArrived: ErrorCode = "NOT_ARRIVED";
 
 export const drainLimits = { perS: 1_000, perSDefault: 50, stragglers: 100 } as const;
 

@@ -2,6 +2,7 @@
  * Status reports of a bolt about its spanner, as plain data for the CLI, the page, checkers and peers. Ages are those
  * at the time of the answer.
  */
+import type { RefusalCode } from "../kernel/refusal.ts";
 import type { LicenseReport } from "./license.ts";
 import type { BoltId, RowId } from "../kernel/id.ts";
 import type { Micros } from "../kernel/time.ts";
@@ -132,7 +133,7 @@ export interface StatusReport {
   /** Envoys between two bolts, which no bolt counts; left out without any. */
   readonly moving?: number;
   /** What has happened and what helps; left out unless this server has lost its database. */
-  readonly lostDatabase?: { readonly code: string; readonly message: string; readonly next?: string };
+  readonly lostDatabase?: { readonly code: RefusalCode; readonly message: string; readonly next?: string };
 }
 
 /** The state of one bolt in the view of another. */

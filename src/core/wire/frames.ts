@@ -22,7 +22,7 @@ export function encodeFrame(frame: Frame): Uint8Array {
   const bytes = toBinary(FrameSchema, create(FrameSchema, { frame: packed(frame) }));
   if (frame.type !== "reply" || bytes.length <= frameBytesMax) return bytes;
   const message = `The answer has ${bytes.length} bytes, more than a message between bolts may have.`;
-  const refusal = { code: "ANSWER_TOO_LARGE", message, next: "ask that bolt itself with vigocli" };
+  const refusal = { code: "ANSWER_TOO_LARGE", message, next: "ask that bolt itself with vigocli" } as const;
   return encodeFrame({ type: "reply", reply: { type: "refused", refusal, row: null } });
 }
 

@@ -4,7 +4,7 @@
 import { create } from "@bufbuild/protobuf";
 import { assertNever } from "../kernel/assert.ts";
 import { Malformed } from "../kernel/bytes.ts";
-import type { Refusal } from "../kernel/refusal.ts";
+import { receivedCode, type Refusal } from "../kernel/refusal.ts";
 import type { PeerReply } from "../protocol/peer.ts";
 import type { SignedRow } from "../roster/row.ts";
 import { packDryRunReport, unpackDryRunReport } from "./dry-runs.ts";
@@ -176,7 +176,7 @@ export function unpackRefusal(
   if (!codeForm.test(code)) throw new Malformed("a refusal without a code");
   return {
     refusal: {
-      code,
+      code: receivedCode(code),
       message: part.boundedText(message, refusalCharacters),
       ...(value === undefined ? {} : { value: part.boundedText(value, refusalCharacters) }),
       ...(next === undefined ? {} : { next: part.boundedText(next, refusalCharacters) }),

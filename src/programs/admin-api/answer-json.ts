@@ -6,7 +6,7 @@
  * whose words TypeScript would rename together with equal ones elsewhere.
  */
 import { toHex } from "../../core/kernel/hex.ts";
-import type { Refusal } from "../../core/kernel/refusal.ts";
+import type { Refusal, RefusalCode } from "../../core/kernel/refusal.ts";
 import { openSecret } from "../../core/driver/keys.ts";
 import type { EnvoyJson, EnvoyPageJson } from "../../adapters/terminal/envoy-listing.ts";
 import type { PolicyJson, SightJson, StatusJson } from "../../adapters/status/status-json.ts";
@@ -282,7 +282,7 @@ export type AnswerJson =
   | { readonly answer: "refused"; readonly refusal: RefusalJson; readonly row: RowJson | null };
 
 export type RefusalJson = {
-  readonly code: string;
+  readonly code: RefusalCode;
   readonly message: string;
   readonly value?: string | undefined;
   /** The next command or step, as text a user can follow. */

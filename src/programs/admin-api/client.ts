@@ -89,7 +89,7 @@ export class AdminClient {
     const response = await this.#send("POST", path, "{}", false, async (one) => {
       if (one.statusCode === 200) return one;
       const answer = answerIn(await read(one));
-      const other = { code: "ANSWER_INVALID", message: "The server answered with no download." };
+      const other: Refusal = { code: "ANSWER_INVALID", message: "The server answered with no download." };
       throw new ClientRefused(answer.answer === "refused" ? (answer.refusal as Refusal) : other);
     });
     try {

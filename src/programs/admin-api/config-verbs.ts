@@ -1,5 +1,6 @@
 /** The verbs about the fleet's policy: their inputs, routes and requests, which join the tables of all verbs. */
 import { z } from "zod";
+import type { ErrorCode } from "../../core/kernel/errors/catalog.ts";
 import { Bug } from "../../core/kernel/assert.ts";
 import { done, refused, type Outcome } from "../../core/kernel/refusal.ts";
 import { rowLimits } from "../../core/roster/row.ts";
@@ -148,7 +149,7 @@ export async function targetOf(
   { ask }: ConfigTools,
 ): Promise<Outcome<{ readonly on?: DryRunTarget }>> {
   if (value === undefined) return done({});
-  const refuse = (code: string, why: string, next: string): Outcome<never> =>
+  const refuse = (code: ErrorCode, why: string, next: string): Outcome<never> =>
     refused({ code, message: why, value, next });
   if (!isDry) {
     const why = "A machine is named in a dry run only: a policy is published to all machines or to none.";

@@ -3,6 +3,7 @@
  * everything but join and health needs a credential and a role (AM-1 to AM-4, AC-1).
  */
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
+import { errorOf } from "../../core/kernel/errors/catalog.ts";
 import { allows, roleRefusal, type Role } from "../../core/protocol/access.ts";
 import { frameBytesMax } from "../../core/wire/frame.ts";
 import type { AccessTokens } from "./access/access-tokens.ts";
@@ -15,7 +16,7 @@ import { Guard, unauthorized, type Credentials } from "./access/guard.ts";
 import { isJournaled, orderOf, recordOrder, type AskBolt } from "./journaling.ts";
 import { listenLocally } from "./http/local-socket.ts";
 import { createApp, listen, vouchFor, type Listening, type TlsPair } from "./http/https-app.ts";
-import { broken, httpStatusOf } from "./http/http-errors.ts";
+import { broken } from "./http/http-errors.ts";
 import { verbs, type VerbName } from "./verbs.ts";
 import { answerVerb } from "./answer-verb.ts";
 import { Makers } from "./access/makers.ts";
@@ -193,7 +194,7 @@ function addJoin(app: FastifyInstance, options: AdminServerOptions): void {
         .send(refusedJson({ code: "REQUEST_INVALID", message, next: "vigocli spanner bolt join" }));
     }
     if (open >= joinsMax) {
-      const busy = { code: "BUSY", message: "Too many joins are under way here.", retryAfterS: 5 };
+      const busy = { code: "BUSY", message: "Too many joins are under way here.", retryAfterS: 5 } as const;
       return reply.status(503).header("retry-after", "5").send(refusedJson(busy));
     }
     open++;
@@ -223,7 +224,8 @@ function addVerb(app: FastifyInstance, name: VerbName, options: Guarded, opens: 
     // The body is left out: nothing says which part of one that does not fit is a secret.
     onError: async (request, _reply, { statusCode = 500 }) => {
       const actor = method === "GET" ? undefined : callers.get(request)?.actor;
-      const refusal = statusCode < 500 ? { code: "REQUEST_INVALID", message: "The input was not valid." } : broken;
+      const refusal =
+        statusCode < 500 ? ({ code: "REQUEST_INVALID", message: "The input was not valid." } as const) : broken;
       if (actor === undefined) return;
       await recordOrder(options.ask, orderOf(name, request.params as object, actor, options.tokens), refusal);
     },
@@ -275,5 +277,5 @@ function sendJson(reply: FastifyReply, answer: AnswerJson): FastifyReply {
   if (answer.answer !== "refused") return reply.send(answer);
   const { code, retryAfterS } = answer.refusal;
   if (retryAfterS !== undefined) void reply.header("retry-after", String(retryAfterS));
-  return reply.status(httpStatusOf(code)).send(answer);
+  return reply.status(errorOf(code).http).send(answer);
 }

@@ -57,7 +57,11 @@ export interface WebParts {
 }
 
 /** With a link a session could outlive its end, and pass for a new sign-in. */
-const noLinkForPages = { code: "FORBIDDEN", message: "A browser cannot sign another one in.", next: "vigocli web" };
+const noLinkForPages: Refusal = {
+  code: "FORBIDDEN",
+  message: "A browser cannot sign another one in.",
+  next: "vigocli web",
+};
 
 export function answerWebVerb(
   name: WebVerb,
@@ -78,14 +82,14 @@ export function answerWebVerb(
       const text = fingerprint();
       if (text !== null) return { answer: "license-fingerprint", fingerprint: text };
       const message = "The machine has no machine id, which its fingerprint needs.";
-      const refusal = { code: "FINGERPRINT_INCOMPLETE", message, next: "vigocli license fingerprint" };
+      const refusal: Refusal = { code: "FINGERPRINT_INCOMPLETE", message, next: "vigocli license fingerprint" };
       return { answer: "refused", refusal, row: null };
     }
     case "web-sessions-end": {
       const { session, dryRun: isDryRun } = input as z.output<(typeof webInputs)["web-sessions-end"]>;
       const found = sessions.list().filter(({ id }) => session === null || id === session);
       if (session !== null && found.length === 0) {
-        const refusal = { code: "SESSION_UNKNOWN", message: "There is no such session.", value: session };
+        const refusal: Refusal = { code: "SESSION_UNKNOWN", message: "There is no such session.", value: session };
         return { answer: "refused", refusal: { ...refusal, next: "vigocli web sessions" }, row: null };
       }
       if (!isDryRun) sessions.end(session);

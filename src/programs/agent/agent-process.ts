@@ -3,6 +3,7 @@
  *
  *   started --due, replies, runs, pushes--> ... --stop--> ends the run under way --> stopped
  */
+import type { ErrorCode } from "../../core/kernel/errors/catalog.ts";
 import { Malformed } from "../../core/kernel/bytes.ts";
 import { toMs, type Micros } from "../../core/kernel/time.ts";
 import {
@@ -206,7 +207,8 @@ export class AgentProcess {
   #onPolicyRefused(refused: RefusedPolicy | null): void {
     const { log } = this.#options.host;
     if (refused === null) log.info("the policy of the bolt can be read again");
-    else if (!refused.why.startsWith("POLICY_TOO_NEW")) log.error("the policy is refused", { why: refused.why });
+    else if (!refused.why.startsWith("POLICY_TOO_NEW" satisfies ErrorCode))
+      log.error("the policy is refused", { why: refused.why });
     else log.error("the policy cannot be read; the one before goes on", { why: refused.why });
     this.#options.host.saveRefusedPolicy(refused);
   }
@@ -263,7 +265,7 @@ export class AgentProcess {
     if (gate === null || (reply.type !== "same" && reply.type !== "policy")) return reply;
     if (request.type === "check-in" && request.adoptionRequest === null)
       return gate.pass(reply, request.hostname, this.#policy);
-    const refusal = { code: "ANSWER_INVALID", message: "The bolt serves a policy where none was asked for." };
+    const refusal = { code: "ANSWER_INVALID", message: "The bolt serves a policy where none was asked for." } as const;
     return gate.isOn() ? { type: "refused", refusal } : reply;
   }
 
@@ -275,7 +277,7 @@ export class AgentProcess {
       return { ok: false, why: "late" };
     }
     if (response.why !== "busy") return { ok: false, why: response.why };
-    const refusal = { code: "BUSY", message: `The bolt says: ${response.detail}.` };
+    const refusal = { code: "BUSY", message: `The bolt says: ${response.detail}.` } as const;
     return { ok: true, reply: { type: "wait", retryMs: response.retryMs, refusal } };
   }
 

@@ -7,7 +7,7 @@ import type { Catalog } from "../../core/policy/live.ts";
 import { wallMs } from "../../adapters/os/clock.ts";
 import { apply, type ApplyOptions } from "./apply.ts";
 import { refreshesInFile } from "./resources/pending-refreshes.ts";
-import type { Refusal } from "../../core/kernel/refusal.ts";
+import { codedLine, type Refusal } from "../../core/kernel/refusal.ts";
 import type { Resource } from "../../core/policy/resource.ts";
 import { refusalLine } from "./resources/resource-refusal.ts";
 
@@ -69,6 +69,6 @@ function resourcesOf({ bytes }: Catalog): readonly Resource[] | string {
   const read = decodeCatalog(bytes);
   // A bolt sends only policies that it can read, so this agent is older than its bolt.
   return read instanceof Malformed
-    ? `POLICY_UNREADABLE: This vigo cannot read its policy (${read.message}); upgrade it.`
+    ? codedLine("POLICY_UNREADABLE", `This vigo cannot read its policy (${read.message}); upgrade it.`)
     : read;
 }

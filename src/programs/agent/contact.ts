@@ -2,6 +2,7 @@
  * Whether an agent is served by its bolt, for `vigo status`; if not, since when and why. Saved only when it changes, so
  * an idle agent writes nothing.
  */
+import { codedLine } from "../../core/kernel/refusal.ts";
 import type { AgentReply } from "../../core/fleet-model/agent.ts";
 import { wallMs } from "../../adapters/os/clock.ts";
 import type { Connections } from "./running-agent.ts";
@@ -64,7 +65,7 @@ export class ContactRecorder {
   #onPlaced(given: string): void {
     if (given === this.#state.loadPlace()?.receipt.message.hostname) return;
     const next = `vigo rename ${given} --token TEXT, or, if that is another machine, ${newKeyCommand}`;
-    this.#save(`HOSTNAME_ON_RECORD: Its key is on record as ${given}. Next: ${next}`);
+    this.#save(codedLine("HOSTNAME_ON_RECORD", `Its key is on record as ${given}. Next: ${next}`));
   }
 
   #save(trouble: string | null): void {

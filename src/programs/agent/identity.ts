@@ -4,6 +4,7 @@
  */
 import { rmSync } from "node:fs";
 import { join } from "node:path";
+import { hasTrait } from "../../core/kernel/errors/catalog.ts";
 import { createEd25519 } from "../../adapters/crypto/ed25519.ts";
 import { Refused } from "../../adapters/os/refused.ts";
 import type { SavedEnrollment } from "../../core/agent/machine.ts";
@@ -14,18 +15,6 @@ import { endpointsAt } from "./options.ts";
 import { placeIn } from "./run.ts";
 import { StateDir } from "./state-dir.ts";
 import { pinAtEnrollment } from "./authors/pin.ts";
-
-/** Refusals after which no bolt has given the machine the name. */
-const denials: ReadonlySet<string> = new Set([
-  "VOUCHER_REFUSED",
-  "VOUCHER_EXPIRED",
-  "IDENTITY_CONFLICT",
-  "NO_OWNER",
-  "BOLTS_BEHIND",
-  "BOLT_NOT_ACCEPTED",
-  "HOSTNAME_ON_RECORD",
-  "ENVOY_REMOVED",
-]);
 
 /** Returns the hostname that it had, and its place. Throws `Refused` as `enroll` does, and NOT_ENROLLED. */
 export async function rename(options: AskOptions): Promise<{ readonly from: string; readonly place: SavedEnrollment }> {
@@ -48,7 +37,7 @@ export async function rename(options: AskOptions): Promise<{ readonly from: stri
       return { from, place };
     } catch (caught) {
       if (!(caught instanceof Refused)) throw caught;
-      if (denials.has(caught.refusal.code)) state.saveAskedNames(from, earlier);
+      if (hasTrait(caught.refusal.code, "hostname-denied")) state.saveAskedNames(from, earlier);
       throw asRename(caught, held);
     }
   } finally {
@@ -99,7 +88,7 @@ export async function enrollWithNewKey(options: AskOptions): Promise<SavedEnroll
     const earlier = next.loadPlace();
     if (earlier !== null && earlier.receipt.message.hostname !== options.hostname.toLowerCase()) discard();
     const place = await enroll({ ...options, state: next, isReenrollment: true }).catch((caught: unknown) => {
-      if (!(caught instanceof Refused) || !denials.has(caught.refusal.code)) throw caught;
+      if (!(caught instanceof Refused) || !hasTrait(caught.refusal.code, "hostname-denied")) throw caught;
       // Copies of this disk would share a key that is left here.
       if (caught.refusal.code !== "HOSTNAME_ON_RECORD") discard();
       throw asCopy(caught);

@@ -3,8 +3,9 @@
  * 2 bad usage or input, 4 refused, 5 no answer, 6 conflict.
  */
 import { Command, CommanderError } from "commander";
+import { errorOf } from "../../core/kernel/errors/catalog.ts";
 import { paintFor } from "../../adapters/terminal/colors.ts";
-import { exitCodeOf, exitCodes, type ExitCode } from "../../adapters/terminal/exit-codes.ts";
+import { exitCodes, type ExitCode } from "../../core/kernel/errors/exit-codes.ts";
 import { ignoreClosedOutput } from "../../adapters/terminal/closed-output.ts";
 import { endProcess } from "../../adapters/terminal/end-process.ts";
 import { usageText } from "../../adapters/terminal/usage-text.ts";
@@ -288,6 +289,6 @@ async function runCommand(options: CommonFlags, command: () => Promise<number>):
     if (!(caught instanceof Refused)) throw caught;
     const paint = paintFor("auto", { isTerminal: process.stderr.isTTY === true, environment: process.env });
     process.stderr.write(refusalText(withFolders(caught.refusal, options), paint));
-    process.exitCode = exitCodeOf(caught.refusal.code);
+    process.exitCode = errorOf(caught.refusal.code).exit;
   }
 }

@@ -3,9 +3,10 @@
  * report.
  */
 import { setImmediate as nextTurn } from "node:timers/promises";
+import { errorOf } from "../../core/kernel/errors/catalog.ts";
 import type { AppliedRun, ResourceOutcome } from "../../core/fleet-model/run.ts";
 import type { AgentReply } from "../../core/fleet-model/agent.ts";
-import { exitCodeOf, exitCodes, type ExitCode } from "../../adapters/terminal/exit-codes.ts";
+import { exitCodes, type ExitCode } from "../../core/kernel/errors/exit-codes.ts";
 import type { SavedEnrollment } from "../../core/agent/machine.ts";
 import type { DeferredStep } from "./apply.ts";
 import type { Log } from "../../adapters/os/log.ts";
@@ -155,7 +156,7 @@ interface Progress {
 function exitOf({ reply, applied, isServed }: Progress): ExitCode {
   if (applied !== null && (applied.error !== null || applied.counts.failed > 0)) return exitCodes.failed;
   if (isServed) return exitCodes.done;
-  return reply?.type === "refused" ? exitCodeOf(reply.refusal.code) : exitCodes.timedOut;
+  return reply?.type === "refused" ? errorOf(reply.refusal.code).exit : exitCodes.timedOut;
 }
 
 export function machineOf({ state, root }: Pick<RunOptions, "state" | "root">, place: SavedEnrollment): Machine {

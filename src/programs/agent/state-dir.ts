@@ -5,6 +5,7 @@
 import { createHash, randomBytes } from "node:crypto";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import type { RefusalCode } from "../../core/kernel/refusal.ts";
 import type { KeyPair, SignatureScheme } from "../../core/driver/keys.ts";
 import { Malformed } from "../../core/kernel/bytes.ts";
 import { sanitizeForTerminal } from "../../core/kernel/text.ts";
@@ -40,7 +41,7 @@ const askedNamesMax = 16;
 const intervalMaxMs = 7 * 24 * 3_600_000;
 
 /** The disk is full, read-only or broken: what it holds may still be read. */
-const unwritable: ReadonlySet<string> = new Set(["STORAGE_READONLY", "STORAGE_FAILED"]);
+const unwritable: ReadonlySet<RefusalCode> = new Set(["STORAGE_READONLY", "STORAGE_FAILED"]);
 
 /** Files that the agent can do without. */
 type OptionalFile = "cadence" | "spread" | "contact" | "unfinished" | "refused" | "renaming";

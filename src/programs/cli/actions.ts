@@ -1,11 +1,12 @@
 /** Attaches actions to commands: every action gets a session, and mutations get --dry-run and --yes. */
 import type { Command } from "commander";
+import { errorOf } from "../../core/kernel/errors/catalog.ts";
 import { Refused } from "../../adapters/os/refused.ts";
-import { exitCodeOf, exitCodes } from "../../adapters/terminal/exit-codes.ts";
+import { exitCodes } from "../../core/kernel/errors/exit-codes.ts";
 import type { HeadingLine, Listing } from "../../adapters/terminal/listing.ts";
 import { redrawOn, writeOnChange } from "../../adapters/terminal/redraw.ts";
 import { refusalText } from "../../adapters/terminal/refusal-text.ts";
-import type { Refusal } from "../../core/kernel/refusal.ts";
+import type { Refusal, RefusalCode } from "../../core/kernel/refusal.ts";
 import type { AnswerJson } from "../admin-api/answer-json.ts";
 import { ClientRefused } from "../admin-api/client.ts";
 import type { CliHost } from "./host.ts";
@@ -235,7 +236,7 @@ async function frameOf(session: Session, read: () => Promise<void> | void, isFir
 }
 
 /** Whether the same request may succeed later. */
-export function isTemporary(code: string): boolean {
-  const exit = exitCodeOf(code);
+export function isTemporary(code: RefusalCode): boolean {
+  const exit = errorOf(code).exit;
   return exit === exitCodes.failed || exit === exitCodes.partial || exit === exitCodes.timedOut;
 }

@@ -3,9 +3,10 @@
  * printed here on stderr, as JSON with -o json (CL-2).
  */
 import { Command, CommanderError } from "commander";
+import { errorOf } from "../../core/kernel/errors/catalog.ts";
 import { ClientRefused } from "../admin-api/client.ts";
 import { apiDescription } from "../admin-api/http/http-errors.ts";
-import { exitCodeOf, exitCodes, type ExitCode } from "../../adapters/terminal/exit-codes.ts";
+import { exitCodes, type ExitCode } from "../../core/kernel/errors/exit-codes.ts";
 import { refusalJson } from "../../adapters/terminal/output-formats.ts";
 import { refusalText } from "../../adapters/terminal/refusal-text.ts";
 import { usageMessage } from "../../adapters/terminal/usage-text.ts";
@@ -131,7 +132,7 @@ function ended(caught: unknown, args: readonly string[], program: Command, host:
   const isOfInput = caught.refusal.next === apiDescription;
   tell(isOfInput ? { ...caught.refusal, next: helpOf(commandIn(args, program).command) } : caught.refusal, args, host);
   const isTimeout = caught instanceof ClientRefused && caught.isTimeout;
-  return isTimeout ? exitCodes.timedOut : exitCodeOf(caught.refusal.code);
+  return isTimeout ? exitCodes.timedOut : errorOf(caught.refusal.code).exit;
 }
 
 function tell(refusal: Refusal, args: readonly string[], host: CliHost): void {

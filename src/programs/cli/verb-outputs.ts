@@ -2,6 +2,7 @@
  * The output of each command with `-o json`, by its name. docs/schemas/vigocli.schema.json is made of these types,
  * which are those of the REST answers or written out here; tests compare it with real output (CL-17).
  */
+import type { RefusalCode } from "../../core/kernel/refusal.ts";
 import type { BackupJson } from "./backup/backup-file.ts";
 import type { RestoredJson, VerifiedJson } from "./backup/restore.ts";
 import type { AnswerJson } from "../admin-api/answer-json.ts";
@@ -220,7 +221,7 @@ type Removed = DryRunFields & {
     /** When its bolt last saw it; null without --since. */
     readonly seenMs: number | null;
     /** Why it stayed in the fleet; null when it is out, or would be. */
-    readonly refusal: { readonly code: string; readonly message: string } | null;
+    readonly refusal: { readonly code: RefusalCode; readonly message: string } | null;
   }[];
 };
 type Published = MutationOutput<

@@ -5,6 +5,7 @@
 import { existsSync, statSync } from "node:fs";
 import { copyFile, link, mkdir, readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
+import { hasTrait } from "../../core/kernel/errors/catalog.ts";
 import { collect } from "../../adapters/backup/collect.ts";
 import { withWaysBack } from "../../adapters/backup/database-health.ts";
 import type { ServerConfig } from "../../adapters/config/server-config.ts";
@@ -32,7 +33,7 @@ export async function* backupOf(
   if (whyEmpty !== null) throw new Refused(whyEmpty);
   const requireSound = (refusal: Refusal | null): void => {
     const damage = refusal === null ? null : withWaysBack(refusal, config);
-    if (damage === null || damage.code.startsWith("DATABASE_")) onChecked(damage);
+    if (damage === null || hasTrait(damage.code, "database")) onChecked(damage);
     if (damage !== null) throw new Refused(damage);
   };
   const { dataDir } = config;

@@ -28,7 +28,7 @@ export function dataDirRefusal(
   if (founding?.body.kind !== "genesis" || isStandaloneGenesis(founding.origin, founding.body.recoveryKey)) return null;
   const { spannerId } = founding.body;
   if (spannerId === pairId && (config.mode === "spanner" || isStillPair(rows, self))) return null;
-  const value = { code: "SPANNER_CHANGED", value: spannerId };
+  const value = { code: "SPANNER_CHANGED", value: spannerId } as const;
   if (config.mode === "standalone") {
     const message = "This data directory belongs to a bolt of a spanner, and server.yaml says standalone.";
     return { ...value, message, next: "spanner.mode: spanner in server.yaml, or another data_dir" };

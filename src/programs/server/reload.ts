@@ -64,7 +64,7 @@ export async function reload(
   const config = readConfig();
   if (config === null) {
     log.error("server.yaml has problems; nothing was changed");
-    const refusal = {
+    const refusal: Refusal = {
       code: "CONFIG_INVALID",
       message: "server.yaml has problems.",
       next: "vigocli config validate",

@@ -16,7 +16,11 @@ export function webPlaceOf(
     return { at: webListen === null ? "api" : "apart", files: readFiles() };
   } catch (caught) {
     const next = "install Vigo Spanner anew (in a checkout: npm ci), and restart the server";
-    const why = { code: "PAGES_MISSING", message: "The files of the pages are not where they were installed.", next };
+    const why = {
+      code: "PAGES_MISSING",
+      message: "The files of the pages are not where they were installed.",
+      next,
+    } as const;
     log.error("the files of the pages cannot be read, so there are no pages", { code: why.code, err: caught, next });
     return { at: "off", why };
   }

@@ -10,6 +10,7 @@ import { tmpdir } from "node:os";
 import { dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
+import { codedLine } from "../../core/kernel/refusal.ts";
 import {
   eventually,
   expectAnswer,
@@ -91,7 +92,7 @@ ${`${called} --once`.padEnd(23)}  ends with 0 when all has converged, with 1 whe
     process.exit(0);
   } catch {
     const given = JSON.stringify(process.argv.slice(2).join(" "));
-    process.stderr.write(`BAD_USAGE: There is no such option. Value: ${given}. Next: ${called} --help\n`);
+    process.stderr.write(codedLine("BAD_USAGE", `There is no such option. Value: ${given}. Next: ${called} --help\n`));
     process.exit(2);
   }
 }

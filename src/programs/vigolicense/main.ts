@@ -3,6 +3,7 @@
  * Exit codes: 0 done, 1 failed, 2 bad usage or input, 4 the inspected license is not good.
  */
 import { Command, CommanderError } from "commander";
+import { hasTrait } from "../../core/kernel/errors/catalog.ts";
 import { countText } from "../../adapters/wording/amount-text.ts";
 import { exitOnClosedOutput } from "../../adapters/terminal/closed-output.ts";
 import { usageText } from "../../adapters/terminal/usage-text.ts";
@@ -23,9 +24,6 @@ import {
 } from "./license-work.ts";
 
 const tools: LicenseTools = { signatures: createEd25519(), nowMs: Date.now() };
-
-/** Codes of failures that are the machine's, not the user's. */
-const machineFailures = /^STORAGE_/;
 
 function program(): Command {
   const root = new Command("vigolicense")
@@ -168,7 +166,7 @@ function main(args: readonly string[]): void {
     if (caught instanceof CommanderError) process.exitCode = caught.exitCode === 0 ? 0 : 2;
     else if (caught instanceof Refused) {
       tell(caught.refusal);
-      process.exitCode = machineFailures.test(caught.refusal.code) ? 1 : 2;
+      process.exitCode = hasTrait(caught.refusal.code, "storage") ? 1 : 2;
     } else throw caught;
   }
 }

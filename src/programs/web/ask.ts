@@ -1,4 +1,5 @@
 /** Asks this bolt over the same REST API as vigocli, by the session of this browser. */
+import type { RefusalCode } from "../../core/kernel/refusal.ts";
 import type { AnswerJson } from "../admin-api/answer-json.ts";
 import { printable } from "./printable.ts";
 import { planHeader, type PageSession } from "../admin-api/web/page-orders.ts";
@@ -12,7 +13,7 @@ const headers = { "vigo-page": "1" };
 /** A refusal of the server, as its answer tells it. */
 export class RefusedByServer extends Error {
   override readonly name = "RefusedByServer";
-  readonly code: string;
+  readonly code: RefusalCode;
   readonly next: string | undefined;
   readonly retryAfterS: number | undefined;
 

@@ -41,8 +41,6 @@ import { ownSpannerId } from "./pairing.ts";
 import { hasPeers } from "../../roster/pairs.ts";
 
 const joinTimeout = ofMs(10_000);
-/** Refusals that another member may not repeat, besides those that leave the invite undecided. */
-const memberSpecific: ReadonlySet<string> = new Set(["WRONG_SPANNER"]);
 
 const mintForgotten = "the bolt that minted it does not know it any more, as after a restore from a backup";
 
@@ -196,7 +194,8 @@ function onRefused(
   // This is the minter, by its pin: it wrote the MINT before it gave the bundle out, and now does not hold it.
   const refusal = isForgotten ? refusals.inviteVoid(join.bundle.mint, mintForgotten) : reply.refusal;
   if (refusal.code === "TOKEN_UNCERTAIN") rememberUncertain(room.state, pairOf(join, ctx));
-  if (isForgotten || !settlesInvite(refusal) || memberSpecific.has(refusal.code))
+  // After WRONG_SPANNER, another address may still lead to a member of the right spanner.
+  if (isForgotten || !settlesInvite(refusal) || refusal.code === "WRONG_SPANNER")
     return tryNextUrl({ weight: weights.undecided, refusal }, join, room, ctx);
   room.state.uncertain.delete(pairOf(join, ctx));
   failJoin(refusal, reply.row, join, room, ctx);

@@ -17,6 +17,7 @@
  *      |------unreachable, nothing sent---> TOKEN_UNVERIFIABLE, or TOKEN_UNCERTAIN if it once was
  *      `------lost after it was sent------> TOKEN_UNCERTAIN, until an ADMIT or the minter's own refusal
  */
+import { hasTrait } from "../../kernel/errors/catalog.ts";
 import { assertNever } from "../../kernel/assert.ts";
 import type { BoltId } from "../../kernel/id.ts";
 import type { Refusal } from "../../kernel/refusal.ts";
@@ -163,21 +164,10 @@ function endAdmission(order: AdmitOrder, room: MembershipRoom): Extract<PendingA
 }
 
 const relayTimeoutMax = ofMs(8_000);
-/** Refusals that leave the invite undecided: an uncertain one stays uncertain. */
-const undecided: ReadonlySet<string> = new Set([
-  "BUSY",
-  "RATE_LIMITED",
-  "STORAGE_READONLY",
-  "STANDBY_AWAITED",
-  "NOT_A_MEMBER",
-  "NOT_SUPPORTED",
-  "TOKEN_UNVERIFIABLE",
-  "TOKEN_UNCERTAIN",
-]);
 
-/** Whether a refusal settles what became of an invite. */
+/** Whether a refusal settles what became of an invite. If it does not, an uncertain invite stays uncertain. */
 export function settlesInvite(refusal: Refusal): boolean {
-  return !undecided.has(refusal.code);
+  return !hasTrait(refusal.code, "try-another-bolt") && !hasTrait(refusal.code, "invite-undecided");
 }
 
 /** Relays the proof to the minter; a relayed proof is not relayed again. */

@@ -14,6 +14,7 @@
  *             --B does not answer--> B named --> B done
  *   all done --> the REMOVE is queued
  */
+import { hasTrait } from "../../kernel/errors/catalog.ts";
 import { required } from "../../kernel/assert.ts";
 import type { BoltId, RowId } from "../../kernel/id.ts";
 import { done, refused, type Outcome, type Refusal } from "../../kernel/refusal.ts";
@@ -221,15 +222,6 @@ function callElder(continuation: ElderContinuation, ctx: MembershipContext): voi
   ctx.call({ bolt: elder }, { type: "remove", target, cut }, elderTimeout, { ...continuation, forCall: call });
 }
 
-/** Refusals that another elder may not repeat. */
-const temporary: ReadonlySet<string> = new Set([
-  "BUSY",
-  "RATE_LIMITED",
-  "STORAGE_READONLY",
-  "STANDBY_AWAITED",
-  "NOT_SUPPORTED",
-]);
-
 /**
  * The elder removed the target, refused, or did not answer. The next one is tried unless this one may have removed it.
  */
@@ -239,7 +231,8 @@ export function onElderReply(outcome: CallOutcome, continuation: ElderContinuati
     const order = { type: "remove", target } as const;
     return answerRemoteOrder({ call, order, by: elder, row: outcome.reply.row, rounds: 0 }, ctx);
   }
-  const isTurnedAway = outcome.ok && outcome.reply.type === "refused" && temporary.has(outcome.reply.refusal.code);
+  const isTurnedAway =
+    outcome.ok && outcome.reply.type === "refused" && hasTrait(outcome.reply.refusal.code, "try-another-bolt");
   if (outcome.ok && outcome.reply.type === "refused" && !isTurnedAway) {
     const { refusal, row } = outcome.reply;
     return ctx.respond(call, { type: "refused", refusal, row });

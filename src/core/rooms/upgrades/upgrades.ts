@@ -202,6 +202,6 @@ function onRelayed(call: CallId, name: string, outcome: CallOutcome, ctx: Contex
     return ctx.refuse(call, { code: "OWNER_UNAVAILABLE", message, next: "vigocli spanner status" });
   }
   const message = `The bolt ${name} is of a release that upgrades no agents.`;
-  const tooOld = { code: "BOLT_TOO_OLD", message, next: "upgrade that bolt first" };
+  const tooOld: Refusal = { code: "BOLT_TOO_OLD", message, next: "upgrade that bolt first" };
   ctx.refuse(call, reply.refusal.code === "REQUEST_INVALID" ? tooOld : reply.refusal);
 }

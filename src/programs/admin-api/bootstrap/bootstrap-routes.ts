@@ -73,7 +73,7 @@ function sendFile(reply: FastifyReply, file: AgentFile, downloads: Downloads, re
   const asked = (headers["if-range"] ?? etag) === etag ? rangeOf(headers.range, file.size) : null;
   const { start, end } = asked ?? { start: 0, end: file.size };
   if (asked !== null && start >= end) {
-    const refusal = { code: "BAD_USAGE", message: "The file has no such range.", next: "ask without Range" };
+    const refusal: Refusal = { code: "BAD_USAGE", message: "The file has no such range.", next: "ask without Range" };
     return refuse(reply.header("content-range", `bytes */${file.size}`), 416, refusal);
   }
   const body = method === "HEAD" ? undefined : downloads.open(file, { start, end }, socket.remoteAddress ?? "");

@@ -1,13 +1,13 @@
 /** The route that sends a server's backup. It is no verb: its answer is a stream, and no page may ask for it (BK-4). */
 import { pipeline } from "node:stream/promises";
 import type { FastifyInstance, FastifyReply } from "fastify";
+import { errorOf } from "../../../core/kernel/errors/catalog.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import type { Refusal } from "../../../core/kernel/refusal.ts";
 import { roleRefusal } from "../../../core/protocol/access.ts";
 import { refusedJson } from "../answer-json.ts";
 import type { Caller } from "../access/caller.ts";
 import { unauthorized, type Guard } from "../access/guard.ts";
-import { httpStatusOf } from "./http-errors.ts";
 import { vouchFor } from "./https-app.ts";
 import { recordOrder, type AskBolt } from "../journaling.ts";
 
@@ -79,5 +79,5 @@ async function send(archive: AsyncGenerator<Uint8Array>, reply: FastifyReply, ca
 
 function refuse(reply: FastifyReply, refusal: Refusal): FastifyReply {
   if (refusal.retryAfterS !== undefined) void reply.header("retry-after", String(refusal.retryAfterS));
-  return reply.status(httpStatusOf(refusal.code)).send(refusedJson(refusal));
+  return reply.status(errorOf(refusal.code).http).send(refusedJson(refusal));
 }

@@ -10,6 +10,7 @@ import type { IncomingMessage, Server } from "node:http";
 import type { Socket } from "node:net";
 import { WebSocketServer, type WebSocket } from "ws";
 import { z } from "zod";
+import { errorOf } from "../../../core/kernel/errors/catalog.ts";
 import { invariant } from "../../../core/kernel/assert.ts";
 import type { Refusal } from "../../../core/kernel/refusal.ts";
 import type { AnswerJson } from "../answer-json.ts";
@@ -74,7 +75,7 @@ export function addLive(server: Server, options: LiveOptions): LivePages {
     // A socket that breaks while it is refused must not end the server.
     socket.on("error", () => undefined);
     const admitted = pages.size < options.socketsMax ? options.admit(request) : tooMany;
-    if (!("actor" in admitted)) return refuseSocket(socket, statuses[admitted.code] ?? "403 Forbidden", admitted);
+    if (!("actor" in admitted)) return refuseSocket(socket, errorOf(admitted.code).http, admitted);
     upgrades.handleUpgrade(request, socket, head, (opened) => {
       const page = new LivePage(opened, questions, admitted);
       vouchFor(socket);
@@ -100,11 +101,6 @@ function questionKey({ actor }: Caller, address: string): string {
 }
 
 const tooMany: Refusal = { code: "BUSY", message: "Too many pages are open here.", retryAfterS: 30 };
-const statuses: Readonly<Record<string, string>> = {
-  BUSY: "503 Service Unavailable",
-  NOT_FOUND: "404 Not Found",
-  UNAUTHORISED: "401 Unauthorized",
-};
 
 interface FollowedQuestion {
   /** With whom it is for in front, see `questionKey`. */

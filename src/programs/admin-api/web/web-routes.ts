@@ -131,7 +131,7 @@ export function addSigns(app: FastifyInstance, { place, url }: Pick<WebOptions, 
     app.get(path, { schema: hidden }, (request, reply) => {
       if (place.at === "off") return reply.status(404).send(refusedJson(place.why));
       const elsewhere = url();
-      const refusal = { code: "PAGES_ELSEWHERE", message: `The pages of this server are at ${elsewhere}.` };
+      const refusal: Refusal = { code: "PAGES_ELSEWHERE", message: `The pages of this server are at ${elsewhere}.` };
       return reply.status(307).header("location", `${elsewhere}${request.url}`).send(refusedJson(refusal));
     });
   }

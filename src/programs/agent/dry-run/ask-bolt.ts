@@ -33,7 +33,12 @@ export async function askBolt(send: Send, endpoint: BoltEndpoint, question: DryR
   }
   if (!("isUnknownMethod" in response)) return { type: "wait", retryMs: 0, refusal: silence(response.detail) };
   const message = "The bolt of this machine is of an older release, which gives no policy for a dry run.";
-  const refusal = { code: boltTooOld, message, value: endpoint.addresses.join(", "), next: "upgrade that bolt" };
+  const refusal = {
+    code: boltTooOld,
+    message,
+    value: endpoint.addresses.join(", "),
+    next: "upgrade that bolt",
+  } as const;
   return { type: "refused", refusal };
 }
 

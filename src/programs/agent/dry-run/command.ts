@@ -6,7 +6,7 @@ import { createEd25519 } from "../../../adapters/crypto/ed25519.ts";
 import { envoyTlsOf } from "../../../adapters/crypto/envoy-certificate.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { countsText, outcomeText } from "../../../adapters/wording/dry-run-text.ts";
-import { exitCodes, type ExitCode } from "../../../adapters/terminal/exit-codes.ts";
+import { exitCodes, type ExitCode } from "../../../core/kernel/errors/exit-codes.ts";
 import type { DryRunCatalog } from "../../../core/fleet-model/dry-run.ts";
 import type { Machine } from "../catalog-run.ts";
 import { badUsage } from "../options.ts";

@@ -4,25 +4,22 @@
  */
 import { readdirSync } from "node:fs";
 import { basename } from "node:path";
+import type { Trait } from "../../../core/kernel/errors/kinds.ts";
+import type { RefusalCode } from "../../../core/kernel/refusal.ts";
+import { errorOf, hasTrait } from "../../../core/kernel/errors/catalog.ts";
 import { resourceId, type CommandResource, type Resource } from "../../../core/policy/resource.ts";
 import type { CheckResult } from "../resources/context.ts";
 import { foldersAbove } from "../../../core/policy/subject.ts";
 import { unlessRefused, type PlannedTree } from "./planned-tree.ts";
 import { isConstant, pathsIn, readsOnlyNamed, wordsIn } from "./shell-text.ts";
 
-/** Failures that lie in the policy or in how the agent is run, so that nothing earlier in a run mends them. */
-const lasting = /_IN_ROOT$|NEEDS_ROOT$|_NAME$|^TEMPLATE_|^(?:MODE|LINE|CRON|GUARD|TARGET|ACCOUNT)_BAD$/u;
-const alsoLasting: ReadonlySet<string> = new Set(["PATH_OWN", "LINK_LEAVES_ROOT", "NO_APT", "NO_SYSTEMD", "INTERNAL"]);
-/** Failures for want of something that a package may bring. */
-const wanting = /^NO_|_UNKNOWN$|^SERVICE_|^(?:LINE_NO_PLACE|PACKAGE_FAILED|PACKAGE_VIRTUAL|NAME_SERVICE)$/u;
-
 const unitFolders = ["/etc/systemd", "/run/systemd", "/lib/systemd", "/usr/lib/systemd", "/usr/local/lib/systemd"];
-/** The files that decide about a failure, by the beginning of its code. */
-const settings: ReadonlyMap<string, readonly string[]> = new Map([
-  ["SERVICE", [...unitFolders, "/etc/init.d"]],
-  ["PACKAGE", ["/etc/apt"]],
-  ["USER", ["/etc/passwd", "/etc/nsswitch.conf"]],
-  ["GROUP", ["/etc/group", "/etc/nsswitch.conf"]],
+/** The files that decide about a failure, by the trait of its code. */
+const settings: ReadonlyMap<Trait, readonly string[]> = new Map([
+  ["service-settings", [...unitFolders, "/etc/init.d"]],
+  ["package-settings", ["/etc/apt"]],
+  ["user-settings", ["/etc/passwd", "/etc/nsswitch.conf"]],
+  ["group-settings", ["/etc/group", "/etc/nsswitch.conf"]],
 ]);
 
 const accountFiles = ["passwd", "shadow", "group", "gshadow", "subuid", "subgid"].map((name) => `/etc/${name}`);
@@ -76,16 +73,16 @@ export class Doubts {
   }
 
   /** Why a failure may be gone when its turn comes. */
-  ofFailure(resource: Resource, code: string): string | null {
-    if (lasting.test(code) || alsoLasting.has(code)) return null;
+  ofFailure(resource: Resource, code: RefusalCode): string | null {
+    if (hasTrait(code, "lasting")) return null;
     const { any, command, install, removal, service } = this.#last;
     if (code === "GUARD_FAILED") return mayDo(any, "change what its guard says");
-    const byPackage = wanting.test(code) ? (install ?? removal) : removal;
+    const byPackage = hasTrait(code, "package-may-mend") ? (install ?? removal) : removal;
     // A service may be the directory that is down, or have the processes that keep a user from going.
     const byService = code === "NAME_SERVICE" || code === "ACCOUNT_FAILED" ? service : undefined;
     const related = this.#related(resource, "path" in resource ? resource.path : null);
     const other = related ?? byPackage ?? command ?? byService;
-    return this.#ofSettings(code.split("_")[0] ?? "") ?? mayDo(other, "change what it finds");
+    return this.#ofSettings(errorOf(code).traits) ?? mayDo(other, "change what it finds");
   }
 
   /** Why a resource that is as it should be now, or that differs, may not when its turn comes. */
@@ -106,7 +103,8 @@ export class Doubts {
     }
     // What earlier packages do to this one, apt has said.
     return (
-      mayDo(byName, "change it") ?? (differs && resource.ensure === "present" ? this.#ofSettings("PACKAGE") : null)
+      mayDo(byName, "change it") ??
+      (differs && resource.ensure === "present" ? this.#ofSettings(["package-settings"]) : null)
     );
   }
 
@@ -132,8 +130,8 @@ export class Doubts {
     return mayDo(unseen ?? (guards.every(readsOnlyNamed) ? undefined : any), "change what its guard says");
   }
 
-  #ofSettings(subject: string): string | null {
-    const changed = settings.get(subject)?.find((path) => this.#tree.isChanged(path));
+  #ofSettings(traits: readonly Trait[]): string | null {
+    const changed = traits.flatMap((trait) => settings.get(trait) ?? []).find((path) => this.#tree.isChanged(path));
     return changed === undefined ? null : `the run changes ${changed} first`;
   }
 

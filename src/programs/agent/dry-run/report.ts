@@ -1,4 +1,5 @@
 /** One dry run of a catalog on this machine, and its report cut to the size of a message (DY-11). */
+import { codedLine } from "../../../core/kernel/refusal.ts";
 import { dryRunLimits, type DryRunOutcome, type DryRunReport } from "../../../core/fleet-model/dry-run.ts";
 import { runLimits } from "../../../core/fleet-model/run.ts";
 import { encodeCatalog } from "../../../core/policy/codec.ts";
@@ -47,7 +48,11 @@ export async function lookAt(
   });
   if (cutAt === undefined) return { counts, outcomes, error };
   const why = isRemote ? `had used its ${dryRunLimits.machineMs / 1_000} seconds` : "was interrupted";
-  return { counts, outcomes, error: `DRY_RUN_CUT: The dry run ${why} at ${cutAt}; from there on nothing is known.` };
+  return {
+    counts,
+    outcomes,
+    error: codedLine("DRY_RUN_CUT", `The dry run ${why} at ${cutAt}; from there on nothing is known.`),
+  };
 }
 
 /** Failures stay first, and long details are cut before short ones. */

@@ -5,7 +5,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
-import { exitCodes } from "../../../adapters/terminal/exit-codes.ts";
+import { exitCodes } from "../../../core/kernel/errors/exit-codes.ts";
 import type { BoltEndpoint } from "../../../core/fleet-model/statement.ts";
 import { upgradeJob } from "../../../core/fleet-model/upgrade.ts";
 import { run, type RunOptions } from "../run.ts";

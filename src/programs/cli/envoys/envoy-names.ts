@@ -1,4 +1,5 @@
 /** Finds the envoy that a short name stands for (CL-29). A hostname or key that is on record always means itself. */
+import type { RefusalCode } from "../../../core/kernel/refusal.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { isKeyBeginning } from "../../../core/fleet-model/record.ts";
 import { parseHostname } from "../../../core/pattern/hostname.ts";
@@ -8,7 +9,7 @@ import { answerOf, type Session } from "../session.ts";
 export const envoyNames = "its hostname, its short name such as web1, or its key (ten digits are enough)";
 
 const namedMax = 5;
-const unknownCodes: ReadonlySet<string> = new Set(["ENVOY_UNKNOWN", "RUN_UNKNOWN", "ANSWERS_MISSING"]);
+const unknownCodes: ReadonlySet<RefusalCode> = new Set(["ENVOY_UNKNOWN", "RUN_UNKNOWN", "ANSWERS_MISSING"]);
 
 /** Whether hostnames can begin with the text. */
 function isNameBeginning(text: string): boolean {

@@ -2,6 +2,7 @@
  * `join --again`: a member that has lost its database asks the others for the member list. It needs no invite, which a
  * full pair or a primary that waits for its standby could not mint: its key is the proof (AD-29).
  */
+import type { RefusalCode } from "../../../core/kernel/refusal.ts";
 import { loadMemberMark, type MemberMark } from "../../../adapters/config/member-mark.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { fromHex } from "../../../core/kernel/hex.ts";
@@ -17,7 +18,17 @@ import { askStatus } from "./status.ts";
 type Member = MemberMark["others"][number];
 
 /** Refusals after which the next member may still say yes; one of an earlier release answers ALREADY_MEMBER. */
-const ofOneMember = /^(?:TOKEN_UN|PIN_MISMATCH|ALREADY_MEMBER|NOT_A_MEMBER|WRONG_SPANNER|STANDBY_AWAITED|RATE_|BUSY)/u;
+const ofOneMember = new Set<RefusalCode>([
+  "TOKEN_UNCERTAIN",
+  "TOKEN_UNVERIFIABLE",
+  "PIN_MISMATCH",
+  "ALREADY_MEMBER",
+  "NOT_A_MEMBER",
+  "WRONG_SPANNER",
+  "STANDBY_AWAITED",
+  "RATE_LIMITED",
+  "BUSY",
+]);
 
 /** Asks the members that this server remembers in turn, or those of `from`. Throws `Refused`. */
 export async function joinAgain(session: Session, input: Omit<VerbInput<"join">, "code">): Promise<AnswerJson> {
@@ -39,7 +50,7 @@ export async function joinAgain(session: Session, input: Omit<VerbInput<"join">,
       session.note("Warning: machines that were removed from this server may come back; see vigocli envoys list.");
       return joined;
     } catch (caught) {
-      if (!ofOneMember.test(refusalIn(caught).code)) throw caught;
+      if (!ofOneMember.has(refusalIn(caught).code)) throw caught;
       first ??= refusalIn(caught);
     }
   }

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import type { StatusJson } from "../../../adapters/status/status-json.ts";
 import { standingIn } from "../../../core/rooms/membership/standing.ts";
 import { boltIdOf, type BoltId } from "../../../core/kernel/id.ts";
-import type { Refusal } from "../../../core/kernel/refusal.ts";
+import type { Refusal, RefusalCode } from "../../../core/kernel/refusal.ts";
 import { Roster } from "../../../core/roster/roster.ts";
 import type { RosterView } from "../../../core/roster/view.ts";
 import { loadMemberMark } from "../../../adapters/config/member-mark.ts";
@@ -25,7 +25,7 @@ export interface KeyStatus {
   readonly hasLostDatabase?: boolean;
 }
 
-const damage = new Set(["IDENTITY_CORRUPT", "DATABASE_DAMAGED"]);
+const damage = new Set<RefusalCode>(["IDENTITY_CORRUPT", "DATABASE_DAMAGED"]);
 
 /** The data directory must be locked. Throws `Refused` for all errors but damage to these two files. */
 export async function readKeyStatus(dataDir: string): Promise<KeyStatus> {

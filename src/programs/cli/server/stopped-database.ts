@@ -3,6 +3,7 @@ import { randomUUID } from "node:crypto";
 import { existsSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { hasTrait } from "../../../core/kernel/errors/catalog.ts";
 import { hasStandby, loadCopyOf, withWaysBack } from "../../../adapters/backup/database-health.ts";
 import { loadMemberMark } from "../../../adapters/config/member-mark.ts";
 import type { ServerConfig } from "../../../adapters/config/server-config.ts";
@@ -43,8 +44,7 @@ async function databaseFinding(config: ServerConfig): Promise<Finding | null> {
     if (!(caught instanceof Refused || caught instanceof StoreRefused)) throw caught;
     const { refusal } = caught;
     if (refusal.code === "DATA_DISK_MISSING") return failedBy("disk", refusal);
-    if (refusal.code.startsWith("DATABASE_"))
-      return failedBy(check, withWaysBack({ ...refusal, value: folder }, config));
+    if (hasTrait(refusal.code, "database")) return failedBy(check, withWaysBack({ ...refusal, value: folder }, config));
     const next = "run this as root or the server's user, with room for a copy of the database in TMPDIR";
     return { check, result: "warning", says: `was not checked: ${refusal.message}`, next };
   }

@@ -1,5 +1,6 @@
 /** Moving a fleet within a pair: `server promote`, `peer switchover` and `peer return` (SB-30, SB-32). */
 import type { Command } from "commander";
+import type { RefusalCode } from "../../../core/kernel/refusal.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { countText } from "../../../adapters/wording/amount-text.ts";
 import { boltIn, primaryLines } from "../../../adapters/status/pair-text.ts";
@@ -22,7 +23,7 @@ interface MoveOptions extends MutationOptions {
   readonly rate: number;
 }
 
-const passingCodes: ReadonlySet<string> = new Set(["NOT_DEAD", "BUSY", "UNREACHABLE"]);
+const passingCodes: ReadonlySet<RefusalCode> = new Set(["NOT_DEAD", "BUSY", "UNREACHABLE"]);
 
 export function addFailoverCommands(root: Command, peer: Command, host: CliHost): void {
   const server = root.command("server").description("The role of this server.");

@@ -3,7 +3,7 @@ import { Refused } from "../../../adapters/os/refused.ts";
 import { reloadCommand } from "../../../adapters/status/finding.ts";
 import type { PairJson } from "../../../adapters/status/pair-json.ts";
 import type { StatusJson } from "../../../adapters/status/status-json.ts";
-import type { Refusal } from "../../../core/kernel/refusal.ts";
+import type { Refusal, RefusalCode } from "../../../core/kernel/refusal.ts";
 import type { Action } from "../actions.ts";
 import { refusalIn, type Session } from "../session.ts";
 import { askStatus } from "../members/status.ts";
@@ -29,7 +29,7 @@ export async function awaitBriefly({ host }: Session, holds: () => Promise<boole
 }
 
 const recoveryAdvice = "the same command with --recovery-key-file and the key that the first peer invite gave";
-const reworded: Readonly<Record<string, Partial<Refusal>>> = {
+const reworded: { readonly [code in RefusalCode]?: Partial<Refusal> } = {
   NOT_IN_SPANNER_MODE: { code: "NO_PEERS", message: "This server is in no pair.", next: "vigocli peer status" },
   WRONG_SPANNER: { message: "The invite is not for this pair.", next: "vigocli peer invite, on the other server" },
   NAME_TAKEN: { next: "if this server replaces that one, on the other server: vigocli peer remove NAME" },

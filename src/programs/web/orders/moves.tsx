@@ -1,5 +1,6 @@
 /** Envoys that move between bolts, as drains and rebalances show them; and the orders of a rebalance. */
 import type { JSX } from "preact";
+import type { ErrorCode } from "../../../core/kernel/errors/catalog.ts";
 import { countText } from "../../../adapters/wording/amount-text.ts";
 import { drainLimits } from "../../../core/protocol/moves.ts";
 import { ask, type Answer } from "../ask.ts";
@@ -49,7 +50,7 @@ export function Remaining({ of }: { of: readonly Moves[] }): JSX.Element {
   );
 }
 
-const delays: ReadonlyMap<string, string> = new Map([
+const delays: ReadonlyMap<string, string> = new Map<ErrorCode, string>([
   ["NOT_ARRIVED", "Its agent has not checked in at its new bolt. Start the machine, or remove it if it is gone."],
   ["POLICY_BEHIND", "The target has an older policy. It moves when that bolt is up to date."],
   ["TARGET_DRAINING", "The target is draining too. Activate it, or choose another."],

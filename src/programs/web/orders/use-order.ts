@@ -117,8 +117,8 @@ export function useSending<Verb extends PageOrder>(
         return { is: "done", answer: await send(verb, input, plan) };
       } catch (failure) {
         if (failure instanceof RefusedByServer) {
-          if (wasLost && ["UNAUTHORISED", "PLAN_UNKNOWN"].includes(failure.code)) break;
-          const wantsSignIn = ["UNAUTHORISED", "SIGN_IN_AGAIN"].includes(failure.code);
+          if (wasLost && (failure.code === "UNAUTHORISED" || failure.code === "PLAN_UNKNOWN")) break;
+          const wantsSignIn = failure.code === "UNAUTHORISED" || failure.code === "SIGN_IN_AGAIN";
           if (!wantsSignIn) onSpent();
           return { is: "editing", failure, wantsSignIn };
         }

@@ -1,9 +1,10 @@
 /** Forms of output, selection of rows, refusals, colors, ages, redrawing, exit codes. */
 import { expect, test } from "vitest";
 import { parse } from "yaml";
+import { receivedCode } from "../../../../src/core/kernel/refusal.ts";
+import { errorOf } from "../../../../src/core/kernel/errors/catalog.ts";
 import { ageText, countText, shortId } from "../../../../src/adapters/wording/amount-text.ts";
 import { paintFor } from "../../../../src/adapters/terminal/colors.ts";
-import { exitCodeOf } from "../../../../src/adapters/terminal/exit-codes.ts";
 import {
   outputFormats,
   jsonText,
@@ -118,7 +119,7 @@ test("CN-4 a refusal is one line: code, sentence, escaped value, next", () => {
     message: "No bolt has this name",
     value: 'e"\u001b',
     next: "vigocli spanner bolt list",
-  };
+  } as const;
   expect(refusalText(refusal, plain)).toBe(
     'BOLT_UNKNOWN: No bolt has this name. Value: "e\\"\\u001b". Next: vigocli spanner bolt list\n',
   );
@@ -129,7 +130,8 @@ test("CN-4 a refusal is one line: code, sentence, escaped value, next", () => {
 });
 
 test("CL-35 a refusal without advice gets the usual step of its code, and its own advice stands alone", () => {
-  const told = (advice: object, code = "BUSY"): string => refusalText({ code, message: "Too much.", ...advice });
+  const told = (advice: object, code = "BUSY"): string =>
+    refusalText({ code: receivedCode(code), message: "Too much.", ...advice });
   expect(told({})).toMatch(/^BUSY: Too much. Next: the same command again .*\n$/u);
   expect(told({ next: "wait" })).toBe("BUSY: Too much. Next: wait\n");
   expect(told({ retryAfterS: 3 })).toBe("BUSY: Too much. Try again in 3 s.\n");
@@ -188,8 +190,10 @@ test("CN-5 elsewhere a text is written again only when something changed", () =>
 
 test("CN-6 codes of refusals lead to exit codes, and what is unknown has failed", () => {
   const codes = ["UNREACHABLE", "PATTERN_INVALID", "ANSWERS_MISSING", "LICENSE_REFUSED", "TIMEOUT", "TOKEN_SPENT"];
-  expect(codes.map(exitCodeOf)).toEqual([1, 2, 3, 4, 5, 6]);
-  expect(["BOLT_UNKNOWN", "BOLT_AMBIGUOUS", "ANSWER_INVALID", "toString"].map(exitCodeOf)).toEqual([2, 2, 1, 1]);
+  expect(codes.map((code) => errorOf(receivedCode(code)).exit)).toEqual([1, 2, 3, 4, 5, 6]);
+  expect(
+    ["BOLT_UNKNOWN", "BOLT_AMBIGUOUS", "ANSWER_INVALID", "toString"].map((code) => errorOf(receivedCode(code)).exit),
+  ).toEqual([2, 2, 1, 1]);
 });
 
 test("CN-7 color is for terminals, not with NO_COLOR, and always and never win", () => {

@@ -78,12 +78,12 @@ test("RD-3 what looks first speaks instead of the schema, and about nothing else
   const read = readYaml("name: x\nrole: hub\nother: 1\n", {
     file: "f.yaml",
     schema,
-    code: "OTHER_CODE",
+    code: "SCENARIO_INVALID",
     before: () => [{ path: ["role"], isKey: true, message: "Roles are gone." }],
   });
   expect(read.ok ? [] : read.problems.map(({ code, path, message }) => [code, path, message])).toEqual([
-    ["OTHER_CODE", "role", "Roles are gone."],
-    ["OTHER_CODE", "other", "This key is not known here."],
+    ["SCENARIO_INVALID", "role", "Roles are gone."],
+    ["SCENARIO_INVALID", "other", "This key is not known here."],
   ]);
 });
 

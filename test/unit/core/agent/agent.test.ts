@@ -191,7 +191,7 @@ test("PL-26 without another bolt to turn to an agent asks one that is out less a
 
 test("EV-11 an owner that moved is found again by the word of another bolt, and then by its own", () => {
   const bench = new AgentBench({ saved: savedAt(firstPlacement(east)) });
-  const refusal = { code: "OWNER_ELSEWHERE", message: "" };
+  const refusal = { code: "OWNER_ELSEWHERE", message: "" } as const;
   const ownerAt = { addresses: ["moved:1530"], tlsPin: "ab" };
   for (let round = 0; round < 3; round++) {
     expect(bench.next().door.addresses).not.toEqual(ownerAt.addresses);
@@ -216,7 +216,7 @@ test("EV-11 an owner that moved is found again by the word of another bolt, and 
 
 test("EV-11 another bolt that says what the agent knows, or tells of ever other doors, does not make it hurry", () => {
   const bench = new AgentBench({ saved: savedAt(firstPlacement(east)), interval: intervalDefault });
-  const refusal = { code: "OWNER_ELSEWHERE", message: "" };
+  const refusal = { code: "OWNER_ELSEWHERE", message: "" } as const;
   const pleas: Micros[] = [];
   for (let round = 0; round < 60; round++) {
     const { adoption } = bench.next();
@@ -354,7 +354,7 @@ test("EV-11 what its owner says of its own door counts more than what another bo
     bench.next();
     bench.end(lost);
   }
-  const refusal = { code: "OWNER_ELSEWHERE", message: "" };
+  const refusal = { code: "OWNER_ELSEWHERE", message: "" } as const;
   bench.answer({ type: "wait", retryMs: 1_000, refusal, ownerAt: { addresses: ["two:1530"], tlsPin: "" } });
   for (const [at, address] of ["two:1530", "three:1530"].entries()) {
     bench.next();
@@ -381,7 +381,7 @@ test("EV-4 in a hurry an agent whose owner is gone asks all others in a row, and
 
 test("EV-4 EV-11 in a hurry it goes on to the next when told to wait, and to its owner's new door at once", () => {
   const bench = new AgentBench({ saved: savedAt(firstPlacement(east)), isOnce: true });
-  const refusal = { code: "OWNER_ELSEWHERE", message: "" };
+  const refusal = { code: "OWNER_ELSEWHERE", message: "" } as const;
   bench.next();
   bench.end(lost);
   expect(bench.sent.at(-1)?.door.bolt).toBe(west);

@@ -11,7 +11,7 @@ function momentsAfter(fromFallback: AgentOutcome): readonly number[] {
   return bench.sentAt;
 }
 
-test.each(["STATEMENT_INVALID", "NOT_A_MEMBER", "ENVOY_UNCONFIRMED"])(
+test.each(["STATEMENT_INVALID", "NOT_A_MEMBER", "ENVOY_UNCONFIRMED"] as const)(
   "EV-20 a fallback bolt that answers %s keeps an agent from its owner no longer than a silent one",
   (code) => {
     const refused = { ok: true, reply: { type: "refused", refusal: { code, message: "" } } } as const;

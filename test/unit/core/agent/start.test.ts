@@ -32,7 +32,7 @@ test("EV-17 after a start the bolt is asked first, and a policy that it has repl
 });
 
 test("EV-17 what is held is applied five seconds after the first question, if nobody has answered it", () => {
-  const refusal = { code: "BUSY", message: "" };
+  const refusal = { code: "BUSY", message: "" } as const;
   for (const reply of [null, { type: "wait", retryMs: 30_000, refusal } as const]) {
     const bench = restarted(false);
     bench.respond = () => reply;

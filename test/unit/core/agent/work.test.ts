@@ -135,7 +135,7 @@ test("EV-8 runs that nobody takes wait on the disk, the newest 20, and are told 
 
 test("EV-12 an agent that is told to wait with its runs still checks in, however often it applies its policy", () => {
   const bench = servedAgent();
-  const refusal = { code: "BUSY", message: "" };
+  const refusal = { code: "BUSY", message: "" } as const;
   bench.respond = (request) => {
     return request.type === "report" ? { type: "wait", retryMs: 3 * intervalMs, refusal } : bolt("1")(request);
   };
@@ -223,7 +223,7 @@ test("CV-13 sent to another bolt with a push, it runs as if it had been pushed t
 });
 
 test("EV-8 an agent that is put off has settled, with the runs that nobody took still waiting", () => {
-  const refusal = { code: "NOT_A_MEMBER", message: "Not now." };
+  const refusal = { code: "NOT_A_MEMBER", message: "Not now." } as const;
   for (const says of ["wait", "refused"] as const) {
     const bench = servedAgent();
     bench.respond = bolt("1");

@@ -183,7 +183,7 @@ test("HO-4 a request that cannot be read is refused, and one that can is answere
   const answers: unknown[] = [];
   const { driver, machine } = harness((input) => {
     if (input.type !== "request") return [];
-    const refusal = { code: "BUSY", message: "Later." };
+    const refusal = { code: "BUSY", message: "Later." } as const;
     const respond: Effect = { type: "respond", call: input.call, answer: { type: "refused", refusal, row: null } };
     return [respond, respond];
   });

@@ -86,7 +86,7 @@ async function serve(answer: (request: AdminRequest) => AdminAnswer, connections
   return { url, tls, asked, broken, wrong, client };
 }
 
-const refusal = {
+const refusal: Refusal = {
   code: "BOLT_UNKNOWN",
   message: "No bolt is called so.",
   value: "x",

@@ -94,7 +94,7 @@ test("CL-15 a server that restarts does not end the waiting", async () => {
   const answers: Answers = (verb) => {
     if (verb === "status") return statusAnswer();
     if (verb !== "drain-status") return told();
-    const refusal = { code: "UNREACHABLE", message: "west-1 cannot be reached." };
+    const refusal = { code: "UNREACHABLE", message: "west-1 cannot be reached." } as const;
     return looked++ < 2 ? json({ type: "refused", refusal, row: null }) : told(drained);
   };
   expect((await runAt("spanner bolt drain west-1 --wait", answers, on)).code).toBe(1);
@@ -109,7 +109,7 @@ test("CL-15 pause, resume, cancel and activate are orders to that bolt", async (
     expect([code, asked[0]]).toEqual([0, { verb, input: { bolt: "west-1", dryRun: true } }]);
     expect(out).toContain("dry run");
   }
-  const done = { code: "DRAIN_DONE", message: "Every envoy has moved." };
+  const done = { code: "DRAIN_DONE", message: "Every envoy has moved." } as const;
   const refused: Answers = () => json({ type: "refused", refusal: done, row: null });
   expect((await runAt("spanner bolt drain-cancel west-1", refused)).code).toBe(6);
 });
@@ -131,7 +131,7 @@ test("CL-15 T36 reassign says where the envoy goes, and ends with 6 when another
   expect(done.code).toBe(0);
   expect(done.asked[0]?.input).toEqual({ envoy: hostname, from: "east-1", to: "west-1", dryRun: false });
   expect(done.out).toMatch(/to: +west-1 /u);
-  const refusal = { code: "PLACEMENT_CHANGED", message: "east-1 does not serve this envoy (any more)." };
+  const refusal = { code: "PLACEMENT_CHANGED", message: "east-1 does not serve this envoy (any more)." } as const;
   const lost = await runAt(line, () => json({ type: "refused", refusal, row: null }));
   expect([lost.code, lost.out]).toEqual([6, ""]);
 });

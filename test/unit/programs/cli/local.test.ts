@@ -105,7 +105,7 @@ test("CL-6 T50 a login that fails, or is a dry run, keeps nothing, and a file ot
   writeFileSync(join(home, "token"), "t0ken");
   const host = { homeFolder: home, workingFolder: home };
   const line = `login https://far.test:8443 --pin ${"ab".repeat(32)} --token-file token`;
-  const refusal = { code: "PIN_MISMATCH", message: "Another key." };
+  const refusal = { code: "PIN_MISMATCH", message: "Another key." } as const;
   const failed = await run(line, () => Promise.reject(new ClientRefused(refusal)), host);
   expect(failed.code).toBe(4);
   expect((await run("spanner status --server https://far.test:8443", identity, host)).err).toContain("NO_LOGIN");
@@ -259,7 +259,7 @@ test("CL-10 doctor names what fails and what to do: modes, peers, clocks, a serv
   expect(sick.out).toMatch(/^peer west-1 +failed .*repoint west-1/mu);
   expect(sick.out).toMatch(/^clock of west-1 +warning +is 60 s behind/mu);
   expect(sick.err).toContain('Value: "file modes, peer west-1"');
-  const refusal = { code: "UNREACHABLE", message: "It is down." };
+  const refusal = { code: "UNREACHABLE", message: "It is down." } as const;
   const down = await run("doctor", () => Promise.reject(new ClientRefused(refusal)), host);
   expect(down.out).toMatch(/^port 9443 +failed +nothing listens there +start vigosrv/mu);
 });

@@ -62,7 +62,7 @@ test("SK-7 CL-16 the question names who would keep the policy before, and bolts 
 
 test("CL-16 all that is wrong with stacks/ of the server is told line by line", async () => {
   const details = ["stacks/envoys.vgo:2:12 CONFIG_INVALID x", "stacks/configcrates/a.vgo:1:1 CONFIG_INVALID y\u001b"];
-  const refusal = { code: "CONFIG_INVALID", message: "2 problems found.", value: "stacks", details };
+  const refusal = { code: "CONFIG_INVALID", message: "2 problems found.", value: "stacks", details } as const;
   const refused: Answers = () => json({ type: "refused", refusal, row: null });
   const { code, err } = await runAt("config publish --yes", refused);
   expect(code).toBe(2);

@@ -83,7 +83,7 @@ test("CL-5 an existing recovery file is refused before anything is asked, and a 
   const nowhere = await runAt("spanner init --recovery-out none/r.key", founding, { workingFolder: folder });
   expect([nowhere.code, nowhere.asked]).toEqual([2, []]);
   expect(nowhere.err).toContain("FILE_MISSING: The folder of this file does not exist.");
-  const refusal = { code: "ALREADY_MEMBER", message: "This server is a member." };
+  const refusal = { code: "ALREADY_MEMBER", message: "This server is a member." } as const;
   const refused: Answers = () => json({ type: "refused", refusal, row: null });
   const conflict = await runAt("spanner init --recovery-out new.key", refused, { workingFolder: folder });
   expect(conflict.code).toBe(6);
@@ -307,7 +307,7 @@ test("CL-2 refusals go to stderr with code, value and next, or as JSON, and deci
     message: "No such bolt.",
     value: "n\u001b[2J",
     next: "vigocli spanner bolt list",
-  };
+  } as const;
   const answers: Answers = () => json({ type: "refused", refusal, row: null });
   const text = await runAt("spanner bolt show n", answers);
   expect([text.code, text.out]).toEqual([2, ""]);
@@ -318,7 +318,7 @@ test("CL-2 refusals go to stderr with code, value and next, or as JSON, and deci
 
 test("CL-2 a server that does not answer in time ends with 5, one that cannot be reached with 1", async () => {
   const failing = (isTimeout: boolean): Answers => {
-    const refusal = { code: isTimeout ? "TIMEOUT" : "UNREACHABLE", message: "No answer." };
+    const refusal = { code: isTimeout ? "TIMEOUT" : "UNREACHABLE", message: "No answer." } as const;
     return () => Promise.reject(new ClientRefused(refusal, isTimeout));
   };
   expect((await runAt("spanner status", failing(true))).code).toBe(5);
@@ -345,7 +345,7 @@ test("CL-2 usage errors are refusals with exit 2, and name the help to read", as
 });
 
 test("CL-2 an input that the server refuses names the help of the command that was typed", async () => {
-  const refusal = { code: "REQUEST_INVALID", message: "ttl: This duration is too short; allowed: 1m to 30d." };
+  const refusal = { code: "REQUEST_INVALID", message: "ttl: This duration is too short; allowed: 1m to 30d." } as const;
   const answers: Answers = () => ({ answer: "refused", refusal: { ...refusal, next: apiDescription }, row: null });
   const { code, err } = await runAt("spanner bolt invite --ttl 5s", answers);
   expect([code, err]).toEqual([2, `REQUEST_INVALID: ${refusal.message} Next: vigocli spanner bolt invite --help\n`]);

@@ -2,6 +2,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import type { ErrorCode } from "../../../../src/core/kernel/errors/catalog.ts";
 import { ClientRefused } from "../../../../src/programs/admin-api/client.ts";
 import { commandsOf } from "../../../support/command-tree.ts";
 import {
@@ -329,7 +330,7 @@ test("CL-13 on a terminal the remark is part of what is redrawn", async () => {
 });
 
 test("CL-13 what no later look can mend ends the watch with its own exit code", async () => {
-  const refused = (code: string): Answers => {
+  const refused = (code: ErrorCode): Answers => {
     return () => json({ type: "refused", refusal: { code, message: "No." }, row: null });
   };
   const forever = { pause: async () => true };

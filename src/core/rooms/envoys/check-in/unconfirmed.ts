@@ -57,7 +57,7 @@ export function holdBack(room: EnvoysRoom, envoy: EnvoyId, request: CheckIn, ctx
   }
   if (conflict !== null) return { type: "refused", refusal: conflict };
   const message = `${by} was removed, and this machine is not in its last known fleet; an operator decides.`;
-  const refusal = { code: envoyUnconfirmed, message, value: hostname, next: `vigocli envoys admit ${envoy}` };
+  const refusal = { code: envoyUnconfirmed, message, value: hostname, next: `vigocli envoys admit ${envoy}` } as const;
   return { type: "wait", retryMs: Math.round(toMs(world.config.checkinUs)), refusal };
 }
 

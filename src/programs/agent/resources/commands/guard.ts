@@ -6,6 +6,7 @@
  *   may not be executed, is killed, or takes too long         -> GUARD_FAILED
  *   asks for a program that is not there                      -> an answer, with a remark: `unless: tool --version`
  */
+import type { ErrorCode } from "../../../../core/kernel/errors/catalog.ts";
 import { bashWordsIn, isBashCommand } from "../../../../adapters/os/bash-words.ts";
 import { Refused } from "../../../../adapters/os/refused.ts";
 import { escapeUnsafe, quoted } from "../../../../core/kernel/text.ts";
@@ -47,7 +48,7 @@ export async function askGuard(
   { name, run }: CommandResource,
   shell: Shell,
 ): Promise<GuardAnswer> {
-  const refusal = (code: string, what: string, next: string): Refused => {
+  const refusal = (code: ErrorCode, what: string, next: string): Refused => {
     const message = `Its guard \`${field}\` ${what}; whether it is needed is not known.`;
     return new Refused({ code, message, value: name, next });
   };

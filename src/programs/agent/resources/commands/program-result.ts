@@ -1,4 +1,5 @@
 /** The result of a program as part of a sentence, with the end of its output. */
+import type { ErrorCode } from "../../../../core/kernel/errors/catalog.ts";
 import { assertNever } from "../../../../core/kernel/assert.ts";
 import { Refused } from "../../../../adapters/os/refused.ts";
 import type { ProgramResult } from "./program.ts";
@@ -43,7 +44,7 @@ export function requireEnded(result: ProgramResult): void {
 /** The output of a program. Throws `StillRunning`, or `Refused` with the code when it failed. */
 export function requireSuccess(
   result: ProgramResult,
-  code: string,
+  code: ErrorCode,
   message: string,
   value: string,
   next?: string,

@@ -1,6 +1,7 @@
 /** A service of systemd (RS-16, RS-37); systemd-unit.ts reads its state. */
 import { existsSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";
+import type { ErrorCode } from "../../../../core/kernel/errors/catalog.ts";
 import { serviceName, type ServiceResource } from "../../../../core/policy/resource.ts";
 import { Refused } from "../../../../adapters/os/refused.ts";
 import { LongJob, requireSuccess, StillRunning } from "../commands/program-result.ts";
@@ -152,7 +153,7 @@ async function enablementVerbs(
 }
 
 function requireManager({ name }: ServiceResource, ctx: ResourceContext): void {
-  const refusal = (code: string, message: string): Refused => new Refused({ code, message, value: name });
+  const refusal = (code: ErrorCode, message: string): Refused => new Refused({ code, message, value: name });
   if (!serviceName.test(name)) {
     throw refusal("SERVICE_NAME", "A service is named as systemd names units.");
   }

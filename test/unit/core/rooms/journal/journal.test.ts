@@ -257,7 +257,7 @@ test("JO-8 a bolt of an older release has no journal, and a silent one is missin
   const west = bench.bolt("west");
   expect(list(east)).toMatchObject({ complete: false, bolts: [{ source: "live" }, { source: "missing" }] });
   expect(verdictOnWest(east)?.state).toBe("missing");
-  const refusal = { code: "REQUEST_INVALID", message: "The request cannot be read." };
+  const refusal = { code: "REQUEST_INVALID", message: "The request cannot be read." } as const;
   bench.responders.set(west.id, ({ end }) => end({ ok: true, reply: { type: "refused", refusal, row: null } }));
   expect(list(east)).toMatchObject({ complete: true, withoutJournal: ["west"] });
   expect(verdictOnWest(east)?.state).toBe("none");
