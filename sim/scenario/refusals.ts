@@ -1,4 +1,7 @@
-/** What was refused in a run, and which of it no expectation asks for: a run in which nothing worked proves nothing. */
+/**
+ * Lists the refusals of a run, and marks those that an expectation asks for. The others are worth showing, because a
+ * run in which nothing worked passes every oracle and proves nothing.
+ */
 import { endOf } from "./bounds.ts";
 import type { Expectation } from "./expectation-forms.ts";
 import { stateOf } from "./expectations.ts";
@@ -16,7 +19,7 @@ interface RefusingRun extends Pick<ScenarioRun, "scenario" | "refusedOrders"> {
   readonly envoys: ReadonlyMap<string, { readonly saved: object | null; readonly refusal: string | null }>;
 }
 
-/** Refused orders in their order, then the agents that never got in. */
+/** The refused orders in sequence, then the agents that never enrolled. */
 export function refusalsOf(run: RefusingRun, endUs: number): readonly RunRefusal[] {
   const { expect } = run.scenario;
   const refusals: RunRefusal[] = [];
@@ -40,7 +43,7 @@ export function refusalsOf(run: RefusingRun, endUs: number): readonly RunRefusal
   return refusals;
 }
 
-/** What `--strict` has against a run. */
+/** The reasons for which `--strict` fails a run. */
 export function strictViolations(scenario: Scenario, refusals: readonly RunRefusal[]): string[] {
   const counts = {
     "refusals that no expectation asks for": refusals.filter(({ isExpected }) => !isExpected).length,

@@ -7,7 +7,7 @@ import { loadSources, walk, type Source } from "./source.ts";
 const isCatalog = ({ path }: Source): boolean => path.startsWith("src/core/kernel/errors/");
 const sources = loadSources(["src", "sim", "transports"], [".ts"]);
 
-/** The codes that these sources write as a text, or print before a colon. To compare or list a code is not to raise it. */
+/** The codes that these sources write as a text, or print before a colon. Comparisons and lists do not count. */
 function raisedIn(files: readonly Source[]): Set<string> {
   const raised = new Set<string>();
   for (const file of files) {

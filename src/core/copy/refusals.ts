@@ -1,4 +1,4 @@
-/** Why a copy does not go on, and why an order about it is refused. */
+/** The reasons why a standby's copy of the primary's database stops, and the refusals of orders about the copy. */
 import type { Refusal } from "../kernel/refusal.ts";
 import { wallText } from "../kernel/time.ts";
 import type { Position } from "../protocol/copy.ts";
@@ -55,7 +55,7 @@ export const seedOverrun: Refusal = {
   next: "raise peers.journal in server.yaml on the primary, and reload vigosrv",
 };
 
-/** For everybody who asks a server that has not opened its doors (SB-7). */
+/** The answer to every request while a starting primary waits for its standby (SB-7). */
 export function startAwaits(standby: string, problem: Refusal | null, hasDatabase: boolean): Refusal {
   const alone = hasDatabase ? "set peers.sync to none" : "remove peers.standby";
   const what = hasDatabase ? "to compare their data" : "to get its database back";

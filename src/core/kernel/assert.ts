@@ -1,6 +1,7 @@
 /**
- * Assertions, also in production. A `Bug` is a broken invariant of ours and stops the machine that found it; whatever a
- * user or a peer can cause is a refusal with a code instead. The text says what is wrong, as in "a member has no key".
+ * Assertions, which stay on in production. A `Bug` is a broken invariant, and stops the state machine that found it.
+ * Anything that a user or a peer can cause is a refusal with a code instead. The text of an assertion says what is
+ * wrong, as in "a member has no key".
  */
 
 /** A broken invariant. Never thrown for bad input. */
@@ -8,7 +9,7 @@ export class Bug extends Error {
   override readonly name: string = "Bug";
 }
 
-/** Throws a `Bug` unless the condition holds. Not for hot paths with a computed text. */
+/** Throws a `Bug` unless the condition holds. The text is built on every call, so keep it constant on hot paths. */
 export function invariant(condition: boolean, text: string): asserts condition {
   if (!condition) throw new Bug(text);
 }

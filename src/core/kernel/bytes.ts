@@ -12,7 +12,7 @@ export class Malformed extends Error {
 }
 
 /**
- * A signature or key that cannot be verified now: the message is dropped as if unreadable, which proves nothing yet.
+ * Too many signatures or keys wait to be verified. The message is dropped like an unreadable one, but may be valid.
  */
 export class VerificationDeferred extends Malformed {
   constructor() {
@@ -20,7 +20,7 @@ export class VerificationDeferred extends Malformed {
   }
 }
 
-/** The value of a part without which the whole is unreadable. Throws `Malformed`. */
+/** Returns the value, or throws it if it is a `Malformed`. */
 export function readOrThrow<T>(read: T | Malformed): T {
   if (read instanceof Malformed) throw read;
   return read;
@@ -28,7 +28,7 @@ export function readOrThrow<T>(read: T | Malformed): T {
 
 const bufferBytes = 1_024;
 const noBytes = new Uint8Array(0);
-/** The buffer of the writer that ended last: making one takes longer than filling it. */
+/** The last writer leaves its buffer here for the next, because allocating one takes longer than filling it. */
 let spareBuffer: Uint8Array | null = null;
 
 /** Appends values; `finish` or `lend` gives the bytes and leaves the writer empty. */
@@ -42,14 +42,14 @@ export class Writer {
 
   /** One byte. */
   byte(value: number): this {
-    this.#room(1);
+    this.#reserve(1);
     this.#bytes[this.#length++] = value;
     return this;
   }
 
   /** The bytes as they are; the reader must know how many. */
   fixed(bytes: Uint8Array): this {
-    this.#room(bytes.length);
+    this.#reserve(bytes.length);
     this.#bytes.set(bytes, this.#length);
     this.#length += bytes.length;
     return this;
@@ -57,7 +57,7 @@ export class Writer {
 
   /** The bytes behind hex digits, such as an id; the reader must know how many. */
   hex(digits: string): this {
-    this.#room(digits.length >> 1);
+    this.#reserve(digits.length >> 1);
     putHex(digits, this.#bytes, this.#length);
     this.#length += digits.length >> 1;
     return this;
@@ -98,7 +98,7 @@ export class Writer {
     return bytes;
   }
 
-  /** What `use` makes of the bytes, such as a hash. They are no copy, so it must not keep them. */
+  /** Passes the bytes to `use`, such as a hash function. They are not a copy, so `use` must not keep them. */
   lend<T>(use: (bytes: Uint8Array) => T): T {
     const result = use(this.#bytes.subarray(0, this.#length));
     this.#release();
@@ -111,7 +111,7 @@ export class Writer {
     this.#length = 0;
   }
 
-  #room(more: number): void {
+  #reserve(more: number): void {
     if (this.#length + more > this.#bytes.length) this.#grow(more);
   }
 
@@ -136,7 +136,7 @@ export class Reader {
     return this.#at;
   }
 
-  /** The bytes read since that number; not a copy. */
+  /** The bytes read since `taken` had this value; not a copy. */
   since(taken: number): Uint8Array {
     return this.#bytes.subarray(taken, this.#at);
   }
@@ -225,7 +225,7 @@ export function decoding<T>(decode: () => T): T | Malformed {
   }
 }
 
-/** The value that `read` gets from exactly these bytes, or why there is none. */
+/** Decodes a value that takes up all the bytes; trailing bytes give a `Malformed`. */
 export function decodeWhole<T>(bytes: Uint8Array, read: (reader: Reader) => T): T | Malformed {
   return decoding(() => {
     const reader = new Reader(bytes);

@@ -1,5 +1,5 @@
 /**
- * Orders, copies and maps for plain state. Text is ordered by code unit, never by locale, so it sorts the same
+ * Sorting, copying and caching of plain state. Text is ordered by code unit, never by locale, so it sorts the same
  * everywhere.
  */
 
@@ -25,13 +25,13 @@ export function extended<Base extends object, const More extends object>(base: B
   return Object.assign({}, base, more);
 }
 
-/** A pure function that keeps the result for each object as long as that lives; the objects must not change. */
+/** Caches the result of a pure function for as long as its argument lives. The argument must not change. */
 export function memoized<Key extends object, Value>(compute: (key: Key) => Value): (key: Key) => Value {
   const results = new WeakMap<Key, Value>();
   return (key) => results.get(key) ?? remember(results, key, compute(key));
 }
 
-/** A pure function of a text that keeps at most `limit` results. */
+/** Caches the results of a pure function of a text. The cache is emptied when it has `limit` entries. */
 export function memoizedByText<Value>(limit: number, compute: (text: string) => Value): (text: string) => Value {
   const results = new Map<string, Value>();
   return (text) => {
@@ -68,9 +68,9 @@ function copy(value: unknown): unknown {
 }
 
 /**
- * A map for operations of which nearly always one is under way: the newest entry is kept beside the map, which then is
- * never touched. A `Map` that gains and loses an entry at each request leaves old tables behind, and each keeps its
- * entries from being collected until the next full collection.
+ * A map of the operations under way, for when there is nearly always just one. The newest entry is kept outside the
+ * `Map`, so that the `Map` is rarely touched. A `Map` that gains and loses an entry at each request leaves old hash
+ * tables behind, which keep their entries alive until the next full garbage collection.
  */
 export class InFlightMap<Key, Value> {
   readonly #others = new Map<Key, Value>();

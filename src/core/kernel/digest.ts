@@ -1,6 +1,6 @@
 /**
- * SHA-256 (FIPS 180-4). By @noble/hashes, so that the core is free of Node, until the host sets a faster
- * implementation: the hash is the same, so no run can tell.
+ * SHA-256 (FIPS 180-4). The default implementation is @noble/hashes, because the core may not use Node. A host may set
+ * a faster one; the hashes are the same, so this cannot change a run.
  */
 import { sha256 as nobleSha256 } from "@noble/hashes/sha2.js";
 import { hmac } from "@noble/hashes/hmac.js";
@@ -21,7 +21,7 @@ export const portableSha256: Sha256 = {
 
 let implementation = portableSha256;
 
-/** Replaces the implementation from now on. */
+/** Replaces the implementation for all later calls. */
 export function setSha256(faster: Sha256): void {
   implementation = faster;
 }

@@ -1,13 +1,13 @@
-/** Bytes to lower-case hex and back: ids pass here on every merge. */
+/** Converts bytes to lower-case hex and back. It is tuned for speed, because every merge converts ids. */
 import { Bug } from "./assert.ts";
 
 const digitCodes: readonly number[] = Array.from("0123456789abcdef", (digit) => digit.charCodeAt(0));
-/** By character code; -1 for what is no digit. Comparisons would branch at random on the digits of a hash. */
+/** The value of each character code, or -1. A table is faster than comparisons, which mispredict on random digits. */
 const digitValues = new Int8Array(128).fill(-1);
 for (const one of "0123456789abcdefABCDEF") digitValues[one.charCodeAt(0)] = parseInt(one, 16);
-/** An id has that many bytes. */
+/** Bytes are converted in parts of the length of an id. */
 const partBytes = 32;
-/** Where the digits of one part are put together: a text made of all at once is thirty times as cheap as one joined. */
+/** Collects the digits of one part. Making a string of them at once is thirty times as fast as appending each. */
 const codes: number[] = Array.from({ length: 2 * partBytes }, () => 0);
 
 /** Lower-case hex, two digits a byte. */
@@ -34,7 +34,7 @@ export function fromHex(text: string): Uint8Array {
   return bytes;
 }
 
-/** The same into bytes that have room for them from `start` on. */
+/** Like `fromHex`, but writes into `bytes` from `start` on. The caller makes sure that they fit. */
 export function putHex(text: string, bytes: Uint8Array, start: number): void {
   if (text.length % 2 !== 0) throw new Bug(`hex text of odd length ${text.length}`);
   for (let at = 0; at < text.length; at += 2) {

@@ -1,11 +1,11 @@
-/** Takes from a pasted text what mail clients, chats and editors have added on its way (IN-6, IN-7). */
+/** Cleans a pasted text of the characters that mail clients, chats and editors add (IN-6, IN-7). */
 import { fromHex } from "./hex.ts";
 import { decodeUtf8 } from "./utf8.ts";
 
 const invisible = /[\u00ad\u200b-\u200f\u202a-\u202e\u2060-\u2069\ufeff]/gu;
 const wrapping = /[\s"'`<>\p{Pi}\p{Pf}„‚]/u;
 
-/** Its lines, without marks of replies, blanks at their ends, invisible characters and quoted-printable. */
+/** The lines of the text, without reply marks, outer blanks, invisible characters and quoted-printable encoding. */
 export function pastedLines(text: string): string[] {
   const lines = text.replace(/\r\n?/gu, "\n");
   return (/=\n|=(?:20|0A|0D)$/mu.test(lines) ? fromQuotedPrintable(lines) : lines)
@@ -22,11 +22,11 @@ function fromQuotedPrintable(text: string): string {
 /** One value without the quotes and blanks around it. */
 export function unquoted(text: string): string {
   const characters = text.replace(invisible, "").split("");
-  const isOwn = (character: string): boolean => !wrapping.test(character);
-  return characters.slice(characters.findIndex(isOwn), characters.findLastIndex(isOwn) + 1).join("");
+  const isContent = (character: string): boolean => !wrapping.test(character);
+  return characters.slice(characters.findIndex(isContent), characters.findLastIndex(isContent) + 1).join("");
 }
 
-/** So many hex digits after a label, also in groups or lines; undefined for none, and for two that differ. */
+/** Finds `count` hex digits after a label, even if grouped or wrapped. Undefined for no find, or two that differ. */
 export function digitsAfter(label: string, count: number, text: string): string | undefined {
   const form = new RegExp(`${label}((?:[\\s:]*[0-9a-f]){${count}})(?![\\w:])`, "gu");
   const found = [...pastedLines(text).join("\n").matchAll(form)].map(([, digits = ""]) =>

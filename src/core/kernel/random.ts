@@ -25,7 +25,7 @@ function round(h: number, word: number): number {
   return (Math.imul(h, 5) + 0xe6546b64) | 0;
 }
 
-/** A 32-bit number for a text: names streams. */
+/** Hashes a text to 32 bits; `fork` derives a stream from its name with it. */
 export function hashText(text: string): number {
   let h = 0x811c9dc5;
   for (let at = 0; at < text.length; at++) h = Math.imul(h ^ text.charCodeAt(at), 0x01000193);
@@ -40,7 +40,7 @@ export interface RandomState {
 
 /** One stream of draws. */
 export class Random {
-  /** As a signed word, which V8 keeps in the object itself. */
+  /** The seed is stored signed, because V8 then keeps it in the object instead of allocating a number. */
   readonly #seed: number;
   #counter: number;
 
@@ -49,7 +49,7 @@ export class Random {
     this.#counter = state.counter;
   }
 
-  /** A stream of its own for each name; forking draws nothing from this one. */
+  /** Derives a separate stream for each name. Forking draws nothing from this stream. */
   fork(name: string): Random {
     return new Random({ seed: mix32(this.#seed, hashText(name), 0x27d4eb2f), counter: 0 });
   }
@@ -70,7 +70,7 @@ export class Random {
     return this.below(1_000_000) < perMillion;
   }
 
-  /** One of the items, or undefined of none. */
+  /** One of the items, or undefined if there are none. */
   pick<T>(items: readonly T[]): T | undefined {
     return items[this.below(items.length)];
   }

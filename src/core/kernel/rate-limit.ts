@@ -1,7 +1,7 @@
 /**
- * Rate limiter (generic cell rate algorithm, ITU-T I.371): for each name a burst, then one every `every`. The state of
- * a name is one number, the moment at which its whole burst is available again; of too many names the one used longest
- * ago is forgotten. The caller chooses clock and unit.
+ * A rate limiter (the generic cell rate algorithm, ITU-T I.371). Each name may use a burst at once, and then one more
+ * after each span of `every`. The state of a name is one number: the moment at which its whole burst is available
+ * again. Beyond `namesMax` names, the least recently used is forgotten. The caller chooses the clock and its unit.
  */
 
 export interface RateLimit {
@@ -14,7 +14,7 @@ export interface RateLimit {
 /** For each name the moment at which its whole burst is available again; the name used last comes last. */
 export type RateLimits = Map<string, number>;
 
-/** How long the name has to wait for its next one; 0 when it need not. */
+/** How long the name has to wait for its next use; 0 when it need not wait. */
 export function rateLimitWait(
   allowances: ReadonlyMap<string, number>,
   name: string,

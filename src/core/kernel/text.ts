@@ -8,7 +8,7 @@ const unsafe =
   // eslint-disable-next-line no-control-regex -- control characters are what this looks for
   /[\u0000-\u001f\u007f-\u009f\u00ad\u061c\u200b-\u200f\u2028-\u202e\u2060-\u206f\ufeff\ufff9-\ufffb]|\p{Surrogate}/gu;
 
-/** Characters kept of a long text unless told otherwise. */
+/** The number of characters that are kept of a long text by default. */
 export const shownCharacters = 2_048;
 
 /** The text on one line, without unsafe characters, at most `limit` characters of it. */
@@ -26,7 +26,7 @@ export function isPrintable(text: string): boolean {
   return escapeUnsafe(text) === text;
 }
 
-/** Longer words are not compared: they are no typing errors, and the cost grows with the square. */
+/** Longer words are not compared: they are hardly typing errors, and the cost is quadratic in the length. */
 const comparedCharacters = 64;
 
 /**
@@ -51,7 +51,7 @@ function plain(word: string): string {
   return word.toLowerCase().replaceAll("-", "_");
 }
 
-/** Insertions, deletions, replacements and swaps of neighbors that turn one text into the other. */
+/** The number of insertions, deletions, replacements and swaps of neighbors that turn one text into the other. */
 export function editsBetween(a: string, b: string): number {
   let older: number[] = [];
   let previous = Array.from({ length: b.length + 1 }, (_, at) => at);
@@ -73,7 +73,7 @@ export function editsBetween(a: string, b: string): number {
   return previous[b.length] ?? 0;
 }
 
-/** A path as one word of a shell. */
+/** Quotes a path, if needed, so that a shell reads it as one word. */
 export function quoted(path: string): string {
   return /^[\w@%+=:,./-]+$/.test(path) ? path : `'${path.replaceAll("'", "'\\''")}'`;
 }

@@ -1,7 +1,7 @@
 /**
- * Time in the core: an argument, in whole microseconds since some start that only the host knows, never decreasing
- * within one machine. Wall time is in milliseconds since 1970 and only shown or compared with expiries; its text is
- * computed by integer arithmetic, for the core has no `Date`.
+ * Time in the core. The core reads no clock: the host passes in monotonic time, in whole microseconds since a start of
+ * its own choice. Wall time is in milliseconds since 1970, and is only shown or compared with expiries. Its text is
+ * computed by integer arithmetic, because the core may not use `Date`.
  */
 
 declare const microsBrand: unique symbol;
@@ -46,8 +46,8 @@ export function earliest(a: Micros | undefined, b: Micros | undefined): Micros |
 }
 
 /**
- * The moment at which a machine wants its next `due`; `why` is for traces and people. Deadlines are read after each
- * input, never set or canceled.
+ * The moment at which a machine wants its next `due` input; `why` is for traces and people. Deadlines are read after
+ * each input, never set or canceled.
  */
 export interface Deadline {
   readonly at: Micros;
@@ -61,14 +61,14 @@ export function sooner(a: Deadline | undefined, b: Deadline | undefined): Deadli
   return b.at < a.at ? b : a;
 }
 
-/** Whether its moment has come. */
+/** Whether the deadline has been reached. */
 export function isDue(deadline: Deadline | undefined, now: Micros): boolean {
   return deadline !== undefined && deadline.at <= now;
 }
 
 /**
- * Finds the earliest of a room's moments. Deadlines are read after every input, so the same object is returned as long
- * as nothing changes.
+ * Finds the earliest of several moments. Deadlines are read after every input, so `take` saves an allocation by
+ * returning the same object as long as the result is the same.
  */
 export class NextDeadline {
   #last: Deadline | undefined;

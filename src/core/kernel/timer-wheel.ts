@@ -1,8 +1,9 @@
 /**
- * A timer wheel with one slot a second, for timeouts that are nearly always extended: an envoy stands in the slot of
- * the moment at which it would count as offline. A check-in moves nothing; an envoy that is found in a due slot
- * although it was heard since goes to a later one. So a check-in and an empty second cost nothing here (CV-8). Moments
- * are in ms.
+ * A timer wheel with one slot for each second, for timeouts that are nearly always extended. Moments are in ms.
+ *
+ * An envoy is added for the moment at which it would count as offline, and a check-in does not move it. When its slot
+ * is due and the envoy has checked in since, the caller adds it again for a later moment. So neither a check-in nor an
+ * empty second costs anything here (CV-8).
  */
 import { required } from "./assert.ts";
 
@@ -49,7 +50,7 @@ export class TimerWheel<Item> {
     return found;
   }
 
-  /** Skips empty slots: all in all one step a second. */
+  /** Deletes a slot and finds the next one in use. Over time, that search takes one step for each second. */
   #close(second: number): void {
     this.#slots.delete(second);
     if (this.#slots.size === 0) this.#next = Infinity;

@@ -1,4 +1,4 @@
-/** UTF-8 both ways, because the core zone has no TextEncoder. Strict: no surrogates, no overlong forms (RFC 3629). */
+/** Converts UTF-8, because the core has no TextEncoder. Surrogates and overlong forms are refused (RFC 3629). */
 
 /** The bytes of a text; a lone surrogate becomes U+FFFD. */
 export function encodeUtf8(text: string): Uint8Array {
@@ -33,7 +33,7 @@ export function decodeUtf8(bytes: Uint8Array): string | undefined {
   let at = plainPrefix(bytes);
   let text = plainText(bytes, at);
   if (at === bytes.length) return text;
-  // A text that grows by single characters takes thirty times their memory.
+  // Characters are appended in batches, because appending each one takes thirty times the memory.
   const codes: number[] = [];
   while (at < bytes.length) {
     const first = bytes[at] ?? 0;
@@ -59,7 +59,7 @@ function plainPrefix(bytes: Uint8Array): number {
   return at;
 }
 
-/** The number of arguments that fit the stack. */
+/** A call with this many arguments is sure to fit the stack. */
 const argumentsMax = 4_096;
 
 function plainText(bytes: Uint8Array, length: number): string {

@@ -1,6 +1,7 @@
 /**
- * Signed data that was verified. `Verified`: these very bytes carry a valid signature of `signer`, and `message` was
- * parsed from them. Only wire creates one (a tidy test says so); relays pass exactly those bytes on.
+ * The types of verified signed data and of secrets. `Verified` promises that `bytes` carry a valid signature of
+ * `signer`, and that `message` was parsed from them. Only src/core/wire creates one, which a tidy test checks. A bolt
+ * that relays the message passes exactly those bytes on.
  */
 import type { BoltId } from "./id.ts";
 

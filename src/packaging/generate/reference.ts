@@ -1,4 +1,4 @@
-/** The pages of docs/reference, made from the schemas of server.yaml and of scenarios, and from the catalog of errors. */
+/** The pages of docs/reference, made from the schemas of server.yaml and scenarios and from the catalog of errors. */
 import { scenarioJsonSchema } from "../../../sim/scenario/grammar.ts";
 import { keysReadAtStart } from "../../adapters/config/reload.ts";
 import { serverJsonSchema } from "../../adapters/config/schema.ts";
@@ -72,15 +72,16 @@ function scenariosPage(): string {
   ]);
 }
 
-const codesLegend = `- **exit** is the [exit code](../OPERATING.md#exit-codes-and-metrics) of \`vigocli\` and \`vigo\`. \
-\`vigo run --once\` exits with 5 when a bolt tells it to wait, whatever the code. \`vigosrv\` exits with 2 when it \
-cannot use its command line or server.yaml, with 4 for \`LICENSE_REFUSED\`, and with 1 for every other code.
-- **http** is the status when a verb of the REST API answers with the code. Many codes never leave their host. A \
-request that HTTP itself refuses has the usual status for that, such as 413 for a body that is too large. Pages and \
-downloads that are not there have 404.
-- **retry** says whether to send the same request again. "no": it fails until the cause is removed. "later": the cause \
-usually passes by itself. "check first": the order may have been carried out, wholly or in part.
-- **next** is the usual next step. An error often names a more exact one.`;
+const codesLegend = [
+  "- **exit** is the [exit code](../OPERATING.md#exit-codes-and-metrics) of `vigocli` and `vigo`.",
+  "  `vigo run --once` exits with 5 when a bolt tells it to wait, whatever the code. `vigosrv` exits with 2 when it",
+  "  cannot use its command line or server.yaml, with 4 for `LICENSE_REFUSED`, and with 1 for every other code.",
+  "- **http** is the status when the REST API answers with the code; many codes never leave their host. A fault of",
+  "  the HTTP request itself has the usual status, such as 413 for a large body and 404 for a missing page or file.",
+  '- **retry** says whether to send the same request again. "no": it fails until the cause is removed. "later": the',
+  '  cause usually passes by itself. "check first": the order may have been carried out, wholly or in part.',
+  "- **next** is the usual next step. An error often names a more exact one.",
+].join("\n");
 
 function codesPage(): string {
   const all = ["exit", "http", "retry"] as const;

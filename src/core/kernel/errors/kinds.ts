@@ -1,6 +1,6 @@
 /**
  * The kinds of error. A kind fixes the exit code, the HTTP status and whether to retry, so that an entry of the catalog
- * only adds its meaning and its next step (CN-6).
+ * only adds its meaning, its next step and any traits (CN-6).
  */
 
 /**

@@ -1,4 +1,4 @@
-/** Every refusal of this room in one place: a stable code, one sentence of cause, the value, the next step. */
+/** The refusals of the envoys room, for agents and for operators. Codes call an enrollment token a voucher. */
 import { boltGone, enrollmentUncertain, envoyTakenOut, notAMember } from "../../fleet-model/agent.ts";
 import type { Hostname } from "../../pattern/hostname.ts";
 import type { Refusal } from "../../kernel/refusal.ts";
@@ -40,7 +40,7 @@ export function statementInvalid(why: string): Refusal {
   return { code: "STATEMENT_INVALID", message: `The agent's proof of enrollment is not valid: ${why}.`, next };
 }
 
-/** Why a placement at the upper limit is invalid: no bolt gives one. */
+/** The reason for `statementInvalid` when a placement number is at its upper limit. */
 export const placementTooHigh = "no bolt gives a placement as high as that";
 
 export function envoyRemoved(hostname: Hostname): Refusal {
@@ -148,7 +148,7 @@ export function enrollmentTokenExpired(expiresMs: number, nowMs: number): Refusa
 export function tooManyEnrollmentTokens(most: number): Refusal {
   return {
     code: "TOO_MANY_VOUCHERS",
-    message: `${most} tokens that were made here are open; one for a pattern lets many agents in.`,
+    message: `${most} tokens that were made here are open; use one token for a pattern to enroll many agents.`,
     next: "vigocli envoys token list",
   };
 }
@@ -169,7 +169,7 @@ export function enrollmentTokenUnknown(text: string, silent: readonly string[]):
     code,
     message,
     value: text,
-    next: "give the text of the token instead of its id: then its maker may be away",
+    next: "give the text of the token instead of its id; that works without the bolt that made it",
   };
 }
 
@@ -286,9 +286,10 @@ export function targetUnavailable(name: string): Refusal {
   };
 }
 
-export function policyBehind(name: string, offered: number, own: number | null, isChoosy: boolean): Refusal {
+/** `hasAcceptList`: the bolt limits with `policy.accept` whose policies it takes. */
+export function policyBehind(name: string, offered: number, own: number | null, hasAcceptList: boolean): Refusal {
   const served = own === null ? "no policy" : `version ${own} of the policy`;
-  const perhaps = isChoosy ? "; its policy.accept may leave that version out for good" : "";
+  const perhaps = hasAcceptList ? "; its policy.accept may leave that version out for good" : "";
   return {
     code: "POLICY_BEHIND",
     message: `${name} serves ${served}, and takes an envoy that has version ${offered} once it has that${perhaps}.`,
@@ -306,7 +307,7 @@ export const tooManyEnvoys: Refusal = {
 export function notServedHere(hostname: Hostname): Refusal {
   return {
     code: "NOT_SERVED_HERE",
-    message: "This bolt takes runs only from agents that present the placement it serves.",
+    message: "This bolt takes runs only from agents that it serves, and this agent has to check in first.",
     value: hostname,
     next: "check in first",
   };

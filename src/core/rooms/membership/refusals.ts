@@ -1,7 +1,8 @@
 /**
- * Every refusal of this room in one place: a stable code, one sentence of cause, the value, the next step (AD-1).
+ * The refusals of the membership room (AD-1). Codes call an invite a token.
  * Codes are part of the interface; the sentences may be reworded.
  */
+import { errorOf } from "../../kernel/errors/catalog.ts";
 import type { BoltId, RowId } from "../../kernel/id.ts";
 import type { Refusal } from "../../kernel/refusal.ts";
 import { wallText } from "../../kernel/time.ts";
@@ -55,9 +56,8 @@ export function envoysHere(count: number): Refusal {
   return { code: "ENVOYS_HERE", message, next: "vigocli spanner bolt drain, then leave; or leave to a successor" };
 }
 
-/** The next step after a removal: the key never returns, its machine may. */
-export const newKey =
-  "on the removed server: stop vigosrv, vigocli spanner identity --new, start it, and join with a new invite";
+/** The next step after a removal. A removed key never returns, but its server may join with a new key. */
+export const newKey: string = errorOf("REMOVED").next;
 
 export function removedKey(key: BoltId): Refusal {
   return {
@@ -112,7 +112,7 @@ export function inviteUnverifiable(mint: RowId, message: string, next: string): 
   return { code: "TOKEN_UNVERIFIABLE", message, value: mint, next, retryAfterS: 5 };
 }
 
-/** The second time: a connection comes about, so small packets pass. */
+/** For a join whose answer was lost twice. The connection was made, so small packets pass and large ones may not. */
 export function answersLost(mint: RowId, url: string): Refusal {
   const why = `${url} takes the connection, but its answer was lost again, as when large packets do not pass`;
   const next = "look at the MTU on the way (ping -M do -s 1472 HOST); then run the same join again with the same key";
@@ -122,9 +122,9 @@ export function answersLost(mint: RowId, url: string): Refusal {
 export function inviteUncertain(mint: RowId, why: string): Refusal {
   return {
     code: "TOKEN_UNCERTAIN",
-    message: `${why}, so this key may be admitted by now or not.`,
+    message: `${why}, so this key may or may not have been admitted.`,
     value: mint,
-    next: "run the same join again with the same key; it is answered with its admission should there be one",
+    next: "run the same join again with the same key; if the key was admitted, that completes the join",
     retryAfterS: 5,
   };
 }
@@ -229,7 +229,7 @@ export function pinToNobody(name: string): Refusal {
 export function tooManyPins(most: number): Refusal {
   return {
     code: "TOO_MANY_PINS",
-    message: `${most} hostnames are pinned already; patterns are for more than single machines.`,
+    message: `${most} hostnames are pinned already; use patterns for groups of machines.`,
     next: "vigocli spanner route pins",
   };
 }
@@ -250,7 +250,7 @@ export function boltGone(name: string): Refusal {
   };
 }
 
-/** `what`: the sign of life. `againS`: when time alone may have changed that. */
+/** `what` names the sign of life. `againS` is the wait after which the bolt may count as dead, if waiting can help. */
 export function notDead(name: string, what: string, againS: number | null): Refusal {
   return {
     code: "NOT_DEAD",
@@ -267,15 +267,15 @@ export function notFenced(name: string): Refusal {
   return { code: "NOT_FENCED", message: `${name} is not fenced, so there is nothing to lift.`, value: name };
 }
 
-/** The removal may have happened: the answer was lost, or the row that proves it. */
+/** The removal may have happened: either the answer or the row that proves the removal was lost. */
 export function removeUncertain(name: string, target: BoltId): Refusal {
-  const message = `${name} was asked to remove it, and no answer came: it may be removed or not.`;
+  const message = `${name} was asked to remove it, and no answer came: it may or may not have been removed.`;
   const next = "vigocli spanner status, then remove again if it is still listed";
   return { code: "REMOVE_UNCERTAIN", message, value: target, next };
 }
 
 export function returnUncertain(name: string): Refusal {
-  const message = `${name} was asked to end its fence, and no answer came: it may be back or not.`;
+  const message = `${name} was asked to end its fence, and no answer came: the fence may or may not have ended.`;
   const next = "vigocli spanner status, then return again if it is still fenced";
   return { code: "RETURN_UNCERTAIN", message, next };
 }

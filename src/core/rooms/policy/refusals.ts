@@ -1,4 +1,4 @@
-/** The refusals of the policy room. */
+/** The refusals of the policy room: for publishing and versions, for the files of a policy, and for dry runs. */
 import type { Refusal } from "../../kernel/refusal.ts";
 import type { Phase } from "../../protocol/status.ts";
 
@@ -13,7 +13,7 @@ export function notAMember(phase: Phase): Refusal {
 export function policyInvalid(why: string): Refusal {
   return {
     code: "POLICY_INVALID",
-    message: `What was to be published is no policy: ${why}.`,
+    message: `The policy to publish is not valid: ${why}.`,
     next: "vigocli config validate",
   };
 }
@@ -45,7 +45,7 @@ export function versionUnknown(text: string): Refusal {
 export function versionAmbiguous(text: string, rows: readonly string[]): Refusal {
   return {
     code: "VERSION_AMBIGUOUS",
-    message: `Several have this number; name the row: ${rows.map((row) => row.slice(0, 12)).join(", ")}.`,
+    message: `Several versions have this number; name a row: ${rows.map((row) => row.slice(0, 12)).join(", ")}.`,
     value: text,
     next: "vigocli config history",
   };
@@ -72,7 +72,7 @@ export function versionGone(version: number): Refusal {
 export function versionUnreadable(version: number, why: string): Refusal {
   return {
     code: "POLICY_INVALID",
-    message: `What version ${version} says cannot be read here: ${why}.`,
+    message: `The content of version ${version} cannot be read here: ${why}.`,
     next: "vigocli config history",
   };
 }

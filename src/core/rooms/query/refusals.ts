@@ -1,4 +1,4 @@
-/** The refusals of the query room. */
+/** The refusals of the query room, which answers questions about the envoys and runs of the whole fleet. */
 import type { RunQuery } from "../../protocol/runs.ts";
 import type { Refusal } from "../../kernel/refusal.ts";
 

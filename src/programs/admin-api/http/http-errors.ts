@@ -8,7 +8,7 @@ import { refusedJson } from "../answer-json.ts";
 /** The next step in refusals of requests. */
 export const apiDescription = "every request is described at /api/v1/openapi.json";
 
-/** The answer to what broke; the log says why. */
+/** The answer after an unexpected error. Only the log has the cause. */
 export const broken: Refusal = { code: "INTERNAL", message: "The server failed to answer.", next: "see its log" };
 
 export const nothingHere: Refusal = {
@@ -42,10 +42,10 @@ export function sendError(error: unknown, reply: FastifyReply, onBroken: (error:
   return reply.status(status).send(refusedJson(broken));
 }
 
-/** RFC 9110 wants one with every 401. */
+/** The value of WWW-Authenticate, which RFC 9110 requires with every 401. */
 export const challenge = 'Bearer realm="vigo"';
 
-/** Of request line and headers: the longest vector and the longest cursor fit one address. */
+/** The limit of request line and headers together. It leaves room for the longest vector and cursor in one URL. */
 export const headerKiBMax = 128;
 
 /** The status and sentence for each error code of the HTTP parser. */
@@ -54,7 +54,7 @@ const parserErrors: Readonly<Record<string, { status: number; message: string }>
   ERR_HTTP_REQUEST_TIMEOUT: { status: 408, message: "The request took too long to come." },
 };
 
-/** Answers invalid HTTP and closes the connection (T45); without finished TLS there is no answer. */
+/** Answers invalid HTTP and closes the connection (T45); a failed TLS handshake gets no answer. */
 export function sendUnreadable({ code = "" }: { readonly code?: string }, socket: Socket): void {
   if (!/^HPE_|^ERR_HTTP_/u.test(code) || !socket.writable) {
     socket.destroy();
@@ -64,7 +64,7 @@ export function sendUnreadable({ code = "" }: { readonly code?: string }, socket
   refuseSocket(socket, status, { code: "REQUEST_INVALID", message, next: apiDescription });
 }
 
-/** Answers on a connection that no route answers on, and closes it. */
+/** Writes a refusal to a socket that fastify does not handle, and closes it. */
 export function refuseSocket(socket: Socket, status: number, refusal: Refusal): void {
   const body = JSON.stringify(refusedJson(refusal));
   const head = `HTTP/1.1 ${status} ${STATUS_CODES[status] ?? ""}\r\ncontent-type: application/json; charset=utf-8\r\nconnection: close\r\n`;
