@@ -1,5 +1,5 @@
-/** Formats a refusal for a terminal (CN-4). A refusal without a next step gets the usual one of its code (CL-35). */
-import { errorOf } from "../../core/kernel/errors/catalog.ts";
+/** Formats a refusal for a terminal (CN-4). One without advice may get the usual next step of its code (CL-35). */
+import { errorOf, hasTrait } from "../../core/kernel/errors/catalog.ts";
 import { sanitizeForTerminal } from "../../core/kernel/text.ts";
 import type { Refusal } from "../../core/kernel/refusal.ts";
 import { withoutColor } from "./colors.ts";
@@ -10,8 +10,8 @@ export function refusalText({ code, message, value, next, retryAfterS }: Refusal
   if (value !== undefined) parts.push(`Value: "${sanitizeForTerminal(value, 200).replaceAll('"', '\\"')}".`);
   if (retryAfterS !== undefined && next?.endsWith(`again in ${retryAfterS} s`) !== true)
     parts.push(`Try again in ${retryAfterS} s.`);
-  const step = next ?? (retryAfterS === undefined ? errorOf(code).next : "");
-  if (step !== "") parts.push(`Next: ${sanitizeForTerminal(step)}`);
+  const step = next ?? (retryAfterS === undefined && hasTrait(code, "shows-next") ? errorOf(code).next : undefined);
+  if (step !== undefined) parts.push(`Next: ${sanitizeForTerminal(step)}`);
   return `${parts.join(" ")}\n`;
 }
 

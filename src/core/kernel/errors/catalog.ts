@@ -43,7 +43,7 @@ export interface ErrorFacts {
   readonly retry: Retry;
   /** One sentence that is true wherever the code is raised. */
   readonly meaning: string;
-  /** The usual next step. A terminal shows it when the refusal names none of its own (CL-35). */
+  /** The usual next step, for the reference and, with the trait `shows-next`, for the terminal. */
   readonly next: string;
   readonly traits: readonly Trait[];
 }
@@ -62,7 +62,7 @@ function isCataloged(code: string): code is ErrorCode {
   return Object.hasOwn(errorCatalog, code);
 }
 
-/** A code of another release has an empty meaning and next step, and its ending decides its kind. */
+/** A code of another release has no meaning, next step or traits, and its ending decides its kind. */
 function fallback(code: ForeignCode): Entry {
   if (code.endsWith("_INVALID")) return ["invalid", "", ""];
   if (code.endsWith("_UNKNOWN")) return ["notFound", "", ""];

@@ -13,6 +13,8 @@ export type Retry = "no" | "later" | "check first";
 
 /** A property that several codes share, and that a program decides by. */
 export type Trait =
+  /** The code often comes without a next step, as between bolts, so a terminal adds that of the catalog (CL-35). */
+  | "shows-next"
   /** The bolt that was asked did nothing for a reason of its own, so another bolt may accept the same order. */
   | "try-another-bolt"
   /** The answer to a join does not say whether the invite was spent. `try-another-bolt` implies that too. */
