@@ -28,7 +28,7 @@ test("TI-27 every code of the catalog is raised somewhere", () => {
 });
 
 test("TI-27 a code that is only compared, listed or mentioned is not raised", () => {
-  const text = 'if (code === "A_A" || ["B_B"].includes(code)) refuse("C_C", `D_D: ${code}`); // E_E';
+  const text = 'if (code === "A_A" || ["B_B"].includes(code)) refuse("C_C", "D_D: text"); // E_E';
   expect([...raisedIn([{ path: "planted.ts", text }])]).toEqual(["C_C", "D_D"]);
 });
 

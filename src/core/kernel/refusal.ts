@@ -2,14 +2,9 @@
  * A refusal is an expected error, as a value: a stable code, one sentence, the offending value, and the next step.
  * This file imports only the type of the catalog, so that the pages can use it without bundling the catalog's texts.
  */
-import type { ErrorCode } from "./errors/catalog.ts";
+import type { ErrorCode, ForeignCode } from "./errors/catalog.ts";
 
-/**
- * Stands for every code that another release may send and this one does not know. At run time it is that code's own
- * text. It is one literal and not `string`, because the compiler would let a `string` be compared with a mistyped code.
- */
-export type ForeignCode = "a code of another release";
-
+/** A code of this release, or one that a peer, an agent or a server of another release has sent. */
 export type RefusalCode = ErrorCode | ForeignCode;
 
 export interface Refusal {

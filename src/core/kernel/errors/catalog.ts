@@ -3,7 +3,6 @@
  * docs/reference/codes.md follow from it. To add a code, write its entry into the file of its subject.
  * A released code keeps its name, its exit code and its HTTP status.
  */
-import type { ForeignCode, RefusalCode } from "../refusal.ts";
 import { commandErrors, policyErrors } from "./command-errors.ts";
 import { exitCodes, type ExitCode } from "./exit-codes.ts";
 import { hostErrors } from "./host-errors.ts";
@@ -22,6 +21,12 @@ export type ErrorCode =
   | keyof typeof hostErrors
   | keyof typeof reportedErrors
   | keyof typeof toolErrors;
+
+/**
+ * Stands for every code that another release may send and this one does not know. At run time it is that code's own
+ * text. It is one literal and not `string`, because the compiler would let a `string` be compared with a mistyped code.
+ */
+export type ForeignCode = "a code of another release";
 
 type Entry = readonly [kind: keyof typeof kinds, meaning: string, next: string, ...traits: Trait[]];
 
@@ -48,13 +53,13 @@ export interface ErrorFacts {
   readonly traits: readonly Trait[];
 }
 
-export function errorOf(code: RefusalCode): ErrorFacts {
+export function errorOf(code: ErrorCode | ForeignCode): ErrorFacts {
   const [kind, meaning, next, ...traits] = isCataloged(code) ? errorCatalog[code] : fallback(code);
   const { exit, http, retry } = kinds[kind];
   return { exit: exitCodes[exit], http, retry, meaning, next, traits };
 }
 
-export function hasTrait(code: RefusalCode, trait: Trait): boolean {
+export function hasTrait(code: ErrorCode | ForeignCode, trait: Trait): boolean {
   return errorOf(code).traits.includes(trait);
 }
 
