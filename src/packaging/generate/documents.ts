@@ -2,13 +2,13 @@
 import { scenarioJsonSchema } from "../../../sim/scenario/grammar.ts";
 import { serverJsonSchema } from "../../adapters/config/schema.ts";
 import { crateJsonSchema, envoysJsonSchema } from "../../adapters/config/stacks-schema.ts";
+import { referencePages } from "./reference.ts";
 
 const script = (name: string): Promise<unknown> => import(new URL(`../../../.ci/${name}.mjs`, import.meta.url).href);
 const { vigocliJsonSchema, vigoJsonSchema } = (await script("type-schema")) as Record<
   "vigocliJsonSchema" | "vigoJsonSchema",
   () => object
 >;
-const { referencePages } = (await script("reference")) as { referencePages: () => Record<string, string> };
 
 /** Their texts, by their paths in the checkout. */
 export function documents(): Map<string, string> {

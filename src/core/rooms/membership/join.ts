@@ -41,8 +41,6 @@ import { ownSpannerId } from "./pairing.ts";
 import { hasPeers } from "../../roster/pairs.ts";
 
 const joinTimeout = ofMs(10_000);
-/** Refusals after which another member may answer differently, besides those that leave the invite undecided. */
-const memberSpecific: ReadonlySet<string> = new Set(["WRONG_SPANNER"]);
 
 const unproven = "The server that was asked did not prove the admission it claims";
 const mintForgotten = "the bolt that minted it does not know it any more, as after a restore from a backup";
@@ -196,7 +194,8 @@ function onRefused(
   // bundle, so if it does not know the invite, it has lost it.
   const refusal = isForgotten ? refusals.inviteVoid(join.bundle.mint, mintForgotten) : reply.refusal;
   if (refusal.code === "TOKEN_UNCERTAIN") rememberUncertain(room.state, pairOf(join, ctx));
-  if (isForgotten || !settlesInvite(refusal) || memberSpecific.has(refusal.code))
+  // After WRONG_SPANNER, another address may still lead to a member of the right spanner.
+  if (isForgotten || !settlesInvite(refusal) || refusal.code === "WRONG_SPANNER")
     return tryNextUrl({ weight: weights.undecided, refusal }, join, room, ctx);
   room.state.uncertain.delete(pairOf(join, ctx));
   failJoin(refusal, reply.row, join, room, ctx);

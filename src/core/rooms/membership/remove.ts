@@ -14,6 +14,7 @@
  *             --B does not answer--> B named --> B done
  *   all done --> the REMOVE is queued
  */
+import { hasTrait } from "../../kernel/errors/catalog.ts";
 import { required } from "../../kernel/assert.ts";
 import type { BoltId, RowId } from "../../kernel/id.ts";
 import { done, refused, type Outcome, type Refusal } from "../../kernel/refusal.ts";
@@ -224,23 +225,17 @@ function callElder(continuation: ElderContinuation, ctx: MembershipContext): voi
   ctx.call({ bolt: elder }, { type: "remove", target, cut }, elderTimeout, { ...continuation, forCall: call });
 }
 
-/** Refusals after which the next elder is tried. */
-const temporary: ReadonlySet<string> = new Set([
-  "BUSY",
-  "RATE_LIMITED",
-  "STORAGE_READONLY",
-  "STANDBY_AWAITED",
-  "NOT_SUPPORTED",
-]);
-
-/** Handles an elder's reply. The next elder is tried only if this one certainly did not remove the target. */
+/**
+ * The elder removed the target, refused, or did not answer. The next one is tried unless this one may have removed it.
+ */
 export function onElderReply(outcome: CallOutcome, continuation: ElderContinuation, ctx: MembershipContext): void {
   const { call, target, elder } = continuation;
   if (outcome.ok && outcome.reply.type === "removed") {
     const order = { type: "remove", target } as const;
     return answerRemoteOrder({ call, order, by: elder, row: outcome.reply.row, rounds: 0 }, ctx);
   }
-  const isTurnedAway = outcome.ok && outcome.reply.type === "refused" && temporary.has(outcome.reply.refusal.code);
+  const isTurnedAway =
+    outcome.ok && outcome.reply.type === "refused" && hasTrait(outcome.reply.refusal.code, "try-another-bolt");
   if (outcome.ok && outcome.reply.type === "refused" && !isTurnedAway) {
     const { refusal, row } = outcome.reply;
     return ctx.respond(call, { type: "refused", refusal, row });
