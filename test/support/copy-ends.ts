@@ -132,7 +132,7 @@ export class CopyEnds {
   }
 
   #link(up: boolean): this {
-    this.primary.running?.admits({ type: "link", peer: this.standby.id, up, why: "" });
+    this.primary.running?.screen({ type: "link", peer: this.standby.id, up, why: "" });
     return this;
   }
 

@@ -1,7 +1,7 @@
 /**
- * A bolt: the state machine that routes each input to its rooms and offers every new fact to all of them, in a fixed
- * order, until none has anything left to do. Rooms never call each other; they share the world, which only this file
- * changes.
+ * The state machine of one server (a bolt). Its features live in rooms, which never call each other. They share the
+ * world (roster, clock, configuration), which only this file changes, and they announce events as facts. A step routes
+ * one input to a room, then offers each new fact to all rooms in a fixed order until none has anything left to do.
  *
  *   input -> the room's handler -> effects, facts, new rows -> facts to all rooms -> ... -> quiet -> effects out
  *
@@ -118,7 +118,8 @@ export class Bolt implements Machine<BoltImage> {
   }
 
   view(now: Micros): StatusReport {
-    // Ages are those of now; the machine itself stays at its last step, or a recording would not lead to its image.
+    // The report shows ages as of `now`. The machine's own time is put back afterwards, because otherwise replaying a
+    // recording would not lead to the same image.
     const last = this.#world.now;
     this.#world.now = now;
     const { membership, gossip, query, status } = this.#rooms;
@@ -128,7 +129,7 @@ export class Bolt implements Machine<BoltImage> {
     return whole;
   }
 
-  /** The wall time that counts here, at a moment not before its last step. */
+  /** The bolt's wall time (see `wall-clock.ts`) at a moment that is not before its last step. */
   wallMs(now: Micros): number {
     return this.#world.wallAt(now);
   }
@@ -173,7 +174,7 @@ export class Bolt implements Machine<BoltImage> {
     return this.#rooms.envoys.ledger;
   }
 
-  /** The fleet as last announced, for checkers; null before. */
+  /** This bolt's fleet as it last announced it, for checkers; null before the first announcement. */
   get fleetRows(): FleetHistory | null {
     return this.#rooms.envoys.rows.last;
   }
@@ -203,7 +204,7 @@ export class Bolt implements Machine<BoltImage> {
     return this.#rooms.envoys.served;
   }
 
-  /** What the checks of a server need beside its status. */
+  /** The data that a server's health checks need in addition to its status. */
   checkFacts(): ReturnType<Rooms["checkFacts"]> {
     return this.#rooms.checkFacts(this.#world);
   }
@@ -281,10 +282,11 @@ export class Bolt implements Machine<BoltImage> {
     this.#world.setWall(wallMs, isTrusted);
     this.#writeFloor();
     if (!isTrusted) return;
-    const detail = `${wallText(wallMs)} counts from now on, by an operator's order; ${wallText(beforeMs)} did`;
+    const detail = `an operator confirmed the time ${wallText(wallMs)}, which replaces ${wallText(beforeMs)}`;
     this.#journal.note({ what: "clock-trusted", detail });
   }
 
+  /** Stores the floor of the wall clock, if a write is due. */
   #writeFloor(): void {
     const writes = this.#world.takeWallWrites();
     if (writes.length === 0) return;
@@ -328,11 +330,11 @@ export class Bolt implements Machine<BoltImage> {
       case "store":
         if (waiting.resetsRoster) this.#resetRoster();
         this.#intake.ownStored(signed);
-        return this.#tellStored(waiting.operation, signed);
+        return this.#resumeStored(waiting.operation, signed);
       case "rows":
         if (waiting.resetsRoster) this.#resetRoster();
         this.#intake.stored(waiting.rows, waiting.profiles);
-        return this.#tellStored(waiting.operation, []);
+        return this.#resumeStored(waiting.operation, []);
       case "draw":
       case "verify":
       case "load":
@@ -344,7 +346,8 @@ export class Bolt implements Machine<BoltImage> {
   }
 
   /**
-   * The rows of another spanner are on disk. A new incarnation writes there, so no earlier row of ours has its numbers.
+   * Empties the roster once the rows of another spanner are on disk. The bolt also draws a new incarnation, so that its
+   * rows in that spanner cannot repeat the numbers of rows that it wrote earlier.
    */
   #resetRoster(): void {
     const { ownIncarnations, incarnation } = this.#world;
@@ -352,7 +355,7 @@ export class Bolt implements Machine<BoltImage> {
     this.#world.resetRoster();
   }
 
-  #tellStored(operation: Operation | null, signed: readonly Signed[]): void {
+  #resumeStored(operation: Operation | null, signed: readonly Signed[]): void {
     this.#rooms.resume(operation, (to) => to.stored, signed);
   }
 
@@ -363,7 +366,7 @@ export class Bolt implements Machine<BoltImage> {
   }
 
   #addRows(incoming: NewRows): void {
-    if (!this.#intake.add(incoming)) this.#tellStored(incoming.operation, []);
+    if (!this.#intake.add(incoming)) this.#resumeStored(incoming.operation, []);
   }
 
   /** Handles facts and new rows until no room offers any more. */
@@ -382,7 +385,7 @@ export class Bolt implements Machine<BoltImage> {
 
   #offerFact(fact: Fact): void {
     const { ownIncarnations, incarnation } = this.#world;
-    // Two rooms may offer the same jump, so the second leads above the first.
+    // Two rooms may ask for the same jump; the maximum makes the second incarnation higher than the first.
     if (fact.type === "jump")
       ownIncarnations.add(drawIncarnation(Math.max(fact.above, incarnation), this.#rooms.contexts.status.random));
     if (fact.type === "service") this.#world.service = fact.state;

@@ -1,4 +1,7 @@
-/** What a bolt does when the status of its copies changes, and while its commits wait for the standby (SB-6). */
+/**
+ * How a bolt reacts to the status of database replication: it records changes in its journal, and refuses rows from
+ * peers while its commits wait for the standby (SB-6).
+ */
 import type { Refusal } from "../kernel/refusal.ts";
 import type { CopyStatus, SendingStatus } from "../protocol/copy.ts";
 import type { Note } from "../rooms/context.ts";
@@ -7,6 +10,7 @@ import type { JournalWriter } from "./journal-writer.ts";
 import type { AnyRequest, Input } from "./machine.ts";
 import type { SharedWorld } from "./world.ts";
 
+/** Takes over a new status, and notes in the journal what has changed. */
 export function followCopy(status: CopyStatus, world: SharedWorld, journal: JournalWriter): void {
   const before = world.copy;
   const wasAwaited = whyStandbyAwaited(world) !== null;
@@ -23,6 +27,7 @@ export function followCopy(status: CopyStatus, world: SharedWorld, journal: Jour
   }
 }
 
+/** Whether, after this input, the bolt keeps a complete copy of a primary to which it has no open stream. */
 export function showsPrimaryAway(input: Input, { copy, links }: SharedWorld): boolean {
   if (copy === null || (input.type !== "copy" && input.type !== "link")) return false;
   return copy.kept.some(({ primary, whole }) => whole !== null && !links.has(primary));
@@ -47,7 +52,10 @@ function stopped({ code, message, next }: Refusal): Note {
   return { what: "copy-stopped", detail: `${code}: ${message} Next: ${next ?? ""}` };
 }
 
-/** Peers offer rows again and again, and each such call would stay open until the standby is back. */
+/**
+ * Refuses rows from peers while commits wait for the standby. Peers offer rows again and again, and each such call
+ * would otherwise stay open until the standby is back.
+ */
 export function whyNoRows(request: AnyRequest, world: SharedWorld): Refusal | null {
   if (world.copy === null || !("peer" in request)) return null;
   const { type } = request.peer;

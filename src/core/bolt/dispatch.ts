@@ -1,15 +1,22 @@
-/** Finds the handler of a request, an outcome or a fact in the tables of one room. */
+/**
+ * Finds and calls a room's handler for a request, an outcome or a fact. A room (one feature of a bolt) declares its
+ * handlers in tables keyed by `type`. A continuation is the plain value that a room attaches to an operation, and gets
+ * back with the outcome.
+ */
 import { required } from "../kernel/assert.ts";
 import type { Refusal } from "../kernel/refusal.ts";
 import type { Continuations, Fact, RoomContext, Tagged } from "../rooms/context.ts";
 import type { Handlers } from "../rooms/room.ts";
 import type { Input } from "./machine.ts";
 
-/** The tables of any room. A continuation goes back to the room that gave it, so its handler there fits it. */
+/** The tables of any room. The types can be this loose because a continuation only returns to the room that made it. */
 export type AnyHandlers = { readonly [Name in keyof Required<AllHandlers>]: AllHandlers[Name] | undefined };
 type AllHandlers = Handlers<Required<Continuations>>;
 
-/** Every input looks into the tables of several rooms, which is quick only if all have the same fields. */
+/**
+ * Gives the handlers of every room the same fields in the same order. Every input looks into the tables of several
+ * rooms, and the JavaScript engine does that quickly only if the objects have one shape.
+ */
 export function inOneShape(own: Partial<AllHandlers>): AnyHandlers {
   return {
     admin: own.admin,
@@ -38,7 +45,9 @@ type AnyTable<Rest extends unknown[], Result> = Readonly<
   Record<string, ((value: never, ...rest: Rest) => Result) | undefined>
 >;
 
-/** The handler for the `type` of this value, which is what makes it fit: the compiler cannot follow that. */
+/**
+ * The handler for this value's `type`. The cast is needed because the compiler cannot see that the key fits the value.
+ */
 export function handlerOf<Value extends Tagged, Rest extends unknown[], Result>(
   table: AnyTable<Rest, Result> | undefined,
   { type }: Value,

@@ -1,5 +1,6 @@
 /**
- * The open questions of one room to several members (BO-17). Each belongs to the call that it is to answer.
+ * Sends one question to several members and collects their replies for a room (BO-17). Such a gathering is identified
+ * by the incoming call that the room will answer with the result.
  *
  *   asked --beyond the bounds of its kind--> BUSY
  *         --else--> open --a reply, a timeout--> followUp: that bolt is asked again, or done --the last--> gathered
@@ -22,9 +23,10 @@ interface Gathering {
 
 export type GatheringsImage = ReadonlyMap<CallId, Gathering>;
 
-/** The way to other bolts, and back to the room. */
+/** The callbacks by which a gathering calls other bolts and reports to its room. */
 export interface GatherPorts {
   ask(call: CallId, bolt: BoltId, request: PeerRequest, timeout: Micros): void;
+  /** Shows the room one reply. The room returns true to keep waiting for that bolt, as when it has asked it again. */
   followUp(continuation: Tagged, call: CallId, reply: MemberReply, round: number): boolean;
   gathered(continuation: Tagged, call: CallId, replies: readonly MemberReply[]): void;
 }
@@ -38,7 +40,7 @@ export class Gatherings {
     this.#ports = ports;
   }
 
-  /** False, and nobody is asked, beyond the bounds. */
+  /** Asks the bolts. Returns false, and asks nobody, if that would exceed the limits for this kind of question. */
   start(call: CallId, question: Question, continuation: Tagged, { self, links, roster }: World): boolean {
     invariant(!this.#open.has(call), "a call has two open questions");
     const { kind, request, own } = question;
@@ -84,6 +86,7 @@ export class Gatherings {
     this.#ports.gathered(continuation, call, replies);
   }
 
+  /** Whether one more gathering stays within the limits of its kind, divided by `divisor` (2 for agents' questions). */
   #fits(next: Gathering, divisor: number): boolean {
     const limits = gatherLimits[next.kind];
     const alike = [...this.#open.values(), next].filter(({ kind }) => kind === next.kind);

@@ -1,6 +1,7 @@
 /**
- * The way of rows and profiles into the roster: those of others are stored first, own ones come back signed and stored
- * (BO-2, BO-5). A row that names rows which are not here yet waits in memory and is stored with the last of them.
+ * Brings rows and profiles into the roster, always after they are on disk (BO-2, BO-5). Those of other bolts are stored
+ * here; this bolt's own come back from the driver signed and stored. An early row, which names rows that have not
+ * arrived yet, waits in memory and is stored together with the last of them.
  *
  *   add -> complete rows to disk, with early ones they complete -> stored -> merged -> the fact `merged`
  *       -> early rows wait in memory
@@ -19,8 +20,8 @@ import type { NewRows, Outbox, PendingOperations } from "./pending.ts";
 import type { SharedWorld } from "./world.ts";
 
 /**
- * Limit of rows on their way to a slow disk before pushed ones are dropped: no caller waits for those, and an exchange
- * brings them later.
+ * Once this many rows are on their way to a slow disk, further pushed rows are dropped. No caller waits for those, and
+ * a later exchange fetches them.
  */
 export const rowsPushedMax = 1_024;
 
@@ -38,16 +39,16 @@ export class Intake {
   }
 
   /**
-   * Stores new, complete rows; false when there is nothing to wait for. Batches complete in order, so a caller whose
-   * rows are on their way to disk already waits by an empty batch.
+   * Stores the new rows that are complete, and returns false when there is nothing to wait for. Batches complete in
+   * order, so a caller whose rows are already on their way to disk is made to wait with an empty batch.
    */
   add(incoming: NewRows): boolean {
     const underWay = this.#pending.rowsUnderWay();
     const isAwaited = incoming.operation !== null;
     if (!isAwaited && underWay.size >= rowsPushedMax) return false;
-    const sorted = sortNewRows(this.#world.roster, underWay, incoming);
-    const { profiles } = sorted;
-    const { ready, early } = this.#withinRate(sorted, incoming.from);
+    const news = sortNewRows(this.#world.roster, underWay, incoming);
+    const { profiles } = news;
+    const { ready, early } = this.#withinRate(news, incoming.from);
     if (early.length > 0) this.#keepWaiting(early);
     const isUnderWay = isAwaited && incoming.rows.some(({ message }) => underWay.has(message.id));
     if (ready.length + profiles.length === 0 && !isUnderWay) return false;
@@ -77,11 +78,12 @@ export class Intake {
     };
   }
 
-  /** Own drafts are on disk. */
+  /** Merges this bolt's own rows and profiles, which the driver has signed and stored. */
   ownStored(signed: readonly Signed[]): void {
     const rows = signed.filter((item) => item.type === "row").map(({ row }) => row);
     const profiles = signed.filter((item) => item.type === "profile").map(({ profile }) => profile);
-    // A standby may have passed these on before the bolt heard `stored`. What builds on them is not on disk yet.
+    // A standby may have passed these rows on before this bolt heard `stored`, so rows of others may already wait for
+    // them. Those are not on disk yet, and have to be stored before they are merged.
     const followers = rows.flatMap(({ message }) => this.#world.roster.takeWaitingFor(message.id));
     if (rows.length + profiles.length > 0) this.stored(rows, profiles);
     if (followers.length > 0) this.#outbox.addRows({ rows: followers, profiles: [], operation: null, from: null });
@@ -90,7 +92,7 @@ export class Intake {
     }
   }
 
-  /** Rows and profiles are on disk: they join the roster. */
+  /** Merges rows and profiles that have reached the disk. */
   stored(rows: readonly SignedRow[], profiles: readonly SignedProfile[]): void {
     const { merged, refused } = this.#world.roster.merge(rows);
     const news = profiles.filter((profile) => this.#world.roster.mergeProfile(profile));
@@ -114,10 +116,12 @@ export class Intake {
 }
 
 /**
- * Sorts rows of others by whether they can be stored now. `ready`, in row order: well-formed rows whose named rows are
- * held, on their way to disk (`underWay`) or in this batch, and early rows that these complete. `early`: rows to wait
- * in memory, and malformed ones for the roster to refuse. So a peer cannot fill the disk with rows that can never be
- * merged (BO-5). `profiles`: those that are news once `ready` is merged.
+ * Splits the rows of other bolts by whether they can be stored now, so that a peer cannot fill the disk with rows that
+ * can never be merged (BO-5).
+ *
+ * `ready` has, in row order, the valid rows whose named rows are merged, on their way to disk (`underWay`) or in this
+ * batch, and the waiting rows that these complete. `early` has the rows that must wait in memory, and invalid ones for
+ * the roster to refuse. `profiles` has those that will be new once `ready` is merged.
  */
 export function sortNewRows(
   roster: Roster,

@@ -1,12 +1,13 @@
 /**
- * The pace of entries that anybody can cause (JO-5): refusals, events, and what viewers do. The rest are counted,
- * and one entry tells the counts, so that a flood neither fills the disk nor pushes orders out of the journal.
+ * Rate limits for the journal entries that anybody can cause: refusals, events, and what viewers do (JO-5). Entries
+ * over a limit are only counted, and one later entry reports the counts, so that a flood neither fills the disk nor
+ * pushes operators' orders out of the journal.
  */
 import { rateLimitWait, takeFromLimit, type RateLimit, type RateLimits } from "../kernel/rate-limit.ts";
 import { after, ofMs, secondUs, type Micros } from "../kernel/time.ts";
 import type { EntryDraft } from "../protocol/journal.ts";
 
-/** For one source and verb, and for all sources of a group: strangers, known callers, events. */
+/** The limit for one source and verb. `groupPace` limits each of three groups: strangers, known callers and events. */
 export const sourcePace: RateLimit = { burst: 20, every: 300 * secondUs, namesMax: 1_024 };
 const groupPace: RateLimit = { burst: 500, every: 60 * secondUs, namesMax: 3 };
 const countedFor = ofMs(60_000);
@@ -15,8 +16,9 @@ const countedSourcesMax = 8;
 export interface JournalPace {
   readonly sources: RateLimits;
   readonly groups: RateLimits;
+  /** The number of skipped entries by source. */
   readonly skipped: Map<string, number>;
-  /** When the counts are written; null without any. */
+  /** When the counts are due to be written; null while nothing was skipped. */
   countsAt: Micros | null;
 }
 
@@ -24,7 +26,10 @@ export function freshPace(): JournalPace {
   return { sources: new Map(), groups: new Map(), skipped: new Map(), countsAt: null };
 }
 
-/** Whether the entry may be written; otherwise it is counted. `isStalled`: the disk is far behind. */
+/**
+ * Returns true and charges the limits if the entry may be written; otherwise counts it as skipped. `isStalled` means
+ * that the disk is far behind, and then every entry is skipped.
+ */
 export function admitEntry(pace: JournalPace, draft: EntryDraft, now: Micros, isStalled: boolean): boolean {
   const { group, source } = sourceOf(draft);
   if (!isStalled && isAlwaysWritten(draft)) return true;
@@ -40,7 +45,7 @@ export function admitEntry(pace: JournalPace, draft: EntryDraft, now: Micros, is
   return false;
 }
 
-/** The entry with the counts, which begin anew; null without any. */
+/** Returns the entry that reports the counts, and resets them; null when nothing was skipped. */
 export function takeCounts(pace: JournalPace): EntryDraft | null {
   if (pace.countsAt === null) return null;
   const detail = [...pace.skipped].map(([source, count]) => `${count} x ${source}`).join("; ");
@@ -49,7 +54,10 @@ export function takeCounts(pace: JournalPace): EntryDraft | null {
   return { kind: "event", verb: "entries-skipped", detail };
 }
 
-/** Changes of members cost a row each, and rows have a pace of their own. */
+/**
+ * Orders that were carried out are exempt from the limits. So are changes of membership, because each costs a row, and
+ * rows have their own rate limit.
+ */
 function isAlwaysWritten(draft: EntryDraft): boolean {
   if (draft.kind === "event") return /^(?:admitted|removed|recovery-)/u.test(draft.verb);
   return (draft.result === "done" || draft.result === "partial") && draft.actor?.role !== "viewer";

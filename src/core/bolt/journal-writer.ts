@@ -1,8 +1,7 @@
 /**
- * Writes the journal of a bolt (JO-1 to JO-5). Commits and answers pass through here, so no room can forget an entry.
- *
- *   order --a commit whose continuation has `forCall`--> its entry is in that commit --> answered
- *         --answered without one, or not done after it--> the answer waits for an entry of its own
+ * Writes the journal of a bolt, its audit log of operators' orders and of events (JO-1 to JO-5). All commits and
+ * answers pass through here, so no room can forget an entry. An order's entry is written in the commit that carries the
+ * order out. If there is no such commit, or the order fails after it, the answer waits for a separate entry.
  */
 import { encodeEnrollmentToken } from "../fleet-model/statement.ts";
 import { clonePlain, extended } from "../kernel/collections.ts";
@@ -32,11 +31,15 @@ import type { Outbox, PendingOperations, PendingTicket } from "./pending.ts";
 type Response = Extract<Effect, { type: "respond" }>;
 
 export interface JournalWriterImage {
-  /** The newest entry, and the newest one on disk. */
+  /** `head` is the newest entry, and `stored` the newest one that has reached the disk. */
   head: JournalHead;
   stored: JournalHead;
+  /** The orders that are not answered yet. `isWritten` means that a commit already carries the order's entry. */
   readonly orders: Map<CallId, { readonly order: Order; isWritten: boolean }>;
-  /** Entries on their way to disk. `response` waits for it; `isAlone`: the commit holds nothing else. */
+  /**
+   * Entries on their way to disk. `response` is sent once the entry is stored. `isAlone` means that the commit contains
+   * nothing else.
+   */
   readonly storing: Map<
     Ticket,
     { readonly record: JournalRecord; readonly response: Response | null; readonly isAlone: boolean }
@@ -47,7 +50,9 @@ export interface JournalWriterImage {
 const headSetting = "journal-head";
 const storingMax = 8_192;
 
-/** Notes that only repeat the entry of an order, come with each file, or are about the disk itself. */
+/**
+ * Notes that get no entry: they repeat the entry of an order, occur once for each file, or are about the disk itself.
+ */
 const unwritten: ReadonlySet<Note["what"]> = new Set([
   "invited",
   "revoked",
@@ -81,7 +86,9 @@ export class JournalWriter {
     return this.#state.stored;
   }
 
-  /** Remembers a request that is an order. Returns the refusal of a relayed one whose role is not enough. */
+  /**
+   * Remembers the request if it is an order. Returns a refusal if a peer relays an order whose actor lacks the role.
+   */
   begin({ call, from, request }: Extract<Input, { type: "request" }>): Refusal | null {
     const { orders } = this.#state;
     if (from.type === "admin" && from.order !== undefined) orders.set(call, { order: from.order, isWritten: false });
@@ -95,13 +102,13 @@ export class JournalWriter {
     return refusal;
   }
 
-  /** The request with the actor of the call that it is made for, if it relays an order. */
+  /** If the request relays an order to a peer, adds the actor who gave that order in `call`. */
   withActor(request: PeerRequest, call: CallId | null = null): PeerRequest {
     const actor = call === null ? null : (this.#state.orders.get(call)?.order.actor ?? null);
     return actor === null || relayedOrderOf(request) === null ? request : extended(request, { actor });
   }
 
-  /** Asks for a commit; the first one that carries out an order gets its entry. */
+  /** Requests a commit. The first commit that carries out an order also writes that order's entry. */
   commit(waiting: PendingTicket, writes: readonly Write[], drafts: readonly Draft[]): void {
     const ticket = this.#pending.ticket(waiting);
     const call = waiting.operation?.continuation.forCall ?? null;
@@ -113,7 +120,7 @@ export class JournalWriter {
     this.#outbox.effect({ type: "store", ticket, writes: [...writes, ...writesOf(record)], drafts });
   }
 
-  /** Answers a call; an order once its entry is on disk. */
+  /** Answers a call. The answer to an order is sent only after its entry is on disk. */
   respond(response: Response): void {
     const { orders } = this.#state;
     const open = orders.size === 0 ? undefined : orders.get(response.call);
@@ -130,7 +137,7 @@ export class JournalWriter {
     if (!unwritten.has(what)) this.record({ kind: "event", verb: noteTexts[what], about, detail }, null);
   }
 
-  /** Writes an entry by itself, within its pace, and then gives the response. */
+  /** Writes an entry in its own commit, unless it is over the rate limit, and then sends the response. */
   record(draft: EntryDraft, response: Response | null): void {
     const { pace, storing } = this.#state;
     if (admitEntry(pace, draft, this.#world.now, storing.size >= storingMax)) this.#store(draft, response);
@@ -141,7 +148,10 @@ export class JournalWriter {
     return this.#state.storing.has(ticket);
   }
 
-  /** Commits wait for the standby. Answers that only wait for their entry, such as refusals, do not (SB-6). */
+  /**
+   * Sends the responses that wait only for their entry, such as refusals. This is called while commits wait for the
+   * standby, because these responses must not (SB-6).
+   */
   releaseResponses(): void {
     const { storing } = this.#state;
     for (const [ticket, entry] of storing) {
@@ -151,7 +161,7 @@ export class JournalWriter {
     }
   }
 
-  /** A commit has ended. */
+  /** Handles the outcome of a commit that may have carried an entry. */
   settle(ticket: Ticket, isStored: boolean): void {
     const entry = this.#state.storing.get(ticket);
     if (entry === undefined) return;
@@ -193,7 +203,10 @@ export class JournalWriter {
     if (response !== null && whyStandbyAwaited(this.#world) !== null) this.releaseResponses();
   }
 
-  /** A failed disk must not keep an operator from revoking a token, or from draining another bolt. */
+  /**
+   * Logs the entry and sends the response anyway: a failed disk must not keep an operator from revoking a token, or
+   * from draining another bolt.
+   */
   #logInstead({ text }: JournalRecord, response: Response | null): void {
     if (response === null) return;
     this.#outbox.effect({ type: "note", note: { what: "not-journaled", detail: text } });
@@ -208,7 +221,7 @@ function writesOf(record: JournalRecord): readonly Write[] {
   ];
 }
 
-/** What a commit makes, by the ids that other commands show. */
+/** Describes what a commit creates, using the ids that other commands show. */
 function effectOf(writes: readonly Write[], [draft]: readonly Draft[]): { row?: string; detail?: string } {
   if (draft?.type === "row") {
     const { header, body } = draft.draft;

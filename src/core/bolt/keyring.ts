@@ -1,11 +1,12 @@
 /**
- * The keyring for wire and host: authors of wanted beacons, peers to hold streams with, and departed members. Built
- * again only when members, profiles or an address changed.
+ * Builds the keyring, which tells the network layer whose beacons to accept, which peers to keep streams with, and
+ * which members have left or were removed. It is cached, and rebuilt only when members, profiles, addresses, settings
+ * or the phase change. The plan for database copies is built here too.
  */
 import type { BoltId } from "../kernel/id.ts";
 import { required } from "../kernel/assert.ts";
 import type { SignedRow } from "../roster/row.ts";
-import { hasDeparted, type Member } from "../roster/view.ts";
+import { isLost, type Member } from "../roster/view.ts";
 import type { Phase } from "../protocol/status.ts";
 import type { Fact } from "../rooms/context.ts";
 import { noPeers } from "../protocol/pair.ts";
@@ -16,8 +17,9 @@ import { draftStandby } from "../rooms/membership/pairing.ts";
 
 /** The part of the keyring that comes from gossip. */
 export interface KeyringSource {
+  /** The newest accepted beacon number of each author. */
   highWater(): ReadonlyMap<BoltId, { readonly incarnation: number; readonly number: number }>;
-  /** A new map whenever an address changed. */
+  /** The addresses that operators have set for peers. The map is a new object whenever one of them changes. */
   repointed(): ReadonlyMap<BoltId, string>;
   /** Whether this bolt has left and its LEAVE still has to reach a peer. */
   isLeavePending(): boolean;
@@ -28,7 +30,7 @@ export class KeyringCache {
   #cached: Keyring | null = null;
   #admitted: readonly Member[] | null = null;
   #repointed: ReadonlyMap<BoltId, string> | null = null;
-  #lingers = false;
+  #isLeavePending = false;
 
   /** To be called when the phase or a profile changed. */
   invalidate(): void {
@@ -36,7 +38,7 @@ export class KeyringCache {
   }
 
   read(world: SharedWorld, source: KeyringSource): Keyring {
-    if (source.repointed() !== this.#repointed || source.isLeavePending() !== this.#lingers) this.invalidate();
+    if (source.repointed() !== this.#repointed || source.isLeavePending() !== this.#isLeavePending) this.invalidate();
     if (world.roster.view().admitted !== this.#admitted) this.invalidate();
     this.#cached ??= this.#build(world, source);
     return this.#cached;
@@ -46,13 +48,13 @@ export class KeyringCache {
     this.#version++;
     this.#admitted = world.roster.view().admitted;
     this.#repointed = source.repointed();
-    this.#lingers = source.isLeavePending();
-    const listens = (hasPeers(world) && holdsStreams(world.phase)) || this.#lingers;
+    this.#isLeavePending = source.isLeavePending();
+    const listens = (hasPeers(world) && holdsStreams(world.phase)) || this.#isLeavePending;
     return keyringOf(world, source, listens, this.#version);
   }
 }
 
-/** Or the plan of copies, which the driver reads with it. */
+/** Whether the fact may change the keyring, or the copy plan, which the driver rereads whenever the keyring changes. */
 export function changesKeyring(fact: Fact): boolean {
   return fact.type === "phase" || fact.type === "settings" || (fact.type === "merged" && fact.profiles.length > 0);
 }
@@ -62,25 +64,29 @@ export function copyPlanOf(world: SharedWorld, source: KeyringSource): CopyPlan 
   const { self, links } = world;
   const view = world.roster.view();
   const { standby, primaries } = draftStandby(world);
-  const isGone = (bolt: BoltId): boolean => view.fenced.has(bolt) || hasDeparted(view, bolt);
-  const former = [...view.namings].flatMap(([bolt, named]) => (named.standby === self && isGone(bolt) ? [bolt] : []));
+  const former = [...view.namings].flatMap(([bolt, named]) =>
+    named.standby === self && isLost(view, bolt) ? [bolt] : [],
+  );
   return { peers, standby, primaries, former, links, retentionUs, keyring: () => keyringOf(world, source, true, 0) };
 }
 
 function keyringOf(world: SharedWorld, source: KeyringSource, listens: boolean, version: number): Keyring {
   const view = world.roster.view();
   const repointed = source.repointed();
-  const out = new Map<BoltId, SignedRow>();
+  const departed = new Map<BoltId, SignedRow>();
   for (const member of view.admitted) {
     if (member.standing.status !== "removed" && member.standing.status !== "left") continue;
-    out.set(member.id, required(world.roster.get(member.standing.row), "a counting row is missing from the roster"));
+    departed.set(
+      member.id,
+      required(world.roster.get(member.standing.row), "a counting row is missing from the roster"),
+    );
   }
   return {
     self: world.self,
     genesis: listens ? view.genesis : null,
     authors: source.highWater(),
     peers: listens ? view.members.filter((member) => member.id !== world.self).map((member) => address(member)) : [],
-    departed: out,
+    departed,
     version,
   };
 

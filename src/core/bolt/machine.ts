@@ -19,14 +19,14 @@ import type { BoltConfig, CallId, CallOutcome, CallTarget, KeyKind, JoinOrder, N
 import type { FileOperation, FileOutcome } from "../protocol/files.ts";
 import type { SignedReceipt } from "../fleet-model/statement.ts";
 
-/** The number of one store, draw, load or verification until its outcome comes. They complete in order. */
+/** Identifies one store, draw, load or verification until its outcome arrives. These operations complete in order. */
 export type Ticket = number;
 
 /** The first input of a machine. */
 export interface Boot {
   /** Seeds every draw the core makes; the host takes it from its own randomness. */
   readonly seed: number;
-  /** The identity made at first boot; null of a machine that only reads. */
+  /** The identity made at first boot; null for a machine that only reads. */
   readonly key: BoltId | null;
   readonly config: BoltConfig;
   readonly saved: SavedState;
@@ -42,7 +42,7 @@ export type Caller =
   | { readonly type: "bolt"; readonly bolt: BoltId }
   | { readonly type: "anonymous"; readonly source: string }
   | AgentCaller
-  /** `order`: what the journal is to say of the request; none of a question. */
+  /** `order` is what the journal records about the request; a request that only reads has none. */
   | { readonly type: "admin"; readonly user: string; readonly order?: Order };
 
 export type AnyRequest =
@@ -50,14 +50,17 @@ export type AnyRequest =
 
 export type Input =
   | { readonly type: "start"; readonly boot: Boot }
-  /** Finish pending operations within the grace, then the effect `stopped` comes. */
+  /** The bolt finishes its pending operations within the grace period, and then emits the effect `stopped`. */
   | { readonly type: "stop"; readonly grace: Micros }
   /** `isTrusted`: an operator confirms this time, although the bolt has seen a later one. */
   | { readonly type: "wall"; readonly wallMs: number; readonly isTrusted?: true }
   | { readonly type: "due" }
   | { readonly type: "copy"; readonly status: CopyStatus }
   | { readonly type: "link"; readonly peer: BoltId; readonly up: boolean; readonly why: string }
-  /** `from` is the bolt at the other end of the stream; null for a datagram. `heldMs`: how long the sender held it. */
+  /**
+   * `from` is the bolt at the other end of the stream, or null for a datagram. `heldMs` is how long the sender had the
+   * message before passing it on.
+   */
   | {
       readonly type: "message";
       readonly via: "multicast" | "stream";
@@ -65,7 +68,7 @@ export type Input =
       readonly heldMs: number;
       readonly message: PeerNotification;
     }
-  /** A datagram of our spanner_id under another genesis; `tag` shows which. */
+  /** A datagram arrived with our spanner_id but another genesis, which `tag` identifies. */
   | { readonly type: "foreign"; readonly tag: string; readonly from: string }
   /** The stream of an agent that keeps one open has ended. */
   | { readonly type: "vanished"; readonly envoy: EnvoyId }
@@ -89,7 +92,7 @@ export type Input =
 export type Effect =
   | { readonly type: "multicast"; readonly message: PeerNotification }
   | { readonly type: "tell"; readonly to: BoltId; readonly message: PeerNotification }
-  /** Sign once, then send to the group when asked and to each peer named. */
+  /** The driver signs the beacon once, and sends it to each peer in `to` and, if `multicast` is set, to the group. */
   | { readonly type: "beacon"; readonly beacon: Beacon; readonly multicast: boolean; readonly to: readonly BoltId[] }
   | {
       readonly type: "call";
@@ -98,7 +101,7 @@ export type Effect =
       readonly request: PeerRequest | JoinOrder;
       readonly timeout: Micros;
     }
-  /** A call to an agent: it ends with `took`, or without a reply. */
+  /** Asks an agent to check in, or for a dry run. The call ends with the reply `accepted`, or with a failure. */
   | {
       readonly type: "push";
       readonly call: CallId;
@@ -121,13 +124,13 @@ export type Effect =
       readonly bytes: Uint8Array;
       readonly signature: Uint8Array;
     }
-  /** Completes apart from the order of the other tickets. */
+  /** File operations complete independently of the order of other tickets. */
   | { readonly type: "file"; readonly ticket: Ticket; readonly operation: FileOperation }
   | { readonly type: "draw"; readonly ticket: Ticket; readonly what: KeyKind }
   | { readonly type: "note"; readonly note: Note }
   | { readonly type: "stopped" };
 
-/** A peer to hold one stream with, and its addresses. */
+/** A peer to keep one stream with, and its addresses. */
 export interface PeerAddress {
   readonly bolt: BoltId;
   readonly grpc: readonly string[];
@@ -135,18 +138,18 @@ export interface PeerAddress {
   readonly caCertificate: Uint8Array;
 }
 
-/** The data with which wire filters datagrams and the host holds streams; read-only for both. */
+/** What the network layer needs to filter datagrams and to keep streams open. It must not change any of it. */
 export interface Keyring {
   readonly self: BoltId | null;
   /** GENESIS id of the spanner this bolt belongs to or is joining; null otherwise, and then datagrams are dropped. */
   readonly genesis: string | null;
-  /** High-water mark of each author whose beacons are wanted. */
+  /** The newest accepted beacon number (high-water mark) of each author whose beacons are wanted. */
   readonly authors: ReadonlyMap<BoltId, { readonly incarnation: number; readonly number: number }>;
-  /** Members to hold streams with; grows and shrinks with the roster. */
+  /** The members to keep streams with; the list follows the roster. */
   readonly peers: readonly PeerAddress[];
-  /** Members that left or were removed, each with the row of its exit, to be shown to those who lack it. */
+  /** Members that left or were removed, each with its LEAVE or REMOVE row, which is shown to bolts that lack it. */
   readonly departed: ReadonlyMap<BoltId, SignedRow>;
-  /** Changes whenever anything above but high-water marks changed. */
+  /** Changes whenever a field above changes, except for the high-water marks. */
   readonly version: number;
 }
 
@@ -160,7 +163,7 @@ export interface CopyPlan {
   readonly former: readonly BoltId[];
   readonly links: ReadonlySet<BoltId>;
   readonly retentionUs: Micros;
-  /** The keyring of a member with this roster, also before the start. */
+  /** The keyring that a member with this roster would have. It is available before the bolt has started. */
   keyring(): Keyring;
 }
 
@@ -174,7 +177,7 @@ export interface Machine<Image> {
   copyPlan?(): CopyPlan;
   /** Whether anything follows from the outcome of this commit. */
   awaits?(ticket: Ticket): boolean;
-  /** Receipts that were checked when they were stored. */
+  /** Looks up receipts whose signatures were already verified when they were stored. */
   readonly ledger?: { receiptOf(envoy: EnvoyId): SignedReceipt | undefined };
   /** Plain state; a machine restored from it has the same future. */
   image(): Image;

@@ -1,7 +1,9 @@
 /**
- * Pending operations: a ticket or call leads from an outcome back to its room and continuation. Tickets complete in the
- * order they were given out (BO-1). Also the outbox, which collects the effects, facts and new rows of one step.
- * Everything here is plain and bounded.
+ * Keeps track of what a bolt waits for. Each disk operation has a ticket and each call a number, which leads from the
+ * outcome back to the room that asked and to its continuation (plain data that says what to do next). Tickets complete
+ * in the order in which they were issued (BO-1).
+ *
+ * The outbox, which collects the effects, facts and new rows of one step, is here too. All state is plain and bounded.
  */
 import { Bug, invariant } from "../kernel/assert.ts";
 import { InFlightMap, clonePlain } from "../kernel/collections.ts";
@@ -20,16 +22,20 @@ export interface Operation {
   readonly continuation: Tagged;
 }
 
-/** A call of ours: by itself, or as a part of the question that the call `gathering` waits for. Null: nobody waits. */
+/**
+ * What waits for the reply to an outgoing call: one operation, or a question to several bolts that will answer the
+ * incoming call `gathering`. It is null when nothing waits.
+ */
 export type PendingCall =
   Operation | { readonly room: RoomName; readonly gathering: CallId; readonly bolt: BoltId } | null;
 
-/** The operation behind a ticket. `rows`: rows and profiles of others, merged once they are on disk. */
+/** The operation behind a ticket. The type `rows` carries rows and profiles of others, to be merged once stored. */
 export type PendingTicket =
   | {
       readonly type: "store";
       readonly operation: Operation | null;
-      /** The store empties the roster first. */ readonly resetsRoster: boolean;
+      /** Whether the commit empties the roster first. */
+      readonly resetsRoster: boolean;
     }
   | {
       readonly type: "rows";
@@ -51,9 +57,11 @@ export interface PendingOperationsImage {
 }
 
 /**
- * Limits of operations under way; reaching one is a bug of a room, for rooms have smaller bounds of their own. Calls at
- * 1,024 bolts: about 88,000 of questions to several (`gatherLimits`), 16 pushes of 1,000 agents, three a bolt of
- * gossip, 256 each of relays and hand-overs, one an open request: about 113,000.
+ * Limits of operations under way. Reaching one is a bug in a room, because rooms have smaller limits of their own.
+ *
+ * With 1,024 bolts there can be about 113,000 calls: about 88,000 for questions to several bolts (`gatherLimits`), 16
+ * pushes to 1,000 agents each, three gossip calls for each bolt, 256 relays, 256 hand-overs, and one for each open
+ * request.
  */
 export const pendingLimits = { tickets: 65_536, calls: 131_072, open: 4_096 } as const;
 
@@ -70,7 +78,7 @@ export class PendingOperations {
   #nextCall: number;
   readonly #tickets: Map<Ticket, PendingTicket>;
   readonly #calls: Map<CallId, PendingCall>;
-  /** Calls of others without an answer yet. */
+  /** Incoming calls that are not answered yet. */
   readonly #open = new InFlightMap<CallId, true>();
   /** Rows of others in all tickets. */
   readonly #rowsUnderWay = new Map<RowId, SignedRow>();
@@ -103,6 +111,7 @@ export class PendingOperations {
     return waiting;
   }
 
+  /** Whether the bolt has anything to do when this ticket completes. */
   hasSequel(ticket: Ticket): boolean {
     const waiting = this.#tickets.get(ticket);
     return waiting?.type !== "store" || waiting.operation !== null;
@@ -134,12 +143,14 @@ export class PendingOperations {
     return true;
   }
 
-  /** True the first time a call is answered. */
+  /** Marks an incoming call as answered. Returns false if it was answered before. */
   answered(call: CallId): boolean {
     return this.#open.take(call) !== undefined;
   }
 
-  /** Whether no write and no call of others is pending. Calls of ours may be; no caller waits for them. */
+  /**
+   * Whether no ticket and no incoming call is pending. Outgoing calls are ignored, because no caller waits for them.
+   */
   isIdle(): boolean {
     return this.#tickets.size === 0 && this.#open.size() === 0;
   }
@@ -176,7 +187,7 @@ export interface NewRows {
 export type Task =
   { readonly type: "fact"; readonly fact: Fact } | { readonly type: "rows"; readonly incoming: NewRows };
 
-/** Limit of tasks of one step; beyond it two rooms feed each other for ever. */
+/** The limit of tasks in one step. Reaching it means that two rooms trigger each other without end. */
 const tasksMax = 20_000;
 
 export class Outbox {

@@ -1,6 +1,7 @@
 /**
- * The context of one room: each request becomes an effect with a number, kept with the room and its continuation until
- * the result comes.
+ * The context through which a room (one feature of a bolt) acts: it stores, loads, calls and answers. Each such request
+ * becomes a numbered effect for the driver. The number is remembered with the room and its continuation, the plain
+ * value that the room gets back with the outcome.
  */
 import type { AgentReply } from "../fleet-model/agent.ts";
 import type { BoltId, EnvoyId } from "../kernel/id.ts";
@@ -89,7 +90,7 @@ export class BoltRoomContext implements RoomContext<Required<Continuations>> {
   }
 
   store(writes: readonly Write[], drafts: readonly Draft[], continuation: Tagged | null): void {
-    const resetsRoster = writes.some(({ type: put }) => put === "reset");
+    const resetsRoster = writes.some(({ type }) => type === "reset");
     this.#journal.commit({ type: "store", operation: this.#operation(continuation), resetsRoster }, writes, drafts);
   }
 
@@ -146,12 +147,12 @@ export class BoltRoomContext implements RoomContext<Required<Continuations>> {
     this.gatherings.ask(call, bolt, request);
   }
 
-  tell(to: BoltId, say: PeerNotification): void {
-    this.#outbox.effect({ type: "tell", to, message: say });
+  tell(to: BoltId, message: PeerNotification): void {
+    this.#outbox.effect({ type: "tell", to, message });
   }
 
-  multicast(say: PeerNotification): void {
-    if (this.world.config.multicast) this.#outbox.effect({ type: "multicast", message: say });
+  multicast(message: PeerNotification): void {
+    if (this.world.config.multicast) this.#outbox.effect({ type: "multicast", message });
   }
 
   beacon(beacon: Beacon, multicast: boolean, to: readonly BoltId[]): void {

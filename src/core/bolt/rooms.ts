@@ -1,6 +1,6 @@
 /**
- * The rooms of a bolt in their fixed order, each with a random generator and a context of its own. A new room is added
- * here and in `RoomName`.
+ * Creates the rooms (the features of a bolt), connects them, and passes inputs to them in a fixed order. Each room has
+ * its own random generator and context. A new room is added here and in `RoomName`.
  */
 import { isDue, sooner, type Deadline } from "../kernel/time.ts";
 import type { Random } from "../kernel/random.ts";
@@ -91,7 +91,7 @@ export function initialStates(saved: SavedState, files: readonly string[]): Room
   };
 }
 
-/** The generators of these rooms keep earlier names: another name would change every draw. */
+/** The names from which these rooms' generators are seeded. Changing a name would change every random draw. */
 const generatorNames: Partial<Record<RoomName, string>> = {
   membership: "admissions",
   envoys: "fleet",
@@ -164,11 +164,14 @@ export class Rooms {
     for (const ctx of this.#inOrder) ctx.handlers.stop?.();
   }
 
-  /** False when no room handles this request of an operator or a peer. */
+  /** Offers the request of an operator or a peer to each room until one handles it; false when none does. */
   onRequest(input: Extract<Input, { type: "request" }>): boolean {
-    const found = this.#inOrder.find((ctx) => offerRequest(ctx.handlers, input, ctx));
-    found?.handlers.afterEach?.();
-    return found !== undefined;
+    for (const ctx of this.#inOrder) {
+      if (!offerRequest(ctx.handlers, input, ctx)) continue;
+      ctx.handlers.afterEach?.();
+      return true;
+    }
+    return false;
   }
 
   onReply(pending: PendingCall, outcome: CallOutcome): void {
@@ -216,7 +219,10 @@ export class Rooms {
     if (isDue(this.journal.deadline(), now)) journal.handlers.due?.();
   }
 
-  /** Read after every input. Each room with deadlines is named here and in `onDue`: a loop inlines none. */
+  /**
+   * The earliest deadline of any room. This runs after every input, so the rooms are listed by hand, here and in
+   * `onDue`: the JavaScript engine would not inline the calls in a loop.
+   */
   deadline(): Deadline | undefined {
     let soonest = sooner(this.gossip.deadline(), this.envoys.deadline());
     soonest = sooner(soonest, this.policy.deadline());

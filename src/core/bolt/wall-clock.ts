@@ -1,33 +1,35 @@
 /**
- * The wall time that counts for a bolt. It follows the clock, but does not fall below the floor, so a clock that is set
- * back revives nothing (BO-3, T28). The floor rises by itself while the server runs; a jump of the clock raises it only
- * after the clock has been ahead for six hours, so a short fault of the time source ends nothing for good (BO-14).
+ * The wall time by which a bolt judges expiry. It follows the system clock but never falls below a stored floor, so
+ * setting the clock back revives nothing that has expired (BO-3, T28). The floor rises with monotonic time while the
+ * server runs. A forward jump of the clock raises the floor only once it has lasted, so that a short fault of the time
+ * source makes nothing expire for good (BO-14):
  *
- *   clock an hour ahead at most --> floor     more --six hours of running, restarts between or not--> floor
+ *   the clock is up to an hour ahead of the floor   the floor follows at once
+ *   the clock is further ahead                      the floor follows after six hours of running
  *
- * After six hours the floor rises by the smallest lead of that time. The hours are summed up on disk, so frequent
- * restarts change nothing.
+ * After the six hours the floor rises by the smallest lead seen in that time. The hours are added up on disk, so
+ * restarts make no difference.
  */
 import { micros, toMs, type Micros } from "../kernel/time.ts";
 import type { Write } from "../protocol/durable.ts";
 
-/** How far the floor may run before it is written again, ms. */
+/** How far the floor may advance before it is written again, ms. */
 export const wallFloorStepMs = 60_000;
 /**
- * A jump by less counts at once, ms: it can end only what ends within the hour anyway, and an invite that was refused
- * as expired stays so when the clock is set back (T6).
+ * A jump of up to this many ms raises the floor at once. It can only expire what would expire within the hour anyway,
+ * and an invite that was refused as expired stays expired when the clock is set back (T6).
  */
 const clockSlackMs = 3_600_000;
 /**
- * How long the clock must be ahead before its lead counts, ms. A wrong time source is noticed and left within an hour
- * or two; a server that was off for a week has its full floor again on the day it is back.
+ * How long the clock must be ahead before the floor follows, ms. A wrong time source is usually noticed and dropped
+ * within an hour or two, and a server that was off for a week still catches up on the day it is back.
  */
 export const aheadForMs: number = 6 * 3_600_000;
 
 const floorSetting = "wall-floor";
 const leadSetting = "wall-lead";
 
-/** How far the clock is ahead of the floor at least, and for how long so far. */
+/** The smallest lead of the clock over the floor (`leastMs`), and how long the clock has been ahead (`stoodMs`). */
 interface Lead {
   readonly leastMs: number;
   readonly stoodMs: number;
@@ -35,13 +37,13 @@ interface Lead {
 
 const noLead: Lead = { leastMs: 0, stoodMs: 0 };
 
-/** The clock as of its last reading; everything goes on with monotonic time. */
+/** The state at the last reading of the clock. Between readings, all times advance with monotonic time. */
 export interface ClockImage {
-  /** The reading itself. */
+  /** What the system clock showed. */
   readonly readMs: number;
   readonly floorMs: number;
   readonly lead: Lead;
-  /** As it is on disk. */
+  /** The lead as it was last written to disk. */
   readonly leadWritten: string;
 }
 
@@ -59,7 +61,7 @@ export function wallFloorOf(settings: ReadonlyMap<string, string>): number {
   return Number.isSafeInteger(floorMs) ? floorMs : 0;
 }
 
-/** The wall clock at a start. At the first one there is nothing but the clock. */
+/** The state at a start. At the very first start no floor is stored, so the clock's reading becomes the floor. */
 export function wallAtStart(settings: ReadonlyMap<string, string>, readMs: number, now: Micros): WallImage {
   const savedMs = wallFloorOf(settings);
   const floorMs = savedMs === 0 ? readMs : savedMs;
@@ -83,12 +85,12 @@ export class WallClock {
     this.#clock = clock ?? null;
   }
 
-  /** The time that counts. */
+  /** The bolt's wall time, which is never below the floor. */
   at(now: Micros): number {
     return this.#wallAtMs + this.#sinceMs(now);
   }
 
-  /** The reading of the clock itself, whatever the floor is: the time to tell other bolts. */
+  /** What the system clock shows, whatever the floor is. This is the time that is sent to other bolts. */
   readingAt(now: Micros): number {
     return this.#clock === null ? this.at(now) : this.#clock.readMs + this.#sinceMs(now);
   }
@@ -97,7 +99,7 @@ export class WallClock {
     const wallMs = this.at(now);
     if (this.#clock !== null) {
       const floorMs = this.#clock.floorMs + this.#sinceMs(now);
-      // A small correction turns no time back, so that successive events keep their order.
+      // A small correction does not turn the time back, so that successive events keep their order.
       this.#wallAtMs = Math.max(readMs, readMs < wallMs - clockSlackMs ? floorMs : wallMs);
       const lead = leadAfter(this.#clock.lead, this.#wallAtMs - floorMs, this.#sinceMs(now));
       this.#clock = { readMs, leadWritten: this.#clock.leadWritten, ...raised(floorMs, this.#wallAtMs, lead) };
@@ -114,7 +116,7 @@ export class WallClock {
     this.#floorWrittenMs = 0;
   }
 
-  /** The writes that are due; from then on they count as done. */
+  /** Returns the writes that are due, and treats them as done. */
   takeWrites(now: Micros): readonly Write[] {
     const floorMs = this.#clock === null ? this.at(now) : this.#clock.floorMs + this.#sinceMs(now);
     if (floorMs - this.#floorWrittenMs < wallFloorStepMs) return [];
@@ -136,13 +138,14 @@ export class WallClock {
   }
 }
 
-/** The lead after a reading that shows `aheadMs`, `passedMs` after the one before. */
+/** The lead after a reading that is `aheadMs` ahead of the floor and comes `passedMs` after the previous reading. */
 function leadAfter({ leastMs, stoodMs }: Lead, aheadMs: number, passedMs: number): Lead {
   if (aheadMs <= clockSlackMs) return noLead;
   if (leastMs === 0) return { leastMs: aheadMs, stoodMs: 0 };
   return { leastMs: Math.min(leastMs, aheadMs), stoodMs: stoodMs + passedMs };
 }
 
+/** The floor after a reading, and the lead that is left. */
 function raised(floorMs: number, wallMs: number, lead: Lead): Pick<ClockImage, "floorMs" | "lead"> {
   if (lead.leastMs === 0) return { floorMs: wallMs, lead };
   if (lead.stoodMs < aheadForMs) return { floorMs, lead };

@@ -1,4 +1,7 @@
-/** The state that all rooms of a bolt share, how it begins, and the rate limit on rows of others. */
+/**
+ * The world is the state that all rooms (features) of a bolt share: time, roster, configuration and phase. This file
+ * also builds the world at a start, and has the rate limit on rows from other bolts.
+ */
 import type { FleetTree } from "../fleet-model/fleet-tree.ts";
 import type { OldAgentsPage } from "../protocol/policy.ts";
 import type { FleetKey } from "../fleet-model/fleet-row.ts";
@@ -56,7 +59,7 @@ export class SharedWorld implements World {
   policy: LivePolicy | null;
   counters: Counters = noEnvoys;
   roster: Roster;
-  /** Set by the bolt as soon as there are rooms, as the next three are. */
+  /** This and the following fields, up to `license`, are placeholders that `Rooms` replaces once the rooms exist. */
   fleetHead: () => FleetHead = () => ({ version: 0, root: "" });
   moving: World["moving"] = noMoves;
   duplicates: () => readonly DuplicateEnvoy[] = () => [];
@@ -75,7 +78,7 @@ export class SharedWorld implements World {
   };
   readonly ownIncarnations: Set<number>;
   readonly links: Set<BoltId>;
-  /** For the bolt alone: no room sees it. */
+  /** Only the bolt uses this; it is not part of the `World` that rooms see. */
   readonly rowRate: RowRate;
   readonly #wall: WallClock;
 
@@ -115,7 +118,7 @@ export class SharedWorld implements World {
     return last;
   }
 
-  /** A reading of the clock; `isTrusted`: an operator confirms it, whatever time was seen before. */
+  /** Takes a reading of the clock. `isTrusted` means that an operator confirms it, even if a later time was seen. */
   setWall(wallMs: number, isTrusted: boolean): void {
     if (isTrusted) this.#wall.trust(wallMs, this.now);
     else this.#wall.read(wallMs, this.now);
@@ -176,10 +179,11 @@ export interface RowRateImage {
 }
 
 /**
- * The rate limit on rows of others (BO-12, T25). Rows are rare and kept for ever, so a row counts against a slowly
- * refilled limit of its author. When that is used up, it counts against a separate limit of the bolt that hands it
- * over: so honest bolts hold a bounded part of a flooded log, and rows of others that name it need not wait for it.
- * Rows above both limits are dropped, with all that name them; an exchange brings them later (GS-26).
+ * The rate limit on rows from other bolts (BO-12, T25). Rows are rare and kept for ever, so each is charged to a slowly
+ * refilled budget of its author. When that is used up, the row is charged to a separate budget of the bolt that passes
+ * it on. Honest bolts thus store only a bounded part of a flooded log, and other authors' rows that name that part need
+ * not wait for it. A row over both limits is dropped, with all rows that name it; a later exchange fetches them
+ * (GS-26).
  */
 export class RowRate {
   readonly #written: RateLimits;
@@ -191,8 +195,8 @@ export class RowRate {
   }
 
   /**
-   * The rows that may come in now, of rows in row order. `from`: the bolt that hands them over; null when they were
-   * pushed to everyone.
+   * Charges the budgets for these rows, which are in row order, and returns those that are within the limits. `from` is
+   * the bolt that passes them on, or null when they were pushed to everyone.
    */
   charge(rows: readonly SignedRow[], from: BoltId | null, now: Micros): SignedRow[] {
     const dropped = new Set<RowId>();
@@ -255,11 +259,11 @@ export function bootWorld(boot: Boot, now: Micros, random: Random): WorldImage {
 
 function highestIncarnation({ saved }: Boot, self: BoltId | null): number {
   let highest = 0;
-  const look = (author: BoltId, incarnation: number): void => {
+  const consider = (author: BoltId, incarnation: number): void => {
     if (author === self && incarnation <= followableMax) highest = Math.max(highest, incarnation);
   };
-  for (const { message } of saved.rows) look(message.origin, message.incarnation);
-  for (const { message } of saved.profiles) look(message.origin, message.incarnation);
-  for (const { author, incarnation } of saved.highWater) look(author, incarnation);
+  for (const { message } of saved.rows) consider(message.origin, message.incarnation);
+  for (const { message } of saved.profiles) consider(message.origin, message.incarnation);
+  for (const { author, incarnation } of saved.highWater) consider(author, incarnation);
   return highest;
 }

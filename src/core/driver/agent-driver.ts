@@ -31,37 +31,41 @@ export type ApplyRequest = Pick<Extract<AgentEffect, { type: "apply" }>, "catalo
  */
 export interface AgentPorts {
   now(): Micros;
-  /** One question at a time; then `onReply`, once. */
-  send(door: BoltEndpoint, request: AgentRequest): void;
-  /** Then `onKept` once it is on disk, or `onNotKept`. */
-  saveEnrollment(place: SavedEnrollment): void;
-  /** On disk when it returns. */
+  /** Sends one request at a time. The host calls `onReply` once with the outcome. */
+  send(endpoint: BoltEndpoint, request: AgentRequest): void;
+  /** The host calls `onSaved` once the enrollment is on disk, or `onSaveFailed`. */
+  saveEnrollment(enrollment: SavedEnrollment): void;
+  /** The work is on disk when this returns. */
   saveWork(work: SavedWork): void;
-  /** `count`: the runs in a row that would stay unfinished if the agent ended now; 0: none is under way. */
+  /**
+   * `count` is the number of runs in a row that would be unfinished if the agent ended now; 0 when none is under way.
+   */
   saveUnfinished(count: number): void;
-  /** One run at a time; then `onApplied`. */
+  /** Starts a run, one at a time. The host calls `onApplied` when it is over. */
   apply(request: ApplyRequest): void;
-  /** The run under way is to end before its next resource. A simulated one has applied them all when it begins. */
+  /** Ends the current run before its next resource. The simulator needs none: its runs apply everything at once. */
   endRun?(): void;
-  /** Its bolt serves a policy that this agent cannot read; null: no longer. */
+  /** Reports that the bolt serves a policy that this agent cannot read, or with null that this has ended. */
   onPolicyRefused(refused: RefusedPolicy | null): void;
   note(what: string, detail: string): void;
-  /** All effects of this input are performed. */
+  /** Called after all effects of this input were performed. */
   onStep(input: AgentInput): void;
-  /** Calls `onDue` at that moment, replacing what was asked before; undefined: not until asked again. */
+  /** Asks for a call of `onDue` at that moment, replacing any earlier request; undefined cancels it. */
   wake(at: Micros | undefined): void;
 }
 
 const due: AgentInput = { type: "due" };
 const pushed: AgentInput = { type: "pushed" };
-const lost: AgentInput = { type: "disconnected" };
-const notKept: AgentInput = { type: "save-failed" };
+const disconnected: AgentInput = { type: "disconnected" };
+const saveFailed: AgentInput = { type: "save-failed" };
 
-/** It extends the agent's core, because with tens of thousands of agents each further object costs time. */
+/**
+ * The driver extends the agent instead of wrapping it: with tens of thousands of agents, each extra object costs time.
+ */
 export class AgentDriver extends Agent {
   readonly #ports: AgentPorts;
   readonly #signer: Signer;
-  /** The input to take next; more than one waits so rarely that most agents never have a list. */
+  /** The next input. Further ones wait in `#others`, which is so rarely needed that it is created on demand. */
   #next: AgentInput | null = null;
   #others: AgentInput[] | null = null;
   #isFeeding = false;
@@ -77,7 +81,9 @@ export class AgentDriver extends Agent {
     this.#ports.wake(this.deadline());
   }
 
-  /** The process has died, perhaps in the midst of an effect: no later one is performed, and no input is taken. */
+  /**
+   * Stops the driver as if its process had died, even in the middle of an effect: no later effect or input is handled.
+   */
   die(): void {
     this.#isDead = true;
     this.#next = this.#others = null;
@@ -93,9 +99,9 @@ export class AgentDriver extends Agent {
     this.#feed(pushed);
   }
 
-  /** The line to its bolt is gone, and no question was open on it. */
+  /** The connection to the bolt was lost while no request was open on it. */
   onDisconnected(): void {
-    this.#feed(lost);
+    this.#feed(disconnected);
   }
 
   onReply(outcome: AgentOutcome): void {
@@ -106,12 +112,12 @@ export class AgentDriver extends Agent {
     this.#feed({ type: "saved", saved });
   }
 
-  /** The disk does not take the place: the agent goes on with the one it has. */
+  /** The enrollment could not be written, so the agent goes on with the one that it has. */
   onSaveFailed(): void {
-    this.#feed(notKept);
+    this.#feed(saveFailed);
   }
 
-  /** `endsAgent`: the run has this very agent restarted or stopped, so that it counts as unfinished (EV-15). */
+  /** `endsAgent` means that the run restarts or stops this agent itself; it then stays marked as unfinished (EV-15). */
   onApplied(applied: AppliedRun, endsAgent: boolean): void {
     if (!endsAgent) this.#ports.saveUnfinished(0);
     this.#feed({ type: "applied", applied });
@@ -151,7 +157,7 @@ export class AgentDriver extends Agent {
       case "send":
         return ports.send(
           effect.endpoint,
-          effect.adoptionRequest === null ? effect.request : this.#plead(effect.request, effect.adoptionRequest),
+          effect.adoptionRequest === null ? effect.request : this.#withAdoption(effect.request, effect.adoptionRequest),
         );
       case "save": {
         const { assignment, receipt, fallback, isRemoved } = effect;
@@ -173,10 +179,10 @@ export class AgentDriver extends Agent {
     }
   }
 
-  /** A check-in with a bolt that is not the owner asks to be adopted. */
-  #plead(request: AgentRequest, plea: AdoptionRequest): AgentRequest {
+  /** Adds the signed request for adoption to a check-in at a bolt that is not the agent's owner. */
+  #withAdoption(request: AgentRequest, adoption: AdoptionRequest): AgentRequest {
     return request.type === "check-in"
-      ? { ...request, adoptionRequest: signAdoptionRequest(plea, this.#signer) }
+      ? { ...request, adoptionRequest: signAdoptionRequest(adoption, this.#signer) }
       : request;
   }
 }

@@ -37,17 +37,17 @@ export class Codec {
   #keys: DatagramKeys | null = null;
   #unreadable = 0;
 
-  /** `strangers`: the verifier for senders that are on no roster. */
+  /** `strangers` verifies the signatures of senders that are not on the roster. */
   constructor(verifier: Verifier, spannerId: string, strangers: Verifier = verifier) {
     this.#verifier = verifier;
     this.#strangersVerifier = strangers;
     this.#spannerId = spannerId;
   }
 
-  /** A frame as bytes; bound, so that it can be handed on. */
+  /** Encodes a frame. The encoders are arrow functions so that they can be passed as callbacks. */
   readonly encode = (frame: Frame): Uint8Array => encodeFrame(frame);
 
-  /** A datagram as bytes. The sender's keyring names the genesis, so keys are there by then. */
+  /** Encodes a datagram. Only members send datagrams, so `follow` has set the keys by then. */
   readonly encodeDatagram = (message: DatagramMessage): Uint8Array => {
     const keys = required(this.#keys, "datagrams are sent by members only");
     if (message.type === "profile") return frameDatagram("profile", profilePart(message.profile, message.part), keys);
@@ -55,28 +55,27 @@ export class Codec {
     return required(fits, `a ${message.type} does not go into a datagram`);
   };
 
-  /** Follows the spanner the bolt is a member of. */
+  /** Derives the datagram keys of the spanner with this genesis; null forgets them. */
   follow(genesis: RowId | null): void {
     if (genesis === null) this.#keys = null;
     else if (this.#keys?.genesis !== genesis) this.#keys = datagramKeys(genesis, this.#spannerId);
   }
 
-  /** A frame that a member sent; anything can be in the bytes. */
+  /** Decodes a frame from a member. The bytes are untrusted. */
   read(arrival: Received<Frame>): Frame | Malformed {
     return "message" in arrival ? arrival.message : decodeFrame(arrival.bytes, this.#verifier);
   }
 
-  /** A frame of a bolt, which may be on no roster, or of a joiner (null). */
+  /** Decodes a frame from a bolt that may not be on the roster, or from a joining server (`sender` is null). */
   readFromPeer(sender: BoltId | null, arrival: Received<Frame>, keyring: Keyring): Frame | Malformed {
     const isMember = sender !== null && keyring.authors.has(sender);
     if (isMember || "message" in arrival) return this.read(arrival);
     return decodeFrame(arrival.bytes, this.#strangersVerifier);
   }
 
-  /** A reply to an agent as bytes; bound, so that it can be handed on. */
   readonly encodeAgentReply = (reply: AgentReply): Uint8Array => encodeAgentReply(reply);
 
-  /** A request of an agent; anything can be in the bytes. */
+  /** Decodes the request of an agent. The bytes are untrusted. */
   readAgentRequest(
     arrival: Received<AgentRequest>,
     envoy: EnvoyId,
@@ -86,7 +85,7 @@ export class Codec {
     return decodeAgentRequest(arrival.bytes, this.#verifier, () => machine.ledger?.receiptOf(envoy));
   }
 
-  /** A datagram that passes all checks; every drop is counted and silent. */
+  /** Decodes and checks a datagram. One that fails a check is counted and dropped without an answer. */
   readDatagram(arrival: Received<DatagramMessage>, keyring: Keyring, now: Micros, source: string): DatagramResult {
     if (keyring.genesis === null) return this.#gate.drop("foreign");
     this.follow(keyring.genesis as RowId);
@@ -107,27 +106,28 @@ export class Codec {
     return new Map<DropReason | "spoiled", number>([...this.#gate.drops(), ["spoiled", this.#unreadable]]);
   }
 
+  /** Checks a datagram that arrived by reference, as in simulations, and so was not checked as bytes. */
   #checkMessage(
-    say: DatagramMessage,
+    message: DatagramMessage,
     keys: DatagramKeys,
     keyring: Keyring,
     now: Micros,
     source: string,
   ): DatagramResult {
-    if (say.type === "row") {
-      if (say.row.message.genesis === keys.genesis || say.row.message.id === keys.genesis)
-        return { ok: true, message: say };
+    if (message.type === "row") {
+      if (message.row.message.genesis === keys.genesis || message.row.message.id === keys.genesis)
+        return { ok: true, message };
       return this.#gate.drop("foreign");
     }
-    if (say.type === "profile") {
-      if (say.profile.message.genesis !== keys.genesis) return this.#gate.drop("foreign");
-      return say.part === 0 ? { ok: true, message: say } : { ok: false };
+    if (message.type === "profile") {
+      if (message.profile.message.genesis !== keys.genesis) return this.#gate.drop("foreign");
+      return message.part === 0 ? { ok: true, message } : { ok: false };
     }
-    if (say.type !== "beacon") return this.#gate.drop("malformed");
-    const { genesis } = say.beacon.message;
+    if (message.type !== "beacon") return this.#gate.drop("malformed");
+    const { genesis } = message.beacon.message;
     if (genesis !== keys.genesis) return { ok: false, foreign: { tag: genesisTagOf(genesis), from: source } };
-    const refused = this.#gate.judgeStamp(say.beacon.message, keyring.authors, now);
-    return refused === undefined ? { ok: true, message: say } : this.#gate.drop(refused);
+    const refused = this.#gate.judgeStamp(message.beacon.message, keyring.authors, now);
+    return refused === undefined ? { ok: true, message } : this.#gate.drop(refused);
   }
 }
 

@@ -1,6 +1,7 @@
 /**
- * The commits of a primary: each gets its entry in the replication log, in the same transaction (SB-8), and with
- * `sync: one` its outcome waits for the standby (SB-6).
+ * The store of a primary, a bolt whose database is copied to a standby. Each commit also writes an entry into the
+ * replication log, in the same transaction (SB-8). With `sync: one`, its outcome is reported only after the standby has
+ * acknowledged that entry (SB-6).
  *
  *   commit --> on this disk --acknowledged, or nothing has to be--> done, in order
  */
@@ -24,7 +25,7 @@ import type { Ports } from "./ports.ts";
 type Done = (failure: StoreFailure | null) => void;
 type StorePorts = Pick<Ports, "store" | "clock" | "randomBytes">;
 
-/** A commit that has its outcome on this disk. */
+/** A commit that has finished on this disk, and whose outcome is not reported yet. */
 interface Waiting {
   readonly number: number;
   readonly since: Micros;
@@ -37,23 +38,27 @@ const recentBytesMax = 1_048_576;
 
 export class CopyingStore {
   peers: PeerSettings;
-  /** The newest commit on this disk, and the history up to the newest one on its way there. */
+  /** The position of the newest commit that has reached this disk. */
   head: Position | null;
+  /** Unlike `head`, this includes the commits that are still on their way to disk. */
   history: History;
   failure: StoreFailure | null = null;
   readonly #ports: StorePorts;
   readonly #onDurable: () => void;
   readonly #waiting: Waiting[] = [];
   readonly #recent: LogEntry[] = [];
+  /** The position of the newest commit, on disk or on its way there. */
   #newest: Position | null;
+  /** The offset of the next entry in the log. */
   #offset: number;
   #acknowledged = 0;
+  /** The random id under which this process writes its commits; it is drawn at the first one. */
   #timeline: string | null = null;
   #isPaired: boolean;
-  /** Whether this process has marked that its commits are not logged. */
+  /** Whether this process has recorded on disk that its commits are missing from the log. */
   #hasGap = false;
 
-  /** `onDurable` is called after each outcome of this disk, and has to lead to `release`. */
+  /** `onDurable` is called whenever a commit has finished on this disk. The owner must then call `release`. */
   constructor(ports: StorePorts, saved: SavedState | undefined, peers: PeerSettings, onDurable: () => void) {
     this.#ports = ports;
     this.#onDurable = onDurable;
@@ -64,14 +69,14 @@ export class CopyingStore {
     this.#isPaired = this.history.isPaired;
   }
 
-  /** `isAwaited` false: its outcome waits neither for the standby nor for earlier ones. */
+  /** With `isAwaited` false, the outcome is reported without waiting for the standby or for earlier commits. */
   commit(writes: readonly Write[], done: Done, isAwaited = true): void {
     const all = this.peers.standby === null ? this.#unlogged(writes) : this.#logged(writes);
     const last = all.at(-1);
     const entry = last?.type === "log" ? last.entry : null;
     this.#ports.store.commit(all, (failure) => {
       this.failure ??= failure;
-      // SB-4: only now may it be sent.
+      // SB-4: an entry may be sent only after it is on this disk.
       if (failure === null && entry !== null) this.#offer(entry);
       if (isAwaited)
         this.#waiting.push({ number: this.head?.number ?? 0, since: this.#ports.clock.now(), failure, done });
@@ -86,7 +91,7 @@ export class CopyingStore {
     this.commit([], done, false);
   }
 
-  /** Gives the outcomes of the commits up to this number, or of all unless they have to be acknowledged. */
+  /** Reports the outcomes of waiting commits: up to the number `acknowledged` if `isSynchronous`, otherwise of all. */
   release(acknowledged: number, isSynchronous: boolean): void {
     this.#acknowledged = acknowledged;
     while ((this.#recent[0]?.position.number ?? Infinity) <= acknowledged) this.#recent.shift();
@@ -108,6 +113,7 @@ export class CopyingStore {
     return this.#recent[0]?.position.number === from ? logPage(this.#recent.slice(0, to - from + 1)) : null;
   }
 
+  /** Makes a stored entry available to the sender. */
   #offer(entry: LogEntry): void {
     this.head = entry.position;
     if (entry.offset - (this.#recent[0]?.offset ?? 0) > Math.min(recentBytesMax, this.peers.journalBytes))
@@ -115,6 +121,7 @@ export class CopyingStore {
     this.#recent.push(entry);
   }
 
+  /** The writes plus their entry in the log, and plus the history if that has changed. */
   #logged(writes: readonly Write[]): readonly Write[] {
     const { sync, isPaired } = this.history;
     const isNew = this.#timeline === null && writes.length > 0;
@@ -129,10 +136,14 @@ export class CopyingStore {
     return [...all, { type: "log", entry, keepFrom: { number: this.#acknowledged, offset } }];
   }
 
-  /** A database that changes without a log must not keep the position of a copy (SB-23). */
+  /**
+   * The writes of a bolt without a standby. If the database once had a log, the first commit advances the position
+   * without an entry, so that an old copy is not taken for current (SB-23).
+   */
   #unlogged(writes: readonly Write[]): readonly Write[] {
     if (this.#newest === null || this.#hasGap) return writes;
-    [this.#hasGap, this.#isPaired] = [true, false];
+    this.#hasGap = true;
+    this.#isPaired = false;
     return [...this.#withHistory(writes), positionWrite(this.#advance(new Uint8Array(0)))];
   }
 

@@ -1,4 +1,7 @@
-/** Signs the drafts of a commit, and names the writes that store them (HO-3). */
+/**
+ * Signs drafts, the statements that the core wants stored but has no key to sign, and gives the writes that store the
+ * signed results (HO-3).
+ */
 import { assertNever } from "../kernel/assert.ts";
 import { inDomain } from "../kernel/digest.ts";
 import type { Draft, Signed, Write } from "../protocol/durable.ts";

@@ -1,6 +1,7 @@
 /**
- * Drives one machine: feeds it inputs one at a time and performs its effects in order. The same file runs in the
- * simulator and in production; a host that dies between two effects dies between two lines of `#perform`.
+ * Connects a bolt's pure state machine to the outside: feeds it inputs one at a time, and performs its effects in order
+ * on the ports (disk, network, clock). The same code runs in the simulator and in production, so a simulated crash
+ * between two effects leaves the same state as a real one.
  *
  *   port or carrier -> onX -> #feed -> machine.step -> effects -> ports        (inputs that come meanwhile wait)
  */
@@ -43,13 +44,13 @@ export interface DriverParts {
   readonly machine: Machine<unknown>;
   readonly ports: Ports;
   readonly signatures: SignatureScheme;
-  /** The own key; null of a machine that only reads. */
+  /** Signs with the bolt's own key; null for a machine that only reads. */
   readonly self: Signer | null;
   readonly codec: Codec;
   readonly observer: Observer | null;
 }
 
-/** A machine answers a call in the kind of its request: a member a `PeerReply`, an agent an `AgentReply`. */
+/** The answer matches the caller: a peer gets a `PeerReply`, an agent an `AgentReply`, an operator an `AdminAnswer`. */
 type Answer = PeerReply | AgentReply | AdminAnswer;
 
 export class Driver {
@@ -102,7 +103,7 @@ export class Driver {
     this.#feed({ type: "due" });
   }
 
-  /** A reading of the wall clock, now and then. `isTrusted`: an operator says that it is right. */
+  /** Reads the wall clock; the host calls this periodically. `isTrusted` means that an operator confirms the time. */
   onWall(isTrusted = false): void {
     this.#feed({ type: "wall", wallMs: this.#wall.read(this.#parts.ports.clock), ...(isTrusted && { isTrusted }) });
   }
@@ -111,7 +112,7 @@ export class Driver {
     this.#feed({ type: "link", peer, up, why });
   }
 
-  /** A datagram of the group. */
+  /** A multicast datagram has arrived. */
   onDatagram(arrival: Received<DatagramMessage>, source: string): void {
     const { machine, ports, codec } = this.#parts;
     const judged = codec.readDatagram(arrival, machine.keyring(), ports.clock.now(), source);
@@ -119,7 +120,7 @@ export class Driver {
     else if (judged.foreign !== undefined) this.#feed({ type: "foreign", ...judged.foreign });
   }
 
-  /** A stream led to a bolt of another spanner of our name. */
+  /** A stream has reached a bolt of another spanner with the same name as ours. */
   onForeign(tag: string, from: string): void {
     this.#feed({ type: "foreign", tag, from });
   }
@@ -190,7 +191,7 @@ export class Driver {
   /** A request of an operator whose role the host has checked. */
   onAdmin(user: string, request: AdminRequest, answer: (answer: AdminAnswer) => void, order?: Order): void {
     if (request.type === "peer-check" || request.type === "peer-reseed") {
-      // The machine only writes the entry of such an order.
+      // Replication carries out these two orders; the machine only writes their journal entry.
       return askReplication(this.#replication, request, (given) => {
         if (order === undefined) return answer(given);
         const result = given.type === "refused" ? given.refusal.code : "done";
@@ -214,10 +215,12 @@ export class Driver {
   }
 
   #feed(input: Input): void {
-    if (this.#replication?.admits(input) !== false) this.#waiting.push(input);
+    const isForMachine = this.#replication?.screen(input) ?? true;
+    if (isForMachine) this.#waiting.push(input);
     this.#work();
   }
 
+  /** Steps the machine until no input waits, and then asks to be woken at the next deadline. */
   #work(): void {
     if (this.#isFeeding) return;
     this.#isFeeding = true;
@@ -244,7 +247,7 @@ export class Driver {
     for (const effect of effects) this.#perform(effect);
   }
 
-  /** Before any effect: a new member's first beacon needs the keys of its spanner. */
+  /** Passes a changed keyring on. This runs before any effect, because a new member's first beacon needs the keys. */
   #followKeyring(): void {
     const { machine, ports, codec } = this.#parts;
     const keyring = machine.keyring();
@@ -255,6 +258,7 @@ export class Driver {
     ports.net.followKeyring(keyring);
   }
 
+  /** Passes the machine's copy plan to the replication, which is created when it is first needed. */
   #followPlan(boot: Boot | null): void {
     const { machine, ports, signatures, self } = this.#parts;
     const { copies } = ports;
@@ -265,7 +269,7 @@ export class Driver {
     const ctx = { self: self.id, ports, copies, verifier: signatures, onChange: () => this.#work() };
     const feed = (input: Input): void => void this.#waiting.push(input);
     this.#replication = new Replication({ ...ctx, feed, respond: this.#respond.bind(this) }, plan, boot);
-    for (const input of this.#waiting) if (input.type === "link") this.#replication.admits(input);
+    for (const input of this.#waiting) if (input.type === "link") this.#replication.screen(input);
   }
 
   #perform(effect: Effect): void {
@@ -317,10 +321,10 @@ export class Driver {
 
   #beacon({ beacon, multicast, to }: Extract<Effect, { type: "beacon" }>): void {
     const { ports, codec } = this.#parts;
-    const say: PeerNotification = { type: "beacon", beacon: signBeacon(beacon, this.#self()) };
-    if (multicast) ports.net.multicast(packet(say, codec.encodeDatagram));
+    const message: PeerNotification = { type: "beacon", beacon: signBeacon(beacon, this.#self()) };
+    if (multicast) ports.net.multicast(packet(message, codec.encodeDatagram));
     if (to.length === 0) return;
-    const frame = packet<Frame>({ type: "notification", message: say, heldMs: 0 }, codec.encode);
+    const frame = packet<Frame>({ type: "notification", message, heldMs: 0 }, codec.encode);
     for (const peer of to) ports.net.send(peer, frame);
   }
 
@@ -363,7 +367,8 @@ export class Driver {
       else this.#feed({ type: "store-failed", ticket, why: failure });
     };
     if (this.#replication === null) return this.#parts.ports.store.commit(all, done);
-    // Commits without a sequel would pile up for as long as the standby is away.
+    // While the standby is away, commits that the machine does not wait for must not wait either, or they would pile
+    // up.
     const isAwaited = !this.#replication.isStalled() || drafts.length > 0 || this.#parts.machine.awaits?.(ticket);
     this.#replication.store.commit(all, done, isAwaited);
   }

@@ -1,4 +1,7 @@
-/** The start of a bolt that waits for its standby (SB-7): whom it connects to, and the inputs that it gets later. */
+/**
+ * The delayed start of a primary that first has to hear from its standby (SB-7). This decides which peers it connects
+ * to meanwhile, and keeps the inputs that its bolt will get after the start.
+ */
 import type { Boot, Input, Keyring, CopyPlan } from "../bolt/machine.ts";
 import { wallFloorOf } from "../bolt/wall-clock.ts";
 import type { BoltId } from "../kernel/id.ts";
@@ -10,12 +13,15 @@ const heldMax = 64;
 
 export class HeldStart {
   readonly hasDatabase: boolean;
+  /** The latest wall time stored in the database. */
   readonly seenMs: number;
   /** When a server with `sync: none` starts without its standby. */
   readonly until: Micros;
   readonly standby: BoltId | null;
   readonly keyring: Keyring;
+  /** The inputs from this server itself, beginning with `start`. */
   readonly #own: Input[];
+  /** For each connected peer, its `link` input and the messages since. */
   readonly #ofPeers = new Map<BoltId, Input[]>();
 
   constructor(boot: Boot, plan: CopyPlan, contact: StandbyContact | null, now: Micros) {
@@ -27,9 +33,9 @@ export class HeldStart {
     const knows = (bolt: BoltId): boolean =>
       keyring.departed.has(bolt) || keyring.peers.some((one) => one.bolt === bolt);
     // A database that is lost, or older than the pair, does not know the standby (SB-24).
-    const isLacking = contact !== null && !knows(contact.standby.bolt);
-    this.standby = isLacking ? contact.standby.bolt : plan.standby;
-    this.keyring = isLacking ? { ...keyring, genesis: contact.genesis, peers: [contact.standby] } : keyring;
+    const needsContact = contact !== null && !knows(contact.standby.bolt);
+    this.standby = needsContact ? contact.standby.bolt : plan.standby;
+    this.keyring = needsContact ? { ...keyring, genesis: contact.genesis, peers: [contact.standby] } : keyring;
   }
 
   /** Keeps an input for the bolt, unless gossip repeats it anyway. */

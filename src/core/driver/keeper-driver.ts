@@ -1,4 +1,7 @@
-/** Drives the keeper of one copy: joins the parts of a message, and performs one operation on the disk at a time. */
+/**
+ * The standby's end of replication, for one primary. It joins the parts of each incoming message, lets the keeper (the
+ * pure logic in `copy/keeper.ts`) decide what to do, and performs one disk operation at a time.
+ */
 import { newKeeper, onCopyMessage, onCopyOutcome, type Keeper } from "../copy/keeper.ts";
 import { joinPart, noPart, partsOf } from "../copy/parts.ts";
 import { Malformed } from "../kernel/bytes.ts";
@@ -9,7 +12,7 @@ import type { CopyPart } from "../wire/frame.ts";
 import type { Verifier } from "../wire/signatures.ts";
 import type { CopiesPort, NetPort, Ports } from "./ports.ts";
 
-/** What the drivers of both ends are given. */
+/** The dependencies that the primary's and the standby's drivers share. */
 export interface CopyContext {
   readonly self: BoltId;
   readonly ports: Pick<Ports, "clock" | "store" | "randomBytes" | "stopped"> & { readonly net: Pick<NetPort, "call"> };
@@ -25,7 +28,10 @@ export class KeeperDriver {
   readonly #ctx: CopyContext;
   readonly #arrived: Uint8Array[] = [];
   #replyParts: CopyPart[] = [];
-  /** A primary asks one thing at a time, so it has given up on any earlier message that still waits. */
+  /**
+   * The message being handled. A new one replaces it: a primary asks one thing at a time, so it has given up on the
+   * old.
+   */
   #waiting: { readonly message: CopyMessage | Malformed; readonly answer: (part: CopyPart) => void } | null = null;
   #isBusy = false;
 
@@ -36,6 +42,7 @@ export class KeeperDriver {
   }
 
   onPart(part: CopyPart, answer: (part: CopyPart) => void): void {
+    // An empty part asks for the next part of the reply.
     if (part.total === 0) return answer(this.#replyParts.shift() ?? noPart);
     const bytes = joinPart(this.#arrived, part);
     if (bytes === null || bytes instanceof Malformed) return answer(noPart);
@@ -43,7 +50,7 @@ export class KeeperDriver {
     this.#goOn();
   }
 
-  /** The copy stays on disk. */
+  /** Closes the copy, which stays on disk. */
   close(): void {
     this.#waiting = null;
     this.#ctx.copies.perform(this.#primary, { type: "close" }, () => undefined);
@@ -54,7 +61,8 @@ export class KeeperDriver {
     if (this.#isBusy || waiting === null) return;
     const reply = (message: CopyMessage): void => {
       if (this.#waiting !== waiting) return;
-      [this.#waiting, this.#replyParts] = [null, partsOf(encodeCopyMessage(message))];
+      this.#waiting = null;
+      this.#replyParts = partsOf(encodeCopyMessage(message));
       waiting.answer(this.#replyParts.shift() ?? noPart);
     };
     if (!this.state.isOpen)

@@ -1,4 +1,4 @@
-/** All copies that a standby keeps: whose they are, and what its bolt looks up in them. */
+/** The database copies that a standby keeps, one for each primary, and the queries that its bolt runs on them. */
 import { copiedRecords, keptStatus } from "../copy/keeper.ts";
 import type { BoltId } from "../kernel/id.ts";
 import type { CopiedEnvoysQuery, KeptStatus, ScanQuery } from "../protocol/copy.ts";
@@ -14,6 +14,7 @@ export class KeptCopies {
     this.#ctx = ctx;
   }
 
+  /** Opens the copies of these primaries, and closes all others. */
   follow(primaries: readonly BoltId[]): void {
     for (const [primary, keeper] of this.keepers) {
       if (primaries.includes(primary)) continue;
@@ -33,7 +34,7 @@ export class KeptCopies {
     return [...this.keepers.values()].some(({ state }) => !state.isOpen && state.problem === null);
   }
 
-  /** Lookups wait until each copy was opened, or could not be. */
+  /** Answers the waiting lookups, once every copy has been opened or has failed to open. */
   answerLookups(): void {
     if (this.#lookups.length === 0 || this.isOpening()) return;
     const keepers = [...this.keepers];
@@ -61,7 +62,7 @@ export class KeptCopies {
     return [...this.keepers].map(([primary, { state }]) => keptStatus(primary, state));
   }
 
-  /** Changes with the status, but not with each commit. */
+  /** A text for detecting changes of the status. It leaves out the position, which changes with each commit. */
   summary(): string {
     let text = "";
     for (const [primary, { state }] of this.keepers)

@@ -1,4 +1,4 @@
-/** The keys a host signs with: the bolt's own, and those drawn or handed in during this process. */
+/** The keys that a host signs with, and the boxes that keep their secret bytes out of the core and of recordings. */
 import { required } from "../kernel/assert.ts";
 import { boltIdOf, type BoltId } from "../kernel/id.ts";
 import type { Secret } from "../kernel/verified.ts";
@@ -55,8 +55,8 @@ export interface SignatureScheme {
   generate(seed: Uint8Array): KeyPair;
   /** The signature of the bytes, 64 bytes long; signing the same bytes again gives the same one. */
   sign(key: KeyPair, bytes: Uint8Array): Uint8Array;
-  /** True when the key is accepted and the signature valid under it. Any lengths are judged, nothing throws. */
+  /** Whether the key is acceptable and the signature valid under it. Never throws, whatever the lengths. */
   verify(publicKey: Uint8Array, bytes: Uint8Array, signature: Uint8Array): boolean;
-  /** True when signatures under the key may be believed at all. Any length is judged, nothing throws. */
+  /** Whether signatures under this key can be trusted at all. Never throws, whatever the length. */
   acceptsKey(publicKey: Uint8Array): boolean;
 }

@@ -1,6 +1,7 @@
 /**
- * The ports a driver performs effects on. Simulator and production differ only in what stands behind them. Outcomes
- * come through callbacks, each called exactly once and never before the call that asked has returned.
+ * The interfaces through which a driver performs a bolt's effects: clock, disk and network. Simulator and production
+ * differ only in how they implement them. Outcomes come through callbacks; each is called exactly once, and never
+ * before the method that took it has returned.
  */
 import type { BoltId, EnvoyId } from "../kernel/id.ts";
 import type { Micros } from "../kernel/time.ts";
@@ -23,7 +24,7 @@ export interface StorePort {
   load(query: LoadQuery, done: (page: LoadPage) => void): void;
 }
 
-/** The files that policies name. A failure is that of one operation alone. */
+/** The store of the files that policies name. A failed operation does not affect later ones. */
 export interface FilePort {
   perform(operation: FileOperation, done: (outcome: FileOutcome) => void): void;
 }
@@ -34,16 +35,16 @@ export interface StandbyContact {
   readonly standby: PeerAddress;
 }
 
-/** The copies of other bolts' databases. The operations on one bolt's end in order. */
+/** The copies of other bolts' databases. The operations on one copy complete in order. */
 export interface CopiesPort {
-  /** A seed finished under the bolt's own key is its database from the next start on. */
+  /** If `bolt` is this server itself, a finished seed (a full copy) becomes its own database at the next start. */
   perform(bolt: BoltId, operation: CopyOperation, done: (outcome: CopyOutcome) => void): void;
   /** Ends the bolt, and starts it anew from the disk. */
   restart(): void;
-  /** Kept beside the key, not in the database. */
+  /** The contact is stored beside the server's key, so that it survives the loss of the database. */
   contact(): StandbyContact | null;
   remember(contact: StandbyContact | null): void;
-  /** Records in a page of a seed, for small worlds. */
+  /** Overrides the number of records in one page of a seed, for small simulations. */
   readonly pageRecords?: number;
 }
 
@@ -51,9 +52,9 @@ export type CarrierOutcome =
   { readonly ok: true; readonly reply: Received<Frame> } | ({ readonly ok: false } & CallFailure);
 
 export interface NetPort {
-  /** To the multicast group; may be lost. */
+  /** Sends to the multicast group; the datagram may be lost. */
   multicast(datagram: Packet<DatagramMessage>): void;
-  /** On the open stream to that bolt; dropped when there is none. */
+  /** Sends on the open stream to that bolt; the frame is dropped when there is none. */
   send(to: BoltId, frame: Packet<Frame>): void;
   /** A call on the open stream; ends by itself after `timeout`. */
   call(to: BoltId, frame: Packet<Frame>, timeout: Micros, done: (outcome: CarrierOutcome) => void): void;
@@ -61,7 +62,7 @@ export interface NetPort {
   join(to: JoinAddress, frame: Packet<Frame>, timeout: Micros, done: (outcome: CarrierOutcome) => void): void;
   /** Asks an agent on its open stream to check in now, or for a dry run; true when it has acknowledged in time. */
   push(to: EnvoyId, timeout: Micros, done: (isDelivered: boolean) => void, dryRun?: number): void;
-  /** Holds streams with the peers of this keyring from now on. */
+  /** From now on, keeps streams open to the peers of this keyring. */
   followKeyring(keyring: Keyring): void;
 }
 
@@ -72,13 +73,13 @@ export interface Ports {
   readonly clock: ClockPort;
   readonly store: StorePort;
   readonly files: FilePort;
-  /** Without it nothing is copied, whatever `peers` says. */
+  /** Without this port nothing is copied, whatever `peers` says. */
   readonly copies?: CopiesPort;
   readonly net: NetPort;
   readonly randomBytes: RandomPort;
-  /** Calls `Driver.onDue` at that moment, replacing what was asked before; undefined: not until asked again. */
+  /** Asks for a call of `Driver.onDue` at that moment, replacing any earlier request; undefined cancels it. */
   wake(at: Micros | undefined): void;
   note(note: Note): void;
-  /** The machine has ended in order. */
+  /** Called when the machine has shut down cleanly. */
   stopped(): void;
 }

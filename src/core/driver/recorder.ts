@@ -1,7 +1,7 @@
 /**
- * Records the inputs of a bolt, so that an incident can be stepped through again. A recording is a row of segments;
- * each begins with the image of the machine, so old ones can be dropped. Effects are kept as a hash and their kinds:
- * enough to find the first that differs (HO-5, HO-6).
+ * Records the inputs of a bolt, so that an incident can be replayed. A recording is a sequence of segments. Each begins
+ * with an image (the whole state) of the machine, so old segments can be dropped. Of the effects only their kinds and a
+ * hash are kept, which is enough to find the first step that differs (HO-5, HO-6).
  *
  *   {"segment", version, image, at} {"at", input, does, effects} {"at", input, does, effects} ... next segment
  */
@@ -12,12 +12,12 @@ import { recordedText, type Cipher } from "../wire/recorded.ts";
 import type { Observer } from "./driver.ts";
 
 /**
- * Rises when a bolt keeps another state than before, or does something else with the same input: a recording is stepped
- * through only by a build of its own version.
+ * Raise this when a bolt's state changes shape, or when it reacts differently to the same input. A build replays only
+ * recordings of its own version.
  */
 export const recordingVersion = 15;
 
-/** The commit that replays recordings of each version before. */
+/** For each earlier version, a commit whose build replays it. */
 export const replayedBy: ReadonlyMap<unknown, string> = new Map([
   [5, "91571c5"],
   [6, "95213f6"],
@@ -31,13 +31,13 @@ export const replayedBy: ReadonlyMap<unknown, string> = new Map([
   [14, "ab8d57b"],
 ]);
 
-/** The target of the lines. `begin` starts a segment: the sink may drop the oldest then. */
+/** Receives the lines of a recording. `begin` starts a segment, and the sink may then drop the oldest one. */
 export interface RecordingSink {
   begin(line: string): void;
   append(line: string): void;
 }
 
-/** Seals the bytes that may hold secrets, with the key in this file. */
+/** Encrypts the bytes that may contain secrets. `keyFile` names the file that has the key. */
 export interface RecordingSeal {
   readonly keyFile: string;
   readonly seal: Cipher;
@@ -66,7 +66,7 @@ export class Recorder implements Observer {
   readonly #key: RecordingSeal | undefined;
   #written = Infinity;
 
-  /** A new segment begins after so many characters. */
+  /** A new segment begins after `segmentBytes` characters. */
   constructor(sink: RecordingSink, segmentBytes: number, key?: RecordingSeal) {
     this.#key = key;
     this.#sink = sink;
@@ -95,7 +95,7 @@ export class Recorder implements Observer {
   }
 }
 
-/** 16 hex digits over everything the effects say but their secrets. */
+/** A hash of the effects, without their secrets, as 16 hex digits. */
 export function hashOf(effects: readonly Effect[]): string {
   return sha256Hex(recordedText(effects), 16);
 }

@@ -21,7 +21,7 @@ export type ReplayResult =
       readonly effects: string;
     }
   | {
-      /** A later segment begins with another state than the earlier steps lead to. */
+      /** A later segment begins with a different state than the earlier steps lead to. */
       readonly type: "parted";
       readonly line: number;
       /** The first difference in the image, and the values on both sides. */
@@ -29,12 +29,12 @@ export type ReplayResult =
       readonly recorded: string;
       readonly replayed: string;
     }
-  /** `commit`: the build that can read it, where that is known. */
+  /** `commit` names a build that can read the recording, if one is known. */
   | { readonly type: "unreadable"; readonly line: number; readonly why: string; readonly commit?: string | undefined };
 
 /**
- * `restore` makes a machine of an image. A segment that begins after another continues it, and must begin with the
- * state that the other led to; one whose first input is `start` is a process of its own and continues nothing.
+ * Replays the lines of a recording; `restore` builds a machine from an image. Each segment must begin with the state in
+ * which the previous one ended, unless its first input is `start`, which marks a new process.
  */
 export function replay(
   lines: readonly string[],
@@ -106,6 +106,7 @@ interface SegmentEnd {
   readonly image: unknown;
 }
 
+/** Compares the state at the end of a segment with the next segment's image; null when they are equal. */
 function partedAt({ machine, line, image }: SegmentEnd): ReplayResult | null {
   const recorded = shown(image);
   const replayed = shown(machine.image());
@@ -115,7 +116,7 @@ function partedAt({ machine, line, image }: SegmentEnd): ReplayResult | null {
   return { type: "parted", line, path, recorded: shown(left), replayed: shown(right) };
 }
 
-/** With digests for the bytes that a recording seals. */
+/** The value as text for a report. Bytes that may contain secrets are replaced by their digests. */
 function shown(value: unknown): string {
   return value === undefined ? "nothing" : recordedText(value, (bytes) => fromHex(sha256Hex(bytes)));
 }

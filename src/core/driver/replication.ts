@@ -1,6 +1,7 @@
 /**
- * The part of a driver that only a bolt with `peers` has. It stands between the machine and its ports: logs and holds
- * back commits, runs both ends of the copies, delays the start, and tells the machine the status.
+ * Database replication, which a driver has only if server.yaml has `peers`. It sits between the machine and its ports.
+ * On a primary it logs commits, sends them to the standby, holds back their outcomes, and delays the start until the
+ * standby has answered. On a standby it keeps the primaries' copies. On both it reports its status to the machine.
  */
 import type { Boot, Input, Keyring, CopyPlan } from "../bolt/machine.ts";
 import { refusedAnswer } from "../bolt/room-context.ts";
@@ -24,7 +25,7 @@ import { KeptCopies } from "./kept-copies.ts";
 import { SenderDriver } from "./sender-driver.ts";
 
 export interface ReplicationParts extends CopyContext {
-  /** Gives the machine an input, after those that wait. */
+  /** Queues an input for the machine. */
   readonly feed: (input: Input) => void;
   readonly respond: (call: CallId, answer: PeerReply | AgentReply | AdminAnswer) => void;
 }
@@ -36,24 +37,27 @@ const pageRecords = 128;
 export class Replication {
   readonly store: CopyingStore;
   readonly kept: KeptCopies;
-  /** Check-ins and reports without an answer yet. */
+  /** The agents' check-ins and reports that are not answered yet. */
   readonly agentCalls: Set<CallId> = new Set();
   readonly #parts: ReplicationParts;
   readonly #links: Set<BoltId>;
   #plan: CopyPlan;
   #sender: SenderDriver | null = null;
+  /** Set while the start is delayed. */
   #start: HeldStart | null = null;
   #isStopped = false;
+  /** Whether the standby's address is stored outside the database, and whether it is up to date. */
   #hasContact: boolean;
   #isContactCurrent = false;
   #stalledSinceMs: number | null = null;
   #asynchronousSinceMs: number | null = null;
-  /** Whether something happened that `goOn` has not seen, and that the machine's status does not show. */
+  /** Whether something has happened since `goOn` last ran. */
   #hasNews = true;
+  /** Whether the status that the machine last got may be out of date. */
   #isStale = false;
-  #told = { summary: "", at: micros(0) };
+  #reported = { summary: "", at: micros(0) };
 
-  /** `boot`: null when the machine runs already, and never had a replication log. */
+  /** `boot` is null when the machine is already running; its database then never had a replication log. */
   constructor(parts: ReplicationParts, plan: CopyPlan, boot: Boot | null) {
     const onChange = (): void => {
       this.#hasNews = true;
@@ -73,7 +77,9 @@ export class Replication {
   /** Follows the machine's settings and roster. */
   follow(plan: CopyPlan): void {
     if (plan.peers !== this.#plan.peers) this.#configure(plan.peers);
-    [this.#plan, this.#hasNews, this.#isContactCurrent] = [plan, true, false];
+    this.#plan = plan;
+    this.#hasNews = true;
+    this.#isContactCurrent = false;
     this.kept.follow([...plan.primaries, ...plan.former]);
     const standby = this.store.peers.standby === null ? null : (this.#start ?? plan).standby;
     if (standby === (this.#sender?.standby ?? null)) return;
@@ -86,9 +92,12 @@ export class Replication {
     return this.#start !== null || this.store.waitingCount() > 0;
   }
 
-  /** A reload that ends the waiting counts at once: the rest of it may have to write (SB-6). */
+  /**
+   * Applies reloaded settings at once if they end the wait for the standby. The rest of the reload may have to write,
+   * and would otherwise wait too (SB-6).
+   */
   stopWaiting(peers: PeerSettings): void {
-    // Before the start, so does one that takes it back.
+    // Before the start, a reload that turns the waiting on again also applies at once.
     const canWait = peers.sync === "one" && peers.standby !== null && this.#start === null;
     if (!this.isWaiting() || canWait || this.#isRestoring()) return;
     this.#configure(peers.standby === null ? peers : { ...this.store.peers, sync: peers.sync });
@@ -107,19 +116,23 @@ export class Replication {
     return startAwaits(this.store.peers.standby ?? "", this.#sender?.state.problem ?? null, !this.#lacksDatabase());
   }
 
+  /** Whether a commit has waited for the standby for five seconds or more. */
   isStalled(): boolean {
     return this.#stalledSinceMs !== null;
   }
 
-  /** Sees each input before the machine; false when the machine is not to get it now. */
-  admits(input: Input): boolean {
+  /**
+   * Looks at each input before the machine does, and returns whether the machine should get it now. While the start is
+   * delayed, it keeps the input for later, answers it, or drops it.
+   */
+  screen(input: Input): boolean {
     if (input.type === "link") this.#onLink(input.peer, input.up);
     const admin = input.type === "request" && "admin" in input.request ? input.request.admin : null;
     const peers = admin?.type === "reconfigure" && !admin.dryRun ? admin.settings.peers : undefined;
     if (peers !== undefined) this.stopWaiting(peers);
     const refusal = this.whyNotStarted();
     if (refusal === null) {
-      if (admin !== null && this.#isStale) this.#tell(this.#told.summary);
+      if (admin !== null && this.#isStale) this.#report(this.#reported.summary);
       const asked = input.type === "request" && "agent" in input.request ? input.request.agent.type : null;
       if (input.type === "request" && (asked === "report" || asked === "check-in")) this.agentCalls.add(input.call);
       return true;
@@ -140,16 +153,16 @@ export class Replication {
   onRequest(request: CopyRequest, answer: (outcome: Outcome<CopyAnswer>) => void): void {
     if (this.store.peers.standby === null) return answer(refused(noStandby));
     if (this.#sender === null) return answer(refused(notReady("the standby has not joined")));
-    // SB-36: the copy is all there is.
+    // SB-36: while this server lacks its database, the standby's copy is the only one and must not be replaced.
     const waiting = request.type === "peer-reseed" && this.#lacksDatabase() ? this.whyNotStarted() : null;
     if (waiting !== null) return answer(refused(waiting));
     this.#sender.onRequest(request, answer);
     this.#parts.onChange();
   }
 
-  /** False when no copy of that bolt is kept here. */
+  /** Passes part of a message to the keeper of the sender's copy; false when no copy is kept for that bolt. */
   onPart(from: BoltId, part: CopyPart, answer: (part: CopyPart) => void): boolean {
-    // SB-13: only a bolt that server.yaml names gets room here.
+    // SB-13: only a primary that server.yaml names may store a copy here.
     const keeper = this.#plan.primaries.includes(from) ? this.kept.keepers.get(from) : undefined;
     keeper?.onPart(part, answer);
     this.#parts.onChange();
@@ -160,31 +173,33 @@ export class Replication {
     this.#isStopped = true;
   }
 
-  /** Does what has become possible or due; between two steps of the machine. */
+  /** Does whatever has become possible or due. The driver calls it between steps of the machine. */
   goOn(): void {
     const now = this.#parts.ports.clock.now();
-    this.#putOffAgents();
+    this.#deferAgents();
     if (this.#isStopped || now < (this.deadline() ?? Infinity)) return;
-    [this.#isStale, this.#hasNews] = [this.#isStale || this.#hasNews, false];
+    this.#isStale ||= this.#hasNews;
+    this.#hasNews = false;
     this.#rememberContact();
     this.#sender?.goOn();
     this.store.release(this.#sender?.state.acknowledged?.number ?? 0, this.#isSynchronous());
     this.kept.answerLookups();
     this.#watchStall(now);
-    this.#putOffAgents();
+    this.#deferAgents();
     if (this.#start !== null) return this.#mayStart(this.#start, now) ? this.#begin(this.#start) : undefined;
     const summary = this.#summary();
-    if (summary !== this.#told.summary || (this.#isStale && now >= this.#told.at + statusEvery)) this.#tell(summary);
+    if (summary !== this.#reported.summary || (this.#isStale && now >= this.#reported.at + statusEvery))
+      this.#report(summary);
   }
 
   deadline(): Micros | undefined {
     if (this.#isStopped) return undefined;
     if (this.#hasNews) return micros(0);
     const dueAt = this.#sender?.dueAt;
-    if (this.#start !== null) return this.#isPatient(this.#start) ? dueAt : earliest(dueAt, this.#start.until);
+    if (this.#start !== null) return this.#waitsWithoutLimit(this.#start) ? dueAt : earliest(dueAt, this.#start.until);
     const since = this.isStalled() ? undefined : this.store.waitingSince();
     const stallAt = since === undefined ? undefined : after(since, stallsAfter);
-    return earliest(earliest(dueAt, stallAt), this.#isStale ? after(this.#told.at, statusEvery) : undefined);
+    return earliest(earliest(dueAt, stallAt), this.#isStale ? after(this.#reported.at, statusEvery) : undefined);
   }
 
   status(): CopyStatus {
@@ -214,7 +229,10 @@ export class Replication {
     else if (wasSynchronous) this.#asynchronousSinceMs = this.#parts.ports.clock.wallMs();
   }
 
-  /** Not before a standby has answered once, or none could be invited (SB-25). */
+  /**
+   * Whether commits wait for the standby. They do only after a standby has answered once, because otherwise the invite
+   * for the standby could never be stored (SB-25).
+   */
   #isSynchronous(): boolean {
     const { peers, history } = this.store;
     return peers.sync === "one" && peers.standby !== null && (history.isPaired || this.#hasContact);
@@ -224,7 +242,7 @@ export class Replication {
     return this.#sender?.state.phase.type === "restoring";
   }
 
-  /** Also between two attempts to take it back (SB-36). */
+  /** Whether this server has to restore its database from the standby; stays true between two attempts (SB-36). */
   #isCopyAhead(): boolean {
     return this.#sender?.state.isCopyAhead === true;
   }
@@ -240,8 +258,8 @@ export class Replication {
     this.#hasNews = true;
   }
 
-  /** Whether the start waits however long it takes. */
-  #isPatient({ hasDatabase }: HeldStart): boolean {
+  /** Whether the start waits for the standby without a time limit. */
+  #waitsWithoutLimit({ hasDatabase }: HeldStart): boolean {
     return this.#isSynchronous() || this.#isCopyAhead() || !hasDatabase;
   }
 
@@ -250,7 +268,7 @@ export class Replication {
     if (sender === undefined) return !this.#isSynchronous();
     if (this.#isCopyAhead()) return false;
     const isLevel = sender.acknowledged !== null && sender.acknowledged.number === this.store.head?.number;
-    // SB-7: it shows nobody a write that its standby lacks.
+    // SB-7: the bolt must not show anybody a write that its standby lacks.
     if (this.#isSynchronous()) return isLevel;
     if (!start.hasDatabase) return isLevel;
     return (sender.isHeard && (isLevel || sender.phase.type !== "following")) || now >= start.until;
@@ -261,7 +279,7 @@ export class Replication {
     const { feed, ports } = this.#parts;
     const [first, ...held] = start.inputs();
     if (first !== undefined) feed(first);
-    this.#tell(this.#summary());
+    this.#report(this.#summary());
     for (const input of held) feed(input.type === "wall" ? { ...input, wallMs: ports.clock.wallMs() } : input);
   }
 
@@ -286,21 +304,25 @@ export class Replication {
     else this.#stalledSinceMs ??= this.#parts.ports.clock.wallMs() - Math.round(toMs(waited));
   }
 
-  /** Without an answer they would take this bolt for dead (SB-6). Their writes go on waiting. */
-  #putOffAgents(): void {
+  /**
+   * Tells waiting agents to retry while commits are stalled, because without an answer they would take this bolt for
+   * dead (SB-6). Their writes go on waiting.
+   */
+  #deferAgents(): void {
     const refusal = this.isStalled() && this.agentCalls.size > 0 ? whyStandbyAwaited({ copy: this.status() }) : null;
     if (refusal !== null) for (const call of this.agentCalls) this.#parts.respond(call, refusedAnswer(true, refusal));
   }
 
-  /** Changes with all of the status that the machine has to learn at once. */
+  /** A text that changes whenever a part of the status changes that the machine has to learn at once. */
   #summary(): string {
     const sender = this.#sender;
     const sending = `${sender?.standby} ${sender?.isLinked} ${sender?.stateName()} ${sender?.state.problem?.code}`;
     return `${this.store.peers.standby} ${sending} ${this.#isSynchronous()} ${this.isStalled()} ${this.kept.summary()}`;
   }
 
-  #tell(summary: string): void {
-    [this.#told, this.#isStale] = [{ summary, at: this.#parts.ports.clock.now() }, false];
+  #report(summary: string): void {
+    this.#reported = { summary, at: this.#parts.ports.clock.now() };
+    this.#isStale = false;
     this.#parts.feed({ type: "copy", status: this.status() });
   }
 

@@ -1,4 +1,7 @@
-/** Drives the sender towards one standby: performs its actions one at a time, and answers `peer check` and `reseed`. */
+/**
+ * The primary's end of replication. The sender (the pure logic in `copy/sender.ts`) decides what to load and send to
+ * the standby; this driver performs its actions one at a time, and answers `vigocli peer check` and `peer reseed`.
+ */
 import { joinPart, noPart, partsOf } from "../copy/parts.ts";
 import { copyPaused, notReady } from "../copy/refusals.ts";
 import { firstCursor, newSender, type Sender, type SenderAction, type SenderView } from "../copy/sender-state.ts";
@@ -25,11 +28,12 @@ export class SenderDriver {
   readonly state: Sender = newSender();
   readonly standby: BoltId;
   isLinked = false;
-  /** When `goOn` has something to do without an outcome. */
+  /** When `goOn` has to be called again even if no outcome arrives. */
   dueAt: Micros | undefined;
   readonly #ctx: CopyContext;
   readonly #store: CopyingStore;
   readonly #view: () => SenderView;
+  /** Rises whenever the conversation with the standby starts over, so that earlier outcomes are ignored. */
   #session = 0;
   #isBusy = false;
   #unlinkedMs = 0;
@@ -46,8 +50,10 @@ export class SenderDriver {
 
   onLink(isUp: boolean): void {
     if (this.state.isHeard) this.#unlinkedMs = this.#ctx.ports.clock.wallMs();
-    [this.isLinked, this.state.isHeard, this.state.failures] = [isUp, false, 0];
-    // A database that is being put in place has to be the one that the bolt starts with.
+    this.isLinked = isUp;
+    this.state.isHeard = false;
+    this.state.failures = 0;
+    // Once a restore is about to restart the bolt, it must finish: the bolt has to start with the restored database.
     if (this.state.queue.at(-1)?.type !== "restart") this.#beginAnew();
   }
 
@@ -58,7 +64,10 @@ export class SenderDriver {
     if (this.#oldest?.number !== from) this.#oldest = this.#store.recent({ from, to: from })?.[0]?.position;
     while (!this.#isBusy && (this.isLinked || this.state.queue.length > 0)) {
       const action = nextAction(this.state, this.#view());
-      if (typeof action === "number") return void (this.dueAt = action);
+      if (typeof action === "number") {
+        this.dueAt = action;
+        return;
+      }
       this.#perform(action);
     }
   }
@@ -66,7 +75,7 @@ export class SenderDriver {
   status(): Pick<SendingStatus, "standby" | "isLinked" | "state" | "problem" | "acknowledged" | "behindSinceMs"> {
     const { acknowledged, problem, isHeard } = this.state;
     const isBehind = acknowledged !== null && acknowledged.number !== this.#store.head?.number;
-    // SB-19: the age of the oldest write that the copy lacks, or of the silence.
+    // SB-19: the copy is behind since the oldest write that it lacks, or since the standby fell silent.
     const writtenMs = isBehind ? (this.#oldest ?? acknowledged).wallMs : Infinity;
     const sinceMs = Math.min(writtenMs, isHeard || acknowledged === null ? Infinity : this.#unlinkedMs);
     return {
@@ -92,12 +101,15 @@ export class SenderDriver {
     if (request.type === "peer-check") {
       if (state.check !== null) return answer(refused(notReady("another check is under way")));
       state.check = { cursor: request.from ?? firstCursor, pagesLeft: checkPages, page: null, tables: [] };
-      return void (this.#onChecked = answer);
+      this.#onChecked = answer;
+      return;
     }
     if (!state.isHeard || state.phase.type === "restoring") return answer(refused(this.#whyNotReady()));
     const { dryRun } = request;
     if (!dryRun) {
-      [state.reseed, state.problem, state.finishing] = ["ordered", null, null];
+      state.reseed = "ordered";
+      state.problem = null;
+      state.finishing = null;
       this.#beginAnew();
     }
     answer(done({ type: "peer-reseeding", position: this.#store.head?.number ?? 0, replaces: state.copyAt, dryRun }));
@@ -107,9 +119,12 @@ export class SenderDriver {
     const { problem, isHeard, phase } = this.state;
     if (problem !== null && this.isLinked) return problem;
     if (!isHeard) return notReady("the standby does not answer");
-    return notReady(phase.type === "restoring" ? "this server is taking it back" : "it is being seeded");
+    return notReady(
+      phase.type === "restoring" ? "this server is restoring its database from it" : "it is being seeded",
+    );
   }
 
+  /** Answers the pending `peer check` if it has compared its pages, or cannot go on. */
   #endCheck(): void {
     const { check, phase, acknowledged } = this.state;
     if (check === null || (check.pagesLeft > 0 && phase.type === "following")) return;
@@ -126,7 +141,7 @@ export class SenderDriver {
     this.#endCheck();
   }
 
-  /** The callback for the outcome of the action that begins now. */
+  /** Marks the driver as busy, and returns the callback for the outcome of the action that is starting. */
   #then<T>(handle: (outcome: T) => void): (outcome: T) => void {
     const session = this.#session;
     this.#isBusy = true;
@@ -147,7 +162,7 @@ export class SenderDriver {
       case "load":
         return this.#load(action.query);
       case "pair":
-        // A failed disk can still send what it has.
+        // A primary whose disk has failed skips this write, so that it can still send what it has.
         if (this.#store.failure !== null && this.#store.head !== null) return;
         return this.#store.pair(this.#then((failure) => this.#onOwnDisk(failure)));
       case "restore":
@@ -175,13 +190,14 @@ export class SenderDriver {
     const { store, clock } = this.#ctx.ports;
     const began = clock.now();
     const loaded = (page: LoadPage): void => {
-      // After a failed sync nobody knows the position of the tables.
+      // After a failed fsync it is unknown which commits the tables contain.
       if (query.type === "scan" && this.#store.failure === "fsync") return this.#onOwnDisk("fsync");
       onLoaded(this.state, query, page, between(began, clock.now()), this.#view());
     };
     store.load(query, this.#then(loaded));
   }
 
+  /** Sends the remaining `parts` of a message, one in each call, and then collects the reply's parts in `arrived`. */
   #ask(asked: CopyMessage, parts: Frame[], arrived: Uint8Array[]): void {
     const { ports, verifier } = this.#ctx;
     const onFrame = (frame: Frame | Malformed | null): void => {

@@ -1,12 +1,15 @@
-/** Reads the wall clock for a machine, which goes on from its last reading by monotonic time. */
+/**
+ * Reads the wall clock for a bolt, and detects when the clock has jumped. The bolt extrapolates from its last reading
+ * with monotonic time, so after a jump it needs a new reading.
+ */
 import { toMs } from "../kernel/time.ts";
 import type { Ports } from "./ports.ts";
 
-/** Less is the usual wander of a clock, which the periodic reading corrects. */
+/** A smaller difference is normal drift, which the periodic reading corrects. */
 const jumpMs = 1_000;
 
 export class WallReadings {
-  /** Wall time less monotonic time at the last reading. */
+  /** Wall time minus monotonic time at the last reading. */
   #leadMs = Infinity;
 
   read(clock: Ports["clock"]): number {
@@ -15,7 +18,10 @@ export class WallReadings {
     return wallMs;
   }
 
-  /** Whether the clock was set ahead since, or the machine slept: then something may have expired (BO-18). */
+  /**
+   * Whether the clock was set ahead, or the computer slept, since the last reading. Something may then have expired
+   * (BO-18).
+   */
   hasJumped(clock: Ports["clock"]): boolean {
     return clock.wallMs() - toMs(clock.now()) > this.#leadMs + jumpMs;
   }

@@ -1,17 +1,17 @@
 /**
- * Finds, among many patterns, those whose literal ends do not rule an overlap out. Two patterns can share a hostname
- * only when one's literal prefix begins with the other's, and likewise their suffixes; so of all patterns only those
- * with a shorter prefix along the way or a longer one behind it remain, and the shorter of the two lists is taken.
+ * An index that narrows down which of many patterns can overlap a given one. Two patterns can match the same hostname
+ * only if the literal prefix of one begins with that of the other, and likewise for their suffixes. The index counts
+ * the candidates by prefix and by suffix, and returns the shorter list.
  */
 import { compareText } from "../kernel/collections.ts";
 import type { Pattern } from "./glob.ts";
 
-/** Positions by text, with the texts sorted, so that those with a common beginning stand together. */
+/** Maps texts to their positions in a list. The texts are sorted, so that those with a common prefix are adjacent. */
 class PrefixIndex {
   readonly #positions = new Map<string, number[]>();
   readonly #lengths: readonly number[];
   readonly #texts: readonly string[];
-  /** How many positions the texts before each one hold. */
+  /** For each sorted text, the total number of positions of the texts before it. */
   readonly #before: readonly number[];
 
   constructor(texts: readonly string[]) {
@@ -49,7 +49,7 @@ class PrefixIndex {
 
   /** The range of sorted texts that begin with this one, itself included. */
   #extensions(text: string): { readonly from: number; readonly to: number } {
-    // "~" sorts behind every character of hostnames.
+    // "~" sorts after every character of a hostname.
     return { from: this.#firstNotBefore(text), to: this.#firstNotBefore(`${text}~`) };
   }
 

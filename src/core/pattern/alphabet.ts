@@ -4,7 +4,7 @@
  * folding turns look-alikes (the Kelvin sign) into plain letters.
  */
 
-/** All characters a hostname may hold; a character's index here is its *place*. */
+/** All characters that a hostname may contain. A character's index in this string is called its *place*. */
 export const alphabet = "abcdefghijklmnopqrstuvwxyz0123456789-.";
 
 const letterCount = 26;
@@ -35,7 +35,7 @@ for (let place = 0; place < alphabet.length; place++) {
   if (place < letterCount) placeOfCode[alphabet.charCodeAt(place) - 32] = place;
 }
 
-/** The place of a UTF-16 code unit, or -1 when no hostname holds it. */
+/** The place of a UTF-16 code unit, or -1 when hostnames cannot contain it. */
 export function placeOf(code: number): number {
   const place = placeOfCode[code] ?? noPlace;
   return place === noPlace ? -1 : place;

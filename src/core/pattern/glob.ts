@@ -1,6 +1,6 @@
 /**
- * Patterns: globs over hostnames, parsed once and then matched. A pattern that no hostname can match is refused like
- * a misspelt one, because it would sit in the roster and own nothing. Carries PA-3, PA-4 and PA-5.
+ * Parses glob patterns for hostnames, and matches hostnames against them. A pattern that no valid hostname can match is
+ * refused like a misspelt one, because a bolt that claimed it would never get an envoy. Carries PA-3, PA-4 and PA-5.
  */
 import { memoizedByText } from "../kernel/collections.ts";
 import { done, refused, type Outcome, type Refusal } from "../kernel/refusal.ts";
@@ -17,17 +17,17 @@ export interface Pattern {
   /** In normal form: lower case, runs of `*` reduced to one. */
   readonly text: string;
   readonly steps: readonly Step[];
-  /** True when it has no `*`: all it matches has one length. */
+  /** True when the pattern has no `*`, so that all its matches have the same length. */
   readonly isFixed: boolean;
   /** Steps before the first `*`, and after the last; all of them when there is none. */
   readonly headSteps: number;
   readonly tailSteps: number;
   /** Characters in the shortest text it matches. */
   readonly lengthMin: number;
-  /** What all it matches begins and ends with, as far as that is literal; the same whole text for a plain hostname. */
+  /** The literal text that every match begins with, and ends with. For a plain hostname both are the whole text. */
   readonly prefix: string;
   readonly suffix: string;
-  /** The texts between its `*`, when it is made of nothing else; null where a step leaves a choice. */
+  /** The literal texts between the `*`s; null if the pattern also has a `?` or a set of several characters. */
   readonly pieces: readonly string[] | null;
 }
 
@@ -36,14 +36,14 @@ export const patternLimit = 253;
 
 /** The pattern, or `PATTERN_INVALID` with the position of what is wrong, counted from 1. */
 export function parsePattern(text: string): Outcome<Pattern> {
-  if (text === "") return refused(invalid(text, "A pattern is empty."));
+  if (text === "") return refused(invalid(text, "A pattern must not be empty."));
   if (text.length > patternLimit) {
     return refused(invalid(text, `A pattern has at most ${patternLimit} characters; this one has ${text.length}.`));
   }
   return parseOnce(text);
 }
 
-/** Every change of a roster reads all its patterns anew. */
+/** Parsing is cached, because every change of a roster parses all its patterns again. */
 const parseOnce = memoizedByText(256, parseSteps);
 
 function parseSteps(text: string): Outcome<Pattern> {
@@ -57,7 +57,10 @@ function parseSteps(text: string): Outcome<Pattern> {
   return done(patternOf(tokens.text, tokens.steps));
 }
 
-/** A text that the steps match, one letter or digit wherever they leave a choice: of nearly all patterns a hostname. */
+/**
+ * A text that the steps match, with one letter or digit wherever they leave a choice. For nearly all patterns it is a
+ * valid hostname, which saves the search for one.
+ */
 function simplestText(steps: readonly Step[]): string {
   let text = "";
   for (const step of steps) {
@@ -116,9 +119,9 @@ function literalRun(steps: readonly Step[]): string[] {
 }
 
 /**
- * Whether the pattern matches the whole hostname. Greedy, going back only to the latest `*`: what an earlier one could
- * take, the latest can too. At most (length of the hostname) x (steps of the pattern) comparisons, 64,009 under the
- * limits, and about the hostname's length for the patterns people write.
+ * Whether the pattern matches the whole hostname. On a mismatch it backtracks only to the latest `*`, which can absorb
+ * whatever an earlier one could. That takes at most (length of the hostname) x (steps of the pattern) comparisons,
+ * 64,009 under the limits, and about the hostname's length for the patterns people write.
  */
 export function matches(pattern: Pattern, hostname: Hostname): boolean {
   if (hostname.length < pattern.lengthMin) return false;
@@ -149,7 +152,7 @@ export function matches(pattern: Pattern, hostname: Hostname): boolean {
   return step === steps.length;
 }
 
-/** Whether the pieces between the first and the last stand in this order between those two, each as early as it can. */
+/** Whether the middle pieces occur in order in the hostname, between its first piece and its last. */
 function hasInOrder(hostname: string, pieces: readonly string[]): boolean {
   let at = pieces[0]?.length ?? 0;
   const end = hostname.length - (pieces.at(-1)?.length ?? 0);

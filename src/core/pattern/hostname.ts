@@ -36,7 +36,7 @@ export function isHostname(text: string): text is Hostname {
 }
 
 function wrongWith(text: string): string | undefined {
-  if (text === "") return "A hostname is empty.";
+  if (text === "") return "A hostname must not be empty.";
   if (text.length > hostnameLimit) {
     return `A hostname has at most ${hostnameLimit} characters; this one has ${text.length}.`;
   }
@@ -61,8 +61,10 @@ function wrongCharacter(text: string, at: number): string {
 
 function wrongLabel(text: string, start: number, end: number): string | undefined {
   if (start === end) {
-    if (end === text.length) return "A hostname ends without a dot.";
-    return start === 0 ? "A hostname begins without a dot." : `Characters ${end} and ${end + 1} are two dots in a row.`;
+    if (end === text.length) return "A hostname must not end with a dot.";
+    return start === 0
+      ? "A hostname must not begin with a dot."
+      : `Characters ${end} and ${end + 1} are two dots in a row.`;
   }
   if (end - start > labelLimit) {
     const where = `the one that begins at character ${start + 1} has ${end - start}`;

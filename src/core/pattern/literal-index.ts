@@ -1,8 +1,8 @@
 /**
- * Finds, among many patterns, the few that a hostname might match. Each pattern is filed under one literal piece that
- * every match must hold, the one that fewest patterns share: the text it begins with, the text it ends with, or four
- * characters (fewer where there are no more) from between its wildcards. A look-up walks the hostname once from each
- * end and once over its pieces. Pieces are kept as hashes: a collision costs a comparison, never an answer.
+ * An index that narrows down which of many patterns can match a hostname. Each pattern is filed under one literal piece
+ * that all its matches contain: its prefix, its suffix, or up to four characters from between its wildcards, whichever
+ * the fewest patterns share. A lookup scans the hostname once from each end, and once for middle pieces. Pieces are
+ * kept as hashes; a collision costs an extra comparison but never changes the result.
  */
 import { onlyCharacter, placeOf } from "./alphabet.ts";
 import type { Pattern } from "./glob.ts";
@@ -58,7 +58,7 @@ export class LiteralIndex {
   readonly #suffixes: Buckets;
   readonly #prefixes: Buckets;
   readonly #middles: Buckets;
-  /** Patterns without any literal: every hostname is held against them. */
+  /** Patterns without any literal character. Every hostname has to be matched against them. */
   readonly #bare: number[] = [];
 
   constructor(patterns: readonly Pattern[]) {
@@ -75,12 +75,12 @@ export class LiteralIndex {
   }
 
   /**
-   * Hands each bucket of positions, ascending, that may hold matches of the hostname to `take`. A bucket may come
-   * twice; together they hold every pattern that matches.
+   * Calls `take` with each bucket (ascending positions of patterns) that may contain a match for the hostname. A bucket
+   * may come twice; together they contain every pattern that matches.
    */
   eachBucket(hostname: Hostname, take: (positions: readonly number[]) => void): void {
     if (this.#bare.length > 0) take(this.#bare);
-    // Most tables have suffixes only: what no pattern is filed under is not walked.
+    // Most tables have only suffixes, so the scans for empty kinds are skipped.
     if (!this.#suffixes.isEmpty()) this.#eachSuffix(hostname, take);
     if (!this.#prefixes.isEmpty()) this.#eachPrefix(hostname, take);
     if (!this.#middles.isEmpty()) this.#eachMiddle(hostname, take);
@@ -126,7 +126,7 @@ function extendHash(hash: number, place: number): number {
   return (Math.imul(hash ^ (place + 1), 0x01000193) + 0x9e3779b9) & keyBits;
 }
 
-/** Six bits a character, none of them zero, so pieces of different lengths differ. */
+/** Packs the last four characters into six bits each. No character is zero, so pieces of different lengths differ. */
 function appendToPiece(piece: number, place: number): number {
   return ((piece << 6) | (place + 1)) & 0xffffff;
 }

@@ -1,7 +1,7 @@
 /**
- * The patterns that came closest to a hostname nobody owns, for the message of NO_OWNER: who mistyped a domain sees
- * the right one. Close is how much of the name's end a pattern agrees with, then how much of its beginning.
- * Carries PA-10.
+ * Finds the patterns that come closest to a hostname that no bolt owns. The refusal NO_OWNER lists them, so that an
+ * operator who mistyped a domain sees the right one. Patterns are ranked by how much of the hostname's end they match,
+ * then by how much of its beginning. Carries PA-10.
  */
 import { hasCharacter, placeOf } from "./alphabet.ts";
 import type { Pattern } from "./glob.ts";
@@ -14,7 +14,7 @@ interface Ranked<T> {
   readonly head: number;
 }
 
-/** At most `count` entries, closest first; among equals the order given. One pass, whatever the number of entries. */
+/** At most `count` entries, closest first; ties keep the given order. It makes a single pass over the entries. */
 export function nearest<T>(hostname: Hostname, entries: readonly Entry<T>[], count: number): Entry<T>[] {
   const best: Ranked<T>[] = [];
   for (const entry of entries) {

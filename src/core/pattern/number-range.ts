@@ -1,6 +1,7 @@
 /**
- * Finds ranges of numbers in typed patterns (IN-3). To pdsh and Slurm `web[01-12]` is twelve machines; as a glob it is
- * web0, web1 and web2. Patterns that are stored keep that meaning, so this check stands before `parsePattern`.
+ * Detects a common mistake in patterns that operators type: a range of numbers (IN-3). To pdsh and Slurm `web[01-12]`
+ * is twelve machines, but as a glob it is web0, web1 and web2. Stored patterns must keep their meaning as globs, so
+ * this is a separate check that runs on new input before `parsePattern`.
  */
 import type { Refusal } from "../kernel/refusal.ts";
 import { patternLimit } from "./glob.ts";
@@ -8,7 +9,7 @@ import { patternLimit } from "./glob.ts";
 const range = /[[{](\d{1,6})(?:-|:|\.\.|\u2013)(\d{1,6})[\]}]/gu;
 const cause = "[...] stands for one character, not for a range of numbers";
 
-/** A sentence with the patterns that were meant; undefined for a pattern without such a range. */
+/** A sentence that explains the mistake and gives the patterns that were meant; undefined if there is no such range. */
 export function rangeSlip(pattern: string): string | undefined {
   if (pattern.length > patternLimit || !/[[{]/u.test(pattern)) return undefined;
   for (const { 0: whole, 1: from = "", 2: to = "", index } of pattern.matchAll(range)) {
@@ -18,11 +19,12 @@ export function rangeSlip(pattern: string): string | undefined {
     return `${why}; for ${from} to ${to} write ${meant.join(" and ")}${meant.length > 1 ? ", each by itself" : ""}.`;
   }
   const sets = pattern.match(/\[[^\]]*\]/gu) ?? [];
+  // With each valid range of digits replaced by "#", a digit next to one, or a comma between numbers, is a mistake.
   if (!sets.some((set) => /\d#|#\d|[\d#],[\d#]/u.test(set.replace(/\d-\d/gu, "#")))) return undefined;
   return `${cause}; list its digits, as in [1235], and write longer numbers as in 1[0-2].`;
 }
 
-/** `PATTERN_INVALID` for the first of them that has such a range. */
+/** `PATTERN_INVALID` for the first pattern that has a range of numbers; null if none has. */
 export function rangeRefusal(patterns: readonly string[]): Refusal | null {
   for (const value of patterns) {
     const message = rangeSlip(value);
@@ -31,7 +33,7 @@ export function rangeRefusal(patterns: readonly string[]): Refusal | null {
   return null;
 }
 
-/** Globs that together match these numbers and no others, padded as the first one is. */
+/** Globs that together match exactly the numbers `from` to `to`, padded with zeros to the length of `from`. */
 function globsOf(from: string, to: string): string[] {
   const end = Number(to) + 1;
   const globs: string[] = [];

@@ -1,6 +1,7 @@
 /**
- * Whether two patterns share a hostname, decided exactly and shown by one. Cheap tests come first, because a new
- * pattern is held against thousands: they say no only when no text at all matches both. Carries PA-6 and PA-7.
+ * Decides exactly whether two patterns match a common hostname, and gives one as an example. Cheap tests come first,
+ * because a new pattern is compared with thousands; they rule a pair out only when no text at all matches both. Carries
+ * PA-6 and PA-7.
  */
 import { intersects } from "./alphabet.ts";
 import type { Pattern } from "./glob.ts";
@@ -8,15 +9,15 @@ import type { Hostname } from "./hostname.ts";
 import type { Step } from "./steps.ts";
 import { shortestHostname } from "./witness.ts";
 
-/** A shortest hostname that both match, the same one whichever comes first; undefined when no valid hostname does. */
+/** A shortest hostname that both match, whatever the order of the arguments; undefined when no valid hostname does. */
 export function overlap(a: Pattern, b: Pattern): Hostname | undefined {
   if (!shareText(a, b)) return undefined;
   return a.text < b.text ? shortestHostname(a.steps, b.steps) : shortestHostname(b.steps, a.steps);
 }
 
 /**
- * Whether any text matches both, hostname or not. Where both have a `*`, agreeing ends are enough: the longer head,
- * the middle of the one, the middle of the other, the longer tail is such a text.
+ * Whether any text, hostname or not, matches both. If both have a `*`, it is enough that their heads (before the first
+ * `*`) and their tails (after the last) agree: the longer head, both middles and the longer tail then form such a text.
  */
 export function shareText(a: Pattern, b: Pattern): boolean {
   if (!headsIntersect(a, b) || !tailsIntersect(a, b)) return false;
@@ -31,7 +32,7 @@ function headsIntersect(a: Pattern, b: Pattern): boolean {
 }
 
 function tailsIntersect(a: Pattern, b: Pattern): boolean {
-  // A step counted from either end is another one unless the lengths agree; heads have compared those already.
+  // Two patterns without `*` overlap only if their lengths are equal, and then the heads have covered every step.
   if (a.isFixed && b.isFixed) return true;
   const shared = Math.min(a.tailSteps, b.tailSteps);
   for (let back = 1; back <= shared; back++) {
@@ -44,7 +45,10 @@ function stepsIntersect(a: Step | undefined, b: Step | undefined): boolean {
   return a !== undefined && b !== undefined && intersects(a, b);
 }
 
-/** `matches`, with a set of characters at each place of the name: places are free of each other, so greedy is exact. */
+/**
+ * Like `matches`, but the name has a set of characters at each position. The positions are independent of each other,
+ * so greedy matching is still exact.
+ */
 function fits(pattern: Pattern, name: readonly Step[]): boolean {
   const { steps } = pattern;
   let at = 0;

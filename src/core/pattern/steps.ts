@@ -1,11 +1,11 @@
 /**
- * The one tokenizer of patterns: text to steps. Matching and overlap both walk these, so they cannot disagree about
- * what a pattern means.
+ * Splits the text of a pattern into steps, one for each character or wildcard. Matching and the overlap test both use
+ * these steps, so they cannot disagree about what a pattern means.
  *
  *   a         that character           ?         any one character, a dot too
  *   [a-f09]   one of these             *         any run of characters, dots too, or none
  *
- * Inside brackets stand characters and ranges of letters or of digits; a hyphen stands first or last. Carries PA-3.
+ * Brackets contain characters, and ranges of letters or of digits; a literal hyphen comes first or last. Carries PA-3.
  */
 import {
   alphabet,
@@ -37,7 +37,7 @@ export interface PatternError {
 const anyRun: Step = Object.freeze({ isRun: true, ...everyCharacter });
 const anyOne: Step = Object.freeze({ isRun: false, ...everyCharacter });
 
-/** The steps of `*`: whatever a hostname may be. */
+/** The steps of the pattern `*`, which matches every hostname. */
 export const anyName: readonly Step[] = Object.freeze([anyRun]);
 
 const literals: readonly Step[] = Array.from(alphabet, (_, place) => oneOf(placesBetween(place, place)));
@@ -74,12 +74,12 @@ function oneOf(set: CharacterSet): Step {
 }
 
 function unexpected(source: string, at: number): string {
-  if (source[at] === "]") return `"]" closes nothing`;
+  if (source[at] === "]") return `"]" has no opening "["`;
   const hint = source.charCodeAt(at) > 0x7f ? "; write international names in their xn-- form" : "";
-  return `${nameCharacter(source, at)} is no character of hostnames and no wildcard (* ? [a-z])${hint}`;
+  return `${nameCharacter(source, at)} is neither a hostname character nor a wildcard (* ? [a-z])${hint}`;
 }
 
-/** The set between the brackets that open at `open`, and where the text goes on. */
+/** The set between the brackets that open at `open`, and the index after the closing bracket. */
 function bracketed(source: string, open: number): { readonly set: CharacterSet; readonly end: number } | PatternError {
   const first = open + 1;
   const close = source.indexOf("]", first);
@@ -111,15 +111,15 @@ interface Range {
 /** The character or range that begins at `at`, as places. */
 function rangeAt(source: string, at: number, first: number, close: number): Range | PatternError {
   const from = placeOf(source.charCodeAt(at));
-  if (from < 0) return { position: at + 1, why: `${nameCharacter(source, at)} is no character of hostnames` };
+  if (from < 0) return { position: at + 1, why: `${nameCharacter(source, at)} is not a hostname character` };
   const isHyphen = source[at] === "-";
   if (isHyphen && at !== first && at !== close - 1) {
-    return { position: at + 1, why: "a hyphen between brackets stands first or last, or between the ends of a range" };
+    return { position: at + 1, why: "a hyphen in brackets must be first, last, or between the ends of a range" };
   }
   if (isHyphen || source[at + 1] !== "-" || at + 2 >= close) return { from, to: from, end: at + 1 };
   const to = placeOf(source.charCodeAt(at + 2));
-  if (to < 0) return { position: at + 3, why: `${nameCharacter(source, at + 2)} is no character of hostnames` };
-  if (!areSameClass(from, to)) return { position: at + 1, why: "a range goes from letter to letter or digit to digit" };
-  if (to < from) return { position: at + 1, why: "a range goes upwards" };
+  if (to < 0) return { position: at + 3, why: `${nameCharacter(source, at + 2)} is not a hostname character` };
+  if (!areSameClass(from, to)) return { position: at + 1, why: "a range must join two letters or two digits" };
+  if (to < from) return { position: at + 1, why: "a range must be in ascending order" };
   return { from, to, end: at + 3 };
 }

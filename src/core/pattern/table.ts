@@ -1,6 +1,6 @@
 /**
- * The first pattern, in an order of precedence given once, that matches a hostname. Built for tables of
- * ten thousand patterns that are asked far more often than they change. Carries PA-8 and PA-9.
+ * An ordered table of patterns, in which the first pattern that matches a hostname wins. It is indexed for ten thousand
+ * patterns that are looked up far more often than they change. Carries PA-8 and PA-9.
  */
 import { required } from "../kernel/assert.ts";
 import { AffixIndex } from "./affix-index.ts";
@@ -25,10 +25,10 @@ export interface OverlappingEntry<T> extends FoundEntry<T> {
   readonly witness: Hostname;
 }
 
-/** Selects the entries to search; without it all are. */
+/** Selects the entries to search. Without a filter, all are searched. */
 export type EntryFilter<T> = (owner: T, index: number) => boolean;
 
-/** The table of the entries, which stand in order of precedence, first wins. */
+/** Builds the table. The entries are in order of precedence: the first match wins. */
 export function buildTable<T>(entries: readonly Entry<T>[]): PatternTable<T> {
   return new PatternTable(entries);
 }
@@ -37,7 +37,7 @@ export function buildTable<T>(entries: readonly Entry<T>[]): PatternTable<T> {
 export class PatternTable<T> {
   readonly entries: readonly Entry<T>[];
   readonly #patterns: readonly Pattern[];
-  // Each is built at its first use, which many tables never have.
+  // Each index is built at its first use, because many tables never need it.
   #byLiteral: LiteralIndex | undefined;
   #byAffix: AffixIndex | undefined;
 

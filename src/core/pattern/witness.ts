@@ -1,13 +1,14 @@
 /**
- * The shortest valid hostname that two patterns both match: a breadth-first search of the product of both patterns
- * and the hostname grammar. Carries PA-6.
+ * Finds the shortest valid hostname that two patterns both match, as a witness that they overlap. It is a breadth-first
+ * search of the product of three automata: both patterns and the hostname grammar. Carries PA-6.
  *
  *   grammar:  start --letter, digit--> inside --hyphen--> hyphen --letter, digit--> inside      (a name ends `inside`)
  *                                      inside --dot--> start
  *
- * Exact. The total limit needs no state: depth is length, and who reaches a state later is not shorter. Of the label
- * only the shortest length per state is kept: what may follow a long label may follow a short one, so a state is
- * visited again only with a shorter label than ever before.
+ * The search is exact. The limit on a hostname's length needs no state, because the depth of the search is the length,
+ * and a later visit to a state is never shorter. For the limit on a label (a part between dots), each state keeps the
+ * shortest label that has reached it. Whatever may follow a long label may follow a short one, so a state is visited
+ * again only with a shorter label than before.
  */
 import {
   alphabet,
@@ -32,16 +33,16 @@ const grammarStates = 3;
 
 const unseen = 255;
 
-/** One way on from a position: a character of the set, and the position after it. */
+/** A transition of an automaton: any character of the set leads to the position `next`. */
 interface Move extends CharacterSet {
   readonly next: number;
 }
 
-/** A pattern as an automaton: a position is the number of steps behind it, and a run may be left at any time. */
+/** A pattern as an automaton. A position is the number of steps consumed, and a `*` may be left at any time. */
 interface Automaton {
   readonly moves: readonly (readonly Move[])[];
   readonly isEnd: readonly boolean[];
-  /** Characters still needed at least, by position. */
+  /** For each position, the minimum number of characters that are still needed. */
   readonly needed: readonly number[];
 }
 
@@ -61,7 +62,7 @@ function automatonOf(steps: readonly Step[]): Automaton {
     const after = needed[at + 1] ?? 0;
     needed[at] = step.isRun ? after : after + 1;
     if (step.isRun) {
-      // First the ways out of the run, so that the search prefers names without filling.
+      // The moves that leave the `*` come first, so that the search prefers names in which it matches nothing.
       moves[at] = [...(moves[at + 1] ?? []), { ...everyCharacter, next: at }];
       isEnd[at] = isEnd[at + 1] ?? false;
     } else {
@@ -77,7 +78,7 @@ class Search {
   readonly #width: number;
   /** The shortest label that reached each (position in a, position in b, grammar state). */
   readonly #labels: Uint8Array;
-  // One entry of each per visit, in the order of visiting.
+  // These parallel arrays have one entry for each visit, in the order of the search.
   readonly #states: number[] = [];
   readonly #labelOf: number[] = [];
   readonly #parents: number[] = [];
@@ -92,27 +93,27 @@ class Search {
   }
 
   run(): Hostname | undefined {
-    this.#visit({ parent: -1, depth: 0, at: 0, bt: 0 }, start, 0, 0);
+    this.#visit({ parent: -1, depth: 0, inA: 0, inB: 0 }, start, 0, 0);
     for (let visit = 0; visit < this.#states.length; visit++) {
       const state = this.#states[visit] ?? 0;
       const grammar = state % grammarStates;
       const pair = (state - grammar) / grammarStates;
-      const bt = pair % this.#width;
-      const at = (pair - bt) / this.#width;
-      if (grammar === inside && this.#a.isEnd[at] === true && this.#b.isEnd[bt] === true) return this.#spell(visit);
-      this.#expand(visit, at, bt, grammar);
+      const inB = pair % this.#width;
+      const inA = (pair - inB) / this.#width;
+      if (grammar === inside && this.#a.isEnd[inA] === true && this.#b.isEnd[inB] === true) return this.#spell(visit);
+      this.#expand(visit, inA, inB, grammar);
     }
     return undefined;
   }
 
-  #expand(visit: number, at: number, bt: number, grammar: number): void {
+  #expand(visit: number, inA: number, inB: number, grammar: number): void {
     const label = this.#labelOf[visit] ?? 0;
     const depth = (this.#depths[visit] ?? 0) + 1;
-    for (const a of this.#a.moves[at] ?? []) {
-      for (const b of this.#b.moves[bt] ?? []) {
+    for (const a of this.#a.moves[inA] ?? []) {
+      for (const b of this.#b.moves[inB] ?? []) {
         const letters = a.letters & b.letters;
         const others = a.others & b.others;
-        const to: SearchStep = { parent: visit, depth, at: a.next, bt: b.next };
+        const to: SearchStep = { parent: visit, depth, inA: a.next, inB: b.next };
         if ((letters | (others & digitBits)) !== 0)
           this.#visit(to, inside, label + 1, firstAlphanumeric(letters, others));
         if (grammar === inside && (others & dotBit) !== 0) this.#visit(to, start, 0, dotPlace);
@@ -122,9 +123,9 @@ class Search {
   }
 
   #visit(to: SearchStep, grammar: number, label: number, place: number): void {
-    const needed = Math.max(this.#a.needed[to.at] ?? 0, this.#b.needed[to.bt] ?? 0);
+    const needed = Math.max(this.#a.needed[to.inA] ?? 0, this.#b.needed[to.inB] ?? 0);
     if (label > labelLimit || to.depth + needed > hostnameLimit) return;
-    const state = (to.at * this.#width + to.bt) * grammarStates + grammar;
+    const state = (to.inA * this.#width + to.inB) * grammarStates + grammar;
     if ((this.#labels[state] ?? unseen) <= label) return;
     this.#labels[state] = label;
     this.#states.push(state);
@@ -148,6 +149,6 @@ class Search {
 interface SearchStep {
   readonly parent: number;
   readonly depth: number;
-  readonly at: number;
-  readonly bt: number;
+  readonly inA: number;
+  readonly inB: number;
 }

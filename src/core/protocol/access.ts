@@ -1,11 +1,14 @@
-/** Who asks a server for something, and what each role allows (AC-1). */
+/** The roles of a server's callers, and what each role allows (AC-1). */
 import type { Refusal } from "../kernel/refusal.ts";
 
 export const roles = ["metrics", "viewer", "operator", "enroller", "publisher", "owner"] as const;
 
 export type Role = (typeof roles)[number];
 
-/** No ladder: what enrolls machines need not move them, and what publishes need not enroll. */
+/**
+ * The roles that each role includes. They are not a ranking: an enroller cannot move machines, and a publisher cannot
+ * enroll them.
+ */
 const included: Readonly<Record<Role, readonly Role[]>> = {
   metrics: ["metrics"],
   viewer: ["metrics", "viewer"],
@@ -19,7 +22,7 @@ export function allows(role: Role, needed: Role): boolean {
   return included[role].includes(needed);
 }
 
-/** Holds no secret. */
+/** The caller of a request, as the journal records it. It contains no secret. */
 export interface Actor {
   /** The name of a token, `admin` for the admin token, `local` or `local:USER` at the local socket. */
   readonly name: string;
@@ -30,7 +33,7 @@ export interface Actor {
   readonly credential: string;
 }
 
-/** Null when the role is enough. */
+/** The refusal for a caller whose role does not include the needed one; null when it does. */
 export function roleRefusal(role: Role, needed: Role): Refusal | null {
   if (allows(role, needed)) return null;
   return {

@@ -1,6 +1,7 @@
 /**
- * Requests of operators to a bolt, through vigocli, the REST API or a scenario, and the answers. Each feature has its
- * own in its file. A request with `dryRun` takes the same path, and stops before the first lasting effect.
+ * The unions of all requests that operators send to a bolt (through vigocli, the REST API or a scenario), and of all
+ * answers. Each feature declares its own in its file. A request with `dryRun` takes the same path as a real one, and
+ * stops before the first lasting effect.
  */
 import type { Refusal } from "../kernel/refusal.ts";
 import type { SignedRow } from "../roster/row.ts";

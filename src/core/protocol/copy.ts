@@ -1,4 +1,7 @@
-/** The copy that a standby keeps of its primary's database: positions, status, lookups, and an operator's requests. */
+/**
+ * Types for the copy that a standby keeps of its primary's database: positions, status, lookups, and operators'
+ * requests. A copy begins with a seed, a transfer of all tables, and then follows the primary's log of commits.
+ */
 import type { EnvoyRecord } from "../fleet-model/record.ts";
 import type { BoltId, EnvoyId } from "../kernel/id.ts";
 import type { Refusal } from "../kernel/refusal.ts";
@@ -7,9 +10,9 @@ import type { Hostname } from "../pattern/hostname.ts";
 /** A place in a history of commits (SB-3). */
 export interface Position {
   readonly number: number;
-  /** Of this commit and all before it. */
+  /** The digest of this commit and all before it. */
   readonly digest: string;
-  /** Drawn by the process that wrote the commit. */
+  /** A random id of the process that wrote the commit. */
   readonly timeline: string;
   readonly wallMs: number;
 }
@@ -19,7 +22,7 @@ export interface LogEntry {
   readonly position: Position;
   /** The size of all entries before it. */
   readonly offset: number;
-  /** Its writes; empty where only a seed leads to this position. */
+  /** The encoded writes; empty if they were not logged, so that only a new seed brings a copy to this position. */
   readonly bytes: Uint8Array;
 }
 
@@ -35,7 +38,7 @@ export interface LogQuery {
   readonly to: number;
 }
 
-/** The entries of a page begin within so many bytes. */
+/** All entries of a page begin within this many bytes of the first. */
 export const logPageBytes = 49_152;
 
 export function logPage(entries: readonly LogEntry[]): readonly LogEntry[] {
@@ -43,7 +46,9 @@ export function logPage(entries: readonly LogEntry[]): readonly LogEntry[] {
   return end < 0 ? entries : entries.slice(0, end);
 }
 
-/** What a copy holds, in the order of a seed. Copies of other fleets are left out: gossip brings them. */
+/**
+ * The tables of a copy, in the order in which a seed sends them. Other bolts' fleets are left out: gossip brings them.
+ */
 export const copiedTables = [
   "evidence",
   "rows",
@@ -59,16 +64,19 @@ export const copiedTables = [
 ] as const;
 export type CopiedTable = (typeof copiedTables)[number];
 
-/** A place in a walk through all tables. `after`: the key of the last record; empty at the start of a table. */
+/** A position in a scan of all tables. `after` is the key of the last record, or empty at the start of a table. */
 export interface ScanCursor {
   readonly table: CopiedTable;
   readonly after: string;
 }
 
-/** Records in the order of their keys; all evidence whatever the limit, and no runs received before `heldSinceMs`. */
+/**
+ * Asks for records in the order of their keys. Evidence is returned whole, whatever the limit, and runs received before
+ * `heldSinceMs` are left out.
+ */
 export interface ScanQuery extends ScanCursor {
   readonly type: "scan";
-  /** From the copy of this bolt's database. */
+  /** If set, the query reads the copy of this bolt's database. */
   readonly copyOf?: BoltId;
   readonly limit: number;
   readonly heldSinceMs: number;
@@ -76,7 +84,7 @@ export interface ScanQuery extends ScanCursor {
 
 export const scanRecordsMax = 512;
 
-/** The primary's end. */
+/** The status of replication at the primary. */
 export interface SendingStatus {
   /** Null while `peers.standby` names no member. */
   readonly standby: BoltId | null;
@@ -86,22 +94,28 @@ export interface SendingStatus {
   readonly problem: Refusal | null;
   /** Whether commits wait for the standby: with `sync: one`, from its first answer on. */
   readonly isSynchronous: boolean;
-  /** When a reload ended that; null if none did. */
+  /** When a reload ended synchronous replication; null if none did. */
   readonly asynchronousSinceMs: number | null;
-  /** The number of the newest commit here, and of the newest in the whole copy; null: not known, or no copy. */
+  /** The number of the newest commit on this server. */
   readonly position: number;
+  /** The number of the newest commit in the standby's complete copy; null if that is unknown or there is no copy. */
   readonly acknowledged: number | null;
   /** Since when the copy lacks something or cannot be reached; see `lagMs`. */
   readonly behindSinceMs: number | null;
   readonly waitingWrites: number;
-  /** Since when commits wait, once that is five seconds ago: new ones are then refused (SB-6). */
+  /**
+   * Since when commits have been waiting; null until they have waited five seconds. New ones are then refused (SB-6).
+   */
   readonly stalledSinceMs: number | null;
 }
 
-/** The standby's end, for one primary. */
+/** The status of one primary's copy at the standby. */
 export interface KeptStatus {
   readonly primary: BoltId;
-  /** Null without a whole copy. `upToMs`: when it was last known to lack nothing. `sync`: the primary's then. */
+  /**
+   * Null without a complete copy. `upToMs` is when the copy was last known to be up to date, and `sync` is the
+   * primary's setting at that time.
+   */
   readonly whole: { readonly position: number; readonly upToMs: number; readonly sync: "none" | "one" } | null;
   readonly isSeeding: boolean;
   readonly bytes: number;

@@ -1,4 +1,4 @@
-/** Envoys whose key two machines use, as after a machine was cloned with its agent (HN-6). */
+/** Types for envoys whose key is used by two machines, as happens when a machine is cloned with its agent (HN-6). */
 import type { FleetKey } from "../fleet-model/fleet-row.ts";
 import type { Micros } from "../kernel/time.ts";
 
@@ -11,7 +11,7 @@ export interface Duplicate {
 
 export interface DuplicateEnvoy extends FleetKey, Duplicate {}
 
-/** What the owner tells other bolts. `lastsMs`: for how long it is shown unless it is told again. */
+/** What the envoy's bolt reports to other bolts. They show it for `lastsMs`, unless the report is repeated. */
 export interface DuplicateNotice extends Omit<DuplicateEnvoy, "seenMs"> {
   readonly lastsMs: number;
 }
@@ -23,5 +23,5 @@ export interface KnownDuplicate {
   readonly until: Micros;
 }
 
-/** `kept`: by a bolt, of all bolts together. `named`: in a status. */
+/** `kept` limits the duplicates that a bolt remembers of the whole spanner, and `named` those that a status lists. */
 export const duplicateLimits = { kept: 1_000, named: 20, addressBytes: 128, lastsMs: 2_000_000_000 } as const;

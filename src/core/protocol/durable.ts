@@ -1,6 +1,6 @@
 /**
- * Durable state: plain writes, drafts that the host signs and stores in the same transaction, and queries of stored
- * data. A standby can replay the writes without any other state.
+ * The types of a bolt's durable state: writes, drafts (statements that the host signs and stores in the same
+ * transaction), and queries of stored data. A standby can replay the writes without any other state.
  */
 import type { BoltId, EnvoyId, RowId } from "../kernel/id.ts";
 import type { Secret } from "../kernel/verified.ts";
@@ -50,10 +50,13 @@ export type Write =
       readonly heldMs: number;
       readonly forgetMs: number;
     }
-  /** The halves of a `run` as a seed brings them; nothing is deleted for its age. */
+  /** A seed (the first full copy to a standby) sends runs and health separately, and deletes no old runs. */
   | ({ readonly type: "past-run" } & StoredRun)
   | { readonly type: "health"; readonly envoy: EnvoyId; readonly health: Health }
-  /** An entry of the replication log. Deletes those before the first that reaches both bounds, as it must itself. */
+  /**
+   * An entry of the replication log. The write also deletes the entries before the first one that reaches both bounds
+   * of `keepFrom`; the new entry itself must reach them.
+   */
   | {
       readonly type: "log";
       readonly entry: LogEntry;
@@ -94,7 +97,7 @@ export type Signed =
   | { readonly type: "fallback"; readonly fallback: SignedFallback }
   | { readonly type: "consent"; readonly signature: Uint8Array };
 
-/** The durable state at a start. Rows come from the own checksummed disk and are not checked again. */
+/** The durable state at a start. Its rows come from the bolt's own checksummed disk and are not verified again. */
 export interface SavedState {
   readonly rows: readonly SignedRow[];
   readonly profiles: readonly SignedProfile[];
@@ -105,7 +108,7 @@ export interface SavedState {
   readonly health: readonly { readonly envoy: EnvoyId; readonly health: Health }[];
   readonly presence: readonly { readonly envoy: EnvoyId; readonly presence: Presence }[];
   readonly policies: readonly { readonly digest: string; readonly bytes: Uint8Array }[];
-  /** The newest entry of the replication log, and the offset after it; absent if it never had one. */
+  /** The newest entry of the replication log, and the offset after it; absent if the database never had a log. */
   readonly log?: { readonly position: Position; readonly end: number };
 }
 
@@ -124,7 +127,7 @@ export type BoltQuery = LoadQuery | CopiedEnvoysQuery;
 /** A range of the bytes of a policy. */
 export interface StoredPolicyQuery {
   readonly type: "policy";
-  /** From the copy of this bolt's database. */
+  /** If set, the query reads the copy of this bolt's database. */
   readonly copyOf?: BoltId;
   readonly digest: string;
   readonly from: number;
@@ -134,7 +137,7 @@ export interface StoredPolicyQuery {
 /** Runs, the newest first: by start, then envoy, then number. */
 export interface StoredRunQuery {
   readonly type: "runs";
-  /** From the copy of this bolt's database. */
+  /** If set, the query reads the copy of this bolt's database. */
   readonly copyOf?: BoltId;
   readonly envoy: EnvoyId | null;
   /** Only the run with this number; null: any. */
@@ -158,22 +161,27 @@ export interface StoredRun {
   readonly run: Run;
 }
 
-/** At most `runPageMax` runs and `runPageBytes` of them as bytes, but at least one when any is left. */
+/**
+ * The result of a query. A page of runs has at most `runPageMax` runs and `runPageBytes` bytes, but at least one run if
+ * any is left.
+ */
 export type LoadPage =
   | JournalPage
   | CopiedEnvoysPage
   | { readonly type: "log"; readonly entries: readonly LogEntry[] }
   /** `next`: the `after` of the following page; null at the end of the table. */
   | { readonly type: "scan"; readonly writes: readonly CopiedWrite[]; readonly next: string | null }
-  /** In place of those two from a closed or damaged store: an empty page would be taken for the truth. */
+  /**
+   * A closed or damaged store gives this instead of a `log` or `scan` page, because an empty page would be believed.
+   */
   | { readonly type: "unreadable" }
   | {
       readonly type: "evidence";
       readonly evidence: readonly { readonly about: BoltId; readonly wallMs: number; readonly text: string }[];
     }
-  /** Null: it is not held here. `length`: of the whole policy. */
+  /** `bytes` is null if the policy is not stored here. `length` is that of the whole policy. */
   | { readonly type: "policy"; readonly bytes: Uint8Array | null; readonly length: number }
-  /** `more`: whether others follow the last of these. `hostnames`: only from a copy. */
+  /** `more` says whether further runs follow. `hostnames` is set only in a page from a copy. */
   | {
       readonly type: "runs";
       readonly runs: readonly StoredRun[];
@@ -186,9 +194,9 @@ export const runPageBytes = 61_440;
 
 export type StoreFailure = "full" | "read-only" | "fsync" | "stopped";
 
-/** On the copy of one bolt's database, or on the seed beside it. */
+/** An operation on the copy of one bolt's database, or on the seed: a new copy that is being filled beside it. */
 export type CopyOperation =
-  /** Also drops a seed. The outcome is `opened`. */
+  /** Opens the copy and discards any unfinished seed. The outcome is `opened`. */
   | { readonly type: "open" }
   | { readonly type: "close" }
   | { readonly type: "begin-seed" }
@@ -197,10 +205,12 @@ export type CopyOperation =
   | { readonly type: "finish-seed"; readonly writes: readonly Write[]; readonly keepsPrevious: boolean }
   | { readonly type: "load"; readonly query: LoadQuery };
 
-/** `bytes`: of copy and seed on disk. */
+/** `bytes` is the size of the copy and the seed on disk. */
 export type CopyOutcome =
   | { readonly type: "opened"; readonly saved: SavedState | null; readonly bytes: number }
   | { readonly type: "done"; readonly bytes: number }
   | { readonly type: "loaded"; readonly page: LoadPage }
-  /** `full`: nothing was tried, for want of room. After any other failure the copy has to be opened again. */
+  /**
+   * If `why` is `full`, the disk had no room and nothing was tried. After any other failure the copy must be reopened.
+   */
   | { readonly type: "failed"; readonly why: string };

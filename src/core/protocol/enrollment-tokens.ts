@@ -20,7 +20,7 @@ export interface EnrollmentTokenReport extends IssuedEnrollmentToken {
   readonly issuerName: string;
 }
 
-/** `missing`: names of the bolts without an answer. `more`: whether there are others. */
+/** `missing` names the bolts that did not answer. `more` says whether there are further tokens. */
 export interface EnrollmentTokenList {
   readonly tokens: readonly EnrollmentTokenReport[];
   readonly more: boolean;
@@ -36,7 +36,7 @@ export interface UsedEnrollmentToken extends EnrollmentTokenReport {
 export interface ExpectedEnvoy {
   readonly envoy: EnvoyId;
   readonly hostname: Hostname;
-  /** `unconfirmed`: only a bolt that is out of the spanner has placed it, and it waits for an operator. */
+  /** `unconfirmed` means that only a bolt that is out of the spanner has placed it, so an operator must admit it. */
   readonly why: "enrolled" | "moved" | "unconfirmed";
   readonly bolt: BoltId;
   readonly boltName: string;
@@ -48,7 +48,7 @@ export type EnrollmentTokenTerms = Pick<EnrollmentTokenReport, "id" | "issuer" |
 /** A revoked token. */
 export type RevokedEnrollmentToken = EnrollmentTokenTerms & Pick<EnrollmentTokenReport, "issuerName">;
 
-/** Admits an unconfirmed envoy, by hostname, key or the beginning of a key; with `hostname` only under that one. */
+/** Admits an unconfirmed envoy, given by hostname, key or key prefix. If `hostname` is set, the envoy must have it. */
 export interface AdmitEnvoy {
   readonly type: "envoy-admit";
   readonly envoy: string;
@@ -61,7 +61,10 @@ export interface AdmittedEnvoy extends Pick<ExpectedEnvoy, "envoy" | "hostname">
   readonly dryRun: boolean;
 }
 
-/** A page of the envoys that came by the token whose id begins so, with keys above `after`; a bolt says `located`. */
+/**
+ * Asks for a page of the envoys that enrolled with the token whose id has this prefix, with keys above `after`. A peer
+ * replies with `located`.
+ */
 export interface TokenEnvoys {
   readonly type: "token-envoys";
   readonly token: string;
@@ -84,7 +87,8 @@ export type EnrollmentTokenRequest =
   /** The envoys that enrolled or were handed over, and have not checked in. */
   | { readonly type: "expected" }
   /**
-   * `token`: its id or the beginning of it. `terms`: from its text; null without it, and then its issuer has to answer.
+   * `token` is the id or a prefix of it. `terms` come from the token's text; without the text they are null, and the
+   * token's issuer has to answer.
    */
   | {
       readonly type: "token-revoke";
@@ -116,7 +120,7 @@ export type EnrollmentTokenAnswer =
   | { readonly type: "token-revoked"; readonly token: RevokedEnrollmentToken; readonly dryRun: boolean };
 
 export const enrollmentTokenLimits = {
-  /** How long one may be used. */
+  /** The range of lifetimes that a token may have. */
   lifetime: { min: "1m", max: "365d" },
   /** Unexpired tokens of one bolt. */
   open: 1_000,

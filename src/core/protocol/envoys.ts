@@ -19,7 +19,7 @@ export interface EnvoyFilter {
   readonly status: EnvoyStatus | null;
   readonly drift: Drift | null;
   readonly reachability: Reachability | null;
-  /** Served by another bolt than routing gives it to. */
+  /** Whether the envoy is served by a different bolt than pins and patterns assign it to. */
   readonly misplaced: boolean | null;
   readonly policyVersion: number | null;
 }
@@ -55,7 +55,7 @@ export interface EnvoyQuery {
 
 export const envoyPageMax = 500;
 
-/** `live`: from the bolt itself. `cache`: from the replica held here. `missing`: neither. */
+/** Where a bolt's envoys in an answer come from: the bolt itself (`live`), the local replica (`cache`), or nowhere. */
 export type SourceKind = "live" | "cache" | "missing";
 
 /** The source of the envoys of one bolt in an answer. */
@@ -87,15 +87,15 @@ export interface EnvoyReport {
   readonly fingerprint: string;
   readonly lastRun: number;
   readonly lastRunMs: number;
-  /** Two machines use its key; left out otherwise, and in answers at a vector. */
+  /** Set when two machines use its key, except in answers at a vector (at the fleet versions of an earlier answer). */
   readonly duplicate?: Duplicate;
-  /** It is on its way to `bolt`; left out otherwise. */
+  /** Set while the envoy is being handed over to `bolt`. */
   readonly moving?: MovingReport;
 }
 
 /**
- * The known software of the agents in a page. Only the bolt that serves an envoy knows it, and only the current one: it
- * is not in the rows, in replicas, or in answers at a vector (QU-9).
+ * The software of the agents in a page, where known. Only the bolt that serves an envoy knows it, and only its current
+ * value: it is not in the rows, in replicas, or in answers at a vector (QU-9).
  */
 export type PageAgents = ReadonlyMap<EnvoyId, Software>;
 
@@ -108,15 +108,15 @@ export interface EnvoyPage {
   readonly more: boolean;
   /** Absent when no agent is known. */
   readonly agents?: PageAgents | undefined;
-  /** The wall time of each one's last check-in, which is known where the agents are (QU-15). */
+  /** The wall time of each envoy's last check-in. Like `agents`, only the serving bolt knows it (QU-15). */
   readonly seen?: ReadonlyMap<EnvoyId, number> | undefined;
-  /** The rows of envoys that were taken out, which the scan has passed (QU-14). */
+  /** The rows of envoys that were taken out of the fleet and lie in the range that this page has scanned (QU-14). */
   readonly takenOut?: readonly FleetRow[] | undefined;
 }
 
 /** The software of an agent in an answer to an operator. */
 export interface AgentReport extends Software {
-  /** It cannot read its policy and keeps the one before. Left out where it can. */
+  /** Set when the agent cannot read its policy, and so keeps the previous one. */
   readonly isTooOld?: boolean;
 }
 
@@ -153,7 +153,10 @@ export interface AnswerSources {
   readonly bolts: readonly EnvoySource[];
 }
 
-/** Numbers of envoys. Those of an axis leave out its own filter, so that they say what another choice would give. */
+/**
+ * Numbers of envoys. The counts by status ignore the filter on status, and likewise for drift and reachability, so that
+ * they show what another choice would give.
+ */
 export interface EnvoyCounts {
   /** With all filters. */
   readonly total: number;
@@ -171,13 +174,13 @@ export type EnvoysRequest =
       readonly sort: EnvoySort;
       readonly descending: boolean;
       readonly cursor: string | null;
-      /** The row of the list that the page begins with, from 0; found in the rows held here, without calls. */
+      /** The index in the list at which the page begins, from 0. It is looked up in local replicas, without calls. */
       readonly offset: number | null;
       readonly limit: number;
       readonly at: string | null;
       readonly readPreference: ReadPreference;
     }
-  /** The numbers of envoys of all bolts, or of one's, from the rows held here; no bolt is called. */
+  /** Counts the envoys of all bolts, or of one, from local replicas; no bolt is called. */
   | {
       readonly type: "envoy-counts";
       readonly bolt: string | null;

@@ -1,6 +1,7 @@
 /**
- * The files that policies name by `source`: messages about their parts, and operations on a bolt's file store. That
- * lies beside the database, so large files delay no commit, and one that does not fit fails nothing else.
+ * Types for the files that policies name by `source`: messages that carry their parts, and operations on a bolt's file
+ * store. The file store is separate from the database, so a large file delays no commit, and a file that does not fit
+ * on the disk makes nothing else fail.
  */
 import type { FileSource } from "../policy/resource.ts";
 import type { AgentProgram } from "../fleet-model/upgrade.ts";
@@ -17,26 +18,31 @@ export interface FilePart {
   readonly bytes: Uint8Array;
 }
 
-/** Those that change the store complete in order. A file is in the store only when it is whole and has its digest. */
+/**
+ * Operations that change the store complete in order. A file enters the store only when it is complete and matches its
+ * digest.
+ */
 export type FileOperation =
-  /** Takes from this server's stacks/ those of which the store has no sound copy. */
+  /** Copies files from this server's stacks/ into the store, unless it already has an intact copy. */
   | { readonly type: "import"; readonly files: readonly FileSource[] }
-  /** A part of the one file that is arriving: the first begins it anew, and the last one stores it. */
+  /**
+   * Writes a part of the one file that is being received. The first part starts it anew, and the last one stores it.
+   */
   | { readonly type: "write"; readonly file: FileSource; readonly from: number; readonly bytes: Uint8Array }
   /** Drops the parts of the file that was arriving. */
   | { readonly type: "discard" }
   | { readonly type: "read"; readonly digest: string; readonly from: number }
-  /** A whole file, and so a small one: from the store, or from where an import would take it. */
+  /** Reads a whole file, which must be small, from the store or from where an import would take it. */
   | { readonly type: "read-source"; readonly file: FileSource }
-  /** The agents that the server was installed with are not in the store, and are only read. */
+  /** These two read the agent programs that were installed with the server, which are not in the store. */
   | { readonly type: "find-program"; readonly kind: string }
   | { readonly type: "read-program"; readonly digest: string; readonly from: number }
   | { readonly type: "remove"; readonly digests: readonly string[] };
 
 export type FileOutcome =
-  /** `bytes`: of a read. `program`: the one that was found. */
+  /** A read sets `bytes`, and `find-program` sets `program`. */
   | { readonly type: "done"; readonly bytes?: Uint8Array; readonly program?: AgentProgram }
-  /** The file is not there, or has not its digest. `path`: which one of an import. */
+  /** The file is absent or does not match its digest. After an import, `path` says which file. */
   | { readonly type: "missing"; readonly path?: string }
-  /** `why`: what the disk said. */
+  /** `why` is the error from the disk. */
   | { readonly type: "failed"; readonly why: string };

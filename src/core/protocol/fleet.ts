@@ -1,6 +1,7 @@
 /**
- * Beacons, and the replication of fleets between bolts by changes or chunks. Received rows are checked against the root
- * in a beacon signed by their author, so any peer can relay them (FT-6).
+ * Types for beacons (a bolt's periodic signed heartbeat) and for replicating each bolt's fleet (its list of envoys) to
+ * the others, as changes or as whole chunks. Received rows are checked against the root digest in a beacon that their
+ * author signed, so any peer can relay them (FT-6).
  */
 import type { Delta, FleetVersion } from "../fleet-model/fleet-history.ts";
 import type { RowPatch } from "../fleet-model/fleet-patch.ts";
@@ -20,8 +21,8 @@ export interface FleetRequest {
 }
 
 /**
- * The reply for one fleet; parts are in the order of the requests. It leads to the requested version, or to that of the
- * beacon `proof`, which contains the root.
+ * The reply for one fleet; parts are in the order of the requests. A part brings the caller's replica to the requested
+ * version or, if `proof` is set, to the version of that beacon, which contains the root digest.
  */
 export type FleetPart =
   /**
@@ -129,13 +130,13 @@ export type SignedBeacon = Verified<Beacon>;
 
 /** The head of a stored copy of another bolt's fleet. */
 export interface FleetCopyHead {
-  /** The beacon with its root. */
+  /** The signed beacon that contains the copy's root digest. */
   readonly proof: SignedBeacon;
   /** When it was last equal to the fleet of its author, by the wall clock of this bolt. */
   readonly seenMs: number;
 }
 
-/** Changes a stored copy, whose chunks go by their digests. Without a head all of it is deleted. */
+/** Changes a stored copy, whose chunks are identified by their digests. A null `head` deletes the whole copy. */
 export interface FleetCopyWrite {
   readonly type: "fleet-copy";
   readonly author: BoltId;

@@ -1,4 +1,4 @@
-/** The hash chain of a journal: how an entry is appended, read back, and held against the one before it (JO-6). */
+/** The hash chain of a journal: appends an entry, reads one back, and checks it against the entry before it (JO-6). */
 import { sha256Hex } from "../kernel/digest.ts";
 import { roles, type Actor } from "./access.ts";
 import {
@@ -11,12 +11,13 @@ import {
   type JournalRecord,
 } from "./journal.ts";
 
-/** Characters of JSON for a name, for the detail, and for all values of the input together. */
+/** The maximum lengths, in characters of JSON, of a name, of the detail, and of all input values together. */
 const widths = { name: 128, detail: 1_024, input: 8_192 } as const;
 const inputsMax = 16;
 /** The end of the year 9999. */
 const wallMaxMs = 253_402_300_799_999;
 
+/** The record that follows `head`. Texts that are too long are shortened. */
 export function chainEntry(head: JournalHead, draft: EntryDraft, wallMs: number): JournalRecord {
   const order = draft.kind === "order" ? draft : null;
   const input = order?.input.slice(0, inputsMax) ?? [];
@@ -42,6 +43,7 @@ function boundedActor({ name, role, address, credential }: Actor): Actor {
   return { name: cut(name), role, address: cut(address), credential: cut(credential) };
 }
 
+/** Shortens a text whose JSON is longer than `width`, and appends its original length. */
 function cut(text: string, width: number = widths.name): string {
   // An escape has at most six characters.
   if (6 * text.length <= width) return text;
@@ -50,7 +52,7 @@ function cut(text: string, width: number = widths.name): string {
   return kept === text ? text : `${kept}... (${text.length} characters)`;
 }
 
-/** Null when the record is not as it was written: it comes from a disk or a peer, and may hold anything. */
+/** Parses a record; null when it is not as it was written. It comes from a disk or a peer, and may contain anything. */
 export function entryOf({ seq, wallMs, text, hash }: JournalRecord): JournalEntry | null {
   if (sha256Hex(text) !== hash || !isMoment(wallMs)) return null;
   const found = fieldsOf(parsed(text));
@@ -61,11 +63,12 @@ export function entryOf({ seq, wallMs, text, hash }: JournalRecord): JournalEntr
   return { seq, wallMs, kind, verb, actor, via, input, result, row, about, detail, previous };
 }
 
+/** Whether the time lies between 1970 and the end of the year 9999. */
 export function isMoment(wallMs: number): boolean {
   return wallMs >= 0 && wallMs <= wallMaxMs;
 }
 
-/** Why a record does not follow that head; null when it does. A null hash stands for an entry that is not kept. */
+/** Why the record does not follow `before`; null when it does. A null hash means that the earlier entry is not kept. */
 export function faultAfter(
   before: { readonly seq: number; readonly hash: string | null },
   record: JournalRecord,
@@ -89,7 +92,10 @@ export function entriesAfter(after: number): JournalQuery {
   };
 }
 
-/** The piece of an entry's text that says so. No value can pass for it, because JSON escapes quotes. */
+/**
+ * A field as it appears in an entry's JSON, for searching the text. No value can imitate it, because JSON escapes
+ * quotes.
+ */
 export function fieldText(field: "kind" | "verb" | "result" | "name", value: string): string {
   return `"${field}":${JSON.stringify(value)}`;
 }

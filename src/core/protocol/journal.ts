@@ -1,4 +1,7 @@
-/** The journal of a bolt as data: entries, their stored form, and the questions of operators and peers about them. */
+/**
+ * Types for a bolt's journal, its hash-chained log of operators' orders and of events: entries, their stored form, and
+ * the requests of operators and peers. A witness is a bolt that follows another's journal to detect tampering.
+ */
 import type { BoltId } from "../kernel/id.ts";
 import type { Actor } from "./access.ts";
 import type { EnvoySource } from "./envoys.ts";
@@ -9,7 +12,7 @@ export const journalLimits = {
   /** Entries and bytes of a page. */
   page: 200,
   pageBytes: 57_344,
-  /** Characters of an entry's text; three bytes for each still fit a page. */
+  /** Characters of an entry's text. Even at three bytes a character, an entry fits into a page. */
   text: 16_384,
   /** Journals that one bolt is a witness of. */
   witnessed: 256,
@@ -21,7 +24,7 @@ export type OrderInput = readonly (readonly [name: string, value: string])[];
 export interface Order {
   /** The name of its REST verb, or `sign-in`, `sign-out`, `authenticate`, `reload`. */
   readonly verb: string;
-  /** Null: a stranger, or relayed by a bolt that does not tell. */
+  /** Null for an unauthenticated caller, or when the bolt that relayed the order did not name the actor. */
   readonly actor: Actor | null;
   readonly input: OrderInput;
   /** The bolt that relayed it. */
@@ -44,7 +47,7 @@ export interface JournalEntry {
   /** From 1, without gaps. */
   readonly seq: number;
   readonly wallMs: number;
-  /** `event`: the bolt noticed it by itself. */
+  /** An `order` comes from an operator; an `event` is something that the bolt noticed by itself. */
   readonly kind: "order" | "event";
   readonly verb: string;
   readonly actor: Actor | null;
@@ -74,11 +77,11 @@ export interface JournalRecord extends JournalHead {
 
 export interface JournalQuery {
   readonly type: "journal";
-  /** The oldest first; otherwise the newest. */
+  /** Whether the oldest entries come first; otherwise the newest do. */
   readonly isForward: boolean;
   /** Only entries beyond this number, in that direction. */
   readonly after: number | null;
-  /** Inclusive, and exclusive. */
+  /** `sinceMs` is inclusive, and `beforeMs` exclusive. */
   readonly sinceMs: number | null;
   readonly beforeMs: number | null;
   /** Pieces that the text has to contain. */
@@ -146,15 +149,15 @@ export interface EntryReport extends JournalEntry {
 export interface JournalVerdict {
   readonly bolt: BoltId;
   readonly name: string;
-  /** `none`: its release keeps no journal. `missing`: it did not answer to the end, for the reason `why`. */
+  /** `none` means that its release keeps no journal, and `missing` that it stopped answering, for the reason `why`. */
   readonly state: "intact" | "broken" | "none" | "missing";
   readonly why: string | null;
   /** The number of entries that were read. */
   readonly entries: number;
   readonly head: JournalHead | null;
-  /** The bolts that hold a head which is in this chain. */
+  /** The witnesses whose recorded head is part of this chain. */
   readonly witnesses: readonly { readonly name: string; readonly seq: number }[];
-  /** `witness`: the bolt that says so; null when the chain itself shows it. */
+  /** `witness` is the bolt that reports the break; null when the chain itself shows it. */
   readonly breaks: readonly (JournalBreak & { readonly witness: string | null })[];
 }
 
@@ -166,10 +169,10 @@ export type JournalAnswer =
       readonly next: string | null;
       /** The cursor for reading forward what comes after this answer. */
       readonly follow: string;
-      /** All bolts answered, but for those that keep no journal. */
+      /** Whether all bolts answered, apart from those that keep no journal. */
       readonly complete: boolean;
       readonly bolts: readonly EnvoySource[];
-      /** Names of the bolts of older releases. */
+      /** The names of the bolts whose release keeps no journal. */
       readonly withoutJournal: readonly string[];
     }
   | {

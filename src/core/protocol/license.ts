@@ -12,13 +12,14 @@ export type LicenseStage = "within" | "warning" | "grace" | "blocked";
 export interface CountedBolt {
   readonly bolt: BoltId;
   readonly name: string;
-  /** Its own count and the age of that; null without a beacon. */
+  /** The number of envoys that the bolt reports. `ageMs` is the age of that number, or null without a beacon. */
   readonly envoys: number;
   readonly ageMs: number | null;
-  /** The limit of its own license, and the maximum of `weighed`. */
+  /** The limit of the bolt's own license. */
   readonly limit: number;
+  /** The number of its envoys that are counted. Another bolt's count is capped at its `limit`. */
   readonly weighed: number;
-  /** One sentence. */
+  /** One sentence that explains `weighed`. */
   readonly why: string;
 }
 
@@ -35,7 +36,7 @@ export interface LicenseReport {
   readonly expected: number;
   readonly bolts: readonly CountedBolt[];
   readonly stage: LicenseStage;
-  /** One sentence. */
+  /** One sentence that explains `stage`. */
   readonly why: string;
   /** The time from which enrollments are blocked; null without one. */
   readonly blockedAtMs: number | null;
@@ -44,7 +45,7 @@ export interface LicenseReport {
   readonly clockMs: number;
 }
 
-/** The license as other rooms use it in a turn. */
+/** What the other rooms of a bolt may ask about the license. */
 export interface LicenseView {
   report(): LicenseReport;
   /** The refusal for another enrollment; null when there is a seat. */
@@ -58,6 +59,6 @@ export type LicenseRequest =
 export type LicenseAnswer = {
   readonly type: "licence";
   readonly licence: LicenseReport;
-  /** By the key of a bolt what its license allows, where that is known. */
+  /** The number of envoys that each bolt's license allows, by the bolt's key, where that is known. */
   readonly limits?: Readonly<Record<string, number>>;
 };

@@ -24,7 +24,7 @@ export interface LiveSettings {
   readonly tier2Ms: number;
   /** The interval between check-ins of an agent. */
   readonly checkinMs: number;
-  /** null: three intervals of each author. */
+  /** Null means three beacon intervals of the bolt in question. */
   readonly staleAfterMs: number | null;
   /** The pin of the new certificate. */
   readonly tlsPin: string;
@@ -51,7 +51,7 @@ export interface InviteReport {
 export type MembershipRequest =
   | Promote
   | { readonly type: "identity" }
-  /** `recoveryKey`: the public half of one that the operator has made; without it the host draws one. */
+  /** `recoveryKey` is the public half of a key that the operator has made; without it the host generates one. */
   | { readonly type: "init"; readonly recoveryKey?: BoltId; readonly dryRun: boolean }
   | {
       readonly type: "invite";
@@ -83,7 +83,7 @@ export type MembershipRequest =
       readonly type: "remove";
       readonly bolt: string;
       readonly cut: readonly RowId[] | null;
-      /** Without its seed the answer is a draft to sign. */
+      /** Removes with the recovery key. If `seed` is null, the answer is a draft for the operator to sign. */
       readonly recovery: { readonly publicKey: BoltId; readonly seed: Secret | null } | null;
       readonly dryRun: boolean;
     }

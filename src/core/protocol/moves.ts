@@ -1,4 +1,4 @@
-/** The placement of envoys: drains, rebalances, pins, routes and removals. */
+/** Requests and answers about which bolt serves which envoy: drains, rebalances, pins, routes and removals. */
 import type { Placement } from "../fleet-model/placement.ts";
 import type { Misplaced, PlacedBy, TakeOutKind } from "../fleet-model/record.ts";
 import type { BoltId, EnvoyId, RowId } from "../kernel/id.ts";
@@ -6,7 +6,10 @@ import type { Hostname } from "../pattern/hostname.ts";
 import type { PinStatus } from "../roster/routing.ts";
 
 export type MoveRequest =
-  /** `to`: the target of all envoys; null: the owner of each, otherwise spread. `perS`: started hand-overs a second. */
+  /**
+   * Starts a drain. All envoys go to `to`; if that is null, each goes to the owner of its hostname, and those without
+   * one are spread over the bolts. `perS` is the number of hand-overs started each second.
+   */
   | { readonly type: "start"; readonly to: BoltId | null; readonly perS: number; readonly dryRun: boolean }
   | { readonly type: "status" }
   | { readonly type: "pause" | "resume"; readonly dryRun: boolean }
@@ -47,11 +50,11 @@ export interface MoveReport {
   readonly left: number;
   /** Envoys that were handed over and have not arrived. */
   readonly underway: number;
-  /** As in the drain. */
+  /** The number of envoys that the drain began with. */
   readonly began?: number;
   /** The targets of the envoys that have yet to move, by reason. */
   readonly plan: readonly { readonly to: BoltId; readonly reason: MoveReason; readonly envoys: number }[];
-  /** Envoys whose hand-over was refused, with the code, then those with `notArrived`; at most 100. */
+  /** At most 100 envoys: first those whose hand-over was refused, with the code, then those that have not arrived. */
   readonly stragglers: readonly { readonly envoy: EnvoyId; readonly hostname: Hostname; readonly why: string }[];
 }
 
@@ -60,14 +63,16 @@ export const notArrived = "NOT_ARRIVED";
 
 export const drainLimits = { perS: 1_000, perSDefault: 50, stragglers: 100 } as const;
 
-/** A request to take an envoy out of the fleet; `envoy`: its hostname, its key, or ten or more digits that begin it. */
+/**
+ * A request to take an envoy out of the fleet. `envoy` is its hostname, its key, or a key prefix of ten or more digits.
+ */
 export interface TakeOutRequest {
   readonly envoy: string;
   readonly kind: TakeOutKind;
   readonly dryRun: boolean;
 }
 
-/** The resulting request to each bolt with a record of the envoy. */
+/** The request that a `TakeOutRequest` causes to be sent to each bolt with a record of the envoy. */
 export interface TakeOut {
   readonly envoy: EnvoyId;
   readonly hostname: Hostname;

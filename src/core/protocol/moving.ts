@@ -1,4 +1,7 @@
-/** Envoys between two bolts. They are in no fleet, so source and target tell all others of them (PL-30). */
+/**
+ * Types for envoys that are being handed over between two bolts. Meanwhile they are in neither bolt's fleet, so source
+ * and target announce them to all other bolts (PL-30).
+ */
 import type { FleetRow, ServedRow } from "../fleet-model/fleet-row.ts";
 import type { FleetTree, RowChange } from "../fleet-model/fleet-tree.ts";
 import type { BoltId } from "../kernel/id.ts";
@@ -12,7 +15,7 @@ export type MoveStage = (typeof moveStages)[number];
 
 export interface MoveNotice {
   readonly stage: MoveStage;
-  /** With the placement at the target, and the last run that the source knew. */
+  /** The envoy's row, with its placement at the target and the last run that the source knew. */
   readonly row: ServedRow;
   readonly from: BoltId;
   readonly to: BoltId;
@@ -38,5 +41,5 @@ export interface MovingView {
 
 export const noMoves: MovingView = { changesOf: () => [], reportOf: () => undefined, count: () => 0 };
 
-/** `kept`: by a bolt, of all bolts together. `page`: in one message. */
+/** `kept` limits the moves that a bolt remembers of the whole spanner, and `page` those in one message. */
 export const movingLimits = { kept: 10_000, page: 128 } as const;

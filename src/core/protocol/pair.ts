@@ -9,7 +9,7 @@ export interface PeerSettings {
   readonly standbyOf: readonly string[];
   /** `one`: a write is acknowledged once the standby has it too. */
   readonly sync: "none" | "one";
-  /** Kept for a standby that is away. */
+  /** How many bytes of the replication log are kept for a standby that is away. */
   readonly journalBytes: number;
 }
 
@@ -20,14 +20,17 @@ export interface PartnerReport {
   readonly name: string;
   /** Null while no bolt has that name. */
   readonly bolt: BoltId | null;
-  /** `one-sided`: it does not name this one. `not-accepted`: by `policy.accept`. `gone`: it left or was removed. */
+  /**
+   * `one-sided`: that bolt does not name this one in return. `not-accepted`: `policy.accept` excludes it. `gone`: it
+   * has left or was removed.
+   */
   readonly state: "paired" | "unknown" | "one-sided" | "not-accepted" | "gone";
 }
 
 export interface PrimaryReport extends PartnerReport {
-  /** Its agents that have asked here since it was last linked. */
+  /** The number of its agents that have contacted this standby since the primary was last connected. */
   readonly asking: number;
-  /** Of its database; `ageMs`: since that was last known to lack nothing. */
+  /** The copy of its database. `ageMs` is the time since the copy was last known to be up to date. */
   readonly copy: (KeptStatus & { readonly ageMs: number | null }) | null;
 }
 
@@ -43,12 +46,12 @@ export interface PairReport {
   readonly primaries: readonly PrimaryReport[];
   readonly sending: (SendingStatus & { readonly lagMs: number | null }) | null;
   readonly sync: PeerSettings["sync"];
-  /** The envoys served here that are known to have the standby in their fallback list. */
+  /** The number of envoys served here that are known to have the standby in their fallback list. */
   readonly informed: number;
   readonly conflicts: readonly HostnameConflict[];
 }
 
-/** `bolt`: null for the only primary. */
+/** Makes a standby take over from its primary. `bolt` may be null if there is only one primary. */
 export interface Promote {
   readonly type: "promote";
   readonly bolt: string | null;

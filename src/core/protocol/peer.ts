@@ -38,7 +38,7 @@ export interface EnvoyLocation {
   readonly placedBy: PlacedBy;
 }
 
-/** An envoy with its placement at the source. `base`: the last one that its agent is known to have taken. */
+/** An envoy with its placement at the source. `base` is the last placement that its agent is known to have accepted. */
 export interface OfferedEnvoy extends Pick<EnvoyLocation, "envoy" | "hostname" | "placement"> {
   readonly base: Placement;
 }
@@ -53,10 +53,10 @@ export const takenMax = 128;
 /** One-way messages. `beacon` and `newest` relay signed beacons; a bolt sends its own by another effect. */
 export type PeerNotification =
   | { readonly type: "beacon"; readonly beacon: SignedBeacon }
-  /** The newest known beacon of the receiver, sent on connect and after a lower one. */
+  /** The newest known beacon of the receiver itself, sent on connecting and after a lower one has arrived from it. */
   | { readonly type: "newest"; readonly beacon: SignedBeacon }
   | { readonly type: "row"; readonly row: SignedRow }
-  /** By multicast alone, a datagram for each part; it is received once, when it is whole. */
+  /** Sent by multicast only, one datagram for each part. The receiver gets it once, when all parts have arrived. */
   | { readonly type: "profile"; readonly profile: SignedProfile; readonly part: number }
   /** Whether the sender receives multicast from the receiver, which then need not send unicast. */
   | { readonly type: "hearing"; readonly multicast: boolean; readonly isDiskFailed?: true };
@@ -85,7 +85,7 @@ export interface EnrollmentRequest {
   readonly isRename?: true;
 }
 
-/** `actor`: who gave the order that it relays; older bolts do not tell. */
+/** `actor` is the operator whose order the request relays; older releases do not send it. */
 export type PeerRequest = BareRequest & { readonly actor?: Actor };
 
 type BareRequest =
@@ -95,7 +95,7 @@ type BareRequest =
   | { readonly type: "offer"; readonly rows: readonly SignedRow[]; readonly profiles: readonly SignedProfile[] }
   /** Relays the proof of a joining bolt to the minter of its invite; `page`: a page of the reply. */
   | { readonly type: "redeem"; readonly proof: JoinProof; readonly page: number }
-  /** From a joining bolt, over the join port. Older releases tell no level. */
+  /** Sent by a joining bolt to the join port. Older releases send no `level`. */
   | { readonly type: "join"; readonly proof: JoinProof; readonly page: number; readonly level?: number }
   | { readonly type: "newest-beacon"; readonly author: BoltId }
   | { readonly type: "heads"; readonly author: BoltId }
@@ -104,7 +104,9 @@ type BareRequest =
   /** The ancestry of the ADMIT of the caller, oldest first, for a bolt whose roster does not have it. */
   | { readonly type: "present-ancestry"; readonly rows: readonly SignedRow[]; readonly more: boolean }
   | { readonly type: "peer-view" }
-  /** Offers an envoy of the caller; `by`: the reason; `policy`: the version served there. */
+  /**
+   * Offers to hand over an envoy of the caller. `by` is the reason, and `policy` the version that the caller serves.
+   */
   | {
       readonly type: "offer-envoy";
       readonly receipt: SignedReceipt;
@@ -118,7 +120,7 @@ type BareRequest =
       readonly by: PlacedBy;
       readonly policy: PolicyReference | null;
     }
-  /** Tells of moves; the reply is `located`, with those of the envoys that the called bolt serves. */
+  /** Announces moves. The reply is `located`, and lists those of the envoys that the called bolt serves. */
   | { readonly type: "moving"; readonly notices: readonly MoveNotice[] }
   /** Asks which of these envoys have arrived at the called bolt, with these placements or higher ones. */
   | { readonly type: "arrived"; readonly envoys: readonly { readonly envoy: EnvoyId; readonly to: Placement }[] }
@@ -131,7 +133,7 @@ type BareRequest =
   | FilePartRequest
   /** Starts, stops or shows a drain or rebalance, for an operator at the caller. */
   | { readonly type: "move"; readonly request: MoveRequest }
-  /** The reply is `accepted`, and to the last page what the agent found. */
+  /** Sends one page of a dry run's catalog. The reply is `accepted`; after the last page it is the agent's report. */
   | ({ readonly type: "dry-run" } & DryRunPage)
   | UpgradeCall
   /** Asks a fenced bolt to write a RETURN row. */
@@ -144,7 +146,7 @@ type BareRequest =
   | { readonly type: "reassign"; readonly envoy: string; readonly to: BoltId; readonly dryRun: boolean }
   /** Takes an envoy out of the fleet at the called bolt, for an operator; the reply is `accepted`. */
   | { readonly type: "take-out"; readonly request: TakeOut }
-  /** Requests the open tokens of the called bolt whose id begins so. */
+  /** Requests the called bolt's open tokens whose id has this prefix. */
   | { readonly type: "enrollment-tokens"; readonly id: string }
   /** Requests the number of enrollments at the called bolt with each of these tokens. */
   | { readonly type: "enrollment-token-uses"; readonly ids: readonly string[] }
@@ -155,13 +157,13 @@ type BareRequest =
   /** Admits one of them, for an operator; the reply is `accepted`. */
   | { readonly type: "admit-envoy"; readonly envoy: EnvoyId; readonly hostname: Hostname; readonly dryRun: boolean }
   | TokenEnvoys
-  /** Tells that two machines have the key of an envoy of the caller; the reply is `accepted`. */
+  /** Reports that two machines use the key of one of the caller's envoys; the reply is `accepted`. */
   | ({ readonly type: "duplicate" } & DuplicateNotice)
   /** Revokes a token of the called bolt; the reply is `accepted`. */
   | { readonly type: "revoke-enrollment-token"; readonly id: string; readonly dryRun: boolean }
   /** Requests a page of the envoys of the called bolt. */
   | { readonly type: "envoys"; readonly query: EnvoyQuery }
-  /** Requests the agents of the called bolt that are older than it, after so many. */
+  /** Requests the called bolt's agents that are older than the bolt, skipping the first `from`. */
   | { readonly type: "old-agents"; readonly from: number }
   /** Requests the details of an envoy, by hostname, key or the beginning of a key. */
   | { readonly type: "envoy"; readonly envoy: string }
@@ -182,7 +184,7 @@ export type PeerReply =
   | ({ readonly type: "reconcile" } & ReconcileReply)
   | ({ readonly type: "fetch" } & FetchReply)
   | { readonly type: "accepted" }
-  /** Null: it is not held there. `length`: of the whole policy. */
+  /** `bytes` is null if the called bolt does not have the policy. `length` is that of the whole policy. */
   | { readonly type: "policy-page"; readonly bytes: Uint8Array | null; readonly length: number }
   | FilePart
   /** One page of an ADMIT with its ancestry, in row order; `pages`: their number. */
@@ -218,11 +220,11 @@ export type PeerReply =
       readonly receipts: readonly SignedReceipt[];
       readonly out: readonly Pick<TakeOut, "envoy" | "last" | "kind">[];
     }
-  /** Empty without a record. */
+  /** `found` is empty if the called bolt has no record. */
   | { readonly type: "located"; readonly found: readonly EnvoyLocation[] }
   /** The newest first. `more`: whether there are others. */
   | { readonly type: "enrollment-tokens"; readonly tokens: readonly IssuedEnrollmentToken[]; readonly more: boolean }
-  /** In the order of the request. */
+  /** The counts are in the order of the request. */
   | { readonly type: "enrollment-token-uses"; readonly counts: readonly number[] }
   | { readonly type: "enrolled"; readonly assignment: SignedAssignment }
   | {
@@ -237,10 +239,11 @@ export type PeerReply =
   /** The first of the requested fleets, as many as fit. */
   | { readonly type: "fleet"; readonly parts: readonly FleetPart[] }
   | { readonly type: "chunks"; readonly part: ChunksPart }
-  /** `copyUpToMs`: they are from a copy, which is whole up to then. */
+  /** `copyUpToMs` is set if the runs come from a standby's copy, which is complete up to that time. */
   | { readonly type: "runs"; readonly runs: readonly PeerRun[]; readonly more: boolean; readonly copyUpToMs?: number }
   | {
       readonly type: "refused";
       readonly refusal: Refusal;
-      /** The REMOVE or ADMIT row with the reason. */ readonly row: SignedRow | null;
+      /** The REMOVE or ADMIT row that explains the refusal, if there is one. */
+      readonly row: SignedRow | null;
     };

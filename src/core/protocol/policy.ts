@@ -1,4 +1,4 @@
-/** Requests of operators about the published policy, and the answers. */
+/** Requests of operators about the published policy, their answers, and the refusals that bolts and tools share. */
 import type { DryRunReport } from "../fleet-model/dry-run.ts";
 import type { BoltId, EnvoyId, RowId } from "../kernel/id.ts";
 import type { Hostname } from "../pattern/hostname.ts";
@@ -24,20 +24,23 @@ export interface VersionReport {
   readonly rollback?: Rollback;
   /** Whether it is the last accepted version that may be served. */
   readonly isLive: boolean;
-  /** Whether its bytes and files are held here, so that a rollback is possible. */
+  /** Whether its bytes and files are stored here, so that a rollback to it is possible. */
   readonly isHeld: boolean;
   /** The reason why no bolt may serve it; null for a valid one, or when its bytes were not read here. */
   readonly refusedFor: string | null;
-  /** Of the live version, when files of it are not here. `why`: of the first; null while it is being fetched. */
+  /**
+   * Set on the live version when some of its files are not here. `why` says why the `first` one is missing, and is null
+   * while that file is being fetched.
+   */
   readonly lacks?: { readonly files: number; readonly first: string; readonly why: string | null };
-  /** Of a version that is held, where there are or were authors. */
+  /** Set on a version that is stored here, if policies are or were signed by authors. */
   readonly signatures?: SignatureReport;
 }
 
 export interface SignatureReport {
   /**
-   * `waiting`: a proposal; `closed`: one that was published or overtaken. `beside`: under a list that branched off
-   * from this bolt's; `foreign`: under one that has nothing to do with it.
+   * `waiting`: a proposal that needs more signatures. `closed`: a proposal that was published or overtaken. `beside`:
+   * signed under a list of authors that branched off from this bolt's list. `foreign`: signed under an unrelated list.
    */
   readonly state: "signed" | "unsigned" | "waiting" | "closed" | "beside" | "foreign";
   readonly by: readonly string[];
@@ -45,12 +48,17 @@ export interface SignatureReport {
   readonly missing: number;
 }
 
-/** A version that a publish from a folder would undo: one of another bolt, a rollback, or one after a backup. */
+/**
+ * A version that publishing from a folder would undo, because the folder lacks it: it was published at another bolt, is
+ * a rollback, or is newer than the backup that the folder was restored from.
+ */
 export interface Elsewhere {
   readonly version: number;
   readonly bolt: string;
   readonly comment: string;
-  /** Of a rollback: the version that it withdrew, the person if known, and the changes that would come back. */
+  /**
+   * Set for a rollback: the version that it withdrew, who ordered it if known, and the changes that would come back.
+   */
   readonly withdrew?: {
     readonly version: number;
     readonly by: string | null;
@@ -73,13 +81,13 @@ export interface PullReport {
   readonly dryRun: boolean;
 }
 
-/** Who cannot read a policy that uses something new, and keeps the one before. */
+/** The bolts and machines that cannot read a policy because it uses a newer feature, and so keep the previous one. */
 export interface LeftBehind {
-  /** Names of bolts; their machines keep it too. */
+  /** The names of the bolts that are too old. Their machines keep the previous policy too. */
   readonly bolts: readonly string[];
-  /** Machines of other bolts whose agents are too old for what their own line says. */
+  /** Machines of the other bolts whose agents are too old for their part of the policy. */
   readonly machines: readonly Hostname[];
-  /** Machines whose line uses something new, and whose agents were not heard since their bolt's start; or left out. */
+  /** Machines whose part uses a newer feature, and whose agents have not checked in since their bolt started. */
   readonly unheard?: readonly Hostname[];
   /** Whether there may be others. */
   readonly more: boolean;
@@ -87,19 +95,24 @@ export interface LeftBehind {
   readonly unknown: readonly string[];
 }
 
-/** What leaves the policy of machines. */
+/** What a publish removes from the policy of machines. */
 export interface LeavingReport extends Leaving {
   /** Names of bolts whose machines are not counted: they did not answer, and no copy of their fleet is held. */
   readonly uncounted: readonly string[];
 }
 
-/** Agents that are older than their bolt, as they were last heard. Level null: not heard since its start. */
+/**
+ * Agents that are older than their bolt, as of their last check-in. `level` is null if there was none since its start.
+ */
 export interface OldAgentsPage {
   readonly agents: readonly { readonly hostname: Hostname; readonly level: number | null }[];
   readonly more: boolean;
 }
 
-/** `page`: in a message. `asked`: looked at before a publish, of each kind of all bolts. `named`: in an answer. */
+/**
+ * Limits of old agents: `page` in one message, `named` in an answer, and `asked` of each kind that are examined across
+ * all bolts before a publish.
+ */
 export const oldAgentsLimits = { page: 200, asked: 5_000, named: 200 } as const;
 
 /** The machine of a dry run, and the bolt that serves it. */
@@ -112,9 +125,9 @@ export interface DryRunTarget {
 /** A part of the catalog of a dry run, on its way to the bolt of the machine. */
 export interface DryRunPage extends Omit<DryRunTarget, "bolt"> {
   readonly job: number;
-  /** What an agent needs to read the catalog. */
+  /** The software level that an agent needs to read the catalog. */
   readonly level: number;
-  /** Of the whole catalog; 0: no line of the policy is for this machine. */
+  /** The length of the whole catalog; 0 if no line of the policy matches this machine. */
   readonly length: number;
   readonly from: number;
   readonly bytes: Uint8Array;
@@ -131,12 +144,12 @@ export interface PublishOptions {
   readonly on?: DryRunTarget | undefined;
   /** What authors have signed for that dry run. */
   readonly onSigning?: Signing | undefined;
-  /** As a dry run told them: the digest of the policy or its beginning, and that of the live one. */
+  /** The digests that a dry run reported: `tree` of the new policy (or a prefix of it), and `after` of the live one. */
   readonly tree?: string | undefined;
   readonly after?: string | undefined;
-  /** It comes from a folder, which may lack what was published elsewhere. */
+  /** Set when the policy comes from a folder, which may lack what was published elsewhere. */
   readonly stacks?: "checked" | "forced" | undefined;
-  /** An author has sent it. `first`: it turns authors on. */
+  /** Set when an author has sent the policy. `first` turns signing by authors on. */
   readonly sent?: "release" | "proposal" | "first" | undefined;
   readonly rollback?: Rollback | undefined;
 }
@@ -149,7 +162,7 @@ export type PolicyRequest =
   | { readonly type: "config-history" }
   /** Version null: the one that is served. */
   | { readonly type: "config-export"; readonly version: string | null }
-  /** A folder was filled. `wantsLive`: no version was named. */
+  /** Reports that a pull has filled a folder. `wantsLive` means that the operator named no version. */
   | { readonly type: "config-pull"; readonly report: PullReport; readonly wantsLive: boolean }
   | { readonly type: "authors" }
   | { readonly type: "authors-reset"; readonly pin: Pin; readonly dryRun: boolean }
@@ -159,7 +172,7 @@ export type PolicyRequest =
   | { readonly type: "config-status" };
 
 export type PolicyAnswer =
-  /** Bytes null: nothing is served. `unseen`: a later version that is not here yet. */
+  /** `bytes` is null if no policy is served. `unseen` is a later version that has not reached this bolt yet. */
   | {
       readonly type: "policy-export";
       readonly version: number;
@@ -176,18 +189,21 @@ export type PolicyAnswer =
       readonly row: RowId | null;
       readonly tree: string;
       readonly isNew: boolean;
-      /** `isMatched`: a line of the policy is for it. `more`: outcomes that are only counted. */
+      /**
+       * The result of a dry run on one machine. `isMatched` says whether a line of the policy matches the machine, and
+       * `more` is the number of outcomes that are not listed.
+       */
       readonly on?: DryRunTarget & DryRunReport & { readonly isMatched: boolean; readonly more: number };
       /** The live version when it is not held here yet, and so not compared; null otherwise. */
       readonly unseen: number | null;
-      /** Only of a policy that uses something new. */
+      /** Set only if the policy uses a newer feature. */
       readonly behind?: LeftBehind;
-      /** Versions whose files give way to those of this one, so that one cannot go back to them. */
+      /** The versions whose files are deleted to make room for this one's, so that no rollback to them is possible. */
       readonly displaced?: readonly number[];
-      /** Left out when nothing does. */
+      /** What the publish removes from machines' policies; absent if nothing. */
       readonly leaving?: LeavingReport;
       readonly rollback?: Rollback;
-      /** Of a dry run. */
+      /** Set only in a dry run. */
       readonly preview?: Preview;
       readonly dryRun: boolean;
     } & PolicyDifference)
@@ -218,7 +234,7 @@ export interface Preview {
   /** The digest of the policy that it was compared with; empty without one. */
   readonly after: string;
   readonly texts: readonly ChangedText[];
-  /** What the folder may lack, so that the publish has to be forced. */
+  /** A version that the folder may lack; the publish then has to be forced. */
   readonly elsewhere: Elsewhere | null;
   /** The digests of its files that the bolt does not hold. */
   readonly lacking: readonly string[];

@@ -13,8 +13,8 @@ export type PushSelection =
   | { readonly type: "names"; readonly names: readonly string[] };
 
 /**
- * `delivered`: the agent has it. `queued`: it runs at its next check-in. `unreachable`: the agent is offline and runs
- * when it is back, or its bolt did not answer and does not know of the push.
+ * `delivered`: the agent has received the push. `queued`: it runs at its next check-in. `unreachable`: the agent is
+ * offline and runs when it is back, or its bolt did not answer and does not know of the push.
  */
 export type PushResult = "delivered" | "queued" | "unreachable";
 export const pushResults: readonly PushResult[] = ["delivered", "queued", "unreachable"];
@@ -49,11 +49,11 @@ export const emptyPushReport: PushReport = {
   unknown: [],
 };
 
-/** Merges two reports; a name is unknown when it is in both. */
+/** Merges the reports of two bolts. A name stays unknown only if neither bolt knows it. */
 export function mergePushReports(a: PushReport, b: PushReport): PushReport {
-  const of = (result: PushResult): number => a.counts[result] + b.counts[result];
+  const sum = (result: PushResult): number => a.counts[result] + b.counts[result];
   return {
-    counts: { delivered: of("delivered"), queued: of("queued"), unreachable: of("unreachable") },
+    counts: { delivered: sum("delivered"), queued: sum("queued"), unreachable: sum("unreachable") },
     envoys: [...a.envoys, ...b.envoys],
     unknown: a.unknown.filter((name) => b.unknown.includes(name)),
   };

@@ -1,4 +1,7 @@
-/** Requests of operators about the recovery key, whose secret half stays on their own machine, and the answers. */
+/**
+ * Requests of operators about the recovery key, and the answers. The recovery key can remove any member; its secret
+ * half stays on the operator's own machine.
+ */
 import type { BoltId, RowId } from "../kernel/id.ts";
 import type { ReplaceRecovery, SignedRow } from "../roster/row.ts";
 
@@ -8,7 +11,10 @@ export interface FormerRecoveryKey {
   readonly by: BoltId;
   readonly byName: string;
   readonly replacedMs: number;
-  /** The cut with which it can still remove that bolt, and so come back; null: it has consented, and is void. */
+  /**
+   * The cut (last row that stays valid) with which this key can still remove the bolt `by`, and so undo its own
+   * replacement. It is null if the key consented to the replacement, and so has no power left.
+   */
   readonly undoCut: RowId | null;
 }
 

@@ -1,6 +1,6 @@
 /**
- * The requests of peers that are orders of operators. The bolt that carries one out takes verb, input and the needed
- * role from the request itself, and from the peer only who gave it (JO-4).
+ * Recognizes the peer requests that relay an operator's order. The bolt that carries out such an order derives its
+ * verb, its input and the needed role from the request itself, and trusts the peer only for who gave it (JO-4).
  */
 import type { Role } from "./access.ts";
 import type { OrderInput } from "./journal.ts";
@@ -10,11 +10,11 @@ import type { PeerRequest } from "./peer.ts";
 export interface RelayedOrder {
   readonly verb: RelayedVerb;
   readonly input: OrderInput;
-  /** It is judged, and written only when the role is not enough. */
+  /** The role is checked for a dry run too, but the journal gets an entry only if the check fails. */
   readonly isDryRun: boolean;
 }
 
-/** As in the table of verbs. */
+/** The role that each verb needs. It must agree with the verb's declaration in the REST API. */
 export const relayedRoles = {
   remove: "owner",
   return: "owner",
@@ -53,7 +53,7 @@ const moveVerbs: Readonly<Record<MoveRequest["type"], RelayedVerb | null>> = {
   "rebalance-status": null,
 };
 
-/** Null for a question, and for what bolts ask of each other by themselves. */
+/** The order that a request relays; null if it only reads, or if bolts send it on their own. */
 export function relayedOrderOf(request: PeerRequest): RelayedOrder | null {
   switch (request.type) {
     case "remove":
@@ -83,7 +83,8 @@ export function relayedOrderOf(request: PeerRequest): RelayedOrder | null {
       return moveVerbs[type] === null ? null : orderOf(moveVerbs[type], fields);
     }
     case "dry-run":
-      // A machine runs the checks of a policy that nobody has published: that is written, once.
+      // This dry run is journaled, because a machine runs the checks of an unpublished policy. Only its first page gets
+      // an entry.
       return { ...orderOf("config-publish", { dryRun: true, on: request.hostname }), isDryRun: request.from > 0 };
     default:
       return null;
@@ -94,7 +95,7 @@ function orderOf(verb: RelayedVerb, fields: Readonly<Record<string, unknown>>): 
   return { verb, input: orderInput(fields), isDryRun: fields["dryRun"] === true };
 }
 
-/** Fields as text, without those that say nothing. */
+/** The fields as pairs of name and text, without those that are undefined, null, false or empty. */
 export function orderInput(fields: object): OrderInput {
   return Object.entries(fields).flatMap(([name, value]: [string, unknown]) => {
     if (value === undefined || value === null || value === false) return [];

@@ -18,7 +18,7 @@ export interface RunQuery {
   /** Whether to include outcomes; a page without them has more runs. */
   readonly outcomes: boolean;
   readonly limit: number;
-  /** Of this primary, from the copy that the bolt keeps as its standby. */
+  /** If set, asks a standby for the runs in its copy of this primary's database. */
   readonly copyOf?: BoltId;
 }
 
@@ -51,7 +51,7 @@ export interface RunReport {
 
 /** A resource that failed in the newest run of some envoys. */
 export interface FailingResource {
-  /** Null: nothing could be applied. */
+  /** Null if the run could not apply anything. */
   readonly resource: string | null;
   readonly envoys: number;
   /** The newest of these runs. */
@@ -70,7 +70,7 @@ export type RunsRequest =
       readonly query: Omit<RunQuery, "after" | "outcomes">;
       readonly cursor: string | null;
     }
-  /** The resources that fail now, those of most envoys first. */
+  /** Lists the resources that currently fail, those that fail on the most envoys first. */
   | { readonly type: "run-failures" }
   /** A run of an envoy: of that number, or the newest. */
   | { readonly type: "run-show"; readonly envoy: string; readonly number: number | null };

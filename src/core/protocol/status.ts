@@ -64,7 +64,7 @@ export interface BoltReport {
   readonly heardBy: BeaconSource;
   /** Whether a stream to it is open; null for this bolt. */
   readonly linkUp: boolean | null;
-  /** The lead of its clock at its newest beacon, including the transmission time; null when unknown. */
+  /** How far its clock was ahead at its newest beacon, including the transmission time; null when unknown. */
   readonly skewMs: number | null;
   readonly version: string | null;
   readonly addresses: { readonly grpc: readonly string[]; readonly api: readonly string[] };
@@ -94,7 +94,7 @@ export interface StatusReport {
   readonly mode: "standalone" | "spanner";
   readonly phase: Phase;
   readonly phaseWhy: string;
-  /** Of the server that answers; left out by older and by simulated ones. */
+  /** The software version of the answering server; older and simulated servers leave it out. */
   readonly version?: string;
   readonly self: BoltId | null;
   readonly name: string;
@@ -113,7 +113,7 @@ export interface StatusReport {
   readonly openInvites: number;
   /** The served policy; null before the first one. */
   readonly policy: ServedPolicy | null;
-  /** Named as in JSON, which has this report unchanged. */
+  /** The field is spelled as in the JSON output, which is this report unchanged. */
   readonly licence: Pick<LicenseReport, "nodes" | "expiresMs" | "counted" | "stage" | "why" | "blockedAtMs">;
   /** The reason why its disk accepts no writes; null while it does. */
   readonly storeFailed: StoreFailure | null;
@@ -121,9 +121,11 @@ export interface StatusReport {
   readonly foreign: readonly { readonly tag: string; readonly from: string }[];
   /** Left out unless server.yaml names a standby or a primary. */
   readonly pair?: PairReport;
-  /** By the key of each bolt that has one, its standby; left out without any. */
+  /** The standby of each bolt that has one, by the bolt's key; absent if there is none. */
   readonly standbys?: Readonly<Record<string, BoltId>>;
-  /** By the key of each dead bolt, how many of its envoys others serve by now; left out without any. */
+  /**
+   * For each dead bolt, by its key, the number of its envoys that other bolts have adopted; absent if there is none.
+   */
   readonly adopted?: Readonly<Record<string, number>>;
   /** The first envoys of all bolts whose key two machines use; left out without any. */
   readonly duplicates?: readonly DuplicateEnvoy[];
@@ -154,7 +156,7 @@ export interface PeerView {
 export interface Silence {
   readonly silentUs: Micros;
   readonly staleUs: Micros;
-  /** Whether there was a beacon since the start of this process; otherwise the time counts from that. */
+  /** Whether a beacon has arrived since this process started; if not, `silentUs` counts from the start. */
   readonly isHeard: boolean;
 }
 

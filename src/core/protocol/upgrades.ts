@@ -1,4 +1,6 @@
-/** Upgrades of agents, as operators and their bolts ask the bolt that serves the machine. */
+/**
+ * Requests to upgrade an agent, and the answers. An operator's bolt relays them to the bolt that serves the machine.
+ */
 import type { UpgradeState } from "../fleet-model/upgrade.ts";
 import type { EnvoyId } from "../kernel/id.ts";
 import type { Hostname } from "../pattern/hostname.ts";
@@ -11,7 +13,7 @@ export interface UpgradeOrder {
   readonly dryRun: boolean;
 }
 
-/** Without an order it only asks. */
+/** Orders an upgrade or, if `order` is null, only asks for the state of upgrades. */
 export interface UpgradeCall {
   readonly type: "upgrades";
   readonly order: UpgradeOrder | null;
@@ -27,10 +29,10 @@ export interface UpgradeReport {
   readonly why: string;
 }
 
-/** To operators and to peers: the upgrade that was ordered, or all that the bolt remembers. */
+/** The answer to operators and to peers: the upgrade that was ordered, or all that the bolt remembers. */
 export interface UpgradeAnswer {
   readonly type: "upgrades";
-  /** Of the bolt, and so what its agents get. */
+  /** The bolt's software version, which is the one that its agents are upgraded to. */
   readonly version: string;
   readonly upgrades: readonly UpgradeReport[];
 }

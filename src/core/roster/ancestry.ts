@@ -1,13 +1,14 @@
 /**
- * The ancestors of rows, and the rows that another bolt lacks, given heads that it holds. No row is merged before the
- * rows it names, so a bolt that holds a row holds all its ancestors.
+ * Finds the ancestors of rows, and the rows that another bolt lacks. A row's parents are the rows that it names:
+ * `prev`, `seen` and those in its body. No row is merged before its parents, so a bolt that has a row has all its
+ * ancestors. The heads of a log (its newest rows) therefore describe everything that a bolt has of it.
  */
 import type { BoltId, RowId } from "../kernel/id.ts";
 import { parentsOf } from "./row-validation.ts";
 import { compareSignedRows, type RowIndex } from "./row-index.ts";
 import type { SignedRow } from "./row.ts";
 
-/** The rows with all ancestors by prev, seen and named rows. */
+/** The ids of these rows and of all their ancestors. Ids of rows that are not merged are skipped. */
 export function closureOf(index: RowIndex, starts: Iterable<RowId>): Set<RowId> {
   const reached = new Set<RowId>();
   const due = [...starts];
@@ -53,7 +54,8 @@ export function missingFrom(
     const heads = known.heads.get(origin);
     if (heads !== undefined && isWithinHeads(id, heads, index)) return false;
     if (counts(id)) return heads !== undefined;
-    // No vector names rows that do not count, so all ancestors are compared. Few exchanges meet such a row.
+    // A version vector leaves out rows that do not count, so such a row is looked up among all ancestors of the known
+    // rows. That is slow, but few exchanges need it.
     closure ??= closureOf(index, [...[...known.heads.values()].flat(), ...known.others]);
     return !closure.has(id);
   };

@@ -1,7 +1,8 @@
 /**
- * The roster view of a set of rows: the result of the walk, and lists derived from it. Each list is computed when it is
- * first read, because most merges need only members and heads. A view must not be read after the next merge, for it
- * reads the same index. Carries VI-10 to VI-14, VI-20 to VI-22, VI-26.
+ * Computes the roster view of a set of rows. The members come from the walk (`walk.ts`); invites, pins, alarms and the
+ * other lists are derived from them. Each list is computed when it is first read, because most merges need only members
+ * and heads. A view must not be read after the next merge, because it shares the index that the merge changes. Carries
+ * VI-10 to VI-14, VI-20 to VI-22, VI-26.
  */
 import { required } from "../kernel/assert.ts";
 import type { BoltId, RowId } from "../kernel/id.ts";
@@ -191,7 +192,10 @@ export class ComputedView implements RosterView {
     return orphans;
   }
 
-  /** The reason why none of these rows admits the key: preferably the REMOVE that excludes one, else a used invite. */
+  /**
+   * Explains why none of these rows admits the key. A REMOVE that excludes one of them is the preferred reason; the
+   * next best is an invite that was already used.
+   */
   #orphan(id: BoltId, rows: readonly SignedRow[]): Orphan {
     for (const { message } of rows) {
       const author = this.#walk.admitted.get(message.origin);
@@ -226,13 +230,13 @@ export class ComputedView implements RosterView {
     return undone;
   }
 
-  /** The row that undid its admission, or else that of the nearest of its sponsors. */
+  /** The row that undid the orphan's admission or, failing that, the admission of its nearest orphaned sponsor. */
   #orphanedBy(orphan: Orphan): RowId | null {
-    const line = new Set([orphan]);
-    for (const { admit, why } of line) {
+    const chain = new Set([orphan]);
+    for (const { admit, why } of chain) {
       if (why.row !== null) return why.row;
       const sponsor = this.orphans.get(required(this.#index.get(admit), "an orphan's row is held").message.origin);
-      if (sponsor !== undefined) line.add(sponsor);
+      if (sponsor !== undefined) chain.add(sponsor);
     }
     return null;
   }
@@ -281,6 +285,7 @@ export class ComputedView implements RosterView {
     return namings;
   }
 
+  /** Whether a counting RETURN of the target has ended this TAKEOVER. */
   #isLifted(target: BoltId, takeover: RowId): boolean {
     return this.#index.returnsOf(target).some(({ message: { body, id } }) => {
       return body.kind === "return" && body.takeovers.includes(takeover) && this.counts(id);

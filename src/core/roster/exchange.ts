@@ -1,5 +1,6 @@
 /**
- * The exchange by which two rosters become equal (RO-10 to RO-15): pure functions over a roster; each message bounded.
+ * The exchange by which two rosters become equal (RO-10 to RO-15), as pure functions with messages of bounded size. A
+ * head is a newest row of one author's log. A row counts when it has effect in the roster view.
  *
  *   requester                        responder
  *   reconcile {vector, digest}  -->  compares the heads of each author's log
@@ -8,10 +9,11 @@
  *                               <--  those rows, with the ancestors that the locator does not show
  *   offer {rows, profiles}      -->  merges them
  *
- * A responder that is behind sends no rows, because the rows that it lacks may hold a REMOVE after which fewer of its
- * own count. Rows that do not count are exchanged only as ancestors of others, so no removed bolt makes logs grow.
+ * A responder that is behind sends no rows, because the rows that it lacks may include a REMOVE after which fewer of
+ * its own count. Rows that do not count are exchanged only as ancestors of others, so a removed bolt cannot make logs
+ * grow.
  *
- * Whoever holds a head holds all its ancestors by prev, seen and named rows, for no row is merged before them.
+ * A bolt that has a head has all its ancestors, because no row is merged before the rows that it names.
  */
 import type { BoltId, RowId } from "../kernel/id.ts";
 import { compareText, sorted } from "../kernel/collections.ts";
@@ -100,7 +102,7 @@ export const exchangeLimits = {
   chainRows: 64,
 } as const;
 
-/** Signature and lengths around signed bytes. */
+/** The bytes that the signature and the length prefixes add to a row or a profile. */
 const signatureBytes = 76;
 const idEntryBytes = 34;
 
@@ -121,7 +123,8 @@ export function answerReconcile(roster: Roster, request: ReconcileRequest, limit
   const { vector, digest } = request;
   const { after, upTo } = vector;
   if (digest === roster.digest()) return { after, upTo: null, ...emptyReply };
-  const { view, index } = { view: roster.view(), index: roster.index };
+  const { index } = roster;
+  const view = roster.view();
   const compared = compareHeads(roster, vector);
   const stamps = compareProfileStamps(roster, vector);
   const isBehind = compared.behind.length > 0;
@@ -134,8 +137,16 @@ export function answerReconcile(roster: Roster, request: ReconcileRequest, limit
   left -= rows.bytes;
   const profiles = firstPage(stamps.different, left, profileBytes);
   const more = behind.more || ahead.more || missingProfiles.more || rows.more || profiles.more;
-  const names = { behind: behind.page, ahead: ahead.page, missingProfiles: missingProfiles.page };
-  return { rows: rows.page, profiles: profiles.page, ...names, more, after, upTo };
+  return {
+    rows: rows.page,
+    profiles: profiles.page,
+    behind: behind.page,
+    ahead: ahead.page,
+    missingProfiles: missingProfiles.page,
+    more,
+    after,
+    upTo,
+  };
 }
 
 /**
@@ -151,7 +162,7 @@ export function planAfterReconcile(roster: Roster, reply: ReconcileReply): Recon
   return { offer, next: { vector, digest: roster.digest() } };
 }
 
-/** The request for the missing rows that waiting ones name; undefined when none wait. */
+/** A request for the missing rows that waiting rows name; undefined when no row waits. */
 export function fetchMissing(roster: Roster): FetchRequest | undefined {
   const ids = roster.missingIds().slice(0, exchangeLimits.fetchIds);
   const authors = roster.waitingAuthors().slice(0, exchangeLimits.fetchAuthors);
@@ -163,7 +174,7 @@ export function fetchRow(roster: Roster, id: RowId, author: BoltId): FetchReques
   return { ids: [id], locator: locatorsOf(roster, [author]) };
 }
 
-/** Answers a `fetch` with rows of at most `limitBytes`; ids that are not held are passed over. */
+/** Answers a `fetch` with rows of at most `limitBytes`; unknown ids are skipped. */
 export function answerFetch(roster: Roster, request: FetchRequest, limitBytes: number): FetchReply {
   const { index } = roster;
   const view = roster.view();
@@ -188,17 +199,17 @@ export function ancestryOf(roster: Roster, id: RowId): readonly SignedRow[] {
 }
 
 interface HeadsComparison {
-  /** Own heads that the requester lacks, in logs where this bolt is not behind. */
+  /** This bolt's heads that the requester lacks, in logs where this bolt is not behind. */
   readonly starts: RowId[];
-  /** The own heads of those logs. */
+  /** All of this bolt's heads in those logs. */
   readonly ahead: AuthorHeads[];
-  /** The own heads of logs in which the requester has heads that this bolt lacks. */
+  /** This bolt's heads in logs where the requester has heads that this bolt lacks. */
   readonly behind: AuthorHeads[];
   /** Rows that the requester holds. */
   readonly known: KnownRows;
 }
 
-/** Compares the own heads with those of the requester, log by log. */
+/** Compares this bolt's heads with the requester's, log by log. */
 function compareHeads(roster: Roster, vector: VersionVector): HeadsComparison {
   const { index } = roster;
   const requesterHeads = new Map(vector.heads.map(({ author, heads }) => [author, heads] as const));
@@ -247,8 +258,9 @@ function isRemoved(roster: Roster, author: BoltId): boolean {
 }
 
 /**
- * The request for missing heads of the responder, except of bolts that are removed here. A head that waits has come
- * already and has an ancestor by such a bolt: the responder must first learn of the removal.
+ * A request for the responder's heads that are missing here, except those of bolts that are removed here. A head that
+ * is waiting is not requested again: it has arrived, but has an ancestor by a removed bolt, and the responder must
+ * first learn of that removal.
  */
 function fetchAfter(roster: Roster, reply: ReconcileReply): FetchRequest | undefined {
   const missingHeads = ({ heads }: AuthorHeads): readonly RowId[] =>
@@ -259,7 +271,7 @@ function fetchAfter(roster: Roster, reply: ReconcileReply): FetchRequest | undef
   const ids = [...behind, ...ahead].flatMap(missingHeads).slice(0, exchangeLimits.fetchIds);
   if (ids.length === 0) return undefined;
   const authors = behind.map(({ author }) => author);
-  // Where the responder is ahead it holds the own heads, so these alone are enough.
+  // Where the responder is ahead it has this bolt's heads, so they are enough as a locator.
   const heads = ahead.map(({ author }) => ({ author, ids: latestHeads(roster, author) }));
   return { ids, locator: [...locatorsOf(roster, authors), ...heads] };
 }
@@ -271,7 +283,7 @@ function latestHeads(roster: Roster, author: BoltId): readonly RowId[] {
     .map(({ message }) => message.id);
 }
 
-/** Own rows after the heads of the responder, in logs where it is behind. */
+/** This bolt's rows after the responder's heads, in logs where the responder is behind. */
 function rowsToOffer(roster: Roster, reply: ReconcileReply): readonly SignedRow[] {
   if (reply.behind.length === 0) return [];
   const { index } = roster;
@@ -298,7 +310,7 @@ function profilesToOffer(roster: Roster, reply: ReconcileReply): readonly Signed
   return [...missing, ...newer];
 }
 
-/** Rows first, for a profile is accepted only of a key that some row admits. */
+/** Rows go first, because a profile is accepted only after a row has admitted its key. */
 function offerPages(rows: readonly SignedRow[], profiles: readonly SignedProfile[]): readonly OfferPage[] {
   const pages: OfferPage[] = [];
   let rowsLeft = rows;

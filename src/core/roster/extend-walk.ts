@@ -1,6 +1,7 @@
 /**
- * Updates the result of a walk for new rows, where that certainly equals a walk of the whole set. Most rows change
- * nothing, and an ADMIT that is the last row of the set admits its key last. Carries VI-19.
+ * Updates the result of the walk (`walk.ts`, which finds the members) for new rows without repeating the walk, in the
+ * cases where the outcome is certain to be the same. Most rows change no membership, and an ADMIT that is the last row
+ * of the set only appends a member. Carries VI-19.
  */
 import { compareSignedRows, type RowIndex } from "./row-index.ts";
 import type { Admit, SignedRow } from "./row.ts";
@@ -29,7 +30,7 @@ export function extendWalk(
       case "pin":
       case "standby":
       case "inert":
-        // None of these admits or removes a key, and an ADMIT by a new MINT can only come after it.
+        // None of these admits or removes a key, and an ADMIT that uses a new MINT can only come after it.
         continue;
       case "admit": {
         if (compareSignedRows(lastWalked, row) > 0) return undefined;
@@ -52,12 +53,12 @@ export function extendWalk(
 /** The last ADMIT in row order is the last candidate, so it admits its key last or not at all. */
 function withAdmit(result: WalkResult, row: SignedRow, admit: Admit, index: RowIndex): WalkResult | undefined {
   const { id, origin } = row.message;
-  // Two ADMITs by one MINT: only the first may count, which a whole walk decides.
+  // Of two ADMITs that use one MINT only the first may count, and it takes a full walk to decide that.
   if (index.admitsByMint(admit.mint).length > 1) return undefined;
   const author = result.admitted.get(origin);
   if (author === undefined || !ownRowCounts(id, author, index) || !isAuthorized(row, admit, index)) return result;
   if (result.admitted.has(admit.key) || result.recoveryKeys.has(admit.key)) return result;
-  // Earlier rows by the key or against it need a whole walk.
+  // If the key has written rows already, or a REMOVE names it, a full walk is needed.
   const isNew = index.ofAuthor(admit.key).length === 0 && index.removesOf(admit.key).length === 0;
   return isNew ? appendMember(result, row, admit) : undefined;
 }

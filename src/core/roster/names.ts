@@ -11,17 +11,17 @@ interface NamedWorld {
   readonly config: { readonly name: string };
 }
 
-/** The name of a bolt, else the beginning of its key. The recovery key, which signs removals, has no name. */
+/** The name of a bolt, or the beginning of its key if it has none. A recovery key is shown as "the recovery key". */
 export function nameIn({ byId, recoveryKeys }: RosterView, bolt: BoltId): string {
   return byId.get(bolt)?.name ?? (recoveryKeys.has(bolt) ? "the recovery key" : bolt.slice(0, 12));
 }
 
-/** The same, from the current roster. */
+/** Like `nameIn`, with the current view of the roster. */
 export function nameOf({ roster }: { readonly roster: Pick<Roster, "view"> }, bolt: BoltId): string {
   return nameIn(roster.view(), bolt);
 }
 
-/** The name of this bolt: in its spanner, else in its configuration. */
+/** The name of this bolt on the member list, or its configured name if it is standalone or not on the list. */
 export function ownName({ self, roster, config }: NamedWorld): string {
   const view = roster.view();
   const member = self === null || isStandalone(view) ? undefined : view.byId.get(self);
@@ -29,8 +29,8 @@ export function ownName({ self, roster, config }: NamedWorld): string {
 }
 
 /**
- * The bolt with this name, key, or unambiguous beginning of either. A whole name or key wins over a beginning, and a
- * member over a former one. Otherwise `BOLT_UNKNOWN` or `BOLT_AMBIGUOUS`.
+ * Finds the bolt with this name or key, or with this unambiguous prefix of either. An exact match wins over a prefix,
+ * and a member over a former member. Refuses with `BOLT_UNKNOWN` or `BOLT_AMBIGUOUS`.
  */
 export function findBolt(view: RosterView, text: string): Outcome<Member> {
   const wanted = text.toLowerCase();
@@ -50,13 +50,16 @@ export function findBolt(view: RosterView, text: string): Outcome<Member> {
   if (matching.length === 1) return done(first);
   return refused({
     code: "BOLT_AMBIGUOUS",
-    message: `${matching.length} bolts fit; give more of the key: ${matching.slice(0, 4).map(describe).join(", ")}.`,
+    message: `${matching.length} bolts match; give more of the key: ${matching.slice(0, 4).map(describe).join(", ")}.`,
     value: text,
     next: "vigocli spanner bolt list -o wide",
   });
 }
 
-/** By whole name or key; a prefix would match bolts with similar names. A former member keeps its name. */
+/**
+ * Finds a bolt by its exact name or key, because a prefix would match bolts with similar names. A former member is
+ * found too, unless a member has the same name.
+ */
 export function boltNamed(text: string, { byId, members, admitted }: RosterView): BoltId | undefined {
   const wanted = text.toLowerCase();
   if (byId.has(wanted as BoltId)) return wanted as BoltId;
@@ -65,7 +68,7 @@ export function boltNamed(text: string, { byId, members, admitted }: RosterView)
   return second === undefined ? first?.id : undefined;
 }
 
-/** Members whose name or key begins so; former ones only when there is no other. */
+/** The members whose name or key has this prefix; former members only when no current one matches. */
 function membersWithPrefix(view: RosterView, wanted: string): readonly Member[] {
   const members = view.members.filter((member) => hasPrefix(member, wanted));
   return members.length > 0 ? members : view.admitted.filter((member) => hasPrefix(member, wanted));
@@ -84,7 +87,10 @@ function only(members: readonly Member[], fits: (member: Member) => boolean): Me
   return found.length === 1 ? found[0] : undefined;
 }
 
-/** The keys that server.yaml names, whether or not those agree. Names that fit no other bolt are left out. */
+/**
+ * The keys of the standby and the primaries that server.yaml names, whether or not they name this bolt in return.
+ * Unknown names, and this bolt's own, are left out.
+ */
 export function namedPeers(
   peers: { readonly standby: string | null; readonly standbyOf: readonly string[] },
   view: RosterView,

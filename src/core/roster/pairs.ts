@@ -1,4 +1,7 @@
-/** Which bolt stands by for which: two members whose last STANDBY rows name each other (SB-13). */
+/**
+ * Finds out which bolt is the standby of which. Two bolts are a pair when their latest STANDBY rows name each other
+ * (SB-13).
+ */
 import type { BoltId } from "../kernel/id.ts";
 import type { Pairing } from "./row.ts";
 import type { RosterView } from "./view.ts";
@@ -6,7 +9,10 @@ import type { RosterView } from "./view.ts";
 /** The spanner_id in the GENESIS of two standalone servers. */
 export const pairId = "pair";
 
-/** The standby of each bolt. A bolt that is out keeps its standby, which has the copy that its envoys are judged by. */
+/**
+ * The standby of each primary. A primary that has left or was removed keeps its standby, because the standby's copy
+ * decides what becomes of the primary's envoys.
+ */
 export function agreedStandbys(
   namings: ReadonlyMap<BoltId, Pairing>,
   byId: RosterView["byId"],
@@ -19,13 +25,13 @@ export function agreedStandbys(
   return standbys;
 }
 
-/** The standby and the primaries that have agreed with this bolt. */
+/** The standby of this bolt and the primaries whose standby it is, where both sides agree. */
 export function pairingOf({ standbys }: Pick<RosterView, "standbys">, bolt: BoltId | null): Pairing {
   const primaries = [...standbys].flatMap(([primary, standby]) => (standby === bolt ? [primary] : []));
   return { standby: (bolt === null ? null : standbys.get(bolt)) ?? null, primaries };
 }
 
-/** Whether this server speaks to others: in spanner mode, or as one of a standalone pair (SB-22). */
+/** Whether this server talks to other servers: in spanner mode, or as one of a standalone pair (SB-22). */
 export function hasPeers(world: {
   readonly config: { readonly mode: "standalone" | "spanner" };
   readonly roster: { view(): RosterView };

@@ -1,6 +1,7 @@
 /**
- * PROFILE: the current addresses, pins, version, state and license of a bolt, signed by itself. Each bolt has one: of
- * two the higher (term, incarnation, seq) wins, then the higher hash of the signed bytes. It is no row of a log.
+ * A PROFILE is what a bolt says about itself and signs: its current addresses, TLS pin, version, state and license. It
+ * is not a row of a log. Only one is kept for each bolt: the higher (term, incarnation, seq) wins, and on a tie the
+ * higher hash of the signed bytes.
  */
 import { assertNever, invariant } from "../kernel/assert.ts";
 import { Malformed, Writer, decodeWhole, type Reader } from "../kernel/bytes.ts";
@@ -50,7 +51,7 @@ export const profileLimits = {
   licenseBytes: 8192,
   versionBytes: 64,
   revoked: 128,
-  /** In one datagram. */
+  /** The bytes of a profile that fit into one datagram. */
   partBytes: 1_024,
 } as const;
 
@@ -60,8 +61,8 @@ export function profileParts({ bytes }: SignedProfile): number {
 }
 
 /*
- * The signed bytes of a profile. One value has one encoding; anything else is refused, for a profile that is unreadable
- * has no order (RO-6).
+ * The encoding of profiles follows. Each value has exactly one encoding, and any other bytes are refused, because an
+ * unreadable profile cannot be ordered against others (RO-6).
  */
 
 /** The signature domain of profiles. */
@@ -79,7 +80,7 @@ export function encodeProfile(profile: Profile): Uint8Array {
   writeTexts(writer, profile.addresses.api);
   writer.text(profile.tlsPin).blob(profile.caCertificate).text(profile.softwareVersion);
   writer.byte(codeOf(profile.state)).blob(profile.license);
-  // Left out when empty, so that older builds, which do not know the field, read most profiles.
+  // The list is left out when it is empty, so that older builds, which do not know it, can read most profiles.
   if (profile.revoked.length > 0) writer.list(profile.revoked, (to, id) => to.hex(id));
   const payload = writer.finish();
   invariant(payload.length <= profileLimits.bytes, `a profile of ${payload.length} bytes is over the limit`);

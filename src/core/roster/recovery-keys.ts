@@ -1,7 +1,9 @@
 /**
- * Which key is the recovery key, from the set of rows alone (VI-24, VI-25). The oldest member replaces it, and it
- * removes the oldest member; either may be the stolen one. So a replacement that the former key has signed too is
- * judged without that key's later rows, and one that it has not signed with them.
+ * Decides which key is the recovery key, from the set of rows alone (VI-24, VI-25).
+ *
+ * The oldest member can replace the recovery key with a RECOVERY row, and the recovery key can remove the oldest
+ * member. Either of the two may be the stolen one. So if the former key has signed the replacement too (its consent),
+ * its later rows cannot undo the replacement. Without consent they can, by removing the member that wrote it.
  */
 import type { BoltId } from "../kernel/id.ts";
 import type { RowIndex } from "./row-index.ts";
@@ -9,12 +11,12 @@ import type { ReplaceRecovery, SignedRow } from "./row.ts";
 import type { RecoveryKey, RecoveryKeys } from "./view.ts";
 import { ownRowCounts, walkWith, type WalkResult } from "./walk.ts";
 
-/** Recovery keys in the life of a spanner. */
+/** The maximum number of recovery keys in the life of a spanner. */
 export const recoveryKeysMax = 32;
-/** Replacements of one key that are tried, for each costs a walk. */
+/** The maximum number of replacements that are tried for one key, because each costs a walk. */
 const triesMax = 8;
 
-/** The walk of the whole set, with the recovery keys that follow from it. */
+/** Finds the members (`walk.ts`), and repeats that after each valid replacement of the recovery key. */
 export function walk(index: RowIndex): WalkResult {
   const genesis = index.genesis()?.message;
   if (genesis?.body.kind !== "genesis") return walkWith(index, new Map());
@@ -29,7 +31,10 @@ export function walk(index: RowIndex): WalkResult {
   return result;
 }
 
-/** Of several, one with consent comes first, then that of the older bolt, then the first in row order. */
+/**
+ * The valid RECOVERY row that replaces this key, if any. Among several, a row with consent wins, then the row of the
+ * older bolt, then the first in row order.
+ */
 function replacementOf(former: BoltId, before: WalkResult, index: RowIndex): SignedRow | undefined {
   const rows = index.replacementsOf(former).filter((row) => {
     const { key, consent } = bodyOf(row);
@@ -47,7 +52,7 @@ function replacementOf(former: BoltId, before: WalkResult, index: RowIndex): Sig
     .find((row) => isByOldest(row, walkWith(index, keysAfter(before.recoveryKeys, row, [])), index));
 }
 
-/** Whether the row counts, and all older keys were out before it. */
+/** Whether the row counts and its author was the oldest member: all older ones had left or been removed before. */
 function isByOldest({ message: { id, origin, rank } }: SignedRow, { admitted }: WalkResult, index: RowIndex): boolean {
   for (const one of admitted.values()) {
     if (one.member.id === origin) return ownRowCounts(id, one, index);
@@ -57,7 +62,10 @@ function isByOldest({ message: { id, origin, rank } }: SignedRow, { admitted }: 
   return false;
 }
 
-/** `cut`: of the new key, whose own rows have no say in whether it is the recovery key. */
+/**
+ * The recovery keys after this replacement. `cut` limits which rows of the new key count. It is empty while the
+ * replacement is being judged, so that the new key's own rows cannot influence the verdict.
+ */
 function keysAfter(keys: RecoveryKeys, row: SignedRow, cut: RecoveryKey["cut"]): RecoveryKeys {
   const { id } = row.message;
   const body = bodyOf(row);
@@ -65,6 +73,7 @@ function keysAfter(keys: RecoveryKeys, row: SignedRow, cut: RecoveryKey["cut"]):
   return new Map(keys).set(body.former, former).set(body.key, { since: id, cut, replacedBy: null });
 }
 
+/** The cast is safe because all rows here come from `replacementsOf`. */
 function bodyOf({ message }: SignedRow): ReplaceRecovery {
   return message.body as ReplaceRecovery;
 }

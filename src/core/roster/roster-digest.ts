@@ -9,7 +9,9 @@ import { compareText, sorted } from "../kernel/collections.ts";
 import type { Member, RosterView } from "./view.ts";
 
 export class RosterDigest {
-  /** By the array of heads, which is a new one after each row of its author. */
+  /**
+   * The encoded heads of each author, cached by the array of heads, which is replaced after each row of that author.
+   */
   readonly #headParts = new WeakMap<readonly RowId[], Uint8Array>();
   #profilePart: { readonly of: readonly Member[]; readonly bytes: Uint8Array } | null = null;
 
@@ -18,7 +20,7 @@ export class RosterDigest {
     this.#profilePart = null;
   }
 
-  /** The digest, 64 hex digits. `hashOf`: the hash of the profile of a bolt, 64 hex digits. */
+  /** The digest as 64 hex digits. `hashOf` gives the hash of a bolt's profile, also as 64 hex digits. */
   of({ countingHeads, admitted }: RosterView, hashOf: (bolt: BoltId) => string | undefined): string {
     const parts = [...countingHeads].map(([author, heads]) => this.#headPart(author, heads));
     if (this.#profilePart?.of !== admitted) this.#profilePart = { of: admitted, bytes: profilePart(admitted, hashOf) };

@@ -1,6 +1,7 @@
 /**
- * The roster: the set of rows that a bolt has merged, and one profile of each bolt. Merging is set union, so order,
- * repeats and detours of rows make no difference (RO-1, RO-2). The view is computed from them.
+ * The roster: the set of rows that a bolt has merged, and one profile for each bolt. Merging is set union, so it does
+ * not matter in which order, how often or from whom rows arrive (RO-1, RO-2). The roster caches what is computed from
+ * the rows: the view (members, invites, pins), the routing of hostnames, and the digest.
  */
 import { required } from "../kernel/assert.ts";
 import type { BoltId, RowId } from "../kernel/id.ts";
@@ -38,8 +39,9 @@ export class Roster {
   readonly #index = new RowIndex();
   readonly #waiting = new WaitingRows();
   readonly #profiles = new Map<BoltId, { readonly profile: SignedProfile; readonly hash: string }>();
-  /** `isCurrent`: no row has been merged since. */
+  /** The view computed last. It is current until another row is merged. */
   #view: { readonly isCurrent: boolean; readonly view: ComputedView } | undefined;
+  /** The result of the last search for members (`walk.ts`), and the highest row at that time. */
   #walk: { readonly result: WalkResult; readonly last: SignedRow } | undefined;
   /** Rows merged since the last walk. */
   #rowsSinceWalk: SignedRow[] = [];
@@ -65,7 +67,7 @@ export class Roster {
     return { rows: this.#index.all().slice(), waiting: this.#waiting.list(), profiles: this.profiles() };
   }
 
-  /** The merged rows with their look-ups; to be read only. */
+  /** The index of the merged rows. Callers must not add to it. */
   get index(): RowIndex {
     return this.#index;
   }
@@ -91,7 +93,7 @@ export class Roster {
     return { merged: merged.sort(compareSignedRows), refused, waiting: this.#waiting.size() };
   }
 
-  /** The merged row of this id; undefined for a waiting one too. */
+  /** The merged row with this id; undefined if the row is unknown or still waits. */
   get(id: RowId): SignedRow | undefined {
     return this.#index.get(id);
   }
@@ -106,7 +108,7 @@ export class Roster {
     return this.#waiting.waitingFor(id);
   }
 
-  /** The same, which then wait no more. */
+  /** Removes the rows that wait for this one, and returns them. */
   takeWaitingFor(id: RowId): readonly SignedRow[] {
     return this.#waiting.release(id);
   }
@@ -175,7 +177,10 @@ export class Roster {
     return profiles.sort((a, b) => compareText(a.message.origin, b.message.origin));
   }
 
-  /** The view of the rows: the same object until a row is merged, with the same `members` until they change. */
+  /**
+   * The view of the rows. It is the same object until a row is merged, and `members` is the same array until they
+   * change.
+   */
   view(): RosterView {
     if (this.#view?.isCurrent === true) return this.#view.view;
     const view = new ComputedView(this.#index, this.#currentWalk(), this.#view?.view);
@@ -205,8 +210,8 @@ export class Roster {
   }
 
   /**
-   * The header of the author's next row: after its own last row, else after the row that admitted it; that of GENESIS
-   * in an empty roster. Throws `Bug` for a key that no row admits.
+   * The header for the author's next row. That row follows the author's last one or, if there is none, the row that
+   * admitted the author. In an empty roster this is the header of GENESIS. Throws `Bug` for a key that no row admits.
    */
   nextHeader(origin: BoltId, incarnation: number, wallMs: number): RowHeader {
     const genesis = this.#index.genesis()?.message.id;
@@ -239,6 +244,7 @@ export class Roster {
     return result;
   }
 
+  /** The row that a key's first row names as `prev`. */
   #startOfLog(origin: BoltId): RowId | undefined {
     const view = this.view();
     const admittedBy = view.byId.get(origin)?.admittedBy ?? view.orphans.get(origin)?.admit;
@@ -271,7 +277,7 @@ export class Roster {
     }
   }
 
-  /** Refuses the rows that wait for a refused one, for they will never be complete. */
+  /** Refuses the rows that wait for a refused row, because they can never be merged. */
   #refuseWaiting(cause: RowId, refused: { row: RowId; why: string }[]): void {
     const due = [cause];
     for (let id = due.pop(); id !== undefined; id = due.pop()) {

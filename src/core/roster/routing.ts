@@ -1,7 +1,7 @@
 /**
- * The routing of hostnames to bolts: by the pin of a hostname, else by the oldest matching pattern of an active bolt
- * (VI-15 to VI-18, VI-22, VI-23). The state of a bolt comes from its PROFILE; draining and leaving ones get no more.
- * What belongs to a bolt that is not active goes to its standby meanwhile (SB-14).
+ * Decides which bolt a hostname belongs to: the bolt that it is pinned to, or else the active bolt with the oldest
+ * matching pattern (VI-15 to VI-18, VI-22, VI-23). A bolt is not active while it is fenced (declared dead), or while
+ * its PROFILE says that it is draining or leaving. Its hostnames then go to its standby, if it has one (SB-14).
  */
 import type { BoltId } from "../kernel/id.ts";
 import { parsePattern, type Pattern } from "../pattern/glob.ts";
@@ -24,11 +24,11 @@ export interface PatternOwner {
 export interface Route {
   readonly owner: Pick<PatternOwner, "bolt" | "name">;
   readonly pattern: Pattern | null;
-  /** The bolt of that pin or pattern, where the owner is its standby. */
+  /** Set when `owner` is a standby: the primary whose pin or pattern matched. */
   readonly inPlaceOf?: PinStatus;
 }
 
-/** The bolt that a hostname is pinned to. Patterns decide while it is not active; `out`: it is no member. */
+/** The bolt that a hostname is pinned to. The state `out` means that it is not a member. */
 export interface PinStatus {
   readonly bolt: BoltId;
   readonly name: string;
@@ -52,14 +52,17 @@ export interface RoutingInput {
   readonly standbys: ReadonlyMap<BoltId, BoltId>;
 }
 
-/** Immutable. Pins come first, then the claims of members: older before newer, then in the order of their bolt. */
+/**
+ * An immutable routing table. Pins come first, then the patterns that members claim: older claims before newer ones,
+ * and claims of equal age in the order in which their bolt lists them.
+ */
 export class Routing {
   readonly input: RoutingInput;
   readonly #states = new Map<BoltId, PatternOwner["state"]>();
   readonly #table: PatternTable<PatternOwner>;
   #contests: readonly Contest[] | undefined;
 
-  /** `stateOf`: the state in the PROFILE of a bolt, active without one. Patterns that cannot be read match nothing. */
+  /** `stateOf` gives the state in a bolt's PROFILE, or `active` if it has none. Invalid patterns match nothing. */
   constructor(input: RoutingInput, stateOf: (bolt: BoltId) => ServiceState) {
     this.input = input;
     const entries: Entry<PatternOwner>[] = [];
@@ -84,12 +87,13 @@ export class Routing {
     return found && this.#served(found, except);
   }
 
+  /** The route for a matching pin or pattern; undefined when neither its bolt nor that bolt's standby takes envoys. */
   #served(claim: Route & { readonly owner: PinStatus }, except: BoltId | null): Route | undefined {
     const owner = this.#serving(claim.owner, except);
     return owner === claim.owner ? claim : owner && { owner, pattern: claim.pattern, inPlaceOf: claim.owner };
   }
 
-  /** The bolt itself while it takes envoys, else its standby if that does. */
+  /** The bolt itself if it takes envoys, or else its standby if the standby does. */
   #serving(owner: PinStatus, except: BoltId | null): Route["owner"] | undefined {
     if (owner.state === "active" && owner.bolt !== except) return owner;
     const bolt = owner.state === "out" ? undefined : this.input.standbys.get(owner.bolt);
@@ -125,7 +129,7 @@ export class Routing {
     for (const text of patterns) {
       const parsed = parsePattern(text);
       if (!parsed.ok) continue;
-      const found = this.#first(parsed.value, (owner) => isActive(owner) && owner.bolt !== except);
+      const found = this.#firstOverlap(parsed.value, (owner) => isActive(owner) && owner.bolt !== except);
       if (found !== undefined) return { ...found, pattern: text };
     }
     return undefined;
@@ -139,14 +143,18 @@ export class Routing {
   #findContests(): readonly Contest[] {
     return this.#table.entries.flatMap(({ pattern, owner }, at) => {
       if (!isActive(owner)) return [];
-      const found = this.#first(pattern, (older, index) => index < at && older.bolt !== owner.bolt && isActive(older));
+      const found = this.#firstOverlap(
+        pattern,
+        (older, index) => index < at && older.bolt !== owner.bolt && isActive(older),
+      );
       if (found === undefined) return [];
       const { bolt: winner, claimedPattern: winnerPattern, witness } = found;
       return [{ winner, winnerPattern, loser: owner.bolt, loserPattern: pattern.text, witness }];
     });
   }
 
-  #first(pattern: Pattern, counts: EntryFilter<PatternOwner>): Omit<PatternOverlap, "pattern"> | undefined {
+  /** The oldest claim that passes the filter and shares a hostname with the pattern. */
+  #firstOverlap(pattern: Pattern, counts: EntryFilter<PatternOwner>): Omit<PatternOverlap, "pattern"> | undefined {
     const found = this.#table.firstOverlap(pattern, counts);
     if (found === undefined) return undefined;
     return { bolt: found.owner.bolt, claimedPattern: found.pattern.text, witness: found.witness };

@@ -1,6 +1,6 @@
 /**
- * The encoding of row bodies, by kind. Other codes are for kinds of later versions. A body that this version
- * cannot read is inert, with the reason (RO-5).
+ * Encodes and decodes the body of each kind of row. Codes that are not listed here are reserved for later versions. A
+ * body that this version cannot read is decoded as `inert`, with the reason: its row is kept but has no effect (RO-5).
  */
 import { assertNever } from "../kernel/assert.ts";
 import { decodeWhole, Malformed, Writer, type Reader } from "../kernel/bytes.ts";

@@ -32,7 +32,7 @@ export const replacementDomain = "vigo.recovery.1";
 
 const rowVersion = 1;
 
-/** A signature inside a body, without which the body is inert. Null: only the key has to be acceptable. */
+/** A signature inside a body. If it is invalid, the body is inert. With a null `signature` only the key is checked. */
 export interface InnerProof {
   readonly publicKey: Uint8Array;
   readonly domain: string;
@@ -201,7 +201,7 @@ function readRow(payload: Uint8Array): Row {
   return { id: rowIdOfPayload(payload), body: decodeBody(code, body), ...head };
 }
 
-/** GENESIS stands alone at the beginning; every other row has a genesis, a `prev` and a `seen`. */
+/** GENESIS names no other row and has seq and rank 0; every other row names a genesis, a `prev` and a `seen`. */
 function checkHeader(head: RowHeader, isGenesis: boolean): void {
   const { genesis, seq, prev, seen, rank } = head;
   const isFirst = genesis === null && prev === null && seen === null && seq === 0 && rank === 0;

@@ -1,7 +1,7 @@
 /**
- * The merged rows, indexed for the view, the exchange and admissions. Rows are only added, each after those it names,
- * so no index has to be rebuilt. Lists are in row order, whatever the order in which rows came: rows that came out of
- * order cost a sort at the next reading (RO-2).
+ * The merged rows, indexed by id, author and kind. Rows are only added, each after the rows that it names, so no index
+ * ever has to be rebuilt. All lists are in row order, which is by rank and then by id, whatever the order of arrival: a
+ * row that arrives out of order costs one sort at the next read (RO-2).
  */
 import type { BoltId, RowId } from "../kernel/id.ts";
 import { compareText, sorted } from "../kernel/collections.ts";
@@ -10,7 +10,7 @@ import { compareRows, type SignedRow } from "./row.ts";
 const noRows: readonly SignedRow[] = Object.freeze([]);
 const noIds: readonly RowId[] = Object.freeze([]);
 
-/** Rows in row order, sorted when read. A list that was given out is copied before the next row is added. */
+/** A list of rows that is sorted when it is read. A list that was returned is copied before the next row is added. */
 class OrderedRows {
   #list: SignedRow[] = [];
   #isSorted = true;
@@ -61,7 +61,7 @@ export function compareSignedRows(a: SignedRow, b: SignedRow): number {
   return compareRows(a.message, b.message);
 }
 
-/** All merged rows. A list that was given out never changes. */
+/** All merged rows. A list that a method has returned never changes afterwards. */
 export class RowIndex {
   readonly #links = new Map<RowId, Link>();
   readonly #all = new OrderedRows();
@@ -141,13 +141,15 @@ export class RowIndex {
     return this.#logs.get(author)?.rows.list() ?? noRows;
   }
 
-  /** Rows of the author that no other row of it names as `prev`, counting or not, in row order. */
+  /**
+   * The author's heads in row order: its rows that none of its other rows names as `prev`, whether they count or not.
+   */
   heads(author: BoltId): readonly SignedRow[] {
     const log = this.#logs.get(author);
     return log === undefined ? noRows : sorted(log.heads.values(), compareSignedRows);
   }
 
-  /** The ids of these heads; the same array until the author's next row. */
+  /** The ids of the author's heads. The array stays the same object until the author's next row. */
   headIds(author: BoltId): readonly RowId[] {
     const log = this.#logs.get(author);
     if (log === undefined) return noIds;
@@ -251,7 +253,7 @@ export class RowIndex {
     return this.#genesis?.message.origin === key || this.#admits.has(key) || this.#successions.has(key);
   }
 
-  /** Rows of the author that share (incarnation, seq), in groups; groups and rows in row order. */
+  /** The author's rows that share their incarnation and seq with another row, grouped by both, in row order. */
   sameSeqRows(author: BoltId): readonly (readonly SignedRow[])[] {
     const same = this.#logs.get(author)?.sameSeq;
     if (same === undefined || same.size === 0) return [];
@@ -296,7 +298,10 @@ export class RowIndex {
   }
 }
 
-/** Two jumps of one length merge into one; otherwise the pointer is one step. */
+/**
+ * The jump pointer for the row after `prev`. If the two preceding jumps have equal length, it spans both of them;
+ * otherwise it points to `prev`.
+ */
 function jumpFrom(prev: Link): Link {
   const { jump } = prev;
   const further = jump?.jump ?? null;

@@ -1,6 +1,6 @@
 /**
- * The checks of a row before it is merged: its position in its author's log and in the set must be as it says. Whether
- * its author may write it is decided in the view, because a row that comes later can change that (RO-7, RO-8).
+ * Checks a row before it is merged: the rows that it names must be present, and its rank and seq must follow from them.
+ * Whether its author was allowed to write it is decided in the view, because a later row can change that (RO-7, RO-8).
  */
 import { assertNever } from "../kernel/assert.ts";
 import type { BoltId, RowId } from "../kernel/id.ts";
@@ -14,7 +14,7 @@ export type RowLookup = Pick<RowIndex, "genesis" | "get" | "has">;
 /** The reason why a row cannot be merged: rows that it names are missing, or it is invalid for good. */
 export type RowError = { readonly missing: readonly RowId[] } | { readonly why: string };
 
-/** The reason against merging the row now; null when there is none. */
+/** Why the row cannot be merged now; null when it can. */
 export function rowError(row: Row, index: RowLookup): RowError | null {
   const genesis = index.genesis()?.message.id;
   if (genesis !== undefined && (row.genesis ?? row.id) !== genesis) return { why: "of a foreign spanner" };

@@ -17,7 +17,7 @@ export interface RowHeader {
   readonly seq: number;
   /** The author's previous row; in its first row GENESIS, the ADMIT of its key, or the LEAVE that names it. */
   readonly prev: RowId | null;
-  /** The highest-ranked row its author held when writing; null only in GENESIS. */
+  /** The highest-ranked row that its author had when writing; null only in GENESIS. */
   readonly seen: RowId | null;
   /** One more than the larger rank of `prev` and `seen`; 0 in GENESIS. */
   readonly rank: number;
@@ -25,11 +25,11 @@ export interface RowHeader {
   readonly wallMs: number;
 }
 
-/** The addresses of a bolt, by its own account: hints that prove nothing. */
+/** The addresses that a bolt gives for itself. They are hints and prove nothing. */
 export interface Addresses {
-  /** host:port of agents and peers. */
+  /** The host:port addresses at which agents and peers connect. */
   readonly grpc: readonly string[];
-  /** https URLs of operators, pages and joins. */
+  /** The https URLs for operators, web pages and joining bolts. */
   readonly api: readonly string[];
 }
 
@@ -73,7 +73,7 @@ export interface Claim {
 }
 export interface Leave {
   readonly kind: "leave";
-  /** A key that was never a member and takes over patterns, age and placements; its consent is its signature. */
+  /** A key that was never a member and inherits patterns, age and placements. `consent` is that key's signature. */
   readonly successor: { readonly key: BoltId; readonly consent: Uint8Array } | null;
 }
 export interface Remove {
@@ -82,12 +82,12 @@ export interface Remove {
   /** Heads of the target's log that still count, with their ancestors; the ADMIT's id for an empty log. */
   readonly cut: readonly RowId[];
 }
-/** A bolt counts as dead: its envoys may be adopted until it returns. */
+/** Declares a bolt dead: its envoys may be adopted until it returns. */
 export interface Takeover {
   readonly kind: "takeover";
   readonly target: BoltId;
 }
-/** The author is back after TAKEOVERs. */
+/** Says that its author is back after being declared dead. */
 export interface Return {
   readonly kind: "return";
   /** The TAKEOVERs that this ends. */
@@ -103,19 +103,22 @@ export interface PublishPolicy {
   /** The comment of the operator. */
   readonly comment: string;
 }
-/** What makes a version a rollback. These names are on disk. */
+/** The details of a version that is a rollback. These field names are stored on disk. */
 export interface Rollback {
-  /** The number of the version that it goes back to. */
+  /** The number of the version that the rollback restores. */
   readonly to: number;
-  /** Whether bolts push the machines that it changes. */
+  /** Whether bolts ask the affected machines to check in at once. */
   readonly push: boolean;
 }
-/** Makes a rollback of its author's next row, if that is a POLICY row with this tree; that kind has no room for it. */
+/**
+ * Marks its author's next row as a rollback, if that is a POLICY row with this tree. It is a separate row because the
+ * encoding of POLICY has no field for it.
+ */
 export interface AnnounceRollback extends Rollback {
   readonly kind: "rollback";
   readonly tree: string;
 }
-/** Assigns a hostname to a bolt, whatever patterns say; null: patterns decide again. */
+/** Assigns a hostname to a bolt, whatever the patterns say. A null `bolt` removes the pin. */
 export interface Pin {
   readonly kind: "pin";
   readonly hostname: Hostname;
@@ -128,15 +131,15 @@ export interface ReplaceRecovery {
   readonly key: BoltId;
   /** Heads of the former key's log that still count, with their ancestors. */
   readonly cut: readonly RowId[];
-  /** The signature of the former key; null when that is lost. */
+  /** The signature of the former key; null when that key is lost. */
   readonly consent: Uint8Array | null;
 }
-/** The standby of a bolt, and the bolts that it stands by for. */
+/** The standby of a bolt, and the primaries whose standby it is. */
 export interface Pairing {
   readonly standby: BoltId | null;
   readonly primaries: readonly BoltId[];
 }
-/** Its author's side of its pairs; the last one counts. */
+/** Names its author's standby and primaries. Only an author's latest such row counts. */
 export interface NameStandby extends Pairing {
   readonly kind: "standby";
   /** The author runs in standalone mode, so there is no room for a third member. */
@@ -198,7 +201,7 @@ export const rowLimits = {
 /** The maximum number of members; further ones are orphaned until a member leaves or is removed. */
 export const memberLimit = 1_024;
 
-/** The number of pinned hostnames from which on no bolt writes a PIN for another one. Existing PINs count anyway. */
+/** Once this many hostnames are pinned, no bolt writes a PIN for another one. PINs that exist count regardless. */
 export const pinLimit = 1_024;
 
 /** Negative, zero or positive as `a` comes before, with or after `b` in (rank, row id) order. */

@@ -1,6 +1,6 @@
 /**
- * The version vector: the heads of a roster by author, small enough for one message. If there are more authors, it is
- * sent in ranges of author ids, one after the other (RO-12).
+ * The version vector summarizes a roster for a peer: it lists the heads (newest rows) of each author's log. If the
+ * authors do not fit into one message, it is sent in consecutive ranges of author ids (RO-12).
  */
 import type { BoltId, RowId } from "../kernel/id.ts";
 import { compareText, sorted } from "../kernel/collections.ts";
@@ -28,7 +28,7 @@ export interface VersionVector extends AuthorRange {
   readonly profiles: readonly { readonly author: BoltId; readonly stamp: string }[];
 }
 
-/** Limits of a vector. Of a log with more heads each message names others. */
+/** Limits of a vector. If a log has more heads than `headsPerAuthor`, each message carries a different selection. */
 export const vectorLimits = { bytes: 57_344, headsPerAuthor: 256 } as const;
 
 const headsEntryBytes = 40;
@@ -64,8 +64,8 @@ export function isInRange(author: BoltId, { after, upTo }: AuthorRange): boolean
 }
 
 /**
- * The counting heads of the author, at most `headsPerAuthor`. Which ones of more depends on `salt`, a number that
- * differs from exchange to exchange, so that in the end all have been sent.
+ * The author's counting heads, at most `headsPerAuthor` of them. If there are more, `salt` picks the selection. It
+ * differs from exchange to exchange, so that all heads are sent eventually.
  */
 export function countingHeads(roster: Roster, author: BoltId, salt: number = 0): readonly RowId[] {
   const all = roster.view().countingHeads.get(author) ?? [];
@@ -75,7 +75,7 @@ export function countingHeads(roster: Roster, author: BoltId, salt: number = 0):
   return heads.concat(all.slice(0, vectorLimits.headsPerAuthor - heads.length));
 }
 
-/** A salt from the heads that the other side sent, so that other heads get another selection in reply. */
+/** A salt derived from the heads that the peer sent, so that different heads get a different selection in reply. */
 export function saltOf(heads: readonly RowId[]): number {
   const [first = "0"] = heads;
   return parseInt(first.slice(0, 8), 16);

@@ -1,6 +1,7 @@
 /**
- * The roster view: members, invites, policies, pins and alarms, as a pure function of the set of rows. `walk.ts` and
- * `computed-view.ts` compute it.
+ * The types of the roster view: the members, invites, policies, pins and alarms that follow from a set of rows. A row
+ * counts when it has effect in the view; a removed bolt's later rows, for example, do not. `walk.ts` and
+ * `computed-view.ts` compute the view as a pure function of the set.
  */
 import type { BoltId, RowId } from "../kernel/id.ts";
 import type { Hostname } from "../pattern/hostname.ts";
@@ -18,7 +19,7 @@ export interface ClaimedPattern {
   readonly age: Age;
 }
 
-/** The standing of an admitted key. `orphaned`: over the limit of members. */
+/** Whether an admitted key is still a member. It is `orphaned` when it is over the limit of members. */
 export type Standing =
   | { readonly status: "member" }
   | { readonly status: "orphaned"; readonly why: "over-cap" }
@@ -40,7 +41,7 @@ export interface Member {
   readonly standing: Standing;
 }
 
-/** A key that no counting row admits. `row` of `why`: the REMOVE or the earlier ADMIT that is the reason, if any. */
+/** A key that no counting row admits. `why.row` is the REMOVE or the earlier ADMIT that caused this, if any. */
 export interface Orphan {
   readonly id: BoltId;
   readonly admit: RowId;
@@ -88,14 +89,14 @@ export type Alarm =
   | { readonly kind: "many-rows"; readonly rows: number };
 
 /**
- * Whether this is the roster of a standalone server. Its founder is its own recovery key, which is not so in a spanner
- * that others can join (GR-1).
+ * Whether this is the roster of a standalone server. Such a server is its own recovery key, which the founder of a
+ * spanner that others can join never is (GR-1).
  */
 export function isStandalone({ founder, recoveryKey }: Pick<RosterView, "founder" | "recoveryKey">): boolean {
   return founder !== null && isStandaloneGenesis(founder, recoveryKey);
 }
 
-/** The same, from the fields of GENESIS. */
+/** Like `isStandalone`, from the fields of GENESIS. */
 export function isStandaloneGenesis(founder: BoltId, recoveryKey: BoltId | null): boolean {
   return founder === recoveryKey;
 }
@@ -127,11 +128,11 @@ export interface PublishedPolicy {
 export interface RecoveryKey {
   /** GENESIS, or the RECOVERY that names it. */
   readonly since: RowId;
-  /** Heads of its log that count; null: all of it does. */
+  /** The heads up to which its log counts; null when the whole log counts. */
   readonly cut: readonly RowId[] | null;
   readonly replacedBy: RowId | null;
 }
-/** The oldest first. */
+/** All keys that have been the recovery key, oldest first. */
 export type RecoveryKeys = ReadonlyMap<BoltId, RecoveryKey>;
 
 export interface RosterView {
@@ -154,7 +155,7 @@ export interface RosterView {
   readonly alarms: readonly Alarm[];
   /** Bolts that count as dead, each with the TAKEOVERs that no RETURN has ended, in row order. */
   readonly fenced: ReadonlyMap<BoltId, readonly RowId[]>;
-  /** In row order: the last one is live, unless its bolt is not one whose policy the reader applies. */
+  /** In row order. The live policy is the last one whose author the reading bolt accepts policies from. */
   readonly policies: readonly PublishedPolicy[];
   /** Pinned hostnames, by the last counting PIN of each. */
   readonly pins: ReadonlyMap<Hostname, HostnamePin>;

@@ -1,6 +1,7 @@
 /**
- * Rows that came before rows they name. Their number is limited for each author and in all, so a peer that sends rows
- * without ancestors costs little memory and displaces only its own (RO-9). Dropped rows are fetched again.
+ * Keeps rows that arrived before the rows that they name. Their number is limited for each author and in total, so a
+ * peer that sends rows without ancestors costs little memory and displaces only its own rows (RO-9). A dropped row is
+ * fetched again later.
  */
 import type { BoltId, RowId } from "../kernel/id.ts";
 import { compareText, sorted } from "../kernel/collections.ts";
@@ -28,7 +29,10 @@ export class WaitingRows {
     return this.#rows.has(id);
   }
 
-  /** Keeps a row until `missing` ones come. Over a limit, drops the oldest of this author or of the one with most. */
+  /**
+   * Keeps a row until the `missing` rows arrive. At the author's limit this drops that author's oldest row; at the
+   * total limit, the oldest row of the author with the most.
+   */
   add(row: SignedRow, missing: readonly RowId[]): void {
     const { id, origin } = row.message;
     const own = this.#byAuthor.get(origin) ?? new Set<RowId>();
@@ -36,6 +40,7 @@ export class WaitingRows {
     if (own.size >= waitingLimits.perAuthor) this.#dropOldest(origin);
     else if (this.#rows.size >= waitingLimits.total) this.#dropOldest(this.#authorWithMost());
     own.add(id);
+    // Dropping the author's only row removes its set from the map.
     this.#byAuthor.set(origin, own);
     this.#rows.set(id, { row, missing });
     for (const name of missing) {

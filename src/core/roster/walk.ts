@@ -1,7 +1,8 @@
 /**
- * Finds out who the members of a spanner are, and which rows of each count, from the set of rows alone. But rows judge
- * each other: a REMOVE may exclude the ADMIT of another member, or another REMOVE. So the older member prevails: keys
- * are admitted one by one, and each is judged only by the keys admitted before it.
+ * The walk finds out who the members of a spanner are, and which of their rows count (have effect), from the set of
+ * rows alone. Rows depend on each other: a REMOVE keeps its target's log only up to a cut, and so may exclude an ADMIT
+ * or another REMOVE. The older member prevails: keys are admitted one by one, and each is judged only by the keys
+ * admitted before it.
  *
  *   1. Admit the founder, the author of GENESIS.
  *   2. Find the REMOVEs of the admitted key that count: those by older keys and by the recovery key. Together with its
@@ -9,7 +10,8 @@
  *   3. Add the ADMITs among these rows to the candidates.
  *   4. Admit the successor named by its LEAVE, else the first candidate in row order, and go on with step 2.
  *
- * One pass is enough, for older keys are settled when a key is judged. Carries VI-1 to VI-9 (docs/rules/VIEW.md).
+ * One pass is enough, because all older keys are settled when a key is judged. Carries VI-1 to VI-9
+ * (docs/rules/VIEW.md).
  */
 import { required } from "../kernel/assert.ts";
 import type { BoltId, RowId } from "../kernel/id.ts";
@@ -72,7 +74,7 @@ export function appendMember(result: WalkResult, { message }: SignedRow, admit: 
   return { ...result, admitted: new Map(result.admitted).set(admit.key, { member, removes: [], leave: null }) };
 }
 
-/** Keys over the limit count too, for they become members once there is room. */
+/** Keys over the limit count too, because they become members once there is room. */
 function countsTowardLimit({ status }: Standing): boolean {
   return status === "member" || status === "orphaned";
 }
@@ -94,13 +96,13 @@ export function ownRowCounts(id: RowId, author: AdmittedMember, index: RowIndex)
   return author.leave === null || !index.isAncestorByPrev(author.leave.message.id, id);
 }
 
-/** Whether this is a row of a recovery key, from before that was replaced. */
+/** Whether this row was written by a recovery key and, if that key was replaced, lies within its cut. */
 export function recoveryRowCounts({ message }: SignedRow, keys: RecoveryKeys, index: RowIndex): boolean {
   const cut = keys.get(message.origin)?.cut;
   return cut === null || (cut !== undefined && isWithinHeads(message.id, cut, index));
 }
 
-/** Whether the MINT of this ADMIT allows its author to write it. Whether the two rows count is another question. */
+/** Whether the invite (MINT) of this ADMIT allows its author to write it. Does not check whether either row counts. */
 export function isAuthorized({ message }: SignedRow, admit: Admit, index: RowIndex): boolean {
   const mint = index.get(admit.mint)?.message;
   if (mint?.body.kind !== "mint" || mint.body.tokenKey !== admit.tokenKey) return false;
@@ -175,7 +177,7 @@ class Walk {
     );
   }
 
-  /** REMOVEs of the key by older keys and by the recovery key, themselves counting, in row order. */
+  /** The counting REMOVEs of this key, in row order. Only older keys and the recovery key can remove it. */
   #countingRemovesOf(key: BoltId): CountingRemove[] {
     return this.#index.removesOf(key).flatMap((row) => {
       const { origin, id, body } = row.message;
@@ -201,7 +203,10 @@ class Walk {
     return standingAfter(this.#memberCount++);
   }
 
-  /** Adds the ADMITs among these rows to the candidates; of two by one bearer invite only the first in row order. */
+  /**
+   * Adds the ADMITs among these rows to the candidates. If two use one bearer invite for different keys, only the first
+   * in row order is added.
+   */
   #addCandidates(counting: readonly SignedRow[]): void {
     const admitByMint = new Map<RowId, SignedRow>();
     for (const row of counting) {
@@ -215,7 +220,7 @@ class Walk {
   }
 }
 
-/** ADMITs by admitted keys, the first in row order first: a binary heap. */
+/** A binary heap of the ADMITs that admitted keys have written; `next` returns the first in row order. */
 class Candidates {
   readonly #heap: SignedRow[] = [];
 

@@ -165,7 +165,7 @@ test("BO-15 an operator's word that the clock is right is on disk at once, and n
   const effects = bolt.step({ type: "wall", wallMs: 2_000_000, isTrusted: true }, micros(2));
   expect(bolt.wallMs(micros(2))).toBe(2_000_000);
   const writes = [{ type: "setting", name: "wall-floor", value: "2000000" }];
-  const detail = "1970-01-01T00:33:20Z counts from now on, by an operator's order; 1970-01-01T01:23:20Z did";
+  const detail = "an operator confirmed the time 1970-01-01T00:33:20Z, which replaces 1970-01-01T01:23:20Z";
   expect(effects).toMatchObject([
     { type: "store", writes },
     { type: "note", note: { what: "clock-trusted", detail } },

@@ -28,28 +28,28 @@ test("PA-3 literal ends are known, single brackets count as literals", () => {
 });
 
 test.each([
-  ["", "A pattern is empty."],
+  ["", "A pattern must not be empty."],
   ["a".repeat(254), "A pattern has at most 253 characters; this one has 254."],
-  ["web_1", 'At character 4: "_" is no character of hostnames and no wildcard (* ? [a-z]).'],
-  ["web\n", "At character 4: U+000A is no character of hostnames and no wildcard (* ? [a-z])."],
+  ["web_1", 'At character 4: "_" is neither a hostname character nor a wildcard (* ? [a-z]).'],
+  ["web\n", "At character 4: U+000A is neither a hostname character nor a wildcard (* ? [a-z])."],
   [
     "b\u00fccher",
-    "At character 2: U+00FC is no character of hostnames and no wildcard (* ? [a-z]); " +
+    "At character 2: U+00FC is neither a hostname character nor a wildcard (* ? [a-z]); " +
       "write international names in their xn-- form.",
   ],
-  ["{a,b}", 'At character 1: "{" is no character of hostnames and no wildcard (* ? [a-z]).'],
-  ["a]b", 'At character 2: "]" closes nothing.'],
+  ["{a,b}", 'At character 1: "{" is neither a hostname character nor a wildcard (* ? [a-z]).'],
+  ["a]b", 'At character 2: "]" has no opening "[".'],
   ["a[bc", 'At character 2: "[" is never closed.'],
   ["a[]b", "At character 2: the brackets are empty."],
   ["a[!b]", "At character 3: brackets cannot exclude; list the characters that match."],
   ["a[^b]", "At character 3: brackets cannot exclude; list the characters that match."],
-  ["[a*]", 'At character 3: "*" is no character of hostnames.'],
-  ["[[a]]", 'At character 2: "[" is no character of hostnames.'],
-  ["[a-*]", 'At character 4: "*" is no character of hostnames.'],
-  ["[a-9]", "At character 2: a range goes from letter to letter or digit to digit."],
-  ["[.-9]", "At character 2: a range goes from letter to letter or digit to digit."],
-  ["[9-0]", "At character 2: a range goes upwards."],
-  ["[a-c-e]", "At character 5: a hyphen between brackets stands first or last, or between the ends of a range."],
+  ["[a*]", 'At character 3: "*" is not a hostname character.'],
+  ["[[a]]", 'At character 2: "[" is not a hostname character.'],
+  ["[a-*]", 'At character 4: "*" is not a hostname character.'],
+  ["[a-9]", "At character 2: a range must join two letters or two digits."],
+  ["[.-9]", "At character 2: a range must join two letters or two digits."],
+  ["[9-0]", "At character 2: a range must be in ascending order."],
+  ["[a-c-e]", "At character 5: a hyphen in brackets must be first, last, or between the ends of a range."],
 ])("PA-4 %j is refused with its position", (text, message) => {
   expect(parsePattern(text)).toMatchObject({ ok: false, refusal: { code: "PATTERN_INVALID", message, value: text } });
 });

@@ -22,13 +22,13 @@ test("PA-1 valid hostnames are taken as they are, lowered", () => {
 });
 
 test.each([
-  ["", "A hostname is empty."],
+  ["", "A hostname must not be empty."],
   [`${name253}c`, "A hostname has at most 253 characters; this one has 254."],
   [`${label63}a.com`, "A part between dots has at most 63 characters; the one that begins at character 1 has 64."],
   [`x.${label63}a`, "A part between dots has at most 63 characters; the one that begins at character 3 has 64."],
-  ["web1.example.com.", "A hostname ends without a dot."],
-  [".", "A hostname begins without a dot."],
-  [".example.com", "A hostname begins without a dot."],
+  ["web1.example.com.", "A hostname must not end with a dot."],
+  [".", "A hostname must not begin with a dot."],
+  [".example.com", "A hostname must not begin with a dot."],
   ["web1..example.com", "Characters 5 and 6 are two dots in a row."],
   ["-web1", "Character 1 is a hyphen at the beginning of a part between dots."],
   ["a.-b.c", "Character 3 is a hyphen at the beginning of a part between dots."],

@@ -55,7 +55,7 @@ test("CL-29 an order takes whole labels, and none while envoys are unknown", asy
 test("CL-29 the runs of a misspelled name are refused, not empty", async () => {
   expect((await runAt("runs list --envoy web1", fleet())).code).toBe(0);
   expect((await runAt("runs list --envoy wbe1", fleet())).err).toMatch(/^ENVOY_UNKNOWN/u);
-  expect((await runAt("runs list --envoy web1.east.test.", fleet())).err).toContain("ends without a dot");
+  expect((await runAt("runs list --envoy web1.east.test.", fleet())).err).toContain("must not end with a dot");
 });
 
 test("CL-8 envoys are completed as arguments and as values, and a path is left to the shell", async () => {
