@@ -1,7 +1,8 @@
 /**
  * Writes the journal of a bolt, its audit log of operators' orders and of events (JO-1 to JO-5). All commits and
  * answers pass through here, so no room can forget an entry. An order's entry is written in the commit that carries the
- * order out. If there is no such commit, or the order fails after it, the answer waits for a separate entry.
+ * order out, whose continuation names the order's call in `forCall`. If there is no such commit, or the order fails
+ * after it, the answer waits for a separate entry.
  */
 import { encodeEnrollmentToken } from "../fleet-model/statement.ts";
 import { clonePlain, extended } from "../kernel/collections.ts";

@@ -54,7 +54,7 @@ export interface MoveReport {
   readonly began?: number;
   /** The targets of the envoys that have yet to move, by reason. */
   readonly plan: readonly { readonly to: BoltId; readonly reason: MoveReason; readonly envoys: number }[];
-  /** At most 100 envoys: first those whose hand-over was refused, with the code, then those that have not arrived. */
+  /** Envoys whose hand-over was refused, with the code, then those with `notArrived`; at most 100. */
   readonly stragglers: readonly { readonly envoy: EnvoyId; readonly hostname: Hostname; readonly why: string }[];
 }
 
