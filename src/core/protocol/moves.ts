@@ -1,4 +1,4 @@
-/** Requests and answers about which bolt serves which envoy: drains, rebalances, pins, routes and removals. */
+/** The placement of envoys: drains, rebalances, pins, routes and removals. */
 import type { Placement } from "../fleet-model/placement.ts";
 import type { Misplaced, PlacedBy, TakeOutKind } from "../fleet-model/record.ts";
 import type { BoltId, EnvoyId, RowId } from "../kernel/id.ts";
