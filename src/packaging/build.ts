@@ -1,4 +1,4 @@
-/** What all steps of making a release share: its facts, other programs, files and archives. */
+/** What all steps of making a release share: the facts of the build, and helpers for tools, files and archives. */
 import { spawnSync } from "node:child_process";
 import {
   chmodSync,
@@ -15,10 +15,10 @@ import { Refused } from "../adapters/os/refused.ts";
 
 export interface Build {
   readonly checkout: string;
-  /** The built programs. */
+  /** The folder of the built programs. */
   readonly run: string;
   readonly version: string;
-  /** Of the commit. All files get it, so that one commit gives the same bytes. */
+  /** The time of the commit. All files get it, so that one commit gives the same bytes. */
   readonly time: Date;
   /** Downloads, kept for later builds. */
   readonly cache: string;
@@ -31,7 +31,7 @@ export interface Build {
 /** Processors as Debian and images name them. */
 export const architectures = { x64: "amd64", arm64: "arm64" } as const;
 
-/** Where each program begins, below the built programs. */
+/** The folder of each program's main.js, below `Build.run`. */
 export const programFolders = {
   vigo: "src/programs/agent",
   vigocli: "src/programs/cli",
@@ -45,7 +45,7 @@ export function buildFailed(message: string, next: string): Refused {
   return new Refused({ code: "BUILD_FAILED", message, next });
 }
 
-/** What a program prints. Throws `Refused` BUILD_FAILED with its last words. */
+/** Runs a tool and returns its output. Throws `Refused` BUILD_FAILED with the beginning of its error output. */
 export function runTool([program = "", ...words]: readonly string[], cwd?: string, next?: string): string {
   const { status, stdout, stderr, error } = spawnSync(program, words, { cwd, encoding: "utf8", maxBuffer: 2 ** 26 });
   if (status === 0) return stdout;
@@ -59,12 +59,12 @@ export function put(path: string, content: string | Uint8Array, mode = 0o644): v
   chmodSync(path, mode);
 }
 
-/** A file beside these sources. */
+/** The text of a file in src/packaging. */
 export function sourceText({ checkout }: Build, path: string): string {
   return readFileSync(join(checkout, "src", "packaging", path), "utf8");
 }
 
-/** A folder that is filled once. It gets its name when it is whole. */
+/** Fills a folder unless it exists, and returns its path. The folder gets its name only when it is complete. */
 export function cached(path: string, fill: (folder: string) => void): string {
   if (existsSync(path)) return path;
   mkdirSync(dirname(path), { recursive: true });

@@ -1,10 +1,10 @@
-/** Completion of commands and options, made of the help of a program that has none of its own (PK-8). */
+/** Makes shell completion from a program's help, for programs without a `completion` command of their own (PK-8). */
 import type { Help } from "./help-tree.ts";
 
 export type Shell = "bash" | "zsh" | "fish";
 
 export function completionScript(shell: Shell, program: string, tree: readonly Help[]): string {
-  // The longest command that begins the line counts, so those below a command come first.
+  // The first matching case wins, so subcommands come before their parents.
   const cases = tree.toReversed().map(({ words, commands, options }) => ({
     begins: words.map((word) => `${word} `).join(""),
     offers: [...commands, ...options].join(" "),

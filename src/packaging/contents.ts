@@ -1,4 +1,4 @@
-/** What is inside a release: its licenses, its bill of materials (CycloneDX), and the checksums of its files. */
+/** Writes the files that describe a release: its licenses, its bill of materials (CycloneDX), and its checksums. */
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
@@ -20,7 +20,7 @@ export function makeLicenses(build: Build): void {
   put(join(build.out, "LICENSES"), `${libraries}\n${"-".repeat(80)}\n\nNode.js ${nodeVersion}\n\n${node}`);
 }
 
-/** `debianPackages`: paths of those in the images. */
+/** `debianPackages` are the paths of the Debian packages in the images. */
 export function makeSbom(build: Build, debianPackages: readonly string[]): void {
   const { version, time } = build;
   const node = {
@@ -53,7 +53,7 @@ export function makeChecksums({ out }: Build): void {
   put(join(out, "SHA256SUMS"), runTool(["sha256sum", ...readdirSync(out).sort()], out));
 }
 
-/** Those that the bundlers joined in; the lockfile also has compilers and test tools. */
+/** The libraries that are bundled into the programs; the lockfile also lists compilers and test tools. */
 function librariesOf({ checkout, run }: Build): { readonly purl: string }[] {
   const lock = readFileSync(join(checkout, "package-lock.json"), "utf8");
   const joined = readFileSync(join(run, "LIBRARIES"), "utf8").split("\n");
@@ -72,7 +72,7 @@ function librariesOf({ checkout, run }: Build): { readonly purl: string }[] {
     });
 }
 
-/** The system that the packages are of, and they. Without the former, scanners pass over the latter. */
+/** The operating system, followed by its packages. Scanners ignore packages whose system is not listed. */
 function debianComponents(files: readonly string[]): Component[] {
   const base = files.find((file) => basename(file).startsWith("base-files_"));
   if (base === undefined) return [];

@@ -1,4 +1,4 @@
-/** The Debian packages `vigosrv` and `vigo`. What they do on a machine is in the scripts below `debian`. */
+/** Makes the Debian packages `vigosrv` and `vigo`. Their installation scripts are in the folder `debian`. */
 import { cpSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
@@ -12,7 +12,7 @@ import { putServer, serverPrograms } from "./server-tree.ts";
 
 type Package = "vigosrv" | "vigo";
 
-/** What is the same for all processors; before the packages are made. */
+/** Writes the files that are the same for all processors. It must run before the packages are made. */
 export async function preparePackages(build: Build): Promise<void> {
   const server = sharedFolder(build, "vigosrv");
   const agent = sharedFolder(build, "vigo");

@@ -1,18 +1,18 @@
-/** The help of a program and of all its commands, as it prints them. */
+/** Collects the help of a program and of all its commands, for man pages and completion. */
 import { join } from "node:path";
 import { processHost } from "../programs/cli/host.ts";
 import { runCli } from "../programs/cli/program.ts";
 import { programFolders, runTool, type Program } from "./build.ts";
 
 export interface Help {
-  /** After the name of the program. */
+  /** The words of the command after the name of the program. */
   readonly words: readonly string[];
   readonly text: string;
   readonly commands: readonly string[];
   readonly options: readonly string[];
 }
 
-/** The program's own comes first, and each command before those below it. */
+/** The program's own help comes first, and each command comes before its subcommands. */
 export async function helpTree(run: string, program: Program, words: readonly string[] = []): Promise<Help[]> {
   const text = await helpText(run, program, [...words, "--help"]);
   const listed = /^Commands:\n((?: .*\n)+)/mu.exec(text)?.[1] ?? "";
@@ -25,7 +25,7 @@ export async function helpTree(run: string, program: Program, words: readonly st
 async function helpText(run: string, program: Program, words: readonly string[]): Promise<string> {
   const main = join(run, programFolders[program], "main.js");
   if (program !== "vigocli") return runTool([process.execPath, main, ...words]);
-  // It has too many commands to start a process for each.
+  // vigocli has too many commands to start a process for each.
   let text = "";
   await runCli(words, { ...processHost, out: (more) => void (text += more) });
   return text;

@@ -11,7 +11,10 @@ const user = 1530;
 /** A new volume gets the owner of the folder that it is first mounted on. */
 const volumes = ["srv/bolt1", "srv/bolt2", "srv/bolt3", "srv/vigo"];
 
-/** Paths of the Debian packages in the image, from this machine's sources of apt, whose state is left alone. */
+/**
+ * Downloads the Debian packages of the image and returns their paths. It uses this machine's apt sources, and leaves
+ * the state of apt alone.
+ */
 export function basePackages({ cache }: Build, processor: Processor): string[] {
   const architecture = architectures[processor];
   const folder = cached(join(cache, `debian-${architecture}`), (into) => {
@@ -32,7 +35,7 @@ export function basePackages({ cache }: Build, processor: Processor): string[] {
       runTool(["apt-get", "-qq", ...settings.flatMap((one) => ["-o", one]), ...words], into, withoutInternet);
     apt("update");
     apt("download", "base-files", "busybox", "libc6", "libgcc-s1", "libstdc++6");
-    // It has the licenses of the last two.
+    // The package gcc-N-base has the licenses of libgcc and libstdc++.
     const gcc = readdirSync(into).find((name) => name.startsWith("libgcc")) ?? "";
     apt("download", `${runTool(["dpkg-deb", "--field", gcc, "Source"], into).split(/\s/u)[0] ?? ""}-base`);
     rmSync(state, { recursive: true });
@@ -40,7 +43,7 @@ export function basePackages({ cache }: Build, processor: Processor): string[] {
   return readdirSync(folder).map((name) => join(folder, name));
 }
 
-/** A tag cannot have a plus. */
+/** An image tag cannot contain a plus sign. */
 function tagOf({ version }: Build): string {
   return version.replace("+", "-");
 }
@@ -58,7 +61,7 @@ export function makeImage(build: Build, processor: Processor): void {
   putServer(build, processor, root);
   runTar(build, root, ["--mode=a+rX,go-w", "-cf", layer, "etc", "usr", "var", "bin", "lib", "lib64"]);
   runTar(build, root, ["--mode=1777", "-rf", layer, "tmp"]);
-  // Whoever owns a mounted folder has to get through /srv.
+  // The owner of a mounted folder, whoever that is, must be able to pass through /srv.
   runTar(build, root, ["--mode=0755", "--no-recursion", "-rf", layer, "srv"]);
   runTar(build, root, ["--mode=0700", "-rf", layer, ...volumes], user);
   const image = ["--image", `layout:${tagOf(build)}`];
@@ -96,7 +99,7 @@ function putBase(build: Build, processor: Processor, root: string): void {
   }
   for (const file of basePackages(build, processor)) {
     runTool(["sh", "-c", 'dpkg-deb --fsys-tarfile "$0" | tar -x --keep-directory-symlink', file], root);
-    // Where scanners look in an image without dpkg.
+    // Scanners look for this file in an image without dpkg.
     const name = runTool(["dpkg-deb", "--field", file, "Package"]).trim();
     put(join(root, "var/lib/dpkg/status.d", name), runTool(["dpkg-deb", "--field", file]));
   }

@@ -20,7 +20,7 @@ const flags = new Command("npm run release --")
   .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : 2))
   .parse()
   .opts<Omit<ReleaseOptions, "checkout" | "run" | "onStep">>();
-/** npm runs scripts in the checkout, and tells where they were typed. */
+/** npm runs scripts in the checkout, and passes the folder where the command was typed in INIT_CWD. */
 const typedIn = process.env["INIT_CWD"] ?? ".";
 const out = resolve(typedIn, flags.out);
 

@@ -24,7 +24,7 @@ function paragraphsOf(text: string): string[] {
   return text.trim().split(/\n{2,}/u);
 }
 
-/** Lists are set anew for the reader's width; what is laid out with spaces stays as it is. */
+/** Lists are reflowed for the reader's width; text that is laid out with spaces stays as it is. */
 function paragraph(text: string): string {
   const [title = "", ...items] = text.split(/\n {2}(?=\S)/u);
   if (!["Options:", "Arguments:", "Commands:"].includes(title)) {
@@ -37,7 +37,7 @@ function paragraph(text: string): string {
   return [`.PP\n${title}`, ...entries].join("\n");
 }
 
-/** So that it stays text, and examples can be pasted. */
+/** Escapes text for roff, so that nothing is read as markup and examples can be pasted. */
 function escaped(text: string): string {
   const signs: Record<string, string> = { "\\": "\\e", "'": "\\(aq", "`": "\\(ga", "~": "\\(ti", "-": "\\-" };
   return text.replace(/[\\'`~-]/gu, (sign) => signs[sign] ?? sign).replace(/^\./gmu, "\\&.");

@@ -28,7 +28,7 @@ const pins = {
 
 export const withoutInternet = "name a mirror, or bring the folder of --cache from a machine that has internet";
 
-/** The folder of its files. */
+/** Downloads a package unless it is cached, checks its hash, and returns the folder of its files. */
 export function pinned(cache: string, name: keyof typeof pins): string {
   const { version, files, sha512 } = pins[name];
   return cached(join(cache, `${name}-${version}`), (folder) => {

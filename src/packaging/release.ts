@@ -10,7 +10,7 @@ import { basePackages, makeCompose, makeImage } from "./image.ts";
 import { pinned } from "./pinned.ts";
 import { makeSingleFile } from "./single-file.ts";
 
-/** What can be left out. The agents cannot: servers carry them. */
+/** The parts that can be left out. The agents are always built, because servers carry them. */
 export const parts = ["vigocli", "deb", "image", "npm"] as const;
 
 export interface ReleaseOptions extends Pick<Build, "checkout" | "run" | "cache" | "out" | "quick"> {
@@ -27,7 +27,7 @@ export async function makeRelease(options: ReleaseOptions): Promise<void> {
   mkdirSync(dirname(options.out), { recursive: true });
   const work = mkdtempSync(`${options.out}.new-`);
   try {
-    // A copy, because a checkout builds its programs anew whenever a source changes.
+    // The programs are copied, because a checkout builds them anew whenever a source changes.
     const run = join(work, "run");
     const out = join(work, "out");
     cpSync(options.run, run, { recursive: true });
@@ -50,7 +50,7 @@ async function makeFiles(build: Build & ReleaseOptions): Promise<void> {
       make(processor);
     }
   };
-  // First, so that a machine without internet learns it at once.
+  // Downloads come first, so that a machine without internet fails at once.
   onStep(`downloads that are not in ${build.cache}`);
   pinned(build.cache, "postject");
   for (const processor of processors) pinned(build.cache, `node-linux-${processor}`);
@@ -83,7 +83,8 @@ function requireReplaceable(out: string): void {
   const isRelease = names.includes("SHA256SUMS") && names.includes("sbom.cdx.json");
   const listed = isRelease ? ["SHA256SUMS", ...readFileSync(join(out, "SHA256SUMS"), "utf8").split(/\s+/u)] : [];
   const other = names.find((name) => !listed.includes(name));
-  if (other !== undefined) throw buildFailed(`${out} holds ${other}, which is of no release.`, "name another --out");
+  if (other !== undefined)
+    throw buildFailed(`${out} holds ${other}, which belongs to no release.`, "name another --out");
 }
 
 /** Sources without git have no time in their version. */

@@ -1,4 +1,4 @@
-/** The programs of a server below /usr, with their Node and the agents, for the package and the image. */
+/** Lays out the programs of a server below /usr, with their Node and the agents, for the package and the image. */
 import { cpSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { agentFileName, agentKinds, type Processor } from "../programs/admin-api/bootstrap/agent-files.ts";
@@ -8,10 +8,10 @@ import { pinned } from "./pinned.ts";
 export const serverPrograms: readonly Program[] = ["vigosrv", "vigocli", "vigolicense", "vigosim"];
 
 const home = "/usr/lib/vigosrv";
-/** Two folders down, as in a checkout: the programs find `scenarios` from there. */
+/** The programs lie two folders down, as in a checkout, because they find `scenarios` from there. */
 const run = `${home}/build/run`;
 
-/** The agents' files have to be made before. */
+/** The agents' files must already be in `build.out`. */
 export function putServer(build: Build, processor: Processor, root: string): void {
   const filter = (path: string): boolean => !path.endsWith(".cjs.cache");
   cpSync(build.run, join(root, run), { recursive: true, filter });

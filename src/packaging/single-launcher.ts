@@ -1,4 +1,4 @@
-/** Where a single file begins: runs the script of vigo or vigocli that it carries. */
+/** The entry point of a single executable: it runs the script of vigo or vigocli that is embedded in it. */
 import { getAsset } from "node:sea";
 import { pathToFileURL } from "node:url";
 import { runInThisContext } from "node:vm";

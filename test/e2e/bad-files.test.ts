@@ -25,7 +25,7 @@ const badYaml: Readonly<Record<string, readonly [text: string | Uint8Array, comp
   "a prototype": ["__proto__: {a: 1}\nconstructor: {b: 2}\n", "__proto__: This key is not allowed"],
   "a tag": ["server: !!js/function 'process.exit(0)'\n", "Tags (!name) are not supported"],
   "no number": ["server: {a: .nan, b: 1e400}\n", "finite"],
-  twice: ["server: {}\nserver: {}\n", "stands here twice"],
+  twice: ["server: {}\nserver: {}\n", "appears twice"],
   noise: [Uint8Array.from({ length: 5_000 }, (_, at) => (at * 97 + 13) % 256), "control character"],
   "another encoding": [new Uint8Array(Uint32Array.from(Buffer.from("server: {}\n")).buffer), "not text in UTF-8"],
   steering: ["server: {a: \u001b[2J}\n", "control character"],

@@ -27,7 +27,7 @@ const manifestSchema = z.object({
   createdMs: z.number().int().min(0).max(8e15),
   /** Null: standalone. */
   spannerId: z.string().nullable(),
-  /** Where others reached its API. */
+  /** The address at which others reached the server's API. */
   url: z.url({ protocol: /^https$/u }),
   /** The owner of the data directory, by name if it has one. */
   user: z.string(),
@@ -37,7 +37,7 @@ const manifestSchema = z.object({
 export type Manifest = z.infer<typeof manifestSchema>;
 
 const entrySchema = z.object({
-  /** `omitted`: a link, a device or something unreadable stood there. */
+  /** `omitted` marks a path that held a link, a device or something unreadable. */
   type: z.enum(["folder", "file", "omitted"]),
   path: z.string().refine((path) => {
     const names = path.split("/");
@@ -47,7 +47,7 @@ const entrySchema = z.object({
 });
 export type Entry = z.infer<typeof entrySchema> & { readonly content?: Bytes };
 
-/** A folder comes before what is in it. */
+/** A folder must come before the entries in it. */
 export async function* writeArchive(manifest: Manifest, entries: Iterable<Entry>): AsyncGenerator<Uint8Array> {
   const json = (value: object): Buffer => frameOf(Buffer.from(JSON.stringify(value)));
   yield json(manifest);
@@ -61,9 +61,9 @@ export async function* writeArchive(manifest: Manifest, entries: Iterable<Entry>
 
 export interface Contents {
   readonly files: number;
-  /** Of the files, uncompressed. */
+  /** The total size of the files, uncompressed. */
   readonly bytes: number;
-  /** Their paths, the first 100. */
+  /** The paths of the first 100 omitted entries. */
   readonly omitted: readonly string[];
 }
 
@@ -71,7 +71,7 @@ const omittedMax = 100;
 
 export interface Archive {
   readonly manifest: Manifest;
-  /** Reads the rest, once. What `visit` leaves of a content is skipped. */
+  /** Reads the entries; it can be called once. Content that `visit` does not read is skipped. */
   readonly read: (visit?: (entry: Required<Entry>) => Promise<void>) => Promise<Contents>;
 }
 

@@ -1,4 +1,4 @@
-/** What goes into a backup: all that a server cannot make again (BK-1). */
+/** Collects the contents of a backup: everything that a server cannot make again (BK-1). */
 import { closeSync, existsSync, lstatSync, openSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { softwareVersion } from "../../core/kernel/software-version.ts";
@@ -12,10 +12,10 @@ import { Refused, storageRefusal, systemCode } from "../os/refused.ts";
 import { parts, tlsNames, writeArchive, type Entry, type Manifest } from "./archive.ts";
 
 const configBytes = 1_048_576;
-/** Of `db/`; the rest there is temporary. */
+/** The paths in `db/` that are backed up; the rest there is temporary. */
 const ofDatabase = /^db(?:\/vigo\.db(?:-wal)?|\/files(?:\/[0-9a-f]{64})?)?$/u;
 
-/** The archive of a server. `databaseFolder` stands for `db/`; nobody may write in it. Throws `Refused`. */
+/** The archive of a server. `databaseFolder` is read as `db/`, and must not change meanwhile. Throws `Refused`. */
 export function collect(config: ServerConfig, databaseFolder: string, nowMs: number): AsyncGenerator<Uint8Array> {
   function* entries(): Generator<Entry, void> {
     for (const part of parts) {
@@ -73,7 +73,7 @@ function* entriesAt(root: string, part: string, below: string): Generator<Entry,
     for (const name of names) yield* entriesAt(root, part, join(below, name));
   } catch (caught) {
     const code = systemCode(caught);
-    // People write in stacks/ as themselves, and what is published is in the database too.
+    // Operators write in stacks/ under their own accounts, and what is published is in the database too.
     if (caught instanceof NotPlain || (part === "stacks" && code === "EACCES"))
       yield { type: "omitted", path, mode: 0 };
     else if (code !== "ENOENT") throw caught instanceof Refused ? caught : storageRefusal(source, caught);

@@ -1,4 +1,4 @@
-/** Whether the database of a server that is not running would open, and the ways back from one that is damaged. */
+/** Checks whether the database of a stopped server would open, and words the ways to recover a damaged one. */
 import { constants, existsSync, mkdirSync, rmSync } from "node:fs";
 import { copyFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -12,9 +12,9 @@ import { secretFolderMode } from "../os/files.ts";
 import { openSqliteStore } from "../sqlite/store.ts";
 
 /**
- * What a start would load from this `db/`. It opens a copy in `scratch`, a folder that it makes and removes: opening
- * brings a database to this version's layout, and it may be that of an older server. Rejects with `StoreRefused`, or
- * the system's error.
+ * Returns the state that a start would load from this `db/`. Opening upgrades a database's layout, and this one may
+ * belong to an older server, so a copy is opened in `scratch`, a folder that is made and removed here. Rejects with
+ * `StoreRefused`, or the system's error.
  */
 export async function loadCopyOf(folder: string, scratch: string): Promise<SavedState> {
   mkdirSync(scratch, { mode: secretFolderMode });
@@ -36,7 +36,7 @@ export function hasStandby({ dataDir, peers }: ServerConfig): boolean {
   return peers.standby !== null && existsSync(join(dataDir, "bolt", "standby.json"));
 }
 
-/** A refusal of this server's own database, with each way back that it has; other refusals stay as they are. */
+/** Adds to DATABASE_DAMAGED the ways to recover that this server has. Other refusals are returned unchanged. */
 export function withWaysBack(refusal: Refusal, config: ServerConfig): Refusal {
   const { dataDir, mode, peers } = config;
   if (refusal.code !== "DATABASE_DAMAGED") return refusal;

@@ -4,7 +4,7 @@
  *   "vigo-backup-1\n" | salt (16) | empty part | parts of the gzip stream ... | empty part
  *
  * The key is scrypt of passphrase and salt. Each part is a frame of AES-256-GCM that is bound to its number, so none
- * can be changed, moved or left out. The first tells a wrong passphrase from damage.
+ * can be changed, moved or left out. The empty first part distinguishes a wrong passphrase from damage.
  */
 import { randomBytes, scrypt } from "node:crypto";
 import { pipeline, type Duplex } from "node:stream";
@@ -16,13 +16,13 @@ import { damaged, frameOf, FrameReader, type Bytes } from "./frames.ts";
 const family = "vigo-backup-";
 const magic = `${family}1\n`;
 const saltBytes = 16;
-/** 64 MiB, twice. */
+/** scrypt makes two passes over 64 MiB. */
 const cost = { N: 65_536, r: 8, p: 2, maxmem: 134_217_728 };
 const chunkSize = 262_144;
 
 export class Passphrase {
   readonly #text: string;
-  /** A new backup is read back, under the same salt. */
+  /** The last key is kept, because a new backup is read back under the same salt and scrypt is slow. */
   #last: { readonly salt: Buffer; readonly key: Promise<Buffer> } | undefined;
 
   constructor(text: string) {
@@ -75,7 +75,7 @@ export class Passphrase {
   }
 }
 
-/** An error of either reaches the reader of the result. */
+/** Pipes `source` through `transform`. An error of either reaches the reader of the result. */
 function through(source: Bytes, transform: Duplex): Bytes {
   return pipeline(source, transform, () => undefined);
 }

@@ -1,4 +1,7 @@
-/** Frames in a stream of bytes: four bytes of length, big-endian, then so many bytes. Both layers use them. */
+/**
+ * Frames in a stream of bytes: four bytes of length, big-endian, then that many bytes. Both layers of a backup
+ * (archive.ts and encryption.ts) use them.
+ */
 import { Refused } from "../os/refused.ts";
 
 export type Bytes = AsyncIterable<Uint8Array>;
@@ -24,7 +27,7 @@ export class FrameReader {
     this.#source = source[Symbol.asyncIterator]();
   }
 
-  /** So many bytes; fewer only at the end. */
+  /** Reads `count` bytes, or fewer at the end of the stream. */
   async take(count: number): Promise<Buffer> {
     const parts: Uint8Array[] = [this.#held];
     for (let length = this.#held.length; length < count;) {

@@ -10,7 +10,7 @@ import { makeFolder, openFileMode, removeFile, saveFile, secretFolderMode, syncF
 import { Refused } from "../os/refused.ts";
 import { parts } from "./archive.ts";
 
-/** Not in a backup, but about the state that it replaces. */
+/** These files are not in a backup, but describe the state that it replaces, so they are set aside too. */
 const derived = /^(?:\.live.*|last-seen\.json|retiring|clock-trusted)$/u;
 
 const markOf = (dataDir: string): string => join(dataDir, "restoring");
@@ -33,7 +33,10 @@ export function namesInUse(dataDir: string): string[] {
   return names.filter((name) => (parts.includes(name) || derived.test(name)) && !isEmpty(join(dataDir, name)));
 }
 
-/** Copies may be all that is left of a primary, so they stay unless the restored server could not open them (BK-12). */
+/**
+ * Database copies may be all that is left of a primary, so they are set aside only when they belong to another user and
+ * the restored server could not open them (BK-12).
+ */
 function foreignCopies(dataDir: string): string[] {
   const copies = statSync(join(dataDir, "copies"), { throwIfNoEntry: false });
   return copies === undefined || copies.uid === statSync(dataDir).uid ? [] : ["copies"];
@@ -54,7 +57,7 @@ export function requireMovable(dataDir: string): void {
   }
 }
 
-/** A folder that does not exist yet. */
+/** The first folder `replaced/N` that does not exist yet. */
 export function nextAside(dataDir: string): string {
   for (let number = 1; ; number++) {
     const folder = join(dataDir, "replaced", String(number));
@@ -63,15 +66,15 @@ export function nextAside(dataDir: string): string {
 }
 
 export interface Swap {
-  /** Locked. */
+  /** The caller holds its lock. */
   readonly dataDir: string;
   readonly unpacked: string;
   readonly aside: string;
-  /** The last step, all or nothing. */
+  /** The last step. It must take effect wholly or not at all. */
   readonly finish: () => void;
 }
 
-/** Throws `Refused` or the system's error; then all is as before, or the mark stays. */
+/** Throws `Refused` or the system's error. Then either everything is as before, or the mark stays. */
 export function swapIn({ dataDir, unpacked, aside, finish }: Swap): void {
   const wasMarked = isRestoring(dataDir);
   const moved: (readonly [from: string, to: string])[] = [];

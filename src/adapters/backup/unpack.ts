@@ -46,7 +46,7 @@ export interface Checked {
   /** The bolt's public key. */
   readonly key: string;
   readonly envoys: number;
-  /** Versions of the policy. */
+  /** The number of policy versions. */
   readonly policies: number;
   /** Digests of policy files that the server's disk had damaged or lost; a server fetches or imports them again. */
   readonly damagedFiles: readonly string[];

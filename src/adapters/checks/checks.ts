@@ -1,6 +1,7 @@
 /**
- * The one list of findings (CK-1). A server makes it from its status and from what only its process knows, and sends it
- * with the status; for a server of an earlier release the reader makes it. A new check is a line in `runChecks`.
+ * The health checks of a server, as one list of findings (CK-1). A server makes the list from its status and from facts
+ * that only its process knows, and sends it with the status. Servers of earlier releases send none, so the client makes
+ * it from the status alone. A new check is a line in `runChecks`.
  */
 import { quoted } from "../../core/kernel/text.ts";
 import { wallText } from "../../core/kernel/time.ts";
@@ -22,12 +23,12 @@ import {
 import { slipFindings, type SlipFacts } from "./slip-checks.ts";
 import { pairFindings } from "./pair-checks.ts";
 
-/** What a status does not hold. A check whose facts are missing says less, or nothing. */
+/** Facts that a status does not contain. A check whose facts are missing reports less, or nothing. */
 export interface CheckFacts extends SpannerFacts, SlipFacts, DatabaseFacts {
   readonly dataDir?: string | undefined;
   readonly versions?: readonly VersionState[] | undefined;
   readonly time?: Parameters<typeof timeWarning>[0] | undefined;
-  /** Names of bolts. */
+  /** The names of the bolts whose journals were shortened or rewritten. */
   readonly brokenJournals?: readonly string[];
   /** Hostnames of this bolt's envoys that went offline last. */
   readonly offline?: readonly string[];
@@ -105,10 +106,10 @@ function policyFinding(versions: readonly VersionState[]): Finding {
   return { check, result: "failed", title: "The newest policy is not served", says, next };
 }
 
-/** A later time than the clock's ends licenses and tokens early. */
+/** When the server has seen a later time than its clock shows, licenses and tokens end early. */
 function timeFindings({ time = {} }: CheckFacts): Finding[] {
   const says = timeWarning(time);
-  const title = "A later time counts than the clock shows";
+  const title = "The clock is behind the time this server has seen";
   return says === null ? [] : [{ check: "time", result: "warning", title, says, next: timeAdvice }];
 }
 
@@ -122,14 +123,15 @@ function duplicateFindings({ duplicates = [] }: StatusJson): Finding[] {
 
 function unconfirmedFindings({ unconfirmed }: StatusJson): Finding[] {
   if (unconfirmed === undefined) return [];
-  const says = `machines such as ${unconfirmed.toSorted().join(", ")} were placed only by a bolt that is out`;
+  const says = `machines such as ${unconfirmed.toSorted().join(", ")} were placed here only by a former member`;
   const next = "vigocli envoys expected; vigocli envoys admit KEY for those that are yours";
   return [{ check: "unconfirmed", result: "warning", title: "Machines wait to be admitted", says, next }];
 }
 
 function journalFindings({ brokenJournals = [] }: CheckFacts): Finding[] {
   const says = "is not as it was written: a backup was restored, or somebody changed the database";
-  const next = "vigocli audit verify; after a restore, the same with --since a later time ends this warning";
+  const next =
+    "vigocli audit verify; after a restore, run it with --since and a time after the restore to end this warning";
   return brokenJournals.map((name) => {
     return { check: `journal of ${name}`, result: "warning", title: `The journal of ${name} is broken`, says, next };
   });
@@ -152,7 +154,7 @@ function nameFindings({ bolts }: StatusJson): Finding[] {
   return warning === null ? [] : [{ check: "hostname", result: "warning", title: "Short hostname", ...warning }];
 }
 
-/** The envoys of all bolts, by their last heartbeats. Those of a dead bolt count again where they are adopted. */
+/** Checks the envoys of all bolts, by the bolts' last heartbeats. A dead bolt's envoys count again once adopted. */
 function fleetFindings({ bolts }: StatusJson, facts: CheckFacts): Finding[] {
   const living = bolts.filter((bolt) => !isDead(bolt));
   return sumOf(living, "envoys") === 0 ? [] : [offlineFinding(living, facts), convergenceFinding(living)];
@@ -168,7 +170,7 @@ function offlineFinding(bolts: readonly BoltJson[], { offline = [] }: CheckFacts
   return { check: "fleet", result: "warning", title: "Envoys are offline", says, next, count };
 }
 
-/** A check of its own, because in a large fleet some machine is always offline. */
+/** This is separate from the offline check, which in a large fleet always warns of some machine. */
 function convergenceFinding(bolts: readonly BoltJson[]): Finding {
   const check = "convergence";
   const all = countText(sumOf(bolts, "envoys"), "envoy");

@@ -11,7 +11,7 @@ const lagMaxMs = 60_000;
 
 export function pairFindings(status: StatusJson, facts: SpannerFacts): Finding[] {
   const { pair, self } = status;
-  // Without a database it knows nobody, and the advice for a new pair would mislead.
+  // A server without its database knows no partner, and the advice for a new pair would mislead.
   if (pair === undefined || status.lostDatabase !== undefined) return [];
   const { standby, primaries, sending } = pair;
   const own = standby === null ? [] : [linkFinding("standby", standby, status, facts), ...roleFindings(self, status)];
@@ -41,7 +41,7 @@ function linkFinding(
   const seen = boltIn(status, bolt);
   const isLinked = seen?.linkUp === true;
   const isAwaited = facts.awaited?.has(bolt ?? "") === true && facts.troubles?.has(bolt ?? "") !== true;
-  // SB-40: the row by which it agrees may be on its way, or have no way here.
+  // SB-40: the row in which the partner agrees may still be on its way, or unable to arrive without a link.
   const isUndecided = state === "one-sided" && (isAwaited || !isLinked || awaitsFirstCopy(status, other));
   if (state !== "paired" && !isUndecided) {
     const line = role === "standby" ? `standby_of: [${status.name}]` : `standby: ${status.name}`;
@@ -56,8 +56,8 @@ function linkFinding(
   if (isLinked) return ok(check, "linked");
   if (isAwaited) return ok(check, "connecting");
   const why = facts.troubles?.get(bolt ?? "")?.why;
-  const isDue = role === "primary" && state === "paired" && seen?.marks.includes("fenced") !== true;
-  const otherwise = isDue
+  const canTakeOver = role === "primary" && state === "paired" && seen?.marks.includes("fenced") !== true;
+  const otherwise = canTakeOver
     ? `to take over: vigocli server promote ${name}`
     : `if it is lost: vigocli peer remove ${name}`;
   const says = `its link is down${why === undefined ? "" : ` (${why})`}`;
@@ -65,7 +65,7 @@ function linkFinding(
   return { ...found, result: "failed" };
 }
 
-/** While the standby serves, nobody stands by for it. */
+/** Warns while the standby serves in place of its primary, because the standby has no standby of its own. */
 function roleFindings(primary: string | null, status: StatusJson): Finding[] {
   const { name = "", marks = [] } = boltIn(status, primary) ?? {};
   if (!marks.includes("fenced") && !marks.includes("draining")) return [];
@@ -94,7 +94,8 @@ function primaryFindings(primary: PrimaryJson, status: StatusJson): Finding[] {
   const roles = roleFindings(primary.bolt, status);
   const found = [keptFinding(primary), ...roles];
   if (coming <= room || roles.length > 0) return found;
-  const says = `room for ${room}, and ${primary.name} has ${coming}: all would be served, and no new one let in`;
+  const after = "after a takeover all would be served, but no new machine could enroll";
+  const says = `it has room for ${room}, and ${primary.name} has ${coming}: ${after}`;
   const next = "vigocli license install FILE && vigocli license update";
   return [...found, warning(`license for ${primary.name}`, `The license is too small for ${primary.name}`, says, next)];
 }
@@ -108,7 +109,7 @@ function keptFinding(primary: PrimaryJson): Finding {
 }
 
 function conflictFinding({ hostname, here, there }: PairJson["conflicts"][number]): Finding {
-  const says = `both servers let one in, and both are served: ${shortId(here)} here, ${shortId(there)} at the other`;
+  const says = `each server enrolled one, and both are served: ${shortId(here)} here, ${shortId(there)} at the other`;
   const next = `vigocli envoys remove ${shortId(here)}, or vigocli envoys remove ${shortId(there)}`;
   return warning(`hostname ${hostname}`, `Two machines are named ${hostname}`, says, next);
 }

@@ -1,4 +1,7 @@
-/** The checks for what is in use and cannot mean what its writer meant (IN-9). */
+/**
+ * The health checks for slips: settings and patterns that are valid and in use, but cannot mean what their writer meant
+ * (IN-9).
+ */
 import { rangeSlip } from "../../core/pattern/number-range.ts";
 import type { Finding } from "../status/finding.ts";
 import type { StatusJson } from "../status/status-json.ts";
@@ -8,11 +11,11 @@ type Lines = readonly { readonly match: string }[];
 export interface SlipFacts {
   /** The entries of `policy.accept`; null: all. */
   readonly accept?: readonly string[] | null;
-  /** Of the live policy. */
+  /** The lines of the live policy. */
   readonly policyLines?: Lines | undefined;
 }
 
-/** A policy may have many thousand lines, and checks run every few seconds. */
+/** A cache, because a policy may have many thousand lines and checks run every few seconds. */
 const rangesByPolicy = new WeakMap<Lines, readonly string[]>();
 
 export function slipFindings(status: StatusJson, { accept, policyLines = [] }: SlipFacts): Finding[] {

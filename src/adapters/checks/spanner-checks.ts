@@ -13,19 +13,19 @@ export interface LinkTrouble {
   readonly isStalling: boolean;
 }
 
-/** A drain since this server first saw it. */
+/** What this server noted when it first saw a drain. */
 export interface SeenDrain {
   readonly sinceMs: number;
-  /** Of the bolt at that time. */
+  /** The incarnation of the draining bolt at that time. */
   readonly incarnation: number | null;
 }
 
-/** Bolts are named by their keys. */
+/** Facts about other bolts, which are identified by their keys. */
 export interface SpannerFacts {
   readonly nowMs?: number;
-  /** Those that have had no time to be heard, after a start or an admission. */
+  /** The bolts that have not had time to be heard since a start or an admission. */
   readonly awaited?: ReadonlySet<string>;
-  /** No stream has been up long enough for a beacon to come by the group. */
+  /** True until a stream has been up long enough that a heartbeat should have come by multicast. */
   readonly isMulticastAwaited?: boolean;
   readonly troubles?: ReadonlyMap<string, LinkTrouble>;
   readonly drains?: Readonly<Record<string, SeenDrain>>;
@@ -35,7 +35,7 @@ export interface SpannerFacts {
 const skewMaxMs = 5_000;
 const drainMaxMs = 3_600_000;
 
-/** A peer or a clock that is well has no finding: there may be a thousand. */
+/** A healthy peer or clock gets no finding, because there may be a thousand peers. */
 export function spannerFindings(status: StatusJson, facts: SpannerFacts): Finding[] {
   const peers = status.bolts.filter(({ marks }) => !marks.includes("this bolt"));
   const isOut = status.phase === "left" || status.phase === "removed";
@@ -57,9 +57,9 @@ function reachFinding(status: StatusJson, peers: readonly BoltJson[], facts: Spa
   const check = "multicast";
   if (multicastWorks === null)
     return ok(check, peers.length === 0 || status.phase !== "member" ? "no other bolt yet" : "off in server.yaml");
-  if (multicastWorks) return ok(check, "other bolts are heard by it");
+  if (multicastWorks) return ok(check, "other bolts are heard by multicast");
   if (isolated || facts.isMulticastAwaited === true) return ok(check, "not known yet");
-  const says = "no other bolt is heard by it; streams are used instead";
+  const says = "no other bolt is heard by multicast; streams are used instead";
   const next =
     "across routers set spanner.transport.multicast: off; else look at firewalls and spanner.transport.interface";
   return { check, result: "warning", title: "Nobody is heard by multicast", says, next };
@@ -73,7 +73,7 @@ function rosterFinding(status: StatusJson): Finding {
   return { check: "roster", result: "warning", title, says, next, count: others.length + 1 };
 }
 
-/** Where most clocks agree with each other and not with this one, this one is named, and they are not. */
+/** If most clocks agree with each other but not with this server's, the finding blames this server and not them. */
 export function clockFindings(peers: readonly BoltJson[]): Finding[] {
   const heard = peers.flatMap(({ id, name, skewMs, marks }) =>
     skewMs === null || marks.includes("stale") ? [] : [{ id, name, skewMs }],
@@ -106,7 +106,7 @@ function peerFindings({ id, name, marks }: BoltJson, { troubles, awaited }: Span
   }
   const trouble = troubles?.get(id);
   if (trouble?.isStalling === true) {
-    const says = `connections open and then hang (${trouble.why}): large packets are lost, or its process stands still`;
+    const says = `connections open and then hang (${trouble.why}): large packets are lost, or its process is frozen`;
     const next = "look at the MTU on the way (ping -M do -s 1472 HOST), and at vigosrv there";
     return [{ ...about, result: "failed", title: `Connections to ${name} hang`, says, next }];
   }
@@ -127,7 +127,7 @@ function peerFindings({ id, name, marks }: BoltJson, { troubles, awaited }: Span
 
 export function peerAdvice(name: string): string {
   const repoint = `vigocli spanner bolt repoint ${name} --address HOST:PORT`;
-  return `is vigosrv running there, and the port open? vigocli doctor there tells. If it moved: ${repoint}`;
+  return `is vigosrv running there, and the port open? Run vigocli doctor there. If it moved: ${repoint}`;
 }
 
 function standingFindings({ id, name, marks }: BoltJson): Finding[] {
@@ -138,7 +138,7 @@ function standingFindings({ id, name, marks }: BoltJson): Finding[] {
       "fenced",
       "is fenced",
       "it was declared dead",
-      `if it is back, there: vigocli spanner bolt return; else vigocli spanner bolt remove ${name}`,
+      `if it is back, run there: vigocli spanner bolt return; else vigocli spanner bolt remove ${name}`,
     ],
   ] as const;
   const found = standings.find(([mark]) => marks.includes(mark));
@@ -147,7 +147,10 @@ function standingFindings({ id, name, marks }: BoltJson): Finding[] {
   return [{ check: `bolt ${name}`, result: "warning", title: `${name} ${state}`, says, next, bolt: id }];
 }
 
-/** A drain is forgotten after an hour, or when the drained bolt has been restarted: its maintenance is over. */
+/**
+ * A drain becomes a warning when it seems forgotten: after an hour, or when the drained bolt has been restarted, which
+ * suggests that its maintenance is over.
+ */
 function drainFindings(bolt: BoltJson, { drains, nowMs = 0 }: SpannerFacts): Finding[] {
   const { id, name, marks, counters, incarnation } = bolt;
   if (!marks.includes("draining") || isDead(bolt)) return [];

@@ -4,9 +4,9 @@ import { parseHostname } from "../../core/pattern/hostname.ts";
 import { isIpv4, isIpv6 } from "../yaml/ip-address.ts";
 
 export interface AdvertisedAddress {
-  /** Without brackets; null: `server.hostname`. */
+  /** Without brackets; null means `server.hostname`. */
   readonly host: string | null;
-  /** null: the one that is listened at. */
+  /** Null means the port that the server listens on. */
   readonly port: number | null;
 }
 
@@ -33,7 +33,7 @@ function parseAdvertised(text: string): AdvertisedAddress | string {
   const port = digits === undefined ? null : Number(digits);
   if (port !== null && (port < 1 || port > 65_535)) return "A port is 1 to 65535.";
   if (host === null) return { host, port };
-  if (/^[0.:]+$/u.test(host)) return "This stands for all addresses of a machine, and leads nobody to it.";
+  if (/^[0.:]+$/u.test(host)) return "This means all addresses of a machine, so nobody can connect to it.";
   if (six !== undefined) return isIpv6(six) ? { host, port } : "This is no IPv6 address in brackets.";
   if (/^[\d.]+$/u.test(host)) return isIpv4(host) ? { host, port } : "This is no IPv4 address.";
   const hostname = parseHostname(host);

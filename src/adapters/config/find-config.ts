@@ -14,7 +14,7 @@ export interface ConfigSources {
   readonly option?: string | undefined;
   readonly environment: Readonly<Record<string, string | undefined>>;
   readonly workingFolder: string;
-  /** As the operating system gives it, and as its resolver knows it in full. */
+  /** The name that the operating system gives. `fullHostname` asks the resolver for the full one. */
   readonly hostname: string;
   readonly fullHostname?: () => string;
   /** The text of a file, undefined when there is none; may throw its own refusals. */
@@ -39,7 +39,7 @@ export interface FoundConfig {
   readonly by: "--config" | "VIGO_CONFIG_FILE" | "default";
 }
 
-/** The path that counts, whether or not the file exists. An empty variable counts as unset. */
+/** The path that will be read, whether or not the file exists. An empty variable counts as unset. */
 export function findServerConfig(sources: Omit<ConfigSources, "readText" | "hostname">): FoundConfig {
   const variable = sources.environment["VIGO_CONFIG_FILE"];
   const isNamed = variable !== undefined && variable !== "";

@@ -3,11 +3,11 @@ import { isMap, isNode, isScalar, isSeq, parseDocument, type YAMLMap } from "yam
 import type { SourceFile } from "../../core/policy/policy.ts";
 import { hiddenText, maskOf } from "../../core/policy/secrets.ts";
 
-/** A secret is also hidden where it is written out elsewhere, unless it is so short that this would be chance. */
+/** A secret is also hidden where its value appears elsewhere, unless it is so short that this may be chance. */
 const shortestCopy = 6;
 const copiedPiece = 24;
 
-/** A value below `secrets`, and where it stands in its file. */
+/** A value below `secrets`, and its position in its file. */
 interface Written {
   readonly value: string;
   readonly from: number;
@@ -42,13 +42,13 @@ function read({ path, text }: SourceFile): ReadFile {
   if (!/secrets|\\[xuU]/u.test(text)) return { path, text, secrets: [] };
   const lines = text.includes("\n") ? text : text.replaceAll("\r", "\n");
   const { contents, errors } = parseDocument(lines, { uniqueKeys: false, prettyErrors: false, logLevel: "silent" });
-  // Where a secret ends is not known in a file that cannot be read.
+  // A file that cannot be parsed is hidden wholly, because it is not known where its secrets end.
   if (errors.length > 0) return { path, text: `${hiddenText}\n`, secrets: [] };
   const owners = isSeq(contents) ? contents.items : [contents];
   return { path, text, secrets: owners.flatMap((owner) => (isMap(owner) ? secretsIn(owner, text) : [])) };
 }
 
-/** `owner`: a crate, or a line. */
+/** `owner` is a configcrate or a line of the policy. */
 function secretsIn(owner: YAMLMap, text: string): Written[] {
   const section = owner.get("secrets", true);
   if (!isMap(section)) return [];

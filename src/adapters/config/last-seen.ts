@@ -1,8 +1,8 @@
 /**
- * What a server last saw of its spanner, in `last-seen.json` of its data directory: who claims which patterns, so that
- * server.yaml can be checked while the server is down (CK-10), since when bolts are drained (CK-6), and which warnings
- * about envoys the journal has not heard the end of (CK-2). Only checks read it, so one that is lost or damaged counts
- * as none.
+ * `last-seen.json` in the data directory keeps what a server last saw of its spanner: which bolt claims which patterns,
+ * so that server.yaml can be checked while the server is down (CK-10); since when bolts are drained (CK-6); and which
+ * warnings about envoys have no end in the journal yet (CK-2). Only checks read the file, so a lost or damaged one
+ * counts as empty.
  */
 import { join } from "node:path";
 import { z } from "zod";
@@ -51,7 +51,7 @@ export function claimsOf({ phase, self, bolts }: StatusJson): Claims | null {
   return { own: own.patterns, others: others.map((bolt) => ({ name: bolt.name, patterns: bolt.patterns })) };
 }
 
-/** A refusal for each new pattern that overlaps another bolt's; a claim on the roster stands (AD-14). */
+/** A refusal for each new pattern that overlaps another bolt's. Patterns that are claimed already pass (AD-14). */
 export function overlapsOf(wanted: readonly string[], { own, others }: Claims): (Refusal & { value: string })[] {
   return wanted
     .filter((value) => !own.includes(value))

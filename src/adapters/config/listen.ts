@@ -24,7 +24,7 @@ export function parseListen(text: string): ListenAddress | string {
 
 const wrongForm = "An address to listen on is :PORT, ADDRESS:PORT or [IPV6]:PORT.";
 
-/** Whether two addresses exclude each other. */
+/** Whether the two addresses cannot both be listened on. */
 export function collide(a: ListenAddress, b: ListenAddress): boolean {
   if (a.port !== b.port || a.port === 0) return false;
   return a.host === b.host || a.host === null || b.host === null;

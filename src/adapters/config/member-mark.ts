@@ -1,7 +1,8 @@
 /**
- * `bolt/member.json`: where the key beside it belongs, and how to reach the other members. It outlives `db/`, so a
- * server can tell a lost database from a first start (AD-28). It lies in the key's folder because that is backed up,
- * restored and retired as a whole, also by earlier releases, which pass over the file.
+ * The member mark, `bolt/member.json`, says which spanner the key beside it belongs to, and how to reach the other
+ * members. It outlives `db/`, so a server can distinguish a lost database from a first start (AD-28). It lies in the
+ * key's folder because that is backed up, restored and retired as a whole, also by earlier releases, which ignore the
+ * file.
  */
 import { join } from "node:path";
 import { z } from "zod";
@@ -19,7 +20,7 @@ const markSchema = z.object({
   revoked: z.array(hex).readonly(),
   /** Some of the other members. */
   others: z.array(z.object({ key, api: z.array(z.string()).readonly(), pin: hex })).readonly(),
-  /** This key has come back from a lost database. */
+  /** Whether the server has lost its database at some time since it got this key. */
   hasLostDatabase: z.boolean(),
 });
 export type MemberMark = z.output<typeof markSchema>;
@@ -30,7 +31,7 @@ function markPath(dataDir: string): string {
   return join(dataDir, "bolt", "member.json");
 }
 
-/** Null without one, and for one that is damaged: a server with a database writes it anew. */
+/** Null when the file is missing or damaged; a server with a database then writes it anew. */
 export function loadMemberMark(dataDir: string): MemberMark | null {
   try {
     return markSchema.safeParse(JSON.parse(loadText(markPath(dataDir), limitBytes) ?? "")).data ?? null;

@@ -1,4 +1,4 @@
-/** The section `peers` of server.yaml: its keys, and what is wrong between them (CO-46). */
+/** The section `peers` of server.yaml: its keys, and the checks that involve several of them (CO-46). */
 import { z } from "zod";
 import type { PeerSettings } from "../../core/protocol/pair.ts";
 import { rowLimits } from "../../core/roster/row.ts";
@@ -42,7 +42,7 @@ export function peersProblems(
   if (peers.standby === ownName) add(["standby"], ownName, itself);
   for (const [at, name] of peers.standby_of.entries()) {
     if (name === ownName) add(["standby_of", at], name, itself);
-    else if (peers.standby_of.indexOf(name) < at) add(["standby_of", at], name, "This server stands here twice.");
+    else if (peers.standby_of.indexOf(name) < at) add(["standby_of", at], name, "This server is listed twice.");
   }
   if (peers.sync === "one" && peers.standby === undefined)
     add(["sync"], "one", "This server names no standby to wait for; sync belongs beside peers.standby on the primary.");

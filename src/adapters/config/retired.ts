@@ -8,7 +8,7 @@ const equals = "All bolts are equals now: set spanner.mode to spanner on each of
 const joining =
   "There is no hub: start each server, then join it once with: vigocli spanner bolt join --code-file FILE";
 
-/** Retired keys, wherever they stand, in one spelling: lower case without separators. */
+/** Retired keys, at any depth, in one spelling: lower case without separators. */
 const retiredKeys: ReadonlyMap<string, string> = new Map([
   ["role", `The key role was retired. ${equals}`],
   ["roles", `The key roles was retired. ${equals}`],

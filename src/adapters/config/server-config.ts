@@ -29,11 +29,11 @@ export interface ServerConfig {
   readonly patterns: readonly string[];
   readonly grpcListen: ListenAddress;
   readonly apiListen: ListenAddress;
-  /** The pages: null beside the API. */
+  /** Where the pages are served; null means at the address of the API. */
   readonly webListen: ListenAddress | "off" | null;
-  /** Told to agents and peers: a host name or an IP address without brackets. */
+  /** The address given to agents and peers: a host name or an IP address without brackets. */
   readonly hostname: string;
-  /** Told after it: with `hostname: auto` the machine's short name, by which others may know the server. */
+  /** With `hostname: auto`, the machine's short name. It is given out second, as others may know the server by it. */
   readonly shortHostname: string | null;
   readonly advertise: Advertised;
   readonly dataDir: string;
@@ -46,7 +46,7 @@ export interface ServerConfig {
   readonly tlsSans: readonly string[];
   readonly tier1Us: Micros;
   readonly tier2Us: Micros;
-  /** null: three intervals of each author. */
+  /** Null means three heartbeat intervals of the bolt in question. */
   readonly staleAfterUs: Micros | null;
   readonly multicast: {
     readonly use: "auto" | "on" | "off";
@@ -70,7 +70,7 @@ export interface ServerConfig {
 export interface MachineFacts {
   /** As the operating system gives it. */
   readonly hostname: string;
-  /** In full, as the system's resolver knows it; asked with `hostname: auto` alone. */
+  /** Asks the system's resolver for the full name; it is called only with `hostname: auto`. */
   readonly fullHostname?: () => string;
   /** The base of relative data directories: the folder of the file, absolute. */
   readonly folder: string;
@@ -80,7 +80,7 @@ export type ConfigResult =
   | {
       readonly ok: true;
       readonly config: ServerConfig;
-      /** Values that count as written, though they cannot be meant so. */
+      /** Values that are valid and used as written, but cannot be what their writer meant. */
       readonly slips: readonly Problem[];
     }
   | { readonly ok: false; readonly problems: readonly Problem[] };
@@ -130,7 +130,7 @@ function wholeProblems(read: YamlFile<ServerFile>): Problem[] {
   for (const [at, pattern] of spanner.patterns.entries()) {
     if (seen.has(pattern)) {
       problems.push(
-        problemAt(["spanner", "patterns", at], { message: "This pattern stands here twice.", value: pattern }),
+        problemAt(["spanner", "patterns", at], { message: "This pattern is listed twice.", value: pattern }),
       );
     }
     seen.add(pattern);
@@ -143,7 +143,7 @@ function webProblems({ value: { server }, problemAt }: YamlFile<ServerFile>): Pr
   if (web === undefined || web === "off") return [];
   const sentences = [
     [server.grpc_listen, "grpc_listen and web_listen cannot share an address and port."],
-    [server.api_listen, "This is the address of api_listen, where the pages stand without this key."],
+    [server.api_listen, "This is the address of api_listen, where the pages are served without this key."],
   ] as const;
   return sentences
     .filter(([other]) => collide(web, other))

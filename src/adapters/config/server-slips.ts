@@ -1,6 +1,6 @@
 /**
- * Values of server.yaml that are valid and mean something else than they seem to (IN-9). Servers run on such files, so
- * a start only warns of them; `config validate` refuses them.
+ * Finds slips in server.yaml: values that are valid but mean something other than they seem to (IN-9). Servers may
+ * already run on such files, so a start only warns of them; `config validate` refuses them.
  */
 import { posix } from "node:path";
 import { quoted } from "../../core/kernel/text.ts";
@@ -14,7 +14,7 @@ import { boltNameForm } from "./value-types.ts";
 
 type Judge = (value: string) => string | undefined;
 
-/** `folder`: that of the file. */
+/** `folder` is the folder of server.yaml. */
 export function slipsIn({ value: file, problemAt }: YamlFile<ServerFile>, folder: string): Problem[] {
   const { server, spanner, policy } = file;
   const one = (path: Path, value: string, judge: Judge): Problem[] => {
@@ -34,12 +34,12 @@ export function slipsIn({ value: file, problemAt }: YamlFile<ServerFile>, folder
   ].sort((a, b) => a.line - b.line);
 }
 
-/** Who corrects the path and leaves the files behind starts a server with new keys. */
+/** The advice names the folder in use: with a corrected path but without its files, a server would make new keys. */
 function pathFrom(folder: string): Judge {
   return (path) => {
     const slip = pathSlip(path);
     if (slip === undefined) return undefined;
-    return `${slip} As written it means ${quoted(posix.resolve(folder, path))}; move along what is there.`;
+    return `${slip} As written it means ${quoted(posix.resolve(folder, path))}; move its files if you change it.`;
   };
 }
 

@@ -11,7 +11,7 @@ import type { Verifier } from "../../core/wire/signatures.ts";
 import { secondUs } from "../../core/kernel/time.ts";
 import { createEd25519, type SignatureCounts } from "./ed25519.ts";
 
-/** A slow check takes 1.4 ms: so at most 7 % of a core go into them. */
+/** A slow check takes 1.4 ms, so these limits per second spend at most 7 % of a core. */
 const slowPerKey = 10;
 const slowInAll = 50;
 /** A new key takes 2 ms: so strangers may cost a second once, and then 13 % of a core. */
@@ -19,7 +19,7 @@ const strangeKeysAtOnce = 512;
 const strangeKeysPerSecond = 64;
 
 export interface BoundedVerifier extends Verifier {
-  /** For strangers: new keys beyond the limit are deferred. */
+  /** The verifier for senders that are on no roster. It also defers new keys beyond their limit. */
   readonly strangers: Verifier;
   counts(): SignatureCounts;
 }

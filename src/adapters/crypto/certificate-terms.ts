@@ -1,7 +1,7 @@
 /**
- * What a certificate allows, read from its DER (RFC 5280, 4.2): Node shows little of it. The checks run without waiting
- * and in every server, so they do without the library that issues certificates, which takes 0.1 s to load. OpenSSL has
- * parsed the bytes before; an extension that is malformed all the same yields nonsense and never throws.
+ * Reads what a certificate allows from its DER (RFC 5280, 4.2), because Node exposes little of it. The checks are
+ * synchronous and run in every server, so they avoid the library that issues certificates, which takes 0.1 s to load.
+ * OpenSSL has parsed the bytes before; an extension that is malformed all the same yields nonsense and never throws.
  */
 import type { X509Certificate } from "node:crypto";
 
@@ -19,7 +19,7 @@ export interface Terms {
   readonly hasUnknownCritical: boolean;
   readonly hasWeakSignature: boolean;
   readonly isCa: boolean;
-  /** How many CAs may stand below it. */
+  /** How many CAs may be below it in a chain. */
   readonly pathLength: number;
   /** The first byte of its key usage; all bits when it has none. */
   readonly usage: number;
@@ -62,7 +62,7 @@ export function termsOf({ raw }: X509Certificate): Terms {
   const subtrees = (tag: number): Name[] =>
     inside(tagged(inside(valueOf(oids.nameConstraints)), tag)).flatMap((subtree) => namesOf(inside(subtree)[0]));
   return {
-    // After the algorithm, the issuer and the dates.
+    // The subject is the fourth sequence, after the algorithm, the issuer and the dates.
     subject: directoryOf(fields.filter(({ tag }) => tag === tags.sequence)[3]),
     alternativeNames: inside(valueOf(oids.alternativeNames)).flatMap(namesOf),
     extensions: extensions.map(({ oid }) => oid),
@@ -76,14 +76,14 @@ export function termsOf({ raw }: X509Certificate): Terms {
   };
 }
 
-/** None for the forms that no server is known by. */
+/** Returns nothing for the forms of names that do not identify a server. */
 function namesOf(element: Element | undefined): Name[] {
   if (element?.tag === nameTags.dns) return [{ form: "dns", host: element.body.toString("latin1").toLowerCase() }];
   if (element?.tag === nameTags.ip) return [{ form: "ip", bytes: element.body }];
   return element?.tag === nameTags.directory ? [directoryOf(inside(element)[0])] : [];
 }
 
-/** Parts compare whatever their case, their blanks and the type of their strings. */
+/** Normalizes the parts, so that they compare equal whatever their case, their blanks and their string type. */
 function directoryOf(name: Element | undefined): Name {
   const textOf = ([type, value]: Element[]): string =>
     `${hexOf(type)}=${value?.body.toString().replaceAll("\0", "").toLowerCase().replace(/\s+/gu, " ").trim()}`;

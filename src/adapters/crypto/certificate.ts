@@ -30,7 +30,10 @@ export const leafDaysMax = 825;
 const caDays = 7_300;
 // Clocks of clients that are a little behind must not find the certificate from the future.
 const backdatedMs = dayMs;
-/** No right clock shows less. A CA covers the twenty years from here on, whatever the clock said when it was made. */
+/**
+ * No correct clock shows an earlier time. A CA covers at least the twenty years from this date, whatever the clock said
+ * when it was made.
+ */
 const earliestMs = Date.UTC(2026, 0, 1);
 
 /** A self-signed CA certificate in PEM, valid for twenty years, that may sign server and client certificates only. */
@@ -57,7 +60,7 @@ export interface LeafOptions {
   readonly key: KeyObject;
   readonly caPem: string;
   readonly caKey: KeyObject;
-  /** The time of the CA and of those above it; that of the CA alone unless given. */
+  /** The period in which the CA and those above it are valid; by default that of the CA alone. */
   readonly within?: Validity;
   readonly nowMs: number;
 }
@@ -72,7 +75,7 @@ export async function issueLeaf(options: LeafOptions): Promise<string> {
   const endsMs = Math.min(beginsMs + leafDaysMax * dayMs, lastMs);
   const keyId = ca.getExtension(SubjectKeyIdentifierExtension)?.keyId;
   const names = options.names.map((value) => ({ type: isIP(value) === 0 ? ("dns" as const) : ("ip" as const), value }));
-  // Without any host name, OpenSSL would hold a bare address in the subject against constraints on host names.
+  // Without any host name, OpenSSL would check a bare address in the subject against constraints on host names.
   const commonName = `${names.some(({ type }) => type === "dns") ? "" : "vigo "}${options.names[0] ?? "localhost"}`;
   const certificate = await X509CertificateGenerator.create({
     subject: [{ CN: [commonName.slice(0, 64)] }],

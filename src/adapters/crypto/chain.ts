@@ -1,6 +1,7 @@
 /**
- * The way from a certificate up to its root, and what clients refuse along it (RFC 5280, 6.1), as far as the files of a
- * server show it: a root that only clients have cannot be judged. Nothing here touches the disk (SY-21, CK-4).
+ * Builds the chain from a certificate up to its root, and finds the faults for which clients would refuse it (RFC 5280,
+ * 6.1), as far as the files of a server show them: a root that only clients have cannot be judged. Nothing here touches
+ * the disk (SY-21, CK-4).
  */
 import { X509Certificate } from "node:crypto";
 import { isIPv4, isIPv6 } from "node:net";
@@ -17,7 +18,7 @@ export interface Validity {
 
 export interface ChainFault {
   readonly certificate: X509Certificate;
-  /** Goes on from the name of the certificate. */
+  /** The rest of a sentence whose subject is the certificate, such as "is not marked as a CA". */
   readonly says: string;
 }
 
@@ -28,7 +29,7 @@ const signsCertificates = 0x04;
 const servesTls = 0xa8;
 const rsaBitsMin = 2_048;
 
-/** In their order; a damaged one is passed over, as it vouches for nothing. */
+/** The certificates in their order. A damaged one is skipped, as it vouches for nothing. */
 export function certificatesIn(pem: string): X509Certificate[] {
   return (pem.match(certificateBlock) ?? []).flatMap((block) => {
     try {
@@ -40,8 +41,9 @@ export function certificatesIn(pem: string): X509Certificate[] {
 }
 
 /**
- * From the first certificate of `pem` up. Clients take intermediates as they are sent and have a root of their own, so
- * an intermediate of `pem` counts before a copy in `otherPem`. Else, of two copies of a CA, the better one counts.
+ * The chain that begins with the first certificate of `pem`. Clients take intermediates as they are sent and have a
+ * root of their own, so an intermediate of `pem` is preferred to a copy in `otherPem`. Otherwise, of two copies of a
+ * CA, a valid one is preferred, and then the one that ends later.
  */
 export function chainOf(pem: string, nowMs: number, otherPem = ""): Chain {
   const sent = certificatesIn(pem);
@@ -60,7 +62,7 @@ export function chainOf(pem: string, nowMs: number, otherPem = ""): Chain {
   return above([first], first);
 }
 
-/** Not `checkIssued`, which denies an issuer that may not sign, and would hide just that fault. */
+/** `checkIssued` alone would not do: it denies an issuer that may not sign, and so would hide that very fault. */
 function hasSigned(issuer: X509Certificate, certificate: X509Certificate): boolean {
   const isNamed = issuer.subject === certificate.issuer || certificate.checkIssued(issuer);
   return isNamed && certificate.verify(issuer.publicKey);
@@ -107,10 +109,10 @@ function serverFault(certificate: X509Certificate): string | undefined {
 
 function caFault(ca: X509Certificate, below: readonly X509Certificate[]): string | undefined {
   const { isCa, extensions, usage, pathLength } = termsOf(ca);
-  // A root of X.509 version 1 has no extension to say it with.
+  // A root of X.509 version 1 has no extensions, so it cannot be marked as a CA.
   if (!isCa && (extensions.length > 0 || !isRoot(ca))) return "is not marked as a CA (basicConstraints)";
   if ((usage & signsCertificates) === 0) return "may not sign certificates (keyUsage)";
-  // One that a CA has issued to itself, for a new key, does not count.
+  // A certificate that a CA has issued to itself, for a new key, does not count toward the path length.
   const counted = below.filter(({ subject, issuer }, at) => at === 0 || subject !== issuer);
   if (counted.length - 1 > pathLength) return `allows ${pathLength} CAs below it (pathlen), not ${counted.length - 1}`;
   const forbidden = counted.flatMap((one, at) => namesIn(one, at === 0)).find(({ name }) => !allows(ca, name));
@@ -118,21 +120,21 @@ function caFault(ca: X509Certificate, below: readonly X509Certificate[]): string
 }
 
 function flaw(certificate: X509Certificate): string | undefined {
-  // What Node calls so is the extended key usage, and missing where there is none.
+  // Node's `keyUsage` is the extended key usage, and is undefined when the certificate has none.
   const purposes = certificate.keyUsage as readonly string[] | undefined;
   if (purposes?.includes(serverAuth) === false) return "is not for TLS servers (extendedKeyUsage)";
   if (termsOf(certificate).hasUnknownCritical) return "has a critical extension that clients do not know";
   return weaknessOf(certificate);
 }
 
-/** Goes on from the name of the certificate. Nobody relies on the signature of a root. */
+/** Worded as `ChainFault.says` is. The signature of a root is not judged, because nobody relies on it. */
 export function weaknessOf(certificate: X509Certificate): string | undefined {
   if (termsOf(certificate).hasWeakSignature && !isRoot(certificate)) return "is signed with SHA-1 or MD5";
   const bits = certificate.publicKey.asymmetricKeyDetails?.modulusLength ?? rsaBitsMin;
   return bits < rsaBitsMin ? `has a key of only ${bits} bits` : undefined;
 }
 
-/** All that constraints apply to, each with its words for people. */
+/** All names of a certificate that constraints apply to, each with a text for messages. */
 function namesIn(certificate: X509Certificate, isServer: boolean): { readonly name: Name; readonly text: string }[] {
   const { subject, alternativeNames } = termsOf(certificate);
   const host = isServer ? hostInSubject(certificate) : undefined;
@@ -142,7 +144,7 @@ function namesIn(certificate: X509Certificate, isServer: boolean): { readonly na
   return hasSubject ? [...named, { name: subject, text: `the subject ${subjectOf(certificate)}` }] : named;
 }
 
-/** Where a certificate has no host names, OpenSSL takes a common name with a dot for one, even an address. */
+/** When a certificate lists no host names, OpenSSL treats a common name with a dot as one, even an address. */
 export function hostInSubject(certificate: X509Certificate): string | undefined {
   if (termsOf(certificate).alternativeNames.some(({ form }) => form === "dns")) return undefined;
   return /^CN=([\w-]+(?:\.[\w-]+)+)$/mu.exec(certificate.subject)?.[1]?.toLowerCase();

@@ -1,4 +1,4 @@
-/** Tells why an operator's own certificate or key cannot be used, where the file is sound and only in another form. */
+/** Explains why an operator's certificate or key cannot be used when the file is intact but in the wrong format. */
 import { X509Certificate, createPrivateKey } from "node:crypto";
 import type { Refusal } from "../../core/kernel/refusal.ts";
 import { quoted } from "../../core/kernel/text.ts";
@@ -19,14 +19,17 @@ export function formAdvice(path: string): Advice | undefined {
   if (bytes.includes("ENCRYPTED")) return convert("The key has a passphrase, which a server cannot ask for.", "pkey");
   if (bytes.includes("BEGIN PKCS7")) return convert("The certificates are in PKCS #7.", "pkcs7 -print_certs");
   if (bytes.includes("CERTIFICATE REQUEST"))
-    return { message: "This is a signing request.", next: "put the certificate there that your CA made of it" };
+    return {
+      message: "This is a signing request.",
+      next: "replace it with the certificate that your CA issued for it",
+    };
   if (bytes.includes("-----BEGIN")) return undefined;
-  if (holds(() => new X509Certificate(bytes)))
+  if (succeeds(() => new X509Certificate(bytes)))
     return convert("The certificate is in DER, not PEM.", "x509 -inform der");
   const types = ["pkcs8", "pkcs1", "sec1"] as const;
-  if (types.some((type) => holds(() => createPrivateKey({ key: bytes, format: "der", type }))))
+  if (types.some((type) => succeeds(() => createPrivateKey({ key: bytes, format: "der", type }))))
     return convert("The key is in DER, not PEM.", "pkey -inform der");
-  // A sequence that begins with version 3.
+  // PKCS #12 is a DER sequence that begins with version 3.
   if (!/^30(?:82....|80)020103/u.test(bytes.toString("hex", 0, 7))) return undefined;
   const next = `openssl pkcs12 -in ${quoted(path)}, with -nokeys for the certificate and -nocerts -nodes for the key`;
   return { message: "The file is in PKCS #12 (.pfx), not PEM.", next };
@@ -36,7 +39,7 @@ export function formAdvice(path: string): Advice | undefined {
 export function orderAdvice(certificatePath: string, keyPath: string): Advice | undefined {
   const [, ...later] = loadText(certificatePath, limitBytes)?.match(/-+BEGIN CERTIFICATE-+[^-]+-+END \w+-+/gu) ?? [];
   const key = loadText(keyPath, limitBytes) ?? "";
-  const at = later.findIndex((pem) => holds(() => new X509Certificate(pem).checkPrivateKey(createPrivateKey(key))));
+  const at = later.findIndex((pem) => succeeds(() => new X509Certificate(pem).checkPrivateKey(createPrivateKey(key))));
   if (at < 0) return undefined;
   return {
     message: "The chain is in the wrong order: the server's own certificate comes first.",
@@ -44,7 +47,7 @@ export function orderAdvice(certificatePath: string, keyPath: string): Advice | 
   };
 }
 
-function holds(attempt: () => unknown): boolean {
+function succeeds(attempt: () => unknown): boolean {
   try {
     return attempt() !== false;
   } catch {

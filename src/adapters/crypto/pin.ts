@@ -1,7 +1,7 @@
-/** Pins: the SHA-256 of a certificate's public key (SPKI), which re-issued certificates keep. */
+/** A pin is the SHA-256 of a certificate's public key (SPKI), so it stays when the certificate is re-issued. */
 import { X509Certificate, createHash, type KeyObject } from "node:crypto";
 
-/** The pin of a certificate in PEM or DER: 64 hex digits. Throws what node throws on bytes that are none. */
+/** The pin of a certificate in PEM or DER: 64 hex digits. Throws Node's error when the input is no certificate. */
 export function pinOf(certificate: string | Uint8Array): string {
   return pinOfKey(new X509Certificate(certificate).publicKey);
 }

@@ -1,4 +1,7 @@
-/** The checks of a server's certificate along its whole chain, and whether the files on disk would serve (CK-4). */
+/**
+ * The health checks of TLS: the server's certificate along its whole chain, and whether the server could start with the
+ * files on disk (CK-4).
+ */
 import { X509Certificate } from "node:crypto";
 import { wallText } from "../../core/kernel/time.ts";
 import { Refused } from "../os/refused.ts";
@@ -28,15 +31,15 @@ export function endOf(pem: string): number {
   return Date.parse(new X509Certificate(pem).validTo);
 }
 
-/** When the server's certificate ends, and the first of the CAs above it and of tls/ca. Unix time in ms. */
+/** When the server's certificate ends, and when the first CA ends, of those above it or in tls/ca. Unix time in ms. */
 export function certificateEnds({ certPem, caPem }: Certificates, nowMs: number): { server: number; ca: number } {
   const cas = [...chainOf(certPem, nowMs, caPem).slice(1), ...chainOf(caPem, nowMs)];
   return { server: endOf(certPem), ca: validityOf(cas).endsMs };
 }
 
 /**
- * `inUse`: what the server runs with; null while it does not run, and then `sans` are the further names that it would
- * ask for. Empty when there is no certificate at all.
+ * `inUse` is what the running server uses. It is null while the server does not run, and then `sans` are the further
+ * names that it would ask for. The result is empty when there is no certificate at all.
  */
 export function tlsFindings(
   paths: TlsPaths,
@@ -98,7 +101,7 @@ function refusal({ certFile, caFile }: TlsPaths, { caPem }: Certificates, chain:
   return { result: "failed", title: "Clients refuse the certificate", says: `${who} ${fault.says}; ${harm}`, next };
 }
 
-/** What only some clients miss: a name that they ask for, or an intermediate that they do not have. */
+/** Finds a gap that only some clients notice: a name that they ask for, or an intermediate that they do not have. */
 function omission({ certFile }: TlsPaths, { certPem, sans = [] }: Certificates, [, ...cas]: Chain): Problem | null {
   for (const name of sans) {
     const forbidder = isImplied(name) ? undefined : forbidderOf(name, cas);
@@ -114,7 +117,10 @@ function omission({ certFile }: TlsPaths, { certPem, sans = [] }: Certificates, 
   return { result: "warning", title: "The certificate lacks an intermediate", says, next };
 }
 
-/** One for the CA that is worst off. Clients never see those of tls/ca that are not above the server's certificate. */
+/**
+ * At most one finding, for the CA with the worst dates. A CA in tls/ca that is not above the server's certificate only
+ * causes a warning, because clients never see it.
+ */
 function caFindings({ caFile, certFile }: TlsPaths, { certPem, caPem }: Certificates, nowMs: number): Finding[] {
   const [, ...above] = chainOf(certPem, nowMs, caPem);
   const own = chainOf(caPem, nowMs);

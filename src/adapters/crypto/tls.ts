@@ -33,7 +33,7 @@ import { createTlsKey, keyPem, pemLimitBytes, renewBeforeMs, signingAlgorithmOf,
 import { quoted } from "../../core/kernel/text.ts";
 import { formAdvice, orderAdvice } from "./pem-slips.ts";
 
-/** Those of every certificate that `issueLeaf` makes, in its order. */
+/** The extensions of every certificate that `issueLeaf` makes, in its order. */
 const ownExtensions = [
   oids.basicConstraints,
   oids.keyUsage,
@@ -59,7 +59,7 @@ export interface TlsMaterial {
   readonly caPem: string;
   readonly pin: string;
   readonly caPin: string;
-  /** As they were asked for; the certificate lacks those that a CA forbids. */
+  /** The further names that were asked for; the certificate lacks those that a CA forbids. */
   readonly sans?: readonly string[];
   readonly notes: readonly string[];
 }
@@ -96,7 +96,7 @@ export async function openTls(paths: TlsPaths, options: TlsOptions): Promise<Tls
     const { issueLeaf } = await import("./certificate.ts");
     const { nowMs } = options;
     certPem = await issueLeaf({ names, key, caPem: ca.pem, caKey: ca.key, within: limitsOf(ca, nowMs), nowMs });
-    // Clients know the root alone.
+    // Clients know only the root, so the intermediates are sent with the certificate.
     if (!isRoot(ca.certificate)) certPem += tidyPem(certificatesIn(ca.pem).join("\n"));
     saveFile(paths.certFile, Buffer.from(certPem), openFileMode);
     notes.push(`a server certificate was issued, because ${why}`);
@@ -106,7 +106,7 @@ export async function openTls(paths: TlsPaths, options: TlsOptions): Promise<Tls
   return { certPem, keyPem: keyPem(key), caPem: ca.pem, pin: pinOf(certPem), caPin: pinOf(ca.pem), sans, notes };
 }
 
-/** Whether a server would add such a name by itself, so that nobody misses it. */
+/** Whether a server adds such a name by itself (loopback, a short name), so that no operator misses it. */
 export function isImplied(name: string): boolean {
   return loopbackNames.includes(name) || !/[.:]/u.test(name);
 }
@@ -115,7 +115,10 @@ function isConstrained(ca: X509Certificate): boolean {
   return termsOf(ca).extensions.includes(oids.nameConstraints);
 }
 
-/** A CA further up that is out of its time sets no limit: clients may well have a renewed copy of it. */
+/**
+ * The period that a new certificate must lie in. A CA further up that is not valid now sets no limit, because clients
+ * may well have a renewed copy of it.
+ */
 function limitsOf({ chain }: Authority, nowMs: number): Validity {
   const [issuer, ...above] = chain;
   return validityOf(isValidAt(issuer, nowMs) ? [issuer, ...above.filter((ca) => isValidAt(ca, nowMs))] : [issuer]);
@@ -135,7 +138,7 @@ export function inspectTls(paths: TlsPaths): Pick<TlsMaterial, "certPem" | "caPe
 }
 
 function requirePair(paths: TlsPaths, certPem: string, key: KeyObject): void {
-  const next = `lay the two of one pair there, or rm ${quoted(paths.certFile)} to have one issued for this key`;
+  const next = `put a matching pair there, or rm ${quoted(paths.certFile)} to have one issued for this key`;
   if (pinOf(certPem) !== pinOfKey(createPublicKey(key))) throw mismatch(paths.certFile, paths.keyFile, next);
   // The check above reads only the first certificate of a chain; a listening server needs all.
   parsed(paths, "certFile", () => {
@@ -147,7 +150,7 @@ function requirePair(paths: TlsPaths, certPem: string, key: KeyObject): void {
   });
 }
 
-/** OpenSSL does not even serve the weakest chains, although their files are whole. */
+/** OpenSSL refuses to serve the weakest chains, although their files are intact. */
 function tooWeak({ certFile, caFile }: TlsPaths, certPem: string): Refused | undefined {
   const weak = certificatesIn(certPem).find((one) => weaknessOf(one) !== undefined);
   if (weak === undefined) return undefined;
@@ -170,7 +173,7 @@ interface Authority {
   readonly certificate: X509Certificate;
   /** Undefined when the operator keeps the CA's key elsewhere. */
   readonly key: KeyObject | undefined;
-  /** It and the CAs above it, as far as its file has them. */
+  /** This CA and the CAs above it, as far as its file has them. */
   readonly chain: Chain;
 }
 
@@ -243,18 +246,19 @@ async function reasonToIssue(
   const why = hasNames(existing, names)
     ? curableTimeFault(existing, ca, nowMs)
     : `its names are not ${names.join(", ")}`;
-  if (isLookedAfter(existing, ca, names, nowMs))
+  if (mayReplace(existing, ca, names, nowMs))
     return why ?? curableChainFault(certPem, ca) ?? (await issuerFault(existing, ca));
   if (why !== undefined) notes.push(`the server certificate was not issued here and is left alone, although ${why}`);
   return undefined;
 }
 
 /**
- * Under a CA of P-256, as servers make them, all that it signed is looked after. Other CAs sign elsewhere too: there it
- * is what was issued here, as its names tell or under name constraints its extensions, and what ends
- * soon and loses no name by a renewal.
+ * Whether this server may replace the certificate. Under a P-256 CA, the kind that servers make, it may replace all
+ * that the CA signed. Other CAs also sign elsewhere, so under them it replaces only a certificate that looks issued
+ * here (by its loopback names, or under name constraints by its extensions), or one whose dates call for a renewal that
+ * loses no name.
  */
-function isLookedAfter(
+function mayReplace(
   existing: X509Certificate,
   { key, certificate, chain }: Authority,
   names: readonly string[],
@@ -271,17 +275,17 @@ function isLookedAfter(
 async function issuerFault(existing: X509Certificate, { certificate: ca }: Authority): Promise<string | undefined> {
   const isExact =
     ownCaName(ca) !== undefined || (await import("./certificate.ts")).namesIssuerExactly(existing.raw, ca.raw);
-  // OpenSSL also denies it for a certificate that is no CA, which another issue would not cure.
+  // `checkIssued` also fails when the issuer is not marked as a CA, which a new certificate would not cure.
   return isExact && (existing.checkIssued(ca) || !ca.ca) ? undefined : "not all clients would find its CA by it";
 }
 
-/** The file of a certificate has copies of the CAs, which do not follow when an operator renews or adds one. */
+/** The certificate's file contains copies of the CAs, which become outdated when an operator renews or adds a CA. */
 function curableChainFault(certPem: string, { pem, certificate, chain }: Authority): string | undefined {
   const sent = certificatesIn(certPem).slice(1);
-  const laid = certificatesIn(pem);
+  const installed = certificatesIn(pem);
   const isMissing = (ca: X509Certificate): boolean => !isRoot(ca) && !isAmong(ca, sent);
   const isReplaced = (ca: X509Certificate): boolean =>
-    !isAmong(ca, laid) && chain.some(({ subject }) => subject === ca.subject);
+    !isAmong(ca, installed) && chain.some(({ subject }) => subject === ca.subject);
   if (chain.some(isMissing) || (!isRoot(certificate) && sent.some(isReplaced)))
     return "the CAs that are sent with it have changed";
   const host = hostInSubject(new X509Certificate(certPem));
@@ -289,7 +293,7 @@ function curableChainFault(certPem: string, { pem, certificate, chain }: Authori
   return isAllowed ? undefined : "clients would take its subject for a host name that its CA does not allow";
 }
 
-/** A certificate lies within the time of its CAs, so at the ends of that a new one would be no better. */
+/** A certificate cannot outlast or predate its CAs, so at the limits of their period a new one would be no better. */
 function curableTimeFault(existing: X509Certificate, ca: Authority, nowMs: number): string | undefined {
   const own = validityOf([existing]);
   const limits = limitsOf(ca, nowMs);
@@ -341,12 +345,12 @@ function parsed<T>(paths: TlsPaths, file: keyof TlsPaths, parse: () => T): T {
   } catch (caught) {
     if (caught instanceof Refused) throw caught;
     const message = "The file does not hold the expected certificate or key in PEM form.";
-    // The least that helps: the license is bound to the key of the CA, and pins to that of the server.
+    // The advice removes as little as possible: the license is bound to the CA's key, and pins to the server's key.
     const cure = {
-      certFile: "alone: another one is issued, and pin and license hold",
-      keyFile: `and ${quoted(paths.certFile)}: both are made anew; the pin changes, the license holds`,
-      caFile: "alone: it is made anew from its key, and pin and license hold",
-      caKeyFile: "alone: pin and license hold, but the certificate is no longer renewed",
+      certFile: "alone: another one is issued, and pin and license stay valid",
+      keyFile: `and ${quoted(paths.certFile)}: both are made anew; the pin changes, the license stays valid`,
+      caFile: "alone: it is made anew from its key, and pin and license stay valid",
+      caKeyFile: "alone: pin and license stay valid, but the certificate is no longer renewed",
     }[file];
     const next = `restore it from a backup, or remove ${quoted(paths[file])} ${cure}`;
     throw new Refused({ code: "TLS_CORRUPT", message, value: paths[file], next, ...formAdvice(paths[file]) }, caught);
@@ -363,14 +367,14 @@ function caMismatch({ caFile, caKeyFile }: TlsPaths): Refused {
   return mismatch(
     caFile,
     caKeyFile,
-    "lay the two of one pair there; the license is bound to the CA that it was issued for",
+    "put a matching certificate and key there; the license is bound to the CA that it was issued for",
   );
 }
 
-/** Every peer gets it with the PROFILE, and refuses a larger one. */
+/** Every peer gets the CA's certificate in this bolt's PROFILE, and refuses a larger one. */
 function caTooLarge(path: string, bytes: number): Refused {
   const most = profileLimits.caCertificateBytes;
-  const message = `The CA's certificate has ${bytes} bytes; at most ${most} are told to peers.`;
+  const message = `The CA's certificate has ${bytes} bytes; at most ${most} can be sent to peers.`;
   const next = "install a CA certificate with fewer names and extensions";
   return new Refused({ code: "TLS_CA_TOO_LARGE", message, value: path, next });
 }

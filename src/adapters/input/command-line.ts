@@ -26,7 +26,7 @@ const readers: ReadonlyMap<string, Reader> = new Map([
   ["sha256", readPin],
 ]);
 
-/** What cannot be meant is a usage error of the program. */
+/** Installs the readers on a program. A value that cannot be meant as typed becomes a usage error. */
 export function readTypedValues(root: Command, workingFolder = "."): void {
   const read = (value: unknown, placeholder: string, name: string): unknown => {
     if (Array.isArray(value)) return value.map((one) => read(one, placeholder, name));
@@ -49,7 +49,7 @@ export function readTypedValues(root: Command, workingFolder = "."): void {
   });
 }
 
-/** What exists under such a name is in use, perhaps by a service that has always been started so. */
+/** A mistyped path that exists only causes a warning: it may be in use by a service that was always started so. */
 function readPath(text: string, place: Place): string {
   const slip = pathSlip(text);
   if (slip === undefined) return text;
@@ -66,7 +66,7 @@ function readAddress(text: string, place: Place): string {
   return slip === undefined ? address : refuse(slip, text, place);
 }
 
-/** Also as curl takes it, which is how the line that installs agents shows it. */
+/** Also accepts curl's form `sha256//BASE64`, which is how the command that installs agents shows a pin. */
 function readPin(text: string): string {
   const pin = unquoted(text);
   const base64 = /^sha256\/\/([A-Za-z0-9+/]{43})=?$/u.exec(pin)?.[1];

@@ -1,10 +1,10 @@
-/** The one judge of typed paths: finds those that name another place than their writer means (IN-2). */
+/** Finds slips in paths that people type: spellings that name another place than their writer means (IN-2). */
 import { isPrintable } from "../../core/kernel/text.ts";
 import { notUtf8, undecoded } from "./text.ts";
 
 const slips: readonly (readonly [RegExp, string])[] = [
-  [/^~/u, "No shell put your home folder in for ~; write the whole path, such as /home/NAME/vigo."],
-  [/\$[A-Za-z_{(]|%[A-Z_]{3,}%/u, "No shell put in the value of this variable; write the whole path."],
+  [/^~/u, "No shell has replaced ~ with your home folder; write the whole path, such as /home/NAME/vigo."],
+  [/\$[A-Za-z_{(]|%[A-Z_]{3,}%/u, "No shell has replaced this variable with its value; write the whole path."],
   [/^["'`\p{Pi}\p{Pf}„‚]|["'`\p{Pi}\p{Pf}]$/u, "These quotes count as part of the path; write it without them."],
   [/^\s|\s$/u, "The path begins or ends with a blank; write it without."],
   [/^(?:file:\/|[a-z]+:\/\/)/iu, "This is a URL; write the path alone, such as /srv/vigo."],

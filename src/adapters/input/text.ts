@@ -1,4 +1,4 @@
-/** The one reader of the text in people's files and pipes: UTF-8, or UTF-16 as Windows saves it (IN-1). */
+/** Decodes the text in people's files and pipes: UTF-8, or UTF-16 as Windows saves it (IN-1). */
 import { isUtf8 } from "node:buffer";
 
 export interface DecodedText {
@@ -19,7 +19,7 @@ export function decodeText(given: Uint8Array): DecodedText {
   return { text, badLine: text.slice(0, text.indexOf(undecoded)).split("\n").length };
 }
 
-/** Known by its mark, or by the zero bytes of two first characters in ASCII. */
+/** UTF-16 is recognized by its byte order mark, or by the zero bytes of two leading ASCII characters. */
 function utf16Of(bytes: Buffer): string | undefined {
   if (bytes.length < 2 || bytes.length % 2 === 1) return undefined;
   const head = bytes.toString("hex", 0, 4);

@@ -30,7 +30,7 @@ export interface FingerprintSources {
 }
 
 const machineIdFiles = ["/etc/machine-id", "/var/lib/dbus/machine-id"];
-/** Stands for the address of a machine that has no permanent one, as containers; every machine answers to it. */
+/** Replaces the address of a machine that has no permanent one, such as a container. It matches every machine. */
 const noMac = "none";
 
 /**

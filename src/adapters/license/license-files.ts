@@ -48,7 +48,7 @@ export interface InstalledLicenses {
   readonly entries: readonly LicenseEntry[];
   /** The license of the server, or `LICENSE_REFUSED`. */
   readonly inForce: Outcome<LicenseInForce>;
-  /** A better one counts once a missing part of this machine appears. */
+  /** Whether a better license would apply once a missing part of this machine, such as an interface, appears. */
   readonly isAwaited: boolean;
 }
 
@@ -60,10 +60,10 @@ export function openLicenses(options: InstalledLicensesOptions): InstalledLicens
   const authority = key?.ok === true ? key.value : null;
   const verify: LicenseContext["verify"] = (publicKey, bytes, signature) =>
     signatures.verify(publicKey, bytes, signature);
-  const bench: LicenseContext = { authority, verify, machines, nowMs, mode };
+  const context: LicenseContext = { authority, verify, machines, nowMs, mode };
   const entries = licenseNames(folder).map((file): LicenseEntry => {
     const license = readLicense(join(folder, file));
-    return { file, verdict: license.ok ? done(checkLicense(license.value, bench)) : license };
+    return { file, verdict: license.ok ? done(checkLicense(license.value, context)) : license };
   });
   const verdicts = entries.flatMap(({ verdict }) => (verdict.ok ? [verdict.value] : []));
   const authorityRefusal = key?.ok === false ? key.refusal : null;

@@ -21,7 +21,7 @@ export function openAdminToken(dataDir: string): string {
   return requireValidToken(decodeText(bytes).text, path);
 }
 
-/** Writes another token in its place. Throws `Refused` of storage; then the old one stands. */
+/** Replaces the stored token. Throws `Refused` of storage; then the old token stays valid. */
 export function replaceAdminToken(dataDir: string, token: string): void {
   saveFile(adminTokenPath(dataDir), Buffer.from(`${token}\n`), secretFileMode);
 }
@@ -37,11 +37,11 @@ export function loadAdminToken(dataDir: string, check?: StatusCheck): string | u
   return text === undefined ? undefined : requireValidToken(text, path);
 }
 
-/** The rest of a damaged file could be easy to guess, or impossible to send (T50, T51). */
+/** The remains of a damaged file could be easy to guess, or impossible to send (T50, T51). */
 function requireValidToken(text: string, path: string): string {
   const token = text.trim();
   if (/^[\x21-\x7e]{32,}$/u.test(token)) return token;
-  const message = "The admin token is damaged: it has at least 32 characters, all of them letters, digits or signs.";
+  const message = "The admin token is damaged: it needs at least 32 characters, all of them letters, digits or signs.";
   const next = `restore it, or stop vigosrv, rm ${quoted(path)}, and start it: it makes another`;
   throw new Refused({ code: "ADMIN_TOKEN_CORRUPT", message, value: path, next });
 }

@@ -1,4 +1,7 @@
-/** How root runs a command as the user of a server, for advice. A bare machine has runuser and setpriv, and no sudo. */
+/**
+ * Words the advice on how root runs a command as the server's user. A bare machine has runuser and setpriv, but no
+ * sudo.
+ */
 import { quoted } from "../../core/kernel/text.ts";
 import { findUser } from "./group-members.ts";
 
@@ -12,7 +15,7 @@ export function asUser({ uid, gid }: { readonly uid: number; readonly gid: numbe
 /** The command that started this process, with all its options. */
 export function ownCommandLine(): string {
   const [node = "", script = "", ...args] = process.argv;
-  // A single file names itself twice.
+  // In a single executable, argv names the program twice.
   const program = process.getBuiltinModule("node:sea").isSea() ? [node] : [node, script];
   return [...program, ...args].map(quoted).join(" ");
 }

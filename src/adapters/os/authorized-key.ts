@@ -33,7 +33,7 @@ export function keyFingerprint(line: string): string | null {
   return readKey(line)?.fingerprint ?? null;
 }
 
-/** Each field follows its length. None for a key that was cut when it was pasted. */
+/** Splits a key into its length-prefixed fields. Returns none for a key that was cut short when it was pasted. */
 function fieldsOf(key: Buffer): readonly Buffer[] {
   const fields: Buffer[] = [];
   let at = 0;

@@ -1,11 +1,11 @@
 /**
- * Words of bash in a text for /bin/sh, which is dash on Debian: the same for a run and for the review of a policy.
- * Dash parses most of these and makes something else of them, so no check of the syntax finds them: `[[` is a program
- * that is not found, and `a &>b` puts `a` into the background and succeeds.
+ * Finds bash-only syntax in a script for /bin/sh, which is dash on Debian. Runs and the review of a policy share it.
+ * Dash parses most of it but gives it another meaning, so no syntax check finds it: `[[` is a program that is not
+ * found, and `a &>b` puts `a` into the background and succeeds.
  */
 
 export interface BashWord {
-  /** As operators know it. */
+  /** The syntax, spelled as operators know it. */
   readonly word: string;
   /** What to write instead. */
   readonly instead: string;
@@ -13,7 +13,7 @@ export interface BashWord {
   readonly probe: string;
 }
 
-/** Where the name of a command stands. */
+/** Matches up to a position where the name of a command is expected. */
 const start = String.raw`(?:^|[;&|(\n\x60])[ \t]*(?:(?:[!{]|if|then|elif|else|while|until|do)[ \t]+){0,8}`;
 const inTest = String.raw`${start}(?:\[|test)[ \t](?:[^;&|()\n]{0,200}[ \t])?`;
 
@@ -80,7 +80,7 @@ const forms: readonly (BashWord & { readonly form: RegExp })[] = [
   },
 ];
 
-/** The words of bash that the shell would meet in this text; none in one that asks which shell it is in. */
+/** The bash-only syntax in this script; none if the script tests BASH_VERSION, and so knows which shell runs it. */
 export function bashWordsIn(text: string): readonly BashWord[] {
   if (text.includes("BASH_VERSION")) return [];
   const code = codeOf(text);

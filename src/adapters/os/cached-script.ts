@@ -1,6 +1,7 @@
 /**
- * An ASCII script whose compiled code is kept beside it for later (AG-23). V8 would run a damaged cache, or that of
- * another script of the same length, so the file begins with a digest of both.
+ * Runs an ASCII script and caches its compiled code beside it, for a faster next start (AG-23). V8 would run a damaged
+ * cache, or that of another script of the same length, so the cache begins with a digest of the code and of the script
+ * file's identity.
  */
 import type { Script } from "node:vm";
 
@@ -12,7 +13,7 @@ const { createHash } = process.getBuiltinModule("node:crypto");
 const digestBytes = 32;
 
 export class CachedScript {
-  /** Whether it was spared compiling. */
+  /** Whether the cache was used, so that the script did not have to be compiled. */
   readonly isCached: boolean;
   readonly #cacheFile: string;
   readonly #owner: number;
@@ -35,7 +36,7 @@ export class CachedScript {
     return this.#script.runInThisContext();
   }
 
-  /** Keeps what is compiled by now. A cache is code, so only the owner of the script writes one. */
+  /** Saves the code that is compiled so far. A cache is executable, so only the owner of the script writes one. */
   save(): void {
     if (this.isCached || process.geteuid?.() !== this.#owner) return;
     try {

@@ -12,7 +12,7 @@ export function requestClockTrust(dataDir: string): void {
   saveFile(nameOf(dataDir), new Uint8Array(0), secretFileMode);
 }
 
-/** Whether there was a request; it is removed first, because later the clock may be wrong. */
+/** Whether there was a request. It is removed at once, so that it cannot apply later, when the clock may be wrong. */
 export function consumeClockTrust(dataDir: string): boolean {
   if (!existsSync(nameOf(dataDir))) return false;
   removeFile(nameOf(dataDir));

@@ -1,7 +1,7 @@
 /**
- * Shares the connections of one port among those who come, so that nobody can take them all (AC-9, AC-10). A connection
- * is anonymous unless it is vouched for; only anonymous ones count against their source, and only they give way. So any
- * number of enrolled machines may share one address.
+ * Shares the connection slots of one port among source addresses, so that no source can take them all (AC-9, AC-10). A
+ * connection is anonymous until `vouchFor` says that its caller is known. Only anonymous connections count against
+ * their source, and only they are closed to make room, so any number of enrolled machines may share one address.
  */
 import type { Socket } from "node:net";
 
@@ -13,7 +13,7 @@ export type Connection = Pick<Socket, "remoteAddress" | "bytesRead"> & {
 /** The anonymous connections of one source, the oldest first. */
 interface Source {
   readonly all: Set<Connection>;
-  /** Those that had sent nothing when they were last looked at. */
+  /** The connections that had sent nothing when they were last examined. */
   readonly silent: Set<Connection>;
 }
 
@@ -52,7 +52,7 @@ export class ConnectionSlots {
     return true;
   }
 
-  /** Its caller is known; returns what takes that back, to be called once. */
+  /** Marks the connection as that of a known caller. Returns a function that undoes this, to be called once. */
   vouchFor(connection: Connection | undefined): () => void {
     const count = (change: number): void => {
       const slot = connection === undefined ? undefined : this.#slots.get(connection);
@@ -64,7 +64,7 @@ export class ConnectionSlots {
     return () => count(-1);
   }
 
-  /** The connection that is closed when this one comes; null when there is room. */
+  /** The connection to close when this one arrives, which may be this one itself; null when there is room. */
   #loserTo(connection: Connection, source: string): Connection | null {
     const own = this.#sources.get(source);
     const isRemote = source !== localhost;
@@ -78,7 +78,7 @@ export class ConnectionSlots {
       const [oldest] = largest?.all ?? [];
       if (countOf(largest) > countOf(own)) return oldestSilent(largest) ?? oldest ?? connection;
     }
-    // No handshake is cut for another of its own source: a crowd behind one address would never get one through.
+    // No handshake is cut for a newcomer from the same source, or a crowd behind one address would never finish one.
     return oldestSilent(own) ?? connection;
   }
 
@@ -116,7 +116,10 @@ function oldestSilent(source: Source | undefined): Connection | undefined {
   return undefined;
 }
 
-/** An IPv4 address, or the first 64 bits of an IPv6 one: a host chooses the others. `address`: as sockets tell it. */
+/**
+ * The source that a socket's address counts toward: an IPv4 address, or the first 64 bits of an IPv6 address, because a
+ * host can choose the other bits freely.
+ */
 export function sourceOfAddress(address: string): string {
   const plain = address.replace(/^::ffff:(?=\d+\.)/u, "");
   if (plain === "127.0.0.1" || plain === "::1") return localhost;
@@ -126,7 +129,7 @@ export function sourceOfAddress(address: string): string {
   return [...head, ...zeros, ...tail].slice(0, 4).join(":");
 }
 
-/** The same for a TCP socket and the TLS socket on it, and different for any two that are open at one port. */
+/** A key for a connection: equal for a TCP socket and the TLS socket on it, and unique among those open at one port. */
 export function endsOf({ remoteAddress = "", remotePort = 0, localAddress = "" }: Socket): string {
   return `${remoteAddress}:${remotePort} ${localAddress}`;
 }

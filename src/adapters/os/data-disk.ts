@@ -1,6 +1,7 @@
 /**
- * Whether the disk of a folder is there. Nothing waits for a mount with `nofail`, and the empty folder below it looks
- * like a first start. So a server asks what this machine means to mount there, and notices a mount that comes later.
+ * Checks that the disk meant for a folder is mounted. Nothing waits for a mount with `nofail`, and the empty folder
+ * below it looks like a first start. So a server reads what this machine is set up to mount there, and notices a mount
+ * that comes later.
  */
 import { closeSync, existsSync, fstatSync, openSync, readdirSync, readFileSync, readlinkSync, statSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
@@ -24,7 +25,7 @@ const ofThisMachine: MountTables = {
 /** The refusal when fstab or a mount unit has a disk at or above the path that is not mounted; else null. */
 export function missingDiskRefusal(path: string, tables: MountTables = ofThisMachine): Refusal | null {
   const mounted = mountPoints(tables.mountinfo);
-  // Without /proc nothing can be told.
+  // Without /proc the mounts are unknown.
   if (mounted.size === 0) return null;
   const target = followed(path);
   for (const [declared, source] of declaredMounts(tables)) {
@@ -98,7 +99,7 @@ function orNothing(read: () => string[]): string[] {
   }
 }
 
-/** A folder that is kept open, which also keeps its number on file systems that make them up. */
+/** A folder that is kept open, so that its inode number stays the same even on file systems that invent them. */
 export class HeldFolder {
   readonly path: string;
   readonly #descriptor: number;

@@ -13,7 +13,7 @@ export interface ConnectionShares {
 /** The upper limits, whatever the system allows. */
 const most: ConnectionShares = { grpc: 40_000, api: 2_000 };
 
-/** Three of four for agents and peers, the fourth for operators; `limits` is text like that of /proc/self/limits. */
+/** Agents and peers get three quarters, operators one. `limits` is the text of /proc/self/limits. */
 export function connectionShares(limits: string = ownLimits()): ConnectionShares {
   const [, soft] = /^Max open files\s+(\d+)/mu.exec(limits) ?? [];
   if (soft === undefined) return most;
@@ -22,7 +22,7 @@ export function connectionShares(limits: string = ownLimits()): ConnectionShares
   return { grpc: Math.min(most.grpc, free - api), api };
 }
 
-/** Empty where the system does not tell. Not by `loadText`, which goes by a file's size: in /proc that is 0. */
+/** Empty on a system without this file. `loadText` would not do: it goes by a file's size, which in /proc is 0. */
 function ownLimits(): string {
   try {
     return readFileSync("/proc/self/limits", "utf8");

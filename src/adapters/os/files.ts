@@ -35,7 +35,7 @@ export const openFileMode = 0o644;
 
 /**
  * Puts the bytes at the path, all or nothing; the file gets `mode` whatever it had. Once this returns they survive a
- * power cut. Throws `Refused` (STORAGE_READONLY, STORAGE_DENIED, STORAGE_FAILED), then the old content stands.
+ * power cut. Throws `Refused` (STORAGE_READONLY, STORAGE_DENIED, STORAGE_FAILED), then the old content stays.
  */
 export function saveFile(path: string, bytes: Uint8Array, mode: number): void {
   const temporary = join(dirname(path), `.${basename(path)}.new`);
@@ -119,7 +119,7 @@ export function digestOfOpen(descriptor: number, size: number): string {
   return hash.digest("hex");
 }
 
-/** Whether the disk of this folder has so many bytes free, or does not tell. */
+/** Whether the disk of this folder has that many bytes free. A disk that reports no size counts as having room. */
 export function hasRoomFor(folder: string, bytes: number): boolean {
   const { bavail, blocks, bsize } = statfsSync(folder);
   return blocks === 0 || bavail * bsize >= bytes;

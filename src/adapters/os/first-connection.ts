@@ -1,13 +1,14 @@
 /**
- * A TCP connection to whichever address of a name answers first (RFC 8305). Node's own way gives every address but the
- * last 250 ms, which a distant host cannot meet; here the next one is begun then, and the earlier ones go on.
+ * Opens a TCP connection to whichever address of a name answers first (RFC 8305). Node itself gives up on every address
+ * but the last after 250 ms, which is too soon for a distant host. Here the next attempt begins after that time, and
+ * the earlier ones go on.
  */
 import { lookup } from "node:dns";
 import { connect, isIPv6, type Socket } from "node:net";
 import { systemCode } from "./refused.ts";
 
 const headStartMs = 250;
-/** This machine has no way to such an address, which says nothing about the host. */
+/** These errors mean that this machine has no route to the address; they say nothing about the host. */
 const noWay = ["ENETUNREACH", "EADDRNOTAVAIL", "EAFNOSUPPORT"];
 
 /** IPv6 and IPv4 in turn, beginning as the system orders them, so that one dead family does not use up all tries. */
@@ -20,7 +21,7 @@ export function alternating(addresses: readonly string[]): string[] {
 
 /**
  * Looks the host up once and dials the addresses that `allows` lets pass. Rejects with the system's error, or when
- * `deadline` aborts; a connection that stands is the caller's to end.
+ * `deadline` aborts; the caller has to close an established connection.
  */
 export async function connectByName(
   host: string,

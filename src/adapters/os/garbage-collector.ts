@@ -1,4 +1,4 @@
-/** V8's garbage collector in a process that holds many connections. */
+/** Tunes V8's garbage collector for a process that holds many connections. */
 import { setFlagsFromString } from "node:v8";
 
 /** The releases of V8, those of Node 24 to 26, that are known to have the flag; others complain of it on stderr. */
@@ -6,9 +6,9 @@ const firstV8 = 13;
 const lastV8 = 14;
 
 /**
- * TLS and HTTP/2 keep about 140 KB of each connection outside the heap. For each 64 MB of that V8 marks the whole heap
- * in the main thread: with 15,000 agents half a second, every 450 connections. Counted with the heap, that memory
- * starts collections seldom, and they run beside the main thread.
+ * TLS and HTTP/2 keep about 140 KB for each connection outside the heap. By default V8 marks the whole heap in the main
+ * thread for every 64 MB of such memory: with 15,000 agents that is a pause of half a second every 450 connections.
+ * This flag counts the memory with the heap, so collections start seldom and run concurrently.
  */
 export function collectForManyConnections(): void {
   const v8 = Number.parseInt(process.versions.v8, 10);

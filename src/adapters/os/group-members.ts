@@ -1,6 +1,6 @@
 /**
- * The members of a group. Write access for a group without members gives nobody access, as for `staff` on Debian, which
- * owns folders below /usr/local.
+ * Looks up users and the members of groups. Write access for a group without members gives nobody access; `staff` on
+ * Debian, which owns folders below /usr/local, is such a group.
  */
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";

@@ -1,6 +1,6 @@
 /**
- * Why sshd passes over a line of `authorized_keys` that holds a whole key: by sshd(8), "AUTHORIZED_KEYS FILE FORMAT".
- * It says so only in its log, and whoever had the key is locked out.
+ * Finds out why sshd would ignore a line of `authorized_keys` that holds a whole key, by sshd(8), "AUTHORIZED_KEYS FILE
+ * FORMAT". Sshd reports that only in its log, and the owner of the key is locked out.
  */
 import { isIP } from "node:net";
 import type { AuthorizedKey } from "./authorized-key.ts";
@@ -12,7 +12,7 @@ export interface KeyFault {
   readonly isCertain: boolean;
 }
 
-/** The last OpenSSH whose options all stand here. */
+/** The newest OpenSSH whose options are all listed here. */
 export const optionsKnownUpTo = { major: 10, minor: 0 } as const;
 
 const switches = [
@@ -53,7 +53,7 @@ const valueForms: ReadonlyMap<string, ValueForm> = new Map<string, ValueForm>([
 /** Only a quote can be escaped. The last group is whatever stands between the option and the next comma. */
 const option = /([^=,"]*)(?:="((?:\\"|\\(?!")|[^"\\])*)")?([^,]*)(?:,|$)/gu;
 
-/** A certain fault comes before another. A value that still has a variable in it is taken as it is. */
+/** A certain fault is reported before an uncertain one. A value that still contains a variable is not checked. */
 export function optionsFault({ options }: AuthorizedKey): KeyFault | null {
   const names: string[] = [];
   let unknown: string | undefined;

@@ -1,7 +1,7 @@
-/** Which lines of a file are meant by their first words (RS-23): the same for a run and for the check of a policy. */
+/** Matches the lines of a file by their first words (RS-23). Runs and the check of a policy share it. */
 import { isIPv6 } from "node:net";
 
-/** Characters that end a word; before any other one it goes on, as in a path, a hostname or a pattern. */
+/** The characters that end a word. All others continue it, as in a path, a hostname or a pattern. */
 const wordEnds = "\t\v\f\r =,;\"'()[]{}<>|&#";
 
 /**

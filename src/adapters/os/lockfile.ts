@@ -41,13 +41,13 @@ export function lockDataDir(dataDir: string, onLost: (() => void) | null = null)
   const ownText = holderText(process.pid, randomUUID());
   let path = take(dataDir, ownText);
   const beat = setInterval(() => {
-    if (isTouched(path)) return;
+    if (tryTouch(path)) return;
     try {
-      // Numbers stay, so any tells that someone has locked it since.
+      // Lock files stay after a release, so any lock file shows that another process has locked the directory since.
       if (onLost !== null && highest(dataDir) > 0) onLost();
       else path = take(dataDir, ownText);
     } catch (caught) {
-      // Another one holds it, or the disk takes no writes, which is told of elsewhere.
+      // Another process holds the lock, or the disk takes no writes, which is reported elsewhere.
       if (!(caught instanceof Refused)) throw caught;
     }
   }, beatMs).unref();
@@ -60,8 +60,8 @@ export function lockDataDir(dataDir: string, onLost: (() => void) | null = null)
 }
 
 /**
- * The same, but a holder in another container that does not touch its file is waited for until it counts as dead: it
- * may be the one that this process follows. Throws as `lockDataDir` does.
+ * As `lockDataDir`, but waits until a holder in another container that has stopped touching its file counts as dead:
+ * that holder may be this server's own previous run. Throws as `lockDataDir` does.
  */
 export async function lockDataDirSoon(dataDir: string): Promise<DataDirLock> {
   const first = heldElsewhere(dataDir);
@@ -73,7 +73,7 @@ export async function lockDataDirSoon(dataDir: string): Promise<DataDirLock> {
   return lockDataDir(dataDir);
 }
 
-/** For a command that works on the files of a stopped server; `again` is its line. */
+/** Locks for a command that works on the files of a stopped server. `again` is the command line, for the advice. */
 export function lockStopped(dataDir: string, again: string): DataDirLock {
   try {
     return lockDataDir(dataDir);
@@ -83,7 +83,7 @@ export function lockStopped(dataDir: string, again: string): DataDirLock {
   }
 }
 
-/** The lock file of a holder that cannot be looked at, and when it was touched; null without one. */
+/** The lock file of a living holder in another container, and when it was touched; null without such a holder. */
 function heldElsewhere(dataDir: string): { readonly path: string; readonly touchedMs: number } | null {
   const path = pathOf(dataDir, highest(dataDir));
   const text = loadText(path, 1_024);
@@ -91,7 +91,7 @@ function heldElsewhere(dataDir: string): { readonly path: string; readonly touch
   return isHeld ? { path, touchedMs: statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0 } : null;
 }
 
-/** Links the next number; the path of the lock. */
+/** Takes the lock by linking the next number, and returns the path of the lock file. */
 function take(dataDir: string, ownText: string): string {
   const candidate = join(dataDir, `.lock.${process.pid}`);
   saveFile(candidate, Buffer.from(ownText), openFileMode);
@@ -100,7 +100,7 @@ function take(dataDir: string, ownText: string): string {
     for (let round = 0; round < 100; round++) {
       const seen = highest(dataDir);
       refuseIfHeld(dataDir, seen);
-      if (!isLinked(candidate, pathOf(dataDir, seen + 1))) continue;
+      if (!tryLink(candidate, pathOf(dataDir, seen + 1))) continue;
       if (highest(dataDir) === seen + 1) {
         removeBelow(dataDir, seen + 1);
         return pathOf(dataDir, seen + 1);
@@ -121,8 +121,8 @@ export function lockHolder(dataDir: string): number | null {
   return isAlive(seen, path) ? (pidOf(seen) ?? null) : null;
 }
 
-/** False when there is no such file. A disk that takes no writes is told of elsewhere. */
-function isTouched(path: string): boolean {
+/** Returns false when the file is gone. A disk that takes no writes is reported elsewhere. */
+function tryTouch(path: string): boolean {
   const now = wallMs() / 1_000;
   try {
     utimesSync(path, now, now);
@@ -171,7 +171,7 @@ function refuseIfHeld(dataDir: string, number: number): void {
 }
 
 /** link() is the one file operation that creates a whole file or fails because there is one. */
-function isLinked(candidate: string, path: string): boolean {
+function tryLink(candidate: string, path: string): boolean {
   try {
     linkSync(candidate, path);
     return true;
@@ -191,7 +191,7 @@ function holderText(pid: number, unique: string): string {
   return `${pid} ${startedAt(pid) ?? "-"} ${unique} ${namespace() ?? "-"}\n`;
 }
 
-/** Process ids mean something within one of these; undefined where /proc does not say. */
+/** This process's PID namespace, outside of which its id means nothing; undefined where /proc does not say. */
 function namespace(): string | undefined {
   try {
     return readlinkSync("/proc/self/ns/pid");
@@ -219,7 +219,7 @@ function pidOf(text: string): number | undefined {
 
 function isAlive(text: string, path: string): boolean {
   const pid = pidOf(text);
-  if (pid === undefined) return false; // not a lock of ours; a torn one cannot be, for it is linked when complete
+  if (pid === undefined) return false; // not our format: a lock is linked only when complete, so it is never torn
   if (isElsewhere(text)) return isHeardOf(text, path);
   try {
     process.kill(pid, 0);
@@ -247,7 +247,10 @@ function bootId(): string | undefined {
   }
 }
 
-/** Ended with all its threads, and only listed because its parent does not ask, as the first of a container may. */
+/**
+ * Whether the process has ended with all its threads, and is listed only because its parent has not reaped it. The
+ * first process of a container may never do so.
+ */
 function isZombie(pid: number): boolean {
   const status = statusOf(pid);
   return status?.[0] === "Z" && Number(status[17]) <= 1;

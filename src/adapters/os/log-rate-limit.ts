@@ -15,7 +15,7 @@ interface Window {
 export class LogRateLimit {
   readonly #windows = new Map<string, Window>();
 
-  /** Whether to write this one, and how many before it were suppressed. `what` comes from a fixed vocabulary. */
+  /** Whether to write this line, and how many before it were suppressed. `what` comes from a fixed vocabulary. */
   take(what: string, nowMs: number): { readonly isWritten: boolean; readonly suppressed: number } {
     const window = this.#windows.get(what);
     if (window === undefined || nowMs - window.beganMs >= minuteMs) {

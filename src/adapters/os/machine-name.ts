@@ -1,8 +1,8 @@
-/** What this machine is called: many systems keep the short name alone, and the resolver knows the full one. */
+/** Finds this machine's full name: many systems keep only the short name, and the resolver knows the full one. */
 import { execFileSync } from "node:child_process";
 import { hostname } from "node:os";
 
-/** No answer of a name server is waited for longer. */
+/** The longest wait for a name server. */
 const askMs = 3_000;
 const environment = { PATH: "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", LC_ALL: "C" };
 
@@ -11,9 +11,9 @@ const environment = { PATH: "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/
  * when nothing knows a longer one that begins with it, or not in time.
  */
 export function fullHostname(short: string = hostname(), ask: () => string = askSystem): string {
-  // What begins otherwise is the name of a provider or of loopback, not of this machine.
   if (short.includes(".")) return short;
   const full = ask().trim().replace(/\.$/u, "");
+  // A name that does not begin with the short one belongs to a provider or to loopback, not to this machine.
   return full.toLowerCase().startsWith(`${short.toLowerCase()}.`) && !/\s/u.test(full) ? full : short;
 }
 

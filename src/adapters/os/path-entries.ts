@@ -42,7 +42,7 @@ export function entriesOfPath(path: string): PathEntries {
   return { entries, isWhole: true };
 }
 
-/** The last one first. */
+/** The names in a path in reverse order, so that `pop` gives the next one. */
 function namesOf(path: string): string[] {
   const names = path.split("/").filter((name) => name !== "" && name !== ".");
   return names.reverse();

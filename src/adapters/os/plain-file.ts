@@ -2,7 +2,7 @@
 import { closeSync, constants, existsSync, fstatSync, lstatSync, openSync } from "node:fs";
 import { join } from "node:path";
 
-/** Something else stands where a plain file, or a folder above it, should be. The message says what. */
+/** Something other than a plain file, or a folder above it, is at the path. The message says what. */
 export class NotPlain extends Error {
   override readonly name: string = "NotPlain";
 }
@@ -17,7 +17,7 @@ export function openPlainFile(folder: string, path: string): number {
   try {
     for (const [at, name] of names.entries()) {
       const shown = names.slice(0, at + 1).join("/");
-      // Through the folder that is open, where the system can: it may have been replaced by a link since.
+      // Go through the open descriptor where the system can: the folder's path may have been replaced by a link since.
       const opened = `/proc/self/fd/${descriptor}`;
       const entry = existsSync(opened) ? join(opened, name) : join(folder, shown);
       const status = lstatSync(entry);

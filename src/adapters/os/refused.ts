@@ -57,7 +57,7 @@ export function storageRefusal(path: string, caught: unknown): Refused {
   return new Refused({ code: "STORAGE_FAILED", message, value: path, next: "dmesg | tail" }, caught);
 }
 
-/** A file that could not be made tells df nothing about its disk. */
+/** df needs a path that exists, and the file may never have been made. */
 function nearestExisting(path: string): string {
   return existsSync(path) || dirname(path) === path ? path : nearestExisting(dirname(path));
 }

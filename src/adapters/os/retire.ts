@@ -1,7 +1,7 @@
 /**
  * Sets a server's key and roster aside, for a machine that needs a new key (SY-14). Nothing is deleted: both lie in
- * `retired/<n>` afterwards. The note is the point of no return: after a crash the same command or the next start of the
- * server finishes the move, so that an old key never meets a new roster or the other way round.
+ * `retired/<n>` afterwards. A note, the file `retiring`, is the point of no return: after a crash the same command or
+ * the next start of the server finishes the move, so that an old key never meets a new roster or the other way round.
  *
  *   in place --note on disk--> retiring --db/ and bolt/ moved, note removed--> in retired/<n>/
  *                                 | the first attempt fails: what moved is moved back, note removed
@@ -26,7 +26,7 @@ export function nextRetired(dataDir: string): string {
   return join(folder, String(Math.max(0, ...numbers.map(Number)) + 1));
 }
 
-/** Whether a setting aside was begun and not finished. */
+/** Whether the retiring of a key was begun and not finished. */
 export function isRetiring(dataDir: string): boolean {
   return existsSync(notePath(dataDir));
 }
@@ -73,7 +73,7 @@ function freshPath(dataDir: string): string {
   return join(dataDir, "db", "fresh");
 }
 
-/** Finishes a setting aside that a crash interrupted; returns the folder, null when there was none. */
+/** Finishes a retiring that a crash interrupted, and returns its folder; null when there was none. */
 export function finishRetiring(dataDir: string): string | null {
   const begun = readNote(dataDir);
   if (begun !== null) moveParts(dataDir, begun);
@@ -89,7 +89,7 @@ function moveParts(dataDir: string, { folder, parts }: Note): void {
   const parents = new Set(parts.map((part) => dirname(part)));
   for (const parent of parents) makeFolder(join(folder, parent), secretFolderMode);
   for (const part of parts) move(join(dataDir, part), join(folder, part));
-  // Both ends of all moves, before the note goes.
+  // Both ends of all moves must be on disk before the note is removed.
   for (const parent of parents) for (const end of [folder, dataDir]) syncFolder(join(end, parent));
   removeFile(notePath(dataDir));
 }

@@ -74,8 +74,8 @@ export function inspectSecrets(dataDir: string, owner?: number): Refusal[] {
 }
 
 /**
- * The database and the copies in `.live` hold the policy; those copies are for the group too (AC-11). Their folders
- * decide, and may be links to another disk.
+ * The database and the copies in `.live` contain the policy; the group may read those copies too (AC-11). Only the
+ * modes of their folders are checked, and these may be links to another disk.
  */
 function inspectPolicyFolders(dataDir: string): Refusal[] {
   return namesIn(dataDir).flatMap((name) => {

@@ -53,6 +53,6 @@ function writersOfEntry({ status }: PathEntry): readonly (number | "many")[] {
   if ((mode & 0o002) !== 0) return [uid, "many"];
   if ((mode & 0o020) === 0 || gid === 0) return [uid];
   const members = membersOf(gid);
-  // A group of one is what Debian gives each user; it can write in what its user makes.
+  // Debian gives each user a group of their own, so a group with one member counts as that user.
   return members === null || members.length > 1 ? [uid, "many"] : [uid, ...members];
 }

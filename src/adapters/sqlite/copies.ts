@@ -1,5 +1,6 @@
 /**
- * A standby's copies: `copies/KEY.db`, each a database like the server's own, with a thread of its own.
+ * The databases that a standby keeps of its primaries: `copies/KEY.db`, each like the server's own database and with a
+ * thread of its own. A seed is a copy that is still being made.
  *
  *   KEY.db.seed --whole, closed, one rename--> KEY.db --`peer reseed`--> KEY.db.previous
  *   of the server's own database: vigo.db.restored.seed --> vigo.db.restored --at the next start--> vigo.db
@@ -47,14 +48,17 @@ export class SqliteCopies {
   }
 }
 
-/** Puts a database that was taken back in place; a crash leaves it to the next start. Throws `Refused` of storage. */
+/**
+ * Replaces the database with the one restored from the standby, and returns whether there was one. After a crash the
+ * next start finishes this. Throws `Refused` of storage.
+ */
 export function adoptRestored(databaseFile: string): boolean {
   const restored = `${databaseFile}.restored`;
   if (!existsSync(restored)) return false;
   try {
     setAside(databaseFile, "previous");
     renameSync(restored, databaseFile);
-    // It was only read since it was whole.
+    // A leftover WAL holds nothing: the restored database was only read after it was complete.
     removeDatabase(restored);
     syncFolder(dirname(databaseFile));
     return true;
@@ -126,7 +130,7 @@ class Copy {
     return { type: "done", bytes: this.#bytes() };
   }
 
-  /** SB-11: the server's own database comes first. */
+  /** SB-11: copies leave twice the reserve free, because the server's own database needs the room more. */
   #hasRoom(bytes = 0): boolean {
     const folder = dirname(this.#path);
     const { blocks, bsize } = statfsSync(folder);

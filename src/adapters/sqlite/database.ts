@@ -63,7 +63,7 @@ export class Database {
     this.#prepared = Object.fromEntries(prepared) as Readonly<Record<Name, Statement>>;
   }
 
-  /** Everything a start loads. Throws `DamagedRecord` at the first record whose checksum does not hold. */
+  /** Everything a start loads. Throws `DamagedRecord` at the first record whose checksum is wrong. */
   contents(): StoredRecords {
     const all = <T>(query: string, read: (found: unknown) => T): T[] => this.#connection.prepare(query).all().map(read);
     this.evidence(null, evidenceLimit);
@@ -119,7 +119,7 @@ export class Database {
     }
   }
 
-  /** Why the file cannot be copied; null when it can. */
+  /** Freezes the file for a copy, or thaws it (live-copy.ts). Returns why that failed; null when it worked. */
   freeze(isFrozen: boolean): string | null {
     return this.#failed?.why ?? freezeFile(this.#connection, isFrozen);
   }
@@ -138,7 +138,7 @@ export class Database {
     return loadJournal(this.#connection, query);
   }
 
-  /** What a standby is sent. Damage stops the copy, and not the server. */
+  /** Reads the records that are sent to a standby. Damage stops the copy, and not the server. */
   forCopy(query: LogQuery | ScanQuery): StoreResponse {
     try {
       if (query.type === "scan") return { type: "scanned", records: scanRecords(this.#connection, query) };

@@ -108,7 +108,7 @@ function refusedAccess(path: string): string | undefined {
   }
 }
 
-/** SQLITE_IOERR_WRITE, which is also what SQLite makes of a spent quota. */
+/** SQLITE_IOERR_WRITE, which SQLite also reports for an exhausted quota. */
 function isFailedWrite(caught: unknown): boolean {
   return caught instanceof Error && "errcode" in caught && caught.errcode === (sqlite.ioError | (3 << 8));
 }

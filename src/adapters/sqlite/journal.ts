@@ -1,6 +1,6 @@
 /**
- * Loads pages of the journal. Its records have a hash in place of a checksum, and are given as they are, within bounds:
- * one that was changed is for `audit verify` to name, and keeps no server from starting (ST-21).
+ * Loads pages of the journal. Its records have a hash in place of a checksum, and are returned unchecked, only cut to
+ * size: a changed record must not keep a server from starting, and `audit verify` names it (ST-21).
  */
 import { toHex } from "../../core/kernel/hex.ts";
 import { isMoment } from "../../core/protocol/journal-chain.ts";
@@ -8,7 +8,7 @@ import { journalLimits, type JournalPage, type JournalQuery, type JournalRecord 
 import { journalPage } from "../store/stored-journal.ts";
 import type { Connection } from "./binding.ts";
 
-/** What the table's types and checks leave of a row. */
+/** A row, as the table's types and constraints guarantee it. */
 interface Found {
   readonly seq: number;
   readonly wallMs: number;

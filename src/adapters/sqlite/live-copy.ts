@@ -14,7 +14,7 @@ import type { Connection } from "./binding.ts";
 /** SQLite's default. */
 const checkpointPages = 1_000;
 
-/** In the thread of the database. Returns why it failed, or null. */
+/** Stops or resumes checkpoints; it runs in the thread of the database. Returns why it failed, or null. */
 export function freezeFile(connection: Connection, isFrozen: boolean): string | null {
   try {
     if (isFrozen) connection.exec("PRAGMA wal_checkpoint(TRUNCATE)");
@@ -47,7 +47,7 @@ export class LiveCopy {
     return copied;
   }
 
-  /** After the database is closed. */
+  /** Call this only after the database is closed. */
   async close(): Promise<void> {
     await this.#last;
     await this.#file?.close();
@@ -60,7 +60,8 @@ export class LiveCopy {
         this.#file ??= await open(this.#path, "r");
         await pipeline(chunksOf(this.#file.fd), createWriteStream(target, { flags: "wx", mode: secretFileMode }));
       } finally {
-        // A database that was closed or repaired meanwhile has written its file.
+        // This fails if the database was closed or repaired meanwhile: it has then written its file, and the copy is
+        // void.
         why = await this.#freeze(false);
       }
     }

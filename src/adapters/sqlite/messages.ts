@@ -37,7 +37,7 @@ export interface PlainRow {
   readonly id: Uint8Array;
   readonly payload: Uint8Array;
   readonly signature: Uint8Array;
-  /** The kind of its body at the time of the write. */
+  /** The kind of the row's body, as the release that stored it understood it. */
   readonly judged: string;
 }
 export interface PlainProfile {
@@ -94,7 +94,7 @@ export interface PlainRun {
   readonly number: number;
   readonly startedMs: number;
   readonly heldMs: number;
-  /** Its place among `statuses`. */
+  /** The index of the status in `statuses`. */
   readonly status: number;
   readonly payload: Uint8Array;
 }
@@ -121,7 +121,7 @@ export interface StoredRecords extends Pick<SavedState, "log"> {
   readonly policies: readonly PlainPolicy[];
 }
 
-/** A page of a table: as writes, or as records of which the server's thread makes them. */
+/** A page of a table: as writes, or as records that the server's thread turns into writes. */
 export interface ScannedRecords {
   readonly writes?: readonly CopiedWrite[];
   readonly saved?: Partial<StoredRecords>;

@@ -73,7 +73,7 @@ export function evidenceColumns({ about, wallMs, text }: PlainEvidence): readonl
   return withChecksum("evidence", [about, wallMs, utf8(text)]);
 }
 
-/** The record in this result row. Throws `DamagedRecord` naming it when its checksum does not hold. */
+/** The record in this result row. Throws `DamagedRecord` naming it when its checksum is wrong. */
 export function readRow(found: unknown): PlainRow {
   const columns = new Columns("log_row", found);
   const { bytes, text } = columns;
@@ -158,7 +158,7 @@ export function readPolicy(found: unknown): PlainPolicy {
   return policy;
 }
 
-/** A part of a policy; of a digest that is not kept, null. */
+/** A part of a policy; null when no policy with the digest is stored. */
 export function readPolicyPart(found: unknown): { readonly bytes: Uint8Array; readonly length: number } | null {
   if (found === undefined) return null;
   const columns = new Columns("policy", found);

@@ -1,11 +1,14 @@
-/** The replication log in the database. Its entries have a digest in place of a checksum, which the standby checks. */
+/**
+ * The replication log: the recent writes that a primary keeps in its database to send to its standby. Its entries have
+ * a digest in place of a checksum, which the standby checks.
+ */
 import { loggedBytes, logPageBytes, type LogEntry, type LogQuery, type Position } from "../../core/protocol/copy.ts";
 import type { SavedState, Write } from "../../core/protocol/durable.ts";
 import type { Connection, Statement } from "./binding.ts";
 import { layoutOf } from "./open.ts";
 import { loggedVersion, logTable } from "./schema.ts";
 
-/** What the table's types leave of a row. */
+/** A row, as the table's types guarantee it. */
 type Found = Position & { readonly start: number; readonly payload: Uint8Array };
 
 const columns = "number, digest, timeline, wall_ms AS wallMs, start, payload";
@@ -32,7 +35,9 @@ export class LogWriter {
     this.#keepFrom = keepFrom;
   }
 
-  /** Before a transaction ends: rising bounds need one deletion for all its entries. */
+  /**
+   * Deletes the entries before `keepFrom`. While that bound only rises, one call at the end of a transaction is enough.
+   */
   forget(): void {
     if (this.#keepFrom !== null) this.#forget.run(this.#keepFrom.number, this.#keepFrom.offset);
     this.#keepFrom = null;

@@ -19,7 +19,7 @@ export function loadRuns(
   return { page: runPage(runs, query), hasDamagedRuns: runs.length < found.length };
 }
 
-/** Nothing for a damaged record. */
+/** Decodes a stored run; the list is empty for a damaged record. */
 export function heldRun(columns: unknown): StoredRun[] {
   try {
     const { envoy, payload, heldMs } = readRun(columns);

@@ -1,4 +1,7 @@
-/** A table page by page in the order of its keys (ST-26): read as records in the store's thread, then made writes. */
+/**
+ * Reads a table page by page in the order of its keys, to make a standby's copy (ST-26). `scanRecords` runs in the
+ * store's thread, and `scanPage` turns its records into writes in the server's thread.
+ */
 import type { CopiedTable, ScanQuery } from "../../core/protocol/copy.ts";
 import type { LoadPage } from "../../core/protocol/durable.ts";
 import type { Verifier } from "../../core/wire/signatures.ts";
@@ -14,7 +17,7 @@ import { queries } from "./schema.ts";
 
 type Keyed = Exclude<CopiedTable, "evidence" | "journal" | "runs">;
 
-/** Of the tables that a start loads: their name there, their key, and how a record is read. */
+/** For each table that a start loads: its name in `StoredRecords`, its key column, and how a record is read. */
 const keyed = {
   rows: ["rows", "id", records.readRow],
   profiles: ["profiles", "origin", records.readProfile],
@@ -43,7 +46,7 @@ export function scanRecords(connection: Connection, query: ScanQuery): ScannedRe
   const { table, after, limit } = query;
   if (table === "runs") return scanRuns(connection, query);
   if (table === "evidence") {
-    // A walk through all tables begins here. It is to see the file, and not the pages that SQLite remembers of it.
+    // A scan of all tables begins with this one. The cache is emptied, so that the scan reads the file itself.
     connection.exec("PRAGMA shrink_memory");
     const found = connection.prepare(queries.evidence).all(evidenceLimit).map(records.readEvidence).reverse();
     return { writes: records.pageOf(found).evidence.map((one) => ({ type: "evidence", ...one })), next: null };
@@ -61,7 +64,7 @@ export function scanRecords(connection: Connection, query: ScanQuery): ScannedRe
   return { saved: { [name]: found.map((one) => read(one)) }, next: last === undefined ? null : hex(last) };
 }
 
-/** By their start, so that a copy deletes old ones in about the order of its primary. */
+/** Runs are ordered by their start, so that a copy deletes old ones in about the same order as its primary. */
 function scanRuns(connection: Connection, { after, limit, heldSinceMs }: ScanQuery): ScannedRecords {
   const [startedMs, envoy = "", number] = (after || "-1 00 0").split(" ");
   const sql = `SELECT envoy, number, started_ms, held_ms, status, payload, checksum FROM run

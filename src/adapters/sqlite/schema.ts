@@ -3,18 +3,18 @@
  * A change of any line here is a new version with a migration: a database whose tables read otherwise is refused.
  */
 
-/** "Vigo" in the header of the file: tells our databases from other programs'. */
+/** "Vigo" in the header of the file, which distinguishes our databases from other programs'. */
 export const applicationId = 0x5669_676f;
 
 /** The layout of a new database. */
 export const schemaVersion = 6;
-/** With `logTable`, which comes with its first entry (ST-25). This program opens no newer layout (ST-9). */
+/** The layout with `logTable`, which is made with its first entry (ST-25). No newer layout is opened (ST-9). */
 export const loggedVersion = 7;
 
 const checksum = "checksum BLOB NOT NULL CHECK (length(checksum) = 16)";
 const id = (name: string): string => `${name} BLOB NOT NULL CHECK (length(${name}) = 32)`;
 
-/** One statement a table or index, as sqlite_schema repeats it. `position` is the order of writing. */
+/** One statement for each table or index, exactly as sqlite_schema repeats it. `position` is the order of writing. */
 export const tables: readonly string[] = [
   `CREATE TABLE log_row (position INTEGER PRIMARY KEY, ${id("id")} UNIQUE, payload BLOB NOT NULL,
   signature BLOB NOT NULL, judged TEXT NOT NULL, ${checksum}) STRICT`,
@@ -47,7 +47,7 @@ export const tables: readonly string[] = [
 export const logTable = `CREATE TABLE replication_log (number INTEGER PRIMARY KEY, digest TEXT NOT NULL,
   timeline TEXT NOT NULL, wall_ms INTEGER NOT NULL, start INTEGER NOT NULL, payload BLOB NOT NULL) STRICT`;
 
-/** How many of them each older version has; opening such a database adds the others (ST-9). */
+/** How many entries of `tables` each older layout has; opening such a database adds the others (ST-9). */
 export const tablesOfLayout: ReadonlyMap<number, number> = new Map([
   [1, 5],
   [2, 6],
@@ -57,8 +57,8 @@ export const tablesOfLayout: ReadonlyMap<number, number> = new Map([
 ]);
 
 /**
- * Free text goes in and out as bytes: the package cuts text at a zero character. Node 22 and the first releases of 24
- * take no bytes for NULL when they come from another thread.
+ * Free text is written and read as bytes, because the packaged binding cuts text at a zero character. `coalesce` is
+ * needed because Node 22 and the first releases of 24 bind empty bytes from another thread as NULL.
  */
 const text = "CAST(coalesce(?, '') AS TEXT)";
 const bytes = "coalesce(?, x'')";

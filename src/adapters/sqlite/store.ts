@@ -47,7 +47,7 @@ export interface StoreStats {
   /** Commits whose outcome was success, and the writes in them. */
   readonly batches: number;
   readonly writes: number;
-  /** Transactions that they took: fewer than batches, for those that wait together are committed together. */
+  /** The transactions that the batches took: fewer, because batches that wait together are committed together. */
   readonly transactions: number;
   /** Commits and queries without an outcome yet. */
   readonly waiting: number;
@@ -102,7 +102,10 @@ export async function openSqliteStore(path: string, options: SqliteOptions): Pro
   }
 }
 
-/** Why a start would refuse this file, which nobody else may use; null when it would not. This thread reads nothing. */
+/**
+ * Why a start would refuse this file; null when it would not. Nobody else may have the file open. All reading happens
+ * in a worker thread.
+ */
 export function inspectDatabase(path: string): Promise<Refusal | null> {
   return new Promise((resolve, reject) => {
     let refusal: Refusal | null = null;
@@ -286,7 +289,7 @@ class ThreadStore implements StorePort {
     try {
       if (entry.type === "load") return entry.done(page ?? emptyPage(entry.query));
       if (entry.type === "freeze") return entry.done("it was closed");
-      // The thread has ended: only a new store can tell.
+      // The thread has ended, so only opening a new store can show whether the disk has recovered.
       if (entry.type === "check-recovery") return entry.done(null);
       this.#onCommitted?.(performance.now() - entry.sentMs, failure);
       entry.done(failure);

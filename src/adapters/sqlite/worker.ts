@@ -42,6 +42,8 @@ function serve(database: Database, first: StoreRequest): void {
     writes = 0;
   };
   for (let request: StoreRequest | undefined = first; request !== undefined; request = nextWaiting()) {
+    // Every request but a commit closes the group, so that responses keep their order.
+    if (request.type !== "commit") commit();
     switch (request.type) {
       case "commit":
         group.push(request.batch);
@@ -49,36 +51,28 @@ function serve(database: Database, first: StoreRequest): void {
         if (writes >= groupWritesMax) commit();
         break;
       case "evidence":
-        commit();
         send({ type: "evidence", evidence: database.evidence(request.about, request.limit) });
         break;
       case "journal":
-        commit();
         send({ type: "page", page: database.journal(request) });
         break;
       case "log":
       case "scan":
-        commit();
         send(database.forCopy(request));
         break;
       case "runs":
-        commit();
         send({ type: "page", ...database.runs(request.query) });
         break;
       case "policy":
-        commit();
         send({ type: "page", page: database.policyPart(request.query) });
         break;
       case "check-recovery":
-        commit();
         send({ type: "check-recovery", why: database.checkRecovery() });
         break;
       case "freeze":
-        commit();
         send({ type: "freeze", why: database.freeze(request.isFrozen) });
         break;
       case "close":
-        commit();
         database.close();
         port.close();
         return;

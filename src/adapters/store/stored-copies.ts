@@ -1,4 +1,6 @@
-/** A standby's copies in memory, for tests and the simulated disk; tests compare those in SQLite with them. */
+/**
+ * A standby's copies of databases in memory, for tests and the simulated disk. Tests compare `SqliteCopies` with it.
+ */
 import { assertNever } from "../../core/kernel/assert.ts";
 import type { BoltId } from "../../core/kernel/id.ts";
 import type { CopyOperation, CopyOutcome } from "../../core/protocol/durable.ts";
@@ -9,7 +11,7 @@ const absent: CopyOutcome = { type: "failed", why: "it is not there" };
 
 export class StoredCopies {
   readonly whole: Map<BoltId, StoredState> = new Map();
-  /** What `peer reseed` set aside. */
+  /** The copies that `peer reseed` set aside. */
   readonly previous: Map<BoltId, StoredState> = new Map();
   isFull = false;
   readonly #seeds = new Map<BoltId, StoredState>();

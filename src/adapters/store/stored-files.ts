@@ -10,9 +10,9 @@ const done: FileOutcome = { type: "done" };
 const missing: FileOutcome = { type: "missing" };
 
 export class StoredFiles {
-  /** By digest. */
+  /** The stored files, by digest. */
   readonly held: Map<string, Uint8Array> = new Map();
-  /** What the server's stacks/ has, by path. */
+  /** The files in the server's stacks/, by path. */
   readonly stacks: Map<string, Uint8Array> = new Map();
   #arriving: Uint8Array[] = [];
 

@@ -1,7 +1,7 @@
 /**
- * The runs of a store (CV-6), by envoy and number; a later write replaces a run and keeps its position. Each write also
- * deletes runs: of the eight oldest those that are older than the writer's limit, and all of its envoy beyond the
- * newest hundred.
+ * The runs of a store in memory (CV-6), by envoy and number; a later write replaces a run and keeps its position. Each
+ * write also deletes runs: those among the eight oldest that are older than the write's `forgetMs`, and those of its
+ * envoy beyond the newest hundred.
  */
 import { required } from "../../core/kernel/assert.ts";
 import type { EnvoyId } from "../../core/kernel/id.ts";
@@ -18,13 +18,13 @@ import {
 
 /** Runs of one envoy that are kept. */
 export const runsOfEnvoyMax = 100;
-/** How many of the oldest are looked at with each one that is written. */
+/** How many of the oldest runs each write examines for deletion. */
 export const forgetAtOnce = 8;
 
 export class StoredRuns {
   /** By name, in the order of first writing. */
   readonly #runs = new Map<string, StoredRun>();
-  /** Numbers of an envoy, rising. */
+  /** The run numbers of each envoy, in rising order. */
   readonly #numbers = new Map<EnvoyId, readonly number[]>();
 
   copy(): StoredRuns {

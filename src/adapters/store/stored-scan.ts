@@ -1,11 +1,14 @@
-/** Stored state as the writes that make it, each with its key, and pages of those (ST-26). */
+/**
+ * Turns stored state back into the writes that would make it, each with a key, and cuts them into pages. A standby's
+ * copy is made of these (ST-26).
+ */
 import { compareText, sorted } from "../../core/kernel/collections.ts";
 import type { CopiedTable, ScanQuery } from "../../core/protocol/copy.ts";
 import type { CopiedWrite, LoadPage, SavedState } from "../../core/protocol/durable.ts";
 
 export type KeyedWrites = readonly (readonly [key: string, write: CopiedWrite])[];
 
-/** Of the tables that a start loads. */
+/** The writes for each of the tables that a start loads. */
 export function savedWrites(
   saved: SavedState,
 ): Record<Exclude<CopiedTable, "evidence" | "journal" | "runs">, KeyedWrites> {

@@ -1,6 +1,6 @@
 /**
- * Liquid as templates of a policy have it (RS-40): only tags and filters that compute a text from the variables, so no
- * file, clock or chance has a say, and all of them within bounds.
+ * Sets up Liquid for the templates of a policy (RS-40). Only tags and filters that compute text from the variables are
+ * kept, so no file, clock or randomness affects the result, and size, memory and time are bounded.
  */
 import {
   CaseTag,
@@ -35,7 +35,7 @@ import {
 import { compare, isTrue, operatorsBy, printable } from "./template-values.ts";
 
 export const templateLimits = {
-  /** Of a template, and of what it makes. */
+  /** The size of a template, and of its output. */
   bytes: resourceLimits.contentBytes,
   /** Characters and items that filters and ranges make in all. */
   memory: 2_000_000,
@@ -52,7 +52,10 @@ const filters = [
 
 export const tooMuchOutput = `it makes more than ${templateLimits.bytes} bytes`;
 
-/** `first` is how templates were rendered below level 5, and never changes: stored policies rely on it. */
+/**
+ * `first` is how templates were rendered before `exact` (template-exact.ts) came with level 5. It never changes,
+ * because stored policies rely on it.
+ */
 export type Rendering = "first" | "exact";
 
 export const engines: Readonly<Record<Rendering, Liquid>> = {
@@ -86,11 +89,11 @@ function createLiquid(rendering: Rendering): Liquid {
       return result;
     });
   }
-  // That of the library would replace `false` too.
+  // The library's `default` would replace `false` too.
   register("default", (value: unknown, other: unknown) =>
     (value ?? "") === "" || (typeof value === "object" && !isTrue(value)) ? other : value,
   );
-  // Those of the library know no missing key, and not what values mean here.
+  // The library's own versions fail on a missing key, and do not use the truth and equality of template-values.ts.
   for (const name of ["where", "reject"]) {
     register(name, function (items: unknown, key: unknown, ...wanted: unknown[]) {
       charge(items, this.context);
@@ -125,14 +128,14 @@ function charge(value: unknown, ctx: Context): void {
   if (typeof value === "object" && value !== null) for (const item of Object.values(value)) charge(item, ctx);
 }
 
-/** The parts of a template, made to keep to the meaning of values and to the bounds. Throws `LiquidError`. */
+/** Parses a template, and adapts its parts to our meaning of values and to the bounds. Throws `LiquidError`. */
 export function parseParts(text: string, rendering: Rendering): Template[] {
   const parts = engines[rendering].parse(text);
   for (const part of parts) adapt(part, rendering === "exact");
   return parts;
 }
 
-/** The parts that were rendered with this context, and what they made: a measure of work that needs no clock. */
+/** Counts the parts rendered with this context and the memory they used: a measure of work that needs no clock. */
 export function stepsOf(ctx: Context): number {
   const { base: made } = ctx.memoryLimit as unknown as { readonly base: number };
   return ctx.getRegister("parts", 0) + Math.floor(made / 100);
@@ -146,7 +149,7 @@ function adapt(part: Template, isExact: boolean): void {
   if (part instanceof CaseTag) endWith(part.value, comparableBy(isExact ? compareExactly : compare));
   const tokens = tokensIn([...(part.arguments?.() ?? [])]);
   for (const token of tokens.filter(TypeGuards.isNumberToken)) {
-    // As that of a variable, so that `version == 3.10` holds for 3.10 and not for 3.1.
+    // A literal keeps its spelling, as a variable does, so that `version == 3.10` is true for 3.10 and not for 3.1.
     if (String(token.content) !== token.getText()) Object.assign(token, { content: token.getText() });
   }
   const ranges = tokens.filter(TypeGuards.isRangeToken);
@@ -170,7 +173,7 @@ function withSize(value: unknown): unknown {
   return value;
 }
 
-/** The library would pass over the rest of `a b`, `a ==` and `for x in a | sort` without a word. */
+/** Refuses `a b`, `a ==` and `for x in a | sort`, whose rest the library would silently ignore. */
 function requireWhole(part: Template): void {
   const refuse = (message: string): never => {
     throw new ParseError(new Error(message), part.token);
@@ -188,7 +191,7 @@ function requireWhole(part: Template): void {
   }
 }
 
-/** Has the value pass through one more filter. */
+/** Appends `last` to the filters of a value. */
 function endWith(value: Value, last: (value: unknown, ctx: Context) => unknown): void {
   const token = { name: last.name, args: [] } as unknown as ConstructorParameters<typeof Filter>[0];
   const filter = new Filter(
@@ -202,20 +205,20 @@ function endWith(value: Value, last: (value: unknown, ctx: Context) => unknown):
 }
 
 /** The library lets a value with these five methods compare itself; `case` uses the first. */
-function comparableBy(holds: typeof compare): (value: unknown, ctx: Context) => object {
+function comparableBy(comparison: typeof compare): (value: unknown, ctx: Context) => object {
   const methods = Object.entries({ equals: "==", gt: ">", geq: ">=", lt: "<", leq: "<=" } as const);
   return (value, ctx) =>
-    Object.fromEntries(methods.map(([name, is]) => [name, (other: unknown) => holds(is, value, other, ctx)]));
+    Object.fromEntries(methods.map(([name, is]) => [name, (other: unknown) => comparison(is, value, other, ctx)]));
 }
 
-/** Inner ones first. */
+/** All tokens below a node, inner ones first. */
 function tokensIn(node: unknown): Token[] {
   if (Array.isArray(node)) return node.flatMap(tokensIn);
   if (node instanceof Token) return [...tokensIn(Object.values(node)), node];
   return [Value, Expression, Filter].some((kind) => node instanceof kind) ? tokensIn(Object.values(node ?? {})) : [];
 }
 
-/** Beyond these numbers adding one changes nothing, and the library would count until memory runs out. */
+/** Beyond the safe integers adding one changes nothing, and the library would count until memory runs out. */
 function requireCountable({ lhs, rhs }: RangeToken, ctx: Context): void {
   const ends = [lhs, rhs].map((end) => Number(toValueSync(evalToken(end, ctx))));
   if (!ends.every((end) => Number.isSafeInteger(end))) throw new Error("a range goes from one whole number to another");

@@ -1,8 +1,9 @@
 /**
- * Exact rendering, which came with level 5 (RS-39). The library makes something of every value: 0 of a text, nothing of
- * a number in a loop, the count of its keys of a map without `size`. Here each of these is what was meant, or refused.
+ * Exact rendering of templates, which came with level 5 (RS-39). Liquid silently coerces every value: a text counts as
+ * 0, a loop over a number runs never, and `.size` of a map without that key counts its keys. Here each such case either
+ * does what was meant or is refused.
  *
- * A file without `notations` is rendered without any of this, as its policy was when it was published.
+ * A file without `notations` is rendered without any of this, as it was when its policy was published.
  */
 import {
   Drop,
@@ -22,8 +23,8 @@ import { compute, isNumber, numberFilters, numberOrder, sumOf, wholeNumber } fro
 import { compare, isScalar, isTrue, operatorsBy, VariableContext, type Comparison } from "./template-values.ts";
 
 /**
- * The `size` of a map without that key, or of a number. It is a missing key in a condition and before `default`, and
- * refused where it may be meant as a count, since that would else turn to nothing without a word.
+ * The value of `.size` on a map without that key, or on a number. In a condition and before `default` it acts as a
+ * missing key. Where it may be meant as a count it is refused, because it would silently become empty.
  */
 class MissingSize extends Drop {
   override valueOf(): null {
@@ -68,7 +69,10 @@ function withoutQuotes(value: unknown): unknown {
   return typeof value === "string" ? typedValue(value) : value;
 }
 
-/** By the alphabet, unless the numbers in the texts would be misread so: 8G is not above 16G, nor 512M above 4G. */
+/**
+ * Orders texts alphabetically, but refuses where that would misorder the numbers in them: 8G is not above 16G, nor 512M
+ * above 4G.
+ */
 function textOrder(left: unknown, right: unknown): number {
   if (!isScalar(left) || !isScalar(right)) throw new Error("a list or map has no order; compare its size");
   const a = String(left);
@@ -90,10 +94,10 @@ function padded(text: string): string {
   return text.replace(/\d+/gu, (digits) => digits.padStart(40, "0"));
 }
 
-/** A filter of the library, or one that stands in for it. */
+/** A filter of the library, or our replacement for one. */
 export type Apply = (value: unknown, ...args: unknown[]) => unknown;
 
-/** The filter of this name as exact templates have it; `first` is the filter as the first rendering has it. */
+/** Applies the named filter with exact rendering. `first` is the same filter in the first rendering. */
 export function applyExactly(name: string, first: Apply, given: readonly unknown[], ctx: Context): unknown {
   if (name === "default") return first(given[0] === missingSize ? null : given[0], given[1]);
   given.forEach(requireSize);
@@ -155,13 +159,13 @@ function listOf(value: unknown): readonly unknown[] {
 
 /** The library would run the items of a list together, and write a map as [object Object]. */
 function singleValue(value: unknown, name: string): unknown {
-  // That is what `slice` gives for one item.
+  // `slice` returns a single item as a list of one.
   if (Array.isArray(value) && value.length <= 1) return singleValue(value[0], name);
   if (typeof value !== "object" || value === null) return value;
   throw new Error(`${name} needs single values, and gets a list or map; use a for loop, or the filter map or join`);
 }
 
-/** The item itself without a key. Dots in a key lead into inner maps. */
+/** An item's value at `key`, or the item itself when no key is given. Dots in a key lead into inner maps. */
 function keyOf(item: unknown, key: unknown, ctx: Context): unknown {
   if (!isScalar(key)) return item;
   const path = isMap(item) && Object.hasOwn(item, String(key)) ? [String(key)] : String(key).split(".");
@@ -183,7 +187,12 @@ function sorted(items: readonly unknown[], by: (item: unknown) => unknown): unkn
 
 function unique(items: readonly unknown[], by: (item: unknown) => unknown): unknown[] {
   const seen = new Set<unknown>();
-  return items.filter((item) => seen.size < seen.add(JSON.stringify(withoutQuotes(by(item)))).size);
+  return items.filter((item) => {
+    const key = JSON.stringify(withoutQuotes(by(item)));
+    const isNew = !seen.has(key);
+    seen.add(key);
+    return isNew;
+  });
 }
 
 /** Called before each rendering of a part; `ends` are those of the ranges in it. */
@@ -197,7 +206,8 @@ export function prepareExactly(part: Template, ends: readonly Token[], ctx: Cont
   }
   const { collection } = part;
   if (!TypeGuards.isPropertyAccessToken(collection) && !TypeGuards.isNumberToken(collection)) return;
-  // The library takes the `content` of a token for its value, and loops over a text once, but over a number never.
+  // The library loops once over a text, but never over a number. It takes a token's `content` for its value, so setting
+  // that to a list of one makes the loop run once.
   if (TypeGuards.isPropertyAccessToken(collection)) Reflect.deleteProperty(collection, "content");
   const value = valueOf(collection);
   if (value === false) throw new Error("a loop over false may mean once or never; write [] for no items");

@@ -5,13 +5,13 @@
 import type { Context } from "liquidjs";
 import { typedValue } from "../../core/policy/variable-value.ts";
 
-/** In lowest terms, with `below` above 0. */
+/** Numerator (`above`) and denominator (`below`) in lowest terms; the denominator is positive. */
 interface Fraction {
   readonly above: bigint;
   readonly below: bigint;
 }
 
-/** A result is written whole if it ends within so many digits, and else is rounded to `roundedDigits`. */
+/** A result is written exactly if it has at most this many digits, and is otherwise rounded to `roundedDigits`. */
 const wholeDigits = 17;
 const roundedDigits = 15;
 /** Without a bound a loop that multiplies would make numbers of millions of digits. */
@@ -37,7 +37,7 @@ function shifted({ above, below }: Fraction, places: number): Fraction {
   return places < 0 ? fraction(above, below * power) : fraction(above * power, below);
 }
 
-/** Null for what is no number. Blanks around one do not count, since `capture` often leaves some. */
+/** Null when the value is no number. Blanks around a number are ignored, since `capture` often leaves some. */
 function fractionOf(value: unknown): Fraction | null {
   const text = typeof value === "string" || typeof value === "number" ? String(value).trim() : "";
   if (/^0(?:x[\da-f]+|o[0-7]+|b[01]+)$/iu.test(text)) return fraction(BigInt(text));
@@ -101,19 +101,19 @@ export function wholeNumber(value: unknown, what: string): number {
   return Number(given.above);
 }
 
-/** Digits without an exponent, which few programs would read. */
+/** Writes the number without an exponent, because few programs would read one. */
 function decimalText(value: Fraction): string {
   if (value.above < 0n) return `-${decimalText(negated(value))}`;
   const guess = String(value.above).length - String(value.below).length;
   const before = signOf(value, shifted(fraction(1n), guess)) < 0 ? guess : guess + 1;
   const ends = shifted(value, wholeDigits - before).below === 1n;
-  // One place stays, or `floor` of the written number could be too high.
+  // At least one decimal place is kept, or `floor` of the written number could be too high.
   const places = Math.max(1, (ends ? wholeDigits : roundedDigits) - before);
   const digits = String(shifted(rounded(value, places), places).above).padStart(places + 1, "0");
   return `${digits.slice(0, -places)}.${digits.slice(-places)}`.replace(/\.?0*$/u, "");
 }
 
-/** What the rounded results of one rendering stand for, so that a third times 3 is 1. */
+/** The exact values behind the rounded results of one rendering, so that a third times 3 is 1. */
 function unroundedIn(ctx: Context): Map<unknown, Fraction> {
   return ctx.getRegister("unrounded", new Map<unknown, Fraction>());
 }
@@ -148,7 +148,7 @@ const operations: Readonly<Record<string, Operation>> = {
   at_least: (value, other) => (signOf(value, other()) < 0 ? other() : value),
   at_most: (value, other) => (signOf(value, other()) > 0 ? other() : value),
   ceil: (value) => negated(floor(negated(value))),
-  // The library takes a second argument for the wish for a whole number.
+  // As in the library, a second argument of `true` asks for a whole number.
   divided_by: (value, other, [, isWhole]) =>
     isWhole === true ? floor(divided(value, other())) : divided(value, other()),
   floor,

@@ -1,19 +1,19 @@
 /**
- * What the variables of a policy, which are texts, mean to a template (RS-39): each prints as it was written, and
- * counts in conditions as what it says.
+ * Truth, comparison and lookup of values in templates (RS-39). The variables of a policy are texts: each prints as it
+ * was written, but in conditions "false" is false and "80" is a number.
  */
 import { Context, defaultOperators, toValue, toValueSync, type Operators } from "liquidjs";
 
 export type Comparison = "==" | "!=" | "<" | "<=" | ">" | ">=";
 
-/** To Liquid itself all of these would be true. */
+/** False for false, no, off, 0 and empty values. Liquid itself would count such texts as true. */
 export function isTrue(given: unknown): boolean {
   const value: unknown = toValue(given);
   if (isScalar(value)) return !/^(?:false|no|off|0|)$/iu.test(String(value));
   return Object.keys(value ?? {}).length > 0;
 }
 
-/** Liquid would run the items of a list together. */
+/** Refuses to print a list or map: Liquid would run the items of a list together. */
 export function printable(given: unknown): unknown {
   const value: unknown = toValue(given);
   if (isScalar(value) || value === null || value === undefined) return value;
@@ -30,16 +30,16 @@ export function compare(operator: Comparison, left: unknown, right: unknown, ctx
   return toValueSync(theirs(a, b, ctx));
 }
 
-export function operatorsBy(holds: typeof compare): Operators {
+export function operatorsBy(comparison: typeof compare): Operators {
   return {
     ...Object.fromEntries(
       (["==", "!=", "<", "<=", ">", ">="] as const).map((operator) => [
         operator,
-        (left: unknown, right: unknown, ctx: Context) => holds(operator, left, right, ctx),
+        (left: unknown, right: unknown, ctx: Context) => comparison(operator, left, right, ctx),
       ]),
     ),
     contains: (whole: unknown, part: unknown, ctx: Context) => {
-      if (Array.isArray(whole)) return whole.some((item) => holds("==", item, part, ctx));
+      if (Array.isArray(whole)) return whole.some((item) => comparison("==", item, part, ctx));
       if (!isScalar(part)) return false;
       return isScalar(whole) ? String(whole).includes(String(part)) : Object.hasOwn(whole ?? {}, String(part));
     },

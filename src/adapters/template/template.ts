@@ -19,7 +19,7 @@ export interface Use extends Place {
   readonly isOwn: boolean;
 }
 
-/** A variable as a policy has it. The first rendering knows no notation. */
+/** A variable as a policy stores it. The rendering `first` ignores the notation. */
 export type GivenVariable = readonly [name: string, value: string, notation?: string | undefined];
 
 const beginning: Place = { line: 1, column: 1 };
@@ -35,10 +35,13 @@ export class TemplateFault extends Error {
   }
 }
 
-/** Hides `{{{{` from Liquid: as long, so that columns stay true, and of characters that Unicode keeps for such use. */
+/**
+ * Replaces `{{{{` while Liquid works. It has the same length, so that columns stay right, and consists of
+ * noncharacters, which Unicode reserves for such use.
+ */
 const hiddenBraces = "\ufdd0\ufdd1\ufdd2\ufdd3";
 
-/** All of it throws `TemplateFault`. */
+/** A parsed template. The constructor and all methods throw `TemplateFault`. */
 export class Template {
   readonly #parts: Part[];
   readonly #rendering: Rendering;
@@ -53,7 +56,7 @@ export class Template {
     this.#parts = bounded(() => parseParts(text.replaceAll("{{{{", hiddenBraces), rendering));
   }
 
-  /** Also those in branches that are not taken. */
+  /** Every use of a name, including those in branches that are not taken. */
   uses(): readonly Use[] {
     const { globals, variables } = bounded(() => analyzeSync(this.#parts, { partials: false }));
     const outer = new Set(Object.values(globals).flat());
@@ -90,7 +93,7 @@ export class Template {
 const call = new Script("work()");
 const caller = createContext();
 
-/** Only Node can end work in the middle of one filter; the library looks at its clock between two parts. */
+/** Runs work under Node's timeout, which can interrupt a filter; Liquid checks its own clock only between parts. */
 function runFor<T>(ms: number, work: () => T): T {
   caller["work"] = work;
   try {
@@ -101,8 +104,8 @@ function runFor<T>(ms: number, work: () => T): T {
 }
 
 /**
- * Does work of many renderings under one watch, since each watch starts a thread. Null when the time was not enough.
- * A single rendering is still ended between two of its parts.
+ * Runs the work of many renderings under one timeout, since each timeout starts a thread. Returns null when the time
+ * was not enough. A single rendering that takes too long is still ended between two of its parts.
  */
 export function renderMany<T>(ms: number, work: () => T): T | null {
   try {
@@ -128,7 +131,7 @@ function bounded<T>(work: () => T): T {
   }
 }
 
-/** Where the words of the library do not help, or quote more of a file than a run may tell (RS-6). */
+/** Replaces the library's messages where they do not help, or quote more of a file than a run may report (RS-6). */
 const ownWords: readonly (readonly [RegExp, string])[] = [
   [/(?:, line:\d+, col:\d+)+$/u, ""],
   [/^(?:Script execution timed out|template render limit).*/u, `it takes more than ${templateLimits.timeS} seconds`],

@@ -21,7 +21,7 @@ export function countText(count: number, word: string): string {
   return `${count} ${word}${count === 1 ? "" : "s"}`;
 }
 
-/** As much of an id as tells it from others: its first ten digits; `-` for none. */
+/** The first ten digits of an id, which are enough to distinguish it; `-` for none. */
 export function shortId(id: string | null): string {
   return id === null || id === "" ? "-" : id.slice(0, 10);
 }

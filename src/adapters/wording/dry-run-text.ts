@@ -1,4 +1,4 @@
-/** What a dry run found on a machine, in the same words for `vigo` and `vigocli`. */
+/** Words the results of a dry run on a machine, the same way for `vigo` and `vigocli`. */
 import type { DryRunOutcome, DryRunReport } from "../../core/fleet-model/dry-run.ts";
 import { sanitizeForTerminal } from "../../core/kernel/text.ts";
 
@@ -9,7 +9,7 @@ export function outcomeText({ id, result, detail }: DryRunOutcome): string {
   return `${result === "changed" ? "would change" : result}  ${sanitizeForTerminal(id)}\n${lines.join("")}`;
 }
 
-/** The last lines. `subject`: the policy or the machine. */
+/** The closing summary. `subject` names the policy or the machine. */
 export function countsText(subject: string, { counts, error }: DryRunReport): string {
   const { ok, changed, unknown, failed, skipped } = counts;
   const open = unknown === 0 ? "" : `, ${unknown} unknown before the run`;

@@ -1,4 +1,4 @@
-/** What commands, pages and logs say about two machines with one key, and the way out. */
+/** The words of commands, pages and logs for two machines that use one envoy key, and the advice for that case. */
 import { wallText } from "../../core/kernel/time.ts";
 
 /** Two machines use the key of an envoy. */

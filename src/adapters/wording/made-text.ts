@@ -1,4 +1,7 @@
-/** An invite or token that was made with a revoked token, in the words of `vigocli` and the pages. */
+/**
+ * When an access token is revoked, `vigocli` and the pages list what was made with it: invites and other tokens. These
+ * are their words.
+ */
 import { shortId } from "./amount-text.ts";
 
 interface Made {

@@ -51,7 +51,10 @@ export function size(
   );
 }
 
-/** Text that `parse` understands and `wrong` does not mind; editors get the form, people the sentence. */
+/**
+ * A zod type for text that `parse` understands and `wrong` has no complaint about. Editors get `pattern` through the
+ * JSON Schema, and people get `message`.
+ */
 function amount<T>(
   pattern: string,
   message: string,

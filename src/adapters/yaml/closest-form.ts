@@ -1,13 +1,14 @@
 /**
- * Finds the most likely form of a value where several are allowed (a zod union, RD-5): the one with the fewest keys
- * that are neither known nor a typo of a known one, then with the fewest wrong words, then with the fewest mistakes.
+ * Where a value may have several forms (a zod union, RD-5), finds the form that its writer most likely meant: the one
+ * with the fewest keys that are neither known nor a typo of a known one, then with the fewest wrong words, then with
+ * the fewest mistakes.
  */
 import type { z } from "zod";
 import { closestWord } from "../../core/kernel/text.ts";
 
 type Issue = z.core.$ZodIssue;
 
-/** The keys that the schema behind a list of unknown keys knows. */
+/** Maps an issue's list of unknown keys to the keys that its schema knows. */
 export type KnownKeys = WeakMap<readonly string[], readonly string[]>;
 
 /** The most likely form with its issues, or the reason why there is none. */

@@ -15,7 +15,7 @@ export interface PathComplaint extends Complaint {
   readonly isKey: boolean;
 }
 
-/** Far more than are ever shown; wording and comparing all that a large file can hold would take minutes. */
+/** Far more than are ever shown; wording and comparing all complaints of a large file would take minutes. */
 const wordedMax = 500;
 
 const noSuchWord = "This word or value is not one of those allowed.";
@@ -33,7 +33,8 @@ export function validateValue<T>(
   if (outcome.success) return { ok: true, value: outcome.data };
   const complaints: PathComplaint[] = [];
   for (const issue of outcome.error.issues) {
-    if (complaints.push(...complaintsOf(issue, [], value, known).slice(0, wordedMax)) >= wordedMax) break;
+    complaints.push(...complaintsOf(issue, [], value, known).slice(0, wordedMax));
+    if (complaints.length >= wordedMax) break;
   }
   return { ok: false, complaints: complaints.filter((one) => !isEcho(one, complaints, value)) };
 }
@@ -48,8 +49,8 @@ function isEcho({ path, isKey }: PathComplaint, all: readonly PathComplaint[], r
 }
 
 /**
- * The sentence of one issue. Only at this point zod names the schema of an issue, so this also records the keys that
- * the schema knows, with the list of unknown keys as the map's key.
+ * The sentence for one issue. Zod reveals an issue's schema only here, so this also records in `known` which keys that
+ * schema has.
  */
 function messageOf(issue: RawIssue, known: KnownKeys): string {
   switch (issue.code) {
@@ -162,7 +163,7 @@ function kindOf(issue: Issue): string[] {
   return issue.code === "invalid_value" ? [wordsText(issue.values)] : [];
 }
 
-/** By its letters `no` is nearest to `on`. */
+/** Synonyms of off and on. They are suggested by meaning, because by its letters `no` is nearest to `on`. */
 const switchWords = [
   ["off", "no", "n", "false", "0", "none", "never", "disable", "disabled", "of"],
   ["on", "yes", "y", "true", "1", "always", "enable", "enabled"],

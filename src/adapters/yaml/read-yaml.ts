@@ -70,7 +70,10 @@ function parse<T>(text: string, { limits, isText, mayBeEmpty, schema }: YamlOpti
   return parseYaml(text, { ...ordinaryLimits, ...limits }, isText, mayBeEmpty ?? ((path) => isSection(schema, path)));
 }
 
-/** Whether a map or list that may be left out stands at the path: it has no value when all in it is commented out. */
+/**
+ * Whether the schema has an optional map or list at the path. Such a section has no value when everything in it is
+ * commented out.
+ */
 function isSection(schema: z.core.$ZodType | undefined, path: Path, isOptional = false): boolean {
   if (schema === undefined) return false;
   const { def } = (schema as z.core.$ZodTypes)._zod;
@@ -81,7 +84,10 @@ function isSection(schema: z.core.$ZodType | undefined, path: Path, isOptional =
   return def.type === "array" && isSection(def.element, rest);
 }
 
-/** The schema can only say what kind of value it misses. */
+/**
+ * Names the likely cause (a no-break space, a key without a value) where the schema could only name the type it
+ * expected.
+ */
 function withCause(complaint: PathComplaint): PathComplaint {
   const { value, ...rest } = complaint;
   const written = complaint.isKey ? complaint.path.at(-1) : value;
@@ -92,7 +98,10 @@ function withCause(complaint: PathComplaint): PathComplaint {
   return { ...rest, message: `This ${what} has no value; take it out or give it one.` };
 }
 
-/** Parses the text again when a place is first asked for: its tree takes many times the memory of its value. */
+/**
+ * Parses the text again when a position is first asked for, because keeping the tree takes many times the memory of the
+ * value.
+ */
 function placesIn<T>(
   text: string,
   code: string,

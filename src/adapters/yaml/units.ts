@@ -1,6 +1,7 @@
 /**
- * Amounts as people write them, with their unit: `90s`, `1h30m`, `200ms`; `20%`; `64KiB`. A number without a unit is
- * refused, because the next reader would guess another one than the writer. Plain functions: agents start without zod.
+ * Parses amounts as people write them, with their unit: `90s`, `1h30m`, `200ms`; `20%`; `64KiB`. A number without a
+ * unit is refused, because a reader might guess another unit than the writer meant. These are plain functions, so that
+ * agents can start without loading zod.
  */
 import { micros, type Micros } from "../../core/kernel/time.ts";
 
@@ -17,7 +18,7 @@ const durationPart = /(\d+(?:\.\d+)?)(us|ms|s|m|h|d)/g;
 export const durationForm = "^(?:\\d+(?:\\.\\d+)?(?:us|ms|s|m|h|d))+$";
 const durationPattern = new RegExp(durationForm);
 
-/** Digits beyond this say nothing; longer texts are not durations. */
+/** No sensible amount is longer than this. */
 const amountCharacters = 40;
 
 /** The span, or undefined when the text is none: parts like `1h30m`, each with its unit; whole microseconds. */

@@ -45,7 +45,7 @@ export interface PlacedComplaint extends Complaint {
   readonly path: Path;
 }
 
-/** A parsed file: its plain value, and where each part of it stands. */
+/** A parsed file: its plain value, and the position of each part of it. */
 export interface YamlSource {
   /** Maps are objects without prototype surprises, an empty file is an empty map. */
   readonly value: unknown;
@@ -59,7 +59,7 @@ export type YamlOutcome =
   | { readonly ok: true; readonly source: YamlSource }
   | { readonly ok: false; readonly complaints: readonly PlacedComplaint[] };
 
-/** Complaints told of one file; a file with more is not a slip of the pen. */
+/** The most complaints that are reported about one file; with more, the file is wrong as a whole. */
 export const complaintLimit = 100;
 
 /** Whether the value at that path is meant as a text: it stays as it was written, such as 3.10 and True. */
@@ -91,19 +91,19 @@ function withAdvice(message: string, { advice }: YamlLimits): string {
   return advice === undefined ? message : `${message} ${advice}`;
 }
 
-/** Slips that people make, where the parser's own words do not help them. */
+/** Our messages for common mistakes, where the parser's own do not help. */
 const inOurWords: ReadonlyMap<string, string> = new Map([
-  ["NON_STRING_KEY", "A key must be a plain text; a value that begins with { stands in quotes."],
-  ["BAD_SCALAR_START", 'A value that begins with this character stands in quotes, as in "@daily".'],
+  ["NON_STRING_KEY", "A key must be a plain text; a value that begins with { must be in quotes."],
+  ["BAD_SCALAR_START", 'A value that begins with this character must be in quotes, as in "@daily".'],
   ["TAG_RESOLVE_FAILED", "Tags (!name) are not supported."],
-  ["BLOCK_AS_IMPLICIT_KEY", "This line is indented too far, or a text with a colon stands without quotes."],
+  ["BLOCK_AS_IMPLICIT_KEY", "This line is indented too far, or a text with a colon is not in quotes."],
 ]);
 
-const bracketInText = 'A text with { or [ in it stands in quotes here, as in "find -exec rm {} +".';
+const bracketInText = 'A text with { or [ in it must be in quotes here, as in "find -exec rm {} +".';
 
-export const noBreakSpace = "A no-break space (U+00A0) stands here; YAML needs a plain one.";
+export const noBreakSpace = "This is a no-break space (U+00A0); YAML needs a plain one.";
 
-/** Ends reading early, when going on would cost more than it tells. */
+/** Ends reading early, when going on would cost much and reveal little. */
 class Enough extends Error {
   override readonly name: string = "Enough";
 }
@@ -111,7 +111,7 @@ class Enough extends Error {
 // eslint-disable-next-line no-control-regex -- control characters are what this looks for
 const controlCharacter = /[\u0000-\u0008\u000b\u000c\u000e-\u001f\u007f\ufffe\uffff]/;
 
-/** An indented one counts only in the first line, since further down it may be a part of a value. */
+/** An indented fence counts only at the start of the file, since further down it may be part of a value. */
 const markdownFence = /(?:^|(?<![^])\s+)(```|~~~)/mu;
 
 class YamlReader {
@@ -123,7 +123,7 @@ class YamlReader {
   readonly #lines = new LineCounter();
   #root: unknown = null;
   #nodes = 0;
-  /** Where the first text in quotes begins that has no end. */
+  /** The offset of the first quoted text that is never closed. */
   #openQuoteAt: number | undefined;
 
   constructor(text: string, limits: YamlLimits, isText: IsText, mayBeEmpty: (path: Path) => boolean) {
@@ -144,7 +144,7 @@ class YamlReader {
     }
   }
 
-  /** A fence of Markdown is the cause of whatever the parser has made of the text. */
+  /** If the text has a Markdown code fence, that caused the parser's errors, so it is reported in their place. */
   #preferFence(): void {
     const fence = markdownFence.exec(this.#text);
     if (fence === null) return;
@@ -169,13 +169,13 @@ class YamlReader {
     const control = controlCharacter.exec(this.#text);
     this.#countLines();
     if (control?.[0] === "\0" && control.index < 3) this.#stop(notUtf8, 0);
-    if (control !== null) this.#stop("This control character may not stand in a file.", control.index, control[0]);
+    if (control !== null) this.#stop("This control character is not allowed in a file.", control.index, control[0]);
     const composer = new Composer({
       version: "1.2",
       schema: "core",
       merge: false,
       stringKeys: true,
-      // Ours is linear, theirs compares every key with every other.
+      // `#map` finds duplicate keys in linear time; the library would compare every key with every other.
       uniqueKeys: false,
       strict: true,
       prettyErrors: false,
@@ -186,7 +186,7 @@ class YamlReader {
     const documents = [...composer.compose(this.#tokens(), true, this.#text.length)];
     for (const { errors } of documents) for (const { pos } of errors.slice(0, 1)) this.#stopAtNoBreakSpace(pos[0]);
     for (const document of documents) {
-      // Warnings are about tags, which are refused below where they stand.
+      // Warnings are about tags, which `#refuseProperties` refuses with their position.
       for (const { code, message, pos } of document.errors) {
         const at = /^Missing closing .quote/u.test(message) ? this.#openQuoteAt : undefined;
         if (at !== undefined) this.#openQuoteAt = undefined;
@@ -204,7 +204,7 @@ class YamlReader {
     return this.#plain(first.contents, []) ?? (offsetOf(first.contents) === undefined ? {} : null);
   }
 
-  /** Text that was copied from a web page has them, and they look like blanks. */
+  /** Text that was copied from a web page often has no-break spaces, which look like blanks. */
   #stopAtNoBreakSpace(errorAt: number): void {
     const from = this.#lines.lineStarts[this.#place(errorAt).line - 2] ?? 0;
     const near = this.#text.slice(from).split("\n", 3).join("\n");
@@ -257,15 +257,19 @@ class YamlReader {
         this.#stop(`This has more than ${itemsMax} items.`, open.offset);
       if (++lexemes > lexemesMax) this.#stopAtCount(at);
     }
-    // The parser's own words about these stars would only mislead.
+    // The parser's own messages about values that begin with * would only mislead.
     if (this.complaints.length > 0) throw new Enough();
     yield* parser.end();
   }
 
-  /** Without an anchor no alias was meant, but a pattern or a schedule. Once for a line. */
+  /** In a file without an anchor, a leading * means a pattern or a schedule, not an alias. Complains once a line. */
   #complainOfStar(offset: number): void {
     if (this.complaints.at(-1)?.place.line === this.#place(offset).line) return;
-    this.#complain('A value that begins with * stands in quotes, as in "*.example.com" and "*/5 * * * *".', offset, []);
+    this.#complain(
+      'A value that begins with * must be in quotes, as in "*.example.com" and "*/5 * * * *".',
+      offset,
+      [],
+    );
   }
 
   #plain(node: unknown, path: Path): unknown {
@@ -297,7 +301,7 @@ class YamlReader {
       if (isScalar(key)) this.#refuseProperties(key, here);
       const before = seen.get(name);
       if (before !== undefined) {
-        const message = `This key stands here twice; the other one is on line ${this.#place(before).line}.`;
+        const message = `This key appears twice; the other one is on line ${this.#place(before).line}.`;
         this.#complain(message, offset, here);
       } else if (name === "<<") {
         this.#complain("Merge keys (<<) are not supported; write the keys out.", offset, here);

@@ -26,7 +26,7 @@ export class AgentFiles {
     this.#folders = [installation, dataDir].map((top) => join(top, "agents"));
   }
 
-  /** Those who ask at once share one look at the disk. Rejects when the installation is incomplete. */
+  /** Concurrent callers share one reading of the disk. Rejects when the installation is incomplete. */
   list(): Promise<readonly AgentFile[]> {
     this.#listing ??= Promise.all(agentKinds.map((kind) => this.#find(kind)))
       .then((files) => files.filter((file) => file !== null))
@@ -48,7 +48,7 @@ export class AgentFiles {
     return kind === "script" ? this.#once(kind, "", async () => agentFileOf(kind, await makeAgentPackage())) : null;
   }
 
-  /** After a failure the next request tries again. */
+  /** Caches the result of `make` for as long as the file's `stamp` stays the same. A failure is not cached. */
   #once(kind: AgentKind, stamp: string, make: () => Promise<AgentFile>): Promise<AgentFile> {
     const known = this.#known.get(kind);
     if (known?.stamp === stamp) return known.file;
@@ -66,7 +66,7 @@ async function fileAt(kind: AgentKind, path: string): Promise<AgentFile> {
   return { kind, sha256: hash.digest("hex"), size: stream.bytesRead, read: (at, length) => partOf(path, at, length) };
 }
 
-/** Opened for each part: a download then holds no descriptor but that of its connection. */
+/** Opens the file anew for each part, so that a download holds no descriptor but that of its connection. */
 async function partOf(path: string, at: number, length: number): Promise<Uint8Array> {
   const file = await open(path);
   try {

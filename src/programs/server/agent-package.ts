@@ -13,7 +13,7 @@ import { tarOf, type TarFile } from "./tar.ts";
 
 export interface AgentPackage {
   readonly bytes: Uint8Array;
-  /** Hex. */
+  /** In hexadecimal. */
   readonly sha256: string;
 }
 

@@ -1,6 +1,6 @@
 /**
- * The backup of a running server. Database and policy files are first taken aside, at the speed of the disk, so a slow
- * download neither grows the WAL nor misses a file that a publish removes (BK-2).
+ * Makes the backup of a running server. Database and policy files are first put into a snapshot folder, at the speed of
+ * the disk, so a slow download neither grows the WAL nor misses a file that a publish removes (BK-2).
  */
 import { existsSync, statSync } from "node:fs";
 import { copyFile, link, mkdir, readdir, rm } from "node:fs/promises";
@@ -19,16 +19,19 @@ import { fileStoreFolder, snapshotFolder, spareBytes } from "./file-store.ts";
 interface Server {
   readonly config: ServerConfig;
   readonly database: Pick<SqliteStore, "copyTo">;
-  /** Told what the check of the database found, for the findings; null when it is sound. */
+  /** Receives the damage that the check of the database found, for the health checks; null when it is sound. */
   readonly onChecked: (damage: Refusal | null) => void;
 }
 
-/** The archive; one at a time. Throws `Refused`. */
+/**
+ * Streams the archive; only one backup may run at a time. `whyEmpty` is the reason why the server has no usable
+ * database yet, if there is one. Throws `Refused`.
+ */
 export async function* backupOf(
   { config, database, onChecked }: Server,
   whyEmpty: Refusal | null,
 ): AsyncGenerator<Uint8Array> {
-  // BK-11: its database may be empty, or older than what it has acknowledged.
+  // BK-11: the server's database may be empty, or older than what the server has acknowledged.
   if (whyEmpty !== null) throw new Refused(whyEmpty);
   const requireSound = (refusal: Refusal | null): void => {
     const damage = refusal === null ? null : withWaysBack(refusal, config);
@@ -43,7 +46,7 @@ export async function* backupOf(
     if (!existsSync(file)) requireSound(damagedRefusal(file, "the file was deleted while the server ran"));
     requireRoom(join(dataDir, "db"));
     await mkdir(join(snapshot, "files"), { recursive: true, mode: secretFolderMode });
-    // Before and after, for the files that a publish removes or adds meanwhile.
+    // Files are linked before and after the copy, because a publish may remove or add some meanwhile.
     await linkFiles(fileStoreFolder(dataDir), join(snapshot, "files"));
     await database.copyTo(join(snapshot, "vigo.db"));
     await linkFiles(fileStoreFolder(dataDir), join(snapshot, "files"));

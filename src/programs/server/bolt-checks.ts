@@ -1,4 +1,7 @@
-/** Puts the monitor of a server to its bolt, and holds up the start of one whose patterns are refused (CK-9). */
+/**
+ * Connects the health checks (monitor.ts) to a bolt, and delays the start of a bolt whose hostname patterns overlap
+ * those of another bolt (CK-9).
+ */
 import { setTimeout } from "node:timers/promises";
 import { monotonicUs, wallMs } from "../../adapters/os/clock.ts";
 import { Refused } from "../../adapters/os/refused.ts";
@@ -13,7 +16,7 @@ import type { Refusal } from "../../core/kernel/refusal.ts";
 import type { AdminAnswer } from "../../core/protocol/admin.ts";
 
 const offlineNamed = 3;
-/** Time for the peers to tell that the other bolt has given the pattern up. */
+/** How long the peers get to report that the other bolt has given the pattern up. */
 const catchUpMs = 3_000;
 const catchUpStepMs = 100;
 
@@ -41,7 +44,7 @@ export function monitorOf(
   });
 }
 
-/** Whether a started bolt has no use without the patterns of server.yaml, which overlap. */
+/** Whether the patterns of server.yaml overlap another bolt's, and this bolt has neither other patterns nor envoys. */
 export function isUseless(bolt: Bolt, monitor: Monitor): boolean {
   const status = bolt.view(monotonicUs());
   if (
@@ -53,7 +56,10 @@ export function isUseless(bolt: Bolt, monitor: Monitor): boolean {
   return ledger.held() + ledger.enrolling() + ledger.underway() === 0;
 }
 
-/** The roster on disk may be outdated, and no later start would learn that. Throws `Refused` PATTERN_OVERLAP. */
+/**
+ * Waits briefly for the overlap to end: the roster on disk may be outdated, and a server that gave up at once would
+ * never learn that. Throws `Refused` PATTERN_OVERLAP.
+ */
 export async function awaitFreePatterns(bolt: Bolt, monitor: Monitor): Promise<void> {
   for (let waitedMs = 0; ; waitedMs += catchUpStepMs) {
     const overlap = monitor.overlap(bolt.view(monotonicUs()));
@@ -64,7 +70,7 @@ export async function awaitFreePatterns(bolt: Bolt, monitor: Monitor): Promise<v
   }
 }
 
-/** A status leaves the server with its findings. */
+/** Adds the findings of the health checks and the software version to a status; other answers pass unchanged. */
 export function withFindings(answer: AdminAnswer, monitor: Monitor): AdminAnswer {
   return answer.type === "status"
     ? { ...answer, status: { ...answer.status, ...monitor.check(answer.status), version: softwareVersion } }

@@ -1,4 +1,4 @@
-/** The core's part of server.yaml, this machine and its license. */
+/** Derives the core's configuration and the server's public addresses from server.yaml, TLS and the license. */
 import { X509Certificate } from "node:crypto";
 import type { ServerConfig } from "../../adapters/config/server-config.ts";
 import { softwareVersion } from "../../core/kernel/software-version.ts";
@@ -65,7 +65,7 @@ export function apiUrlOf(config: ServerConfig, apiPort: number): string {
   return `https://${reachedAt(config.hostname, apiPort, config.advertise.api)}`;
 }
 
-/** Where browsers find the pages, unless they are off. An address that only this machine reaches is named as such. */
+/** The URL at which browsers find the pages. A listener on loopback is named by its loopback address. */
 export function webUrlOf(
   config: Pick<ServerConfig, "hostname" | "apiListen" | "webListen" | "advertise">,
   ports: { readonly api: number; readonly web: number },
@@ -74,7 +74,7 @@ export function webUrlOf(
   const isApart = webListen !== null && webListen !== "off";
   const { host } = isApart ? webListen : apiListen;
   const isLocal = host?.startsWith("127.") === true || host === "::1";
-  // Browsers may know localhost as 127.0.0.1 alone.
+  // Browsers may resolve localhost to 127.0.0.1 alone, so other loopback addresses are written out.
   const local = host === "127.0.0.1" ? "localhost" : host;
   const name = isLocal && local !== null && host !== hostname ? local : hostname;
   const advertised = advertise.web ?? (isApart ? undefined : advertise.api);
@@ -82,12 +82,12 @@ export function webUrlOf(
   return `https://${reachedAt(advertised === undefined ? name : hostname, port, advertised)}`;
 }
 
-/** HOST:PORT of a listener; what is advertised goes first. */
+/** HOST:PORT of a listener. An advertised host or port replaces the real one. */
 function reachedAt(hostname: string, port: number, advertised: AdvertisedAddress | undefined): string {
   return listenText({ host: advertised?.host ?? hostname, port: advertised?.port ?? port });
 }
 
-/** Each is tried in turn. */
+/** The addresses of this server, in the order in which others try them. */
 export function addressesOf(
   { hostname, shortHostname, advertise }: ServerConfig,
   ports: Ports,

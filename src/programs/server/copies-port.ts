@@ -1,4 +1,7 @@
-/** The port for copies of a running server, with `bolt/standby.json`: how to find the standby without db/ (SB-24). */
+/**
+ * The driver's port to the database copies that a primary and its standby exchange. It also keeps `bolt/standby.json`,
+ * from which a server that has lost db/ learns how to reach its standby (SB-24).
+ */
 import { join } from "node:path";
 import { z } from "zod";
 import { loadText, removeFile, saveFile, secretFileMode } from "../../adapters/os/files.ts";
@@ -34,7 +37,10 @@ export function copiesPortOf({ config, copies }: ServerContext, log: Log, restar
         written = text;
       } catch (caught) {
         if (!(caught instanceof Refused)) throw caught;
-        log.warn("without this file a lost database cannot be taken back", { path, why: caught.refusal.message });
+        log.warn("this file cannot be written; without it a lost database cannot be taken back", {
+          path,
+          why: caught.refusal.message,
+        });
       }
     },
   };

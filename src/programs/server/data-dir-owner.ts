@@ -38,7 +38,10 @@ export function dataDirRefusal(
   return { ...value, message, next: `spanner_id: ${spannerId} in server.yaml, or another data_dir` };
 }
 
-/** A pair grows into a spanner of any name. Once it has a third member there is no way back (SB-22). */
+/**
+ * A pair (a primary and its standby) may grow into a spanner of any name. Once it has a third member, it cannot run in
+ * standalone mode again (SB-22).
+ */
 function isStillPair(rows: SavedState["rows"], self: BoltId): boolean {
   const roster = Roster.create();
   roster.merge(rows);

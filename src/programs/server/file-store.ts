@@ -2,7 +2,7 @@
  * A server's file store: `db/files/DIGEST`, one plain file for each source of a kept policy. The server's loop never
  * waits for the bytes of a large file, and none is in memory as a whole.
  *
- *   written under a hidden name --digest holds--> fsync --> renamed --> fsync of the folder
+ *   written under a hidden name --digest matches--> fsync --> renamed --> fsync of the folder
  */
 import { createHash } from "node:crypto";
 import { createReadStream, existsSync, readdirSync, rmSync } from "node:fs";
@@ -21,7 +21,7 @@ import type { FileSource } from "../../core/policy/resource.ts";
 import type { FileOperation, FileOutcome } from "../../core/protocol/files.ts";
 import { stacksFolder } from "./stacks.ts";
 
-/** Room that files leave to the database. */
+/** The disk space that stored files must leave free for the database. */
 export const spareBytes = 8_388_608;
 /** A file that is asked for from its start is hashed again after this time, also when it looks untouched. */
 const soundForMs = 60_000;
@@ -42,19 +42,19 @@ export function uploadsFolder(dataDir: string): string {
   return join(dataDir, "db", "uploads");
 }
 
-/** Where database and files are taken aside while a backup is sent. */
+/** Where a snapshot of database and files lies while a backup is sent. */
 export function snapshotFolder(dataDir: string): string {
   return join(dataDir, "db", ".backup");
 }
 
 export class FileStore implements FilePort {
-  /** The digests of the files at the opening. */
+  /** The digests of the files that were there when the store was opened. */
   readonly saved: readonly string[];
   readonly agents: AgentFiles;
   readonly #folder: string;
   readonly #stacks: string;
   readonly #uploads: string;
-  /** Files that had their digest: how they looked then, and when that was. */
+  /** The files that matched their digest, with their `stampAt` and the time of that check. */
   readonly #sound = new Map<string, { readonly stamp: string; readonly atMs: number }>();
   #last: Promise<unknown> = Promise.resolve();
 
@@ -112,7 +112,7 @@ export class FileStore implements FilePort {
     return result;
   }
 
-  /** All of them or none. */
+  /** Stores all of the files or none. */
   async #import(files: readonly FileSource[]): Promise<FileOutcome> {
     const added: string[] = [];
     try {
@@ -131,7 +131,10 @@ export class FileStore implements FilePort {
     }
   }
 
-  /** One byte more than its size is taken, so that a file that has grown has another digest. */
+  /**
+   * Copies a source to the hidden name; false when the source is gone. It reads one byte beyond the expected size, so
+   * that a file that has grown gets another digest.
+   */
   async #copy({ path, digest, size }: FileSource): Promise<boolean> {
     const sent = join(this.#uploads, digest);
     if (existsSync(sent)) return rename(sent, this.#path(importing)).then(() => true);
@@ -177,7 +180,7 @@ export class FileStore implements FilePort {
   async #read({ digest, from }: Extract<FileOperation, { type: "read" }>): Promise<FileOutcome> {
     const ageMs = from === 0 ? soundForMs : Infinity;
     const isKnown = this.#isKnownSound(digest, await stampAt(this.#path(digest)), ageMs);
-    // In turn, so that a file is never said to be missing after it was said to be stored.
+    // The check waits behind the writes, so that a file is never reported missing after it was reported stored.
     if (!isKnown && !(await this.#inTurn(() => this.#verify(digest, ageMs)))) return missing;
     const file = await open(this.#path(digest), "r");
     try {
@@ -212,7 +215,7 @@ export class FileStore implements FilePort {
     return isSound;
   }
 
-  /** Not synced: what a crash brings back is removed again at the start. */
+  /** The removal is not synced: a file that a crash brings back is removed again at the start. */
   async #remove(names: readonly string[]): Promise<FileOutcome> {
     for (const name of names) {
       this.#sound.delete(name);
@@ -226,7 +229,7 @@ export class FileStore implements FilePort {
   }
 }
 
-/** Hashed in about a millisecond. */
+/** A chunk of this size is hashed in about a millisecond. */
 const chunkBytes = 262_144;
 
 export async function digestAt(path: string): Promise<string> {
@@ -246,7 +249,7 @@ async function stampAt(path: string): Promise<string | null> {
   }
 }
 
-/** Of a file or a folder. */
+/** Calls fsync on a file or a folder. */
 export async function syncPath(path: string): Promise<void> {
   const opened = await open(path, "r");
   try {

@@ -1,4 +1,7 @@
-/** Findings in the log: one line when a problem begins or changes, also at a start, and one when it ends (CK-2). */
+/**
+ * Logs the findings of the health checks: one line when a problem begins, changes or is there at a start, and one when
+ * it ends (CK-2).
+ */
 import type { Log } from "../../adapters/os/log.ts";
 import { ageText } from "../../adapters/wording/amount-text.ts";
 import { problemsOf, checkName, quotesPolicy, type Finding } from "../../adapters/status/finding.ts";
@@ -7,14 +10,14 @@ import { FleetEvents, fleetChecks } from "./fleet-events.ts";
 interface Problem {
   readonly finding: Finding;
   readonly sinceMs: number;
-  readonly toldMs: number;
+  readonly loggedMs: number;
 }
 
-/** Machines that vanish one after the other share a line. */
+/** A growing count is logged at most this often, so machines that vanish one after the other share a line. */
 const growthEveryMs = 10_000;
 const dayMs = 86_400_000;
 
-/** Gets the events for the journal: one for each line, but fewer of the checks that count envoys. */
+/** Receives the events for the journal: one for each log line, but fewer for the checks that count envoys. */
 export type OnEvent = (verb: string, detail: string) => void;
 
 export class FindingLog {
@@ -23,14 +26,14 @@ export class FindingLog {
   readonly #open = new Map<string, Problem>();
   readonly fleet: FleetEvents;
 
-  /** `unended`: as for `FleetEvents`. */
+  /** `unended` is passed on to `FleetEvents`. */
   constructor(log: Log, onEvent?: OnEvent, unended: readonly string[] = []) {
     this.fleet = new FleetEvents(onEvent, unended);
     this.#onEvent = onEvent;
     this.#log = log;
   }
 
-  /** `nowMs` never falls. */
+  /** Logs how these findings differ from the previous ones. `nowMs` must be monotonic. */
   follow(findings: readonly Finding[], nowMs: number, isAllHeard = true): void {
     this.fleet.follow(findings, nowMs, isAllHeard);
     const problems = new Map(problemsOf(findings).map((one) => [`${one.check} ${one.bolt ?? ""}`, one]));
@@ -38,35 +41,35 @@ export class FindingLog {
       if (problems.has(key)) continue;
       this.#open.delete(key);
       const { check } = finding;
-      this.#tell(check, "check-ok", `${check} is ok again`);
+      this.#journal(check, "check-ok", `${check} is ok again`);
       this.#log.info(`${checkName(check)} is ok again`, { check, after: ageText(nowMs - sinceMs) });
     }
     for (const [key, finding] of problems) {
       const before = this.#open.get(key);
       if (before === undefined || isNews(before, finding, nowMs)) {
-        this.#open.set(key, { finding, sinceMs: before?.sinceMs ?? nowMs, toldMs: nowMs });
+        this.#open.set(key, { finding, sinceMs: before?.sinceMs ?? nowMs, loggedMs: nowMs });
         this.#write(finding);
       } else if ((finding.count ?? 0) < (before.finding.count ?? 0)) this.#open.set(key, { ...before, finding });
     }
   }
 
-  #tell(check: string, verb: string, detail: string): void {
+  #journal(check: string, verb: string, detail: string): void {
     if (!fleetChecks.includes(check)) this.#onEvent?.(verb, detail);
   }
 
-  /** A server that does not run as its server.yaml says is an error; all else befalls it. */
+  /** Refused patterns are an error, because the server does not run as its server.yaml says. The rest are warnings. */
   #write({ check, result, title = check, says, next }: Finding): void {
-    this.#tell(check, `check-${result}`, quotesPolicy({ check, result }) ? title : `${title}: ${says}`);
+    this.#journal(check, `check-${result}`, quotesPolicy({ check, result }) ? title : `${title}: ${says}`);
     this.#log[check === "patterns" ? "error" : "warn"](`${title}: ${says}`, { check, result, next });
   }
 }
 
 function isNews(
-  { finding: before, toldMs }: Problem,
+  { finding: before, loggedMs }: Problem,
   { check, result, title, count = 0 }: Finding,
   nowMs: number,
 ): boolean {
   if (result !== before.result || title !== before.title) return true;
-  if (count > (before.count ?? 0)) return nowMs - toldMs >= growthEveryMs;
-  return check.endsWith("certificate") && nowMs - toldMs >= dayMs;
+  if (count > (before.count ?? 0)) return nowMs - loggedMs >= growthEveryMs;
+  return check.endsWith("certificate") && nowMs - loggedMs >= dayMs;
 }

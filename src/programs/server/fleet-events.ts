@@ -1,7 +1,8 @@
 /**
- * The events of the checks that count envoys (CK-2). In a large fleet their counts never rest, and an event for each
- * change would use up the pace of the journal that other checks need. So the journal hears at once that such a problem
- * begins, and only now and then that it has doubled or ended. An end that has to wait hides the next beginning.
+ * Journal events for the health checks that count envoys (CK-2). In a large fleet these counts change all the time, and
+ * an event for each change would use up the journal's rate limit, which other checks need too. So the beginning of a
+ * problem is recorded at once, but its doubling and its end only at a limited rate. While an end waits for that limit,
+ * a new beginning is not recorded.
  */
 import { ageText } from "../../adapters/wording/amount-text.ts";
 import type { Finding } from "../../adapters/status/finding.ts";
@@ -9,34 +10,37 @@ import { rateLimitWait, takeFromLimit, type RateLimit, type RateLimits } from ".
 
 export const fleetChecks: readonly string[] = ["fleet", "convergence"];
 
-/** For the ends of each check, and for its growth; in ms. */
+/** Applies separately to the ends and to the growth of each check. `every` is in milliseconds. */
 const pace: RateLimit = { burst: 3, every: 30 * 60_000, namesMax: 2 * fleetChecks.length };
 
 type OnEvent = (verb: string, detail: string) => void;
 
-interface Told {
-  /** The fewest envoys since the last event; null while the problem is known only from before the start. */
+interface Recorded {
+  /** The lowest count since the last event; null while the problem is known only from before the start. */
   fewest: number | null;
   okSinceMs: number | null;
 }
 
 export class FleetEvents {
   readonly #onEvent: OnEvent | undefined;
-  readonly #told: Map<string, Told>;
+  readonly #recorded: Map<string, Recorded>;
   readonly #limits: RateLimits = new Map();
 
-  /** `unended`: what `unended()` gave before the start. */
+  /** `unended` is what `unended()` returned before the server was restarted. */
   constructor(onEvent: OnEvent | undefined, unended: readonly string[]) {
     this.#onEvent = onEvent;
-    this.#told = new Map(unended.map((check) => [check, { fewest: null, okSinceMs: null }]));
+    this.#recorded = new Map(unended.map((check) => [check, { fewest: null, okSinceMs: null }]));
   }
 
   /** The checks whose last event is a warning. */
   unended(): string[] {
-    return [...this.#told.keys()];
+    return [...this.#recorded.keys()];
   }
 
-  /** `isAllHeard`: every bolt has told its counts since the start; until then a problem may only seem to have ended. */
+  /**
+   * `isAllHeard` says that every bolt has reported its counts since the start. Until then a problem may only seem to
+   * have ended.
+   */
   follow(findings: readonly Finding[], nowMs: number, isAllHeard: boolean): void {
     for (const check of fleetChecks) {
       const problem = findings.find((one) => one.check === check && one.result !== "ok");
@@ -46,24 +50,25 @@ export class FleetEvents {
   }
 
   #onProblem({ check, result, title = check, says, count = 1 }: Finding, nowMs: number, isAllHeard: boolean): void {
-    const told = this.#told.get(check);
-    const fewest = told?.fewest ?? (isAllHeard ? count : null);
-    const isNews = told === undefined || (count >= 2 * (fewest ?? Infinity) && this.#take(`${check} grows`, nowMs));
-    this.#told.set(check, { fewest: isNews ? count : fewest && Math.min(fewest, count), okSinceMs: null });
+    const recorded = this.#recorded.get(check);
+    const fewest = recorded?.fewest ?? (isAllHeard ? count : null);
+    const isNews =
+      recorded === undefined || (count >= 2 * (fewest ?? Infinity) && this.#takeTurn(`${check} grows`, nowMs));
+    this.#recorded.set(check, { fewest: isNews ? count : fewest && Math.min(fewest, count), okSinceMs: null });
     if (isNews) this.#onEvent?.(`check-${result}`, `${title}: ${says}`);
   }
 
   #onOk(check: string, nowMs: number, isAllHeard: boolean): void {
-    const told = this.#told.get(check);
-    if (told === undefined || (told.fewest === null && !isAllHeard)) return;
-    told.okSinceMs ??= nowMs;
-    if (!this.#take(`${check} ends`, nowMs)) return;
-    this.#told.delete(check);
-    const late = nowMs > told.okSinceMs ? `, and has been for ${ageText(nowMs - told.okSinceMs)}` : "";
+    const recorded = this.#recorded.get(check);
+    if (recorded === undefined || (recorded.fewest === null && !isAllHeard)) return;
+    recorded.okSinceMs ??= nowMs;
+    if (!this.#takeTurn(`${check} ends`, nowMs)) return;
+    this.#recorded.delete(check);
+    const late = nowMs > recorded.okSinceMs ? `, and has been for ${ageText(nowMs - recorded.okSinceMs)}` : "";
     this.#onEvent?.("check-ok", `${check} is ok again${late}`);
   }
 
-  #take(name: string, nowMs: number): boolean {
+  #takeTurn(name: string, nowMs: number): boolean {
     if (rateLimitWait(this.#limits, name, pace, nowMs) > 0) return false;
     takeFromLimit(this.#limits, name, pace, nowMs);
     return true;

@@ -1,4 +1,7 @@
-/** What a primary keeps of its own database when that gives way to the copy from its standby (PO-31). */
+/**
+ * When the copy from its standby replaces a primary's database, the primary still has to know which policy version its
+ * stacks/ is based on. This file carries that over from the replaced database (PO-31).
+ */
 import { existsSync } from "node:fs";
 import { openSqliteStore, StoreRefused, type SqliteStore } from "../../adapters/sqlite/store.ts";
 import type { SavedState } from "../../core/protocol/durable.ts";

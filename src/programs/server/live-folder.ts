@@ -25,13 +25,13 @@ export class LiveFolder {
   #wanted: LivePolicy | null = null;
   #work: Promise<void> | null = null;
 
-  /** `onFailed`: the disk failed; agents are served all the same, and the next version or start tries again. */
+  /** `onFailed` reports a failed write. Agents are served all the same, and the next version or start tries again. */
   constructor(dataDir: string, onFailed: (why: string) => void) {
     this.#dataDir = dataDir;
     this.#onFailed = onFailed;
   }
 
-  /** Updates the folder to this policy; of several that arrive meanwhile only to the last. */
+  /** Updates the folder to this policy. Of several that arrive during an update, only the last is written. */
   follow(policy: LivePolicy | null): void {
     this.#wanted = policy;
     this.#work ??= this.#catchUp().finally(() => (this.#work = null));
@@ -58,7 +58,7 @@ export class LiveFolder {
     const folder = join(this.#dataDir, name);
     const fresh = join(this.#dataDir, `${name}.new`);
     if ((await linkedTo(join(this.#dataDir, linkName))) === name) {
-      await this.#clear(name);
+      await this.#removeAllBut(name);
       return this.#addFiles(folder, policy);
     }
     for (const old of [folder, fresh]) await rm(old, { recursive: true, force: true });
@@ -74,11 +74,14 @@ export class LiveFolder {
     await this.#addFiles(fresh, policy);
     for (const one of folders) await syncPath(one);
     await rename(fresh, folder);
-    await this.#turnOver(name);
-    await this.#clear(name);
+    await this.#switchLinkTo(name);
+    await this.#removeAllBut(name);
   }
 
-  /** Copies of the sources that the store has; others are added when they come. The store needs the room more. */
+  /**
+   * Copies the policy's files from the file store; missing ones are added when they arrive. It stops when the disk is
+   * short of room, which the store needs more.
+   */
   async #addFiles(folder: string, policy: LivePolicy["policy"]): Promise<void> {
     const copy = join(folder, ".copy");
     for (const { path, digest, size } of filesOf(policy)) {
@@ -95,7 +98,7 @@ export class LiveFolder {
     }
   }
 
-  async #turnOver(name: string): Promise<void> {
+  async #switchLinkTo(name: string): Promise<void> {
     const fresh = join(this.#dataDir, `${linkName}.new`);
     await rm(fresh, { force: true });
     await symlink(name, fresh);
@@ -103,7 +106,7 @@ export class LiveFolder {
     await syncPath(this.#dataDir);
   }
 
-  async #clear(currentName: string): Promise<void> {
+  async #removeAllBut(currentName: string): Promise<void> {
     const names = await readdir(this.#dataDir);
     for (const old of names) {
       if (old !== currentName && folderForm.test(old))

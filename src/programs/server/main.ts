@@ -46,7 +46,7 @@ const configBytes = 1_048_576;
 /** How often the server checks whether its license or its certificate ends. */
 const licenseEveryMs = 10_000;
 const dataDirEveryMs = 250;
-/** Asked once: a reload neither waits for the resolver nor renames the server. */
+/** The hostname is resolved once, so a reload neither waits for the resolver nor renames the server. */
 let nameAtStart: string | undefined;
 
 const program = new Command("vigosrv")
@@ -145,11 +145,11 @@ async function runOnce(config: ServerConfig, shared: SharedContext, isRestart: b
   });
   const readAgain = (): ServerConfig | null => readConfig(options, (text) => log.warn(text));
   const reloadOptions = { running, monitor: running.monitor, ctx, logs, signatures };
-  // In sequence: of two signals, the later one has read the newer file.
+  // Reloads run one after the other, so the later of two signals reads the newer file.
   const license = activeLicenseOf(ctx.license, ctx.isLicenseAwaited);
   let active: Promise<ActiveSettings> = Promise.resolve({ config, tls: ctx.tls, license });
   signals.onReload(() => {
-    // Out of turn: an earlier reload may itself wait for the standby.
+    // This must not queue up, because an earlier reload may itself be waiting for the standby.
     const peers = running.replication?.isWaiting() === true ? readConfig(options, () => undefined)?.peers : undefined;
     if (peers !== undefined) running.replication?.stopWaiting(peers);
     active = active.then((before) => reload(reloadOptions, before, readAgain));
@@ -174,8 +174,8 @@ async function runOnce(config: ServerConfig, shared: SharedContext, isRestart: b
 }
 
 /**
- * Ends the process when a disk is mounted over its data, or taken from under it. It does not stop in order, which would
- * write the state of this server into the files of another. Returns how to end the watching.
+ * Ends the process when a disk is mounted over its data, or unmounted from under it. An orderly stop would write this
+ * server's state into the files of another. Returns a function that ends the watch.
  */
 function watchDataDir(dataDir: string): () => void {
   const folders = [dataDir, join(dataDir, "db")].map((path) => new HeldFolder(path));

@@ -1,4 +1,7 @@
-/** Keeps `bolt/member.json` in step with the roster of a running server (AD-28). */
+/**
+ * Keeps `bolt/member.json` in step with the roster of a running server. That file, the member mark, lets a server that
+ * has lost its database know which spanner it belonged to (AD-28).
+ */
 import { saveMemberMark, type MemberMark } from "../../adapters/config/member-mark.ts";
 import type { Log } from "../../adapters/os/log.ts";
 import { Refused } from "../../adapters/os/refused.ts";
@@ -32,7 +35,11 @@ export class MarkKeeper {
     } catch (caught) {
       if (!(caught instanceof Refused)) throw caught;
       const { value: path, message: why } = caught.refusal;
-      if (!this.#hasWarned) this.#log.warn("without this file a lost database looks like a first start", { path, why });
+      if (!this.#hasWarned)
+        this.#log.warn("this file cannot be written; without it a lost database looks like a first start", {
+          path,
+          why,
+        });
       this.#hasWarned = true;
     }
   }
@@ -44,7 +51,7 @@ export class MarkKeeper {
     const belonging = belongingIn(roster, key);
     if (belonging === null) return null;
     const living = view.members.filter(({ id }) => id !== key && !view.fenced.has(id));
-    // Those that count as dead come last: in a pair the other one is all there is.
+    // Bolts that were declared dead come last, but are kept: in a pair there is no other bolt to name.
     const dead = view.members.filter(({ id }) => id !== key && view.fenced.has(id));
     const others = [...living, ...dead].slice(0, othersMax).flatMap(({ id }) => {
       const profile = roster.profile(id)?.message;

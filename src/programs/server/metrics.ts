@@ -10,7 +10,7 @@ import { results, type Finding } from "../../adapters/status/finding.ts";
 import type { Monitor } from "./monitor.ts";
 import { addPairGauges } from "./pair-metrics.ts";
 
-// Labels are written out here, or where a status is: words of the program may change, and these stay.
+// Labels are spelled out here or in the status types, so that a rename in the program cannot change them.
 type AgentRefusals = ReadonlyMap<"no-key" | "bad-key" | "malformed" | "busy" | "attempts" | "replaced", number>;
 export type DropLabel =
   | "oversize"
@@ -40,7 +40,7 @@ export interface MetricsSource {
   agents(): AgentsStats;
   /** Signatures judged, by the path that decided. */
   signatures(): SignatureCounts;
-  /** Pages in browsers that are told what changes. */
+  /** The number of open browser pages that get live updates. */
   livePages(): number;
   readonly monitor: Pick<Monitor, "certificateEnds">;
 }
@@ -51,7 +51,7 @@ export class Metrics {
   readonly #commitFailures: Counter;
   readonly #notes: Counter;
   #source: MetricsSource | null = null;
-  /** One for all series of a scrape. */
+  /** Read once for each scrape, so that all its series agree. */
   #status: StatusJson | undefined;
 
   constructor() {
@@ -252,7 +252,7 @@ export class Metrics {
       const status = this.#status;
       return status?.bolts.find(({ id }) => id === status.self)?.counters ?? noEnvoys;
     };
-    // The second name is that of earlier releases.
+    // `vigo_nodes_total` is the name that earlier releases used.
     for (const name of ["vigo_nodes", "vigo_nodes_total"])
       new Gauge({
         name,

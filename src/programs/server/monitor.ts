@@ -1,6 +1,6 @@
 /**
- * Runs the checks of a running server: every few seconds, and for each status and scrape. Each list of findings goes
- * through the log before anybody else sees it, so they all agree (CK-1).
+ * Runs the health checks of a running server: every few seconds, and for each status and scrape. Each list of findings
+ * is logged before it is returned, so log, status and metrics agree (CK-1).
  */
 import { statSync } from "node:fs";
 import {
@@ -28,9 +28,9 @@ export interface MonitorOptions {
   readonly log: Log;
   readonly onEvent?: OnEvent;
   readonly clockMs: () => number;
-  /** What bolt and network know beside the status. */
+  /** Returns what the bolt and the network know beyond the status. */
   readonly facts: (status: StatusJson) => CheckFacts;
-  /** A successor goes on with the patterns of its predecessor, whatever server.yaml says. */
+  /** Whether this bolt succeeded another one. It then keeps that bolt's patterns, whatever server.yaml says. */
   readonly hasInherited: (self: string | null) => boolean;
 }
 
@@ -42,7 +42,7 @@ export class Monitor {
   #seen: LastSeen;
   #tls: Certificates;
   #tlsChecked: { readonly stamp: string; readonly findings: readonly Finding[] } = { stamp: "", findings: [] };
-  /** Those of server.yaml as it was read last. */
+  /** The patterns of server.yaml as it was last read. */
   #patterns: readonly string[];
   #overlap: { readonly of: Claims; readonly refusal: Refusal | null } | null = null;
   #werePatternsRefused = false;
@@ -73,7 +73,7 @@ export class Monitor {
     return { findings, reloads: this.#reloads };
   }
 
-  /** Why the patterns of server.yaml cannot be claimed now; null when they can, or are. */
+  /** Why the patterns of server.yaml cannot be claimed now; null when they can be, or already are. */
   overlap(status: StatusJson): Refusal | null {
     this.remember(status);
     const { claims } = this.#seen;
@@ -83,7 +83,7 @@ export class Monitor {
     return this.#overlap.refusal;
   }
 
-  /** The patterns on the roster while those of server.yaml are refused; else null. */
+  /** The patterns that stay in use while those of server.yaml are refused; otherwise null. */
   standingPatterns(): readonly string[] | null {
     return this.#werePatternsRefused ? (this.#seen.claims?.own ?? null) : null;
   }
@@ -97,7 +97,7 @@ export class Monitor {
     this.#tlsChecked = { ...this.#tlsChecked, stamp: "" };
   }
 
-  /** While the server itself changes its TLS files, it is no finding that they are not in use. */
+  /** Suspends the check of the TLS files while the server itself changes them: they would seem not to be in use. */
   async whileChanging<T>(change: () => Promise<T>): Promise<T> {
     this.#isChanging = true;
     try {
@@ -107,7 +107,7 @@ export class Monitor {
     }
   }
 
-  /** `patterns`: null when server.yaml could not be read. */
+  /** `patterns` is null when server.yaml could not be read. */
   onReloaded(patterns: readonly string[] | null, refusal: Refusal | null): void {
     this.#patterns = patterns ?? this.#patterns;
     this.#overlap = null;
@@ -123,7 +123,7 @@ export class Monitor {
     return this.#tlsChecked.findings;
   }
 
-  /** Refused patterns are not claimed unasked when the overlap ends: the other bolt may only be drained. */
+  /** When the overlap ends, refused patterns wait for a reload: the other bolt may only be drained for a while. */
   #patternFindings(status: StatusJson): Finding[] {
     const overlap = this.overlap(status);
     const own = this.#seen.claims?.own;
@@ -144,7 +144,7 @@ export class Monitor {
     return [{ ...failedBy("reload", refusal, "The last reload changed nothing"), result: "warning", next }];
   }
 
-  /** Writes down what has changed of claims, drains and warnings about envoys. */
+  /** Saves claims, drains and open warnings about envoys to last-seen.json, if they have changed. */
   remember(status: StatusJson): void {
     const { config, clockMs, log } = this.#options;
     const drains = status.bolts

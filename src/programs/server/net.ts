@@ -22,7 +22,7 @@ import type { DropLabel } from "./metrics.ts";
 import { duplicateAdvice } from "../../adapters/wording/duplicate-text.ts";
 import { PeerLinks } from "./peer-links.ts";
 
-/** What the network tells a driver. */
+/** The driver's methods that the network calls. */
 export type Arrivals = Pick<
   Driver,
   "onDatagram" | "onLink" | "onMessage" | "onRequest" | "onForeign" | "onAgent" | "onVanished" | "onDuplicate"
@@ -51,7 +51,7 @@ export interface NetOptions {
   readonly self: Signer;
   readonly verifier: Verifier;
   readonly log: Log;
-  /** Connections at `grpc_listen` at once. */
+  /** The most connections that `grpc_listen` accepts at once. */
   readonly connectionsMax: number;
 }
 
@@ -124,7 +124,7 @@ function agentsOn(
   });
 }
 
-/** The host of `host:port`: ports differ with each connection, and a foreign spanner is reported once. */
+/** The host of `host:port`. The port differs with each connection, and a foreign spanner must be reported only once. */
 function hostIn(remote: string): string {
   return remote.slice(0, Math.max(0, remote.lastIndexOf(":"))).replace(/^\[|\]$/gu, "");
 }

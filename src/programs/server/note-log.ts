@@ -1,4 +1,4 @@
-/** Notes of the bolt, and wrong tokens, as counters and as lines of the log at a bounded rate. */
+/** Turns a bolt's notes (the events that it reports) and wrong tokens into counters and rate-limited log lines. */
 import { monotonicUs } from "../../adapters/os/clock.ts";
 import { LogRateLimit } from "../../adapters/os/log-rate-limit.ts";
 import type { Log } from "../../adapters/os/log.ts";
@@ -43,7 +43,7 @@ export class NoteLog {
   note({ what, about, detail }: Note): void {
     const { log, metrics, ctx } = this.#options;
     metrics.noted(noteTexts[what]);
-    // Entries have their own pace, and this line is all that is left of one.
+    // Journal entries have a rate limit of their own, and this line is the only trace of one that was not stored.
     if (what === "not-journaled") return log.warn(noteTexts[what], { entry: detail });
     const { isWritten, suppressed } = this.#logRate.take(what, toMs(monotonicUs()));
     if (!isWritten) return;
@@ -55,8 +55,8 @@ export class NoteLog {
     if (what === "store-failed")
       log.error("the disk takes no more writes", { ...fields, why: ctx.database.stats().why });
     else if (what === "policy-refused") log.warn("what was published cannot be served", fields);
-    else if (what === "copy-stopped") log.warn("a copy does not go on", fields);
-    else if (what === "file-unavailable") log.warn("a file of the policy cannot be had", fields);
+    else if (what === "copy-stopped") log.warn("the copying of a database has stopped", fields);
+    else if (what === "file-unavailable") log.warn("a file of the policy cannot be fetched", fields);
     else if (what === "file-damaged") log.warn("a stored file is lost or damaged; it is fetched anew", fields);
     else if (what === "journal-broken") log.warn("the journal of another bolt was shortened or rewritten", fields);
     else log[signsOfTheft.has(what) ? "warn" : "info"](noteTexts[what], fields);

@@ -2,7 +2,7 @@
 import { execFile } from "node:child_process";
 import type { Log } from "../../adapters/os/log.ts";
 
-/** By systemd's own program, because Node has no datagrams on Unix sockets. */
+/** Runs systemd's own program, because Node cannot send datagrams on Unix sockets. */
 export function notifyReady(log: Log): void {
   if (process.env["NOTIFY_SOCKET"] === undefined) return;
   execFile("systemd-notify", ["--ready"], (error) => {

@@ -1,4 +1,7 @@
-/** What the streams to peers have shown lately: who cannot be reached and why, and who needs more time (CK-5). */
+/**
+ * Tracks the streams to peers for the health checks: which peers cannot be reached and why, and which have not had time
+ * to connect yet (CK-5).
+ */
 import type { LinkTrouble, SpannerFacts } from "../../adapters/checks/spanner-checks.ts";
 import type { StatusJson } from "../../adapters/status/status-json.ts";
 import { hangs } from "../../../transports/grpc/service.ts";
@@ -7,26 +10,28 @@ interface Link {
   /** When the peer became known, or its stream last came up. */
   sinceMs: number;
   trouble: LinkTrouble | null;
-  /** Streams in a row that came up and soon went silent. */
+  /** How many streams in a row came up and soon went silent. */
   stalls: number;
 }
 
 const awaitedMs = 10_000;
-/** A stream that has lasted so long carries large messages, too. */
+/** A stream that has lasted this long has shown that large messages get through, too. */
 const provenMs = 60_000;
 
-/** Times never fall. */
+/** Every `nowMs` must come from a monotonic clock. */
 export class PeerLinks {
   readonly #links = new Map<string, Link>();
 
   onLink(peer: string, isUp: boolean, why: string, nowMs: number): void {
     const link = this.#linkOf(peer, nowMs);
-    if (isUp) [link.sinceMs, link.trouble] = [nowMs, null];
-    else if (nowMs - link.sinceMs >= provenMs) link.stalls = 0;
+    if (isUp) {
+      link.sinceMs = nowMs;
+      link.trouble = null;
+    } else if (nowMs - link.sinceMs >= provenMs) link.stalls = 0;
     else if (why === hangs.stream) link.stalls++;
   }
 
-  /** Several attempts in a row have failed. */
+  /** Called when several attempts in a row to connect have failed. */
   onTrouble(peer: string, why: string, nowMs: number): void {
     const link = this.#linkOf(peer, nowMs);
     link.trouble = { why, isStalling: Object.values(hangs).some((text) => why.endsWith(text)) };

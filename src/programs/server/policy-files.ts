@@ -33,7 +33,10 @@ export function policyFilesOf(dataDir: string): PolicyFiles {
   };
 }
 
-/** The publish that names it takes it away. Beyond the size of one policy's files the oldest give way. */
+/**
+ * Stores an uploaded file until the publish that names it moves it away, and returns its digest. When the uploads
+ * exceed the size limit of one policy's files, the oldest are removed.
+ */
 async function upload(folder: string, bytes: Uint8Array): Promise<string> {
   makeFolder(folder, secretFolderMode);
   const paths = (await readdir(folder)).map((name) => join(folder, name));

@@ -9,7 +9,7 @@ export interface Readiness {
   readonly why: string;
 }
 
-/** `failure`: the disk's; null while it takes writes. */
+/** `failure` is the failure of the disk; null while it takes writes. */
 export function readinessOf(
   failure: StoreFailure | null,
   { mode, rows, lostDatabase }: Pick<StatusReport, "mode" | "rows" | "lostDatabase">,
@@ -34,7 +34,9 @@ export function whenStarted(driver: Driver, log: Log, onStarted: () => void): No
       clearInterval(timer);
       return onStarted();
     }
-    if (why.message !== logged) log.info((logged = why.message), { code: why.code, next: why.next });
+    if (why.message === logged) return;
+    logged = why.message;
+    log.info(why.message, { code: why.code, next: why.next });
   }, lookEveryMs);
   return timer;
 }

@@ -1,6 +1,6 @@
 /**
- * A recording on disk: numbered segments in a folder, of which the oldest are deleted. A failed disk ends the recording
- * and not the server.
+ * Writes a recording of a bolt's inputs, which `vigosim replay` can play again: numbered segments in a folder, of which
+ * the oldest are deleted. A failed disk ends the recording and not the server.
  */
 import { appendFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

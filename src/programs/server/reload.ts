@@ -36,15 +36,15 @@ export interface ActiveSettings {
   readonly renewedMs?: number;
 }
 
-/** The license in force, with the reasons to look for another one. */
+/** The license in force, with the conditions under which `followLicense` looks for another one. */
 export interface ActiveLicense {
-  /** null: the free tier. */
+  /** Null on the free tier. */
   readonly id: string | null;
-  /** null: it never expires, or only a reload checks again. */
+  /** Null when the license never expires, or when only a reload is to check again. */
   readonly expiresMs: number | null;
-  /** When it replaced an expired one: an earlier time later on means that the clock was wrong. */
+  /** When this license replaced an expired one. If the clock later shows an earlier time, it was wrong then. */
   readonly switchedMs: number | null;
-  /** A better one counts once a missing part of this machine appears. */
+  /** Whether a better license would apply once a missing part of this machine, such as an interface, appears. */
   readonly isAwaited: boolean;
 }
 
@@ -76,7 +76,7 @@ export async function reload(
   const waiting = keysNeedingRestart(ctx.config, config);
   if (waiting.length > 0) log.warn("some changes wait for a restart", { keys: waiting });
   logs.setLevel(config.logLevel);
-  // From then on the bolt writes the entry of the journal.
+  // Once the request has reached the bolt, the bolt writes the journal entry.
   let hasReachedBolt = false;
   const change = async (): Promise<ActiveSettings> => {
     const tls = await openConfiguredTls({ ...ctx.config, tlsSans: config.tlsSans });
@@ -85,7 +85,7 @@ export async function reload(
     if (!inForce.ok) throw new Refused(inForce.refusal);
     hasReachedBolt = true;
     await reconfigure(options, config, tls, inForce.value, reloadOrder);
-    // Only now: peers and agents get the new pin with the accepted settings.
+    // The certificate changes last, because peers and agents learn its pin from the accepted settings.
     running.setTls(tls);
     log.info("reloaded");
     monitor.onReloaded(config.patterns, null);
@@ -138,7 +138,7 @@ export async function followLicense(options: ReloadOptions, active: ActiveSettin
   const wasClockWrong = license.switchedMs !== null && nowMs < license.switchedMs;
   if (!hasExpired && !wasClockWrong && !license.isAwaited) return active;
   const log = options.logs.of("reload");
-  // A refused one is logged once.
+  // After a refusal there is no further attempt, so the refusal is logged once.
   const withoutRetry = { ...license, expiresMs: null, switchedMs: null, isAwaited: false };
   return orUnchanged(log, { ...active, license: withoutRetry }, async () => {
     const { inForce, isAwaited } = installed(options, tls);

@@ -1,5 +1,5 @@
 /**
- * A running server: the bolt under its driver, with real ports. One place knows how they fit together.
+ * A running server: it connects the bolt and its driver to the real network, disk, clock and admin API.
  *
  *   opened -> net -> bolt + driver -> admin server -> running --stop--> drained --> closed
  */
@@ -65,14 +65,14 @@ const correctedMs = 60_000;
 export interface ServerOptions {
   readonly ctx: ServerContext;
   readonly signatures: SignatureScheme;
-  /** For messages from the network. */
+  /** Verifies the signatures of messages from the network. */
   readonly verifier: BoundedVerifier;
   readonly log: Log;
   readonly metrics: Metrics;
   /** Folder for a recording; null records nothing. */
   readonly recordingFolder: string | null;
   readonly connections: ConnectionShares;
-  /** The database was taken back from the standby: the server has to start anew. */
+  /** Called when the database was restored from the standby, so that the server has to start anew. */
   readonly onRestored?: () => void;
 }
 
@@ -169,7 +169,7 @@ export class RunningServer {
     return this.#admin?.port ?? 0;
   }
 
-  /** With the findings of all checks. */
+  /** The bolt's status with the findings of all checks. It also updates the member mark on disk. */
   status(): StatusReport & Checked {
     const status = this.#bolt.view(monotonicUs());
     this.#mark.follow(this.#bolt.roster);
@@ -220,7 +220,7 @@ export class RunningServer {
 
   async ask(user: string, request: AdminRequest, order?: Order): Promise<AdminAnswer> {
     const answer = await new Promise<AdminAnswer>((resolve) => this.#driver.onAdmin(user, request, resolve, order));
-    // Before anybody hears that this server has founded, joined or left.
+    // The mark is saved before the caller learns that this server has founded, joined or left a spanner.
     this.#mark.follow(this.#bolt.roster);
     return answer;
   }

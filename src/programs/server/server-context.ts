@@ -46,7 +46,7 @@ export interface ServerContext {
   readonly isLicenseAwaited: boolean;
   readonly machine: Pick<KnownMachine, "fingerprints">;
   readonly identity: Identity;
-  /** Where this key belonged before this start; null when nothing says so. */
+  /** The spanner that this key belonged to before this start, by `bolt/member.json`; null without such a record. */
   readonly mark: MemberMark | null;
   readonly database: SqliteStore;
   readonly files: FileStore;
@@ -68,7 +68,7 @@ export interface OpenServerOptions {
   readonly onCommitted: (tookMs: number, failure: StoreFailure | null) => void;
 }
 
-/** Without a mark, which earlier releases did not write, the server cannot tell this from a first start. */
+/** Earlier releases wrote no member mark, and without one a lost database looks like a first start. */
 const noDatabase =
   "this key has no database: if the server was in a spanner or had envoys, stop it, then vigocli backup restore";
 
@@ -77,7 +77,7 @@ export async function openServer(options: OpenServerOptions): Promise<ServerCont
   const { config, log } = options;
   requireDisk(config.dataDir);
   const missing = missingDiskRefusal(join(config.dataDir, "db"));
-  // It has run like this before, so the entry may be an old one.
+  // Only a warning: the server has run without this disk before, so the entry that names it may be outdated.
   if (missing !== null) log.warn(missing.message, { code: missing.code, next: missing.next });
   makeFolder(config.dataDir, secretFolderMode);
   const lock = await lockDataDirSoon(config.dataDir);
@@ -90,7 +90,7 @@ export async function openServer(options: OpenServerOptions): Promise<ServerCont
 }
 
 async function openLocked(options: OpenServerOptions, lock: DataDirLock): Promise<ServerContext> {
-  const { config, signatures, log, machine, onCommitted: tell } = options;
+  const { config, signatures, log, machine, onCommitted: reportCommit } = options;
   const { dataDir } = config;
   requireRestored(dataDir);
   requireSecretModes(dataDir);
@@ -116,7 +116,7 @@ async function openLocked(options: OpenServerOptions, lock: DataDirLock): Promis
   if (!isFresh && mark === null && !existsSync(databaseFile)) log.warn(noDatabase, { key: self });
   const onCommitted = (tookMs: number, failure: StoreFailure | null): void => {
     if (failure === "full") giveUp(reserve, log);
-    tell(tookMs, failure);
+    reportCommit(tookMs, failure);
   };
   const files = new FileStore(dataDir);
   const opened = await openSqliteStore(databaseFile, { verifier: signatures, onCommitted }).catch((caught: unknown) => {
@@ -161,7 +161,7 @@ function hasRoom(reserve: Reserve): boolean {
   }
 }
 
-/** After a commit failed for lack of room: the shutdown and the next start need some. */
+/** Frees the reserve after a commit failed on a full disk, because the shutdown and the next start need room. */
 function giveUp(reserve: Reserve, log: Log): void {
   try {
     if (reserve.release()) log.warn("the disk is full; its reserve was given up");
@@ -171,7 +171,7 @@ function giveUp(reserve: Reserve, log: Log): void {
   }
 }
 
-/** TLS as the config names it; made at first boot. */
+/** Opens the TLS files that the config names, and makes them at the first start. */
 export function openConfiguredTls(config: ServerConfig, nowMs: number = wallMs()): Promise<TlsMaterial> {
   const { hostname, shortHostname, tlsSans } = config;
   const advertised = Object.values(config.advertise).map((address) => address?.host ?? null);

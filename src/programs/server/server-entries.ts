@@ -7,7 +7,7 @@ interface Server {
   readonly ask: AskBolt;
 }
 
-/** A signal does not tell who sent it; only root and the server's user can. */
+/** A signal does not reveal its sender, but only root and the server's user can send one. */
 export const reloadOrder: Order = {
   verb: "reload",
   actor: { name: "SIGHUP", role: "owner", address: "local", credential: "signal" },

@@ -28,10 +28,10 @@ export async function readOwnStacks(dataDir: string): Promise<Warned<Uint8Array>
   return refused({ code: "CONFIG_INVALID", message, value: folder, next, details: problems });
 }
 
-/** Equal lines are checked once, so this takes thousands of large different ones. */
+/** The refusal after a timeout. Equal lines are checked once, so it takes thousands of large, different ones. */
 function tooMuch(folder: string): Refusal {
   const message = `These files take longer than ${timeoutMs / 1_000} s to check; nothing was published.`;
-  const next = "publish at a bolt that is less busy, or have fewer lines whose variables stand in names and paths";
+  const next = "publish at a bolt that is less busy, or have fewer lines that use variables in names and paths";
   return { code: "CONFIG_INVALID", message, value: folder, next };
 }
 

@@ -1,4 +1,4 @@
-/** The one timer of a driver. */
+/** The single timer that wakes a driver at its next deadline. Setting it replaces the previous deadline. */
 import { monotonicUs } from "../../adapters/os/clock.ts";
 import { toMs, type Micros } from "../../core/kernel/time.ts";
 
@@ -20,7 +20,7 @@ export class WakeTimer {
     this.#timer = this.#immediate = null;
     if (at === undefined) return;
     const waitMs = Math.min(timerMaxMs, Math.max(0, Math.ceil(toMs(at) - toMs(monotonicUs()))));
-    // Work in many steps lets sockets be read between them, but does not wait the millisecond of the shortest timer.
+    // 0 asks for the next step of a long task: sockets are read first, but a timer would waste a millisecond.
     if (at === 0) this.#immediate = setImmediate(this.#onDue);
     else this.#timer = setTimeout(this.#onDue, waitMs);
   }

@@ -1,4 +1,4 @@
-/** Where a server shows its pages. Without built ones it serves its fleet all the same, and says what is missing. */
+/** Decides where a server serves its web pages. If their files are missing, it logs that and runs without them. */
 import type { ServerConfig } from "../../adapters/config/server-config.ts";
 import type { Log } from "../../adapters/os/log.ts";
 import { readWebFiles } from "../admin-api/web-files.ts";

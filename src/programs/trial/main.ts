@@ -1,7 +1,7 @@
 /**
  * `npm start` and `vigosrv trial`: three real servers on loopback found a spanner, agents enroll and get a policy, and
- * all of it runs until Ctrl-C. With `--once` it ends when every bolt sees every other fresh and every machine is as it
- * should be, or with 1 when that never comes.
+ * all of it runs until Ctrl-C. With `--once` it exits with 0 when every bolt has a fresh heartbeat of every other and
+ * every machine has converged, or with 1 when that does not happen in time.
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -38,7 +38,7 @@ const folder = mkdtempSync(join(tmpdir(), "vigo-trial-"));
 let servers: TrialServer[] = [];
 let machines: TrialMachine[] = [];
 let isEnding = false;
-let isSeen = false;
+let hasConverged = false;
 
 for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) process.on(signal, onSignal);
 try {
@@ -74,14 +74,14 @@ async function main(): Promise<void> {
     () => "the bolts do not see each other",
   );
   await eventually(() => isConverged(east), convergedMs, whyNotConverged);
-  isSeen = true;
+  hasConverged = true;
   for (const table of await Promise.all([shown(east, "spanner", "status"), shown(east, "envoys", "list")])) {
     say(`\n${table.trimEnd()}`);
   }
   if (!isOnce) tryNext(stacks);
 }
 
-/** Whether it is to end by itself. Ends the process on --help, and with 2 on what it does not know. */
+/** Returns whether `--once` was given. Ends the process on --help, and with 2 on an unknown option. */
 function readOptions(): boolean {
   try {
     const { values } = parseArgs({ options: { once: { type: "boolean" }, help: { type: "boolean", short: "h" } } });
@@ -100,7 +100,7 @@ async function publish(server: TrialServer): Promise<void> {
   expectAnswer(await server.ask("config-publish", { message: "first" }), "published");
 }
 
-/** All by one bolt, whoever owns their names. */
+/** Enrolls all machines at one bolt, whichever bolt owns their names. */
 async function enrollAll(at: TrialServer): Promise<void> {
   const made = await at.ask("token-create", { pattern: "*.example.com", count: hostnames.length });
   const token = expectAnswer(made, "voucher").token ?? "";
@@ -113,7 +113,7 @@ async function enrollAll(at: TrialServer): Promise<void> {
   );
 }
 
-/** Whether every machine is as the policy says, and this server has heard so of all bolts. */
+/** Whether every machine has converged, and this server has heard that from all bolts. */
 async function isConverged(server: TrialServer): Promise<boolean> {
   const { status } = expectAnswer(await server.ask("status", {}), "status");
   const counted = status.bolts.reduce((sum, { counters }) => sum + counters.converged, 0);
@@ -188,11 +188,11 @@ function shownPath(file: string): string {
   return near.startsWith("..") ? path : near;
 }
 
-/** The first ends all in order; another one is for processes that do not end, and takes them at their word. */
+/** The first signal stops everything in order; a second one kills the processes that have not ended. */
 function onSignal(): void {
   if (isEnding) for (const one of [...machines, ...servers]) one.signal("SIGKILL");
   // --once ended before its condition was met.
-  else void end(isOnce && !isSeen ? 1 : 0);
+  else void end(isOnce && !hasConverged ? 1 : 0);
 }
 
 /** Ends all agents and servers and this process; the folder goes with them. */

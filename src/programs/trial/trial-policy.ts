@@ -1,4 +1,4 @@
-/** The policy of `npm start`: a few things that any user may keep in a folder that stands for a machine. */
+/** The policy of `npm start`: a few resources that need no root, in a folder that stands for a machine. */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
@@ -31,7 +31,7 @@ const site = `resources:
 /** A file that all of its machines get. */
 export const managedFile = "etc/motd";
 
-/** Writes `stacks/` of a server's data directory, ready to be published; its path. */
+/** Writes `stacks/` of a server's data directory, ready to be published, and returns its path. */
 export function writeTrialStacks(dataDir: string): string {
   const stacks = join(dataDir, "stacks");
   const crates = join(stacks, "configcrates");

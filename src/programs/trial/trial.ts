@@ -29,7 +29,7 @@ export interface TrialOptions {
   readonly names: readonly string[];
   readonly interval: string;
   readonly multicast: "on" | "off";
-  /** A port for the group of these servers alone. */
+  /** A multicast port that only these servers use. */
   readonly multicastPort: number;
   readonly spannerId?: string;
   /** How often agents are told to check in; 2s unless given. */
@@ -39,9 +39,9 @@ export interface TrialOptions {
 }
 
 const configBytes = 65_536;
-/** Ample: other work on the machine makes a start slow, and who waits goes on as soon as it serves. */
+/** Ample, because other work on the machine can make a start slow; the wait ends as soon as the server is ready. */
 const startMs = 300_000;
-/** Each port has a mark, the port that lies `count` above it: who listens there has been given the port. */
+/** A process reserves a port by listening on its mark, the port that lies `count` above it. */
 const trialPorts = { first: 20_000, count: 6_000 };
 const mainFile = join(dirname(fileURLToPath(import.meta.url)), "..", "server", "main.js");
 
@@ -217,7 +217,7 @@ export async function foundTrial(servers: readonly TrialServer[]): Promise<void>
   }
 }
 
-/** Whether every server sees every other fresh. */
+/** Whether every server has a fresh heartbeat of every other. */
 export async function seeEachOther(servers: readonly TrialServer[]): Promise<boolean> {
   for (const server of servers) {
     const { status } = expectAnswer(await server.ask("status", {}), "status");
@@ -237,7 +237,7 @@ export function expectAnswer<Kind extends AnswerJson["answer"]>(
   return answer as Extract<AnswerJson, { readonly answer: Kind }>;
 }
 
-/** Asks again until it holds; throws after the time. */
+/** Polls until the condition is true; throws `why()` after the timeout. */
 export async function eventually(
   holds: () => Promise<boolean>,
   timeoutMs: number,

@@ -3,7 +3,7 @@
  * Throws `Refused` for everything that a user can get wrong; returns what belongs on stdout. Carries LI-10 and LI-11.
  */
 import { randomBytes } from "node:crypto";
-import { closeSync, fsyncSync, openSync, rmSync, writeSync } from "node:fs";
+import { closeSync, fsyncSync, openSync, rmSync } from "node:fs";
 import { dirname } from "node:path";
 import { fromHex, toHex } from "../../core/kernel/hex.ts";
 import type { Outcome, Refusal } from "../../core/kernel/refusal.ts";
@@ -31,7 +31,7 @@ import {
 } from "../../core/rooms/license/terms.ts";
 import { findMachineFingerprint, type MachineFingerprint } from "../../core/rooms/license/machine.ts";
 import { parseDuration } from "../../adapters/yaml/units.ts";
-import { loadFile, loadText, openFileMode, secretFileMode, syncFolder } from "../../adapters/os/files.ts";
+import { loadFile, loadText, openFileMode, secretFileMode, syncFolder, writeAll } from "../../adapters/os/files.ts";
 import { Refused, storageRefusal, systemCode } from "../../adapters/os/refused.ts";
 import { requireSecretMode } from "../../adapters/os/secrets.ts";
 import { parseLicenseFile } from "../../adapters/license/license-files.ts";
@@ -64,10 +64,10 @@ export interface InspectOptions {
   readonly fingerprint?: string | undefined;
 }
 
-/** A license that was looked at; `verdict` is null when no authority was given to judge it by. */
+/** The result of inspecting a license; `verdict` is null when no authority was given to judge it by. */
 export interface Inspected {
   readonly license: License;
-  /** Whether the key that it names signed it: undamaged, but perhaps anyone's. */
+  /** Whether the key that the license names has signed it. It is then undamaged, but that key may be anyone's. */
   readonly isIntact: boolean;
   readonly verdict: LicenseVerdict | null;
 }
@@ -198,7 +198,7 @@ function readAuthority(path: string, signatures: SignatureScheme): string {
   );
 }
 
-/** A file that is not there yet, whole and on disk, or none at all. */
+/** Creates a file that must not exist yet. Afterwards it is complete and on disk, or not there at all. */
 function writeNewFile(path: string, bytes: Uint8Array, mode: number): void {
   let descriptor: number;
   try {
@@ -209,8 +209,7 @@ function writeNewFile(path: string, bytes: Uint8Array, mode: number): void {
     throw new Refused({ code: "FILE_EXISTS", message, value: path, next: `ls -l ${quoted(path)}` });
   }
   try {
-    let at = 0;
-    while (at < bytes.length) at += writeSync(descriptor, bytes, at);
+    writeAll(descriptor, bytes);
     fsyncSync(descriptor);
     syncFolder(dirname(path));
   } catch (caught) {

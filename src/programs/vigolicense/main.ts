@@ -110,7 +110,7 @@ interface Report {
   readonly expires: string;
   readonly machine: string;
   readonly authority: string;
-  /** With an authority to judge by: all checks pass. Without: the signature is that of the key it names. */
+  /** With an authority, whether all checks pass; without one, whether the key that the license names signed it. */
   readonly good: boolean;
   /** Whether there was an authority to judge by. */
   readonly judged: boolean;
@@ -153,21 +153,21 @@ function note(text: string): void {
   process.stderr.write(`${text}\n`);
 }
 
-function tell({ code, message, value, next }: Refusal): void {
+function printRefusal({ code, message, value, next }: Refusal): void {
   const lines = [`${code}: ${sanitizeForTerminal(message)}`];
   if (value !== undefined) lines.push(`  value: ${JSON.stringify(sanitizeForTerminal(value, 200))}`);
   if (next !== undefined) lines.push(`  next:  ${sanitizeForTerminal(next)}`);
   note(lines.join("\n"));
 }
 
-/** Usage errors are commander's and already on stderr; refusals are told here; anything else is a bug and shows. */
+/** Commander has printed usage errors already, and refusals are printed here. Anything else is a bug and is thrown. */
 function main(args: readonly string[]): void {
   try {
     program().parse([...args], { from: "user" });
   } catch (caught) {
     if (caught instanceof CommanderError) process.exitCode = caught.exitCode === 0 ? 0 : 2;
     else if (caught instanceof Refused) {
-      tell(caught.refusal);
+      printRefusal(caught.refusal);
       process.exitCode = machineFailures.test(caught.refusal.code) ? 1 : 2;
     } else throw caught;
   }

@@ -28,7 +28,7 @@ test.for([
 
 test.for([
   ['advertise: {api: "https://a.example.com"}', "without https://"],
-  ['advertise: {api: "0.0.0.0:1"}', "leads nobody"],
+  ['advertise: {api: "0.0.0.0:1"}', "nobody can connect"],
   ['advertise: {api: ":0"}', "1 to 65535"],
   ['advertise: {api: "2530"}', "colon"],
   ['advertise: {api: "10.0.0.256:1"}', "no IPv4"],

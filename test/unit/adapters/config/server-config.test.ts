@@ -131,7 +131,7 @@ test("CO-5 contradicting keys are refused, all of them", () => {
   ].join("\n");
   expect(problemsOf(text)).toEqual([
     expect.stringContaining("1:44 CONFIG_INVALID server.api_listen: grpc_listen and api_listen cannot share"),
-    expect.stringContaining("3:25 CONFIG_INVALID spanner.patterns[1]: This pattern stands here twice."),
+    expect.stringContaining("3:25 CONFIG_INVALID spanner.patterns[1]: This pattern is listed twice."),
     expect.stringContaining("4:28 CONFIG_INVALID spanner.freshness.stale_after: Every bolt would always be stale"),
   ]);
 });

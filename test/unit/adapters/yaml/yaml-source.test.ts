@@ -34,7 +34,7 @@ test.each([
   ["a merge key", "a: 1\n<<: {b: 2}\n", "2:1 Merge keys (<<) are not supported; write the keys out."],
   ["a directive", "%YAML 1.1\n---\na: yes\n", "1:1 Directives (%...) are not supported."],
   ["a second document", "a: 1\n---\nb: 2\n", "2:1 A file holds one document; a second one begins here."],
-  ["a key twice", "a: 1\nb: 2\na: 3\n", "3:1 This key stands here twice; the other one is on line 1."],
+  ["a key twice", "a: 1\nb: 2\na: 3\n", "3:1 This key appears twice; the other one is on line 1."],
   ["__proto__", '{"__proto__": {"x": 1}}', "1:2 This key is not allowed."],
   ["infinity", "a: .inf\n", "1:4 This is not a finite number."],
   ["no number", "a: .nan\n", "1:4 This is not a finite number."],
@@ -43,9 +43,9 @@ test.each([
   [
     "a key that is a list",
     "? [a]\n: b\n",
-    "1:3 A key must be a plain text; a value that begins with { stands in quotes.",
+    "1:3 A key must be a plain text; a value that begins with { must be in quotes.",
   ],
-  ["a control character", "a: 1\nb: x\u0007\n", "2:5 This control character may not stand in a file."],
+  ["a control character", "a: 1\nb: x\u0007\n", "2:5 This control character is not allowed in a file."],
 ])("RD-1 T47 %s is refused, with its place", (_what, text, told) => {
   expect(refusals(text)).toContain(told);
 });
@@ -90,17 +90,17 @@ test("RD-2 a flood of errors is cut", () => {
 test("RD-7 a star without quotes and a no-break space are named, and CR alone ends lines", () => {
   for (const value of ["*", "*.example.com", "*/5 * * * *", "[*.a, *.b]"])
     expect(refusals(`a: ${value}\n`)).toEqual([
-      expect.stringMatching(/^1:[45] A value that begins with \* stands in/u),
+      expect.stringMatching(/^1:[45] A value that begins with \* must be in/u),
     ]);
   expect(valueOf("a: 5 * *\nb: |\n  * x\n")).toEqual({ a: "5 * *", b: "* x\n" });
-  expect(refusals("a:\u00a01\nb: 2\n")).toEqual([expect.stringContaining("1:3 A no-break space")]);
+  expect(refusals("a:\u00a01\nb: 2\n")).toEqual([expect.stringContaining("1:3 This is a no-break space")]);
   expect(valueOf("# first\ra: 1\rb: 2\r")).toEqual({ a: 1, b: 2 });
 });
 
 const manyItems = "  - {file: /f, content: x}\n".repeat(50);
 
 test.each([
-  ["a:\n  - {run: rm {} +}\n", 2, "stands in quotes"],
+  ["a:\n  - {run: rm {} +}\n", 2, "must be in quotes"],
   ["a:\n  - {run: x}}\n", 2, "Unexpected"],
   ["a:\n  - run: 'x\n", 2, "Missing closing"],
   ["```yaml\nname: x\na:\n", 1, "Markdown"],
