@@ -15,7 +15,7 @@ import { tempFolder } from "../../support/temp-folder.ts";
 test("PK-7 a release replaces no other files, and one that fails leaves nothing", async () => {
   const folder = tempFolder();
   writeFileSync(join(folder, "notes"), "");
-  await expect(buildRelease(folder)).rejects.toThrow("holds notes, which is of no release");
+  await expect(buildRelease(folder)).rejects.toThrow("holds notes, which belongs to no release");
   await expect(buildRelease(join(folder, "out"), { run: tempFolder(), parts: [] })).rejects.toThrow("VERSION");
   expect(readdirSync(folder)).toEqual(["notes"]);
 });

@@ -217,7 +217,7 @@ const freeTier = {
 test("CL-20 doctor says when the server judges by a later time than its clock's, and what to do", async () => {
   const { folder } = await serverFolder();
   const late = await run("doctor", doctored({}, [], Date.UTC(2028, 5, 1)), { workingFolder: folder });
-  expect(late.out).toMatch(/^time +warning +2028-06-01T00:00:00Z counts, .* 2026-06-01.* --trust-clock$/mu);
+  expect(late.out).toMatch(/^time +warning +the server goes by 2028-06-01T00:00:00Z, .* 2026-06-01.* --trust-clock$/mu);
   expect((await run("doctor", doctored(), { workingFolder: folder })).out).not.toMatch(/^time/mu);
 });
 
