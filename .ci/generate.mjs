@@ -41,7 +41,8 @@ if (protos.length > 0) {
 
 function generate(target) {
   const plugin = join(root, "node_modules", ".bin", "protoc-gen-es");
-  const options = [`--plugin=protoc-gen-es=${plugin}`, `--es_out=${target}`, "--es_opt=target=ts,import_extension=ts"];
+  const style = "target=ts,import_extension=ts,erasable_syntax=true";
+  const options = [`--plugin=protoc-gen-es=${plugin}`, `--es_out=${target}`, `--es_opt=${style}`];
   const done = spawnSync("protoc", [`-I${protoDir}`, ...options, ...protos.sort()], {
     cwd: protoDir,
     stdio: "inherit",
