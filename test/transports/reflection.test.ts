@@ -61,6 +61,13 @@ test("TR-18 the services of the port are named, and files come by name and by sy
   expect(methods).toEqual(["Enrol", "CheckIn", "ReportRun", "DryRun", "Upgrade", "Stream", "GetFilePart", "Prove"]);
 });
 
+test("TR-18 the file that both services import comes by its name, and by its messages and enums", () => {
+  const symbols = ["Sealed", "UpgradeState"].map((name) => question(4, `vigo.spanner.v1.${name}`));
+  for (const bytes of [question(3, "common.proto"), ...symbols]) {
+    expect(fromBinary(FileDescriptorProtoSchema, at(answer(bytes), 4, 1)).name).toBe("common.proto");
+  }
+});
+
 test("TR-18 what is not there is said, and any bytes have an answer", () => {
   expect(Buffer.from(at(answer(question(4, "google.protobuf.Any")), 7, 2)).toString()).toBe("no such file or symbol");
   expect(parts(answer(question(6, "x"))).has(7)).toBe(true);

@@ -25,7 +25,8 @@ import {
   type PeerMessage,
 } from "../../src/core/wire/gen/spanner_pb.ts";
 import type { Signer, Verifier } from "../../src/core/wire/signatures.ts";
-import { packRefusal, unpackRefusal } from "../../src/core/wire/replies.ts";
+import type { Refusal } from "../../src/core/wire/gen/common_pb.ts";
+import { explainedRefusal } from "../../src/core/wire/messages/common.ts";
 import {
   boltOf,
   genesisOf,
@@ -197,15 +198,18 @@ function refuseOut(pipe: Pipe, row: SignedRow): HandshakeResult {
 
 /** The last message to a bolt that left or was removed. */
 export function outMessage(row: SignedRow): PeerMessage {
-  const value = packRefusal(
-    { code: "REMOVED", message: "The server with this key has left the spanner, or was removed." },
+  const value = explainedRefusal.pack({
+    refusal: { code: "REMOVED", message: "The server with this key has left the spanner, or was removed." },
     row,
-  );
+  });
   return create(PeerMessageSchema, { message: { case: "refused", value } });
 }
 
 function refuse(pipe: Pipe, code: string, message: string, value?: string): Extract<HandshakeResult, { ok: false }> {
-  const packed = packRefusal({ code, message, ...(value === undefined ? {} : { value }) }, null);
+  const packed = explainedRefusal.pack({
+    refusal: { code, message, ...(value === undefined ? {} : { value }) },
+    row: null,
+  });
   pipe.write(create(PeerMessageSchema, { message: { case: "refused", value: packed } }));
   return failed(`${code}: ${message}`);
 }
@@ -216,12 +220,9 @@ function sendProof(pipe: Pipe, signature: Uint8Array): void {
 }
 
 /** What a refusal says; its row was checked. */
-export function refused(
-  value: Parameters<typeof unpackRefusal>[0],
-  verifier: Verifier,
-): Extract<HandshakeResult, { ok: false }> {
+export function refused(value: Refusal, verifier: Verifier): Extract<HandshakeResult, { ok: false }> {
   try {
-    const { refusal, row } = unpackRefusal(value, verifier);
+    const { refusal, row } = explainedRefusal.unpack(value, { verifier });
     const isForeign = refusal.code === "FOREIGN_SPANNER";
     const foreign = isForeign ? tagIn(refusal.value ?? "") : null;
     return { ok: false, why: `${refusal.code}: ${refusal.message}`, row, foreign };

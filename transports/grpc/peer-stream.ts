@@ -10,12 +10,12 @@ import { ofMs, toMs, type Micros } from "../../src/core/kernel/time.ts";
 import type { CarrierOutcome } from "../../src/core/driver/ports.ts";
 import { frameBytesMax } from "../../src/core/wire/frame.ts";
 import { isPresenting } from "../../src/core/wire/frames.ts";
+import type { Refusal } from "../../src/core/wire/gen/common_pb.ts";
 import {
   CarriedSchema,
   PeerMessageSchema,
   type Carried,
   type PeerMessage,
-  type Refusal,
 } from "../../src/core/wire/gen/spanner_pb.ts";
 import { servedCallsMax } from "../../src/core/wire/stream-refusals.ts";
 import { Calls, failSoon } from "./calls.ts";

@@ -13,6 +13,7 @@ import {
   type UntypedServiceImplementation,
 } from "@grpc/grpc-js";
 import { file_agent } from "../../src/core/wire/gen/agent_pb.ts";
+import { file_common } from "../../src/core/wire/gen/common_pb.ts";
 import { file_spanner } from "../../src/core/wire/gen/spanner_pb.ts";
 
 /** What is asked: the number of the field that was set, and its text. */
@@ -24,7 +25,7 @@ interface Question {
 const asks = { fileByName: 3, fileBySymbol: 4, listServices: 7 };
 const answers = { files: 4, services: 6, error: 7 };
 const questionsMax = 256;
-const files: readonly DescFile[] = [file_spanner, file_agent];
+const files: readonly DescFile[] = [file_spanner, file_agent, file_common];
 
 const method = {
   requestStream: true,
@@ -84,11 +85,11 @@ function serviceNames(): string[] {
   return files.flatMap(({ proto }) => proto.service.map(({ name }) => `${proto.package}.${name}`));
 }
 
-/** Whether a full name is a service, a method of one, or a message of the file. */
+/** Whether a full name is a service, a method of one, a message or an enum of the file. */
 function declares({ proto }: DescFile, symbol: string): boolean {
   const inside = (name: string): string => `${proto.package}.${name}`;
   return (
-    proto.messageType.some(({ name }) => inside(name) === symbol) ||
+    [...proto.messageType, ...proto.enumType].some(({ name }) => inside(name) === symbol) ||
     proto.service.some(
       ({ name, method: methods }) =>
         inside(name) === symbol || methods.some((one) => `${inside(name)}.${one.name}` === symbol),

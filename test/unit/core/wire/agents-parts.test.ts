@@ -20,7 +20,7 @@ import {
 } from "../../../../src/core/wire/agent-frames.ts";
 import { decodeFrame, encodeFrame } from "../../../../src/core/wire/frames.ts";
 import { AgentReplySchema, AgentRequestSchema } from "../../../../src/core/wire/gen/agent_pb.ts";
-import { packPeerView, unpackPeerView } from "../../../../src/core/wire/queries.ts";
+import { peerView } from "../../../../src/core/wire/messages/status.ts";
 import { toySignatures } from "../../../support/toy-signatures.ts";
 
 /** A check-in as commit 91571c5 writes it, byte for byte. */
@@ -84,8 +84,8 @@ test("WI-19 a bolt tells its level with each answer to a check-in, and with its 
     expect(says.value).toMatchObject({ level: softwareLevel });
   }
   const view = { phase: "member", digest: null, rows: 1, isolated: false, policy: null, bolts: [] } as const;
-  expect(packPeerView({ ...view, level: softwareLevel }).level).toBe(softwareLevel);
-  expect(unpackPeerView(packPeerView({ ...view, level: 0 })).level).toBe(1);
+  expect(peerView.pack({ ...view, level: softwareLevel }).level).toBe(softwareLevel);
+  expect(peerView.unpack(peerView.pack({ ...view, level: 0 }), { verifier: toySignatures }).level).toBe(1);
 });
 
 function rowOf(number: number, hostname = `web${number}.example.com`): FleetRow {

@@ -10,7 +10,7 @@ import { frameBytesMax } from "../../../../src/core/wire/frame.ts";
 import { decodeFrame, encodeFrame, isPresenting } from "../../../../src/core/wire/frames.ts";
 import { FrameSchema } from "../../../../src/core/wire/gen/spanner_pb.ts";
 import type { Verifier } from "../../../../src/core/wire/signatures.ts";
-import { listMax } from "../../../../src/core/wire/parts.ts";
+import { listMax } from "../../../../src/core/wire/fields.ts";
 import { keyOf, signerOf, toySignatures } from "../../../support/toy-signatures.ts";
 
 const genesis = "1a".repeat(32) as RowId;
@@ -84,14 +84,14 @@ test("WI-6 a code is a code, ids have 32 bytes, signatures 64, and what is missi
     expect(asks({ case: "beaconOf", value: new Uint8Array(length) })).toBe(`a key of ${length} bytes`);
     expect(says({ case: "removed", value: new Uint8Array(length) })).toBe(`a row id of ${length} bytes`);
   }
-  expect(asks({ case: "reconcile", value: { digest: id } })).toBe("a vector is missing");
+  expect(asks({ case: "reconcile", value: { digest: id } })).toBe("the part Vector is missing");
   expect(asks({ case: "reconcile", value: { digest: id, vector: { heads: [], profiles: [] } } })).toBe(
-    "a span is missing",
+    "the part Span is missing",
   );
   const vector = { heads: [], profiles: [], span: {} };
   expect(asks({ case: "reconcile", value: { digest: id, vector } })).toBe("read");
   expect(asks({ case: "reconcile", value: { digest: id.slice(1), vector } })).toBe("31 bytes where 32 belong");
-  expect(asks({ case: "join", value: {} })).toBe("a claim is missing");
+  expect(asks({ case: "join", value: {} })).toBe("the part JoinClaim is missing");
   expect(says({ case: "beacon", value: { beacon: { genesis: id } } })).toBe("a beacon's content is missing");
   const kinds: Wire[] = [
     { case: "say", value: {} },

@@ -1,0 +1,57 @@
+/** The messages about enrolling envoys and about enrollment tokens, which the .proto files call vouchers. */
+import { statementLimits } from "../../fleet-model/statement.ts";
+import { enrollmentTokenLimits, type IssuedEnrollmentToken } from "../../protocol/enrollment-tokens.ts";
+import { codec, named, type Codec } from "../codec.ts";
+import { count, flag, hex, list, nullable, text, trueOrAbsent, uint32 } from "../fields.ts";
+import * as wire from "../gen/spanner_pb.ts";
+import { enrollmentToken, envoyId, hostname, placement } from "./common.ts";
+import { idPrefix, type Reply, type Request } from "./peer-parts.ts";
+
+export const enroll: Codec<Request<"enroll">, wire.EnrolFor> = codec(wire.EnrolForSchema, {
+  envoy: envoyId,
+  hostname,
+  token: named("voucher", enrollmentToken),
+  last: nullable(placement),
+  isRename: trueOrAbsent,
+});
+
+export const admitEnvoy: Codec<Request<"admit-envoy">, wire.AdmitEnvoy> = codec(wire.AdmitEnvoySchema, {
+  envoy: envoyId,
+  hostname,
+  dryRun: flag,
+});
+
+export const tokenEnvoys: Codec<Request<"token-envoys">, wire.TokenEnvoys> = codec(wire.TokenEnvoysSchema, {
+  token: idPrefix,
+  after: idPrefix,
+});
+
+const tokenId = hex(32);
+
+const issuedToken: Codec<IssuedEnrollmentToken, wire.IssuedVoucher> = codec(wire.IssuedVoucherSchema, {
+  id: tokenId,
+  pattern: text(statementLimits.patternBytes),
+  count: uint32,
+  madeMs: count,
+  expiresMs: count,
+  isRevoked: named("revoked", flag),
+});
+
+export const tokensReply: Codec<Reply<"enrollment-tokens">, wire.VouchersReply> = codec(wire.VouchersReplySchema, {
+  tokens: named("vouchers", list(issuedToken, enrollmentTokenLimits.listed)),
+  more: flag,
+});
+
+export const tokenUses: Codec<Request<"enrollment-token-uses">, wire.VoucherUses> = codec(wire.VoucherUsesSchema, {
+  ids: list(tokenId, enrollmentTokenLimits.counted),
+});
+
+export const tokenUsesReply: Codec<Reply<"enrollment-token-uses">, wire.VoucherUsesReply> = codec(
+  wire.VoucherUsesReplySchema,
+  { counts: list(uint32, enrollmentTokenLimits.counted) },
+);
+
+export const revokeToken: Codec<Request<"revoke-enrollment-token">, wire.RevokeVoucher> = codec(
+  wire.RevokeVoucherSchema,
+  { id: tokenId, dryRun: flag },
+);

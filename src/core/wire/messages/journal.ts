@@ -1,0 +1,75 @@
+/** The messages by which bolts read and witness each other's journals, and the actor of a relayed order. */
+import { roles, type Actor, type Role } from "../../protocol/access.ts";
+import { isMoment } from "../../protocol/journal-chain.ts";
+import {
+  journalLimits,
+  type JournalBreak,
+  type JournalHead,
+  type JournalRecord,
+  type Testimony,
+} from "../../protocol/journal.ts";
+import { codec, named, type Codec, type MessageCodec } from "../codec.ts";
+import { checked, clamped, flag, hex, list, nullable, oneOf, same, text, uint32, uint64 } from "../fields.ts";
+import * as wire from "../gen/spanner_pb.ts";
+import { boltId } from "./common.ts";
+import type { Reply, Request } from "./peer-parts.ts";
+
+/** A role of a later release is read as the weakest one, which allows no order. */
+const role: Codec<Role, string> = {
+  pack: same,
+  unpack: (packed) => roles.find((known) => known === packed) ?? "metrics",
+};
+
+export const actor: Codec<Actor, wire.Actor> = codec(wire.ActorSchema, {
+  name: text(256),
+  role,
+  address: text(256),
+  credential: text(256),
+});
+
+/** A moment, or the number of an entry: no journal has more entries than there are milliseconds. */
+const momentOrSeq = checked(uint64, isMoment, "a number beyond any journal");
+
+export const head: MessageCodec<JournalHead, wire.JournalHead> = codec(wire.JournalHeadSchema, {
+  seq: momentOrSeq,
+  hash: hex(32),
+});
+
+const bound = nullable(clamped(uint64, 0, Number.MAX_SAFE_INTEGER));
+
+export const query: Codec<Request<"journal">, wire.JournalQuery> = codec(wire.JournalQuerySchema, {
+  isForward: flag,
+  after: bound,
+  sinceMs: bound,
+  beforeMs: bound,
+  containing: list(text(1_024), 8),
+  limit: clamped(uint32, 0, journalLimits.page),
+});
+
+const record: Codec<JournalRecord, wire.JournalRecord> = codec(wire.JournalRecordSchema, {
+  "...": named("id", head),
+  wallMs: momentOrSeq,
+  text: text(journalLimits.text),
+});
+
+export const page: Codec<Reply<"journal">, wire.JournalPage> = codec(wire.JournalPageSchema, {
+  records: list(record, journalLimits.page),
+  more: flag,
+  head,
+});
+
+const journalBreak: Codec<JournalBreak, wire.JournalBreak> = codec(wire.JournalBreakSchema, {
+  fault: oneOf(wire.JournalFault),
+  seq: momentOrSeq,
+  wallMs: momentOrSeq,
+});
+
+const testimony: Codec<Testimony, wire.Testimony> = codec(wire.TestimonySchema, {
+  bolt: boltId,
+  head,
+  broken: nullable(journalBreak),
+});
+
+export const testimonies: Codec<Reply<"testimonies">, wire.Testimonies> = codec(wire.TestimoniesSchema, {
+  testimonies: list(testimony, journalLimits.witnessed),
+});

@@ -1,0 +1,55 @@
+/** The parts that messages between bolts share, and the types of the codecs of requests and replies. */
+import { decodeRows, encodeRows, type FleetRow } from "../../fleet-model/fleet-row.ts";
+import { Malformed, readOrThrow } from "../../kernel/bytes.ts";
+import { hostnameLimit } from "../../pattern/hostname.ts";
+import type { SignedBeacon } from "../../protocol/fleet.ts";
+import type { PeerReply, PeerRequest } from "../../protocol/peer.ts";
+import type { Body, Codec } from "../codec.ts";
+import { checkBeacon } from "../datagram.ts";
+import * as field from "../fields.ts";
+import * as wire from "../gen/spanner_pb.ts";
+import { packSealed, rowId } from "./common.ts";
+
+/** The fields of one type of request. Its `actor` travels beside them (peer.ts). */
+export type Request<Type> = Omit<Body<PeerRequest, Type>, "actor">;
+export type Reply<Type> = Body<PeerReply, Type>;
+
+/** An envoy as an operator names it: by its hostname, its key or the beginning of its key. */
+export const envoyName: Codec<string, string> = field.text(hostnameLimit);
+
+/** An id in hex, or its beginning. */
+export const idPrefix: Codec<string, string> = field.text(64);
+
+/** A measured time. It is sent in whole milliseconds, and never negative. */
+export const durationMs: Codec<number, bigint> = field.checked(
+  { pack: (ms) => BigInt(Math.max(0, Math.round(ms))), unpack: field.uint64.unpack },
+  (ms) => ms <= 1_000_000_000_000,
+  "held for longer than anything exists",
+);
+
+/** The signature of a beacon covers the genesis, which therefore travels beside it. */
+export const beacon: Codec<SignedBeacon, wire.SealedBeacon> = {
+  pack: (signed) => ({
+    $typeName: wire.SealedBeaconSchema.typeName,
+    genesis: rowId.pack(signed.message.genesis),
+    sealed: packSealed(signed),
+  }),
+  unpack: ({ genesis, sealed }, context) => {
+    if (sealed === undefined) throw new Malformed("a beacon's content is missing");
+    return readOrThrow(checkBeacon(sealed, rowId.unpack(genesis, context), context.verifier));
+  },
+};
+
+/** At most so many rows of a fleet, one after the other in one field. */
+export function fleetRows(most: number): Codec<readonly FleetRow[], Uint8Array> {
+  return { pack: encodeRows, unpack: (packed) => readOrThrow(decodeRows(packed, most)) };
+}
+
+export const fleetRow: Codec<FleetRow, Uint8Array> = {
+  pack: (row) => encodeRows([row]),
+  unpack: (packed) => {
+    const [row] = readOrThrow(decodeRows(packed, 1));
+    if (row === undefined) throw new Malformed("a row is missing");
+    return row;
+  },
+};

@@ -1,0 +1,158 @@
+/**
+ * The notifications, requests and replies between bolts, as tables by type. An entry names its case in spanner.proto
+ * where that differs from the type, and takes its codec from the file of its feature.
+ */
+import { Bug } from "../../kernel/assert.ts";
+import type { PeerNotification, PeerReply, PeerRequest } from "../../protocol/peer.ts";
+import { named, only, union, type Body, type Codec } from "../codec.ts";
+import { flag, uint32 } from "../fields.ts";
+import type { Frame } from "../frame.ts";
+import * as wire from "../gen/spanner_pb.ts";
+import * as common from "./common.ts";
+import * as enrollment from "./enrollment.ts";
+import * as fleets from "./fleets.ts";
+import * as journal from "./journal.ts";
+import * as membership from "./membership.ts";
+import * as orders from "./orders.ts";
+import { beacon, durationMs, envoyName, idPrefix } from "./peer-parts.ts";
+import * as placements from "./placements.ts";
+import * as queries from "./queries.ts";
+import * as roster from "./roster.ts";
+import * as status from "./status.ts";
+
+const requests: Codec<PeerRequest, wire.Request["request"]> = union("a request", {
+  reconcile: roster.reconcile,
+  fetch: roster.fetch,
+  offer: roster.offer,
+  "newest-beacon": named("beaconOf", only("author", common.boltId)),
+  heads: named("headsOf", only("author", common.boltId)),
+  "present-ancestry": named("present", roster.present),
+
+  redeem: membership.redeem,
+  join: membership.join,
+  remove: membership.remove,
+  return: only("dryRun", flag),
+
+  enroll: named("enrol", enrollment.enroll),
+  expected: common.empty,
+  unconfirmed: only("envoy", envoyName),
+  "admit-envoy": named("admitEnvoy", enrollment.admitEnvoy),
+  "token-envoys": named("tokenEnvoys", enrollment.tokenEnvoys),
+  "enrollment-tokens": named("vouchers", only("id", idPrefix)),
+  "enrollment-token-uses": named("voucherUses", enrollment.tokenUses),
+  "revoke-enrollment-token": named("revokeVoucher", enrollment.revokeToken),
+
+  "offer-envoy": named("take", placements.offerEnvoy),
+  "offer-expected": named("takeExpected", placements.offerExpected),
+  moving: placements.moving,
+  arrived: placements.arrived,
+  reassign: placements.reassign,
+  "take-out": named("takeOut", only("request", placements.takeOut)),
+  "reconcile-envoys": named("taken", placements.reconcile),
+  locate: only("envoy", envoyName),
+  duplicate: placements.duplicate,
+
+  move: only("request", orders.move),
+  push: orders.push,
+  "dry-run": named("dryRun", orders.dryRunPage),
+  upgrades: orders.upgradeCall,
+
+  fleet: fleets.fleet,
+  chunks: only("request", fleets.chunksRequest),
+
+  envoys: only("query", queries.envoyQuery),
+  envoy: only("envoy", envoyName),
+  "old-agents": named("oldAgents", only("from", uint32)),
+  runs: only("query", queries.runQuery),
+
+  "peer-view": named("sight", common.empty),
+  "policy-page": named("policyPage", status.policyPage),
+  "file-part": named("filePart", common.filePartRequest),
+
+  journal: journal.query,
+  "journal-head": named("journalHead", only("head", journal.head)),
+  testimonies: common.empty,
+});
+
+export const request: Codec<PeerRequest, wire.Request> = {
+  pack: (value) => ({
+    $typeName: wire.RequestSchema.typeName,
+    request: requests.pack(value),
+    actor: value.actor && journal.actor.pack(value.actor),
+  }),
+  unpack: (packed, context) => {
+    const bare = requests.unpack(packed.request, context);
+    return packed.actor === undefined ? bare : { ...bare, actor: journal.actor.unpack(packed.actor, context) };
+  },
+};
+
+export const replies: Codec<PeerReply, wire.Reply["reply"]> = union("a reply", {
+  accepted: named("took", common.empty),
+  refused: common.explainedRefusal,
+
+  reconcile: roster.reconcileReply,
+  fetch: roster.rowsReply,
+  heads: roster.rowsReply,
+  beacon: roster.beaconReply,
+
+  admitted: membership.admitted,
+  removed: only("row", common.rowId),
+  returned: membership.returned,
+
+  enrolled: only("assignment", common.assignment),
+  "enrollment-tokens": named("vouchers", enrollment.tokensReply),
+  "enrollment-token-uses": named("voucherUses", enrollment.tokenUsesReply),
+
+  superseded: placements.superseded,
+  arrived: placements.arrivedReply,
+  reassigned: placements.reassigned,
+  "reconcile-envoys": named("taken", placements.reconcileReply),
+  located: placements.located,
+
+  moves: only("report", orders.moveReport),
+  pushed: only("report", orders.pushReport),
+  "dry-run": named("dryRun", only("report", common.dryRunReport)),
+  upgrades: orders.upgradeReply,
+
+  fleet: fleets.fleetReply,
+  chunks: only("part", fleets.chunksPart),
+
+  envoys: queries.envoysReply,
+  envoy: queries.envoyReply,
+  "old-agents": named("oldAgents", queries.oldAgents),
+  runs: queries.runsReply,
+
+  "peer-view": named("sight", only("view", status.peerView)),
+  "policy-page": named("policyPage", status.policyPageReply),
+  "file-part": named("filePart", common.filePart),
+
+  journal: journal.page,
+  testimonies: journal.testimonies,
+});
+
+const notifications: Codec<Exclude<PeerNotification, { type: "profile" }>, wire.Say["say"]> = union("a notification", {
+  beacon: only("beacon", beacon),
+  newest: only("beacon", beacon),
+  row: only("row", common.row),
+  hearing: only("multicast", flag),
+});
+
+/** The `isDiskFailed` of a `hearing` travels beside the oneof. */
+export const notification: Codec<Body<Frame, "notification">, wire.Say> = {
+  pack: ({ message, heldMs }) => {
+    if (message.type === "profile") throw new Bug("profiles go on streams by exchange");
+    return {
+      $typeName: wire.SaySchema.typeName,
+      say: notifications.pack(message),
+      heldMs: durationMs.pack(heldMs),
+      diskFailed: message.type === "hearing" && message.isDiskFailed === true,
+    };
+  },
+  unpack: ({ say, heldMs, diskFailed }, context) => {
+    const bare = notifications.unpack(say, context);
+    return {
+      message: bare.type === "hearing" && diskFailed ? { ...bare, isDiskFailed: true } : bare,
+      heldMs: durationMs.unpack(heldMs, context),
+    };
+  },
+};

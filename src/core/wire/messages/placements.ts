@@ -1,0 +1,130 @@
+/** The messages by which bolts hand envoys over, take them out, and find out which bolt serves them. */
+import { isServedRow, type ServedRow } from "../../fleet-model/fleet-row.ts";
+import { Malformed } from "../../kernel/bytes.ts";
+import { duplicateLimits } from "../../protocol/duplicates.ts";
+import type { TakeOut } from "../../protocol/moves.ts";
+import { movingLimits, type MoveNotice } from "../../protocol/moving.ts";
+import { expectedMax, locationsMax, takenMax, type EnvoyLocation, type PolicyReference } from "../../protocol/peer.ts";
+import { codec, group, named, type Codec } from "../codec.ts";
+import { clamped, count, flag, list, nullable, oneOf, text, uint64 } from "../fields.ts";
+import * as wire from "../gen/spanner_pb.ts";
+import { boltId, envoyId, hostname, placement, receipt, rowId } from "./common.ts";
+import { envoyName, fleetRow, type Reply, type Request } from "./peer-parts.ts";
+
+const arrivalsMax = 400;
+const placedBy = oneOf(wire.PlacedBy);
+
+const policyReference: Codec<PolicyReference, wire.PolicyMark> = codec(wire.PolicyMarkSchema, {
+  version: count,
+  row: rowId,
+});
+
+export const offerEnvoy: Codec<Request<"offer-envoy">, wire.Take> = codec(wire.TakeSchema, {
+  receipt,
+  by: placedBy,
+  policy: nullable(policyReference),
+});
+
+export const offerExpected: Codec<Request<"offer-expected">, wire.TakeExpected> = codec(wire.TakeExpectedSchema, {
+  expected: group({ envoy: envoyId, hostname, placement, base: placement }),
+  by: placedBy,
+  policy: nullable(policyReference),
+});
+
+export const superseded: Codec<Reply<"superseded">, wire.Superseded> = codec(wire.SupersededSchema, {
+  by: placement,
+  receipt: nullable(receipt),
+});
+
+const servedRow: Codec<ServedRow, Uint8Array> = {
+  pack: fleetRow.pack,
+  unpack: (packed, context) => {
+    const row = fleetRow.unpack(packed, context);
+    if (!isServedRow(row)) throw new Malformed("a move without its envoy");
+    return row;
+  },
+};
+
+const notice: Codec<MoveNotice, wire.MoveNotice> = codec(wire.MoveNoticeSchema, {
+  stage: oneOf(wire.MoveStage),
+  row: servedRow,
+  from: boltId,
+  to: boltId,
+  sinceMs: count,
+});
+
+export const moving: Codec<Request<"moving">, wire.Moving> = codec(wire.MovingSchema, {
+  notices: list(notice, movingLimits.page),
+});
+
+const underway: Codec<Request<"arrived">["envoys"][number], wire.Underway> = codec(wire.UnderwaySchema, {
+  envoy: envoyId,
+  to: placement,
+});
+
+export const arrived: Codec<Request<"arrived">, wire.Arrived> = codec(wire.ArrivedSchema, {
+  envoys: list(underway, arrivalsMax),
+});
+
+export const arrivedReply: Codec<Reply<"arrived">, wire.ArrivedReply> = codec(wire.ArrivedReplySchema, {
+  envoys: list(envoyId),
+});
+
+export const reassign: Codec<Request<"reassign">, wire.Reassign> = codec(wire.ReassignSchema, {
+  envoy: envoyName,
+  to: boltId,
+  dryRun: flag,
+});
+
+export const reassigned: Codec<Reply<"reassigned">, wire.Reassigned> = codec(wire.ReassignedSchema, {
+  envoy: envoyId,
+  hostname,
+  placement,
+});
+
+const takeOutKind: Codec<TakeOut["kind"], boolean> = {
+  pack: (kind) => kind === "replace",
+  unpack: (isReplaced) => (isReplaced ? "replace" : "remove"),
+};
+
+export const takeOut: Codec<TakeOut, wire.TakeOut> = codec(wire.TakeOutSchema, {
+  envoy: envoyId,
+  hostname,
+  last: placement,
+  kind: named("replace", takeOutKind),
+  dryRun: flag,
+});
+
+export const reconcile: Codec<Request<"reconcile-envoys">, wire.Taken> = codec(wire.TakenSchema, {
+  envoys: list(envoyId, takenMax),
+});
+
+const takenOut: Codec<Reply<"reconcile-envoys">["out"][number], wire.TakenOut> = codec(wire.TakenOutSchema, {
+  envoy: envoyId,
+  last: placement,
+  kind: named("replaced", takeOutKind),
+});
+
+export const reconcileReply: Codec<Reply<"reconcile-envoys">, wire.TakenReply> = codec(wire.TakenReplySchema, {
+  receipts: list(receipt, takenMax),
+  out: list(takenOut, takenMax),
+});
+
+const location: Codec<EnvoyLocation, wire.Located> = codec(wire.LocatedSchema, {
+  envoy: envoyId,
+  hostname,
+  state: named("is", oneOf(wire.EnvoyState)),
+  placement,
+  placedBy,
+});
+
+export const located: Codec<Reply<"located">, wire.LocatedReply> = codec(wire.LocatedReplySchema, {
+  found: list(location, Math.max(locationsMax, expectedMax)),
+});
+
+export const duplicate: Codec<Request<"duplicate">, wire.Duplicate> = codec(wire.DuplicateSchema, {
+  envoy: envoyId,
+  hostname,
+  addresses: list(text(duplicateLimits.addressBytes), 2),
+  lastsMs: clamped(uint64, 0, duplicateLimits.lastsMs),
+});

@@ -1,0 +1,173 @@
+/** The messages by which a bolt asks another about its envoys, their agents and their runs. */
+import { create } from "@bufbuild/protobuf";
+import { parseSoftware, softwareKey, type Software } from "../../fleet-model/agent.ts";
+import type { FleetRow } from "../../fleet-model/fleet-row.ts";
+import type { EnvoyId } from "../../kernel/id.ts";
+import { runPageMax } from "../../protocol/durable.ts";
+import {
+  envoyPageMax,
+  takenOutMax,
+  type EnvoyDetail,
+  type EnvoyPosition,
+  type EnvoyQuery,
+  type PageAgents,
+} from "../../protocol/envoys.ts";
+import { oldAgentsLimits } from "../../protocol/policy.ts";
+import type { PeerRun, RunQuery } from "../../protocol/runs.ts";
+import { codec, group, inline, named, type Codec } from "../codec.ts";
+import { absentIfEmpty, count, flag, list, nullable, oneOf, optional, uint32, within } from "../fields.ts";
+import * as wire from "../gen/spanner_pb.ts";
+import { boltId, envoyId, hostname, run } from "./common.ts";
+import { fleetVersion } from "./fleets.ts";
+import { envoyName, fleetRow, fleetRows, idPrefix, type Reply } from "./peer-parts.ts";
+
+const status = nullable(oneOf(wire.EnvoyStatus));
+
+const envoyPosition: Codec<EnvoyPosition, wire.EnvoyPlace> = codec(wire.EnvoyPlaceSchema, {
+  value: count,
+  hostname,
+  envoy: envoyId,
+});
+
+export const envoyQuery: Codec<EnvoyQuery, wire.EnvoysAsk> = codec(wire.EnvoysAskSchema, {
+  filter: group({
+    hostname: nullable(envoyName),
+    status,
+    drift: nullable(oneOf(wire.Drift)),
+    reachability: nullable(oneOf(wire.Reachability)),
+    misplaced: nullable(flag),
+    policyVersion: nullable(count),
+  }),
+  sort: oneOf(wire.EnvoySort),
+  descending: named("falling", flag),
+  after: nullable(envoyPosition),
+  limit: within(uint32, 1, envoyPageMax),
+  at: nullable(fleetVersion),
+});
+
+const software: Codec<Software, wire.Software> = {
+  pack: ({ level, version, authors = "" }) =>
+    create(wire.SoftwareSchema, { level, version: version ?? undefined, authors }),
+  unpack: ({ level, version, authors }) => parseSoftware(level, version ?? "", authors),
+};
+
+/**
+ * A page names at most so many programs, so that it fits a message whatever versions agents report. An agent with a
+ * further program counts as unknown.
+ */
+const programsMax = 64;
+
+/** Lists each program once, and gives each row the position of its program in that list, from 1. */
+function packAgents(rows: readonly FleetRow[], known: PageAgents): Pick<wire.EnvoysReply, "software" | "agents"> {
+  const positions = new Map<string, number>();
+  const programs: wire.Software[] = [];
+  const agents = rows.map(({ envoy }) => {
+    const agent = known.get(envoy);
+    if (agent === undefined) return 0;
+    const name = softwareKey(agent);
+    if (!positions.has(name) && programs.length < programsMax) positions.set(name, programs.push(software.pack(agent)));
+    return positions.get(name) ?? 0;
+  });
+  return { software: programs, agents };
+}
+
+/** Maps each row's envoy to the value at the row's position, where there is one. Undefined when no row has one. */
+function byEnvoy<T>(rows: readonly FleetRow[], valueAt: (at: number) => T | undefined): Map<EnvoyId, T> | undefined {
+  const known = new Map<EnvoyId, T>();
+  for (const [at, { envoy }] of rows.entries()) {
+    const value = valueAt(at);
+    if (value !== undefined) known.set(envoy, value);
+  }
+  return known.size === 0 ? undefined : known;
+}
+
+const pageRows = fleetRows(envoyPageMax);
+const takenOutRows = absentIfEmpty(fleetRows(takenOutMax), new Uint8Array(0));
+
+/** The maps `agents` and `seen` travel as lists that are parallel to the rows. */
+export const envoysReply: Codec<Reply<"envoys">, wire.EnvoysReply> = {
+  pack: ({ version, rows, more, agents, seen, takenOut }) =>
+    create(wire.EnvoysReplySchema, {
+      stand: fleetVersion.pack(version),
+      rows: pageRows.pack(rows),
+      more,
+      ...(agents && packAgents(rows, agents)),
+      seenMs: seen === undefined ? [] : rows.map(({ envoy }) => count.pack(seen.get(envoy) ?? 0)),
+      takenOut: takenOutRows.pack(takenOut),
+    }),
+  unpack: (packed, context) => {
+    const rows = pageRows.unpack(packed.rows, context);
+    const programs = packed.software.slice(0, programsMax).map((one) => software.unpack(one, context));
+    return {
+      version: fleetVersion.unpack(packed.stand, context),
+      rows,
+      more: packed.more,
+      agents: byEnvoy(rows, (at) => programs[(packed.agents[at] ?? 0) - 1]),
+      seen: byEnvoy(rows, (at) => count.unpack(packed.seenMs[at] ?? 0n, context) || undefined),
+      takenOut: takenOutRows.unpack(packed.takenOut, context),
+    };
+  },
+};
+
+const envoyDetail: Codec<EnvoyDetail, wire.EnvoyFound> = codec(wire.EnvoyFoundSchema, {
+  row: fleetRow,
+  token: named("voucher", nullable(idPrefix)),
+  seenMs: nullable(count),
+  agent: optional(software),
+});
+
+export const envoyReply: Codec<Reply<"envoy">, wire.EnvoyReply> = codec(wire.EnvoyReplySchema, {
+  version: named("stand", fleetVersion),
+  found: list(envoyDetail),
+});
+
+const hostnames = list(hostname, oldAgentsLimits.page);
+
+/** The agents with a known level travel in two parallel lists, and the others in a third. */
+export const oldAgents: Codec<Reply<"old-agents">, wire.OldAgents> = {
+  pack: ({ agents, more }) =>
+    create(wire.OldAgentsSchema, {
+      hostnames: agents.flatMap((agent) => (agent.level === null ? [] : [agent.hostname])),
+      levels: agents.flatMap((agent) => agent.level ?? []),
+      unheard: agents.flatMap((agent) => (agent.level === null ? [agent.hostname] : [])),
+      more,
+    }),
+  unpack: (packed, context) => {
+    const heard = hostnames
+      .unpack(packed.hostnames, context)
+      .map((name, at) => ({ hostname: name, level: Math.max(1, packed.levels[at] ?? 1) }));
+    const unheard = hostnames.unpack(packed.unheard, context).map((name) => ({ hostname: name, level: null }));
+    return { agents: [...heard, ...unheard], more: packed.more };
+  },
+};
+
+const runPosition: Codec<NonNullable<RunQuery["after"]>, wire.RunPlace> = codec(wire.RunPlaceSchema, {
+  startedMs: count,
+  envoy: envoyId,
+  number: count,
+});
+
+export const runQuery: Codec<RunQuery, wire.RunsAsk> = codec(wire.RunsAskSchema, {
+  envoy: nullable(envoyName),
+  number: nullable(count),
+  status,
+  sinceMs: nullable(count),
+  beforeMs: nullable(count),
+  after: nullable(runPosition),
+  copyOf: optional(boltId),
+  outcomes: flag,
+  limit: within(uint32, 1, runPageMax),
+});
+
+const peerRun: Codec<PeerRun, wire.ToldRun> = codec(wire.ToldRunSchema, {
+  envoy: envoyId,
+  hostname: nullable(hostname),
+  heldMs: count,
+  run: inline(run),
+});
+
+export const runsReply: Codec<Reply<"runs">, wire.RunsReply> = codec(wire.RunsReplySchema, {
+  runs: list(peerRun, runPageMax),
+  more: flag,
+  copyUpToMs: optional(count),
+});

@@ -1,0 +1,51 @@
+/** The messages by which a bolt asks another for its view of the spanner, and for the pages of a policy. */
+import { policyLimits } from "../../policy/policy.ts";
+import { allMarks, type BoltView, type PeerView, type ServedPolicy } from "../../protocol/status.ts";
+import { codec, named, type Codec } from "../codec.ts";
+import { anyBytes, clamped, count, flag, hex, list, nullable, oneOf, uint32, within } from "../fields.ts";
+import * as wire from "../gen/spanner_pb.ts";
+import { boltId, rowId } from "./common.ts";
+import { durationMs, type Reply, type Request } from "./peer-parts.ts";
+
+const treeDigest = hex(32);
+
+/** Each mark is one bit. The bits of later versions are ignored. */
+const marks: Codec<BoltView["marks"], number> = {
+  pack: (all) => all.reduce((bits, mark) => bits | (1 << allMarks.indexOf(mark)), 0),
+  unpack: (bits) => allMarks.filter((_, at) => (bits & (1 << at)) !== 0),
+};
+
+const boltView: Codec<BoltView, wire.Sighting> = codec(wire.SightingSchema, {
+  id: named("bolt", boltId),
+  marks,
+  ageMs: nullable(durationMs),
+  heardBy: oneOf(wire.BeaconSource),
+  linkUp: nullable(flag),
+});
+
+const servedPolicy: Codec<ServedPolicy, wire.ServedPolicy> = codec(wire.ServedPolicySchema, {
+  version: count,
+  row: nullable(rowId),
+  tree: treeDigest,
+});
+
+/** The view of a full roster fits one message (WI-11). */
+export const peerView: Codec<PeerView, wire.Sight> = codec(wire.SightSchema, {
+  phase: oneOf(wire.Phase),
+  digest: nullable(hex(16)),
+  rows: uint32,
+  isolated: flag,
+  policy: nullable(servedPolicy),
+  level: clamped(uint32, 1, Infinity),
+  bolts: list(boltView),
+});
+
+export const policyPage: Codec<Request<"policy-page">, wire.PolicyPage> = codec(wire.PolicyPageSchema, {
+  tree: treeDigest,
+  from: within(uint32, 0, policyLimits.bytes),
+});
+
+export const policyPageReply: Codec<Reply<"policy-page">, wire.PolicyPageReply> = codec(wire.PolicyPageReplySchema, {
+  bytes: nullable(anyBytes),
+  length: uint32,
+});
