@@ -105,14 +105,12 @@ export function codec<Value, M extends Message, Table extends object, Fixed exte
   fixed?: Pick<M, Fixed>,
 ): MessageCodec<Value, M> {
   // The table fills every field, so the library's `create` would only copy the message.
-  const $typeName = schema.typeName;
-  const begin = fixed === undefined ? () => ({ $typeName }) : () => ({ $typeName, ...fixed });
-  return fieldByField(table, schema.name, begin) as MessageCodec<Value, M>;
+  return fieldByField(table, schema.name, { $typeName: schema.typeName, ...fixed }) as MessageCodec<Value, M>;
 }
 
 /** An object of the core whose fields travel, under the same names, as fields of the enclosing message. */
 export function group<Table extends Record<string, AnyCodec>>(table: Table): Placed<null, Group<Table>> {
-  return inline(fieldByField(table, "a group", () => ({})) as Group<Table>);
+  return inline(fieldByField(table, "a group", {}) as Group<Table>);
 }
 
 type Group<Table extends Record<string, AnyCodec>> = Codec<
@@ -131,11 +129,13 @@ function rowsOf(table: object): Row[] {
   );
 }
 
-function fieldByField(table: object, what: string, begin: () => Fields): unknown {
+function fieldByField(table: object, what: string, constants: Fields): unknown {
   const rows = rowsOf(table);
+  const presets = Object.entries(constants).map(([name, value]) => ({ name, value }));
   return {
     pack: (value) => {
-      const packed = begin();
+      const packed: Fields = {};
+      for (const preset of presets) packed[preset.name] = preset.value;
       for (const { key, name, codec } of rows) {
         const part = codec.pack(key === spread ? value : value[key]);
         if (name === null) Object.assign(packed, part);
@@ -183,7 +183,9 @@ export function union<Union extends Tagged, O extends Oneof, Table extends objec
     unpack: (packed, context) => {
       const row = byCase.get(packed.case);
       if (row === undefined) throw new Malformed(`${what} of an unknown kind`);
-      const target = { type: row.key };
+      // V8 gives an empty literal room for more fields, and `{ type }` none.
+      const target: Fields = {};
+      target.type = row.key;
       const body = row.codec.unpack(packed.value, context, target);
       return (body === target ? target : Object.assign(target, body)) as Union;
     },

@@ -5,7 +5,7 @@ import type { Refusal } from "../kernel/refusal.ts";
 import { copiedTables, scanRecordsMax, type LogEntry, type Position, type ScanQuery } from "../protocol/copy.ts";
 import { isMoment } from "../protocol/journal-chain.ts";
 import { codec, decode, inline, named, only, union, type Body, type Codec, type MessageCodec } from "./codec.ts";
-import { anyBytes, anyText, checked, flag, list, uint64, within } from "./fields.ts";
+import { anyBytes, anyText, checked, countUpTo, flag, list, uint64 } from "./fields.ts";
 import * as wire from "./gen/spanner_pb.ts";
 import { empty, refusal } from "./messages/common.ts";
 import type { Verifier } from "./signatures.ts";
@@ -33,7 +33,7 @@ export type CopyMessage =
   | { readonly type: "refused"; readonly refusal: Refusal };
 
 const position: MessageCodec<Position, wire.CopyPosition> = codec(wire.CopyPositionSchema, {
-  number: within(uint64, 0, 2 ** 52 - 1),
+  number: countUpTo(2 ** 52 - 1),
   digest: checked(anyText, (digest) => /^[0-9a-f]{32}$/u.test(digest), "not a position"),
   timeline: checked(anyText, (timeline) => /^[0-9a-f]{16}$/u.test(timeline), "not a position"),
   wallMs: checked(uint64, isMoment, "not a position"),

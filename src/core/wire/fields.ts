@@ -14,7 +14,7 @@ export function same<T>(value: T): T {
 export const flag: Codec<boolean, boolean> = { pack: same, unpack: same };
 export const uint32: Codec<number, number> = { pack: same, unpack: same };
 /** Rounds what is above 2^53. Most fields take `count` instead. */
-export const uint64: Codec<number, bigint> = { pack: BigInt, unpack: Number };
+export const uint64: Codec<number, bigint> = { pack: (value) => BigInt(value), unpack: (packed) => Number(packed) };
 /** These two are bounded only by the size of the message. */
 export const anyText: Codec<string, string> = { pack: same, unpack: same };
 export const anyBytes: Codec<Uint8Array, Uint8Array> = { pack: same, unpack: same };
@@ -26,7 +26,18 @@ export const trueOrAbsent: Codec<true | undefined, boolean> = {
 };
 
 /** A whole number that JavaScript represents exactly. */
-export const count: Codec<number, bigint> = within(uint64, 0, Number.MAX_SAFE_INTEGER);
+export const count: Codec<number, bigint> = countUpTo(Number.MAX_SAFE_INTEGER);
+
+export function countUpTo(most: number): Codec<number, bigint> {
+  return {
+    pack: uint64.pack,
+    unpack: (packed) => {
+      const value = Number(packed);
+      if (value > most) throw new Malformed("a number out of bounds");
+      return value;
+    },
+  };
+}
 
 /** Refuses a received value that fails the test, with `why` as the reason. */
 export function checked<Value, Packed, Received>(
@@ -44,9 +55,9 @@ export function checked<Value, Packed, Received>(
   };
 }
 
-/** Refuses a number outside these bounds, which are inclusive. */
-export function within<Packed>(number: Codec<number, Packed>, least: number, most: number): Codec<number, Packed> {
-  return checked(number, (value) => value >= least && value <= most, "a number out of bounds");
+/** A uint32 within these bounds, which are inclusive. */
+export function between(least: number, most: number): Codec<number, number> {
+  return checked(uint32, (value) => value >= least && value <= most, "a number out of bounds");
 }
 
 /** Reads a number outside these bounds as the nearest bound. */

@@ -191,7 +191,7 @@ const dryRunCatalog: Codec<Reply<"dry-run">, wire.DryRunCatalog> = codec(wire.Dr
 const upgradeOffer: Codec<Reply<"upgrade">, wire.UpgradeOffer> = codec(wire.UpgradeOfferSchema, {
   version: field.text(versionBytesMax),
   digest: field.hex(digestBytes),
-  size: field.within(field.uint32, 0, upgradeLimits.programBytes),
+  size: field.between(0, upgradeLimits.programBytes),
   signing: common.signing,
 });
 

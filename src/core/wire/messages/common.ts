@@ -49,7 +49,7 @@ export const hostname: Codec<Hostname, string> = {
   },
 };
 
-const placementNumber = field.within(field.uint64, 0, placementMax - 1);
+const placementNumber = field.countUpTo(placementMax - 1);
 
 export const placement: MessageCodec<Placement, wire.Placement> = codec(wire.PlacementSchema, {
   fence: placementNumber,
@@ -141,7 +141,7 @@ export const filePartRequest: MessageCodec<Omit<FilePartRequest, "type">, wire.F
   {
     digest: field.hex(digestBytes),
     // An agent's program, which includes Node, is larger than any file of a policy.
-    from: field.within(field.uint32, 0, upgradeLimits.programBytes),
+    from: field.between(0, upgradeLimits.programBytes),
   },
 );
 

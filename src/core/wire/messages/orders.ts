@@ -8,7 +8,7 @@ import { drainLimits, type MoveReport, type MoveRequest } from "../../protocol/m
 import { pushLimits, type PushedEnvoy, type PushReport, type PushSelection } from "../../protocol/push.ts";
 import type { UpgradeOrder, UpgradeReport } from "../../protocol/upgrades.ts";
 import { codec, group, inline, named, type Codec } from "../codec.ts";
-import { anyBytes, checked, flag, list, nullable, oneOf, optional, text, uint32, within } from "../fields.ts";
+import { anyBytes, between, checked, flag, list, nullable, oneOf, optional, text, uint32 } from "../fields.ts";
 import { UpgradeState } from "../gen/common_pb.ts";
 import * as wire from "../gen/spanner_pb.ts";
 import { boltId, envoyId, hostname, signing, upgradeReason } from "./common.ts";
@@ -96,7 +96,7 @@ const anyDryRunPage: Codec<Request<"dry-run">, wire.DryRunPage> = codec(wire.Dry
   envoy: envoyId,
   hostname,
   level: uint32,
-  length: within(uint32, 0, policyLimits.catalogBytes),
+  length: between(0, policyLimits.catalogBytes),
   from: uint32,
   bytes: named("page", anyBytes),
   signing,

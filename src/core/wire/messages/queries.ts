@@ -15,7 +15,7 @@ import {
 import { oldAgentsLimits } from "../../protocol/policy.ts";
 import type { PeerRun, RunQuery } from "../../protocol/runs.ts";
 import { codec, group, inline, named, type Codec } from "../codec.ts";
-import { absentIfEmpty, count, flag, list, nullable, oneOf, optional, uint32, within } from "../fields.ts";
+import { absentIfEmpty, between, count, flag, list, nullable, oneOf, optional, uint32 } from "../fields.ts";
 import * as wire from "../gen/spanner_pb.ts";
 import { boltId, envoyId, hostname, run } from "./common.ts";
 import { fleetVersion } from "./fleets.ts";
@@ -41,7 +41,7 @@ export const envoyQuery: Codec<EnvoyQuery, wire.EnvoysAsk> = codec(wire.EnvoysAs
   sort: oneOf(wire.EnvoySort),
   descending: named("falling", flag),
   after: nullable(envoyPosition),
-  limit: within(uint32, 1, envoyPageMax),
+  limit: between(1, envoyPageMax),
   at: nullable(fleetVersion),
 });
 
@@ -156,7 +156,7 @@ export const runQuery: Codec<RunQuery, wire.RunsAsk> = codec(wire.RunsAskSchema,
   after: nullable(runPosition),
   copyOf: optional(boltId),
   outcomes: flag,
-  limit: within(uint32, 1, runPageMax),
+  limit: between(1, runPageMax),
 });
 
 const peerRun: Codec<PeerRun, wire.ToldRun> = codec(wire.ToldRunSchema, {

@@ -2,7 +2,7 @@
 import { policyLimits } from "../../policy/policy.ts";
 import { allMarks, type BoltView, type PeerView, type ServedPolicy } from "../../protocol/status.ts";
 import { codec, named, type Codec } from "../codec.ts";
-import { anyBytes, clamped, count, flag, hex, list, nullable, oneOf, uint32, within } from "../fields.ts";
+import { anyBytes, between, clamped, count, flag, hex, list, nullable, oneOf, uint32 } from "../fields.ts";
 import * as wire from "../gen/spanner_pb.ts";
 import { boltId, rowId } from "./common.ts";
 import { durationMs, type Reply, type Request } from "./peer-parts.ts";
@@ -42,7 +42,7 @@ export const peerView: Codec<PeerView, wire.Sight> = codec(wire.SightSchema, {
 
 export const policyPage: Codec<Request<"policy-page">, wire.PolicyPage> = codec(wire.PolicyPageSchema, {
   tree: treeDigest,
-  from: within(uint32, 0, policyLimits.bytes),
+  from: between(0, policyLimits.bytes),
 });
 
 export const policyPageReply: Codec<Reply<"policy-page">, wire.PolicyPageReply> = codec(wire.PolicyPageReplySchema, {

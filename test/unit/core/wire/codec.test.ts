@@ -3,7 +3,7 @@ import { create, toBinary } from "@bufbuild/protobuf";
 import { expect, test } from "vitest";
 import { Malformed } from "../../../../src/core/kernel/bytes.ts";
 import { codec, decode, group, named, only, union, type Codec } from "../../../../src/core/wire/codec.ts";
-import { anyBytes, flag, oneOf, optional, uint32, uint64, within } from "../../../../src/core/wire/fields.ts";
+import { anyBytes, between, flag, oneOf, optional, uint32, uint64 } from "../../../../src/core/wire/fields.ts";
 import * as wire from "../../../../src/core/wire/gen/spanner_pb.ts";
 import { toySignatures } from "../../../support/toy-signatures.ts";
 
@@ -33,7 +33,7 @@ const table = {
   isDry: named("dryRun", flag),
   order: oneOf(wire.MoveOrder),
   to: optional(anyBytes),
-  pace: group({ perS: within(uint32, 1, 10) }),
+  pace: group({ perS: between(1, 10) }),
 };
 const orders: Orders = codec(wire.MoveSchema, table);
 
