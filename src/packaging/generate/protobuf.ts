@@ -13,7 +13,7 @@ export function protobufFiles(): Map<string, string> {
   const fresh = mkdtempSync(join(tmpdir(), "vigo-proto-"));
   try {
     const plugin = `--plugin=protoc-gen-es=${join("node_modules", ".bin", "protoc-gen-es")}`;
-    const output = [`--es_out=${fresh}`, "--es_opt=target=ts,import_extension=ts"];
+    const output = [`--es_out=${fresh}`, "--es_opt=target=ts,import_extension=ts,erasable_syntax=true"];
     const next = "mend what it names; if protoc is missing, install Debian's protobuf-compiler";
     runTool(["protoc", `-I${protoFolder}`, plugin, ...output, ...protos.sort()], undefined, next);
     return new Map(
