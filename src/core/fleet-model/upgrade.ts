@@ -6,8 +6,7 @@ import type { Signing } from "../policy/signing.ts";
 export const upgradeJob = 2_147_483_648;
 
 /** By their numbers on the wire. */
-export const upgradeStates = ["started", "upgraded", "failed", "skipped"] as const;
-export type UpgradeState = (typeof upgradeStates)[number];
+export type UpgradeState = "started" | "upgraded" | "failed" | "skipped";
 
 /** An archive of the agent, as /bootstrap serves it. */
 export interface AgentProgram {

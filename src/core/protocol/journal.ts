@@ -92,11 +92,11 @@ export interface JournalPage {
   readonly more: boolean;
 }
 
-export const journalFaults = ["shortened", "rewritten", "gap", "damaged"] as const;
+type JournalFault = "shortened" | "rewritten" | "gap" | "damaged";
 
 /** `wallMs`: when a witness noticed it, or the time of the next entry that is sound. */
 export interface JournalBreak {
-  readonly fault: (typeof journalFaults)[number];
+  readonly fault: JournalFault;
   readonly seq: number;
   readonly wallMs: number;
 }

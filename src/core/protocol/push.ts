@@ -17,7 +17,6 @@ export type PushSelection =
  * when it is back, or its bolt did not answer and does not know of the push.
  */
 export type PushResult = "delivered" | "queued" | "unreachable";
-export const pushResults: readonly PushResult[] = ["delivered", "queued", "unreachable"];
 
 export interface PushedEnvoy {
   readonly envoy: EnvoyId;
