@@ -1,4 +1,4 @@
-/** From `host:port` to the IP addresses that bolts and agents dial. */
+/** Resolves `host:port` to the IP addresses that bolts and agents dial. */
 import { lookup } from "node:dns/promises";
 import { isIP } from "node:net";
 import { alternating } from "../../src/adapters/os/first-connection.ts";
@@ -7,7 +7,7 @@ import { isLinkLocal } from "../../src/adapters/yaml/ip-address.ts";
 /** Addresses of one name that are tried. */
 export const addressesMax = 4;
 
-/** `host:port`, the host perhaps in brackets. */
+/** Splits `host:port`; the host may be in brackets. Throws when the text is not an address. */
 export function split(address: string): { readonly host: string; readonly port: number } {
   const at = address.lastIndexOf(":");
   const port = Number(address.slice(at + 1));
@@ -16,7 +16,7 @@ export function split(address: string): { readonly host: string; readonly port: 
   return { host, port };
 }
 
-/** What the name stands for now; link-local addresses are left out (T9). */
+/** Looks the name up; link-local addresses are left out (T9). */
 export async function addressesOf(host: string, timeoutMs: number): Promise<string[]> {
   const all = isIP(host) === 0 ? await withinMs(timeoutMs, lookup(host, { all: true })) : [{ address: host }];
   const allowed = all.map(({ address }) => address).filter((address) => !isLinkLocal(address));

@@ -17,7 +17,7 @@ import { connectionLost, statusCodes, type CallStatus, type ClientCall } from ".
 import { isProofBy, proofHeader } from "./bolt-proof.ts";
 import type { ProvenBolts } from "../../src/core/agent/machine.ts";
 
-/** `busy`: the bolt names the time of the next attempt. */
+/** With `busy`, the bolt says how long to wait before the next attempt. */
 export type AgentCallOutcome =
   | { readonly ok: true; readonly reply: Uint8Array }
   | { readonly ok: false; readonly why: "unreachable" | "wrong-identity" | "late"; readonly detail: string }
@@ -25,22 +25,23 @@ export type AgentCallOutcome =
   | { readonly ok: false; readonly why: "busy"; readonly retryMs: number; readonly detail: string };
 
 export interface AgentConnectionOptions {
+  /** The bolt to call, with its addresses and the pin of its TLS key. */
   readonly door: BoltEndpoint;
   /** The agent's certificate and key. */
   readonly tls: ClientOptions["tls"];
   readonly connectMs: number;
   readonly from?: ClientOptions["from"];
-  /** Without them no proof is asked for. */
+  /** The bolts that have proven their keys before. If this is absent, no proof is asked for. */
   readonly proven?: ProvenBolts | undefined;
-  /** It begins with a check-in on its stream, which tells no secret: the proof may come with the answer. */
+  /** The first request is a check-in, which contains no secret, so the proof may come with its reply. */
   readonly isForCheckIn?: boolean;
-  /** Its last stream was ended for another one with its key, which the bolt is told. */
+  /** The agent's last stream was replaced by another stream with the same key. The agent reports that to the bolt. */
   readonly wasReplaced?: boolean;
-  /** It opens another stream when this one is lost, so its bolt may miss it if it does not. */
+  /** The agent reconnects when this stream is lost, so its bolt may suspect that it is gone if it does not. */
   readonly stays?: boolean | undefined;
-  /** The bolt wants a check-in now; it is answered already. */
+  /** Called when the bolt wants a check-in at once. The push is already acknowledged. */
   readonly onPush: () => void;
-  /** The bolt wants a dry run; it is answered already. */
+  /** Called when the bolt wants a dry run. The push is already acknowledged. */
   readonly onDryRun?: ((door: BoltEndpoint, job: number) => void) | undefined;
   readonly onDown: (line: AgentConnection, end: ConnectionEnd) => void;
 }
@@ -78,13 +79,13 @@ export class AgentConnection {
     this.#client = client;
   }
 
-  /** Connects to the first address of the door at which its bolt answers. */
+  /** Connects to the first address of the endpoint at which its bolt answers. */
   static async connect(options: AgentConnectionOptions): Promise<AgentConnection | Failed> {
     let failed: Failed = { ok: false, why: "unreachable", detail: "it has no address" };
     for (const address of options.door.addresses) {
       const made = await connectTo(address, options);
       if ("client" in made) return new AgentConnection(options, made);
-      // A wrong identity at one address is worth reporting rather than no answer at another.
+      // A wrong identity at one address is more useful to report than silence at another.
       if (failed.why !== "wrong-identity") failed = made;
     }
     return failed;
@@ -114,7 +115,7 @@ export class AgentConnection {
     });
   }
 
-  /** One request at a time; the stream is opened with the first and stays open for pushes. */
+  /** Sends a request on the stream, one at a time. The stream is opened with the first and stays open for pushes. */
   ask(bytes: Uint8Array, timeoutMs: number): Promise<AgentCallOutcome> {
     return new Promise((resolve) => {
       if (this.#isDown || this.#pending !== null) {
@@ -132,7 +133,7 @@ export class AgentConnection {
     });
   }
 
-  /** Pings this often, within bounds, so that a bolt without power is missed sooner; null: as usual. */
+  /** Pings this often, within bounds, so that a bolt without power is noticed sooner. Null restores the default. */
   watch(everyMs: number | null): void {
     const within = (most: number): number => Math.min(most, Math.max(watchMsMin, everyMs ?? most));
     this.#client.setPing({ everyMs: within(ping.everyMs), answerMs: within(ping.answerMs) });
@@ -233,7 +234,7 @@ async function connectAt(
   return { ok: false, why: made, detail: `${remote} ${fault}` };
 }
 
-/** Null when the bolt is there. */
+/** Asks for the proof in a call of its own. Null when the other end is accepted as the bolt. */
 function askProof(client: GrpcClient, remote: string, options: AgentConnectionOptions): Promise<Failed | null> {
   return new Promise((resolve) => {
     const lost = (): void => resolve({ ok: false, why: "unreachable", detail: `${remote} does not answer` });
@@ -249,7 +250,7 @@ function askProof(client: GrpcClient, remote: string, options: AgentConnectionOp
   });
 }
 
-/** Without a proof the pin counts, unless that bolt has given one before. */
+/** Without a valid proof the TLS pin is enough, unless that bolt has proven its key before. */
 function isBolt(client: GrpcClient, headers: IncomingHttpHeaders, { door, proven }: AgentConnectionOptions): boolean {
   const signature = Buffer.from(String(headers[proofHeader] ?? ""), "base64");
   if (!isProofBy(door.bolt, client.proofBytes(), signature)) return proven?.has(door.bolt) !== true;

@@ -1,6 +1,7 @@
 /**
- * An agent's connections to bolts: one is kept, to the bolt that was asked last as its own, because pushes come over
- * it; any other bolt is called once and let go, or for as long as it sends parts of files.
+ * Manages an agent's connections ("lines") to bolts. The home line, to the bolt that the agent last called as its
+ * owner, stays open because pushes come over it. A line to any other bolt is closed after one call, or kept as the
+ * spare line while that bolt sends parts of files.
  */
 import type { BoltEndpoint } from "../../src/core/fleet-model/statement.ts";
 import {
@@ -15,9 +16,9 @@ export interface AgentConnectionsOptions extends Pick<
   AgentConnectionOptions,
   "tls" | "from" | "stays" | "onPush" | "onDryRun" | "proven"
 > {
-  /** To connect to one address, ms. */
+  /** The time to connect to one address. */
   readonly connectMs: number;
-  /** The kept line is gone; the next question opens another. */
+  /** Called when the home line is lost. The next request opens another. */
   readonly onLost: (door: BoltEndpoint, end: ConnectionEnd) => void;
 }
 
@@ -26,7 +27,7 @@ export interface AgentCall {
   readonly method: AgentMethod;
   readonly bytes: Uint8Array;
   readonly timeoutMs: number;
-  /** Sent over the kept line, which is then this endpoint's. */
+  /** The request goes over the home line, which is moved to this endpoint if need be. */
   readonly isToOwner: boolean;
 }
 
@@ -36,7 +37,7 @@ const idleMs = 2_000;
 export class AgentConnections {
   readonly #options: AgentConnectionsOptions;
   #home: AgentConnection | null = null;
-  /** To another bolt that has just sent a part of a file. */
+  /** The line to another bolt that has just sent a part of a file. */
   #spare: { readonly line: AgentConnection; readonly timer: NodeJS.Timeout } | null = null;
   #wasReplaced = false;
   #isClosed = false;
@@ -45,7 +46,7 @@ export class AgentConnections {
     this.#options = options;
   }
 
-  /** Each request ends once; one at a time, and one for a part of a file beside it. */
+  /** Send one request at a time; only a request for a part of a file may run beside it. */
   async send({ endpoint, method, bytes, timeoutMs, isToOwner }: AgentCall): Promise<AgentCallOutcome> {
     if (isToOwner && this.#home !== null && !this.#home.isDown && isSame(this.#home.door, endpoint)) {
       return this.#home.ask(bytes, timeoutMs);
@@ -75,7 +76,7 @@ export class AgentConnections {
     return outcome;
   }
 
-  /** The spare line if it leads there; else it is closed. */
+  /** Returns the spare line if it leads to this endpoint, and otherwise closes it. */
   #takeSpare(endpoint: BoltEndpoint | null): AgentConnection | null {
     if (this.#spare === null) return null;
     const { line, timer } = this.#spare;

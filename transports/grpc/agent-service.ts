@@ -1,5 +1,5 @@
 /**
- * The methods of VigoAgent, for both ends. Messages stay bytes here: whoever may not ask is turned away before
+ * The methods of VigoAgent, for both ends. Messages stay bytes here: an unauthorized caller is refused before
  * anything is decoded.
  */
 import type { ServiceDefinition } from "@grpc/grpc-js";
@@ -21,13 +21,13 @@ export const agentServiceDefinition: ServiceDefinition = {
   GetFilePart: { path: agentPath("GetFilePart"), ...rawMethod(false) },
 };
 
-/** Metadata of a stream: the last one of this agent was ended for another one with its key. */
+/** Metadata of a stream: the agent's last stream was replaced by another stream with the same key. */
 export const replacedHeader = "vigo-replaced";
 
 /** Metadata of a stream: 1 when its agent opens another one after a loss, 0 when it ends after one run. */
 export const staysHeader = "vigo-stays";
 
-/** Bytes as they are. */
+/** The serializer that leaves bytes as they are. */
 export function raw(bytes: Buffer): Buffer {
   return bytes;
 }

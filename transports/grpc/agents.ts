@@ -18,17 +18,17 @@ import { proofBytes, proofHeader } from "./bolt-proof.ts";
 import type { Signer } from "../../src/core/wire/signatures.ts";
 
 export interface AgentsOptions {
-  /** The key of the bolt; without it nothing is proven to agents. */
+  /** Signs with the bolt's key. Without it the bolt gives agents no proof. */
   readonly self?: Signer;
-  /** Whether signatures under the key may be believed at all; asked where a key is new, because it costs a lot. */
+  /** Whether signatures under the key can be trusted at all. This is costly, so it is asked only at enrollment. */
   acceptsKey(key: EnvoyId): boolean;
-  /** A request of an agent, as bytes; answered once, with the type of the reply. */
+  /** Serves an agent's encoded request. `answer` must be called once, with the reply and its type. */
   onRequest(envoy: EnvoyId, bytes: Uint8Array, answer: (reply: Uint8Array, says: AgentReply["type"]) => void): void;
-  /** A newer stream of this agent ended an older one: it was cut off, or two machines have its key. */
+  /** A newer stream of this agent ended an older one: the agent was cut off, or two machines have its key. */
   onReplaced?(envoy: EnvoyId, older: string, newer: string): void;
-  /** Two machines have its key, at these addresses. */
+  /** Two machines have this agent's key, at these addresses. */
   onDuplicate?(envoy: EnvoyId, addresses: readonly string[]): void;
-  /** The stream of an agent that keeps one open has ended, and it has no other. */
+  /** An agent that normally stays connected has lost its stream and has no other. */
   onVanished?(envoy: EnvoyId): void;
   readonly times?: Partial<AgentTimes>;
   readonly turns?: WorkQueue;
@@ -57,9 +57,9 @@ const methods: Record<AgentMethod, AgentRequest["type"]> = {
   Upgrade: "upgrade",
   GetFilePart: "file-part",
 };
-/** Wait after a refusal for lack of room, ms, and up to as much again, so that agents come back spread. */
+/** The least wait after a refusal for lack of room. Up to as much again is added, to spread the agents' return. */
 const busyMs = 5_000;
-/** Failed enrollments of one source, ms (T5). */
+/** The limit on failed enrollments from one source address; `every` is in ms (T5). */
 const attemptLimits: RateLimit = { burst: 20, every: 6_000, namesMax: 4_096 };
 
 type Unary = ServerUnaryCall<Buffer, Buffer>;
@@ -103,7 +103,7 @@ export class Agents {
     });
   }
 
-  /** Down the open stream of the agent; `done` is called once, never before this returns. */
+  /** Sends a push on the agent's open stream. `done` is called once, never before this returns. */
   push(envoy: EnvoyId, timeoutMs: number, done: Pushed, dryRun?: number): void {
     const stream = this.#streams.get(envoy);
     if (stream === undefined) setImmediate(() => done(false));
@@ -114,7 +114,7 @@ export class Agents {
     return { streams: this.#streams.size, waiting: this.#queue.waiting, refused: this.#refused };
   }
 
-  /** Ends all streams; the port is its owner's to close. */
+  /** Ends all streams, and leaves the port open. */
   close(): void {
     this.#isClosed = true;
     clearInterval(this.#ticker);
@@ -133,7 +133,7 @@ export class Agents {
     }
     const source = method === "Enrol" ? sourceOf(remote) : null;
     const waitMs = source === null ? 0 : rateLimitWait(this.#attempts, source, attemptLimits, performance.now());
-    if (waitMs > 0) return done(this.#comeBack("attempts", "too many attempts failed from there", waitMs));
+    if (waitMs > 0) return done(this.#refuseForNow("attempts", "too many attempts failed from there", waitMs));
     if (source !== null && !this.#options.acceptsKey(envoy)) {
       this.#count("bad-key");
       takeFromLimit(this.#attempts, source, attemptLimits, performance.now());
@@ -148,7 +148,7 @@ export class Agents {
         done(null, Buffer.from(reply.buffer, reply.byteOffset, reply.byteLength));
       });
     });
-    if (!hasRoom) done(this.#comeBack("busy", "too much is asked at once", busyWait()));
+    if (!hasRoom) done(this.#refuseForNow("busy", "too much is asked at once", busyWait()));
   }
 
   #onStream(call: ServerDuplexStream<Buffer, Buffer>): void {
@@ -169,8 +169,8 @@ export class Agents {
       envoy,
       call,
       ask: (bytes, answer) =>
-        this.#onQuestion(envoy, bytes, (reply, says) => {
-          // Anybody can make a key; only one that is served is known, and it has one stream.
+        this.#onStreamRequest(envoy, bytes, (reply, says) => {
+          // Anybody can make a key, so only the current stream of an agent that is served is protected from eviction.
           const isKnown = unvouch === null && (says === "same" || says === "policy");
           if (isKnown && this.#streams.get(envoy) === stream) unvouch = connections.vouchFor(remote);
           answer(reply);
@@ -205,7 +205,7 @@ export class Agents {
     call.sendMetadata(metadata);
   }
 
-  #onQuestion(envoy: EnvoyId, bytes: Uint8Array, answer: Parameters<AgentsOptions["onRequest"]>[2]): void {
+  #onStreamRequest(envoy: EnvoyId, bytes: Uint8Array, answer: Parameters<AgentsOptions["onRequest"]>[2]): void {
     const hasRoom = this.#queue.take(() => {
       if (!this.#isClosed) this.#options.onRequest(envoy, bytes, answer);
     });
@@ -221,7 +221,7 @@ export class Agents {
     return envoy;
   }
 
-  #comeBack(reason: AgentRefusal, details: string, waitMs: number): Parameters<sendUnaryData<Buffer>>[0] {
+  #refuseForNow(reason: AgentRefusal, details: string, waitMs: number): Parameters<sendUnaryData<Buffer>>[0] {
     this.#count(reason);
     const metadata = new Metadata();
     metadata.set("grpc-retry-pushback-ms", String(Math.ceil(waitMs)));
@@ -259,7 +259,7 @@ export type Pushed = (isDelivered: boolean) => void;
 export interface AgentStreamOptions {
   readonly envoy: EnvoyId;
   readonly call: ServerDuplexStream<Buffer, Buffer>;
-  /** Answers, at once or later; `answer` is called once. */
+  /** Serves a request, at once or later; `answer` is called once. */
   ask(bytes: Uint8Array, answer: (reply: Uint8Array) => void): void;
   onEnded(stream: AgentStream): void;
   readonly firstMessageMs: number;
@@ -301,7 +301,7 @@ export class AgentStream {
     });
   }
 
-  /** Ends as soon as the agent has answered, or with the time for it. */
+  /** Calls `done` when the agent has acknowledged the push, or when the timeout is over. */
   push(timeoutMs: number, done: Pushed, dryRun?: number): void {
     if (this.#isEnded || this.#pushes.size >= pushesMax) return void setImmediate(() => done(false));
     const number = this.#nextPush++;
@@ -341,7 +341,7 @@ export class AgentStream {
     const next = this.#ahead.shift();
     this.#isAsking = next !== undefined && !this.#isEnded;
     if (next === undefined || this.#isEnded) return;
-    // A plain array of its own: a part that is kept would otherwise hold on to a slab of Buffers.
+    // The bytes are copied, because a part that is kept would otherwise retain a whole slab of Buffers.
     this.#options.ask(new Uint8Array(next), (reply) => {
       if (this.#isEnded) return;
       const bytes = Buffer.from(reply.buffer, reply.byteOffset, reply.byteLength);

@@ -1,22 +1,22 @@
 /**
  * The proof of a bolt to an agent: its signature over a value that only the two ends of one TLS connection know
- * (RFC 9266). Whoever has the bolt's TLS key and stands in the middle has two connections, so it cannot pass one on.
+ * (RFC 9266). A man in the middle with the bolt's TLS key has two connections, so he cannot pass a proof on.
  */
 import { createPublicKey, verify } from "node:crypto";
 import type { TLSSocket } from "node:tls";
 import { inDomain } from "../../src/core/kernel/digest.ts";
 import type { BoltId } from "../../src/core/kernel/id.ts";
 
-/** Metadata of a stream: from an agent it asks for the proof, from a bolt it holds it, in base64. */
+/** With this metadata an agent asks for the proof, and a bolt sends the proof in base64. */
 export const proofHeader = "vigo-proof";
 
-/** What the bolt signs for this connection; null when that is closed. */
+/** The bytes that the bolt signs for this connection; null when the connection is closed. */
 export function proofBytes(socket: TLSSocket): Uint8Array | null {
   if (socket.destroyed) return null;
   return inDomain("vigo.bolt-proof.1", socket.exportKeyingMaterial(32, "EXPORTER-Channel-Binding", Buffer.alloc(0)));
 }
 
-/** By node:crypto alone, which an agent has loaded anyway: nobody else has to come to the same verdict. */
+/** Verifies with node:crypto alone, which an agent has loaded anyway. Nobody else has to reach the same verdict. */
 export function isProofBy(bolt: BoltId, bytes: Uint8Array | null, signature: Uint8Array): boolean {
   if (bytes === null || signature.length !== 64) return false;
   const key = { kty: "OKP", crv: "Ed25519", x: Buffer.from(bolt, "hex").toString("base64url") };

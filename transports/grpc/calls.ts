@@ -1,6 +1,7 @@
 /**
- * The calls of one stream that are under way: ours until a reply or the end of our timeout, the peer's until we
- * answered or its timeout is over. Each of ours ends exactly once, and never before it was asked (TR-7).
+ * Tracks the open calls of one stream. Our calls ("asked") are open until their reply or timeout; the peer's calls
+ * ("served") until we answer or their timeout is over. Each of our calls ends exactly once, and never before the
+ * function that made it has returned (TR-7).
  */
 import type { CarrierOutcome } from "../../src/core/driver/ports.ts";
 import type { CallFailure } from "../../src/core/rooms/context.ts";
@@ -29,12 +30,12 @@ export class Calls {
     return this.#next++;
   }
 
-  /** Waits for the reply; `late` is called when timeout is over. */
+  /** Waits for the reply; `late` is called when the timeout is over. */
   ask(id: bigint, timeoutMs: number, done: Done, late: () => void): void {
     this.#asked.set(id, { done, timer: setTimeout(late, timeoutMs) });
   }
 
-  /** Ends one of our calls; a reply to a call that has ended is nothing. */
+  /** Ends one of our calls; a reply to a call that has already ended is ignored. */
   settle(id: bigint, outcome: CarrierOutcome): void {
     const asked = this.#asked.get(id);
     if (asked === undefined) return;
@@ -43,7 +44,7 @@ export class Calls {
     asked.done(outcome);
   }
 
-  /** Ends all of ours; those in `unsent` have certainly not arrived. */
+  /** Fails all our calls. Those in `unsent` have certainly not arrived. */
   settleAll(why: CallFailure["why"], unsent: ReadonlySet<bigint>): void {
     for (const id of Array.from(this.#asked.keys())) this.settle(id, { ok: false, why, perhapsDone: !unsent.has(id) });
     this.#served.clear();
@@ -56,18 +57,18 @@ export class Calls {
     return true;
   }
 
-  /** Whether the peer still waits for the answer; it is then given. */
+  /** Closes a call of the peer. False when it was closed before, so that no reply should be sent. */
   answer(id: bigint): boolean {
     return this.#served.delete(id);
   }
 
-  /** Forgets calls whose askers have stopped waiting. */
+  /** Forgets calls whose callers have stopped waiting. */
   expire(nowMs: number): void {
     for (const [id, untilMs] of this.#served) if (untilMs < nowMs) this.#served.delete(id);
   }
 }
 
-/** A failure for a call that never began, told after the call that asked has returned. */
+/** Fails a call that never began. `done` is called only after the calling function has returned. */
 export function failSoon(done: Done): void {
   setImmediate(() => done({ ok: false, why: "unreachable", perhapsDone: false }));
 }

@@ -1,7 +1,7 @@
 /**
- * Checks of TLS certificates. A peer's (TR-2): the hello proves the bolt's key over the certificate that was seen;
- * a certificate that is neither of the pin nor of the authority in the peer's PROFILE is refused before even that. An
- * agent's (TR-19): its key is all that counts, no one vouches for it.
+ * Checks TLS certificates. A peer's certificate must match the pin or the authority in the peer's PROFILE; the hello
+ * then proves the bolt's key over that certificate (TR-2). Of an agent's certificate only the key counts, and no
+ * authority vouches for it (TR-19).
  */
 import { X509Certificate, createHash } from "node:crypto";
 import type { PeerAddress } from "../../src/core/bolt/machine.ts";
@@ -15,13 +15,13 @@ export function pinOf(certificate: X509Certificate): string {
 
 let lastPinned: { readonly der: Buffer; readonly pin: string } | null = null;
 
-/** The same of its bytes, which take milliseconds to parse and are nearly always those of the connection before. */
+/** The pin of a certificate in DER. The last one is cached: parsing takes milliseconds, and it seldom changes. */
 export function pinOfDer(der: Buffer): string {
   if (lastPinned === null || !lastPinned.der.equals(der)) lastPinned = { der, pin: pinOf(new X509Certificate(der)) };
   return lastPinned.pin;
 }
 
-/** Why the certificate cannot be that peer's, or undefined. A peer of which no PROFILE is held may show any. */
+/** Why the certificate cannot be that peer's, or undefined. A peer whose PROFILE is unknown may show any. */
 export function faultOf(
   certificate: X509Certificate,
   { tlsPin, caCertificate }: Pick<PeerAddress, "tlsPin" | "caCertificate">,
@@ -45,7 +45,7 @@ function isIssuedBy(certificate: X509Certificate, authority: X509Certificate): b
   return certificate.checkIssued(authority) && certificate.verify(authority.publicKey);
 }
 
-/** A peer writes its PROFILE itself: what is no certificate there is as good as none. */
+/** A peer writes its PROFILE itself: bytes that cannot be parsed count as no certificate. */
 function certificateOf(der: Uint8Array): X509Certificate | undefined {
   if (der.length === 0) return undefined;
   try {

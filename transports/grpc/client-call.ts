@@ -17,15 +17,15 @@ export const statusCodes = {
 export interface CallStatus {
   readonly code: number;
   readonly detail: string;
-  /** When the server wants the next attempt. */
+  /** How long the server asks the caller to wait before the next attempt. */
   readonly retryMs?: number;
 }
 
 export interface CallOptions {
   readonly metadata?: Readonly<Record<string, string>>;
-  /** For the whole call; null for one that stays open. */
+  /** The time for the whole call; null for a call that stays open. */
   readonly timeoutMs: number | null;
-  /** Of one message that comes; a longer one ends the call before it is allocated. */
+  /** The largest incoming message. A longer one ends the call before memory is allocated for it. */
   readonly bytesMax: number;
   /** Called before the first message. */
   readonly onHeaders?: (headers: IncomingHttpHeaders) => void;
@@ -43,7 +43,7 @@ export class ClientCall {
   readonly #options: CallOptions;
   readonly #timer: NodeJS.Timeout | undefined;
   readonly #head = Buffer.alloc(headBytes);
-  /** What is being read, the head or its message, and how much of it has come. */
+  /** The buffer that is being filled, a head or its message, and the number of bytes received for it. */
   #part: Uint8Array = this.#head;
   #filled = 0;
   #status: CallStatus = connectionLost;
@@ -105,7 +105,7 @@ export class ClientCall {
     if (this.#isOver) return;
     this.#isOver = true;
     clearTimeout(this.#timer);
-    // Servers cut off who cancels many calls, so one that both sides have ended is left to close by itself.
+    // Servers disconnect a client that cancels many calls, so a call that both sides have ended closes by itself.
     if (!this.#stream.readableEnded || !this.#stream.writableEnded) this.#stream.close(constants.NGHTTP2_CANCEL);
     this.#options.onEnd(status);
   }
@@ -117,7 +117,7 @@ function framed(message: Uint8Array): Buffer {
   return Buffer.concat([head, message]);
 }
 
-/** Without a status in them, a call that ends was cut off. */
+/** A call that ends without a status in its headers or trailers was cut off. */
 function statusIn(headers: IncomingHttpHeaders): CallStatus {
   const code = countOf(headers["grpc-status"]);
   if (code === undefined) return connectionLost;

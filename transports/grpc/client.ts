@@ -16,16 +16,16 @@ export interface ClientOptions {
   /** An IP address. */
   readonly host: string;
   readonly port: number;
-  /** Where to call from; left out, the system chooses. */
+  /** The local address to call from; by default the system chooses. */
   readonly from?: { readonly localAddress: string; readonly localPort?: number } | undefined;
-  /** What to ask for by SNI; undefined when the server is named by address. */
+  /** The name for SNI; undefined when the server is named by address. */
   readonly servername: string | undefined;
   /** The certificate and key that this side shows, as PEM or from `preparedTls`. */
   readonly tls: PemTls | { readonly secureContext: SecureContext };
   /** Judges the server's certificate, DER, before HTTP/2 begins. */
   readonly accepts: (certificate: Buffer) => boolean;
   readonly connectMs: number;
-  /** A ping finds a server that is gone without a word. */
+  /** Pings detect a server that vanished without closing the connection. */
   readonly ping: { readonly everyMs: number; readonly answerMs: number };
 }
 
@@ -36,7 +36,7 @@ const pinnedTls = { ca: [], rejectUnauthorized: false, ALPNProtocols: ["h2"], mi
  * connection costs the bolt (TR-26). The bolt's own settings still say which groups it takes.
  */
 const groups = /^3\.[0-4]\./u.test(process.versions.openssl) ? { ecdhCurve: "X25519:P-256:P-384:P-521" } : {};
-/** What a server may send ahead. With the 64 KiB of HTTP/2 a large answer would take many round trips. */
+/** The flow-control window. With HTTP/2's default of 64 KiB a large answer would take many round trips. */
 const windowBytes = 1_048_576;
 
 /** Reads certificate and key ahead of any connection, which takes milliseconds. */
@@ -90,7 +90,7 @@ export class GrpcClient {
     });
   }
 
-  /** What the server has to sign to prove its key here. */
+  /** The bytes that the server has to sign to prove its key on this connection. */
   proofBytes(): Uint8Array | null {
     return proofBytes(this.#socket);
   }
@@ -110,7 +110,7 @@ export class GrpcClient {
     this.#socket.destroy();
   }
 
-  /** Other times from now on. */
+  /** Changes the times of the pings, unless the interval is the same. */
   setPing(times: ClientOptions["ping"]): void {
     if (times.everyMs === this.#ping.everyMs) return;
     this.#ping = times;

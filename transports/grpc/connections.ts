@@ -1,6 +1,6 @@
 /**
- * The connections of the gRPC port, each with its caller. An idle one is cut: the handshake has its time,
- * then the first message, and later ones, unless a stream is held on it, whose owner looks after it (TR-22).
+ * Tracks the connections of the gRPC port with their callers, and cuts idle ones. The first message has one timeout and
+ * later messages another. Neither applies while a stream holds the connection: its owner watches it then (TR-22).
  *
  *   accepted --TLS done--> silent --a message--> spoken to --hold--> held --release--> spoken to
  */
@@ -16,7 +16,7 @@ interface Connection {
   heardMs: number;
   hasSpoken: boolean;
   holds: number;
-  /** Of an agent, until the bolt has proven itself there. */
+  /** The TLS socket of an agent, kept until the bolt has proven its key on it. */
   unproven?: TLSSocket | undefined;
 }
 
@@ -25,7 +25,7 @@ export interface ConnectionTimes {
   readonly firstMessage: number;
   /** Between messages where no stream is held, ms. */
   readonly nextMessage: number;
-  /** Of the agents that are watched closely. */
+  /** The pings to the agents that are watched closely. */
   readonly ping?: { readonly everyMs: number; readonly answerMs: number };
 }
 
@@ -76,7 +76,7 @@ export class Connections {
     return this.#open.get(remote)?.envoy ?? null;
   }
 
-  /** A whole message came from there. */
+  /** Notes that a whole message came from this caller. */
   heard(remote: string, nowMs: number): void {
     const found = this.#open.get(remote);
     if (found === undefined) return;
@@ -84,7 +84,7 @@ export class Connections {
     found.heardMs = nowMs;
   }
 
-  /** A stream there is looked after by whoever holds it; returns what lets go of it. */
+  /** Exempts the connection from the idle timeouts, until the returned function is called. */
   hold(remote: string): () => void {
     const found = this.#open.get(remote);
     if (found === undefined) return () => undefined;
@@ -96,7 +96,7 @@ export class Connections {
     };
   }
 
-  /** The caller there is a member or an enrolled agent, and gives way to nobody; returns what ends that (AC-10). */
+  /** Protects the connection of a member or enrolled agent from eviction; the returned function ends that (AC-10). */
   vouchFor(remote: string): () => void {
     return this.#slots.vouchFor(this.#open.get(remote)?.socket);
   }
@@ -109,7 +109,7 @@ export class Connections {
     for (const { socket } of this.#open.values()) socket.destroy();
   }
 
-  /** Cuts those that came to nothing; how many. */
+  /** Cuts the connections that were idle for too long, and returns their number. */
   sweep(nowMs: number): number {
     let cut = 0;
     for (const { socket, heardMs, hasSpoken, holds } of this.#open.values()) {

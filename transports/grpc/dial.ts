@@ -1,6 +1,6 @@
 /**
- * One connection to a peer's gRPC port, address by address of its name, and the stream in it. Before anything is sent
- * the certificate is held against the peer's PROFILE (TR-2); what was seen goes into the hello.
+ * Connects to a peer's gRPC port, trying each address of its name, and opens a stream. Before anything is sent, the
+ * certificate is checked against the peer's PROFILE (TR-2). The hello then signs the pin of that certificate.
  */
 import { isIP } from "node:net";
 import { Client } from "@grpc/grpc-js";
@@ -24,8 +24,8 @@ export class WrongIdentity extends Error {
 }
 
 /**
- * Resolves when the connection stands and its certificate was judged; rejects with what went wrong, for people, with
- * `WrongIdentity` when that was the certificate. `timeoutMs` is for each address of the name.
+ * Resolves when the connection is up and its certificate was accepted. Rejects with an error for people, which is a
+ * `WrongIdentity` when the certificate was refused. `timeoutMs` applies to each address of the name.
  */
 export async function dial(address: string, peer: PeerAddress, timeoutMs: number): Promise<DialledStream> {
   const { host, port } = split(address);
@@ -78,11 +78,11 @@ function connect(
       late = credentials.isConnected ? hangs.tls : "it does not answer";
       pipe.cut();
     }, timeoutMs);
-    function finish(told: () => void): void {
+    function finish(settle: () => void): void {
       if (isOver) return;
       isOver = true;
       clearTimeout(timer);
-      told();
+      settle();
     }
   });
 }

@@ -19,7 +19,7 @@ export function resolveDuplicate(self: BoltId, older: StreamIdentity, newer: Str
   return dialler < other ? "newer-stays" : "older-stays";
 }
 
-/** Whether we dialled the stream that stays: then we end the other one, so that its calls end with both knowing. */
+/** Whether this side ends the duplicate stream. Only the dialler of the stream that stays does, once it is idle. */
 export function endsOlderStream(self: BoltId, peer: BoltId): boolean {
   return self < peer;
 }

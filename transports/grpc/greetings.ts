@@ -1,4 +1,7 @@
-/** The hellos of callers that are under way. One connection can begin many, so they are shared out too (AC-9). */
+/**
+ * Limits the greetings, which are the hellos that callers have begun and not finished. One connection can begin many,
+ * so they are shared out among source addresses just as connections are (AC-9).
+ */
 import { EventEmitter } from "node:events";
 import { status } from "@grpc/grpc-js";
 import { ConnectionSlots } from "../../src/adapters/os/connection-slots.ts";
@@ -16,7 +19,7 @@ export class Greetings {
     return this.#count;
   }
 
-  /** Returns what ends it; null when it was refused. It may be refused later too, for one of another source. */
+  /** Returns the function that ends the greeting, or null if it is refused. Another source may displace it later. */
   begin(remote: string, call: Call): (() => void) | null {
     const traits = { remoteAddress: sourceOf(remote), bytesRead: 1, destroy: () => refuseGreeting(call) };
     const greeting = Object.assign(new EventEmitter(), traits);

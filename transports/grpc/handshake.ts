@@ -53,9 +53,9 @@ export type HandshakeResult =
   | {
       readonly ok: false;
       readonly why: string;
-      /** Explains a removal. */
+      /** The row that explains the refusal, when the other side says that this bolt was removed. */
       readonly row: SignedRow | null;
-      /** The tag of another spanner of our name that was met. */
+      /** The genesis tag of the other side, when it belongs to another spanner of the same name. */
       readonly foreign: string | null;
     };
 
@@ -106,7 +106,7 @@ export function handshakeAsDialler(
   };
 }
 
-/** The handshake of the side that accepted. `tlsPins`: of our certificates that the connection may have begun with. */
+/** The handshake of the side that accepted. The connection may have begun with any certificate of `tlsPins`. */
 export function handshakeAsAcceptor(
   context: HandshakeContext,
   pipe: Pipe,
@@ -158,7 +158,7 @@ function answerHello(
       return { dialler: theirs, acceptor: own };
     case "foreign": {
       const message = "This bolt belongs to another spanner of the same name.";
-      // The genesis itself is the key of the check on datagrams (TR-30).
+      // Only the tag is sent, because the key of the datagrams' MAC derives from the genesis itself (TR-30).
       const tag = genesisTagOf(genesis as RowId);
       return { ...refuse(pipe, "FOREIGN_SPANNER", message, tag), foreign: genesisTagOf(genesisOf(theirs)) };
     }
@@ -185,19 +185,19 @@ function answerProof(
     return refuse(pipe, "KEY_REJECTED", why);
   }
   const row = context.keyring().departed.get(peer);
-  if (row !== undefined) return refuseOut(pipe, row);
+  if (row !== undefined) return refuseRemoved(pipe, row);
   sendProof(pipe, signHello(proven, "acceptor", context.self));
   return { ok: true, peer, process: toHex(hellos.dialler.process) };
 }
 
 /** Refuses a key that left or was removed, with the row. */
-function refuseOut(pipe: Pipe, row: SignedRow): HandshakeResult {
-  pipe.write(outMessage(row));
+function refuseRemoved(pipe: Pipe, row: SignedRow): HandshakeResult {
+  pipe.write(removedMessage(row));
   return failed("it left the spanner, or was removed");
 }
 
 /** The last message to a bolt that left or was removed. */
-export function outMessage(row: SignedRow): PeerMessage {
+export function removedMessage(row: SignedRow): PeerMessage {
   const value = explainedRefusal.pack({
     refusal: { code: "REMOVED", message: "The server with this key has left the spanner, or was removed." },
     row,
@@ -219,7 +219,7 @@ function sendProof(pipe: Pipe, signature: Uint8Array): void {
   pipe.write(create(PeerMessageSchema, { message: { case: "proof", value } }));
 }
 
-/** What a refusal says; its row was checked. */
+/** Turns the other side's refusal into a failed handshake, and verifies the row in it. */
 export function refused(value: Refusal, verifier: Verifier): Extract<HandshakeResult, { ok: false }> {
   try {
     const { refusal, row } = explainedRefusal.unpack(value, { verifier });
@@ -232,7 +232,7 @@ export function refused(value: Refusal, verifier: Verifier): Extract<HandshakeRe
   }
 }
 
-/** Older releases tell their genesis. */
+/** The genesis tag in a refusal. Older releases send the whole genesis instead. */
 function tagIn(value: string): string | null {
   const genesis = parseRowId(value);
   if (genesis !== undefined) return genesisTagOf(genesis);

@@ -1,6 +1,6 @@
 /**
  * The hello of a peer stream: each side signs, with its bolt key, everything that both said and the TLS key of this
- * connection's server, so that no one in the middle can pass a signature on, and no old one serves again (TR-1).
+ * connection's server, so that no one in the middle can pass a signature on, and no old one can be replayed (TR-1).
  */
 import { randomBytes } from "node:crypto";
 import { create } from "@bufbuild/protobuf";
@@ -12,7 +12,7 @@ import { rowLimits } from "../../src/core/roster/row.ts";
 import type { Signer, Verifier } from "../../src/core/wire/signatures.ts";
 import { HelloSchema, type Hello } from "../../src/core/wire/gen/spanner_pb.ts";
 
-/** What this build speaks, and the oldest that it still understands. */
+/** The version of the hello that this build sends, and the oldest that it accepts. */
 export const helloVersion = 1;
 export const helloVersionMin = 1;
 const domain = "vigo.hello.1";
@@ -21,12 +21,12 @@ const processBytes = 16;
 
 export type Role = "dialler" | "acceptor";
 
-/** Drawn once a process: peers tell a restarted bolt from the stream of its dead predecessor. */
+/** A random id, drawn once for each process, by which peers tell a restarted bolt from its dead predecessor. */
 export function drawProcess(): Uint8Array {
   return new Uint8Array(randomBytes(processBytes));
 }
 
-/** Who we are, of which spanner, with a fresh nonce. */
+/** This bolt's hello, with a fresh nonce. */
 export function makeHello(self: BoltId, genesis: string, spannerId: string, process: Uint8Array): Hello {
   return create(HelloSchema, {
     version: helloVersion,
@@ -38,7 +38,7 @@ export function makeHello(self: BoltId, genesis: string, spannerId: string, proc
   });
 }
 
-/** What both sides of a connection know when they sign. */
+/** The facts of a connection that both sides sign. */
 export interface HelloPair {
   readonly dialler: Hello;
   readonly acceptor: Hello;
@@ -50,7 +50,7 @@ export function signHello(pair: HelloPair, role: Role, signer: Signer): Uint8Arr
   return signer.sign(signedBytes(pair, role));
 }
 
-/** Whether the other side holds the key it claims, on this very connection. What is put off is not proven. */
+/** Whether the other side has proven its key on this very connection. A deferred verification counts as no. */
 export function isHelloProven(pair: HelloPair, role: Role, signature: Uint8Array, verifier: Verifier): boolean {
   const key = pair[role].bolt;
   if (signature.length !== 64 || !verifier.acceptsKey(key)) return false;
@@ -70,13 +70,13 @@ export function boltOf({ bolt, nonce, genesis, process, version, spannerId }: He
   return fits && isShort && version >= helloVersionMin ? boltIdOf(bolt) : undefined;
 }
 
-/** How the spanners of two hellos relate; `foreign`: of one name, but founded apart. */
+/** How the spanners of two hellos relate; `foreign` means that they have the same name but were founded apart. */
 export function spannersOf(a: Hello, b: Hello): "same" | "foreign" | "other" {
   if (equalBytes(a.genesis, b.genesis)) return "same";
   return a.spannerId === b.spannerId ? "foreign" : "other";
 }
 
-/** Of a hello that `boltOf` could read. */
+/** The hello must be one that `boltOf` accepts. */
 export function genesisOf(hello: Hello): RowId {
   return rowIdOf(hello.genesis);
 }

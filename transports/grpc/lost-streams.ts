@@ -1,15 +1,15 @@
 /**
- * Whether the end of an agent's stream says that its machine may be gone (CK-8). It does not for an agent that a timer
- * starts, nor when this process stood still and its agents gave up on it.
+ * Decides whether the end of an agent's stream means that its machine may be gone (CK-8). It does not for an agent that
+ * a timer starts for one run, nor when this process was stalled and its agents gave up on it.
  */
 
-/** Agents of earlier releases do not say whether they stay; a single run is shorter than this. */
+/** Agents of earlier releases do not say whether they stay connected. One whose stream lasted this long does. */
 const staysAfterMs = 120_000;
 const stallMs = 10_000;
-/** `onTick` is called so often. */
+/** The interval at which `onTick` must be called. */
 export const tickMs = 2_000;
 
-/** Times never fall. */
+/** All times come from a monotonic clock. */
 export class LostStreams {
   #tickedMs: number;
   #deafUntilMs = 0;
@@ -23,7 +23,7 @@ export class LostStreams {
     this.#tickedMs = nowMs;
   }
 
-  /** `stays`: what the agent said when it opened the stream. */
+  /** Whether the loss of this stream counts. `stays` is the header that the agent sent when it opened the stream. */
   counts(stays: string | undefined, openedMs: number, nowMs: number): boolean {
     this.onTick(nowMs);
     return nowMs >= this.#deafUntilMs && (stays === undefined ? nowMs - openedMs >= staysAfterMs : stays === "1");

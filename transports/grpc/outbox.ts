@@ -9,7 +9,7 @@
 import type { PeerMessage } from "../../src/core/wire/gen/spanner_pb.ts";
 
 export interface OutboxLimits {
-  /** Given to the connection and not yet taken by it. */
+  /** The most bytes that were passed to the connection and that it has not yet written. */
   readonly handedBytesMax: number;
   readonly waitingBytesMax: number;
   readonly waitingMax: number;
@@ -21,7 +21,7 @@ export const outboxLimits: OutboxLimits = {
   waitingMax: 1_024,
 };
 
-/** Replies are not refused room: the receiver of calls takes no more of them while many replies wait. */
+/** A reply is always queued. Replies are bounded because the stream accepts no calls while many of them wait. */
 export type MessageType = "notification" | "call" | "reply";
 
 interface Post {
@@ -59,7 +59,7 @@ export class Outbox {
     return this.#waiting.length === 0 && this.#handedBytes === 0;
   }
 
-  /** False when there is no room: nothing of it will be sent. */
+  /** Sends or queues a message. False when there is no room; then nothing of it will be sent. */
   post(type: MessageType, call: bigint, message: PeerMessage, bytes: number): boolean {
     if (this.#waiting.length === 0 && this.#hasRoom(bytes)) {
       this.#hand({ type, call, message, bytes });
@@ -97,7 +97,7 @@ export class Outbox {
     return this.#waiting.length >= waitingMax || this.#waitingBytes + bytes > waitingBytesMax;
   }
 
-  /** Drops one-way messages, the oldest first, until it fits. */
+  /** Drops one-way messages, the oldest first, until so many more bytes fit. */
   #makeRoom(bytes: number): boolean {
     while (this.#isFull(bytes)) {
       const at = this.#waiting.findIndex(({ type }) => type === "notification");

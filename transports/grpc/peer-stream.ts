@@ -1,6 +1,6 @@
 /**
- * A stream after its hello: calls with ids and timeouts both ways, one-way messages, and the limits for strangers.
- * The same file for the end that dialled and the end that accepted (TR-5 to TR-9).
+ * A stream between two bolts after its hello, the same at both ends (TR-5 to TR-9). It carries calls with ids and
+ * timeouts in both directions, and one-way messages. It limits strangers, whose keys are not on the roster.
  *
  *   open --either side ends, silence, something that is no message--> ended: every call under way ends with it
  */
@@ -26,7 +26,7 @@ import { hangs, keepalive } from "./service.ts";
 export interface StreamEvents {
   onMessage(peer: BoltId, frame: Uint8Array): void;
   onRequest(peer: BoltId, frame: Uint8Array, timeout: Micros, answer: (reply: Uint8Array) => void): void;
-  /** The peer's last message; returns the reason, for people. */
+  /** Called when the peer ends the stream with a refusal. Returns the reason, for people. */
   onRefused(stream: PeerStream, refusal: Refusal): string;
   onEnded(stream: PeerStream, why: string): void;
 }
@@ -43,11 +43,11 @@ export interface StreamOptions {
   readonly isStranger: boolean;
   readonly pipe: Pipe;
   readonly events: StreamEvents;
-  /** The frames that tell a stranger what it may not, and anyone that too much is asked at once. */
+  /** The encoded refusals for a call that a stranger may not make, and for too many calls at once. */
   readonly strangerReply: Uint8Array;
   readonly busyReply: Uint8Array;
   readonly outbox: OutboxLimits;
-  /** Silence that long is an end. */
+  /** The stream ends when the peer has been silent this long. */
   readonly silenceMs: number;
   nowMs(): number;
 }
@@ -86,7 +86,7 @@ export class PeerStream implements Reader {
     return this.#isEnded;
   }
 
-  /** Nothing is under way on it. */
+  /** No call is open and no message waits. */
   get isIdle(): boolean {
     return this.#calls.askedCount === 0 && this.#calls.servedCount === 0 && this.#outbox.isEmpty;
   }
@@ -112,7 +112,7 @@ export class PeerStream implements Reader {
     });
   }
 
-  /** Looks after the stream; call it a few times within `silenceMs`. */
+  /** Expires calls, sends a keepalive when one is due, and detects silence. Call it a few times within `silenceMs`. */
   tend(): void {
     const { silenceMs } = this.#options;
     const nowMs = this.#options.nowMs();
@@ -123,12 +123,12 @@ export class PeerStream implements Reader {
     this.#options.pipe.write(keepalive());
   }
 
-  /** This process did not run for a while: what the peer said meanwhile is still on its way up. */
+  /** Restarts the silence timer after this process was stalled, because the peer's messages may still be unread. */
   forgiveSilence(): void {
     this.#receivedMs = this.#options.nowMs();
   }
 
-  /** Ends the stream after what was handed over, with `last` as its last word. */
+  /** Ends the stream after the messages that the connection already has, and then `last`. */
   end(why: string, last?: PeerMessage): void {
     this.#end(why, () => {
       if (last !== undefined) this.#options.pipe.write(last);
@@ -156,14 +156,14 @@ export class PeerStream implements Reader {
     this.#end(why, () => undefined);
   }
 
-  /** Counts what a stranger sends. */
+  /** Adds the frame to the bytes that a stranger has sent. False when they exceed its limit. */
   #allows(frame: Uint8Array): boolean {
     this.#strangerBytes += frame.length + headBytes;
     return this.#strangerBytes <= strangerBytesMax;
   }
 
   #serve({ call, frame, patienceMs }: Carried): void {
-    // A call counts until its reply is handed over: so many replies fit the outbox.
+    // A call counts until the connection has its reply, which bounds the replies in the outbox.
     const underWay = this.#calls.servedCount + this.#outbox.repliesWaiting;
     if (underWay >= servedCallsMax) return this.#refuse(call, this.#options.busyReply);
     if (this.isStranger && !isPresenting(frame)) return this.#refuse(call, this.#options.strangerReply);
@@ -175,7 +175,7 @@ export class PeerStream implements Reader {
     });
   }
 
-  /** Nothing counts such calls, so their refusals give way like one-way messages: who floods may miss some. */
+  /** No limit counts refused calls, so their refusals may be dropped like one-way messages when a peer floods. */
   #refuse(call: bigint, frame: Uint8Array): void {
     this.#post("notification", { call, isReply: true, patienceMs: 0, frame });
   }
@@ -196,7 +196,7 @@ export class PeerStream implements Reader {
     this.#options.events.onEnded(this, why);
   }
 
-  /** False when it will not be sent. */
+  /** False when the message will not be sent. */
   #post(
     type: "notification" | "call" | "reply",
     carried: Pick<Carried, "call" | "isReply" | "patienceMs" | "frame">,

@@ -15,7 +15,7 @@ export interface PeersOptions {
   readonly port: number;
   /** Connections at once; more are closed unread. */
   readonly connectionsMax?: number;
-  /** A pin given beside them is not needed: it follows from the certificate. */
+  /** `pin` is ignored: the port computes it from the certificate. */
   readonly tls: ServerTls & { readonly pin?: string };
   readonly self: Signer;
   readonly verifier: Verifier;
@@ -30,9 +30,9 @@ export interface PeersEvents extends Pick<StreamEvents, "onMessage" | "onRequest
   onLink(peer: BoltId, isUp: boolean, why: string): void;
   /** A peer refused us and showed the row that explains it. */
   onShown(peer: BoltId, row: SignedRow): void;
-  /** A bolt of another spanner of our name: its genesis, and where it was met. */
+  /** A bolt of another spanner of the same name was met at `remote`. `tag` is the tag of its genesis. */
   onForeign(tag: string, remote: string): void;
-  /** Each failed attempt to connect, from the third in a row on. */
+  /** Called for each failed attempt to connect, from the third in a row on. */
   onTrouble(peer: BoltId, why: string): void;
 }
 
@@ -40,10 +40,11 @@ export interface PeersEvents extends Pick<StreamEvents, "onMessage" | "onRequest
 export interface PeerTimes {
   /** A peer silent for so long is gone. */
   readonly silence: number;
-  /** To connect to one address. */
+  /** The time to connect to one address. */
   readonly connect: number;
-  /** For the whole hello. */
+  /** The time for the whole hello. */
   readonly greeting: number;
+  /** The wait before dialling again doubles from the first to the longest. */
   readonly firstWait: number;
   readonly longestWait: number;
 }

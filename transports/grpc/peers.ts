@@ -1,6 +1,7 @@
 /**
- * The streams of one bolt with all its peers: one a pair. Both sides dial; when two streams meet, the one that the
- * smaller key dialled stays, unless one leads to a process that is gone (TR-3 to TR-6).
+ * Keeps one stream open between this bolt and each of its peers. Both sides dial; when a pair has two streams, the one
+ * that the smaller key dialled stays, unless one leads to a process that is gone (TR-3 to TR-6). A stranger is a caller
+ * that has proven a key which is not on the roster.
  *
  *   wanted --dial, address by address--> greeting --proven--> up --ended--> wait, longer each time --> dial ...
  *   called by a stranger --> greeting --proven--> may only present itself --on the roster--> up
@@ -19,7 +20,7 @@ import {
   handshakeAsAcceptor,
   handshakeAsDialler,
   refused,
-  outMessage,
+  removedMessage,
   type HandshakeResult,
   type HandshakeContext,
 } from "./handshake.ts";
@@ -41,14 +42,15 @@ import { GrpcPort, type ServerTls } from "./port.ts";
 import { reflectionDefinition, reflectionService } from "./reflection.ts";
 import { serviceDefinition, hangs } from "./service.ts";
 
-/** Streams of keys that are not on the roster; the oldest makes room. */
+/** The most streams of strangers. Beyond that, the oldest is ended. */
 const strangersMax = 64;
 /** Time for a duplicate stream to finish its calls, should its other end not end it. */
 const fadeMs = 10_000;
 
+/** The state of the link with one peer or stranger. */
 interface Slot {
   readonly peer: BoltId;
-  /** null: not on the roster. */
+  /** Null for a bolt that is not on the roster. */
   address: PeerAddress | null;
   current: PeerStream | null;
   failures: number;
@@ -89,7 +91,7 @@ export class Peers {
       onRequest: (peer, frame, timeout, answer) => options.on.onRequest(peer, frame, timeout, answer),
       onRefused: (stream, refusal) => {
         const { why, row, foreign } = refused(refusal, verifier);
-        this.#tellRefused(stream.identity.peer, { ok: false, why, row, foreign }, "");
+        this.#reportRefusal(stream.identity.peer, { ok: false, why, row, foreign }, "");
         return why;
       },
       onEnded: (stream, why) => this.#ended(stream, why),
@@ -123,7 +125,7 @@ export class Peers {
     for (const address of wanted.values()) this.#want(this.#slotOf(address.bolt), address);
   }
 
-  /** Dropped when no stream is open. */
+  /** Sends a one-way message, which is dropped when no stream is open. */
   tell(to: BoltId, frame: Uint8Array): void {
     this.#slots.get(to)?.current?.tell(frame);
   }
@@ -181,13 +183,13 @@ export class Peers {
     this.#dialAfter(slot, 0);
   }
 
-  /** It is no peer any more; one that was removed is shown the row. */
+  /** Ends the link with a bolt that has stopped being a peer. A removed bolt is sent the row of its removal. */
   #unwant(slot: Slot, removal: SignedRow | undefined): void {
     slot.address = null;
     if (slot.timer !== null) clearTimeout(slot.timer);
     slot.timer = null;
     const why = removal === undefined ? "not wanted" : "removed";
-    if (slot.current !== null) slot.current.end(why, removal === undefined ? undefined : outMessage(removal));
+    if (slot.current !== null) slot.current.end(why, removal === undefined ? undefined : removedMessage(removal));
     else this.#forgetIfUnused(slot);
   }
 
@@ -211,9 +213,9 @@ export class Peers {
       if (slot.address === null || slot.current !== null || this.#isClosed) break;
       const result = await this.#tryAddress(address, slot.address);
       if (result.ok) break;
-      // The first address is the full name, whose fault says most.
+      // The first address is the full name, whose error is the most useful.
       why ??= `${address}: ${result.why}`;
-      this.#tellRefused(slot.peer, result, address);
+      this.#reportRefusal(slot.peer, result, address);
     }
     slot.isDialling = false;
     if (slot.current !== null || this.#isClosed) return;
@@ -239,7 +241,7 @@ export class Peers {
     }
   }
 
-  #tellRefused(peer: BoltId | null, { row, foreign }: Extract<HandshakeResult, { ok: false }>, remote: string): void {
+  #reportRefusal(peer: BoltId | null, { row, foreign }: Extract<HandshakeResult, { ok: false }>, remote: string): void {
     if (row !== null && peer !== null) this.#options.on.onShown(peer, row);
     if (foreign !== null) this.#options.on.onForeign(foreign, remote);
   }
@@ -250,13 +252,13 @@ export class Peers {
     const endGreeting = this.#greetings.begin(remote, call);
     if (endGreeting === null) return;
     const pipe = new Pipe(remote, call, () => this.#port.cut(remote));
-    // From here on the greeting's time, then silence on the stream, decide how long it stays.
+    // From here on the port leaves the connection alone: the timeouts of the hello and of the stream watch it.
     call.once("close", this.#port.connections.hold(remote));
     const begin = (done: (result: HandshakeResult) => void): ((message: PeerMessage) => void) =>
       handshakeAsAcceptor(this.#handshakeContext, pipe, this.#port.pins(), done);
     this.#handshake(pipe, false, begin, (result) => {
       endGreeting();
-      if (!result.ok) this.#tellRefused(null, result, remote);
+      if (!result.ok) this.#reportRefusal(null, result, remote);
       else if ((this.#slots.get(result.peer)?.address ?? null) !== null)
         call.once("close", this.#port.connections.vouchFor(remote));
     });
@@ -311,7 +313,7 @@ export class Peers {
     this.#forgetIfUnused(slot);
   }
 
-  /** Decides which of two streams the pair goes on with. */
+  /** Makes the new stream the pair's current one, unless an older one has precedence. */
   #place(slot: Slot, stream: PeerStream): void {
     const older = slot.current;
     if (older === null) return this.#install(slot, stream);
@@ -370,7 +372,7 @@ export class Peers {
     this.#forgetIfUnused(slot);
   }
 
-  /** Notices who is gone, says that we are here, ends streams that lost a meeting. */
+  /** Ends silent streams, sends keepalives, and ends duplicate streams that are idle or out of time. */
   #tend(): void {
     const nowMs = performance.now();
     const isLate = nowMs - this.#tendedMs > this.#times.silence / 3;

@@ -1,23 +1,23 @@
 /**
- * One gRPC stream, whichever end opened it, as its users want it: messages in, messages out with a note when each was
- * taken, one end, and a way to cut it at once. Who reads it may change while it runs: first the hello, then the stream.
+ * Wraps one gRPC stream, whichever end opened it. It delivers messages, reports when each sent message was written,
+ * ends exactly once, and can be cut at once. Its reader changes while it runs: first the handshake, then `PeerStream`.
  *
- *   open --the other end, an error, end, cut--> ended, told once
+ *   open --the other end, an error, end, cut--> ended
  */
 import type { PeerMessage } from "../../src/core/wire/gen/spanner_pb.ts";
 
-/** What both stream kinds of grpc-js have in common. */
+/** The methods that the client's and the server's streams of grpc-js have in common. */
 export interface Duplex {
   write(message: PeerMessage, written: () => void): boolean;
   end(): void;
-  on(event: "data", told: (message: PeerMessage) => void): unknown;
-  on(event: "error", told: (error: Error) => void): unknown;
-  on(event: "end" | "close" | "cancelled", told: () => void): unknown;
+  on(event: "data", listener: (message: PeerMessage) => void): unknown;
+  on(event: "error", listener: (error: Error) => void): unknown;
+  on(event: "end" | "close" | "cancelled", listener: () => void): unknown;
 }
 
 export interface Reader {
   onMessage(message: PeerMessage): void;
-  /** The last word; not told to whoever ended it. */
+  /** Called last, unless this side ended the stream with `end` or `cut`. */
   onEnded(why: string): void;
 }
 
@@ -32,7 +32,7 @@ export class Pipe {
   #reader: Reader | null = null;
   #endedBy: string | null = null;
 
-  /** `destroy` takes the connection away, too; it may be called more than once. */
+  /** `destroy` closes the underlying connection, and may be called more than once. */
   constructor(remote: string, duplex: Duplex, destroy: () => void) {
     this.remote = remote;
     this.#duplex = duplex;
@@ -48,7 +48,7 @@ export class Pipe {
     return this.#endedBy ?? "";
   }
 
-  /** From now on `reader` gets what comes; the first one also gets the news of an end that came before. */
+  /** Passes all further messages to `reader`. The first reader also learns of an end that came before it. */
   attach(reader: Reader): void {
     const isFirst = this.#reader === null;
     this.#reader = reader;
@@ -94,7 +94,7 @@ function ignore(): void {
   // Nobody waits for it.
 }
 
-/** What grpc-js says, without its code, its advice and the moment. */
+/** The text of an error of grpc-js, without its code, its advice and its timestamp. */
 function plain(error: Error): string {
   const details = "details" in error && typeof error.details === "string" ? error.details : error.message;
   const last = /Last error: (?:Error: )?(.+?)(?:\. Resolution note: .*)?$/u.exec(details)?.[1] ?? details;

@@ -25,13 +25,13 @@ import { envoyOf, pinOf } from "./certificate.ts";
 import { Connections, connectionTimes, type ConnectionTimes } from "./connections.ts";
 import { listenOptions } from "./service.ts";
 
-/** What the server shows, in PEM; the chain begins with its own certificate. */
+/** The server's certificates and key, in PEM. The chain begins with the server's own certificate. */
 export interface ServerTls {
   readonly certChain: string;
   readonly key: string;
 }
 
-/** Bounds of the port; the usual ones where they are left out. */
+/** The bounds of the port. Each has a default. */
 export interface PortLimits {
   /** Connections at once; `ConnectionSlots` shares them out. */
   readonly connectionsMax?: number | undefined;
@@ -51,7 +51,7 @@ const portCount = 65_536;
 const closePing = { everyMs: 15_000, answerMs: 20_000 };
 const watchedMax = 2_000;
 
-/** grpc-js has one pace of pings for all connections of a server. */
+/** grpc-js pings all connections of a server at one interval, so the port has a server for each of its two. */
 interface Http2Side {
   readonly server: Server;
   readonly injector: ConnectionInjector;
@@ -80,13 +80,13 @@ export class GrpcPort {
     this.#tls = createTlsServer({
       ...contextOf(tls),
       requestCert: true,
-      // An agent's certificate is signed by itself: what it proves is its key, and records say what that key may.
+      // An agent's certificate is signed by itself: it proves the key, and the records say what that key may do.
       rejectUnauthorized: false,
       ALPNProtocols: ["h2"],
       handshakeTimeout: handshakeMs,
     });
     tcp.on("connection", (socket: Socket) => slots.take(socket) && this.#take(socket));
-    this.#tls.on("secureConnection", (socket: TLSSocket) => this.#hand(socket));
+    this.#tls.on("secureConnection", (socket: TLSSocket) => this.#handToHttp2(socket));
     this.#sweeper = setInterval(() => this.connections.sweep(performance.now()), times.firstMessage / 4);
     this.#sweeper.unref();
   }
@@ -122,7 +122,7 @@ export class GrpcPort {
     return this.#pins;
   }
 
-  /** From now on new connections are shown this certificate; those that stand go on. Throws when it is unusable. */
+  /** From now on new connections are shown this certificate; open ones are not affected. Throws when it is unusable. */
   swapTls(tls: ServerTls): void {
     const context = contextOf(tls);
     createSecureContext(context);
@@ -130,12 +130,12 @@ export class GrpcPort {
     this.#pins = [...new Set([pinOfPem(tls.certChain), ...this.#pins])].slice(0, 2);
   }
 
-  /** The agent that calls from there, as its certificate has proven; null for any other caller. */
+  /** The agent that calls from this address, as its certificate has proven; null for any other caller. */
   envoyAt(remote: string): EnvoyId | null {
     return this.connections.envoyAt(remote);
   }
 
-  /** Cuts the connection that comes from there. */
+  /** Cuts the connection from this address. */
   cut(remote: string): void {
     this.connections.cut(remote);
   }
@@ -144,7 +144,7 @@ export class GrpcPort {
     return this.connections.size;
   }
 
-  /** Takes no more connections, lets what is being sent go out, then closes all. */
+  /** Stops accepting connections, lets pending writes finish, then closes all connections. */
   async close(): Promise<void> {
     clearInterval(this.#sweeper);
     const closed = new Promise<void>((resolve) => this.#tcp.close(() => resolve()));
@@ -159,8 +159,8 @@ export class GrpcPort {
   }
 
   /**
-   * grpc-js tells of a call only the address and port it comes from. Connections to two addresses of this machine may
-   * have both in common, and a key each: then the later one goes by a port above all real ones.
+   * grpc-js identifies a caller only by its address and port. Two connections to different addresses of this machine
+   * may share both and yet have different keys. The later one then gets an alias: a port above all real ones.
    */
   #take(socket: Socket): void {
     let port = socket.remotePort ?? 0;
@@ -175,7 +175,7 @@ export class GrpcPort {
     this.#tls.emit("connection", socket);
   }
 
-  #hand(socket: TLSSocket): void {
+  #handToHttp2(socket: TLSSocket): void {
     socket.on("error", () => socket.destroy());
     const alias = this.#aliases.size === 0 ? undefined : this.#aliases.get(endsOf(socket));
     if (alias !== undefined) Object.defineProperty(socket, "remotePort", { value: alias });

@@ -1,7 +1,7 @@
 /**
  * Server reflection (grpc.reflection.v1, and v1alpha for older tools): names the services of this port and hands out
- * their descriptors, as grpcurl and its like ask for them. It tells what the published .proto says and nothing else, so
- * it asks nobody who they are. The messages are few and small, and are read and written by hand.
+ * their descriptors, as grpcurl and its like ask for them. It reveals only the published .proto files, so it does not
+ * authenticate callers. The messages are few and small, and are read and written by hand.
  */
 import { toBinary, type DescFile } from "@bufbuild/protobuf";
 import { BinaryReader, BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
@@ -16,7 +16,7 @@ import { file_agent } from "../../src/core/wire/gen/agent_pb.ts";
 import { file_common } from "../../src/core/wire/gen/common_pb.ts";
 import { file_spanner } from "../../src/core/wire/gen/spanner_pb.ts";
 
-/** What is asked: the number of the field that was set, and its text. */
+/** A request: the number of the field that was set, and its text. */
 interface Question {
   readonly field: number;
   readonly text: string;
@@ -109,7 +109,7 @@ function withError(writer: BinaryWriter, code: number, message: string): Uint8Ar
   return writer.tag(answers.error, WireType.LengthDelimited).bytes(error.finish()).finish();
 }
 
-/** The last question of a request, as protobuf has it where one of several counts; undefined when unreadable. */
+/** The question in a request, or undefined when it is unreadable. Of several the last counts, as in any oneof. */
 function read(request: Uint8Array): Question | undefined {
   try {
     const reader = new BinaryReader(request);

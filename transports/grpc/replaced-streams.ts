@@ -9,7 +9,7 @@ import type { EnvoyId } from "../../src/core/kernel/id.ts";
 type Replacement = readonly [older: string, newer: string];
 
 const keptMax = 4_096;
-/** Turns in a row after which it is not one machine that has changed its network and come back. */
+/** After so many changes of host in a row, the cause is not one machine that changed its network and came back. */
 const turnsMin = 3;
 
 export class ReplacedStreams {
@@ -35,7 +35,7 @@ export function sourceOf(remote: string): string {
   return remote.slice(0, remote.lastIndexOf(":"));
 }
 
-/** HOST:PORT as people write it: a port that listens on all addresses sees those of IPv4 inside IPv6. */
+/** HOST:PORT as people write it. A port that listens on all addresses sees IPv4 callers as mapped IPv6 addresses. */
 export function plainAddress(remote: string): string {
   return remote.replace(/^::ffff:(?=\d+\.)/u, "").replace(/^([^[]*:.*)(:\d+)$/u, "[$1]$2");
 }

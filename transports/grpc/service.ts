@@ -27,7 +27,7 @@ export function encode(message: PeerMessage): Buffer {
 }
 
 /**
- * What cannot be read becomes a message without content, which ends the stream. The copy is a plain array of its own:
+ * Unreadable bytes become a message without content, which ends the stream. The copy is a plain array of its own:
  * rows that are kept would otherwise hold on to a slab of Buffers.
  */
 export function decode(bytes: Buffer): PeerMessage {
@@ -47,7 +47,7 @@ export function keepalive(): PeerMessage {
   return create(PeerMessageSchema, { message: { case: "carried", value } });
 }
 
-/** Whoever calls, sizes are bounded before anything is allocated. */
+/** Sizes are bounded for every caller, before anything is allocated. */
 const sizes = {
   "grpc.max_receive_message_length": messageBytesMax,
   "grpc.max_send_message_length": messageBytesMax,
@@ -55,9 +55,9 @@ const sizes = {
 } as const;
 
 /**
- * Streams of one connection, and how long one may stay without any. The ping clears away what is dead below us; agents
- * are many, so it is seldom, and what peers need to know sooner their streams find out themselves (TR-6). A reply to an
- * agent may bring a catalog; what peers are sent is bounded where it is framed.
+ * Bounds the streams of one connection, and its time without any. The ping removes dead connections; it is rare because
+ * agents are many, and peer streams have a faster keepalive of their own (TR-6). The limit for sending allows a reply
+ * with a catalog to an agent; messages to peers are bounded where they are framed.
  */
 export const listenOptions: ChannelOptions = {
   ...sizes,
@@ -68,7 +68,7 @@ export const listenOptions: ChannelOptions = {
   "grpc.keepalive_timeout_ms": 20_000,
 };
 
-/** One try, one connection, no proxy: who dials again, and when, is decided here and not in grpc-js. */
+/** grpc-js makes one attempt on one connection, without a proxy. `Peers` decides when to dial again. */
 export const dialOptions: ChannelOptions = {
   ...sizes,
   "grpc.use_local_subchannel_pool": 1,
@@ -78,7 +78,7 @@ export const dialOptions: ChannelOptions = {
   "grpc.client_idle_timeout_ms": 2_147_483_647,
 };
 
-/** Why a connection ended that was taken and then hung, as when large packets are lost on the way. */
+/** The reasons for ending a connection that was accepted and then hung, as when large packets are lost on the way. */
 export const hangs = {
   tls: "the TLS handshake took too long",
   hello: "the hello took too long",

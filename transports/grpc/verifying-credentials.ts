@@ -1,7 +1,7 @@
 /**
  * Channel credentials that check the server's certificate themselves, on the connection that is then used, before
  * HTTP/2 begins. The ready-made ones of grpc-js cannot: they never call `checkServerIdentity` unless a root vouches for
- * the certificate, and show an unvouched one to nobody. Each object is for one connection.
+ * the certificate, and do not expose any other certificate. Each object is for one connection.
  */
 import type { X509Certificate } from "node:crypto";
 import type { Socket } from "node:net";
@@ -18,7 +18,7 @@ export class VerifyingCredentials extends ChannelCredentials {
   readonly #sockets = new Set<Socket>();
 
   /**
-   * `servername`: what to ask for by SNI; undefined when the peer is named by address. `own`: the certificate and key
+   * `servername` is the name for SNI, or undefined when the peer is named by address. `own` is the certificate and key
    * in PEM that this side shows, if any.
    */
   constructor(
@@ -66,7 +66,7 @@ export class VerifyingCredentials extends ChannelCredentials {
   #connect(socket: Socket): Promise<experimental.SecureConnectResult> {
     return new Promise((resolve, reject) => {
       const name = this.#servername === undefined ? {} : { servername: this.#servername };
-      // Nobody vouches for a peer's certificate by its chain alone: the judge decides, then the hello.
+      // The chain does not decide about a peer's certificate: `#check` does, and then the hello.
       const own = this.#own ?? {};
       const fixed = { ALPNProtocols: ["h2"], minVersion: "TLSv1.3", rejectUnauthorized: false } as const;
       const tls = connect({ socket, ...fixed, ...name, ...own });

@@ -15,7 +15,7 @@ export const workQueueLimits: WorkQueueLimits = { waitingMax: 2_048, sliceMs: 5 
 export class WorkQueue {
   readonly #limits: WorkQueueLimits;
   readonly #waiting: (() => void)[] = [];
-  /** Position in this slice. */
+  /** The index of the next work in `#waiting`, during a slice. */
   #at = 0;
   #isDue = false;
 
@@ -27,7 +27,7 @@ export class WorkQueue {
     return this.#waiting.length - this.#at;
   }
 
-  /** False when too much waits already; then it will not be done. */
+  /** Queues the work. False when the queue is full; then the work will not be done. */
   take(work: () => void): boolean {
     if (this.waiting >= this.#limits.waitingMax) return false;
     this.#waiting.push(work);
@@ -48,7 +48,7 @@ export class WorkQueue {
       this.#waiting[this.#at++]?.();
       if (performance.now() >= endMs) break;
     }
-    // What was done goes now: while callers never stop there is always something left.
+    // Finished work is removed after each slice, because under steady load the queue never runs empty.
     this.#waiting.splice(0, this.#at);
     this.#at = 0;
     if (this.waiting > 0) this.#plan();

@@ -1,5 +1,5 @@
 /**
- * A call to a join port: look the name up, connect, hold the certificate's key against the pin, and only then send the
+ * A call to a join port: look the name up, connect, check the certificate's key against the pin, and only then send the
  * frame. Whether anything was sent decides whether the request may have been done (TR-11, TR-12).
  *
  *   name --> address allowed? --> TLS --> pin right? --> POST --> 200 and a frame
@@ -19,7 +19,7 @@ import { frameBytesMax } from "../../src/core/wire/frame.ts";
 import { connectionErrorText } from "../../src/adapters/os/connection-error.ts";
 import { connectByName } from "../../src/adapters/os/first-connection.ts";
 
-/** The pin is the SHA-256 of the public key, hex; null asks whoever answers there. */
+/** The pin is the SHA-256 of the public key, hex; with null, any server is accepted. */
 export interface JoinCall extends JoinAddress {
   readonly frame: Uint8Array;
   readonly timeout: Micros;
@@ -29,7 +29,7 @@ const handshakeHangs = "it takes the connection, then TLS hangs, as when large p
 const headerBytesMax = 16_384;
 const timeoutMsMax = 300_000;
 
-/** How it ended; never rejects. */
+/** Sends the frame and resolves with the outcome. Never rejects. */
 export async function callJoinPort(call: JoinCall): Promise<CarrierOutcome> {
   const url = urlOf(call.url);
   if (url === undefined) return notSent("unreachable");
@@ -56,13 +56,13 @@ function notSent(why: "late" | "unreachable" | "wrong-identity"): Extract<Carrie
   return { ok: false, why, perhapsDone: false };
 }
 
-/** Https without user and password; the path is ours to choose (T9). */
+/** Accepts only https without user and password. The path of the URL is never used (T9). */
 function urlOf(text: string): URL | undefined {
   const url = URL.canParse(text) ? new URL(text) : undefined;
   return url?.protocol === "https:" && url.username === "" && url.password === "" ? url : undefined;
 }
 
-/** A connection after its TLS handshake, or why not. The name is looked up once; what was judged is connected to. */
+/** A connection after its TLS handshake, or why not. The name is looked up once, so the checked address is used. */
 async function connected(url: URL, allowsLinkLocal: boolean, deadline: AbortSignal): Promise<TLSSocket | string> {
   const host = url.hostname.replace(/^\[|\]$/gu, "");
   if (isIP(host) !== 0 && isLinkLocal(host) && !allowsLinkLocal) return "a link-local address";
@@ -117,7 +117,7 @@ function exchange(url: URL, socket: TLSSocket, frame: Uint8Array, deadline: Abor
   });
 }
 
-/** A frame with status 200 is the reply. What is larger, or something else, tells nothing about what was done. */
+/** A frame with status 200 is the reply. Most other responses leave open whether the request was done. */
 function readReply(response: IncomingMessage, finish: (outcome: CarrierOutcome) => void, lost: () => void): void {
   const isReply = response.statusCode === 200;
   const isBusy = response.statusCode === 429 || response.statusCode === 503;

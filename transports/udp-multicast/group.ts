@@ -1,7 +1,7 @@
 /**
  * The multicast group of a spanner. One socket receives the group and shares its port with other bolts of this host; a
- * second one sends, so that what comes back from ourselves is known by its port. Never throws, works without multicast,
- * and says which it is (TR-13, TR-14, TR-16).
+ * second one sends, so that our own datagrams can be recognized by their port. It never throws: where multicast does
+ * not work, it reports that and keeps trying (TR-13, TR-14, TR-16).
  *
  *   joining --joined--> joined --error, or the interface went away--> waiting, longer each time --> joining
  *      '------------------------- refused by the system ----------------^
@@ -18,27 +18,27 @@ export interface GroupOptions {
   readonly interface: string | undefined;
   /** Called for one datagram after the other, never from within `send`. */
   readonly onDatagram: DatagramHandler;
-  /** Told whenever the group is joined or cannot be, with the reason; the refusal says it for an operator. */
+  /** Called whenever the group is joined or cannot be, with the reason; the refusal words it for an operator. */
   readonly onState: (isJoined: boolean, why: string, refusal: Refusal | null) => void;
   /** First wait before joining again, and how often to look whether the interface is still there. */
   readonly retryMs?: number;
   readonly watchMs?: number;
-  /** The machine's addresses, looked at each time; null when they cannot be told now. */
+  /** Lists the machine's current addresses; null when the system cannot say. */
   readonly addresses?: () => readonly OwnAddress[] | null;
 }
 
 export interface GroupStats {
   readonly sent: number;
   readonly received: number;
-  /** Could not be sent: not joined, too large, or refused by the system. */
+  /** Datagrams that could not be sent: not joined, too large, or refused by the system. */
   readonly failed: number;
-  /** Came, but were dropped: too large, over the budget of their source, overrun by newer ones. */
+  /** Datagrams that arrived and were dropped: too large, over the budget of their source, overrun by newer ones. */
   readonly oversize: number;
   readonly overBudget: number;
   readonly overrun: number;
 }
 
-/** Datagrams above this are neither sent nor believed: they would be fragmented. */
+/** Datagrams above this are neither sent nor accepted: they would be fragmented. */
 const datagramBytesMax = 1_200;
 const retryMsDefault = 1_000;
 const retryMsMax = 60_000;
@@ -50,7 +50,7 @@ interface Joined {
   /** The port that our own datagrams come from, and the addresses that can be ours. */
   readonly ownPort: number;
   readonly own: ReadonlySet<string>;
-  /** What the machine's addresses looked like. */
+  /** The machine's addresses at the time of joining, as text to compare. */
   readonly surroundings: string;
 }
 
@@ -81,12 +81,12 @@ export class MulticastGroup {
       },
       () => performance.now(),
     );
-    this.#watch = setInterval(() => this.#look(), options.watchMs ?? watchMsDefault);
+    this.#watch = setInterval(() => this.#rejoinIfChanged(), options.watchMs ?? watchMsDefault);
     this.#watch.unref();
     void this.#join();
   }
 
-  /** Sends to the group; lost when it is not joined. */
+  /** Sends to the group. The datagram is lost while the group is not joined. */
   send(bytes: Uint8Array): void {
     const { group, port } = this.#options;
     if (this.#joined === null || bytes.length > datagramBytesMax) {
@@ -175,8 +175,8 @@ export class MulticastGroup {
     else this.#intake.take(message, from.address);
   }
 
-  /** Memberships vanish with their interface and no one is told, so we look. */
-  #look(): void {
+  /** Joins again when the machine's addresses change, because a membership vanishes silently with its interface. */
+  #rejoinIfChanged(): void {
     const joined = this.#joined;
     const all = this.#addresses();
     if (joined === null || all === null || textOf(all) === joined.surroundings) return;
@@ -204,7 +204,7 @@ export class MulticastGroup {
   }
 }
 
-/** What the system's error means to an operator. */
+/** Explains the system's error to an operator. */
 function refusalOf(caught: unknown, value: string): Refusal {
   const code = caught instanceof Error && "code" in caught ? String(caught.code) : "";
   if (code === "EADDRINUSE") {

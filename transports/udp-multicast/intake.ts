@@ -4,7 +4,7 @@
  */
 
 export interface IntakeLimits {
-  /** Of one source, on average. */
+  /** The average rate of datagrams that one source may send. */
   readonly perSecond: number;
   readonly burst: number;
   /** Sources whose budgets are remembered. */
@@ -72,7 +72,7 @@ export class Intake {
       this.#next();
       this.#overrun++;
     }
-    // A plain array of its own: the socket's Buffers are cut differently.
+    // The bytes are copied to a plain array, because `slice` of a Buffer would not copy.
     const waiting = { bytes: new Uint8Array(message), source: host };
     this.#ring[(this.#first + this.#count++) % this.#limits.waitingMax] = waiting;
     if (this.#isDraining) return;
@@ -80,7 +80,7 @@ export class Intake {
     setImmediate(() => this.#drain());
   }
 
-  /** Forgets what waits. */
+  /** Drops all waiting datagrams. */
   clear(): void {
     while (this.#next() !== undefined);
   }
@@ -109,7 +109,7 @@ export class Intake {
     const nowMs = this.#nowMs();
     let budget = this.#budgets.get(source);
     if (budget === undefined) {
-      // Whoever makes up sources fills the ring at most; honest ones start anew with a full budget.
+      // Forged sources can at most fill the ring; honest ones start anew with a full budget.
       if (this.#budgets.size >= sourcesMax) this.#budgets.clear();
       budget = { left: burst, atMs: nowMs };
       this.#budgets.set(source, budget);

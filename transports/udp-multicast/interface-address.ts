@@ -11,7 +11,7 @@ export interface OwnAddress {
   readonly isLoopback: boolean;
 }
 
-/** All of them, as they are now; null when the system does not say, as when no descriptor is free to ask with. */
+/** The current addresses; null when the system does not say, as when no descriptor is free to ask with. */
 export function ownAddresses(): OwnAddress[] | null {
   let interfaces: ReturnType<typeof networkInterfaces>;
   try {
@@ -58,8 +58,8 @@ export function hasInterface(wanted: string): boolean {
 }
 
 /**
- * Where to try to join, in order: what was named; else what the system chooses, which is the interface of the default
- * route; and on a machine without one, each of its own, loopback last.
+ * The addresses on which to try joining, in order. A named interface is the only candidate. Otherwise the system
+ * chooses first (undefined), which means the default route; then come the machine's own addresses, loopback last.
  */
 export function candidates(named: string | undefined, all: readonly OwnAddress[]): (string | undefined)[] {
   if (named !== undefined) {

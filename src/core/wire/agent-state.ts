@@ -1,6 +1,6 @@
 /**
- * The files of an agent as bytes: its enrollment, and its work. Only own checksummed files are read, so
- * signatures are not checked again (WI-18).
+ * Encodes the two state files of an agent: its enrollment, and its work (policy and runs). The agent reads only its own
+ * checksummed files, so signatures are not checked again (WI-18).
  */
 import { decoding, Malformed, readOrThrow, Reader, Writer } from "../kernel/bytes.ts";
 import { decodeRun, encodeRun } from "../fleet-model/run-codec.ts";
@@ -12,7 +12,7 @@ import { policyLimits } from "../policy/policy.ts";
 import { trustAssignment, trustFallback, trustReceipt } from "./statements.ts";
 import type { SignedBytes } from "./rows.ts";
 
-/** Bytes of an enrollment and of a work, at most. */
+/** The largest sizes of the two files. */
 export const enrollmentBytesMax = 32_768;
 export const workBytesMax: number = policyLimits.catalogBytes + (queueMax + 2) * runLimits.bytes;
 const version = 1;
@@ -30,12 +30,12 @@ export function encodeEnrollment({ assignment, receipt, fallback, isRemoved }: S
 /** Never throws. */
 export function decodeEnrollment(bytes: Uint8Array): SavedEnrollment | Malformed {
   return decoding(() => {
-    const reader = begun(bytes);
+    const reader = readerAfterVersion(bytes);
     const assignment = readOrThrow(trustAssignment(readSigned(reader)));
     const receipt = readOrThrow(trustReceipt(readSigned(reader)));
-    const fallback = isThere(reader) ? readOrThrow(trustFallback(readSigned(reader))) : null;
-    // Nothing stands for no.
-    const isRemoved = reader.left() > 0 && isThere(reader);
+    const fallback = readFlag(reader) ? readOrThrow(trustFallback(readSigned(reader))) : null;
+    // The flag is written only when it is set.
+    const isRemoved = reader.left() > 0 && readFlag(reader);
     reader.end();
     return { assignment, receipt, fallback, isRemoved };
   });
@@ -56,10 +56,10 @@ export function encodeWork({ policy, queue, last }: SavedWork): Uint8Array {
 /** Never throws. */
 export function decodeWork(bytes: Uint8Array): SavedWork | Malformed {
   return decoding(() => {
-    const reader = begun(bytes);
-    const policy = isThere(reader) ? readPolicy(reader) : null;
+    const reader = readerAfterVersion(bytes);
+    const policy = readFlag(reader) ? readPolicy(reader) : null;
     const queue = reader.list(queueMax, readRun);
-    const last = isThere(reader) ? readRun(reader) : null;
+    const last = readFlag(reader) ? readRun(reader) : null;
     reader.end();
     return { policy, queue, last };
   });
@@ -67,7 +67,7 @@ export function decodeWork(bytes: Uint8Array): SavedWork | Malformed {
 
 function readPolicy(reader: Reader): HeldPolicy {
   const held = reader.varint();
-  if (!isThere(reader)) return { version: held, catalog: null };
+  if (!readFlag(reader)) return { version: held, catalog: null };
   const bytes = reader.blob(policyLimits.catalogBytes);
   return { version: held, catalog: { bytes, fingerprint: catalogFingerprint(bytes) } };
 }
@@ -76,13 +76,13 @@ function readRun(reader: Reader): Run {
   return readOrThrow(decodeRun(reader.blob(runLimits.bytes)));
 }
 
-function begun(bytes: Uint8Array): Reader {
+function readerAfterVersion(bytes: Uint8Array): Reader {
   const reader = new Reader(bytes);
   if (reader.byte() !== version) throw new Malformed("a state of another version");
   return reader;
 }
 
-function isThere(reader: Reader): boolean {
+function readFlag(reader: Reader): boolean {
   const mark = reader.byte();
   if (mark > 1) throw new Malformed("a mark that is neither yes nor no");
   return mark === 1;

@@ -1,5 +1,6 @@
 /**
- * A join bundle as text: `vigo1-` and its content, checked (WI-8). What does not fit is BUNDLE_CORRUPT.
+ * Encodes a join bundle, which operators know as an invite, as text: `vigo1-` and its content with a checksum (WI-8).
+ * Any other text is refused with BUNDLE_CORRUPT.
  */
 import { Malformed, Reader, Writer, decoding } from "../kernel/bytes.ts";
 import { fromHex, toHex } from "../kernel/hex.ts";

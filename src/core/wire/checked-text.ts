@@ -13,7 +13,7 @@ export interface TextKind {
   readonly prefix: string;
   /** Keeps one kind of text from passing for another. */
   readonly domain: string;
-  /** Its name in messages. */
+  /** The name of this kind in messages. */
   readonly noun: string;
   readonly charactersMax: number;
 }
@@ -101,7 +101,7 @@ function toBase64(bytes: Uint8Array): string {
   return text;
 }
 
-/** Undefined when no bytes are written so, as of a text that ends early. */
+/** Undefined when the text is not the encoding of any bytes, for example because it ends early. */
 function fromBase64(text: string): Uint8Array | undefined {
   if (text.length % 4 === 1) return undefined;
   const bytes = new Uint8Array(Math.floor((text.length * 3) / 4));

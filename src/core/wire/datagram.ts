@@ -56,13 +56,13 @@ export function datagramKeys(genesis: RowId, spannerId: string): DatagramKeys {
 const kinds = ["beacon", "row", "profile"] as const;
 export type DatagramKind = (typeof kinds)[number];
 
-/** A datagram whose frame is right; nothing is proved yet. */
+/** A datagram whose length, magic and tags are right. Its MAC and signature are not checked yet. */
 export interface Framed extends SignedBytes {
   readonly kind: DatagramKind;
   readonly mac: Uint8Array;
 }
 
-/** Why a datagram is dropped without a word; each has a counter. */
+/** Why a datagram is dropped without an answer; each reason has a counter. */
 export type DropReason =
   | "oversize"
   | "truncated"
@@ -100,7 +100,7 @@ export function unframeDatagram(bytes: Uint8Array, keys: DatagramKeys): Framed |
   };
 }
 
-/** The tag of a foreign genesis, as hex, for showing. */
+/** The genesis tag in a datagram of another spanner, as hex, to show to operators. */
 export function foreignTag(bytes: Uint8Array): string {
   return toHex(bytes.subarray(9, 13));
 }
@@ -204,7 +204,7 @@ export function checkBeacon(signed: SignedBytes, genesis: RowId, verifier: Verif
   return asVerified(beacon, beacon.author, signed.payload, signed.signature);
 }
 
-/** A beacon of a recording: its signature was checked before it got there. */
+/** Reads a beacon from a recording or our own disk, without checking its signature again. */
 export function trustBeacon(signed: SignedBytes, genesis: RowId): SignedBeacon | Malformed {
   const beacon = decodeBeacon(signed.payload, genesis);
   return beacon instanceof Malformed ? beacon : asVerified(beacon, beacon.author, signed.payload, signed.signature);

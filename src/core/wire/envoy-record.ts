@@ -1,6 +1,6 @@
 /**
- * The record of an envoy in a store, as bytes, with the assignment that its bolt signed last. Only own checksummed
- * disks are read, so signatures are not checked again (WI-14).
+ * The record of an envoy in a store, as bytes, with the assignment that its bolt signed last. A bolt reads only its
+ * own checksummed disk, so signatures are not checked again (WI-14).
  */
 import { decodeWhole, Malformed, readOrThrow, Writer, type Reader } from "../kernel/bytes.ts";
 import { fromHex, toHex } from "../kernel/hex.ts";
@@ -24,7 +24,7 @@ type SavedEnvoy = SavedState["envoys"][number];
 const recordVersion = 1;
 const signatureBytes = 64;
 const payloadBytes = 4_096;
-/** `replaced`: removed in favor of another key. In the order of their codes. */
+/** The states in the order of their codes. `replaced` means removed in favor of another key. */
 const states = ["granted", "held", "moved", "removed", "replaced"] as const;
 const grants: readonly Granted["how"][] = ["enrolled", "offered", "adopted", "followed"];
 
@@ -34,7 +34,7 @@ export function encodeEnvoy({ record, assignment }: SavedEnvoy): Uint8Array {
   writeOptional(writer, record.token, (to, token) => to.fixed(fromHex(token)));
   writeState(writer, record.state);
   writeOptional(writer, assignment, writeSigned);
-  // Only a renamed envoy has any, so all other records keep the bytes of the first release.
+  // Only a renamed envoy has earlier tokens, so all other records keep the bytes of the first release.
   if (record.earlierTokens !== undefined) writer.list(record.earlierTokens, (to, token) => to.fixed(fromHex(token)));
   return writer.finish();
 }

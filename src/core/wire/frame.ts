@@ -2,13 +2,13 @@
 import type { PeerReply, PeerRequest, PeerNotification } from "../protocol/peer.ts";
 
 export type Frame =
-  /** `heldMs`: how long the sender held what it relays. */
+  /** `heldMs` is how long the sender had the message before it relayed it. */
   | { readonly type: "notification"; readonly message: PeerNotification; readonly heldMs: number }
   | { readonly type: "request"; readonly request: PeerRequest }
   | { readonly type: "reply"; readonly reply: PeerReply }
   | CopyPart;
 
-/** A part of a message about a copy, in a call or in its reply. `total`: the length of the whole. */
+/** A part of a message between a bolt and its standby, from byte `from` of `total` bytes. */
 export interface CopyPart {
   readonly type: "copy";
   readonly from: number;

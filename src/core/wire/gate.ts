@@ -1,7 +1,7 @@
 /**
- * The checks of a datagram, cheapest first: frame, known copy, known author, unseen number, MAC,
- * per-author bucket, signature (WI-1, WI-10). Nothing is ever answered (T22); every drop has a reason and a counter
- * (T15, T16, T21, T23).
+ * Decides whether an incoming datagram is accepted. The checks run cheapest first: its frame, whether it is a repeat,
+ * its author, its number, its MAC, the author's rate limit, its signature (WI-1, WI-10). Nothing is ever answered
+ * (T22); every drop has a reason and a counter (T15, T16, T21, T23).
  */
 import { Malformed, VerificationDeferred } from "../kernel/bytes.ts";
 import { toHex } from "../kernel/hex.ts";
@@ -29,7 +29,7 @@ export type HighWater = ReadonlyMap<BoltId, { readonly incarnation: number; read
 const perSecond = 20;
 const burst = 40;
 
-/** Rows are pushed in copies, and anyone may send a beacon again: so many of the newest are known and cost nothing. */
+/** Rows are pushed several times, and anyone may replay a beacon. So many recent datagrams are recognized cheaply. */
 const copiesRemembered = 2_048;
 
 export type Verdict =
@@ -39,7 +39,7 @@ export type Verdict =
 export class DatagramGate {
   readonly #buckets = new Map<string, { tokens: number; at: Micros }>();
   readonly #drops = new Map<DropReason, number>();
-  /** MACs of what passed last, oldest first. */
+  /** The MACs of the datagrams that were accepted last, oldest first. */
   readonly #passed = new Set<string>();
   readonly #profiles = new ProfileAssembly();
 
@@ -61,7 +61,7 @@ export class DatagramGate {
     if (stamp instanceof Malformed) return this.drop("malformed");
     const unwanted = stamp === null ? undefined : whyDropped(stamp, highWater);
     if (unwanted !== undefined) return this.drop(unwanted);
-    // Before the budget, or anyone who has seen one beacon could spend that of its author.
+    // The MAC is checked before the rate limit, or anyone who has seen one beacon could use up its author's budget.
     if (!isMacRight(framed, keys)) return this.drop("mac");
     if (framed.kind === "profile") return this.#judgeProfile(framed, verifier, now);
     if (!this.#spend(stamp?.author ?? "rows", now)) return this.drop("rate");
@@ -81,7 +81,7 @@ export class DatagramGate {
     return { ok: true, message: { type: "profile", profile, part: 0 } };
   }
 
-  /** The checks on a beacon's stamp alone; undefined passes. */
+  /** Checks only a beacon's stamp and its author's rate. Undefined means that the beacon passes. */
   judgeStamp(stamp: Stamp, highWater: HighWater, now: Micros): DropReason | undefined {
     return whyDropped(stamp, highWater) ?? (this.#spend(stamp.author, now) ? undefined : "rate");
   }

@@ -1,6 +1,6 @@
 /**
- * A joiner's proof: its own key and the token's both sign the same claim (docs/rules/WIRE.md WI-4). Worthless to
- * whoever carries it, so any member may relay it.
+ * A joiner's proof: its own key and the token's both sign the same claim (docs/rules/WIRE.md WI-4). It is worthless
+ * to anyone else, so any member may relay it.
  */
 import { Malformed } from "../kernel/bytes.ts";
 import { inDomain } from "../kernel/digest.ts";
@@ -16,7 +16,7 @@ export function signJoin(claim: JoinClaim, joiner: Signer, token: Signer): JoinP
   return asVerified({ claim, tokenProof: token.sign(signed) }, joiner.id, bytes, joiner.sign(signed));
 }
 
-/** A proof from a joiner or a relay, or why it is none. */
+/** Verifies both signatures of a proof from a joiner or a relay. */
 export function checkJoin(
   claim: JoinClaim,
   keyProof: Uint8Array,
@@ -33,7 +33,7 @@ export function checkJoin(
   return asVerified({ claim, tokenProof }, claim.key, bytes, keyProof);
 }
 
-/** A proof of a recording: its signatures were checked before it got there. */
+/** Rebuilds a proof from a recording, without checking its signatures again. */
 export function trustJoin(claim: JoinClaim, keyProof: Uint8Array, tokenProof: Uint8Array): JoinProof {
   return asVerified({ claim, tokenProof }, claim.key, joinClaimBytes(claim), keyProof);
 }

@@ -1,5 +1,6 @@
 /**
- * A PROFILE in datagrams, which it is too large for (GS-28). Each part has the signature of the whole, which names it.
+ * Splits a PROFILE, which is too large for one datagram, into parts and joins them again (GS-28). Each part carries the
+ * signature of the whole profile, which shows which parts belong together.
  *
  *   payload: number of the part 1 | number of parts 1 | bytes
  */
@@ -8,7 +9,7 @@ import { toHex } from "../kernel/hex.ts";
 import { profileLimits, profileParts, type SignedProfile } from "../roster/profile.ts";
 import type { SignedBytes } from "./rows.ts";
 
-/** Profiles of which parts are missing; the oldest makes room. */
+/** The most incomplete profiles that are kept. Beyond that, the oldest is dropped. */
 const incompleteMax = 64;
 const partsMax = Math.ceil(profileLimits.bytes / profileLimits.partBytes);
 
@@ -21,7 +22,7 @@ export function profilePart(profile: SignedProfile, part: number): SignedBytes {
 export class ProfileAssembly {
   readonly #incomplete = new Map<string, Map<number, Uint8Array>>();
 
-  /** The whole, unchecked, with the last of its parts; these may come in any order and of several sendings. */
+  /** Returns the whole profile, unverified, once all parts have come, in any order and from any transmission. */
   add({ signature, payload }: SignedBytes): SignedBytes | "incomplete" | "malformed" {
     const [part = 0, count = 0] = payload;
     if (part >= count || count > partsMax) return "malformed";

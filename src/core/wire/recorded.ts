@@ -24,7 +24,7 @@ import type { Row } from "../roster/row.ts";
 import type { Beacon } from "../protocol/fleet.ts";
 import type { JoinClaim } from "../protocol/peer.ts";
 
-/** Signed messages whose bytes say all there is to them; each with a field that no kind before it has. */
+/** The signed messages that their bytes alone restore. Each is recognized by a field that no kind before it has. */
 const plainKinds = [
   ["profile", "softwareVersion", trustProfile],
   ["fallback", "endpoints", trustFallback],
@@ -63,7 +63,7 @@ export function recordedText(value: unknown, seal?: Cipher): string {
   return JSON.stringify(tag(value, seal));
 }
 
-/** The value again; `box` makes a stand-in for a secret that was not recorded. Throws `Malformed`. */
+/** Reads the value back. `box` makes a stand-in for a secret that was not recorded. Throws `Malformed`. */
 export function fromRecordedText(
   text: string,
   verifier: Verifier,
@@ -79,7 +79,7 @@ export function fromRecordedText(
   try {
     return untag(parsed, verifier, box, unseal);
   } catch (error) {
-    // A damaged line: odd hex, a list that is none, an unknown tag, nesting past the stack.
+    // The line is damaged: it has odd hex, a list that is no array, an unknown tag, or nesting too deep for the stack.
     throw error instanceof Malformed ? error : new Malformed("a line of the recording holds a value that is none");
   }
 }

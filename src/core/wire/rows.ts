@@ -16,7 +16,7 @@ export interface SignedBytes {
   readonly signature: Uint8Array;
 }
 
-/** A row from another bolt, or why it is none. */
+/** Decodes and verifies a row from another bolt. */
 export function checkRow(signed: SignedBytes, verifier: Verifier): SignedRow | Malformed {
   const row = decodeRow(signed.payload);
   if (row instanceof Malformed) return row;
@@ -44,9 +44,9 @@ export const judgedTexts: Readonly<Record<Row["body"]["kind"], string>> = {
 };
 
 /**
- * A row from own checksummed disk: its signature was checked before it got there. So were the proofs in its body, when
- * it was kept as `judged`, the kind of body it counted as; a body that counts as another kind now (a kind this version
- * came to know, or one whose proofs did not hold) is judged anew.
+ * Reads a row from our own checksummed disk, without checking its signature again. `judged` is the kind that its body
+ * counted as when it was stored. The proofs in the body are checked again only if it decodes as another kind: one that
+ * the storing version did not know, or one whose proofs were invalid.
  */
 export function trustRow(signed: SignedBytes, judged: string, verifier: Verifier): SignedRow | Malformed {
   const row = decodeRow(signed.payload);
@@ -64,7 +64,7 @@ export function signRow(draft: RowDraft, signer: Signer, verifier: Verifier): Si
   return asVerified(withProvenBody(row, verifier), row.origin, payload, signature);
 }
 
-/** A profile from another bolt, or why it is none. */
+/** Decodes and verifies a profile from another bolt. */
 export function checkProfile(signed: SignedBytes, verifier: Verifier): SignedProfile | Malformed {
   const profile = decodeProfile(signed.payload);
   if (profile instanceof Malformed) return profile;
@@ -74,7 +74,7 @@ export function checkProfile(signed: SignedBytes, verifier: Verifier): SignedPro
   return asVerified(profile, profile.origin, signed.payload, signed.signature);
 }
 
-/** A profile from own checksummed disk. */
+/** Reads a profile from our own checksummed disk, without checking its signature again. */
 export function trustProfile(signed: SignedBytes): SignedProfile | Malformed {
   const profile = decodeProfile(signed.payload);
   if (profile instanceof Malformed) return profile;

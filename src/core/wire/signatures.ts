@@ -7,9 +7,9 @@ import type { Verified } from "../kernel/verified.ts";
 
 /** Verifies signatures by one rule for all bolts. */
 export interface Verifier {
-  /** Valid by ZIP 215 under an accepted key. May throw `VerificationDeferred`, which is no verdict. */
+  /** Verifies by ZIP 215 under an accepted key. May throw `VerificationDeferred`, which is no verdict. */
   verify(publicKey: Uint8Array, bytes: Uint8Array, signature: Uint8Array): boolean;
-  /** Canonical, not of small order, torsion-free. */
+  /** Whether the key is canonical, not of small order, and torsion-free. */
   acceptsKey(publicKey: Uint8Array): boolean;
 }
 

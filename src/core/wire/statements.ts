@@ -1,6 +1,7 @@
 /**
  * Statements about envoys as they travel: payload and signature. Checked ones become `Verified` (WI-13); the key that
- * must have signed is in the statement itself.
+ * must have signed is in the statement itself. Each kind has three functions: `sign` makes one, `check` verifies
+ * one from the network, and `trust` reads one from our own checksummed disk or a recording without verifying it again.
  */
 import { Malformed } from "../kernel/bytes.ts";
 import { inDomain } from "../kernel/digest.ts";
@@ -68,7 +69,6 @@ export function signAssignment(assignment: Assignment, signer: Signer): SignedAs
 export function checkAssignment(signed: SignedBytes, verifier: Verifier): SignedAssignment | Malformed {
   return check(assignments, signed, verifier);
 }
-/** From own checksummed disk. */
 export function trustAssignment(signed: SignedBytes): SignedAssignment | Malformed {
   return trust(assignments, signed);
 }
@@ -79,7 +79,6 @@ export function signReceipt(receipt: Receipt, signer: Signer): SignedReceipt {
 export function checkReceipt(signed: SignedBytes, verifier: Verifier): SignedReceipt | Malformed {
   return check(receipts, signed, verifier);
 }
-/** From own checksummed disk. */
 export function trustReceipt(signed: SignedBytes): SignedReceipt | Malformed {
   return trust(receipts, signed);
 }
@@ -90,8 +89,6 @@ export function signAdoptionRequest(request: AdoptionRequest, signer: Signer): S
 export function checkAdoptionRequest(signed: SignedBytes, verifier: Verifier): SignedAdoptionRequest | Malformed {
   return check(adoptionRequests, signed, verifier);
 }
-
-/** From a recording, where it was checked before. */
 export function trustAdoptionRequest(signed: SignedBytes): SignedAdoptionRequest | Malformed {
   return trust(adoptionRequests, signed);
 }
@@ -102,8 +99,6 @@ export function signEnrollmentToken(token: EnrollmentToken, signer: Signer): Sig
 export function checkEnrollmentToken(signed: SignedBytes, verifier: Verifier): SignedEnrollmentToken | Malformed {
   return check(tokens, signed, verifier);
 }
-
-/** From a recording, where it was checked before. */
 export function trustEnrollmentToken(signed: SignedBytes): SignedEnrollmentToken | Malformed {
   return trust(tokens, signed);
 }
@@ -114,7 +109,6 @@ export function signFallback(fallback: Fallback, signer: Signer): SignedFallback
 export function checkFallback(signed: SignedBytes, verifier: Verifier): SignedFallback | Malformed {
   return check(fallbacks, signed, verifier);
 }
-/** From own checksummed disk. */
 export function trustFallback(signed: SignedBytes): SignedFallback | Malformed {
   return trust(fallbacks, signed);
 }

@@ -1,10 +1,10 @@
-/** What a stream between bolts refuses by itself, before any machine sees the call; real and simulated ones alike. */
+/** The refusals that a real or simulated stream between bolts sends by itself, before the bolt sees the call. */
 import type { Frame } from "./frame.ts";
 
 /** Calls of the peer that may be under way on one stream. */
 export const servedCallsMax = 64;
 
-/** Both pass by themselves: a bolt that was just admitted is no stranger as soon as the row has got there (EN-5). */
+/** Both refusals are temporary. A bolt that was just admitted is a stranger only until its row arrives (EN-5). */
 export const strangerRefusal: Frame = refusalFrame(
   "NOT_A_MEMBER",
   "This key is not on the member list of the bolt that was asked.",

@@ -1,7 +1,7 @@
 /**
  * An envoy token as text: `vigot1-`, a token, and the endpoints that accept it, with the pins of their TLS keys
- * (WI-17). It is all that a new agent needs. What does not fit is TOKEN_CORRUPT; the token's signature is checked, so
- * that a text is not believed for its checksum alone.
+ * (WI-17). It is all that a new agent needs. Any other text is refused with TOKEN_CORRUPT. The token's signature is
+ * checked, so that a text is not trusted for its checksum alone.
  */
 import { decoding, Malformed, readOrThrow, Reader, Writer } from "../kernel/bytes.ts";
 import { fromHex, toHex } from "../kernel/hex.ts";
@@ -14,7 +14,7 @@ import { checkEnrollmentToken } from "./statements.ts";
 
 export interface EnvoyToken {
   readonly token: SignedEnrollmentToken;
-  /** Any bolts; each with the pin of its TLS key. */
+  /** The bolts at which the agent may enroll, each with the pin of its TLS key. */
   readonly endpoints: readonly BoltEndpoint[];
 }
 

@@ -1,6 +1,6 @@
 /**
- * Writes as bytes, for the replication log and for seeds. Two encodings joined are the encoding of both. A kind never
- * changes: what is new gets the next code, and an older standby stops at it (SB-12).
+ * Writes as bytes, for the replication log and for seeds. Two encodings joined are the encoding of both. The form of
+ * a kind never changes: a new form gets the next code, and an older standby stops at it (SB-12).
  */
 import { decodeHealth, decodeRun, encodeHealth, encodeRun } from "../fleet-model/run-codec.ts";
 import { assertNever } from "../kernel/assert.ts";

@@ -106,8 +106,8 @@ export const HelloSchema: GenMessage<Hello> = /*@__PURE__*/
   messageDesc(file_spanner, 1);
 
 /**
- * The second message each way: the signature over both keys and nonces, the genesis, and the TLS key of this connection's
- * server, so that nobody in the middle can pass it on.
+ * The second message each way: the signature over both keys and nonces, the genesis, and the TLS key of this
+ * connection's server, so that nobody in the middle can pass it on.
  *
  * @generated from message vigo.spanner.v1.HelloProof
  */
@@ -3395,7 +3395,7 @@ export type FleetPart = Message<"vigo.spanner.v1.FleetPart"> & {
   proof?: SealedBeacon | undefined;
 
   /**
-   * Rows that the caller's version lacks, and patches to those it has, as src/core/fleet-model/fleet-patch.ts writes them.
+   * Rows that the caller's version lacks, and patches to those it has (src/core/fleet-model/fleet-patch.ts).
    *
    * @generated from field: bytes rows = 5;
    */
@@ -4301,7 +4301,7 @@ export const JournalFaultSchema: GenEnum<JournalFault> = /*@__PURE__*/
   enumDesc(file_spanner, 14);
 
 /**
- * Bolts call this service on grpc_listen. Each pair has one stream, which begins with two messages of the hello each way.
+ * Bolts call this service on grpc_listen. A pair has one stream, which begins with two messages of the hello each way.
  *
  * @generated from service vigo.spanner.v1.VigoSpanner
  */

@@ -4,6 +4,7 @@ import { expect, test } from "vitest";
 import { Malformed } from "../../../../src/core/kernel/bytes.ts";
 import { codec, decode, group, named, only, union, type Codec } from "../../../../src/core/wire/codec.ts";
 import { anyBytes, between, flag, oneOf, optional, uint32, uint64 } from "../../../../src/core/wire/fields.ts";
+import { file_common } from "../../../../src/core/wire/gen/common_pb.ts";
 import * as wire from "../../../../src/core/wire/gen/spanner_pb.ts";
 import { toySignatures } from "../../../support/toy-signatures.ts";
 
@@ -17,7 +18,6 @@ interface Order {
 }
 type Orders = Codec<Order, wire.Move>;
 
-/** Released builds send these numbers. */
 const numbers = {
   start: 0,
   pause: 1,
@@ -54,6 +54,32 @@ test("a value comes back with its fields in the order of the table, and without 
 test("the words of an enum travel as their numbers, and an unknown number is malformed", () => {
   for (const [word, number] of Object.entries(numbers)) expect(table.order.unpack(number, context)).toBe(word);
   for (const number of [9, -1, 2 ** 31 - 1]) expect(() => table.order.unpack(number, context)).toThrow(Malformed);
+});
+
+test("the enums keep the numbers that released builds send", () => {
+  const byNumber = [...file_common.enums, ...wire.file_spanner.enums].map(({ name, values, value }) => [
+    name,
+    values.map((_, number) => value[number]?.localName.toLowerCase()).join(" "),
+  ]);
+  expect(Object.fromEntries(byNumber)).toEqual({
+    BeaconSource: "multicast stream relay none",
+    Drift: "none changed diverged",
+    DryRunResult: "changed failed skipped unknown",
+    EnvoySort: "hostname status drift reachability policy last_run",
+    EnvoyState: "granted held moved removed",
+    EnvoyStatus: "no_data converged degraded failed",
+    FleetPartKind: "changes outdated none",
+    JournalFault: "shortened rewritten gap damaged",
+    MoveOrder: "start pause resume status activate cancel rebalance rebalance_stop rebalance_status",
+    MoveReason: "ordered pattern spread pin",
+    MoveStage: "promised moving arrived removed",
+    MoveState: "active draining paused drained rebalancing",
+    Phase: "standalone unadmitted founding joining member orphaned leaving left removed",
+    PlacedBy: "route operator drain",
+    PushResult: "delivered queued unreachable",
+    Reachability: "online offline",
+    UpgradeState: "started upgraded failed skipped",
+  });
 });
 
 test("bounds are checked when a message is read, and include their ends", () => {
