@@ -5,7 +5,6 @@ import type { Signing } from "../policy/signing.ts";
 /** The job of a push that orders an upgrade; dry runs have lower numbers. */
 export const upgradeJob = 2_147_483_648;
 
-/** By their numbers on the wire. */
 export type UpgradeState = "started" | "upgraded" | "failed" | "skipped";
 
 /** An archive of the agent, as /bootstrap serves it. */

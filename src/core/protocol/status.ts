@@ -11,7 +11,7 @@ import type { Counters } from "./fleet.ts";
 import type { DuplicateEnvoy } from "./duplicates.ts";
 import type { PairReport } from "./pair.ts";
 
-/** The phases of a server in its spanner. New ones go to the end: messages have their numbers. */
+/** The phases of a server in its spanner. A new one needs a number in spanner.proto. */
 export const allPhases = [
   "standalone",
   "unadmitted",
@@ -25,7 +25,7 @@ export const allPhases = [
 ] as const;
 export type Phase = (typeof allPhases)[number];
 
-/** The marks of a bolt in a status report, in this order. New ones go to the end: messages have their numbers. */
+/** The marks of a bolt in a status report, in this order. A new one needs a number in spanner.proto. */
 export const allMarks = [
   "this bolt",
   "stale",
