@@ -15,7 +15,7 @@ import {
 import { oldAgentsLimits } from "../../protocol/policy.ts";
 import type { PeerRun, RunQuery } from "../../protocol/runs.ts";
 import { codec, group, inline, named, type Codec } from "../codec.ts";
-import { absentIfEmpty, between, count, flag, list, nullable, oneOf, optional, uint32 } from "../fields.ts";
+import { absentIfEmpty, between, count, flag, list, nullable, oneOf, optional } from "../fields.ts";
 import * as wire from "../gen/spanner_pb.ts";
 import { boltId, envoyId, hostname, run } from "./common.ts";
 import { fleetVersion } from "./fleets.ts";
