@@ -63,8 +63,8 @@ test("TR-18 the services of the port are named, and files come by name and by sy
 
 test("TR-18 the file that both services import comes by its name, and by its messages and enums", () => {
   const symbols = ["Sealed", "UpgradeState"].map((name) => question(4, `vigo.spanner.v1.${name}`));
-  for (const bytes of [question(3, "common.proto"), ...symbols]) {
-    expect(fromBinary(FileDescriptorProtoSchema, at(answer(bytes), 4, 1)).name).toBe("common.proto");
+  for (const bytes of [question(3, "parts.proto"), ...symbols]) {
+    expect(fromBinary(FileDescriptorProtoSchema, at(answer(bytes), 4, 1)).name).toBe("parts.proto");
   }
 });
 

@@ -25,8 +25,8 @@ import {
   type PeerMessage,
 } from "../../src/core/wire/gen/spanner_pb.ts";
 import type { Signer, Verifier } from "../../src/core/wire/signatures.ts";
-import type { Refusal } from "../../src/core/wire/gen/common_pb.ts";
-import { explainedRefusal } from "../../src/core/wire/messages/common.ts";
+import type { Refusal } from "../../src/core/wire/gen/parts_pb.ts";
+import { explainedRefusal } from "../../src/core/wire/messages/parts.ts";
 import {
   boltOf,
   genesisOf,

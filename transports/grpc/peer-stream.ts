@@ -10,7 +10,7 @@ import { ofMs, toMs, type Micros } from "../../src/core/kernel/time.ts";
 import type { CarrierOutcome } from "../../src/core/driver/ports.ts";
 import { frameBytesMax } from "../../src/core/wire/frame.ts";
 import { isPresenting } from "../../src/core/wire/frames.ts";
-import type { Refusal } from "../../src/core/wire/gen/common_pb.ts";
+import type { Refusal } from "../../src/core/wire/gen/parts_pb.ts";
 import {
   CarriedSchema,
   PeerMessageSchema,

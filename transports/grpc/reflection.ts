@@ -13,7 +13,7 @@ import {
   type UntypedServiceImplementation,
 } from "@grpc/grpc-js";
 import { file_agent } from "../../src/core/wire/gen/agent_pb.ts";
-import { file_common } from "../../src/core/wire/gen/common_pb.ts";
+import { file_parts } from "../../src/core/wire/gen/parts_pb.ts";
 import { file_spanner } from "../../src/core/wire/gen/spanner_pb.ts";
 
 /** A request: the number of the field that was set, and its text. */
@@ -25,7 +25,7 @@ interface Question {
 const asks = { fileByName: 3, fileBySymbol: 4, listServices: 7 };
 const answers = { files: 4, services: 6, error: 7 };
 const questionsMax = 256;
-const files: readonly DescFile[] = [file_spanner, file_agent, file_common];
+const files: readonly DescFile[] = [file_spanner, file_agent, file_parts];
 
 const method = {
   requestStream: true,

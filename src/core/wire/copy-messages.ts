@@ -7,7 +7,7 @@ import { isMoment } from "../protocol/journal-chain.ts";
 import { codec, decode, inline, named, only, union, type Body, type Codec, type MessageCodec } from "./codec.ts";
 import { anyBytes, anyText, checked, countUpTo, flag, list, uint64 } from "./fields.ts";
 import * as wire from "./gen/spanner_pb.ts";
-import { empty, refusal } from "./messages/common.ts";
+import { empty, refusal } from "./messages/parts.ts";
 import type { Verifier } from "./signatures.ts";
 
 /** The state of a complete copy. `history` is the value of the setting of that name in the copy. */

@@ -18,9 +18,9 @@ import { catalogFingerprint } from "../../policy/live.ts";
 import { codec, inline, named, only, union, type Body, type Codec } from "../codec.ts";
 import * as field from "../fields.ts";
 import * as wire from "../gen/agent_pb.ts";
-import { UpgradeState, type Sealed } from "../gen/common_pb.ts";
+import { UpgradeState, type Sealed } from "../gen/parts_pb.ts";
 import { checkAdoptionRequest, checkFallback } from "../statements.ts";
-import * as common from "./common.ts";
+import * as part from "./parts.ts";
 
 type Request<Type> = Body<AgentRequest, Type>;
 /** `checked` is the agent's own note on a reply, and does not travel. */
@@ -28,9 +28,9 @@ type Reply<Type> = Omit<Body<AgentReply, Type>, "checked">;
 
 const enroll: Codec<Request<"enroll">, wire.Enrol> = codec(wire.EnrolSchema, {
   hostname: field.text(hostnameLimit * 4),
-  token: named("voucher", common.enrollmentToken),
+  token: named("voucher", part.enrollmentToken),
   again: field.flag,
-  renames: field.optional(common.placement),
+  renames: field.optional(part.placement),
 });
 
 /**
@@ -38,12 +38,12 @@ const enroll: Codec<Request<"enroll">, wire.Enrol> = codec(wire.EnrolSchema, {
  * verifier costs milliseconds (EV-18).
  */
 const shownReceipt: Codec<SignedReceipt, Sealed> = {
-  pack: common.receipt.pack,
+  pack: part.receipt.pack,
   unpack: (packed, context) => {
     const known = context.receiptOnRecord?.();
     const isKnown =
       known !== undefined && equalBytes(known.bytes, packed.payload) && equalBytes(known.signature, packed.signature);
-    return isKnown ? known : common.receipt.unpack(packed, context);
+    return isKnown ? known : part.receipt.unpack(packed, context);
   },
 };
 
@@ -65,11 +65,11 @@ const software: Codec<Software | undefined, Pick<wire.CheckIn, "level" | "versio
 };
 
 const checkIn: Codec<Request<"check-in">, wire.CheckIn> = codec(wire.CheckInSchema, {
-  hostname: common.hostname,
-  held: common.placement,
+  hostname: part.hostname,
+  held: part.placement,
   receipt: field.nullable(shownReceipt),
-  assignment: field.nullable(common.assignment),
-  adoptionRequest: named("plea", field.nullable(common.statement(checkAdoptionRequest))),
+  assignment: field.nullable(part.assignment),
+  adoptionRequest: named("plea", field.nullable(part.statement(checkAdoptionRequest))),
   fingerprint: fingerprintOrNone,
   reported: field.count,
   fallback: field.count,
@@ -79,24 +79,24 @@ const checkIn: Codec<Request<"check-in">, wire.CheckIn> = codec(wire.CheckInSche
 });
 
 const report: Codec<Request<"report">, wire.Report> = codec(wire.ReportSchema, {
-  hostname: common.hostname,
-  held: common.placement,
-  run: inline(common.run),
+  hostname: part.hostname,
+  held: part.placement,
+  run: inline(part.run),
 });
 
 const getFilePart: Codec<Request<"file-part">, wire.GetFilePart> = codec(wire.GetFilePartSchema, {
-  "...": named("part", common.filePartRequest),
-  hostname: common.hostname,
+  "...": named("part", part.filePartRequest),
+  hostname: part.hostname,
 });
 
 const published: Codec<Body<DryRunQuestion, "published">, wire.DryRunQuestion_Published> = codec(
   wire.DryRunQuestion_PublishedSchema,
-  { hostname: common.hostname, version: field.nullable(field.text(dryRunLimits.versionBytes)) },
+  { hostname: part.hostname, version: field.nullable(field.text(dryRunLimits.versionBytes)) },
 );
 
 const result: Codec<Body<DryRunQuestion, "result">, wire.DryRunQuestion_Result> = codec(
   wire.DryRunQuestion_ResultSchema,
-  { job: field.uint32, report: field.nullable(common.dryRunReport) },
+  { job: field.uint32, report: field.nullable(part.dryRunReport) },
 );
 
 const question: Codec<DryRunQuestion, wire.DryRunQuestion["question"]> = union("a question", {
@@ -110,7 +110,7 @@ const dryRun: Codec<Request<"dry-run">, wire.DryRunQuestion> = codec(wire.DryRun
 const upgradeProgress: Codec<Request<"upgrade">, wire.UpgradeProgress> = codec(wire.UpgradeProgressSchema, {
   kind: field.text(versionBytesMax),
   state: field.oneOf(UpgradeState),
-  why: common.upgradeReason,
+  why: part.upgradeReason,
 });
 
 /** The transport handles pushes and their acknowledgements (`agentFrameOf`), so these tables lack them. */
@@ -127,10 +127,10 @@ export const agentRequests: Codec<AgentRequest, wire.AgentRequest["request"]> = 
   ["pushed"],
 );
 
-const fallback = field.nullable(common.statement(checkFallback));
+const fallback = field.nullable(part.statement(checkFallback));
 
 const enrolled: Codec<Reply<"enrolled">, wire.Enrolled> = codec(wire.EnrolledSchema, {
-  assignment: common.assignment,
+  assignment: part.assignment,
   fallback,
 });
 
@@ -150,7 +150,7 @@ const served = {
   fallback,
   wantsRun: field.flag,
   push: field.count,
-  signing: common.signing,
+  signing: part.signing,
   hasStandby: field.trueOrAbsent,
 };
 
@@ -176,23 +176,23 @@ const noted: Codec<Reply<"noted">, wire.Noted> = codec(wire.NotedSchema, { last:
 
 /** `isPushed` travels beside the oneof, so `agentReply` fills it in. */
 const placed: Codec<Reply<"placed">, Sealed> = {
-  pack: ({ assignment }) => common.assignment.pack(assignment),
-  unpack: (packed, context) => ({ assignment: common.assignment.unpack(packed, context), isPushed: false }),
+  pack: ({ assignment }) => part.assignment.pack(assignment),
+  unpack: (packed, context) => ({ assignment: part.assignment.unpack(packed, context), isPushed: false }),
 };
 
 const dryRunCatalog: Codec<Reply<"dry-run">, wire.DryRunCatalog> = codec(wire.DryRunCatalogSchema, {
-  hostname: common.hostname,
+  hostname: part.hostname,
   version: field.uint64,
   isLive: field.flag,
   catalog: field.nullable(field.anyBytes),
-  signing: common.signing,
+  signing: part.signing,
 });
 
 const upgradeOffer: Codec<Reply<"upgrade">, wire.UpgradeOffer> = codec(wire.UpgradeOfferSchema, {
   version: field.text(versionBytesMax),
   digest: field.hex(digestBytes),
   size: field.between(0, upgradeLimits.programBytes),
-  signing: common.signing,
+  signing: part.signing,
 });
 
 const endpoint: Codec<Endpoint, wire.DoorAt> = codec(wire.DoorAtSchema, {
@@ -202,7 +202,7 @@ const endpoint: Codec<Endpoint, wire.DoorAt> = codec(wire.DoorAtSchema, {
 
 const wait: Codec<Reply<"wait">, wire.Wait> = codec(wire.WaitSchema, {
   retryMs: waitMs,
-  refusal: common.refusal,
+  refusal: part.refusal,
   ownerAt: field.optional(endpoint),
 });
 
@@ -214,12 +214,12 @@ const replies: Codec<AgentReply, wire.AgentReply["says"]> = union(
     policy,
     noted,
     placed,
-    "file-part": named("filePart", common.filePart),
+    "file-part": named("filePart", part.filePart),
     "dry-run": named("dryRun", dryRunCatalog),
     upgrade: upgradeOffer,
-    show: common.empty,
+    show: part.empty,
     wait,
-    refused: only("refusal", common.refusal),
+    refused: only("refusal", part.refusal),
   },
   ["push"],
 );

@@ -4,7 +4,7 @@ import { enrollmentTokenLimits, type IssuedEnrollmentToken } from "../../protoco
 import { codec, named, type Codec } from "../codec.ts";
 import { count, flag, hex, list, nullable, text, trueOrAbsent, uint32 } from "../fields.ts";
 import * as wire from "../gen/spanner_pb.ts";
-import { enrollmentToken, envoyId, hostname, placement } from "./common.ts";
+import { enrollmentToken, envoyId, hostname, placement } from "./parts.ts";
 import { idPrefix, type Reply, type Request } from "./peer-parts.ts";
 
 export const enroll: Codec<Request<"enroll">, wire.EnrolFor> = codec(wire.EnrolForSchema, {

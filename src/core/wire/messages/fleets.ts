@@ -16,7 +16,7 @@ import {
 import { codec, inline, named, type Body, type Codec, type MessageCodec } from "../codec.ts";
 import { count, list, nullable, oneOf, uint32 } from "../fields.ts";
 import * as wire from "../gen/spanner_pb.ts";
-import { boltId, envoyId, hostname } from "./common.ts";
+import { boltId, envoyId, hostname } from "./parts.ts";
 import { beacon, fleetRows, type Reply, type Request } from "./peer-parts.ts";
 
 /** No more rows fit a message of 64 KiB. */

@@ -11,7 +11,7 @@ import {
 import { codec, named, type Codec, type MessageCodec } from "../codec.ts";
 import { checked, clamped, flag, hex, list, nullable, oneOf, same, text, uint32, uint64 } from "../fields.ts";
 import * as wire from "../gen/spanner_pb.ts";
-import { boltId } from "./common.ts";
+import { boltId } from "./parts.ts";
 import type { Reply, Request } from "./peer-parts.ts";
 
 /** A role of a later release is read as the weakest one, which allows no order. */

@@ -7,7 +7,7 @@ import { codec, inline, type Codec, type MessageCodec } from "../codec.ts";
 import { anyBytes, checked, list, nullable, text, uint32 } from "../fields.ts";
 import * as wire from "../gen/spanner_pb.ts";
 import { checkJoin } from "../join.ts";
-import { boltId, row, rowId } from "./common.ts";
+import { boltId, row, rowId } from "./parts.ts";
 import type { Reply, Request } from "./peer-parts.ts";
 
 const addressList = list(text(rowLimits.addressBytes), rowLimits.addresses);

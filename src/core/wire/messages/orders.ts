@@ -9,9 +9,9 @@ import { pushLimits, type PushedEnvoy, type PushReport, type PushSelection } fro
 import type { UpgradeOrder, UpgradeReport } from "../../protocol/upgrades.ts";
 import { codec, group, inline, named, type Codec } from "../codec.ts";
 import { anyBytes, between, checked, flag, list, nullable, oneOf, optional, text, uint32 } from "../fields.ts";
-import { UpgradeState } from "../gen/common_pb.ts";
+import { UpgradeState } from "../gen/parts_pb.ts";
 import * as wire from "../gen/spanner_pb.ts";
-import { boltId, envoyId, hostname, signing, upgradeReason } from "./common.ts";
+import { boltId, envoyId, hostname, signing, upgradeReason } from "./parts.ts";
 import type { Reply, Request } from "./peer-parts.ts";
 
 const moveOrder = oneOf(wire.MoveOrder);

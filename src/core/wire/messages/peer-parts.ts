@@ -8,7 +8,7 @@ import type { Body, Codec } from "../codec.ts";
 import { checkBeacon } from "../datagram.ts";
 import * as field from "../fields.ts";
 import * as wire from "../gen/spanner_pb.ts";
-import { packSealed, rowId } from "./common.ts";
+import { packSealed, rowId } from "./parts.ts";
 
 /** The fields of one type of request. Its `actor` travels beside them (peer.ts). */
 export type Request<Type> = Omit<Body<PeerRequest, Type>, "actor">;

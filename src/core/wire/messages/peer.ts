@@ -8,7 +8,7 @@ import { named, only, union, type Body, type Codec } from "../codec.ts";
 import { flag, uint32 } from "../fields.ts";
 import type { Frame } from "../frame.ts";
 import * as wire from "../gen/spanner_pb.ts";
-import * as common from "./common.ts";
+import * as part from "./parts.ts";
 import * as enrollment from "./enrollment.ts";
 import * as fleets from "./fleets.ts";
 import * as journal from "./journal.ts";
@@ -24,8 +24,8 @@ const requests: Codec<PeerRequest, wire.Request["request"]> = union("a request",
   reconcile: roster.reconcile,
   fetch: roster.fetch,
   offer: roster.offer,
-  "newest-beacon": named("beaconOf", only("author", common.boltId)),
-  heads: named("headsOf", only("author", common.boltId)),
+  "newest-beacon": named("beaconOf", only("author", part.boltId)),
+  heads: named("headsOf", only("author", part.boltId)),
   "present-ancestry": named("present", roster.present),
 
   redeem: membership.redeem,
@@ -34,7 +34,7 @@ const requests: Codec<PeerRequest, wire.Request["request"]> = union("a request",
   return: only("dryRun", flag),
 
   enroll: named("enrol", enrollment.enroll),
-  expected: common.empty,
+  expected: part.empty,
   unconfirmed: only("envoy", envoyName),
   "admit-envoy": named("admitEnvoy", enrollment.admitEnvoy),
   "token-envoys": named("tokenEnvoys", enrollment.tokenEnvoys),
@@ -65,13 +65,13 @@ const requests: Codec<PeerRequest, wire.Request["request"]> = union("a request",
   "old-agents": named("oldAgents", only("from", uint32)),
   runs: only("query", queries.runQuery),
 
-  "peer-view": named("sight", common.empty),
+  "peer-view": named("sight", part.empty),
   "policy-page": named("policyPage", status.policyPage),
-  "file-part": named("filePart", common.filePartRequest),
+  "file-part": named("filePart", part.filePartRequest),
 
   journal: journal.query,
   "journal-head": named("journalHead", only("head", journal.head)),
-  testimonies: common.empty,
+  testimonies: part.empty,
 });
 
 export const request: Codec<PeerRequest, wire.Request> = {
@@ -87,8 +87,8 @@ export const request: Codec<PeerRequest, wire.Request> = {
 };
 
 export const replies: Codec<PeerReply, wire.Reply["reply"]> = union("a reply", {
-  accepted: named("took", common.empty),
-  refused: common.explainedRefusal,
+  accepted: named("took", part.empty),
+  refused: part.explainedRefusal,
 
   reconcile: roster.reconcileReply,
   fetch: roster.rowsReply,
@@ -96,10 +96,10 @@ export const replies: Codec<PeerReply, wire.Reply["reply"]> = union("a reply", {
   beacon: roster.beaconReply,
 
   admitted: membership.admitted,
-  removed: only("row", common.rowId),
+  removed: only("row", part.rowId),
   returned: membership.returned,
 
-  enrolled: only("assignment", common.assignment),
+  enrolled: only("assignment", part.assignment),
   "enrollment-tokens": named("vouchers", enrollment.tokensReply),
   "enrollment-token-uses": named("voucherUses", enrollment.tokenUsesReply),
 
@@ -111,7 +111,7 @@ export const replies: Codec<PeerReply, wire.Reply["reply"]> = union("a reply", {
 
   moves: only("report", orders.moveReport),
   pushed: only("report", orders.pushReport),
-  "dry-run": named("dryRun", only("report", common.dryRunReport)),
+  "dry-run": named("dryRun", only("report", part.dryRunReport)),
   upgrades: orders.upgradeReply,
 
   fleet: fleets.fleetReply,
@@ -124,7 +124,7 @@ export const replies: Codec<PeerReply, wire.Reply["reply"]> = union("a reply", {
 
   "peer-view": named("sight", only("view", status.peerView)),
   "policy-page": named("policyPage", status.policyPageReply),
-  "file-part": named("filePart", common.filePart),
+  "file-part": named("filePart", part.filePart),
 
   journal: journal.page,
   testimonies: journal.testimonies,
@@ -133,7 +133,7 @@ export const replies: Codec<PeerReply, wire.Reply["reply"]> = union("a reply", {
 const notifications: Codec<Exclude<PeerNotification, { type: "profile" }>, wire.Say["say"]> = union("a notification", {
   beacon: only("beacon", beacon),
   newest: only("beacon", beacon),
-  row: only("row", common.row),
+  row: only("row", part.row),
   hearing: only("multicast", flag),
 });
 

@@ -8,7 +8,7 @@ import { expectedMax, locationsMax, takenMax, type EnvoyLocation, type PolicyRef
 import { codec, group, named, type Codec } from "../codec.ts";
 import { clamped, count, flag, list, nullable, oneOf, text, uint64 } from "../fields.ts";
 import * as wire from "../gen/spanner_pb.ts";
-import { boltId, envoyId, hostname, placement, receipt, rowId } from "./common.ts";
+import { boltId, envoyId, hostname, placement, receipt, rowId } from "./parts.ts";
 import { envoyName, fleetRow, type Reply, type Request } from "./peer-parts.ts";
 
 const arrivalsMax = 400;

@@ -17,7 +17,7 @@ import type { PeerRun, RunQuery } from "../../protocol/runs.ts";
 import { codec, group, inline, named, type Codec } from "../codec.ts";
 import { absentIfEmpty, between, count, flag, list, nullable, oneOf, optional } from "../fields.ts";
 import * as wire from "../gen/spanner_pb.ts";
-import { boltId, envoyId, hostname, run } from "./common.ts";
+import { boltId, envoyId, hostname, run } from "./parts.ts";
 import { fleetVersion } from "./fleets.ts";
 import { envoyName, fleetRow, fleetRows, idPrefix, type Reply } from "./peer-parts.ts";
 

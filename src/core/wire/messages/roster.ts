@@ -7,7 +7,7 @@ import { codec, inline, named, type Codec, type MessageCodec } from "../codec.ts
 import { flag, hex, list, nullable } from "../fields.ts";
 import * as wire from "../gen/spanner_pb.ts";
 import { checkProfile } from "../rows.ts";
-import { boltId, row, rowId, sealed } from "./common.ts";
+import { boltId, row, rowId, sealed } from "./parts.ts";
 import { beacon, durationMs, type Reply, type Request } from "./peer-parts.ts";
 
 const rows = list(row);

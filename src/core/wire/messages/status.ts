@@ -4,7 +4,7 @@ import { allMarks, type BoltView, type PeerView, type ServedPolicy } from "../..
 import { codec, named, type Codec } from "../codec.ts";
 import { anyBytes, between, clamped, count, flag, hex, list, nullable, oneOf, uint32 } from "../fields.ts";
 import * as wire from "../gen/spanner_pb.ts";
-import { boltId, rowId } from "./common.ts";
+import { boltId, rowId } from "./parts.ts";
 import { durationMs, type Reply, type Request } from "./peer-parts.ts";
 
 const treeDigest = hex(32);

@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { Malformed } from "../../../../src/core/kernel/bytes.ts";
 import { codec, decode, group, named, only, union, type Codec } from "../../../../src/core/wire/codec.ts";
 import { anyBytes, between, flag, oneOf, optional, uint32, uint64 } from "../../../../src/core/wire/fields.ts";
-import { file_common } from "../../../../src/core/wire/gen/common_pb.ts";
+import { file_parts } from "../../../../src/core/wire/gen/parts_pb.ts";
 import * as wire from "../../../../src/core/wire/gen/spanner_pb.ts";
 import { toySignatures } from "../../../support/toy-signatures.ts";
 
@@ -57,7 +57,7 @@ test("the words of an enum travel as their numbers, and an unknown number is mal
 });
 
 test("the enums keep the numbers that released builds send", () => {
-  const byNumber = [...file_common.enums, ...wire.file_spanner.enums].map(({ name, values, value }) => [
+  const byNumber = [...file_parts.enums, ...wire.file_spanner.enums].map(({ name, values, value }) => [
     name,
     values.map((_, number) => value[number]?.localName.toLowerCase()).join(" "),
   ]);

@@ -20,7 +20,7 @@ import type { FilePart, FilePartRequest } from "../../protocol/files.ts";
 import { rowLimits, type SignedRow } from "../../roster/row.ts";
 import { codec, group, only, type Codec, type MessageCodec } from "../codec.ts";
 import * as field from "../fields.ts";
-import * as wire from "../gen/common_pb.ts";
+import * as wire from "../gen/parts_pb.ts";
 import { checkRow, type SignedBytes } from "../rows.ts";
 import type { Verifier } from "../signatures.ts";
 import { checkAssignment, checkEnrollmentToken, checkReceipt } from "../statements.ts";
