@@ -1,21 +1,17 @@
-/** The thing on a machine that a resource is about. Resources with different ids may be about the same one. */
+/**
+ * The subject of a resource is the thing on a machine that it manages. Resources with different ids may have the same
+ * subject, as a file and a line of it do.
+ */
 import { isAbsent } from "./merge.ts";
-import { resourceId, type CronResource, type Resource } from "./resource.ts";
+import { resourceId, fieldOf, kindOf, type Resource } from "./resource.ts";
 
-export const cronFolder = "/etc/cron.d";
-
-/** The file of a job. Cron ignores file names with dots, so none has one. */
-export function cronPath({ name }: Pick<CronResource, "name">): string {
-  return `${cronFolder}/vigo-${name}`;
-}
-
-/** The path that a resource keeps, without the empty parts and dots that values of variables may bring. */
+/** The path that a resource manages, without the empty parts and dots that variables may bring; null if it has none. */
 export function pathOf(resource: Resource): string | null {
-  if (resource.kind === "cron") return cronPath(resource);
-  return "path" in resource ? resource.path.replace(/\/\.?(?=\/|$)/gu, "") : null;
+  if ("path" in resource) return resource.path.replace(/\/\.?(?=\/|$)/gu, "");
+  return kindOf(resource).file?.(resource) ?? null;
 }
 
-/** Equal for resources about one thing, as far as that can be known without the machine. */
+/** A key that is equal for resources with one subject, as far as that can be known without the machine. */
 export function subjectKey(resource: Resource): string {
   if (resource.kind === "service") return resourceId(resource).replace(/\.service$/u, "");
   return pathOf(resource) ?? resourceId(resource);
@@ -24,14 +20,17 @@ export function subjectKey(resource: Resource): string {
 /** The users and groups that a resource needs, as their ids. */
 export function accountsOf(resource: Resource): readonly string[] {
   if (isAbsent(resource)) return [];
-  if (resource.kind === "cron") return [`user ${resource.user}`];
-  const ids = (kind: string, ...names: readonly (string | null | undefined)[]): string[] =>
-    names.flatMap((name) => (typeof name === "string" ? [`${kind} ${name}`] : []));
-  if (resource.kind === "user") return ids("group", resource.group, ...(resource.groups ?? []));
-  return "owner" in resource ? [...ids("user", resource.owner), ...ids("group", resource.group)] : [];
+  const ids: string[] = [];
+  for (const { name, account } of kindOf(resource).fields.values()) {
+    if (account === undefined) continue;
+    const value = fieldOf(resource, name);
+    for (const one of Array.isArray(value) ? value : [value])
+      if (typeof one === "string") ids.push(`${account} ${one}`);
+  }
+  return ids;
 }
 
-/** The subjects that have to exist for a resource to hold: the folders above it, and its accounts. */
+/** The subjects that a resource needs: the folders above it, and its accounts. */
 export function neededBy(resource: Resource): readonly string[] {
   return isAbsent(resource) ? [] : [...foldersAbove(pathOf(resource) ?? ""), ...accountsOf(resource)];
 }

@@ -1,6 +1,7 @@
 /**
- * Agents that were placed by a bolt which is out of the spanner. A removed key may be stolen and can sign any
- * placement, so that counts only for a machine that was known before (KE-4 to KE-6). One that left is believed (KE-16).
+ * Agents that were placed by a bolt which is out of the spanner. The key of a removed bolt may be stolen and can sign
+ * any placement, so its assignment counts only for a machine that was known before (KE-4 to KE-6). Any other machine is
+ * "unconfirmed" and waits for an operator. A bolt that has left of its own accord is believed (KE-16).
  *
  *   asks --on record here, or in a fleet--> taken over         --its hostname has another key--> refused
  *        --else--> unconfirmed, in memory --an operator admits it--> on record --asks again--> taken over
@@ -9,7 +10,7 @@ import { envoyUnconfirmed, type AgentReply, type CheckIn } from "../../../fleet-
 import type { FleetKey } from "../../../fleet-model/fleet-row.ts";
 import { comparePlacements } from "../../../fleet-model/placement.ts";
 import { isKeyBeginning, placementOf, type EnvoyState } from "../../../fleet-model/record.ts";
-import type { EnvoyId } from "../../../kernel/id.ts";
+import type { BoltId, EnvoyId } from "../../../kernel/id.ts";
 import type { Refusal } from "../../../kernel/refusal.ts";
 import { after, micros, ofMs, toMs } from "../../../kernel/time.ts";
 import type { AdmitEnvoy } from "../../../protocol/enrollment-tokens.ts";
@@ -25,37 +26,80 @@ import { isFull, mustWait, writeRecord } from "../records/record-writer.ts";
 import * as refusals from "../refusals.ts";
 import type { EnvoysContext, EnvoysRoom, OperatorCaller } from "../state.ts";
 
-/** Of more, the one that asked longest ago is forgotten. */
+/** When more agents wait, the one that asked longest ago is forgotten. */
 const unconfirmedMax = 1_000;
 /** An agent asks the bolts of its fallback list in turn, one in each interval. */
 const keptIntervals = 32;
 const keptAtLeast = ofMs(3_600_000);
 
-/** The reply to an agent whose assignment is not enough to write a record; null when it is. */
-export function holdBack(room: EnvoysRoom, envoy: EnvoyId, request: CheckIn, ctx: EnvoysContext): AgentReply | null {
-  const { world } = ctx;
-  const { hostname, held, assignment } = request;
+/** The envoy is not taken on record. `conflict` is set when another key has its hostname. */
+export interface Unconfirmed {
+  readonly type: "unconfirmed";
+  readonly issuer: BoltId;
+  readonly conflict: Refusal | null;
+}
+
+/**
+ * Judges the assignment that an agent shows, before a record is written for it. Returns null when there is no doubt:
+ * the bolt that issued it is still in the spanner, or the machine is known without it.
+ */
+export function judgeAssignment(
+  room: EnvoysRoom,
+  { envoy, hostname, assignment }: FleetKey & Pick<CheckIn, "assignment">,
+  world: World,
+): Unconfirmed | { readonly type: "former-bolt"; readonly issuer: BoltId } | null {
   const key = { envoy, hostname };
   const issuer = assignment?.message.issuer;
   if (issuer === undefined || !hasDeparted(world.roster.view(), issuer)) return null;
   if (room.ledger.holderOf(hostname) === envoy) return null;
   const conflict = conflictOf(room, key, world);
   if (conflict === null && isKnown(room, key, world)) return null;
+  const hasLeft = world.roster.view().byId.get(issuer)?.standing.status === "left";
+  return conflict === null && hasLeft ? { type: "former-bolt", issuer } : { type: "unconfirmed", issuer, conflict };
+}
+
+/** Notifies the operator of an envoy that is believed on the word of a bolt that has left. */
+export function believeFormerBolt(
+  room: EnvoysRoom,
+  envoy: EnvoyId,
+  { hostname }: CheckIn,
+  issuer: BoltId,
+  ctx: EnvoysContext,
+): void {
+  const by = nameOf(ctx.world, issuer);
+  ctx.note({ what: "envoy-of-former-bolt", about: issuer, detail: `${hostname} (${envoy}), on the word of ${by}` });
+  room.unconfirmed.delete(envoy);
+}
+
+/** Puts an agent at the end of those that wait for an operator, who is notified when it is new there. */
+export function keepUnconfirmed(
+  room: EnvoysRoom,
+  envoy: EnvoyId,
+  { hostname, held }: CheckIn,
+  issuer: BoltId,
+  ctx: EnvoysContext,
+): void {
+  const { world } = ctx;
   const by = nameOf(world, issuer);
-  if (conflict === null && world.roster.view().byId.get(issuer)?.standing.status === "left") {
-    ctx.note({ what: "envoy-of-former-bolt", about: issuer, detail: `${hostname} (${envoy}), on the word of ${by}` });
-    room.unconfirmed.delete(envoy);
-    return null;
-  }
-  if (!room.unconfirmed.delete(envoy) && room.unconfirmed.size < unconfirmedMax)
+  const wasWaiting = room.unconfirmed.delete(envoy);
+  if (!wasWaiting && room.unconfirmed.size < unconfirmedMax)
     ctx.note({ what: "envoy-unconfirmed", about: issuer, detail: `${hostname} (${envoy}) says that ${by} placed it` });
   const until = after(world.now, micros(Math.max(keptAtLeast, keptIntervals * world.config.checkinUs)));
-  room.unconfirmed.set(envoy, { ...key, placement: held, until });
+  room.unconfirmed.set(envoy, { envoy, hostname, placement: held, until });
   for (const [oldest, waiting] of room.unconfirmed) {
     if (room.unconfirmed.size <= unconfirmedMax && waiting.until > world.now) break;
     room.unconfirmed.delete(oldest);
   }
+}
+
+export function heldBackReply(
+  envoy: EnvoyId,
+  { hostname }: CheckIn,
+  { issuer, conflict }: Unconfirmed,
+  world: World,
+): AgentReply {
   if (conflict !== null) return { type: "refused", refusal: conflict };
+  const by = nameOf(world, issuer);
   const message = `${by} was removed, and this machine is not in its last known fleet; an operator decides.`;
   const refusal = { code: envoyUnconfirmed, message, value: hostname, next: `vigocli envoys admit ${envoy}` };
   return { type: "wait", retryMs: Math.round(toMs(world.config.checkinUs)), refusal };
@@ -66,7 +110,7 @@ function conflictOf({ ledger, writing }: EnvoysRoom, key: FleetKey, world: World
   return holder === key.envoy ? takenElsewhere(key, world) : refusals.identityConflict(key.hostname);
 }
 
-/** Whether the newest of all that is known here has this key under this hostname. */
+/** Whether the record here, or else the newest row in the fleets of other bolts, has this key under this hostname. */
 function isKnown(room: EnvoysRoom, key: FleetKey, world: World): boolean {
   const record = room.ledger.get(key.envoy)?.record;
   if (record?.hostname === key.hostname && record.state.type !== "removed") return true;
@@ -78,7 +122,7 @@ function isKnown(room: EnvoysRoom, key: FleetKey, world: World): boolean {
   return record === undefined || comparePlacements(newest.placement, placementOf(record)) > 0;
 }
 
-/** At most so many of those that wait here, with the placement that they hold. `text`: only those that it names. */
+/** Up to `most` agents that wait here, with their placements. `text` selects them by hostname or key. */
 export function unconfirmedHere(room: EnvoysRoom, most: number, world: World, text?: string): EnvoyLocation[] {
   const found: EnvoyLocation[] = [];
   for (const { until, ...one } of room.unconfirmed.values()) {
@@ -94,7 +138,7 @@ function isNamed({ envoy, hostname }: FleetKey, text: string): boolean {
   return `${hostname}.`.startsWith(`${text}.`) || text === envoy || (isKeyBeginning(text) && envoy.startsWith(text));
 }
 
-/** `envoys admit`: all bolts tell who waits there by that name. */
+/** `envoys admit`: first asks all bolts which agents of that name wait there. */
 export function admitEnvoy(room: EnvoysRoom, call: CallId, request: AdmitEnvoy, ctx: EnvoysContext): void {
   const own = unconfirmedReply(room, request.envoy, ctx.world);
   ctx.gather(call, { kind: "records", request: { type: "unconfirmed", envoy: request.envoy }, own }, request);
@@ -104,7 +148,7 @@ export function unconfirmedReply(room: EnvoysRoom, text: string, world: World): 
   return { type: "located", found: unconfirmedHere(room, locationsMax, world, text) };
 }
 
-/** Has each bolt that the one agent of that name has asked put it on record. */
+/** If exactly one agent has that name, asks each bolt at which it waits to put it on record. */
 export function onUnconfirmedFound(
   room: EnvoysRoom,
   call: CallId,
@@ -154,7 +198,7 @@ export function replyAdmitted({ type, call }: OperatorCaller, refusal: Refusal |
   else ctx.addReply(call, reply);
 }
 
-/** One bolt that has it on record is enough. */
+/** The admission has succeeded if any bolt has put the envoy on record. */
 export function whyNoneAdmitted(replies: readonly MemberReply[], world: World): Refusal | null {
   if (replies.some(({ reply }) => reply?.type === "accepted")) return null;
   const [refusal] = replies.flatMap(({ reply }) => (reply?.type === "refused" ? [reply.refusal] : []));
