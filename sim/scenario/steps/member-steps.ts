@@ -1,5 +1,6 @@
 /** The steps that start servers, and change who is in the spanner. */
 import { z } from "zod";
+import type { ErrorCode } from "../../../src/core/kernel/errors/catalog.ts";
 import { toHex } from "../../../src/core/kernel/hex.ts";
 import { ofMs } from "../../../src/core/kernel/time.ts";
 import { name, names, span } from "../fields.ts";
@@ -12,7 +13,7 @@ const admitRetries = 12;
 const admitRetryUs = ofMs(5_000);
 const admitTtlUs = ofMs(86_400_000);
 /** Answers to a join after which asking again may help. */
-const retryable: ReadonlySet<string> = new Set([
+const retryable: ReadonlySet<string> = new Set<ErrorCode | "no process">([
   "TOKEN_UNVERIFIABLE",
   "TOKEN_UNCERTAIN",
   "UNREACHABLE",

@@ -10,7 +10,7 @@ import type { SignedAssignment, SignedEnrollmentToken, SignedReceipt } from "../
 import { upgradeLimits } from "../../fleet-model/upgrade.ts";
 import { Malformed, readOrThrow } from "../../kernel/bytes.ts";
 import { boltIdOf, envoyIdOf, idBytes, rowIdOf, type BoltId, type EnvoyId, type RowId } from "../../kernel/id.ts";
-import type { Refusal } from "../../kernel/refusal.ts";
+import { receivedCode, type Refusal, type RefusalCode } from "../../kernel/refusal.ts";
 import type { Verified } from "../../kernel/verified.ts";
 import { hostnameLimit, isHostname, type Hostname } from "../../pattern/hostname.ts";
 import { decodeSigning, encodeSigning } from "../../policy/codec.ts";
@@ -103,12 +103,19 @@ export const run: Codec<Run, { run: Uint8Array; more: Uint8Array }> = {
 };
 
 const codeForm = /^[A-Z][A-Z0-9_]{1,63}$/;
+const refusalCode: Codec<RefusalCode, string> = {
+  pack: field.same,
+  unpack: (packed) => {
+    if (!codeForm.test(packed)) throw new Malformed("a refusal without a code");
+    return receivedCode(packed);
+  },
+};
 const refusalText = field.text(2_048);
 
 const refusalFields: MessageCodec<Omit<Refusal, "details">, wire.Refusal> = codec(
   wire.RefusalSchema,
   {
-    code: field.checked(field.anyText, (code) => codeForm.test(code), "a refusal without a code"),
+    code: refusalCode,
     message: refusalText,
     value: field.optional(refusalText),
     next: field.optional(refusalText),
