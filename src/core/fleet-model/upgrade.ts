@@ -5,9 +5,7 @@ import type { Signing } from "../policy/signing.ts";
 /** The job of a push that orders an upgrade; dry runs have lower numbers. */
 export const upgradeJob = 2_147_483_648;
 
-/** The index of a state is its number on the wire. */
-export const upgradeStates = ["started", "upgraded", "failed", "skipped"] as const;
-export type UpgradeState = (typeof upgradeStates)[number];
+export type UpgradeState = "started" | "upgraded" | "failed" | "skipped";
 
 /** An archive of the agent, as /bootstrap serves it. */
 export interface AgentProgram {
