@@ -1,138 +1,27 @@
 /**
- * Requests and answers of operators in the words of scenarios, reports and traces, which stay when types are renamed.
- * The length of an answer's word goes into the fingerprint of a run.
+ * The words by which scenarios, reports and traces name the requests of operators and their answers. A word is the name
+ * of the type, unless that was renamed: the length of an answer's word goes into the fingerprint of a run.
  */
 import type { AdminAnswer, AdminRequest } from "../../src/core/protocol/admin.ts";
 import type { Order } from "../../src/core/protocol/journal.ts";
 
-export const answerWords: Readonly<Record<AdminAnswer["type"], string>> = {
-  identity: "identity",
-  "peer-checked": "peer-checked",
-  "peer-reseeding": "peer-reseeding",
-  "journal-entries": "journal-entries",
-  "journal-verified": "journal-verified",
-  "journal-recorded": "journal-recorded",
-  founded: "founded",
-  status: "status",
-  "all-views": "all-views",
-  verify: "verify",
-  bolt: "bolt",
-  invited: "invited",
-  invites: "invites",
-  revoked: "revoked",
-  joined: "joined",
-  left: "left",
-  consent: "consent",
-  removed: "removed",
-  recovery: "recovery",
-  "recovery-replaced": "recovery-replaced",
-  "removal-draft": "removal-draft",
-  "envoy-admitted": "envoy-admitted",
-  "token-envoys": "token-envoys",
-  repointed: "repointed",
-  route: "route",
-  pinned: "pinned",
-  promoted: "promoted",
-  fenced: "fenced",
-  returned: "returned",
-  pins: "pins",
-  reconfigured: "reconfigured",
-  evidence: "evidence",
-  published: "published",
-  "policy-export": "policy-export",
-  pulled: "pulled",
-  authors: "authors",
-  "policy-history": "policy-history",
-  "policy-changes": "policy-changes",
-  "policy-status": "policy-status",
-  licence: "licence",
-  pushed: "pushed",
-  upgrades: "upgrades",
-  drain: "drain",
-  rebalance: "rebalance",
-  where: "where",
+const formerNames: { readonly [Type in AdminRequest["type"] | AdminAnswer["type"]]?: string } = {
+  "token-create": "voucher",
   "token-created": "voucher",
   "token-list": "vouchers",
-  expected: "expected",
-  "token-revoked": "voucher-revoked",
-  reassigned: "reassigned",
-  "taken-out": "taken-out",
-  envoys: "envoys",
-  "envoy-counts": "envoy-counts",
-  runs: "runs",
-  "run-failures": "run-failures",
-  run: "run",
-  envoy: "envoy",
-  refused: "refused",
-};
-
-export const orderWords: Readonly<Record<AdminRequest["type"], string>> = {
-  identity: "identity",
-  "peer-check": "peer-check",
-  "peer-reseed": "peer-reseed",
-  "journal-list": "journal-list",
-  "journal-verify": "journal-verify",
-  "journal-record": "journal-record",
-  init: "init",
-  status: "status",
-  "all-views": "all-views",
-  verify: "verify",
-  "bolt-show": "bolt-show",
-  invite: "invite",
-  "invite-list": "invite-list",
-  "invite-show": "invite-show",
-  "invite-revoke": "invite-revoke",
-  join: "join",
-  leave: "leave",
-  consent: "consent",
-  remove: "remove",
-  "recovery-show": "recovery-show",
-  "recovery-replace": "recovery-replace",
-  "remove-signed": "remove-signed",
-  "envoy-admit": "envoy-admit",
-  "token-envoys": "token-envoys",
-  repoint: "repoint",
-  "route-explain": "route-explain",
-  pin: "pin",
-  pins: "pins",
-  promote: "promote",
-  takeover: "takeover",
-  return: "return",
-  reconfigure: "reconfigure",
-  "config-publish": "config-publish",
-  "config-rollback": "config-rollback",
-  "config-history": "config-history",
-  "config-export": "config-export",
-  "config-pull": "config-pull",
-  authors: "authors",
-  "authors-reset": "authors-reset",
-  "config-diff": "config-diff",
-  "config-status": "config-status",
-  licence: "licence",
-  evidence: "evidence",
-  "token-create": "voucher",
-  "token-list": "vouchers",
-  expected: "expected",
   "token-revoke": "voucher-revoke",
-  push: "push",
-  upgrades: "upgrades",
-  drain: "drain",
-  rebalance: "rebalance",
-  where: "where",
-  reassign: "reassign",
-  "take-out": "take-out",
-  envoys: "envoys",
-  "envoy-counts": "envoy-counts",
-  "envoy-show": "envoy-show",
-  runs: "runs",
-  "run-failures": "run-failures",
-  "run-show": "run-show",
+  "token-revoked": "voucher-revoked",
 };
 
-/** What the journal says of a simulated operator's request; nothing of a question or a dry run. */
+/** The word for a type of request or of answer. */
+export function wordOf(type: AdminRequest["type"] | AdminAnswer["type"]): string {
+  return formerNames[type] ?? type;
+}
+
+/** The journal's entry for the request of a simulated operator; undefined for a question or a dry run. */
 export function simulatedOrder(request: AdminRequest): Order | undefined {
   const inner = "request" in request ? request.request : request;
   if (!("dryRun" in inner) || inner.dryRun) return undefined;
   const actor = { name: "operator", role: "owner", address: "local", credential: "socket" } as const;
-  return { verb: orderWords[request.type], actor, input: [] };
+  return { verb: wordOf(request.type), actor, input: [] };
 }
