@@ -8,7 +8,6 @@ import type { Complaint, Path, Problem } from "../../src/adapters/yaml/problem.t
 import { readYaml } from "../../src/adapters/yaml/read-yaml.ts";
 import { complaintLimit } from "../../src/adapters/yaml/yaml-source.ts";
 import { boltsMax } from "../world/link-conditions.ts";
-import { answerWords } from "../world/order-words.ts";
 import { checkServers, checkSums, checkTimes } from "./bounds.ts";
 import { stateOf } from "./expectations.ts";
 import type { Expectation, State } from "./expectation-forms.ts";
@@ -152,8 +151,39 @@ interface Choice {
   readonly known: readonly string[];
 }
 
-/** The empty word stands for no answer yet. */
-const answers = [...Object.values(answerWords), "", "no process", "partial", "equal", "alone", "differ"];
+/** The answers that a step can get, other than the code of a refusal. The empty word stands for no answer yet. */
+const answers = [
+  "founded",
+  "invited",
+  "revoked",
+  "joined",
+  "left",
+  "consent",
+  "removed",
+  "reconfigured",
+  "repointed",
+  "verify",
+  "peer-reseeding",
+  "voucher",
+  "envoy-admitted",
+  "taken-out",
+  "reassigned",
+  "pinned",
+  "fenced",
+  "promoted",
+  "returned",
+  "rebalance",
+  "drain",
+  "pushed",
+  "published",
+  "envoys",
+  "no process",
+  "partial",
+  "equal",
+  "alone",
+  "differ",
+  "",
+];
 
 function choiceIn(state: State, bolts: readonly string[], policies: readonly string[]): Choice | null {
   const bolt = { kind: "bolt", known: [...bolts, "nobody"] };

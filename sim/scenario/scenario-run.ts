@@ -15,7 +15,7 @@ import type { StoredCopies } from "../../src/adapters/store/stored-copies.ts";
 import type { DiskImage } from "../world/disk.ts";
 import type { AgentDisk, SimEnvoy } from "../world/envoy.ts";
 import type { SimProcess } from "../world/process.ts";
-import { answerWords, orderWords } from "../world/order-words.ts";
+import { wordOf } from "../world/order-words.ts";
 import type { SimWorld } from "../world/world.ts";
 import { EventLog, type LogEntry } from "./event-log.ts";
 import type { Scenario } from "./grammar.ts";
@@ -108,7 +108,7 @@ export class ScenarioRun {
    * Sends an operator's request. `onAnswer` is called once, also when no process runs, but never when the process dies.
    */
   ask(process: SimProcess, request: AdminRequest, onAnswer: (answer: OperatorAnswer) => void): void {
-    const order = orderWords[request.type];
+    const order = wordOf(request.type);
     if (!process.isUp()) {
       this.#refused(process.name, order, "no process");
       return onAnswer({ type: "no process" });
@@ -213,7 +213,7 @@ export class ScenarioRun {
 export function codeOf(answer: OperatorAnswer): string {
   if (answer.type === "refused") return answer.refusal.code;
   if (differs(answer)) return "ROSTERS_DIFFER";
-  return answer.type === "no process" ? "no process" : answerWords[answer.type];
+  return answer.type === "no process" ? "no process" : wordOf(answer.type);
 }
 
 /** vigocli ends with an error then (CL-9). */

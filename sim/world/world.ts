@@ -25,7 +25,7 @@ import { Catalogs } from "./machine.ts";
 import { answerJoin } from "./join-port.ts";
 import { events, marks, nobody } from "./kinds.ts";
 import { Multicast } from "./multicast.ts";
-import { answerWords, simulatedOrder } from "./order-words.ts";
+import { simulatedOrder, wordOf } from "./order-words.ts";
 import { SimProcess } from "./process.ts";
 import { Streams, type Directory } from "./streams.ts";
 import type { EnvoyContext, JoinCall, ProcessContext, Watch } from "./context.ts";
@@ -181,7 +181,7 @@ export class SimWorld {
   ask(process: SimProcess, request: AdminRequest, answer: (answer: AdminAnswer) => void): void {
     process.run((driver) => {
       const answered = (given: AdminAnswer): void => {
-        this.loop.mark(marks.answered, process.index, nobody, answerWords[given.type].length);
+        this.loop.mark(marks.answered, process.index, nobody, wordOf(given.type).length);
         answer(given);
       };
       driver.onAdmin("operator", request, answered, simulatedOrder(request));

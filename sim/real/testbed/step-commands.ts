@@ -2,7 +2,7 @@
 import { assertNever } from "../../../src/core/kernel/assert.ts";
 import type { AdminAnswer, AdminRequest } from "../../../src/core/protocol/admin.ts";
 import type { Step } from "../../scenario/steps.ts";
-import { answerWords, orderWords } from "../../world/order-words.ts";
+import { wordOf } from "../../world/order-words.ts";
 import type { Order } from "./orders.ts";
 
 type Others = "start" | "grow" | "admit" | "invite" | "join" | "revoke" | "leave" | "claim" | "set-sync" | "mark";
@@ -18,7 +18,7 @@ export interface CommandContext {
 }
 
 export function orderOf(request: AdminRequest["type"], success: AdminAnswer["type"], step?: string): Order {
-  return { name: orderWords[request], success: answerWords[success], step };
+  return { name: wordOf(request), success: wordOf(success), step };
 }
 
 export function commandOf(step: CommandStep, ctx: CommandContext): Command {
