@@ -11,7 +11,7 @@ export type ColorMode = keyof typeof colorModes;
 export type Tone = "good" | "warning" | "bad" | "quiet" | "heading";
 export type Paint = (tone: Tone, text: string) => string;
 
-/** As `never`. */
+/** Leaves every text as it is. */
 export const withoutColor: Paint = (_tone, text) => text;
 
 /** The facts that `auto` depends on. */

@@ -20,7 +20,7 @@ export interface Column<Row> {
   /** Sorts rows where the text would sort wrongly; null comes last. */
   readonly sortKey?: (row: Row) => number | null;
   readonly tone?: (row: Row) => Tone | undefined;
-  /** How release 0.1 called the column and wrote its values; `--sort-by` and `--filter` take both. */
+  /** The name and values that the column had in release 0.1; `--sort-by` and `--filter` accept these too. */
   readonly released?: { readonly name: string; readonly of: (row: Row) => string };
 }
 
@@ -45,7 +45,7 @@ export interface Listing<Row> {
 }
 
 export interface Selection {
-  /** A column; a minus in front turns the order round. */
+  /** The name of a column; a leading minus reverses the order. */
   readonly sortBy?: string | undefined;
   /** `field=value`, all of which must hold. */
   readonly filters: readonly string[];
@@ -61,7 +61,9 @@ export function select<Row>(listing: Listing<Row>, { sortBy, filters }: Selectio
     if (!column.ok) return column;
     const wanted = filter.slice(at + 1).toLowerCase();
     const { of, released } = column.value;
-    rows = rows.filter((row) => holds(of(row), wanted) || (released !== undefined && holds(released.of(row), wanted)));
+    rows = rows.filter(
+      (row) => matches(of(row), wanted) || (released !== undefined && matches(released.of(row), wanted)),
+    );
   }
   if (sortBy === undefined || listing.isSorted === true) return done({ ...listing, rows });
   const isFalling = sortBy.startsWith("-");
@@ -71,8 +73,8 @@ export function select<Row>(listing: Listing<Row>, { sortBy, filters }: Selectio
   return done({ ...listing, rows: isFalling ? sorted.reverse() : sorted });
 }
 
-/** The whole text, or one of the words it lists: `stale, link down` holds `stale`. */
-function holds(text: string, wanted: string): boolean {
+/** Whether the cell is the wanted text, or lists it: `stale, link down` matches `stale`. */
+function matches(text: string, wanted: string): boolean {
   const lower = text.toLowerCase();
   return lower === wanted || lower.split(", ").includes(wanted);
 }

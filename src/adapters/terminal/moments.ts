@@ -3,7 +3,7 @@ import { wallText } from "../../core/kernel/time.ts";
 import { ageText } from "../wording/amount-text.ts";
 import type { Column } from "./listing.ts";
 
-/** Clocks that differ by less do not put what has happened into the future. */
+/** A moment up to this far ahead is shown as past, because clocks differ. */
 const slackMs = 5_000;
 
 /** `3 min ago`, `in 5 h`. */
@@ -44,7 +44,7 @@ function momentColumn<Row>(
   };
 }
 
-/** The last word before `Ms` in the names of moments; those of spans have others, as in `ageMs` and `tookMs`. */
+/** Matches the last word before `Ms` in a field that is a point in time, but not in a duration such as `tookMs`. */
 const momentWord = /^(?:.+ed|at|since|until|expires|ends?|seen|heard|held|made|run|use|in|wall|now|clock|time)$/iu;
 /** RFC 3339 has years of four digits. */
 const latestMs = Date.UTC(10_000, 0) - 1;

@@ -27,7 +27,7 @@ export interface ListingOptions {
   readonly format: OutputFormat;
   readonly headers: boolean;
   readonly paint: Paint;
-  /** What ages are counted from; without it moments are written out. */
+  /** The time that ages are counted from; without it, tables show dates. */
   readonly nowMs?: number;
 }
 

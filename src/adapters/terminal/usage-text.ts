@@ -1,4 +1,4 @@
-/** Bad usage in the words of a refusal, like everything else that programs refuse (CN-10). */
+/** Words commander's usage errors like all other refusals (CN-10). */
 import { refusalText } from "./refusal-text.ts";
 
 /** A usage error of commander as a refusal on one line; for its `outputError`. */

@@ -1,4 +1,7 @@
-/** Attaches actions to commands: every action gets a session, and mutations get --dry-run and --yes. */
+/**
+ * What all commands share: attaching an action to a command, the options and the report of a mutation, the refusal for
+ * bolts that did not answer, and --watch.
+ */
 import type { Command } from "commander";
 import { Refused } from "../../adapters/os/refused.ts";
 import { exitCodeOf, exitCodes } from "../../adapters/terminal/exit-codes.ts";
@@ -92,7 +95,9 @@ export function withExample(command: Command, ...lines: readonly string[]): Comm
   return command.addHelpText("after", `\nExample:\n${lines.map((line) => `  ${line}`).join("\n")}`);
 }
 
-/** A line of facts that few people need: for `-o wide`, and for scripts, which count the lines of `--no-headers`. */
+/**
+ * Returns a rarely needed line only for `-o wide`, and for `--no-headers`, where scripts rely on the number of lines.
+ */
 export function wideOnly({ format, options }: Session, line: HeadingLine): readonly HeadingLine[] {
   return format === "wide" || !options.headers ? [line] : [];
 }
@@ -113,7 +118,7 @@ export interface MutationReport {
   readonly name: string;
 }
 
-/** The outcome on stdout, and its sentence on stderr. */
+/** Prints the facts of a mutation on stdout, and the sentence about it on stderr. */
 export function showOutcome(session: Session, { isDryRun, would, done, facts, json, name }: MutationReport): void {
   const more = dryRunFields(isDryRun, would);
   session.showFacts([...dryRunLine(more), ...facts], { ...json, ...more }, name);
@@ -148,7 +153,7 @@ export function dryRunNote(would: string): string {
 
 type EnvoysJson = Extract<AnswerJson, { answer: "envoys" }>;
 
-/** Bolts that did not answer; without such, those whose copy is too old. */
+/** The bolts that make an answer incomplete: those that did not answer, or else those whose cached data is too old. */
 export function missingIn({ complete, bolts }: Pick<EnvoysJson, "complete" | "bolts">): readonly string[] {
   if (complete) return [];
   const others = bolts.filter(({ source }) => source !== "live");
@@ -156,7 +161,7 @@ export function missingIn({ complete, bolts }: Pick<EnvoysJson, "complete" | "bo
   return (silent.length > 0 ? silent : others).map(({ name }) => name);
 }
 
-/** Some parts of an answer are missing: exit 3. */
+/** The refusal that ends a command with exit code 3, after it has printed an incomplete answer. */
 export function unanswered(names: readonly string[]): Refused {
   const message = `${names.length} of the bolts did not answer, so rows may be missing or out of date.`;
   return new Refused({ code: "ANSWERS_MISSING", message, value: names.join(", "), next: "vigocli doctor" });
@@ -228,8 +233,8 @@ async function frameOf(session: Session, read: () => Promise<void> | void, isFir
   } catch (caught) {
     if (!(caught instanceof Refused || caught instanceof ClientRefused)) throw caught;
     const { refusal } = caught;
-    const isAway = caught instanceof ClientRefused && refusal.code !== "PIN_MISMATCH";
-    if (text === "" && !isAway && (isFirst || !isTemporary(refusal.code))) throw caught;
+    const isServerAway = caught instanceof ClientRefused && refusal.code !== "PIN_MISMATCH";
+    if (text === "" && !isServerAway && (isFirst || !isTemporary(refusal.code))) throw caught;
     return { text, changeKey: `${changeKey}${refusal.code}`, refusal };
   }
 }

@@ -62,7 +62,7 @@ function addGlobals(known: RootCommand): void {
   }
 }
 
-/** In bash the library leans on the package bash-completion, and without `default` files could never be completed. */
+/** For bash, the library's script needs the package bash-completion, and `complete -o default` to complete files. */
 function printScript(known: RootCommand, shell: string, host: CliHost): void {
   const isBash = shell === "bash";
   const library = "/usr/share/bash-completion/bash_completion";
@@ -71,7 +71,7 @@ function printScript(known: RootCommand, shell: string, host: CliHost): void {
   if (isBash) host.out(bashEnding);
 }
 
-/** The library's script compares values with the whole of `--output=j`, and so finds none. */
+/** Appended for bash. The library's script compares values with the whole of `--output=j`, and so finds none. */
 const bashEnding = `__vigocli_values() {
     local cur words cword lead=
     _get_comp_words_by_ref -n "=:" cur words cword
@@ -116,7 +116,7 @@ function wantedAt(root: Command, words: readonly string[]): string | undefined {
 
 type Offers = readonly (readonly [name: string, meaning: string])[];
 
-/** Nothing when the server does not answer, because a key press must not print errors. */
+/** Offers nothing when the server does not answer, because a key press must not print errors. */
 async function askQuietly(
   root: Command,
   words: readonly string[],
@@ -135,7 +135,10 @@ async function bolts(ask: Ask): Promise<Offers> {
   return answerOf(await ask("status", {}), "status").status.bolts.map((bolt) => [bolt.name, statusText(bolt)]);
 }
 
-/** Of more than a page also the last one, or the shell would fill in what only the first ones have in common. */
+/**
+ * The first page of matching envoys, and the very last match. Without that one, the shell would fill in a prefix that
+ * only the first page shares.
+ */
 async function envoys(ask: Ask, beginning: string): Promise<Offers> {
   const input = { hostname: `${beginning}*`, source: "local" } as const;
   const pages = await Promise.all([ask("envoys", input), ask("envoys", { ...input, falling: "true", limit: 1 })]);

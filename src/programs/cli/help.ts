@@ -1,7 +1,7 @@
 /** How the help of vigocli is laid out, and the short ways to common commands (CL-30). */
 import { Help, type Command, type HelpConfiguration, type Option } from "commander";
 
-/** First words that stand for others. */
+/** First words that are short for other command lines. */
 export const shortcuts: ReadonlyMap<string, readonly string[]> = new Map([
   ["status", ["spanner", "status"]],
   ["version", ["--version"]],
@@ -9,14 +9,14 @@ export const shortcuts: ReadonlyMap<string, readonly string[]> = new Map([
 
 export const helpLayout: HelpConfiguration = { optionDescription, formatHelp };
 
-/** With the allowed values; empty defaults are left out. */
+/** The description of an option with its allowed values, and with its default unless that is empty. */
 function optionDescription({ description, defaultValue, argChoices }: Option): string {
   const text = argChoices === undefined ? description : `${description} (allowed: ${argChoices.join(", ")})`;
-  const isTold = typeof defaultValue === "number" || (typeof defaultValue === "string" && defaultValue !== "");
-  return isTold ? `${text} (default: ${defaultValue})` : text;
+  const hasDefault = typeof defaultValue === "number" || (typeof defaultValue === "string" && defaultValue !== "");
+  return hasDefault ? `${text} (default: ${defaultValue})` : text;
 }
 
-/** Global options are only named below a command, so that they do not bury its own. */
+/** The help of a command lists global options by name only, so that they do not bury its own. */
 function formatHelp(command: Command, help: Help): string {
   const text = Help.prototype.formatHelp.call(help, command, help);
   let root = command;
@@ -30,7 +30,7 @@ function formatHelp(command: Command, help: Help): string {
   return `${text}\n${help.boxWrap(`Global options (see vigocli --help): ${names.join(", ")}`, help.helpWidth ?? 80)}\n`;
 }
 
-/** The innermost command in these arguments, and the place of the first word that names none; -1 without one. */
+/** The innermost command in these arguments. `restAt` is the index of the first word that is no command, or -1. */
 export function commandIn(args: readonly string[], program: Command): { command: Command; restAt: number } {
   let command = program;
   for (const [at, word] of args.entries()) {
@@ -44,7 +44,7 @@ export function commandIn(args: readonly string[], program: Command): { command:
   return { command, restAt: -1 };
 }
 
-/** The arguments with a shortcut written out, and `help envoys list` as `envoys list --help`. */
+/** Expands a shortcut in the arguments, and turns `help envoys list` into `envoys list --help`. */
 export function writtenOut(args: readonly string[], program: Command): readonly string[] {
   const { command, restAt } = commandIn(args, program);
   const word = args[restAt] ?? "";

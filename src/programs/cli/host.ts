@@ -42,7 +42,7 @@ async function dial(host: string, port: number, timeoutMs: number): Promise<bool
   return socket !== null;
 }
 
-/** The first pause takes over Ctrl-C, which then ends the watching in order. */
+/** The first pause installs a handler for Ctrl-C, so that an interrupted --watch ends cleanly. */
 function pause(ms: number): Promise<boolean> {
   const { signal } = interrupted;
   if (process.listenerCount("SIGINT") === 0) process.once("SIGINT", () => interrupted.abort());
@@ -75,6 +75,6 @@ export interface CliHost {
   readonly confirm: (question: string) => Promise<boolean>;
   /** Stdin; read with `boundedInput` alone. */
   readonly input: AsyncIterable<Uint8Array>;
-  /** Resolves after so long: true to go on, false when the user wants to end. */
+  /** Waits. Resolves to true afterwards, or to false as soon as the user interrupts. */
   readonly pause: (ms: number) => Promise<boolean>;
 }

@@ -1,4 +1,4 @@
-/** Where the built vigocli begins: runs main.ts, which .ci/bundle.mjs has joined into one script (CL-34). */
+/** The entry of the built vigocli. It runs the bundle of main.ts from a cache of compiled code (CL-34). */
 import { CachedScript } from "../../adapters/os/cached-script.ts";
 
 const load = process.getBuiltinModule("node:module").createRequire(import.meta.url);
@@ -13,6 +13,6 @@ function loadLate(name: string): unknown {
 
 const script = new CachedScript(load.resolve("./program.cjs"));
 process.once("exit", (code) => code === 0 && script.save());
-// Spares taking the heap apart.
+// An explicit exit skips freeing the heap, which saves time.
 process.once("beforeExit", () => process.exit());
 (script.run() as (require: typeof loadLate, url: string) => void)(loadLate, import.meta.url);

@@ -38,7 +38,10 @@ import type { CliHost } from "./host.ts";
 import { commandIn, helpLayout, writtenOut } from "./help.ts";
 import { addAuthorsCommands } from "./authors/commands.ts";
 
-/** The whole tree. Completion reads all of it, and is left out where `typed` names another command. */
+/**
+ * Builds the tree of commands. Setting up completion walks the whole tree, so that is skipped when `typed` names
+ * another command.
+ */
 export function buildProgram(host: CliHost, typed: readonly string[] = []): Command {
   const root = new Command("vigocli")
     .description(
@@ -114,33 +117,37 @@ export async function runCli(typed: readonly string[], host: CliHost): Promise<E
     await program.parseAsync([...args], { from: "user" });
     return exitCodes.done;
   } catch (caught) {
-    return ended(caught, args, program, host);
+    return exitCodeAfter(caught, args, program, host);
   }
 }
 
-function ended(caught: unknown, args: readonly string[], program: Command, host: CliHost): ExitCode {
+function exitCodeAfter(caught: unknown, args: readonly string[], program: Command, host: CliHost): ExitCode {
   if (caught instanceof CommanderError) {
     // --help, or a group without a command: the help is printed already.
     if (caught.exitCode === 0) return exitCodes.done;
     if (caught.code === "commander.help") return exitCodes.badUsage;
-    tell(usageRefusal(caught, args, program), args, host);
+    printRefusal(usageRefusal(caught, args, program), args, host);
     return exitCodes.badUsage;
   }
   if (!(caught instanceof Refused || caught instanceof ClientRefused)) throw caught;
   // In a terminal the help of the command is more useful than the API description.
   const isOfInput = caught.refusal.next === apiDescription;
-  tell(isOfInput ? { ...caught.refusal, next: helpOf(commandIn(args, program).command) } : caught.refusal, args, host);
+  printRefusal(
+    isOfInput ? { ...caught.refusal, next: helpOf(commandIn(args, program).command) } : caught.refusal,
+    args,
+    host,
+  );
   const isTimeout = caught instanceof ClientRefused && caught.isTimeout;
   return isTimeout ? exitCodes.timedOut : exitCodeOf(caught.refusal.code);
 }
 
-function tell(refusal: Refusal, args: readonly string[], host: CliHost): void {
+function printRefusal(refusal: Refusal, args: readonly string[], host: CliHost): void {
   if (wantsJson(args)) return host.err(refusalJson(refusal));
   for (const line of refusal.details ?? []) host.err(`${sanitizeForTerminal(line)}\n`);
   host.err(refusalText(refusal));
 }
 
-/** From the raw arguments, because usage errors happen before options are parsed. */
+/** Reads the raw arguments, because usage errors happen before options are parsed. */
 function wantsJson(args: readonly string[]): boolean {
   return args.some((word, at) => {
     const before = args[at - 1];
@@ -163,7 +170,7 @@ function usageRefusal(caught: CommanderError, args: readonly string[], program: 
   };
 }
 
-/** At any depth. */
+/** The commands with this name anywhere below the group. */
 function commandsNamed(word: string, group: Command): Command[] {
   return group.commands.flatMap((one) => (one.name() === word ? [one] : commandsNamed(word, one)));
 }

@@ -25,7 +25,9 @@ import { chosenServer, targetOf } from "./target.ts";
 
 /** The options that every command takes, as typed. */
 export interface GlobalOptions {
-  /** In a session also that of VIGO_SERVER or the default login; undefined: the local one. */
+  /**
+   * In `Session.options` this may also come from VIGO_SERVER or the default login. Undefined means the local server.
+   */
   readonly server?: string | undefined;
   readonly config?: string;
   readonly dataDir?: string;
@@ -46,7 +48,7 @@ export type Sink = (text: string, changeKey: string) => void;
 export class Session {
   readonly host: CliHost;
   readonly options: GlobalOptions;
-  /** What --server itself says. */
+  /** The value of --server alone, without VIGO_SERVER or the default login. */
   readonly namedServer: string | undefined;
   readonly format: OutputFormat;
   readonly paint: Paint;
@@ -82,7 +84,7 @@ export class Session {
     this.#sink = sink;
   }
 
-  /** Prints rows in the output format; those that continue earlier ones have no headers. */
+  /** Filters, sorts and prints rows. `hasHeaders` is false for rows that continue an earlier table. */
   show<Row>(listing: Listing<Row>, hasHeaders = true): void {
     const { sortBy, filter } = this.options;
     const headers = hasHeaders && this.options.headers;
@@ -125,7 +127,7 @@ export class Session {
     if (!this.options.quiet && this.#sink === null) this.host.err(`${sanitizeForTerminal(text)}\n`);
   }
 
-  /** Prints a problem to stderr. */
+  /** Prints a problem to stderr, even with --quiet. */
   complain(text: string): void {
     if (this.#sink === null) this.host.err(`${text}\n`);
     else this.#sink(`${text}\n`, text);

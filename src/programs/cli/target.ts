@@ -5,7 +5,10 @@ import type { CliHost } from "./host.ts";
 import { hasLocalServer, isLoopback, localKeys, localTarget, type LocalServerOptions } from "./server/local-server.ts";
 import { defaultServer, loginFor, noLogin, serverUrls } from "./access/logins.ts";
 
-/** The command line, then VIGO_SERVER, then a server of this host, then the last login. Undefined: the local one. */
+/**
+ * The server to ask, in this order: the command line, VIGO_SERVER, a server set up on this host, the last login.
+ * Undefined means the local server.
+ */
 export function chosenServer(options: LocalServerOptions, host: CliHost): string | undefined {
   if (options.server !== undefined) return options.server;
   if (options.config !== undefined || options.dataDir !== undefined) return undefined;

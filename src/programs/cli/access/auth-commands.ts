@@ -186,7 +186,7 @@ function addRotate(group: Command, host: CliHost): void {
   });
 }
 
-/** Asks for the text of a token and puts it where it is wanted. */
+/** Requests the secret text of a token, and writes it to the file of --out or to stdout. */
 async function issue(
   session: Session,
   { out, dryRun }: IssueOptions,
@@ -214,7 +214,9 @@ async function issue(
   return issued;
 }
 
-/** A wrong one is not sent and not repeated: it may be the text of a token. */
+/**
+ * The name in the arguments. An invalid one is neither sent nor printed, because it may be the secret text of a token.
+ */
 function nameIn([name = ""]: readonly string[]): string {
   if (tokenName.form.test(name)) return name;
   throw new Refused({ code: "BAD_USAGE", message: tokenName.rule, next: "vigocli auth token list" });

@@ -73,7 +73,7 @@ function loggedInAs(typed: string, host: CliHost): string {
   return found;
 }
 
-/** One damaged file does not hide the other logins. */
+/** Reports a damaged login as `problem` instead of throwing, so that the other logins are still listed. */
 function trustAt(server: string, host: CliHost): Pick<Login, "trust" | "pin" | "problem"> {
   try {
     const trust = findLogin(loginPath(host, server))?.trust;

@@ -53,7 +53,7 @@ export function addLogin(root: Command, host: CliHost): void {
   });
 }
 
-/** What is not given is taken from the login that is there. */
+/** The URLs to try, each with trust and token. Options that were left out are taken from the saved login. */
 function targetsOf(typed: string, options: LoginOptions, host: CliHost): readonly TlsTarget[] {
   const { pin, caFile, tokenFile } = options;
   const urls = serverUrls(typed);
@@ -72,7 +72,7 @@ function tokenIn(file: string, host: CliHost): string {
   throw new Refused({ code: "TOKEN_INVALID", message: "The file does not hold a token.", value: file, next });
 }
 
-/** When none answers, rejects as the first one did. */
+/** Tries the targets in turn. If none answers, rejects with the error of the first. */
 async function firstAnswering(
   targets: readonly TlsTarget[],
   { host, timeoutMs }: Session,
@@ -82,7 +82,7 @@ async function firstAnswering(
     try {
       const answer = await host.connect(target, timeoutMs)("identity", {});
       if (answer.answer !== "refused") return { target, ...answerOf(answer, "identity") };
-      // The token is good, though its role may not ask even this.
+      // The token is valid, although its role may not ask for the identity.
       if (answer.refusal.code === "FORBIDDEN") return { target, name: "", key: null };
       throw refusedBy(answer.refusal);
     } catch (caught) {
@@ -99,7 +99,7 @@ function trustOf({ pin, caFile }: LoginOptions, host: CliHost): Trust {
     throw badUsage("A login needs --pin or --ca-file, and not both.", pin ?? "login", next);
   }
   if (caFile !== undefined) return { caPem: fileText(caFile, host) };
-  // As curl takes it, and the line of bootstrap shows it.
+  // This is the form of curl's --pinnedpubkey, which the command line for installing an agent shows.
   const base64 = /^sha256\/\/([A-Za-z0-9+/]{43}=?)$/u.exec(pin ?? "")?.[1];
   if (base64 !== undefined) return { pin: Buffer.from(base64, "base64").toString("hex") };
   const digits = (pin ?? "").replaceAll(":", "").toLowerCase();
@@ -107,7 +107,9 @@ function trustOf({ pin, caFile }: LoginOptions, host: CliHost): Trust {
   throw badUsage("A pin has 64 hex digits.", pin ?? "", "vigocli spanner identity, on that server");
 }
 
-/** A token that an operator chose may have a quote at one end. */
+/**
+ * Strips quotes around a pasted token. A quote at only one end stays, because an operator may have chosen such a token.
+ */
 function bareToken(text: string): string {
   const whole = text.trim();
   const bare = unquoted(text);

@@ -40,8 +40,8 @@ export function loginPath(host: Home, server: string): string {
 }
 
 /**
- * What a server as people type it may mean, as `https://host:port`: without a port that of the product, and then that
- * of HTTPS (CL-24). Throws `Refused` (BAD_USAGE).
+ * The URLs that a typed server may mean, as `https://host:port`. Without a port these are 8443 and then 443 (CL-24).
+ * Throws `Refused` (BAD_USAGE).
  */
 export function serverUrls(typed: string): readonly [string, ...string[]] {
   const text = unquoted(typed);
@@ -87,19 +87,19 @@ export function storeLogin(path: string, { trust: trusted, token }: TlsTarget): 
   saveFile(path, Buffer.from(`${JSON.stringify(login, null, 2)}\n`), secretFileMode);
 }
 
-/** The servers that have a file, be it damaged or not, in order. */
+/** The servers that have a login file, damaged or not, sorted. */
 export function loggedInServers(host: Home): readonly string[] {
   const names = namesIn(configPath(host, "logins")).filter((name) => /^[^.].*:\d+\.json$/u.test(name));
   return names.map((name) => `https://${name.slice(0, -".json".length)}`);
 }
 
-/** No other login becomes the default by itself: an order would go to a server that nobody chose. */
+/** Removes a login. No other login becomes the default, or an order could go to a server that nobody chose. */
 export function removeLogin(host: Home, server: string): void {
   if (defaultServer(host) === server) removeFile(configPath(host, "default-server"));
   removeFile(loginPath(host, server));
 }
 
-/** Undefined when none was chosen, or its login is gone. */
+/** The server of the last login; undefined when there is none, or its login was removed. */
 export function defaultServer(host: Home): string | undefined {
   const path = configPath(host, "default-server");
   const chosen = existsSync(path) ? loadText(path, loginLimitBytes)?.trim() : undefined;
@@ -108,7 +108,8 @@ export function defaultServer(host: Home): string | undefined {
 
 export function setDefaultServer(host: Home, server: string): void {
   const path = configPath(host, "default-server");
-  // By a file of this process: logins made at one moment would share the temporary file of `saveFile`.
+  // This goes through a file named after the process, because two logins at once would share the temporary file of
+  // `saveFile`.
   const own = `${path}.${process.pid}`;
   saveFile(own, Buffer.from(`${server}\n`), secretFileMode);
   try {
@@ -119,7 +120,7 @@ export function setDefaultServer(host: Home, server: string): void {
   }
 }
 
-/** `before`: another way out, with its "or". */
+/** The refusal for a server without a login. `before` is other advice to put first, ending in "or ". */
 export function noLogin(server: string, before = ""): Refused {
   const next = `${before}vigocli login ${server} --pin SHA256 --token-file FILE; vigocli logins lists those there are`;
   return new Refused({ code: "NO_LOGIN", message: "There is no login for this server.", value: server, next });

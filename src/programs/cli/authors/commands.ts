@@ -1,4 +1,7 @@
-/** The group `authors`: who signs the policy. */
+/**
+ * The commands of `vigocli authors`, which manage the people who sign the policy (docs/AUTHORS.md). The code that signs
+ * is imported only when one of them runs, so that other commands start sooner.
+ */
 import type { Command } from "commander";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { parsePin, pinInvalid, pinText, type Pin } from "../../../core/authors/release.ts";
@@ -9,7 +12,8 @@ import { asSigning, type PublishOptions } from "../policy/publish-output.ts";
 import type { InitOptions } from "./init.ts";
 import { remember, trustPin } from "./memory.ts";
 
-const changes = [
+/** The commands that change the list of authors: name, arguments, description and example. */
+const listCommands = [
   ["add", "<name> <file>", "Add an author, or a further key of one, from a .pub file.", "add bob bob.pub"],
   [
     "remove",
@@ -42,7 +46,7 @@ export function addAuthorsCommands(root: Command, host: CliHost): void {
     .option("--anew", "all keys are lost: replace the authors, and reset every bolt and machine afterwards");
   withExample(init, "vigocli authors init", "vigocli authors init --name anna --key ~/.ssh/id_ed25519_sk");
   attach<InitOptions>(init, host, async (session, options) => (await import("./init.ts")).init(session, options));
-  for (const [name, args, about, example] of changes) {
+  for (const [name, args, about, example] of listCommands) {
     const command = asSigning(group.command(`${name} ${args}`.trim()))
       .description(about)
       .option("--leave-behind", "although bolts are too old to read it", false)
@@ -68,8 +72,8 @@ function addPinCommands(group: Command, host: CliHost): void {
   attach<MutationOptions>(trust, host, (session, { dryRun }, [text = ""]) => {
     const pin = pinOf(text);
     if (!dryRun) trustPin(session, pin);
-    const would = "believe this server only what these authors sign";
-    showOutcome(session, { isDryRun: dryRun, would, done: `From now on vigocli will ${would}.`, ...shown(pin) });
+    const would = "accept from this server only what these authors have signed";
+    showOutcome(session, { isDryRun: dryRun, would, done: `From now on vigocli will ${would}.`, ...pinOutput(pin) });
   });
   const reset = asMutation(group.command("reset"))
     .description("Make this one bolt follow another list, after authors init --anew. Machines do not follow it.")
@@ -85,12 +89,12 @@ function addPinCommands(group: Command, host: CliHost): void {
       isDryRun: dryRun,
       would,
       done: "Next: vigo authors reset on each of its machines.",
-      ...shown(pin),
+      ...pinOutput(pin),
     });
   });
 }
 
-function shown(pin: Pin) {
+function pinOutput(pin: Pin) {
   const name = pinText(pin);
   return { facts: [["pin", name]] as const, json: { pin: name }, name };
 }

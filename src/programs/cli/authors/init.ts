@@ -1,4 +1,7 @@
-/** `authors init`: the first list, with a spare key, and the live policy signed under it. */
+/**
+ * `authors init` turns signed policies on. It makes the first list of authors, with the user's key and a spare key, and
+ * signs the live policy under it. With --anew it replaces a list whose keys are all lost.
+ */
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { readStacksFolder } from "../../../adapters/config/stacks-folder.ts";
@@ -53,14 +56,14 @@ export async function init(session: Session, options: InitOptions): Promise<void
       after: live.tree,
       dryRun,
     };
-    return answerOf(await session.ask("authors-init", input).catch(allMustRead), "published");
+    return answerOf(await session.ask("authors-init", input).catch(explainOldBolts), "published");
   };
-  // No key file is made before the answer to the question.
-  const standIn = `ssh-ed25519 ${Buffer.from(sshFields("ssh-ed25519", newSalt())).toString("base64")}`;
-  const planned = await send(draftOf(live.policy, [...earlier, listWith(spare.key ?? standIn)], host.nowMs()), true);
+  // The dry run uses a made-up spare key, so that no key file is written before the user has confirmed.
+  const madeUpKey = `ssh-ed25519 ${Buffer.from(sshFields("ssh-ed25519", newSalt())).toString("base64")}`;
+  const planned = await send(draftOf(live.policy, [...earlier, listWith(spare.key ?? madeUpKey)], host.nowMs()), true);
   session.note(`Author: ${name}, ${keyFingerprint(own.key) ?? ""}, from ${own.file ?? "your ssh-agent"}`);
   session.note(`Spare key: ${spare.key === null ? `${spare.path}, to be made` : (keyFingerprint(spare.key) ?? "")}`);
-  await noteReach(session, live, planned, options);
+  await noteEffects(session, live, planned, options);
   if (options.dryRun) return showPublished(session, planned);
   const question = isOn
     ? "No machine follows the new list until root resets it there. Replace the authors?"
@@ -77,12 +80,14 @@ export async function init(session: Session, options: InitOptions): Promise<void
   );
 }
 
+/** Fetches the live policy and finds out whether authors are on. Throws `Refused` where init must not go on. */
 async function startingPoint(session: Session, options: InitOptions): Promise<{ live: Fetched; isOn: boolean }> {
   const { keyHere, anew, dryRun } = options;
-  const told = answerOf(await session.ask("authors", {}), "authors");
-  const live = await (anew === true || told.isOn ? fetchVersion(session) : fetchLive(session));
-  // Machines would follow a first list that a bolt had got signed as the successor of theirs.
-  const isOn = told.isOn || (live.lists.at(-1)?.need ?? 0) > 0;
+  const reported = answerOf(await session.ask("authors", {}), "authors");
+  const live = await (anew === true || reported.isOn ? fetchVersion(session) : fetchLive(session));
+  // The lists in the policy count too. Otherwise a bolt could claim that authors are off and get the new list signed as
+  // the successor of the real one, which machines would then follow.
+  const isOn = reported.isOn || (live.lists.at(-1)?.need ?? 0) > 0;
   if (isOn && anew !== true) {
     const next = "vigocli authors add NAME KEY.pub; if all keys are lost: vigocli authors init --anew";
     throw new Refused({ code: "AUTHORS_ON", message: "Policies are already signed by authors.", next });
@@ -96,12 +101,15 @@ async function startingPoint(session: Session, options: InitOptions): Promise<{ 
     throw new Refused({ code: "KEY_ON_SERVER", message, next });
   }
   if (live.unseen !== null && anew !== true) throw new Refused(versionNotHere(live.unseen));
-  if (!dryRun && session.options.yes === true) requireVouched(session, live, options);
+  if (!dryRun && session.options.yes === true) requireKnownPolicy(session, live, options);
   return { live, isOn };
 }
 
-/** New authors sign unread only what the former ones signed, or what their own stacks/ says (AU-19). */
-function requireVouched(session: Session, { policy, standing }: Fetched, { stacks }: InitOptions): void {
+/**
+ * With --yes nobody reads the policy before it is signed. That is allowed only if it is empty, if the former authors
+ * signed it, or if it equals the user's own stacks/ (AU-19).
+ */
+function requireKnownPolicy(session: Session, { policy, standing }: Fetched, { stacks }: InitOptions): void {
   const known = newestKnown(session);
   const isSigned =
     standing?.isOn === true &&
@@ -116,7 +124,7 @@ function requireVouched(session: Session, { policy, standing }: Fetched, { stack
   throw new Refused({ code: "CONFIRMATION_NEEDED", message, next });
 }
 
-/** Key null: it is to be made. */
+/** The spare key of --spare. Without that option `key` is null, and a new key is to be made at `path`. */
 function spareOf({ host }: Session, { spare }: InitOptions): { readonly key: string | null; readonly path: string } {
   const path = resolve(host.workingFolder, "vigo-spare-key");
   if (spare !== undefined) return { key: publicKeyIn(host, spare), path };
@@ -133,14 +141,17 @@ function makeSpare(session: Session, path: string): string {
   return makeKey(session.host, path);
 }
 
-function allMustRead(caught: unknown): never {
+function explainOldBolts(caught: unknown): never {
   const refusal = refusalIn(caught);
   if (refusal.code !== "BOLTS_BEHIND") throw caught;
   throw new Refused({ ...refusal, message: "Bolts are too old to carry signed policies.", next: "upgrade them first" });
 }
 
-/** The policy is signed as the bolt shows it, so the author learns how it differs from their own. */
-async function noteReach(
+/**
+ * Says what turning authors on will do. The policy is signed as the bolt serves it, so this shows how it differs from
+ * the user's own stacks/. It also names the bolts and machines that may be too old for signatures.
+ */
+async function noteEffects(
   session: Session,
   live: Fetched,
   { behind }: Published,

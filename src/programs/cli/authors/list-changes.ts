@@ -1,4 +1,7 @@
-/** Changes of the list of authors. Each signs the new list, and the live policy anew under it (AU-7, AU-17, AU-18). */
+/**
+ * The commands that change the list of authors: add, remove, need, off and merge. Each signs a new list, and signs the
+ * live policy again under that list (AU-7, AU-17, AU-18).
+ */
 import { keyFingerprint } from "../../../adapters/os/authorized-key.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import {
@@ -26,7 +29,10 @@ import { requireFollowers } from "./machines.ts";
 type Terms = Pick<ListTerms, "need" | "authors">;
 export type Change = (session: Session, options: PublishOptions, args: readonly string[]) => Promise<void>;
 
-/** The list after these; a first one follows random bytes, so that no two fleets have the same (AU-6). */
+/**
+ * The unsigned list that succeeds the lists `before`. A first list names random bytes as its predecessor, so that no
+ * two fleets have the same one (AU-6).
+ */
 export function listAfter(before: readonly AuthorList[], { need, authors }: Terms): AuthorList {
   const fault = listFault({ need, authors });
   if (fault !== null) {
@@ -46,26 +52,26 @@ async function signList(
   options: PublishOptions,
   live: SignedVersion,
   lists: readonly AuthorList[],
-  says: string,
+  summary: string,
 ): Promise<void> {
-  // The policy that this bolt serves would take its place.
+  // A newer version has not reached this bolt. Signing the older policy again would undo that version.
   if (live.unseen !== null && options.force !== true) {
     const next = "ask again in a moment; if it never comes, the same command with --force";
     throw new Refused({ ...versionNotHere(live.unseen), next });
   }
   if (options.force !== true) await requireFollowers(session, lists);
   const draft = draftOf(live.policy, lists, session.host.nowMs());
-  return release(session, { live, draft, options: { ...options, message: options.message || `authors: ${says}` } });
+  return release(session, { live, draft, options: { ...options, message: options.message || `authors: ${summary}` } });
 }
 
 async function change(
   session: Session,
   options: PublishOptions,
-  says: string,
+  summary: string,
   terms: (live: SignedVersion) => Terms,
 ): Promise<void> {
   const live = withAuthors(await fetchLive(session));
-  await signList(session, options, live, [...live.lists, listAfter([live.list], terms(live))], says);
+  await signList(session, options, live, [...live.lists, listAfter([live.list], terms(live))], summary);
 }
 
 export const add: Change = (session, options, [name = "", file = ""]) => {
@@ -95,6 +101,7 @@ export const need: Change = (session, options, [count = ""]) => {
 
 export const off: Change = (session, options) => change(session, options, "off", () => ({ need: 0, authors: [] }));
 
+/** Joins the live list with one that was changed at the same time at another bolt, as during a network split. */
 export const merge: Change = async (session, options) => {
   const live = withAuthors(await fetchLive(session, true));
   const { versions } = answerOf(await session.ask("config-history", {}), "policy-history");
@@ -120,7 +127,10 @@ export const merge: Change = async (session, options) => {
   await signList(session, options, live, [...lists, next], "merge");
 };
 
-/** What either side removed stays out. What one added comes in, unless only removed authors stand for that. */
+/**
+ * The authors after a merge; `common` are those of the last list that both sides share. An author whom either side
+ * removed stays out. An author whom one side added comes in, if one of the remaining authors signed that side's list.
+ */
 export function mergedTerms(ours: AuthorList, theirs: AuthorList, common: readonly Author[]): Terms {
   if (theirs.need === 0) return ours;
   const has = (authors: readonly Author[], { key }: Author): boolean => authors.some((one) => one.key === key);

@@ -1,4 +1,7 @@
-/** `authors list`: who signs, and which machines check it; with --out what `ssh-keygen -Y verify` needs. */
+/**
+ * `authors list` shows the authors, and how many machines check their signatures. With --out it also writes the files
+ * that `ssh-keygen -Y verify` needs to check the live release.
+ */
 import { join, resolve } from "node:path";
 import { keyFingerprint } from "../../../adapters/os/authorized-key.ts";
 import { makeFolder, openFileMode, saveFile } from "../../../adapters/os/files.ts";
@@ -16,19 +19,20 @@ interface AuthorRow {
   readonly name: string;
   readonly key: string;
   readonly fingerprint: string;
-  /** The newest kept version that this name has signed. */
+  /** The newest version in the history that this author has signed. */
   readonly lastSigned: number | null;
 }
 
 export interface AuthorsOutput {
   readonly isOn: boolean;
-  /** The number of the list. */
+  /** The number of the list of authors, which rises with each change. */
   readonly list: number | null;
   readonly need: number;
   readonly pin: string | null;
   readonly authors: readonly AuthorRow[];
-  /** Versions that wait for a signature, and versions under a list beside this one. */
+  /** Versions that wait for a signature. */
   readonly waiting: readonly number[];
+  /** Versions whose list of authors conflicts with the live one, until `authors merge`. */
   readonly beside: readonly number[];
   readonly machines: MachineCounts;
 }

@@ -1,4 +1,7 @@
-/** What an author works on: versions as a bolt gives them, checked here (AU-19), and the folder on this machine. */
+/**
+ * Reads what an author works with: versions of the policy from a bolt, and the stacks/ folder on this machine. The bolt
+ * may be stolen, so signatures are checked here and compared with what vigocli has seen before (AU-19).
+ */
 import { existsSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { readStacksFolder } from "../../../adapters/config/stacks-folder.ts";
@@ -20,24 +23,28 @@ import { bytesOfHex } from "../../admin-api/stacks-verbs.ts";
 import { localConfig } from "../server/local-server.ts";
 import type { Published } from "../policy/publish-output.ts";
 import { answerOf, refusalIn, type Session } from "../session.ts";
-import { believe, remembered } from "./memory.ts";
+import { acceptLive, remembered } from "./memory.ts";
 
+/** A version of the policy as a bolt sent it. */
 export interface Fetched {
   readonly version: number;
-  /** Empty, as the policy, when nothing was published. */
+  /** The digest of the policy. It is empty, and so is the policy, when nothing was published. */
   readonly tree: string;
   readonly policy: Policy;
+  /** The number of a newer version that is live but has not reached this bolt. */
   readonly unseen: number | null;
+  /** Who signed it, and under which list of authors; null for a policy without signatures. */
   readonly standing: VersionStanding | null;
   readonly lists: readonly AuthorList[];
 }
 
+/** A version that was published while authors are on. */
 export interface SignedVersion extends Fetched {
   readonly standing: VersionStanding;
   readonly list: AuthorList;
 }
 
-/** As the bolt says it; the live one unless named. */
+/** Fetches the named version, or else the live one. It does not check who signed it. */
 export async function fetchVersion(session: Session, named?: string): Promise<Fetched> {
   const {
     version,
@@ -59,23 +66,25 @@ export async function fetchVersion(session: Session, named?: string): Promise<Fe
   };
 }
 
-export async function fetchLive(session: Session, mayBeBeside = false): Promise<Fetched> {
+/** Fetches the live version, and throws `Refused` unless `acceptLive` accepts it. */
+export async function fetchLive(session: Session, allowsConflict = false): Promise<Fetched> {
   const live = await fetchVersion(session);
-  believeLive(session, live.standing, live.lists, mayBeBeside);
+  requireSignedLive(session, live.standing, live.lists, allowsConflict);
   return live;
 }
 
-function believeLive(
+function requireSignedLive(
   session: Session,
   standing: VersionStanding | null,
   lists: Signing["lists"],
-  mayBeBeside: boolean,
+  allowsConflict: boolean,
 ): void {
-  if (standing === null || standing.missing === 0) return believe(session, standing, lists, mayBeBeside);
+  if (standing === null || standing.missing === 0) return acceptLive(session, standing, lists, allowsConflict);
   const message = "This bolt shows a policy as live that its authors have not signed.";
   throw new Refused({ code: "POLICY_NOT_SIGNED", message, next: "ask another bolt, and find out who has this one" });
 }
 
+/** Throws `Refused` when authors are off in this version. */
 export function withAuthors(fetched: Fetched): SignedVersion {
   const { standing } = fetched;
   const list = fetched.lists.at(-1);
@@ -89,24 +98,29 @@ export interface LiveAuthors {
   readonly standing: VersionStanding | null;
 }
 
-/** The lists and the release without their policy, which every role may see. */
+/** Fetches and checks the live lists and release without the policy itself, which not every role may read. */
 export async function askAuthors(session: Session): Promise<LiveAuthors> {
   const { isOn, signing: hex } = answerOf(await session.ask("authors", {}), "authors");
   const read = hex === null ? null : decodeSigning(bytesOfHex(hex));
   const signing = read instanceof Malformed ? null : read;
   const standing = signing === null ? null : standingOf(signing);
-  believeLive(session, standing, signing?.lists ?? [], true);
+  requireSignedLive(session, standing, signing?.lists ?? [], true);
   return { isOn: isOn || standing?.isOn === true, signing, standing };
 }
 
-/** What new machines are given (AU-16); a bolt that shows less than was seen here does not take it away. */
+/**
+ * The option ` --authors PIN` for `vigo enroll`, or nothing while authors are off (AU-16). If the bolt's answer is
+ * refused, the pin is the one that vigocli remembers, so that a bolt cannot make new machines enroll without it.
+ */
 export async function authorsOption(session: Session): Promise<string> {
   const asked = await askAuthors(session).catch(refusalIn);
   const standing = "standing" in asked ? asked.standing : remembered(session);
   return standing?.isOn === true ? ` --authors ${pinText(standing)}` : "";
 }
 
-/** ./stacks unless one is named; on a server without that, its own. */
+/**
+ * The user's stacks folder: the named one, else ./stacks. On a server's own host without ./stacks, it is the server's.
+ */
 export function ownStacks(
   { host, options }: Session,
   named: string | undefined,
@@ -117,7 +131,7 @@ export function ownStacks(
   return { folder: isServers ? servers : folder, isServers };
 }
 
-/** `warned`: the warnings about the folder, as an answer to a publish has them. */
+/** Reads and checks the policy in a folder. `warned` has its warnings in the form of the answer to a publish. */
 export function readOwnStacks(folder: string): {
   readonly policy: Policy;
   readonly warned: Pick<Published, "warnings">;

@@ -1,4 +1,4 @@
-/** The machines of the fleet as authors see them: which of them check signatures, and by which list. */
+/** Counts the machines of the fleet by whether they check signatures, and by which list of authors they follow. */
 import type { EnvoyJson } from "../../../adapters/terminal/envoy-listing.ts";
 import { parsePin } from "../../../core/authors/release.ts";
 import type { Standing } from "../../../core/authors/standing.ts";
@@ -13,12 +13,16 @@ export interface MachineGroup {
   readonly hostnames: readonly string[];
 }
 
-/** `behind`: the live list has not reached them. `unknown`: not heard since their bolt's start, or it is silent. */
 export interface MachineCounts {
+  /** They follow the live list of authors. */
   readonly checking: MachineGroup;
+  /** The live list has not reached them. */
   readonly behind: MachineGroup;
+  /** They follow a list that is no predecessor of the live one. */
   readonly otherList: MachineGroup;
+  /** Their agent is too old to check signatures. */
   readonly tooOld: MachineGroup;
+  /** Their bolt has not heard from them since it started, or did not answer. */
   readonly unknown: MachineGroup;
 }
 
@@ -63,7 +67,10 @@ export async function countMachines(session: Session, live: Standing | null): Pr
   };
 }
 
-/** Only the last lists travel. Refuses a change that drops one which a machine holds, or may hold (AU-7). */
+/**
+ * A policy carries only the newest lists of authors, and a machine needs every list since its own to follow. Refuses a
+ * change that would drop a list which some machine still follows, or may follow (AU-7).
+ */
 export async function requireFollowers(session: Session, lists: readonly { readonly hash: string }[]): Promise<void> {
   const dropped = lists.slice(0, -signingLimits.lists).map(({ hash }) => hash);
   if (dropped.length === 0) return;
@@ -74,12 +81,13 @@ export async function requireFollowers(session: Session, lists: readonly { reado
   const hostnames = left.slice(0, namedMax).map(({ hostname }) => hostname);
   throw new Refused({
     code: "AUTHORS_INVALID",
-    message: `A machine can miss ${signingLimits.lists - 1} changes of the list, and this may be one more for some.`,
+    message: `A machine can miss ${signingLimits.lists - 1} changes of the list, and with this change some may miss more.`,
     value: groupText({ count: left.length, hostnames }, "far behind or not heard"),
     next: "let them check in first; or the same command with --force, then vigo authors reset on them",
   });
 }
 
+/** `2 behind (web-1, web-2)`. */
 export function groupText({ count, hostnames }: MachineGroup, what: string): string {
   return `${count} ${what}${count === 0 ? "" : ` (${hostnames.join(", ")}${count > hostnames.length ? ", ..." : ""})`}`;
 }

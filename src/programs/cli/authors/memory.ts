@@ -1,6 +1,9 @@
 /**
- * The newest list and release that vigocli has seen at each server, so that no bolt shows an author an older or
- * another "before" (AU-19). One file a server in ~/.config/vigo/authors.
+ * Remembers the newest list of authors and release that vigocli has seen at each server. With that, a stolen bolt
+ * cannot pass off an older policy, or one of other authors, as the live one (AU-19).
+ *
+ * ~/.config/vigo/authors has a .json file for each server with its `Standing`: which list and release are live. Beside
+ * them, a .lists file for each list of authors keeps its signed text, for `authors restore`.
  */
 import { existsSync, readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -58,6 +61,7 @@ function load(path: string): Standing | null {
   }
 }
 
+/** What vigocli saw last at the server of this session; null when it has seen nothing there. */
 export function remembered(session: Session): Standing | null {
   return load(pathOf(session));
 }
@@ -68,24 +72,24 @@ function store(path: string, standing: Standing): void {
   saveFile(path, Buffer.from(`${JSON.stringify(saved.parse(standing))}\n`), secretFileMode);
 }
 
-function pathsBeside(path: string): string[] {
+function pathsOfAllServers(path: string): string[] {
   const folder = dirname(path);
   return (existsSync(folder) ? readdirSync(folder) : [])
     .filter((name) => name.endsWith(".json"))
     .map((name) => join(folder, name));
 }
 
-/** The newest that any server has shown of this server's authors. */
+/** Like `remembered`, but a newer release of the same authors counts even if it was seen at another server. */
 export function newestKnown(session: Session): Standing | null {
-  const all = pathsBeside(pathOf(session)).flatMap((path) => load(path) ?? []);
+  const all = pathsOfAllServers(pathOf(session)).flatMap((path) => load(path) ?? []);
   const own = remembered(session);
   return own === null ? null : all.reduce((best, one) => (relationOf(one, best) === "newer" ? one : best), own);
 }
 
-/** The user's word replaces what was seen of these authors, at any server. */
+/** Stores a pin that the user gave: for this server, and for every other server where its list was seen. */
 export function trustPin(session: Session, pin: Pin): void {
   store(pathOf(session), pinned(pin));
-  for (const path of pathsBeside(pathOf(session)))
+  for (const path of pathsOfAllServers(pathOf(session)))
     if (load(path)?.lists.includes(pin.list) === true) store(path, pinned(pin));
 }
 
@@ -93,14 +97,14 @@ function listsPath({ host }: Session, hash: string): string {
   return join(configPath(host, "authors"), `${hash}.lists`);
 }
 
-/** The list of this hash, after those that lead to it; none when it was never seen here. */
+/** The list with this hash, preceded by its predecessors; empty when vigocli has never seen it. */
 export function rememberedLists(session: Session, hash: string): readonly AuthorList[] {
   const read = decodeSigning(loadFile(listsPath(session, hash), signingLimits.bytes) ?? new Uint8Array(0));
   const lists = read instanceof Malformed ? [] : parseLists(read.lists);
   return lists.at(-1)?.hash === hash ? lists : [];
 }
 
-/** A user without a home goes on, and is told. */
+/** Stores what is live at this server. If that fails, as for a user without a home folder, it only prints a note. */
 export function remember(session: Session, standing: Standing, lists: readonly SignedText[] = []): void {
   try {
     store(pathOf(session), standing);
@@ -112,16 +116,20 @@ export function remember(session: Session, standing: Standing, lists: readonly S
   }
 }
 
-/** Takes what a bolt shows as live, or throws. `mayBeBeside`: lists seen at other bolts may have branched off. */
-export function believe(
+/**
+ * Remembers what a bolt shows as live. Throws `Refused` if that is older than what was seen at any server, or if its
+ * list of authors does not descend from the one seen at this server. A conflict with the list of another bolt is
+ * refused too, unless `allowsConflict`.
+ */
+export function acceptLive(
   session: Session,
   shown: Standing | null,
   lists: readonly SignedText[],
-  mayBeBeside: boolean,
+  allowsConflict: boolean,
 ): void {
   const path = pathOf(session);
   const own = load(path);
-  const all = pathsBeside(path)
+  const all = pathsOfAllServers(path)
     .flatMap((one) => load(one) ?? [])
     .filter(({ isOn }) => isOn);
   const relations = new Set(shown === null ? [] : all.map((one) => relationOf(shown, one)));
@@ -137,7 +145,7 @@ export function believe(
     const next = `if it has lost its data: vigocli authors restore; ${others}`;
     throw new Refused({ code: "AUTHORS_DIFFER", message, next });
   }
-  if (relations.has("beside") && !mayBeBeside) {
+  if (relations.has("beside") && !allowsConflict) {
     const message = "This bolt's list of authors conflicts with that of another bolt.";
     throw new Refused({ code: "AUTHORS_DIFFER", message, next: "vigocli authors merge, once the bolts are linked" });
   }

@@ -1,4 +1,7 @@
-/** `config publish`, `propose` and `rollback` while authors are on: where the policy to be signed comes from. */
+/**
+ * `config publish`, `propose` and `rollback` while authors are on. Each finds the policy to sign (in the user's folder,
+ * in an old version, or in a proposal), checks it, and passes it to release.ts.
+ */
 import { readStacksFolder } from "../../../adapters/config/stacks-folder.ts";
 import { stacksReader } from "../../../adapters/config/stacks-pull.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
@@ -35,7 +38,8 @@ export async function publishFolder(session: Session, options: PublishOptions, i
   const folder = stacksReader(path);
   const { versions } = answerOf(await session.ask("config-history", {}), "policy-history");
   const row = versions.find(({ isLive }) => isLive);
-  // A new release also supersedes what was refused, and brings back files that the bolt has lost.
+  // An unchanged policy is still released again if the newest version was refused, or if the bolt has lost files of the
+  // live one: a new release mends both.
   const isSound = row?.tree === live.tree && row.lacks === undefined && versions.at(-1)?.refusedFor === null;
   if (bodyDigest(policy) !== bodyDigest(live.policy) || options.on !== undefined || !isSound)
     return release(session, { live, draft: nextDraft(session, policy, live), options, folder, warned, isProposal });
@@ -63,7 +67,7 @@ export async function rollBack(session: Session, options: PublishOptions, named:
   const old = await fetchVersion(session, named);
   if (bodyDigest(old.policy) === bodyDigest(live.policy)) throw new Refused(versionIsLive(old.version));
   const isOurs = old.standing?.missing === 0 && live.standing.lists.includes(old.standing.list);
-  vouch(session, old, isOurs ? releaseSigners(old, live) : [], options, true);
+  requireVouched(session, old, isOurs ? releaseSigners(old, live) : [], options, true);
   const message = options.message === "" ? `back to version ${old.version}` : options.message;
   const draft = nextDraft(session, old.policy, live);
   const rollback = { to: old.version, push: options.push !== false };
@@ -87,47 +91,51 @@ export async function publishProposal(session: Session, options: PublishOptions,
     const refusal = planChanged(`version ${live.version} has come since it was proposed`);
     throw new Refused({ ...refusal, next: "vigocli config pull, then make the change and publish it again" });
   }
-  // Machines go by the release, and the author reads the policy.
+  // The author reads the policy but signs the release, and machines obey the release, so the two have to agree.
   if (signing.release !== null && !equalBytes(signing.release.bytes, releaseOf(policy, signing.salt, standing)))
     throw new Refused(versionUnreadable(version, "its release names other catalogs than its policy gives"));
-  const isOfList = list.hash !== live.list.hash;
-  if (isOfList && !followsOnly(lists, live.standing.lists))
+  const changesList = list.hash !== live.list.hash;
+  if (changesList && !followsOnly(lists, live.standing.lists))
     throw new Refused(versionUnreadable(version, "its list of authors would also count in another fleet"));
-  // No change of the list brings another policy with it.
-  const isKept = bodyDigest(policy) === bodyDigest(live.policy);
-  const ofList = isKept ? signersOf(list, "vigo-authors", live.list) : [];
-  vouch(session, proposal, isOfList ? ofList : releaseSigners(proposal, live), options, !isOfList);
+  // A change of the list must keep the live policy. If it does not, the signatures on the list vouch for nothing.
+  const keepsPolicy = bodyDigest(policy) === bodyDigest(live.policy);
+  const listSigners = keepsPolicy ? signersOf(list, "vigo-authors", live.list) : [];
+  requireVouched(session, proposal, changesList ? listSigners : releaseSigners(proposal, live), options, !changesList);
   const { versions } = answerOf(await session.ask("config-history", {}), "policy-history");
   const proposed = versions.find(({ tree }) => tree === proposal.tree);
   const message = options.message || (proposed?.comment ?? "");
-  const draft = { ...policy, signing: isOfList ? signing : { ...signing, lists: live.lists } };
+  const draft = { ...policy, signing: changesList ? signing : { ...signing, lists: live.lists } };
   await release(session, { live, draft, options: { ...options, message }, rollback: proposed?.rollback });
 }
 
-/** Those of today's authors who have signed it. */
+/** The current authors who have signed the release of this version. */
 function releaseSigners({ policy }: Fetched, live: SignedVersion): string[] {
   const text = policy.signing?.release ?? null;
   return text === null ? [] : signersOf(text, "vigo-release", live.list);
 }
 
-/** Says who stands for a version that the bolt has sent. What only the bolt stands for is not signed unread. */
-function vouch(
+/**
+ * Prints who signed a version that the bolt sent. If the user is about to sign it without reading it, something other
+ * than the bolt has to vouch for it: a current author's signature, the user's own stacks/, or its digest in --tree.
+ * Throws `Refused` otherwise.
+ */
+function requireVouched(
   session: Session,
   sent: Fetched,
   signers: readonly string[],
   options: PublishOptions,
-  isOfStacks: boolean,
+  comparesWithStacks: boolean,
 ): void {
   const { version, policy, standing } = sent;
-  const own = isOfStacks ? readStacksFolder(ownStacks(session, options.stacks).folder) : null;
+  const own = comparesWithStacks ? readStacksFolder(ownStacks(session, options.stacks).folder) : null;
   const isOwn = own?.ok === true && bodyDigest(own.policy) === bodyDigest(policy);
   const when = standing === null || standing.number === 0 ? "" : ` at ${wallText(standing.number)}`;
   const who = signers.length === 0 ? "none of today's authors" : `${signers.join(" and ")}${when}`;
   const stacks = own?.ok === true ? ` Your own stacks/ says ${isOwn ? "the same" : "something else"}.` : "";
   session.note(`Version ${version} was signed by ${who}.${stacks}`);
   const isUnread = options.dryRun ? options.on !== undefined : session.options.yes === true;
-  // A bolt could find another policy for a short digest.
-  const isNamed = isOfStacks && (options.tree?.length ?? 0) >= 32;
+  // A short digest does not count, because a bolt could find another policy that matches it.
+  const isNamed = comparesWithStacks && (options.tree?.length ?? 0) >= 32;
   if (!isUnread || signers.length > 0 || isOwn || isNamed) return;
   const message = `Only the bolt says that this is version ${version}, so it is not signed unread.`;
   const next =

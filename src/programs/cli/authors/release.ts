@@ -1,8 +1,8 @@
 /**
- * The one way by which anything gets signed. A signature counts wherever it turns up, so all that can refuse a version
- * comes before it.
+ * Signs and publishes a policy. A signature cannot be taken back, because it counts wherever it turns up. So every step
+ * that can refuse the version comes before the signing:
  *
- *   the bolt's dry run --> what changes, as compared here --> the question --> files sent --> signed --> published
+ *   dry run at the bolt --> changes, computed here --> confirmation --> upload of files --> signing --> publish
  */
 import { randomInt } from "node:crypto";
 import type { FileReader } from "../../../adapters/config/stacks-pull.ts";
@@ -38,7 +38,7 @@ import {
 import { answerOf, badUsage, type Session } from "../session.ts";
 import {
   dutiesOf,
-  lacking,
+  missingSignatures,
   newSalt,
   noAuthor,
   signDraft,
@@ -52,19 +52,21 @@ import { withAuthors, type Fetched } from "./live.ts";
 import { allEnvoys } from "./machines.ts";
 import { remember } from "./memory.ts";
 
+/** What to publish, and in place of which live version. */
 export interface Order {
   readonly live: Fetched;
   readonly draft: Draft;
   readonly options: PublishOptions;
-  /** Reads the files of the folder that it comes from. */
+  /** Reads files from the user's folder, if the draft comes from there. */
   readonly folder?: FileReader;
   /** The warnings about that folder. */
   readonly warned?: Pick<Published, "warnings">;
-  /** It stays a proposal, also where one signature would do. */
+  /** Leave a signature out even if the user could give all of them, so that the version stays a proposal. */
   readonly isProposal?: boolean;
   readonly rollback?: Rollback | undefined;
 }
 
+/** The digest of a policy without its lists, release and signatures. */
 export function bodyDigest(policy: Policy): string {
   return policyDigest(encodePolicy(unsigned(policy)));
 }
@@ -81,26 +83,26 @@ export async function release(session: Session, order: Order): Promise<void> {
     const answer = await askWithNewer(newer, (rest) => session.ask("config-release", { ...known, ...rest }));
     return { ...answerOf(answer, "published"), ...policyDifference(live.policy, draft), ...order.warned };
   };
-  // A dry run tells this digest, for the whole one changes with each signature.
+  // --tree takes the digest without signatures, because that of the whole policy changes with each signature.
   const tree = bodyDigest(draft);
   if (!tree.startsWith(options.tree ?? "")) throw new Refused(planChanged("the files have changed since"));
-  const told = await send(draft, { dryRun: true, ...(await signedDryRun(session, order)) });
+  const checked = await send(draft, { dryRun: true, ...(await signedDryRun(session, order)) });
   const preview = {
     after: live.tree,
     elsewhere: null,
     lacking: [],
-    ...told.preview,
+    ...checked.preview,
     texts: changedTexts(live.policy, draft),
   };
-  const planned = { ...told, tree, preview };
+  const planned = { ...checked, tree, preview };
   const readFile: FileReader = async (file) => (await folder?.(file)) ?? serverReader(session)(file);
   const authors = listChanges(live.lists.at(-1), parseLists(draft.signing.lists).at(-1));
   if (options.dryRun) return showDryRun(session, planned, readFile, [...authors, ["for --tree", tree]]);
-  const isProposal = lacking(duties, signers) > 0;
+  const isProposal = missingSignatures(duties, signers) > 0;
   const names = signers.map(({ name }) => name).join(" and ");
-  const deed = signers.length === 0 ? "Propose" : `Sign as ${names} and ${isProposal ? "propose" : "publish"}`;
-  const facts = session.options.yes === true ? [] : [...authors, await reach(session, order)];
-  await confirmPublish(session, planned, readFile, deed, facts);
+  const action = signers.length === 0 ? "Propose" : `Sign as ${names} and ${isProposal ? "propose" : "publish"}`;
+  const facts = session.options.yes === true ? [] : [...authors, await changedMachinesLine(session, order)];
+  await confirmPublish(session, planned, readFile, action, facts);
   await sendFiles(session, draft, preview.lacking, readFile);
   const signed = signDraft(session.host, draft, signers);
   showSigned(session, await send(signed, { isProposal }), signed, authors);
@@ -108,11 +110,12 @@ export async function release(session: Session, order: Order): Promise<void> {
 
 function chooseSigners({ host }: Session, { options, isProposal }: Order, duties: readonly Duty[]): Signer[] {
   const signers = signersFor(host, options.key, duties);
-  if (isProposal === true) return lacking(duties, signers) > 0 ? signers : signers.slice(0, -1);
+  if (isProposal === true) return missingSignatures(duties, signers) > 0 ? signers : signers.slice(0, -1);
   if (signers.length === 0) throw noAuthor(duties);
   return signers;
 }
 
+/** Prints the outcome, and remembers the version if it has all its signatures. */
 export function showSigned(
   session: Session,
   published: Published,
@@ -125,6 +128,7 @@ export function showSigned(
   showPublished(session, published, facts, { by, missing, pin: missing === 0 && isOn ? pinText(standing) : null });
 }
 
+/** The lines that show how the list of authors changes; none when it stays. */
 export function listChanges(before: AuthorList | undefined, after: AuthorList | undefined): HeadingLine[] {
   if (after === undefined || before?.hash === after.hash) return [];
   if (after.need === 0) return [["authors", "off: whoever has a bolt decides again what its machines run"]];
@@ -139,7 +143,7 @@ export function listChanges(before: AuthorList | undefined, after: AuthorList | 
   ];
 }
 
-async function reach(session: Session, { live, draft }: Order): Promise<HeadingLine> {
+async function changedMachinesLine(session: Session, { live, draft }: Order): Promise<HeadingLine> {
   const before = new LivePolicy(live.policy, 0, "");
   const after = new LivePolicy(draft, 0, "");
   const hostnames = (await allEnvoys(session, "local")).map(({ hostname }) => hostname).filter(isHostname);
@@ -147,7 +151,8 @@ async function reach(session: Session, { live, draft }: Order): Promise<HeadingL
   return ["machines that change", `${changed.length} of ${hostnames.length}`];
 }
 
-export async function sendFiles(
+/** Uploads the files of the policy that have these digests, each once. */
+async function sendFiles(
   session: Session,
   policy: Policy,
   digests: readonly string[],
@@ -161,14 +166,17 @@ export async function sendFiles(
   }
 }
 
-/** Guards are commands, so a dry run on a machine takes as many signatures as a release (AU-11). */
+/**
+ * The inputs for --on. A dry run on a machine executes the commands that guard its resources, so it needs as many
+ * signatures as a release (AU-11).
+ */
 async function signedDryRun(
   session: Session,
   { live, draft, options: { on, key } }: Order,
 ): Promise<{ on?: string; onSigning?: string }> {
   if (on === undefined) return {};
   const hostname = answerOf(await session.ask("where", { envoy: on }), "where").where.found?.hostname;
-  // The bolt says why it knows no such machine.
+  // The request goes out unsigned, and the bolt's refusal explains that the machine is unknown.
   if (hostname === undefined) return { on };
   if (!isHostname(hostname) || !`${hostname}.`.startsWith(`${on.toLowerCase()}.`))
     throw badUsage("A dry run is signed for a hostname, so --on takes that.", on, "vigocli envoys list");
@@ -176,13 +184,14 @@ async function signedDryRun(
   const salt = newSalt();
   const catalog = new LivePolicy(draft, 0, "").catalogFor(hostname)?.bytes ?? new Uint8Array(0);
   const nowMs = session.host.nowMs();
-  // Each number is good once, also while that of the live release is ahead of this clock.
+  // A machine accepts each number once. If the live release's number is ahead of this clock, a random step above it
+  // keeps two dry runs from using the same one.
   const number = nowMs > standing.number ? nowMs : standing.number + randomInt(1, 2 ** 20);
   const lines = [{ match: hostname, hash: saltedHash(salt, sha256(catalog)) }];
   const bytes = releaseBytes({ list: list.hash, number }, treeHash(newSalt(), draft), lines);
   const duty: Duty = { text: { bytes, signatures: [] }, namespace: "vigo-dry-run", lists: [list] };
   const signers = signersFor(session.host, key, [duty]);
-  if (lacking([duty], signers) > 0)
+  if (missingSignatures([duty], signers) > 0)
     throw noAuthor(
       [duty],
       `A dry run on a machine runs its guards, and takes the keys of ${countText(list.need, "author")}`,

@@ -1,4 +1,7 @@
-/** `authors restore`: a server that has lost its lists gets them back from an author; machines need nothing (AU-23). */
+/**
+ * `authors restore` gives a server that has lost its data the lists of authors that vigocli remembers, and publishes
+ * the user's stacks/ under them. Machines need no reset, because they follow those lists already (AU-23).
+ */
 import { stacksReader } from "../../../adapters/config/stacks-pull.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { pinText } from "../../../core/authors/release.ts";
@@ -7,7 +10,7 @@ import { encodePolicy } from "../../../core/policy/codec.ts";
 import { hexOfBytes } from "../../admin-api/stacks-verbs.ts";
 import { reaches, showPublished, type PublishOptions } from "../policy/publish-output.ts";
 import { answerOf, type Session } from "../session.ts";
-import { draftOf, dutiesOf, lacking, noAuthor, signersFor } from "./draft.ts";
+import { draftOf, dutiesOf, missingSignatures, noAuthor, signersFor } from "./draft.ts";
 import { fetchVersion, ownStacks, readOwnStacks } from "./live.ts";
 import { newestKnown, rememberedLists } from "./memory.ts";
 import { release } from "./release.ts";
@@ -32,7 +35,7 @@ export async function restore(session: Session, options: PublishOptions): Promis
     return showPublished(session, answerOf(planned, "published"));
   }
   const duties = dutiesOf(draft.signing);
-  if (lacking(duties, signersFor(session.host, options.key, duties)) > 0)
+  if (missingSignatures(duties, signersFor(session.host, options.key, duties)) > 0)
     throw noAuthor(duties, "A restore takes all its signatures at once");
   if (relation === "foreign" || live.standing?.isOn !== true) {
     await session.confirm("Make this bolt follow the authors that vigocli knows?", false, reaches);

@@ -1,4 +1,4 @@
-/** The keys of an author, and signing with them. Only OpenSSH's own programs ever see a private key (AU-9). */
+/** Finds the user's SSH keys and signs with them. Only OpenSSH's own programs ever use a private key (AU-9). */
 import { spawnSync } from "node:child_process";
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -10,22 +10,22 @@ import type { CliHost } from "../host.ts";
 import { quoted, sanitizeForTerminal } from "../../../core/kernel/text.ts";
 
 export interface OwnKey {
-  /** Type and base64. */
+  /** The public key: its type and its base64, as in a .pub file. */
   readonly key: string;
-  /** What ssh-keygen signs with; null: the ssh-agent has it. */
+  /** The file that ssh-keygen signs with; null for a key of the ssh-agent. */
   readonly file: string | null;
 }
 
 const keyBytesMax = 65_536;
 const makeOne = "ssh-keygen -t ed25519, or -t ed25519-sk for a security key";
 
-/** Those of --key, else that of VIGO_AUTHOR_KEY; none when neither names one. */
+/** The keys of --key, else the key of VIGO_AUTHOR_KEY; empty when neither is given. */
 export function namedKeys(host: CliHost, files: readonly string[]): OwnKey[] {
   const named = files.length > 0 ? files : [host.environment["VIGO_AUTHOR_KEY"] ?? ""].filter((file) => file !== "");
   return named.map((file) => ({ key: publicKeyIn(host, file), file: resolve(host.workingFolder, file) }));
 }
 
-/** Those of the ssh-agent, then those of ~/.ssh. */
+/** The Ed25519 keys of the ssh-agent, followed by those in ~/.ssh. */
 export function usualKeys(host: CliHost): OwnKey[] {
   const listed = spawnSync("ssh-add", ["-L"], { env: host.environment, encoding: "utf8", timeout: 10_000 });
   const files = ["id_ed25519_sk", "id_ed25519"]
@@ -41,7 +41,7 @@ function keyIn(line: string): string {
   return line.trim().split(/\s+/u).slice(0, 2).join(" ");
 }
 
-/** Of a .pub file, of a private key, or of the line of a .pub file itself. */
+/** The public key for `named`: the path of a .pub file, the path of a private key, or the line of a .pub file. */
 export function publicKeyIn(host: CliHost, named: string): string {
   const path = resolve(host.workingFolder, named);
   const text = /^(ssh|sk|ecdsa)-\S+ AAAA/u.test(named) ? named : loadText(path, keyBytesMax);
@@ -61,24 +61,26 @@ export function noKey(): Refused {
   return new Refused({ code: "AUTHOR_NEEDED", message, next: `name one with --key FILE, or make one: ${makeOne}` });
 }
 
-/** ssh-keygen asks for its passphrase where there is a terminal. */
+/**
+ * Makes a key pair and returns the public key. On a terminal ssh-keygen asks for a passphrase; elsewhere it has none.
+ */
 export function makeKey(host: CliHost, path: string): string {
   sshKeygen(host, ["-q", "-t", "ed25519", "-C", "vigo spare key", "-f", path, ...(host.canConfirm ? [] : ["-N", ""])]);
   return publicKeyIn(host, `${path}.pub`);
 }
 
-/** The signature without its armor. */
+/** Signs with ssh-keygen and verifies the result. Returns the raw signature, without base64 and BEGIN and END lines. */
 export function sign(host: CliHost, { key, file }: OwnKey, bytes: Uint8Array, namespace: Namespace): Uint8Array {
   const folder = mkdtempSync(join(tmpdir(), "vigo-sign-"));
   try {
     const text = join(folder, "text");
-    const held = join(folder, "key.pub");
+    const publicFile = join(folder, "key.pub");
     writeFileSync(text, bytes);
-    writeFileSync(held, `${key}\n`, { mode: 0o600 });
-    // ssh-keygen asks for a passphrase without saying of what.
+    writeFileSync(publicFile, `${key}\n`, { mode: 0o600 });
+    // ssh-keygen asks for a passphrase without naming the key.
     if (host.canConfirm && file !== null) host.err(`Signing ${namespace} with ${sanitizeForTerminal(file)}.\n`);
     if (key.startsWith("sk-")) host.err("Touch your key.\n");
-    sshKeygen(host, ["-q", "-Y", "sign", "-n", namespace, "-f", file ?? held, text]);
+    sshKeygen(host, ["-q", "-Y", "sign", "-n", namespace, "-f", file ?? publicFile, text]);
     const signature = new Uint8Array(
       Buffer.from(readFileSync(`${text}.sig`, "utf8").replace(/-----.*-----/gu, ""), "base64"),
     );
@@ -89,7 +91,7 @@ export function sign(host: CliHost, { key, file }: OwnKey, bytes: Uint8Array, na
   }
 }
 
-/** As `ssh-keygen -Y verify` reads it. */
+/** The signature in the text form that `ssh-keygen -Y verify` reads. */
 export function armored(signature: Uint8Array): string {
   const lines = Buffer.from(signature)
     .toString("base64")
@@ -105,7 +107,7 @@ function sshKeygen({ environment: env, canConfirm }: CliHost, args: readonly str
   });
   if (ended.status === 0) return ended.stdout;
   if (ended.error !== undefined) throw signingFailed("it cannot be started", "install openssh-client, 8.2 or newer");
-  // It says so in the middle of a warning, and ends with a line that blames something else.
+  // For a key that others can read, ssh-keygen gives the cause in the middle of a warning, and its last line misleads.
   const [, mode, file] = /^Permissions (\d+) for '(.*)' are too open/mu.exec(ended.stderr) ?? [];
   if (file !== undefined && (loadText(file, keyBytesMax) ?? "").includes("PRIVATE KEY-----"))
     throw signingFailed(`the key ${file} has mode ${mode}, which is open to others`, `chmod 600 ${quoted(file)}`);

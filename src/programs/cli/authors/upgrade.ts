@@ -1,4 +1,7 @@
-/** Authors sign the checksums of a release, taken from a file of their own and never from a bolt (UP-6). */
+/**
+ * Signs an upgrade of agents. While authors are on, a machine installs only a program whose checksum they have signed.
+ * The checksums come from a file of the user, never from a bolt (UP-6).
+ */
 import { resolve } from "node:path";
 import { loadText } from "../../../adapters/os/files.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
@@ -8,7 +11,7 @@ import { toHex } from "../../../core/kernel/hex.ts";
 import { encodeSigning } from "../../../core/policy/codec.ts";
 import { authorsOff } from "../../../core/protocol/policy.ts";
 import { badUsage, type Session } from "../session.ts";
-import { lacking, noAuthor, signDuty, signersFor } from "./draft.ts";
+import { missingSignatures, noAuthor, signDuty, signersFor } from "./draft.ts";
 import { askAuthors } from "./live.ts";
 
 export interface UpgradeSigning {
@@ -20,13 +23,16 @@ export interface UpgradeSigning {
 const digestsMax = 100;
 const next = "--checksums with the SHA256SUMS of the release, from a source that you trust";
 
-/** Checks all that signing takes, and returns the step that signs, with the result in hex; null without authors. */
+/**
+ * Checks that the user can sign, and returns a function that signs and gives the result in hex. Returns null while
+ * authors are off.
+ */
 export async function prepareSigning(session: Session, options: UpgradeSigning): Promise<(() => string) | null> {
   const { host } = session;
   const { isOn, signing } = await askAuthors(session);
   const list = parseLists(signing?.lists ?? []).at(-1);
   if (!isOn || list === undefined) {
-    // Whoever names checksums counts on their being checked.
+    // A user who gives --checksums expects machines to check them, and without authors they would not.
     if (options.checksums !== undefined) throw new Refused(authorsOff);
     return null;
   }
@@ -37,7 +43,8 @@ export async function prepareSigning(session: Session, options: UpgradeSigning):
   const bytes = programsBytes(list.hash, options.pattern, digestsIn(resolve(host.workingFolder, options.checksums)));
   const duty = { text: { bytes, signatures: [] }, namespace: "vigo-upgrade", lists: [list] } as const;
   const signers = signersFor(host, options.key ?? [], [duty]);
-  if (lacking([duty], signers) > 0) throw noAuthor([duty], `It takes the keys of ${list.need} of the authors at once`);
+  if (missingSignatures([duty], signers) > 0)
+    throw noAuthor([duty], `It takes the keys of ${list.need} of the authors at once`);
   return () => toHex(encodeSigning({ lists: [], release: signDuty(host, duty, signers), salt: new Uint8Array(0) }));
 }
 

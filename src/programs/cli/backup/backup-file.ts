@@ -18,7 +18,7 @@ export interface PassphraseOptions {
 const lengthMin = 12;
 const inputBytesMax = 4_096;
 
-/** A new passphrase is typed twice, and must not be short. */
+/** Reads the passphrase from its file or the terminal. A new one must not be short, and is typed twice. */
 export async function readPassphrase(
   session: Session,
   { passphraseFile: file }: PassphraseOptions,
@@ -85,7 +85,7 @@ export function openBackup(path: string, passphrase: Passphrase): Promise<Archiv
 
 export const openFolderMode = 0o755;
 
-/** Makes it if need be, and locks it. What root adds there goes to its owner in the end. */
+/** Creates the data directory if needed, and locks it. On release, root hands the files that it added to the owner. */
 export function takeDataDir(dataDir: string): DataDirLock {
   // The server's user has to pass the folders and read lock and server.yaml, whatever the umask of root.
   process.umask(0o022);
@@ -104,7 +104,7 @@ export function takeDataDir(dataDir: string): DataDirLock {
 
 const signals = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
-/** Removes the path after the work, also when a signal ends it: it may hold keys. */
+/** Runs the work and then removes the path, even when a signal ends the process, because it may contain keys. */
 export async function withScratch<T>(path: string, work: () => Promise<T>): Promise<T> {
   const clear = (): void => {
     for (const signal of signals) process.off(signal, end);

@@ -25,7 +25,7 @@ import {
 } from "./backup-file.ts";
 import { checkUnpackedBackup, temporaryFolder } from "./restore.ts";
 
-/** For the whole download, unless --timeout is given. */
+/** The timeout for the whole download, unless --timeout is given. */
 const patienceMs = 3_600_000;
 
 /** The file gets its name only when it has been read back whole, and a restore would take it (BK-3, BK-13). */
@@ -71,7 +71,9 @@ async function requireRestorable(
   }
 }
 
-/** The archive has just been read whole, so the damage is the server's own. */
+/**
+ * The refusal for damaged contents. The archive itself has just been read whole, so the damage is in the server's data.
+ */
 function damageAtServer({ options, host }: Session, caught: unknown): Refused {
   const { code, message } = refusalIn(caught instanceof Refused ? (caught.cause ?? caught) : caught);
   const next = "vigocli doctor on that server; keep its earlier backups, for vigocli backup restore";

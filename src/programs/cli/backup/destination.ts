@@ -1,4 +1,7 @@
-/** Where a restore puts a server, whom it will belong to, and its server.yaml there (BK-6, BK-8). Changes nothing. */
+/**
+ * Decides where a restore puts a server, which user will own it, and what its server.yaml will say (BK-6, BK-8).
+ * Nothing here writes.
+ */
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { isMap, parseDocument } from "yaml";
@@ -24,7 +27,7 @@ export interface RestoreOptions extends PassphraseOptions {
 
 export interface Destination {
   readonly configFile: string;
-  /** What that file holds now, and what it is to hold. */
+  /** The current text of that file, and the text that it is to get. */
   readonly oldText: string | undefined;
   readonly text: string;
   readonly config: ServerConfig;
@@ -61,8 +64,8 @@ export function destinationOf(session: Session, manifest: Manifest, options: Res
 }
 
 /**
- * server.yaml for TLS files that are restored to `tls/`. It may go on naming other places only where the same files
- * are there already, and stay: a restore writes nothing outside the data directory.
+ * The text of server.yaml once the TLS files are restored to `tls/`. A restore writes nothing outside the data
+ * directory, so `server.tls` is emptied unless the places that it names have the same files already and keep them.
  */
 export function textForTls({ text, config }: Destination, unpacked: string): string {
   const isInPlace = tlsNames.every(([setting, name]) => {
@@ -74,7 +77,7 @@ export function textForTls({ text, config }: Destination, unpacked: string): str
   return isInPlace ? text : withServerKey(text, "tls", {});
 }
 
-/** Comments stay. */
+/** Sets one key under `server` in the YAML text, and keeps its comments. */
 function withServerKey(text: string, key: string, value: unknown): string {
   const document = parseDocument(text);
   if (!isMap(document.contents)) return `server:\n  ${key}: ${JSON.stringify(value)}\n`;
@@ -83,7 +86,7 @@ function withServerKey(text: string, key: string, value: unknown): string {
   return document.toString();
 }
 
-/** A folder that root has just made or mounted does not say who runs the server. */
+/** Whether the folder is missing, or only made or mounted by root. Its owner then does not show who runs the server. */
 function isBlank(dataDir: string): boolean {
   if (!existsSync(dataDir)) return true;
   const isOfNobody = (name: string): boolean => /^(?:lost\+found|lock\.\d+|\.restore|server\.yaml)$/u.test(name);

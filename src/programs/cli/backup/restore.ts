@@ -40,7 +40,7 @@ export interface RestoredJson extends VerifiedJson {
   readonly dataDir: string;
   readonly configFile: string;
   readonly owner: string;
-  /** Where the data and server.yaml of before are; null when there were none. */
+  /** Where the previous data and server.yaml were moved; null when there were none. */
   readonly keptIn: string | null;
   /** No license of the backup is good on this machine. */
   readonly needsLicense: boolean;
@@ -105,7 +105,7 @@ export function temporaryFolder(): string {
 }
 
 async function unpackChecked(session: Session, backup: Backup, folder: string): Promise<Unpacked> {
-  // A restore that was killed has left it.
+  // A killed restore may have left the folder behind.
   rmSync(folder, { recursive: true, force: true });
   mkdirSync(folder, { mode: secretFolderMode });
   const { facts, json } = reportOf(session, backup.file, backup.manifest, await unpack(backup, folder));
@@ -136,7 +136,7 @@ function pinIn(folder: string, name: string): string {
   }
 }
 
-/** Whether something gives way that the operator has yet to confirm. Throws `Refused` without --replace. */
+/** Whether the restore replaces data or a server.yaml, which needs confirmation. Throws `Refused` without --replace. */
 function checkInUse({ config: { dataDir }, configFile, oldText, text }: Destination, options: RestoreOptions): boolean {
   const names = namesInUse(dataDir);
   const hasOtherConfig = oldText !== undefined && oldText !== text && !options.keepConfig;
@@ -210,7 +210,7 @@ function putInPlace(unpacked: string, { config, configFile, oldText, text, owner
     makeFolder(dirname(configFile), openFolderMode);
     saveFile(configFile, Buffer.from(text), openFileMode);
   };
-  // Before the swap, so that a repeated restore finds the owner.
+  // The owner is set before the swap, so that a repeated restore finds it.
   if (isRoot) chownSync(dataDir, owner.uid, owner.gid);
   swapIn({ dataDir, unpacked, aside, finish: writeConfig });
 }

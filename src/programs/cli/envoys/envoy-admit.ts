@@ -1,4 +1,4 @@
-/** `envoys admit`: lets a machine in that only the key of a removed bolt speaks for. */
+/** `envoys admit` lets in a machine that waits for an operator, because only a since removed bolt has placed it. */
 import type { Command } from "commander";
 import { envoyNames } from "./envoy-names.ts";
 import { asMutation, attach, showOutcome, withExample, type MutationOptions } from "../actions.ts";

@@ -1,4 +1,6 @@
-/** `envoys`: list and show, over all bolts; and `spanner bolt envoys`, of one. */
+/**
+ * The group `envoys` with `list`, `show` and `expected`, which cover all bolts; and `spanner bolt envoys` for one bolt.
+ */
 import { Option, type Command } from "commander";
 import { countText, shortId } from "../../../adapters/wording/amount-text.ts";
 import { countLine, envoyColumns, sourceLines, whereText } from "../../../adapters/terminal/envoy-listing.ts";
@@ -191,8 +193,8 @@ function factsOf(
   const when = (ms: number | null): string =>
     ms === null || ms === 0 ? "-" : session.options.headers ? momentText(ms, session.host.nowMs()) : wallText(ms);
   const isCopy = bolts.some(({ bolt, source, why }) => bolt === envoy.bolt && source === "cache" && why === null);
-  // Copies lack this field, so only the owner knows it.
-  const untold = isCopy ? "told with --source fanout" : "-";
+  // Other bolts cache only a part of each envoy; the remaining fields are known to its own bolt alone.
+  const notCached = isCopy ? "told with --source fanout" : "-";
   return [
     ["hostname", envoy.hostname],
     ["key", envoy.envoy],
@@ -206,13 +208,13 @@ function factsOf(
     ["status", envoy.status],
     ["drift", envoy.drift],
     ["reachability", envoy.reachability],
-    ["last seen", seenMs === null ? untold : when(seenMs)],
+    ["last seen", seenMs === null ? notCached : when(seenMs)],
     ["last run", envoy.lastRun === 0 ? "-" : `${envoy.lastRun}, ${when(envoy.lastRunMs)}`],
     ["policy", envoy.policyVersion === 0 ? "-" : `${envoy.policyVersion}`],
     ["fingerprint", envoy.fingerprint],
     ...wideOnly(session, ["placement", `${envoy.fence}.${envoy.generation}, by ${envoy.placedBy}`]),
-    ["token", voucher ?? untold],
-    ["agent", envoy.agent ? agentText(envoy.agent) : isCopy ? untold : "-"],
+    ["token", voucher ?? notCached],
+    ["agent", envoy.agent ? agentText(envoy.agent) : isCopy ? notCached : "-"],
     ...sourceLines(bolts),
   ];
 }
@@ -243,7 +245,7 @@ export async function noteExpected(session: Session, { envoys, next }: Listed): 
     return session.note(`Whether others are on the way to a bolt was not answered: ${answer.code}.`);
   if (answer.answer !== "expected") return;
   const listed = new Set(envoys.map(({ envoy }) => envoy));
-  // A moving one may be on a later page.
+  // A moving envoy may be on a later page of the list.
   const others = answer.envoys.filter(({ envoy, why }) => !listed.has(envoy) && (next === null || why !== "moved"));
   if (others.length === 0) return;
   const count = `${answer.more ? "At least " : ""}${countText(others.length, "more machine")}`;

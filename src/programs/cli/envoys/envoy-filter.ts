@@ -1,4 +1,4 @@
-/** The options that say which envoys a command is about, and what they ask for. */
+/** The options that select envoys, and the inputs of a request that they turn into. */
 import { Option, type Command } from "commander";
 import type { EnvoyJson } from "../../../adapters/terminal/envoy-listing.ts";
 import type { VerbInput } from "../../admin-api/verbs.ts";
@@ -15,7 +15,7 @@ export interface FilterOptions {
   readonly at?: string;
 }
 
-/** All but the bolt and the hostname, which some commands take as arguments. */
+/** Adds all filters except --bolt and --hostname, which some commands take as arguments. */
 export function filterOptions(command: Command): Command {
   return conditionOptions(command).option(
     "--at <vector>",
@@ -23,7 +23,7 @@ export function filterOptions(command: Command): Command {
   );
 }
 
-/** What an envoy is like now. */
+/** Adds the filters on the current state of an envoy. */
 export function conditionOptions(command: Command): Command {
   return command
     .addOption(new Option("--status <status>", "only envoys with this status").choices(envoyWords.status))

@@ -10,12 +10,12 @@ export const envoyNames = "its hostname, its short name such as web1, or its key
 const namedMax = 5;
 const unknownCodes: ReadonlySet<string> = new Set(["ENVOY_UNKNOWN", "RUN_UNKNOWN", "ANSWERS_MISSING"]);
 
-/** Whether hostnames can begin with the text. */
+/** Whether a valid hostname can begin with the text. */
 function isNameBeginning(text: string): boolean {
   return parseHostname(`${text}x`).ok;
 }
 
-/** Asks about an envoy as it was named; if there is none, about the one whose hostname begins so. */
+/** Asks about the envoy of this name. If there is none, asks about the only envoy whose hostname begins with it. */
 export async function askByName<Answer>(
   session: Session,
   text: string,
@@ -44,8 +44,9 @@ export async function requireKnown(session: Session, envoy: string): Promise<voi
 }
 
 /**
- * The name to put into an order. Only the first one or two labels, whole, stand for a hostname here, and only when no
- * bolt's envoys are unknown: an order for web1 must never hit web10, nor the web1 of another site.
+ * Expands a short name for a command that changes something. This is stricter than `askByName`: the text has to be the
+ * first one or two whole labels of a hostname, and the envoys of every bolt have to be known. An order for web1 must
+ * never hit web10, nor the web1 of another site.
  */
 export async function nameForOrder(session: Session, text: string): Promise<string> {
   if (text.split(".").length > 2 || !parseHostname(text).ok) return text;
@@ -59,11 +60,11 @@ export async function nameForOrder(session: Session, text: string): Promise<stri
   if (hostnames.length === 0 || (await recordOf(session, text)) !== null) return text;
   const hostname = theOnly(hostnames, text);
   if (unknownAt.length === 0) return hostname;
-  const message = `${unknownAt.join(", ")} did not answer and may have another envoy so named; nothing was changed.`;
+  const message = `${unknownAt.join(", ")} did not answer and may have another envoy of that name; nothing was changed.`;
   throw new Refused({ code: "ENVOY_AMBIGUOUS", message, value: text, next: `the same command with ${hostname}` });
 }
 
-/** Whole labels come first: web1 is web1.example.com, though web10.example.com begins so too. */
+/** Whole labels are tried first: web1 means web1.example.com, although web10.example.com has that prefix too. */
 async function beginningWith(session: Session, text: string): Promise<string | null> {
   for (const beginning of [`${text}.`, text].filter(isNameBeginning)) {
     const { hostnames } = await search(session, beginning);
@@ -78,7 +79,7 @@ async function recordOf(session: Session, envoy: string): Promise<"present" | "r
   return found === null ? null : found.is === "removed" ? "removed" : "present";
 }
 
-/** The first hostnames that begin so, served or expected, and the bolts whose envoys are not known. */
+/** The first few served or expected hostnames with this prefix, and the bolts whose envoys are unknown. */
 async function search(session: Session, text: string): Promise<{ hostnames: string[]; unknownAt: string[] }> {
   const beginning = text.toLowerCase();
   const [page, expected] = await Promise.all([

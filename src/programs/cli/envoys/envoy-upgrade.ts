@@ -1,4 +1,4 @@
-/** `envoys upgrade`: which agents are behind their bolts, and the report of bringing them up. */
+/** `envoys upgrade` finds the agents that are older than their bolts, has them upgraded, and reports the results. */
 import type { Command } from "commander";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { countText } from "../../../adapters/wording/amount-text.ts";

@@ -1,6 +1,6 @@
 /**
- * `envoys remove` with filters: all envoys that match are taken out, one after the other and each as if it were named.
- * An envoy whose bolt does not say when it was last seen is never taken for silent.
+ * `envoys remove` with filters removes all matching envoys, one request each. For --since, an envoy counts as silent
+ * only if its bolt reports when it was last seen.
  */
 import type { Command } from "commander";
 import { countText, shortId } from "../../../adapters/wording/amount-text.ts";
@@ -35,7 +35,7 @@ type Removal = Extract<VerbOutputs["envoys remove"], { envoys: unknown }>["envoy
 
 /** Pages of 500 envoys: more than any spanner has. */
 const pagesMax = 2_000;
-const named = 3;
+const namedMax = 3;
 
 export function removalOptions(command: Command): Command {
   return conditionOptions(command.option("--hostname <pattern>", "all whose hostname is this or matches it"))
@@ -57,7 +57,7 @@ export async function removeMatching(session: Session, options: RemovalOptions):
   if (seenBefore !== null && options.reachability === "online") {
     throw badUsage("An envoy that is online is not silent.", "online", "--since without --reachability online");
   }
-  // Where nobody can confirm it, it is refused before anything is asked.
+  // Without a terminal and without --yes, this refuses before any request is sent.
   if (!session.host.canConfirm) await session.confirm("", dryRun);
   const { envoys, missing } = await matching(session, options, seenBefore);
   if (envoys.length > 0) await session.confirm(questionOf(envoys), dryRun);
@@ -68,7 +68,7 @@ export async function removeMatching(session: Session, options: RemovalOptions):
   if (missing.length > 0) throw unanswered(missing);
 }
 
-/** All of them before any is removed, or pages would shift. */
+/** Collects all matching envoys before any is removed, because removals would shift the pages. */
 async function matching(
   session: Session,
   options: RemovalOptions,
@@ -82,7 +82,7 @@ async function matching(
   for (let pages = 0; pages < pagesMax && (pages === 0 || cursor !== null); pages++) {
     const source = { source: "fanout", maxAge: null, require: null } as const;
     const page: EnvoysJson = answerOf(await session.ask("envoys", { ...input, ...source, cursor }), "envoys");
-    // One that moves is listed as offline, if only for a moment.
+    // A moving envoy is listed as offline for a moment, so it is left out.
     found.push(...page.envoys.filter(({ moving }) => moving === undefined));
     for (const name of missingIn(page)) missing.add(name);
     cursor = page.next;
@@ -96,7 +96,7 @@ async function matching(
   return { envoys, missing: [...missing] };
 }
 
-/** When its own bolt last saw it; null when that does not say, or has it online again. */
+/** When the envoy's own bolt last saw it; null if that bolt does not say, or if the envoy is online again. */
 async function silentSince(session: Session, name: string): Promise<number | null> {
   const input = { envoy: name, source: "fanout", maxAge: null, require: null } as const;
   try {
@@ -108,7 +108,7 @@ async function silentSince(session: Session, name: string): Promise<number | nul
   }
 }
 
-/** Goes on after a refusal, which concerns one envoy; `lost`: the server that is asked does not answer any more. */
+/** Removes each envoy, and goes on when one is refused. Stops with `lost` when the server no longer answers. */
 async function removeAll(
   session: Session,
   envoys: readonly Removal[],
@@ -130,8 +130,8 @@ async function removeAll(
 }
 
 function questionOf(envoys: readonly Removal[]): string {
-  const names = envoys.slice(0, named).map(({ hostname }) => hostname);
-  const more = envoys.length > named ? ` and ${envoys.length - named} more` : "";
+  const names = envoys.slice(0, namedMax).map(({ hostname }) => hostname);
+  const more = envoys.length > namedMax ? ` and ${envoys.length - namedMax} more` : "";
   return `Take ${names.join(", ")}${more} out of the fleet? Their agents get no policy any more.`;
 }
 
@@ -157,12 +157,12 @@ function show(session: Session, removals: readonly Removal[], dryRun: boolean): 
   session.note(dryRun ? dryRunNote(would) : `Taken out of the fleet: ${count}.`);
 }
 
-/** Ends as the first refusal would have ended a command for that envoy alone. */
+/** If any envoy was not removed, throws with the code of the first refusal, so that the exit code is the same. */
 function throwIfLeft(removals: readonly Removal[]): void {
   const left = removals.filter(({ refusal }) => refusal !== null);
   const first: Pick<Refusal, "code" | "message"> | null = left[0]?.refusal ?? null;
   if (first === null) return;
-  const message = `${countText(left.length, "envoy")} of ${removals.length} stayed. Of the first: ${first.message}`;
+  const message = `${countText(left.length, "envoy")} of ${removals.length} stayed. The first was refused: ${first.message}`;
   const value = left.map(({ hostname }) => hostname).join(", ");
   throw new Refused({ code: first.code, message, value, next: "the same command again, once that is settled" });
 }

@@ -1,4 +1,4 @@
-/** Orders upgrades one by one at the bolts that serve the machines, and follows them to their ends (UP-3). */
+/** Orders upgrades of agents one by one at the bolts that serve them, and polls until each has ended (UP-3). */
 import { upgradeLimits } from "../../../core/fleet-model/upgrade.ts";
 import type { Refusal } from "../../../core/kernel/refusal.ts";
 import type { UpgradesJson } from "../../admin-api/upgrade-verbs.ts";
@@ -10,21 +10,21 @@ export type UpgradeRow = {
   readonly hostname: string;
   readonly bolt: string;
   readonly boltName: string;
-  /** Versions; null where one is not known. */
+  /** The versions of the agent before and after; null where one is not known. */
   readonly from: string | null;
   readonly to: string | null;
-  /** `current`: it had that version before. `pending`: it was not begun. `started`: its end was not seen. */
+  /** `current`: the agent had that version already. `pending`: not begun. `started`: begun, but no end was seen. */
   state: "current" | "pending" | "started" | "upgraded" | "failed" | "skipped";
   why: string;
 };
 
 export interface Pace {
-  /** Between two orders. */
+  /** The pause between two orders. */
   readonly everyMs: number;
   readonly maxFailures: number;
 }
 
-const lookMs = 1_000;
+const pollMs = 1_000;
 
 export function askUpgrades(session: Session, bolt: string): Promise<UpgradesJson | Refusal> {
   return session.ask("upgrades", { bolt }).then((answer) => answerOf(answer, "upgrades"), refusalIn);
@@ -33,7 +33,7 @@ export function askUpgrades(session: Session, bolt: string): Promise<UpgradesJso
 export class Rollout {
   readonly #session: Session;
   readonly #signing: string | undefined;
-  /** With the moment at which its bolt last told of each. */
+  /** The upgrades in progress, each with the time at which its bolt last reported on it. */
   readonly #underWay = new Map<UpgradeRow, number>();
   readonly #ended = { upgraded: 0, failed: 0, skipped: 0 };
 
@@ -42,30 +42,31 @@ export class Rollout {
     this.#signing = signing;
   }
 
-  /** Enters in each row how it went. Returns the refusal of an order that stopped it. */
+  /** Upgrades the agents, and writes each result into its row. Returns the refusal that stopped the rollout, if any. */
   async run(rows: readonly UpgradeRow[], { everyMs, maxFailures }: Pace): Promise<Refusal | null> {
     const { host } = this.#session;
     let at = 0;
     let orderAt = 0;
-    let lookAt = 0;
+    let pollAt = 0;
     let refusal: Refusal | null = null;
     do {
-      if (host.nowMs() >= lookAt) {
-        await this.#look();
-        lookAt = host.nowMs() + lookMs;
+      if (host.nowMs() >= pollAt) {
+        await this.#poll();
+        pollAt = host.nowMs() + pollMs;
       }
       const next = refusal === null && this.#ended.failed < maxFailures ? rows[at] : undefined;
       if (next === undefined && this.#underWay.size === 0) break;
-      // Each success makes room for one more, so a program that fails everywhere meets few machines at any rate.
+      // Each success allows one more upgrade at a time, so a program that fails everywhere reaches only a few machines,
+      // whatever the rate.
       const room = Math.min(upgradeLimits.underWay, 1 + this.#ended.upgraded);
       if (next === undefined || this.#underWay.size >= room || host.nowMs() < orderAt) continue;
       orderAt = host.nowMs() + everyMs;
       const refused = await this.#order(next);
       if (refused === null) at++;
-      else if (refused.code === "BUSY") orderAt += 5 * lookMs;
+      else if (refused.code === "BUSY") orderAt += 5 * pollMs;
       else refusal = refused;
     } while (
-      await host.pause(Math.max(1, Math.min(orderAt > host.nowMs() ? orderAt - host.nowMs() : everyMs, lookMs)))
+      await host.pause(Math.max(1, Math.min(orderAt > host.nowMs() ? orderAt - host.nowMs() : everyMs, pollMs)))
     );
     return refusal;
   }
@@ -73,27 +74,27 @@ export class Rollout {
   async #order(row: UpgradeRow): Promise<Refusal | null> {
     const input = { bolt: row.bolt, key: row.envoy, envoy: row.hostname, signing: this.#signing };
     const answer = await this.#session.ask("envoy-upgrade", input).catch(refusalIn);
-    if ("answer" in answer) this.#enter(row, answerOf(answer, "upgrades"));
+    if ("answer" in answer) this.#update(row, answerOf(answer, "upgrades"));
     else if (answer.code === "BUSY" || !isTemporary(answer.code)) return answer;
     else this.#end(row, "failed", answer.message);
     return null;
   }
 
-  async #look(): Promise<void> {
+  async #poll(): Promise<void> {
     const bolts = new Set([...this.#underWay.keys()].map(({ bolt }) => bolt));
-    const lookAt = async (bolt: string): Promise<void> => {
+    const pollBolt = async (bolt: string): Promise<void> => {
       const answer = await askUpgrades(this.#session, bolt);
       for (const [row, heardMs] of this.#underWay) {
         if (row.bolt !== bolt) continue;
-        if ("answer" in answer) this.#enter(row, answer);
+        if ("answer" in answer) this.#update(row, answer);
         else if (this.#session.host.nowMs() - heardMs > upgradeLimits.silenceMs)
           this.#end(row, "failed", answer.message);
       }
     };
-    await Promise.all([...bolts].map(lookAt));
+    await Promise.all([...bolts].map(pollBolt));
   }
 
-  #enter(row: UpgradeRow, { upgrades }: UpgradesJson): void {
+  #update(row: UpgradeRow, { upgrades }: UpgradesJson): void {
     const found = upgrades.find(({ envoy }) => envoy === row.envoy);
     if (found === undefined) return this.#end(row, "failed", "its bolt was restarted, so the end is not known");
     if (found.state !== "started") return this.#end(row, found.state, found.why);

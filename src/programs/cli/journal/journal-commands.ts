@@ -87,7 +87,7 @@ function readerOf(session: Session, verb: ListVerb, { since, before, ...filter }
 function addList(command: Command, verb: ListVerb, host: CliHost): void {
   filterOptions(command, verb)
     .option("--limit <count>", `of a page, 1 to ${pageMax}`, "50")
-    .option("--cursor <cursor>", "the page after that one, as -o json told it");
+    .option("--cursor <cursor>", "the page after that one, as -o json gave it");
   attachLongRunning<ListOptions>(command, host, async (session, { limit, cursor = null, ...filter }) => {
     const read = readerOf(session, verb, filter);
     const first = await read({ limit, cursor });
@@ -121,12 +121,12 @@ function noteOlderBolts(session: Session, { withoutJournal }: EntriesJson): void
 async function follow(session: Session, verb: ListVerb, read: ReadPage, first: EntriesJson): Promise<void> {
   const { host } = session;
   const untilMs = session.hasTimeout ? host.nowMs() + session.timeoutMs : Infinity;
-  // Bolts that come later are read from their beginning; what is older than the first page stays out.
+  // A bolt that missed the first page is later read from its beginning, so its older entries are filtered out.
   const known = new Set(first.bolts.flatMap(({ bolt, source }) => (source === "live" ? [bolt] : [])));
   const oldestMs = first.entries.at(-1)?.wallMs ?? 0;
   let page = { ...first, entries: first.entries.toReversed() as readonly EntryJson[] };
   let failure = "";
-  let told = "";
+  let printedTrouble = "";
   let columns = entryColumns(verb === "events", false);
   for (;;) {
     const entries = page.entries.filter(({ bolt, wallMs }) => known.has(bolt) || wallMs >= oldestMs);
@@ -136,8 +136,8 @@ async function follow(session: Session, verb: ListVerb, read: ReadPage, first: E
       showEntries(session, columns, { ...page, entries }, columns !== before);
     }
     const trouble = failure || (page.complete ? "" : refusalText(unanswered(missingIn(page)).refusal));
-    if (trouble !== told) host.err(trouble);
-    told = trouble;
+    if (trouble !== printedTrouble) host.err(trouble);
+    printedTrouble = trouble;
     if (host.nowMs() >= untilMs || !(await host.pause(page.next === null ? watchEveryMs : 0))) return;
     try {
       page = await read({ order: "oldest", cursor: page.follow, limit: pageMax });
@@ -196,6 +196,6 @@ async function exportEntries(
     page = await read({ order: "oldest", cursor: page.next, limit: pageMax });
   }
   noteOlderBolts(session, page);
-  // A bolt that missed a page goes on where it was, so only the last one decides.
+  // The cursor resumes a bolt that missed a page, so only the last page decides whether the export is complete.
   if (!page.complete) throw unanswered(missingIn(page));
 }

@@ -42,10 +42,10 @@ export function entryColumns(isBrief: boolean, hasAges: boolean): readonly Colum
   ];
 }
 
-/** Room for what usually comes later. */
+/** The least widths of columns under --watch, so that later entries usually fit. */
 const usualWidths: Readonly<Record<string, number>> = { WHO: 12, VERB: 18, RESULT: 9 };
 
-/** Columns for a table that is printed in parts: the same ones while these entries fit them. */
+/** Widens the columns of a table that is printed in parts. Returns the same array if these entries fit already. */
 export function widened(
   columns: readonly Column<EntryJson>[],
   entries: readonly EntryJson[],

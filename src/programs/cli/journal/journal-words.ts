@@ -1,9 +1,13 @@
-/** The verbs and results that entries can have, so that a slip in a filter does not pass for "nobody did" (JO-14). */
+/**
+ * Checks --verb and --result against the words that journal entries can have, so that a typo in a filter does not look
+ * like "nobody did that" (JO-14).
+ */
 import { closestWord } from "../../../core/kernel/text.ts";
 import { noteTexts } from "../../../core/rooms/context.ts";
 import { verbs } from "../../admin-api/verbs.ts";
 import { badUsage } from "../session.ts";
 
+/** The verbs of entries that servers write outside of REST verbs and the notes of rooms. */
 const ofServers = [
   "sign-in",
   "sign-out",
@@ -20,7 +24,7 @@ const ofServers = [
   "entry-damaged",
 ];
 
-/** For a filter that found nothing: a newer server may know more words. */
+/** Call this only when the filter matched nothing, because a newer server may know more words. */
 export function requireKnownWords({ verb, result }: { readonly verb?: string; readonly result?: string }): void {
   const known = [...Object.keys(verbs), ...Object.values(noteTexts), ...ofServers];
   if (verb !== undefined && !known.includes(verb)) {

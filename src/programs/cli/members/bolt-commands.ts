@@ -211,7 +211,7 @@ export function withJoinOptions(command: Command): Command {
   );
 }
 
-/** Reads the invite, and returns the join itself. `words`: the command, for refusals. */
+/** Reads the invite, and returns a function that sends the join. `words` is the command's name, for refusals. */
 export async function prepareJoin(
   session: Session,
   options: JoinOptions,

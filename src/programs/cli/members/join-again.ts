@@ -1,6 +1,6 @@
 /**
- * `join --again`: a member that has lost its database asks the others for the member list. It needs no invite, which a
- * full pair or a primary that waits for its standby could not mint: its key is the proof (AD-29).
+ * `join --again`: a member that has lost its database asks the others for the member list. Its key is the proof, so it
+ * needs no invite (AD-29). That matters because a full pair, or a primary that waits for its standby, cannot mint one.
  */
 import { loadMemberMark, type MemberMark } from "../../../adapters/config/member-mark.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
@@ -16,7 +16,7 @@ import { askStatus } from "./status.ts";
 
 type Member = MemberMark["others"][number];
 
-/** Refusals after which the next member may still say yes; one of an earlier release answers ALREADY_MEMBER. */
+/** Refusals after which the next member may still accept. A member of an earlier release answers ALREADY_MEMBER. */
 const ofOneMember = /^(?:TOKEN_UN|PIN_MISMATCH|ALREADY_MEMBER|NOT_A_MEMBER|WRONG_SPANNER|STANDBY_AWAITED|RATE_|BUSY)/u;
 
 /** Asks the members that this server remembers in turn, or those of `from`. Throws `Refused`. */
@@ -29,7 +29,7 @@ export async function joinAgain(session: Session, input: Omit<VerbInput<"join">,
   }
   if (mark.was === "alone") throw new Refused(lostDatabase);
   const hasFrom = (input.from ?? []).length > 0;
-  // Without addresses the invite pins nobody, as for any member that --from names.
+  // An invite without addresses has no TLS pin to check, so it works for any member that --from names.
   const anybody: Member = { key: mark.key, api: [], pin: mark.genesis };
   let first = null;
   for (const member of hasFrom || mark.others.length === 0 ? [anybody] : mark.others) {
@@ -49,7 +49,7 @@ export async function joinAgain(session: Session, input: Omit<VerbInput<"join">,
   throw new Refused({ code: first?.code ?? "NO_ADDRESS", message, next });
 }
 
-/** It names the founding row in the place of a MINT, and a key that nobody has published. */
+/** Makes up an invite for asking this member. It names the GENESIS row in place of a MINT row, and has a random key. */
 function inviteTo({ key: minter, api: addresses, pin }: Member, { genesis }: MemberMark, spannerId: string): string {
   const { id: tokenKey, seed } = makeRecoveryKey();
   const bundle = { genesis, spannerId, mint: genesis, minter, tokenKey, expiresMs: 0, pin, addresses };

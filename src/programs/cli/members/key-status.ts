@@ -15,19 +15,19 @@ import { Refused } from "../../../adapters/os/refused.ts";
 import { openMasterKey } from "../../../adapters/os/secrets.ts";
 
 export interface KeyStatus {
-  /** null when there is none, or it cannot be opened. */
+  /** The server's key; null when there is none, or its file cannot be opened. */
   readonly key: BoltId | null;
-  /** `unreadable`: key or database is damaged. `set aside`: they are on their way out already. */
+  /** `unreadable`: the key or the database is damaged. `set aside`: an interrupted run has begun to replace them. */
   readonly phase: StatusJson["phase"] | "unreadable" | "set aside";
-  /** One sentence. */
+  /** The reason for the phase, as one sentence. */
   readonly why: string;
-  /** Now, or once before. */
+  /** Whether the server has lost its database, now or at some earlier time. */
   readonly hasLostDatabase?: boolean;
 }
 
 const damage = new Set(["IDENTITY_CORRUPT", "DATABASE_DAMAGED"]);
 
-/** The data directory must be locked. Throws `Refused` for all errors but damage to these two files. */
+/** The data directory must be locked. A damaged key or database gives `unreadable`; other errors throw `Refused`. */
 export async function readKeyStatus(dataDir: string): Promise<KeyStatus> {
   let key: BoltId | null = null;
   try {

@@ -51,9 +51,9 @@ function addInit(spanner: Command, host: CliHost): void {
 interface Founding {
   readonly genesis: string | null;
   readonly recoveryKey: string | null;
-  /** Null when it is in a file. */
+  /** The secret half of the recovery key; null when it was written to a file. */
   readonly recoverySeed: string | null;
-  /** For people: the key itself, or its file. */
+  /** The text for people: the key itself, or the file that it is in. */
   readonly key: string;
 }
 
@@ -74,7 +74,7 @@ export async function foundSpanner(session: Session, { dryRun, recoveryOut }: In
     if (made !== null && caught instanceof ClientRefused && caught.isPerhapsDone) {
       const where = file?.write(made.seed) === true ? `in ${file.path}` : made.seed;
       session.note(
-        `If vigocli spanner recovery show now tells the public key ${made.id}, the recovery key is ${where}`,
+        `If vigocli spanner recovery show now shows the public key ${made.id}, the recovery key is ${where}`,
       );
     } else file?.discard();
     throw caught;

@@ -30,7 +30,7 @@ export interface NewIdentityOptions extends MutationOptions {
   readonly yes: boolean;
 }
 
-/** The command as it was typed, for advice: without one of its options it would do something else. */
+/** The command with all options that were typed, for advice: without one of them it would do something else. */
 function typedLine({ options, host }: Session, { lost, stolen, keep = [], dryRun }: NewIdentityOptions): string {
   // Another user may have neither this environment nor this working folder.
   const places = { "--config": options.config ?? host.environment["VIGO_CONFIG_FILE"], "--data-dir": options.dataDir };
@@ -46,7 +46,7 @@ function typedLine({ options, host }: Session, { lost, stolen, keep = [], dryRun
   ].join(" ");
 }
 
-/** Throws `Refused`; then key and roster are unchanged. */
+/** If this throws `Refused`, key and roster are unchanged. */
 export async function newIdentity(session: Session, typed: NewIdentityOptions): Promise<void> {
   const { dryRun, lost, stolen, keep = [] } = typed;
   const { options, host } = session;
@@ -63,7 +63,7 @@ export async function newIdentity(session: Session, typed: NewIdentityOptions): 
     if (!stolen) requireRetiredKey(status, lost, typedLine(session, { ...typed, lost: true }));
     const question = `Give this server a new key? Its old one is ${status.phase}: ${status.why}`;
     await session.confirm(question, dryRun);
-    // What an earlier run has set aside is made anew at the next start, as that run had decided.
+    // An interrupted run has already chosen which secrets go; the server makes new ones at its next start.
     const plan = status === unfinished ? null : planKeys(config, keep, stolen);
     await replace(session, config, status, plan, dryRun);
   } finally {
@@ -71,7 +71,7 @@ export async function newIdentity(session: Session, typed: NewIdentityOptions): 
   }
 }
 
-/** For an earlier run that was interrupted after the confirmation. */
+/** The status after an earlier run was confirmed and then interrupted. */
 const unfinished: KeyStatus = {
   key: null,
   phase: "set aside",
@@ -126,7 +126,10 @@ function freshKey(dataDir: string): string {
   return toHex(key.publicKey);
 }
 
-/** Files of another user would keep the server from starting. */
+/**
+ * Refuses a standalone server unless it was stolen, and a data directory that is missing or not the caller's: new files
+ * of another user would keep the server from starting.
+ */
 function requireOwnDataDir({ mode, dataDir }: ServerConfig, isStolen: boolean, again: string): void {
   if (mode === "standalone" && !isStolen) {
     const message = "This server is standalone and keeps its key: its envoys know it by that key.";
@@ -151,7 +154,7 @@ function requireOwnDataDir({ mode, dataDir }: ServerConfig, isStolen: boolean, a
 function requireRetiredKey({ phase, why, key, hasLostDatabase }: KeyStatus, isLost: boolean, withLost: string): void {
   if (phase === "left" || phase === "removed" || phase === "orphaned" || phase === "set aside") return;
   const isMember = phase === "member";
-  // One that came back from a lost database is renewed as it could have been then, also if it missed its removal.
+  // --lost also covers a member that once lost its database, because it may have missed its own removal.
   if (isLost && (!isMember || hasLostDatabase === true)) return;
   const code = "KEY_STILL_GOOD";
   const message = `This server's key still counts in its spanner: it is ${phase}. ${why}`;

@@ -77,14 +77,16 @@ async function replaceKey(session: Session, options: ReplaceOptions): Promise<vo
   const genesis = current.genesis as RowId;
   const by = (current.oldest?.bolt ?? current.key) as BoltId;
   const body = { former: former?.id ?? (current.key as BoltId), key: next.id, cut: [...current.cut] as RowId[] };
-  // A dry run signs nothing: the server could use that for a key which nobody has kept.
+  // The dry run carries no signature, or the server could use it to install a key that nobody has saved.
   const input = { genesis, by, ...body, consent: null, dryRun: true };
   let { row } = answerOf(await session.ask("recovery-replace", input), "recovery-replaced");
   if (!dryRun) {
     const path = keepKey(next.seed, recoveryOut, session.host);
     const consent = former && toHex(former.sign(inDomain(replacementDomain, replacementBytes(genesis, by, body))));
     const answer = await session.ask("recovery-replace", { ...input, consent, dryRun }).catch((caught: unknown) => {
-      session.note(`Keep both keys, the new one in ${path}, until vigocli spanner recovery show tells which counts.`);
+      session.note(
+        `Keep both keys, the new one in ${path}, until vigocli spanner recovery show says which one counts.`,
+      );
       throw caught;
     });
     ({ row } = answerOf(answer, "recovery-replaced"));
@@ -103,7 +105,7 @@ async function replaceKey(session: Session, options: ReplaceOptions): Promise<vo
   });
 }
 
-/** The key is on disk before it counts. */
+/** Writes the new key to its file and returns the path. This comes before the request, so the key cannot get lost. */
 function keepKey(seed: string, out: string, host: CliHost): string {
   const file = openSecretOutput(out, host);
   if (file.write(seed)) return file.path;

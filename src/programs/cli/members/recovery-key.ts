@@ -1,4 +1,4 @@
-/** The recovery key on the operator's machine: it is made here and signs here (KE-11). */
+/** Makes, reads and signs with the recovery key on the operator's machine, so that servers need not see it (KE-11). */
 import { randomBytes } from "node:crypto";
 import { resolve } from "node:path";
 import { createEd25519 } from "../../../adapters/crypto/ed25519.ts";
@@ -32,7 +32,7 @@ export function loadRecoveryKey(file: string, { workingFolder }: CliHost): Recov
   requireSecretMode(value);
   const text = loadText(value, 65_536)?.toLowerCase();
   if (text === undefined) throw new Refused({ code: "FILE_MISSING", message: "There is no such file.", value, next });
-  // What `spanner init` printed holds other keys too, so there the label decides.
+  // The file may be the whole output of `spanner init`, which has other keys too; then the label finds this one.
   const seed = digitsAfter("recovery key:", 64, text) ?? unquoted(text);
   if (/^[0-9a-f]{64}$/u.test(seed)) return makeRecoveryKey(seed);
   const message = "The file holds no recovery key, which has 64 hex digits.";
@@ -47,7 +47,10 @@ interface Removal {
 
 export type Removed = Extract<AnswerJson, { answer: "removed" }>;
 
-/** The bolt drafts the REMOVE, and gets it back signed. One that makes no drafts may get the key instead. */
+/**
+ * Removes a bolt with the recovery key: the server drafts the REMOVE row, and vigocli checks and signs it. A server of
+ * an older release cannot draft, and may be sent the key itself instead.
+ */
 export async function removeByRecoveryKey(
   session: Session,
   removal: Removal,
@@ -57,7 +60,7 @@ export async function removeByRecoveryKey(
   const drafted = await session
     .ask("remove-draft", { ...removal, recoveryKey: key.id })
     .catch((caught: unknown) => (!signHere && isOldServer(caught) ? null : explainOldServer(caught)));
-  if (drafted === null && !sendKey) requireWatched(session);
+  if (drafted === null && !sendKey) requirePersonToAsk(session);
   if (drafted === null) return removeAtOldServer(session, removal, key);
   if (removal.dryRun) return answerOf(drafted, "removed");
   const { payload, notAsked } = answerOf(drafted, "removal-draft");
@@ -68,8 +71,11 @@ export async function removeByRecoveryKey(
   return { ...answerOf(await session.ask("remove-signed", { payload, signature }), "removed"), notAsked };
 }
 
-/** A stolen server can pose as old, and `--yes` was given for a removal: the key leaves no machine unasked. */
-function requireWatched({ options, host }: Session): void {
+/**
+ * A stolen server can pose as an old one to get the key, and `--yes` only confirmed the removal. So the key is sent to
+ * a remote server only if a person at a terminal is asked first.
+ */
+function requirePersonToAsk({ options, host }: Session): void {
   if (options.server === undefined || (host.canConfirm && options.yes !== true)) return;
   const message =
     "This server answers like one of an older release, and wants the recovery key itself; it was not sent.";
@@ -77,7 +83,7 @@ function requireWatched({ options, host }: Session): void {
   throw new Refused({ code: "BOLT_TOO_OLD", message, next });
 }
 
-/** Its dry run takes the key too, so on a terminal that is confirmed as well. */
+/** An old server needs the key even for a dry run, so on a terminal a dry run asks for confirmation too. */
 async function removeAtOldServer(session: Session, removal: Removal, { seed }: RecoveryKey): Promise<Removed> {
   const { bolt, dryRun } = removal;
   session.note("This server answers like one of an older release, which has to be sent the recovery key itself.");
@@ -87,7 +93,10 @@ async function removeAtOldServer(session: Session, removal: Removal, { seed }: R
   return answerOf(await session.ask("remove", { ...removal, recoverySeed: seed }), "removed");
 }
 
-/** The bolt that a draft removes, if it is the removal that was asked for. For a name the server is believed. */
+/**
+ * The key of the bolt that the draft removes. Throws `Refused` if the draft is not the requested removal. If the user
+ * gave a name instead of a key, the server is trusted to have looked it up.
+ */
 function targetIn(draft: Uint8Array, { bolt, cut }: Removal): string {
   const row = decodeRow(draft);
   const body = row instanceof Malformed ? null : row.body;

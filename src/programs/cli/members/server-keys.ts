@@ -5,19 +5,19 @@ import type { ServerConfig } from "../../../adapters/config/server-config.ts";
 import { isIssuedHere } from "../../../adapters/crypto/tls.ts";
 import { adminTokenPath } from "../../../adapters/os/admin-token.ts";
 
-/** What an operator may keep. */
+/** The secrets that --keep can exempt. */
 export const keepable = ["admin-token", "tls", "ca"] as const;
 export type Keepable = (typeof keepable)[number];
 
 export interface KeyPlan {
-  /** To be set aside, relative to the data directory. */
+  /** The files to set aside, relative to the data directory. */
   readonly files: readonly string[];
   readonly replaced: readonly Keepable[];
   /** A sentence for each thing that is left to the operator. */
   readonly notes: readonly string[];
 }
 
-/** Licenses are bound to the CA, so that goes only after a theft. TLS files that the server did not make stay. */
+/** The CA is replaced only after a theft, because licenses are bound to it. TLS files made elsewhere always stay. */
 export function planKeys({ dataDir, tls }: ServerConfig, keep: readonly Keepable[], isStolen: boolean): KeyPlan {
   const paths = {
     "admin-token": [adminTokenPath(dataDir)],

@@ -39,7 +39,7 @@ export function addStatus(spanner: Command, host: CliHost): void {
   });
 }
 
-/** This bolt's report. */
+/** Fetches the status of the bolt that the session talks to. */
 export async function askStatus(session: Session): Promise<StatusJson> {
   return answerOf(await session.ask("status", {}), "status").status;
 }

@@ -142,7 +142,7 @@ async function askReport(session: Session, bolt: string): Promise<Report> {
   return answerOf(await session.ask("drain-status", { bolt }), "drain").report;
 }
 
-/** Fences a dead bolt. Its agents move by themselves, so there is no target and no progress to follow. */
+/** Declares a bolt dead, which fences it. Its agents move by themselves, so there is no target and no progress. */
 async function takeOver(
   session: Session,
   bolt: string,

@@ -33,7 +33,7 @@ export function addConfigCommands(root: Command, host: CliHost): void {
     "vigocli config validate ./stacks",
   );
   attachShow(validate, host, async (session, _options, [path]) => {
-    // Files that are named belong to no server, so a default one is not in the way.
+    // A named file belongs to no particular server, so a default login to a remote one does not matter.
     if (path === undefined || session.namedServer !== undefined) requireLocalServer(session.options, host);
     const stacks = path === undefined ? null : stacksAt(path, host);
     if (stacks !== null)
@@ -136,7 +136,7 @@ function isFolder(path: string): boolean {
   return existsSync(path) && statSync(path).isDirectory();
 }
 
-/** As the package leaves stacks/, on a server that has no policy yet. */
+/** The Debian package installs an empty stacks/, which is no mistake on a server that has no policy yet. */
 function isEmptyFolder(path: string): boolean {
   return isFolder(path) && namesIn(path).length === 0;
 }

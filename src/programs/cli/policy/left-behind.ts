@@ -1,4 +1,6 @@
-/** What a publish says of bolts and machines that are too old for a policy, or may be, and keep the one before. */
+/**
+ * The lines of a publish that name the bolts and machines too old to read the new policy. They keep the previous one.
+ */
 import type { HeadingLine } from "../../../adapters/terminal/listing.ts";
 import type { AnswerJson } from "../../admin-api/answer-json.ts";
 

@@ -1,4 +1,4 @@
-/** `--on HOST` of `config publish` and `config rollback`: what the agent of one machine finds that it would do. */
+/** `--on HOST` of `config publish` and `config rollback`: the agent of one machine reports what it would change. */
 import { Refused } from "../../../adapters/os/refused.ts";
 import { countText } from "../../../adapters/wording/amount-text.ts";
 import { countsText, outcomeText } from "../../../adapters/wording/dry-run-text.ts";
@@ -7,7 +7,7 @@ import { sanitizeForTerminal } from "../../../core/kernel/text.ts";
 import type { MachineDryRunJson } from "../../admin-api/report-json.ts";
 import { badUsage, type Session } from "../session.ts";
 
-/** Checks the option, and gives the machine its time. */
+/** Checks that --on comes with --dry-run, and extends the timeout by the time that the machine may take. */
 export function prepareOn(session: Session, { on, dryRun }: { readonly on?: string; readonly dryRun: boolean }): void {
   if (on === undefined) return;
   if (!dryRun) {
@@ -17,7 +17,9 @@ export function prepareOn(session: Session, { on, dryRun }: { readonly on?: stri
   if (!session.hasTimeout) session.timeoutMs += dryRunLimits.machineMs;
 }
 
-/** Below the changes of the policy; JSON and YAML have it in `on`. Throws `Refused` when the run would fail. */
+/**
+ * Prints the machine's report below the table; JSON and YAML have it in `on`. Throws `Refused` if the run would fail.
+ */
 export function showMachine(session: Session, found: MachineDryRunJson): void {
   const { hostname, counts, error } = found;
   if (session.format === "table" || session.format === "wide") session.host.out(`\n${machineText(found)}`);

@@ -1,4 +1,4 @@
-/** Patterns of a server.yaml that the server on its data directory would not get to claim (CK-10). */
+/** Finds the patterns in a server.yaml that overlap with those that other bolts have claimed already (CK-10). */
 import { resolve } from "node:path";
 import { z } from "zod";
 import { findServerConfig, type ConfigSources } from "../../../adapters/config/find-config.ts";
@@ -30,7 +30,7 @@ export async function patternProblems(
   });
 }
 
-/** Null unless the local server runs on this data directory and answers. */
+/** The current claims of the bolts; null unless the local server runs on this data directory and answers. */
 async function claimsNow(session: Session, dataDir: string): Promise<Claims | null> {
   try {
     if (localConfig(session.options, session.host).dataDir !== dataDir || lockHolder(dataDir) === null) return null;

@@ -1,4 +1,4 @@
-/** The lines that a publish changes, as an operator reads them before the question (PO-26). */
+/** The diff of a publish, which an operator reads before confirming it (PO-26). */
 import { isUtf8 } from "node:buffer";
 import type { FileReader } from "../../../adapters/config/stacks-pull.ts";
 import { shortId } from "../../../adapters/wording/amount-text.ts";
@@ -10,10 +10,10 @@ import { resourceLimits } from "../../../core/policy/resource.ts";
 import { bytesOfHex } from "../../admin-api/stacks-verbs.ts";
 import { answerOf, type Session } from "../session.ts";
 
-/** With more changed lines both texts are shown whole. */
+/** With more changed lines than this, both texts are shown whole instead of a diff. */
 const editsMax = 2_000;
 
-/** Reads the files of policies at the server. */
+/** Reads the files of policies from the server. A file that does not match its digest counts as missing. */
 export function serverReader(session: Session): FileReader {
   return async ({ path, digest }) => {
     const { bytes: hex } = answerOf(await session.ask("config-file", { path, digest }), "policy-file");
@@ -22,7 +22,7 @@ export function serverReader(session: Session): FileReader {
   };
 }
 
-/** No line is cut, for its end may be what matters. */
+/** The changes as a diff. Long lines are not shortened, because the change may be at their end. */
 export async function diffText(changes: readonly ChangedText[], readFile: FileReader): Promise<string> {
   const { structuredPatch } = await import("diff");
   let text = "";
@@ -31,7 +31,7 @@ export async function diffText(changes: readonly ChangedText[], readFile: FileRe
     // An older server leaves private keys in its texts.
     const shown = async (side: string): Promise<string> =>
       of === "file" && side !== "" ? fileText(change, side, readFile) : hidePrivateKeys(side);
-    // What goes has its name; its lines may be on their way into a secret.
+    // A removed text is only named, because its lines may be moving into a secret.
     const [before, after] = what === "removed" ? ["", ""] : [await shown(change.before), await shown(change.after)];
     const patch = structuredPatch("", "", before, after, "", "", { context: 2, maxEditLength: editsMax });
     const whole = (sign: string, side: string): string[] => (side.match(/[^\n]+/gu) ?? []).map((line) => sign + line);
@@ -43,6 +43,7 @@ export async function diffText(changes: readonly ChangedText[], readFile: FileRe
   return text;
 }
 
+/** The content of a file, or only its size and digest if it is private, large or binary. `named` is "DIGEST SIZE". */
 async function fileText({ name: path, isPrivate }: ChangedText, named: string, readFile: FileReader): Promise<string> {
   const [digest = "", size = ""] = named.split(" ");
   const isShown = isPrivate !== true && Number(size) <= resourceLimits.contentBytes;

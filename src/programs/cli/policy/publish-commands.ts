@@ -1,4 +1,7 @@
-/** `config publish`, `propose` and `rollback`: from the server's stacks/, or with authors signed on this machine. */
+/**
+ * `config publish`, `propose` and `rollback`. Without authors, the server publishes its own stacks/. With authors, the
+ * policy is read and signed on this machine (../authors/publish.ts).
+ */
 import type { Command } from "commander";
 import { authorNeeded } from "../../../core/protocol/policy.ts";
 import type { AnswerJson } from "../../admin-api/answer-json.ts";
@@ -45,7 +48,7 @@ export function addPublishCommands(group: Command, host: CliHost): void {
     const ask: AskPublish = (input) =>
       askWithNewer(force, (more) => session.ask("config-publish", { ...input, ...more }));
     const isUnsigned = await publishUnsigned(session, options, ask).catch((caught: unknown) => {
-      // No correction on this machine would help.
+      // The refusal is about the server's folder, so editing one on this machine would not help.
       if (refusalIn(caught).code === "STACKS_BEHIND") noteServersFolder(session);
       throw caught;
     });
@@ -87,7 +90,7 @@ function asPublish(command: Command): Command {
     .option("--leave-behind", "publish although bolts are too old to read it; they keep the policy before", false);
 }
 
-/** What a server may take to check large stacks. */
+/** The time that a server may need to check a large stacks/. */
 const checkingMs = 180_000;
 
 async function prepare(session: Session, options: PublishOptions): Promise<PublishOptions> {
@@ -100,7 +103,10 @@ async function prepare(session: Session, options: PublishOptions): Promise<Publi
   return options.on === undefined ? options : { ...options, on: await nameForOrder(session, options.on) };
 }
 
-/** False when it is for authors to sign. Servers of earlier releases are asked nothing that they do not know. */
+/**
+ * Publishes without signatures. Returns false, with nothing published, if authors have to sign. It asks about authors
+ * only if vigocli remembers some, because servers of earlier releases do not know that request.
+ */
 async function publishUnsigned(session: Session, options: PublishOptions, ask: AskPublish): Promise<boolean> {
   if (options.stacks !== undefined || options.key.length > 0) return false;
   const { askAuthors } = await import("../authors/live.ts");
@@ -114,7 +120,7 @@ async function publishUnsigned(session: Session, options: PublishOptions, ask: A
   }
 }
 
-/** What is confirmed is what is published (PO-25). */
+/** The publish carries the digest from its dry run, so that only what the user confirmed is published (PO-25). */
 async function publishWithPreview(session: Session, options: PublishOptions, ask: AskPublish): Promise<void> {
   const { message, dryRun, leaveBehind, on, tree } = options;
   const input = { message, on, tree, ...(leaveBehind === true ? { leaveBehind } : {}) };

@@ -1,4 +1,4 @@
-/** What every kind of publish shares: its options, its question, and its output. */
+/** What every kind of publish shares: its options, its confirmation, and its output. */
 import type { Command } from "commander";
 import type { FileReader } from "../../../adapters/config/stacks-pull.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
@@ -27,12 +27,13 @@ export interface PublishOptions extends MutationOptions {
 
 export interface Signatures {
   readonly by: readonly string[];
-  /** Above 0 it is a proposal. */
+  /** How many more authors have to sign; above 0 the version is a proposal. */
   readonly missing: number;
-  /** For new machines; null for a proposal, and when authors are off. */
+  /** The pin that new machines enroll with; null for a proposal, and when authors are off. */
   readonly pin: string | null;
 }
 
+/** Adds the options of a command that may sign a policy. */
 export function asSigning(command: Command): Command {
   const collect = (file: string, before: readonly string[]): readonly string[] => [...before, file];
   return asMutation(command)
@@ -45,7 +46,7 @@ export function asSigning(command: Command): Command {
     );
 }
 
-/** Asks with inputs that came later, and again without them at a server of a release that does not know them. */
+/** Asks with the `newer` inputs, and again without them if the server's release is too old to know them. */
 export async function askWithNewer<Newer extends object>(
   newer: Newer | undefined,
   ask: (more: Newer | undefined) => Promise<AnswerJson>,
@@ -58,12 +59,12 @@ export async function askWithNewer<Newer extends object>(
   }
 }
 
-/** Shows what a dry run has found, and asks. `deed`: what is done with the version. */
+/** Shows what a dry run has found, and asks for confirmation. `action` begins the question, such as "Publish". */
 export async function confirmPublish(
   session: Session,
   planned: Published,
   readFile: FileReader,
-  deed: string,
+  action: string,
   facts: readonly HeadingLine[] = [],
 ): Promise<void> {
   const { texts = [], elsewhere = null } = planned.preview ?? {};
@@ -75,16 +76,16 @@ export async function confirmPublish(
   const rest = texts.length === 0 ? planned : { ...planned, changes: [], more: count - texts.length };
   for (const [what, name] of changesOf(rest)) session.note(`  ${what} ${name}`);
   for (const [what, text] of leavingOf(planned)) session.note(`  ${what}: ${text}`);
-  // Also with --quiet: the answer depends on these.
+  // These are printed even with --quiet, because the user's answer depends on them.
   for (const [what, text] of [...warningsOf(planned), ...facts]) session.complain(`  ${what}: ${text}`);
   const warnings = [...behindOf(planned), ...displacedOf(planned)].map(
     ([what, names]) => `${capital(what)}: ${names}. `,
   );
-  const question = `${countText(count, "change")}. ${warnings.join("")}${deed} version ${planned.version}?`;
+  const question = `${countText(count, "change")}. ${warnings.join("")}${action} version ${planned.version}?`;
   if (planned.isNew) await session.confirm(question, false, reaches);
 }
 
-/** The changed lines go to stderr, so that stdout stays a table for scripts. */
+/** Prints a dry run. The diff goes to stderr, so that stdout stays a table for scripts. */
 export async function showDryRun(
   session: Session,
   planned: Published,
@@ -117,7 +118,7 @@ function displacedOf({ displaced }: Published): readonly HeadingLine[] {
   return [["no rollback any more", `to version ${displaced.join(", ")}, whose files give way to the new ones`]];
 }
 
-/** What leaves the policy, and what becomes of it. */
+/** The lines about resources that leave the policy, and what happens to them on the machines. */
 function leavingOf({ leaving }: Pick<Published, "leaving">): readonly HeadingLine[] {
   if (leaving === undefined) return [];
   const { stays, jobs, uncounted } = leaving;
@@ -139,6 +140,7 @@ function leavingOf({ leaving }: Pick<Published, "leaving">): readonly HeadingLin
 
 const capital = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 
+/** Why a publish needs confirmation. */
 export const reaches = "This reaches every machine of the fleet";
 
 function doneText({ version, isNew }: Published, missing: number): string {

@@ -38,7 +38,8 @@ async function pullHere(session: Session, folder: string, named: string | undefi
   if (policy.sources.length === 0) throw new Refused(nothingPublished);
   const changes = await fillStacks(folder, policy, serverReader(session), dryRun);
   const isLive = tree === live.tree;
-  // Without authors a publish reads the server's own folder, which is as old as before.
+  // With authors, the bolt is told that a pull has happened. Without them it is not: a publish then reads the server's
+  // own folder, which this pull did not update.
   if (isLive && !dryRun && live.standing?.isOn === true) await session.ask("config-pull", { filled: tree });
   return { ...changes, version, tree, isLive };
 }

@@ -78,22 +78,22 @@ async function allFindings(session: Session): Promise<Finding[]> {
     const { withDatabaseFindings } = await import("./stopped-database.ts");
     return [...local, ...(await withDatabaseFindings(stopped, config))];
   }
-  const told = status.findings ?? (await checkOldServer(session, status, config));
-  const toldOf = (check: string): Finding | undefined => told.find((one) => one.check === check);
-  // What the server runs with goes before its files, unless they would not start it again.
+  const reported = status.findings ?? (await checkOldServer(session, status, config));
+  const reportedFor = (check: string): Finding | undefined => reported.find((one) => one.check === check);
+  // The server's own finding wins over that about its files, unless the files would keep it from starting again.
   const merged = local.map((one) => {
-    const other = toldOf(one.check);
+    const other = reportedFor(one.check);
     return other === undefined || (one.result === "failed" && other.result === "ok") ? one : other;
   });
   const peers = status.mode === "spanner" ? status.bolts.filter(({ marks }) => !marks.includes("this bolt")) : [];
-  const clocks = peers.map(clockFinding).filter(({ check }) => toldOf(check) === undefined);
+  const clocks = peers.map(clockFinding).filter(({ check }) => reportedFor(check) === undefined);
   const ports = await Promise.all(
-    peers.filter(({ name }) => toldOf(`peer ${name}`) === undefined).map((peer) => peerFinding(peer, host)),
+    peers.filter(({ name }) => reportedFor(`peer ${name}`) === undefined).map((peer) => peerFinding(peer, host)),
   );
-  const rest = told.filter(({ check }) => local.every((one) => one.check !== check));
+  const rest = reported.filter(({ check }) => local.every((one) => one.check !== check));
   const at = rest.findIndex(({ check }) => check === "roster") + 1;
   const all = [...merged, ok("server", `${status.name} answers`), ...rest.toSpliced(at, 0, ...clocks, ...ports)];
-  // The checks of each release keep their places in JSON, so later ones stand behind them, in this order (RL-2).
+  // Checks keep the positions in JSON that they were released with, so newer ones go last, in this order (RL-2).
   const later = ["stacks", "convergence"];
   return all.sort((a, b) => later.indexOf(a.check) - later.indexOf(b.check));
 }
@@ -190,12 +190,15 @@ async function portFinding({ apiListen }: ServerConfig, host: CliHost): Promise<
   };
 }
 
-/** Of a clock with which the server finds no fault. */
+/** The finding for a peer's clock that the server reports no problem with. */
 function clockFinding({ name, skewMs }: BoltJson): Finding {
   return ok(`clock of ${name}`, skewMs === null ? "not known yet" : `differs by ${ageText(Math.abs(skewMs))}`);
 }
 
-/** Of a peer with which the server finds no fault: it may have dialed out itself, while nobody gets in. */
+/**
+ * Dials a peer that the server reports no problem with. The peer may have opened the link itself, while its own port is
+ * closed.
+ */
 async function peerFinding(peer: BoltJson, host: CliHost): Promise<Finding> {
   const check = `peer ${peer.name}`;
   const addresses = peer.addresses.grpc;

@@ -1,5 +1,6 @@
 /**
- * `license`: status, install, fingerprint. They work on the local server's files, also while it does not run (CL-7).
+ * The group `license`. `status`, `install` and `fingerprint` work on the local server's files, even while it is stopped
+ * (CL-7).
  */
 import type { Command } from "commander";
 import { resolve } from "node:path";
@@ -98,7 +99,7 @@ export function readLicenses(config: ServerConfig, nowMs: number): InstalledLice
   return openLicenses({ dataDir, signatures: createEd25519(), machines: machinesOf(config), nowMs, mode });
 }
 
-/** The time that the local server uses, while it runs and answers; else the clock's. */
+/** The time to judge licenses by: this host's clock, unless the running server warns that it uses another time. */
 async function timeOf(session: Session, { dataDir }: ServerConfig): Promise<{ nowMs: number; warning: string | null }> {
   const answer = lockHolder(dataDir) === null ? null : await session.ask("licence", {}).catch(refusalIn);
   if (answer === null || !("answer" in answer)) return { nowMs: session.host.nowMs(), warning: null };

@@ -51,7 +51,7 @@ export function isLoopback(url: string): boolean {
   return ["127.0.0.1", "localhost", "[::1]"].includes(new URL(url).hostname);
 }
 
-/** Whether the command is for the server of this host: no other is chosen, or this one by its own address. */
+/** Whether the command is for this host's server: either no server is named, or this one is named by its address. */
 export function isForLocalServer(options: LocalServerOptions, host: CliHost): boolean {
   if (options.server === undefined) return true;
   const urls = serverUrls(options.server);
@@ -94,7 +94,7 @@ interface LocalServer {
    */
   readonly requireOwn: (tokenOwner: number | null) => void;
   /** Whether users other than root, the caller and the token's owner may have chosen the paths of its files. */
-  readonly isOthers: (tokenOwner: number) => boolean;
+  readonly mayBeRedirected: (tokenOwner: number) => boolean;
 }
 
 /** --data-dir moves all paths there; with --data-dir alone no server.yaml is read. */
@@ -112,7 +112,7 @@ function findLocal(options: LocalServerOptions, host: CliHost): LocalServer {
   return {
     config: dataDir === undefined ? answer.config : moved(answer.config, posix.resolve(host.workingFolder, dataDir)),
     requireOwn: (owner) => (isFound ? requireTrustedConfig(path, writers, owner) : undefined),
-    isOthers: (owner) => dataDir !== undefined || (writers !== null && firstWritable(writers, owner) !== null),
+    mayBeRedirected: (owner) => dataDir !== undefined || (writers !== null && firstWritable(writers, owner) !== null),
   };
 }
 
@@ -161,12 +161,12 @@ export function localKeys(options: LocalServerOptions, host: CliHost, port: numb
  * The owner of the certificate's key receives the token, so the certificate must not belong to another user than the
  * token. The owner is that of the file as it was opened.
  */
-function keysOf({ config, requireOwn, isOthers }: LocalServer): Omit<TlsTarget, "server"> {
+function keysOf({ config, requireOwn, mayBeRedirected }: LocalServer): Omit<TlsTarget, "server"> {
   let certOwner = 0;
   const pin = localPin(config, ({ uid }) => void (certOwner = uid));
   const token = loadAdminToken(config.dataDir, ({ uid }) => {
     requireOwn(uid);
-    if ([0, process.geteuid?.(), uid].includes(certOwner) || !isOthers(uid)) return;
+    if ([0, process.geteuid?.(), uid].includes(certOwner) || !mayBeRedirected(uid)) return;
     const message = "The certificate belongs to another user than the admin token, and that user would get the token.";
     const { certFile } = config.tls;
     const next = `ls -lL ${quoted(certFile)} ${quoted(adminTokenPath(config.dataDir))}`;

@@ -1,4 +1,4 @@
-/** Has the local server read its files again, and waits for what came of it (LI-21). */
+/** Makes the local server reload its files, and waits for the result (LI-21). */
 import { Refused } from "../../../adapters/os/refused.ts";
 import { countText } from "../../../adapters/wording/amount-text.ts";
 import type { StatusJson } from "../../../adapters/status/status-json.ts";
@@ -7,14 +7,17 @@ import { askStatus } from "../members/status.ts";
 
 const lookEveryMs = 100;
 const waitMs = 20_000;
-const untold = "It has not said what came of it; its log does.";
+const seeLog = "It has not said what came of it; its log does.";
 
-/** A sentence. Throws `Refused` RELOAD_REFUSED. An older server, or one that starts, tells only its log. */
+/**
+ * Sends SIGHUP and returns a sentence about the result. Throws `Refused` (RELOAD_REFUSED). A server that is older or
+ * still starting reports the result only in its log.
+ */
 export async function reloadServer(session: Session, pid: number): Promise<string> {
   const { host } = session;
   const before = await reloadsOf(session);
   process.kill(pid, "SIGHUP");
-  if (before === undefined) return untold;
+  if (before === undefined) return seeLog;
   const untilMs = performance.now() + waitMs;
   while (performance.now() < untilMs && (await host.pause(lookEveryMs))) {
     const { count, refusal } = (await reloadsOf(session)) ?? before;
@@ -27,7 +30,7 @@ export async function reloadServer(session: Session, pid: number): Promise<strin
     const inForce = `${id === null ? "The free tier" : `License ${id}`} is in force: ${countText(nodes, "node")}.`;
     return stage === "within" ? inForce : `${inForce} ${why}`;
   }
-  return untold;
+  return seeLog;
 }
 
 async function reloadsOf(session: Session): Promise<StatusJson["reloads"]> {

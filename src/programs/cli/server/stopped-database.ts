@@ -1,4 +1,4 @@
-/** What `doctor` finds about the data of a server that does not answer: whether it would start on it. */
+/** The check of `doctor` for a server that does not answer: whether it could start on its database. */
 import { randomUUID } from "node:crypto";
 import { existsSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -13,7 +13,10 @@ import { StoreRefused } from "../../../adapters/sqlite/store.ts";
 import { failedBy, type Finding } from "../../../adapters/status/finding.ts";
 import { withScratch } from "../backup/backup-file.ts";
 
-/** `stopped`: the findings that the server is down. They advise a start only where one could succeed. */
+/**
+ * Adds the finding about the database to `stopped`, the findings that the server is down. If the database is the cause,
+ * their advice points to it instead of suggesting a start.
+ */
 export async function withDatabaseFindings(stopped: readonly Finding[], config: ServerConfig): Promise<Finding[]> {
   const found = await databaseFinding(config);
   if (found === null) return [...stopped];
@@ -27,7 +30,7 @@ async function databaseFinding(config: ServerConfig): Promise<Finding | null> {
   const folder = join(dataDir, "db");
   try {
     requireDisk(dataDir);
-    // A copy of a file that is being written says nothing.
+    // A running server writes the database, so a copy of it would prove nothing.
     if (lockHolder(dataDir) !== null) return null;
     const mark = loadMemberMark(dataDir);
     if (mark === null && !existsSync(folder)) return null;

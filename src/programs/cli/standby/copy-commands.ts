@@ -34,7 +34,8 @@ async function checkCopy(session: Session): Promise<void> {
       const before = tables.get(table) ?? { records: 0, isEqual: true };
       tables.set(table, { table, records: before.records + records, isEqual: before.isEqual && isEqual });
     }
-    [position, from] = [answer.position, answer.next];
+    position = answer.position;
+    from = answer.next;
   }
   const rows = [...tables.values()];
   const differing = rows.filter(({ isEqual }) => !isEqual).map(({ table }) => table);

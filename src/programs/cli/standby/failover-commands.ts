@@ -22,7 +22,7 @@ interface MoveOptions extends MutationOptions {
   readonly rate: number;
 }
 
-const passingCodes: ReadonlySet<string> = new Set(["NOT_DEAD", "BUSY", "UNREACHABLE"]);
+const temporaryCodes: ReadonlySet<string> = new Set(["NOT_DEAD", "BUSY", "UNREACHABLE"]);
 
 export function addFailoverCommands(root: Command, peer: Command, host: CliHost): void {
   const server = root.command("server").description("The role of this server.");
@@ -74,14 +74,14 @@ async function promote(session: Session, options: PromoteOptions, [bolt]: readon
   });
 }
 
-/** Right after a power cut or a start the answer is "not yet". */
+/** Repeats a request for some seconds while it is refused for now, as it is right after a power cut or a start. */
 async function askPatiently(session: Session, ask: () => Promise<AnswerJson>): Promise<AnswerJson> {
   for (let tries = 1; ; tries++) {
     try {
       return await ask();
     } catch (caught) {
       const { code, retryAfterS } = refusalIn(caught);
-      const mayPass = passingCodes.has(code) && retryAfterS !== undefined && tries < triesMax;
+      const mayPass = temporaryCodes.has(code) && retryAfterS !== undefined && tries < triesMax;
       if (!mayPass || !(await session.host.pause(pauseMs))) throw caught;
     }
   }
@@ -164,19 +164,28 @@ async function bringBack(session: Session, { rate, dryRun }: MoveOptions, [text]
   });
 }
 
-/** A primary that has just started may not know that it was fenced, nor its standby that this has ended. */
+/**
+ * Waits until the member lists of the servers are equal. A primary that has just started may not know yet that it was
+ * fenced, and its standby may not know that the fence was lifted.
+ */
 async function awaitAgreement(session: Session): Promise<void> {
   await awaitBriefly(session, async () => answerOf(await session.ask("verify", {}), "verify").equal);
 }
 
-/** Machines that are off never arrive, so this waits only while there is progress within --timeout. */
+/**
+ * Waits until all machines have moved. Those that are off never arrive, so it gives up after --timeout without
+ * progress.
+ */
 async function awaitMoves(session: Session, ask: () => Promise<readonly MovesJson[]>): Promise<void> {
   const { host, timeoutMs } = session;
-  for (let [least, untilMs] = [Infinity, 0]; ;) {
+  let least = Infinity;
+  let untilMs = 0;
+  for (;;) {
     const reports = await ask();
     const open = reports.reduce((sum, { left, underway }) => sum + left + underway, 0);
     if (open === 0) return;
-    if (open < least) [least, untilMs] = [open, host.nowMs() + timeoutMs];
+    if (open < least) untilMs = host.nowMs() + timeoutMs;
+    least = Math.min(least, open);
     if (host.nowMs() < untilMs && (await host.pause(pauseMs))) continue;
     const named = reports.flatMap(({ stragglers }) => stragglers).slice(0, 5);
     throw new Refused({

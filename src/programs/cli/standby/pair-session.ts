@@ -1,4 +1,7 @@
-/** What the commands of a pair share: its status, and refusals that send nobody to the commands of a spanner. */
+/**
+ * What the commands for a primary and its standby share: the status of the pair, short waits, and the rewording of
+ * refusals, which would otherwise advise `vigocli spanner` commands.
+ */
 import { Refused } from "../../../adapters/os/refused.ts";
 import { reloadCommand } from "../../../adapters/status/finding.ts";
 import type { PairJson } from "../../../adapters/status/pair-json.ts";
@@ -19,13 +22,13 @@ export async function askPair(session: Session): Promise<PairStatus> {
   throw new Refused({ code: "NO_PEERS", message, next: `in server.yaml ${keys}; then ${reloadCommand}` });
 }
 
-/** Longer than streams to a dead server stay open, and than rows take to spread. */
+/** Together ten seconds: longer than a stream to a dead server stays open, and than roster rows take to spread. */
 export const triesMax = 40;
 export const pauseMs = 250;
 
-/** Goes on after some seconds, whether or not it holds. */
-export async function awaitBriefly({ host }: Session, holds: () => Promise<boolean>): Promise<void> {
-  for (let tries = 0; tries < triesMax; tries++) if ((await holds()) || !(await host.pause(pauseMs))) return;
+/** Waits until the condition is true, but returns after ten seconds in any case. */
+export async function awaitBriefly({ host }: Session, isMet: () => Promise<boolean>): Promise<void> {
+  for (let tries = 0; tries < triesMax; tries++) if ((await isMet()) || !(await host.pause(pauseMs))) return;
 }
 
 const recoveryAdvice = "the same command with --recovery-key-file and the key that the first peer invite gave";
@@ -38,7 +41,7 @@ const reworded: Readonly<Record<string, Partial<Refusal>>> = {
   REMOVED: { message: "This server was removed for good.", next: "start it on an empty data directory, then join" },
 };
 
-/** The action, with the refusals of a standalone server in the words of a pair (SB-22). */
+/** Wraps an action so that the refusals of a standalone server speak of a pair instead of a spanner (SB-22). */
 export function inPairWords<Options>(action: Action<Options>): Action<Options> {
   return async (session, options, args) => {
     try {

@@ -103,7 +103,7 @@ async function invitePeer(session: Session, options: PeerInviteOptions): Promise
 
 const tokensEnd = "enrollment tokens from before let no more machines in";
 
-/** What could keep the invite from being made is tried first, since this is not undone. */
+/** Founds the pair. That cannot be undone, so it first checks that the invite and its file can be made. */
 async function beginPair(session: Session, options: PeerInviteOptions): Promise<void> {
   const { ttl, out, dryRun } = options;
   await session.ask("invite", { ttl, dryRun: true }).catch((caught: unknown) => {
@@ -137,7 +137,9 @@ function addJoin(peer: Command, host: CliHost): void {
   attach(command, host, inPairWords(join));
 }
 
-/** The two name each other a moment after the join, and a standalone primary then gets its hostnames. */
+/**
+ * Waits for what follows a join: the servers record each other as a pair, and a standalone primary claims its hosts.
+ */
 async function awaitPairing(session: Session): Promise<void> {
   await awaitBriefly(session, async () => {
     const { mode, bolts, standbys = {}, pair } = await askPair(session);

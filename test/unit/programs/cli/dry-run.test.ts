@@ -229,7 +229,7 @@ const lines: Readonly<Record<string, readonly [line: string, would: string]>> = 
   "license update": ["license update", `have process ${process.pid} read its files again`],
   "config publish": ["config publish", "publish version 4"],
   "config pull": ["config pull", "fill /stacks from version 4"],
-  "authors trust": [`authors trust ${genesis}:1`, "believe this server only what these authors sign"],
+  "authors trust": [`authors trust ${genesis}:1`, "accept from this server only what these authors have signed"],
   "authors reset": [`authors reset --authors ${genesis}:1`, "make this bolt follow the authors of this pin"],
   "config rollback": ["config rollback 3", "publish version 4"],
   "license install": ["license install good.lic", "install license lic-1"],
