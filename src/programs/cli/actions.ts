@@ -111,7 +111,7 @@ export interface MutationReport {
   /** The sentence once it is done. */
   readonly done: string;
   /** One line each, for tables. */
-  readonly facts: readonly (readonly [label: string, text: string])[];
+  readonly facts: readonly HeadingLine[];
   /** The JSON value, without the two fields that are added here. */
   readonly json: object;
   /** For `-o name`. */
@@ -196,8 +196,8 @@ export async function watch(
   read: () => Promise<void> | void,
   { isShown, isOver }: Until = { isShown: true, isOver: () => false },
 ): Promise<"over" | "timed out" | "interrupted"> {
-  const { host, format, paint } = session;
-  const isRedrawn = isShown && host.outIsTerminal && (format === "table" || format === "wide");
+  const { host, isTable, paint } = session;
+  const isRedrawn = isShown && host.outIsTerminal && isTable;
   const show = isRedrawn ? await redrawOn({ write: host.out, size: host.outSize }) : writeOnChange(host.out);
   const untilMs = session.hasTimeout ? host.nowMs() + session.timeoutMs : Infinity;
   let printedCode = "";

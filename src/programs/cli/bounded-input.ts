@@ -1,6 +1,7 @@
-/** Reads stdin up to a limit: an endless pipe ends in a refusal instead of filling the memory. */
+/** Reads stdin or a named file up to a limit: an endless pipe ends in a refusal instead of filling the memory. */
 import { Refused, storageRefusal } from "../../adapters/os/refused.ts";
 import { decodeText } from "../../adapters/input/text.ts";
+import { loadText } from "../../adapters/os/files.ts";
 
 /**
  * All of the input as text. Throws `Refused`: INPUT_TOO_LARGE once there are more bytes, then no more are read;
@@ -19,6 +20,13 @@ export async function boundedInput(input: AsyncIterable<Uint8Array>, limitBytes:
     throw caught instanceof Refused ? caught : storageRefusal("stdin", caught);
   }
   return decodeText(Buffer.concat(chunks)).text;
+}
+
+/** The text of a file that the user named. Throws `Refused`: FILE_MISSING with `next`, and the codes of storage. */
+export function fileInput(path: string, limitBytes: number, next: string): string {
+  const text = loadText(path, limitBytes);
+  if (text !== undefined) return text;
+  throw new Refused({ code: "FILE_MISSING", message: "There is no such file.", value: path, next });
 }
 
 function tooLarge(limitBytes: number): Refused {

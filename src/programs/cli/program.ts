@@ -24,7 +24,7 @@ import { addDoctor } from "./server/doctor.ts";
 import { addEnvoyCommands } from "./envoys/envoy-commands.ts";
 import { addEvidence } from "./members/evidence.ts";
 import { addJournalCommands } from "./journal/journal-commands.ts";
-import { addInviteCommands, addMemberCommands } from "./members/member-commands.ts";
+import { addMemberCommands } from "./members/member-commands.ts";
 import { addLicenseCommands } from "./server/license-commands.ts";
 import { addLoginCommands } from "./access/login-commands.ts";
 import { addLogin } from "./access/login.ts";
@@ -37,6 +37,8 @@ import { addWebCommands } from "./access/web-commands.ts";
 import type { CliHost } from "./host.ts";
 import { commandIn, helpLayout, writtenOut } from "./help.ts";
 import { addAuthorsCommands } from "./authors/commands.ts";
+import { repeated } from "./option-values.ts";
+import { addInviteCommands } from "./members/invite-commands.ts";
 
 /**
  * Builds the tree of commands. Setting up completion walks the whole tree, so that is skipped when `typed` names
@@ -94,7 +96,6 @@ Exit codes: 0 done, 1 failed, 2 bad usage or input, 3 partial (some bolts did no
             4 refused by role, policy or license, 5 timed out, 6 conflict (nothing changed)`;
 
 function addGlobalOptions(root: Command): void {
-  const collect = (value: string, before: readonly string[]): readonly string[] => [...before, value];
   root
     .option("--server <url>", "the bolt to ask, HOST[:PORT]; else VIGO_SERVER, the local one, the last login")
     .option("--config <file>", "server.yaml of the local server; else VIGO_CONFIG_FILE, else ./server.yaml")
@@ -103,7 +104,7 @@ function addGlobalOptions(root: Command): void {
     .option("-o, --output <form>", "table, wide, json, jsonl, yaml or name", "table")
     .option("--no-headers", "rows without headers, for scripts")
     .option("--sort-by <field>", "order rows by a column, -FIELD for falling order")
-    .option("--filter <field=value>", "only rows with this value; may be repeated", collect, [])
+    .option("--filter <field=value>", "only rows with this value; may be repeated", repeated, [])
     .option("--watch", "repeat every second until interrupted, for commands that only read", false)
     .option("--quiet", "no notes on stderr, only errors", false)
     .option("--color <when>", "auto, always or never", "auto");

@@ -11,7 +11,7 @@ import {
   yamlText,
   type OutputFormat,
 } from "../../adapters/terminal/output-formats.ts";
-import { select, type Listing } from "../../adapters/terminal/listing.ts";
+import { select, type HeadingLine, type Listing } from "../../adapters/terminal/listing.ts";
 import { textWithoutAges } from "../../adapters/terminal/redraw.ts";
 import { parseDuration } from "../../adapters/yaml/units.ts";
 import type { Refusal } from "../../core/kernel/refusal.ts";
@@ -51,6 +51,8 @@ export class Session {
   /** The value of --server alone, without VIGO_SERVER or the default login. */
   readonly namedServer: string | undefined;
   readonly format: OutputFormat;
+  /** Whether the format is one for people: `table` or `wide`. */
+  readonly isTable: boolean;
   readonly paint: Paint;
   /** A command may raise it before its first request. */
   timeoutMs: number;
@@ -65,6 +67,7 @@ export class Session {
     this.namedServer = typed.server;
     this.options = { ...typed, server: chosenServer(typed, host) };
     this.format = formatOf(this.options.output);
+    this.isTable = this.format === "table" || this.format === "wide";
     const facts = { isTerminal: host.outIsTerminal, environment: host.environment };
     this.paint = paintFor(colorOf(this.options.color), facts);
     this.timeoutMs = timeoutOf(this.options.timeout);
@@ -101,11 +104,11 @@ export class Session {
   }
 
   /** Prints one object: its facts as lines, or `json` as JSON or YAML; `-o name` prints `name` alone. */
-  showFacts(facts: readonly (readonly [label: string, text: string])[], json: unknown, name: string): void {
+  showFacts(facts: readonly HeadingLine[], json: unknown, name: string): void {
     this.#put(this.#factsText(facts, json, name), textWithoutAges(json));
   }
 
-  #factsText(facts: readonly (readonly [label: string, text: string])[], json: unknown, name: string): string {
+  #factsText(facts: readonly HeadingLine[], json: unknown, name: string): string {
     if (this.format === "name") return name === "" ? "" : `${sanitizeForTerminal(name)}\n`;
     if (this.format === "json" || this.format === "yaml") return (this.format === "json" ? jsonText : yamlText)(json);
     if (!this.options.headers && this.format !== "jsonl")

@@ -1,7 +1,7 @@
 /** `auth`: who the caller is to a server, and the tokens that people and programs use at it (AC-3 to AC-7). */
 import { Option, type Command } from "commander";
 import { Refused } from "../../../adapters/os/refused.ts";
-import type { Column } from "../../../adapters/terminal/listing.ts";
+import type { Column, HeadingLine } from "../../../adapters/terminal/listing.ts";
 import { admittedText, madeText } from "../../../adapters/wording/made-text.ts";
 import type { Refusal } from "../../../core/kernel/refusal.ts";
 import { wallText } from "../../../core/kernel/time.ts";
@@ -21,9 +21,9 @@ import {
   type MutationOptions,
 } from "../actions.ts";
 import type { CliHost } from "../host.ts";
-import { openSecretOutput } from "./login.ts";
 import { loginFor, loginPath, storeLogin } from "./logins.ts";
 import { answerOf, type Session } from "../session.ts";
+import { askForSecret } from "./secret-output.ts";
 
 interface IssueOptions extends MutationOptions {
   readonly ttl?: string;
@@ -189,28 +189,21 @@ function addRotate(group: Command, host: CliHost): void {
 /** Requests the secret text of a token, and writes it to the file of --out or to stdout. */
 async function issue(
   session: Session,
-  { out, dryRun }: IssueOptions,
+  options: IssueOptions,
   would: string,
   ask: () => Promise<AnswerJson>,
 ): Promise<Extract<AnswerJson, { answer: "auth-token" }>> {
-  const file = out === undefined || dryRun ? null : openSecretOutput(out, session.host);
-  const answer = await ask().catch((caught: unknown) => {
-    file?.discard();
-    throw caught;
-  });
-  const issued = answerOf(answer, "auth-token");
+  const askToken = async () => answerOf(await ask(), "auth-token");
+  const { answer: issued, shown, keptIn } = await askForSecret(session, options, askToken, ({ token }) => token);
   const { info, token } = issued;
   if (token === null) {
     showOutcome(session, { isDryRun: true, would, done: "", facts: factsOf(info), json: { info, token }, name: "" });
     return issued;
   }
-  const isKept = file?.write(token) === true;
-  if (session.format !== "table" && session.format !== "wide") {
-    const shown = isKept ? null : token;
+  if (!session.isTable)
     session.showFacts([], { info, token: shown, ...dryRunFields(false, would) }, shown ?? info.name);
-  } else if (!isKept) session.host.out(`${token}\n`);
   session.note(`Token ${info.name}: role ${info.role}, for this server alone, expires ${endText(info.expiresMs)}.`);
-  session.note(isKept ? `It is in ${file.path}.` : "Hand it over like a password; it is not shown again.");
+  session.note(keptIn === null ? "Hand it over like a password; it is not shown again." : `It is in ${keptIn}.`);
   return issued;
 }
 
@@ -226,7 +219,7 @@ function ttlOf({ ttl }: IssueOptions): { readonly ttl?: string | null } {
   return ttl === undefined ? {} : { ttl: ttl === "never" ? null : ttl };
 }
 
-function factsOf({ name, role, expiresMs }: AccessTokenJson): readonly (readonly [string, string])[] {
+function factsOf({ name, role, expiresMs }: AccessTokenJson): readonly HeadingLine[] {
   return Object.entries({ name, role, expires: endText(expiresMs) });
 }
 

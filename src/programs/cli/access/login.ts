@@ -1,10 +1,7 @@
 /** `login`: saves pin or CA and token of a remote server, after one successful request with them (CL-6). */
 import type { Command } from "commander";
-import { closeSync, constants, fsyncSync, openSync, rmSync, writeSync } from "node:fs";
-import { dirname, resolve } from "node:path";
-import { loadText, secretFileMode, syncFolder } from "../../../adapters/os/files.ts";
-import { Refused, storageRefusal, systemCode } from "../../../adapters/os/refused.ts";
-import { quoted } from "../../../core/kernel/text.ts";
+import { resolve } from "node:path";
+import { Refused } from "../../../adapters/os/refused.ts";
 import { ClientRefused, type TlsTarget, type Trust } from "../../admin-api/client.ts";
 import { unquoted } from "../../../core/kernel/pasted-text.ts";
 import { asMutation, attach, showOutcome, withExample, type MutationOptions } from "../actions.ts";
@@ -13,6 +10,7 @@ import { serverArgument } from "./login-commands.ts";
 import { loginFor, loginPath, serverUrls, setDefaultServer, storeLogin } from "./logins.ts";
 import { answerOf, badUsage, refusedBy, type Session } from "../session.ts";
 import { chosenServer } from "../target.ts";
+import { fileInput } from "../bounded-input.ts";
 
 interface LoginOptions extends MutationOptions {
   readonly pin?: string;
@@ -117,66 +115,5 @@ function bareToken(text: string): string {
 }
 
 function fileText(file: string, host: CliHost): string {
-  const path = resolve(host.workingFolder, file);
-  const text = loadText(path, 256 * 1_024);
-  if (text !== undefined) return text;
-  throw new Refused({
-    code: "FILE_MISSING",
-    message: "There is no such file.",
-    value: path,
-    next: "vigocli login --help",
-  });
-}
-
-/*
- * A new file for a secret that is shown only once. It is created before the secret, so that an unwritable path is found
- * while nothing is lost yet.
- */
-
-export interface SecretOutput {
-  /** Absolute. */
-  readonly path: string;
-  /** Writes one line and syncs it; false when the disk failed. */
-  write(line: string): boolean;
-  /** Removes the file again. */
-  discard(): void;
-}
-
-/** Makes the file, mode 0600. Throws `Refused`: FILE_EXISTS and the codes of storage. */
-export function openSecretOutput(file: string, { workingFolder }: Pick<CliHost, "workingFolder">): SecretOutput {
-  const path = resolve(workingFolder, file);
-  const flags = constants.O_WRONLY | constants.O_CREAT | constants.O_EXCL | constants.O_NOFOLLOW;
-  let descriptor: number;
-  try {
-    descriptor = openSync(path, flags, secretFileMode);
-  } catch (caught) {
-    if (systemCode(caught) === "ENOENT") {
-      const missing = "The folder of this file does not exist.";
-      const next = `mkdir -p ${quoted(dirname(path))}`;
-      throw new Refused({ code: "FILE_MISSING", message: missing, value: path, next }, caught);
-    }
-    if (systemCode(caught) !== "EEXIST") throw storageRefusal(path, caught);
-    const message = "The file is there already, and is not written over.";
-    throw new Refused({ code: "FILE_EXISTS", message, value: path, next: "name another file" }, caught);
-  }
-  return {
-    path,
-    write: (line) => {
-      try {
-        const bytes = Buffer.from(`${line}\n`);
-        let at = 0;
-        while (at < bytes.length) at += writeSync(descriptor, bytes, at);
-        fsyncSync(descriptor);
-        closeSync(descriptor);
-        syncFolder(dirname(path));
-        return true;
-      } catch {
-        return false; // the caller still has the secret and shows it
-      }
-    },
-    discard: () => {
-      closeSync(descriptor);
-      rmSync(path, { force: true });
-    },
-  };
+  return fileInput(resolve(host.workingFolder, file), 256 * 1_024, "vigocli login --help");
 }

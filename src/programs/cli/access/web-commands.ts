@@ -28,7 +28,7 @@ export function addWebCommands(root: Command, host: CliHost): void {
   attach(link, host, async (session) => {
     const { url, goodForS } = answerOf(await session.ask("web-link", {}), "web-link");
     const json: VerbOutputs["web link"] = { url, goodForS };
-    if (session.format === "table" || session.format === "wide") host.out(`${url}\n`);
+    if (session.isTable) host.out(`${url}\n`);
     else session.showFacts([["url", url]], json, url);
     session.note(
       `Open it within ${goodForS} s, in one browser. It may warn of the certificate, which is the server's own.`,

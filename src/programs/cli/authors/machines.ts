@@ -3,9 +3,9 @@ import type { EnvoyJson } from "../../../adapters/terminal/envoy-listing.ts";
 import { parsePin } from "../../../core/authors/release.ts";
 import type { Standing } from "../../../core/authors/standing.ts";
 import { signedLevel, signingLimits } from "../../../core/policy/signing.ts";
-import { envoyPageMax } from "../../../core/protocol/envoys.ts";
-import { answerOf, type Session } from "../session.ts";
+import type { Session } from "../session.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
+import { askAllEnvoys } from "../envoys/envoy-filter.ts";
 
 /** The first few hostnames, and how many there are. */
 export interface MachineGroup {
@@ -27,25 +27,9 @@ export interface MachineCounts {
 }
 
 const namedMax = 5;
-/** A bolt could go on for ever. */
-const pagesMax = 2_000;
-
-export async function allEnvoys(session: Session, source: "local" | "fanout"): Promise<EnvoyJson[]> {
-  const all: EnvoyJson[] = [];
-  let cursor: string | null = null;
-  for (let pages = 0; pages === 0 || (cursor !== null && pages < pagesMax); pages++) {
-    const page: { envoys: readonly EnvoyJson[]; next: string | null } = answerOf(
-      await session.ask("envoys", { source, cursor, limit: envoyPageMax }),
-      "envoys",
-    );
-    all.push(...page.envoys);
-    cursor = page.next;
-  }
-  return all;
-}
 
 export async function countMachines(session: Session, live: Standing | null): Promise<MachineCounts> {
-  const envoys = await allEnvoys(session, "fanout");
+  const { envoys } = await askAllEnvoys(session, { source: "fanout" });
   const kindOf = ({ agent }: EnvoyJson): keyof MachineCounts | "off" => {
     if (agent === null || agent === undefined) return "unknown";
     if (agent.level < signedLevel) return "tooOld";
@@ -74,9 +58,8 @@ export async function countMachines(session: Session, live: Standing | null): Pr
 export async function requireFollowers(session: Session, lists: readonly { readonly hash: string }[]): Promise<void> {
   const dropped = lists.slice(0, -signingLimits.lists).map(({ hash }) => hash);
   if (dropped.length === 0) return;
-  const left = (await allEnvoys(session, "fanout")).filter(
-    ({ agent }) => !agent || dropped.includes(parsePin(agent.authors ?? "")?.list ?? ""),
-  );
+  const { envoys } = await askAllEnvoys(session, { source: "fanout" });
+  const left = envoys.filter(({ agent }) => !agent || dropped.includes(parsePin(agent.authors ?? "")?.list ?? ""));
   if (left.length === 0) return;
   const hostnames = left.slice(0, namedMax).map(({ hostname }) => hostname);
   throw new Refused({

@@ -49,8 +49,8 @@ import {
   type Signer,
 } from "./draft.ts";
 import { withAuthors, type Fetched } from "./live.ts";
-import { allEnvoys } from "./machines.ts";
 import { remember } from "./memory.ts";
+import { askAllEnvoys } from "../envoys/envoy-filter.ts";
 
 /** What to publish, and in place of which live version. */
 export interface Order {
@@ -146,7 +146,8 @@ export function listChanges(before: AuthorList | undefined, after: AuthorList | 
 async function changedMachinesLine(session: Session, { live, draft }: Order): Promise<HeadingLine> {
   const before = new LivePolicy(live.policy, 0, "");
   const after = new LivePolicy(draft, 0, "");
-  const hostnames = (await allEnvoys(session, "local")).map(({ hostname }) => hostname).filter(isHostname);
+  const { envoys } = await askAllEnvoys(session, { source: "local" });
+  const hostnames = envoys.map(({ hostname }) => hostname).filter(isHostname);
   const changed = hostnames.filter((one) => before.fingerprintFor(one) !== after.fingerprintFor(one));
   return ["machines that change", `${changed.length} of ${hostnames.length}`];
 }

@@ -3,7 +3,6 @@
  * The checksums come from a file of the user, never from a bolt (UP-6).
  */
 import { resolve } from "node:path";
-import { loadText } from "../../../adapters/os/files.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { parseLists } from "../../../core/authors/list.ts";
 import { programsBytes } from "../../../core/authors/programs.ts";
@@ -13,6 +12,7 @@ import { authorsOff } from "../../../core/protocol/policy.ts";
 import { badUsage, type Session } from "../session.ts";
 import { missingSignatures, noAuthor, signDuty, signersFor } from "./draft.ts";
 import { askAuthors } from "./live.ts";
+import { fileInput } from "../bounded-input.ts";
 
 export interface UpgradeSigning {
   readonly pattern: string;
@@ -49,9 +49,7 @@ export async function prepareSigning(session: Session, options: UpgradeSigning):
 }
 
 function digestsIn(path: string): string[] {
-  const text = loadText(path, 65_536);
-  if (text === undefined)
-    throw new Refused({ code: "FILE_MISSING", message: "There is no such file.", value: path, next });
+  const text = fileInput(path, 65_536, next);
   const digests = text.toLowerCase().match(/^[0-9a-f]{64}\b/gmu) ?? [];
   if (digests.length > 0 && digests.length <= digestsMax) return digests;
   throw badUsage(`A file of checksums has 1 to ${digestsMax} lines as sha256sum prints them.`, path, next);

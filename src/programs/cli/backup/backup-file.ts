@@ -10,6 +10,7 @@ import { asRefusal, Refused, systemCode } from "../../../adapters/os/refused.ts"
 import { wallText } from "../../../core/kernel/time.ts";
 import { boundedInput } from "../bounded-input.ts";
 import { badUsage, refusalIn, type Session } from "../session.ts";
+import type { HeadingLine } from "../../../adapters/terminal/listing.ts";
 
 export interface PassphraseOptions {
   readonly passphraseFile?: string;
@@ -132,15 +133,13 @@ export interface BackupJson extends Contents {
   readonly createdMs: number;
 }
 
-export type Facts = readonly (readonly [label: string, text: string])[];
-
 /** Describes a backup, and warns of what it lacks. */
 export function reportOf(
   session: Session,
   file: string,
   { name, spannerId, version, createdMs, config }: Manifest,
   contents: Contents,
-): { readonly facts: Facts; readonly json: BackupJson } {
+): { readonly facts: readonly HeadingLine[]; readonly json: BackupJson } {
   for (const path of contents.omitted) session.note(`Warning: ${path} was left out: not a plain, readable file.`);
   if (!readServerConfig(config, "server.yaml", { hostname: "localhost", folder: "/" }).ok)
     session.note("Warning: the server.yaml in this backup is not valid; a restore needs another, and --keep-config.");

@@ -29,10 +29,10 @@ import {
   takeDataDir,
   withScratch,
   type BackupJson,
-  type Facts,
   type PassphraseOptions,
 } from "./backup-file.ts";
 import { destinationOf, textForTls, type Destination, type RestoreOptions } from "./destination.ts";
+import type { HeadingLine } from "../../../adapters/terminal/listing.ts";
 
 export type VerifiedJson = BackupJson & Checked;
 
@@ -53,7 +53,7 @@ interface Backup extends Archive {
 export interface Unpacked {
   readonly folder: string;
   readonly pin: string;
-  readonly facts: Facts;
+  readonly facts: readonly HeadingLine[];
   readonly json: VerifiedJson;
 }
 

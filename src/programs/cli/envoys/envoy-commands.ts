@@ -4,24 +4,24 @@
 import { Option, type Command } from "commander";
 import { countText, shortId } from "../../../adapters/wording/amount-text.ts";
 import { countLine, envoyColumns, sourceLines, whereText } from "../../../adapters/terminal/envoy-listing.ts";
-import type { Column } from "../../../adapters/terminal/listing.ts";
+import type { Column, HeadingLine } from "../../../adapters/terminal/listing.ts";
 import { wallText } from "../../../core/kernel/time.ts";
 import type { AnswerJson } from "../../admin-api/answer-json.ts";
 import type { VerbInput } from "../../admin-api/verbs.ts";
 import { envoyWords } from "../../admin-api/words.ts";
 import { attachList, attachShow, missingIn, unanswered, withExample, wideOnly } from "../actions.ts";
 import { addCount } from "./envoy-count.ts";
-import { filterOf, filterOptions, isFiltered, type FilterOptions } from "./envoy-filter.ts";
+import { filterOf, filterOptions, isFiltered, pagesMax, type FilterOptions } from "./envoy-filter.ts";
 import { addEnvoysUpgrade } from "./envoy-upgrade.ts";
 import { addEnvoyOutCommands } from "./envoy-out-commands.ts";
 import { addEnvoyTokenCommands } from "./envoy-token-commands.ts";
 import type { CliHost } from "../host.ts";
-import { addEnvoysPush } from "../runs/run-commands.ts";
 import { answerOf, badUsage, refusalIn, type Session } from "../session.ts";
 import { duplicateAdvice, duplicateText } from "../../../adapters/wording/duplicate-text.ts";
 import { momentText } from "../../../adapters/terminal/moments.ts";
 import { askByName, envoyNames } from "./envoy-names.ts";
 import { addEnvoyAdmit } from "./envoy-admit.ts";
+import { addEnvoysPush } from "../runs/push-commands.ts";
 
 type EnvoysJson = Extract<AnswerJson, { answer: "envoys" }>;
 
@@ -38,9 +38,6 @@ interface ListOptions extends SourceOptions, FilterOptions {
   readonly cursor?: string;
   readonly all: boolean;
 }
-
-/** Pages that `--all` fetches at most: a million envoys. */
-const pagesMax = 2_000;
 
 export function addEnvoyCommands(root: Command, host: CliHost): void {
   const group = root.command("envoys").description("The machines of the fleet, whichever bolt serves them.");
@@ -85,8 +82,7 @@ function addList(group: Command, host: CliHost): void {
   );
   attachList<ListOptions>(command, host, async (session, options) => {
     const listed = await showList(session, options);
-    const { format } = session;
-    const isWhole = (format === "table" || format === "wide") && options.source !== "local";
+    const isWhole = session.isTable && options.source !== "local";
     if (isWhole && options.cursor === undefined && !isFiltered(options)) await noteExpected(session, listed);
   });
 }
@@ -189,7 +185,7 @@ function addShow(group: Command, host: CliHost): void {
 function factsOf(
   session: Session,
   { envoy, voucher, seenMs, bolts }: Extract<AnswerJson, { answer: "envoy" }>,
-): readonly (readonly [string, string])[] {
+): readonly HeadingLine[] {
   const when = (ms: number | null): string =>
     ms === null || ms === 0 ? "-" : session.options.headers ? momentText(ms, session.host.nowMs()) : wallText(ms);
   const isCopy = bolts.some(({ bolt, source, why }) => bolt === envoy.bolt && source === "cache" && why === null);

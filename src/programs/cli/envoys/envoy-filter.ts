@@ -1,8 +1,11 @@
-/** The options that select envoys, and the inputs of a request that they turn into. */
+/** Selects envoys: the options that filter them, the inputs that those turn into, and fetching all that match. */
 import { Option, type Command } from "commander";
 import type { EnvoyJson } from "../../../adapters/terminal/envoy-listing.ts";
 import type { VerbInput } from "../../admin-api/verbs.ts";
 import { envoyWords } from "../../admin-api/words.ts";
+import { envoyPageMax } from "../../../core/protocol/envoys.ts";
+import { missingIn } from "../actions.ts";
+import { answerOf, type Session } from "../session.ts";
 
 export interface FilterOptions {
   readonly bolt?: string;
@@ -51,4 +54,26 @@ export function filterOf(options: FilterOptions): VerbInput<"envoy-counts"> {
 
 export function isFiltered(options: FilterOptions): boolean {
   return Object.values(filterOf(options)).some((value) => value !== null);
+}
+
+/** The most pages that are fetched, a million envoys, because a faulty bolt could go on for ever. */
+export const pagesMax = 2_000;
+
+/** The matching envoys of all pages, and the names of the bolts that did not answer for some page. */
+export async function askAllEnvoys(
+  session: Session,
+  input: Omit<VerbInput<"envoys">, "cursor" | "limit">,
+): Promise<{ readonly envoys: readonly EnvoyJson[]; readonly missing: readonly string[] }> {
+  const envoys: EnvoyJson[] = [];
+  const missing = new Set<string>();
+  const askPage = async (cursor: string | null) =>
+    answerOf(await session.ask("envoys", { ...input, limit: String(envoyPageMax), cursor }), "envoys");
+  let cursor: string | null = null;
+  for (let pages = 0; pages === 0 || (cursor !== null && pages < pagesMax); pages++) {
+    const page = await askPage(cursor);
+    envoys.push(...page.envoys);
+    for (const name of missingIn(page)) missing.add(name);
+    cursor = page.next;
+  }
+  return { envoys, missing: [...missing] };
 }

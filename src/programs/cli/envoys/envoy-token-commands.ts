@@ -22,11 +22,11 @@ import {
   withExample,
   type MutationOptions,
 } from "../actions.ts";
-import { openSecretOutput } from "../access/login.ts";
 import { answerOf, badUsage, type Session } from "../session.ts";
 import type { CliHost } from "../host.ts";
 import { noteShortName } from "../members/short-name.ts";
 import { compareText } from "../../../core/kernel/collections.ts";
+import { askForSecret } from "../access/secret-output.ts";
 
 interface CreateOptions extends MutationOptions {
   readonly ttl: string;
@@ -176,30 +176,18 @@ async function createToken(session: Session, options: CreateOptions, [pattern = 
     throw badUsage("--count is a whole number above 0.", options.count, "vigocli envoys token create --help");
   }
   const would = `make a token for ${pattern}, good for ${ttl}`;
-  const file = options.out === undefined || dryRun ? null : openSecretOutput(options.out, session.host);
-  let made;
-  try {
-    made = answerOf(await session.ask("token-create", { pattern, count, ttl, dryRun }), "voucher");
-  } catch (caught) {
-    file?.discard();
-    throw caught;
-  }
-  const { token, voucher, doors } = made;
-  const isKept = file !== null && token !== null && file.write(token);
-  const shown = isKept ? null : token;
-  if (session.format === "table" || session.format === "wide") {
-    if (shown !== null) session.host.out(`${shown}\n`);
-  } else {
-    const json = { voucher, doors, token: shown, ...dryRunFields(dryRun, would) };
-    session.showFacts([], json, shown ?? voucher?.id ?? "");
-  }
+  const ask = async () => answerOf(await session.ask("token-create", { pattern, count, ttl, dryRun }), "voucher");
+  const { answer, shown, keptIn } = await askForSecret(session, options, ask, ({ token }) => token);
+  const { voucher, doors, install } = answer;
+  const json = { voucher, doors, token: shown, ...dryRunFields(dryRun, would) };
+  if (!session.isTable) session.showFacts([], json, shown ?? voucher?.id ?? "");
   if (voucher === null) return session.note(dryRunNote(would));
   const uses = voucher.count === 1 ? "one agent" : `${voucher.count} agents at each owner`;
   session.note(`Token ${shortId(voucher.id)} for ${pattern}: ${uses}, until ${wallText(voucher.expiresMs)}.`);
-  session.note(isKept ? `It is in ${file.path}.` : "Hand it over like a password.");
+  session.note(keptIn === null ? "Hand it over like a password." : `It is in ${keptIn}.`);
   noteShortName(session, doors[0]?.addresses);
   const { authorsOption } = await import("../authors/live.ts");
   const rest = `TEXT${await authorsOption(session)}`;
   session.note(`Next, on the machine: vigo enroll --token ${rest}, then vigo run`);
-  if (made.install !== undefined) session.note(`Or, to install vigo there too: ${made.install} ${rest}`);
+  if (install !== undefined) session.note(`Or, to install vigo there too: ${install} ${rest}`);
 }

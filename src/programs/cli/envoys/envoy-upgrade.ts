@@ -4,7 +4,6 @@ import { Refused } from "../../../adapters/os/refused.ts";
 import { countText } from "../../../adapters/wording/amount-text.ts";
 import type { EnvoyJson } from "../../../adapters/terminal/envoy-listing.ts";
 import type { Column } from "../../../adapters/terminal/listing.ts";
-import type { AnswerJson } from "../../admin-api/answer-json.ts";
 import { whyNotUpgradable } from "../../../core/fleet-model/upgrade.ts";
 import type { Refusal } from "../../../core/kernel/refusal.ts";
 import type { UpgradesJson } from "../../admin-api/upgrade-verbs.ts";
@@ -14,7 +13,6 @@ import {
   dryRunFields,
   dryRunLine,
   dryRunNote,
-  missingIn,
   showReport,
   unanswered,
   withExample,
@@ -22,8 +20,10 @@ import {
 } from "../actions.ts";
 import type { UpgradeSigning } from "../authors/upgrade.ts";
 import type { CliHost } from "../host.ts";
-import { answerOf, badUsage, type Session } from "../session.ts";
+import { badUsage, type Session } from "../session.ts";
 import { askUpgrades, Rollout, type Pace, type UpgradeRow } from "./upgrade-rollout.ts";
+import { repeated } from "../option-values.ts";
+import { askAllEnvoys } from "./envoy-filter.ts";
 
 interface Options extends MutationOptions, UpgradeSigning {
   readonly rate: string;
@@ -49,7 +49,6 @@ const columns: readonly Column<UpgradeRow>[] = [
 ];
 
 export function addEnvoysUpgrade(group: Command, host: CliHost): void {
-  const collect = (file: string, before: readonly string[] = []): readonly string[] => [...before, file];
   const command = group
     .command("upgrade")
     .description("Bring agents to the version of their bolts. Where the new one fails, the old one goes on.")
@@ -57,7 +56,7 @@ export function addEnvoysUpgrade(group: Command, host: CliHost): void {
     .option("--rate <rate>", "upgrades to start: 5 or 5/s each second, 5/min each minute", "1/s")
     .option("--max-failures <count>", "start no more once so many have failed", "3")
     .option("--checksums <file>", "with authors: the SHA256SUMS of the release, which they sign")
-    .option("--key <file>", "with authors: an SSH key to sign with, may be repeated", collect);
+    .option("--key <file>", "with authors: an SSH key to sign with, may be repeated", repeated);
   withExample(
     asMutation(command),
     "vigocli envoys upgrade --pattern '*.east.example.com' --dry-run",
@@ -117,29 +116,17 @@ function paceOf({ rate, maxFailures }: Options): Pace {
   return { everyMs: ((unit ?? "s") === "s" ? 1_000 : 60_000) / Number(count), maxFailures: Number(maxFailures) };
 }
 
-async function plan(session: Session, pattern: string): Promise<{ rows: UpgradeRow[]; missing: string[] }> {
+async function plan(session: Session, pattern: string): Promise<{ rows: UpgradeRow[]; missing: readonly string[] }> {
+  const { envoys, missing } = await askAllEnvoys(session, { hostname: pattern, source: "fanout" });
   const rows: UpgradeRow[] = [];
-  const missing = new Set<string>();
   const bolts = new Map<string, UpgradesJson | Refusal>();
-  let cursor: string | null = null;
-  do {
-    const answer: AnswerJson = await session.ask("envoys", {
-      hostname: pattern,
-      source: "fanout",
-      limit: "500",
-      cursor,
-    });
-    const page: Extract<AnswerJson, { answer: "envoys" }> = answerOf(answer, "envoys");
-    for (const name of missingIn(page)) missing.add(name);
-    for (const envoy of page.envoys) {
-      const bolt = bolts.get(envoy.bolt) ?? (await askUpgrades(session, envoy.bolt));
-      if ("code" in bolt && bolt.code === "FORBIDDEN") throw new Refused(bolt);
-      bolts.set(envoy.bolt, bolt);
-      rows.push(rowOf(envoy, bolt));
-    }
-    cursor = page.next;
-  } while (cursor !== null);
-  if (rows.length > 0 || missing.size > 0) return { rows, missing: [...missing] };
+  for (const envoy of envoys) {
+    const bolt = bolts.get(envoy.bolt) ?? (await askUpgrades(session, envoy.bolt));
+    if ("code" in bolt && bolt.code === "FORBIDDEN") throw new Refused(bolt);
+    bolts.set(envoy.bolt, bolt);
+    rows.push(rowOf(envoy, bolt));
+  }
+  if (rows.length > 0 || missing.length > 0) return { rows, missing };
   const message = "No envoy matches this pattern.";
   throw new Refused({ code: "ENVOY_UNKNOWN", message, value: pattern, next: "vigocli envoys list" });
 }

@@ -4,26 +4,17 @@
  */
 import type { Command } from "commander";
 import { countText, shortId } from "../../../adapters/wording/amount-text.ts";
-import type { EnvoyJson } from "../../../adapters/terminal/envoy-listing.ts";
 import type { Column } from "../../../adapters/terminal/listing.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import type { Refusal } from "../../../core/kernel/refusal.ts";
 import type { AnswerJson } from "../../admin-api/answer-json.ts";
 import { ClientRefused } from "../../admin-api/client.ts";
 import { ageColumn } from "../../../adapters/terminal/moments.ts";
-import {
-  dryRunFields,
-  dryRunLine,
-  dryRunNote,
-  missingIn,
-  showReport,
-  unanswered,
-  type MutationOptions,
-} from "../actions.ts";
-import { conditionOptions, filterOf, isFiltered, type FilterOptions } from "./envoy-filter.ts";
-import { momentOf } from "../runs/run-commands.ts";
+import { dryRunFields, dryRunLine, dryRunNote, showReport, unanswered, type MutationOptions } from "../actions.ts";
+import { askAllEnvoys, conditionOptions, filterOf, isFiltered, type FilterOptions } from "./envoy-filter.ts";
 import { answerOf, badUsage, type Session } from "../session.ts";
 import type { VerbOutputs } from "../verb-outputs.ts";
+import { momentOf } from "../option-values.ts";
 
 export interface RemovalOptions extends FilterOptions, MutationOptions {
   readonly since?: string;
@@ -33,8 +24,6 @@ type EnvoysJson = Extract<AnswerJson, { answer: "envoys" }>;
 /** An envoy that matches; `seenMs` is only asked for with `--since`. */
 type Removal = Extract<VerbOutputs["envoys remove"], { envoys: unknown }>["envoys"][number];
 
-/** Pages of 500 envoys: more than any spanner has. */
-const pagesMax = 2_000;
 const namedMax = 3;
 
 export function removalOptions(command: Command): Command {
@@ -74,26 +63,17 @@ async function matching(
   options: RemovalOptions,
   seenBefore: number | null,
 ): Promise<{ readonly envoys: readonly Removal[]; readonly missing: readonly string[] }> {
-  const found: EnvoyJson[] = [];
-  const missing = new Set<string>();
-  const silent = seenBefore === null ? {} : { reachability: "offline" as const };
-  const input = { ...filterOf({ ...options, ...silent }), sort: "hostname", falling: "false", limit: "500" } as const;
-  let cursor: string | null = null;
-  for (let pages = 0; pages < pagesMax && (pages === 0 || cursor !== null); pages++) {
-    const source = { source: "fanout", maxAge: null, require: null } as const;
-    const page: EnvoysJson = answerOf(await session.ask("envoys", { ...input, ...source, cursor }), "envoys");
-    // A moving envoy is listed as offline for a moment, so it is left out.
-    found.push(...page.envoys.filter(({ moving }) => moving === undefined));
-    for (const name of missingIn(page)) missing.add(name);
-    cursor = page.next;
-  }
+  const filter = filterOf(seenBefore === null ? options : { ...options, reachability: "offline" });
+  const { envoys: found, missing } = await askAllEnvoys(session, { ...filter, sort: "hostname", source: "fanout" });
   const envoys: Removal[] = [];
-  for (const { envoy, hostname, boltName } of found) {
+  for (const { envoy, hostname, boltName, moving } of found) {
+    // A moving envoy is listed as offline for a moment, so it is left out.
+    if (moving !== undefined) continue;
     const seenMs = seenBefore === null ? null : await silentSince(session, envoy);
     const isSilent = seenBefore === null || (seenMs !== null && seenMs <= seenBefore);
     if (isSilent) envoys.push({ envoy, hostname, boltName, seenMs, refusal: null });
   }
-  return { envoys, missing: [...missing] };
+  return { envoys, missing };
 }
 
 /** When the envoy's own bolt last saw it; null if that bolt does not say, or if the envoy is online again. */

@@ -8,11 +8,11 @@ import type { VerbInput } from "../../admin-api/verbs.ts";
 import { attach, attachList, attachLongRunning, isTemporary, missingIn, unanswered, withExample } from "../actions.ts";
 import type { CliHost } from "../host.ts";
 import { csvHeader, csvLine, entryColumns, verdictColumns, widened } from "./journal-listing.ts";
-import { momentOf } from "../runs/run-commands.ts";
 import { answerOf, badUsage, refusalIn, type Session } from "../session.ts";
 import type { VerbOutputs } from "../verb-outputs.ts";
 import { requireKnownWords } from "./journal-words.ts";
 import type { Column } from "../../../adapters/terminal/listing.ts";
+import { momentOf } from "../option-values.ts";
 
 type ListVerb = "events" | "audit-log";
 

@@ -4,7 +4,6 @@ import type { Command } from "commander";
 import { ageText, shortId } from "../../../adapters/wording/amount-text.ts";
 import { wallText } from "../../../core/kernel/time.ts";
 import type { BoltJson } from "../../../adapters/status/status-json.ts";
-import { loadText } from "../../../adapters/os/files.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { loadRecoveryKey, removeByRecoveryKey, type Removed } from "./recovery-key.ts";
 import {
@@ -20,10 +19,9 @@ import {
 } from "../actions.ts";
 import { addReassign } from "../placement/placement-commands.ts";
 import { addDrainCommands } from "../placement/drain-commands.ts";
-import { addBoltPush, addBoltRuns } from "../runs/run-commands.ts";
-import { boundedInput } from "../bounded-input.ts";
+import { addBoltRuns } from "../runs/run-commands.ts";
+import { boundedInput, fileInput } from "../bounded-input.ts";
 import { addBoltEnvoys } from "../envoys/envoy-commands.ts";
-import { openSecretOutput } from "../access/login.ts";
 import { answerOf, badUsage, type Session } from "../session.ts";
 import { boltColumns, counterText, skewText, statusText } from "../../../adapters/terminal/status-listing.ts";
 import { askStatus } from "./status.ts";
@@ -33,6 +31,10 @@ import { nameOf } from "../../../adapters/status/trouble-text.ts";
 import type { InviteJson } from "../../admin-api/report-json.ts";
 import type { AnswerJson } from "../../admin-api/answer-json.ts";
 import { joinAgain } from "./join-again.ts";
+import { repeated } from "../option-values.ts";
+import { addBoltPush } from "../runs/push-commands.ts";
+import { askForSecret } from "../access/secret-output.ts";
+import type { HeadingLine } from "../../../adapters/terminal/listing.ts";
 
 export function addBoltCommands(spanner: Command, host: CliHost): void {
   const group = spanner
@@ -77,7 +79,7 @@ function addShow(group: Command, host: CliHost): void {
   });
 }
 
-function factsOf(bolt: BoltJson): readonly (readonly [string, string])[] {
+function factsOf(bolt: BoltJson): readonly HeadingLine[] {
   const { addresses } = bolt;
   return [
     ["name", bolt.name],
@@ -151,28 +153,15 @@ export async function invite(session: Session, options: InviteOptions, noteNext:
   const bound = boundOf(options);
   const who = bound === null ? "for whoever carries it" : `for ${bound.name} alone`;
   const would = `mint an invite ${who}, good for ${ttl}`;
-  const file = options.out === undefined || dryRun ? null : openSecretOutput(options.out, session.host);
-  let invited;
-  try {
-    invited = answerOf(await session.ask("invite", { ttl, bound, dryRun }), "invited");
-  } catch (caught) {
-    file?.discard();
-    throw caught;
-  }
-  const { code, invite: minted } = invited;
-  const isKept = file !== null && code !== null && file.write(code);
-  const shown = isKept ? null : code;
-  if (session.format === "table" || session.format === "wide") {
-    if (shown !== null) session.host.out(`${shown}\n`);
-  } else {
-    const { bundle } = invited;
-    const json = { invite: minted, bundle, code: shown, ...dryRunFields(dryRun, would) };
-    session.showFacts([], json, shown ?? minted?.id ?? "");
-  }
+  const ask = async () => answerOf(await session.ask("invite", { ttl, bound, dryRun }), "invited");
+  const { answer, shown, keptIn } = await askForSecret(session, options, ask, ({ code }) => code);
+  const { invite: minted, bundle } = answer;
+  const json = { invite: minted, bundle, code: shown, ...dryRunFields(dryRun, would) };
+  if (!session.isTable) session.showFacts([], json, shown ?? minted?.id ?? "");
   if (dryRun || minted === null) return session.note(dryRunNote(would));
   session.note(`Invite ${shortId(minted.id)}, ${who}, until ${wallText(minted.expiresMs)}.`);
-  session.note(isKept ? `It is in ${file.path}.` : "Hand it over like a password.");
-  noteShortName(session, invited.bundle?.addresses);
+  session.note(keptIn === null ? "Hand it over like a password." : `It is in ${keptIn}.`);
+  noteShortName(session, bundle?.addresses);
   noteNext(session, minted);
 }
 
@@ -200,10 +189,9 @@ export interface JoinOptions extends MutationOptions {
 }
 
 export function withJoinOptions(command: Command): Command {
-  const collect = (value: string, before: readonly string[]): readonly string[] => [...before, value];
   return asMutation(
     command
-      .option("--from <url>", "a member to ask instead of those in the invite; may be repeated", collect, [])
+      .option("--from <url>", "a member to ask instead of those in the invite; may be repeated", repeated, [])
       .option("--allow-address", "ask also link-local addresses, where clouds answer with a machine's secrets", false)
       .option("--code <text>", "the invite")
       .option("--code-file <file>", "a file with the invite, - for stdin")
@@ -271,15 +259,7 @@ async function codeOf({ host }: Session, { code, codeFile }: JoinOptions, words:
   }
   if (code !== undefined) return code.trim();
   if (codeFile === "-") return (await boundedInput(host.input, codeLimitBytes)).trim();
-  return fileText(codeFile ?? "", host, next).trim();
-}
-
-function fileText(file: string, host: CliHost, next: string): string {
-  const path = resolve(host.workingFolder, file);
-  const text = loadText(path, codeLimitBytes);
-  if (text === undefined)
-    throw new Refused({ code: "FILE_MISSING", message: "There is no such file.", value: path, next });
-  return text;
+  return fileInput(resolve(host.workingFolder, codeFile ?? ""), codeLimitBytes, next).trim();
 }
 
 interface RemoveOptions extends MutationOptions {

@@ -2,28 +2,16 @@
 import { Option, type Command } from "commander";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { shortId } from "../../../adapters/wording/amount-text.ts";
-import type { Column } from "../../../adapters/terminal/listing.ts";
-import { wallText } from "../../../core/kernel/time.ts";
 import { ClientRefused } from "../../admin-api/client.ts";
-import type { InviteJson } from "../../admin-api/report-json.ts";
-import { endColumn } from "../../../adapters/terminal/moments.ts";
-import {
-  asMutation,
-  attach,
-  attachList,
-  attachShow,
-  showOutcome,
-  withExample,
-  type MutationOptions,
-} from "../actions.ts";
-import { openSecretOutput } from "../access/login.ts";
+import { asMutation, attach, attachShow, showOutcome, withExample, type MutationOptions } from "../actions.ts";
 import { newIdentity, type NewIdentityOptions } from "./new-identity.ts";
 import type { CliHost } from "../host.ts";
-import { answerOf, badUsage, type Session } from "../session.ts";
+import { answerOf, badUsage, refusalIn, type Session } from "../session.ts";
 import { askStatus } from "./status.ts";
 import { addRecoveryCommands } from "./recovery-commands.ts";
 import { makeRecoveryKey } from "./recovery-key.ts";
 import { keepable } from "./server-keys.ts";
+import { openSecretOutput } from "../access/secret-output.ts";
 
 export function addMemberCommands(spanner: Command, host: CliHost): void {
   addInit(spanner, host);
@@ -116,12 +104,8 @@ async function init(session: Session, options: InitOptions): Promise<void> {
 
 /** Ignores errors: the recovery key is shown only once, so nothing may prevent that. */
 async function spannerIdOf(session: Session): Promise<string | null> {
-  try {
-    return (await askStatus(session)).spannerId;
-  } catch (caught) {
-    if (caught instanceof Refused || caught instanceof ClientRefused) return null;
-    throw caught;
-  }
+  const status = await askStatus(session).catch(refusalIn);
+  return "code" in status ? null : status.spannerId;
 }
 
 function addIdentity(spanner: Command, host: CliHost): void {
@@ -231,80 +215,4 @@ function addConsent(spanner: Command, host: CliHost): void {
     session.note(`Next, on the bolt that leaves (${shortId(input.leaver)}):`);
     session.note(`  vigocli spanner leave --successor ${key} --consent ${consent}`);
   });
-}
-
-/* `spanner invite`: list, show, revoke. Minting is `spanner bolt invite`. */
-
-type Invite = InviteJson & { readonly createdBy?: string | null };
-
-const columns: readonly Column<Invite>[] = [
-  { name: "ID", of: ({ id }) => shortId(id) },
-  { name: "STATE", of: ({ state }) => state, tone: ({ state }) => (state === "open" ? "good" : "quiet") },
-  { name: "MODE", of: ({ mode }) => mode },
-  { name: "MINTER", of: ({ minterName }) => minterName },
-  { name: "FOR", of: ({ boundTo }) => boundTo?.name ?? "whoever carries it" },
-  endColumn("EXPIRES", ({ expiresMs }) => expiresMs),
-  { name: "MINTED", wide: true, of: ({ mintedMs }) => wallText(mintedMs), sortKey: ({ mintedMs }) => mintedMs },
-  { name: "ADMITTED", wide: true, of: ({ admitted }) => shortId(admitted) },
-  { name: "CREATED BY", of: ({ createdBy }) => createdBy ?? "?" },
-];
-
-export function addInviteCommands(spanner: Command, host: CliHost): void {
-  const group = spanner.command("invite").description("Invites that were minted: look at them, withdraw them.");
-  withExample(group, "vigocli spanner invite list --filter state=open", "vigocli spanner invite revoke 4f2a");
-  const list = group.command("list").description("All invites known here.");
-  withExample(list, "vigocli spanner invite list -o wide");
-  attachList(list, host, async (session) => {
-    const { invites } = answerOf(await session.ask("invite-list", {}), "invites");
-    session.show({ rows: invites, columns, nameOf: ({ id }) => id, json: (rows) => rows });
-  });
-  const show = group
-    .command("show")
-    .description("One invite, without its secret.")
-    .argument("<invite>", "its id or the beginning of it");
-  withExample(show, "vigocli spanner invite show 4f2a");
-  attachShow(show, host, async (session, _options, [invite = ""]) => {
-    const [found] = answerOf(await session.ask("invite-show", { invite }), "invites").invites;
-    if (found === undefined)
-      throw new Refused({ code: "INVITE_UNKNOWN", message: "There is no such invite.", value: invite });
-    session.showFacts([...factsOf(found), ["created by", found.createdBy ?? "?"]], found, found.id);
-  });
-  addRevoke(group, host);
-}
-
-function addRevoke(group: Command, host: CliHost): void {
-  const revoke = asMutation(
-    group
-      .command("revoke")
-      .description("Withdraw an invite: nobody can join with it any more.")
-      .argument("<invite>", "its id or the beginning of it"),
-  );
-  withExample(revoke, "vigocli spanner invite revoke 4f2a --yes");
-  attach<MutationOptions>(revoke, host, async (session, { dryRun }, [invite = ""]) => {
-    await session.confirm(`Withdraw the invite ${invite} for good?`, dryRun);
-    const { invite: found } = answerOf(await session.ask("invite-revoke", { invite, dryRun }), "revoked");
-    showOutcome(session, {
-      isDryRun: dryRun,
-      would: `withdraw the invite ${shortId(found.id)} for good`,
-      done: `Invite ${shortId(found.id)} is withdrawn.`,
-      facts: factsOf(found),
-      json: { invite: found },
-      name: found.id,
-    });
-  });
-}
-
-function factsOf(invite: InviteJson): readonly (readonly [string, string])[] {
-  const { boundTo } = invite;
-  return [
-    ["id", invite.id],
-    ["state", invite.state],
-    ["mode", invite.mode],
-    ["minter", `${invite.minterName} (${shortId(invite.minter)})`],
-    ["minted", wallText(invite.mintedMs)],
-    ["expires", wallText(invite.expiresMs)],
-    ["for", boundTo === null ? "whoever carries it" : `${boundTo.name} (${boundTo.key})`],
-    ["patterns", boundTo === null ? "-" : boundTo.patterns.join(", ")],
-    ["admitted", invite.admitted ?? "-"],
-  ];
 }

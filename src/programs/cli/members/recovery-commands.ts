@@ -11,9 +11,9 @@ import { replacementBytes, replacementDomain } from "../../../core/roster/row-co
 import type { AnswerJson } from "../../admin-api/answer-json.ts";
 import { asMutation, attach, attachShow, showOutcome, withExample, type MutationOptions } from "../actions.ts";
 import type { CliHost } from "../host.ts";
-import { openSecretOutput } from "../access/login.ts";
 import { explainOldServer, loadRecoveryKey, makeRecoveryKey } from "./recovery-key.ts";
 import { answerOf, badUsage, type Session } from "../session.ts";
+import { openSecretOutput } from "../access/secret-output.ts";
 
 interface ReplaceOptions extends MutationOptions {
   readonly recoveryKeyFile?: string;

@@ -2,7 +2,6 @@
 import { randomBytes } from "node:crypto";
 import { resolve } from "node:path";
 import { createEd25519 } from "../../../adapters/crypto/ed25519.ts";
-import { loadText } from "../../../adapters/os/files.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { requireSecretMode } from "../../../adapters/os/secrets.ts";
 import { signerOf } from "../../../core/driver/keys.ts";
@@ -15,6 +14,7 @@ import type { AnswerJson } from "../../admin-api/answer-json.ts";
 import { digitsAfter, unquoted } from "../../../core/kernel/pasted-text.ts";
 import type { CliHost } from "../host.ts";
 import { answerOf, type Session } from "../session.ts";
+import { fileInput } from "../bounded-input.ts";
 
 export interface RecoveryKey extends Signer {
   /** The secret half, 64 hex digits. */
@@ -30,8 +30,7 @@ export function loadRecoveryKey(file: string, { workingFolder }: CliHost): Recov
   const value = resolve(workingFolder, file);
   const next = "name the file that vigocli spanner init or spanner recovery replace made";
   requireSecretMode(value);
-  const text = loadText(value, 65_536)?.toLowerCase();
-  if (text === undefined) throw new Refused({ code: "FILE_MISSING", message: "There is no such file.", value, next });
+  const text = fileInput(value, 65_536, next).toLowerCase();
   // The file may be the whole output of `spanner init`, which has other keys too; then the label finds this one.
   const seed = digitsAfter("recovery key:", 64, text) ?? unquoted(text);
   if (/^[0-9a-f]{64}$/u.test(seed)) return makeRecoveryKey(seed);

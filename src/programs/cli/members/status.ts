@@ -5,7 +5,7 @@ import type { Column } from "../../../adapters/terminal/listing.ts";
 import { compareText } from "../../../core/kernel/collections.ts";
 import type { SightingJson, SightJson, StatusJson } from "../../../adapters/status/status-json.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
-import { attachList, withExample } from "../actions.ts";
+import { attachList, unanswered, withExample } from "../actions.ts";
 import { answerOf, badUsage, type Session } from "../session.ts";
 import { boltState } from "../../../adapters/status/bolt-state.ts";
 import { statusListing } from "../../../adapters/terminal/status-listing.ts";
@@ -120,9 +120,4 @@ function differing(first: Difference | null): Refused {
   const where = `held by ${heldBy.join(", ")}, missing at ${missingAt.join(", ")}`;
   const message = `The member lists differ first in a row (${says}) ${where}.`;
   return new Refused({ code, message, value: row, next });
-}
-
-function unanswered(names: readonly string[]): Refused {
-  const message = `${names.length} of the bolts did not answer.`;
-  return new Refused({ code: "ANSWERS_MISSING", message, value: names.join(", "), next: "vigocli doctor" });
 }

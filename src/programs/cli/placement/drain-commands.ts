@@ -25,9 +25,9 @@ import {
   type MutationOptions,
 } from "../actions.ts";
 import { answerOf, badUsage, type Session } from "../session.ts";
-import { rateOf } from "./rate.ts";
 import { askStatus } from "../members/status.ts";
 import type { CliHost } from "../host.ts";
+import { rateOf } from "../option-values.ts";
 
 type Report = Extract<AnswerJson, { answer: "drain" }>["report"];
 type Share = Report["plan"][number];

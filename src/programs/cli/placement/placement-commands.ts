@@ -1,7 +1,7 @@
 /** Commands that place single hostnames: `spanner bolt reassign`, `spanner pin` and `unpin`. */
 import type { Command } from "commander";
 import { shortId } from "../../../adapters/wording/amount-text.ts";
-import type { Column } from "../../../adapters/terminal/listing.ts";
+import type { Column, HeadingLine } from "../../../adapters/terminal/listing.ts";
 import { nameOf } from "../../../adapters/status/trouble-text.ts";
 import type { AnswerJson } from "../../admin-api/answer-json.ts";
 import { ageColumn } from "../../../adapters/terminal/moments.ts";
@@ -129,8 +129,8 @@ function stateText(state: string): string {
 type Where = Extract<AnswerJson, { answer: "where" }>["where"];
 
 /** The bolt that serves the envoy now, and how it got there. */
-function placedFacts(session: Session, { found, missing }: Where, owner: string | null): (readonly [string, string])[] {
-  const unasked: (readonly [string, string])[] = missing.length === 0 ? [] : [["not asked", missing.join(", ")]];
+function placedFacts(session: Session, { found, missing }: Where, owner: string | null): HeadingLine[] {
+  const unasked: HeadingLine[] = missing.length === 0 ? [] : [["not asked", missing.join(", ")]];
   if (found === null) return [["envoy", "not enrolled"], ...unasked];
   const { name, bolt, is, placement, placedBy, misplaced } = found;
   const by = { route: "by its route", operator: "by an operator (reassign)", drain: "by a drain" }[placedBy];
@@ -154,7 +154,7 @@ export function addRouteCommands(spanner: Command, host: CliHost): void {
   attachShow(explain, host, async (session, _options, [hostname = ""]) => {
     const { route } = answerOf(await session.ask("route-explain", { hostname }), "route");
     const { owner, ownerName } = route;
-    const facts: (readonly [string, string])[] = [
+    const facts: HeadingLine[] = [
       ["hostname", route.hostname],
       ["owner", owner === null ? "nobody" : `${ownerName ?? "?"} (${shortId(owner)})`],
       ["pattern", route.pattern ?? "-"],

@@ -20,10 +20,10 @@ import {
   type MutationOptions,
 } from "../actions.ts";
 import { reasonTexts } from "./drain-commands.ts";
-import { rateOf } from "./rate.ts";
 import { answerOf, type Session } from "../session.ts";
 import { askStatus } from "../members/status.ts";
 import type { CliHost } from "../host.ts";
+import { rateOf } from "../option-values.ts";
 
 type Answer = Extract<AnswerJson, { answer: "rebalance" }>;
 type Share = NonNullable<Answer["bolts"][number]["report"]>["plan"][number] & { readonly from: string };

@@ -119,7 +119,7 @@ function showValidation(session: Session, validations: readonly Validation[]): v
     }),
     ...(warnings.length === 0 ? {} : { warnings }),
   };
-  const isText = session.format === "table" || session.format === "wide" || session.format === "name";
+  const isText = session.isTable || session.format === "name";
   if (!isText || valid)
     session.showFacts(
       validations.map(({ shown, says }) => [shown, says] as const),

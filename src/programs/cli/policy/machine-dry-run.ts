@@ -22,7 +22,7 @@ export function prepareOn(session: Session, { on, dryRun }: { readonly on?: stri
  */
 export function showMachine(session: Session, found: MachineDryRunJson): void {
   const { hostname, counts, error } = found;
-  if (session.format === "table" || session.format === "wide") session.host.out(`\n${machineText(found)}`);
+  if (session.isTable) session.host.out(`\n${machineText(found)}`);
   if (counts.failed === 0 && error === null) return;
   const message =
     error === null

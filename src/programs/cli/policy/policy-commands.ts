@@ -1,13 +1,12 @@
 /** `config status`, `history` and `diff`: the policy of the fleet. */
 import type { Command } from "commander";
-import { Refused } from "../../../adapters/os/refused.ts";
 import { countText, shortId } from "../../../adapters/wording/amount-text.ts";
 import type { Column, HeadingLine } from "../../../adapters/terminal/listing.ts";
 import { compareText } from "../../../core/kernel/collections.ts";
 import { wallText } from "../../../core/kernel/time.ts";
 import type { AnswerJson } from "../../admin-api/answer-json.ts";
 import { ageColumn } from "../../../adapters/terminal/moments.ts";
-import { attachList, attachShow, withExample } from "../actions.ts";
+import { attachList, attachShow, unanswered, withExample } from "../actions.ts";
 import type { CliHost } from "../host.ts";
 import { answerOf, type Session } from "../session.ts";
 import { addPublishCommands } from "./publish-commands.ts";
@@ -71,10 +70,7 @@ async function showStatus(session: Session): Promise<void> {
     }),
   ];
   session.show({ rows: bolts, columns, nameOf: ({ name }) => name, json, heading });
-  if (complete) return;
-  const missing = bolts.filter((one) => one.missing !== null).map(({ name }) => name);
-  const message = `${countText(missing.length, "bolt")} did not answer.`;
-  throw new Refused({ code: "ANSWERS_MISSING", message, value: missing.join(", "), next: "vigocli doctor" });
+  if (!complete) throw unanswered(bolts.filter((one) => one.missing !== null).map(({ name }) => name));
 }
 
 const signedBy: Column<Version> = { name: "SIGNED BY", of: ({ signatures }) => signatures?.by.join(", ") || "-" };

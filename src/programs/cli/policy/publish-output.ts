@@ -7,10 +7,10 @@ import type { HeadingLine } from "../../../adapters/terminal/listing.ts";
 import { stacksBehind } from "../../../core/protocol/policy.ts";
 import type { AnswerJson } from "../../admin-api/answer-json.ts";
 import { asMutation, showOutcome, type MutationOptions } from "../actions.ts";
-import { behindOf } from "./left-behind.ts";
 import { showMachine } from "./machine-dry-run.ts";
 import { diffText } from "./policy-diff.ts";
 import { refusalIn, type Session } from "../session.ts";
+import { repeated } from "../option-values.ts";
 
 export type Published = Extract<AnswerJson, { answer: "published" }>;
 
@@ -35,13 +35,12 @@ export interface Signatures {
 
 /** Adds the options of a command that may sign a policy. */
 export function asSigning(command: Command): Command {
-  const collect = (file: string, before: readonly string[]): readonly string[] => [...before, file];
   return asMutation(command)
     .option("--message <text>", "a comment for the history", "")
     .option(
       "--key <file>",
       "an author's SSH key, may be repeated; else VIGO_AUTHOR_KEY, ssh-agent, ~/.ssh",
-      collect,
+      repeated,
       [],
     );
 }
@@ -93,11 +92,27 @@ export async function showDryRun(
   facts: readonly HeadingLine[] = [],
 ): Promise<void> {
   const { texts = [], elsewhere = null } = planned.preview ?? {};
-  if (!session.options.quiet && (session.format === "table" || session.format === "wide"))
-    session.host.err(await diffText(texts, readFile));
+  if (!session.options.quiet && session.isTable) session.host.err(await diffText(texts, readFile));
   const warning = elsewhere === null ? [] : [["needs a pull or --force", stacksBehind(elsewhere).message] as const];
   const returning = (elsewhere?.withdrew?.changes ?? []).map((name) => ["withdrawn", name] as const);
   showPublished(session, { ...planned, dryRun: true }, [...facts, ...warning, ...returning]);
+}
+
+/** The lines that name the bolts and machines too old to read the new policy. They keep the previous one. */
+function behindOf({ behind }: Published): readonly HeadingLine[] {
+  if (behind === undefined) return [];
+  const { bolts, machines, unheard = [], more, unknown } = behind;
+  const others = more ? ["perhaps others"] : [];
+  const lines: readonly HeadingLine[] = [
+    ["too old, with their machines", bolts.join(", ")],
+    ["too old to read it", [...machines, ...(machines.length > 0 || unheard.length === 0 ? others : [])].join(", ")],
+    [
+      "perhaps too old",
+      unheard.length === 0 ? "" : `${[...unheard, ...others].join(", ")} (not heard since their bolt started)`,
+    ],
+    ["not asked", unknown.join(", ")],
+  ];
+  return lines.filter(([, names]) => names !== "");
 }
 
 function warningsOf({ warnings = [] }: Published): readonly HeadingLine[] {

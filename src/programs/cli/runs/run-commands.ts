@@ -1,36 +1,20 @@
 /** `runs`: list and show, over all bolts; and `spanner bolt runs`, of one. */
 import { Option, type Command } from "commander";
-import { Refused } from "../../../adapters/os/refused.ts";
-import { countText, shortId } from "../../../adapters/wording/amount-text.ts";
+import { shortId } from "../../../adapters/wording/amount-text.ts";
 import { countLine, sourceLines, statusTone } from "../../../adapters/terminal/envoy-listing.ts";
 import type { Column, HeadingLine } from "../../../adapters/terminal/listing.ts";
-import { parseDuration } from "../../../adapters/yaml/units.ts";
-import { toMs, wallText } from "../../../core/kernel/time.ts";
+import { wallText } from "../../../core/kernel/time.ts";
 import type { AnswerJson } from "../../admin-api/answer-json.ts";
 import type { RunJson } from "../../admin-api/report-json.ts";
 import type { VerbInput } from "../../admin-api/verbs.ts";
 import { envoyWords } from "../../admin-api/words.ts";
 import { ageColumn } from "../../../adapters/terminal/moments.ts";
-import { pushLimits } from "../../../core/protocol/push.ts";
-import { parseMoment } from "../../../adapters/input/moment.ts";
-import {
-  asMutation,
-  attach,
-  attachList,
-  attachShow,
-  dryRunFields,
-  dryRunLine,
-  dryRunNote,
-  missingIn,
-  showReport,
-  unanswered,
-  withExample,
-  type MutationOptions,
-} from "../actions.ts";
+import { attachList, attachShow, missingIn, unanswered, withExample } from "../actions.ts";
 import type { CliHost } from "../host.ts";
 import { addFailures } from "./run-failures.ts";
-import { answerOf, badUsage, type Session } from "../session.ts";
-import { askByName, envoyNames, nameForOrder, requireKnown } from "../envoys/envoy-names.ts";
+import { answerOf, type Session } from "../session.ts";
+import { askByName, envoyNames, requireKnown } from "../envoys/envoy-names.ts";
+import { momentOf } from "../option-values.ts";
 
 type RunsJson = Extract<AnswerJson, { answer: "runs" }>;
 
@@ -110,19 +94,6 @@ function askRunsOf(session: Session, name: string, input: VerbInput<"runs">): Pr
   });
 }
 
-/** A moment of the wall clock, or one so long ago. */
-export function momentOf(text: string | undefined, nowMs: number): number | null {
-  if (text === undefined) return null;
-  const ago = parseDuration(text);
-  const ms = ago === undefined ? parseMoment(text) : nowMs - toMs(ago);
-  if (ms !== undefined) return Math.max(0, Math.floor(ms));
-  throw badUsage(
-    "A moment is a date as YEAR-MONTH-DAY, with or without a time, or a duration with its unit.",
-    text,
-    "--since 2026-03-01T12:00:00Z, or --since 1h",
-  );
-}
-
 const runColumns: readonly Column<RunJson>[] = [
   ageColumn("STARTED", ({ startedMs }) => startedMs),
   { name: "HOSTNAME", of: ({ hostname, envoy }) => hostname ?? shortId(envoy) },
@@ -164,7 +135,7 @@ function addShow(group: Command, host: CliHost): void {
   });
 }
 
-function factsOf(run: RunJson): readonly (readonly [string, string])[] {
+function factsOf(run: RunJson): readonly HeadingLine[] {
   const { ok, changed, failed, skipped } = run.counts;
   return [
     ["hostname", run.hostname ?? "-"],
@@ -181,108 +152,4 @@ function factsOf(run: RunJson): readonly (readonly [string, string])[] {
     ["kept by", run.boltName],
     ...run.outcomes.map(({ id, result, detail }) => [result, `${id}${detail === "" ? "" : `: ${detail}`}`] as const),
   ];
-}
-
-/*
- * `envoys push` (also `force-push`) and `spanner bolt push`: agents check in and apply now. Tells for each envoy
- * whether its agent has the order, runs at its next check-in, or has been silent for too long.
- */
-
-type Pushed = Extract<AnswerJson, { answer: "pushed" }>;
-type Envoy = Pushed["report"]["envoys"][number];
-
-interface EnvoysOptions extends MutationOptions {
-  readonly pattern?: string;
-}
-
-const about =
-  "Envoys check in and apply their policy now, whichever bolt serves them; the others do so at their next check-in.";
-
-/** To the commands about envoys, and as `force-push` to those of the root. */
-export function addEnvoysPush(root: Command, envoys: Command, host: CliHost): void {
-  addTo(envoys.command("push"), "vigocli envoys push", host);
-  addTo(root.command("force-push"), "vigocli force-push", host);
-}
-
-function addTo(command: Command, words: string, host: CliHost): void {
-  asMutation(
-    command
-      .description(about)
-      .argument("[envoy...]", `each by ${envoyNames}`)
-      .option("--pattern <pattern>", "all whose hostname matches, instead of single ones"),
-  );
-  withExample(command, `${words} web-1.east.example.com`, `${words} --pattern '*.east.example.com' --dry-run`);
-  attach<EnvoysOptions>(command, host, async (session, { pattern, dryRun }, names) => {
-    if (names.length === 0 && pattern === undefined) {
-      const next = `${words} --help`;
-      throw new Refused({ code: "BAD_USAGE", message: "No envoy is named and no pattern is given.", next });
-    }
-    const envoys: string[] = [];
-    for (const name of names) envoys.push(names.length > pushLimits.names ? name : await nameForOrder(session, name));
-    const input = { names: envoys, pattern: pattern ?? null, dryRun };
-    show(session, answerOf(await session.ask("envoys-push", input), "pushed"));
-  });
-}
-
-export function addBoltPush(group: Command, host: CliHost): void {
-  const command = asMutation(
-    group.command("push").description("The envoys of one bolt check in and apply their policy now.").argument("<bolt>"),
-  );
-  withExample(command, "vigocli spanner bolt push west-1");
-  attach<MutationOptions>(command, host, async (session, { dryRun }, [bolt = ""]) => {
-    show(session, answerOf(await session.ask("bolt-push", { bolt, dryRun }), "pushed"));
-  });
-}
-
-const texts: Readonly<Record<Envoy["result"], string>> = {
-  delivered: "delivered",
-  queued: "queued until its check-in",
-  unreachable: "unreachable",
-};
-const columns: readonly Column<Envoy>[] = [
-  { name: "ENVOY", of: ({ hostname }) => hostname },
-  {
-    name: "RESULT",
-    of: ({ result }) => texts[result],
-    tone: ({ result }) => (result === "delivered" ? "good" : "quiet"),
-  },
-  { name: "KEY", wide: true, of: ({ envoy }) => shortId(envoy) },
-];
-
-/** Shows the result for each envoy. Missing bolts and unknown names end the command with an error. */
-function show(session: Session, { report, missing, dryRun }: Pushed): void {
-  const { delivered, queued, unreachable } = report.counts;
-  const all = delivered + queued + unreachable;
-  const would = `apply policy on ${countText(all, "envoy")}`;
-  const more = dryRunFields(dryRun, would);
-  const counted: readonly HeadingLine[] = [
-    ["delivered", countText(delivered, "envoy")],
-    ["queued", countText(queued, "envoy")],
-    ["unreachable", countText(unreachable, "envoy")],
-  ];
-  const heading = [...(dryRun ? dryRunLine(more) : counted)];
-  if (report.envoys.length < all) heading.push(["not listed", countText(all - report.envoys.length, "envoy")]);
-  showReport<Envoy>(session, {
-    rows: report.envoys,
-    columns: dryRun ? columns.filter(({ name }) => name !== "RESULT") : columns,
-    nameOf: ({ hostname }) => hostname,
-    json: () => ({ ...report, missing, ...more }),
-    heading,
-  });
-  session.note(
-    dryRun ? dryRunNote(would) : `Asked ${countText(all, "envoy")} to apply policy; delivered to ${delivered}.`,
-  );
-  throwIfPartial({ report, missing });
-}
-
-function throwIfPartial({ report, missing }: Pick<Pushed, "report" | "missing">): void {
-  if (missing.length > 0) {
-    const value = missing.map(({ name, why }) => `${name} (${why})`).join(", ");
-    const message = "Some bolts did not answer; their envoys were perhaps not asked to apply policy.";
-    throw new Refused({ code: "ANSWERS_MISSING", message, value, next: "vigocli spanner status" });
-  }
-  if (report.unknown.length === 0) return;
-  const value = report.unknown.join(", ");
-  const message = "No bolt serves an envoy of this name or key.";
-  throw new Refused({ code: "ENVOY_UNKNOWN", message, value, next: "vigocli envoys list" });
 }

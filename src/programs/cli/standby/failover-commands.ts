@@ -11,8 +11,8 @@ import type { MovesJson } from "../../admin-api/report-json.ts";
 import { asMutation, attach, showOutcome, withExample, type MutationOptions } from "../actions.ts";
 import type { CliHost } from "../host.ts";
 import { askPair, awaitBriefly, inPairWords, pauseMs, triesMax, type PairStatus } from "./pair-session.ts";
-import { rateOf } from "../placement/rate.ts";
 import { answerOf, badUsage, refusalIn, type Session } from "../session.ts";
+import { rateOf } from "../option-values.ts";
 
 interface PromoteOptions extends MutationOptions {
   readonly withoutCopy: boolean;

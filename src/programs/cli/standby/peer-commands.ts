@@ -26,10 +26,10 @@ import {
 import { addCopyCommands } from "./copy-commands.ts";
 import { addFailoverCommands } from "./failover-commands.ts";
 import type { CliHost } from "../host.ts";
-import { openSecretOutput } from "../access/login.ts";
 import { foundSpanner, type InitOptions } from "../members/member-commands.ts";
 import { askPair, awaitBriefly, inPairWords } from "./pair-session.ts";
 import { answerOf, badUsage, refusalIn, type Session } from "../session.ts";
+import { openSecretOutput } from "../access/secret-output.ts";
 
 export function addPeerCommands(root: Command, host: CliHost): void {
   const peer = root.command("peer").description("This server and its standby, as peers in server.yaml names them.");

@@ -1,0 +1,32 @@
+/** Parsers for the values of options that several commands take. They throw `Refused` (BAD_USAGE). */
+import { parseMoment } from "../../adapters/input/moment.ts";
+import { parseDuration } from "../../adapters/yaml/units.ts";
+import { toMs } from "../../core/kernel/time.ts";
+import { drainLimits } from "../../core/protocol/moves.ts";
+import { badUsage } from "./session.ts";
+
+/** Collects the values of an option that may be repeated. */
+export function repeated(value: string, before: readonly string[] = []): readonly string[] {
+  return [...before, value];
+}
+
+/** The time in milliseconds for a date, or for a duration that counts back from now; null without the option. */
+export function momentOf(text: string | undefined, nowMs: number): number | null {
+  if (text === undefined) return null;
+  const ago = parseDuration(text);
+  const ms = ago === undefined ? parseMoment(text) : nowMs - toMs(ago);
+  if (ms !== undefined) return Math.max(0, Math.floor(ms));
+  throw badUsage(
+    "A moment is a date as YEAR-MONTH-DAY, with or without a time, or a duration with its unit.",
+    text,
+    "--since 2026-03-01T12:00:00Z, or --since 1h",
+  );
+}
+
+/** The number of hand-overs to start each second: `20/s` or `20`. */
+export function rateOf(text: string): number {
+  const digits = /^(\d{1,6})(?:\/s)?$/u.exec(text)?.[1];
+  const rate = Number(digits ?? "0");
+  if (rate >= 1 && rate <= drainLimits.perS) return rate;
+  throw badUsage(`A rate is a whole number a second, up to ${drainLimits.perS}.`, text, "--rate 20/s");
+}

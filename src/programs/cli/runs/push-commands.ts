@@ -1,0 +1,122 @@
+/**
+ * `envoys push` (also `force-push`) and `spanner bolt push` make agents check in and apply their policy now. The output
+ * says for each envoy whether its agent got the order, gets it at its next check-in, or has been silent for too long.
+ */
+import type { Command } from "commander";
+import { Refused } from "../../../adapters/os/refused.ts";
+import { countText, shortId } from "../../../adapters/wording/amount-text.ts";
+import type { Column, HeadingLine } from "../../../adapters/terminal/listing.ts";
+import type { AnswerJson } from "../../admin-api/answer-json.ts";
+import { pushLimits } from "../../../core/protocol/push.ts";
+import {
+  asMutation,
+  attach,
+  dryRunFields,
+  dryRunLine,
+  dryRunNote,
+  showReport,
+  withExample,
+  type MutationOptions,
+} from "../actions.ts";
+import type { CliHost } from "../host.ts";
+import { answerOf, type Session } from "../session.ts";
+import { envoyNames, nameForOrder } from "../envoys/envoy-names.ts";
+
+type Pushed = Extract<AnswerJson, { answer: "pushed" }>;
+type Envoy = Pushed["report"]["envoys"][number];
+
+interface EnvoysOptions extends MutationOptions {
+  readonly pattern?: string;
+}
+
+const about =
+  "Envoys check in and apply their policy now, whichever bolt serves them; the others do so at their next check-in.";
+
+/** Adds the same command twice: as `envoys push` and as `force-push`. */
+export function addEnvoysPush(root: Command, envoys: Command, host: CliHost): void {
+  addTo(envoys.command("push"), "vigocli envoys push", host);
+  addTo(root.command("force-push"), "vigocli force-push", host);
+}
+
+function addTo(command: Command, words: string, host: CliHost): void {
+  asMutation(
+    command
+      .description(about)
+      .argument("[envoy...]", `each by ${envoyNames}`)
+      .option("--pattern <pattern>", "all whose hostname matches, instead of single ones"),
+  );
+  withExample(command, `${words} web-1.east.example.com`, `${words} --pattern '*.east.example.com' --dry-run`);
+  attach<EnvoysOptions>(command, host, async (session, { pattern, dryRun }, names) => {
+    if (names.length === 0 && pattern === undefined) {
+      const next = `${words} --help`;
+      throw new Refused({ code: "BAD_USAGE", message: "No envoy is named and no pattern is given.", next });
+    }
+    const envoys: string[] = [];
+    for (const name of names) envoys.push(names.length > pushLimits.names ? name : await nameForOrder(session, name));
+    const input = { names: envoys, pattern: pattern ?? null, dryRun };
+    show(session, answerOf(await session.ask("envoys-push", input), "pushed"));
+  });
+}
+
+export function addBoltPush(group: Command, host: CliHost): void {
+  const command = asMutation(
+    group.command("push").description("The envoys of one bolt check in and apply their policy now.").argument("<bolt>"),
+  );
+  withExample(command, "vigocli spanner bolt push west-1");
+  attach<MutationOptions>(command, host, async (session, { dryRun }, [bolt = ""]) => {
+    show(session, answerOf(await session.ask("bolt-push", { bolt, dryRun }), "pushed"));
+  });
+}
+
+const texts: Readonly<Record<Envoy["result"], string>> = {
+  delivered: "delivered",
+  queued: "queued until its check-in",
+  unreachable: "unreachable",
+};
+const columns: readonly Column<Envoy>[] = [
+  { name: "ENVOY", of: ({ hostname }) => hostname },
+  {
+    name: "RESULT",
+    of: ({ result }) => texts[result],
+    tone: ({ result }) => (result === "delivered" ? "good" : "quiet"),
+  },
+  { name: "KEY", wide: true, of: ({ envoy }) => shortId(envoy) },
+];
+
+/** Shows the result for each envoy. Missing bolts and unknown names end the command with an error. */
+function show(session: Session, { report, missing, dryRun }: Pushed): void {
+  const { delivered, queued, unreachable } = report.counts;
+  const all = delivered + queued + unreachable;
+  const would = `apply policy on ${countText(all, "envoy")}`;
+  const more = dryRunFields(dryRun, would);
+  const counted: readonly HeadingLine[] = [
+    ["delivered", countText(delivered, "envoy")],
+    ["queued", countText(queued, "envoy")],
+    ["unreachable", countText(unreachable, "envoy")],
+  ];
+  const heading = [...(dryRun ? dryRunLine(more) : counted)];
+  if (report.envoys.length < all) heading.push(["not listed", countText(all - report.envoys.length, "envoy")]);
+  showReport<Envoy>(session, {
+    rows: report.envoys,
+    columns: dryRun ? columns.filter(({ name }) => name !== "RESULT") : columns,
+    nameOf: ({ hostname }) => hostname,
+    json: () => ({ ...report, missing, ...more }),
+    heading,
+  });
+  session.note(
+    dryRun ? dryRunNote(would) : `Asked ${countText(all, "envoy")} to apply policy; delivered to ${delivered}.`,
+  );
+  throwIfPartial({ report, missing });
+}
+
+function throwIfPartial({ report, missing }: Pick<Pushed, "report" | "missing">): void {
+  if (missing.length > 0) {
+    const value = missing.map(({ name, why }) => `${name} (${why})`).join(", ");
+    const message = "Some bolts did not answer; their envoys were perhaps not asked to apply policy.";
+    throw new Refused({ code: "ANSWERS_MISSING", message, value, next: "vigocli spanner status" });
+  }
+  if (report.unknown.length === 0) return;
+  const value = report.unknown.join(", ");
+  const message = "No bolt serves an envoy of this name or key.";
+  throw new Refused({ code: "ENVOY_UNKNOWN", message, value, next: "vigocli envoys list" });
+}
