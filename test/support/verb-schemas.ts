@@ -4,18 +4,17 @@ import { join } from "node:path";
 import { expect } from "vitest";
 import { z } from "zod";
 import type { AgentStatus } from "../../src/programs/agent/status.ts";
-import type { VerbOutputs } from "../../src/programs/cli/verb-outputs.ts";
 
-type Name = keyof VerbOutputs | "error";
+type JsonSchema = z.core.JSONSchema.JSONSchema;
 
 const folder = join(import.meta.dirname, "..", "..", "docs", "schemas");
 const published = JSON.parse(readFileSync(join(folder, "vigocli.schema.json"), "utf8")) as {
-  readonly $defs: Readonly<Record<Name, Parameters<typeof z.fromJSONSchema>[0]>>;
+  readonly $defs: Readonly<Record<string, JsonSchema>>;
 };
 const schemas = new Map<string, z.ZodType>();
 
-/** The commands that have one, and `error`. */
-export const schemaNames: readonly Name[] = Object.keys(published.$defs) as Name[];
+/** The commands that have a schema, and `error`. The capitalized definitions are parts that those share. */
+export const schemaNames: readonly string[] = Object.keys(published.$defs).filter((name) => /^[a-z]/u.test(name));
 
 /** Looks at the output of one command line, if it is one JSON document; words before the command are options. */
 export function expectPublished(
@@ -25,22 +24,24 @@ export function expectPublished(
   const form = args.findIndex((word) => word === "-o" || word === "--output");
   if (form < 0 || args[form + 1] !== "json") return;
   const line = ` ${args.join(" ")} `;
-  const verb = schemaNames.find((name) => line.includes(` ${name} `));
+  const at = (name: string): number => line.indexOf(` ${name} `);
+  // The value of an option may be the name of another command.
+  const [verb] = schemaNames.filter((name) => at(name) >= 0).sort((a, b) => at(a) - at(b));
   if (out !== "" && verb !== undefined) expectSchema(verb, out);
   // Remarks may come before a refusal.
   const refusal = err.slice(Math.max(0, err.indexOf("{\n")));
   if (refusal.startsWith('{\n  "error"')) expectSchema("error", refusal);
 }
 
-function expectSchema(name: Name, text: string): void {
-  const schema = schemas.get(name) ?? z.fromJSONSchema(published.$defs[name]);
+function expectSchema(name: string, text: string): void {
+  const schema = schemas.get(name) ?? z.fromJSONSchema({ $defs: published.$defs, $ref: `#/$defs/${name}` });
   schemas.set(name, schema);
   const { error } = schema.safeParse(JSON.parse(text));
   expect(error === undefined ? "" : `${name}: ${z.prettifyError(error)}\n${text}`).toBe("");
 }
 
 const agentStatus = z.fromJSONSchema(
-  JSON.parse(readFileSync(join(folder, "vigo.schema.json"), "utf8")) as Parameters<typeof z.fromJSONSchema>[0],
+  JSON.parse(readFileSync(join(folder, "vigo.schema.json"), "utf8")) as JsonSchema,
 );
 
 /** Reads what `vigo status -o json` printed, if it is as the schema says (AG-15). */

@@ -123,7 +123,18 @@ function gridText(rows: readonly (readonly string[])[]): string {
   return `${lines.map((line) => line.trimEnd()).join("\n")}\n`;
 }
 
-/** A refusal as JSON: `{error: {code, message, value, next}}`, null for missing parts. */
+/** What a refused command prints on stderr with `-o json`. */
+export interface ErrorJson {
+  readonly error: {
+    readonly code: string;
+    readonly message: string;
+    readonly value: string | null;
+    readonly next: string | null;
+    readonly retryAfterS?: number;
+    readonly details?: readonly string[];
+  };
+}
+
 export function refusalJson({ code, message, value, next, retryAfterS, details }: Refusal): string {
   const wait = retryAfterS === undefined ? {} : { retryAfterS };
   return jsonText({
@@ -135,5 +146,5 @@ export function refusalJson({ code, message, value, next, retryAfterS, details }
       ...wait,
       ...(details === undefined ? {} : { details }),
     },
-  });
+  } satisfies ErrorJson);
 }

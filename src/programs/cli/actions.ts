@@ -9,10 +9,10 @@ import type { HeadingLine, Listing } from "../../adapters/terminal/listing.ts";
 import { redrawOn, writeOnChange } from "../../adapters/terminal/redraw.ts";
 import { refusalText } from "../../adapters/terminal/refusal-text.ts";
 import type { Refusal } from "../../core/kernel/refusal.ts";
-import type { AnswerJson } from "../admin-api/answer-json.ts";
 import { ClientRefused } from "../admin-api/client.ts";
 import type { CliHost } from "./host.ts";
-import { Session, badUsage } from "./session.ts";
+import { badUsage, Session, type Answer } from "./session.ts";
+import type { VerbName } from "../admin-api/verbs.ts";
 
 /** Gets the session, the options of its own command, and its arguments. */
 export type Action<Options> = (session: Session, options: Options, args: readonly string[]) => Promise<void> | void;
@@ -126,15 +126,21 @@ export function showOutcome(session: Session, { isDryRun, would, done, facts, js
 }
 
 /** The fields that mark a dry run in JSON and YAML; `would` is null after a real change. */
-export function dryRunFields(
-  isDryRun: boolean,
-  would: string,
-): { readonly dryRun: boolean; readonly would: string | null } {
+export interface DryRunFields {
+  readonly dryRun: boolean;
+  readonly would: string | null;
+}
+
+/** The JSON of a mutation that prints these fields of a verb's answer. */
+export type Mutation<Name extends VerbName, Field extends keyof Answer<Name>> = Pick<Answer<Name>, Field> &
+  DryRunFields;
+
+export function dryRunFields(isDryRun: boolean, would: string): DryRunFields {
   return { dryRun: isDryRun, would: isDryRun ? would : null };
 }
 
 /** The first heading line of a dry run; none after a real change. */
-export function dryRunLine({ dryRun, would }: Partial<ReturnType<typeof dryRunFields>>): readonly HeadingLine[] {
+export function dryRunLine({ dryRun, would }: Partial<DryRunFields>): readonly HeadingLine[] {
   return dryRun === true ? [["dry run", `would ${would ?? ""}`]] : [];
 }
 
@@ -151,10 +157,8 @@ export function dryRunNote(would: string): string {
 
 /* Answers that lack the part of a bolt. */
 
-type EnvoysJson = Extract<AnswerJson, { answer: "envoys" }>;
-
 /** The bolts that make an answer incomplete: those that did not answer, or else those whose cached data is too old. */
-export function missingIn({ complete, bolts }: Pick<EnvoysJson, "complete" | "bolts">): readonly string[] {
+export function missingIn({ complete, bolts }: Pick<Answer<"envoys">, "complete" | "bolts">): readonly string[] {
   if (complete) return [];
   const others = bolts.filter(({ source }) => source !== "live");
   const silent = others.filter(({ source, why }) => source === "missing" || why !== null);

@@ -13,7 +13,7 @@ import { required } from "../../core/kernel/assert.ts";
 import { isHostname } from "../../core/pattern/hostname.ts";
 import { sanitizeForTerminal } from "../../core/kernel/text.ts";
 import { attach, withExample } from "./actions.ts";
-import { answerOf } from "./session.ts";
+import { fieldsOf } from "./session.ts";
 import { targetOf } from "./target.ts";
 import type { LocalServerOptions } from "./server/local-server.ts";
 import type { CliHost, Ask } from "./host.ts";
@@ -132,7 +132,7 @@ async function askQuietly(
 }
 
 async function bolts(ask: Ask): Promise<Offers> {
-  return answerOf(await ask("status", {}), "status").status.bolts.map((bolt) => [bolt.name, statusText(bolt)]);
+  return fieldsOf("status", await ask("status", {})).status.bolts.map((bolt) => [bolt.name, statusText(bolt)]);
 }
 
 /**
@@ -142,7 +142,7 @@ async function bolts(ask: Ask): Promise<Offers> {
 async function envoys(ask: Ask, beginning: string): Promise<Offers> {
   const input = { hostname: `${beginning}*`, source: "local" } as const;
   const pages = await Promise.all([ask("envoys", input), ask("envoys", { ...input, falling: "true", limit: 1 })]);
-  const rows = pages.flatMap((page) => answerOf(page, "envoys").envoys);
+  const rows = pages.flatMap((page) => fieldsOf("envoys", page).envoys);
   return [...new Map(rows.map(({ hostname, status, reachability }) => [hostname, `${status}, ${reachability}`]))];
 }
 

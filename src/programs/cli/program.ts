@@ -6,7 +6,7 @@ import { Command, CommanderError } from "commander";
 import { ClientRefused } from "../admin-api/client.ts";
 import { apiDescription } from "../admin-api/http/http-errors.ts";
 import { exitCodeOf, exitCodes, type ExitCode } from "../../adapters/terminal/exit-codes.ts";
-import { refusalJson } from "../../adapters/terminal/output-formats.ts";
+import { refusalJson, type ErrorJson } from "../../adapters/terminal/output-formats.ts";
 import { refusalText } from "../../adapters/terminal/refusal-text.ts";
 import { usageMessage } from "../../adapters/terminal/usage-text.ts";
 import { sanitizeForTerminal } from "../../core/kernel/text.ts";
@@ -39,6 +39,14 @@ import { commandIn, helpLayout, writtenOut } from "./help.ts";
 import { addAuthorsCommands } from "./authors/commands.ts";
 import { repeated } from "./option-values.ts";
 import { addInviteCommands } from "./members/invite-commands.ts";
+
+/**
+ * Each file with commands exports an interface of this name, with the type of each command's `-o json`. These make up
+ * docs/schemas/vigocli.schema.json, against which the tests check all output (CL-17). `error` is any command's refusal.
+ */
+export interface Outputs {
+  readonly error: ErrorJson;
+}
 
 /**
  * Builds the tree of commands. Setting up completion walks the whole tree, so that is skipped when `typed` names

@@ -19,9 +19,10 @@ import { sanitizeForTerminal } from "../../core/kernel/text.ts";
 import { toMs } from "../../core/kernel/time.ts";
 import type { AnswerJson, RefusalJson } from "../admin-api/answer-json.ts";
 import { ClientRefused } from "../admin-api/client.ts";
-import type { VerbInput, VerbName } from "../admin-api/verbs.ts";
+import type { VerbAnswer, VerbInput, VerbName } from "../admin-api/verbs.ts";
 import type { Ask, CliHost } from "./host.ts";
 import { chosenServer, targetOf } from "./target.ts";
+import { routes } from "../admin-api/gen/routes.ts";
 
 /** The options that every command takes, as typed. */
 export interface GlobalOptions {
@@ -41,6 +42,10 @@ export interface GlobalOptions {
   readonly watch: boolean;
   readonly yes?: boolean;
 }
+
+/** What the server answers to a verb, without the field `answer` that names its kind. */
+export type Answer<Name extends VerbName> = WithoutKind<VerbAnswer<Name>>;
+type WithoutKind<Json> = Json extends unknown ? Omit<Json, "answer"> : never;
 
 /** Gets the output; `changeKey` differs when the output has changed. */
 export type Sink = (text: string, changeKey: string) => void;
@@ -75,11 +80,9 @@ export class Session {
   }
 
   /** Sends a request to the server; a refusal in the answer is thrown. */
-  async ask<Name extends VerbName>(verb: Name, input: VerbInput<Name>): Promise<AnswerJson> {
+  async ask<Name extends VerbName>(verb: Name, input: VerbInput<Name>): Promise<Answer<Name>> {
     this.#ask ??= this.host.connect(targetOf(this.options, this.host), this.timeoutMs);
-    const answer = await this.#ask(verb, input);
-    if (answer.answer === "refused") throw refusedBy(answer.refusal);
-    return answer;
+    return fieldsOf(verb, await this.#ask(verb, input));
   }
 
   /** Redirects the output for --watch, and drops notes; null: back to stdout. */
@@ -156,24 +159,25 @@ export class Session {
   }
 }
 
+/** The fields of the verb's answer. Throws `Refused` for a refusal, and ANSWER_INVALID for the answer to another verb. */
+export function fieldsOf<Name extends VerbName>(verb: Name, json: AnswerJson): Answer<Name> {
+  if (json.answer === "refused") throw refusedBy(json.refusal);
+  const { answer, ...fields } = json;
+  const expected: readonly string[] = routes[verb].answers;
+  // Beyond the kind of its answer, the server is trusted to keep to the verb's schema.
+  if (expected.includes(answer)) return fields as Answer<Name>;
+  const message = `The server gave an unexpected answer (${expected.join(" or ")}).`;
+  throw new Refused({ code: "ANSWER_INVALID", message, value: String(answer) });
+}
+
 /** The server's refusal as an error. */
-export function refusedBy({ code, message, value, next, retryAfterS, details }: RefusalJson): Refused {
+function refusedBy({ code, message, value, next, retryAfterS, details }: RefusalJson): Refused {
   const refusal: { -readonly [Field in keyof Refusal]: Refusal[Field] } = { code, message };
   if (value !== undefined) refusal.value = value;
   if (next !== undefined) refusal.next = next;
   if (retryAfterS !== undefined) refusal.retryAfterS = retryAfterS;
   if (details !== undefined) refusal.details = details;
   return new Refused(refusal);
-}
-
-/** The answer with the type of the verb. Throws `Refused` (ANSWER_INVALID) for any other answer. */
-export function answerOf<Kind extends AnswerJson["answer"]>(
-  answer: AnswerJson,
-  kind: Kind,
-): Extract<AnswerJson, { answer: Kind }> {
-  if (answer.answer === kind) return answer as Extract<AnswerJson, { answer: Kind }>;
-  const message = `The server gave an unexpected answer (${kind}).`;
-  throw new Refused({ code: "ANSWER_INVALID", message, value: String(answer.answer) });
 }
 
 function formatOf(text: string): OutputFormat {

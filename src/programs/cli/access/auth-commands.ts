@@ -7,7 +7,6 @@ import type { Refusal } from "../../../core/kernel/refusal.ts";
 import { wallText } from "../../../core/kernel/time.ts";
 import { roles, type Role } from "../../../core/protocol/access.ts";
 import type { AccessTokenJson, MadeJson } from "../../admin-api/access-json.ts";
-import type { AnswerJson } from "../../admin-api/answer-json.ts";
 import { tokenLifetime, tokenName } from "../../admin-api/auth-verbs.ts";
 import { ageColumn, endColumn } from "../../../adapters/terminal/moments.ts";
 import {
@@ -18,12 +17,21 @@ import {
   dryRunFields,
   showOutcome,
   withExample,
+  type Mutation,
   type MutationOptions,
 } from "../actions.ts";
 import type { CliHost } from "../host.ts";
 import { loginFor, loginPath, storeLogin } from "./logins.ts";
-import { answerOf, type Session } from "../session.ts";
+import type { Answer, Session } from "../session.ts";
 import { askForSecret } from "./secret-output.ts";
+
+export interface Outputs {
+  readonly "auth whoami": Omit<Answer<"whoami">, "signInAgeMs">;
+  readonly "auth token create": Mutation<"auth-token-create", "info" | "token">;
+  readonly "auth token list": Answer<"auth-token-list">["tokens"];
+  readonly "auth token revoke": Mutation<"auth-token-revoke", "info" | "created" | "made" | "admitted" | "gaps">;
+  readonly "auth token rotate": Mutation<"auth-token-create", "info" | "token">;
+}
 
 interface IssueOptions extends MutationOptions {
   readonly ttl?: string;
@@ -47,7 +55,7 @@ export function addAuthCommands(root: Command, host: CliHost): void {
   withExample(auth, "vigocli auth whoami", "vigocli auth token create alice --role operator --out alice.token");
   const whoami = auth.command("whoami").description("Your name and role at the server.");
   attachShow(withExample(whoami, "vigocli auth whoami"), host, async (session) => {
-    const { name, role, address, credential, expiresMs } = answerOf(await session.ask("whoami", {}), "whoami");
+    const { name, role, address, credential, expiresMs } = await session.ask("whoami", {});
     const facts = { name, role, address, credential };
     session.showFacts(Object.entries({ ...facts, expires: endText(expiresMs) }), { ...facts, expiresMs }, name);
   });
@@ -56,7 +64,7 @@ export function addAuthCommands(root: Command, host: CliHost): void {
   addCreate(group, host);
   const list = group.command("list").description("The tokens of this server, without their text.");
   attachList(withExample(list, "vigocli auth token list --filter state=active"), host, async (session) => {
-    const { tokens } = answerOf(await session.ask("auth-token-list", {}), "auth-tokens");
+    const { tokens } = await session.ask("auth-token-list", {});
     session.show({ rows: tokens, columns, nameOf: ({ name }) => name, json: (rows) => rows });
   });
   addRevoke(group, host);
@@ -114,7 +122,7 @@ function addRevoke(group: Command, host: CliHost): void {
     await session.confirm(`Revoke the token ${name}${also} for good?`, dryRun);
     // Servers of earlier releases refuse a field that they do not know.
     const input = cascade ? { name, cascade, dryRun } : { name, dryRun };
-    const revoked = answerOf(await session.ask("auth-token-revoke", input), "auth-token-revoked");
+    const revoked = await session.ask("auth-token-revoke", input);
     const { info, created, made, admitted, gaps } = revoked;
     showOutcome(session, {
       isDryRun: dryRun,
@@ -130,7 +138,7 @@ function addRevoke(group: Command, host: CliHost): void {
   });
 }
 
-function madeLines(revoked: Extract<AnswerJson, { answer: "auth-token-revoked" }>): string[] {
+function madeLines(revoked: Answer<"auth-token-revoke">): string[] {
   const { info, created, made, admitted = [], gaps = [], dryRun } = revoked;
   if (made === undefined) {
     const named = created.length === 0 ? [] : [`These were made with it and stay valid: ${created.join(", ")}.`];
@@ -174,7 +182,7 @@ function addRotate(group: Command, host: CliHost): void {
     await session.confirm(`Replace the text of the token ${input.name}?`, input.dryRun);
     const { server } = session.options;
     const login = server === undefined ? undefined : loginFor(host, server);
-    const own = login === undefined ? null : answerOf(await session.ask("whoami", {}), "whoami").name;
+    const own = login === undefined ? null : (await session.ask("whoami", {})).name;
     const would = `give the token ${input.name} a new text`;
     const { info, token } = await issue(session, options, would, () => session.ask("auth-token-rotate", input));
     if (token === null) return;
@@ -191,10 +199,9 @@ async function issue(
   session: Session,
   options: IssueOptions,
   would: string,
-  ask: () => Promise<AnswerJson>,
-): Promise<Extract<AnswerJson, { answer: "auth-token" }>> {
-  const askToken = async () => answerOf(await ask(), "auth-token");
-  const { answer: issued, shown, keptIn } = await askForSecret(session, options, askToken, ({ token }) => token);
+  ask: () => Promise<Answer<"auth-token-create">>,
+): Promise<Answer<"auth-token-create">> {
+  const { answer: issued, shown, keptIn } = await askForSecret(session, options, ask, ({ token }) => token);
   const { info, token } = issued;
   if (token === null) {
     showOutcome(session, { isDryRun: true, would, done: "", facts: factsOf(info), json: { info, token }, name: "" });

@@ -1,13 +1,32 @@
 /** `logins` and `logout`: the servers that this user is logged in to (CL-25). Neither asks a server. */
 import type { Command } from "commander";
 import type { Column } from "../../../adapters/terminal/listing.ts";
-import { asMutation, attach, attachList, showOutcome, withExample, type MutationOptions } from "../actions.ts";
+import {
+  asMutation,
+  attach,
+  attachList,
+  showOutcome,
+  withExample,
+  type DryRunFields,
+  type MutationOptions,
+} from "../actions.ts";
 import type { CliHost } from "../host.ts";
 import { defaultServer, findLogin, loggedInServers, loginPath, noLogin, removeLogin, serverUrls } from "./logins.ts";
 import { badUsage, refusalIn, type Session } from "../session.ts";
-import type { VerbOutputs } from "../verb-outputs.ts";
 
-type Login = VerbOutputs["logins"][number];
+export interface Outputs {
+  readonly logins: readonly Login[];
+  readonly logout: { readonly servers: readonly string[] } & DryRunFields;
+}
+
+interface Login {
+  readonly server: string;
+  readonly isDefault: boolean;
+  readonly trust: "pin" | "ca" | null;
+  readonly pin: string | null;
+  /** Why its file cannot be used. */
+  readonly problem: string | null;
+}
 
 const columns: readonly Column<Login>[] = [
   { name: "SERVER", of: ({ server }) => server },

@@ -4,13 +4,17 @@ import { resolve } from "node:path";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { ClientRefused, type TlsTarget, type Trust } from "../../admin-api/client.ts";
 import { unquoted } from "../../../core/kernel/pasted-text.ts";
-import { asMutation, attach, showOutcome, withExample, type MutationOptions } from "../actions.ts";
+import { asMutation, attach, showOutcome, withExample, type DryRunFields, type MutationOptions } from "../actions.ts";
 import type { CliHost } from "../host.ts";
 import { serverArgument } from "./login-commands.ts";
 import { loginFor, loginPath, serverUrls, setDefaultServer, storeLogin } from "./logins.ts";
-import { answerOf, badUsage, refusedBy, type Session } from "../session.ts";
+import { badUsage, fieldsOf, type Session } from "../session.ts";
 import { chosenServer } from "../target.ts";
 import { fileInput } from "../bounded-input.ts";
+
+export interface Outputs {
+  readonly login: { readonly server: string; readonly name: string; readonly key: string | null } & DryRunFields;
+}
 
 interface LoginOptions extends MutationOptions {
   readonly pin?: string;
@@ -79,10 +83,10 @@ async function firstAnswering(
   for (const target of targets) {
     try {
       const answer = await host.connect(target, timeoutMs)("identity", {});
-      if (answer.answer !== "refused") return { target, ...answerOf(answer, "identity") };
       // The token is valid, although its role may not ask for the identity.
-      if (answer.refusal.code === "FORBIDDEN") return { target, name: "", key: null };
-      throw refusedBy(answer.refusal);
+      if (answer.answer === "refused" && answer.refusal.code === "FORBIDDEN") return { target, name: "", key: null };
+      const { name, key } = fieldsOf("identity", answer);
+      return { target, name, key };
     } catch (caught) {
       if (!(caught instanceof ClientRefused)) throw caught;
       failure ??= caught;

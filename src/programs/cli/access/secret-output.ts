@@ -10,8 +10,8 @@ import { quoted } from "../../../core/kernel/text.ts";
 import type { CliHost } from "../host.ts";
 import type { Session } from "../session.ts";
 
-interface Delivered<Answer> {
-  readonly answer: Answer;
+interface Delivered<Result> {
+  readonly answer: Result;
   /** The secret for JSON and YAML; null when it is in the file, and after a dry run. */
   readonly shown: string | null;
   /** The path of the file; null when the secret was not written to one. */
@@ -22,12 +22,12 @@ interface Delivered<Answer> {
  * Sends a request that makes a secret, and writes the secret to the file of --out. Without that option, or when the disk
  * fails, a table format prints the bare secret on stdout; in the other formats the caller prints `shown`.
  */
-export async function askForSecret<Answer>(
+export async function askForSecret<Result>(
   session: Session,
   { out, dryRun }: { readonly out?: string; readonly dryRun: boolean },
-  ask: () => Promise<Answer>,
-  secretOf: (answer: Answer) => string | null,
-): Promise<Delivered<Answer>> {
+  ask: () => Promise<Result>,
+  secretOf: (answer: Result) => string | null,
+): Promise<Delivered<Result>> {
   const file = out === undefined || dryRun ? null : openSecretOutput(out, session.host);
   const answer = await ask().catch((caught: unknown) => {
     file?.discard();

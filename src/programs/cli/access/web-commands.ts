@@ -3,10 +3,23 @@ import type { Command } from "commander";
 import { ageText, countText } from "../../../adapters/wording/amount-text.ts";
 import type { Column } from "../../../adapters/terminal/listing.ts";
 import type { WebSessionJson } from "../../admin-api/access-json.ts";
-import { asMutation, attach, attachList, showOutcome, withExample, type MutationOptions } from "../actions.ts";
+import {
+  asMutation,
+  attach,
+  attachList,
+  showOutcome,
+  withExample,
+  type Mutation,
+  type MutationOptions,
+} from "../actions.ts";
 import type { CliHost } from "../host.ts";
-import { answerOf, badUsage } from "../session.ts";
-import type { VerbOutputs } from "../verb-outputs.ts";
+import { badUsage, type Answer } from "../session.ts";
+
+export interface Outputs {
+  readonly "web link": Pick<Answer<"web-link">, "url" | "goodForS">;
+  readonly "web sessions": Answer<"web-sessions">["sessions"];
+  readonly "web end": Mutation<"web-sessions-end", "sessions">;
+}
 
 const columns: readonly Column<WebSessionJson>[] = [
   { name: "ID", of: ({ id }) => id },
@@ -26,10 +39,9 @@ export function addWebCommands(root: Command, host: CliHost): void {
     .description("Print a link that signs one browser in, with your role; what vigocli web does by itself.");
   withExample(link, "vigocli web link", "vigocli --server https://west-1.example.com:8443 web");
   attach(link, host, async (session) => {
-    const { url, goodForS } = answerOf(await session.ask("web-link", {}), "web-link");
-    const json: VerbOutputs["web link"] = { url, goodForS };
+    const { url, goodForS } = await session.ask("web-link", {});
     if (session.isTable) host.out(`${url}\n`);
-    else session.showFacts([["url", url]], json, url);
+    else session.showFacts([["url", url]], { url, goodForS }, url);
     session.note(
       `Open it within ${goodForS} s, in one browser. It may warn of the certificate, which is the server's own.`,
     );
@@ -38,9 +50,8 @@ export function addWebCommands(root: Command, host: CliHost): void {
     .command("sessions")
     .description("Browsers that are signed in; each ends 15 minutes after its last page.");
   attachList(withExample(list, "vigocli web sessions -o wide"), host, async (session) => {
-    const { sessions } = answerOf(await session.ask("web-sessions", {}), "web-sessions");
-    const json = (shown: readonly WebSessionJson[]): VerbOutputs["web sessions"] => shown;
-    session.show({ rows: sessions, columns, nameOf: ({ id }) => id, json });
+    const { sessions } = await session.ask("web-sessions", {});
+    session.show({ rows: sessions, columns, nameOf: ({ id }) => id, json: (rows) => rows });
     if (sessions.length === 0) session.note("No browser is signed in.");
   });
   addEnd(web, host);
@@ -58,8 +69,7 @@ function addEnd(web: Command, host: CliHost): void {
   attach<MutationOptions & { readonly all: boolean }>(command, host, async (session, { dryRun, all }, [id]) => {
     if ((id === undefined) !== all)
       throw badUsage("Give the id of a session, or --all.", id ?? "", "vigocli web sessions");
-    const answer = await session.ask("web-sessions-end", { session: id ?? null, dryRun });
-    const { sessions } = answerOf(answer, "web-sessions-ended");
+    const { sessions } = await session.ask("web-sessions-end", { session: id ?? null, dryRun });
     const count = countText(sessions.length, "browser");
     showOutcome(session, {
       isDryRun: dryRun,

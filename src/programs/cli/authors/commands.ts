@@ -6,11 +6,35 @@ import type { Command } from "commander";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { parsePin, pinInvalid, pinText, type Pin } from "../../../core/authors/release.ts";
 import { pinned } from "../../../core/authors/standing.ts";
-import { asMutation, attach, attachList, showOutcome, withExample, type MutationOptions } from "../actions.ts";
+import {
+  asMutation,
+  attach,
+  attachList,
+  showOutcome,
+  withExample,
+  type DryRunFields,
+  type MutationOptions,
+} from "../actions.ts";
 import type { CliHost } from "../host.ts";
-import { asSigning, type PublishOptions } from "../policy/publish-output.ts";
+import { asSigning, type PublishedJson, type PublishOptions } from "../policy/publish-output.ts";
 import type { InitOptions } from "./init.ts";
 import { remember, trustPin } from "./memory.ts";
+import type { AuthorsOutput } from "./listing.ts";
+
+export interface Outputs {
+  readonly "authors list": AuthorsOutput;
+  readonly "authors init": PublishedJson;
+  readonly "authors add": PublishedJson;
+  readonly "authors remove": PublishedJson;
+  readonly "authors need": PublishedJson;
+  readonly "authors merge": PublishedJson;
+  readonly "authors restore": PublishedJson;
+  readonly "authors off": PublishedJson;
+  readonly "authors trust": PinJson;
+  readonly "authors reset": PinJson;
+}
+
+type PinJson = { readonly pin: string } & DryRunFields;
 
 /** The commands that change the list of authors: name, arguments, description and example. */
 const listCommands = [

@@ -16,7 +16,7 @@ import { versionNotHere } from "../../../core/protocol/policy.ts";
 import { hexOfBytes } from "../../admin-api/stacks-verbs.ts";
 import { diffText, serverReader } from "../policy/policy-diff.ts";
 import { showPublished, reaches, type Published, type PublishOptions } from "../policy/publish-output.ts";
-import { answerOf, refusalIn, type Session } from "../session.ts";
+import { refusalIn, type Session } from "../session.ts";
 import { draftOf, newSalt, signDraft, type Draft } from "./draft.ts";
 import { listAfter } from "./list-changes.ts";
 import { fetchLive, fetchVersion, ownStacks, type Fetched } from "./live.ts";
@@ -56,7 +56,7 @@ export async function init(session: Session, options: InitOptions): Promise<void
       after: live.tree,
       dryRun,
     };
-    return answerOf(await session.ask("authors-init", input).catch(explainOldBolts), "published");
+    return session.ask("authors-init", input).catch(explainOldBolts);
   };
   // The dry run uses a made-up spare key, so that no key file is written before the user has confirmed.
   const madeUpKey = `ssh-ed25519 ${Buffer.from(sshFields("ssh-ed25519", newSalt())).toString("base64")}`;
@@ -83,7 +83,7 @@ export async function init(session: Session, options: InitOptions): Promise<void
 /** Fetches the live policy and finds out whether authors are on. Throws `Refused` where init must not go on. */
 async function startingPoint(session: Session, options: InitOptions): Promise<{ live: Fetched; isOn: boolean }> {
   const { keyHere, anew, dryRun } = options;
-  const reported = answerOf(await session.ask("authors", {}), "authors");
+  const reported = await session.ask("authors", {});
   const live = await (anew === true || reported.isOn ? fetchVersion(session) : fetchLive(session));
   // The lists in the policy count too. Otherwise a bolt could claim that authors are off and get the new list signed as
   // the successor of the real one, which machines would then follow.

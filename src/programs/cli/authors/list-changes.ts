@@ -19,7 +19,7 @@ import { required } from "../../../core/kernel/assert.ts";
 import { toHex } from "../../../core/kernel/hex.ts";
 import { versionNotHere } from "../../../core/protocol/policy.ts";
 import type { PublishOptions } from "../policy/publish-output.ts";
-import { answerOf, badUsage, type Session } from "../session.ts";
+import { badUsage, type Session } from "../session.ts";
 import { draftOf, newSalt } from "./draft.ts";
 import { fetchLive, fetchVersion, withAuthors, type SignedVersion } from "./live.ts";
 import { release } from "./release.ts";
@@ -104,7 +104,7 @@ export const off: Change = (session, options) => change(session, options, "off",
 /** Joins the live list with one that was changed at the same time at another bolt, as during a network split. */
 export const merge: Change = async (session, options) => {
   const live = withAuthors(await fetchLive(session, true));
-  const { versions } = answerOf(await session.ask("config-history", {}), "policy-history");
+  const { versions } = await session.ask("config-history", {});
   const beside = versions.findLast(({ signatures }) => signatures?.state === "beside");
   const other = beside === undefined ? null : await fetchVersion(session, beside.row ?? String(beside.version));
   const theirs = other?.lists.at(-1);

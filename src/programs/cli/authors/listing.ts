@@ -10,7 +10,7 @@ import type { Column, HeadingLine } from "../../../adapters/terminal/listing.ts"
 import { parseLists, signersOf, type AuthorList } from "../../../core/authors/list.ts";
 import { pinText } from "../../../core/authors/release.ts";
 import type { SignedText } from "../../../core/policy/signing.ts";
-import { answerOf, type Session } from "../session.ts";
+import type { Session } from "../session.ts";
 import { askAuthors } from "./live.ts";
 import { countMachines, groupText, type MachineCounts } from "./machines.ts";
 import { armored } from "./ssh-keygen.ts";
@@ -49,7 +49,7 @@ const columns: readonly Column<AuthorRow>[] = [
 
 export async function showAuthors(session: Session, { out }: { readonly out?: string }): Promise<void> {
   const { isOn, signing, standing } = await askAuthors(session);
-  const { versions } = answerOf(await session.ask("config-history", {}), "policy-history");
+  const { versions } = await session.ask("config-history", {});
   const machines = await countMachines(session, standing);
   const list = parseLists(signing?.lists ?? []).at(-1);
   const rows = (list?.authors ?? []).map(({ name, key }) => {

@@ -22,7 +22,7 @@ import { versionUnreadable } from "../../../core/rooms/policy/refusals.ts";
 import { bytesOfHex } from "../../admin-api/stacks-verbs.ts";
 import { localConfig } from "../server/local-server.ts";
 import type { Published } from "../policy/publish-output.ts";
-import { answerOf, refusalIn, type Session } from "../session.ts";
+import { refusalIn, type Session } from "../session.ts";
 import { acceptLive, remembered } from "./memory.ts";
 
 /** A version of the policy as a bolt sent it. */
@@ -46,11 +46,7 @@ export interface SignedVersion extends Fetched {
 
 /** Fetches the named version, or else the live one. It does not check who signed it. */
 export async function fetchVersion(session: Session, named?: string): Promise<Fetched> {
-  const {
-    version,
-    bytes: hex,
-    unseen,
-  } = answerOf(await session.ask("config-export", { version: named }), "policy-export");
+  const { version, bytes: hex, unseen } = await session.ask("config-export", { version: named });
   const bytes = hex === null ? null : bytesOfHex(hex);
   const policy: Policy | Malformed = bytes === null ? { lines: [], crates: [], sources: [] } : validPolicy(bytes);
   if (policy instanceof Malformed) throw new Refused(versionUnreadable(version, policy.message));
@@ -100,7 +96,7 @@ export interface LiveAuthors {
 
 /** Fetches and checks the live lists and release without the policy itself, which not every role may read. */
 export async function askAuthors(session: Session): Promise<LiveAuthors> {
-  const { isOn, signing: hex } = answerOf(await session.ask("authors", {}), "authors");
+  const { isOn, signing: hex } = await session.ask("authors", {});
   const read = hex === null ? null : decodeSigning(bytesOfHex(hex));
   const signing = read instanceof Malformed ? null : read;
   const standing = signing === null ? null : standingOf(signing);

@@ -14,7 +14,7 @@ import type { Policy } from "../../../core/policy/policy.ts";
 import { planChanged } from "../../../core/protocol/policy.ts";
 import { versionIsLive, versionUnreadable } from "../../../core/rooms/policy/refusals.ts";
 import { showPublished, type PublishOptions } from "../policy/publish-output.ts";
-import { answerOf, badUsage, type Session } from "../session.ts";
+import { badUsage, type Session } from "../session.ts";
 import { draftOf, type Draft } from "./draft.ts";
 import {
   fetchLive,
@@ -36,7 +36,7 @@ export async function publishFolder(session: Session, options: PublishOptions, i
   const path = ownStacks(session, options.stacks).folder;
   const { policy, warned } = readOwnStacks(path);
   const folder = stacksReader(path);
-  const { versions } = answerOf(await session.ask("config-history", {}), "policy-history");
+  const { versions } = await session.ask("config-history", {});
   const row = versions.find(({ isLive }) => isLive);
   // An unchanged policy is still released again if the newest version was refused, or if the bolt has lost files of the
   // live one: a new release mends both.
@@ -49,7 +49,6 @@ export async function publishFolder(session: Session, options: PublishOptions, i
   const { dryRun } = options;
   if (!dryRun) await session.ask("config-pull", { filled: tree });
   showPublished(session, {
-    answer: "published",
     version,
     tree,
     row: row.row,
@@ -101,7 +100,7 @@ export async function publishProposal(session: Session, options: PublishOptions,
   const keepsPolicy = bodyDigest(policy) === bodyDigest(live.policy);
   const listSigners = keepsPolicy ? signersOf(list, "vigo-authors", live.list) : [];
   requireVouched(session, proposal, changesList ? listSigners : releaseSigners(proposal, live), options, !changesList);
-  const { versions } = answerOf(await session.ask("config-history", {}), "policy-history");
+  const { versions } = await session.ask("config-history", {});
   const proposed = versions.find(({ tree }) => tree === proposal.tree);
   const message = options.message || (proposed?.comment ?? "");
   const draft = { ...policy, signing: changesList ? signing : { ...signing, lists: live.lists } };

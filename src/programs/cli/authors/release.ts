@@ -35,7 +35,7 @@ import {
   type Published,
   type PublishOptions,
 } from "../policy/publish-output.ts";
-import { answerOf, badUsage, type Session } from "../session.ts";
+import { badUsage, type Session } from "../session.ts";
 import {
   dutiesOf,
   missingSignatures,
@@ -81,7 +81,7 @@ export async function release(session: Session, order: Order): Promise<void> {
     const known = { ...input, policy: hexOfBytes(encodePolicy(policy)), ...more };
     const newer = rollback === undefined ? undefined : { rollback };
     const answer = await askWithNewer(newer, (rest) => session.ask("config-release", { ...known, ...rest }));
-    return { ...answerOf(answer, "published"), ...policyDifference(live.policy, draft), ...order.warned };
+    return { ...answer, ...policyDifference(live.policy, draft), ...order.warned };
   };
   // --tree takes the digest without signatures, because that of the whole policy changes with each signature.
   const tree = bodyDigest(draft);
@@ -176,7 +176,7 @@ async function signedDryRun(
   { live, draft, options: { on, key } }: Order,
 ): Promise<{ on?: string; onSigning?: string }> {
   if (on === undefined) return {};
-  const hostname = answerOf(await session.ask("where", { envoy: on }), "where").where.found?.hostname;
+  const hostname = (await session.ask("where", { envoy: on })).where.found?.hostname;
   // The request goes out unsigned, and the bolt's refusal explains that the machine is unknown.
   if (hostname === undefined) return { on };
   if (!isHostname(hostname) || !`${hostname}.`.startsWith(`${on.toLowerCase()}.`))

@@ -9,7 +9,7 @@ import { relationOf } from "../../../core/authors/standing.ts";
 import { encodePolicy } from "../../../core/policy/codec.ts";
 import { hexOfBytes } from "../../admin-api/stacks-verbs.ts";
 import { reaches, showPublished, type PublishOptions } from "../policy/publish-output.ts";
-import { answerOf, type Session } from "../session.ts";
+import type { Session } from "../session.ts";
 import { draftOf, dutiesOf, missingSignatures, noAuthor, signersFor } from "./draft.ts";
 import { fetchVersion, ownStacks, readOwnStacks } from "./live.ts";
 import { newestKnown, rememberedLists } from "./memory.ts";
@@ -32,7 +32,7 @@ export async function restore(session: Session, options: PublishOptions): Promis
   const draft = draftOf(readOwnStacks(folder).policy, lists, Math.max(session.host.nowMs(), known.number + 1));
   if (options.dryRun) {
     const planned = await session.ask("authors-init", { policy: hexOfBytes(encodePolicy(draft)), dryRun: true });
-    return showPublished(session, answerOf(planned, "published"));
+    return showPublished(session, planned);
   }
   const duties = dutiesOf(draft.signing);
   if (missingSignatures(duties, signersFor(session.host, options.key, duties)) > 0)

@@ -1,9 +1,16 @@
 /** `vigocli backup`: its commands and their help. The work is loaded when one of them runs. */
 import type { Command } from "commander";
-import { asMutation, attach, withExample } from "../actions.ts";
+import { asMutation, attach, withExample, type DryRunFields } from "../actions.ts";
 import type { CliHost } from "../host.ts";
-import type { PassphraseOptions } from "./backup-file.ts";
+import type { BackupJson, PassphraseOptions } from "./backup-file.ts";
 import type { RestoreOptions } from "./destination.ts";
+import type { RestoredJson, VerifiedJson } from "./restore.ts";
+
+export interface Outputs {
+  readonly "backup create": BackupJson;
+  readonly "backup verify": VerifiedJson;
+  readonly "backup restore": DryRunFields & RestoredJson;
+}
 
 export function addBackupCommands(root: Command, host: CliHost): void {
   const backup = root.command("backup").description("Back a server up while it runs, and bring it back.");

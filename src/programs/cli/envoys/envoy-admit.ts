@@ -1,9 +1,12 @@
 /** `envoys admit` lets in a machine that waits for an operator, because only a since removed bolt has placed it. */
 import type { Command } from "commander";
 import { envoyNames } from "./envoy-names.ts";
-import { asMutation, attach, showOutcome, withExample, type MutationOptions } from "../actions.ts";
+import { asMutation, attach, showOutcome, withExample, type Mutation, type MutationOptions } from "../actions.ts";
 import type { CliHost } from "../host.ts";
-import { answerOf } from "../session.ts";
+
+export interface Outputs {
+  readonly "envoys admit": Mutation<"envoy-admit", "envoy" | "hostname">;
+}
 
 export function addEnvoyAdmit(group: Command, host: CliHost): void {
   const command = asMutation(
@@ -18,12 +21,9 @@ export function addEnvoyAdmit(group: Command, host: CliHost): void {
     "vigocli envoys admit 3f9a61c0de --yes",
   );
   attach<MutationOptions>(command, host, async (session, { dryRun }, [text = ""]) => {
-    const { envoy, hostname } = answerOf(
-      await session.ask("envoy-admit", { envoy: text, dryRun: true }),
-      "envoy-admitted",
-    );
+    const { envoy, hostname } = await session.ask("envoy-admit", { envoy: text, dryRun: true });
     await session.confirm(`Admit ${hostname}? vigo status on that machine has to show the key ${envoy}.`, dryRun);
-    if (!dryRun) answerOf(await session.ask("envoy-admit", { envoy, hostname }), "envoy-admitted");
+    if (!dryRun) await session.ask("envoy-admit", { envoy, hostname });
     showOutcome(session, {
       isDryRun: dryRun,
       would: `admit ${hostname}, which then gets the policy of that name`,

@@ -6,7 +6,6 @@ import { countText, shortId } from "../../../adapters/wording/amount-text.ts";
 import { countLine, envoyColumns, sourceLines, whereText } from "../../../adapters/terminal/envoy-listing.ts";
 import type { Column, HeadingLine } from "../../../adapters/terminal/listing.ts";
 import { wallText } from "../../../core/kernel/time.ts";
-import type { AnswerJson } from "../../admin-api/answer-json.ts";
 import type { VerbInput } from "../../admin-api/verbs.ts";
 import { envoyWords } from "../../admin-api/words.ts";
 import { attachList, attachShow, missingIn, unanswered, withExample, wideOnly } from "../actions.ts";
@@ -16,16 +15,21 @@ import { addEnvoysUpgrade } from "./envoy-upgrade.ts";
 import { addEnvoyOutCommands } from "./envoy-out-commands.ts";
 import { addEnvoyTokenCommands } from "./envoy-token-commands.ts";
 import type { CliHost } from "../host.ts";
-import { answerOf, badUsage, refusalIn, type Session } from "../session.ts";
+import { badUsage, refusalIn, type Answer, type Session } from "../session.ts";
 import { duplicateAdvice, duplicateText } from "../../../adapters/wording/duplicate-text.ts";
 import { momentText } from "../../../adapters/terminal/moments.ts";
 import { askByName, envoyNames } from "./envoy-names.ts";
 import { addEnvoyAdmit } from "./envoy-admit.ts";
 import { addEnvoysPush } from "../runs/push-commands.ts";
 
-type EnvoysJson = Extract<AnswerJson, { answer: "envoys" }>;
+export interface Outputs {
+  readonly "envoys list": Answer<"envoys">;
+  readonly "spanner bolt envoys": Answer<"envoys">;
+  readonly "envoys show": Answer<"envoy-show">;
+  readonly "envoys expected": Answer<"expected">["envoys"];
+}
 
-type Listed = Pick<EnvoysJson, "envoys" | "next">;
+type Listed = Pick<Answer<"envoys">, "envoys" | "next">;
 
 interface SourceOptions {
   readonly source?: "local" | "fanout";
@@ -146,10 +150,10 @@ async function showList(session: Session, options: ListOptions): Promise<Listed>
   return { envoys, next };
 }
 
-async function askPage(session: Session, options: ListOptions, cursor: string | null): Promise<EnvoysJson> {
+function askPage(session: Session, options: ListOptions, cursor: string | null): Promise<Answer<"envoys">> {
   const order = { ...orderOf(session.options.sortBy), cursor, limit: options.limit };
   const input: VerbInput<"envoys"> = { ...filterOf(options), ...order, ...sourceOf(options) };
-  return answerOf(await session.ask("envoys", input), "envoys");
+  return session.ask("envoys", input);
 }
 
 /** The bolt sorts, because a page is not the whole list. */
@@ -174,18 +178,14 @@ function addShow(group: Command, host: CliHost): void {
   const command = sourceOptions(group.command("show").description(`One envoy, by ${envoyNames}.`).argument("<envoy>"));
   withExample(command, "vigocli envoys show web-1.east.example.com", "vigocli envoys show 3f9a61c0de -o json");
   attachShow<SourceOptions>(command, host, async (session, options, [envoy = ""]) => {
-    const ask = (name: string): Promise<AnswerJson> => session.ask("envoy-show", { envoy: name, ...sourceOf(options) });
-    const shown = answerOf(await askByName(session, envoy, ask), "envoy");
-    const { answer: _answer, ...json } = shown;
-    session.showFacts(factsOf(session, shown), json, shown.envoy.hostname);
+    const ask = (name: string) => session.ask("envoy-show", { envoy: name, ...sourceOf(options) });
+    const shown = await askByName(session, envoy, ask);
+    session.showFacts(factsOf(session, shown), shown, shown.envoy.hostname);
     if (!shown.complete) throw unanswered(missingIn(shown));
   });
 }
 
-function factsOf(
-  session: Session,
-  { envoy, voucher, seenMs, bolts }: Extract<AnswerJson, { answer: "envoy" }>,
-): readonly HeadingLine[] {
+function factsOf(session: Session, { envoy, voucher, seenMs, bolts }: Answer<"envoy-show">): readonly HeadingLine[] {
   const when = (ms: number | null): string =>
     ms === null || ms === 0 ? "-" : session.options.headers ? momentText(ms, session.host.nowMs()) : wallText(ms);
   const isCopy = bolts.some(({ bolt, source, why }) => bolt === envoy.bolt && source === "cache" && why === null);
@@ -215,13 +215,13 @@ function factsOf(
   ];
 }
 
-function agentText({ version, level, isTooOld }: NonNullable<EnvoysJson["envoys"][number]["agent"]>): string {
+function agentText({ version, level, isTooOld }: NonNullable<Answer<"envoys">["envoys"][number]["agent"]>): string {
   return `${version ?? "-"}, level ${level}${isTooOld === true ? ", too old for its policy" : ""}`;
 }
 
 /* `envoys expected`: envoys that enrolled or were handed over and have not checked in. */
 
-type Expected = Extract<AnswerJson, { answer: "expected" }>["envoys"][number];
+type Expected = Answer<"expected">["envoys"][number];
 
 const columns: readonly Column<Expected>[] = [
   { name: "HOSTNAME", of: ({ hostname }) => hostname },
@@ -239,7 +239,6 @@ export async function noteExpected(session: Session, { envoys, next }: Listed): 
   const answer = await session.ask("expected", {}).catch(refusalIn);
   if ("code" in answer)
     return session.note(`Whether others are on the way to a bolt was not answered: ${answer.code}.`);
-  if (answer.answer !== "expected") return;
   const listed = new Set(envoys.map(({ envoy }) => envoy));
   // A moving envoy may be on a later page of the list.
   const others = answer.envoys.filter(({ envoy, why }) => !listed.has(envoy) && (next === null || why !== "moved"));
@@ -259,7 +258,7 @@ export function addEnvoysExpected(envoys: Command, host: CliHost): void {
     );
   withExample(command, "vigocli envoys expected", "vigocli envoys remove web-1.east.example.com");
   attachList(command, host, async (session) => {
-    const { envoys: rows, more, missing } = answerOf(await session.ask("expected", {}), "expected");
+    const { envoys: rows, more, missing } = await session.ask("expected", {});
     session.show({ rows, columns, nameOf: ({ hostname }) => hostname, json: (shown) => shown });
     if (rows.length === 0) session.note("No envoys are expected.");
     if (rows.some(({ why }) => why === "unconfirmed"))

@@ -5,7 +5,11 @@ import { sourceLines } from "../../../adapters/terminal/envoy-listing.ts";
 import { attachShow, missingIn, unanswered, withExample } from "../actions.ts";
 import { filterOf, filterOptions, type FilterOptions } from "./envoy-filter.ts";
 import type { CliHost } from "../host.ts";
-import { answerOf } from "../session.ts";
+import type { Answer } from "../session.ts";
+
+export interface Outputs {
+  readonly "envoys count": Answer<"envoy-counts">;
+}
 
 export function addCount(group: Command, host: CliHost): void {
   const command = filterOptions(
@@ -19,7 +23,7 @@ export function addCount(group: Command, host: CliHost): void {
   withExample(command, "vigocli envoys count", "vigocli envoys count 'web*.east.example.com' --status failed -o json");
   attachShow<FilterOptions>(command, host, async (session, options, [hostname]) => {
     const input = filterOf({ ...options, ...(hostname === undefined ? {} : { hostname }) });
-    const { answer: _answer, ...counts } = answerOf(await session.ask("envoy-counts", input), "envoy-counts");
+    const counts = await session.ask("envoy-counts", input);
     const { total, status, drift, reachability, bolts } = counts;
     const facts = [
       ["total", countText(total, "envoy")],

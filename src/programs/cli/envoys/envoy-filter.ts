@@ -5,7 +5,7 @@ import type { VerbInput } from "../../admin-api/verbs.ts";
 import { envoyWords } from "../../admin-api/words.ts";
 import { envoyPageMax } from "../../../core/protocol/envoys.ts";
 import { missingIn } from "../actions.ts";
-import { answerOf, type Session } from "../session.ts";
+import type { Answer, Session } from "../session.ts";
 
 export interface FilterOptions {
   readonly bolt?: string;
@@ -66,11 +66,9 @@ export async function askAllEnvoys(
 ): Promise<{ readonly envoys: readonly EnvoyJson[]; readonly missing: readonly string[] }> {
   const envoys: EnvoyJson[] = [];
   const missing = new Set<string>();
-  const askPage = async (cursor: string | null) =>
-    answerOf(await session.ask("envoys", { ...input, limit: String(envoyPageMax), cursor }), "envoys");
   let cursor: string | null = null;
   for (let pages = 0; pages === 0 || (cursor !== null && pages < pagesMax); pages++) {
-    const page = await askPage(cursor);
+    const page: Answer<"envoys"> = await session.ask("envoys", { ...input, limit: String(envoyPageMax), cursor });
     envoys.push(...page.envoys);
     for (const name of missingIn(page)) missing.add(name);
     cursor = page.next;

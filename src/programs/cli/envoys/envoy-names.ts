@@ -2,7 +2,7 @@
 import { Refused } from "../../../adapters/os/refused.ts";
 import { isKeyBeginning } from "../../../core/fleet-model/record.ts";
 import { parseHostname } from "../../../core/pattern/hostname.ts";
-import { answerOf, type Session } from "../session.ts";
+import type { Session } from "../session.ts";
 
 /** For help texts. */
 export const envoyNames = "its hostname, its short name such as web1, or its key (ten digits are enough)";
@@ -16,11 +16,11 @@ function isNameBeginning(text: string): boolean {
 }
 
 /** Asks about the envoy of this name. If there is none, asks about the only envoy whose hostname begins with it. */
-export async function askByName<Answer>(
+export async function askByName<Result>(
   session: Session,
   text: string,
-  ask: (envoy: string) => Promise<Answer>,
-): Promise<Answer> {
+  ask: (envoy: string) => Promise<Result>,
+): Promise<Result> {
   try {
     return await ask(text);
   } catch (caught) {
@@ -33,7 +33,7 @@ export async function askByName<Answer>(
 
 /** Throws `Refused` when no bolt that answers has this hostname or key on record. */
 export async function requireKnown(session: Session, envoy: string): Promise<void> {
-  const { found, missing } = answerOf(await session.ask("where", { envoy }), "where").where;
+  const { found, missing } = (await session.ask("where", { envoy })).where;
   if (found !== null) return;
   const parsed = parseHostname(envoy);
   const why = parsed.ok || isKeyBeginning(envoy.slice(1)) ? "" : ` ${parsed.refusal.message}`;
@@ -75,19 +75,18 @@ async function beginningWith(session: Session, text: string): Promise<string | n
 }
 
 async function recordOf(session: Session, envoy: string): Promise<"present" | "removed" | null> {
-  const { found } = answerOf(await session.ask("where", { envoy }), "where").where;
+  const { found } = (await session.ask("where", { envoy })).where;
   return found === null ? null : found.is === "removed" ? "removed" : "present";
 }
 
 /** The first few served or expected hostnames with this prefix, and the bolts whose envoys are unknown. */
 async function search(session: Session, text: string): Promise<{ hostnames: string[]; unknownAt: string[] }> {
   const beginning = text.toLowerCase();
-  const [page, expected] = await Promise.all([
+  const [{ envoys, bolts }, expected] = await Promise.all([
     session.ask("envoys", { hostname: `${beginning}*`, source: "fanout", limit: namedMax + 1 }),
     session.ask("expected", {}),
   ]);
-  const { envoys, bolts } = answerOf(page, "envoys");
-  const all = [...envoys, ...answerOf(expected, "expected").envoys].map(({ hostname }) => hostname);
+  const all = [...envoys, ...expected.envoys].map(({ hostname }) => hostname);
   return {
     hostnames: [...new Set(all)].filter((hostname) => hostname.startsWith(beginning)),
     unknownAt: bolts.filter(({ source }) => source === "missing").map(({ name }) => name),

@@ -2,11 +2,24 @@
 import type { Command } from "commander";
 import { shortId } from "../../../adapters/wording/amount-text.ts";
 import type { TakeOutKind } from "../../../core/fleet-model/record.ts";
-import { asMutation, attach, showOutcome, withExample, type MutationOptions } from "../actions.ts";
+import { asMutation, attach, showOutcome, withExample, type DryRunFields, type MutationOptions } from "../actions.ts";
 import type { CliHost } from "../host.ts";
-import { isRemovalFiltered, removalOptions, removeMatching, type RemovalOptions } from "./remove-matching.ts";
-import { answerOf, badUsage, type Session } from "../session.ts";
+import {
+  isRemovalFiltered,
+  removalOptions,
+  removeMatching,
+  type RemovalOptions,
+  type RemovalsJson,
+} from "./remove-matching.ts";
+import { badUsage, type Answer, type Session } from "../session.ts";
 import { envoyNames, nameForOrder } from "./envoy-names.ts";
+
+export interface Outputs {
+  readonly "envoys remove": TakenOut | RemovalsJson;
+  readonly "envoys replace": TakenOut;
+}
+
+type TakenOut = Omit<Answer<"envoy-remove">, "dryRun"> & DryRunFields;
 
 interface Words {
   readonly about: string;
@@ -59,8 +72,8 @@ async function takeOut(session: Session, kind: TakeOutKind, name: string, dryRun
   if (!session.host.canConfirm) await session.confirm("", dryRun);
   const envoy = await nameForOrder(session, name);
   await session.confirm(asks(envoy), dryRun);
-  const out = answerOf(await session.ask(`envoy-${kind}`, { envoy, dryRun }), "taken-out");
-  const { answer: _answer, dryRun: _dryRun, ...json } = out;
+  const out = await session.ask(`envoy-${kind}`, { envoy, dryRun });
+  const { dryRun: _dryRun, ...json } = out;
   const { hostname, missing } = out;
   const facts = [
     ["envoy", `${hostname} (${shortId(out.envoy)})`],

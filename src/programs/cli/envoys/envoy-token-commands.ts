@@ -4,7 +4,6 @@ import { enrollmentTokenId } from "../../../core/fleet-model/statement.ts";
 import { shortId } from "../../../adapters/wording/amount-text.ts";
 import { wallText } from "../../../core/kernel/time.ts";
 import { enrollmentTokenLimits } from "../../../core/protocol/enrollment-tokens.ts";
-import type { AnswerJson } from "../../admin-api/answer-json.ts";
 import type { VerbInput } from "../../admin-api/verbs.ts";
 import type { Column } from "../../../adapters/terminal/listing.ts";
 import { createEd25519 } from "../../../adapters/crypto/ed25519.ts";
@@ -20,13 +19,21 @@ import {
   showOutcome,
   unanswered,
   withExample,
+  type Mutation,
   type MutationOptions,
 } from "../actions.ts";
-import { answerOf, badUsage, type Session } from "../session.ts";
+import { badUsage, type Answer, type Session } from "../session.ts";
 import type { CliHost } from "../host.ts";
 import { noteShortName } from "../members/short-name.ts";
 import { compareText } from "../../../core/kernel/collections.ts";
 import { askForSecret } from "../access/secret-output.ts";
+
+export interface Outputs {
+  readonly "envoys token create": Mutation<"token-create", "voucher" | "doors" | "token">;
+  readonly "envoys token list": Answer<"token-list">["vouchers"];
+  readonly "envoys token uses": Answer<"token-envoys">["envoys"];
+  readonly "envoys token revoke": Mutation<"token-revoke", "voucher">;
+}
 
 interface CreateOptions extends MutationOptions {
   readonly ttl: string;
@@ -63,7 +70,7 @@ export function addEnvoyTokenCommands(envoys: Command, host: CliHost): void {
   addRevoke(group, host);
 }
 
-type Token = Extract<AnswerJson, { answer: "vouchers" }>["vouchers"][number];
+type Token = Answer<"token-list">["vouchers"][number];
 
 const columns: readonly Column<Token>[] = [
   { name: "ID", of: ({ id }) => shortId(id) },
@@ -87,14 +94,14 @@ function addList(group: Command, host: CliHost): void {
     .description("Tokens of all bolts that have not expired, without their text; exit 3 when a bolt is missing.");
   withExample(list, "vigocli envoys token list --filter state=open");
   attachList(list, host, async (session) => {
-    const { vouchers, more, missing } = answerOf(await session.ask("token-list", {}), "vouchers");
+    const { vouchers, more, missing } = await session.ask("token-list", {});
     session.show({ rows: vouchers, columns, nameOf: ({ id }) => id, json: (rows) => rows });
     if (more) session.note("These are the newest; a bolt has made more.");
     if (missing.length > 0) throw unanswered(missing);
   });
 }
 
-type Use = Extract<AnswerJson, { answer: "token-envoys" }>["envoys"][number];
+type Use = Answer<"token-envoys">["envoys"][number];
 
 const useColumns: readonly Column<Use>[] = [
   { name: "HOSTNAME", of: ({ hostname }) => hostname },
@@ -115,7 +122,7 @@ function addUses(group: Command, host: CliHost): void {
     let after: string | null = null;
     do {
       const input: VerbInput<"token-envoys"> = after === null ? { token } : { token, after };
-      const page = answerOf(await session.ask("token-envoys", input), "token-envoys");
+      const page = await session.ask("token-envoys", input);
       rows.push(...page.envoys);
       for (const name of page.missing) missing.add(name);
       after = page.next;
@@ -138,7 +145,7 @@ function addRevoke(group: Command, host: CliHost): void {
     const terms = isTokenText(argument) ? termsOf(argument) : null;
     const token = terms?.id ?? argument;
     await session.confirm(`Withdraw the token ${terms === null ? token : shortId(token)} for good?`, dryRun);
-    const { voucher } = answerOf(await session.ask("token-revoke", { token, terms, dryRun }), "voucher-revoked");
+    const { voucher } = await session.ask("token-revoke", { token, terms, dryRun });
     const facts = [
       ["id", voucher.id],
       ["hostnames", voucher.pattern],
@@ -176,7 +183,7 @@ async function createToken(session: Session, options: CreateOptions, [pattern = 
     throw badUsage("--count is a whole number above 0.", options.count, "vigocli envoys token create --help");
   }
   const would = `make a token for ${pattern}, good for ${ttl}`;
-  const ask = async () => answerOf(await session.ask("token-create", { pattern, count, ttl, dryRun }), "voucher");
+  const ask = () => session.ask("token-create", { pattern, count, ttl, dryRun });
   const { answer, shown, keptIn } = await askForSecret(session, options, ask, ({ token }) => token);
   const { voucher, doors, install } = answer;
   const json = { voucher, doors, token: shown, ...dryRunFields(dryRun, would) };

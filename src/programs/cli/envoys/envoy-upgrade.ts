@@ -6,7 +6,6 @@ import type { EnvoyJson } from "../../../adapters/terminal/envoy-listing.ts";
 import type { Column } from "../../../adapters/terminal/listing.ts";
 import { whyNotUpgradable } from "../../../core/fleet-model/upgrade.ts";
 import type { Refusal } from "../../../core/kernel/refusal.ts";
-import type { UpgradesJson } from "../../admin-api/upgrade-verbs.ts";
 import {
   asMutation,
   attach,
@@ -16,28 +15,31 @@ import {
   showReport,
   unanswered,
   withExample,
+  type DryRunFields,
   type MutationOptions,
 } from "../actions.ts";
 import type { UpgradeSigning } from "../authors/upgrade.ts";
 import type { CliHost } from "../host.ts";
-import { badUsage, type Session } from "../session.ts";
+import { badUsage, type Answer, type Session } from "../session.ts";
 import { askUpgrades, Rollout, type Pace, type UpgradeRow } from "./upgrade-rollout.ts";
 import { repeated } from "../option-values.ts";
 import { askAllEnvoys } from "./envoy-filter.ts";
+
+export interface Outputs {
+  readonly "envoys upgrade": UpgradeOutput;
+}
 
 interface Options extends MutationOptions, UpgradeSigning {
   readonly rate: string;
   readonly maxFailures: string;
 }
 
-export type UpgradeOutput = {
+interface UpgradeOutput extends DryRunFields {
   readonly envoys: readonly UpgradeRow[];
   readonly counts: Readonly<Record<UpgradeRow["state"], number>>;
   /** Bolts that did not answer. */
   readonly missing: readonly string[];
-  readonly dryRun: boolean;
-  readonly would: string | null;
-};
+}
 
 const columns: readonly Column<UpgradeRow>[] = [
   { name: "HOSTNAME", of: ({ hostname }) => hostname },
@@ -119,7 +121,7 @@ function paceOf({ rate, maxFailures }: Options): Pace {
 async function plan(session: Session, pattern: string): Promise<{ rows: UpgradeRow[]; missing: readonly string[] }> {
   const { envoys, missing } = await askAllEnvoys(session, { hostname: pattern, source: "fanout" });
   const rows: UpgradeRow[] = [];
-  const bolts = new Map<string, UpgradesJson | Refusal>();
+  const bolts = new Map<string, Answer<"upgrades"> | Refusal>();
   for (const envoy of envoys) {
     const bolt = bolts.get(envoy.bolt) ?? (await askUpgrades(session, envoy.bolt));
     if ("code" in bolt && bolt.code === "FORBIDDEN") throw new Refused(bolt);
@@ -131,7 +133,7 @@ async function plan(session: Session, pattern: string): Promise<{ rows: UpgradeR
   throw new Refused({ code: "ENVOY_UNKNOWN", message, value: pattern, next: "vigocli envoys list" });
 }
 
-function rowOf(listed: EnvoyJson, owner: UpgradesJson | Refusal): UpgradeRow {
+function rowOf(listed: EnvoyJson, owner: Answer<"upgrades"> | Refusal): UpgradeRow {
   const { envoy, hostname, bolt, boltName, agent, reachability } = listed;
   const row = { envoy, hostname, bolt, boltName, from: agent?.version ?? null };
   if ("code" in owner) return { ...row, to: null, state: "skipped", why: owner.message };

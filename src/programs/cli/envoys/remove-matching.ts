@@ -7,22 +7,39 @@ import { countText, shortId } from "../../../adapters/wording/amount-text.ts";
 import type { Column } from "../../../adapters/terminal/listing.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import type { Refusal } from "../../../core/kernel/refusal.ts";
-import type { AnswerJson } from "../../admin-api/answer-json.ts";
 import { ClientRefused } from "../../admin-api/client.ts";
 import { ageColumn } from "../../../adapters/terminal/moments.ts";
-import { dryRunFields, dryRunLine, dryRunNote, showReport, unanswered, type MutationOptions } from "../actions.ts";
+import {
+  dryRunFields,
+  dryRunLine,
+  dryRunNote,
+  showReport,
+  unanswered,
+  type DryRunFields,
+  type MutationOptions,
+} from "../actions.ts";
 import { askAllEnvoys, conditionOptions, filterOf, isFiltered, type FilterOptions } from "./envoy-filter.ts";
-import { answerOf, badUsage, type Session } from "../session.ts";
-import type { VerbOutputs } from "../verb-outputs.ts";
+import { badUsage, type Session } from "../session.ts";
 import { momentOf } from "../option-values.ts";
 
 export interface RemovalOptions extends FilterOptions, MutationOptions {
   readonly since?: string;
 }
 
-type EnvoysJson = Extract<AnswerJson, { answer: "envoys" }>;
-/** An envoy that matches; `seenMs` is only asked for with `--since`. */
-type Removal = Extract<VerbOutputs["envoys remove"], { envoys: unknown }>["envoys"][number];
+/** An envoy that matches the filters. */
+interface Removal {
+  readonly envoy: string;
+  readonly hostname: string;
+  readonly boltName: string;
+  /** When its bolt last saw it; null without --since. */
+  readonly seenMs: number | null;
+  /** Why it stayed in the fleet; null when it is out, or would be. */
+  readonly refusal: { readonly code: string; readonly message: string } | null;
+}
+
+export interface RemovalsJson extends DryRunFields {
+  readonly envoys: readonly Removal[];
+}
 
 const namedMax = 3;
 
@@ -80,7 +97,7 @@ async function matching(
 async function silentSince(session: Session, name: string): Promise<number | null> {
   const input = { envoy: name, source: "fanout", maxAge: null, require: null } as const;
   try {
-    const { envoy, seenMs } = answerOf(await session.ask("envoy-show", input), "envoy");
+    const { envoy, seenMs } = await session.ask("envoy-show", input);
     return envoy.reachability === "offline" ? seenMs : null;
   } catch (caught) {
     if (caught instanceof Refused) return null;
@@ -97,7 +114,7 @@ async function removeAll(
   const removals: Removal[] = [];
   for (const one of envoys) {
     try {
-      answerOf(await session.ask("envoy-remove", { envoy: one.envoy, dryRun }), "taken-out");
+      await session.ask("envoy-remove", { envoy: one.envoy, dryRun });
       removals.push(one);
     } catch (caught) {
       if (caught instanceof ClientRefused) return { removals, lost: caught };
@@ -131,7 +148,7 @@ function show(session: Session, removals: readonly Removal[], dryRun: boolean): 
     rows: removals,
     columns,
     nameOf: ({ hostname }) => hostname,
-    json: (envoys): VerbOutputs["envoys remove"] => ({ envoys, ...more }),
+    json: (envoys): RemovalsJson => ({ envoys, ...more }),
     heading: dryRunLine(more),
   });
   session.note(dryRun ? dryRunNote(would) : `Taken out of the fleet: ${count}.`);

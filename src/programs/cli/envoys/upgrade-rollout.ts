@@ -1,9 +1,8 @@
 /** Orders upgrades of agents one by one at the bolts that serve them, and polls until each has ended (UP-3). */
 import { upgradeLimits } from "../../../core/fleet-model/upgrade.ts";
 import type { Refusal } from "../../../core/kernel/refusal.ts";
-import type { UpgradesJson } from "../../admin-api/upgrade-verbs.ts";
 import { isTemporary } from "../actions.ts";
-import { answerOf, refusalIn, type Session } from "../session.ts";
+import { refusalIn, type Answer, type Session } from "../session.ts";
 
 export type UpgradeRow = {
   readonly envoy: string;
@@ -26,8 +25,8 @@ export interface Pace {
 
 const pollMs = 1_000;
 
-export function askUpgrades(session: Session, bolt: string): Promise<UpgradesJson | Refusal> {
-  return session.ask("upgrades", { bolt }).then((answer) => answerOf(answer, "upgrades"), refusalIn);
+export function askUpgrades(session: Session, bolt: string): Promise<Answer<"upgrades"> | Refusal> {
+  return session.ask("upgrades", { bolt }).catch(refusalIn);
 }
 
 export class Rollout {
@@ -74,7 +73,7 @@ export class Rollout {
   async #order(row: UpgradeRow): Promise<Refusal | null> {
     const input = { bolt: row.bolt, key: row.envoy, envoy: row.hostname, signing: this.#signing };
     const answer = await this.#session.ask("envoy-upgrade", input).catch(refusalIn);
-    if ("answer" in answer) this.#update(row, answerOf(answer, "upgrades"));
+    if ("upgrades" in answer) this.#update(row, answer);
     else if (answer.code === "BUSY" || !isTemporary(answer.code)) return answer;
     else this.#end(row, "failed", answer.message);
     return null;
@@ -86,7 +85,7 @@ export class Rollout {
       const answer = await askUpgrades(this.#session, bolt);
       for (const [row, heardMs] of this.#underWay) {
         if (row.bolt !== bolt) continue;
-        if ("answer" in answer) this.#update(row, answer);
+        if ("upgrades" in answer) this.#update(row, answer);
         else if (this.#session.host.nowMs() - heardMs > upgradeLimits.silenceMs)
           this.#end(row, "failed", answer.message);
       }
@@ -94,7 +93,7 @@ export class Rollout {
     await Promise.all([...bolts].map(pollBolt));
   }
 
-  #update(row: UpgradeRow, { upgrades }: UpgradesJson): void {
+  #update(row: UpgradeRow, { upgrades }: Answer<"upgrades">): void {
     const found = upgrades.find(({ envoy }) => envoy === row.envoy);
     if (found === undefined) return this.#end(row, "failed", "its bolt was restarted, so the end is not known");
     if (found.state !== "started") return this.#end(row, found.state, found.why);

@@ -3,16 +3,23 @@ import { Option, type Command } from "commander";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { jsonLine } from "../../../adapters/terminal/output-formats.ts";
 import { refusalText } from "../../../adapters/terminal/refusal-text.ts";
-import type { EntriesJson, EntryJson } from "../../admin-api/journal-json.ts";
+import type { EntryJson } from "../../admin-api/journal-json.ts";
 import type { VerbInput } from "../../admin-api/verbs.ts";
 import { attach, attachList, attachLongRunning, isTemporary, missingIn, unanswered, withExample } from "../actions.ts";
 import type { CliHost } from "../host.ts";
 import { csvHeader, csvLine, entryColumns, verdictColumns, widened } from "./journal-listing.ts";
-import { answerOf, badUsage, refusalIn, type Session } from "../session.ts";
-import type { VerbOutputs } from "../verb-outputs.ts";
+import { badUsage, refusalIn, type Answer, type Session } from "../session.ts";
 import { requireKnownWords } from "./journal-words.ts";
 import type { Column } from "../../../adapters/terminal/listing.ts";
 import { momentOf } from "../option-values.ts";
+
+export interface Outputs {
+  readonly events: Answer<"events">;
+  readonly "audit log": Answer<"events">;
+  readonly "audit verify": Answer<"audit-verify">;
+  /** The form of each line. */
+  readonly "audit export": Answer<"events">["entries"][number];
+}
 
 type ListVerb = "events" | "audit-log";
 
@@ -31,7 +38,7 @@ interface ListOptions extends FilterOptions {
   readonly cursor?: string;
 }
 
-type ReadPage = (page: Pick<VerbInput<"events">, "order" | "cursor" | "limit">) => Promise<EntriesJson>;
+type ReadPage = (page: Pick<VerbInput<"events">, "order" | "cursor" | "limit">) => Promise<Answer<"events">>;
 
 const pageMax = 200;
 const watchEveryMs = 1_000;
@@ -81,7 +88,7 @@ function filterOptions(command: Command, verb: ListVerb): Command {
 function readerOf(session: Session, verb: ListVerb, { since, before, ...filter }: FilterOptions): ReadPage {
   const nowMs = session.host.nowMs();
   const input = { ...filter, sinceMs: momentOf(since, nowMs), beforeMs: momentOf(before, nowMs) };
-  return async (page) => answerOf(await session.ask(verb, { ...input, ...page }), "journal");
+  return (page) => session.ask(verb, { ...input, ...page });
 }
 
 function addList(command: Command, verb: ListVerb, host: CliHost): void {
@@ -104,21 +111,20 @@ function addList(command: Command, verb: ListVerb, host: CliHost): void {
 function showEntries(
   session: Session,
   columns: readonly Column<EntryJson>[],
-  page: EntriesJson,
+  page: Answer<"events">,
   hasHeaders: boolean,
 ): void {
-  const { answer: _, ...rest } = page;
-  const json = (entries: readonly EntryJson[]): VerbOutputs["events" | "audit log"] => ({ ...rest, entries });
+  const json = (entries: readonly EntryJson[]): Outputs["events"] => ({ ...page, entries });
   session.show({ rows: page.entries, columns, nameOf: ({ id }) => id, json }, hasHeaders);
 }
 
-function noteOlderBolts(session: Session, { withoutJournal }: EntriesJson): void {
+function noteOlderBolts(session: Session, { withoutJournal }: Answer<"events">): void {
   if (withoutJournal.length > 0)
     session.note(`Of an older release, and so without a journal: ${withoutJournal.join(", ")}.`);
 }
 
 /** Prints the newest entries, the oldest first, and then each new one once, whichever servers restart meanwhile. */
-async function follow(session: Session, verb: ListVerb, read: ReadPage, first: EntriesJson): Promise<void> {
+async function follow(session: Session, verb: ListVerb, read: ReadPage, first: Answer<"events">): Promise<void> {
   const { host } = session;
   const untilMs = session.hasTimeout ? host.nowMs() + session.timeoutMs : Infinity;
   // A bolt that missed the first page is later read from its beginning, so its older entries are filtered out.
@@ -158,11 +164,8 @@ async function verifyJournals(session: Session, { bolt, since }: FilterOptions):
   if (sinceMs !== null && sinceMs > nowMs) {
     throw badUsage("This moment is still to come, so no break would count.", since ?? "", "an earlier --since");
   }
-  const { intact, complete, journals } = answerOf(
-    await session.ask("audit-verify", { bolt: bolt ?? null, sinceMs }),
-    "journal-verified",
-  );
-  const json = (rows: typeof journals): VerbOutputs["audit verify"] => ({ intact, complete, journals: rows });
+  const { intact, complete, journals } = await session.ask("audit-verify", { bolt: bolt ?? null, sinceMs });
+  const json = (rows: typeof journals): Outputs["audit verify"] => ({ intact, complete, journals: rows });
   session.show({ rows: journals, columns: verdictColumns, nameOf: ({ name }) => name, json });
   const named = (state: string): string[] => journals.filter((one) => one.state === state).map(({ name }) => name);
   if (!intact) {

@@ -15,6 +15,8 @@ import {
   dryRunNote,
   showOutcome,
   withExample,
+  type DryRunFields,
+  type Mutation,
   type MutationOptions,
 } from "../actions.ts";
 import { addReassign } from "../placement/placement-commands.ts";
@@ -22,19 +24,27 @@ import { addDrainCommands } from "../placement/drain-commands.ts";
 import { addBoltRuns } from "../runs/run-commands.ts";
 import { boundedInput, fileInput } from "../bounded-input.ts";
 import { addBoltEnvoys } from "../envoys/envoy-commands.ts";
-import { answerOf, badUsage, type Session } from "../session.ts";
+import { badUsage, type Answer, type Session } from "../session.ts";
 import { boltColumns, counterText, skewText, statusText } from "../../../adapters/terminal/status-listing.ts";
 import { askStatus } from "./status.ts";
 import type { CliHost } from "../host.ts";
 import { noteShortName } from "./short-name.ts";
 import { nameOf } from "../../../adapters/status/trouble-text.ts";
 import type { InviteJson } from "../../admin-api/report-json.ts";
-import type { AnswerJson } from "../../admin-api/answer-json.ts";
 import { joinAgain } from "./join-again.ts";
 import { repeated } from "../option-values.ts";
 import { addBoltPush } from "../runs/push-commands.ts";
 import { askForSecret } from "../access/secret-output.ts";
 import type { HeadingLine } from "../../../adapters/terminal/listing.ts";
+
+export interface Outputs {
+  readonly "spanner bolt list": readonly BoltJson[];
+  readonly "spanner bolt show": BoltJson;
+  readonly "spanner bolt invite": Mutation<"invite", "invite" | "bundle" | "code">;
+  readonly "spanner bolt join": Mutation<"join", "bolt" | "sponsor" | "admit">;
+  readonly "spanner bolt remove": Answer<"remove"> & DryRunFields;
+  readonly "spanner bolt repoint": Mutation<"repoint", "bolt" | "address">;
+}
 
 export function addBoltCommands(spanner: Command, host: CliHost): void {
   const group = spanner
@@ -71,7 +81,7 @@ function addShow(group: Command, host: CliHost): void {
   const command = group.command("show").description("All that this bolt knows about one bolt.").argument("<bolt>");
   withExample(command, "vigocli spanner bolt show east-1");
   attachShow(command, host, async (session, _options, [bolt = ""]) => {
-    const { status, bolt: id } = answerOf(await session.ask("bolt-show", { bolt }), "bolt");
+    const { status, bolt: id } = await session.ask("bolt-show", { bolt });
     const found = status.bolts.find((one) => one.id === id);
     if (found === undefined)
       throw new Refused({ code: "ANSWER_INVALID", message: "The answer lacks the bolt.", value: id });
@@ -153,7 +163,7 @@ export async function invite(session: Session, options: InviteOptions, noteNext:
   const bound = boundOf(options);
   const who = bound === null ? "for whoever carries it" : `for ${bound.name} alone`;
   const would = `mint an invite ${who}, good for ${ttl}`;
-  const ask = async () => answerOf(await session.ask("invite", { ttl, bound, dryRun }), "invited");
+  const ask = () => session.ask("invite", { ttl, bound, dryRun });
   const { answer, shown, keptIn } = await askForSecret(session, options, ask, ({ code }) => code);
   const { invite: minted, bundle } = answer;
   const json = { invite: minted, bundle, code: shown, ...dryRunFields(dryRun, would) };
@@ -204,7 +214,7 @@ export async function prepareJoin(
   session: Session,
   options: JoinOptions,
   words: string,
-): Promise<() => Promise<AnswerJson>> {
+): Promise<() => Promise<Answer<"join">>> {
   const { from, allowAddress, dryRun, again } = options;
   const input = { from: from.map(memberUrl), allowAddress, dryRun };
   if (again && (options.code ?? options.codeFile) !== undefined)
@@ -226,8 +236,7 @@ function addJoin(group: Command, host: CliHost): void {
   attach<JoinOptions>(command, host, async (session, options) => {
     const { dryRun } = options;
     const join = await prepareJoin(session, options, "spanner bolt join");
-    const joined = answerOf(await join(), "joined");
-    const { bolt, sponsor, admit } = joined;
+    const { bolt, sponsor, admit } = await join();
     const facts = [
       ["bolt", bolt],
       ["sponsor", sponsor ?? "-"],
@@ -296,7 +305,7 @@ function addRemove(group: Command, host: CliHost): void {
   );
   attach<RemoveOptions>(command, host, async (session, options, [bolt = ""]) => {
     const { recoveryKeyFile, dryRun } = options;
-    const { answer: _answer, ...removed } = await removeBolt(session, bolt, options);
+    const removed = await removeBolt(session, bolt, options);
     const facts = [
       ["bolt", removed.target],
       ["row", removed.row ?? "-"],
@@ -320,9 +329,7 @@ export async function removeBolt(session: Session, bolt: string, options: Remove
   const key = recoveryKeyFile === undefined ? null : loadRecoveryKey(recoveryKeyFile, session.host);
   if (key === null) await session.confirm(`Remove ${bolt} for good? Its key can never come back.`, dryRun);
   const input = { bolt, cut: cut.length === 0 ? null : [...cut], dryRun };
-  return key === null
-    ? answerOf(await session.ask("remove", input), "removed")
-    : await removeByRecoveryKey(session, input, key, options);
+  return key === null ? session.ask("remove", input) : removeByRecoveryKey(session, input, key, options);
 }
 
 interface RepointOptions extends MutationOptions {
@@ -339,7 +346,7 @@ function addRepoint(group: Command, host: CliHost): void {
   );
   withExample(command, "vigocli spanner bolt repoint west-1 --address west-1.example.com:1530");
   attach<RepointOptions>(command, host, async (session, { address, dryRun }, [bolt = ""]) => {
-    const repointed = answerOf(await session.ask("repoint", { bolt, address, dryRun }), "repointed");
+    const repointed = await session.ask("repoint", { bolt, address, dryRun });
     const status = await askStatus(session);
     const name = nameOf(status, repointed.bolt);
     const facts = [

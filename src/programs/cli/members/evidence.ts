@@ -5,17 +5,15 @@ import type { Column } from "../../../adapters/terminal/listing.ts";
 import { nameOf } from "../../../adapters/status/trouble-text.ts";
 import { ageColumn } from "../../../adapters/terminal/moments.ts";
 import { attachList, withExample } from "../actions.ts";
-import { answerOf } from "../session.ts";
+import type { Answer } from "../session.ts";
 import { askStatus } from "./status.ts";
-import type { VerbOutputs } from "../verb-outputs.ts";
 import type { CliHost } from "../host.ts";
 
-interface Piece {
-  readonly about: string;
-  readonly name: string;
-  readonly wallMs: number;
-  readonly text: string;
+export interface Outputs {
+  readonly "spanner evidence": readonly Piece[];
 }
+
+type Piece = Answer<"evidence">["evidence"][number] & { readonly name: string };
 
 const columns: readonly Column<Piece>[] = [
   ageColumn("WHEN", ({ wallMs }) => wallMs),
@@ -32,11 +30,10 @@ export function addEvidence(spanner: Command, host: CliHost): void {
     .option("--limit <n>", "the newest so many, 1 to 1000", "100");
   withExample(command, "vigocli spanner evidence", "vigocli spanner evidence west-1 --limit 10 -o json");
   attachList<{ readonly limit: string }>(command, host, async (session, { limit }, [bolt]) => {
-    const { evidence } = answerOf(await session.ask("evidence", { bolt: bolt ?? null, limit }), "evidence");
+    const { evidence } = await session.ask("evidence", { bolt: bolt ?? null, limit });
     const status = await askStatus(session);
-    const json = (shown: readonly Piece[]): VerbOutputs["spanner evidence"] => shown;
     const rows = evidence.map((one): Piece => ({ ...one, name: nameOf(status, one.about) }));
-    session.show({ rows, columns, nameOf: ({ name }) => name, json });
+    session.show({ rows, columns, nameOf: ({ name }) => name, json: (shown) => shown });
     if (rows.length === 0) session.note("No security events.");
   });
 }

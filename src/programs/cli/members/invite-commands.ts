@@ -13,10 +13,17 @@ import {
   attachShow,
   showOutcome,
   withExample,
+  type Mutation,
   type MutationOptions,
 } from "../actions.ts";
 import type { CliHost } from "../host.ts";
-import { answerOf } from "../session.ts";
+import type { Answer } from "../session.ts";
+
+export interface Outputs {
+  readonly "spanner invite list": Answer<"invite-list">["invites"];
+  readonly "spanner invite show": Answer<"invite-show">["invites"][number];
+  readonly "spanner invite revoke": Mutation<"invite-revoke", "invite">;
+}
 
 type Invite = InviteJson & { readonly createdBy?: string | null };
 
@@ -38,7 +45,7 @@ export function addInviteCommands(spanner: Command, host: CliHost): void {
   const list = group.command("list").description("All invites known here.");
   withExample(list, "vigocli spanner invite list -o wide");
   attachList(list, host, async (session) => {
-    const { invites } = answerOf(await session.ask("invite-list", {}), "invites");
+    const { invites } = await session.ask("invite-list", {});
     session.show({ rows: invites, columns, nameOf: ({ id }) => id, json: (rows) => rows });
   });
   const show = group
@@ -47,7 +54,7 @@ export function addInviteCommands(spanner: Command, host: CliHost): void {
     .argument("<invite>", "its id or the beginning of it");
   withExample(show, "vigocli spanner invite show 4f2a");
   attachShow(show, host, async (session, _options, [invite = ""]) => {
-    const [found] = answerOf(await session.ask("invite-show", { invite }), "invites").invites;
+    const [found] = (await session.ask("invite-show", { invite })).invites;
     if (found === undefined)
       throw new Refused({ code: "INVITE_UNKNOWN", message: "There is no such invite.", value: invite });
     session.showFacts([...factsOf(found), ["created by", found.createdBy ?? "?"]], found, found.id);
@@ -65,7 +72,7 @@ function addRevoke(group: Command, host: CliHost): void {
   withExample(revoke, "vigocli spanner invite revoke 4f2a --yes");
   attach<MutationOptions>(revoke, host, async (session, { dryRun }, [invite = ""]) => {
     await session.confirm(`Withdraw the invite ${invite} for good?`, dryRun);
-    const { invite: found } = answerOf(await session.ask("invite-revoke", { invite, dryRun }), "revoked");
+    const { invite: found } = await session.ask("invite-revoke", { invite, dryRun });
     showOutcome(session, {
       isDryRun: dryRun,
       would: `withdraw the invite ${shortId(found.id)} for good`,

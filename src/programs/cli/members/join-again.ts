@@ -7,11 +7,10 @@ import { Refused } from "../../../adapters/os/refused.ts";
 import { fromHex } from "../../../core/kernel/hex.ts";
 import { pairId } from "../../../core/roster/pairs.ts";
 import { encodeBundle } from "../../../core/wire/bundle.ts";
-import type { AnswerJson } from "../../admin-api/answer-json.ts";
 import type { VerbInput } from "../../admin-api/verbs.ts";
 import { localConfig } from "../server/local-server.ts";
 import { makeRecoveryKey } from "./recovery-key.ts";
-import { refusalIn, type Session } from "../session.ts";
+import { refusalIn, type Answer, type Session } from "../session.ts";
 import { askStatus } from "./status.ts";
 
 type Member = MemberMark["others"][number];
@@ -20,7 +19,7 @@ type Member = MemberMark["others"][number];
 const ofOneMember = /^(?:TOKEN_UN|PIN_MISMATCH|ALREADY_MEMBER|NOT_A_MEMBER|WRONG_SPANNER|STANDBY_AWAITED|RATE_|BUSY)/u;
 
 /** Asks the members that this server remembers in turn, or those of `from`. Throws `Refused`. */
-export async function joinAgain(session: Session, input: Omit<VerbInput<"join">, "code">): Promise<AnswerJson> {
+export async function joinAgain(session: Session, input: Omit<VerbInput<"join">, "code">): Promise<Answer<"join">> {
   const mark = loadMemberMark(localConfig(session.options, session.host).dataDir);
   const { lostDatabase, phase, mode, spannerId } = await askStatus(session);
   if (mark === null || lostDatabase === undefined) {

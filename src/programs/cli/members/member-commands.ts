@@ -3,15 +3,35 @@ import { Option, type Command } from "commander";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { shortId } from "../../../adapters/wording/amount-text.ts";
 import { ClientRefused } from "../../admin-api/client.ts";
-import { asMutation, attach, attachShow, showOutcome, withExample, type MutationOptions } from "../actions.ts";
-import { newIdentity, type NewIdentityOptions } from "./new-identity.ts";
+import {
+  asMutation,
+  attach,
+  attachShow,
+  showOutcome,
+  withExample,
+  type DryRunFields,
+  type Mutation,
+  type MutationOptions,
+} from "../actions.ts";
+import { newIdentity, type NewIdentityJson, type NewIdentityOptions } from "./new-identity.ts";
 import type { CliHost } from "../host.ts";
-import { answerOf, badUsage, refusalIn, type Session } from "../session.ts";
+import { badUsage, refusalIn, type Answer, type Session } from "../session.ts";
 import { askStatus } from "./status.ts";
 import { addRecoveryCommands } from "./recovery-commands.ts";
 import { makeRecoveryKey } from "./recovery-key.ts";
 import { keepable } from "./server-keys.ts";
 import { openSecretOutput } from "../access/secret-output.ts";
+
+export interface Outputs {
+  readonly "spanner init": Mutation<"init", "genesis" | "recoveryKey" | "recoverySeed"> & {
+    readonly spannerId: string | null;
+  };
+  /** The second form is printed with `--new`. */
+  readonly "spanner identity":
+    Pick<Answer<"identity">, "key" | "name" | "patterns" | "tlsPin"> | (NewIdentityJson & DryRunFields);
+  readonly "spanner leave": Mutation<"leave", "row">;
+  readonly "spanner consent": Pick<Answer<"consent">, "key" | "consent">;
+}
 
 export function addMemberCommands(spanner: Command, host: CliHost): void {
   addInit(spanner, host);
@@ -50,14 +70,11 @@ export async function foundSpanner(session: Session, { dryRun, recoveryOut }: In
   const made = dryRun ? null : makeRecoveryKey();
   let founded;
   try {
-    const answer = await session
-      .ask("init", { dryRun, ...(made && { recoveryKey: made.id }) })
-      .catch((caught: unknown) => {
-        if (!(caught instanceof Refused) || caught.refusal.code !== "REQUEST_INVALID") throw caught;
-        session.note("This server is of an older release, and makes the recovery key itself.");
-        return session.ask("init", { dryRun });
-      });
-    founded = answerOf(answer, "founded");
+    founded = await session.ask("init", { dryRun, ...(made && { recoveryKey: made.id }) }).catch((caught: unknown) => {
+      if (!(caught instanceof Refused) || caught.refusal.code !== "REQUEST_INVALID") throw caught;
+      session.note("This server is of an older release, and makes the recovery key itself.");
+      return session.ask("init", { dryRun });
+    });
   } catch (caught) {
     if (made !== null && caught instanceof ClientRefused && caught.isPerhapsDone) {
       const where = file?.write(made.seed) === true ? `in ${file.path}` : made.seed;
@@ -139,7 +156,7 @@ function addIdentity(spanner: Command, host: CliHost): void {
         "vigocli spanner identity --new",
       );
     }
-    const { key, name, patterns, tlsPin } = answerOf(await session.ask("identity", {}), "identity");
+    const { key, name, patterns, tlsPin } = await session.ask("identity", {});
     const facts = [
       ["key", key ?? "none"],
       ["name", name],
@@ -173,7 +190,7 @@ function addLeave(spanner: Command, host: CliHost): void {
     await session.confirm("Leave the spanner for good? This server's key can never come back.", dryRun);
     const successor =
       key === undefined || consent === undefined ? null : { key: key.toLowerCase(), consent: consent.toLowerCase() };
-    const { row } = answerOf(await session.ask("leave", { successor, dryRun }), "left");
+    const { row } = await session.ask("leave", { successor, dryRun });
     const heir = successor === null ? "" : `, with ${shortId(successor.key)} as its successor`;
     showOutcome(session, {
       isDryRun: dryRun,
@@ -206,7 +223,7 @@ function addConsent(spanner: Command, host: CliHost): void {
   withExample(command, "vigocli spanner consent --genesis ROW --leaver KEY");
   attach<ConsentOptions>(command, host, async (session, { genesis, leaver }) => {
     const input = { genesis: genesis.toLowerCase(), leaver: leaver.toLowerCase() };
-    const { key, consent } = answerOf(await session.ask("consent", input), "consent");
+    const { key, consent } = await session.ask("consent", input);
     const facts = [
       ["successor", key],
       ["consent", consent],

@@ -30,6 +30,16 @@ export interface NewIdentityOptions extends MutationOptions {
   readonly yes: boolean;
 }
 
+export interface NewIdentityJson {
+  readonly key: string | null;
+  readonly oldKey: string | null;
+  readonly phase: string;
+  readonly keptIn: string;
+  /** What is replaced beside the key; null when an interrupted run was finished. */
+  readonly replaced: readonly Keepable[] | null;
+  readonly pin: string | null;
+}
+
 /** The command with all options that were typed, for advice: without one of them it would do something else. */
 function typedLine({ options, host }: Session, { lost, stolen, keep = [], dryRun }: NewIdentityOptions): string {
   // Another user may have neither this environment nor this working folder.
@@ -103,7 +113,7 @@ async function replace(
     would: `give this server a new key, and keep the old one with its member list in ${keptIn}`,
     done: "This server has a new key and belongs to no spanner.",
     facts,
-    json: { key, oldKey, phase, keptIn, replaced: plan?.replaced ?? null, pin },
+    json: { key, oldKey, phase, keptIn, replaced: plan?.replaced ?? null, pin } satisfies NewIdentityJson,
     name: key ?? "",
   });
   for (const note of plan?.notes ?? []) session.note(note);

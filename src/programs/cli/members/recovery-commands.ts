@@ -8,12 +8,24 @@ import { toHex } from "../../../core/kernel/hex.ts";
 import type { BoltId, RowId } from "../../../core/kernel/id.ts";
 import { wallText } from "../../../core/kernel/time.ts";
 import { replacementBytes, replacementDomain } from "../../../core/roster/row-codec.ts";
-import type { AnswerJson } from "../../admin-api/answer-json.ts";
-import { asMutation, attach, attachShow, showOutcome, withExample, type MutationOptions } from "../actions.ts";
+import {
+  asMutation,
+  attach,
+  attachShow,
+  showOutcome,
+  withExample,
+  type DryRunFields,
+  type MutationOptions,
+} from "../actions.ts";
 import type { CliHost } from "../host.ts";
 import { explainOldServer, loadRecoveryKey, makeRecoveryKey } from "./recovery-key.ts";
-import { answerOf, badUsage, type Session } from "../session.ts";
+import { badUsage, type Answer, type Session } from "../session.ts";
 import { openSecretOutput } from "../access/secret-output.ts";
+
+export interface Outputs {
+  readonly "spanner recovery show": Answer<"recovery-show">;
+  readonly "spanner recovery replace": { readonly key: string | null; readonly row: string | null } & DryRunFields;
+}
 
 interface ReplaceOptions extends MutationOptions {
   readonly recoveryKeyFile?: string;
@@ -44,13 +56,13 @@ export function addRecoveryCommands(spanner: Command, host: CliHost): void {
   attach<ReplaceOptions>(replace, host, replaceKey);
 }
 
-async function askRecovery(session: Session): Promise<Extract<AnswerJson, { answer: "recovery" }>> {
-  return answerOf(await session.ask("recovery-show", {}).catch(explainOldServer), "recovery");
+function askRecovery(session: Session): Promise<Answer<"recovery-show">> {
+  return session.ask("recovery-show", {}).catch(explainOldServer);
 }
 
 async function showKey(session: Session, { recoveryKeyFile }: Pick<ReplaceOptions, "recoveryKeyFile">): Promise<void> {
   const held = recoveryKeyFile === undefined ? null : loadRecoveryKey(recoveryKeyFile, session.host);
-  const { answer: _answer, ...report } = await askRecovery(session);
+  const report = await askRecovery(session);
   const former = report.former.map(({ key, byName, replacedMs, undoCut }) => {
     const state = undoCut === null ? "void" : `can still remove ${byName} with --cut ${undoCut}`;
     return ["former", `${shortId(key)}, replaced by ${byName} at ${wallText(replacedMs)}: ${state}`] as const;
@@ -79,17 +91,16 @@ async function replaceKey(session: Session, options: ReplaceOptions): Promise<vo
   const body = { former: former?.id ?? (current.key as BoltId), key: next.id, cut: [...current.cut] as RowId[] };
   // The dry run carries no signature, or the server could use it to install a key that nobody has saved.
   const input = { genesis, by, ...body, consent: null, dryRun: true };
-  let { row } = answerOf(await session.ask("recovery-replace", input), "recovery-replaced");
+  let { row } = await session.ask("recovery-replace", input);
   if (!dryRun) {
     const path = keepKey(next.seed, recoveryOut, session.host);
     const consent = former && toHex(former.sign(inDomain(replacementDomain, replacementBytes(genesis, by, body))));
-    const answer = await session.ask("recovery-replace", { ...input, consent, dryRun }).catch((caught: unknown) => {
+    ({ row } = await session.ask("recovery-replace", { ...input, consent, dryRun }).catch((caught: unknown) => {
       session.note(
         `Keep both keys, the new one in ${path}, until vigocli spanner recovery show says which one counts.`,
       );
       throw caught;
-    });
-    ({ row } = answerOf(answer, "recovery-replaced"));
+    }));
   }
   const key = dryRun ? null : next.id;
   showOutcome(session, {

@@ -10,10 +10,9 @@ import { inDomain } from "../../../core/kernel/digest.ts";
 import { fromHex, toHex } from "../../../core/kernel/hex.ts";
 import { decodeRow, rowDomain } from "../../../core/roster/row-codec.ts";
 import type { Signer } from "../../../core/wire/signatures.ts";
-import type { AnswerJson } from "../../admin-api/answer-json.ts";
 import { digitsAfter, unquoted } from "../../../core/kernel/pasted-text.ts";
 import type { CliHost } from "../host.ts";
-import { answerOf, type Session } from "../session.ts";
+import type { Answer, Session } from "../session.ts";
 import { fileInput } from "../bounded-input.ts";
 
 export interface RecoveryKey extends Signer {
@@ -44,7 +43,7 @@ interface Removal {
   readonly dryRun: boolean;
 }
 
-export type Removed = Extract<AnswerJson, { answer: "removed" }>;
+export type Removed = Answer<"remove-signed">;
 
 /**
  * Removes a bolt with the recovery key: the server drafts the REMOVE row, and vigocli checks and signs it. A server of
@@ -61,13 +60,17 @@ export async function removeByRecoveryKey(
     .catch((caught: unknown) => (!signHere && isOldServer(caught) ? null : explainOldServer(caught)));
   if (drafted === null && !sendKey) requirePersonToAsk(session);
   if (drafted === null) return removeAtOldServer(session, removal, key);
-  if (removal.dryRun) return answerOf(drafted, "removed");
-  const { payload, notAsked } = answerOf(drafted, "removal-draft");
+  if (removal.dryRun && !("payload" in drafted)) return drafted;
+  if (removal.dryRun || !("payload" in drafted)) {
+    const message = "The server confused a removal with its dry run; nothing was signed.";
+    throw new Refused({ code: "ANSWER_INVALID", message, value: removal.bolt, next: "ask another bolt, with --server" });
+  }
+  const { payload, notAsked } = drafted;
   const bytes = new Uint8Array(Buffer.from(payload, "hex"));
   const target = targetIn(bytes, removal);
   await session.confirm(`Remove ${removal.bolt} for good? Its key ${target} can never come back.`, false);
   const signature = toHex(key.sign(inDomain(rowDomain, bytes)));
-  return { ...answerOf(await session.ask("remove-signed", { payload, signature }), "removed"), notAsked };
+  return { ...(await session.ask("remove-signed", { payload, signature })), notAsked };
 }
 
 /**
@@ -89,7 +92,7 @@ async function removeAtOldServer(session: Session, removal: Removal, { seed }: R
   session.note("Once all bolts are upgraded, replace a key that was sent: vigocli spanner recovery replace");
   const question = dryRun ? "Send it for a dry run?" : `Send it, and remove ${bolt} for good?`;
   await session.confirm(question, dryRun && !session.host.canConfirm);
-  return answerOf(await session.ask("remove", { ...removal, recoverySeed: seed }), "removed");
+  return session.ask("remove", { ...removal, recoverySeed: seed });
 }
 
 /**

@@ -6,10 +6,14 @@ import { compareText } from "../../../core/kernel/collections.ts";
 import type { SightingJson, SightJson, StatusJson } from "../../../adapters/status/status-json.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { attachList, unanswered, withExample } from "../actions.ts";
-import { answerOf, badUsage, type Session } from "../session.ts";
+import { badUsage, type Answer, type Session } from "../session.ts";
 import { boltState } from "../../../adapters/status/bolt-state.ts";
 import { statusListing } from "../../../adapters/terminal/status-listing.ts";
 import type { CliHost } from "../host.ts";
+
+export interface Outputs {
+  readonly "spanner status": StatusJson | Answer<"views"> | Answer<"verify">;
+}
 
 interface StatusOptions {
   readonly allViews: boolean;
@@ -41,11 +45,11 @@ export function addStatus(spanner: Command, host: CliHost): void {
 
 /** Fetches the status of the bolt that the session talks to. */
 export async function askStatus(session: Session): Promise<StatusJson> {
-  return answerOf(await session.ask("status", {}), "status").status;
+  return (await session.ask("status", {})).status;
 }
 
 async function showViews(session: Session): Promise<void> {
-  const { views: answered, names, complete } = answerOf(await session.ask("views", {}), "all-views");
+  const { views: answered, names, complete } = await session.ask("views", {});
   type View = (typeof answered)[number];
   const seen = new Set<string>(answered.flatMap(({ sight }) => sight?.bolts ?? []).map(({ id }) => id));
   // Rows and columns keep the order of the roster, not that of the answers.
@@ -87,7 +91,7 @@ function remark(bolt: SightingJson): string {
 }
 
 async function showVerified(session: Session): Promise<void> {
-  const verified = answerOf(await session.ask("verify", {}), "verify");
+  const verified = await session.ask("verify", {});
   const { equal, complete, firstDifference } = verified;
   const digests = verified.digests.toSorted((a, b) => compareText(a.name, b.name) || compareText(a.bolt, b.bolt));
   type Digest = (typeof digests)[number];

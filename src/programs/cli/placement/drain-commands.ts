@@ -8,7 +8,6 @@ import type { Column, HeadingLine, Listing } from "../../../adapters/terminal/li
 import { nameOf } from "../../../adapters/status/trouble-text.ts";
 import { drainLimits, notArrived } from "../../../core/protocol/moves.ts";
 import type { StatusJson } from "../../../adapters/status/status-json.ts";
-import type { AnswerJson } from "../../admin-api/answer-json.ts";
 import { Refused } from "../../../adapters/os/refused.ts";
 import {
   asMutation,
@@ -22,14 +21,27 @@ import {
   showReport,
   watch,
   withExample,
+  type DryRunFields,
+  type Mutation,
   type MutationOptions,
 } from "../actions.ts";
-import { answerOf, badUsage, type Session } from "../session.ts";
+import { badUsage, type Answer, type Session } from "../session.ts";
 import { askStatus } from "../members/status.ts";
 import type { CliHost } from "../host.ts";
 import { rateOf } from "../option-values.ts";
 
-type Report = Extract<AnswerJson, { answer: "drain" }>["report"];
+export interface Outputs {
+  /** The second form is printed with `--dead`. */
+  readonly "spanner bolt drain": (Report & Partial<DryRunFields>) | Mutation<"takeover", "target" | "row">;
+  readonly "spanner bolt drain-status": Report;
+  readonly "spanner bolt drain-pause": Mutation<"drain", "report">;
+  readonly "spanner bolt drain-resume": Mutation<"drain", "report">;
+  readonly "spanner bolt drain-cancel": Mutation<"drain", "report">;
+  readonly "spanner bolt return": Mutation<"return", "bolt" | "row" | "takeovers">;
+  readonly "spanner bolt activate": Mutation<"drain", "report">;
+}
+
+type Report = Answer<"drain">["report"];
 type Share = Report["plan"][number];
 
 interface DrainOptions extends MutationOptions {
@@ -87,8 +99,7 @@ function addDrain(group: Command, host: CliHost): void {
   );
   attachLongRunning<DrainOptions>(command, host, async (session, { to, rate, wait, dead, dryRun }, [bolt = ""]) => {
     if (dead) return takeOver(session, bolt, { to, wait, dryRun });
-    const ordered = await session.ask("drain", { bolt, to: to ?? null, rate, dryRun });
-    const { report } = answerOf(ordered, "drain");
+    const { report } = await session.ask("drain", { bolt, to: to ?? null, rate, dryRun });
     const status = await askStatus(session);
     const name = nameOf(status, report.bolt);
     const would = `hand the ${countText(report.left, "envoy")} of ${name} over, ${rate} a second`;
@@ -125,7 +136,7 @@ function addOrder(
   const command = asMutation(group.command(verb).description(about).argument("<bolt>"));
   withExample(command, `vigocli spanner bolt ${verb} west-1`);
   attach<MutationOptions>(command, host, async (session, { dryRun }, [bolt = ""]) => {
-    const { report } = answerOf(await session.ask(verb, { bolt, dryRun }), "drain");
+    const { report } = await session.ask(verb, { bolt, dryRun });
     const name = nameOf(await askStatus(session), report.bolt);
     showOutcome(session, {
       isDryRun: dryRun,
@@ -139,7 +150,7 @@ function addOrder(
 }
 
 async function askReport(session: Session, bolt: string): Promise<Report> {
-  return answerOf(await session.ask("drain-status", { bolt }), "drain").report;
+  return (await session.ask("drain-status", { bolt })).report;
 }
 
 /** Declares a bolt dead, which fences it. Its agents move by themselves, so there is no target and no progress. */
@@ -152,7 +163,7 @@ async function takeOver(
     const message = "With --dead agents choose for themselves, so --to, --wait and --watch do not go with it.";
     throw badUsage(message, to ?? "--wait", `vigocli spanner bolt drain ${bolt} --dead`);
   }
-  const { target, row } = answerOf(await session.ask("takeover", { bolt, dryRun }), "fenced");
+  const { target, row } = await session.ask("takeover", { bolt, dryRun });
   const name = nameOf(await askStatus(session), target);
   const facts = [
     ["bolt", `${name} (${shortId(target)})`],
@@ -178,7 +189,7 @@ function addReturn(group: Command, host: CliHost): void {
   );
   withExample(command, "vigocli spanner bolt return west-1", "vigocli spanner rebalance");
   attach<MutationOptions>(command, host, async (session, { dryRun }, [boltArgument = ""]) => {
-    const { bolt, row, takeovers } = answerOf(await session.ask("return", { bolt: boltArgument, dryRun }), "returned");
+    const { bolt, row, takeovers } = await session.ask("return", { bolt: boltArgument, dryRun });
     const name = nameOf(await askStatus(session), bolt);
     const facts = [
       ["bolt", `${name} (${shortId(bolt)})`],

@@ -3,7 +3,6 @@ import type { Command } from "commander";
 import { shortId } from "../../../adapters/wording/amount-text.ts";
 import type { Column, HeadingLine } from "../../../adapters/terminal/listing.ts";
 import { nameOf } from "../../../adapters/status/trouble-text.ts";
-import type { AnswerJson } from "../../admin-api/answer-json.ts";
 import { ageColumn } from "../../../adapters/terminal/moments.ts";
 import {
   asMutation,
@@ -11,14 +10,26 @@ import {
   attachList,
   attachShow,
   showOutcome,
-  withExample,
   wideOnly,
+  withExample,
+  type Mutation,
   type MutationOptions,
 } from "../actions.ts";
 import type { CliHost } from "../host.ts";
-import { answerOf, type Session } from "../session.ts";
+import type { Answer, Session } from "../session.ts";
 import { askStatus } from "../members/status.ts";
 import { envoyNames, nameForOrder } from "../envoys/envoy-names.ts";
+
+export interface Outputs {
+  readonly "spanner bolt reassign": Mutation<"reassign", "envoy" | "hostname" | "placement">;
+  readonly "spanner pin": Mutation<"pin", "hostname" | "bolt" | "row">;
+  readonly "spanner unpin": Mutation<"pin", "hostname" | "row">;
+  readonly "spanner route explain": Answer<"route-explain">["route"] & {
+    readonly envoy: Answer<"where">["where"]["found"];
+    readonly notAsked: readonly string[];
+  };
+  readonly "spanner route pins": Answer<"pins">["pins"];
+}
 
 interface ReassignOptions extends MutationOptions {
   readonly from: string;
@@ -37,7 +48,7 @@ export function addReassign(group: Command, host: CliHost): void {
   withExample(command, "vigocli spanner bolt reassign web-1.east.example.com --from east-1 --to west-1");
   attach<ReassignOptions>(command, host, async (session, { from, to, dryRun }, [name = ""]) => {
     const envoy = await nameForOrder(session, name);
-    const moved = answerOf(await session.ask("reassign", { envoy, from, to, dryRun }), "reassigned");
+    const moved = await session.ask("reassign", { envoy, from, to, dryRun });
     const { hostname, placement } = moved;
     const target = nameOf(await askStatus(session), placement.owner);
     const facts = [
@@ -70,7 +81,7 @@ export function addPinCommands(spanner: Command, host: CliHost): void {
   );
   withExample(pin, "vigocli spanner pin web-1.east.example.com --to west-1", "vigocli spanner rebalance");
   attach<PinOptions>(pin, host, async (session, { to, dryRun }, [hostname = ""]) => {
-    const pinned = answerOf(await session.ask("pin", { hostname, to, dryRun }), "pinned");
+    const pinned = await session.ask("pin", { hostname, to, dryRun });
     const name = nameOf(await askStatus(session), pinned.bolt ?? "");
     showOutcome(session, {
       isDryRun: dryRun,
@@ -90,7 +101,7 @@ export function addPinCommands(spanner: Command, host: CliHost): void {
   );
   withExample(unpin, "vigocli spanner unpin web-1.east.example.com");
   attach<MutationOptions>(unpin, host, async (session, { dryRun }, [given = ""]) => {
-    const { hostname, row } = answerOf(await session.ask("unpin", { hostname: given, dryRun }), "pinned");
+    const { hostname, row } = await session.ask("unpin", { hostname: given, dryRun });
     showOutcome(session, {
       isDryRun: dryRun,
       would: `let patterns decide where ${hostname} belongs`,
@@ -107,7 +118,7 @@ export function addPinCommands(spanner: Command, host: CliHost): void {
 
 /* `spanner route`: the owner of a hostname, the reason, and what would change it; and the list of pins. */
 
-type Pin = Extract<AnswerJson, { answer: "pins" }>["pins"][number];
+type Pin = Answer<"pins">["pins"][number];
 
 const pinColumns: readonly Column<Pin>[] = [
   { name: "HOSTNAME", of: ({ hostname }) => hostname },
@@ -126,7 +137,7 @@ function stateText(state: string): string {
   return state === "active" ? "active" : `${state === "out" ? "no member" : state}: patterns decide`;
 }
 
-type Where = Extract<AnswerJson, { answer: "where" }>["where"];
+type Where = Answer<"where">["where"];
 
 /** The bolt that serves the envoy now, and how it got there. */
 function placedFacts(session: Session, { found, missing }: Where, owner: string | null): HeadingLine[] {
@@ -152,7 +163,7 @@ export function addRouteCommands(spanner: Command, host: CliHost): void {
     .argument("<hostname>");
   withExample(explain, "vigocli spanner route explain web-1.east.example.com");
   attachShow(explain, host, async (session, _options, [hostname = ""]) => {
-    const { route } = answerOf(await session.ask("route-explain", { hostname }), "route");
+    const { route } = await session.ask("route-explain", { hostname });
     const { owner, ownerName } = route;
     const facts: HeadingLine[] = [
       ["hostname", route.hostname],
@@ -161,7 +172,7 @@ export function addRouteCommands(spanner: Command, host: CliHost): void {
       ["pin", route.pin === null ? "-" : `${route.pin.name} (${stateText(route.pin.state)})`],
       ["because", route.because],
     ];
-    const { where } = answerOf(await session.ask("where", { envoy: route.hostname }), "where");
+    const { where } = await session.ask("where", { envoy: route.hostname });
     facts.push(...placedFacts(session, where, owner));
     for (const { name, pattern, why } of route.others) facts.push(["also", `${name} (${pattern}): ${why}`]);
     for (const { name, pattern } of route.nearest) facts.push(["nearest", `${name} (${pattern})`]);
@@ -171,7 +182,7 @@ export function addRouteCommands(spanner: Command, host: CliHost): void {
   const pins = group.command("pins").description("Every hostname that is pinned, and to which bolt.");
   withExample(pins, "vigocli spanner route pins --filter bolt=west-1");
   attachList(pins, host, async (session) => {
-    const answer = answerOf(await session.ask("pins", {}), "pins");
+    const answer = await session.ask("pins", {});
     session.show({ rows: answer.pins, columns: pinColumns, nameOf: ({ hostname }) => hostname, json: (rows) => rows });
   });
 }

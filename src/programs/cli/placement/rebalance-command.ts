@@ -1,6 +1,5 @@
 /** `spanner rebalance`: every bolt hands over the envoys that routing would place elsewhere. */
 import type { Command } from "commander";
-import type { AnswerJson } from "../../admin-api/answer-json.ts";
 import { countText } from "../../../adapters/wording/amount-text.ts";
 import type { Column, HeadingLine, Listing } from "../../../adapters/terminal/listing.ts";
 import { nameOf } from "../../../adapters/status/trouble-text.ts";
@@ -17,16 +16,22 @@ import {
   showReport,
   watch,
   withExample,
+  type DryRunFields,
   type MutationOptions,
 } from "../actions.ts";
 import { reasonTexts } from "./drain-commands.ts";
-import { answerOf, type Session } from "../session.ts";
+import type { Answer, Session } from "../session.ts";
 import { askStatus } from "../members/status.ts";
 import type { CliHost } from "../host.ts";
 import { rateOf } from "../option-values.ts";
 
-type Answer = Extract<AnswerJson, { answer: "rebalance" }>;
-type Share = NonNullable<Answer["bolts"][number]["report"]>["plan"][number] & { readonly from: string };
+export interface Outputs {
+  readonly "spanner rebalance": Pick<Answer<"rebalance">, "bolts" | "complete"> & Partial<DryRunFields>;
+  readonly "spanner rebalance-status": Pick<Answer<"rebalance">, "bolts" | "complete">;
+}
+
+type Rebalance = Answer<"rebalance">;
+type Share = NonNullable<Rebalance["bolts"][number]["report"]>["plan"][number] & { readonly from: string };
 
 interface RebalanceOptions extends MutationOptions {
   readonly rate: number;
@@ -45,8 +50,9 @@ export function addRebalance(spanner: Command, host: CliHost): void {
   );
   withExample(command, "vigocli spanner rebalance --dry-run", "vigocli spanner rebalance --rate 20/s --watch");
   attachLongRunning<RebalanceOptions>(command, host, async (session, { rate, wait, stop, dryRun }) => {
-    const asked = stop ? session.ask("rebalance-stop", { dryRun }) : session.ask("rebalance", { rate, dryRun });
-    const answer = answerOf(await asked, "rebalance");
+    const answer = await (stop
+      ? session.ask("rebalance-stop", { dryRun })
+      : session.ask("rebalance", { rate, dryRun }));
     const status = await askStatus(session);
     const moves = `move ${countText(totalOf(answer).left, "misplaced envoy")}`;
     const would = stop ? "stop the rebalance" : `${moves} to where they belong, each bolt ${rate} a second`;
@@ -61,23 +67,23 @@ export function addRebalance(spanner: Command, host: CliHost): void {
     .description("Misplaced envoys of all bolts, and those on the way.");
   withExample(statusCommand, "vigocli spanner rebalance-status --watch");
   attachList(statusCommand, host, async (session) => {
-    const answer = answerOf(await session.ask("rebalance-status", {}), "rebalance");
+    const answer = await session.ask("rebalance-status", {});
     showReport(session, listingOf(answer, await askStatus(session)));
     requireComplete(answer);
   });
 }
 
-function orderedText(answer: Answer): string {
+function orderedText(answer: Rebalance): string {
   const { left, underway } = totalOf(answer);
   return left + underway === 0 ? "No misplaced envoy was found." : "It is under way: vigocli spanner rebalance-status";
 }
 
 async function follow(session: Session): Promise<void> {
-  let last: Answer | undefined;
+  let last: Rebalance | undefined;
   const ended = await watch(
     session,
     async () => {
-      last = answerOf(await session.ask("rebalance-status", {}), "rebalance");
+      last = await session.ask("rebalance-status", {});
       showReport(session, listingOf(last, await askStatus(session)));
     },
     { isShown: session.options.watch, isOver: () => last !== undefined && isOver(last) },
@@ -92,11 +98,11 @@ async function follow(session: Session): Promise<void> {
   throw new Refused({ code, message, next: "vigocli spanner rebalance-status" });
 }
 
-function isOver({ bolts }: Answer): boolean {
+function isOver({ bolts }: Rebalance): boolean {
   return bolts.every(({ report }) => report === null || (report.state !== "rebalancing" && report.underway === 0));
 }
 
-function totalOf({ bolts }: Answer): { readonly left: number; readonly underway: number } {
+function totalOf({ bolts }: Rebalance): { readonly left: number; readonly underway: number } {
   let left = 0;
   let underway = 0;
   for (const { report } of bolts) {
@@ -106,14 +112,14 @@ function totalOf({ bolts }: Answer): { readonly left: number; readonly underway:
   return { left, underway };
 }
 
-function requireComplete({ bolts, complete }: Answer): void {
+function requireComplete({ bolts, complete }: Rebalance): void {
   if (complete) return;
   const names = bolts.flatMap(({ name, missing }) => (missing === null ? [] : [`${name} (${missing})`]));
   const message = `${countText(names.length, "bolt")} did not take part.`;
   throw new Refused({ code: "ANSWERS_MISSING", message, value: names.join(", "), next: "vigocli spanner status" });
 }
 
-function listingOf(answer: Answer, status: StatusJson, more: object = {}): Listing<Share> {
+function listingOf(answer: Rebalance, status: StatusJson, more: object = {}): Listing<Share> {
   const { left, underway } = totalOf(answer);
   const columns: readonly Column<Share>[] = [
     { name: "FROM", of: ({ from }) => from },

@@ -12,9 +12,35 @@ import { attachShow, withExample } from "../actions.ts";
 import { configSources, localConfig, requireLocalServer } from "../server/local-server.ts";
 import type { CliHost } from "../host.ts";
 import type { Session } from "../session.ts";
-import type { VerbOutputs } from "../verb-outputs.ts";
 import { addPolicyCommands } from "./policy-commands.ts";
 import { patternProblems } from "./pattern-problems.ts";
+
+export interface Outputs {
+  readonly "config validate": {
+    readonly file: string;
+    readonly files: readonly string[];
+    readonly valid: boolean;
+    /** What may be a mistake in the policy, each with its place. Left out when there is nothing. */
+    readonly warnings?: readonly string[];
+    readonly problems: readonly {
+      /** Stable upper-case code, the same for all problems of one kind of file. */
+      readonly code: string;
+      readonly file: string;
+      /** The key, such as `spanner.patterns[2]`; empty for the file as a whole. */
+      readonly path: string;
+      /** One sentence. */
+      readonly message: string;
+      /** The offending value on one line, escaped and shortened. */
+      readonly value?: string | undefined;
+      /** What may stand there. */
+      readonly allowed?: string | undefined;
+      /** The known word that is nearest. */
+      readonly meant?: string | undefined;
+      readonly line: number;
+      readonly column: number;
+    }[];
+  };
+}
 
 export function addConfigCommands(root: Command, host: CliHost): void {
   const group = root.command("config").description("Configuration of servers, and the policy of the fleet.");
@@ -110,7 +136,7 @@ function showValidation(session: Session, validations: readonly Validation[]): v
   const [first] = validations;
   const file = (validations.find((one) => one.problems.length > 0) ?? first)?.shown ?? "";
   const valid = problems.length === 0;
-  const json: VerbOutputs["config validate"] = {
+  const json: Outputs["config validate"] = {
     file,
     files: validations.map(({ shown }) => shown),
     valid,

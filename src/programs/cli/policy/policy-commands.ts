@@ -4,18 +4,25 @@ import { countText, shortId } from "../../../adapters/wording/amount-text.ts";
 import type { Column, HeadingLine } from "../../../adapters/terminal/listing.ts";
 import { compareText } from "../../../core/kernel/collections.ts";
 import { wallText } from "../../../core/kernel/time.ts";
-import type { AnswerJson } from "../../admin-api/answer-json.ts";
 import { ageColumn } from "../../../adapters/terminal/moments.ts";
 import { attachList, attachShow, unanswered, withExample } from "../actions.ts";
 import type { CliHost } from "../host.ts";
-import { answerOf, type Session } from "../session.ts";
+import type { Answer, Session } from "../session.ts";
 import { addPublishCommands } from "./publish-commands.ts";
 import { addPull } from "./pull-command.ts";
 import { changesOf } from "./publish-output.ts";
 import { lackText, refusedAbove } from "../../../adapters/status/trouble-text.ts";
 
-type Version = Extract<AnswerJson, { answer: "policy-history" }>["versions"][number];
-type Serving = Extract<AnswerJson, { answer: "policy-status" }>["bolts"][number];
+export interface Outputs {
+  readonly "config status": Answer<"config-status"> & {
+    readonly refused: Answer<"config-history">["versions"];
+  };
+  readonly "config history": Answer<"config-history">;
+  readonly "config diff": Answer<"config-diff">;
+}
+
+type Version = Answer<"config-history">["versions"][number];
+type Serving = Answer<"config-status">["bolts"][number];
 
 export function addPolicyCommands(group: Command, host: CliHost): void {
   addPublishCommands(group, host);
@@ -35,8 +42,8 @@ export function addPolicyCommands(group: Command, host: CliHost): void {
 }
 
 async function showStatus(session: Session): Promise<void> {
-  const { live, complete, bolts: unsorted } = answerOf(await session.ask("config-status", {}), "policy-status");
-  const { versions } = answerOf(await session.ask("config-history", {}), "policy-history");
+  const { live, complete, bolts: unsorted } = await session.ask("config-status", {});
+  const { versions } = await session.ask("config-history", {});
   const refused = refusedAbove(versions, live?.version ?? 0);
   const bolts = unsorted.toSorted((a, b) => compareText(a.name, b.name) || compareText(a.bolt, b.bolt));
   const isSame = ({ serves }: Serving): boolean =>
@@ -83,7 +90,7 @@ function stateOf({ isLive, isHeld, refusedFor, signatures }: Version): string {
 }
 
 async function showHistory(session: Session): Promise<void> {
-  const { versions, older } = answerOf(await session.ask("config-history", {}), "policy-history");
+  const { versions, older } = await session.ask("config-history", {});
   const columns: readonly Column<Version>[] = [
     { name: "VERSION", of: ({ version }) => String(version), sortKey: ({ version }) => version },
     ageColumn("PUBLISHED", ({ wallMs }) => wallMs),
@@ -109,8 +116,7 @@ async function showHistory(session: Session): Promise<void> {
 }
 
 async function showChanges(session: Session, text: string): Promise<void> {
-  const answer = answerOf(await session.ask("config-diff", { version: text }), "policy-changes");
-  const { version, before, changes, more } = answer;
+  const { version, before, changes, more } = await session.ask("config-diff", { version: text });
   const facts: readonly HeadingLine[] = [
     ["version", String(version.version)],
     ["compared with", before === null ? "nothing: it is the first" : `version ${before}`],

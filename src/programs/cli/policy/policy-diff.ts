@@ -8,7 +8,7 @@ import type { ChangedText } from "../../../core/policy/changed-texts.ts";
 import { hidePrivateKeys, holdsPrivateKey } from "../../../core/policy/private-keys.ts";
 import { resourceLimits } from "../../../core/policy/resource.ts";
 import { bytesOfHex } from "../../admin-api/stacks-verbs.ts";
-import { answerOf, type Session } from "../session.ts";
+import type { Session } from "../session.ts";
 
 /** With more changed lines than this, both texts are shown whole instead of a diff. */
 const editsMax = 2_000;
@@ -16,7 +16,7 @@ const editsMax = 2_000;
 /** Reads the files of policies from the server. A file that does not match its digest counts as missing. */
 export function serverReader(session: Session): FileReader {
   return async ({ path, digest }) => {
-    const { bytes: hex } = answerOf(await session.ask("config-file", { path, digest }), "policy-file");
+    const { bytes: hex } = await session.ask("config-file", { path, digest });
     const bytes = hex === null ? null : bytesOfHex(hex);
     return bytes !== null && sha256Hex(bytes) === digest ? bytes : null;
   };

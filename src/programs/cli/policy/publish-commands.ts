@@ -4,7 +4,6 @@
  */
 import type { Command } from "commander";
 import { authorNeeded } from "../../../core/protocol/policy.ts";
-import type { AnswerJson } from "../../admin-api/answer-json.ts";
 import type { VerbInput } from "../../admin-api/verbs.ts";
 import { attach, withExample } from "../actions.ts";
 import { remembered, remoteServer } from "../authors/memory.ts";
@@ -12,18 +11,26 @@ import type { CliHost } from "../host.ts";
 import { prepareOn } from "./machine-dry-run.ts";
 import { serverReader } from "./policy-diff.ts";
 import {
-  asSigning,
   askWithNewer,
+  asSigning,
   confirmPublish,
   reaches,
   showDryRun,
   showPublished,
+  type Published,
+  type PublishedJson,
   type PublishOptions,
 } from "./publish-output.ts";
-import { answerOf, badUsage, refusalIn, type Session } from "../session.ts";
+import { badUsage, refusalIn, type Session } from "../session.ts";
 import { nameForOrder } from "../envoys/envoy-names.ts";
 
-type AskPublish = (input: Omit<VerbInput<"config-rollback">, "version" | "push">) => Promise<AnswerJson>;
+export interface Outputs {
+  readonly "config publish": PublishedJson;
+  readonly "config propose": PublishedJson;
+  readonly "config rollback": PublishedJson;
+}
+
+type AskPublish = (input: Omit<VerbInput<"config-rollback">, "version" | "push">) => Promise<Published>;
 
 const signing = () => import("../authors/publish.ts");
 const overOthers = "although that undoes a rollback, or a version that stacks/ does not know";
@@ -126,10 +133,10 @@ async function publishWithPreview(session: Session, options: PublishOptions, ask
   const input = { message, on, tree, ...(leaveBehind === true ? { leaveBehind } : {}) };
   let shown = {};
   if (dryRun || session.options.yes !== true) {
-    const planned = answerOf(await ask({ ...input, dryRun: true }), "published");
+    const planned = await ask({ ...input, dryRun: true });
     if (dryRun) return showDryRun(session, planned, serverReader(session));
     await confirmPublish(session, planned, serverReader(session), "Publish");
     if (planned.preview !== undefined) shown = { tree: planned.tree, after: planned.preview.after };
   }
-  showPublished(session, answerOf(await ask({ ...input, ...shown, dryRun: false }), "published"));
+  showPublished(session, await ask({ ...input, ...shown, dryRun: false }));
 }

@@ -5,14 +5,16 @@ import { Refused } from "../../../adapters/os/refused.ts";
 import { countText, shortId } from "../../../adapters/wording/amount-text.ts";
 import type { HeadingLine } from "../../../adapters/terminal/listing.ts";
 import { stacksBehind } from "../../../core/protocol/policy.ts";
-import type { AnswerJson } from "../../admin-api/answer-json.ts";
-import { asMutation, showOutcome, type MutationOptions } from "../actions.ts";
+import { asMutation, showOutcome, type DryRunFields, type MutationOptions } from "../actions.ts";
 import { showMachine } from "./machine-dry-run.ts";
 import { diffText } from "./policy-diff.ts";
-import { refusalIn, type Session } from "../session.ts";
+import { refusalIn, type Answer, type Session } from "../session.ts";
 import { repeated } from "../option-values.ts";
 
-export type Published = Extract<AnswerJson, { answer: "published" }>;
+export type Published = Answer<"config-publish">;
+
+/** What a publish prints with `-o json`. */
+export type PublishedJson = Published & DryRunFields & { readonly signatures?: Signatures };
 
 export interface PublishOptions extends MutationOptions {
   readonly message: string;
@@ -25,7 +27,7 @@ export interface PublishOptions extends MutationOptions {
   readonly stacks?: string;
 }
 
-export interface Signatures {
+interface Signatures {
   readonly by: readonly string[];
   /** How many more authors have to sign; above 0 the version is a proposal. */
   readonly missing: number;
@@ -48,8 +50,8 @@ export function asSigning(command: Command): Command {
 /** Asks with the `newer` inputs, and again without them if the server's release is too old to know them. */
 export async function askWithNewer<Newer extends object>(
   newer: Newer | undefined,
-  ask: (more: Newer | undefined) => Promise<AnswerJson>,
-): Promise<AnswerJson> {
+  ask: (more: Newer | undefined) => Promise<Published>,
+): Promise<Published> {
   try {
     return await ask(newer);
   } catch (caught) {

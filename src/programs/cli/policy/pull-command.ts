@@ -2,16 +2,19 @@
 import type { Command } from "commander";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { nothingPublished, versionNotHere } from "../../../core/protocol/policy.ts";
-import type { AnswerJson } from "../../admin-api/answer-json.ts";
-import { asMutation, attach, showOutcome, withExample, type MutationOptions } from "../actions.ts";
+import { asMutation, attach, showOutcome, withExample, type DryRunFields, type MutationOptions } from "../actions.ts";
 import type { CliHost } from "../host.ts";
 import { serverReader } from "./policy-diff.ts";
-import { answerOf, type Session } from "../session.ts";
+import type { Answer, Session } from "../session.ts";
+
+export interface Outputs {
+  readonly "config pull": Pulled & DryRunFields;
+}
 
 interface PullOptions extends MutationOptions {
   readonly stacks?: string;
 }
-type Pulled = Omit<Extract<AnswerJson, { answer: "pulled" }>, "answer">;
+type Pulled = Answer<"config-pull">;
 
 export function addPull(group: Command, host: CliHost): void {
   const command = asMutation(group.command("pull"))
@@ -24,8 +27,7 @@ export function addPull(group: Command, host: CliHost): void {
     const { isOn } = await askAuthors(session);
     const own = isOn || stacks !== undefined ? ownStacks(session, stacks) : null;
     if (own !== null && !own.isServers) return show(session, await pullHere(session, own.folder, version, dryRun));
-    const { answer: _answer, ...pulled } = answerOf(await session.ask("config-pull", { version, dryRun }), "pulled");
-    show(session, pulled);
+    show(session, await session.ask("config-pull", { version, dryRun }));
   });
 }
 

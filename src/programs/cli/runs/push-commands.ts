@@ -6,7 +6,6 @@ import type { Command } from "commander";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { countText, shortId } from "../../../adapters/wording/amount-text.ts";
 import type { Column, HeadingLine } from "../../../adapters/terminal/listing.ts";
-import type { AnswerJson } from "../../admin-api/answer-json.ts";
 import { pushLimits } from "../../../core/protocol/push.ts";
 import {
   asMutation,
@@ -16,13 +15,22 @@ import {
   dryRunNote,
   showReport,
   withExample,
+  type DryRunFields,
   type MutationOptions,
 } from "../actions.ts";
 import type { CliHost } from "../host.ts";
-import { answerOf, type Session } from "../session.ts";
+import type { Answer, Session } from "../session.ts";
 import { envoyNames, nameForOrder } from "../envoys/envoy-names.ts";
 
-type Pushed = Extract<AnswerJson, { answer: "pushed" }>;
+export interface Outputs {
+  readonly "envoys push": PushedJson;
+  readonly "force-push": PushedJson;
+  readonly "spanner bolt push": PushedJson;
+}
+
+type PushedJson = Pushed["report"] & Pick<Pushed, "missing"> & DryRunFields;
+
+type Pushed = Answer<"envoys-push">;
 type Envoy = Pushed["report"]["envoys"][number];
 
 interface EnvoysOptions extends MutationOptions {
@@ -54,7 +62,7 @@ function addTo(command: Command, words: string, host: CliHost): void {
     const envoys: string[] = [];
     for (const name of names) envoys.push(names.length > pushLimits.names ? name : await nameForOrder(session, name));
     const input = { names: envoys, pattern: pattern ?? null, dryRun };
-    show(session, answerOf(await session.ask("envoys-push", input), "pushed"));
+    show(session, await session.ask("envoys-push", input));
   });
 }
 
@@ -64,7 +72,7 @@ export function addBoltPush(group: Command, host: CliHost): void {
   );
   withExample(command, "vigocli spanner bolt push west-1");
   attach<MutationOptions>(command, host, async (session, { dryRun }, [bolt = ""]) => {
-    show(session, answerOf(await session.ask("bolt-push", { bolt, dryRun }), "pushed"));
+    show(session, await session.ask("bolt-push", { bolt, dryRun }));
   });
 }
 

@@ -4,7 +4,6 @@ import { shortId } from "../../../adapters/wording/amount-text.ts";
 import { countLine, sourceLines, statusTone } from "../../../adapters/terminal/envoy-listing.ts";
 import type { Column, HeadingLine } from "../../../adapters/terminal/listing.ts";
 import { wallText } from "../../../core/kernel/time.ts";
-import type { AnswerJson } from "../../admin-api/answer-json.ts";
 import type { RunJson } from "../../admin-api/report-json.ts";
 import type { VerbInput } from "../../admin-api/verbs.ts";
 import { envoyWords } from "../../admin-api/words.ts";
@@ -12,11 +11,15 @@ import { ageColumn } from "../../../adapters/terminal/moments.ts";
 import { attachList, attachShow, missingIn, unanswered, withExample } from "../actions.ts";
 import type { CliHost } from "../host.ts";
 import { addFailures } from "./run-failures.ts";
-import { answerOf, type Session } from "../session.ts";
+import type { Answer, Session } from "../session.ts";
 import { askByName, envoyNames, requireKnown } from "../envoys/envoy-names.ts";
 import { momentOf } from "../option-values.ts";
 
-type RunsJson = Extract<AnswerJson, { answer: "runs" }>;
+export interface Outputs {
+  readonly "runs list": Answer<"runs">;
+  readonly "spanner bolt runs": Answer<"runs">;
+  readonly "runs show": Answer<"run-show">;
+}
 
 interface ListOptions {
   readonly bolt?: string;
@@ -68,7 +71,7 @@ async function showRuns(session: Session, options: ListOptions): Promise<void> {
     sinceMs: momentOf(since, nowMs()),
     beforeMs: momentOf(before, nowMs()),
   };
-  const answer = await (envoy === undefined ? askRuns(session, input) : askRunsOf(session, envoy, input));
+  const answer = await (envoy === undefined ? session.ask("runs", input) : askRunsOf(session, envoy, input));
   const { runs, next, complete, bolts } = answer;
   session.show({
     rows: runs,
@@ -81,14 +84,10 @@ async function showRuns(session: Session, options: ListOptions): Promise<void> {
   if (!complete) throw unanswered(missingIn(answer));
 }
 
-async function askRuns(session: Session, input: VerbInput<"runs">): Promise<RunsJson> {
-  return answerOf(await session.ask("runs", input), "runs");
-}
-
 /** No runs of a misspelled name would read as good news. */
-function askRunsOf(session: Session, name: string, input: VerbInput<"runs">): Promise<RunsJson> {
+function askRunsOf(session: Session, name: string, input: VerbInput<"runs">): Promise<Answer<"runs">> {
   return askByName(session, name, async (envoy) => {
-    const answer = await askRuns(session, { ...input, envoy });
+    const answer = await session.ask("runs", { ...input, envoy });
     if (answer.runs.length === 0) await requireKnown(session, envoy);
     return answer;
   });
@@ -127,8 +126,8 @@ function addShow(group: Command, host: CliHost): void {
     "vigocli runs show web-1.east.example.com 17 -o json",
   );
   attachShow<object>(command, host, async (session, _options, [envoy = "", number]) => {
-    const ask = (name: string): Promise<AnswerJson> => session.ask("run-show", { envoy: name, number: number ?? null });
-    const shown = answerOf(await askByName(session, envoy, ask), "run");
+    const ask = (name: string) => session.ask("run-show", { envoy: name, number: number ?? null });
+    const shown = await askByName(session, envoy, ask);
     const { run, complete, bolts } = shown;
     session.showFacts([...factsOf(run), ...sourceLines(bolts, "runs")], { run, complete, bolts }, nameOfRun(run));
     if (!complete) throw unanswered(missingIn(shown));

@@ -3,13 +3,16 @@ import type { Command } from "commander";
 import { countText } from "../../../adapters/wording/amount-text.ts";
 import { sourceLines } from "../../../adapters/terminal/envoy-listing.ts";
 import type { Column } from "../../../adapters/terminal/listing.ts";
-import type { RunFailuresJson } from "../../admin-api/report-json.ts";
 import { ageColumn } from "../../../adapters/terminal/moments.ts";
 import { attachList, missingIn, unanswered, withExample } from "../actions.ts";
 import type { CliHost } from "../host.ts";
-import { answerOf } from "../session.ts";
+import type { Answer } from "../session.ts";
 
-type Failure = RunFailuresJson["failures"][number];
+export interface Outputs {
+  readonly "runs failures": Answer<"run-failures">;
+}
+
+type Failure = Answer<"run-failures">["failures"][number];
 
 const columns: readonly Column<Failure>[] = [
   { name: "ENVOYS", of: ({ envoys }) => String(envoys), sortKey: ({ envoys }) => envoys },
@@ -25,7 +28,7 @@ export function addFailures(group: Command, host: CliHost): void {
     .description("Resources that failed in the newest runs, those of most envoys first; EXAMPLE is for runs show.");
   withExample(command, "vigocli runs failures", "vigocli runs failures -o json");
   attachList(command, host, async (session) => {
-    const answer = answerOf(await session.ask("run-failures", {}), "run-failures");
+    const answer = await session.ask("run-failures", {});
     const { failures, failing, more, complete, bolts } = answer;
     session.show({
       rows: failures,

@@ -22,11 +22,17 @@ import { loadTokenFile } from "../../admin-api/access/token-file.ts";
 import { attachList, withExample } from "../actions.ts";
 import { readLicenses } from "./license-commands.ts";
 import { localConfig, localPin, configSources } from "./local-server.ts";
-import { answerOf, refusalIn, type Session } from "../session.ts";
+import { refusalIn, type Session } from "../session.ts";
 import { askStatus } from "../members/status.ts";
-import type { VerbOutputs } from "../verb-outputs.ts";
 import type { CliHost } from "../host.ts";
 import { inspectStacks } from "../../../adapters/config/stacks-writers.ts";
+
+export interface Outputs {
+  readonly doctor: {
+    readonly healthy: boolean;
+    readonly findings: readonly Finding[];
+  };
+}
 
 const columns: readonly Column<Finding>[] = [
   { name: "CHECK", of: ({ check }) => checkName(check), released: { name: "CHECK", of: ({ check }) => check } },
@@ -56,7 +62,7 @@ export function addDoctor(root: Command, host: CliHost): void {
       rows: findings,
       columns,
       nameOf: ({ check }) => check,
-      json: (rows): VerbOutputs["doctor"] => ({ healthy, findings: rows }),
+      json: (rows): Outputs["doctor"] => ({ healthy, findings: rows }),
       changeKey: findings.map(({ check, result }) => `${check} ${result}`).join(", "),
     });
     if (healthy) return;
@@ -100,8 +106,8 @@ async function allFindings(session: Session): Promise<Finding[]> {
 
 /** A server of an earlier release makes no findings itself. */
 async function checkOldServer(session: Session, status: StatusJson, config: ServerConfig | null): Promise<Finding[]> {
-  const { licence: time } = answerOf(await session.ask("licence", {}), "licence");
-  const { versions } = answerOf(await session.ask("config-history", {}), "policy-history");
+  const { licence: time } = await session.ask("licence", {});
+  const { versions } = await session.ask("config-history", {});
   return runChecks(status, { time, versions, dataDir: config?.dataDir });
 }
 

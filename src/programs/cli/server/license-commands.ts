@@ -28,14 +28,42 @@ import { parseAuthority } from "../../../core/rooms/license/authority.ts";
 import { checkLicense } from "../../../core/rooms/license/license-checks.ts";
 import { licenseLimitBytes, type License } from "../../../core/rooms/license/terms.ts";
 import { machineFingerprint, type MachineFingerprint } from "../../../core/rooms/license/machine.ts";
-import { refusalJson } from "../../admin-api/answer-json.ts";
+import { refusalJson, type RefusalJson } from "../../admin-api/answer-json.ts";
 import type { LicenseJson } from "../../admin-api/report-json.ts";
-import { asMutation, attach, attachList, showOutcome, withExample, type MutationOptions } from "../actions.ts";
+import {
+  asMutation,
+  attach,
+  attachList,
+  showOutcome,
+  withExample,
+  type DryRunFields,
+  type MutationOptions,
+} from "../actions.ts";
 import { isForLocalServer, localConfig } from "./local-server.ts";
 import type { CliHost } from "../host.ts";
-import { answerOf, refusalIn, type Session } from "../session.ts";
-import type { VerbOutputs } from "../verb-outputs.ts";
+import { refusalIn, type Answer, type Session } from "../session.ts";
 import { reloadServer } from "./reload-server.ts";
+
+export interface Outputs {
+  readonly "license status": {
+    readonly mode: string;
+    readonly authority: string | null;
+    readonly authorityRefusal: RefusalJson | null;
+    readonly inForce: { readonly id: string | null; readonly tier: string; readonly nodes: number } | null;
+    readonly licences: readonly LicenseRow[];
+  };
+  readonly "license install": {
+    readonly file: string;
+    readonly id: string;
+    readonly customer: string;
+    readonly tier: string;
+    readonly nodes: number;
+    readonly expires: string;
+  } & DryRunFields;
+  readonly "license explain": Answer<"licence">["licence"];
+  readonly "license update": { readonly pid: number } & DryRunFields;
+  readonly "license fingerprint": { readonly fingerprint: string };
+}
 
 const pemLimitBytes = 256 * 1_024;
 
@@ -71,7 +99,7 @@ async function fingerprintOf(session: Session): Promise<string> {
   if (isForLocalServer(options, host)) {
     return machineFingerprint(gatherFingerprint({ caPem: await openCa(localConfig(options, host), host, session) }));
   }
-  const { fingerprint } = answerOf(await session.ask("license-fingerprint", {}), "license-fingerprint");
+  const { fingerprint } = await session.ask("license-fingerprint", {});
   session.note(`This is the fingerprint of ${options.server ?? ""}.`);
   return fingerprint;
 }
@@ -102,8 +130,8 @@ export function readLicenses(config: ServerConfig, nowMs: number): InstalledLice
 /** The time to judge licenses by: this host's clock, unless the running server warns that it uses another time. */
 async function timeOf(session: Session, { dataDir }: ServerConfig): Promise<{ nowMs: number; warning: string | null }> {
   const answer = lockHolder(dataDir) === null ? null : await session.ask("licence", {}).catch(refusalIn);
-  if (answer === null || !("answer" in answer)) return { nowMs: session.host.nowMs(), warning: null };
-  const { licence: license } = answerOf(answer, "licence");
+  if (answer === null || "code" in answer) return { nowMs: session.host.nowMs(), warning: null };
+  const { licence: license } = answer;
   const warning = timeWarning(license);
   return { nowMs: warning === null ? session.host.nowMs() : license.nowMs, warning };
 }
@@ -119,7 +147,7 @@ async function showStatus(session: Session): Promise<void> {
     rows: entries.map((entry) => rowOf(entry, used)),
     columns,
     nameOf: ({ id, file }) => (id === "" ? file : id),
-    json: (licenses): VerbOutputs["license status"] => ({
+    json: (licenses): Outputs["license status"] => ({
       mode: config.mode,
       authority,
       authorityRefusal: authorityRefusal === null ? null : refusalJson(authorityRefusal),
@@ -143,7 +171,7 @@ function inForceText({ inForce }: InstalledLicenses): string {
   return `${license?.id ?? "built in"}: ${tier}, ${countText(nodes, "node")}${until}`;
 }
 
-export interface LicenseRow {
+interface LicenseRow {
   readonly file: string;
   readonly id: string;
   readonly customer: string;
@@ -151,7 +179,7 @@ export interface LicenseRow {
   readonly nodes: number | null;
   readonly expires: string;
   readonly state: "in force" | "good" | "not good" | "unreadable";
-  /** The error, or the results of the checks. */
+  /** What is wrong, or what the checks say. */
   readonly says: string;
 }
 
@@ -279,7 +307,7 @@ interface UpdateOptions extends MutationOptions {
 }
 
 async function showCount(session: Session): Promise<void> {
-  const { licence: license } = answerOf(await session.ask("licence", {}), "licence");
+  const { licence: license } = await session.ask("licence", {});
   const { mode, id, nodes, expiresMs, counted, expected, stage, why, blockedAtMs } = license;
   const until = expiresMs === null ? "" : ` until ${wallText(expiresMs)}`;
   const time = timeWarning(license);

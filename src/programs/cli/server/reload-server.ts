@@ -2,7 +2,7 @@
 import { Refused } from "../../../adapters/os/refused.ts";
 import { countText } from "../../../adapters/wording/amount-text.ts";
 import type { StatusJson } from "../../../adapters/status/status-json.ts";
-import { answerOf, refusalIn, type Session } from "../session.ts";
+import { refusalIn, type Session } from "../session.ts";
 import { askStatus } from "../members/status.ts";
 
 const lookEveryMs = 100;
@@ -26,7 +26,7 @@ export async function reloadServer(session: Session, pid: number): Promise<strin
       const message = `The server changed nothing, because of ${refusal.code}: ${refusal.message}`;
       throw new Refused({ ...refusal, code: "RELOAD_REFUSED", message });
     }
-    const { id, nodes, stage, why } = answerOf(await session.ask("licence", {}), "licence").licence;
+    const { id, nodes, stage, why } = (await session.ask("licence", {})).licence;
     const inForce = `${id === null ? "The free tier" : `License ${id}`} is in force: ${countText(nodes, "node")}.`;
     return stage === "within" ? inForce : `${inForce} ${why}`;
   }

@@ -3,13 +3,24 @@ import type { Command } from "commander";
 import { Refused } from "../../../adapters/os/refused.ts";
 import type { Column } from "../../../adapters/terminal/listing.ts";
 import type { ScanCursor } from "../../../core/protocol/copy.ts";
-import { asMutation, attach, attachList, showOutcome, withExample, type MutationOptions } from "../actions.ts";
+import {
+  asMutation,
+  attach,
+  attachList,
+  showOutcome,
+  withExample,
+  type Mutation,
+  type MutationOptions,
+} from "../actions.ts";
 import type { CliHost } from "../host.ts";
-import { answerOf, type Session } from "../session.ts";
-import type { VerbOutputs } from "../verb-outputs.ts";
+import type { Answer, Session } from "../session.ts";
 
-type Checked = VerbOutputs["peer check"];
-type Table = Checked["tables"][number];
+export interface Outputs {
+  readonly "peer check": Pick<Answer<"peer-check">, "position" | "tables"> & { readonly isEqual: boolean };
+  readonly "peer reseed": Mutation<"peer-reseed", "position" | "replaces">;
+}
+
+type Table = Answer<"peer-check">["tables"][number];
 
 const columns: readonly Column<Table>[] = [
   { name: "TABLE", of: ({ table }) => table },
@@ -29,7 +40,7 @@ async function checkCopy(session: Session): Promise<void> {
   let position = 0;
   for (let from: Partial<ScanCursor> | null = {}; from !== null;) {
     const asked: Partial<ScanCursor> = from;
-    const answer = answerOf(await session.ask("peer-check", asked), "peer-checked");
+    const answer = await session.ask("peer-check", asked);
     for (const { table, records, isEqual } of answer.tables) {
       const before = tables.get(table) ?? { records: 0, isEqual: true };
       tables.set(table, { table, records: before.records + records, isEqual: before.isEqual && isEqual });
@@ -39,7 +50,11 @@ async function checkCopy(session: Session): Promise<void> {
   }
   const rows = [...tables.values()];
   const differing = rows.filter(({ isEqual }) => !isEqual).map(({ table }) => table);
-  const json = (shown: readonly Table[]): Checked => ({ isEqual: differing.length === 0, position, tables: shown });
+  const json = (shown: readonly Table[]): Outputs["peer check"] => ({
+    isEqual: differing.length === 0,
+    position,
+    tables: shown,
+  });
   session.show({ rows, columns, nameOf: ({ table }) => table, json });
   if (differing.length === 0) return session.note(`The copy equals the database, at position ${position}.`);
   throw new Refused({
@@ -51,14 +66,12 @@ async function checkCopy(session: Session): Promise<void> {
 }
 
 async function reseedCopy(session: Session, { dryRun }: MutationOptions): Promise<void> {
-  const plan = answerOf(await session.ask("peer-reseed", { dryRun: true }), "peer-reseeding");
+  const plan = await session.ask("peer-reseed", { dryRun: true });
   const kept = plan.replaces === null ? "" : ", and keep the old one there as copies/KEY.db.previous";
   const would = `send the standby a new copy${kept}`;
   const question = "Replace the standby's copy? With sync: one, writes wait until the new one is whole.";
   await session.confirm(question, dryRun, "This gives up what only the copy has");
-  const { position, replaces } = dryRun
-    ? plan
-    : answerOf(await session.ask("peer-reseed", { dryRun }), "peer-reseeding");
+  const { position, replaces } = dryRun ? plan : await session.ask("peer-reseed", { dryRun });
   showOutcome(session, {
     isDryRun: dryRun,
     would,

@@ -6,13 +6,27 @@ import { boltIn, primaryLines } from "../../../adapters/status/pair-text.ts";
 import type { BoltJson } from "../../../adapters/status/status-json.ts";
 import { nameOf } from "../../../adapters/status/trouble-text.ts";
 import { drainLimits } from "../../../core/protocol/moves.ts";
-import type { AnswerJson } from "../../admin-api/answer-json.ts";
 import type { MovesJson } from "../../admin-api/report-json.ts";
-import { asMutation, attach, showOutcome, withExample, type MutationOptions } from "../actions.ts";
+import {
+  asMutation,
+  attach,
+  showOutcome,
+  withExample,
+  type DryRunFields,
+  type Mutation,
+  type MutationOptions,
+} from "../actions.ts";
 import type { CliHost } from "../host.ts";
 import { askPair, awaitBriefly, inPairWords, pauseMs, triesMax, type PairStatus } from "./pair-session.ts";
-import { answerOf, badUsage, refusalIn, type Session } from "../session.ts";
+import { badUsage, refusalIn, type Answer, type Session } from "../session.ts";
 import { rateOf } from "../option-values.ts";
+import type { PrimaryJson } from "../../../adapters/status/pair-json.ts";
+
+export interface Outputs {
+  readonly "server promote": Mutation<"promote", "target" | "row"> & { readonly primary: PrimaryJson | null };
+  readonly "peer switchover": { readonly bolt: string } & DryRunFields;
+  readonly "peer return": { readonly bolt: string } & DryRunFields;
+}
 
 interface PromoteOptions extends MutationOptions {
   readonly withoutCopy: boolean;
@@ -51,7 +65,7 @@ export function addFailoverCommands(root: Command, peer: Command, host: CliHost)
 async function promote(session: Session, options: PromoteOptions, [bolt]: readonly string[]): Promise<void> {
   const { withoutCopy, dryRun } = options;
   const check = { bolt: bolt ?? null, withoutCopy, dryRun: true };
-  const checked = answerOf(await askPatiently(session, () => session.ask("promote", check)), "promoted");
+  const checked = await askPatiently(session, () => session.ask("promote", check));
   const status = await askPair(session);
   const { target } = checked;
   const name = nameOf(status, target);
@@ -63,7 +77,7 @@ async function promote(session: Session, options: PromoteOptions, [bolt]: readon
     session.note(`Should ${name} be alive, the machines that reach it stay with it.`);
   }
   await session.confirm(`Take over from ${name}?`, !isAsked, `This moves all machines of ${name}`);
-  const { row } = dryRun ? checked : answerOf(await session.ask("promote", { bolt: target, withoutCopy }), "promoted");
+  const { row } = dryRun ? checked : await session.ask("promote", { bolt: target, withoutCopy });
   showOutcome(session, {
     isDryRun: dryRun,
     would: row === null ? `take over from ${name}` : `go on serving in place of ${name}`,
@@ -75,7 +89,7 @@ async function promote(session: Session, options: PromoteOptions, [bolt]: readon
 }
 
 /** Repeats a request for some seconds while it is refused for now, as it is right after a power cut or a start. */
-async function askPatiently(session: Session, ask: () => Promise<AnswerJson>): Promise<AnswerJson> {
+async function askPatiently<Result>(session: Session, ask: () => Promise<Result>): Promise<Result> {
   for (let tries = 1; ; tries++) {
     try {
       return await ask();
@@ -110,11 +124,9 @@ async function switchOver(session: Session, { rate, dryRun }: MoveOptions, [text
   const to = status.standbys?.[bolt];
   if (to === undefined)
     throw new Refused({ code: "NOT_STANDBY", message: `Nobody stands by for ${name}.`, next: "vigocli peer status" });
-  const { left } = answerOf(await session.ask("drain", { bolt, to, rate, dryRun }), "drain").report;
+  const { left } = (await session.ask("drain", { bolt, to, rate, dryRun })).report;
   const moves = `${countText(left, "machine")} from ${name} to ${nameOf(status, to)}`;
-  const ask = async (): Promise<readonly MovesJson[]> => [
-    answerOf(await session.ask("drain-status", { bolt }), "drain").report,
-  ];
+  const ask = async (): Promise<readonly MovesJson[]> => [(await session.ask("drain-status", { bolt })).report];
   if (!dryRun) await awaitMoves(session, ask);
   showOutcome(session, {
     isDryRun: dryRun,
@@ -139,8 +151,7 @@ async function bringBack(session: Session, { rate, dryRun }: MoveOptions, [text]
   if (marks.includes("draining")) await session.ask("activate", { bolt, dryRun });
   if (!dryRun) {
     await awaitAgreement(session);
-    const reportsOf = (answer: AnswerJson): readonly MovesJson[] => {
-      const { bolts } = answerOf(answer, "rebalance");
+    const reportsOf = ({ bolts }: Answer<"rebalance">): readonly MovesJson[] => {
       const needed = bolts.filter((one) => one.bolt === bolt || one.bolt === status.standbys?.[bolt]);
       const missing = needed.flatMap((one) => (one.report === null ? [one.name] : []));
       if (missing.length > 0)
@@ -169,7 +180,7 @@ async function bringBack(session: Session, { rate, dryRun }: MoveOptions, [text]
  * fenced, and its standby may not know that the fence was lifted.
  */
 async function awaitAgreement(session: Session): Promise<void> {
-  await awaitBriefly(session, async () => answerOf(await session.ask("verify", {}), "verify").equal);
+  await awaitBriefly(session, async () => (await session.ask("verify", {})).equal);
 }
 
 /**

@@ -2,7 +2,7 @@
 import type { Command } from "commander";
 import { Refused } from "../../../adapters/os/refused.ts";
 import { shortId } from "../../../adapters/wording/amount-text.ts";
-import { problemsOf } from "../../../adapters/status/finding.ts";
+import { problemsOf, type Finding } from "../../../adapters/status/finding.ts";
 import { pairFindings } from "../../../adapters/checks/pair-checks.ts";
 import { pairLines } from "../../../adapters/status/pair-text.ts";
 import { sanitizeForTerminal } from "../../../core/kernel/text.ts";
@@ -13,6 +13,7 @@ import {
   showOutcome,
   withExample,
   type Action,
+  type Mutation,
   type MutationOptions,
 } from "../actions.ts";
 import {
@@ -28,8 +29,16 @@ import { addFailoverCommands } from "./failover-commands.ts";
 import type { CliHost } from "../host.ts";
 import { foundSpanner, type InitOptions } from "../members/member-commands.ts";
 import { askPair, awaitBriefly, inPairWords } from "./pair-session.ts";
-import { answerOf, badUsage, refusalIn, type Session } from "../session.ts";
+import { badUsage, refusalIn, type Session } from "../session.ts";
 import { openSecretOutput } from "../access/secret-output.ts";
+import type { PairJson } from "../../../adapters/status/pair-json.ts";
+
+export interface Outputs {
+  readonly "peer status": PairJson & { readonly name: string; readonly problems: readonly Finding[] };
+  readonly "peer invite": Mutation<"invite", "invite" | "bundle" | "code">;
+  readonly "peer join": Mutation<"join", "bolt" | "sponsor" | "admit">;
+  readonly "peer remove": Mutation<"remove", "target" | "row">;
+}
 
 export function addPeerCommands(root: Command, host: CliHost): void {
   const peer = root.command("peer").description("This server and its standby, as peers in server.yaml names them.");
@@ -123,7 +132,7 @@ function addJoin(peer: Command, host: CliHost): void {
   const join: Action<JoinOptions> = async (session, options) => {
     const send = await prepareJoin(session, options, "peer join");
     const { name } = await askPair(session);
-    const { bolt, sponsor, admit } = answerOf(await send(), "joined");
+    const { bolt, sponsor, admit } = await send();
     if (!options.dryRun) await awaitPairing(session);
     showOutcome(session, {
       isDryRun: options.dryRun,

@@ -37,6 +37,12 @@ test.each([
   expect(sent).toEqual({ requests, isSent: false });
 });
 
+test("KE-11 a dry run signs nothing, even when the server answers it with a draft", async () => {
+  const { err, ...sent } = await remove(draftOf(script.recover("b", cut)), "--dry-run --yes");
+  expect(err).toContain("ANSWER_INVALID");
+  expect(sent).toEqual({ requests: 1, isSent: false });
+});
+
 test.each([
   ["--yes", true, "BOLT_TOO_OLD", false],
   ["--dry-run", false, "BOLT_TOO_OLD", false],

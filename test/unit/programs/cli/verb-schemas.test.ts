@@ -1,5 +1,6 @@
 /** Every command whose output a program may read has a published schema; whatever tests print is held against it. */
 import { expect, test } from "vitest";
+import { runReport } from "../../../support/cli-world.ts";
 import { commandsOf } from "../../../support/command-tree.ts";
 import { expectPublished, schemaNames } from "../../../support/verb-schemas.ts";
 
@@ -30,4 +31,14 @@ test("CL-17 a field more or less, or of another kind, is no output of a command"
     ["more", false],
     ["other", false],
   ]);
+});
+
+test("CL-17 that is also true inside an object that several commands share", () => {
+  const check = (counts: object): void => {
+    const out = JSON.stringify({ runs: [{ ...runReport(1), counts }], next: null, complete: true, bolts: [] });
+    expectPublished(["runs", "list", "-o", "json"], { out, err: "" });
+  };
+  const { counts } = runReport(1);
+  check(counts);
+  expect(() => check({ ...counts, lost: 1 })).toThrow("lost");
 });
